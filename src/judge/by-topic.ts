@@ -1,7 +1,7 @@
 import {type GroupName, groupAddress} from '../base/ids.ts'
 import type {Evidence} from './evidence.ts'
 
-/** Something about a group that also names its topic's id. */
+/** Evidence about a group that includes its topic's id. */
 interface OfTopic {
   group: GroupName
   topicId?: string
@@ -10,8 +10,8 @@ interface OfTopic {
 const known = new WeakMap<Evidence, Evidence>()
 
 /**
- * Renames the groups of deleted topics (`orders/0@1f…`) when another topic was created under the same name: its groups
- * are other ones, whose terms and logs begin anew. The newest topic keeps the name.
+ * Renames the groups of a deleted topic (`orders/0@1f…`) if another topic was created with the same name, because the
+ * terms and logs of the new groups start again. The newest topic keeps the name.
  */
 export function byTopic(evidence: Evidence): Evidence {
   const before = known.get(evidence)

@@ -24,7 +24,7 @@ export const HISTORY_CHECKS = [
   'real-time-order',
 ] as const satisfies readonly CheckName[]
 
-/** What else holds of a client history with transactions. */
+/** The additional checks of a client history with transactions. */
 export const TRANSACTION_CHECKS = [
   'nothing-open-is-read',
   'transactions-whole',

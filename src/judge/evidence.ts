@@ -23,7 +23,7 @@ export interface DiskReading {
   /** When the copy began: everything acknowledged before has to be in it. */
   copiedAtMs: number
   groups: GroupReading[]
-  /** The ids of the topics that the node has put aside as deleted; absent: none. */
+  /** The ids of the topics that the node has marked as deleted; absent: none. */
   putAside?: string[]
   /** Client records by group, in the order of the log; only when asked for. */
   records: RecordFound[]
@@ -31,7 +31,7 @@ export interface DiskReading {
   undecoded?: Undecoded[]
 }
 
-/** A change of role, term, vote or commit that a node reported without being asked. */
+/** A change of role, term, vote or commit that a node pushed to the supervisor. */
 export interface PushedChange extends GroupChange {
   node: NodeId
   incarnation: string
@@ -41,16 +41,16 @@ export interface PushedChange extends GroupChange {
   atMs: number
 }
 
-/** A fault that was ordered, and whether it was seen to work. */
+/** A requested fault, and whether it was observed to take effect. */
 export interface FaultRecord {
   what: string
   nodes: NodeId[]
-  /** When it was ordered. */
+  /** When it was requested. */
   atMs: number
   landed: boolean
-  /** When it was seen to work. */
+  /** When it was observed to take effect. */
   landedAtMs?: number
-  /** When its order had been carried out. */
+  /** When the action completed. */
   doneAtMs?: number
   /** Processes that it ended. */
   ended?: string[]
@@ -58,7 +58,7 @@ export interface FaultRecord {
   removed?: Removed[]
   /** Nodes that it cut off from the others, which therefore cannot lead afterwards. */
   cutOff?: NodeId[]
-  /** When it was seen to be over. */
+  /** When it was observed to be over. */
   healedAtMs?: number
   /** It ends by itself after this time. */
   forMs?: number
@@ -74,9 +74,9 @@ export interface ExitRecord {
   node: NodeId
   incarnation: string
   how: string
-  /** It was ordered. */
+  /** The exit was requested. */
   asked: boolean
-  /** All that was seen is that it does not answer. */
+  /** No exit was observed; the node only stopped responding. */
   silent?: true
   /** The lab had wiped or damaged its disk, so exiting is safe behaviour. */
   afterDamage?: true
@@ -91,7 +91,7 @@ export interface ExitRecord {
   event?: EventNumber
 }
 
-/** A new process of a node, after a restart that was ordered. */
+/** A new process of a node, after a requested restart. */
 export interface StartRecord {
   node: NodeId
   incarnation: string
@@ -99,28 +99,28 @@ export interface StartRecord {
   previous: string
   orderedAtMs: number
   readyAtMs?: number
-  /** When it was first seen to follow with every entry that was committed when it came back. */
+  /** When it was first observed with every entry that was committed at its start. */
   caughtUpAtMs?: number
 }
 
 /** A client's view of the cluster's metadata through one node. */
 export interface MetadataReading {
   node: NodeId
-  /** When the question was asked, and when its answer was here. */
+  /** When the request was sent, and when its response arrived. */
   askedAtMs?: number
   atMs: number
-  /** The node's answer: name → id and partitions. */
+  /** The node's response: name → id and partitions. */
   topics: Record<string, {id: string; partitions: number}>
 }
 
 /**
- * A client's order to one node to create a topic, to add partitions to it, or to delete it. It is on record twice: as
- * `open` before it is sent, and with its end.
+ * A client's request to one node to create a topic, add partitions to it, or delete it. It is recorded twice: as `open`
+ * before it is sent, and with its result.
  */
 export interface TopicOrder {
   do: 'create' | 'enlarge' | 'delete'
   name: string
-  /** How many the topic has afterwards. */
+  /** The number of partitions afterwards. */
   partitions: number
   /** The configuration that it is created with. */
   configs?: Record<string, string>
@@ -135,9 +135,9 @@ export interface TopicOrder {
 export type OperationResult = 'ok' | 'fail' | 'info' | 'open'
 
 /**
- * One operation of a client: sending one record, reading part of a partition, asking where its log ends or begins
- * (`list`), committing a group's offset, asking for that (`committed`), or deleting the records below an offset
- * (`delete`, Kafka's DeleteRecords).
+ * One client operation: send a record, read part of a partition, fetch its start or end offset (`list`), commit a
+ * group's offset, fetch that offset (`committed`), or delete the records below an offset (`delete`, Kafka's
+ * DeleteRecords).
  */
 export interface Operation {
   /** Number in history.jsonl, from 1. */
@@ -153,59 +153,53 @@ export interface Operation {
   idempotent?: boolean
   invokedAtMs: number
   endedAtMs?: number
-  /** `open`: neither answered nor given up when the history ended; treated as `info`. */
+  /** `open`: still pending when the history ended; treated as `info`. */
   result: OperationResult
   /**
-   * For an acknowledged send, its offset. For a commit: the offset that it writes. For an answered `committed`: the
-   * offset, absent when there is none. For a delete: the first offset that may stay.
+   * For an acknowledged send: its offset. For a commit: the offset that it writes. For a completed `committed`: the
+   * offset, absent if there is none. For a delete: the first offset to keep.
    */
   offset?: Offset
-  /** For an answered delete, or a `list` that asked for it: where the log begins. */
+  /** For a completed delete, or a `list` that requested it: the log start offset. */
   logStart?: Offset
   error?: string
   /** For a read: the records, in the order in which they came. */
   records?: Array<{offset: Offset; value: string; key?: string}>
-  /** For a read: its first offset, and the high watermark in the answer. */
+  /** For a read: its first offset, and the high watermark in the response. */
   from?: Offset
   highWatermark?: Offset
   /**
-   * For a read of committed records: where it stands afterwards, behind markers and aborted records that it was not
-   * shown, and the last stable offset in the answer.
+   * For a `read_committed` read: the next offset to fetch, past markers and aborted records, and the last stable offset
+   * in the response.
    */
   next?: Offset
   lastStable?: Offset
-  /**
-   * For a read of a topic that is written in transactions: it shows those that are open or aborted, too. Only checks of
-   * transactions look at it.
-   */
+  /** For a read of a transactional topic: it includes open and aborted transactions. Only transaction checks use it. */
   uncommitted?: true
   /** It belongs to a topic that is compacted by key: only the newest value of a key has to be there. */
   table?: true
   /** For a send to such a topic; without a `value` it removes the key. */
   key?: string
   /**
-   * For a send or a commit: the transaction that it is a part of, by a name that is unique in the run. It ends as that
-   * does: `ok` when it was committed, `fail` when nobody asked for that. For a `committed`: the transaction whose
-   * outcome the group's coordinator must know by then.
+   * For a send or a commit: the name of its transaction, unique in the run. It has the transaction's result: `ok` if
+   * committed, `fail` if no commit was requested. For a `committed`: the transaction whose outcome the group's
+   * coordinator must know by then.
    */
   transaction?: string
   /** For a `committed`: the request had RequireStable. */
   stable?: true
-  /** When the commit of its transaction was asked for; absent: never. */
+  /** When the commit of its transaction was requested; absent: never. */
   commitAskedAtMs?: number
   /**
    * The consumer group: for `commit` and `committed`, and for a read by a member, whose partitions are assigned and may
    * change.
    */
   group?: string
-  /**
-   * For a read: just before it, the partition was assigned to the process anew, or the process itself moved to another
-   * offset.
-   */
+  /** For a read: the partition was reassigned to the process just before it, or the process sought another offset. */
   reassigned?: boolean
   /** One of the final reads, which cover everything from the log start to the high watermark. */
   final?: boolean
-  /** For a final read: no broker knows the partition any more, and nobody asked to delete its topic. */
+  /** For a final read: no broker knows the partition, although no client deleted its topic. */
   topicMissing?: true
   /** For a final read: a healed cluster did not serve the partition. The text follows the words "was unreadable". */
   unreadable?: string
@@ -245,7 +239,9 @@ export interface WindowRecord {
   toMs: number
   acknowledged: number
   wanted: number
-  /** Present when others took enough: the partitions that took no write. `acknowledged` is then one too few. */
+  /**
+   * The partitions that acknowledged no write, although others acknowledged enough. `acknowledged` is then one too few.
+   */
   idle?: GroupName[]
   /** The wait was shortened, so a shortfall proves nothing. */
   shortened?: true
@@ -313,10 +309,7 @@ export interface About extends Layout {
   replicas: number
   /** Time limits, ms. */
   leaderWithinMs: number
-  /**
-   * Do unsynced bytes really disappear at a crash (power loss)? Only then can it be judged whether something was
-   * synced.
-   */
+  /** Does a crash discard unsynced bytes (power loss)? Only then can a missing fsync be detected. */
   losesUnsynced: boolean
   promise?: DurabilityPromise
   /** Faults were injected that the evidence does not list, as in the simulator. */

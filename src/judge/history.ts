@@ -18,20 +18,20 @@ export interface HistoryReading {
   lost: number
   unread: number
   failed: number
-  /** Operations that may have happened: timeouts, lost connections, and those that were never answered. */
+  /** Indeterminate operations: timeouts, lost connections, and requests without a response. */
   undecided: number
-  /** How many different records the final reads found, or earlier reads before their deletion was asked for. */
+  /** The number of distinct records in the final reads, or in earlier reads before their deletion was requested. */
   readBack: number
   /** Partitions that were written to, but not read to their end: `topic/partition`. */
   undrained: string[]
-  /** The first anomalies of each kind, in words. */
+  /** The first anomalies of each kind, with descriptions. */
   anomalies: Anomaly[]
   /** The number of anomalies of each kind. */
   counts: Partial<Record<AnomalyKind, number>>
   lag: Lag
   /** Values that were sent twice. That is a mistake of the client, after which duplicates prove nothing. */
   sentTwice: string[]
-  /** Questions for the end of a log, and for the offsets of groups, that were answered. */
+  /** Completed requests for log end offsets and for group offsets. */
   questions: {ends: number; groupOffsets: number}
 }
 
@@ -113,7 +113,7 @@ function countsOf(c: Columns, drains: readonly Drain[]) {
   for (const p of c.partitions) {
     for (const at of p.sends) {
       const {result, acks} = c.history[at]
-      // With acks=0 there is no answer.
+      // With acks=0 there is no response.
       if (result === 'ok') acknowledged += acks === 0 ? 0 : 1
       else if (result === 'fail') failed++
       else undecided++
@@ -259,7 +259,7 @@ class Places {
   }
 }
 
-/** Where the log ends, by the final reads and by what was shown after them. */
+/** The log end, from the final reads and from operations after them. */
 function endOf(p: PartitionColumns, c: Columns, drain: Drain): Offset {
   let {end} = drain
   eachShown(p, c.history, (offset, _value, at) => {

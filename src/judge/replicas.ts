@@ -1,7 +1,7 @@
 import {type GroupAddress, type GroupName, groupAddress, type Index, type NodeId} from '../base/ids.ts'
 import type {GroupState, MembersInForce, NodeLive} from '../contracts/node-state.ts'
 
-/** Answers of nodes. */
+/** Status responses of nodes. */
 type Responses<K extends keyof NodeLive> = Iterable<{live?: Pick<NodeLive, K>}>
 
 /** A group's name together with its topic's id, because another topic may have had the name before. */
@@ -9,7 +9,7 @@ export function addressOf({group, topicId = ''}: Pick<GroupState, 'group' | 'top
   return groupAddress(group, topicId)
 }
 
-/** Everybody who receives a group's log: its voters, the old ones during a change, and learners. */
+/** All nodes that receive a group's log: voters, outgoing voters during a change, and learners. */
 function membersOf({voters, votersOutgoing = [], learners = []}: MembersInForce): NodeId[] {
   return [...new Set([...voters, ...votersOutgoing, ...learners])].sort((a, b) => a - b)
 }

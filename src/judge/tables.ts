@@ -3,7 +3,7 @@ import type {Operation} from './evidence.ts'
 
 /** One write of a client to a compacted topic. */
 export interface Put {
-  /** `table/0` */
+  /** The partition, such as `table/0`. */
   at: string
   key: string
   /** Undefined: it removes the key. */
@@ -22,14 +22,14 @@ export interface SeenTables {
   read: Map<string, ReadonlyMap<string, {value: string; offset: number}>>
 }
 
-/** Was `later` surely written after `put`? */
+/** Was `later` certainly written after `put`? */
 function isAfter(later: Put, put: Pick<Put, 'endedAtMs' | 'offset' | 'result'>): boolean {
   if (later.result !== 'ok') return false
   if (later.offset !== undefined && put.offset !== undefined) return later.offset > put.offset
   return put.result === 'ok' && later.invokedAtMs > (put.endedAtMs ?? Number.POSITIVE_INFINITY)
 }
 
-/** Says which keys were read with another value than one that may be their newest. */
+/** Describes the keys whose final value cannot be their newest write. */
 export function lostValues({read, written}: SeenTables): string[] {
   const byKey = new Map<string, Put[]>()
   for (const put of written) {
@@ -42,7 +42,7 @@ export function lostValues({read, written}: SeenTables): string[] {
     const values = read.get(at)
     if (!values) return []
     const found = values.get(key)
-    // Where a value was read says when it was written, even if nobody knew.
+    // The offset at which a value was read orders its write, even if the write was indeterminate.
     const placed = puts.map(put => (found && put.value === found.value ? {...put, offset: found.offset} : put))
     const newest = placed.filter(put => !placed.some(later => isAfter(later, put)))
     const neverWritten = !found && puts.every(put => put.result !== 'ok')

@@ -1,14 +1,14 @@
-// What orders about topics demand of the nodes, and what they leave open. Orders may be given while nodes are asked.
+// What topic administration requests require of the nodes' metadata. Requests may be concurrent with metadata reads.
 import type {GroupName, NodeId} from '../base/ids.ts'
 import type {MetadataReading, TopicOrder} from './evidence.ts'
 
-/** Something that a node says of a topic and should not. */
+/** An incorrect report of a node about a topic. */
 export interface WrongTopic {
   node: NodeId
   text: string
 }
 
-/** One record for each order: how it ended, or, for one that is under way, that it never did. */
+/** One record for each request: its result, or `open` if it has none. */
 export function eachOnce(orders: readonly TopicOrder[]): TopicOrder[] {
   const once = new Map<string, TopicOrder>()
   for (const o of orders)
@@ -16,17 +16,14 @@ export function eachOnce(orders: readonly TopicOrder[]): TopicOrder[] {
   return [...once.values()]
 }
 
-/**
- * Was the deletion of this group's topic ordered, and not refused? Then it may be gone, and another one may have its
- * name since.
- */
+/** Was the deletion of this group's topic requested, and not rejected? Then it may be gone, or replaced. */
 export function wasDeleted(group: GroupName, orders: readonly TopicOrder[]): boolean {
   return eachOnce(orders.filter(o => o.do === 'delete' && group.startsWith(`${o.name}/`))).some(
     o => o.result !== 'fail',
   )
 }
 
-/** From the first question for these answers to the last answer. */
+/** From the first request for these responses to the last response. */
 function spanOf(responses: readonly MetadataReading[]): {askedMs: number; answeredMs: number} {
   return {
     askedMs: Math.min(...responses.map(m => m.askedAtMs ?? m.atMs)),
@@ -34,7 +31,7 @@ function spanOf(responses: readonly MetadataReading[]): {askedMs: number; answer
   }
 }
 
-/** The last order about each topic, if it was acknowledged before the nodes were asked. All of them have to show it. */
+/** The last request for each topic, if it was acknowledged before the metadata was read. Every node must reflect it. */
 export function lastAcknowledged(orders: readonly TopicOrder[], responses: readonly MetadataReading[]): TopicOrder[] {
   const {askedMs, answeredMs} = spanOf(responses)
   const given = eachOnce(orders).filter(o => o.atMs < answeredMs && o.result !== 'fail')
@@ -42,7 +39,7 @@ export function lastAcknowledged(orders: readonly TopicOrder[], responses: reado
   return [...last.values()].filter(o => o.result === 'ok' && o.endedAtMs <= askedMs)
 }
 
-/** Where a node does not show what was acknowledged. */
+/** Acknowledged requests that a node's metadata does not reflect. */
 export function notCarriedOut(orders: readonly TopicOrder[], responses: readonly MetadataReading[]): WrongTopic[] {
   return lastAcknowledged(orders, responses).flatMap(order =>
     responses.flatMap(({node, topics}) => {
@@ -52,7 +49,7 @@ export function notCarriedOut(orders: readonly TopicOrder[], responses: readonly
   )
 }
 
-/** `has`: how many partitions the node says that the topic has; undefined: it has no such topic. */
+/** `has`: the partition count that the node reports; undefined: it has no such topic. */
 function whyNotCarriedOut(order: TopicOrder, has: number | undefined): string | undefined {
   const {do: what, name, partitions, through} = order
   if (what === 'delete') return has === undefined ? undefined : `still has ${name}, deleted through n${through}`
@@ -61,7 +58,7 @@ function whyNotCarriedOut(order: TopicOrder, has: number | undefined): string | 
   return has === partitions ? undefined : `has ${name} with ${has} partitions, ${done} ${to} ${partitions}`
 }
 
-/** The topics that the nodes tell of, without those that were being changed while they were asked. */
+/** The topics that the nodes report, except those that were being changed during the reads. */
 export function unchangedTopics(orders: readonly TopicOrder[], responses: readonly MetadataReading[]): string[] {
   const {askedMs, answeredMs} = spanOf(responses)
   const changing = new Set(eachOnce(orders).flatMap(o => (o.atMs < answeredMs && o.endedAtMs > askedMs ? o.name : [])))
@@ -69,7 +66,7 @@ export function unchangedTopics(orders: readonly TopicOrder[], responses: readon
   return [...told].filter(name => !changing.has(name)).sort()
 }
 
-/** Where a node says something else of an unchanged topic than the first node that knows it. */
+/** Unchanged topics on which a node disagrees with the first node that knows them. */
 export function disagreements(orders: readonly TopicOrder[], responses: readonly MetadataReading[]): WrongTopic[] {
   return unchangedTopics(orders, responses).flatMap(name => {
     const first = responses.find(m => m.topics[name])?.topics[name]

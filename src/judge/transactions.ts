@@ -1,11 +1,9 @@
 import type {Operation} from './evidence.ts'
 
-/** After so long (ms) a coordinator aborts a transaction that a client of the load has left open. */
+/** The transaction timeout of the workload's abandoned transactions. */
 export const LEFT_OPEN_MS = 1_500
 
-/**
- * `unknown`: it may be committed or not, and as a whole. `open`: its client was still at it when the run ended.
- */
+/** `unknown`: committed or aborted, but atomically. `open`: still in progress when the run ended. */
 type TransactionOutcome = 'committed' | 'aborted' | 'unknown' | 'open'
 
 /** One value that a client wrote to several partitions in one transaction. */
@@ -28,7 +26,7 @@ export function valueIn(partition: number, {value}: Pick<WrittenTransaction, 'va
   return `${value}/${partition}`
 }
 
-/** Says where a transaction was not read as it ended: as a whole when it was committed, not at all when aborted. */
+/** Describes transactions that were not atomic: a committed one must be read completely, an aborted one not at all. */
 export function tornTransactions({read, written}: SeenTransactions): Array<{value: string; text: string}> {
   const seen = new Map([...read].map(([partition, values]) => [partition, placesOf(values)]))
   return written.flatMap(one => {

@@ -1,18 +1,18 @@
 import type {Need, UnmetNeed} from '../contracts/capabilities.ts'
 import type {EventNumber} from './evidence.ts'
 
-/** The result of a check. `unknown`: what it had to see did not happen, or was not recorded. */
+/** The result of a check. `unknown`: the required events did not happen, or were not recorded. */
 export type Result = 'pass' | 'fail' | 'unknown' | 'not applicable'
 
 /** The evidence for a verdict. */
 export type Cite =
-  /** A place on a disk. `file` is relative to the run folder when a copy was taken; `bytes` is 0 when unknown. */
+  /** A location on a disk. `file` is relative to the run folder if a copy was taken; `bytes` is 0 if unknown. */
   | {kind: 'place'; node?: number; file: string; at: number; bytes: number; note?: string}
   /** A line of events.jsonl. */
   | {kind: 'event'; event: EventNumber; note?: string}
   /** An operation of history.jsonl. */
   | {kind: 'operation'; operation: number; note?: string}
-  /** The answer of a node. */
+  /** A status response of a node. */
   | {kind: 'reading'; node: number; incarnation: string; source: string; pushed: boolean; note?: string}
 
 /** One line of a verdict with its columns: `disk  term 3 vote 1 commit 31   wal_0_0.log@3496`. */
@@ -41,7 +41,7 @@ export interface Verdict {
   expected: string
   seen: string
   because: string
-  /** Details for people, in this order: disk, node, cause, see. */
+  /** Details for display, in this order: disk, node, cause, see. */
   lines: VerdictLine[]
   cites: Cite[]
   /** Never present with `pass`: a permitted loss has the result `not applicable`, and is shown as LOST. */
@@ -61,7 +61,7 @@ export const STALLED = 'the cluster stalled after an earlier failure, and was no
 /** Why a lab's own check is unknown when its condition is undefined. */
 export const NOT_OBSERVED = 'it could not be seen'
 
-/** A result as people are shown it. */
+/** A result as it is displayed. */
 export type Outcome = Result | 'lost'
 
 /** A verdict, step or run with a permitted loss is shown as LOST, never as PASS. */
@@ -80,7 +80,7 @@ export function worst(results: readonly Result[]): Result {
 
 type Counted = Pick<Verdict, 'result' | 'loss' | 'lacks'> & Partial<Pick<Verdict, 'check'>>
 
-/** That a fault was injected (P0) is no pass when every check of its effect needs something that the cluster lacks. */
+/** An injected fault (P0) is not a pass if every check of its effect needs something that the cluster lacks. */
 function nothingApplies(checks: readonly Counted[]): boolean {
   const isVoid = (c: Counted): boolean => c.result === 'not applicable' || (c.check === 'P0' && c.result === 'pass')
   return checks.some(c => c.lacks) && checks.every(c => isVoid(c) && !c.loss)

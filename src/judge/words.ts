@@ -33,7 +33,7 @@ export function changeCite(c: PushedChange, note = changeWords(c)): Cite {
   return {kind: 'reading', node: c.node, incarnation: c.incarnation, source: 'control', pushed: true, note}
 }
 
-/** The command that shows a place. Whoever prints it replaces `RUN` with the run folder. */
+/** The command that shows a location. The renderer replaces `RUN` with the run folder. */
 export function seeCommand(dir: string, place: Place): string {
   return `chronik wal dump RUN/${inRun(dir, place.file)} --at ${place.at} --hex`
 }
@@ -52,7 +52,7 @@ export function some(items: readonly string[], most = 3): string {
   return items.length <= most ? items.join(', ') : `${items.slice(0, most).join(', ')} and ${items.length - most} more`
 }
 
-/** Is it the group of topics and brokers, whatever the engine calls it? Messages leave out its name. */
+/** Is it the metadata group, under any engine's name for it? Messages omit its name. */
 export function isMetadata(group: string): boolean {
   return /^__(raft|cluster)_metadata\//.test(group)
 }

@@ -10,7 +10,7 @@ import {
   type Yield,
 } from './evidence.ts'
 
-/** What became of one input. */
+/** The outcome of one input. */
 export interface Account {
   input: Input
   /** What its kind produces without faults. */

@@ -119,12 +119,12 @@ export interface Commit {
   error?: string
 }
 
-/** One life of an instance. */
+/** One process of an instance, from its start to its exit. */
 export interface Incarnation {
   instance: number
   beganAtMs: number
   endedAtMs?: number
-  /** It ended without being asked to: how, and its last lines. */
+  /** Set if it exited by itself: the exit status and its last lines of output. */
   alone?: {how: string; lastLines: string[]}
 }
 
@@ -142,7 +142,7 @@ export interface AppFault {
   atMs: number
   /** Undefined: done to a broker, or to the network. */
   instance?: number
-  /** It ends a fault: no input is lost for that. */
+  /** It ends a fault, so it cannot cause a loss. */
   isEnd?: true
   isKill?: true
   /** It begins a pause of the instance, or with `isEnd` ends one. */

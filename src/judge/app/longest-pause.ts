@@ -1,4 +1,4 @@
-/** The longest time between two of these moments that follow each other; 0 when there is only one. */
+/** The longest gap between consecutive times; 0 if there is only one. */
 export function longestPauseMs(momentsMs: readonly number[]): number {
   let longest = 0
   for (let i = 1; i < momentsMs.length; i++) longest = Math.max(longest, momentsMs[i] - momentsMs[i - 1])

@@ -29,8 +29,7 @@ export const acknowledgedOnQuorum = defineCheck({
 })
 
 /**
- * Finds what a node reported as committed before the copies were taken, although no quorum of the group's voters can
- * have it. Undefined: nothing.
+ * Finds an entry that a node reported as committed before the disks were copied, but that no quorum of voters holds.
  */
 function committedShort(evidence: Evidence, about: About): Judgement | undefined {
   const {changes, disks, readings, topicOrders} = evidence
@@ -43,8 +42,7 @@ function committedShort(evidence: Evidence, about: About): Judgement | undefined
   const seen = membersSeen(readings)
   for (const [group, change] of told) {
     const [members, ...others] = seen.get(group)?.values() ?? []
-    // When the members changed, it is not known which quorum was needed; and a log that was created anew has nothing
-    // from before.
+    // After a membership change the required quorum is unknown, and a recreated log has no earlier entries.
     if (!members || others.length > 0 || members.votersOutgoing?.length || wasDeleted(group, topicOrders)) continue
     const {voters} = members
     const logs = copies.map(c => ({node: c.node, log: c.groups.find(g => g.group === group)}))
@@ -57,7 +55,7 @@ function committedShort(evidence: Evidence, about: About): Judgement | undefined
     const isBroken = ({log, node}: (typeof logs)[number]): boolean =>
       (log?.damage.length ?? 0) > 0 || log?.rebuilding === true || wasDamaged(evidence, node, {fromMs: change.atMs})
     const lacking = logs.filter(l => voters.includes(l.node) && !has(l) && !isBroken(l))
-    // Where somebody else deletes a topic, a node that was dead then still has its log.
+    // If a user deleted the topic, a node that was down at the time still has its log.
     if (voters.length - lacking.length < majorityOf(voters.length) && !wasSeenDeleted(there, readings))
       short.push({change, term, on, voters})
   }
@@ -77,8 +75,8 @@ function committedShort(evidence: Evidence, about: About): Judgement | undefined
 }
 
 /**
- * The term of the last entry that this node told as committed. A leader that serves has committed an entry of its own
- * term, so from there on all that is committed in that term is of that term. Undefined: no such leader was seen.
+ * The term of the last entry that this node reported as committed. A serving leader has committed an entry of its own
+ * term, so every later commit in that term is of that term. Undefined: no such leader was observed.
  */
 function termOfCommitted({group, term, commit}: PushedChange, changes: readonly PushedChange[]): Term | undefined {
   const served = changes.some(
@@ -87,7 +85,7 @@ function termOfCommitted({group, term, commit}: PushedChange, changes: readonly 
   return served ? term : undefined
 }
 
-/** Is this entry in the log, or in the snapshot before it? An entry of another term in its place is another entry. */
+/** Is this entry in the log, or in the snapshot before it? Both index and term must match. */
 function holds(log: GroupReading, index: Index, term: Term | undefined): boolean {
   if (log.lastIndex < index) return false
   return term === undefined || index < log.firstIndex || termAt(log, index) === term
@@ -104,7 +102,7 @@ function membersSeen(readings: EvidenceSet['readings']): Map<GroupName, Map<stri
   return seen
 }
 
-/** For a leader that was never replaced. With acks=1, records may be lost when the leader dies for good. */
+/** For a leader that was never replaced. With acks=1, records may be lost if the leader never returns. */
 export const acknowledgedByLeader = defineCheck({
   id: 'D7o',
   name: 'acknowledged-by-leader-on-disk',
@@ -116,7 +114,7 @@ export const acknowledgedByLeader = defineCheck({
   judge: (e, about) => onDisks(e, about, 1),
 })
 
-/** Up to where records of a partition may be missing because somebody asked to delete them. */
+/** The offset below which records may be missing because a client requested their deletion. */
 function deletedBelow(history: EvidenceSet['history']): Map<string, number> {
   const below = new Map<string, number>()
   for (const {do: what, offset = 0, partition, topic} of history) {
@@ -133,9 +131,8 @@ interface Holders {
 }
 
 /**
- * By record: who has it, for each entry (index and term) that holds it. A producer may have sent it again after its
- * first leader died. Then a log can still have the first entry, which nobody acknowledged, with the same record at the
- * same offset.
+ * For each record, the nodes that have it, per entry (index and term). A producer may have resent it after its first
+ * leader died, so a log can still have the first, unacknowledged entry with the same record at the same offset.
  */
 function entriesWith(copies: readonly DiskReading[]): Map<string, Map<string, Set<NodeId>>> {
   const found = new Map<string, Map<string, Set<NodeId>>>()
@@ -205,7 +202,7 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
     const group = `${topic}/${partition}`
     const known = partitions.get(group)
     if (known) return known
-    // When no node says which nodes have the partition, any of them may.
+    // If no node reports the partition's replicas, any node may be one.
     const replicas = replicasOf(readings, group)
     const of = {wanted: quorumOf(replicas?.length ?? about.replicas), replicas: replicas ?? brokersOf(about)}
     partitions.set(group, of)

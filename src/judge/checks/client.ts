@@ -13,11 +13,11 @@ interface Rule<Id extends string = string, Name extends string = string>
   kinds: ReadonlyArray<Anomaly['kind']>
   /** Further anomalies that count if the engine promises linearizable reads. */
   ifLinearizable?: ReadonlyArray<Anomaly['kind']>
-  /** What its anomalies mean the loss of, if anything. */
+  /** The kind of data loss that its anomalies indicate, if any. */
   loses?: 'records' | 'offsets'
   /** It can only be decided after everything was read to the end. */
   afterDrain: boolean
-  /** What else has to be in the history; returns why it is missing, and then the result is unknown. */
+  /** Returns why required operations are missing from the history, which makes the result unknown. */
   unseen?(h: HistoryReading): string | undefined
   because: string
   sound(h: HistoryReading): string
@@ -108,7 +108,7 @@ function noteOf(history: readonly Operation[], number: number): string | undefin
   return o ? `${o.process} ${o.do} ${o.value ?? ''} ${o.result}`.replace(/\s+/g, ' ') : undefined
 }
 
-/** Where the first missing record is on each node: what clients have lost may still be on a disk. */
+/** The location of the first missing record on each node. A record that clients cannot read may still be on a disk. */
 function onDisks(found: readonly Anomaly[], disks: readonly DiskReading[]): VerdictLine[] {
   const value = found.find(a => a.value !== undefined)?.value
   const newest = [...new Map(disks.map(d => [d.node, d])).values()]

@@ -11,9 +11,9 @@ interface Found {
   node: NodeId
   group: GroupName
   dir: string
-  /** The evidence: bytes of the copy, … */
+  /** The evidence, if it is a location in the copy. */
   place?: Place
-  /** … or something that a node reported. */
+  /** The evidence, if it is a report of a node. */
   cite?: Cite
   words: string
   /** chronik cannot decode it, which does not make it wrong. */
@@ -237,7 +237,7 @@ export const hardStateFits = defineCheck({
     ),
 })
 
-/** Compares both sides of a vote: what the disks have, and what new leaders reported of those who elected them. */
+/** Compares the votes on disk with the voters that new leaders reported. */
 export const oneVoteATerm = defineCheck({
   id: 'D5',
   name: 'one-vote-a-term',
@@ -294,7 +294,7 @@ function votesGiven(
   {node, dir, copiedAtMs}: DiskReading,
   group: GroupReading,
 ): Array<{kept: boolean; found: Found}> {
-  // Nobody knows what followed damaged bytes, and a log that was created anew has no older votes.
+  // What followed damaged bytes is unknown, and a recreated log has no older votes.
   if (group.damage.length > 0 || wasDeleted(group.group, topicOrders)) return []
   const born = readings.findLast(
     r => r.node === node && r.live?.groups.some(g => g.group === group.group && g.recovery?.born),

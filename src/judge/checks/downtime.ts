@@ -1,12 +1,12 @@
 import type {NodeId} from '../../base/ids.ts'
 import type {EvidenceSet} from '../evidence.ts'
 
-/** How long a node was surely dead by an order: from when it was seen dead until its next process was ordered. */
+/** A period in which a killed node was certainly down: from its observed exit until the request to start it. */
 interface Death {
   node: NodeId
   fromMs: number
   toMs: number
-  /** When its next process first answered. */
+  /** When its next process first responded. */
   backMs: number
 }
 
@@ -20,13 +20,13 @@ export function deathsOf(e: Pick<EvidenceSet, 'faults' | 'starts' | 'changes' | 
         const start = e.starts.find(s => s.node === node && s.previous === ended)
         if (start) return {node, fromMs, toMs: start.orderedAtMs, backMs: start.readyAtMs ?? start.orderedAtMs}
         const backMs = nextIncarnationMs(e, node, ended, fromMs)
-        // Nobody here saw when it was started, as after `kill --for`: it may have been at once.
+        // The start was not observed, as after `kill --for`, so it may have been immediate.
         return {node, fromMs, toMs: Number.isFinite(backMs) ? fromMs : backMs, backMs}
       }),
     )
 }
 
-/** When this node was first heard of again after the life `ended`; Infinity: never. */
+/** When the node first responded after the incarnation `ended`; Infinity: never. */
 function nextIncarnationMs(
   {changes, readings}: Pick<EvidenceSet, 'changes' | 'readings'>,
   node: NodeId,
@@ -55,8 +55,8 @@ export function withoutQuorum(
 }
 
 /**
- * When there was a quorum again after a death: when enough of the dead nodes were told to start, and when they had
- * answered. Undefined: there always was a quorum, or never again.
+ * When a quorum returned: when enough nodes were requested to start, and when they had responded. Undefined: the quorum
+ * was never lost, or never returned.
  */
 export function quorumAgain(
   deaths: readonly Death[],

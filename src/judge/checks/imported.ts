@@ -109,7 +109,7 @@ export const nothingTakenBack = defineCheck({
   },
 })
 
-/** Its topic was deleted since; nothing of it has to be there, and another one may have its name. */
+/** Its topic has been deleted, so none of it is required, and another topic may have its name. */
 function isGone({group, topicId}: GroupReading, after: DiskReading, topicOrders: EvidenceSet['topicOrders']): boolean {
   if (after.groups.some(g => g.group === group && g.topicId === topicId)) return false
   // Groups of earlier topics are called NAME/0@ID.
@@ -133,7 +133,7 @@ function seeLines(lost: readonly Lost[]): VerdictLine[] {
   return shown?.was ? [{label: 'see', text: seeCommand(shown.disk.dir, shown.was)}] : []
 }
 
-/** Up to which index entries have to be there afterwards, and why. */
+/** The index up to which entries must survive, and the reason. */
 interface Kept {
   index: Index
   because: 'were committed' | 'were stored on a quorum in its latest term'
@@ -206,7 +206,7 @@ function hardStateWentBack(g: GroupReading, now: GroupReading, node: NodeId, win
   return []
 }
 
-/** The later log may have been written anew. Then its votes do not show that there was another one in the same term. */
+/** The later log may have been rewritten. Its votes alone then do not show a second vote in the same term. */
 function votesTwice(g: GroupReading, now: GroupReading, of: Say): Lost[] {
   return g.votes.flatMap(v => {
     const other = now.votes.find(w => w.term === v.term && w.vote !== 0 && w.vote !== v.vote)
@@ -252,7 +252,7 @@ function nextChange(a: GroupReading, b: GroupReading, index: number): number {
   return next.length > 0 ? Math.min(...next) : Number.POSITIVE_INFINITY
 }
 
-/** There are only logs: what a node wrote of itself after its recovery, and for how long its log continues. */
+/** Uses only log files: what a node logged after its recovery, and how long it kept logging. */
 export const leaderInLogs = defineCheck({
   id: 'L8o',
   name: 'leader-in-logs',

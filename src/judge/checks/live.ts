@@ -48,11 +48,11 @@ interface TermSeen {
   term: Term
   atMs: number
   incarnation: string
-  /** It came as a change. An answer may be overtaken by changes that the same life told after it. */
+  /** It arrived as a pushed change. A polled response may be overtaken by later changes of the same incarnation. */
   inOrder: boolean
   /**
-   * The node was a candidate. It asks for votes only when the term is on its disk, so when it dies before, that term
-   * may be lost.
+   * The node was a candidate. It requests votes only after its term is on disk, so a crash before that may lose the
+   * term.
    */
   stands: boolean
   /** The term on its disk at that time, if the node reports it. */
@@ -63,7 +63,7 @@ function standsIn(role: string): boolean {
   return role === 'candidate' || role === 'pre-candidate'
 }
 
-/** The terms of each group on each node, in the order in which they were learned, from pushed changes and answers. */
+/** The terms of each group on each node in the order of observation, from pushed changes and polled responses. */
 function termsSeen(e: Pick<EvidenceSet, 'changes' | 'readings'>) {
   const seen: Array<TermSeen> = []
   for (const {node, group, term, atMs, incarnation, role, syncedTerm: synced} of e.changes)
@@ -105,7 +105,7 @@ export const termNeverFalls = defineCheck({
     for (const s of termsSeen(e)) {
       const key = `${s.node} ${s.group}`
       const own = incarnations.get(s.node) ?? []
-      // What a life had told may arrive when the next one has spoken.
+      // A report of one incarnation may arrive after a report of the next.
       if (own.includes(s.incarnation) && own.at(-1) !== s.incarnation) continue
       if (!own.includes(s.incarnation)) incarnations.set(s.node, [...own, s.incarnation])
       const known = newest.get(key)
@@ -195,7 +195,7 @@ export const leaderElected = defineCheck({
   evidence: ['faults', 'changes'],
   judge: (e, about) => {
     const kills = e.faults.filter(f => f.landed && (f.ended?.length ?? 0) + (f.cutOff?.length ?? 0) > 0).reverse()
-    // When the last one met nobody who led, the one before it is who made the others elect.
+    // If the last kill hit no leader, the one before it caused the election.
     let judgement: Judgement | undefined
     for (const kill of kills) {
       const found = electedAfter(kill, e, about)
@@ -224,7 +224,7 @@ function electedAfter(kill: FaultRecord, e: EvidenceSet, about: About): Judgemen
   const after = of.filter(c => c.atMs > kill.atMs && isLeft(c))
   const elected = after.find(c => c.role === 'leader' && c.term > before)
   const all = controllersOf(about).every(node => kill.nodes.includes(node))
-  // An order may wait before it acts.
+  // An action may wait before it takes effect.
   const landedMs = kill.landedAtMs ?? kill.atMs
   const again = quorumAgain(deathsOf(e), controllersOf(about), about.quorum, landedMs)
   const fromMs = Math.min(again?.orderedMs ?? landedMs, elected?.atMs ?? Number.POSITIVE_INFINITY)

@@ -18,13 +18,14 @@ interface OneLog {
   dir: string
   reading: GroupReading
   sums: LogSums
-  /** Up to here its node knew the log to be committed: by its HardState, or by what the node told before it died. */
+  /** The commit index that its node knew: from its HardState, or from its last report before it exited. */
   commit: Index
 }
 
 /**
- * What a process told as committed when it had synced it. That is on its disk for good, while the HardState there may
- * have an older commit index. Only for brokers that tell terms: others may mean something else by "synced".
+ * The highest index that a process reported as both committed and synced. Those entries are durable, although the
+ * HardState on disk may have a lower commit index. Only for brokers that report terms: others may define "synced"
+ * differently.
  */
 function toldCommitted(changes: readonly PushedChange[], {after, copiedAtMs}: DiskReading): Map<GroupName, Index> {
   const told = new Map<GroupName, Index>()
@@ -76,7 +77,7 @@ function difference(a: OneLog, b: OneLog): {to: number; at?: number} {
   return other === undefined ? {to} : {to, at: other}
 }
 
-/** Was all of it read? Contradictions within it are another matter, and show in the comparison. */
+/** Was the whole log readable? Contradictions within it show in the comparison. */
 function isWhole({damage, holes}: GroupReading): boolean {
   return damage.every(d => d.fold) && holes.length === 0
 }
@@ -161,8 +162,8 @@ interface Lacking {
 }
 
 /**
- * Leader completeness (Raft 5.4.3). A leader that serves has committed an entry of its own term, so that the log of
- * each later leader ends in that term or a later one; and it reaches as far as what was told as committed.
+ * Leader completeness (Raft 5.4.3). A serving leader has committed an entry of its own term, so the log of each later
+ * leader ends in that term or a later one, and reaches the highest reported commit index.
  */
 export const leaderComplete = defineCheck({
   id: 'L5',
@@ -231,7 +232,7 @@ function lackingInWords({committed, end, leader}: Lacking): string {
   return `${leads} with a log that ends in term ${end.term}; n${committed.node} had committed an entry of term ${committed.term}`
 }
 
-/** A topic that was deleted and created again has the name of its groups, and other logs. */
+/** A recreated topic has the same group names, but different logs. */
 const logOf = ({group, topicId = ''}: PushedChange): string => `${group} ${topicId}`
 
 function termsOf(all: Map<string, Map<Term, PushedChange>>, change: PushedChange): Map<Term, PushedChange> {

@@ -34,7 +34,7 @@ export const membersEqual = defineCheck({
       const words = `n${node} leads ${group} at term ${term}; its voters are ${formatMembers(members)}`
       wrong.push({words, nodes: [node]})
     }
-    // Such a leader is often gone before anybody asks it.
+    // Such a leader often steps down before it is polled.
     for (const change of changes) if (change.members) judgeLeader(change.node, change, change.members)
     for (const reading of readings)
       for (const g of reading.live?.groups ?? []) {

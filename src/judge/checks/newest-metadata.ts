@@ -4,8 +4,8 @@ import {type Judgement, unknown} from '../verdict.ts'
 import {nodeWords} from '../words.ts'
 
 /**
- * The answers of all nodes about topics when they were asked last; or the result "unknown" when a node gave none then:
- * what it had said before is no answer beside what the others say now.
+ * The topic metadata of all nodes from the last round of requests. The result is unknown if a node did not respond in
+ * that round, because its older response is not comparable.
  */
 export function newestMetadata(
   metadata: readonly MetadataReading[],

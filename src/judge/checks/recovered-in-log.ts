@@ -4,7 +4,7 @@ import type {DiskReading, GroupReading, Place} from '../evidence.ts'
 import type {Cite, VerdictLine} from '../verdict.ts'
 import {count, hardStateWords, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
 
-/** A node whose log reports another recovery than its disk allows. */
+/** A node whose logged recovery contradicts its disk. */
 export interface SaidWrongly {
   disk: DiskReading
   onDisk: GroupReading
@@ -31,7 +31,7 @@ function tookPhantoms({onDisk, log}: SaidWrongly): boolean {
   return told.term === term && told.vote === vote && told.commit === commit
 }
 
-/** What disk and log say, node by node, and what follows from both. */
+/** The disk's and the log's values for each node, and the conclusion. */
 export function hardStateLines(all: readonly SaidWrongly[]): VerdictLine[] {
   const lines: VerdictLine[] = []
   for (const {disk, onDisk, log} of all) {
@@ -174,7 +174,7 @@ function placeOf(log: LoggedState, line: LogLine): string {
   return placeWords(logPlace(log, line))
 }
 
-/** A text in as many lines as it needs, but at most `most`. */
+/** Wraps a text into at most `most` lines. */
 function labelled(label: string, text: string, most = 4): VerdictLine[] {
   const lines: string[] = []
   for (const word of text.split(' ')) {

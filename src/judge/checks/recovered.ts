@@ -28,7 +28,7 @@ interface Pair {
   disk: DiskReading
   onDisk: GroupReading
   reading: NodeReading
-  /** Fields that were not reported are absent: logs say less than a node that is asked. */
+  /** Fields that were not reported are absent: a log file has fewer fields than a status response. */
   report?: Partial<RecoveryReport>
   /** The report is the node's first polled state, which may be ahead of what it recovered. */
   isPolled: boolean
@@ -47,9 +47,9 @@ function metadataFirst(groups: readonly GroupReading[], about: About): GroupRead
 type Needed = Evidence & {about: About}
 
 /**
- * Finds the answer of the next process for each copy, and the copies without one. A recovery is reported for as long as
- * the process lives, and groups of topics are opened some time after its first answer, so any of its answers that has
- * the group will do.
+ * Pairs each disk copy with the recovery report of the next process, and lists the copies without one. A process
+ * reports its recovery for as long as it runs, and opens topic groups some time after its first response, so any
+ * response that has the group is used.
  */
 function pairCopies({disks: all, readings, starts, topicOrders, about, exits, ...faults}: Needed): {
   pairs: Pair[]
@@ -136,7 +136,7 @@ function isElsewhere(readings: readonly NodeReading[], group: GroupName, node: N
   return replicasOf(readings, group)?.includes(node) === false
 }
 
-/** The id of the process that answered, or that wrote the log. */
+/** The id of the process that responded, or that wrote the log. */
 function incarnationOf(r: NodeReading): string | undefined {
   return r.live?.incarnation ?? (r.told && r.incarnation)
 }
@@ -249,8 +249,7 @@ function readingCite(r: NodeReading): Cite {
 
 /** A group that is on the disk, but not among those that the node opened. */
 function notOpened(p: Pair): Difference | undefined {
-  // A group that groups.log does not list was never created. When nothing in it counts, the node is right to create it
-  // anew.
+  // A group that groups.log does not list was never created. If it holds no state, the node may create it again.
   const unborn = p.onDisk.records === 0 && p.onDisk.damage.length === 0
   if (p.report)
     return p.report.born && !unborn
@@ -284,7 +283,7 @@ export const hardStateRecovered = defineCheck({
       'the recovered term, vote and commit index match the disk copy taken while the node was down',
       p => {
         const {report, onDisk} = p
-        // One that is rebuilt begins in the term that the others told.
+        // A rebuilt replica starts in the term that its peers reported.
         if (report?.term === undefined || (report.born && onDisk.rebuilding)) return undefined
         const {term, vote, commit} = report
         const disk: Partial<RecoveryReport> = onDisk.hardState ?? {term: 0, vote: 0, commit: 0}
@@ -317,7 +316,7 @@ export const hardStateRecovered = defineCheck({
     ),
 })
 
-/** Why the HardState may differ, as far as disk and answer show it. */
+/** Why the HardState may differ, as far as the disk and the response show it. */
 function cause({onDisk}: Pair, report: Partial<RecoveryReport>): string | undefined {
   const disk = onDisk.hardState
   if (!disk) return 'the node reports a HardState that is not on its disk'

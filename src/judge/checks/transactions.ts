@@ -8,7 +8,7 @@ const CITES_MAX = 20
 
 const partitionOf = ({partition, topic}: Operation): string => `${topic}/${partition}`
 
-/** Reads that leave out what is not committed. */
+/** Reads with `read_committed` isolation. */
 function committedReads(history: readonly Operation[]): Operation[] {
   return history.filter(o => o.do === 'read' && o.lastStable !== undefined && !o.uncommitted)
 }

@@ -6,13 +6,13 @@ export type AnomalyKind =
   | 'inconsistent-offsets'
   /** One value is at two offsets. */
   | 'duplicate'
-  /** An idempotent producer sent its next batch, and was told that it is not the next one. */
+  /** An idempotent producer's next batch was rejected as out of sequence. */
   | 'retry-refused'
   /** An acknowledged record at or below the highest offset that was read, which the final read lacks. */
   | 'lost-write'
   /** An acknowledged record above all that was read, although everything was read. */
   | 'unseen'
-  /** A log begins after the offset up to which it was asked to delete. */
+  /** The log start offset is above the offset of every requested deletion. */
   | 'deleted-too-much'
   /** A record was read, or named as the first of its log, after its deletion had been acknowledged. */
   | 'deleted-read'
@@ -28,25 +28,25 @@ export type AnomalyKind =
   | 'vanished'
   /** A record was read although its send certainly failed (G1a). */
   | 'aborted-read'
-  /** A record was read that nobody sent. */
+  /** A record was read that no client sent. */
   | 'phantom-read'
   /** A record was sent after another one was acknowledged, but has a lower offset. */
   | 'realtime-order'
-  /** An answer had a lower high watermark than an earlier answer that was complete before the question. */
+  /** A response had a lower high watermark than one that completed before its request. */
   | 'stale-high-watermark'
-  /** An answer held a record at or above its own high watermark. */
+  /** A response held a record at or above its own high watermark. */
   | 'read-above-high-watermark'
-  /** The end of a log was asked for, and the answer lies below an acknowledged record. */
+  /** A log end offset was below an acknowledged record. */
   | 'stale-end'
   /** A read missed a record that was acknowledged before it began. Only linearizable reads rule that out. */
   | 'stale-read'
-  /** In the end the high watermark lies at or below an acknowledged record. */
+  /** The final high watermark is at or below an acknowledged record. */
   | 'high-watermark-regress'
-  /** The answer for a group's offset was older than an acknowledged commit, or nobody had committed it. */
+  /** A group's offset was older than an acknowledged commit, or was never committed. */
   | 'group-offset-regress'
   /** The same, but the last response was right again. That may be lag, or a loss that a later commit hides. */
   | 'stale-group-offset'
-  /** A group's offset lies beyond the end of the log. */
+  /** A group's offset is beyond the end of the log. */
   | 'offset-beyond-log'
 
 /** One anomaly, with the operations that show it. */
@@ -56,7 +56,7 @@ export interface Anomaly {
   key: string
   value?: string
   offset?: Offset
-  /** The anomaly in words, with its values. */
+  /** A description of the anomaly, with its values. */
   text: string
   operations: number[]
   /** The record is nowhere in the final read. `goneAtMs`: when that was first evident. */
@@ -65,7 +65,7 @@ export interface Anomaly {
   inFinalLog?: boolean
 }
 
-/** How many of each kind are kept with their words; all are counted. */
+/** The number of each kind that is kept with a description. All are counted. */
 export const KEPT = 1_000
 
 export class Anomalies {

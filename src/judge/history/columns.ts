@@ -1,18 +1,16 @@
 import type {Offset} from '../../base/ids.ts'
 import type {Operation} from '../evidence.ts'
 
-/** What a history shows of one partition. Lists hold places in the history, in its order. */
+/** The operations on one partition. Lists hold indexes into the history, in its order. */
 export interface PartitionColumns {
   key: string
   sends: number[]
   reads: number[]
-  /** Questions for the end of the log, or for its start. */
+  /** Requests for the log start or end offset. */
   lists: number[]
-  /** Orders to delete the records below an offset. */
+  /** DeleteRecords requests. */
   deletes: number[]
-  /**
-   * Records below it may be gone, because somebody asked to delete them, whatever the answer was; 0 when nobody did.
-   */
+  /** Records below it may be gone because their deletion was requested, whatever the response was; 0 if none was. */
   deletedTo: Offset
   /**
    * Offset → slot, in the order of offsets. There is a slot for each offset that was seen, or, when they are dense, for
@@ -23,9 +21,9 @@ export interface PartitionColumns {
   slots: number
   /** Slot → id (from 0) of the first value that was seen there, -1 when none was. */
   valueAt: Int32Array
-  /** Slot → place of the operation that first saw it. */
+  /** Slot → index of the operation that first saw it. */
   shownBy: Int32Array
-  /** Slot → how many existing offsets lie below it. */
+  /** Slot → the number of existing offsets below it. */
   rank: Int32Array
 }
 
@@ -39,7 +37,7 @@ export interface Columns {
   /** Value → its id. */
   ids: Map<string, number>
   values: string[]
-  /** Value id → place of its send; -1 when nobody sent it. */
+  /** Value id → index of its send; -1 if no client sent it. */
   sentBy: Int32Array
   /** Values that were sent twice, which the client must not do. */
   sentTwice: string[]

@@ -4,10 +4,7 @@ import type {Anomalies} from './anomaly.ts'
 import type {Columns, PartitionColumns} from './columns.ts'
 import {firstWhere} from './first-where.ts'
 
-/**
- * Checks deletions that were asked for (DeleteRecords, KIP-107): no more than that is removed, and after the
- * acknowledgement it stays removed.
- */
+/** Checks DeleteRecords (KIP-107): it removes no more than was requested, and acknowledged deletions are permanent. */
 export function deletions(p: PartitionColumns, c: Columns, anomalies: Anomalies): void {
   if (p.deletes.length === 0) return
   const {history} = c
@@ -17,7 +14,7 @@ export function deletions(p: PartitionColumns, c: Columns, anomalies: Anomalies)
     asked.filter(d => d.result === 'ok'),
     d => d.endedAtMs,
   )
-  /** The deletion that had taken this offset away before the operation began. */
+  /** The deletion that removed this offset before the operation began. */
   const took = (offset: Offset, {invokedAtMs}: Operation): Operation | undefined => {
     const last: Step | undefined = done[firstWhere(done, ({atMs}) => atMs >= invokedAtMs) - 1]
     return last && last.offset > offset ? last.by : undefined
@@ -58,14 +55,14 @@ export function deletions(p: PartitionColumns, c: Columns, anomalies: Anomalies)
   }
 }
 
-/** From this time on, everything below the offset was to go, or was gone. */
+/** From this time on, the deletion of everything below the offset was requested, or acknowledged. */
 interface Step {
   atMs: number
   offset: Offset
   by: Operation
 }
 
-/** By their times; only the deletions that reach further than all before them. */
+/** In order of time; only deletions that go further than all earlier ones. */
 function steps(deletions: readonly Operation[], timeOf: (deletion: Operation) => number | undefined): Step[] {
   const all = deletions.flatMap(by => {
     const atMs = timeOf(by)

@@ -11,7 +11,7 @@ export interface Drain {
   complete: boolean
   /** The high watermark that was reached. */
   end: Offset
-  /** Place of the first final read; -1 when there was none. */
+  /** Index of the first final read; -1 if there was none. */
   first: number
   last: number
 }
@@ -43,8 +43,8 @@ export function finalDrain(p: PartitionColumns, c: Columns): Drain {
 }
 
 /**
- * Was this answered when the last final read had begun? That read need not show it: a write may be acknowledged long
- * after its client was last waited for.
+ * Did this complete after the last final read began? That read need not show it: a write may be acknowledged long after
+ * the lab stopped waiting for its client.
  */
 export function isLate(o: Operation, c: Columns, {complete, last}: Drain): boolean {
   return complete && (o.endedAtMs ?? Number.POSITIVE_INFINITY) > c.history[last].invokedAtMs

@@ -1,4 +1,4 @@
-/** The place of the first one for which it holds, in a list where it holds for all after that; else the length. */
+/** Binary search: the index of the first element that satisfies a monotonic predicate, or the length. */
 export function firstWhere<T>(sorted: readonly T[], holds: (one: T) => boolean): number {
   let low = 0
   let high = sorted.length

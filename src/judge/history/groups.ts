@@ -4,9 +4,9 @@ import type {Anomalies} from './anomaly.ts'
 import type {Columns} from './columns.ts'
 
 /**
- * Checks the offset of a group in one partition as a register: `commit` writes it, and `committed` reads it. An answer
- * must be the value of the last commit that was complete before the question, or of one that was under way at the same
- * time. Once a value was answered, only a later commit can replace it.
+ * Checks a group's offset in one partition as a register: `commit` writes it, and `committed` reads it. A read must
+ * return the last commit that completed before it, or a concurrent one. Once a value was read, only a later commit can
+ * replace it.
  */
 export function groupOffsets(c: Columns, ends: ReadonlyMap<string, Offset>, anomalies: Anomalies): void {
   for (const [name, places] of c.groups) {
@@ -20,7 +20,7 @@ export function groupOffsets(c: Columns, ends: ReadonlyMap<string, Offset>, anom
       if (o.offset !== undefined) ended.set(o.offset, Math.max(ended.get(o.offset) ?? 0, endOf(o)))
     let complete = 0
     let last: Operation | undefined
-    /** Was the previous answer right? */
+    /** Was the previous response correct? */
     let right = true
     const wrong: Array<{o: Operation; response: Offset; before: Operation | undefined}> = []
     const questions = places

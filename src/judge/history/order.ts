@@ -10,7 +10,9 @@ const OUT_OF_ORDER = 'OUT_OF_ORDER_SEQUENCE_NUMBER'
  * next one (KIP-98).
  */
 export function refusedRetries(p: PartitionColumns, c: Columns, anomalies: Anomalies): void {
-  /** The last acknowledged send of each process: the batch that a broker has forgotten when it refuses the next. */
+  /**
+   * The last acknowledged send of each process. A broker that rejects the next batch has lost its state for this one.
+   */
   const acknowledged = new Map<string, number>()
   for (const at of p.sends) {
     const {acks, error, idempotent, number, process, result, value} = c.history[at]
@@ -84,7 +86,7 @@ export function pollOrder(p: PartitionColumns, c: Columns, anomalies: Anomalies)
   }
 }
 
-/** How many of the offsets that were seen lie below this one. */
+/** The number of observed offsets below this one. */
 function rankBelow(p: PartitionColumns, offset: number): number {
   if (offset === 0) return 0
   let exist = 0

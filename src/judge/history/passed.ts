@@ -3,8 +3,8 @@ import type {Columns, PartitionColumns} from './columns.ts'
 import {firstWhere} from './first-where.ts'
 
 /**
- * Has a reader passed this offset? Whoever asks for the records from an offset on is given all that are there up to the
- * last one of the answer. What no reader has passed may be there.
+ * Has a read covered this offset? A response holds every record from the requested offset to its last record. A record
+ * at an offset that no read covered may exist.
  */
 export function passedIn(p: PartitionColumns, c: Columns): (offset: Offset) => boolean {
   const stretches: Array<{from: Offset; to: Offset}> = []

@@ -6,14 +6,14 @@ import {type Drain, survived} from './drain.ts'
 import {firstWhere} from './first-where.ts'
 
 /**
- * How far answers were behind what was complete before the question. Fetch may lag, because it does not ask a quorum.
+ * How far reads lagged behind writes that completed before them. Fetch may lag, because it does not contact a quorum.
  */
 export interface Lag {
-  /** How many answers missed an acknowledged record. */
+  /** The number of reads that missed an acknowledged record. */
   answers: number
   /** The most records that one of them missed. */
   records: number
-  /** For how long such a record had been acknowledged at most. The real time may be longer. */
+  /** The longest time for which a missed record had been acknowledged. This is a lower bound on the lag. */
   ms: number
 }
 
@@ -44,9 +44,9 @@ class Heights {
 }
 
 /**
- * Checks that an operation sees what was complete before it began: acknowledged sends are in the order of real time,
- * the high watermark that clients are told never decreases and lies above the records beside it, and the answer about
- * the end of a log is current. Only for acks=all, because the others promise less.
+ * Checks that an operation sees what completed before it began: acknowledged sends are in real-time order, the high
+ * watermark never decreases and is above the records in its response, and log end offsets are current. Only for
+ * acks=all, because other settings promise less.
  */
 export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalies: Anomalies, lag: Lag): void {
   const sent = heightsOf(p.sends, c, o => (promised(o) ? o.offset : undefined))

@@ -229,7 +229,7 @@ export class Permissions {
     )
   }
 
-  /** A new coordinator answers a request with RequireStable from its log end, so only a former one can be stale. */
+  /** A new coordinator serves a request with RequireStable from its log end, so only a former one can be stale. */
   #coordinatorMayLag(earlier: Operation, stale: Operation): boolean {
     const partition = this.#offsetsPartition(stale)
     if (!this.#mayLag(partition, earlier, stale)) return false
