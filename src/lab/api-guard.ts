@@ -9,14 +9,14 @@ import {isPromise, notAValue, shown} from './values.ts'
 type Kind = keyof typeof RULES
 type AnyFunction = (...given: unknown[]) => unknown
 
-/** An order that was given, until somebody waits for what comes of it. */
+/** An asynchronous call that the lab has not awaited yet. */
 interface Order {
-  /** `cluster.kill (my-lab.ts:12)` */
+  /** The call and its location: `cluster.kill (my-lab.ts:12)`. */
   words: string
   awaited: boolean
 }
 
-/** Which of the things that methods give have methods themselves, and how those are called in messages. */
+/** Identifies returned objects that have methods, and names them in messages. */
 const GIVEN: ReadonlyArray<{has: string; kind: Kind}> = [
   {has: 'logHash', kind: 'node'},
   {has: 'undo', kind: 'fault'},
@@ -37,13 +37,12 @@ const PARTS: Partial<Record<string, Kind>> = {
 }
 
 /**
- * The border between a lab and chronik. Types are not checked when a lab runs, so everything that it hands over is
- * checked here, and here alone; what does not fit is refused with the lab's file and line. The border also remembers
- * every order that nobody has waited for.
+ * Wraps the lab API. A lab is not type-checked when it runs, so all its arguments are validated here, and an invalid
+ * one is rejected with the lab's file and line. It also tracks calls that the lab never awaits.
  */
 export class ApiGuard {
   readonly #orders: Order[] = []
-  /** What the lab has, by what it stands for, and the other way round: a node is the same object each time. */
+  /** Maps objects to their wrappers and back, so that a node is the same object each time. */
   readonly #outside = new WeakMap<object, object>()
   readonly #inside = new WeakMap<object, object>()
 
@@ -53,7 +52,7 @@ export class ApiGuard {
     this.#slowCalls = slowCalls
   }
 
-  /** The trial as the lab gets it. */
+  /** The context that the lab receives. */
   trial(context: Trial): Trial {
     const {check} = context
     const byIds: AnyFunction = (...ids) => {
@@ -67,12 +66,12 @@ export class ApiGuard {
     return this.#guarded({...this.#methodsOf(context), check: bordered as unknown as Check}, 'trial', '')
   }
 
-  /** Orders that were given and never waited for: nobody knows what came of them. */
+  /** Calls that were never awaited, so their outcome is unknown. */
   forgotten(): string[] {
     return this.#orders.filter(order => !order.awaited).map(order => order.words)
   }
 
-  /** A trial's own fields, with its methods, which labs take apart. */
+  /** The context's own fields and its methods, which labs destructure. */
   #methodsOf(context: Trial): Trial {
     const {cluster, app, load, logs, topics, conformance, visitor, check, seed, signal} = context
     const {lateRequests, step, note, impact, time, now} = context
@@ -124,7 +123,7 @@ export class ApiGuard {
     }
   }
 
-  /** What the lab gets: things with methods are guarded too. */
+  /** Wraps a result for the lab, if it has methods. */
   #given(value: unknown): unknown {
     if (typeof value !== 'object' || value === null) return value
     if (Array.isArray(value)) return value.some(v => kindOf(v)) ? value.map(v => this.#given(v)) : value
@@ -132,7 +131,7 @@ export class ApiGuard {
     return kind ? this.#guarded(value, kind, kind) : value
   }
 
-  /** What chronik gets: its own objects, and functions that answer at once. */
+  /** Unwraps an argument of the lab. Callbacks must be synchronous. */
   #taken(name: string, value: unknown): unknown {
     if (typeof value === 'function' && /^cluster\.(until|seen)$/.test(name))
       return Object.assign((state: unknown) => {
@@ -145,9 +144,9 @@ export class ApiGuard {
   }
 }
 
-/** A promise that knows whether anybody has waited for it. */
+/** A promise that records whether it was awaited. */
 class Awaitable<T> extends Promise<T> {
-  /** Promises that come of it are plain ones. */
+  /** Derived promises are plain ones. */
   static override get [Symbol.species](): PromiseConstructor {
     return Promise
   }
@@ -174,7 +173,7 @@ function kindOf(value: unknown): Kind | undefined {
   return GIVEN.find(({has}) => has in value)?.kind
 }
 
-/** Why these arguments are not taken; undefined when they are. */
+/** Why these arguments are invalid; undefined if they are valid. */
 export function misfit(takes: Arguments, given: readonly unknown[]): string | undefined {
   for (const [i, [name, rule]] of Object.entries(takes).entries()) {
     const parsed = rule.safeParse(given[i])
@@ -184,7 +183,7 @@ export function misfit(takes: Arguments, given: readonly unknown[]): string | un
       (v, key) => (v as Record<PropertyKey, unknown> | undefined)?.[key],
       given[i],
     )
-    // Options are called by their own names.
+    // An option is named by its key, not by its argument.
     const place = (typeof issue.path[0] === 'string' ? issue.path : [name, ...issue.path]).join('.')
     if (issue.code === 'unrecognized_keys') return `unknown option "${issue.keys[0]}"`
     const unfit = notAValue(value)

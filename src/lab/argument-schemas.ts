@@ -23,10 +23,10 @@ import type {
   Writer,
 } from './api.ts'
 
-/** What a method of `chronik/lab` takes: its arguments by name, in their order. */
+/** The arguments of a `chronik/lab` method, by name and in order. */
 export type Arguments = Readonly<Record<string, z.ZodType>>
 
-/** Timers take no more: they fire at once instead. */
+/** The longest delay of a timer. A longer one fires at once. */
 const MS_MAX = 2_147_483_647
 
 const text = z.string('must be a string')
@@ -58,7 +58,7 @@ const cut = z.strictObject({oneWay: z.enum(['in', 'out']).optional(), clients: f
 const CALLS = ['begin', 'send', 'sendOffsets', 'commit', 'abort'] as const satisfies readonly TransactionCall[]
 const share = z.number('must be a number').min(0, 'must be between 0 and 100').max(100, 'must be between 0 and 100')
 
-/** What a lab says of itself in front. */
+/** The schema of `LabOptions`. */
 export const ABOUT = z.strictObject({
   name: text,
   proves: text,
@@ -87,7 +87,7 @@ export const ABOUT = z.strictObject({
     .optional(),
 }) satisfies z.ZodType<About>
 
-/** Methods; facts that a node has are functions too, and no lab calls them. */
+/** Excludes conditions such as `caughtUp`, which are functions that labs do not call. */
 type MethodOf<T> = Exclude<
   {[K in keyof T]: T[K] extends (...given: never[]) => unknown ? K : never}[keyof T],
   'caughtUp' | 'opened'

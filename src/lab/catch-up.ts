@@ -27,8 +27,8 @@ export class CatchUp {
   }
 
   /**
-   * The target is what was committed anywhere at the first look: under load the log never stands still. It has to hold
-   * the groups of which it is a replica, and who that is may change meanwhile: a topic is deleted, a replica is moved.
+   * The target is the highest commit index at the first poll, because the log keeps growing under load. The node must
+   * hold every group of which it is a replica, and that set can change when a topic is deleted or a replica is moved.
    */
   caughtUp(id: NodeId): Fact<ClusterState> {
     if (!this.#has('raft-state'))
@@ -38,7 +38,7 @@ export class CatchUp {
         this.#book.caughtUp(id, own.incarnation)
         return state
       }
-    // When all were dead nobody has opened a topic yet: what it held itself it must have opened too.
+    // After a full restart no node has opened a topic yet, so also require the groups that were on its own disk.
     const held = this.#copied(id)?.filter(g => g.entries > 0) ?? []
     let target: Map<GroupAddress, Index> | undefined
     return state => {
@@ -47,7 +47,7 @@ export class CatchUp {
         target = commits(state.readings)
       }
       const {live: own, source} = state.readings.find(r => r.node === id) ?? {}
-      // A log names no leader: who is in the leader's term follows it.
+      // A log file names no leader, so a node in the leader's term counts as its follower.
       const {leaderTerm} = state.snapshot
       const follows = (g: GroupState): boolean => g.leader !== 0 || (source === 'log' && g.term === leaderTerm)
       const replicas = replicasOfEach(state.readings)
@@ -63,7 +63,7 @@ export class CatchUp {
     }
   }
 
-  /** A node opens its groups one after the other, those of topics some time after it has answered first. */
+  /** A node opens its groups one by one, and topic groups some time after its first response. */
   opened(id: NodeId): Fact<NodeLive> {
     const copy = this.#has('disk-reader') && this.#has('raft-state') ? this.#copied(id) : []
     if (!copy)
@@ -75,8 +75,8 @@ export class CatchUp {
   }
 
   /**
-   * The groups on the newest copy of a node that it will tell of: not of topics that were deleted, nor of any where
-   * they are no groups.
+   * The groups in a node's newest disk copy that it will report: not deleted topics, nor partitions that are no Raft
+   * groups.
    */
   #copied(id: NodeId): GroupReading[] | undefined {
     const {disks, topicOrders} = this.#book.evidence
@@ -90,7 +90,7 @@ export class CatchUp {
   }
 }
 
-/** The node has opened or refused each of these groups, but for those that have other replicas by now. */
+/** The node has opened or rejected each of these groups, except those that were moved to other replicas. */
 function speaksOf(
   live: NodeLive,
   groups: readonly GroupReading[],
@@ -100,7 +100,7 @@ function speaksOf(
   return groups.every(g => told.has(g.group) || replicas.get(addressOf(g))?.includes(live.node) === false)
 }
 
-/** Without those whose topic somebody else has deleted: whoever leads the metadata does not know it any more. */
+/** Omits groups whose topic a user has deleted, according to the metadata leader. */
 function stillThere(held: readonly GroupReading[], {readings, snapshot}: ClusterState): readonly GroupReading[] {
   const leader = leaderOf(readings, snapshot.group)
   const live = readings.find(r => r.node === leader)?.live

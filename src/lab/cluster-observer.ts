@@ -95,7 +95,7 @@ export class ClusterObserver {
     this.#wake()
   }
 
-  /** Does a working cluster deny that this topic exists, although the lab has not asked to delete it? */
+  /** Does a working cluster report this topic as missing, although the lab has not deleted it? */
   async isTopicMissing(topic: string): Promise<boolean> {
     const {health} = this.#snapshot
     if (health !== 'HEALTHY' && health !== 'DEGRADED') return false
@@ -152,7 +152,7 @@ export class ClusterObserver {
         const responses = topicsIn(readings, askedAtMs)
         const differences = notCarriedOut(orders, responses).length + disagreements(orders, responses).length
         const isSettled = differences === 0 && !readings.some(r => r.live?.topicsUnknown)
-        // A node hears of a change a moment after another one has acknowledged it. What differs for longer is judged.
+        // A node learns of a change shortly after another one has acknowledged it. Only a longer difference is checked.
         if (isSettled || this.#book.now() >= askedAtMs + limit.ms || limit.whyImpossible() || this.#signal.aborted) {
           this.#book.topics(responses)
           return isSettled
@@ -201,8 +201,8 @@ export class ClusterObserver {
   }
 
   /**
-   * The cluster as it is now. Whoever asks while a look is under way gets the next one, together with all who ask
-   * meanwhile: many wait at once (each node for itself, when all were restarted), and each look asks every node.
+   * Polls all nodes. Callers that arrive during a poll share the next one, because many wait at once after a full
+   * restart and each poll queries every node.
    */
   #look(): Promise<ClusterState> {
     this.#nextLook ??= this.#lastLook.then(() => {
@@ -230,7 +230,7 @@ export class ClusterObserver {
     }
   }
 
-  /** Waits, or until something was told. */
+  /** Waits for `ms`, or until a node pushes a change. */
   #pause(ms: number): Promise<void> {
     return new Promise(resolve => {
       const end = (): void => {
@@ -239,7 +239,7 @@ export class ClusterObserver {
         resolve()
       }
       const timer = setTimeout(end, ms)
-      // Several changes arrive together: one look for all of them.
+      // Changes that arrive together cause one poll.
       const soon = (): void => {
         this.#waiting.delete(soon)
         setTimeout(end, 2)

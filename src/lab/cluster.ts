@@ -84,7 +84,7 @@ export class LabCluster implements Cluster {
     runDir: string
     seed: number
     signal: AbortSignal
-    /** It is the lab's own: its files may be damaged. */
+    /** It was created for this run, so its files may be damaged. */
     isScratch: boolean
     /** Every kill is a power loss. */
     powerLoss?: boolean
@@ -161,7 +161,7 @@ export class LabCluster implements Cluster {
     return this.#observer.snapshot
   }
 
-  /** Those that there are now: orders may add and remove some. */
+  /** The current nodes. Actions may add and remove some. */
   get nodes(): readonly NodeHandle[] {
     return this.#snapshot.nodes.map(({id}) => {
       const handle = this.#handles.get(id) ?? this.#handle(id)
@@ -248,7 +248,7 @@ export class LabCluster implements Cluster {
   }
 
   kill(who: Selector, how: {losesAll?: boolean} = {}): Promise<Ordered> {
-    // Another engine may never elect a leader again: it is not waited for longer than its contract allows.
+    // An external engine may never elect a leader again, so the wait is limited by its contract.
     const waitLimit = this.has('internals') ? {} : {patienceMs: this.has('raft-state') ? this.failoverTimeoutMs : 0}
     if (!this.losesPower) return this.act({do: 'kill', who, ...waitLimit})
     return this.act({
@@ -264,7 +264,7 @@ export class LabCluster implements Cluster {
     if (!CRASH_POINTS.some(p => p.name === at))
       throw new ChronikError('CHRONIK_LAB', EXIT.usage, `there is no point ${at}`)
     const untilMs = this.#book.now() + waitMs
-    // The supervisor waits by the clock on the wall; on a busy machine that is not yet the time that was given.
+    // The supervisor waits by the wall clock, which runs ahead of the lab's clock on a busy machine.
     for (let leftMs = waitMs; leftMs > POLL_MS; leftMs = Math.round(untilMs - this.#book.now()))
       try {
         return await this.act({do: 'kill', who, at, waitMs: leftMs})
@@ -276,7 +276,7 @@ export class LabCluster implements Cluster {
   }
 
   start(who?: Selector): Promise<Ordered> {
-    // What lies on the disks and whether they catch up is judged here: the order is done when the nodes are up.
+    // The action completes when the nodes are up. The lab's checks cover their disks and their catch-up.
     return this.act({do: 'start', patienceMs: 0, ...(who ? {who} : {})})
   }
 
@@ -329,7 +329,7 @@ export class LabCluster implements Cluster {
     return this.act({do: 'heal'})
   }
 
-  /** A fault with a name of its own: it is undone by that. */
+  /** A fault with an id, by which it is undone. */
   async #undoable(action: Action): Promise<Undoable> {
     const ordered = await this.act(action)
     return {...ordered, undo: () => this.act({do: 'heal', faults: faultNames(ordered)})}
@@ -350,7 +350,7 @@ export class LabCluster implements Cluster {
     const snapshot = this.#snapshot
     this.#book.orders(action)
     const result = await this.#send(action).catch(async error => {
-      // What the others recovered is judged all the same.
+      // The recovery of the other nodes is still checked.
       if (action.do === 'start' || action.do === 'restart') await this.#observer.recordPartialStart(before, atMs)
       throw error
     })
@@ -448,7 +448,7 @@ export class LabCluster implements Cluster {
         saved: () => this.#book.saved(id),
       }),
       logHash: () => this.nodeDisks.logHash(id),
-      // Each waiting begins with a target of its own.
+      // Each access returns a new condition with its own target.
       get caughtUp() {
         return caughtUp()
       },

@@ -18,16 +18,16 @@ import {runTestCase, TEST_CASES, type TestCase, testCaseNamed} from '../workload
 import type {Cluster, ConformanceClient} from './api.ts'
 import {tidyUp} from './continue-on-failure.ts'
 
-/** Of the visitor's partitions: with fewer, none could lose its leader. */
+/** The replication factor of the test topics. With fewer, no partition could lose its leader. */
 const REPLICAS = 3
-/** The right answers are those of brokers with the defaults of these settings. */
+/** The expected responses assume the defaults of these settings. */
 const ASSUMED = ['retention.ms', 'retention.bytes', 'message.max.bytes', 'min.insync.replicas'] as const
 
 /** A JVM that has just started can take seconds over a request, and sessions must outlast that. */
 const FOREIGN_TIMEOUT_FACTOR = 3
 const REPORTED_MS = 300
 
-/** Limits count the time that the machine gives. */
+/** Limits exclude the time spent waiting for a CPU. */
 export const givenClock: Clock = {
   ...nodeClock,
   monotonicMs: () => given.now(),
@@ -51,7 +51,7 @@ export class LabConformanceClient implements ConformanceClient {
   readonly scenes = this.testCases
   readonly visit = this.run
   readonly #world: ConformanceContext
-  /** Each visit has a topic of its own. */
+  /** Each run has its own topic. */
   #runs = 0
 
   constructor(world: ConformanceContext) {
@@ -95,7 +95,7 @@ export class LabConformanceClient implements ConformanceClient {
     await Promise.all(cluster.nodes.map(node => cluster.until(node.caughtUp, within)))
   }
 
-  /** `timeoutFactor`: how many times as long as in the simulator its sessions are. */
+  /** `timeoutFactor`: the length of its sessions, relative to the simulator's. */
   async #runOnce(scene: TestCase, timeoutFactor: number): Promise<ConformanceRun> {
     const {access, addressOf, cluster, evidence, seed} = this.#world
     const nodes = cluster.brokers.map(({id}) => id)
@@ -121,7 +121,7 @@ export class LabConformanceClient implements ConformanceClient {
         nodes: nodesOf(cluster),
         keepsAcls: foreign || cluster.snapshot().settings.acls === 'kept',
         clocksAgree: true,
-        // A visit that is repeated draws the same.
+        // A repeated run makes the same random choices.
         random: new SeededRandom(`${seed} ${scene.name}`),
       })
       if (wrong === undefined) return {right: asker.right, wrong, explained: undefined}

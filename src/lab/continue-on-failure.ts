@@ -1,9 +1,9 @@
-// How a lab with `goesOn` gets from a step that failed to the next one.
+// How a lab with `continueOnFailure` gets from a failed step to the next one.
 import {ChronikError} from '../base/errors.ts'
 import type {Cluster, ClusterState} from './api.ts'
 import {majorityCrashed} from './leaders.ts'
 
-/** A wait that ran out, a node that does not start, an order for a leader that is not there. */
+/** A timeout, a node that does not start, or an action on a leader that does not exist. */
 const OF_THE_CLUSTER: readonly string[] = ['CHRONIK_NOT_SEEN', 'CHRONIK_NODE_FAILED', 'CHRONIK_NO_LEADER']
 
 /** Did the brokers cause this? The lab, the machine and the user may end a step, too. */
@@ -12,8 +12,7 @@ export function isOfTheCluster(thrown: unknown): boolean {
 }
 
 /**
- * Undoes what a step that failed has left behind: its faults, and nodes that are dead. One that crashes at its start is
- * left to the checks.
+ * Heals the faults of a failed step and starts its stopped nodes. A node that crashes at start is left to the checks.
  */
 export async function tidyUp(cluster: Cluster): Promise<void> {
   await cluster.heal()
@@ -29,7 +28,7 @@ export async function tidyUp(cluster: Cluster): Promise<void> {
 export async function hasLeader(cluster: Cluster, {waits}: {waits: boolean}): Promise<boolean> {
   const leads = (s: ClusterState): boolean =>
     cluster.has('raft-state') ? s.readings.some(r => s.of(r.node)?.serving) : s.readings.length >= s.snapshot.quorum
-  // Nobody starts a node that has crashed again while this waits.
+  // A node that crashes again is not restarted during this wait.
   const outcome = (s: ClusterState) => (majorityCrashed(s.snapshot) ? 'no majority' : leads(s))
   return (await cluster.seen(outcome, {withinMs: waits ? cluster.failoverTimeoutMs : 0})) === true
 }

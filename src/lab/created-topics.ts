@@ -4,16 +4,15 @@ import type {Admin} from 'kafkajs'
 import {given} from '../io/node/given-time.ts'
 import type {KafkaClients} from '../workload/clients/kafkajs.ts'
 
-/** In the folder of a cluster: the topics of verifications that the next one may take away, a name a line. */
+/** In the cluster directory: the topics that the next run may delete, one name per line. */
 const FILE = 'verify-topics'
 const WITHIN_MS = 10_000
 const AGAIN_MS = 100
 
 /**
- * The topics that a verification makes on a cluster of somebody's own, and takes away at its end. What was there before
- * is never touched. A verification that is killed leaves its topics to the next one: those with its seed in their
- * name, which nobody else chooses, are written down before they are created. A topic `orders` that a lab of somebody's
- * own made stays in that case, for it may have been put to use since.
+ * The topics that a run creates on a user's cluster, and deletes at its end. Existing topics are never touched. A
+ * killed run leaves its topics to the next one: those with its seed in their name are recorded before they are created.
+ * A topic with a plain name such as `orders` stays in that case, because the user may have started to use it.
  */
 export class MadeTopics {
   readonly #path: string
@@ -29,7 +28,7 @@ export class MadeTopics {
     this.#seeds = seeds
   }
 
-  /** Takes away what earlier verifications left. `seeds`: this one's, in each form in which names have it. */
+  /** Deletes the topics that earlier runs left. `seeds`: this run's seed, in each form that topic names use. */
   static async begin(clusterDir: string, clients: KafkaClients, seeds: readonly string[]): Promise<MadeTopics> {
     const path = join(clusterDir, FILE)
     const left = namesIn(path)
@@ -46,7 +45,7 @@ export class MadeTopics {
       appendFileSync(this.#path, `${name}\n`, {mode: 0o600})
   }
 
-  /** Takes away what is still there of them. */
+  /** Deletes those that still exist. */
   async remove(): Promise<void> {
     if (this.#made.size === 0) return
     await deleteThose(this.#clients, name => this.#made.has(name))
@@ -63,8 +62,8 @@ function namesIn(path: string): Set<string> {
 }
 
 /**
- * Deletes those of these topics that are there, and gives the names of the others. A cluster that just came back may
- * need a moment for a leader.
+ * Deletes the matching topics, and returns the names of the others. A restarted cluster may need time to elect a
+ * leader.
  */
 async function deleteThose(clients: KafkaClients, which: (name: string) => boolean): Promise<string[]> {
   let why: unknown

@@ -7,10 +7,10 @@ import {recordCounts, recordCountsLine} from '../judge/record-counts.ts'
 import {type Verdict, worstLoss, worstOfStep} from '../judge/verdict.ts'
 import type {History} from './api.ts'
 
-/** Every check of a client history in one verdict, which is that of the worst. */
+/** Combines all checks of a client history into one verdict, which has the worst result. */
 export function historyVerdict(title: string, all: Evidence, about: About, again: string): Verdict {
   const evidence = about.topic === undefined ? all : {...all, history: all.history.filter(o => o.topic === about.topic)}
-  // Groups are asked for only where a load has some.
+  // Group checks apply only if the load has consumer groups.
   const groups: CheckName[] = evidence.history.some(o => o.do === 'committed') ? ['group-offsets-kept'] : []
   const parts = [...HISTORY_CHECKS, ...groups]
     .map(findCheck)
@@ -20,7 +20,7 @@ export function historyVerdict(title: string, all: Evidence, about: About, again
   return {...worst, check: 'H', title, loss: worstLoss(parts)}
 }
 
-/** A history as a lab gets it. */
+/** A history in the form of the lab API. */
 export function labHistory(
   topic: string,
   operations: readonly Operation[],

@@ -38,7 +38,7 @@ import {type CountUse, WriteWaits} from './write-waits.ts'
 type Replicas = Pick<ReplicaComparison, 'pending' | 'read'>
 type StepName = Pick<StepReport, 'id' | 'title'>
 
-/** The lab is over before its end: interrupted, or `--fail-fast` and something failed. */
+/** The lab was ended early, by an interrupt or by `--fail-fast`. */
 export class LabStopped extends ChronikError {
   constructor(why: string) {
     super('CHRONIK_LAB_STOPPED', EXIT.interrupted, why)
@@ -47,16 +47,16 @@ export class LabStopped extends ChronikError {
 
 type OpenStep = StepReport & {
   beganMs: number
-  /** Of the clock on the wall, as the length of the whole run. */
+  /** By the wall clock, like the duration of the whole run. */
   beganWallMs: number
   mark: Mark
-  /** How many waits had run out when it began. */
+  /** The number of waits that had timed out when it began. */
   ranOut: WaitLimits['ranOut']
   /** Begun by a check that a lab made outside of its steps; the next step ends it. */
   betweenSteps: boolean
 }
 
-/** What holds in every moment of a sound cluster, whatever is done to it. */
+/** Invariants that hold at all times, under any fault. */
 const ALWAYS_HOLD: readonly CheckName[] = [
   'nobody-died-alone',
   'one-leader-a-term',
@@ -64,9 +64,9 @@ const ALWAYS_HOLD: readonly CheckName[] = [
   'commit-never-falls',
   'leader-has-committed',
 ]
-/** What a restart gives back, unless somebody damaged the disks. */
+/** Checks of what a node recovers at a restart. They apply unless the lab damaged its disk. */
 const RESTARTS_HOLD: readonly CheckName[] = ['hard-state-recovered', 'entries-recovered']
-/** What the disks of a sound cluster hold in every moment, unless somebody damaged them. */
+/** Invariants of the files on disk. They apply unless the lab damaged them. */
 const DISKS_HOLD: readonly CheckName[] = [
   'records-sound',
   'log-without-holes',
@@ -74,10 +74,10 @@ const DISKS_HOLD: readonly CheckName[] = [
   'one-vote-a-term',
   'logs-match',
 ]
-/** Checks that fail when something has not happened yet. */
+/** Checks that fail if an awaited event has not happened yet. */
 const AFTER_A_WAIT: ReadonlySet<Verdict['check']> = new Set(['E', 'L8r', 'L9', 'L9a'])
 
-/** Steps, checks, figures: what a lab says about what it did. Everything is told on at once. */
+/** One execution of a lab: its steps, checks and timings. Each is emitted as it happens. */
 export class LabRun implements Trial {
   readonly cluster: Cluster
   readonly app: App
@@ -98,7 +98,7 @@ export class LabRun implements Trial {
   readonly #failFast: boolean
   readonly #goesOn: boolean
   readonly #limits: WaitLimits | undefined
-  /** Of a lab without steps: the name of its only one. */
+  /** The title of the only step of a lab that defines none. */
   readonly #title: string
   readonly #beganMs: number
   readonly #beganWallMs = performance.now()
@@ -111,13 +111,13 @@ export class LabRun implements Trial {
   #only: readonly string[] | undefined
   readonly #waits: Pick<WaitLimits, 'busy' | 'stepBegins'> | undefined
   #open: OpenStep | undefined
-  /** Said between steps: it belongs to the checks there, if there are any. */
+  /** Notes made between steps. They belong to the checks made there, if there are any. */
   #noted: string[] = []
-  /** What ended a step may end the lab as well, and is told once. */
+  /** An error that ends a step may also end the lab, and is reported once. */
   #failure: unknown
   /** The number of the step that `#failure` ended. */
   #failedStep = 0
-  /** The last step that was not left out. */
+  /** The last step that was not skipped. */
   #lastRun: StepReport | undefined
   #tidiedAfter: StepReport | undefined
 
@@ -136,9 +136,9 @@ export class LabRun implements Trial {
     again: string
     title: string
     failFast: boolean
-    /** As `goesOn` of a lab. */
+    /** The lab's `continueOnFailure`. */
     goesOn?: boolean
-    /** Told of failures, so that it can shorten the waits after them. */
+    /** Notified of failures, so that it can shorten later waits. */
     limits?: WaitLimits
     /** Only these steps, by id. */
     only?: readonly string[]
@@ -172,7 +172,7 @@ export class LabRun implements Trial {
     this.#say = o.say
     this.#stepOver = o.stepOver
     this.check = this.#checks()
-    // Labs take the trial apart: `async ({step, note}) => …`.
+    // Labs destructure the context: `async ({step, note}) => …`.
     this.step = this.step.bind(this)
     this.note = this.note.bind(this)
     this.impact = this.impact.bind(this)
@@ -184,7 +184,7 @@ export class LabRun implements Trial {
     return this.#book.now()
   }
 
-  /** How the checks made so far ended. */
+  /** The verdicts so far. */
   get verdicts(): NumberedVerdict[] {
     return [...this.#steps, ...(this.#open ? [this.#open] : [])].flatMap(s => s.checks)
   }
@@ -225,7 +225,7 @@ export class LabRun implements Trial {
     }
   }
 
-  /** Gets the cluster ready for the step after one that failed. False: that step would lack its leader. */
+  /** Prepares the cluster for the step after a failed one. False: that step would have no leader. */
   async #mayFollow(failed: StepReport, needsLeader: boolean): Promise<boolean> {
     const isFirstAfter = failed !== this.#tidiedAfter
     this.#tidiedAfter = failed
@@ -271,8 +271,8 @@ export class LabRun implements Trial {
   }
 
   /**
-   * What was thrown in the lab becomes a verdict: not seen in time fails, anything else is unknown. The cause comes
-   * first: a crash, or two leaders, explains why a wait ran out.
+   * Turns an error of the lab into a verdict: a timeout fails, anything else is unknown. Causes are reported first,
+   * because a crash or a second leader explains a timeout.
    */
   failed(thrown: unknown): void {
     if (thrown instanceof LabStopped || (thrown !== undefined && thrown === this.#failure)) return
@@ -303,8 +303,8 @@ export class LabRun implements Trial {
   }
 
   /**
-   * A lab that could not go on is judged by what is there: every node is killed, and every disk is read. Not where the
-   * lab has damaged files itself, or has gone on to read the disks.
+   * Checks what a lab that ended early has left: kills every node and reads every disk. Skipped if the lab has damaged
+   * files, or has already read the disks.
    */
   async judgeDisks(): Promise<void> {
     if (this.#failure === undefined || isMistakeOfLab(this.#failure) || this.#wasDamaged()) return
@@ -317,7 +317,7 @@ export class LabRun implements Trial {
       await this.cluster.disks()
       const wasLoaded = this.#book.evidence.history.some(o => o.do === 'send' && o.result === 'ok')
       await this.check(...DISKS_HOLD, ...(wasLoaded ? (['acknowledged-on-quorum'] as const) : []))
-      // Another broker may be so broken that no lab gets as far as the restart of all.
+      // An external broker may fail so early that the lab never reaches its full restart.
       if (this.#about().engine) await this.#judgeRestart()
     })
   }
@@ -341,7 +341,7 @@ export class LabRun implements Trial {
     return this.#book.evidence.faults.some(changesFiles)
   }
 
-  /** Makes these checks, and tells only those that fail. */
+  /** Runs these checks, and reports only those that fail. */
   #addFailed(names: readonly CheckName[]): void {
     const about = this.#about()
     const evidence = this.#book.since(this.#open?.mark)
@@ -352,7 +352,7 @@ export class LabRun implements Trial {
     }
   }
 
-  /** The lab is over, and never waited for these of its orders: what came of them is not known. */
+  /** The lab has ended without awaiting these calls, so their outcome is unknown. */
   forgot(orders: readonly string[]): void {
     if (orders.length === 0) return
     this.#add({
@@ -366,16 +366,16 @@ export class LabRun implements Trial {
     })
   }
 
-  /** Ends what is open, for a lab that made checks outside of steps or was cut short. */
+  /** Ends the open step, for a lab that made checks outside of steps or ended early. */
   close(): void {
     this.#judgeWaits()
     this.#judgeUncheckedLoss()
     if (this.#open) this.#finish(this.#open)
-    // A lab that was cut short may still be on its way to its next check: what it says from here on is not of this run.
+    // A lab that ended early may still be running. Its later checks are ignored.
     this.#over = true
   }
 
-  /** A run does not pass over lost records because its lab did not ask for that check. */
+  /** Lost records fail a run even if its lab did not request that check. */
   #judgeUncheckedLoss(): void {
     const about = this.#about()
     const evidence = this.#book.since(this.#open?.mark)
@@ -423,7 +423,7 @@ export class LabRun implements Trial {
       that: (title: string, holds: boolean | undefined, o?: {expected?: string; seen?: string}) => {
         const expected = shown(o?.expected ?? 'true')
         const seen = shown(o?.seen ?? holds)
-        // As a number of its own: that it is back after 0.4 s says nothing of 0 writes.
+        // Match a whole number: the 0 in "0.4 s" is not a count of 0 writes.
         this.#writeWaits.asserted(n => new RegExp(`(?<!\\w|\\d[.,])${n}(?!\\w|[.,]\\d)`).test(seen))
         const unfit = Array.isArray(holds) ? 'was given an array: pass a boolean condition' : notAValue(holds)
         const because = unfit ? `${unfit}${inPlace()}` : holds === undefined ? NOT_OBSERVED : ''
@@ -459,12 +459,12 @@ export class LabRun implements Trial {
     return verdict
   }
 
-  /** What was found by a check that has evidence of its own. */
+  /** Adds the verdict of a check that collects its own evidence. */
   found(title: string, judgement: Judgement): void {
     this.#add({...this.#own(title), ...judgement})
   }
 
-  /** A verdict of the lab's own, still without what was found. */
+  /** The common fields of a verdict for the lab's own assertion. */
   #own(title: string): Omit<Verdict, 'result' | 'expected' | 'seen' | 'because'> {
     return {check: 'E', title, again: this.#again, nodes: [], lines: [], cites: []}
   }
@@ -495,7 +495,7 @@ export class LabRun implements Trial {
     }
   }
 
-  /** Remembers what a verdict was judged on, so that it can be judged again. */
+  /** Records which evidence a verdict used, so that `report check` can repeat it. */
   #judged<T extends Verdict>(verdict: T, about: About): T {
     const step = this.#open
     if (step)
@@ -556,7 +556,7 @@ export class LabRun implements Trial {
       ranOut: {full: 0, shortened: 0, ...this.#limits?.ranOut},
       beganMs: betweenSteps && number === 1 ? this.#beganMs : this.now(),
       beganWallMs: betweenSteps && number === 1 ? this.#beganWallMs : performance.now(),
-      // A lab without steps: everything that was collected belongs to its one.
+      // In a lab without steps, all evidence belongs to its only step.
       mark: betweenSteps ? emptyMark(this.#book.mark()) : this.#book.mark(),
     }
     this.#noted = []
@@ -577,7 +577,7 @@ export class LabRun implements Trial {
     report.loss = worstLoss(report.checks)
     const powerLosses = this.#book.evidence.faults.slice(step.mark.faults).flatMap(f => f.removed ?? [])
     if (powerLosses.length > 0) report.powerLosses = powerLosses
-    // The checks that it did not get to might have failed.
+    // The checks that it did not reach might have failed.
     if (report.result === 'pass' && this.signal.aborted) report.result = 'unknown'
     this.#steps.push(report)
     this.#say({say: 'stepDone', step: report})
@@ -613,7 +613,7 @@ function emptyMark(mark: Mark): Mark {
   return mark
 }
 
-/** An order that chronik does not take, or a program that no machine could run: the cluster has no part in it. */
+/** An invalid action, or a mistake in the lab's code. The cluster did not cause it. */
 function isMistakeOfLab(thrown: unknown): boolean {
   if (thrown instanceof ChronikError) return thrown.code === 'CHRONIK_LAB' || thrown.code === 'CHRONIK_APP_NOT_READY'
   return thrown instanceof TypeError || thrown instanceof ReferenceError || thrown instanceof RangeError

@@ -3,7 +3,7 @@ import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protoco
 import {findLeader} from '../faults/leader.ts'
 import type {FaultRecord} from '../judge/evidence.ts'
 
-/** Have so many nodes crashed or failed to start that the others can elect nobody? */
+/** Have so many nodes crashed or failed to start that no quorum remains? */
 export function majorityCrashed({nodes, quorum}: ClusterSnapshot): boolean {
   return nodes.filter(n => !n.observer && n.state !== 'CRASHED' && !n.failure).length < quorum
 }

@@ -43,7 +43,7 @@ const UNUSABLE_AFTER_MS = 5_000
 export interface LoadWorld {
   history: Recorder
   clients: LabClients
-  /** Appears in every value, so that values of two runs never meet. */
+  /** Appears in every value, so that the values of two runs are distinct. */
   tag: string
   rate: number | undefined
   /** The cluster's replication factor for new topics. */
@@ -53,7 +53,7 @@ export interface LoadWorld {
   failoverTimeoutMs: number
   now(): number
   replicas(): number
-  /** Told before a topic is created. */
+  /** Called before a topic is created. */
   creates(topic: string): void
   signal: AbortSignal
   background: Pick<BackgroundContext, 'topics' | 'addresses' | 'askTopics'>
@@ -65,7 +65,7 @@ export interface LoadWorld {
   search(): void
 }
 
-/** Which producers a partition has; the first says what counts as acknowledged. */
+/** The producers of each partition. The first determines what counts as acknowledged. */
 const PRODUCERS: Record<NonNullable<LoadSpec['acks']>, BasicSpec['producers']> = {
   all: [
     {acks: -1, idempotent: true},
@@ -253,7 +253,7 @@ export class LabLoad implements Load {
     const enough = (): boolean => seen() >= n && this.#acknowledgedOn.every((have, p) => have > before[p])
     const {history, signal, waits} = this.#world
     const limitMs = await waits.wait(o.withinMs, limit => this.#waitFor(enough, limit).then(() => limit.ms), enough)
-    // Enough in number, and one partition without any: that is not enough.
+    // The total is not enough if one partition acknowledged nothing.
     const acknowledged = enough() ? seen() : Math.min(seen(), n - 1)
     const idle = this.#acknowledgedOn.flatMap((have, p) => (have > before[p] ? [] : `${this.#topic}/${p}`))
     const unserved = this.#acknowledgedOn.flatMap((have, p) => (have > 0 ? [] : this.group(p)))
@@ -283,7 +283,7 @@ export class LabLoad implements Load {
     this.#basic.burst(writes)
   }
 
-  /** Opened and asked once: what it is asked later is at the node as soon as it is sent. */
+  /** Connects and reads once, so that later reads reach the node without delay. */
   async readerOf(node: NodeHandle, partition = 0): Promise<OneNodeReader> {
     const {clients, history} = this.#world
     const name = `reader-${partition}-of-n${node.id}-${this.#nodeReaders.length}`
@@ -352,7 +352,7 @@ export class LabLoad implements Load {
     return labHistory(this.#topic, history.operations, this.#background?.checks)
   }
 
-  /** Ends the clients without reading back: the run is over. */
+  /** Closes the clients without a final read, because the run is over. */
   async abandon(): Promise<void> {
     this.#stopping = true
     await this.#closeAll()
@@ -378,7 +378,7 @@ export class LabLoad implements Load {
   async #closeAll(): Promise<void> {
     for (const reader of this.#nodeReaders) reader.close()
     this.#workloads.close()
-    // A client whose node does not answer may take long to close.
+    // A client whose node does not respond may take long to close.
     await Promise.race([this.#driver.closeAll(), after(this.#world.waits.forCleanup(CLOSE_WITHIN_MS))])
   }
 
@@ -394,7 +394,7 @@ export class LabLoad implements Load {
       const look = (): void => {
         if (done() || this.#stopping) end()
       }
-      // The clock of the run may go slower than that of timers.
+      // The lab's clock may run slower than timers.
       const untilMs = this.#world.now() + limit.ms
       const late = (): void => {
         const leftMs = untilMs - this.#world.now()

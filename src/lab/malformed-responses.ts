@@ -12,8 +12,8 @@ const TRUNCATED: ReadonlySet<unknown> = new Set(['ERR_OUT_OF_RANGE', 'ERR_BUFFER
 const KEPT_MAX = 20
 
 /**
- * Answers of somebody else's broker that do not keep to Kafka's protocol. The lab's clients work around them, but other
- * clients may not, so the report names them. They are no verdict: nothing was lost by them.
+ * Responses of an external broker that violate Kafka's protocol. The lab's clients work around them, but other clients
+ * may not, so the report lists them. They are not verdicts, because they lose no data.
  */
 export class MalformedResponses {
   readonly #seen = new Set<string>()

@@ -143,12 +143,12 @@ export class NodeDisks {
     return reading
   }
 
-  /** Keeps what lies on the disks in the end: `nodes/nN-end`. */
+  /** Copies the final state of the disks to `nodes/nN-end`. */
   keep(): void {
     for (const {id, dataDir} of this.#observer.snapshot.nodes) this.#copies.take(id, dataDir, `nodes/n${id}-end`)
   }
 
-  /** A step is over: copies that nothing rests on go. */
+  /** At the end of a step, deletes the copies that no verdict cites. */
   stepOver(o: {passed: boolean}): void {
     this.#copies.stepOver(o)
   }

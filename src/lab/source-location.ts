@@ -7,15 +7,14 @@ import {withSourceLines} from '../base/source-lines.ts'
 
 /** `at run (file:///home/me/my-lab.ts:12:5)`, `at async /home/me/my-lab.ts:12:5` */
 const CALL = /^ +at (?:.*? \()?(?:async )?((?:file:\/\/)?\/.*?):(\d+):\d+\)?$/gm
-/** Calls that a stack has room for: chronik's own may stand before those of a lab. */
+/** The stack trace limit. chronik's own frames may come before those of the lab. */
 const CALLS_MAX = 50
 
-/** Where the lab gave the order that ended with this error: its own stack begins inside chronik. */
+/** The lab's line for each error whose own stack begins inside chronik. */
 const places = new WeakMap<object, string>()
 
 /**
- * ` (my-lab.ts:12)`: the line of a lab that an error came from, or from which chronik was called just now. Nothing when
- * no lab has to do with it.
+ * ` (my-lab.ts:12)`: the line of the lab that raised an error, or that made the current call. Empty if there is none.
  */
 export function inPlace(error: unknown = new Error()): string {
   if (!(error instanceof Error)) return ''
@@ -75,13 +74,13 @@ export function messageInPlace(error: unknown): string {
   return message.includes(place) ? message : `${message}${place}`
 }
 
-/** The error as it is; from here on its place is known, if its own stack does not tell it. */
+/** Records the lab's line for an error whose stack lacks it, and returns the error. */
 export function placed(error: unknown, place: string): unknown {
   if (error instanceof Error && inPlace(error) === '') places.set(error, place)
   return error
 }
 
-/** Errors show the lab's lines from here on. */
+/** Enables source maps and long stack traces, so that errors show the lab's lines. */
 export function showPlaces(): void {
   Error.stackTraceLimit = CALLS_MAX
 }

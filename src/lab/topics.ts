@@ -26,16 +26,13 @@ const RECORDS = 100
 const RECORD_BYTES = 1_024
 const BATCH_VALUE_BYTES = 100
 
-/** The node that is given an order. */
+/** The node that receives a request. */
 type Through = Pick<NodeHandle, 'id'>
 
-/**
- * Orders about topics, each sent to the node that is named and to no other: kafkajs would look for the controller by
- * itself.
- */
+/** Topic administration. Each request goes only to the named node; kafkajs would route it to the controller. */
 export class LabTopics implements Topics {
   readonly #clients: LabClients
-  /** Those that may be asked now. */
+  /** The nodes that can receive requests now. */
   readonly nodes: () => NodeId[]
   readonly #addressOf: (node: NodeId) => Address
   readonly #replicas: () => number
@@ -56,16 +53,16 @@ export class LabTopics implements Topics {
 
   constructor(o: {
     clients: LabClients
-    /** Those that may be asked. */
+    /** The nodes that can receive requests now. */
     nodes(): NodeId[]
     replicas(): number
     now(): number
-    /** Told before a topic is created. */
+    /** Called before a topic is created. */
     creates(topic: string): void
     keep(order: TopicOrder): void
     history: Recorder
     signal: AbortSignal
-    /** All of them, up or not. */
+    /** All brokers, running or not. */
     brokers(): Address[]
     acks?: 'all' | '1'
     rate?: number
@@ -157,7 +154,7 @@ export class LabTopics implements Topics {
 
   async write(name: string, {records, tracked, withinMs}: Parameters<Topics['write']>[1]): Promise<number | undefined> {
     if (this.#clients.unsupported.idempotence) return this.#writeSingly(name, {records, tracked, withinMs})
-    // As long as that takes of the time that the machine gives.
+    // The limit excludes the time spent waiting for a CPU.
     const clock: Clock = {...nodeClock, monotonicMs: this.#now}
     const cluster = this.#cluster(this.nodes().map(this.#addressOf), clock)
     const value = utf8('.'.repeat(BATCH_VALUE_BYTES))

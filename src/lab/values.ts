@@ -1,6 +1,6 @@
 import {inspect, isDeepStrictEqual} from 'node:util'
 
-/** What two values that a lab compares say of each other. `because`: why nothing can be said. */
+/** The result of comparing two values of a lab. `because`: why it is unknown. */
 export interface Comparison {
   result: 'pass' | 'fail' | 'unknown'
   expected: string
@@ -9,7 +9,7 @@ export interface Comparison {
 }
 
 /**
- * Compares what was got with what was expected. Values that hold nothing to compare, such as two promises, are unknown:
+ * Compares an actual value with the expected one. Values without content, such as two promises, are unknown, because
  * they would always be equal.
  */
 export function compared(got: unknown, expected: unknown): Comparison {
@@ -22,7 +22,7 @@ export function compared(got: unknown, expected: unknown): Comparison {
   return {...words, result: 'pass', because: ''}
 }
 
-/** Why a value that a lab hands over cannot be judged; undefined when it can. */
+/** Why a lab's value cannot be compared; undefined if it can. */
 export function notAValue(value: unknown): string | undefined {
   if (holds(value, isPromise)) return 'was given a promise: await it'
   if (typeof value === 'function') return 'was given a function: call it'
@@ -35,7 +35,7 @@ export function isPromise(value: unknown): boolean {
 
 const DEPTH_MAX = 6
 
-/** Does one of the values in it fit, however deep it lies? */
+/** Does the value, or any value nested in it, match? */
 function holds(value: unknown, fits: (value: unknown) => boolean, depth = 0): boolean {
   if (fits(value)) return true
   if (typeof value !== 'object' || value === null || depth === DEPTH_MAX) return false
@@ -43,7 +43,7 @@ function holds(value: unknown, fits: (value: unknown) => boolean, depth = 0): bo
   return inside.some(v => holds(v, fits, depth + 1))
 }
 
-/** Undefined, or a list or an object of nothing else. */
+/** Undefined, or an array or object that contains only undefined. */
 function holdsNothing(value: unknown): boolean {
   return (
     holds(value, v => v === undefined) && !holds(value, v => v !== undefined && (typeof v !== 'object' || v === null))
@@ -51,13 +51,13 @@ function holdsNothing(value: unknown): boolean {
 }
 
 const TEXT_MAX = 200
-/** So much that is the same stays in front of the first difference. */
+/** The length of the common prefix that is shown before the first difference. */
 const SAME_SHOWN = 40
 
-/** Both as text; of long ones the part where they differ. */
+/** Both values as text. Long ones are cut to the part where they differ. */
 function difference(got: unknown, expected: unknown): {seen: string; expected: string} {
   let [a, b] = [shown(got), shown(expected)]
-  // 3 and "3" read the same, and are not.
+  // 3 and "3" print the same.
   if (a === b && typeof got !== typeof expected) [a, b] = [inspect(got), inspect(expected)]
   let same = 0
   while (same < a.length && a[same] === b[same]) same++
@@ -73,14 +73,14 @@ function part(text: string, from: number): string {
 const hasNoJson = (v: unknown): boolean =>
   typeof v === 'bigint' || typeof v === 'function' || v instanceof Map || v instanceof Set || isPromise(v)
 
-/** Any value as text. Maps, sets, big integers and objects that hold themselves have no JSON. */
+/** Any value as text. Maps, sets, big integers and circular objects have no JSON form. */
 export function shown(value: unknown): string {
   if (typeof value === 'string') return value
   if (!holds(value, hasNoJson))
     try {
       return JSON.stringify(value) ?? String(value)
     } catch {
-      // An object that holds itself.
+      // A circular object.
     }
   return inspect(value, {depth: DEPTH_MAX, breakLength: Number.POSITIVE_INFINITY})
 }

@@ -12,7 +12,7 @@ const SHORT_READ = 0.25
 /** Why a condition can no longer be met; undefined if it can. */
 export type WhyImpossible = () => string | undefined
 
-/** What a wait is given. */
+/** The limit of one wait. */
 export interface Limit {
   ms: number
   /** Poll this, and give up when it returns a reason. */
@@ -34,7 +34,7 @@ export class WaitLimits {
   #isStalled = false
   #wasRestarted = false
   #busy: string | undefined
-  /** How many waits have run out since the first failure. */
+  /** The number of waits that have timed out since the first failure. */
   readonly ranOut = {full: 0, shortened: 0}
 
   constructor(electionMs: number, whyClusterIsDown: WhyImpossible = () => undefined) {
