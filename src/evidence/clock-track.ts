@@ -1,18 +1,18 @@
-/** A time of a run's clock, and the one on the wall then, both in ms. */
+/** A time on the lab's clock, and the wall-clock time at that moment, both in ms. */
 export type ClockPoint = readonly [ms: number, wallMs: number]
 
-/** How far a time on the wall may be beside what is told of it. */
+/** The largest permitted error of an interpolated wall-clock time. */
 const ACCURATE_MS = 20
 
 /**
- * How the clock of a run went beside the one on the wall: slower while a busy machine withheld time. Between two points
- * it went evenly.
+ * Maps the lab's clock to the wall clock. The lab's clock runs slower while the run waits for a CPU. The mapping is
+ * linear between points.
  */
 export class ClockTrack {
   readonly points: ClockPoint[] = []
   #last: ClockPoint | undefined
 
-  /** Both clocks as they are now. */
+  /** Adds the current reading of both clocks. */
   at(now: ClockPoint): void {
     const first = this.points.at(-1)
     if (!first) this.points.push(now)
@@ -21,13 +21,13 @@ export class ClockTrack {
     this.#last = now
   }
 
-  /** What was told last counts from here on. */
+  /** Keeps the last reading as a point. */
   mark(): void {
     if (this.#last && this.#last !== this.points.at(-1)) this.points.push(this.#last)
   }
 }
 
-/** The clock on the wall at a time of the run's clock. Before the first point and behind the last both go alike. */
+/** The wall-clock time for a time on the lab's clock. Outside the points, both clocks run at the same rate. */
 export function wallAt(points: readonly ClockPoint[], ms: number): number {
   let low = 0
   let high = points.length - 1

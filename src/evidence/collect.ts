@@ -10,9 +10,8 @@ import type {Copies} from './copies.ts'
 import {keepShared, SharedList, sharedIn} from './shared-list.ts'
 
 /**
- * Copies a node's data directory into the run folder and reads the copy with the independent reader. All of it is read;
- * what is kept is what lies above `above` in each log, and of that only what the copy before (`before`) did not hold
- * too.
+ * Copies a node's data directory into the run folder, and parses the copy with the independent reader. It reads
+ * everything, but keeps only the entries above `above`, and shares those that the previous copy (`before`) has.
  */
 export function collectDisk(o: {
   node: NodeId
@@ -46,7 +45,7 @@ export function collectDisk(o: {
   return keepNew(reading, o.before)
 }
 
-/** What an interrupted rebuilding has left counts for nothing: the next start fetches all of it from the others. */
+/** The remains of an interrupted rebuild are ignored: the next start fetches the whole log again. */
 function emptied({dir, files, group, topicId}: GroupReading): GroupReading {
   return {
     group,
@@ -60,7 +59,7 @@ function emptied({dir, files, group, topicId}: GroupReading): GroupReading {
   }
 }
 
-/** Lets a copy share with the one before what both hold: its records, and the sums of its entries. */
+/** Shares the records and entry checksums that a copy has in common with the previous one. */
 function keepNew(reading: DiskReading, before: DiskReading | undefined): DiskReading {
   const records = sharedIn<RecordFound>(before, 'records')
   keepShared(reading, 'records', SharedList.like(records, reading.records, {groupOf: r => r.group, same: sameRecord}))

@@ -14,35 +14,35 @@ import {join} from 'node:path'
 import type {NodeId} from '../base/ids.ts'
 import {segmentNumbers} from '../inspect/segments.ts'
 
-/** A write so shortly before a copy may share its time with one that comes after it. */
+/** A write this soon before a copy may have the same timestamp as one after it. */
 const TIMES_APART_MS = 1_000
 
-/** A file as it was when it was copied, and its copy. */
+/** A file's size and times when it was copied, and its copy. */
 interface Known {
   stat: BigIntStats
   copy: string
 }
 
 /**
- * Copies of the data directories of nodes in a run folder. They cost the disk what is new: a file that has not changed
- * since the copy before is a second name of that copy, and a sealed segment, into which nobody writes any more, a
- * second name of the file itself. The first copy of n2 is `nodes/n2`, later ones `nodes/n2-2`, `nodes/n2-3`.
+ * Copies of the nodes' data directories in a run folder. An unchanged file is a hard link to its previous copy, and a
+ * sealed segment is a hard link to the original. The first copy of n2 is `nodes/n2`, later ones `nodes/n2-2`,
+ * `nodes/n2-3`.
  */
 export class Copies {
   readonly #runDir: string
   readonly #linksSealed: boolean
   readonly #known = new Map<NodeId, Map<string, Known>>()
   readonly #taken = new Map<NodeId, number>()
-  /** Those that are there and are no evidence against anything yet, by node, the newest last. */
+  /** The copies that no verdict cites yet, by node; newest last. */
   readonly #made = new Map<NodeId, string[]>()
 
-  /** `linksSealed`: nobody damages these files. */
+  /** `linksSealed`: the lab does not damage these files. */
   constructor(runDir: string, o: {linksSealed: boolean}) {
     this.#runDir = runDir
     this.#linksSealed = o.linksSealed
   }
 
-  /** Gives the folder of the copy, relative to the run folder: the next one, or `name`. */
+  /** Returns the copy's folder, relative to the run folder: the next free one, or `name`. */
   take(node: NodeId, dataDir: string, name = this.#nextName(node)): string {
     const before = this.#known.get(node) ?? new Map<string, Known>()
     const now = new Map<string, Known>()
@@ -52,7 +52,7 @@ export class Copies {
     return name
   }
 
-  /** A step is over. When all was right the newest copy of each node is enough for what may come. */
+  /** After a step that passed, only the newest copy of each node is kept. */
   stepOver(o: {passed: boolean}): void {
     for (const [node, names] of this.#made) {
       if (!o.passed) this.#made.delete(node)
@@ -70,7 +70,7 @@ export class Copies {
       const at = join(o.at, entry.name)
       const [source, target] = [join(o.dataDir, at), join(o.copy, at)]
       if (entry.isDirectory()) this.#folder({...o, at})
-      // A link is copied as one and never followed; sockets and pipes are no evidence.
+      // Symbolic links are copied, not followed. Sockets and pipes are skipped.
       else if (entry.isSymbolicLink()) symlinkSync(readlinkSync(source), target)
       else if (entry.isFile()) {
         const copied = copyFile(source, target, o.before.get(at), sealed.has(entry.name))
@@ -79,7 +79,7 @@ export class Copies {
     }
   }
 
-  /** Never one that there was before: evidence names its copy. */
+  /** A name is never reused, because evidence refers to copies by name. */
   #nextName(node: NodeId): string {
     const n = (this.#taken.get(node) ?? 0) + 1
     this.#taken.set(node, n)
@@ -87,7 +87,7 @@ export class Copies {
   }
 }
 
-/** Undefined: it went meanwhile, as files of a node that runs may. */
+/** Undefined: a running node deleted the file meanwhile. */
 function copyFile(source: string, target: string, before: Known | undefined, sealed: boolean): Known | undefined {
   const stat = lstatSync(source, {bigint: true, throwIfNoEntry: false})
   if (!stat) return undefined
@@ -106,7 +106,7 @@ function unchanged(a: BigIntStats, b: BigIntStats): boolean {
   return a.ino === b.ino && a.dev === b.dev && a.size === b.size && a.mtimeNs === b.mtimeNs && a.ctimeNs === b.ctimeNs
 }
 
-/** Gives the file a second name. False where that cannot be: on another file system, on one without such links. */
+/** Creates a hard link. False if the file system does not allow that. */
 function linked(file: string, name: string): boolean {
   try {
     linkSync(file, name)
@@ -116,7 +116,7 @@ function linked(file: string, name: string): boolean {
   }
 }
 
-/** Of the files of a folder the segments with two newer ones: a rotation touches the last two. */
+/** The segments that have at least two successors. A roll writes to the last two. */
 function sealedSegments(names: readonly string[]): Set<string> {
   const numbers = new Map<number, number[]>()
   for (const name of names) {

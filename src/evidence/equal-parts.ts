@@ -4,13 +4,12 @@ import type {GroupState, NodeLive} from '../contracts/node-state.ts'
 import type {NodeReading} from '../contracts/supervisor-protocol.ts'
 
 /**
- * Nodes are asked many times a second, and most of an answer is what the answer before said: what recovery found,
- * topics, partitions at rest. Each such part is kept once.
+ * Deduplicates status responses. Nodes are polled many times a second, and most of a response repeats the previous one.
  */
 export class EqualParts {
   readonly #last = new Map<NodeId, NodeLive>()
 
-  /** Lets the answer point to the equal parts of the one before it. */
+  /** Replaces the unchanged parts of a response with references to the previous one. */
   share(reading: NodeReading): void {
     const {live, node} = reading
     if (!live) return

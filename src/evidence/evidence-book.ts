@@ -21,7 +21,7 @@ import type {FileDamage} from './node-files.ts'
 import {NodesDown} from './nodes-down.ts'
 import {unrequestedExit} from './unrequested-exit.ts'
 
-/** How many elements of each kind there were: what came after belongs to the step that is running. */
+/** The number of elements of each kind at the start of a step. */
 export type Mark = Record<keyof EvidenceSet, number>
 
 const DEAD = ['killed', 'stopped', 'CRASHED']
@@ -36,10 +36,10 @@ export class EvidenceBook {
   readonly #firstAnswers = new Set<string>()
   readonly #parts = new EqualParts()
   readonly #down = new NodesDown()
-  /** Since when each node is seen dead or paused. */
+  /** When each node was first observed down or paused. */
   readonly #stillMs = new Map<NodeId, number>()
   readonly #hopeless = new Map<WindowRecord, string>()
-  /** Disks fail by an order: a node whose sync or write fails has to end. */
+  /** A disk fault was injected, so a node whose write or fsync fails is expected to exit. */
   #disksFail = false
   #wasDisturbed = false
   /** By incarnation: the leaders and ISRs that it reported last. */
@@ -59,7 +59,7 @@ export class EvidenceBook {
     this.evidence.changes.push(merged(g, {number: this.evidence.changes.length + 1, atMs: this.now()}))
   }
 
-  /** A new picture of the supervisor: crashes, the first answer of each life, and changes of leaders and ISRs. */
+  /** Records crashes, the first response of each incarnation, and changes of leaders and ISRs. */
   recordSnapshot(s: ClusterSnapshot): void {
     this.#down.recordSnapshot(s, this.now())
     for (const node of s.nodes) {
@@ -133,12 +133,12 @@ export class EvidenceBook {
     if (why !== undefined && this.#wasDisturbed) this.#hopeless.set(w, why)
   }
 
-  /** Why nothing could be written in all of this time: the lab's own orders left no majority. */
+  /** Why no write could succeed in this whole period: the lab's own actions left no majority. */
   whyHopeless(w: WindowRecord): string | undefined {
     return this.#hopeless.get(w)
   }
 
-  /** Why nothing can be written or read now, when the lab's own orders left no majority. */
+  /** Why no write or read can succeed now, if the lab's own actions left no majority. */
   get noMajority(): string | undefined {
     return this.#down.noMajoritySince(this.now())
   }
@@ -152,13 +152,13 @@ export class EvidenceBook {
       if (s.node === node && s.incarnation === incarnation) s.caughtUpAtMs ??= this.now()
   }
 
-  /** An order is about to be given. A node may die of it before it has answered. */
+  /** Call before an action, which may crash a node before it returns. */
   orders(action: Action): void {
     if (action.do !== 'mark') this.#wasDisturbed = true
     if (action.do === 'disk' && action.trouble.eio) this.#disksFail = true
   }
 
-  /** What an order did: the fault, the exits that it caused. */
+  /** Records the fault of a completed action, and the exits that it caused. */
   acted(
     action: Action,
     result: ActionResult,
@@ -178,12 +178,11 @@ export class EvidenceBook {
         this.damaged(node, {what: 'damage', file: action.path ?? 'a log', at: action.byte})
     if (action.do !== 'kill' && action.do !== 'stop' && action.do !== 'pause' && action.do !== 'restart') return
     const nodes = result.did.map(d => d.node)
-    // One that was started to die may have had a life that nobody has asked anything.
+    // A node that was started to crash may have had an incarnation that was never polled.
     if (action.do === 'kill' && (action.at ?? action.afterStartMs) !== undefined)
       for (const {id, incarnation} of o.snapshot.nodes) if (nodes.includes(id)) this.#live(id, incarnation ?? '')
     const states = new Map(o.snapshot.nodes.map(n => [n.id, n.state]))
-    // Dead is what was asked for; a node that had died before the order is as dead, and its own death is another
-    // matter.
+    // A node that had already crashed counts as killed. Its crash is reported separately.
     const wanted = action.do === 'pause' ? ['paused'] : DEAD
     const incarnations = new Map(o.snapshot.nodes.map(n => [n.id, n.incarnation]))
     const landed = (node: NodeId): boolean =>
@@ -196,7 +195,7 @@ export class EvidenceBook {
       nodes,
       atMs: o.atMs,
       landed: nodes.length > 0 && missed.length === 0,
-      // Not sooner: the order may have waited for its turn, and what lived until then answered.
+      // Not earlier: the action may have been queued, and the node responded until then.
       landedAtMs: Math.min(o.doneAtMs, Math.max(o.atMs, ...seenMs)),
       doneAtMs: o.doneAtMs,
       ended,
@@ -266,7 +265,7 @@ export class EvidenceBook {
     this.evidence.topicOrders.push(o)
   }
 
-  /** Files of a dead node were changed by the lab. */
+  /** Records that the lab changed the files of a stopped node. */
   damaged(node: NodeId, {what, file, at}: FileDamage): void {
     const atMs = this.now()
     const why = file === undefined ? 'every file' : at === undefined ? file : `${file}@${at}`
@@ -286,12 +285,12 @@ export class EvidenceBook {
     }
   }
 
-  /** The newest incarnation of a node that was heard of; empty when none. */
+  /** The newest known incarnation of a node; empty if there is none. */
   lastIncarnation(node: NodeId): string {
     return this.#incarnations.get(node)?.at(-1) ?? ''
   }
 
-  /** The life that followed `previous`, when one was heard of. */
+  /** The incarnation that followed `previous`, if it is known. */
   incarnationAfter(node: NodeId, previous: string): string | undefined {
     const incarnations = this.#incarnations.get(node) ?? []
     const at = incarnations.indexOf(previous)
@@ -305,7 +304,7 @@ export class EvidenceBook {
   }
 
   /**
-   * What checks of a step may look at: faults, copies, starts, windows and topic lists of this step; changes, answers,
+   * The evidence for a step's checks: faults, copies, starts, windows and topic lists of this step; changes, responses,
    * exits and history of the whole run.
    */
   since(mark: Mark | undefined): Evidence {
@@ -323,7 +322,7 @@ export class EvidenceBook {
     }
   }
 
-  /** HardState of the metadata group, on the newest copy of each node and in the life that followed it. */
+  /** The metadata group's HardState in the newest copy of each node, and in the incarnation that followed it. */
   beforeAfter(nodes: readonly NodeId[], metadata: GroupName) {
     return nodes.flatMap(node => {
       const disk = this.evidence.disks.findLast(d => d.node === node && d.after !== '')

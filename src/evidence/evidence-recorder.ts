@@ -4,10 +4,10 @@ import {ClockTrack, wallAt} from './clock-track.ts'
 import {EvidenceWriter, type StoredEvidence} from './stored-evidence.ts'
 
 const CLOCKS_EVERY_MS = 100
-/** What a run that is killed had seen last may be missing. */
+/** A run that is killed may lose the evidence of this last interval. */
 const WRITTEN_EVERY_MS = 1_000
 
-/** Writes down what a run sees while it sees it, so that one that is cut off has its timeline, journal and evidence. */
+/** Writes evidence to disk during the run, so that an interrupted run still has its timeline, journal and evidence. */
 export class EvidenceRecorder {
   readonly #clock = new ClockTrack()
   readonly #writer: EvidenceWriter
@@ -19,23 +19,23 @@ export class EvidenceRecorder {
     this.#timers = [setInterval(() => this.#look(), CLOCKS_EVERY_MS), setInterval(() => this.write(), WRITTEN_EVERY_MS)]
   }
 
-  /** What has been seen so far. What cannot be written is said in the end. */
+  /** Writes the evidence so far. An error is reported by `end`. */
   write(): void {
     try {
       this.#write()
     } catch {
-      // The writer says it again.
+      // `end` gets the same error.
     }
   }
 
-  /** The clock on the wall at a time of the lab's clock. */
+  /** The wall-clock time for a time on the lab's clock. */
   wallAt(ms: number): number {
     this.#look()
     this.#clock.mark()
     return wallAt(this.#clock.points, ms)
   }
 
-  /** Everything is written when this returns; throws when something could not be. */
+  /** Writes the remaining evidence. Throws if any of it could not be written. */
   end(): void {
     for (const timer of this.#timers) clearInterval(timer)
     this.#write()

@@ -2,8 +2,8 @@ import {closeSync, fstatSync, openSync, readSync} from 'node:fs'
 import {crc32, deflateRawSync, gunzipSync} from 'node:zlib'
 
 /**
- * A gzip file (RFC 1952) may have several members, one after the other, and every reader takes them for one text. These
- * name their length in an extra field, so that they can be unpacked one at a time:
+ * A gzip file (RFC 1952) may have several members, which readers concatenate. These members store their length in an
+ * extra field, so that they can be decompressed one at a time:
  *
  *   0             10            12      14            16                20
  *   | gzip header | extra bytes | 'C''K' | field bytes | member's length | deflated text | CRC-32 | text bytes |
@@ -12,7 +12,7 @@ const HEADER_BYTES = 20
 const TRAILER_BYTES = 8
 const HEADER = Uint8Array.from([0x1f, 0x8b, 8, 4, 0, 0, 0, 0, 0, 255, 8, 0, 0x43, 0x4b, 4, 0])
 
-/** Unpacked: one member, and all of them. */
+/** Limits on the decompressed size of one member, and of all of them. */
 const MEMBER_BYTES_MAX = 256 << 20
 const TEXT_BYTES_MAX = 4 * 2 ** 30
 
@@ -28,7 +28,7 @@ export function gzipMember(text: string | Uint8Array): Uint8Array {
   return member
 }
 
-/** The text of a gzip file, a member at a time; of one that was written otherwise all that is left at once. */
+/** Yields the content of a gzip file one member at a time. Members without a length field are yielded together. */
 export function* decompressedMembers(path: string): Generator<Uint8Array> {
   const fd = openSync(path, 'r')
   try {
@@ -36,7 +36,7 @@ export function* decompressedMembers(path: string): Generator<Uint8Array> {
     let decompressed = 0
     for (let at = 0; at < size; ) {
       const memberOf = memberBytes(fd, at)
-      // Its writer died over it.
+      // The writer crashed during this member.
       if (memberOf === 'torn') return
       const member = Buffer.alloc(memberOf ?? size - at)
       const bytes = member.subarray(0, readSync(fd, member, 0, member.length, at))
@@ -51,7 +51,7 @@ export function* decompressedMembers(path: string): Generator<Uint8Array> {
   }
 }
 
-/** Undefined: it does not say. */
+/** Undefined: the member has no length field. */
 function memberBytes(fd: number, at: number): number | 'torn' | undefined {
   const header = Buffer.alloc(HEADER_BYTES)
   const got = readSync(fd, header, 0, HEADER_BYTES, at)

@@ -64,12 +64,12 @@ export function lackingOf(
   }
 }
 
-/** What was asked for cannot be done to a cluster that the lab did not start. */
+/** The error for an action that is impossible on an attached cluster. */
 export function lacks(why: string): ChronikError {
   return new ChronikError(LACKS, EXIT.labState, why)
 }
 
-/** Why no copy of a node's files is made; undefined: one can be. Directories of the lab's own are small. */
+/** Why a node's files cannot be copied; undefined if they can. The directories of managed clusters are small. */
 export function whyUnreadable({attached}: ClusterSnapshot, {dataDir, id}: NodeView): string | undefined {
   if (!attached) return undefined
   if (!existsSync(dataDir))
@@ -78,7 +78,7 @@ export function whyUnreadable({attached}: ClusterSnapshot, {dataDir, id}: NodeVi
   return undefined
 }
 
-/** Counts files only until it knows; links are not followed. */
+/** Stops as soon as the limit is exceeded. Symbolic links are not followed. */
 function holdsMoreThan(dir: string, bytes: number): boolean {
   let left = bytes
   for (const entry of readdirSync(dir, {withFileTypes: true, recursive: true})) {

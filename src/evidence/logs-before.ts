@@ -2,15 +2,15 @@ import {type GroupAddress, type GroupName, groupAddress, type Index} from '../ba
 import type {NodeReading} from '../contracts/supervisor-protocol.ts'
 
 /**
- * How far each log was committed when a run began. What lies below that the run did not write: of it no record is
- * evidence, and however much of it there is, a verdict costs the same.
+ * The commit index of each log at the start of a run. Earlier records are not evidence, so the cost of a verdict does
+ * not depend on their number.
  */
 export class LogsBefore {
   readonly #commits = new Map<GroupAddress, Index>()
-  /** Topics whose nodes tell nothing of their logs. */
+  /** Topics whose logs the nodes do not report. */
   readonly #topics = new Set<string>()
 
-  /** `opaqueTopics`: these nodes tell of the metadata group alone. */
+  /** `opaqueTopics`: the nodes report only the metadata group. */
   constructor(readings: readonly NodeReading[], opaqueTopics: boolean) {
     for (const {live} of readings) {
       for (const {group, topicId = '', commit} of live?.groups ?? []) {
@@ -21,10 +21,7 @@ export class LogsBefore {
     }
   }
 
-  /**
-   * The last index of that log that was there before the run; Infinity: all of it, as long as the run does not write to
-   * it.
-   */
+  /** The last index of a log before the run. Infinity: the whole log, unless the run writes to it. */
   lastOf(group: GroupName, topicId = '', written: ReadonlySet<string> = new Set()): Index {
     const topic = group.slice(0, group.lastIndexOf('/'))
     if (this.#topics.has(topic) && !written.has(topic)) return Number.POSITIVE_INFINITY

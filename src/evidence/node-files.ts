@@ -29,7 +29,7 @@ import type {DamageableFile, FileRecord, NodeFiles} from './node-files-api.ts'
 /** Blocks are shared where the file system can do that. */
 const CLONE = {recursive: true, verbatimSymlinks: true, mode: constants.COPYFILE_FICLONE}
 
-/** Topics that were deleted, and copies of what was cut: nobody reads them again. */
+/** Deleted topics and backups of truncated tails, which the broker never reads again. */
 const ASIDE = /\.deleted-[^/]+\/|\/cut\//
 
 const KINDS: ReadonlySet<string> = new Set(['BatchMark', 'Entry', 'HardState', 'ConfState', 'SnapshotMarker'])
@@ -41,7 +41,7 @@ export interface FileDamage {
   at?: number
 }
 
-/** The data directory of a node while it is dead; `dataDir` throws while it is not. */
+/** The data directory of a stopped node. `dataDir` throws if the node is running. */
 export class DeadNodeFiles implements NodeFiles {
   readonly #node: NodeId
   readonly #dataDir: () => string
@@ -146,7 +146,8 @@ export class DeadNodeFiles implements NodeFiles {
     const begun = Buffer.alloc(bytes)
     const fd = openSync(path, 'r+')
     try {
-      // The first batch of the file: at the end its mark names another byte than its own, as that of a torn batch may.
+      // Reuses the file's first batch. At the end of the file its mark has the wrong position, as that of a torn batch
+      // may.
       const got = readSync(fd, begun, 0, bytes, 0)
       writeSync(fd, begun, 0, got, last.bytes)
     } finally {
@@ -183,7 +184,7 @@ export class DeadNodeFiles implements NodeFiles {
     this.#damaged({what: 'flip', file, at})
   }
 
-  /** Where the log of a group is. It has at least one segment. */
+  /** The location of a group's log, which has at least one segment. */
   #placeOf(group: GroupName): GroupPlace {
     const place = groupPlaces(nodeFiles, this.#dataDir()).find(p => p.group === group)
     if (place && place.segments.length > 0) return place
@@ -199,7 +200,7 @@ export class DeadNodeFiles implements NodeFiles {
       )
   }
 
-  /** The file, which lies in the node's directory and reaches beyond `at`. */
+  /** Resolves a file, which must be in the node's directory and longer than `at`. */
   #path(file: string, at: number): string {
     this.#mine()
     const dataDir = this.#dataDir()

@@ -3,13 +3,10 @@ import {majorityOf} from '../base/majority.ts'
 import {brokersOf} from '../contracts/layout.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 
-/** States that a node has by an order alone. */
+/** States that only an action can cause. */
 const BY_ORDER: ReadonlySet<string> = new Set(['killed', 'stopped', 'paused'])
 
-/**
- * The nodes that orders keep down. Without a majority of nodes nothing is written, however long a lab waits: that is no
- * question of a slow machine.
- */
+/** The nodes that the lab's actions keep down. Without a majority no write can succeed, however fast the machine is. */
 export class NodesDown {
   readonly #down = new Map<NodeId, {state: string; sinceMs: number}>()
   #brokers: NodeId[] = []
@@ -25,7 +22,7 @@ export class NodesDown {
       if (BY_ORDER.has(state)) this.#down.set(id, {state, sinceMs: this.#down.get(id)?.sinceMs ?? atMs})
   }
 
-  /** `n1 killed, n3 paused: 1 of 3 nodes is no majority`, when that has been so since then. */
+  /** `n1 killed, n3 paused: 1 of 3 nodes is no majority`, if that has been true since this time. */
   noMajoritySince(ms: number): string | undefined {
     const down = [...this.#down]
       .filter(([id, {sinceMs}]) => this.#brokers.includes(id) && sinceMs <= ms)

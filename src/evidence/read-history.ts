@@ -2,7 +2,7 @@ import type {Offset} from '../base/ids.ts'
 import type {Operation} from '../judge/evidence.ts'
 import {linesIn, piecesOf} from './text-files.ts'
 
-/** Lines of `history.jsonl` that cannot be what the load wrote: named, never guessed at. */
+/** `history.jsonl` has a line that the workload cannot have written. */
 export class HistoryDamaged extends Error {}
 
 interface Line {
@@ -22,10 +22,10 @@ interface Line {
   process?: string
 }
 
-/** Reads a history back, one line after another, in memory that is little more than the operations themselves. */
+/** Reads a history line by line, with little more memory than the operations need. */
 export function readHistoryFile(path: string): Operation[] {
   const operations: Operation[] = []
-  // The same few names and, once sent and several times read, the same values: one string each.
+  // Interns names and values, which repeat often.
   const strings = new Map<string, string>()
   const one = (text: string): string => {
     const known = strings.get(text)
@@ -82,7 +82,7 @@ function parsed(line: string, path: string, number: number): Line {
     const value = JSON.parse(line) as Line
     if (Number.isSafeInteger(value.op) && typeof value.at === 'number') return value
   } catch {
-    // Said below.
+    // Reported below.
   }
   throw new HistoryDamaged(`${path}:${number}: invalid history line: ${line.slice(0, 80)}`)
 }

@@ -1,14 +1,14 @@
 const PIECE = 1_024
 
-/** A part of a long list, with a name by which the same part of the next list finds it. */
+/** A chunk of a long list, with a key by which the next list finds an equal chunk. */
 export interface Piece<T> {
   readonly name: string
   readonly items: readonly T[]
 }
 
 /**
- * A long list that is much like one before it, as the copies of a log that grows: whatever is the same in both is there
- * once. So memory grows with what is new, however many lists there are.
+ * A list that shares equal chunks with an earlier one, such as successive copies of a growing log. Memory then grows
+ * only with what is new.
  */
 export class SharedList<T> {
   readonly pieces: ReadonlyArray<Piece<T>>
@@ -17,7 +17,7 @@ export class SharedList<T> {
     this.pieces = pieces
   }
 
-  /** `groupOf`: items of different groups never share a piece, so that one group that grows moves no other. */
+  /** `groupOf`: items of different groups never share a chunk, so the growth of one group does not shift the others. */
   static like<T>(
     before: SharedList<T> | undefined,
     items: readonly T[],
@@ -54,7 +54,7 @@ function shared<T>(before: Piece<T> | undefined, now: Piece<T>, same: (a: T, b: 
 const NONE: ReadonlyMap<string, SharedList<unknown>> = new Map()
 const lists = new WeakMap<object, Map<string, SharedList<unknown>>>()
 
-/** From now on `of[key]` is put together whenever it is read, and nothing but its list is kept. */
+/** Replaces `of[key]` with a getter that builds the array from the shared list. */
 export function keepShared<O extends object, K extends keyof O & string, T>(
   of: O & Record<K, T[]>,
   key: K,

@@ -14,7 +14,7 @@ export interface DiskLogs {
   ): void
 }
 
-/** The entries of one log that every node which tells of it holds, committed and synced. */
+/** The entries of one log that every reporting node has committed and synced. */
 interface SharedPart {
   from: Index
   to: Index
@@ -22,9 +22,8 @@ interface SharedPart {
 }
 
 /**
- * The committed part of every log of a cluster, to be compared between disks. These make no difference: a node may know
- * that an entry is committed before its own disk has it (the others are a majority), it may have compacted what others
- * still hold, and of most logs of a large cluster it has no replica.
+ * The committed part of every log, for comparison between disks. It allows for a node that learns of a commit before
+ * its own disk has the entry, that has compacted entries which others still hold, or that has no replica of a log.
  */
 export class SharedLogs {
   readonly #parts = new Map<GroupName, SharedPart>()
@@ -33,7 +32,7 @@ export class SharedLogs {
   readonly #disks = new Map<NodeId, ReadonlyMap<GroupName, string>>()
   readonly #read: (node: NodeId) => DiskLogs
 
-  /** `read` gives what the disk of a node holds; it is asked once for each disk that is needed. */
+  /** `read` returns the contents of a node's disk. It is called once for each disk that is needed. */
   constructor(nodes: readonly Pick<NodeLive, 'node' | 'groups'>[], read: (node: NodeId) => DiskLogs) {
     this.#nodes = nodes
     this.#read = read
@@ -48,8 +47,8 @@ export class SharedLogs {
   }
 
   /**
-   * SHA-256 (hex) over terms and values of clients' records. Equal for all nodes as long as the replicas of every log
-   * are: a log of which this node has no replica counts as most of its replicas hold it.
+   * SHA-256 (hex) of the terms and values of client records. It is equal for all nodes if the replicas of every log
+   * are: for a log that this node does not replicate, the most common copy is used.
    */
   hashOf(node: NodeId): string {
     const hash = createHash('sha256')
@@ -88,7 +87,7 @@ export class SharedLogs {
   }
 }
 
-/** Of several that are equally frequent, the first in order: every node has to get the same one. */
+/** Ties are broken by sort order, so that every node gets the same result. */
 function mostFrequent(hashes: readonly (string | undefined)[]): string | undefined {
   const times = new Map<string | undefined, number>()
   for (const hash of [...hashes].sort()) times.set(hash, (times.get(hash) ?? 0) + 1)

@@ -35,8 +35,8 @@ const KINDS = [
 type Kind = (typeof KINDS)[number]
 
 /**
- * What one verdict was judged on: elements `from` up to, not with, `to` of each kind, as they stood at `atMs` of the
- * lab's clock.
+ * The evidence that one verdict used: elements `from` up to but excluding `to` of each kind, as they were at `atMs` on
+ * the lab's clock.
  */
 export interface Judged {
   number: string
@@ -50,16 +50,16 @@ export interface Judged {
 export interface StoredEvidence {
   evidence: EvidenceSet
   judged: Judged[]
-  /** The lab's clock beside the one on the wall. */
+  /** The mapping from the lab's clock to the wall clock. */
   clock: readonly ClockPoint[]
 }
 
 /** The journal of the cluster. */
 const EVENTS_FILE = 'events.jsonl'
-/** When a node had caught up, and a fault was healed, is known later. */
+/** These elements are updated later, when a node has caught up or a fault is healed. */
 const CHANGING: ReadonlySet<Kind> = new Set(['starts', 'faults'])
 
-/** How a line begins that is a piece of a list. */
+/** The start of a line that holds a chunk of a list. */
 const PIECE = '{"piece":'
 
 /** How many elements of each kind there are. */
@@ -70,11 +70,10 @@ export function countsOfKinds(evidence: EvidenceSet): Record<Kind, number> {
 }
 
 /**
- * One JSON line an element, `{kind: element}`, compressed: answers of nodes repeat themselves. Long lists of a copy are
- * written in pieces: `{piece: [...]}` is a line of its own, and `{pieces: [0, 4]}` stands where the list would, so that
- * what several copies share is there once. `{kind: element, at: 3}` takes the place of an element that has changed.
- *
- * It is written while it is collected, so that a run that is cut off leaves what it had seen.
+ * Writes one JSON line per element, `{kind: element}`, compressed. Long lists of a disk copy are written in chunks:
+ * `{piece: [...]}` is a line of its own, and `{pieces: [0, 4]}` replaces the list, so that copies share them. `{kind:
+ * element, at: 3}` replaces an element that has changed.
+ * The file is written during the run, so that an interrupted run keeps its evidence.
  */
 export class EvidenceWriter {
   readonly #dir: string
@@ -82,7 +81,7 @@ export class EvidenceWriter {
   readonly #pieces = new Map<Piece<unknown>, number>()
   readonly #written = {...countsOfKinds(emptyEvidence()), judged: 0, clock: 0}
   #failed: unknown
-  /** As they were written. */
+  /** The JSON that was last written for each of them. */
   readonly #changing = new Map<object, string>()
 
   constructor(dir: string, stored: StoredEvidence) {
@@ -92,7 +91,7 @@ export class EvidenceWriter {
     writeFileSync(join(dir, EVENTS_FILE), '', {mode: 0o600})
   }
 
-  /** Writes what has come since the last time. When that failed once it does so again: something is missing then. */
+  /** Writes the new elements. After one failure every later call throws, because the file is incomplete. */
   add(): void {
     if (this.#failed !== undefined) throw this.#failed
     const {events} = this.#stored.evidence
@@ -150,7 +149,7 @@ function* inJson(values: readonly unknown[]): Generator<string> {
   for (const value of values) yield JSON.stringify(value)
 }
 
-/** What of a copy may hold a long list: itself (`records`), and the sums of each log. */
+/** The parts of a copy that may hold a long list: itself (`records`), and the checksums of each log. */
 function holdersIn(disk: DiskReading): object[] {
   return [disk, ...disk.groups.flatMap(g => g.sums ?? [])]
 }
@@ -180,8 +179,8 @@ function fromPieces(disk: DiskReading, pieces: ReadonlyArray<Piece<unknown>> | u
 }
 
 /**
- * Undefined when the run left none: it was cut off, or is of an earlier version. Throws on bytes that are none of ours.
- * Without `lists` copies are told of without their client records and sums, which are most of a long run's evidence.
+ * Undefined if the run left none: it was killed, or is from an earlier version. Throws on an invalid file. Without
+ * `lists`, copies omit their client records and checksums, which are most of a long run's evidence.
  */
 export function readEvidence(dir: string, o: {history?: boolean; lists?: boolean} = {}): StoredEvidence | undefined {
   const {history = true, lists = true} = o
@@ -195,7 +194,7 @@ export function readEvidence(dir: string, o: {history?: boolean; lists?: boolean
     if (line === '' || (!lists && line.startsWith(PIECE))) continue
     const value = JSON.parse(line) as Record<string, unknown>
     if (value.evidence === 1) {
-      // Earlier versions told the one on the wall at 0 of the lab's clock.
+      // Earlier versions stored only the wall-clock time at 0 on the lab's clock.
       if (value.wallAtZeroMs !== undefined) clock.push([0, Number(value.wallAtZeroMs)])
     } else if (value.clock) clock.push(value.clock as ClockPoint)
     else if (value.judged) stored.judged.push(upgraded(value.judged as Judged))
@@ -254,7 +253,7 @@ export function asJudged({evidence}: StoredEvidence, judged: Judged): Evidence {
 
 const OF_THE_ANSWER = ['endedAtMs', 'records', 'highWatermark', 'error', 'lastStable', 'next', 'logStart'] as const
 
-/** What was known of the history at that time: later operations are not there yet, later answers are still open. */
+/** The history as it was at that time: later operations are absent, and those that completed later are still open. */
 function historyAt(history: readonly Operation[], atMs: number): Operation[] {
   if (history.every(o => (o.endedAtMs ?? o.invokedAtMs) <= atMs)) return history as Operation[]
   return history
@@ -263,7 +262,7 @@ function historyAt(history: readonly Operation[], atMs: number): Operation[] {
       if ((o.endedAtMs ?? 0) <= atMs) return o
       const open: Operation = {...o, result: 'open'}
       for (const field of OF_THE_ANSWER) delete open[field]
-      // The offset of a commit or a deletion is what it asks for, not what it was told.
+      // The offset of a commit or a deletion is part of its request, not of its response.
       if (o.do !== 'commit' && o.do !== 'delete') delete open.offset
       return open
     })

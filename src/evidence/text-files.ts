@@ -2,13 +2,10 @@ import {closeSync, openSync, readSync, writeSync} from 'node:fs'
 import {StringDecoder} from 'node:string_decoder'
 
 const CHUNK_BYTES = 1 << 20
-/** No line of ours is longer: a fetch brings a few megabytes. */
+/** The longest line that chronik writes is a fetch response of a few megabytes. */
 const LINE_CHARS_MAX = 64 << 20
 
-/**
- * The lines of a text that comes in pieces. A last line without its end was being written when its writer died: it does
- * not count.
- */
+/** The lines of a text that arrives in chunks. An unterminated last line is dropped: its writer crashed. */
 export function* linesIn(pieces: Iterable<Uint8Array>, path: string): Generator<string> {
   const text = new StringDecoder('utf8')
   let rest = ''
@@ -20,7 +17,7 @@ export function* linesIn(pieces: Iterable<Uint8Array>, path: string): Generator<
   }
 }
 
-/** A text a piece at a time, each of whole lines; the last one may end without an end of line. */
+/** Yields chunks of whole lines. The last one may lack a line terminator. */
 export function* wholeLines(pieces: Iterable<Uint8Array>): Generator<string> {
   const text = new StringDecoder('utf8')
   let rest = ''
@@ -34,7 +31,7 @@ export function* wholeLines(pieces: Iterable<Uint8Array>): Generator<string> {
   if (rest !== '') yield rest
 }
 
-/** A file a piece at a time; a piece is good until the next one. */
+/** Yields the chunks of a file. Each is valid until the next one is read. */
 export function* piecesOf(path: string): Generator<Uint8Array> {
   const fd = openSync(path, 'r')
   try {
@@ -49,7 +46,7 @@ export function* piecesOf(path: string): Generator<Uint8Array> {
   }
 }
 
-/** Writes lines to the end of a file, some of them at a time. `pack` makes the bytes of them. */
+/** Appends lines to a file in batches. `encode` converts a batch to bytes. */
 export function addLines(path: string, lines: Iterable<string>, pack: (text: string) => Uint8Array = plain): void {
   const fd = openSync(path, 'a', 0o600)
   const write = (text: string): void => {
