@@ -3,7 +3,7 @@ import type {EvidenceSource} from '../judge/check.ts'
 import {CHECKS} from '../judge/checks/index.ts'
 import type {Verdict} from '../judge/verdict.ts'
 
-/** What the result of a run rests on. */
+/** The evidence on which a run's result is based. */
 export interface Basis {
   /** The kinds of evidence on which a check passed or failed. */
   evidence: EvidenceSource[]

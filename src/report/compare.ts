@@ -2,18 +2,16 @@ import {describeSize} from '../contracts/layout.ts'
 import {type Report, verdictsOf} from './report.ts'
 
 export interface Comparison {
-  /** Of both, in the order of the first. */
+  /** The timings of both runs, in the order of the first. */
   times: Array<{name: string; a?: number; b?: number}>
   load: Array<{name: string; a?: number; b?: number}>
   /** Checks that ended differently, or that only one of them made. */
   checks: Array<{check: string; title: string; step: string; a?: string; b?: string; seenA?: string; seenB?: string}>
-  /** What differs in how they were run: figures beside each other mean little then. */
+  /** Differences in how they were run, which make their figures hard to compare. */
   unlike: string[]
 }
 
-/**
- * Two runs beside each other. Checks are matched by step title and id, not by number: a step may have been left out.
- */
+/** Compares two runs. Checks are matched by step title and id, not by number, because a step may have been skipped. */
 export function compare(a: Report, b: Report): Comparison {
   const load = ['sent', 'acknowledged', 'failed', 'undecided', 'readBack', 'rate'] as const
   return {
@@ -59,7 +57,7 @@ function keyed(report: Report) {
     for (const v of step.checks) {
       // Built-in checks are identified by id, because their titles can change between releases.
       const key = `${step.title}\0${v.check}\0${v.check === 'E' || v.check === 'H' ? v.title : ''}`
-      // A check that is made twice in a step: the last word counts.
+      // If a check runs twice in a step, the last verdict counts.
       found.set(key, {check: v.check, title: v.title, step: step.title, result: v.result, seen: v.seen || v.because})
     }
   return found

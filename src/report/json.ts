@@ -7,7 +7,7 @@ import {junitReport} from './junit.ts'
 import {markdownReport, markdownSummary} from './markdown.ts'
 import type {Report, SummaryReport} from './report.ts'
 
-/** `report.json` is written first, whole or not at all; every other report is made from it. */
+/** `report.json` is written first, atomically. Every other report is made from it. */
 export function writeReports(dir: string, report: Report): void {
   put(dir, 'report.json', `${JSON.stringify(report, null, 2)}\n`)
   put(dir, 'report.xml', junitReport(report))
@@ -29,7 +29,7 @@ export function writeSummary(dir: string, summary: SummaryReport): void {
   )
 }
 
-/** A page that cannot be made takes no verdict with it: it says so itself. */
+/** If the page cannot be rendered, it shows the error, and the other reports are still written. */
 function pageOr(make: () => string): string {
   try {
     return make()

@@ -2,7 +2,7 @@ import {recordCountsLine} from '../judge/record-counts.ts'
 import type {Report} from './report.ts'
 import type {NumberedVerdict} from './results.ts'
 
-/** `report.xml`: a step is a test suite, a check a test case. What could not be seen is an error, never a pass. */
+/** `report.xml`: a step is a test suite, and a check is a test case. An unknown result is an error, never a pass. */
 export function junitReport(report: Report): string {
   const {counts} = report
   const total = counts.passed + counts.failed + counts.unknown + counts.notApplicable

@@ -101,7 +101,7 @@ export function markdownReport(report: Report): string {
     out.push(codeBlock(Object.entries(cluster.settings).map(pair => pair.join('='))), '', '</details>', '')
   }
   out.push('<details><summary>All checks</summary>', '', '| | check | | seen |', '|---|---|---|---|')
-  // What a lab compares itself has no check of chronik's behind it.
+  // A lab's own assertion has no check id.
   const idOf = ({check}: {check: string}): string => (check === 'E' || check === 'H' ? '' : `${text(check)}: `)
   for (const v of verdictsOf(report))
     out.push(`| ${IN_TABLE[outcomeOf(v)]} | ${v.number} | ${idOf(v)}${text(v.title)} | ${text(v.seen || v.because)} |`)

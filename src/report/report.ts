@@ -7,8 +7,8 @@ import type {RunRequest} from './request.ts'
 import type {BeforeAfter, ClusterReport, LoadReport, NumberedVerdict, StepReport} from './results.ts'
 
 /**
- * `report.json`: all that a run has to say. docs/report.md describes it; every other report is made from it and the run
- * folder.
+ * `report.json`: the complete result of a run. docs/report.md describes it; every other report is made from it and the
+ * run folder.
  */
 export interface Report {
   schema: 1
@@ -38,16 +38,16 @@ export interface Report {
   seed: string
   /** The planted bug, where one was asked for: known to the report only, never to the checks. */
   plant?: string
-  /** Every kill was a power loss: a part of what was not synced went too. */
+  /** Every kill was a power loss. */
   powerLoss?: true
-  /** `withheldMs`: for how long processes of the run had to wait for a CPU; limits do not count that time. */
+  /** `withheldMs`: how long the run's processes waited for a CPU. Limits exclude that time. */
   machine: {platform: string; arch: string; node: string; cpus: number; withheldMs?: number}
   steps: StepReport[]
   table: BeforeAfter[]
   /** Milliseconds by name: electionMs, writesStoodMs, rejoinMs, restartMs, upMs. */
   times: Record<string, number>
   load?: LoadReport
-  /** What is wrong with the broker and changes no verdict, a sentence each: answers that are malformed. */
+  /** Observations that change no verdict, such as malformed responses; one sentence each. */
   findings?: string[]
   /** Why the run ended before the lab did. */
   error?: {code: string; message: string; exitCode: number; next?: string}
@@ -55,11 +55,13 @@ export interface Report {
   request?: RunRequest
   /** The command that repeats it. */
   again: string
-  /** Processes of the scratch cluster that were ended at the end; absent when nobody was left to count them. */
+  /**
+   * The number of the temporary cluster's processes that were stopped at the end; absent if the suite host had exited.
+   */
   stopped?: number
 }
 
-/** The same suites on several engines: a name and a word for each of the columns. */
+/** One suite on several engines: a label and a value for each column. */
 export interface SideBySide {
   columns: string[]
   rows: string[][]
@@ -98,7 +100,10 @@ export function countsOf(verdicts: readonly NumberedVerdict[]): Report['counts']
   return {passed: of('pass'), failed: of('fail'), unknown: of('unknown'), notApplicable: of('not applicable')}
 }
 
-/** A failed check is 1 and nothing else ever is; then what kept the run from its end; then the worst verdict. */
+/**
+ * Exit code 1 means a failed check and nothing else. After that comes an error that ended the run, then the worst
+ * verdict.
+ */
 export function exitCodeOf(o: {
   verdicts: readonly NumberedVerdict[]
   interrupted: boolean

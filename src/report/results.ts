@@ -16,7 +16,7 @@ export interface StepReport {
   /** When it began: milliseconds of the lab's clock, as in history.jsonl. */
   atMs?: number
   tookMs: number
-  /** Words behind the line: `election 158 ms, writes blocked 190 ms`. */
+  /** Shown after the step's result: `election 158 ms, writes blocked 190 ms`. */
   note: string
   checks: NumberedVerdict[]
   loss?: DataLoss
@@ -35,9 +35,9 @@ export interface BeforeAfter {
 
 export interface LoadReport {
   topic: string
-  /** Writes a second that were asked for. */
+  /** The requested writes per second. */
   rate: number
-  /** Writes a second that were sent, from the first to the last of them. */
+  /** The writes per second that were sent, from the first to the last. */
   sentPerSecond?: number
   sent: number
   acknowledged: number
@@ -60,9 +60,9 @@ export interface ClusterReport {
   warnings?: string[]
   /** What became of the user's settings. */
   notes?: string[]
-  /** The program that was on trial: as it was typed, and how often it ran. */
+  /** The service under test: its command, and its number of instances. */
   program?: {command: string; instances: number; inputs?: string[]; outputs?: string[]}
-  /** No cluster at all: directories of a run made elsewhere were judged. */
+  /** For `verify from`: the directories that were checked instead of a cluster. */
   directories?: {before: string; after: string}
 }
 

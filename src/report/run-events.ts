@@ -3,7 +3,7 @@ import type {RecordCounts} from '../judge/record-counts.ts'
 import type {DataLoss} from '../judge/verdict.ts'
 import type {BeforeAfter, ClusterReport, LoadReport, NumberedVerdict, StepReport} from './results.ts'
 
-/** What the suite host says, one JSON line each, on file descriptor 3. */
+/** The events of the suite host: one JSON line each, on file descriptor 3. */
 export type HostLine =
   | {say: 'lab'; name: string; phase?: number; proves: string; steps?: number; withinMs?: number}
   | {say: 'cluster'; cluster: ClusterReport}
@@ -31,7 +31,7 @@ export type HostLine =
       interrupted: boolean
       /** Processes of the scratch cluster that were ended. */
       stopped: number
-      /** A named cluster that could not be healed from here: its supervisor does it. */
+      /** An existing cluster that the suite host could not heal. Its supervisor does that. */
       notGivenBack?: true
       /** Why the run ended before the lab did. */
       error?: {code: string; message: string; exitCode: number; next?: string}

@@ -7,7 +7,7 @@ import {seconds, TIME_WORDS} from './text.ts'
 
 const NOT_MEASURED = '-'
 
-/** One suite on several engines: verdicts, times and what lay on the disks, a column an engine. */
+/** One suite on several engines: verdicts, timings and disk states, with a column for each engine. */
 export function sideBySide(reports: readonly Report[]): SideBySide {
   const rows: SideBySide['rows'] = []
   const row = (name: string, of: (r: Report) => string): void => {

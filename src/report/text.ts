@@ -5,27 +5,27 @@ import type {ClusterReport, NumberedVerdict} from './results.ts'
 
 export const WORD = {pass: 'PASS', fail: 'FAIL', lost: 'LOST', unknown: '????', 'not applicable': 'n/a'} as const
 
-/** How a run ended, as people are shown it. */
+/** The outcome of a run, as it is displayed. */
 export function runOutcome(report: Report): Outcome | 'interrupted' {
   return report.interrupted ? 'interrupted' : outcomeOf(report)
 }
 
-/** `RUN/` in a command stands for the run folder: filled in by whoever prints it. */
+/** Replaces `RUN/` in a command with the run folder. */
 export function atRun(text: string, runPath: string): string {
   return text.replaceAll('RUN/', `${runPath}/`)
 }
 
-/** In a page that lies in the run folder: places are those of the folder itself. */
+/** For a page in the run folder, where paths are relative to that folder. */
 export function seeCommandOf(text: string): string {
   return atRun(text, '.')
 }
 
-/** The failing ones first, then permitted losses, then those that could not be seen, in the order of the run. */
+/** Failures first, then permitted losses, then unknown results; each in the order of the run. */
 export function notPassed(verdicts: readonly NumberedVerdict[]): NumberedVerdict[] {
   return ['fail', 'lost', 'unknown'].flatMap(outcome => verdicts.filter(v => outcomeOf(v) === outcome))
 }
 
-/** What the times of a report are called. */
+/** The labels of a report's timings. */
 export const TIME_WORDS: Readonly<Record<string, string>> = {
   upMs: 'cluster up',
   electionMs: 'election',
@@ -51,7 +51,7 @@ export function resultLine({counts, loss}: Pick<Report, 'counts' | 'loss'>): str
 
 const TEXT_MAX = 300
 
-/** Foreign text: on one line, and no longer than a line should be. */
+/** Puts external text on one line, and truncates it. */
 export function cut(text: string, most = TEXT_MAX): string {
   const line = oneLine(text.length > most ? text.slice(0, most) : text)
   return text.length > most ? `${line}… (${text.length.toLocaleString('en')} characters)` : line
@@ -64,7 +64,7 @@ export function machineWords({machine, tookMs}: Pick<Report, 'machine' | 'tookMs
   return `Node.js ${machine.node}, ${machine.platform} ${machine.arch}, ${machine.cpus} CPUs${busy}`
 }
 
-/** What was looked at: a scratch cluster, one that was named, or directories. */
+/** What was tested: a temporary cluster, an existing one, or directories. */
 export function whereWords(cluster: ClusterReport): string {
   if (cluster.directories) return 'copied data directories'
   return cluster.scratch ? 'a temporary cluster' : `cluster ${cluster.name}`
@@ -76,7 +76,7 @@ interface StateSaid {
   commit?: number
 }
 
-/** Whether both say the same of all that both say anything of; undefined when one says nothing. */
+/** Whether both agree on every field that both have; undefined if one is empty. */
 export function sameState(before: StateSaid | undefined, after: StateSaid | undefined): boolean | undefined {
   if (!before || !after) return undefined
   return (['term', 'vote', 'commit'] as const).every(

@@ -15,14 +15,14 @@ import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from './re
 import {topicsOfService} from './service-name.ts'
 import {atRun, engineWords, resultLine, sameState, seconds, whereWords} from './text.ts'
 
-/** Letters of what was found, in the line of a check after the first that failed. */
+/** The characters of detail that are shown for each failure after the first. */
 const SHORT = 100
 
 const INDENT = '      '
 
 export type Tone = 'good' | 'bad' | 'warn' | 'dim' | 'strong'
 
-/** How a run looks on a terminal. Pure: the same lines come live and from `report show`. */
+/** Options for rendering a run on a terminal. Rendering is pure, so `report show` prints the same lines as the run. */
 export interface Look {
   paint(text: string, tone: Tone): string
   /** The run folder as it is typed. */
@@ -159,7 +159,7 @@ function spelled(command: string, {spell}: Pick<Look, 'spell'>): string {
 
 function foundWords({because, check, expected, result, seen}: NumberedVerdict): string {
   if (result === 'unknown') return `${seen}: ${because}`
-  // What a lab compares itself is described nowhere else.
+  // A lab's own assertion has no description elsewhere.
   return check === 'E' && result === 'fail' && expected !== '' ? `${seen}, expected ${expected}` : seen || because
 }
 
@@ -183,7 +183,7 @@ function verdictLine(v: NumberedVerdict, look: Look, isShort: boolean): string[]
   return [...headed(v, title, look), ...hanging(' '.repeat(indent), found, look.columns)]
 }
 
-/** Ends behind a whole word; the report has the rest. */
+/** Cuts at a word boundary. The report has the full text. */
 function shortened(text: string): string {
   if (text.length <= SHORT) return oneLine(text)
   return `${oneLine(text.slice(0, text.lastIndexOf(' ', SHORT)).slice(0, SHORT))} …`
@@ -199,7 +199,7 @@ function indentOf(v: NumberedVerdict): number {
 }
 
 function titleAndNodes(v: NumberedVerdict): string {
-  // What has no node to name says how much there was of it.
+  // Without nodes to name, show the count.
   if (v.check === 'E' && v.lines.length > 0) return `${oneLine(v.title).padEnd(44)} ${oneLine(v.seen)}`
   return `${oneLine(v.title)}${v.nodes.length > 0 ? `   ${v.nodes.map(n => `n${n}`).join(' ')}` : ''}`
 }

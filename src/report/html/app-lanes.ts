@@ -8,7 +8,7 @@ const APP_FILE = 'app.json'
 const POINTS_MAX = 4_000
 const BINS = 240
 
-/** What a program on trial did, for the timeline; nothing where there was none. */
+/** The timeline lanes of a service under test; empty without one. */
 export function appLanes(
   dir: string,
   time: (ms: number) => number,
@@ -27,7 +27,7 @@ export function appLanes(
 
 type Bar = NonNullable<TimelineData['instances']>[number]['bars'][number]
 
-/** From one assignment of partitions to the next, within each life; its pauses, and its end if nobody asked for it. */
+/** A bar for each partition assignment of each incarnation, for its pauses, and for an unrequested exit. */
 function barsOf(number: number, seen: AppEvidence, time: (ms: number) => number, toMs: number): Bar[] {
   return seen.lives
     .filter(l => l.instance === number)
@@ -52,7 +52,7 @@ function barsOf(number: number, seen: AppEvidence, time: (ms: number) => number,
     })
 }
 
-/** What was done to the program or its network; faults of brokers are told by the cluster. */
+/** Faults of the service or its network. Broker faults come from the cluster's journal. */
 function faultsOf({faults}: AppEvidence, time: (ms: number) => number, toMs: number): TimelineData['faults'] {
   return faults.flatMap((fault, i) => {
     if (fault.isEnd || fault.onBroker) return []
@@ -62,7 +62,7 @@ function faultsOf({faults}: AppEvidence, time: (ms: number) => number, toMs: num
   })
 }
 
-/** Outputs a second, and how long each input was on its way. */
+/** Outputs per second, and the latency of each input. */
 function flowOf(
   seen: AppEvidence,
   time: (ms: number) => number,

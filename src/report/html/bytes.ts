@@ -8,17 +8,17 @@ import {nodeFiles} from '../../io/node/read-only-files.ts'
 
 const HEX_BYTES_MAX = 256
 
-/** A place on a disk as the page shows it: its bytes, and what they say. */
+/** A location on disk as the page shows it: its bytes and their meaning. */
 export interface ShownBytes {
   fields: Array<[name: string, value: string]>
   hex: string[]
-  /** So many bytes more are not shown. */
+  /** The number of further bytes that are not shown. */
   left: number
 }
 
 /** Undefined when the run folder does not hold the file (any more), or what is there cannot be read. */
 export function bytesAt(dir: string, file: string, at: number): ShownBytes | undefined {
-  // Names come from report.json: nothing above the run folder is ever opened.
+  // Names come from report.json, so paths outside the run folder are rejected.
   if (file.split('/').includes('..') || file.startsWith('/')) return undefined
   try {
     const path = join(dir, file)

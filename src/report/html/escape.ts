@@ -14,7 +14,7 @@ export function island(value: unknown): string {
   return JSON.stringify(value).replace(/[<>&\u2028\u2029]/g, c => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`)
 }
 
-/** For the content security policy: what may run is what has this hash. */
+/** The hash by which the content security policy allows a script or style. */
 export function cspHash(source: string): string {
   return `'sha256-${createHash('sha256').update(source).digest('base64')}'`
 }

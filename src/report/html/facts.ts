@@ -7,17 +7,14 @@ import type {NumberedVerdict, StepReport} from '../results.ts'
 import {cut} from '../text.ts'
 import {type LogLine, logsOf, runTime} from './timeline.ts'
 
-/** Something that was done or seen, in words. `at` is milliseconds after the run began. */
+/** An action or observation. `at` is milliseconds since the start of the run. */
 export interface Done {
   at: number
   kind: string
   text: string
 }
 
-/**
- * What the page says beside the report itself, read once from the run folder. Missing evidence is missing words, never
- * an error.
- */
+/** Details that the page reads from the run folder. Missing evidence is omitted, and is never an error. */
 export class PageFacts {
   readonly dir: string
   readonly stored: StoredEvidence | undefined

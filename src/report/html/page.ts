@@ -133,7 +133,7 @@ function recordsOf({records}: Report): string {
   return `\n<p><strong>Records:</strong> ${text(recordCountsLine(records))}</p>${examples && `<ul>${examples}</ul>`}`
 }
 
-/** The cause where the check knows it, else what was seen. */
+/** The cause if the check found one, otherwise what was observed. */
 function firstWords(v: NumberedVerdict): string {
   const words = v.lines.find(l => l.label === 'cause')?.text ?? v.seen
   return words.length > 200 ? `${words.slice(0, 200)}…` : words

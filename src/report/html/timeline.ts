@@ -21,7 +21,7 @@ export interface LogLine {
   text: string
 }
 
-/** What happened when, from report and run folder. Parts whose evidence is missing stay empty. */
+/** Builds the timeline from the report and the run folder. Parts whose evidence is missing stay empty. */
 export function timelineOf(report: Report, dir: string, stored: StoredEvidence | undefined): TimelineData {
   const startWallMs = Date.parse(report.startedAt)
   const at = runTime(stored, startWallMs)
@@ -83,7 +83,7 @@ function nodesOf(report: Report, evidence: EvidenceSet | undefined): number[] {
   return [...known].sort((a, b) => a - b)
 }
 
-/** What one node was: its own words, cut at the ends of its lives. */
+/** The roles that a node reported, cut off at the end of each incarnation. */
 function rolesOf(
   node: number,
   e: EvidenceSet,
@@ -92,7 +92,7 @@ function rolesOf(
   const points: Array<{at: number; role: string; term?: number}> = []
   for (const c of e.changes)
     if (c.node === node && isMetadata(c.group)) points.push({at: c.wallMs - o.startWallMs, role: c.role, term: c.term})
-  // What was asked when the lab began to look: the first word of each life.
+  // The initial role of each incarnation, from its first response.
   for (const r of e.readings) {
     const group = r.live?.groups.find(g => isMetadata(g.group))
     if (r.node === node && group) points.push({at: o.time(r.monotonicMs), role: group.role, term: group.term})
@@ -114,7 +114,7 @@ function rolesOf(
   let dead = false
   for (const p of points) {
     const last = found[found.length - 1]
-    // Words of a node that is dead already arrived late.
+    // Ignore reports that arrived after the node's exit.
     if (dead && p.role !== 'starting') continue
     dead = p.role === 'down'
     if (last && last.role === p.role && last.term === p.term) continue
@@ -154,7 +154,7 @@ function resumed(e: EvidenceSet, nodes: readonly number[], atMs: number, time: R
 
 const PERSISTED = /Persisted HardState: term=(\d+), vote=(\d+), commit=(\d+)/
 
-/** As the nodes printed them; where no log was kept, as they told them: each new term or vote is a write. */
+/** From the nodes' logs. If no log was kept, from their reports: each new term or vote is a write. */
 function hardStatesOf(
   nodes: readonly number[],
   logs: ReadonlyMap<number, LogLine[]>,
@@ -227,7 +227,7 @@ function operationsOf(
   }
 }
 
-/** Of many, the slowest of each of so many stretches, and others evenly. */
+/** A sample of the sends: the slowest of each interval, and others at even distances. */
 function slowest(ok: readonly Operation[], most: number): Operation[] {
   if (ok.length <= most) return [...ok]
   const stretch = Math.ceil((2 * ok.length) / most)
@@ -256,9 +256,7 @@ function marksOf(report: Report, stored: StoredEvidence | undefined, time: RunTi
   )
 }
 
-/**
- * The lines of `nodes/nN.log`, with the time that stands in front of each; lines without one belong to the one before.
- */
+/** The lines of `nodes/nN.log` with their timestamps. A line without one continues the previous line. */
 export function logsOf(dir: string, startWallMs: number): Map<number, LogLine[]> {
   const logs = new Map<number, LogLine[]>()
   const folder = join(dir, 'nodes')

@@ -141,10 +141,7 @@ function told(v: NumberedVerdict): string {
     .join(' · ')}</p>`
 }
 
-/**
- * What the nodes that the verdict names printed when they came back in this step; else the last they printed before it
- * was judged.
- */
+/** The output of the verdict's nodes at their restart in this step, or else their last output before the check. */
 function logLines(v: NumberedVerdict, step: StepReport, facts: PageFacts): string {
   const until = facts.judgedAt(v, step)
   return [...new Set(v.nodes)]

@@ -19,7 +19,7 @@ const ROLE_WORDS: Record<string, string> = {
   starting: 'starting',
 }
 
-/** The lanes and plots over one axis of time, and what moves it. */
+/** The lanes and plots on one time axis, with zoom and pan. */
 export class Chart {
   readonly element: HTMLElement
   readonly #data: TimelineData
@@ -69,7 +69,7 @@ export class Chart {
     this.#onView(this.#from, this.#to)
   }
 
-  /** To the step in which a check was judged. */
+  /** Scrolls to the step of a check. */
   goTo(number: string): void {
     const mark = this.#data.marks.find(m => m.number === number)
     if (!mark) return
@@ -158,7 +158,7 @@ export class Chart {
     })
   }
 
-  /** What was at that moment, in words. */
+  /** Describes the state at that time. */
   #say(ms: number): void {
     const d = this.#data
     if (ms < d.fromMs || ms > d.toMs) return
@@ -217,7 +217,7 @@ export class Chart {
     return lines
   }
 
-  /** A bar with words in it, as far as they fit. */
+  /** A bar with a label, cut to fit. */
   #bar(
     y: number,
     height: number,
@@ -327,10 +327,7 @@ export class Chart {
     )
   }
 
-  /**
-   * Each send where it began, as high as it took (logarithmic, 0.1 ms up); crosses: never answered, or not known how it
-   * ended.
-   */
+  /** Plots each send at its start time and latency (logarithmic, from 0.1 ms). Crosses mark indeterminate sends. */
   #latency(into: SVGElement[], y: number): void {
     const {at, took, end} = this.#data.sends
     const most = Math.max(10, ...took)
@@ -359,7 +356,7 @@ export class Chart {
     ]
   }
 
-  /** Where faults began, over all lanes; and where checks that did not pass were judged. */
+  /** Marks the start of each fault across all lanes, and each check that did not pass. */
   #marks(top: number, bottom: number): SVGElement[] {
     const inView = (at: number): boolean => at >= this.#from && at <= this.#to
     const lines = this.#data.faults
@@ -391,7 +388,7 @@ function classOf(result: string): string {
   return result === 'pass' ? 'pass' : result === 'fail' ? 'fail' : result === 'unknown' ? 'unknown' : 'na'
 }
 
-/** With a program on trial, what it made of its inputs is drawn instead of writes. */
+/** For a service under test, its outputs are drawn instead of writes. */
 function legend(ofProgram: boolean): HTMLElement {
   const item = (name: string, words: string): HTMLElement =>
     html('li', {}, html('span', {class: `key ${name}`}), ` ${words}`)

@@ -10,7 +10,7 @@ interface Row {
   text: string
 }
 
-/** What lies in view, in words: the journal, HardState writes, log lines. */
+/** Lists the journal events, HardState writes and log lines of the visible period. */
 export class Listing {
   readonly element: HTMLElement
   readonly #rows: Row[]
