@@ -11,11 +11,11 @@ import {decompressedMembers, gzipMember} from '../evidence/gzip-members.ts'
 import {EVIDENCE_FILE} from '../evidence/stored-evidence.ts'
 import {piecesOf, wholeLines} from '../evidence/text-files.ts'
 
-/** Unpacked. A run of some seconds has one to some tens of megabytes. */
+/** The limit on the extracted size. A run of a few seconds has up to some tens of megabytes. */
 const BUNDLE_BYTES_MAX = 512 << 20
 const ENTRIES_MAX = 20_000
 
-/** What of a run folder goes into a bundle. Not suite-host.log: what a lab prints may be anything, secrets too. */
+/** The parts of a run folder that go into a bundle. Not suite-host.log, because a lab may print secrets. */
 const TAKEN = new Set([
   'report.json',
   'report.md',
@@ -29,7 +29,7 @@ const TAKEN = new Set([
   'nodes',
   'service',
 ])
-/** Texts by their place: a segment of a WAL is called .log too. */
+/** Text files are recognised by their path, because WAL segments also end in .log. */
 const TEXT = /^[^/]+\.(json|jsonl|md|xml|html)$|^nodes\/n\d+\.log$|^service\/|\.json$/
 
 class BundleError extends ChronikError {
@@ -38,9 +38,7 @@ class BundleError extends ChronikError {
   }
 }
 
-/**
- * Writes the run as one .tgz. Folders of users, as they stand in texts, become `~`. Gives its files and their bytes.
- */
+/** Writes the run as one .tgz, with home directories in texts replaced by `~`. Returns its file and byte counts. */
 export async function createBundle(
   runDir: string,
   id: string,
@@ -59,11 +57,10 @@ export async function createBundle(
   const written = pipeline(archive, createGzip(), createWriteStream(out, {mode: 0o600, flags: 'wx'}))
   try {
     for (const {path} of files) {
-      // An archive says how long a file is before it holds it: so what is written is made twice, and never held as a
-      // whole.
+      // A tar header needs the size first, so the content is generated twice instead of being held in memory.
       let size = 0
       for (const piece of withoutHomes(runDir, path)) size += piece.length
-      // The same times and owners whoever packs it: nothing of the machine is told.
+      // Fixed times and owners, which reveal nothing about the machine.
       const header = {name: `${id}/${path}`, size, mode: 0o600, mtime: new Date(0), uid: 0, gid: 0}
       await pipeline(Readable.from(withoutHomes(runDir, path)), archive.entry(header))
     }
@@ -84,7 +81,7 @@ function filesOf(runDir: string): Array<{path: string; bytes: number}> {
       if (folder === '' && !TAKEN.has(name)) continue
       const path = folder === '' ? name : `${folder}/${name}`
       const stat = lstatSync(join(runDir, path))
-      // Links and sockets are no evidence.
+      // Symbolic links and sockets are skipped.
       if (stat.isDirectory()) walk(path)
       else if (stat.isFile()) found.push({path, bytes: stat.size})
     }
@@ -93,16 +90,16 @@ function filesOf(runDir: string): Array<{path: string; bytes: number}> {
   return found
 }
 
-/** The bytes of a file as they go into a bundle, a piece at a time. */
+/** Yields the content of a file for the bundle, in chunks. */
 function* withoutHomes(runDir: string, path: string): Generator<Uint8Array> {
   const file = join(runDir, path)
   if (path === EVIDENCE_FILE) for (const text of wholeLines(decompressedMembers(file))) yield gzipMember(scrubbed(text))
   else if (TEXT.test(path)) for (const text of wholeLines(piecesOf(file))) yield Buffer.from(scrubbed(text))
-  // A piece is good until the next one is asked for; a stream may ask early.
+  // A chunk is valid only until the next one is read, and a stream may read ahead.
   else for (const piece of piecesOf(file)) yield Buffer.from(piece)
 }
 
-/** `/home/ada/x` becomes `~/x`: whose machine it was is nobody's business. */
+/** Replaces home directories: `/home/ada/x` becomes `~/x`. */
 export function scrubbed(text: string, home = homedir()): string {
   const own = home.length > 1 ? text.replaceAll(home, '~') : text
   return own.replace(
@@ -112,8 +109,8 @@ export function scrubbed(text: string, home = homedir()): string {
 }
 
 /**
- * Unpacks a bundle into `into`, which must not exist yet. Nothing but plain files below one folder, of names that a run
- * has, is taken; anything else, and nothing is.
+ * Extracts a bundle into `into`, which must not exist. It must hold only regular files with a run's names below one
+ * folder; otherwise nothing is extracted.
  */
 export async function extractBundle(bundle: string, into: string, bytesMax = BUNDLE_BYTES_MAX): Promise<{id: string}> {
   let id: string | undefined
@@ -145,7 +142,7 @@ export async function extractBundle(bundle: string, into: string, bytesMax = BUN
         throw new BundleError(`${bundle} contains ${oneLine(name)}, which is not part of a run`)
       const path = join(into, ...rest)
       mkdirSync(dirname(path), {recursive: true, mode: 0o700})
-      // `wx`: a name that comes twice, or something put there meanwhile, is refused and never followed.
+      // `wx` rejects a duplicate name or an existing file, and never follows a link.
       await pipeline(entry, createWriteStream(path, {mode: 0o600, flags: 'wx'}))
     }
     await read

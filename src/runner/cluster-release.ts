@@ -8,10 +8,7 @@ import {type ClusterPlace, connect} from '../supervisor/registry.ts'
 const WITHIN_MS = 90_000
 const LOOK_EVERY_MS = 200
 
-/**
- * What became of a cluster whose verification ended without giving it back: `whole` when its nodes run and no fault is
- * in force.
- */
+/** The state of a cluster whose run ended without releasing it: `whole` if its nodes run and no fault is active. */
 export interface GivenBack {
   whole: boolean
   words: string
@@ -19,7 +16,7 @@ export interface GivenBack {
   next?: string
 }
 
-/** Its supervisor undoes what was left: waits until that is over, and tells how it ended. */
+/** Waits until the cluster's supervisor has undone the run's faults, and returns the result. */
 export async function givenBack(place: ClusterPlace, who: Requester, withinMs = WITHIN_MS): Promise<GivenBack> {
   try {
     const client = await connect(place, who)

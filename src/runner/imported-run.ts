@@ -29,13 +29,10 @@ import {SUITES} from './suites.ts'
 /** Logs above this are not read into memory. */
 const LOG_BYTES_MAX = 512 << 20
 
-/** Of no log single records are asked for: there is no history to compare them with. */
+/** No records are collected, because there is no history to compare them with. */
 const NOTHING = (): number => Number.POSITIVE_INFINITY
 
-/**
- * A run that happened somewhere else: the nodes' directories from before and after it, and what they printed when they
- * were started again.
- */
+/** A run that chronik did not control: the nodes' directories before and after it, and their logs of the restart. */
 export interface ImportedRun {
   /** Folders that hold node1, node2, … (or n1, n2, …). */
   before: string
@@ -47,8 +44,8 @@ export interface ImportedRun {
 }
 
 /**
- * Judges those directories and logs with the checks of `recovery`, and writes the reports of a run. `began` is told the
- * run folder first; `tell` gets every line as it comes.
+ * Applies the checks of `recovery` to those directories and logs, and writes a run's reports. `began` receives the run
+ * folder first; `emit` receives every event.
  */
 export function checkImportedRun(
   o: ImportedRun,
@@ -78,7 +75,7 @@ export function checkImportedRun(
   }
 }
 
-/** Why nothing can be told from a log; undefined when it can be tried. */
+/** Why a log cannot be used; undefined if it can. */
 function unfitLog(log: Uint8Array): string | undefined {
   if (log[0] === 0x1f && log[1] === 0x8b) return 'it is compressed; decompress it first (gunzip)'
   const containers = containersIn(log)
@@ -169,7 +166,7 @@ class DirectoryRun {
     this.#book.disk(collectDisk({node, dataDir, runDir, copies, after, atMs: this.#book.now(), above: NOTHING, name}))
   }
 
-  /** The restart as this log tells of it; a log without a recovery leaves the node silent. */
+  /** Records the restart that this log shows. A log without a recovery adds no evidence. */
   #log(runDir: string, node: NodeId, path: string | undefined, read: RecordedEngine['readLog']): void {
     const file = join('nodes', `n${node}.log`)
     const told = path === undefined ? undefined : read(readFileSync(path), file)
@@ -261,7 +258,7 @@ function incarnationBefore(node: NodeId): string {
   return `n${node} before the copies`
 }
 
-/** Whose directories they are, by what lies in them. */
+/** Detects the engine from the contents of the directories. */
 function engineOf({disks}: EvidenceSet, folders: readonly string[]): RecordedEngine {
   return engineOfFiles({
     hasKafkaLayout: folders.some(dir => isKafkaNode(nodeFiles, dir)),

@@ -1,7 +1,7 @@
 import {UsageError} from '../base/errors.ts'
 import {programPath} from '../base/package-root.ts'
 
-/** A planted bug as the planted node program lists it: this side of the house knows none by itself. */
+/** A planted bug, as the planted node program lists it. The runner has no list of its own. */
 export interface PlantInfo {
   id: string
   name: string

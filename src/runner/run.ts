@@ -32,11 +32,11 @@ import {makeRunDir, pointLatest, prune, trim} from './runs.ts'
 const HEAP_MB = 1_024
 /** The evidence only grows, so collecting a small heap again and again would free little. */
 const HEAP_AT_START = ['--min-semi-space-size=8', '--initial-old-space-size=96']
-/** What a lab may print, and how many checks it may make: more is a lab that has run wild. */
+/** Limits on a lab's output and number of checks, against endless loops. */
 const PRINTED_BYTES_MAX = 64 << 20
 const CHECKS_MAX = 10_000
 const LOOK_EVERY_MS = 250
-/** How long a lab that is told to end may take for it. */
+/** The time that an interrupted lab gets to end. */
 const ENDING_MS = 10_000
 
 export interface RunningSuite {
@@ -45,7 +45,7 @@ export interface RunningSuite {
   readonly done: Promise<Report>
   /** Ends the lab early: heal, stop the scratch cluster, report what was judged so far. */
   interrupt(): void
-  /** Ends the suite host at once; its scratch cluster ends because nobody holds it any more. */
+  /** Kills the suite host. Its temporary cluster stops when the connection closes. */
   kill(): void
 }
 
@@ -54,7 +54,7 @@ export function drawSeed(): string {
   return randomBytes(3).toString('hex')
 }
 
-/** Runs one lab in a suite host and writes its reports. `tell` gets every line as it comes. */
+/** Runs one lab in a suite host and writes its reports. `emit` receives every event. */
 export function startSuite(run: ResolvedRun, emit: (line: HostLine) => void): RunningSuite {
   const startedWallMs = Date.now()
   const begun = performance.now()
@@ -149,7 +149,7 @@ export function startSuite(run: ResolvedRun, emit: (line: HostLine) => void): Ru
   }
 }
 
-/** Tests the advice for incidents that lost data, in runs whose folders lie in `dir`. */
+/** Tests the advice for incidents that lost data, in runs whose folders are in `dir`. */
 async function advise(
   run: ResolvedRun,
   {cluster, end, steps}: Heard,
@@ -173,7 +173,7 @@ async function advise(
   })
 }
 
-/** An interrupted run is no error; a cluster that it left with dead nodes is. */
+/** An interrupted run is not an error, but a cluster that it left with stopped nodes is. */
 function notBack(back: GivenBack | undefined): Report['error'] {
   return !back || back.whole ? undefined : {code: 'CHRONIK_NOT_GIVEN_BACK', message: '', exitCode: EXIT.labState}
 }
@@ -185,12 +185,12 @@ function withWords(error: Report['error'], back: GivenBack | undefined): Report[
 }
 
 /**
- * A process that somebody killed (or the system, for want of memory) gave no verdict; one that ended by itself is our
- * bug.
+ * A host that was killed by a user or for lack of memory gives no verdict. One that exited by itself is a bug in
+ * chronik.
  */
 function hostDied(how: string, log: string, foreign: boolean): NonNullable<Report['error']> {
   const signal = /^signal (\w+)$/.exec(how)?.[1]
-  // A built-in suite whose host ends is a bug of chronik; somebody's own lab may end its process as it likes.
+  // A user's lab may exit its process; a built-in suite must not.
   if (foreign && !signal)
     return {
       code: 'CHRONIK_HOST_DIED',
@@ -220,7 +220,7 @@ function runFolder(run: ResolvedRun, atWallMs: number): {dir: string; log: Child
   }
 }
 
-/** A disk that does not take the reports is the environment's fault, and the verdict was never given. */
+/** A failure to write the reports is an environment error, and the run has no verdict. */
 export function noRoom(dir: string, error: unknown): unknown {
   const found = error instanceof ChronikError ? error : environmentError(error, dir)
   if (found?.code !== 'CHRONIK_ENVIRONMENT') return error
@@ -233,7 +233,7 @@ export function noRoom(dir: string, error: unknown): unknown {
   )
 }
 
-/** What was said so far; a step that never ended counts as it stands. */
+/** Collects the host's events. A step that never ended keeps the verdicts that it has. */
 export class Heard {
   lab: Extract<HostLine, {say: 'lab'}> | undefined
   cluster: Extract<HostLine, {say: 'cluster'}> | undefined
@@ -243,7 +243,7 @@ export class Heard {
   #openedMs = 0
   #open: StepReport | undefined
 
-  /** The step that is not over. */
+  /** The step in progress. */
   get open(): StepReport | undefined {
     return this.#open && {...this.#open, tookMs: Math.round(performance.now() - this.#openedMs)}
   }
@@ -267,7 +267,7 @@ export class Heard {
   }
 }
 
-/** The report of a run, from what its suite host said. */
+/** Builds the report of a run from its host's events. */
 export function assemble(
   run: ResolvedRun,
   heard: Heard,
@@ -315,16 +315,13 @@ export function assemble(
   }
 }
 
-/** What judged: the version of chronik, and the machine it ran on. */
+/** The version of chronik, and the machine that it ran on. */
 export function machine(withheldMs?: number): Pick<Report, 'chronik' | 'machine'> {
   const {platform, arch, version} = process
   return {chronik: packageVersion(), machine: {platform, arch, node: version.slice(1), cpus: cpus().length, withheldMs}}
 }
 
-/**
- * A lab is code that somebody named, no more: of the environment it gets what programs need, nothing that may be a
- * secret.
- */
+/** A lab receives only the environment variables that programs need, and none that may be a secret. */
 const PASSED_ON = [
   'PATH',
   'HOME',
@@ -351,12 +348,12 @@ function hostEnv({cluster, engineOptions}: ResolvedRun): NodeJS.ProcessEnv {
   return Object.fromEntries(PASSED_ON.flatMap(name => (env[name] === undefined ? [] : [[name, env[name]]])))
 }
 
-/** What a lab flooded is cut: its beginning says enough. */
+/** Truncates excessive output of a lab, and keeps its beginning. */
 function cutLog(path: string): void {
   if ((statSync(path, {throwIfNoEntry: false})?.size ?? 0) > PRINTED_BYTES_MAX) truncateSync(path, 1 << 20)
 }
 
-/** One line of the suite host; undefined when it is none. */
+/** Parses one event of the suite host; undefined if the line is not one. */
 function hostLine(text: string): HostLine | undefined {
   try {
     const line = JSON.parse(text) as HostLine | null
@@ -366,7 +363,7 @@ function hostLine(text: string): HostLine | undefined {
   }
 }
 
-/** It ends by itself when nobody holds its standard input: it has a scratch cluster to give back. */
+/** The host exits by itself when its standard input closes, after it has released its cluster. */
 function startHost(log: ChildLog, env: NodeJS.ProcessEnv) {
   return execa(process.execPath, [`--max-old-space-size=${HEAP_MB}`, ...HEAP_AT_START, ...programArgs('suite-host')], {
     stdio: ['pipe', log, log, 'pipe'],
@@ -378,7 +375,7 @@ function startHost(log: ChildLog, env: NodeJS.ProcessEnv) {
   })
 }
 
-/** Hands on each line that it says; settles with how it ended. */
+/** Passes on each event, and resolves to the host's exit status. */
 async function ended(child: ReturnType<typeof startHost>, take: (text: string) => void): Promise<string> {
   const lines = createInterface({input: child.stdio[3]}).on('line', take)
   const [{exitCode, signal, originalMessage}] = await Promise.all([child, once(lines, 'close')])

@@ -24,7 +24,7 @@ export const SHARD_FILE = 'shard.json'
 /** What a run of `explore` did, as data and as a lab. */
 export const SCHEDULE_FILE = 'schedule.json'
 export const SCHEDULE_LAB = 'schedule.ts'
-/** A folder of ours has one of these, even if its run was killed. */
+/** Every run folder has one of these, even if its run was killed. */
 const MARKERS = ['report.json', 'plan.json', SHARD_FILE]
 
 /** Everything that a run may leave in its folder. */
@@ -48,7 +48,7 @@ const OURS = new Set([
   'runs',
 ])
 
-/** What a folder below RUNS is called. */
+/** The name of a folder below RUNS. */
 export const RUN_ID = /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ-[\w.-]{1,100}$/
 
 /** `2026-01-31T12-40-58Z`: a time as it stands in front of a run's name. */
@@ -77,7 +77,7 @@ export function makeRunDir(suite: string, o: {out?: string; atWallMs: number; ro
   }
 }
 
-/** `--out DIR` may be new, empty, or hold an earlier report of ours, which then goes. Nothing else is touched. */
+/** `--out DIR` may be new, empty, or hold an earlier chronik report, which is deleted. Nothing else is touched. */
 function emptyOut(dir: string): string {
   const names = existsSync(dir) ? readdirSync(dir) : []
   const foreign = names.filter(name => !OURS.has(name))
@@ -90,7 +90,7 @@ function emptyOut(dir: string): string {
   return dir
 }
 
-/** `latest` names the newest run. Put in place by a rename, so that it always names one. */
+/** Points `latest` at the newest run. The link is replaced by a rename, so that it always exists. */
 export function pointLatest(dir: string, root = runsRoot()): void {
   if (resolve(dir, '..') !== resolve(root)) return
   const temporary = join(root, `.latest-${process.pid}`)
@@ -111,7 +111,7 @@ export interface RunEntry {
   report?: Report
 }
 
-/** Runs by age, the newest first. Folders that are not ours are passed over. */
+/** Runs by age, newest first. Other folders are skipped. */
 export function listRuns(root = runsRoot()): RunEntry[] {
   if (!existsSync(root)) return []
   return readdirSync(root)
@@ -121,7 +121,7 @@ export function listRuns(root = runsRoot()): RunEntry[] {
     .map(id => ({id, dir: join(root, id), report: readReport(join(root, id))}))
 }
 
-/** Deletes one run. A folder that holds anything that is not ours stays as it is. */
+/** Deletes one run. A folder that holds any other file is left unchanged. */
 export function removeRun(dir: string, root = runsRoot()): void {
   const foreign = readdirSync(dir).find(name => !OURS.has(name))
   if (foreign !== undefined)
@@ -146,7 +146,7 @@ export function prune(root = runsRoot()): void {
   }
 }
 
-/** The run that is meant: `latest`, the beginning of an id, or a folder. */
+/** Resolves `latest`, an id prefix, or a folder. */
 export function findRun(word: string | undefined, root = runsRoot()): RunEntry {
   const runs = listRuns(root)
   if (word === undefined || word === 'latest') {
@@ -171,7 +171,7 @@ function latestName(root: string): string | undefined {
   }
 }
 
-/** A report may come from elsewhere, in a bundle that somebody has changed. */
+/** A report may come from a bundle that was modified. */
 function isStep(step: Partial<StepReport> | null): boolean {
   const isVerdict = (v: Partial<NumberedVerdict> | null): boolean =>
     [v?.number, v?.check, v?.title, v?.result, v?.seen, v?.because].every(word => typeof word === 'string') &&
@@ -182,14 +182,14 @@ function isStep(step: Partial<StepReport> | null): boolean {
 export function readReport(dir: string): Report | undefined {
   try {
     const value = JSON.parse(savedText(readFileSync(join(dir, 'report.json')))) as Report
-    // The sum of several runs has a report too, and no steps.
+    // The summary of several runs has a report too, but no steps.
     return value?.schema === 1 && Array.isArray(value.steps) && value.steps.every(isStep) ? value : undefined
   } catch {
     return undefined
   }
 }
 
-/** The sum of several runs, where a folder holds one. */
+/** The summary of several runs, if the folder holds one. */
 export function readSummary(dir: string): SummaryReport | undefined {
   try {
     const value = JSON.parse(readFileSync(join(dir, 'report.json'), 'utf8')) as SummaryReport

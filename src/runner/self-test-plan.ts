@@ -1,4 +1,4 @@
-/** A lab in which the verdicts are on trial: a suite's step, or a scenario of `labs/trials`, which is whole. */
+/** Where the checks are tested: one step of a suite, or a whole scenario of `labs/trials`. */
 export interface Place {
   lab: string
   /** Of a suite: the id of the step that holds the named check. */
@@ -6,20 +6,20 @@ export interface Place {
   powerLoss?: true
 }
 
-/** Where a planted bug is sought on real processes, and the checks of which one has to catch it there. */
+/** Where a planted bug is tested on real processes, and the checks of which one must catch it. */
 export interface SelfTestCase extends Place {
   plant: string
   checks: readonly string[]
 }
 
-/** One row a bug that real processes show within a few runs. */
+/** One row for each bug that real processes show within a few runs. */
 export const SELF_TEST_CASES: readonly SelfTestCase[] = [
-  // The vote that a new leader counted, beside what is on the voter's disk.
+  // Compares the vote that a new leader counted with the voter's disk.
   {plant: 'R01', lab: 'trials/votes', checks: ['D5', 'L1'], powerLoss: true},
   {plant: 'R04', lab: 'recovery', step: 'kill-all', checks: ['D8', 'L2']},
   {plant: 'R06', lab: 'trials/slow-followers', checks: ['D7', 'H1'], powerLoss: true},
-  // Answers wait until the leader has applied, and it applies what it has synced: no client is told too early (H1), but
-  // another node is.
+  // Responses wait until the leader has applied the entry, and it applies only what it has synced. So clients see no
+  // early commit (H1), but another node does.
   {plant: 'R07', lab: 'trials/slow-leader', checks: ['D7', 'H1'], powerLoss: true},
   {plant: 'R08', lab: 'trials/overwritten', checks: ['L6']},
   {plant: 'R14', lab: 'trials/deaf-leader', checks: ['L8', 'H10']},
@@ -65,10 +65,10 @@ export const SELF_TEST_CASES: readonly SelfTestCase[] = [
   {plant: 'K43', lab: 'trials/transactions', checks: ['H11']},
 ]
 
-/** Where each harmless change has to stay green: everybody dies, and everybody is looked at. */
+/** Where each harmless change must pass: all nodes are killed, and all are checked. */
 export const CONTROL: Place = {lab: 'recovery', step: 'kill-all'}
 
-/** Every place once: where a bug is sought, the broker without one has to stay green. */
+/** Each location once. Where a bug is tested, the broker without it must pass. */
 export function placesOf(rows: readonly Place[]): Place[] {
   const places = new Map<string, Place>()
   for (const {lab, step, powerLoss} of rows)

@@ -10,7 +10,7 @@ import {CONTROL, type Place, placesOf, SELF_TEST_CASES, type SelfTestCase} from 
 import {several} from './several.ts'
 import {findLab} from './suites.ts'
 
-/** A bug that needs luck gets so many runs. */
+/** The number of runs for a bug that depends on timing. */
 const TRIES = 8
 /** On less than a CPU, two clusters would spend most of it on their heartbeats. */
 const atOnce = (): number => (cpusAllowed() < 1 ? 1 : 2)
@@ -29,20 +29,22 @@ export interface ControlTried extends Place {
   name: string
   change: string
   result: Report['result']
-  /** What accused it: check and what was seen. */
+  /** The check that failed, and what it observed. */
   accused?: {check: string; seen: string}
 }
 
 export interface SelfTest {
   plants: PlantTried[]
   controls: ControlTried[]
-  /** Checks of which each is the first that is named for a bug, and that no bug made fail. */
+  /** Checks that are listed first for some bug, but that no bug made fail. */
   vacuous: string[]
-  /** Planted bugs for which there is no row: simulation alone puts them on trial. */
+  /** Planted bugs without a row, which only the simulator tests. */
   notSought: string[]
 }
 
-/** Puts the verdicts on trial: each bug has to be caught at a check named for it, no harmless change may be accused. */
+/**
+ * Tests the checks: each planted bug must be caught by a check that is listed for it, and no harmless change may fail.
+ */
 export async function selfTest(
   o: {
     who: Requester
@@ -66,7 +68,7 @@ export async function selfTest(
     )
     o.onRun(running)
     const report = await running.done
-    // Hundreds of failed runs would stay for ever.
+    // Failed runs are never pruned, and there would be hundreds.
     removeRun(running.dir)
     return report
   }
@@ -102,7 +104,7 @@ export async function selfTest(
     const {name, change, settings, lab, step, powerLoss} = control
     const what = settings ? {settings} : control.harmless ? {plant: name} : {}
     let report = await run(control, what)
-    // What could not be seen on a busy machine is looked at once more; what fails, fails.
+    // An unknown result, as on a busy machine, is retried once. A failure is not.
     if (report.result === 'unknown' && !o.stopped()) report = await run(control, what)
     const bad = checksOf(report).find(c => c.result === 'fail')
     emit(`${name}${control.harmless ? '' : ` (${lab})`}: ${bad ? `FALSE POSITIVE in ${bad.check}` : report.result}`)
@@ -129,7 +131,7 @@ export async function selfTest(
   }
 }
 
-/** A bug that escaped, a control that is not green, a check that nothing made fail. */
+/** True if a bug escaped, a control did not pass, or a check never failed. */
 export function selfTestFailed({plants, controls, vacuous}: SelfTest): boolean {
   return plants.some(p => !p.caught) || controls.some(c => c.result !== 'pass') || vacuous.length > 0
 }

@@ -1,6 +1,6 @@
 /**
- * Runs `tasks` in their order, `width` of them at a time; gives what came of those that were begun, in their order.
- * Once `stop` says so no more is begun, and those that run come to their end.
+ * Runs `tasks` in order, `width` at a time, and returns the results of those that were started. Once `stop` returns
+ * true, no more are started, and the running ones finish.
  */
 export async function several<T, R>(
   tasks: readonly T[],
@@ -16,7 +16,7 @@ export async function several<T, R>(
       results.push({number, result: await run(tasks[number], number)})
     }
   }
-  // All of them come to their end, also when one is broken.
+  // Wait for all of them, even if one throws.
   const lanes = await Promise.allSettled(Array.from({length: Math.min(width, tasks.length)}, lane))
   for (const outcome of lanes) if (outcome.status === 'rejected') throw outcome.reason
   return results.sort((a, b) => a.number - b.number).map(r => r.result)

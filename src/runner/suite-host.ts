@@ -54,13 +54,13 @@ import type {HostedRun} from './resolved-run.ts'
 import {lacksOfSettings, settingsInForce, settingsReport} from './settings-in-force.ts'
 import {type ClusterSize, scratchSize, tooFewNodes} from './suites.ts'
 
-/** Every time and every limit of a run is of this clock: what a busy machine withholds accuses nobody. */
+/** All times and limits of a run use this clock, which excludes the time spent waiting for a CPU. */
 const now = (): number => given.now()
 /** The time for comparing the replicas, in failover timeouts. It does not count against the lab's own limit. */
 const COMPARISON_FAILOVERS = 12
 const WITHHELD_TOLD_EVERY_MS = 1_000
 
-/** Runs one lab to its end and says everything on file descriptor 3. Never rejects. */
+/** Runs one lab to its end, and writes its events to file descriptor 3. Never rejects. */
 export async function runSuite(run: HostedRun, signal: AbortSignal): Promise<void> {
   given.watch()
   const times: Record<string, number> = {}
@@ -121,7 +121,7 @@ async function onCluster(
   const clients = await labClients(labCluster)
   labCluster.addLacks({...clients.unsupported, ...lacksOfSettings(inForce, rules), 'power-loss': whyNot})
   const {access, addressOf} = clients
-  /** Of a cluster of somebody's own, once it is held. */
+  /** Set for an existing cluster, once it is locked. */
   let made: MadeTopics | undefined
   const creates = (topic: string): void => made?.creates(topic)
   const addresses = (): Address[] => brokersOf(labCluster.snapshot()).map(n => n.kafka)
@@ -189,7 +189,7 @@ async function onCluster(
     judged: (title, judgement) => context.found(title, judgement),
     note: text => context.note(text),
   })
-  // The members that there are now: a lab may add and remove some.
+  // The current members. A lab may add and remove some.
   const about = (): About => ({
     nodes: labCluster.snapshot().nodes.map(n => n.id),
     controllers: snapshot.controllers,
@@ -237,14 +237,14 @@ async function onCluster(
     again: '',
     title: lab.about.name,
     failFast: run.failFast ?? false,
-    // On a cluster of somebody's own, what failed stays as it is, to be looked at.
+    // On an existing cluster, a failure is left in place for inspection.
     goesOn: lab.about.continueOnFailure === true && !run.cluster,
     limits: lab.about.continueOnFailure ? labCluster.waits : undefined,
     only: run.only,
     waits: labCluster.waits,
     replicas,
     say: line => {
-      // What a step was judged on is there when it is told.
+      // A step's evidence is on disk before the step is reported.
       if (line.say === 'stepDone') writer.write()
       say(line)
     },
@@ -325,7 +325,7 @@ async function onCluster(
   await app.end().catch(() => undefined)
   const result = worst(context.verdicts.map(v => v.result))
   const left = run.cluster
-    ? // What failed stays to be looked at, until the next verification of this cluster.
+    ? // After a failure the topics stay for inspection, until the next run on this cluster.
       await giveBack(client, result === 'fail' ? undefined : made)
     : {
         stopped: await leave(run, client, labCluster, {
@@ -427,19 +427,19 @@ async function cluster(run: HostedRun, lab: Lab, {powerLoss, signal}: {powerLoss
   )
 }
 
-/** For a scratch cluster to be gone with its folder; it goes on ending by itself after that. */
+/** The wait for a temporary cluster and its folder to be removed. The removal continues by itself after that. */
 const LEAVE_MS = 60_000
 
 const RUNNING: ReadonlySet<string> = new Set(['starting', 'up', 'paused', 'refused'])
 
 /**
- * A cluster of somebody's own: whole. One that cannot be healed from here is not released: its supervisor heals it
- * then, as when this process dies.
+ * Heals and releases an existing cluster. One that cannot be healed from here is not released: its supervisor then
+ * heals it, as it does when this process exits.
  */
 async function giveBack(client: SupervisorClient, made?: MadeTopics): Promise<{stopped: number; notGivenBack?: true}> {
   try {
     await client.act({do: 'heal', start: true})
-    // What stays now the next verification takes away.
+    // The next run deletes any topic that remains.
     await made?.remove().catch(() => undefined)
     await client.release()
     return {stopped: 0}
@@ -450,7 +450,7 @@ async function giveBack(client: SupervisorClient, made?: MadeTopics): Promise<{s
   }
 }
 
-/** Ends a scratch cluster, with its logs and data kept when they are wanted. */
+/** Stops a temporary cluster, and keeps its logs and data if they are wanted. */
 async function leave(
   run: HostedRun,
   client: SupervisorClient,
@@ -461,13 +461,13 @@ async function leave(
     const running = cluster.snapshot().nodes.filter(n => RUNNING.has(n.state)).length
     await keepLogs(run.runDir, cluster)
     if (o.keep) {
-      // Ended without warning: what lies there then is what a crash would have left.
+      // Killed, so that the files are what a crash would leave.
       await client.act({do: 'kill', who: {role: 'all'}}).catch(() => undefined)
       await keepLogs(run.runDir, cluster)
       try {
         cluster.nodeDisks.keep()
       } catch {
-        // A disk without room for them takes no verdict along.
+        // A full disk must not cost the verdict.
       }
     }
     await takeDown(client, 'kill', LEAVE_MS).catch(() => undefined)
@@ -478,7 +478,7 @@ async function leave(
   }
 }
 
-/** What the nodes printed: the reports show it. Of a passed run it goes again when they are written. */
+/** Copies the nodes' output for the reports. For a passed run it is deleted once they are written. */
 async function keepLogs(runDir: string, cluster: LabCluster): Promise<void> {
   mkdirSync(join(runDir, 'nodes'), {recursive: true, mode: 0o700})
   for (const node of cluster.snapshot().nodes)
@@ -499,7 +499,7 @@ function plan(run: HostedRun, cluster: LabCluster) {
   }
 }
 
-/** A built-in lab, or one of a user: code that runs because it was named. TypeScript is taken as it is. */
+/** Loads a built-in lab or a user's, which may be TypeScript. */
 async function loadLab(module: string): Promise<Lab> {
   showPlaces()
   const isNative = /\.mjs$/.test(module) && findsPackage(module)
@@ -540,7 +540,7 @@ function errorOf(thrown: unknown): {code: string; message: string; exitCode: num
   return {code: 'CHRONIK_LAB_FAILED', message: messageInPlace(thrown), exitCode: EXIT.unknown}
 }
 
-/** Synchronous: what was said is out, whatever happens next. */
+/** Synchronous, so that an event is written even if the process exits next. */
 function say(line: HostLine): void {
   const bytes = Buffer.from(`${JSON.stringify(line)}\n`)
   for (let at = 0; at < bytes.length; ) {

@@ -92,7 +92,7 @@ function needsPowerLoss(context: string): boolean {
   return SELF_TEST_CASES.some(({lab, powerLoss}) => lab === context && powerLoss)
 }
 
-/** The runs that a word means. */
+/** The runs that a suite name or path stands for. */
 export function findRuns(word: string): Array<{lab: LabModule; powerLoss?: true}> {
   if (word !== TRIALS || SUITES.length === 0) return [{lab: findLab(word)}]
   return readdirSync(join(LABS, TRIALS))
@@ -107,19 +107,19 @@ export function appLab(): LabModule {
 }
 
 export interface LabModule extends Pick<Suite, 'requires' | 'cluster' | 'typicalMs'> {
-  /** Suite name, or the file's own name without its end. */
+  /** The suite's name, or the file name without its extension. */
   name: string
   path: string
   /** As it was typed, for the command that repeats it. */
   typed: string
-  /** Somebody's own: what goes wrong in it is no bug of chronik. */
+  /** A user's lab, whose errors are not bugs in chronik. */
   foreign?: boolean
 }
 
 const FILE = /\.(ts|mts|js|mjs)$/
 const TRIAL = /^trials\/[a-z-]+$/
 
-/** What `verify WORD` means: a built-in suite, or a file that is named as one (never looked for). */
+/** Resolves `verify WORD`: a built-in suite, or a file if WORD is a path. No directory is searched. */
 export function findLab(word: string, cwd = process.cwd()): LabModule {
   if (FILE.test(word)) {
     const path = resolve(cwd, word)
@@ -146,7 +146,7 @@ export function findLab(word: string, cwd = process.cwd()): LabModule {
   )
 }
 
-/** Names of labs appear in folders and reports: only what is harmless there. */
+/** Lab names appear in folder names and reports, so only safe characters are kept. */
 function labName(stem: string): string {
   const name = stem
     .toLowerCase()
