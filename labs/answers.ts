@@ -12,7 +12,7 @@ export default lab(
     typicalMs: 30_000,
     continueOnFailure: true,
     withinMs: 1_200_000,
-    // The metadata comes back from a snapshot then.
+    // Frequent snapshots, so that the metadata is restored from one.
     cluster: {nodesMin: 3, disk: 'lossy', settings: {acls: 'kept', 'snapshot.interval.entries': 20}},
     proves: 'Valid and invalid requests get the expected responses, also after a coordinator crashes.',
   },
@@ -28,7 +28,7 @@ export default lab(
     for (const testCase of conformance.testCases) await step(testCase, () => conformance.run(testCase))
 
     const checkAsleep = async (title: string, isIdle: (group: string) => boolean, dead = 0): Promise<void> => {
-      // The replicas that were awake at every look.
+      // The replicas that were active at every poll.
       let awake: string[] | undefined
       const allSlept = (state: ClusterState): boolean => {
         if (state.readings.length < cluster.nodes.length - dead) return false

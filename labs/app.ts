@@ -4,7 +4,7 @@ import {lab, APP_STEPS as STEPS} from 'chronik/lab'
 const WITHIN = {withinMs: 60_000}
 /** How many inputs a step without faults waits for. */
 const QUIET = 200
-/** A fault lasts until the service has processed this many inputs, or the time is over. */
+/** A fault lasts until the service has processed this many inputs, or until a timeout. */
 const MEANWHILE = 30
 const BRIEFLY = {withinMs: 10_000}
 /** Longer than a client's retry backoff, and shorter than its timeouts. */

@@ -4,11 +4,11 @@ import {type ClusterState, DISK_CHECKS, HISTORY_CHECKS, lab} from 'chronik/lab'
 
 const FAULTS = ['kill', 'stop', 'pause', 'restart', 'partition', 'link', 'clock', 'disk'] as const
 const FAULTS_DRAWN = 15
-/** The time between two faults, as a part of what an election may take: 2 s with the embedded broker. */
+/** The time between two faults, as a share of the failover timeout: 2 s with the embedded broker. */
 const PACE = 0.4
 /** A single node holds no election, so it only needs the time to restart. */
 const SINGLE_NODE_EVERY_MS = 4_000
-/** With fewer faults that were seen to work, the run proves nothing. */
+/** With fewer faults that took effect, the run proves nothing. */
 const LANDED_MIN = 5
 
 function oneServes(s: ClusterState): boolean {

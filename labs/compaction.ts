@@ -1,12 +1,12 @@
-// Logs of a topic are cleaned by key all the time, while their leaders are killed. In the end a new consumer has to read
-// the newest value of each key.
+// A topic is compacted continuously while its leaders are killed. A new consumer must then read the newest value of
+// each key.
 import {type ClusterState, DISK_CHECKS, HISTORY_CHECKS, lab} from 'chronik/lab'
 
 const KEYS = 8
 const KILLS = 3
-/** How often nodes look for logs that can be cleaned, ms. */
+/** The interval at which nodes look for logs to compact. */
 const LOOKS_MS = 100
-/** Rarer than that nothing is cleaned during a run. */
+/** With a longer interval, nothing is compacted during a run. */
 const SOON_MS = 1_000
 
 export default lab(

@@ -1,24 +1,23 @@
-// A node dies at each named point of the broker, while it runs or recovers. The result is a table of points and
+// Crashes a node at each named point of the broker, while it runs or recovers. The result is a table of points and
 // outcomes.
 import {DISK_CHECKS, HISTORY_CHECKS, lab, type NodeHandle, type Ordered} from 'chronik/lab'
 
 /** Some points are reached only after many writes. */
 const REACHED = {withinMs: 30_000}
 const METADATA = '__raft_metadata/0'
-/**
- * After how many entries the metadata group takes a snapshot, and the size of a segment: small numbers, so that rare
- * events happen all the time.
- */
+/** The snapshot interval of the metadata group, and the segment size. Both are small, to make rare events frequent. */
 const INTERVAL = 8
 const SEGMENT_BYTES = 16_384
 
-/** So many topics of earlier steps stay. With all of them, each step would be slower than the one before. */
+/**
+ * The number of topics of earlier steps that are kept. With all of them, each step would be slower than the one before.
+ */
 const LEFT_OVER_MAX = 3
 
 /** Points that only a replica of a topic reaches. */
 const OF_TOPICS = /^(partition-wal|sidecar|topic-file)/
 
-/** Leads a running node to a point. Settles to how it died there; undefined when it did not get there in time. */
+/** Drives a running node to a point. Resolves to the crash, or to undefined on timeout. */
 type Way = (victim: NodeHandle, point: string) => Promise<Ordered | undefined>
 
 export default lab(
@@ -34,11 +33,11 @@ export default lab(
   async ({cluster, load, topics, check, step, note, seed, now}) => {
     const within = {withinMs: 2 * cluster.failoverTimeoutMs}
     let made = 0
-    /** Topics that were kept, or whose deletion met a dead node. The oldest comes first. */
+    /** Topics that were kept, or whose deletion failed on a crashed node; oldest first. */
     const leftOver: string[] = []
     /**
-     * Creates and deletes topics with a replica on the victim, through each node in turn, until it dies at the point.
-     * Requests that a dead node does not answer do not matter.
+     * Creates and deletes topics with a replica on the victim, through each node in turn, until it crashes at the
+     * point. Requests that fail on the crashed node are ignored.
      */
     const stirred = async (
       victim: NodeHandle,
@@ -69,11 +68,11 @@ export default lab(
       await victim.kill()
       return victim.dieAt(point, REACHED)
     }
-    /** It died in the middle of something that its next start has to clean up. */
+    /** It crashed during an operation that its next start must clean up. */
     const after =
       (first: string): Way =>
       async (victim, point) => {
-        // Topics are kept: the next start finds what was begun for them.
+        // The topics are kept, so that the next start finds their incomplete files.
         const died = await stirred(victim, first, {keeps: true})
         return died && victim.dieAt(point, REACHED)
       }
@@ -81,7 +80,7 @@ export default lab(
       (metadata: boolean, first?: string): Way =>
       async (victim, point) => {
         await victim.kill()
-        // Only logs with entries: nobody reads what an interrupted creation has left.
+        // Only logs with entries: the remains of an interrupted creation are never read.
         const groups = new Set(victim.files.records().flatMap(r => (r.kind === 'Entry' ? [r.group] : [])))
         for (const group of groups) if ((group === METADATA) === metadata) await victim.files.tear(group, 100)
         if (first !== undefined && !(await victim.dieAt(first, REACHED))) return undefined
@@ -93,7 +92,7 @@ export default lab(
       [/^(partition-wal|sidecar)\.remove/, shortening],
       [/^metadata-wal\.truncate/, torn(true)],
       [/^partition-wal\.truncate/, torn(false)],
-      // The copy exists already, from a start that died before it cut the log.
+      // The backup already exists, from a start that crashed before it truncated the log.
       [/^kept-aside\.remove/, torn(true, 'metadata-wal.truncate.before')],
       [/^kept-aside/, torn(true)],
       [/^groups-log\.truncate/, after('groups-log.append.inside')],
@@ -149,8 +148,8 @@ export default lab(
     }
 
     /**
-     * The list of groups is created once in the life of a node. When it is lost, the groups are refused until it is
-     * back, and none is created anew.
+     * A node creates its list of groups only once. If the list is lost, the groups are rejected until it is restored,
+     * and none is recreated.
      */
     const listLost = async (point: string): Promise<void> => {
       const victim = await cluster.follower()

@@ -1,5 +1,5 @@
-// A log is cut before and inside every record, and the node starts with what is left. The result is a table of cuts and
-// outcomes.
+// Truncates a log before and inside every record, and starts the node with the rest. The result is a table of positions
+// and outcomes.
 import {
   type ClusterState,
   type FileRecord,
@@ -14,7 +14,7 @@ const WITHIN = {withinMs: 10_000}
 const METADATA = '__raft_metadata/0'
 const PARTITIONS = 6
 
-/** A place at which a log is cut. */
+/** A position at which a log is truncated. */
 interface Cut {
   group: string
   file: string
@@ -28,7 +28,7 @@ interface Cut {
   whole: number
 }
 
-/** Every place to cut a log: before each record, and in the middle of it. */
+/** Every position: before each record, and in the middle of it. */
 function cutsOf(records: readonly FileRecord[]): Cut[] {
   const lastSegment = Math.max(...records.map(r => r.segment))
   const whole = Math.max(0, ...records.map(r => r.index ?? 0))
@@ -64,7 +64,7 @@ function byGroup(records: readonly FileRecord[]): Map<string, FileRecord[]> {
   return groups
 }
 
-/** What a node says once it has opened or refused its metadata log. */
+/** The node's state once it has opened or rejected its metadata log. */
 function afterMetadata({readings}: ClusterState, {id}: NodeHandle): NodeLive | undefined {
   const live = readings.find(r => r.node === id)?.live
   return live && [...live.groups, ...live.refused].some(g => g.group === METADATA) ? live : undefined
@@ -88,7 +88,7 @@ export default lab(
     let node: NodeHandle = cluster.nodes[0]
     const outcomes = new Map<string, number>()
 
-    /** Starts the node with these cuts, which are in otherwise complete files, and says how each ended. */
+    /** Starts the node with these truncations in otherwise complete files, and reports each outcome. */
     const round = async (cuts: readonly Cut[], restore: () => Promise<void>): Promise<Outcome[]> => {
       await restore()
       for (const cut of cuts) await node.files.cut(cut.file, cut.at)
@@ -109,7 +109,7 @@ export default lab(
       })
     }
 
-    /** Before each round the logs of `groups` are put back; without `groups`, all files are. */
+    /** Before each round the logs of `groups` are restored; without `groups`, all files are. */
     const run = async (rounds: ReadonlyArray<readonly Cut[]>, groups?: readonly string[]): Promise<void> => {
       const {restore} = await node.files.save(groups)
       const ends: Outcome[] = []
@@ -143,7 +143,7 @@ export default lab(
       await node.kill()
       await node.start()
       await cluster.leader()
-      // The crowd tries in vain meanwhile: whatever the node acknowledged would be lost when its files are put back.
+      // Background writes fail meanwhile: whatever the node acknowledged would be lost when its files are restored.
       const closed = await node.isolate({clients: true})
       await node.kill()
       const cuts = cutsOf(node.files.records().filter(r => r.group === METADATA))
@@ -167,7 +167,8 @@ export default lab(
       const rounds: Cut[][] = []
       for (let first = 0; first < Math.max(...logs.map(cuts => cuts.length)); first += logs.length)
         rounds.push(logs.flatMap((cuts, i) => cuts[first + ((i + seed) % logs.length)] ?? []))
-      // The logs of the crowd are neither cut nor put back: damage beside them must not cost them anything.
+      // The logs of the background workload are neither truncated nor restored: damage to other logs must not affect
+      // them.
       await run(rounds, groups)
       await check('damage-refused')
     })

@@ -12,10 +12,7 @@ import {
 
 /** How many records a topic gets before it is deleted. */
 const RECORDS = 20
-/**
- * How much later one node hears from the others: long enough to ask it meanwhile, but too short for it to miss its
- * leader.
- */
+/** The delay of one node's links: long enough to query it meanwhile, but too short for it to miss its leader. */
 const LATE_MS = 60
 const LATE_TRIES = 4
 
@@ -43,7 +40,7 @@ export default lab(
     const remove = async (name: string, through: NodeHandle): Promise<void> => {
       if (await topics.remove(name, through)) living.delete(name)
     }
-    /** Undefined: the brokers have refused it, which they have no reason for in a sound cluster. */
+    /** Undefined: the brokers rejected it, which a healthy cluster has no reason to do. */
     const change = async (action: Action): Promise<CompletedAction | undefined> => {
       try {
         return await cluster.act(action)
@@ -74,7 +71,7 @@ export default lab(
       const ends = await endsOf(name, stale)
       check.that(
         'the new topic has no records of the deleted one',
-        // Nothing can be left of a topic that never had any records.
+        // A topic that never had records cannot leave any behind.
         ends?.every(end => end === 0) ? o.filled || undefined : o.isAnew ? false : undefined,
         {
           expected: `${name}/0 has a leader and is empty, although the deleted topic had records`,
@@ -86,7 +83,7 @@ export default lab(
         },
       )
     }
-    // The step that judges the load does not apply to a cluster of somebody's own.
+    // The step that checks the load does not apply to an existing cluster.
     if (cluster.isScratch) await load.start({acks: cluster.acks, rate: 150, background: true})
 
     await step('topics created and deleted through each node', async () => {
@@ -142,7 +139,7 @@ export default lab(
       const others = [through, ...more].filter(n => n !== away)
       const cut = await away.isolate()
       await remove(name, others[0])
-      // Only one that is made anew says that the other is gone: on a busy machine its deletion may have had no answer.
+      // Only a successful creation shows that the old topic is gone: on a busy machine its deletion may have timed out.
       const isAnew = await topics.create(name, others[1])
       if (isAnew) living.add(name)
       await cut.undo()
@@ -177,7 +174,7 @@ export default lab(
         const born = living.has(name) ? await topics.listedBy(late, name) : undefined
         await remove(name, through)
         const gone = living.has(name) ? undefined : await topics.listedBy(late, name)
-        // A node without a leader may answer with old metadata.
+        // A node without a leader may respond with stale metadata.
         const led = await cluster.seen(
           s =>
             s.of(late.id)?.leader === leader.id &&
@@ -209,7 +206,7 @@ export default lab(
     await step({title: 'topics created during an election', needs: ['failover']}, async () => {
       const old = await cluster.leader()
       const others = cluster.brokers.filter(n => n.id !== old.id)
-      // It dies as soon as it has acknowledged a topic, which the others have to know then.
+      // It is killed as soon as it has acknowledged a topic, which the others must then know.
       await create(cluster.brokers.includes(old) ? old : others[0])
       const creations = others.map(node => create(node))
       await cluster.act({do: 'kill', who: {nodes: [old.id]}, patienceMs: 0})
@@ -282,7 +279,7 @@ export default lab(
       if (!(await change({do: 'replace', node: disk.id}))) return
       await acknowledged('with the replaced node')
       await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
-      // Who the members are has to be on their disks, too.
+      // The membership must be on their disks, too.
       await cluster.kill({role: 'all'})
       await cluster.disks()
       await cluster.start({role: 'all'})

@@ -102,7 +102,7 @@ export default lab(
       leaderCut('isolated', leader => leader.isolate()),
     )
 
-    // The others get its heartbeats, so they elect nobody until it steps down.
+    // The others receive its heartbeats, so they hold no election until it steps down.
     await step({title: 'leader cannot receive', needs: ['failover']}, async () => {
       const deafen = (leader: NodeHandle): Promise<Undoable> => leader.isolate({oneWay: 'in'})
       if (cluster.checksQuorum) await leaderCut('deaf', deafen)
@@ -114,8 +114,8 @@ export default lab(
       leaderCut('mute', leader => leader.isolate({oneWay: 'out'})),
     )
 
-    // A client that was talking to it waits for answers that never come, for as long as it wants to. So writes are only
-    // counted after healing.
+    // A client that was connected to it waits for responses until its own timeout, so writes are counted only after
+    // healing.
     await step({title: 'leader fully isolated', needs: ['failover', 'client-links']}, () =>
       leaderCut('alone', leader => leader.isolate({clients: true}), false),
     )

@@ -12,7 +12,7 @@ export default lab(
     needs: ['acks-all', 'power-loss'],
     withinMs: 600_000,
     proves: 'Acknowledged records survive crashes and power loss, as far as the engine promises.',
-    // No link is touched, and on a busy machine Apache Kafka starts sooner without relays.
+    // No link fault is injected, and on a busy machine Apache Kafka starts sooner without proxies.
     cluster: {disk: 'lossy', settings: {links: 'direct'}},
   },
   async ({cluster, load, topics, check, step, note, seed}) => {
@@ -20,7 +20,7 @@ export default lab(
     // A topic for each step, so that each count belongs to one fault.
     const [killed, one, all, synced] = ['killed', 'one', 'all', 'synced'].map(n => `power-${seed.toString(36)}-${n}`)
 
-    /** Writes, injects the fault, and starts what is dead. */
+    /** Writes, injects the fault, and starts the stopped nodes. */
     const writeBefore = async (names: readonly string[], fault: () => Promise<CompletedAction>): Promise<void> => {
       for (const name of names)
         if ((await topics.write(name, {records: RECORDS, tracked: true, ...within})) === undefined)

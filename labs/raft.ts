@@ -14,7 +14,7 @@ function stands(sinceMs: number, not: number) {
     )
 }
 
-/** Who leads in the highest term, when that is another node? It may have been so before this one was paused. */
+/** The leader of the highest term, if that is another node. It may have been elected before this one was paused. */
 function leadsInsteadOf(node: number) {
   return (s: ClusterState) => {
     const leaders = s.changes.filter(c => c.group === s.snapshot.group && c.role === 'leader')

@@ -20,7 +20,7 @@ export default lab(
     // For the dashboard, which runs this suite.
     steps: 9,
     continueOnFailure: true,
-    // A broken cluster lets most waits run out.
+    // On a broken cluster, most waits time out.
     withinMs: 600_000,
     // Frequent snapshots, so that one happens during the run.
     cluster: {settings: {'snapshot.interval.entries': 20}},
@@ -56,7 +56,7 @@ interface Run extends LabContext {
 const TERMS: CheckName[] = ['one-leader-a-term', 'term-never-falls', 'commit-never-falls']
 const LOGS: CheckName[] = ['records-sound', 'log-without-holes', 'hard-state-fits-log']
 const RECOVERED: CheckName[] = ['hard-state-recovered', 'entries-recovered']
-/** For the final read, when a leader has just been waited for in vain. */
+/** For the final read, if a wait for a leader has just timed out. */
 const LAST_TRY = {withinMs: 2_000}
 
 async function killFollower(run: Run): Promise<void> {

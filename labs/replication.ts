@@ -1,5 +1,5 @@
 // What an acknowledgement promises: acks=all, 1 and 0 side by side, a leader without followers, a follower that was
-// away, and nodes that die as soon as they have acknowledged something.
+// down, and nodes that are killed right after an acknowledgement.
 import {HISTORY_CHECKS, lab} from 'chronik/lab'
 
 export default lab(
@@ -105,7 +105,7 @@ export default lab(
           await node.start()
           await cluster.seen(node.caughtUp, within)
           await cluster.topics()
-          // Now, for the user's next order about that topic would hide one that was forgotten.
+          // Check now, because the client's next request for that topic would hide a lost one.
           const [{result}] = await check('topics-as-ordered')
           isForgotten = result === 'fail'
         }

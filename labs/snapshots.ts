@@ -1,10 +1,10 @@
-// Logs are compacted all the time, with restarts from a snapshot, a follower that comes back when its next entries are
-// compacted, and nodes that die in the middle of either.
+// Logs are compacted continuously, with restarts from a snapshot, a follower that returns after its next entries were
+// compacted, and crashes during both.
 import {type ClusterState, DISK_CHECKS, HISTORY_CHECKS, lab, type NodeHandle} from 'chronik/lab'
 
 /** After how many entries the metadata group takes a snapshot. */
 const INTERVAL = 8
-/** How many entries can be written in a moment. */
+/** The number of entries that can be written quickly. */
 const ENTRIES_SOON = 100
 /** A broker may delete only closed segments of its metadata log. */
 const SEGMENT_MS = 5_000
@@ -141,7 +141,7 @@ export default lab(
         await cluster.act({do: 'kill', who: {nodes: [victim.id]}, patienceMs: 0})
         await churning
         if (leads) await check('leader-elected')
-        // It dies again while it is sent what it lacks.
+        // It is killed again while it catches up.
         await victim.start()
         await cluster.act({do: 'kill', who: {nodes: [victim.id]}, patienceMs: 0})
         await victim.disk()

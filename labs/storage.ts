@@ -1,5 +1,4 @@
-// What disks do to data: power lost at any moment, flipped bits, ranges that read as zeros, missing files. Nothing may
-// be lost silently.
+// Disk faults: power losses, flipped bits, zeroed ranges and missing files. Nothing may be lost silently.
 import {
   type ClusterState,
   DamageTest,
@@ -127,8 +126,9 @@ export default lab(
     })
 
     /**
-     * True when a client has deleted the topics of all these logs, and the leader of the metadata has carried that out.
-     * The background workload deletes topics all the time. A node puts their logs aside unread, so it has nothing to refuse or repair.
+     * True if a client has deleted the topics of all these logs, and the metadata leader has applied that. The
+     * background workload deletes topics continuously. A node removes their logs unread, so it has nothing to reject or
+     * repair.
      */
     const areDeleted = (logs: Logs, state: ClusterState): boolean => {
       const known = state.readings.find(r => state.of(r.node)?.serving)?.live?.topics
@@ -137,7 +137,7 @@ export default lab(
         .every(topic => topics.wasAskedToRemove(topic) && known?.every(t => t.name !== topic))
     }
 
-    /** Repairs a node that has these damaged logs, and says what came of it. */
+    /** Repairs a node that has these damaged logs, and reports the outcome. */
     const repair = async (node: NodeHandle, kind: Kind, logs: Logs): Promise<string> => {
       const what = `${kind}: repaired from the other replicas`
       const {did, lines} = await cluster.act({do: 'repair', who: {nodes: [node.id]}})

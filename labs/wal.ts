@@ -123,7 +123,7 @@ export default lab(
         'writes-go-on',
       )
       note(`${torn} logs torn`)
-      // What it has written since then is where the torn end was.
+      // Its later writes are where the torn tail was.
       await follower.kill()
       await follower.disk()
       await follower.start()

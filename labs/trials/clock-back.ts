@@ -1,5 +1,4 @@
-// A leader is paused most of the time and hears nobody, and its wall clock is set back. By that clock it was heard a
-// moment ago.
+// A leader is isolated and mostly paused, and its wall clock is set back. By that clock its lease has not expired.
 import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
@@ -19,13 +18,13 @@ export default lab(
     const old = await cluster.leader(load.group())
     const others = {nodes: cluster.nodes.filter(n => n !== old).map(n => n.id)}
     const reader = await load.readerOf(old)
-    // It hears nobody any more, its clock is set back, and it is paused before it notices that the others are silent.
+    // It is isolated, its clock is set back, and it is paused before it notices the isolation.
     await cluster.act({do: 'pause', who: others})
     await cluster.act({do: 'clock', who: {nodes: [old.id]}, byMs: -60_000})
     await old.pause()
     await old.isolate()
     await cluster.act({do: 'resume', who: others})
-    // Its own time only passes while it is awake. The others elect a new leader meanwhile, and acknowledge writes.
+    // Its timers advance only while it runs. The others elect a new leader meanwhile, and acknowledge writes.
     let over = false
     const acknowledged = load.acknowledged(20, {...WITHIN, what: 'under the new leader'}).finally(() => {
       over = true
@@ -40,7 +39,7 @@ export default lab(
     }
     const next = await cluster.leader(load.group(), [old])
     const told = await (await load.readerOf(next)).read(WITHIN)
-    // The question arrives before it wakes.
+    // The request arrives before it resumes.
     const asked = reader.read(WITHIN)
     await next.state()
     await old.resume()

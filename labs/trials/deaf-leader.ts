@@ -1,4 +1,4 @@
-// All nodes hear a leader that hears nobody. It has to step down, or nobody else will ever lead.
+// A leader can send but not receive. It must step down, or no other node will ever be elected.
 import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}

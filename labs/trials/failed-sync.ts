@@ -16,7 +16,7 @@ export default lab(
     await load.acknowledged(20, {...WITHIN, what: 'before any fault'})
     const leader = await cluster.leader(load.group())
     const others = (await cluster.replicas(load.group())).filter(n => n !== leader).map(n => n.id)
-    // A node may die of it before it can answer.
+    // The fault may crash a node before it responds.
     await cluster
       .act({do: 'disk', who: {nodes: others}, trouble: {eio: {on: 'sync', times: 1}}})
       .catch(error => note(`fault injection: ${(error as Error).message}`))

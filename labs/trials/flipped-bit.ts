@@ -18,7 +18,7 @@ export default lab(
     const follower = await cluster.follower(group)
     await follower.kill()
     const entries = follower.files.records().filter(r => r.group === group && r.kind === 'Entry')
-    // In the record of a client, with sound records before and after it.
+    // In a client's record, with valid records before and after it.
     const hit = entries[entries.length >> 1]
     await follower.files.flip(hit.file, hit.at + hit.bytes - 40)
     await follower.disk()

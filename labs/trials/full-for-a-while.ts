@@ -3,7 +3,7 @@
 import {judgeClients, lab, type NodeHandle, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
-/** Room for two sectors: the next batches only fit in part, or not at all. */
+/** Free space for two sectors: the next batches fit only in part, or not at all. */
 const ROOM_BYTES = 1_024
 const WRITES_A_SECOND = 200
 
@@ -15,7 +15,7 @@ export default lab(
   },
   async t => {
     const {cluster, load, check} = t
-    /** Checks that a node other than this one comes to lead the partition, and gives that node. */
+    /** Asserts that another node becomes the partition's leader, and returns that node. */
     const successorOf = async (old: NodeHandle, title: string): Promise<NodeHandle | undefined> => {
       const next = await cluster.seen(
         s => cluster.nodes.find(n => n !== old && s.of(n.id, load.group())?.role === 'leader'),
@@ -29,7 +29,7 @@ export default lab(
     }
 
     await startWithBackground(t, {acks: 'all', partitions: 1, producers: 4, rate: WRITES_A_SECOND})
-    // A node sets room aside for its votes one second after its first start.
+    // A node reserves space for its votes one second after its first start.
     await load.acknowledged(2 * WRITES_A_SECOND, {withinMs: 3 * WITHIN.withinMs, what: 'before any fault'})
     const first = await cluster.leader(load.group())
     await cluster.act({do: 'disk', who: {nodes: [first.id]}, trouble: {roomBytes: 0}})

@@ -30,7 +30,7 @@ export default lab(
     await cluster.until(old.caughtUp, WITHIN)
     await judgeClients(t)
     await check('fault-happened', 'writes-go-on')
-    // With a crowd, the offsets of every group were judged above.
+    // With the background workload, the offsets of every group were checked above.
     if (load.whyNoBackground !== undefined) await check('group-offsets-kept')
     note(`n${old.id} was the coordinator when it was isolated`)
   },

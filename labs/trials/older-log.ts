@@ -1,5 +1,5 @@
-// A leader that is cut off goes on writing, so that its log is longer than that of its successor, and older. The
-// successor dies, and the old leader may not win the next election.
+// An isolated leader keeps appending, so that its log is longer than its successor's but ends in an older term. The
+// successor is killed, and the old leader must not win the next election.
 import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
@@ -27,7 +27,7 @@ export default lab(
       return a > b && b > 0 && {older: a, newer: b}
     }, WITHIN)
     await cluster.heal()
-    // One that wins wrongly may never serve: the other one has committed what it lacks.
+    // A wrongly elected leader may never serve, because the other node has committed entries that it lacks.
     const led = await cluster.until(s => [old, rest].find(n => s.of(n.id, group)?.role === 'leader'), WITHIN)
     await check('fault-happened', 'leader-has-committed')
     note(`n${led.id} leads; n${old.id} had ${older} entries and n${rest.id} ${newer}`)

@@ -1,5 +1,5 @@
-// Two of five nodes go on with a leader that the others do not hear. What they write is overwritten later, on one of
-// them first, and nothing of it may be left.
+// Two of five nodes follow a leader that is cut off from the others. Their entries are overwritten later, on one of
+// them first, and none may remain.
 import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
@@ -21,7 +21,7 @@ export default lab(
     await cluster.partition([rest.map(n => n.id), [old.id, beside.id]])
     const next = await cluster.leader(group, [old, beside])
     await load.stopSteady()
-    // They have entries that nobody else has, and more of them than the new leader has written since.
+    // They have entries that no other node has, and more of them than the new leader has written since.
     const tail = await cluster.until(s => {
       const [a, b, c] = [old, beside, next].map(n => s.of(n.id, group)?.lastIndex ?? 0)
       return c > 0 && Math.min(a, b) > c + 1 && Math.min(a, b)

@@ -18,7 +18,7 @@ export default lab(
     await load.acknowledged(10, {...WITHIN, what: 'before any fault'})
     const group = load.group()
     const leader = await cluster.leader(group)
-    // Its death must not leave the cluster without a leader.
+    // Killing it must not leave the cluster without a leader.
     const first = await cluster.leader()
     const others = (await cluster.replicas(group)).filter(n => n !== leader)
     const [back, beside] = others[0] === first ? [...others].reverse() : others
@@ -35,7 +35,7 @@ export default lab(
     await back.start()
     // Later writes stay unsynced for a while, so that their sync does not include it.
     await cluster.slowDisks({nodes: [back.id]}, SLOW_MS)
-    // It is asked at once, because the next acknowledgement may come before the link is known to be healed.
+    // Start the wait at once, because the next acknowledgement may arrive before the heal is confirmed.
     await Promise.all([load.acknowledged(1, {...WITHIN, what: 'after the recovery'}), cut.undo()])
     await cluster.kill({role: 'all'}, {losesAll: true})
     await cluster.disks()

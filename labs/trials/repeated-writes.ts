@@ -1,4 +1,4 @@
-// All nodes are killed before they can answer, and clients repeat their writes when they are back.
+// All nodes are killed before they can respond, and clients retry their writes after the restart.
 import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}

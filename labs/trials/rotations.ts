@@ -11,7 +11,7 @@ export default lab(
   {
     name: 'rotations',
     proves: 'A segment is sealed only after the header of the next one is fsynced. Needs --power-loss.',
-    // Room for a head and one batch: each write is a rotation.
+    // Space for a header and one batch, so that each write rolls the segment.
     cluster: {nodesMin: 3, settings: {'segment.bytes': 1_024}},
   },
   async t => {
@@ -26,7 +26,7 @@ export default lab(
       await cluster.disks()
       await cluster.start({role: 'all'})
       await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, WITHIN)))
-      // A log that is refused ends the trial: with two of them, nothing can be written any more.
+      // A rejected log ends the scenario: with two of them, no write can commit.
       if ((await load.acknowledged(20, {...WITHIN, what: 'after the power loss'})) < 20) break
     }
     await check(

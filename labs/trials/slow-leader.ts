@@ -1,5 +1,5 @@
-// A leader with a slow disk and one follower lose power. What the follower was told to be committed has to be in the
-// log of the next leader.
+// A leader with a slow disk and one follower lose power. The entries that the follower saw committed must be in the
+// next leader's log.
 import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
@@ -35,7 +35,7 @@ export default lab(
       'one-vote-a-term',
       'acknowledged-on-quorum',
     )
-    // Without the follower that was told.
+    // Without the follower that saw the commit.
     await cluster.heal()
     await cluster.start({nodes: cluster.nodes.flatMap(n => (n === follower ? [] : [n.id]))})
     await cluster.leader(group)

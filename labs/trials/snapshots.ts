@@ -1,4 +1,4 @@
-// Logs are compacted again and again, until the index of their last entry has one digit more. Then all nodes die.
+// Logs are compacted repeatedly, until the index of their last entry has one more digit. Then all nodes are killed.
 import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 export default lab(

@@ -1,4 +1,5 @@
-// All nodes die, and every log ends with an incomplete write. Nobody was promised it, and the cluster has to come back.
+// All nodes are killed, and every log ends with an incomplete write. That write was never acknowledged, so the cluster
+// must recover.
 import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 10_000}

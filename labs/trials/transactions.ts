@@ -1,8 +1,8 @@
-// A leader dies before a commit, a group asks for its offset before an abort, and a transaction is left open when all
-// die. Then everything is read by consumers of committed records.
+// A leader is killed before a commit, a group fetches its offset before an abort, and a transaction is open when all
+// nodes are killed. `read_committed` consumers then read everything.
 import {judgeClients, lab, startWithBackground, TRANSACTION_CHECKS} from 'chronik/lab'
 
-/** For readers and whoever asks for offsets to look a few times. */
+/** Enough for consumers and offset readers to poll a few times. */
 const LOOKS = 5
 
 export default lab(

@@ -1,5 +1,5 @@
-// A leader dies, comes back, leads again, and dies for good as soon as its follower has heard of that. What the
-// follower had before must still be there.
+// A leader is killed, returns, is elected again, and is killed as soon as its follower has learned of that. The
+// follower must keep its earlier entries.
 import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
@@ -20,8 +20,8 @@ export default lab(
     const first = await cluster.leader(group)
     const [beside, away] = (await cluster.replicas(group)).filter(n => n !== first)
     const cut = await away.isolate()
-    // The follower's answers arrive late. When it is cut off, it does not know that its last answers have committed
-    // something.
+    // The follower's responses arrive late. When it is cut off, it does not know that its last responses have committed
+    // entries.
     await cluster.link(beside.id, first.id, {latencyMs: LATENCY_MS})
     await load.acknowledged(40, {...WITHIN, what: 'with one node isolated'})
     const alone = await first.isolate({oneWay: 'out'})

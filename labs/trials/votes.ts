@@ -5,7 +5,7 @@ import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 const WITHIN = {withinMs: 20_000}
 /** Less than a candidate waits for votes, so that it wins even when voters sync first. */
 const SLOW_MS = 500
-/** On a full disk a vote takes another way: it goes ahead of the entries that wait for room. */
+/** On a full disk a vote takes another path: it is written before the entries that wait for free space. */
 const ROUNDS = ['not full', 'not full', 'not full', 'full'] as const
 
 export default lab(
@@ -20,7 +20,7 @@ export default lab(
     for (const disk of ROUNDS) {
       const old = await cluster.leader()
       const voter = await cluster.follower()
-      // Making room for a vote takes syncs of its own.
+      // Freeing space for a vote needs its own fsyncs.
       const trouble = disk === 'full' ? {syncDelayMs: SLOW_MS / 4, roomBytes: 0} : {syncDelayMs: SLOW_MS}
       await cluster.act({do: 'disk', who: {nodes: [voter.id]}, trouble})
       if (disk === 'full') await topics.create(`trial-${seed.toString(36)}`, old, {partitions: 1})

@@ -1,9 +1,9 @@
-// Two nodes have what was acknowledged. One of them loses its disk, the other is dead, and the third was cut off all
-// the time: the empty node must not elect a leader.
+// Two nodes have the acknowledged records. One loses its disk, the other is down, and the third was isolated
+// throughout: the empty node must not help to elect a leader.
 import {HISTORY_CHECKS, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
-/** For how long nobody may lead. */
+/** The period in which no leader may be elected. */
 const ALONE_MS = 3_000
 
 export default lab(
@@ -32,7 +32,7 @@ export default lab(
     await leader.start()
     await load.acknowledged(20, {...WITHIN, what: 'without the wiped node'})
     const history = await load.stop()
-    // The others tell an empty node nothing, so it cannot know the topics of the crowd.
+    // The others send an empty node nothing, so it cannot know the topics of the background workload.
     const backgroundChecks = history.backgroundChecks.filter(name => name !== 'topics-as-ordered')
     await check(
       'fault-happened',
