@@ -5,23 +5,23 @@ import {type ClusterState, DISK_CHECKS, HISTORY_CHECKS, lab} from 'chronik/lab'
 const KEYS = 8
 const KILLS = 3
 /** The interval at which nodes look for logs to compact. */
-const LOOKS_MS = 100
+const CLEANER_INTERVAL_MS = 100
 /** With a longer interval, nothing is compacted during a run. */
-const SOON_MS = 1_000
+const CLEANER_INTERVAL_MS_MAX = 1_000
 
 export default lab(
   {
     name: 'compaction',
     needs: ['compaction'],
     withinMs: 600_000,
-    cluster: {nodesMin: 3, settings: {'log.retention.check.interval.ms': LOOKS_MS}},
+    cluster: {nodesMin: 3, settings: {'log.retention.check.interval.ms': CLEANER_INTERVAL_MS}},
     proves: 'The latest value of each key survives leader crashes during log compaction.',
   },
   async ({cluster, load, logs, check, step, note}) => {
     const within = {withinMs: 2 * cluster.failoverTimeoutMs}
     const every = cluster.snapshot().settings['log.retention.check.interval.ms']
-    if (every > SOON_MS) {
-      const why = `the log cleaner runs only every ${every / 1_000} s; use cluster up --set log.retention.check.interval.ms=${LOOKS_MS}`
+    if (every > CLEANER_INTERVAL_MS_MAX) {
+      const why = `the log cleaner runs only every ${every / 1_000} s; use cluster up --set log.retention.check.interval.ms=${CLEANER_INTERVAL_MS}`
       check.notApplicable('the latest value of each key survives', why)
       return
     }

@@ -1,6 +1,6 @@
 // Crashes a node at each named point of the broker, while it runs or recovers. The result is a table of points and
 // outcomes.
-import {DISK_CHECKS, HISTORY_CHECKS, lab, type NodeHandle, type Ordered} from 'chronik/lab'
+import {type CompletedAction, DISK_CHECKS, HISTORY_CHECKS, lab, type NodeHandle} from 'chronik/lab'
 
 /** Some points are reached only after many writes. */
 const REACHED = {withinMs: 30_000}
@@ -18,7 +18,7 @@ const LEFT_OVER_MAX = 3
 const OF_TOPICS = /^(partition-wal|sidecar|topic-file)/
 
 /** Drives a running node to a point. Resolves to the crash, or to undefined on timeout. */
-type Way = (victim: NodeHandle, point: string) => Promise<Ordered | undefined>
+type Route = (victim: NodeHandle, point: string) => Promise<CompletedAction | undefined>
 
 export default lab(
   {
@@ -39,11 +39,11 @@ export default lab(
      * Creates and deletes topics with a replica on the victim, through each node in turn, until it crashes at the
      * point. Requests that fail on the crashed node are ignored.
      */
-    const stirred = async (
+    const churnTopics = async (
       victim: NodeHandle,
       point: string,
       how: {keeps?: boolean; shortens?: boolean} = {},
-    ): ReturnType<Way> => {
+    ): ReturnType<Route> => {
       const dying = victim.dieAt(point, REACHED)
       let over = false
       const stirring = (async () => {
@@ -63,21 +63,21 @@ export default lab(
       }
     }
 
-    const shortening: Way = (victim, point) => stirred(victim, point, {shortens: true})
-    const starting: Way = async (victim, point) => {
+    const shortening: Route = (victim, point) => churnTopics(victim, point, {shortens: true})
+    const starting: Route = async (victim, point) => {
       await victim.kill()
       return victim.dieAt(point, REACHED)
     }
     /** It crashed during an operation that its next start must clean up. */
     const after =
-      (first: string): Way =>
+      (first: string): Route =>
       async (victim, point) => {
         // The topics are kept, so that the next start finds their incomplete files.
-        const died = await stirred(victim, first, {keeps: true})
+        const died = await churnTopics(victim, first, {keeps: true})
         return died && victim.dieAt(point, REACHED)
       }
     const torn =
-      (metadata: boolean, first?: string): Way =>
+      (metadata: boolean, first?: string): Route =>
       async (victim, point) => {
         await victim.kill()
         // Only logs with entries: the remains of an interrupted creation are never read.
@@ -88,7 +88,7 @@ export default lab(
       }
 
     /** How to reach the points that creating and deleting topics does not reach. */
-    const WAYS: ReadonlyArray<[points: RegExp, way: Way]> = [
+    const ROUTES: ReadonlyArray<[points: RegExp, way: Route]> = [
       [/^(partition-wal|sidecar)\.remove/, shortening],
       [/^metadata-wal\.truncate/, torn(true)],
       [/^partition-wal\.truncate/, torn(false)],
@@ -102,7 +102,7 @@ export default lab(
 
     let died = 0
     const never: string[] = []
-    const reached = (point: string, death: Ordered | undefined): death is Ordered => {
+    const reached = (point: string, death: CompletedAction | undefined): death is CompletedAction => {
       if (death) died++
       else never.push(point)
       check.that('the node crashes at this point', death ? true : undefined, {
@@ -113,25 +113,25 @@ export default lab(
     }
 
     /** It does not matter whether it follows or is elected leader meanwhile. */
-    const comesBack = (victim: NodeHandle, seen: unknown): void => {
+    const recovers = (victim: NodeHandle, seen: unknown): void => {
       check.that('the node restarts and catches up', seen !== undefined, {
         expected: `n${victim.id} has all committed entries within ${within.withinMs / 1_000} s`,
         seen: seen ? 'caught up' : 'timed out',
       })
     }
 
-    const dieAndComeBack = async (point: string, leads: boolean, way: Way): Promise<void> => {
+    const crashAndRecover = async (point: string, leads: boolean, route: Route): Promise<void> => {
       // In a larger cluster not every node has the log of a topic.
       const group = OF_TOPICS.test(point) ? load.group() : METADATA
       const victim = leads ? await cluster.leader(group) : await cluster.follower(group)
-      const death = await way(victim, point)
+      const death = await route(victim, point)
       if (!reached(point, death)) return
       if (leads) await cluster.leader(group)
       await load.acknowledged(10, {...within, what: `while n${victim.id} is down`})
       await victim.disk()
       const started = await victim.start()
       const back = await cluster.seen(victim.caughtUp, within)
-      comesBack(victim, back)
+      recovers(victim, back)
       await check(
         'fault-happened',
         'records-sound',
@@ -171,7 +171,7 @@ export default lab(
       await restore()
       await victim.disk()
       await victim.start()
-      comesBack(victim, await cluster.seen(victim.caughtUp, within))
+      recovers(victim, await cluster.seen(victim.caughtUp, within))
       await check(
         'fault-happened',
         'records-sound',
@@ -194,8 +194,8 @@ export default lab(
     for (const [i, {name}] of cluster.crashPoints.entries())
       await step(name, () => {
         if (name.startsWith('groups-log.create')) return listLost(name)
-        const way = WAYS.find(([points]) => points.test(name))?.[1] ?? stirred
-        return dieAndComeBack(name, i % 3 === 2, way)
+        const route = ROUTES.find(([points]) => points.test(name))?.[1] ?? churnTopics
+        return crashAndRecover(name, i % 3 === 2, route)
       })
 
     await step('all killed, all restarted', async () => {

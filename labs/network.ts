@@ -104,9 +104,9 @@ export default lab(
 
     // The others receive its heartbeats, so they hold no election until it steps down.
     await step({title: 'leader cannot receive', needs: ['failover']}, async () => {
-      const deafen = (leader: NodeHandle): Promise<Undoable> => leader.isolate({oneWay: 'in'})
-      if (cluster.checksQuorum) await leaderCut('deaf', deafen)
-      else if (!hasRaftState) await leaderCut('deaf', deafen, false)
+      const blockInbound = (leader: NodeHandle): Promise<Undoable> => leader.isolate({oneWay: 'in'})
+      if (cluster.checksQuorum) await leaderCut('deaf', blockInbound)
+      else if (!hasRaftState) await leaderCut('deaf', blockInbound, false)
       else check.notApplicable(STEPS_DOWN, LEADS_ON)
     })
 
@@ -140,7 +140,7 @@ export default lab(
         await cluster.seen(() => false, unobserved)
         check.notApplicable(NO_LEADER, 'a single controller is a quorum by itself')
       } else if (cluster.checksQuorum) {
-        const led = await cluster.seen(s => s.readings.length === cluster.nodes.length && nobodyLeads(s), within)
+        const led = await cluster.seen(s => s.readings.length === cluster.nodes.length && hasNoLeader(s), within)
         check.that(NO_LEADER, led !== undefined, {
           expected: `within ${within.withinMs} ms no node serves as leader of the metadata`,
           seen: led ? 'no leader' : 'a node still leads',
@@ -168,6 +168,6 @@ export default lab(
   },
 )
 
-function nobodyLeads(s: ClusterState): boolean {
+function hasNoLeader(s: ClusterState): boolean {
   return s.readings.every(r => r.live?.groups.find(g => g.group === s.snapshot.group)?.serving !== true)
 }

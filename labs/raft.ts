@@ -3,7 +3,7 @@
 import {type ClusterState, DISK_CHECKS, HISTORY_CHECKS, lab} from 'chronik/lab'
 
 /** Has a node reported after this moment that it is a candidate or leads? */
-function stands(sinceMs: number, not: number) {
+function campaigns(sinceMs: number, not: number) {
   return (s: ClusterState) =>
     s.changes.find(
       c =>
@@ -91,7 +91,7 @@ export default lab(
     await step('leader killed, then the first candidate', async () => {
       const first = await cluster.leader()
       const killed = await cluster.act({do: 'kill', who: {nodes: [first.id]}, patienceMs: 0})
-      const second = await cluster.seen(stands(killed.atMs, first.id), within)
+      const second = await cluster.seen(campaigns(killed.atMs, first.id), within)
       if (second) await cluster.act({do: 'kill', who: {nodes: [second.node]}, patienceMs: 0})
       const dead = [first.id, ...(second ? [second.node] : [])]
       for (const id of dead) await cluster.node(id).disk()

@@ -9,7 +9,7 @@ const ENTRIES_SOON = 100
 /** A broker may delete only closed segments of its metadata log. */
 const SEGMENT_MS = 5_000
 /** How long that may take, in units of `failoverTimeoutMs`. Apache Kafka checks once a minute, and may need two checks. */
-const TRUNCATION_PATIENCE = 7
+const TRUNCATION_TIMEOUTS = 7
 
 export default lab(
   {
@@ -24,7 +24,7 @@ export default lab(
   },
   async ({cluster, load, logs, topics, check, step, note, seed}) => {
     const within = {withinMs: 2 * cluster.failoverTimeoutMs}
-    const untilTruncated = {withinMs: TRUNCATION_PATIENCE * cluster.failoverTimeoutMs}
+    const untilTruncated = {withinMs: TRUNCATION_TIMEOUTS * cluster.failoverTimeoutMs}
     const metadata = cluster.snapshot().group
     let made = 0
     /** Writes at least so many entries to the metadata group, by creating and deleting topics. */

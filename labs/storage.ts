@@ -28,7 +28,7 @@ const KINDS: ReadonlyArray<[kind: Kind, path: RegExp]> = [
 const NAME: (typeof KINDS)[number] = ['topic id file', /^wal\/verify-[^/]+\/topic\.json$/]
 
 /** Random numbers from the lab's seed (Knuth's MMIX LCG). */
-function drawer(seed: number): (below: number) => number {
+function seededDraw(seed: number): (below: number) => number {
   let state = BigInt(seed) + 1n
   return below => {
     state = BigInt.asUintN(64, state * 6364136223846793005n + 1442695040888963407n)
@@ -64,7 +64,7 @@ export default lab(
   async context => {
     const {cluster, load, topics, check, step, note, seed} = context
     const within = {withinMs: 3 * cluster.failoverTimeoutMs}
-    const draw = drawer(seed)
+    const draw = seededDraw(seed)
     const caughtUp = (nodes: readonly NodeHandle[]): Promise<void> => expectCaughtUp(context, {nodes, ...within})
 
     await load.start({acks: 'all', producers: 2, rate: 200, background: true})
@@ -177,13 +177,13 @@ export default lab(
       const harmless = found.length === 0
       let hasOpened = false
       // When the metadata group is refused, no topic is known or opened.
-      const tells = (s: ClusterState) => {
+      const reports = (s: ClusterState) => {
         const live = s.readings.find(r => r.node === node.id)?.live
         if (!live) return false
         hasOpened ||= live.groups.some(open => found.some(log => log.group === open.group))
         return (harmless || live.refused.length > 0 || areDeleted(found, s)) && live
       }
-      const live = unstarted === undefined ? await cluster.seen(tells, within) : undefined
+      const live = unstarted === undefined ? await cluster.seen(reports, within) : undefined
       await load.acknowledged(20, {...within, what: `while a ${kind} of n${node.id} is damaged`})
       const refused = live?.refused ?? []
       const where = [

@@ -23,7 +23,7 @@ export default lab(
       return
     }
     const within = {withinMs: cluster.failoverTimeoutMs}
-    const goesOn = async (what: string): Promise<void> => {
+    const commitsResume = async (what: string): Promise<void> => {
       const committed = await load.committed(SOME, within)
       check.that(`transactions are committed ${what}`, committed >= SOME, {
         expected: `${SOME} within ${cluster.failoverTimeoutMs / 1_000} s`,
@@ -61,12 +61,12 @@ export default lab(
 
     await step('coordinator crashes', async () => {
       await killed(async at => at.coordinator)
-      await goesOn('after that')
+      await commitsResume('after that')
     })
 
     await step({title: 'partition leader crashes', needs: ['peers']}, async () => {
       await killed(async at => (await cluster.leader(at.writesTo[0])).id)
-      await goesOn('after that')
+      await commitsResume('after that')
     })
 
     await step('crash during a commit', async () => {
@@ -91,7 +91,7 @@ export default lab(
       }
       await check('fault-happened')
       note(dead.join(' '))
-      await goesOn('after that')
+      await commitsResume('after that')
     })
 
     await step('producer fencing', async () => {
@@ -101,7 +101,7 @@ export default lab(
         seen: told ?? 'no producer was about to commit',
       })
       if (told !== undefined) note(told)
-      await goesOn('after that')
+      await commitsResume('after that')
     })
 
     await step('all killed, all restarted', async () => {
@@ -110,7 +110,7 @@ export default lab(
       await cluster.kill({role: 'all'})
       await cluster.start({role: 'all'})
       await check('fault-happened')
-      await goesOn('after the full restart')
+      await commitsResume('after the full restart')
     })
 
     await step('every transaction', async () => {

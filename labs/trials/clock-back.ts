@@ -3,7 +3,7 @@ import {judgeClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 /** Less than an election timeout, so that the leader does not notice the pause. */
-const ASLEEP_MS = 350
+const PAUSE_MS = 350
 
 export default lab(
   {
@@ -31,7 +31,7 @@ export default lab(
     })
     let naps = 0
     while (!over) {
-      await Promise.race([acknowledged, cluster.seen(() => false, {withinMs: ASLEEP_MS})])
+      await Promise.race([acknowledged, cluster.seen(() => false, {withinMs: PAUSE_MS})])
       if (over) break
       await old.resume()
       await old.pause()

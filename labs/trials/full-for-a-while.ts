@@ -4,7 +4,7 @@ import {judgeClients, lab, type NodeHandle, startWithBackground} from 'chronik/l
 
 const WITHIN = {withinMs: 20_000}
 /** Free space for two sectors: the next batches fit only in part, or not at all. */
-const ROOM_BYTES = 1_024
+const FREE_BYTES = 1_024
 const WRITES_A_SECOND = 200
 
 export default lab(
@@ -45,7 +45,7 @@ export default lab(
 
     const leader = await cluster.leader(load.group())
     const others = (await cluster.replicas(load.group())).filter(n => n !== leader)
-    await cluster.act({do: 'disk', who: {nodes: others.map(n => n.id)}, trouble: {roomBytes: ROOM_BYTES}})
+    await cluster.act({do: 'disk', who: {nodes: others.map(n => n.id)}, trouble: {roomBytes: FREE_BYTES}})
     await load.tried(20, WITHIN)
     await cluster.heal()
     await load.acknowledged(20, {...WITHIN, what: 'after space was freed'})

@@ -3,7 +3,7 @@
 import {judgeClients, lab, startWithBackground, TRANSACTION_CHECKS} from 'chronik/lab'
 
 /** Enough for consumers and offset readers to poll a few times. */
-const LOOKS = 5
+const POLLS = 5
 
 export default lab(
   {name: 'transactions', proves: 'Transactions are atomic and complete in time.', cluster: {nodesMin: 3}},
@@ -12,7 +12,7 @@ export default lab(
     const within = {withinMs: 2 * cluster.failoverTimeoutMs}
     await startWithBackground(t, {rate: 60, idempotent: true, transactions: 2})
     await load.committed(2, within)
-    await load.before('abort', () => load.acknowledged(LOOKS, within), within)
+    await load.before('abort', () => load.acknowledged(POLLS, within), within)
     await load.before(
       'commit',
       async at => {

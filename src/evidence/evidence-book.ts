@@ -33,12 +33,12 @@ export class EvidenceBook {
   readonly now: () => number
   readonly #crashes = new Set<string>()
   readonly #incarnations = new Map<NodeId, string[]>()
-  readonly #firstAnswers = new Set<string>()
+  readonly #firstResponses = new Set<string>()
   readonly #parts = new EqualParts()
   readonly #down = new NodesDown()
   /** When each node was first observed down or paused. */
   readonly #stillMs = new Map<NodeId, number>()
-  readonly #hopeless = new Map<WindowRecord, string>()
+  readonly #withoutMajority = new Map<WindowRecord, string>()
   /** A disk fault was injected, so a node whose write or fsync fails is expected to exit. */
   #disksFail = false
   #wasDisturbed = false
@@ -68,8 +68,8 @@ export class EvidenceBook {
       else if (!this.#stillMs.has(node.id)) this.#stillMs.set(node.id, this.now())
       if (live) {
         this.#live(node.id, live.incarnation)
-        if (this.#replicationChanged(live) || !this.#firstAnswers.has(live.incarnation)) {
-          this.#firstAnswers.add(live.incarnation)
+        if (this.#replicationChanged(live) || !this.#firstResponses.has(live.incarnation)) {
+          this.#firstResponses.add(live.incarnation)
           this.evidence.readings.push({
             node: node.id,
             source: s.attached ? 'kafka' : 'control',
@@ -112,7 +112,7 @@ export class EvidenceBook {
       this.#parts.share(r)
       if (r.live) {
         this.#live(r.node, r.live.incarnation)
-        this.#firstAnswers.add(r.live.incarnation)
+        this.#firstResponses.add(r.live.incarnation)
       }
       this.evidence.readings.push(r)
     }
@@ -130,12 +130,12 @@ export class EvidenceBook {
   window(w: WindowRecord): void {
     this.evidence.windows.push(w)
     const why = this.#down.noMajoritySince(w.fromMs)
-    if (why !== undefined && this.#wasDisturbed) this.#hopeless.set(w, why)
+    if (why !== undefined && this.#wasDisturbed) this.#withoutMajority.set(w, why)
   }
 
   /** Why no write could succeed in this whole period: the lab's own actions left no majority. */
-  whyHopeless(w: WindowRecord): string | undefined {
-    return this.#hopeless.get(w)
+  whyNoMajority(w: WindowRecord): string | undefined {
+    return this.#withoutMajority.get(w)
   }
 
   /** Why no write or read can succeed now, if the lab's own actions left no majority. */
@@ -153,7 +153,7 @@ export class EvidenceBook {
   }
 
   /** Call before an action, which may crash a node before it returns. */
-  orders(action: Action): void {
+  beforeAction(action: Action): void {
     if (action.do !== 'mark') this.#wasDisturbed = true
     if (action.do === 'disk' && action.trouble.eio) this.#disksFail = true
   }

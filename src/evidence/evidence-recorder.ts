@@ -15,8 +15,11 @@ export class EvidenceRecorder {
 
   constructor(runDir: string, seen: Pick<StoredEvidence, 'evidence' | 'judged'>) {
     this.#writer = new EvidenceWriter(runDir, {...seen, clock: this.#clock.points})
-    this.#look()
-    this.#timers = [setInterval(() => this.#look(), CLOCKS_EVERY_MS), setInterval(() => this.write(), WRITTEN_EVERY_MS)]
+    this.#sampleClocks()
+    this.#timers = [
+      setInterval(() => this.#sampleClocks(), CLOCKS_EVERY_MS),
+      setInterval(() => this.write(), WRITTEN_EVERY_MS),
+    ]
   }
 
   /** Writes the evidence so far. An error is reported by `end`. */
@@ -30,7 +33,7 @@ export class EvidenceRecorder {
 
   /** The wall-clock time for a time on the lab's clock. */
   wallAt(ms: number): number {
-    this.#look()
+    this.#sampleClocks()
     this.#clock.mark()
     return wallAt(this.#clock.points, ms)
   }
@@ -41,12 +44,12 @@ export class EvidenceRecorder {
     this.#write()
   }
 
-  #look(): void {
+  #sampleClocks(): void {
     this.#clock.at([given.now(), performance.timeOrigin + performance.now()])
   }
 
   #write(): void {
-    this.#look()
+    this.#sampleClocks()
     this.#clock.mark()
     this.#writer.add()
   }

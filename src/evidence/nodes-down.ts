@@ -4,7 +4,7 @@ import {brokersOf} from '../contracts/layout.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 
 /** States that only an action can cause. */
-const BY_ORDER: ReadonlySet<string> = new Set(['killed', 'stopped', 'paused'])
+const BY_ACTION: ReadonlySet<string> = new Set(['killed', 'stopped', 'paused'])
 
 /** The nodes that the lab's actions keep down. Without a majority no write can succeed, however fast the machine is. */
 export class NodesDown {
@@ -17,9 +17,9 @@ export class NodesDown {
     this.#brokers = brokersOf({nodes, controllers}).map(n => n.id)
     this.#noun = controllers ? 'brokers' : 'nodes'
     const states = new Map(nodes.map(n => [n.id, n.state as string]))
-    for (const id of this.#down.keys()) if (!BY_ORDER.has(states.get(id) ?? '')) this.#down.delete(id)
+    for (const id of this.#down.keys()) if (!BY_ACTION.has(states.get(id) ?? '')) this.#down.delete(id)
     for (const [id, state] of states)
-      if (BY_ORDER.has(state)) this.#down.set(id, {state, sinceMs: this.#down.get(id)?.sinceMs ?? atMs})
+      if (BY_ACTION.has(state)) this.#down.set(id, {state, sinceMs: this.#down.get(id)?.sinceMs ?? atMs})
   }
 
   /** `n1 killed, n3 paused: 1 of 3 nodes is no majority`, if that has been true since this time. */

@@ -251,7 +251,7 @@ export function asJudged({evidence}: StoredEvidence, judged: Judged): Evidence {
   return then
 }
 
-const OF_THE_ANSWER = ['endedAtMs', 'records', 'highWatermark', 'error', 'lastStable', 'next', 'logStart'] as const
+const RESPONSE_FIELDS = ['endedAtMs', 'records', 'highWatermark', 'error', 'lastStable', 'next', 'logStart'] as const
 
 /** The history as it was at that time: later operations are absent, and those that completed later are still open. */
 function historyAt(history: readonly Operation[], atMs: number): Operation[] {
@@ -261,7 +261,7 @@ function historyAt(history: readonly Operation[], atMs: number): Operation[] {
     .map(o => {
       if ((o.endedAtMs ?? 0) <= atMs) return o
       const open: Operation = {...o, result: 'open'}
-      for (const field of OF_THE_ANSWER) delete open[field]
+      for (const field of RESPONSE_FIELDS) delete open[field]
       // The offset of a commit or a deletion is part of its request, not of its response.
       if (o.do !== 'commit' && o.do !== 'delete') delete open.offset
       return open

@@ -47,10 +47,10 @@ export function* piecesOf(path: string): Generator<Uint8Array> {
 }
 
 /** Appends lines to a file in batches. `encode` converts a batch to bytes. */
-export function addLines(path: string, lines: Iterable<string>, pack: (text: string) => Uint8Array = plain): void {
+export function addLines(path: string, lines: Iterable<string>, encode: (text: string) => Uint8Array = plain): void {
   const fd = openSync(path, 'a', 0o600)
   const write = (text: string): void => {
-    const bytes = pack(text)
+    const bytes = encode(text)
     for (let at = 0; at < bytes.length; ) at += writeSync(fd, bytes, at)
   }
   try {

@@ -1,5 +1,6 @@
 import {describeCpuShare} from '../base/units.ts'
 import {CHECK_IDS} from '../judge/checks/index.ts'
+import {incidentStepId} from '../lab/schedule/model.ts'
 import {failuresIn} from '../report/findings.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
 import type {NumberedVerdict} from '../report/results.ts'
@@ -37,8 +38,8 @@ export function symptomsOf(report: Report): Symptom[] {
 }
 
 function incidentOf(verdict: NumberedVerdict, {steps}: Report): number | undefined {
-  const number = /^incident (\d+)$/.exec(steps.find(step => step.checks.includes(verdict))?.title ?? '')?.[1]
-  return number === undefined ? undefined : Number(number) - 1
+  const {id} = steps.find(step => step.checks.includes(verdict)) ?? {}
+  return [...steps.keys()].find(incident => incidentStepId(incident) === id)
 }
 
 function symptomOf({check, loss, seen, title}: NumberedVerdict, {records}: Report): Symptom {
@@ -48,6 +49,7 @@ function symptomOf({check, loss, seen, title}: NumberedVerdict, {records}: Repor
     return {key: 'lost-records', text: lost, kind: 'loss'}
   }
   if (RECOVERY.has(check)) return {key: 'no-recovery', text, kind: 'timeout'}
+  if (check === CHECK_IDS['replicas-agree']) return {key: 'replicas-diverge', text, kind: 'loss'}
   if (check === 'P5') return {key: 'node-crash', text: shortened(seen), kind: 'crash'}
   const [name] = Object.entries(CHECK_IDS).find(([, id]) => id === check) ?? ['history']
   return {

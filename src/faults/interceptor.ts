@@ -97,7 +97,7 @@ export class Interceptor {
     this.#response.splitter.push(chunk, collects)
   }
 
-  /** A held request outlives its client: `tell` passes the close on when the request has been delivered. */
+  /** A held request outlives its client: `report` passes the close on when the request has been delivered. */
   clientClosed(report: () => void): void {
     senderClosed(this.#request, this.#response, report)
   }

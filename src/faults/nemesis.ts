@@ -144,6 +144,3 @@ export function lacksOfSetup({disk, settings}: {disk?: 'lossy'; settings?: {link
     ...(settings?.links === 'direct' && {links: 'the links are direct (--set links=direct)'}),
   }
 }
-
-export const NEMESIS_FAULTS = CHAOS_FAULTS
-export type NemesisFault = FaultName

@@ -31,9 +31,6 @@ export function defineCheck<const Id extends string, const Name extends string>(
   return check
 }
 
-/** In the reason for an unknown verdict, this comes before what the cluster cannot show. */
-export const WOULD_NEED = 'it would need'
-
 /** Runs one check. Missing evidence, or an error in the check, is unknown and never a pass. */
 export function runCheck(c: Check, evidence: Evidence, about: About, again: string): Verdict {
   return {check: c.id, title: c.title, again, ...judgeIfOffered(c, evidence, about)}
@@ -48,15 +45,17 @@ function judgeIfOffered(c: Check, evidence: Evidence, about: About): Judgement {
 }
 
 function judgeSafely(c: Check, evidence: Evidence, about: About): Judgement {
-  const never = about.lacking?.[c.id]
-  if (never !== undefined) return unknown({expected: c.title, seen: 'no evidence', because: `${WOULD_NEED} ${never}`})
+  if (about.lacking?.[c.id] !== undefined)
+    return withNeeds(unknown({expected: c.title, seen: 'no evidence'}), about, [c.id])
   const missing = c.evidence.filter(kind => evidence[kind].length === 0)
-  if (missing.length > 0)
-    return unknown({
+  if (missing.length > 0) {
+    const judgement = unknown({
       expected: `evidence: ${c.evidence.join(', ')}`,
       seen: `missing: ${missing.join(', ')}`,
-      because: `no evidence was collected for ${missing.join(' and ')}${wouldNeed(about, ...missing)}`,
+      because: `no evidence was collected for ${missing.join(' and ')}`,
     })
+    return withNeeds(judgement, about, missing)
+  }
   try {
     return c.judge(byTopic(evidence), about)
   } catch (error) {
@@ -64,8 +63,10 @@ function judgeSafely(c: Check, evidence: Evidence, about: About): Judgement {
   }
 }
 
-/** `; it would need …`, or nothing. */
-export function wouldNeed({lacking}: About, ...kinds: string[]): string {
+/** Adds to an unknown result what an attached cluster would need to supply these kinds of evidence. */
+export function withNeeds(judgement: Judgement, {lacking}: About, kinds: readonly string[]): Judgement {
   const needs = [...new Set(kinds.flatMap(kind => lacking?.[kind] ?? []))]
-  return needs.length > 0 ? `; ${WOULD_NEED} ${needs.join(', and ')}` : ''
+  if (needs.length === 0) return judgement
+  const cause = `it would need ${needs.join(', and ')}`
+  return {...judgement, because: [judgement.because, cause].filter(Boolean).join('; '), cause}
 }

@@ -1,10 +1,10 @@
-import type {Removed} from '../contracts/power-loss.ts'
 import {type GroupName, METADATA_GROUP, type NodeId, type Offset} from '../base/ids.ts'
 import type {Lacks} from '../contracts/capabilities.ts'
 import type {EngineContract} from '../contracts/engine.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import type {Layout} from '../contracts/layout.ts'
 import type {GroupChange} from '../contracts/node-state.ts'
+import type {Removed} from '../contracts/power-loss.ts'
 import type {NodeReading} from '../contracts/supervisor-protocol.ts'
 import type {GroupReading, HardStateFound, Place, RecordFound, Undecoded} from '../inspect/reading.ts'
 

@@ -62,8 +62,8 @@ function whyNotCarriedOut(order: TopicOrder, has: number | undefined): string | 
 export function unchangedTopics(orders: readonly TopicOrder[], responses: readonly MetadataReading[]): string[] {
   const {askedMs, answeredMs} = spanOf(responses)
   const changing = new Set(eachOnce(orders).flatMap(o => (o.atMs < answeredMs && o.endedAtMs > askedMs ? o.name : [])))
-  const told = new Set(responses.flatMap(m => Object.keys(m.topics)))
-  return [...told].filter(name => !changing.has(name)).sort()
+  const reported = new Set(responses.flatMap(m => Object.keys(m.topics)))
+  return [...reported].filter(name => !changing.has(name)).sort()
 }
 
 /** Unchanged topics on which a node disagrees with the first node that knows them. */

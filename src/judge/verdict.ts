@@ -48,6 +48,10 @@ export interface Verdict {
   loss?: DataLoss
   /** With `not applicable`: the capability or fault that the cluster does not offer. */
   lacks?: Need
+  /** With `unknown`: the part of the reason that other verdicts may share. Absent: all of `because`. */
+  cause?: string
+  /** The code of the error that ended the step, if this verdict reports one. */
+  errorCode?: string
   /** The command that repeats it. */
   again: string
 }
@@ -57,9 +61,6 @@ export type Judgement = Omit<Verdict, 'check' | 'title' | 'again'>
 
 /** Why a check is unknown when its wait was shortened. */
 export const STALLED = 'the cluster stalled after an earlier failure, and was not waited for again'
-
-/** Why a lab's own check is unknown when its condition is undefined. */
-export const NOT_OBSERVED = 'it could not be seen'
 
 /** A result as it is displayed. */
 export type Outcome = Result | 'lost'

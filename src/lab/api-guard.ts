@@ -1,6 +1,6 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {CHECK_IDS, findCheck} from '../judge/checks/index.ts'
-import type {Check, Trial} from './api.ts'
+import type {Check, LabContext} from './api.ts'
 import {type Arguments, RULES} from './argument-schemas.ts'
 import {awaitedBy, SlowCalls} from './slow-calls.ts'
 import {inPlace, placed} from './source-location.ts'
@@ -10,14 +10,14 @@ type Kind = keyof typeof RULES
 type AnyFunction = (...given: unknown[]) => unknown
 
 /** An asynchronous call that the lab has not awaited yet. */
-interface Order {
+interface PendingCall {
   /** The call and its location: `cluster.kill (my-lab.ts:12)`. */
   words: string
   awaited: boolean
 }
 
 /** Identifies returned objects that have methods, and names them in messages. */
-const GIVEN: ReadonlyArray<{has: string; kind: Kind}> = [
+const WRAPPED: ReadonlyArray<{has: string; kind: Kind}> = [
   {has: 'logHash', kind: 'node'},
   {has: 'undo', kind: 'fault'},
   {has: 'restore', kind: 'saved'},
@@ -41,10 +41,10 @@ const PARTS: Partial<Record<string, Kind>> = {
  * one is rejected with the lab's file and line. It also tracks calls that the lab never awaits.
  */
 export class ApiGuard {
-  readonly #orders: Order[] = []
+  readonly #pendingCalls: PendingCall[] = []
   /** Maps objects to their wrappers and back, so that a node is the same object each time. */
-  readonly #outside = new WeakMap<object, object>()
-  readonly #inside = new WeakMap<object, object>()
+  readonly #wrappers = new WeakMap<object, object>()
+  readonly #originals = new WeakMap<object, object>()
 
   readonly #slowCalls: SlowCalls
 
@@ -53,7 +53,7 @@ export class ApiGuard {
   }
 
   /** The context that the lab receives. */
-  trial(context: Trial): Trial {
+  guard(context: LabContext): LabContext {
     const {check} = context
     const byIds: AnyFunction = (...ids) => {
       const wrong = ids.findIndex(id => typeof id !== 'string' || !findCheck(id))
@@ -67,12 +67,12 @@ export class ApiGuard {
   }
 
   /** Calls that were never awaited, so their outcome is unknown. */
-  forgotten(): string[] {
-    return this.#orders.filter(order => !order.awaited).map(order => order.words)
+  notAwaited(): string[] {
+    return this.#pendingCalls.filter(pending => !pending.awaited).map(pending => pending.words)
   }
 
   /** The context's own fields and its methods, which labs destructure. */
-  #methodsOf(context: Trial): Trial {
+  #methodsOf(context: LabContext): LabContext {
     const {cluster, app, load, logs, topics, conformance, visitor, check, seed, signal} = context
     const {lateRequests, step, note, impact, time, now} = context
     const parts = {cluster, app, load, logs, topics, conformance, visitor, lateRequests}
@@ -80,7 +80,7 @@ export class ApiGuard {
   }
 
   #guarded<T extends object>(target: T, kind: Kind, name: string): T {
-    const known = this.#outside.get(target)
+    const known = this.#wrappers.get(target)
     if (known) return known as T
     const rules = RULES[kind] as Record<string, Arguments | undefined>
     const proxy = new Proxy(target, {
@@ -92,55 +92,55 @@ export class ApiGuard {
           return (...given: unknown[]) => this.#called(called, takes, given, args => value.apply(target, args))
         }
         const part = typeof key === 'string' ? PARTS[key] : undefined
-        return part ? this.#guarded(value as object, part, part) : this.#given(value)
+        return part ? this.#guarded(value as object, part, part) : this.#wrap(value)
       },
     })
-    this.#outside.set(target, proxy)
-    this.#inside.set(proxy, target)
+    this.#wrappers.set(target, proxy)
+    this.#originals.set(proxy, target)
     return proxy
   }
 
   #called(name: string, takes: Arguments, given: readonly unknown[], call: (args: unknown[]) => unknown): unknown {
-    const why = misfit(takes, given)
+    const why = whyInvalid(takes, given)
     if (why !== undefined) throw refused(name, why)
     try {
-      const response = call(given.map(value => this.#taken(name, value)))
-      if (!isPromise(response)) return this.#given(response)
+      const response = call(given.map(value => this.#unwrap(name, value)))
+      if (!isPromise(response)) return this.#wrap(response)
       // A stack trace costs too much for the synchronous calls that labs poll.
       const place = inPlace()
-      const order: Order = {words: `${name}${place}`, awaited: false}
-      this.#orders.push(order)
+      const pending: PendingCall = {words: `${name}${place}`, awaited: false}
+      this.#pendingCalls.push(pending)
       const awaited = awaitedBy(name, given)
       const settled = this.#slowCalls.watch(awaited && `${awaited}${place}`, response as Promise<unknown>).then(
-        value => this.#given(value),
+        value => this.#wrap(value),
         (error: unknown) => {
           throw placed(error, place)
         },
       )
-      return new Awaitable(order, settled)
+      return new Awaitable(pending, settled)
     } catch (error) {
       throw placed(error, inPlace())
     }
   }
 
   /** Wraps a result for the lab, if it has methods. */
-  #given(value: unknown): unknown {
+  #wrap(value: unknown): unknown {
     if (typeof value !== 'object' || value === null) return value
-    if (Array.isArray(value)) return value.some(v => kindOf(v)) ? value.map(v => this.#given(v)) : value
+    if (Array.isArray(value)) return value.some(v => kindOf(v)) ? value.map(v => this.#wrap(v)) : value
     const kind = kindOf(value)
     return kind ? this.#guarded(value, kind, kind) : value
   }
 
   /** Unwraps an argument of the lab. Callbacks must be synchronous. */
-  #taken(name: string, value: unknown): unknown {
+  #unwrap(name: string, value: unknown): unknown {
     if (typeof value === 'function' && /^cluster\.(until|seen)$/.test(name))
       return Object.assign((state: unknown) => {
         const found: unknown = value(state)
         if (isPromise(found)) throw refused(name, 'the condition returned a promise; it must be synchronous')
         return found
       }, value)
-    if (Array.isArray(value)) return value.map(v => this.#taken(name, v))
-    return (typeof value === 'object' && value !== null && this.#inside.get(value)) || value
+    if (Array.isArray(value)) return value.map(v => this.#unwrap(name, v))
+    return (typeof value === 'object' && value !== null && this.#originals.get(value)) || value
   }
 }
 
@@ -151,11 +151,11 @@ class Awaitable<T> extends Promise<T> {
     return Promise
   }
 
-  readonly #order: Order
+  readonly #pending: PendingCall
 
-  constructor(order: Order, promise: Promise<T>) {
+  constructor(pending: PendingCall, promise: Promise<T>) {
     super((resolve, reject) => promise.then(resolve, reject))
-    this.#order = order
+    this.#pending = pending
   }
 
   // biome-ignore lint/suspicious/noThenProperty: `await` calls it, which is how it is known that somebody waits
@@ -163,18 +163,18 @@ class Awaitable<T> extends Promise<T> {
     resolved?: ((value: T) => A | PromiseLike<A>) | null,
     rejected?: ((reason: unknown) => B | PromiseLike<B>) | null,
   ): Promise<A | B> {
-    this.#order.awaited = true
+    this.#pending.awaited = true
     return super.then(resolved, rejected)
   }
 }
 
 function kindOf(value: unknown): Kind | undefined {
   if (typeof value !== 'object' || value === null) return undefined
-  return GIVEN.find(({has}) => has in value)?.kind
+  return WRAPPED.find(({has}) => has in value)?.kind
 }
 
 /** Why these arguments are invalid; undefined if they are valid. */
-export function misfit(takes: Arguments, given: readonly unknown[]): string | undefined {
+export function whyInvalid(takes: Arguments, given: readonly unknown[]): string | undefined {
   for (const [i, [name, rule]] of Object.entries(takes).entries()) {
     const parsed = rule.safeParse(given[i])
     if (parsed.success) continue

@@ -32,7 +32,7 @@ const WORDS: Readonly<Record<string, string>> = {kill: 'killed', stop: 'stopped'
 
 export type AppRequest = AppSpec & {nemesis?: NemesisSpec}
 
-export interface LabAppWorld {
+export interface LabAppContext {
   /** Undefined: the lab was started without a service. */
   spec: AppRequest | undefined
   contract: EngineContract
@@ -49,17 +49,17 @@ export interface LabAppWorld {
 
 /** The service under test, as a lab sees it. */
 export class LabApp implements App {
-  readonly #world: LabAppWorld
+  readonly #context: LabAppContext
   #started: AppWorkload | undefined
   /** How many broker faults have been copied into the service's evidence. */
   #copied = 0
 
-  constructor(world: LabAppWorld) {
-    this.#world = world
+  constructor(context: LabAppContext) {
+    this.#context = context
   }
 
   get #spec(): AppRequest {
-    if (this.#world.spec) return this.#world.spec
+    if (this.#context.spec) return this.#context.spec
     throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'there is no service under test: chronik verify app starts one')
   }
 
@@ -133,7 +133,7 @@ export class LabApp implements App {
 
   async start(): Promise<void> {
     const spec = this.#spec
-    const {contract, runDir, snapshot, sinceRunBegan, note} = this.#world
+    const {contract, runDir, snapshot, sinceRunBegan, note} = this.#context
     const lacking = contract.lacks?.['kafka-protocol']
     if (lacking !== undefined) throw cannotTest(`it needs an engine with Kafka's protocol (${lacking})`, EXIT.usage)
     const functions = await loadFunctions(spec)
@@ -178,7 +178,7 @@ export class LabApp implements App {
     this.#copyBrokerFaults()
     const about = workload.takeCase()
     for (const {title, check} of seen.source === 'none' ? WRITER_CHECKS : appChecks(seen))
-      this.#world.judged(title, check(about))
+      this.#context.judged(title, check(about))
     this.#summarize(about, faultMs)
     // The next step restarts them, so that each hang is reported once.
     for (const instance of new Set(about.dropouts?.instances.map(d => d.instance)))
@@ -187,8 +187,8 @@ export class LabApp implements App {
 
   async compareFinalValues(): Promise<void> {
     const judgement = finalValuesMatch(await this.#workload.rerun())
-    this.#world.judged('final values match a fault-free run', judgement)
-    this.#world.note(judgement.seen)
+    this.#context.judged('final values match a fault-free run', judgement)
+    this.#context.note(judgement.seen)
   }
 
   kill(instance: number, o?: {commit: 'before' | 'after'}): Promise<void> {
@@ -214,7 +214,7 @@ export class LabApp implements App {
   async loseResponse(): Promise<void> {
     if (await faults.loseResponse(this.#session)) return
     const found = {expected: 'a produce response to drop', seen: 'none', because: 'the service wrote nothing'}
-    this.#world.judged('the fault is injected', unknown(found))
+    this.#context.judged('the fault is injected', unknown(found))
   }
 
   async slow({byMs}: {byMs: number}): Promise<{undo(): Promise<void>}> {
@@ -226,11 +226,11 @@ export class LabApp implements App {
   async end(): Promise<void> {
     if (!this.#started) return
     await this.#started.stop()
-    writeFileSync(join(this.#world.runDir, 'app.json'), `${JSON.stringify(this.#session.seen)}\n`, {mode: 0o600})
+    writeFileSync(join(this.#context.runDir, 'app.json'), `${JSON.stringify(this.#session.seen)}\n`, {mode: 0o600})
   }
 
   #copyBrokerFaults(): void {
-    const all = this.#world.faults()
+    const all = this.#context.faults()
     for (const {what, nodes, atMs} of all.slice(this.#copied))
       this.#session.seen.faults.push({
         text: `${nodes.map(n => `n${n}`).join(' ')} ${WORDS[what] ?? what}`,
@@ -241,7 +241,7 @@ export class LabApp implements App {
   }
 
   #summarize({seen, first}: AppCase, faultMs: number): void {
-    const {note, time} = this.#world
+    const {note, time} = this.#context
     const outputs = seen.outputs.filter(o => o.number >= first)
     if (seen.source !== 'none')
       note(`${formatCount(seen.inputs.slice(first).filter(input => input.result === 'ok').length)} in`)

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import {SELECTOR_ROLES} from '../contracts/action.ts'
 import {NEED_NAMES} from '../contracts/capabilities.ts'
 import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
-import {NEMESIS_FAULTS} from '../faults/nemesis.ts'
+import {CHAOS_FAULTS} from '../faults/nemesis.ts'
 import {OPERATION_TYPES} from '../workload/background/operation-types.ts'
 import {TEST_CASES} from '../workload/conformance/test-cases.ts'
 import type {
@@ -11,6 +11,7 @@ import type {
   ArmedFault,
   Cluster,
   ConformanceClient,
+  LabContext,
   LateRequests,
   Load,
   Logs,
@@ -19,7 +20,6 @@ import type {
   NodeReader,
   Topics,
   TransactionCall,
-  Trial,
   Writer,
 } from './api.ts'
 
@@ -59,7 +59,7 @@ const CALLS = ['begin', 'send', 'sendOffsets', 'commit', 'abort'] as const satis
 const share = z.number('must be a number').min(0, 'must be between 0 and 100').max(100, 'must be between 0 and 100')
 
 /** The schema of `LabOptions`. */
-export const ABOUT = z.strictObject({
+export const LAB_OPTIONS = z.strictObject({
   name: text,
   proves: text,
   phase: count.optional(),
@@ -136,7 +136,7 @@ const cluster: Rules<Cluster> = {
   slowDisks: {who, byMs: ms},
   nemesis: {
     spec: z.strictObject({
-      faults: z.array(z.enum(NEMESIS_FAULTS, `must be one of ${NEMESIS_FAULTS.join(' ')}`)).min(1, 'must not be empty'),
+      faults: z.array(z.enum(CHAOS_FAULTS, `must be one of ${CHAOS_FAULTS.join(' ')}`)).min(1, 'must not be empty'),
       everyMs: ms.min(1, 'must be at least 1'),
       forMs: ms,
     }),
@@ -268,7 +268,7 @@ const app: Rules<App> = {
   slow: {o: z.strictObject({byMs: ms}, 'must be {byMs: MS}')},
 }
 
-const context: Omit<Rules<Trial>, 'check'> = {
+const context: Omit<Rules<LabContext>, 'check'> = {
   step: {
     title: z.preprocess(
       given => (typeof given === 'string' ? {title: given} : given),

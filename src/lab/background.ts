@@ -21,7 +21,7 @@ export const startWithCrowd = startWithBackground
 export async function judgeClients(context: LabContext): Promise<void> {
   const {cluster, load, check} = context
   await cluster.heal()
-  // Unlike `tidyUp`, this throws when a node cannot start: the lab then fails with that crash.
+  // Unlike `restoreCluster`, this throws when a node cannot start: the lab then fails with that crash.
   await cluster.start()
   // The faults may have left every earlier topic operation without a response.
   await waitFor(context, 'topic')

@@ -8,7 +8,7 @@ import type {GroupReading} from '../judge/evidence.ts'
 import {addressOf, replicasOfEach} from '../judge/replicas.ts'
 import {wasDeleted} from '../judge/topic-orders.ts'
 import {lacksTopicOf} from '../judge/topics-gone.ts'
-import type {ClusterState, Fact} from './api.ts'
+import type {ClusterState, Condition} from './api.ts'
 import type {ClusterObserver} from './cluster-observer.ts'
 import {leaderOf} from './leaders.ts'
 
@@ -30,7 +30,7 @@ export class CatchUp {
    * The target is the highest commit index at the first poll, because the log keeps growing under load. The node must
    * hold every group of which it is a replica, and that set can change when a topic is deleted or a replica is moved.
    */
-  caughtUp(id: NodeId): Fact<ClusterState> {
+  caughtUp(id: NodeId): Condition<ClusterState> {
     if (!this.#has('raft-state'))
       return state => {
         const own = state.readings.find(r => r.node === id)?.live
@@ -51,7 +51,7 @@ export class CatchUp {
       const {leaderTerm} = state.snapshot
       const follows = (g: GroupState): boolean => g.leader !== 0 || (source === 'log' && g.term === leaderTerm)
       const replicas = replicasOfEach(state.readings)
-      if (!own || !speaksOf(own, stillThere(held, state), replicas)) return undefined
+      if (!own || !reportsOn(own, stillThere(held, state), replicas)) return undefined
       if (!this.#isInIsr(own)) return undefined
       for (const [address, index] of target) {
         const here = own.groups.find(g => addressOf(g) === address)
@@ -64,13 +64,13 @@ export class CatchUp {
   }
 
   /** A node opens its groups one by one, and topic groups some time after its first response. */
-  opened(id: NodeId): Fact<NodeLive> {
+  opened(id: NodeId): Condition<NodeLive> {
     const copy = this.#has('disk-reader') && this.#has('raft-state') ? this.#copied(id) : []
     if (!copy)
       throw new ChronikError('CHRONIK_LAB', EXIT.usage, `no copy of n${id} was taken: n${id}.disk() comes first`)
     return state => {
       const live = state.readings.find(r => r.node === id)?.live
-      return live && speaksOf(live, stillThere(copy, state), replicasOfEach(state.readings)) && live
+      return live && reportsOn(live, stillThere(copy, state), replicasOfEach(state.readings)) && live
     }
   }
 
@@ -91,7 +91,7 @@ export class CatchUp {
 }
 
 /** The node has opened or rejected each of these groups, except those that were moved to other replicas. */
-function speaksOf(
+function reportsOn(
   live: NodeLive,
   groups: readonly GroupReading[],
   replicas: ReadonlyMap<GroupAddress, readonly NodeId[]>,

@@ -30,8 +30,8 @@ interface Outcome<T> {
 }
 
 export const POLL_MS = 30
-export const RESPONSE_WITHIN_MS = 1_500
-const ANSWERS: ReadonlySet<string> = new Set(['up', 'starting', 'refused'])
+const RESPONSE_WITHIN_MS = 1_500
+const RESPONSIVE_STATES: ReadonlySet<string> = new Set(['up', 'starting', 'refused'])
 
 /** Follows the state of a cluster, records it as evidence, and waits for conditions on it. */
 export class ClusterObserver {
@@ -42,8 +42,8 @@ export class ClusterObserver {
   readonly #catchesUpByIsr: boolean
   readonly #waiting = new Set<() => void>()
   #snapshot: ClusterSnapshot
-  #lastLook: Promise<void> = Promise.resolve()
-  #nextLook: Promise<ClusterState> | undefined
+  #lastQuery: Promise<void> = Promise.resolve()
+  #nextQuery: Promise<ClusterState> | undefined
 
   constructor(o: {
     client: SupervisorClient
@@ -166,7 +166,12 @@ export class ClusterObserver {
   async until<T>(condition: Condition<T> & ConditionInfo, {withinMs}: {withinMs: number}): Promise<T> {
     const {found, impossible, last} = await this.#watchFor(condition, withinMs)
     if (found !== undefined) return found
-    throw new NotSeen({awaited: condition.awaited, withinMs, impossible, last: inWords(last, this.#catchesUpByIsr)})
+    throw new NotSeen({
+      awaited: condition.awaited,
+      withinMs,
+      impossible,
+      last: describeState(last, this.#catchesUpByIsr),
+    })
   }
 
   async seen<T>(condition: Condition<T>, {withinMs}: {withinMs: number}): Promise<T | undefined> {
@@ -190,7 +195,7 @@ export class ClusterObserver {
   async #poll<T>(condition: Condition<T>, limit: Limit): Promise<Outcome<T>> {
     const untilMs = this.#book.now() + limit.ms
     for (;;) {
-      const last = await this.#look()
+      const last = await this.#sharedQuery()
       const found = condition(last)
       if (found !== undefined && found !== false) return {found, last}
       const impossible = limit.whyImpossible()
@@ -204,21 +209,21 @@ export class ClusterObserver {
    * Polls all nodes. Callers that arrive during a poll share the next one, because many wait at once after a full
    * restart and each poll queries every node.
    */
-  #look(): Promise<ClusterState> {
-    this.#nextLook ??= this.#lastLook.then(() => {
-      this.#nextLook = undefined
-      const look = this.#askAll()
-      this.#lastLook = look.then(
+  #sharedQuery(): Promise<ClusterState> {
+    this.#nextQuery ??= this.#lastQuery.then(() => {
+      this.#nextQuery = undefined
+      const look = this.#queryAll()
+      this.#lastQuery = look.then(
         () => undefined,
         () => undefined,
       )
       return look
     })
-    return this.#nextLook
+    return this.#nextQuery
   }
 
-  async #askAll(): Promise<ClusterState> {
-    const readings = await this.ask(this.#snapshot.nodes.filter(n => ANSWERS.has(n.state)).map(n => n.id))
+  async #queryAll(): Promise<ClusterState> {
+    const readings = await this.ask(this.#snapshot.nodes.filter(n => RESPONSIVE_STATES.has(n.state)).map(n => n.id))
     const answered = readings.filter(r => r.live)
     return {
       atMs: this.#book.now(),
@@ -261,7 +266,7 @@ function topicsIn(readings: readonly NodeReading[], askedAtMs: number): Metadata
   })
 }
 
-function inWords(state: ClusterState, withIsr: boolean): string {
+function describeState(state: ClusterState, withIsr: boolean): string {
   const words = state.snapshot.nodes.map(n => {
     const live = state.readings.find(r => r.node === n.id)?.live
     const group = live?.groups.find(g => g.group === state.snapshot.group)

@@ -32,12 +32,12 @@ import type {
   ArmedFault,
   Cluster,
   ClusterState,
-  CutHow,
-  Fact,
-  NemesisDone,
+  CompletedAction,
+  Condition,
+  NemesisResult,
   NemesisSpec,
   NodeHandle,
-  Ordered,
+  PartitionOptions,
   Undoable,
 } from './api.ts'
 import {CatchUp} from './catch-up.ts'
@@ -247,7 +247,7 @@ export class LabCluster implements Cluster {
     return this.nodes.filter(n => members.includes(n.id) || follows(n.id))
   }
 
-  kill(who: Selector, how: {losesAll?: boolean} = {}): Promise<Ordered> {
+  kill(who: Selector, how: {losesAll?: boolean} = {}): Promise<CompletedAction> {
     // An external engine may never elect a leader again, so the wait is limited by its contract.
     const waitLimit = this.has('internals') ? {} : {patienceMs: this.has('raft-state') ? this.failoverTimeoutMs : 0}
     if (!this.losesPower) return this.act({do: 'kill', who, ...waitLimit})
@@ -260,7 +260,7 @@ export class LabCluster implements Cluster {
     })
   }
 
-  async #dieAt(who: Selector, at: string, waitMs: number): Promise<Ordered | undefined> {
+  async #dieAt(who: Selector, at: string, waitMs: number): Promise<CompletedAction | undefined> {
     if (!CRASH_POINTS.some(p => p.name === at))
       throw new ChronikError('CHRONIK_LAB', EXIT.usage, `there is no point ${at}`)
     const untilMs = this.#book.now() + waitMs
@@ -275,16 +275,16 @@ export class LabCluster implements Cluster {
     return undefined
   }
 
-  start(who?: Selector): Promise<Ordered> {
+  start(who?: Selector): Promise<CompletedAction> {
     // The action completes when the nodes are up. The lab's checks cover their disks and their catch-up.
     return this.act({do: 'start', patienceMs: 0, ...(who ? {who} : {})})
   }
 
-  restart(who: Selector): Promise<Ordered> {
+  restart(who: Selector): Promise<CompletedAction> {
     return this.act({do: 'restart', who})
   }
 
-  partition(who: Selector | readonly NodeId[][], how: CutHow = {}): Promise<Undoable> {
+  partition(who: Selector | readonly NodeId[][], how: PartitionOptions = {}): Promise<Undoable> {
     const whom = 'length' in who ? {groups: who.map(g => [...g])} : {who}
     return this.#undoable({do: 'partition', ...whom, ...how})
   }
@@ -314,7 +314,7 @@ export class LabCluster implements Cluster {
     return this.#client.links()
   }
 
-  nemesis(spec: NemesisSpec): Promise<NemesisDone> {
+  nemesis(spec: NemesisSpec): Promise<NemesisResult> {
     return nemesis(spec, this.#seed.toString(16), {
       nodes: this.nodes.map(n => n.id),
       cannot: {links: this.whyNot('peers'), ...this.cannot},
@@ -325,7 +325,7 @@ export class LabCluster implements Cluster {
     })
   }
 
-  heal(): Promise<Ordered> {
+  heal(): Promise<CompletedAction> {
     return this.act({do: 'heal'})
   }
 
@@ -342,13 +342,13 @@ export class LabCluster implements Cluster {
     return {...action, who: {nodes: [(await this.leader(who.group)).id]}} as Action
   }
 
-  async act(requested: Action): Promise<Ordered> {
+  async act(requested: Action): Promise<CompletedAction> {
     const action = this.has('raft-state') ? requested : await this.#withLeaderNamed(requested)
     this.nodeDisks.resetHashes()
     const before = new Map(this.#snapshot.nodes.map(n => [n.id, n.incarnation ?? n.live?.incarnation ?? '']))
     const atMs = this.#book.now()
     const snapshot = this.#snapshot
-    this.#book.orders(action)
+    this.#book.beforeAction(action)
     const result = await this.#send(action).catch(async error => {
       // The recovery of the other nodes is still checked.
       if (action.do === 'start' || action.do === 'restart') await this.#observer.recordPartialStart(before, atMs)
@@ -403,12 +403,12 @@ export class LabCluster implements Cluster {
     if (this.has('kafka-protocol')) await this.#observer.recordTopics(this.failoverTimeoutMs)
   }
 
-  until<T>(fact: Fact<T>, o: {withinMs: number}): Promise<T> {
-    return this.#observer.until(fact, o)
+  until<T>(condition: Condition<T>, o: {withinMs: number}): Promise<T> {
+    return this.#observer.until(condition, o)
   }
 
-  seen<T>(fact: Fact<T>, o: {withinMs: number}): Promise<T | undefined> {
-    return this.#observer.seen(fact, o)
+  seen<T>(condition: Condition<T>, o: {withinMs: number}): Promise<T | undefined> {
+    return this.#observer.seen(condition, o)
   }
 
   async disks(): Promise<DiskReading[]> {
@@ -419,9 +419,9 @@ export class LabCluster implements Cluster {
     const one: Selector = {nodes: [id]}
     const whyImpossible = (): string | undefined =>
       this.isScratch && hasExited(this.#observer.view(id)) ? `n${id} has exited` : undefined
-    const caughtUp = (): Fact<ClusterState> =>
+    const caughtUp = (): Condition<ClusterState> =>
       described(this.#catchUp.caughtUp(id), {awaited: `n${id} to catch up`, whyImpossible})
-    const opened = (): Fact<NodeLive> =>
+    const opened = (): Condition<NodeLive> =>
       described(this.#catchUp.opened(id), {awaited: `n${id} to open its logs`, whyImpossible})
     return {
       id,

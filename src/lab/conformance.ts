@@ -16,7 +16,7 @@ import {Sessions} from '../workload/conformance/sessions.ts'
 import type {Nodes} from '../workload/conformance/target.ts'
 import {runTestCase, TEST_CASES, type TestCase, testCaseNamed} from '../workload/conformance/test-cases.ts'
 import type {Cluster, ConformanceClient} from './api.ts'
-import {tidyUp} from './continue-on-failure.ts'
+import {restoreCluster} from './continue-on-failure.ts'
 
 /** The replication factor of the test topics. With fewer, no partition could lose its leader. */
 const REPLICAS = 3
@@ -50,16 +50,16 @@ export class LabConformanceClient implements ConformanceClient {
   // Deprecated names in `chronik/lab`.
   readonly scenes = this.testCases
   readonly visit = this.run
-  readonly #world: ConformanceContext
+  readonly #context: ConformanceContext
   /** Each run has its own topic. */
   #runs = 0
 
-  constructor(world: ConformanceContext) {
-    this.#world = world
+  constructor(context: ConformanceContext) {
+    this.#context = context
   }
 
   get whyNot(): string | undefined {
-    const {cluster} = this.#world
+    const {cluster} = this.#context
     const {dir, settings} = cluster.snapshot()
     if (!cluster.has('conformance')) return cluster.whyNot('conformance')
     if (!cluster.isScratch)
@@ -74,30 +74,30 @@ export class LabConformanceClient implements ConformanceClient {
   }
 
   async run(name: string): Promise<void> {
-    const {judged, note} = this.#world
+    const {judged, note} = this.#context
     const title = 'every response is as expected'
     const {whyNot} = this
     if (whyNot !== undefined) return judged(title, notApplicable(whyNot))
-    const visits: ConformanceRun[] = []
+    const attempts: ConformanceRun[] = []
     do {
-      await this.#comeToRest()
-      visits.push(await this.#runOnce(testCaseNamed(name), 2 ** visits.length))
-    } while (visits.length < RUNS_MAX && visits.at(-1)?.explained !== undefined)
-    const judgement = judgeConformanceRuns(visits)
+      await this.#settle()
+      attempts.push(await this.#runOnce(testCaseNamed(name), 2 ** attempts.length))
+    } while (attempts.length < RUNS_MAX && attempts.at(-1)?.explained !== undefined)
+    const judgement = judgeConformanceRuns(attempts)
     judged(title, judgement)
     if (judgement.result === 'pass') note(judgement.seen)
   }
 
-  async #comeToRest(): Promise<void> {
-    const {cluster} = this.#world
-    if (cluster.snapshot().nodes.some(({state}) => state !== 'up')) await tidyUp(cluster)
+  async #settle(): Promise<void> {
+    const {cluster} = this.#context
+    if (cluster.snapshot().nodes.some(({state}) => state !== 'up')) await restoreCluster(cluster)
     const within = {withinMs: 2 * cluster.failoverTimeoutMs}
     await Promise.all(cluster.nodes.map(node => cluster.until(node.caughtUp, within)))
   }
 
   /** `timeoutFactor`: the length of its sessions, relative to the simulator's. */
-  async #runOnce(scene: TestCase, timeoutFactor: number): Promise<ConformanceRun> {
-    const {access, addressOf, cluster, evidence, seed} = this.#world
+  async #runOnce(testCase: TestCase, timeoutFactor: number): Promise<ConformanceRun> {
+    const {access, addressOf, cluster, evidence, seed} = this.#context
     const nodes = cluster.brokers.map(({id}) => id)
     const ports = {...clientPorts(access), clock: givenClock}
     const clients = ['visitor', 'visitor-waits'].map(id => new KafkaCluster(ports, nodes.map(addressOf), id))
@@ -116,13 +116,13 @@ export class LabConformanceClient implements ConformanceClient {
     const topic = `visited-${++this.#runs}`
     const beganMs = given.now()
     try {
-      const wrong = await runTestCase(asker, scene, {
+      const wrong = await runTestCase(asker, testCase, {
         topic,
         nodes: nodesOf(cluster),
         keepsAcls: foreign || cluster.snapshot().settings.acls === 'kept',
         clocksAgree: true,
         // A repeated run makes the same random choices.
-        random: new SeededRandom(`${seed} ${scene.name}`),
+        random: new SeededRandom(`${seed} ${testCase.name}`),
       })
       if (wrong === undefined) return {right: asker.right, wrong, explained: undefined}
       const {expired} = sessions

@@ -4,17 +4,17 @@ import type {Cluster, ClusterState} from './api.ts'
 import {majorityCrashed} from './leaders.ts'
 
 /** A timeout, a node that does not start, or an action on a leader that does not exist. */
-const OF_THE_CLUSTER: readonly string[] = ['CHRONIK_NOT_SEEN', 'CHRONIK_NODE_FAILED', 'CHRONIK_NO_LEADER']
+const CLUSTER_ERRORS: readonly string[] = ['CHRONIK_NOT_SEEN', 'CHRONIK_NODE_FAILED', 'CHRONIK_NO_LEADER']
 
 /** Did the brokers cause this? The lab, the machine and the user may end a step, too. */
-export function isOfTheCluster(thrown: unknown): boolean {
-  return thrown instanceof ChronikError && OF_THE_CLUSTER.includes(thrown.code)
+export function isClusterError(thrown: unknown): boolean {
+  return thrown instanceof ChronikError && CLUSTER_ERRORS.includes(thrown.code)
 }
 
 /**
  * Heals the faults of a failed step and starts its stopped nodes. A node that crashes at start is left to the checks.
  */
-export async function tidyUp(cluster: Cluster): Promise<void> {
+export async function restoreCluster(cluster: Cluster): Promise<void> {
   await cluster.heal()
   await cluster.start().catch((error: Partial<ChronikError>) => {
     if (error.code !== 'CHRONIK_NODE_FAILED') throw error

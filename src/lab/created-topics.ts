@@ -14,7 +14,7 @@ const AGAIN_MS = 100
  * killed run leaves its topics to the next one: those with its seed in their name are recorded before they are created.
  * A topic with a plain name such as `orders` stays in that case, because the user may have started to use it.
  */
-export class MadeTopics {
+export class CreatedTopics {
   readonly #path: string
   readonly #clients: KafkaClients
   readonly #before: ReadonlySet<string>
@@ -29,12 +29,12 @@ export class MadeTopics {
   }
 
   /** Deletes the topics that earlier runs left. `seeds`: this run's seed, in each form that topic names use. */
-  static async begin(clusterDir: string, clients: KafkaClients, seeds: readonly string[]): Promise<MadeTopics> {
+  static async begin(clusterDir: string, clients: KafkaClients, seeds: readonly string[]): Promise<CreatedTopics> {
     const path = join(clusterDir, FILE)
     const left = namesIn(path)
     const before = await deleteThose(clients, name => left.has(name))
     rmSync(path, {force: true})
-    return new MadeTopics(path, clients, new Set(before), seeds)
+    return new CreatedTopics(path, clients, new Set(before), seeds)
   }
 
   /** A topic is about to be created. */

@@ -11,7 +11,6 @@ import {lostRecords} from '../judge/promise/assess.ts'
 import {
   fail,
   type Judgement,
-  NOT_OBSERVED,
   notApplicable,
   notOffered,
   STALLED,
@@ -23,11 +22,22 @@ import {
 } from '../judge/verdict.ts'
 import type {NumberedVerdict, StepReport} from '../report/results.ts'
 import type {HostLine} from '../report/run-events.ts'
-import type {App, Check, Cluster, Impact, LateRequests, Load, Logs, Topics, Trial, Visitor} from './api.ts'
+import type {
+  App,
+  Check,
+  Cluster,
+  ConformanceClient,
+  Impact,
+  LabContext,
+  LateRequests,
+  Load,
+  Logs,
+  Topics,
+} from './api.ts'
 import {NotSeen} from './cluster-observer.ts'
-import {hasLeader, isOfTheCluster, tidyUp} from './continue-on-failure.ts'
+import {hasLeader, isClusterError, restoreCluster} from './continue-on-failure.ts'
 import {historyVerdict} from './history-verdict.ts'
-import {LoadNotBegun} from './load.ts'
+import {LoadNotStarted} from './load.ts'
 import type {ReplicaComparison} from './replicas/comparison.ts'
 import {inPlace, labLine, messageInPlace} from './source-location.ts'
 import {ClusterUnusable} from './unusable.ts'
@@ -78,15 +88,15 @@ const DISKS_HOLD: readonly CheckName[] = [
 const AFTER_A_WAIT: ReadonlySet<Verdict['check']> = new Set(['E', 'L8r', 'L9', 'L9a'])
 
 /** One execution of a lab: its steps, checks and timings. Each is emitted as it happens. */
-export class LabRun implements Trial {
+export class LabRun implements LabContext {
   readonly cluster: Cluster
   readonly app: App
   readonly load: Load
   readonly topics: Topics
-  readonly conformance: Visitor
+  readonly conformance: ConformanceClient
   readonly logs: Logs
   readonly lateRequests: LateRequests
-  readonly visitor: Visitor
+  readonly visitor: ConformanceClient
   readonly seed: number
   readonly signal: AbortSignal
   readonly times: Record<string, number> = {}
@@ -96,7 +106,7 @@ export class LabRun implements Trial {
   readonly #about: () => About
   readonly #again: string
   readonly #failFast: boolean
-  readonly #goesOn: boolean
+  readonly #continueOnFailure: boolean
   readonly #limits: WaitLimits | undefined
   /** The title of the only step of a lab that defines none. */
   readonly #title: string
@@ -104,7 +114,7 @@ export class LabRun implements Trial {
   readonly #beganWallMs = performance.now()
   readonly #writeWaits = new WriteWaits()
   readonly #replicas: Replicas | undefined
-  readonly #say: (line: HostLine) => void
+  readonly #emit: (line: HostLine) => void
   readonly #stepOver: ((step: {passed: boolean}) => void) | undefined
   readonly #steps: StepReport[] = []
   #over = false
@@ -119,7 +129,7 @@ export class LabRun implements Trial {
   #failedStep = 0
   /** The last step that was not skipped. */
   #lastRun: StepReport | undefined
-  #tidiedAfter: StepReport | undefined
+  #restoredAfter: StepReport | undefined
 
   constructor(o: {
     cluster: Cluster
@@ -128,7 +138,7 @@ export class LabRun implements Trial {
     topics: Topics
     logs: Logs
     lateRequests: LateRequests
-    visitor: Visitor
+    conformance: ConformanceClient
     seed: number
     signal: AbortSignal
     book: EvidenceBook
@@ -136,8 +146,7 @@ export class LabRun implements Trial {
     again: string
     title: string
     failFast: boolean
-    /** The lab's `continueOnFailure`. */
-    goesOn?: boolean
+    continueOnFailure?: boolean
     /** Notified of failures, so that it can shorten later waits. */
     limits?: WaitLimits
     /** Only these steps, by id. */
@@ -145,31 +154,31 @@ export class LabRun implements Trial {
     /** Says whether a wait of the step timed out on a busy machine. */
     waits?: Pick<WaitLimits, 'busy' | 'stepBegins'>
     replicas?: Replicas
-    say: (line: HostLine) => void
+    emit: (line: HostLine) => void
     stepOver?: (step: {passed: boolean}) => void
   }) {
     this.cluster = o.cluster
     this.app = o.app
     this.load = o.load
     this.topics = o.topics
-    this.conformance = o.visitor
+    this.conformance = o.conformance
     this.logs = o.logs
     this.lateRequests = o.lateRequests
-    this.visitor = o.visitor
+    this.visitor = o.conformance
     this.seed = o.seed
     this.signal = o.signal
     this.#book = o.book
     this.#about = o.about
     this.#again = o.again
     this.#failFast = o.failFast
-    this.#goesOn = o.goesOn ?? false
+    this.#continueOnFailure = o.continueOnFailure ?? false
     this.#limits = o.limits
     this.#only = o.only
     this.#waits = o.waits
     this.#replicas = o.replicas
     this.#title = o.title
     this.#beganMs = o.book.now()
-    this.#say = o.say
+    this.#emit = o.emit
     this.#stepOver = o.stepOver
     this.check = this.#checks()
     // Labs destructure the context: `async ({step, note}) => …`.
@@ -189,7 +198,7 @@ export class LabRun implements Trial {
     return [...this.#steps, ...(this.#open ? [this.#open] : [])].flatMap(s => s.checks)
   }
 
-  step(named: Parameters<Trial['step']>[0], run: () => Promise<unknown>): Promise<void> {
+  step(named: Parameters<LabContext['step']>[0], run: () => Promise<unknown>): Promise<void> {
     const {id, title, needs = [], needsLeader = true} = typeof named === 'string' ? {title: named} : named
     if (this.#open?.betweenSteps) this.#finish(this.#open)
     if (!this.#open) return this.#run({id, title}, run, needs, needsLeader)
@@ -202,22 +211,24 @@ export class LabRun implements Trial {
     if (this.#only && !this.#only.some(id => id === name.id)) return
     const unmet = unmetNeed(this.#about().lacks, needs)
     if (unmet) return this.skip(name, unmet)
-    if (this.#limits?.isStalled && needsLeader) return this.#leaveOut(name, 'the step was skipped', STALLED)
+    if (this.#limits?.isStalled && needsLeader) return this.#skipAsUnknown(name, 'the step was skipped', STALLED)
     const failed =
-      this.#goesOn && (this.#lastRun?.result === 'fail' || this.#limits?.isStalled) ? this.#lastRun : undefined
+      this.#continueOnFailure && (this.#lastRun?.result === 'fail' || this.#limits?.isStalled)
+        ? this.#lastRun
+        : undefined
     if (failed && !(await this.#mayFollow(failed, needsLeader)))
-      return this.#leaveOut(name, `no leader since step ${failed.number}`, 'the step was skipped')
+      return this.#skipAsUnknown(name, `no leader since step ${failed.number}`, 'the step was skipped')
     const step = this.#begin(name)
     try {
       await run()
     } catch (thrown) {
       this.failed(thrown)
       const isLacking = thrown instanceof ChronikError && thrown.code === LACKS
-      const goesOn =
-        this.#goesOn &&
-        isOfTheCluster(thrown) &&
+      const continues =
+        this.#continueOnFailure &&
+        isClusterError(thrown) &&
         (this.#limits?.isStalled || step.checks.some(c => c.result === 'fail'))
-      if (!isLacking && !goesOn) throw thrown
+      if (!isLacking && !continues) throw thrown
     } finally {
       this.#judgeWaits()
       this.#finish(step)
@@ -227,13 +238,13 @@ export class LabRun implements Trial {
 
   /** Prepares the cluster for the step after a failed one. False: that step would have no leader. */
   async #mayFollow(failed: StepReport, needsLeader: boolean): Promise<boolean> {
-    const isFirstAfter = failed !== this.#tidiedAfter
-    this.#tidiedAfter = failed
-    if (isFirstAfter) await tidyUp(this.cluster)
-    return !needsLeader || hasLeader(this.cluster, {waits: isFirstAfter && !this.#waitedInVain(failed)})
+    const isFirstAfter = failed !== this.#restoredAfter
+    this.#restoredAfter = failed
+    if (isFirstAfter) await restoreCluster(this.cluster)
+    return !needsLeader || hasLeader(this.cluster, {waits: isFirstAfter && !this.#timedOutOnLeader(failed)})
   }
 
-  #waitedInVain({checks, number}: StepReport): boolean {
+  #timedOutOnLeader({checks, number}: StepReport): boolean {
     const hasNoElection = checks.some(c => c.check === CHECK_IDS['leader-elected'] && c.result === 'fail')
     return hasNoElection || (number === this.#failedStep && this.#failure instanceof NotSeen)
   }
@@ -245,7 +256,7 @@ export class LabRun implements Trial {
     this.#finish(step)
   }
 
-  #leaveOut(name: StepName, seen: string, because: string): void {
+  #skipAsUnknown(name: StepName, seen: string, because: string): void {
     const step = this.#begin(name)
     const judgement = unknown({expected: 'a leader at the start of the step', seen, because})
     this.#add({...this.#own(name.title), ...judgement, onAnyMachine: true})
@@ -258,7 +269,7 @@ export class LabRun implements Trial {
       return
     }
     this.#noted.push(text)
-    this.#say({say: 'progress', text})
+    this.#emit({say: 'progress', text})
   }
 
   impact(measured: Impact): void {
@@ -285,7 +296,7 @@ export class LabRun implements Trial {
     const judgement =
       thrown instanceof NotSeen
         ? fail({expected: 'the awaited condition is met', seen, because: 'the wait timed out'})
-        : thrown instanceof LoadNotBegun && noMajority !== undefined && this.#book.wasDisturbed
+        : thrown instanceof LoadNotStarted && noMajority !== undefined && this.#book.wasDisturbed
           ? fail({expected: 'the workload starts', seen: `${seen}; ${noMajority}`, because: noMajority})
           : unknown({expected: 'the lab runs to its end', seen, because: 'the lab could not continue'})
     this.#add({
@@ -293,11 +304,12 @@ export class LabRun implements Trial {
       title:
         thrown instanceof NotSeen
           ? 'the condition is met in time'
-          : this.#goesOn
+          : this.#continueOnFailure
             ? 'the step runs to its end'
             : 'the lab runs to its end',
       again: this.#again,
       ...judgement,
+      ...(thrown instanceof ChronikError && {errorCode: thrown.code}),
       onAnyMachine: isMistakeOfLab(thrown),
     })
   }
@@ -325,7 +337,7 @@ export class LabRun implements Trial {
   async #judgeRestart(): Promise<void> {
     const {cluster} = this
     const orderedMs = this.now()
-    await tidyUp(cluster)
+    await restoreCluster(cluster)
     if (!this.#lacks('raft-state'))
       await cluster.seen(s => s.changes.some(c => c.role === 'leader' && c.atMs > orderedMs), {
         withinMs: cluster.failoverTimeoutMs,
@@ -353,13 +365,13 @@ export class LabRun implements Trial {
   }
 
   /** The lab has ended without awaiting these calls, so their outcome is unknown. */
-  forgot(orders: readonly string[]): void {
-    if (orders.length === 0) return
+  notAwaited(calls: readonly string[]): void {
+    if (calls.length === 0) return
     this.#add({
       ...this.#own('every action of the lab was awaited'),
       ...unknown({
         expected: 'an await for each',
-        seen: orders.join(', '),
+        seen: calls.join(', '),
         because: 'its outcome is unknown: await it',
       }),
       onAnyMachine: true,
@@ -426,9 +438,18 @@ export class LabRun implements Trial {
         // Match a whole number: the 0 in "0.4 s" is not a count of 0 writes.
         this.#writeWaits.asserted(n => new RegExp(`(?<!\\w|\\d[.,])${n}(?!\\w|[.,]\\d)`).test(seen))
         const unfit = Array.isArray(holds) ? 'was given an array: pass a boolean condition' : notAValue(holds)
-        const because = unfit ? `${unfit}${inPlace()}` : holds === undefined ? NOT_OBSERVED : ''
+        const because = unfit ? `${unfit}${inPlace()}` : holds === undefined ? 'it could not be seen' : ''
         const result = because !== '' ? 'unknown' : holds ? 'pass' : 'fail'
-        return this.#add({...this.#own(title), result, expected, seen, because, onAnyMachine: unfit !== undefined})
+        const cause = holds === undefined ? {cause: `${title}: ${seen}`} : {}
+        return this.#add({
+          ...this.#own(title),
+          result,
+          expected,
+          seen,
+          because,
+          ...cause,
+          onAnyMachine: unfit !== undefined,
+        })
       },
       replicas: () => this.#compareReplicas(),
       notApplicable: (title: string, because: string) => this.#add({...this.#own(title), ...notApplicable(because)}),
@@ -480,17 +501,17 @@ export class LabRun implements Trial {
     const waits = this.#writeWaits.take()
     if (this.signal.aborted || this.#open?.checks.some(c => c.check === 'L8w')) return
     for (const wait of waits) {
-      const hopeless = this.#book.whyHopeless(wait)
+      const noMajority = this.#book.whyNoMajority(wait)
       const got = `${wait.acknowledged} of ${wait.wanted} in ${Math.round(wait.toMs - wait.fromMs)} ms`
       this.#add({
         ...this.#own(`writes are acknowledged ${wait.what}`),
-        ...(hopeless === undefined
+        ...(noMajority === undefined
           ? unknown({
               expected: `${wait.wanted} acknowledged`,
               seen: got,
               because: 'load.acknowledged timed out, and the lab ignored the result',
             })
-          : fail({expected: `${wait.wanted}`, seen: `${got} (${hopeless})`, because: hopeless})),
+          : fail({expected: `${wait.wanted}`, seen: `${got} (${noMajority})`, because: noMajority})),
       })
     }
   }
@@ -516,13 +537,13 @@ export class LabRun implements Trial {
     if (found.result === 'fail') this.#limits?.checkFailed()
     const mayHaveCause = found.result === 'unknown' && !onAnyMachine && found.because !== STALLED
     const why = mayHaveCause ? this.#causeOfUnknown(found.check) : undefined
-    const verdict = why === undefined ? found : {...found, because: `${found.because}; ${why}`}
+    const verdict = why === undefined ? found : {cause: found.because, ...found, because: `${found.because}; ${why}`}
     if (verdict.result === 'fail') verdict.lines = [...verdict.lines, ...this.#contextLines()]
     if (this.#over) return verdict
     const step = this.#open ?? this.#begin({title: this.#title}, true)
     const numbered: NumberedVerdict = {...verdict, number: `${step.number}.${step.checks.length + 1}`}
     step.checks.push(numbered)
-    this.#say({say: 'verdict', step: step.number, verdict: numbered})
+    this.#emit({say: 'verdict', step: step.number, verdict: numbered})
     return verdict
   }
 
@@ -561,7 +582,7 @@ export class LabRun implements Trial {
     }
     this.#noted = []
     this.#open = step
-    this.#say({say: 'step', number, title, atMs: Math.round(step.beganMs)})
+    this.#emit({say: 'step', number, title, atMs: Math.round(step.beganMs)})
     return step
   }
 
@@ -580,7 +601,7 @@ export class LabRun implements Trial {
     // The checks that it did not reach might have failed.
     if (report.result === 'pass' && this.signal.aborted) report.result = 'unknown'
     this.#steps.push(report)
-    this.#say({say: 'stepDone', step: report})
+    this.#emit({say: 'stepDone', step: report})
     this.#stepOver?.({passed: report.result === 'pass'})
   }
 

@@ -14,7 +14,7 @@ import {givenClock} from './conformance.ts'
 const ATTEMPTS = 3
 const REQUEST_MS_MIN = 15_000
 
-export interface LateRequestsWorld {
+export interface LateRequestsContext {
   cluster: Cluster
   topics: Topics
   access: Access
@@ -25,14 +25,14 @@ export interface LateRequestsWorld {
 
 /** Runs the test cases in which the proxy delivers a request of a transaction late. */
 export class LabLateRequests implements LateRequests {
-  readonly #world: LateRequestsWorld
+  readonly #context: LateRequestsContext
   readonly #hazards: string[] = []
   /** Reused by the next test case, unless a transaction may still be open in it. */
   #topic: string | undefined
   #runs = 0
 
-  constructor(world: LateRequestsWorld) {
-    this.#world = world
+  constructor(context: LateRequestsContext) {
+    this.#context = context
   }
 
   /** For the report. */
@@ -44,7 +44,7 @@ export class LabLateRequests implements LateRequests {
   }
 
   async run(api: LateApi, protocol: TransactionProtocol): Promise<void> {
-    const {judged, note} = this.#world
+    const {judged, note} = this.#context
     for (const testCase of LATE_CASES.filter(one => one.api === api && (one.only ?? protocol) === protocol)) {
       const {judgement, hazard} = await this.#judge(testCase, protocol)
       judged(`${testCase.name} has no effect`, judgement)
@@ -71,7 +71,7 @@ export class LabLateRequests implements LateRequests {
 
   /** A text says why the brokers do not offer the protocol. */
   async #attempt(testCase: LateCase, protocol: TransactionProtocol): Promise<LateRequestHistory | string> {
-    const {access, cluster, seed, topics} = this.#world
+    const {access, cluster, seed, topics} = this.#context
     const withinMs = Math.max(REQUEST_MS_MIN, cluster.failoverTimeoutMs)
     const name = `late-${++this.#runs}-${seed.toString(36)}`
     const {bootstrap, nodes} = cluster.snapshot()

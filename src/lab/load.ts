@@ -26,7 +26,7 @@ import type {Limit, WaitLimits} from './wait-limits.ts'
 import type {CountUse} from './write-waits.ts'
 
 /** No client of the load was served, or its topic could not be created. */
-export class LoadNotBegun extends ChronikError {
+export class LoadNotStarted extends ChronikError {
   constructor(cause: unknown) {
     super('CHRONIK_LOAD_NOT_BEGUN', EXIT.unknown, `the load could not begin: ${messageOf(cause)}`, {cause})
   }
@@ -40,7 +40,7 @@ const POLL_MS = 250
 /** A cluster is unusable if it acknowledges no write to a partition for this long, before any fault. */
 const UNUSABLE_AFTER_MS = 5_000
 
-export interface LoadWorld {
+export interface LoadContext {
   history: Recorder
   clients: LabClients
   /** Appears in every value, so that the values of two runs are distinct. */
@@ -89,7 +89,7 @@ export class LabLoad implements Load {
   readonly whyNoCrowd: string | undefined
   /** What `start` was called with. */
   spec: LoadSpec | undefined
-  readonly #world: LoadWorld
+  readonly #context: LoadContext
   readonly #driver: LogDriver
   readonly #workloads = new Workloads()
   #topic = ''
@@ -103,10 +103,10 @@ export class LabLoad implements Load {
   readonly #nodeReaders: OneNodeReader[] = []
   readonly #waiting = new Set<() => void>()
 
-  constructor(world: LoadWorld) {
-    this.#world = world
-    this.#driver = world.clients.driver()
-    this.#unsupported = world.clients.unsupported
+  constructor(context: LoadContext) {
+    this.#context = context
+    this.#driver = context.clients.driver()
+    this.#unsupported = context.clients.unsupported
     this.operationTypes = operationTypesOf(this.#unsupported)
     this.whyNoBackground = this.#unsupported.background
     this.whyNoCrowd = this.whyNoBackground
@@ -117,7 +117,7 @@ export class LabLoad implements Load {
   }
 
   get replicas(): number {
-    return Math.min(this.#replicas ?? this.#world.defaultReplicas, this.#world.replicas())
+    return Math.min(this.#replicas ?? this.#context.defaultReplicas, this.#context.replicas())
   }
 
   get #acknowledgedOn(): readonly number[] {
@@ -126,11 +126,11 @@ export class LabLoad implements Load {
 
   async start(spec: LoadSpec = {}): Promise<void> {
     if (this.#basic) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'load.start was called twice')
-    const {clients, rate, tag} = this.#world
+    const {clients, rate, tag} = this.#context
     this.spec = spec
     this.#topic = spec.topic ?? `verify-${tag}`
     this.#replicas = spec.replicas
-    this.#basic = new BasicWorkload(this.#worldWith(this.#driver), {
+    this.#basic = new BasicWorkload(this.#contextWith(this.#driver), {
       topic: this.#topic,
       // A topic that is created automatically may have only one.
       partitions: this.#unsupported['create-topics'] ? 1 : (spec.partitions ?? 3),
@@ -144,29 +144,29 @@ export class LabLoad implements Load {
     try {
       await Promise.all([this.#begin(this.#basic, spec), (spec.background ?? spec.crowd) && this.#beginBackground()])
     } catch (error) {
-      throw error instanceof ChronikError && error.code !== 'CHRONIK_NO_LEADER' ? error : new LoadNotBegun(error)
+      throw error instanceof ChronikError && error.code !== 'CHRONIK_NO_LEADER' ? error : new LoadNotStarted(error)
     }
   }
 
   async #begin(basic: BasicWorkload, spec: LoadSpec): Promise<void> {
-    const {creates, seed, tag} = this.#world
+    const {creates, seed, tag} = this.#context
     const {partitions, replicas, topic} = basic.spec
     creates(topic)
     await basic.setup()
     if (!(this.#driver instanceof KafkaDriver)) return this.#workloads.run(basic)
-    const world = this.#worldWith(this.#driver)
+    const context = this.#contextWith(this.#driver)
     // A group of an earlier load may have committed offsets of the same topic.
     const prefix = basic.isNewTopic ? topic : `${topic}-${tag}`
     this.#groups = Array.from(
       {length: this.#unsupported.groups ? 0 : (spec.groups ?? 0)},
       (_, n) =>
-        new GroupWorkload(`${prefix}-group-${n}`, {...world, topic, partitions, fromBeginning: basic.isNewTopic}),
+        new GroupWorkload(`${prefix}-group-${n}`, {...context, topic, partitions, fromBeginning: basic.isNewTopic}),
     )
     if (spec.transactions && !this.#unsupported.transactions) {
       const output = {topic: `${topic}-moved-${tag}`, partitions, replicas}
       creates(output.topic)
       this.#transactions = new TransactionWorkload({
-        ...world,
+        ...context,
         movers: spec.transactions,
         openMs: spec.transactionOpenMs ?? 0,
         input: {topic, begins: basic.begins},
@@ -179,20 +179,22 @@ export class LabLoad implements Load {
     if (spec.keys && !this.#unsupported.compaction) {
       const table = {topic: `${topic}-table-${tag}`, keys: spec.keys, replicas}
       creates(table.topic)
-      this.#compaction = new CompactionWorkload({...world, ...table, random: new SeededRandom(`${seed} keys`)})
+      this.#compaction = new CompactionWorkload({...context, ...table, random: new SeededRandom(`${seed} keys`)})
       await this.#workloads.start(this.#compaction)
     }
   }
 
   async #beginBackground(): Promise<void> {
     if (this.#unsupported.background || !(this.#driver instanceof KafkaDriver)) return
-    const world = {...this.#worldWith(this.#driver), ...this.#world.background, replicas: this.replicas}
-    this.#background = new BackgroundWorkload(world)
+    const context = {...this.#contextWith(this.#driver), ...this.#context.background, replicas: this.replicas}
+    this.#background = new BackgroundWorkload(context)
     await this.#workloads.start(this.#background)
   }
 
-  #worldWith<Driver extends LogDriver>(clients: Driver): Omit<LoadWorld, 'clients'> & LabClients & {clients: Driver} {
-    return {...this.#world, ...this.#world.clients, clients}
+  #contextWith<Driver extends LogDriver>(
+    clients: Driver,
+  ): Omit<LoadContext, 'clients'> & LabClients & {clients: Driver} {
+    return {...this.#context, ...this.#context.clients, clients}
   }
 
   /** The workload that a method needs. `option` of `load.start` starts it. */
@@ -238,7 +240,7 @@ export class LabLoad implements Load {
 
   async committed(n: number, o: {withinMs: number}): Promise<number> {
     const transactions = this.#transactional()
-    return this.#world.waits.wait(
+    return this.#context.waits.wait(
       o.withinMs,
       ({ms}) => transactions.committed(n, {withinMs: ms}),
       seen => seen >= n,
@@ -247,30 +249,30 @@ export class LabLoad implements Load {
 
   async acknowledged(n: number, o: Parameters<Load['acknowledged']>[1]): Promise<number> {
     const call = new Error()
-    const fromMs = this.#world.now()
+    const fromMs = this.#context.now()
     const before = [...this.#acknowledgedOn]
     const seen = (): number => this.#acknowledgedOn.reduce((sum, have, p) => sum + have - before[p], 0)
     const enough = (): boolean => seen() >= n && this.#acknowledgedOn.every((have, p) => have > before[p])
-    const {history, signal, waits} = this.#world
+    const {history, signal, waits} = this.#context
     const limitMs = await waits.wait(o.withinMs, limit => this.#waitFor(enough, limit).then(() => limit.ms), enough)
     // The total is not enough if one partition acknowledged nothing.
     const acknowledged = enough() ? seen() : Math.min(seen(), n - 1)
     const idle = this.#acknowledgedOn.flatMap((have, p) => (have > before[p] ? [] : `${this.#topic}/${p}`))
     const unserved = this.#acknowledgedOn.flatMap((have, p) => (have > 0 ? [] : this.group(p)))
     const awaitsAcks = this.#basic?.spec.producers[0]?.acks !== 0
-    const isUnserved = awaitsAcks && unserved.length > 0 && this.#world.now() - fromMs >= UNUSABLE_AFTER_MS
-    if (isUnserved && !this.#world.wasDisturbed() && !signal.aborted)
+    const isUnserved = awaitsAcks && unserved.length > 0 && this.#context.now() - fromMs >= UNUSABLE_AFTER_MS
+    if (isUnserved && !this.#context.wasDisturbed() && !signal.aborted)
       throw new ClusterUnusable(whyNoWrites(history.operations, unserved))
     const window: WindowRecord = {
       what: o.what ?? 'in the window',
       fromMs,
-      toMs: this.#world.now(),
+      toMs: this.#context.now(),
       acknowledged,
       wanted: n,
     }
     if (limitMs < o.withinMs) window.shortened = true
     const use = o.mayTimeOut ? 'judged' : acknowledged < n && !isResultDiscarded(call) ? 'kept' : 'ignored'
-    this.#world.window(acknowledged < seen() ? {...window, idle} : window, use)
+    this.#context.window(acknowledged < seen() ? {...window, idle} : window, use)
     return acknowledged
   }
 
@@ -285,7 +287,7 @@ export class LabLoad implements Load {
 
   /** Connects and reads once, so that later reads reach the node without delay. */
   async readerOf(node: NodeHandle, partition = 0): Promise<OneNodeReader> {
-    const {clients, history} = this.#world
+    const {clients, history} = this.#context
     const name = `reader-${partition}-of-n${node.id}-${this.#nodeReaders.length}`
     const log = {topic: this.#topic, partition}
     const from = this.#basic?.begins[partition] ?? 0
@@ -304,7 +306,7 @@ export class LabLoad implements Load {
 
   stoodMs(sinceMs: number): number | undefined {
     const first: Array<number | undefined> = this.#acknowledgedOn.map(() => undefined)
-    for (const o of this.#world.history.operations)
+    for (const o of this.#context.history.operations)
       if (
         o.do === 'send' &&
         o.result === 'ok' &&
@@ -324,11 +326,11 @@ export class LabLoad implements Load {
   async stopSteady(): Promise<void> {
     this.#stopping = true
     this.#wake()
-    await this.#workloads.stop(this.#basic, this.#world.waits.forCleanup(STOP_WITHIN_MS))
+    await this.#workloads.stop(this.#basic, this.#context.waits.forCleanup(STOP_WITHIN_MS))
   }
 
   async stop(o?: {withinMs: number}): Promise<History> {
-    const {history, failoverTimeoutMs, waits} = this.#world
+    const {history, failoverTimeoutMs, waits} = this.#context
     const withinMs = waits.forFinalRead(o?.withinMs ?? Math.max(DRAIN_WITHIN_MS, failoverTimeoutMs))
     const endMs = waits.forCleanup(withinMs)
     const workloads = this.#workloads
@@ -346,7 +348,7 @@ export class LabLoad implements Load {
       // A request to a stalled cluster may take longer than the whole final read is given.
       await (waits.isStalled ? Promise.race([read, after(withinMs + endMs)]) : read)
       const lost = readHistory(history.operations).anomalies.filter(a => a.lost?.acknowledged)
-      if (lost.some(a => history.operations[a.operations[0] - 1].acks !== 1)) this.#world.search()
+      if (lost.some(a => history.operations[a.operations[0] - 1].acks !== 1)) this.#context.search()
       await this.#closeAll()
     }
     return labHistory(this.#topic, history.operations, this.#background?.checks)
@@ -360,7 +362,7 @@ export class LabLoad implements Load {
 
   report(): LoadReport | undefined {
     if (!this.#basic) return undefined
-    const {operations} = this.#world.history
+    const {operations} = this.#context.history
     const reading = readHistory(operations)
     const sends = operations.filter(o => o.do === 'send')
     return {
@@ -379,7 +381,7 @@ export class LabLoad implements Load {
     for (const reader of this.#nodeReaders) reader.close()
     this.#workloads.close()
     // A client whose node does not respond may take long to close.
-    await Promise.race([this.#driver.closeAll(), after(this.#world.waits.forCleanup(CLOSE_WITHIN_MS))])
+    await Promise.race([this.#driver.closeAll(), after(this.#context.waits.forCleanup(CLOSE_WITHIN_MS))])
   }
 
   async #waitFor(done: () => boolean, limit: Limit): Promise<void> {
@@ -388,22 +390,22 @@ export class LabLoad implements Load {
       const end = (): void => {
         clearTimeout(timer)
         this.#waiting.delete(look)
-        this.#world.signal.removeEventListener('abort', end)
+        this.#context.signal.removeEventListener('abort', end)
         resolve()
       }
       const look = (): void => {
         if (done() || this.#stopping) end()
       }
       // The lab's clock may run slower than timers.
-      const untilMs = this.#world.now() + limit.ms
+      const untilMs = this.#context.now() + limit.ms
       const late = (): void => {
-        const leftMs = untilMs - this.#world.now()
+        const leftMs = untilMs - this.#context.now()
         if (leftMs <= 0 || limit.whyImpossible()) end()
         else timer = setTimeout(late, Math.min(leftMs, POLL_MS))
       }
       let timer = setTimeout(late, Math.min(limit.ms, POLL_MS))
       this.#waiting.add(look)
-      this.#world.signal.addEventListener('abort', end, {once: true})
+      this.#context.signal.addEventListener('abort', end, {once: true})
     })
   }
 

@@ -38,13 +38,13 @@ export class MalformedResponses {
    */
   async tryApiVersions(ports: ClientPorts, broker: Address): Promise<Support | undefined> {
     const connection = new KafkaConnection({...ports, foreign: {malformed: this.add}}, broker, 'chronik-verify')
-    const known = await connection.versions(RESPONSE_TIMEOUT_MS).catch(unanswered)
+    const known = await connection.versions(RESPONSE_TIMEOUT_MS).catch(ignoreNoResponse)
     const last = Math.min(VERSION_MAX, known?.get(API_VERSIONS.key)?.[1] ?? 0)
     const trusted = connection.needsFlexibleHandshake ? 3 : 0
     for (let version = trusted === 0 ? 1 : 0; known && version <= last; version++) {
       const response = await connection
         .ask({...API_VERSIONS, version}, CLIENT_SOFTWARE, RESPONSE_TIMEOUT_MS)
-        .catch(unanswered)
+        .catch(ignoreNoResponse)
       if (response?.errorCode === 0 && response.apiKeys.length !== known.size)
         this.add(`ApiVersions v${version} reads as ${response.apiKeys.length} APIs, v${trusted} as ${known.size}`)
     }
@@ -53,7 +53,7 @@ export class MalformedResponses {
   }
 }
 
-function unanswered(error: unknown): undefined {
+function ignoreNoResponse(error: unknown): undefined {
   if (error instanceof NoResponse) return undefined
   throw error
 }

@@ -4,14 +4,14 @@ import type {Lacks} from '../contracts/capabilities.ts'
 import {type NemesisSpec, nemesis as run} from '../faults/nemesis.ts'
 import type {Driver} from '../faults/runner.ts'
 
-type World<R extends ActionResult> = Pick<Driver<R>, 'act' | 'now'> & {
+type NemesisContext<R extends ActionResult> = Pick<Driver<R>, 'act' | 'now'> & {
   nodes: readonly NodeId[]
   cannot: Lacks
   pause(ms: number): Promise<void>
   over(): boolean
 }
 
-export function nemesis<R extends ActionResult>(spec: NemesisSpec, seed: string, w: World<R>) {
+export function nemesis<R extends ActionResult>(spec: NemesisSpec, seed: string, w: NemesisContext<R>) {
   const signal = Object.defineProperty(new AbortController().signal, 'aborted', {get: w.over})
   // Only elections need the CPU time that a busy machine withholds.
   const now = w.nodes.length > 1 ? w.now : () => performance.now()

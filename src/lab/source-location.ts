@@ -81,7 +81,7 @@ export function placed(error: unknown, place: string): unknown {
 }
 
 /** Enables source maps and long stack traces, so that errors show the lab's lines. */
-export function showPlaces(): void {
+export function enableSourceLocations(): void {
   Error.stackTraceLimit = CALLS_MAX
 }
 

@@ -94,11 +94,11 @@ export class LabTopics implements Topics {
     const {'create-topics': noCreate, 'kafka-protocol': noKafka} = this.#clients.unsupported
     // A log client takes no settings, so none are recorded: they would change what an acknowledgement promises.
     if (noKafka ?? noCreate)
-      return this.#order('create', name, noCreate ? 1 : partitions, through, async () => {
+      return this.#request('create', name, noCreate ? 1 : partitions, through, async () => {
         await this.#reading.clients.createTopic(name, partitions, count)
         return 0
       })
-    return this.#order(
+    return this.#request(
       'create',
       name,
       partitions,
@@ -122,7 +122,7 @@ export class LabTopics implements Topics {
 
   async addPartitions(name: string, through: Through, partitions: number): Promise<boolean> {
     this.#require('create-partitions')
-    return this.#order('enlarge', name, partitions, through, cluster =>
+    return this.#request('enlarge', name, partitions, through, cluster =>
       addPartitions(cluster, {topic: name, count: partitions}, RESPONSE_WITHIN_MS),
     )
   }
@@ -130,7 +130,7 @@ export class LabTopics implements Topics {
   async remove(name: string, through: Through): Promise<boolean> {
     this.#require('delete-topics')
     this.#askedToRemove.add(name)
-    return this.#order('delete', name, 0, through, cluster => deleteTopic(cluster, name, RESPONSE_WITHIN_MS))
+    return this.#request('delete', name, 0, through, cluster => deleteTopic(cluster, name, RESPONSE_WITHIN_MS))
   }
 
   wasAskedToRemove(name: string): boolean {
@@ -275,7 +275,7 @@ export class LabTopics implements Topics {
     return new KafkaCluster({...clientPorts(this.#clients.access), clock}, addresses, 'chronik-verify')
   }
 
-  async #order(
+  async #request(
     what: TopicOrder['do'],
     name: string,
     partitions: number,

@@ -1,7 +1,5 @@
 // Groups the verdicts of a run into distinct findings, for the terminal. The report keeps every verdict.
 
-import {WOULD_NEED} from '../judge/check.ts'
-import {NOT_OBSERVED} from '../judge/verdict.ts'
 import type {NumberedVerdict} from './results.ts'
 
 /** Verdicts that say the same, in the order of the run. */
@@ -23,8 +21,7 @@ export function failuresIn(verdicts: readonly NumberedVerdict[]): Finding[] {
 /** The unknown verdicts, by their cause. */
 export function unknownsIn(verdicts: readonly NumberedVerdict[]): Finding[] {
   const unknown = verdicts.filter(v => v.result === 'unknown')
-  // A lab's own check has a general reason, and its cause in what was seen.
-  return grouped(unknown, v => (v.because.startsWith(NOT_OBSERVED) ? `${v.title} ${v.seen}` : causeOf(v)))
+  return grouped(unknown, causeOf)
 }
 
 /** The checks that need something that the cluster lacks, by reason. A skipped step gives its reason itself. */
@@ -33,10 +30,8 @@ export function notOfferedIn(verdicts: readonly NumberedVerdict[]): Finding[] {
   return grouped(checks, v => v.because)
 }
 
-/** What is missing, or else the reason without what was added about the machine. */
-export function causeOf({because}: NumberedVerdict): string {
-  const need = because.indexOf(WOULD_NEED)
-  return need < 0 ? because.split('; ')[0] : because.slice(need)
+export function causeOf({because, cause}: NumberedVerdict): string {
+  return cause ?? because
 }
 
 function grouped(verdicts: readonly NumberedVerdict[], keyOf: (v: NumberedVerdict) => string): Finding[] {

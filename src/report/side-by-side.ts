@@ -36,9 +36,9 @@ export function sideBySide(reports: readonly Report[]): SideBySide {
   return {columns: reports.map(engineOf), rows}
 }
 
-/** A run whose cluster never came up names its engine only in the command that repeats it. */
-function engineOf({cluster, again}: Report): string {
-  const typed = /--engine (\S+)/.exec(again)?.[1]
+/** A run whose cluster never came up names its engine only in its request. */
+function engineOf({cluster, request}: Report): string {
+  const typed = request?.engine
   if (cluster?.release && typed?.includes('@')) return withRelease(cluster.engine, cluster.release)
   return cluster?.engine ?? typed ?? DEFAULT_ENGINE
 }

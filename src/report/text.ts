@@ -70,14 +70,14 @@ export function whereWords(cluster: ClusterReport): string {
   return cluster.scratch ? 'a temporary cluster' : `cluster ${cluster.name}`
 }
 
-interface StateSaid {
+interface ReportedState {
   term: number
   vote?: number
   commit?: number
 }
 
 /** Whether both agree on every field that both have; undefined if one is empty. */
-export function sameState(before: StateSaid | undefined, after: StateSaid | undefined): boolean | undefined {
+export function sameState(before: ReportedState | undefined, after: ReportedState | undefined): boolean | undefined {
   if (!before || !after) return undefined
   return (['term', 'vote', 'commit'] as const).every(
     field => before[field] === undefined || after[field] === undefined || before[field] === after[field],

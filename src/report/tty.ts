@@ -3,7 +3,6 @@ import {oneLine} from '../base/one-line.ts'
 import {hanging, visibleLength, withCommand, wrapText, wrapWords} from '../base/wrap.ts'
 import {describeSize} from '../contracts/layout.ts'
 import {describeRemoved} from '../contracts/power-loss.ts'
-import {WOULD_NEED} from '../judge/check.ts'
 import {CHECK_IDS} from '../judge/checks/index.ts'
 import {recordCountsLine} from '../judge/record-counts.ts'
 import {type Outcome, outcomeOf} from '../judge/verdict.ts'
@@ -114,8 +113,8 @@ function findingLines(report: Report, look: Look): string[] {
     return [...verdictLine({...v, title}, look, true), ...damage]
   })
   // A service's set-up error is also recorded as an unknown verdict. `errorLine` prints it.
-  const setUpError = report.error?.code === 'CHRONIK_APP_NOT_READY' ? report.error.message : undefined
-  const unknowns = unknownsIn(verdicts.filter(v => setUpError === undefined || !v.seen.includes(setUpError)))
+  const setUpError = report.error?.code === 'CHRONIK_APP_NOT_READY' ? report.error.code : undefined
+  const unknowns = unknownsIn(verdicts.filter(v => setUpError === undefined || v.errorCode !== setUpError))
   return [...failures, ...unknowns.flatMap(finding => unknownLines(finding, look, first !== undefined))]
 }
 
@@ -130,8 +129,8 @@ function notOfferedLines(report: Report, look: Look): string[] {
 
 function unknownLines([v, ...others]: Finding, look: Look, isShort: boolean): string[] {
   if (others.length === 0) return verdictLine(v, look, isShort)
-  const isSameSeen = !v.because.includes(WOULD_NEED) && others.every(other => other.seen === v.seen)
-  return headed(v, `and ${others.length} more: ${oneLine(isSameSeen ? foundWords(v) : causeOf(v))}`, look)
+  const isSame = others.every(other => other.seen === v.seen && other.because === v.because)
+  return headed(v, `and ${others.length} more: ${oneLine(isSame ? foundWords(v) : causeOf(v))}`, look)
 }
 
 /** What became of the records, unless a step's line has said just that. */

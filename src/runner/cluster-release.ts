@@ -6,10 +6,10 @@ import {type ClusterPlace, connect} from '../supervisor/registry.ts'
 
 /** A heal waits for links, a start for a leader and for nodes that catch up. */
 const WITHIN_MS = 90_000
-const LOOK_EVERY_MS = 200
+const POLL_MS = 200
 
 /** The state of a cluster whose run ended without releasing it: `whole` if its nodes run and no fault is active. */
-export interface GivenBack {
+export interface ClusterRelease {
   whole: boolean
   words: string
   /** The command to run if the cluster was not restored. */
@@ -17,7 +17,7 @@ export interface GivenBack {
 }
 
 /** Waits until the cluster's supervisor has undone the run's faults, and returns the result. */
-export async function givenBack(place: ClusterPlace, who: Requester, withinMs = WITHIN_MS): Promise<GivenBack> {
+export async function awaitRelease(place: ClusterPlace, who: Requester, withinMs = WITHIN_MS): Promise<ClusterRelease> {
   try {
     const client = await connect(place, who)
     try {
@@ -26,7 +26,7 @@ export async function givenBack(place: ClusterPlace, who: Requester, withinMs = 
         snapshot = await client.snapshot()
         return snapshot.heldBy === undefined
       }
-      if (snapshot.heldBy !== undefined) await given.until(isFree, {withinMs, everyMs: LOOK_EVERY_MS})
+      if (snapshot.heldBy !== undefined) await given.until(isFree, {withinMs, everyMs: POLL_MS})
       if (snapshot.heldBy !== undefined)
         return {
           whole: false,
@@ -51,7 +51,7 @@ function stateInWords(
     nodes: ReadonlyArray<Pick<ClusterSnapshot['nodes'][number], 'id' | 'state'>>
   },
   here: string,
-): GivenBack {
+): ClusterRelease {
   const left = [
     ...nodes.filter(n => n.state !== 'up').map(n => `n${n.id} is ${n.state}`),
     ...faults.map(f => `${f.name} (${f.kind}) is still active`),

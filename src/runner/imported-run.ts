@@ -22,7 +22,7 @@ import {countsOf, exitCodeOf, type Report} from '../report/report.ts'
 import {shellArgument} from '../report/request.ts'
 import type {ClusterReport, NumberedVerdict, StepReport} from '../report/results.ts'
 import type {HostLine} from '../report/run-events.ts'
-import {machine, noRoom} from './run.ts'
+import {machine, reportWriteError} from './run.ts'
 import {makeRunDir, pointLatest, prune, trim} from './runs.ts'
 import {SUITES} from './suites.ts'
 
@@ -71,7 +71,7 @@ export function checkImportedRun(
     began(dir)
     return context.run(o, {dir, before, after}, report)
   } catch (error) {
-    throw noRoom(dir, error)
+    throw reportWriteError(dir, error)
   }
 }
 

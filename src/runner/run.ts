@@ -21,7 +21,7 @@ import type {NumberedVerdict, StepReport} from '../report/results.ts'
 import type {HostLine} from '../report/run-events.ts'
 import {readSpecFile, specPath} from '../supervisor/files/spec.ts'
 import {runsRoot} from '../supervisor/registry.ts'
-import {type GivenBack, givenBack} from './cluster-release.ts'
+import {awaitRelease, type ClusterRelease} from './cluster-release.ts'
 import {addAdvice} from './durability/advice.ts'
 import {newerRelease, withChanges} from './durability/changed-run.ts'
 import {RunRedactor} from './redaction.ts'
@@ -35,7 +35,7 @@ const HEAP_AT_START = ['--min-semi-space-size=8', '--initial-old-space-size=96']
 /** Limits on a lab's output and number of checks, against endless loops. */
 const PRINTED_BYTES_MAX = 64 << 20
 const CHECKS_MAX = 10_000
-const LOOK_EVERY_MS = 250
+const POLL_MS = 250
 /** The time that an interrupted lab gets to end. */
 const ENDING_MS = 10_000
 
@@ -63,7 +63,7 @@ export function startSuite(run: ResolvedRun, emit: (line: HostLine) => void): Ru
   const redactor = new RunRedactor(run, env)
   const child = startHost(log, env)
   closeSync(log)
-  const heard = new Heard()
+  const events = new HostEvents()
   const hosted: HostedRun = {...run, runDir: dir, startedWallMs}
   child.stdin?.on('error', () => undefined)
   child.stdin?.write(`${JSON.stringify(hosted)}\n`)
@@ -83,13 +83,13 @@ export function startSuite(run: ResolvedRun, emit: (line: HostLine) => void): Ru
   const looking = setInterval(() => {
     const {size} = statSync(join(dir, 'suite-host.log'), {throwIfNoEntry: false}) ?? {size: 0}
     if (size > PRINTED_BYTES_MAX) stop(`The lab printed more than ${PRINTED_BYTES_MAX >> 20} MB: suite-host.log`)
-  }, LOOK_EVERY_MS)
+  }, POLL_MS)
   const done = ended(child, text => {
     if (wild !== undefined) return
     const line = redactor.data(hostLine(text))
     if (!line) return stop(`The lab wrote invalid data to the result channel: ${redactor.data(text).slice(0, 80)}`)
     if (line.say === 'verdict' && ++checks > CHECKS_MAX) return stop(`The lab ran more than ${CHECKS_MAX} checks`)
-    heard.take(line)
+    events.take(line)
     if (line.say === 'lab' && typeof line.withinMs === 'number') limit.takes(line.withinMs)
     if (line.say === 'withheld') limit.withheld(line.ms)
     if (line.say === 'extend') limit.extend(line.ms)
@@ -99,15 +99,15 @@ export function startSuite(run: ResolvedRun, emit: (line: HostLine) => void): Ru
     forgetEnding()
     clearInterval(looking)
     if (wild !== undefined) cutLog(join(dir, 'suite-host.log'))
-    const {end} = heard
+    const {end} = events
     const wentWell = end !== undefined && !end.notGivenBack
-    const back = wentWell || !run.cluster ? undefined : await givenBack(run.cluster, run.who)
+    const back = wentWell || !run.cluster ? undefined : await awaitRelease(run.cluster, run.who)
     const broken = end ? undefined : hostDied(how, join(dir, 'suite-host.log'), run.lab.foreign === true)
     const ran =
       wild === undefined ? undefined : {code: 'CHRONIK_LAB_WILD', message: oneLine(wild), exitCode: EXIT.unknown}
     const late = limit.why
     const tooLate = late === undefined ? undefined : {code: 'CHRONIK_LAB_LATE', message: late, exitCode: EXIT.unknown}
-    await advise(run, heard, dir, (changed, text) => {
+    await advise(run, events, dir, (changed, text) => {
       if (interrupted) return undefined
       emit({say: 'progress', text})
       rerun = startSuite(changed, line => {
@@ -115,18 +115,21 @@ export function startSuite(run: ResolvedRun, emit: (line: HostLine) => void): Ru
       })
       return rerun.done
     })
-    const report = assemble(run, heard, {
+    const report = assemble(run, events, {
       dir,
       startedWallMs,
       tookMs: Math.round(performance.now() - begun),
       interrupted: interrupted || (late === undefined && (end?.interrupted ?? false)),
-      error: withWords(ran ?? tooLate ?? (interrupted ? notBack(back) : (broken ?? end?.error ?? notBack(back))), back),
+      error: withWords(
+        ran ?? tooLate ?? (interrupted ? releaseError(back) : (broken ?? end?.error ?? releaseError(back))),
+        back,
+      ),
     })
     try {
       redactor.folder(dir)
       writeReports(dir, report)
     } catch (error) {
-      throw noRoom(dir, error)
+      throw reportWriteError(dir, error)
     }
     if (report.result === 'pass' && !report.loss && !report.interrupted && !run.keepAlways) trim(dir)
     pointLatest(dir)
@@ -152,7 +155,7 @@ export function startSuite(run: ResolvedRun, emit: (line: HostLine) => void): Ru
 /** Tests the advice for incidents that lost data, in runs whose folders are in `dir`. */
 async function advise(
   run: ResolvedRun,
-  {cluster, end, steps}: Heard,
+  {cluster, end, steps}: HostEvents,
   dir: string,
   start: (changed: ResolvedRun, progress: string) => Promise<Report> | undefined,
 ): Promise<void> {
@@ -174,11 +177,11 @@ async function advise(
 }
 
 /** An interrupted run is not an error, but a cluster that it left with stopped nodes is. */
-function notBack(back: GivenBack | undefined): Report['error'] {
+function releaseError(back: ClusterRelease | undefined): Report['error'] {
   return !back || back.whole ? undefined : {code: 'CHRONIK_NOT_GIVEN_BACK', message: '', exitCode: EXIT.labState}
 }
 
-function withWords(error: Report['error'], back: GivenBack | undefined): Report['error'] {
+function withWords(error: Report['error'], back: ClusterRelease | undefined): Report['error'] {
   return error && back
     ? {...error, message: `${error.message} ${back.words}`.trim(), next: back.next ?? error.next}
     : error
@@ -216,12 +219,12 @@ function runFolder(run: ResolvedRun, atWallMs: number): {dir: string; log: Child
     dir = makeRunDir(run.lab.name, {out: run.out, atWallMs})
     return {dir, log: openChildLog(join(dir, 'suite-host.log'))}
   } catch (error) {
-    throw noRoom(dir, error)
+    throw reportWriteError(dir, error)
   }
 }
 
 /** A failure to write the reports is an environment error, and the run has no verdict. */
-export function noRoom(dir: string, error: unknown): unknown {
+export function reportWriteError(dir: string, error: unknown): unknown {
   const found = error instanceof ChronikError ? error : environmentError(error, dir)
   if (found?.code !== 'CHRONIK_ENVIRONMENT') return error
   const why = isDiskFull(found.cause) ? 'the disk is full' : found.message.replace(/\.$/, '')
@@ -234,7 +237,7 @@ export function noRoom(dir: string, error: unknown): unknown {
 }
 
 /** Collects the host's events. A step that never ended keeps the verdicts that it has. */
-export class Heard {
+export class HostEvents {
   lab: Extract<HostLine, {say: 'lab'}> | undefined
   cluster: Extract<HostLine, {say: 'cluster'}> | undefined
   end: Extract<HostLine, {say: 'end'}> | undefined
@@ -270,11 +273,11 @@ export class Heard {
 /** Builds the report of a run from its host's events. */
 export function assemble(
   run: ResolvedRun,
-  heard: Heard,
+  events: HostEvents,
   o: {dir: string; startedWallMs: number; tookMs: number; interrupted: boolean; error?: Report['error']},
 ): Report {
   const again = rerunCommand(run.request)
-  const steps = [...heard.steps, ...(heard.open ? [heard.open] : [])].map(s => ({
+  const steps = [...events.steps, ...(events.open ? [events.open] : [])].map(s => ({
     ...s,
     checks: s.checks.map((c): NumberedVerdict => ({...c, again: c.again || again})),
   }))
@@ -283,35 +286,35 @@ export function assemble(
   const exitCode = exitCodeOf({verdicts, interrupted: o.interrupted, error: o.error})
   return {
     schema: 1,
-    ...machine(heard.withheldMs),
+    ...machine(events.withheldMs),
     run: basename(o.dir),
-    suite: heard.lab?.name ?? run.lab.name,
-    ...(heard.lab?.phase === undefined ? {} : {phase: heard.lab.phase}),
-    proves: heard.lab?.proves ?? '',
+    suite: events.lab?.name ?? run.lab.name,
+    ...(events.lab?.phase === undefined ? {} : {phase: events.lab.phase}),
+    proves: events.lab?.proves ?? '',
     startedAt: new Date(o.startedWallMs).toISOString(),
     tookMs: o.tookMs,
     result: result === 'pass' && (o.error || o.interrupted) ? 'unknown' : result,
     exitCode,
-    loss: worstLoss([heard.end ?? {}, ...verdicts]),
+    loss: worstLoss([events.end ?? {}, ...verdicts]),
     counts: countsOf(verdicts),
     basis: basisOf(verdicts, run.app && "the program's input and output"),
-    records: heard.end?.records,
+    records: events.end?.records,
     promise: run.request.promise,
     interrupted: o.interrupted,
     ...(o.interrupted && steps.length > 0 ? {interruptedIn: steps[steps.length - 1].number} : {}),
-    ...(heard.cluster ? {cluster: heard.cluster.cluster} : {}),
+    ...(events.cluster ? {cluster: events.cluster.cluster} : {}),
     seed: run.request.seed,
     ...(run.request.plant ? {plant: run.request.plant} : {}),
     ...(run.request.powerLoss ? {powerLoss: true as const} : {}),
     steps,
-    table: heard.end?.table ?? [],
-    times: {...heard.end?.times, totalMs: o.tookMs},
-    ...(heard.end?.findings?.length ? {findings: heard.end.findings} : {}),
-    ...(heard.end?.load ? {load: heard.end.load} : {}),
+    table: events.end?.table ?? [],
+    times: {...events.end?.times, totalMs: o.tookMs},
+    ...(events.end?.findings?.length ? {findings: events.end.findings} : {}),
+    ...(events.end?.load ? {load: events.end.load} : {}),
     ...(o.error ? {error: o.error} : {}),
     request: redactRequest(run.request).shown,
     again,
-    ...(heard.end ? {stopped: heard.end.stopped} : {}),
+    ...(events.end ? {stopped: events.end.stopped} : {}),
   }
 }
 

@@ -28,7 +28,7 @@ export const SCHEDULE_LAB = 'schedule.ts'
 const MARKERS = ['report.json', 'plan.json', SHARD_FILE]
 
 /** Everything that a run may leave in its folder. */
-const OURS = new Set([
+const RUN_FILES = new Set([
   'report.json',
   'report.xml',
   'report.md',
@@ -80,7 +80,7 @@ export function makeRunDir(suite: string, o: {out?: string; atWallMs: number; ro
 /** `--out DIR` may be new, empty, or hold an earlier chronik report, which is deleted. Nothing else is touched. */
 function emptyOut(dir: string): string {
   const names = existsSync(dir) ? readdirSync(dir) : []
-  const foreign = names.filter(name => !OURS.has(name))
+  const foreign = names.filter(name => !RUN_FILES.has(name))
   if (foreign.length > 0 || (names.length > 0 && !MARKERS.some(name => names.includes(name))))
     throw new UsageError(
       `${dir} is not empty and is not a chronik report folder (it contains ${foreign[0] ?? names[0]}). Pass a new folder to --out`,
@@ -123,7 +123,7 @@ export function listRuns(root = runsRoot()): RunEntry[] {
 
 /** Deletes one run. A folder that holds any other file is left unchanged. */
 export function removeRun(dir: string, root = runsRoot()): void {
-  const foreign = readdirSync(dir).find(name => !OURS.has(name))
+  const foreign = readdirSync(dir).find(name => !RUN_FILES.has(name))
   if (foreign !== undefined)
     throw new UsageError(`${dir} was not changed: it contains ${foreign}, which is not part of a run.`)
   rmSync(dir, {recursive: true, force: true})

@@ -24,20 +24,20 @@ import {lostRecords} from '../judge/promise/assess.ts'
 import {recordCounts} from '../judge/record-counts.ts'
 import {type Judgement, notApplicable, notOffered, unknown, worst} from '../judge/verdict.ts'
 import type {Lab} from '../lab/api.ts'
-import {ApiGuard, misfit} from '../lab/api-guard.ts'
+import {ApiGuard, whyInvalid} from '../lab/api-guard.ts'
 import {LabApp} from '../lab/app.ts'
-import {ABOUT} from '../lab/argument-schemas.ts'
+import {LAB_OPTIONS} from '../lab/argument-schemas.ts'
 import {labClients} from '../lab/clients.ts'
 import {LabCluster} from '../lab/cluster.ts'
 import {LabConformanceClient} from '../lab/conformance.ts'
-import {MadeTopics} from '../lab/created-topics.ts'
+import {CreatedTopics} from '../lab/created-topics.ts'
 import {LabRun, LabStopped} from '../lab/lab-run.ts'
 import {LabLateRequests} from '../lab/late-requests.ts'
 import {LabLoad} from '../lab/load.ts'
 import {LabLogs} from '../lab/logs.ts'
 import {ReplicaComparison} from '../lab/replicas/comparison.ts'
 import {SlowCalls} from '../lab/slow-calls.ts'
-import {messageInPlace, showPlaces} from '../lab/source-location.ts'
+import {enableSourceLocations, messageInPlace} from '../lab/source-location.ts'
 import {LabTopics} from '../lab/topics.ts'
 import type {NumberedVerdict} from '../report/results.ts'
 import type {HostLine} from '../report/run-events.ts'
@@ -58,30 +58,30 @@ import {type ClusterSize, scratchSize, tooFewNodes} from './suites.ts'
 const now = (): number => given.now()
 /** The time for comparing the replicas, in failover timeouts. It does not count against the lab's own limit. */
 const COMPARISON_FAILOVERS = 12
-const WITHHELD_TOLD_EVERY_MS = 1_000
+const WITHHELD_REPORT_MS = 1_000
 
 /** Runs one lab to its end, and writes its events to file descriptor 3. Never rejects. */
 export async function runSuite(run: HostedRun, signal: AbortSignal): Promise<void> {
   given.watch()
   const times: Record<string, number> = {}
   let end: Omit<Extract<HostLine, {say: 'end'}>, 'say'> = {times, table: [], interrupted: false, stopped: 0}
-  const telling = setInterval(() => say({say: 'withheld', ms: Math.round(given.withheldMs)}), WITHHELD_TOLD_EVERY_MS)
+  const withheldTimer = setInterval(() => emit({say: 'withheld', ms: Math.round(given.withheldMs)}), WITHHELD_REPORT_MS)
   try {
     const lab = await loadLab(run.lab.path)
-    say({say: 'lab', ...lab.about})
+    emit({say: 'lab', ...lab.about})
     if (run.cluster && lab.about.damages)
       throw new UsageError(`${lab.about.name} damages files, so it needs a temporary cluster: omit -c`)
     const size = await sizeOf(run, lab)
     const tooFew = tooFewNodes(lab.about, size)
     const unmet = unmetNeed(lacksOfSize(size.nodes, size.controllers), lab.about.needs)
-    if (tooFew) sayTooFew(lab.about.name, notApplicable(tooFew))
-    else if (unmet) sayTooFew(lab.about.name, notOffered(unmet))
+    if (tooFew) reportTooFewNodes(lab.about.name, notApplicable(tooFew))
+    else if (unmet) reportTooFewNodes(lab.about.name, notOffered(unmet))
     else end = await onCluster(run, lab, signal, times)
   } catch (thrown) {
     end = {...end, error: errorOf(thrown)}
   }
-  clearInterval(telling)
-  say({say: 'end', ...end, interrupted: end.interrupted || signal.aborted})
+  clearInterval(withheldTimer)
+  emit({say: 'end', ...end, interrupted: end.interrupted || signal.aborted})
 }
 
 async function onCluster(
@@ -122,8 +122,8 @@ async function onCluster(
   labCluster.addLacks({...clients.unsupported, ...lacksOfSettings(inForce, rules), 'power-loss': whyNot})
   const {access, addressOf} = clients
   /** Set for an existing cluster, once it is locked. */
-  let made: MadeTopics | undefined
-  const creates = (topic: string): void => made?.creates(topic)
+  let createdTopics: CreatedTopics | undefined
+  const creates = (topic: string): void => createdTopics?.creates(topic)
   const addresses = (): Address[] => brokersOf(labCluster.snapshot()).map(n => n.kafka)
   const topics: LabTopics = new LabTopics({
     clients,
@@ -172,7 +172,7 @@ async function onCluster(
     note: text => context.note(text),
     time: (name, ms) => context.time(name, ms),
   })
-  const visitor = new LabConformanceClient({
+  const conformance = new LabConformanceClient({
     cluster: labCluster,
     access,
     addressOf,
@@ -228,7 +228,7 @@ async function onCluster(
     load,
     logs,
     topics,
-    visitor,
+    conformance,
     lateRequests,
     seed,
     signal,
@@ -238,15 +238,15 @@ async function onCluster(
     title: lab.about.name,
     failFast: run.failFast ?? false,
     // On an existing cluster, a failure is left in place for inspection.
-    goesOn: lab.about.continueOnFailure === true && !run.cluster,
+    continueOnFailure: lab.about.continueOnFailure === true && !run.cluster,
     limits: lab.about.continueOnFailure ? labCluster.waits : undefined,
     only: run.only,
     waits: labCluster.waits,
     replicas,
-    say: line => {
+    emit: line => {
       // A step's evidence is on disk before the step is reported.
       if (line.say === 'stepDone') writer.write()
-      say(line)
+      emit(line)
     },
     stepOver: step => {
       if (!run.keepAlways) labCluster.nodeDisks.stepOver(step)
@@ -286,7 +286,7 @@ async function onCluster(
       program: {command: redactArguments(command).shown.map(shellWord).join(' '), instances, inputs, outputs},
     }
     const controllers = snapshot.controllers?.length ?? run.request.controllers
-    say({
+    emit({
       say: 'cluster',
       cluster: {scratch: scratchy, name, nodes, controllers, engine, ...program, ...settingsReport(inForce)},
     })
@@ -294,16 +294,16 @@ async function onCluster(
       await client.hold(`verify ${lab.about.name}`)
       const seeds = [run.request.seed, seed.toString(36)]
       if (clients.kafkajs && !clients.unsupported['delete-topics'])
-        made = await MadeTopics.begin(run.cluster.dir, new KafkaClients(clients.bootstrap, access), seeds)
+        createdTopics = await CreatedTopics.begin(run.cluster.dir, new KafkaClients(clients.bootstrap, access), seeds)
     }
     if (signal.aborted) throw new LabStopped('interrupted')
-    const slowCalls = new SlowCalls(text => say({say: 'waiting', text}))
-    const border = new ApiGuard(slowCalls)
+    const slowCalls = new SlowCalls(text => emit({say: 'waiting', text}))
+    const guard = new ApiGuard(slowCalls)
     const unmet = unmetNeed(labCluster.lacks, lab.about.needs)
     if (unmet) context.skip({title: lab.about.name}, unmet)
-    else await Promise.race([lab.run(border.trial(context)), aborted(signal)])
-    context.forgot(border.forgotten())
-    say({say: 'extend', ms: COMPARISON_FAILOVERS * labCluster.failoverTimeoutMs})
+    else await Promise.race([lab.run(guard.guard(context)), aborted(signal)])
+    context.notAwaited(guard.notAwaited())
+    emit({say: 'extend', ms: COMPARISON_FAILOVERS * labCluster.failoverTimeoutMs})
     await Promise.race([slowCalls.watch('the replicas to be read', context.finishWithReplicas()), aborted(signal)])
     if (lab.about.continueOnFailure) await judgeDisks()
   } catch (thrown) {
@@ -311,7 +311,7 @@ async function onCluster(
     error = thrown instanceof LabStopped || isVerdict(thrown) ? undefined : thrown
     await judgeDisks()
   }
-  say({say: 'progress', text: run.cluster ? 'restoring the cluster' : 'stopping the cluster'})
+  emit({say: 'progress', text: run.cluster ? 'restoring the cluster' : 'stopping the cluster'})
   await topics.close()
   const violation = clients.violation()
   if (violation) context.found('the log client returns valid results', violation)
@@ -326,9 +326,9 @@ async function onCluster(
   const result = worst(context.verdicts.map(v => v.result))
   const left = run.cluster
     ? // After a failure the topics stay for inspection, until the next run on this cluster.
-      await giveBack(client, result === 'fail' ? undefined : made)
+      await releaseCluster(client, result === 'fail' ? undefined : createdTopics)
     : {
-        stopped: await leave(run, client, labCluster, {
+        stopped: await stopTemporaryCluster(run, client, labCluster, {
           keep: result !== 'pass' || loss !== undefined || run.keepAlways === true || signal.aborted,
         }),
       }
@@ -383,7 +383,7 @@ async function sizeOf(run: HostedRun, lab: Lab): Promise<ClusterSize> {
 }
 
 /** The only step of a lab for which the cluster is too small. */
-function sayTooFew(title: string, judgement: Judgement): void {
+function reportTooFewNodes(title: string, judgement: Judgement): void {
   const verdict: NumberedVerdict = {
     check: 'E',
     title: 'the cluster has enough nodes',
@@ -391,10 +391,10 @@ function sayTooFew(title: string, judgement: Judgement): void {
     again: '',
     ...judgement,
   }
-  say({say: 'step', number: 1, title})
-  say({say: 'verdict', step: 1, verdict})
+  emit({say: 'step', number: 1, title})
+  emit({say: 'verdict', step: 1, verdict})
   const step = {number: 1, title, result: verdict.result, tookMs: 0, note: '', checks: [verdict]}
-  say({say: 'stepDone', step})
+  emit({say: 'stepDone', step})
 }
 
 /** The lab's own failure is already a verdict; only what is no verdict ends the run with an error. */
@@ -420,7 +420,7 @@ async function cluster(run: HostedRun, lab: Lab, {powerLoss, signal}: {powerLoss
       settings: {...lab.about.cluster?.settings, ...run.settings},
       seed: run.request.seed,
       wait: true,
-      onProgress: text => say({say: 'progress', text}),
+      onProgress: text => emit({say: 'progress', text}),
       signal,
     },
     run.who,
@@ -436,11 +436,14 @@ const RUNNING: ReadonlySet<string> = new Set(['starting', 'up', 'paused', 'refus
  * Heals and releases an existing cluster. One that cannot be healed from here is not released: its supervisor then
  * heals it, as it does when this process exits.
  */
-async function giveBack(client: SupervisorClient, made?: MadeTopics): Promise<{stopped: number; notGivenBack?: true}> {
+async function releaseCluster(
+  client: SupervisorClient,
+  createdTopics?: CreatedTopics,
+): Promise<{stopped: number; notGivenBack?: true}> {
   try {
     await client.act({do: 'heal', start: true})
     // The next run deletes any topic that remains.
-    await made?.remove().catch(() => undefined)
+    await createdTopics?.remove().catch(() => undefined)
     await client.release()
     return {stopped: 0}
   } catch {
@@ -451,7 +454,7 @@ async function giveBack(client: SupervisorClient, made?: MadeTopics): Promise<{s
 }
 
 /** Stops a temporary cluster, and keeps its logs and data if they are wanted. */
-async function leave(
+async function stopTemporaryCluster(
   run: HostedRun,
   client: SupervisorClient,
   cluster: LabCluster,
@@ -501,7 +504,7 @@ function plan(run: HostedRun, cluster: LabCluster) {
 
 /** Loads a built-in lab or a user's, which may be TypeScript. */
 async function loadLab(module: string): Promise<Lab> {
-  showPlaces()
+  enableSourceLocations()
   const isNative = /\.mjs$/.test(module) && findsPackage(module)
   const loaded: unknown = isNative ? (await import(pathToFileURL(module).href)).default : await importUserModule(module)
   const lab = loaded as Partial<Lab> | undefined
@@ -511,7 +514,7 @@ async function loadLab(module: string): Promise<Lab> {
       EXIT.usage,
       `${module} must default-export the result of lab() from chronik/lab`,
     )
-  const why = misfit({lab: ABOUT}, [lab.about])
+  const why = whyInvalid({lab: LAB_OPTIONS}, [lab.about])
   if (why !== undefined)
     throw new ChronikError('CHRONIK_NO_LAB', EXIT.usage, `${module}: invalid lab() options: ${why}`)
   return lab as Lab
@@ -541,7 +544,7 @@ function errorOf(thrown: unknown): {code: string; message: string; exitCode: num
 }
 
 /** Synchronous, so that an event is written even if the process exits next. */
-function say(line: HostLine): void {
+function emit(line: HostLine): void {
   const bytes = Buffer.from(`${JSON.stringify(line)}\n`)
   for (let at = 0; at < bytes.length; ) {
     try {

@@ -71,7 +71,7 @@ describe('the evidence of a node that ends itself', () => {
       const check = CHECKS.get('P5')
       return check && runCheck(check, book.evidence, about, '').result
     }
-    book.orders({do: 'disk', who: {nodes: [1]}, trouble: {eio: {on: 'sync', times: 1}}})
+    book.beforeAction({do: 'disk', who: {nodes: [1]}, trouble: {eio: {on: 'sync', times: 1}}})
     book.recordSnapshot(crashed('exit 74', 1))
     expect(judged()).toBe('pass')
     book.recordSnapshot(crashed('exit 70', 2))

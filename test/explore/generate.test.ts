@@ -8,7 +8,7 @@ import type {Subject} from '../../src/explore/runner.ts'
 import {searchSpace} from '../../src/explore/space.ts'
 import type {TestCase} from '../../src/explore/test-case.ts'
 import {FAULT_NAMES} from '../../src/faults/catalogue.ts'
-import {ABOUT} from '../../src/lab/argument-schemas.ts'
+import {LAB_OPTIONS} from '../../src/lab/argument-schemas.ts'
 import {isDamage, isFault, ROLES, type Schedule, TRIGGERS, targetOf} from '../../src/lab/schedule/model.ts'
 import {scheduleError} from '../../src/lab/schedule/validate.ts'
 import {WHO} from './fakes.ts'
@@ -25,7 +25,7 @@ function drawn(
 /** The schedule that a lab file passes to `runSchedule`. */
 function evaluated(source: string): Schedule {
   const body = source.replace(/^import .*/m, '').replace('export default', 'return')
-  const lab = (options: unknown, run: () => Schedule): Schedule => ABOUT.parse(options) && run()
+  const lab = (options: unknown, run: () => Schedule): Schedule => LAB_OPTIONS.parse(options) && run()
   return new Function('lab', 'runSchedule', body)(lab, (_: unknown, schedule: Schedule) => schedule)
 }
 

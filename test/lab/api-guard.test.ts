@@ -1,10 +1,10 @@
 import {describe, expect, it} from 'vitest'
 import type {ClusterSnapshot, NodeStateWord} from '../../src/contracts/supervisor-protocol.ts'
 import {EvidenceBook} from '../../src/evidence/evidence-book.ts'
-import type {App, Cluster, Load, NodeHandle, Topics, Trial, Visitor} from '../../src/lab/api.ts'
+import type {App, Cluster, ConformanceClient, LabContext, Load, NodeHandle, Topics} from '../../src/lab/api.ts'
 import {ApiGuard} from '../../src/lab/api-guard.ts'
 import {LabRun} from '../../src/lab/lab-run.ts'
-import {LoadNotBegun} from '../../src/lab/load.ts'
+import {LoadNotStarted} from '../../src/lab/load.ts'
 import {isResultDiscarded} from '../../src/lab/source-location.ts'
 import type {NumberedVerdict} from '../../src/report/results.ts'
 import {about} from '../judge/evidence.ts'
@@ -17,7 +17,7 @@ function node(id: number): NodeHandle {
 
 /** Runs a lab against a cluster that is not there, as the suite host does; gives what it said. */
 async function judged(
-  run: (trial: Trial, book: EvidenceBook) => Promise<unknown>,
+  run: (context: LabContext, book: EvidenceBook) => Promise<unknown>,
   host: Partial<ConstructorParameters<typeof LabRun>[0]> = {},
 ): Promise<NumberedVerdict[]> {
   const nodes = [node(1), node(2), node(3)]
@@ -37,18 +37,18 @@ async function judged(
       // This file is the lab, too, so the mock's own frame has to go.
       call.stack = call.stack?.replace(/\n.*/, '')
       const use = isResultDiscarded(call) ? 'ignored' : 'kept'
-      trial.waited({what, fromMs: book.now(), toMs: book.now() + 5_000, acknowledged: 7, wanted}, use)
+      context.waited({what, fromMs: book.now(), toMs: book.now() + 5_000, acknowledged: 7, wanted}, use)
       return 7
     },
   }
-  const trial: LabRun = new LabRun({
+  const context: LabRun = new LabRun({
     cluster: cluster as unknown as Cluster,
     app: {} as App,
     load: load as unknown as Load,
     topics: {create: async () => true} as unknown as Topics,
     lateRequests: {} as never,
     logs: {} as never,
-    visitor: {visit: async () => undefined} as unknown as Visitor,
+    conformance: {visit: async () => undefined} as unknown as ConformanceClient,
     seed: 1,
     signal: new AbortController().signal,
     book,
@@ -57,18 +57,18 @@ async function judged(
     title: 'a lab',
     failFast: false,
     waits: {busy: 'this machine is busy', stepBegins: () => undefined},
-    say: () => undefined,
+    emit: () => undefined,
     ...host,
   })
-  const border = new ApiGuard()
+  const guard = new ApiGuard()
   try {
-    await run(border.trial(trial), book)
-    trial.forgot(border.forgotten())
+    await run(guard.guard(context), book)
+    context.notAwaited(guard.notAwaited())
   } catch (thrown) {
-    trial.failed(thrown)
+    context.failed(thrown)
   }
-  trial.close()
-  return trial.verdicts
+  context.close()
+  return context.verdicts
 }
 
 /** What the supervisor says once orders have brought its nodes there. */
@@ -158,7 +158,7 @@ describe('the border between a lab and chronik', () => {
     ])
   })
 
-  it.each<[string, (t: Trial) => Promise<unknown>, RegExp]>([
+  it.each<[string, (t: LabContext) => Promise<unknown>, RegExp]>([
     ['an order', async t => void t.cluster.node(1).kill(), /^node\.kill \(api-guard\.test\.ts:\d+\)$/],
     ['the last step', async t => void t.step('last', async () => undefined), /^step \(/],
     ['what undoes a fault', async t => void (await t.cluster.node(1).pause()).undo(), /^fault\.undo \(/],
@@ -217,7 +217,7 @@ describe('the border between a lab and chronik', () => {
 
     it('fails when the lab has left no majority: no machine is so quick that it could be written', async () => {
       const verdicts = await judged(async ({load}, book) => {
-        book.orders({do: 'kill', who: {nodes: [1]}})
+        book.beforeAction({do: 'kill', who: {nodes: [1]}})
         book.recordSnapshot(states('killed', 'up', 'paused'))
         await load.acknowledged(50, {withinMs: 5_000})
         book.recordSnapshot(states('killed', 'up', 'up'))
@@ -234,7 +234,7 @@ describe('the border between a lab and chronik', () => {
       const verdicts = await judged(async ({load}, book) => {
         book.recordSnapshot(states('killed', 'killed', 'up'))
         await load.acknowledged(50, {withinMs: 5_000})
-        throw new LoadNotBegun(new Error('timed out'))
+        throw new LoadNotStarted(new Error('timed out'))
       })
       expect(verdicts.map(v => v.result)).toEqual(['unknown', 'unknown'])
       expect(verdicts[1].because).toContain('n1 killed, n2 killed')
@@ -242,10 +242,10 @@ describe('the border between a lab and chronik', () => {
 
     it('comes before what the lab could not go on with', async () => {
       const verdicts = await judged(async ({load}, book) => {
-        book.orders({do: 'kill', who: {nodes: [1, 2]}})
+        book.beforeAction({do: 'kill', who: {nodes: [1, 2]}})
         book.recordSnapshot(states('killed', 'killed', 'up'))
         await load.acknowledged(50, {withinMs: 5_000})
-        throw new LoadNotBegun(new Error('timed out'))
+        throw new LoadNotStarted(new Error('timed out'))
       })
       expect(verdicts.map(v => [v.result, v.title])).toEqual([
         ['fail', 'writes are acknowledged in the window'],
@@ -291,7 +291,7 @@ it('a step that is cut off has not passed, though its checks so far have', async
         limit.abort()
       })
     },
-    {signal: limit.signal, say: line => void (line.say === 'stepDone' && steps.push(line.step.result))},
+    {signal: limit.signal, emit: line => void (line.say === 'stepDone' && steps.push(line.step.result))},
   )
   expect(steps).toEqual(['pass', 'unknown'])
 })

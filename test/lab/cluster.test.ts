@@ -8,7 +8,7 @@ import {contractFor} from '../../src/engines/defined/contract.ts'
 import {EvidenceBook} from '../../src/evidence/evidence-book.ts'
 import {runCheck} from '../../src/judge/check.ts'
 import {CHECKS} from '../../src/judge/checks/index.ts'
-import type {Fact, NodeHandle} from '../../src/lab/api.ts'
+import type {Condition, NodeHandle} from '../../src/lab/api.ts'
 import {LabCluster} from '../../src/lab/cluster.ts'
 import type {SupervisorClient} from '../../src/supervisor/client.ts'
 import {about, disk, group, METADATA, onDisk, reading, report} from '../judge/evidence.ts'
@@ -69,7 +69,7 @@ function opensOneByOne(
 
 describe('a node that opens its groups one after the other', () => {
   const first =
-    (node: NodeHandle): Fact<true> =>
+    (node: NodeHandle): Condition<true> =>
     ({readings}) =>
       readings.some(r => r.node === node.id && r.live?.groups.some(g => g.group === TOPIC[0])) || undefined
 
@@ -208,7 +208,7 @@ describe('a foreign broker', () => {
   it('without a leader is unusable before the first fault, and fails after it', async () => {
     const {book, cluster} = clusterOf({})
     await expect(cluster.leader()).rejects.toMatchObject({code: 'CHRONIK_UNUSABLE', exitCode: 3})
-    book.orders({do: 'kill', who: {nodes: [2]}})
+    book.beforeAction({do: 'kill', who: {nodes: [2]}})
     await expect(cluster.leader()).rejects.toMatchObject({code: 'CHRONIK_NOT_SEEN'})
   })
 

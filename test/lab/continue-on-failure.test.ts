@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
 import {ChronikError, EXIT} from '../../src/base/errors.ts'
 import {EvidenceBook} from '../../src/evidence/evidence-book.ts'
-import type {App, Cluster, ClusterState, Load, Topics, Visitor} from '../../src/lab/api.ts'
+import type {App, Cluster, ClusterState, ConformanceClient, Load, Topics} from '../../src/lab/api.ts'
 import {NotSeen} from '../../src/lab/cluster-observer.ts'
 import {hasLeader} from '../../src/lab/continue-on-failure.ts'
 import {LabRun} from '../../src/lab/lab-run.ts'
@@ -9,7 +9,7 @@ import {WaitLimits} from '../../src/lab/wait-limits.ts'
 import {about} from '../judge/evidence.ts'
 
 /** A lab on a cluster that is not there. `did`: what the lab and its host ordered and waited for. */
-function trialOf({goesOn = true, leads = true} = {}) {
+function trialOf({continueOnFailure = true, leads = true} = {}) {
   const did: string[] = []
   const steps: string[] = []
   const cluster = {
@@ -25,7 +25,7 @@ function trialOf({goesOn = true, leads = true} = {}) {
   }
   const book = new EvidenceBook(() => performance.now())
   const limits = new WaitLimits(5_000)
-  const trial = new LabRun({
+  const context = new LabRun({
     limits,
     cluster: cluster as unknown as Cluster,
     app: {} as App,
@@ -33,7 +33,7 @@ function trialOf({goesOn = true, leads = true} = {}) {
     topics: {} as Topics,
     lateRequests: {} as never,
     logs: {} as never,
-    visitor: {} as Visitor,
+    conformance: {} as ConformanceClient,
     seed: 1,
     signal: new AbortController().signal,
     book,
@@ -41,12 +41,12 @@ function trialOf({goesOn = true, leads = true} = {}) {
     again: '',
     title: 'a lab',
     failFast: false,
-    goesOn,
-    say: line => line.say === 'stepDone' && steps.push(`${line.step.title}: ${line.step.result}`),
+    continueOnFailure,
+    emit: line => line.say === 'stepDone' && steps.push(`${line.step.title}: ${line.step.result}`),
   })
-  const passes = async (): Promise<unknown> => trial.check.that('it holds', true)
-  const fails = async (): Promise<unknown> => trial.check.that('it holds', false)
-  return {trial, limits, book, did, steps, passes, fails}
+  const passes = async (): Promise<unknown> => context.check.that('it holds', true)
+  const fails = async (): Promise<unknown> => context.check.that('it holds', false)
+  return {trial: context, limits, book, did, steps, passes, fails}
 }
 
 const runsOut = (): Promise<never> => Promise.reject(new NotSeen({withinMs: 5_000, last: 'n1 follower'}))
@@ -114,7 +114,7 @@ describe('a lab that goes on', () => {
   })
 
   it('any other lab is ended by a wait that runs out', async () => {
-    await expect(trialOf({goesOn: false}).trial.step('first', runsOut)).rejects.toThrow(/not seen within/)
+    await expect(trialOf({continueOnFailure: false}).trial.step('first', runsOut)).rejects.toThrow(/not seen within/)
   })
 })
 

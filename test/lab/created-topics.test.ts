@@ -2,7 +2,7 @@ import {existsSync, mkdtempSync, readFileSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import {MadeTopics} from '../../src/lab/created-topics.ts'
+import {CreatedTopics} from '../../src/lab/created-topics.ts'
 import type {KafkaClients} from '../../src/workload/clients/kafkajs.ts'
 
 const SEEDS = ['7f3a91', '1x2y3z']
@@ -32,14 +32,14 @@ const clients = {
 } as unknown as KafkaClients
 
 const written = (): string => readFileSync(join(dir, 'verify-topics'), 'utf8')
-const create = (made: MadeTopics, name: string): void => {
+const create = (made: CreatedTopics, name: string): void => {
   made.creates(name)
   topics.add(name)
 }
 
 describe("topics that a verification makes on somebody's own cluster", () => {
   it('are gone when it is over, with those that were there before untouched', async () => {
-    const made = await MadeTopics.begin(dir, clients, SEEDS)
+    const made = await CreatedTopics.begin(dir, clients, SEEDS)
     for (const name of ['verify-7f3a91-1', 'orders', 'stir-1x2y3z']) create(made, name)
     topics.delete('stir-1x2y3z')
     expect(written()).toBe('verify-7f3a91-1\nstir-1x2y3z\n')
@@ -50,8 +50,8 @@ describe("topics that a verification makes on somebody's own cluster", () => {
   })
 
   it('are taken away by the next one when it was killed', async () => {
-    create(await MadeTopics.begin(dir, clients, SEEDS), 'verify-7f3a91-1')
-    const next = await MadeTopics.begin(dir, clients, SEEDS)
+    create(await CreatedTopics.begin(dir, clients, SEEDS), 'verify-7f3a91-1')
+    const next = await CreatedTopics.begin(dir, clients, SEEDS)
     expect([...topics]).toEqual(['orders'])
     // The name is free again: who creates it now has made it.
     create(next, 'verify-7f3a91-1')
@@ -60,9 +60,9 @@ describe("topics that a verification makes on somebody's own cluster", () => {
   })
 
   it('stay when it was killed, and somebody else may have chosen their name', async () => {
-    const killed = await MadeTopics.begin(dir, clients, SEEDS)
+    const killed = await CreatedTopics.begin(dir, clients, SEEDS)
     for (const name of ['invoices', 'invoices-7f3a91b', 'invoices-7f3a91']) create(killed, name)
-    await MadeTopics.begin(dir, clients, SEEDS)
+    await CreatedTopics.begin(dir, clients, SEEDS)
     expect([...topics]).toEqual(['orders', 'invoices', 'invoices-7f3a91b'])
   })
 })

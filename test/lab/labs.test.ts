@@ -2,7 +2,7 @@ import {describe, expect, it} from 'vitest'
 import metadata from '../../labs/metadata.ts'
 import network from '../../labs/network.ts'
 import raft from '../../labs/raft.ts'
-import type {ClusterState, Fact, Lab, Trial} from '../../src/lab/api.ts'
+import type {ClusterState, Condition, Lab, LabContext} from '../../src/lab/api.ts'
 import {change, METADATA} from '../judge/evidence.ts'
 
 /**
@@ -20,8 +20,9 @@ async function judged({run}: Lab, title: string, {checksQuorum = true} = {}): Pr
   const order = async () => ordered
   const node = {id: 1, isolate: order, pause: order, resume: order}
   const found: Record<string, unknown> = {}
-  const seen = async <T>(fact: Fact<T>) => (typeof fact === 'function' ? fact(state) : undefined) || undefined
-  const trial = {
+  const seen = async <T>(condition: Condition<T>) =>
+    (typeof condition === 'function' ? condition(state) : undefined) || undefined
+  const context = {
     cluster: {
       patienceMs: 1,
       checksQuorum,
@@ -47,7 +48,7 @@ async function judged({run}: Lab, title: string, {checksQuorum = true} = {}): Pr
     note: () => undefined,
     time: () => undefined,
   }
-  await run(trial as unknown as Trial)
+  await run(context as unknown as LabContext)
   return found
 }
 
@@ -96,14 +97,15 @@ describe('metadata, made anew under its name', () => {
       return {changes: [], readings, snapshot: {nodes: ids.map(id => ({id, state: 'up'}))}}
     }
     let found: boolean | undefined
-    const trial = {
+    const context = {
       cluster: {
         has: () => true,
         nodes,
         brokers: nodes,
         leader: async () => nodes[0],
         replicas: async () => nodes,
-        seen: async (fact: unknown) => (typeof fact === 'function' ? fact(state()) : undefined) || undefined,
+        seen: async (condition: unknown) =>
+          (typeof condition === 'function' ? condition(state()) : undefined) || undefined,
         topics: order,
       },
       topics,
@@ -117,7 +119,7 @@ describe('metadata, made anew under its name', () => {
         if (title?.startsWith('topic recreated')) await step()
       },
     }
-    await metadata.run(trial as unknown as Trial)
+    await metadata.run(context as unknown as LabContext)
     return found
   }
 

@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import storage from '../../labs/storage.ts'
-import type {ClusterState, Fact, Trial} from '../../src/lab/api.ts'
+import type {ClusterState, Condition, LabContext} from '../../src/lab/api.ts'
 
 interface Story {
   /** When a client deletes the topic of the damaged log. */
@@ -26,7 +26,7 @@ async function judged({deleted, unasked, opens, refuses, repair}: Story): Promis
     ],
     of: (node: number) => ({serving: node === 1}),
   })
-  const seen = async <T>(fact: Fact<T>) => fact(state() as unknown as ClusterState) || undefined
+  const seen = async <T>(condition: Condition<T>) => condition(state() as unknown as ClusterState) || undefined
   const nothing = async () => undefined
   const node = {
     id: 2,
@@ -42,7 +42,7 @@ async function judged({deleted, unasked, opens, refuses, repair}: Story): Promis
   }
   const results: unknown[] = []
   const that = (what: string, holds: unknown) => what.startsWith('list of groups') && results.push(holds)
-  const trial = {
+  const context = {
     seed: 1,
     cluster: {
       failoverTimeoutMs: 1,
@@ -60,7 +60,7 @@ async function judged({deleted, unasked, opens, refuses, repair}: Story): Promis
     step: async (title: unknown, step: () => Promise<unknown>) => JSON.stringify(title).includes('zeros') && step(),
     note: nothing,
   }
-  await storage.run(trial as unknown as Trial)
+  await storage.run(context as unknown as LabContext)
   return results
 }
 

@@ -5,7 +5,7 @@ import {delimiter, join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {countsOfKinds, EvidenceWriter} from '../../src/evidence/stored-evidence.ts'
 import {emptyEvidence} from '../../src/judge/evidence.ts'
-import {island, text} from '../../src/report/html/escape.ts'
+import {jsonScript, text} from '../../src/report/html/escape.ts'
 import {htmlReport, htmlSummary} from '../../src/report/html/page.ts'
 import {writeReports} from '../../src/report/json.ts'
 import type {Report} from '../../src/report/report.ts'
@@ -151,8 +151,8 @@ describe('report.html', () => {
   it('text and data cannot leave where they stand', () => {
     expect(text(`<&>"'\`=`)).not.toMatch(/[<>"'`=]/)
     const value = {a: HOSTILE[1], b: '\u2028'}
-    expect(island(value)).not.toMatch(/[<>\u2028]/)
-    expect(JSON.parse(island(value))).toEqual(value)
+    expect(jsonScript(value)).not.toMatch(/[<>\u2028]/)
+    expect(JSON.parse(jsonScript(value))).toEqual(value)
   })
 
   const chromium = ['chromium', 'chromium-browser', 'google-chrome']

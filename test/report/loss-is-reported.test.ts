@@ -12,7 +12,7 @@ import {markdownReport} from '../../src/report/markdown.ts'
 import {verdictsOf} from '../../src/report/report.ts'
 import {sideBySide} from '../../src/report/side-by-side.ts'
 import {reportLines} from '../../src/report/tty.ts'
-import {assemble, Heard} from '../../src/runner/run.ts'
+import {assemble, HostEvents} from '../../src/runner/run.ts'
 import {about} from '../judge/evidence.ts'
 import {Incident, KAFKA} from '../judge/incident.ts'
 import {reportSchema} from './report-schema.ts'
@@ -68,7 +68,7 @@ function play({events, replicas}: Run) {
 async function reportOf(evidence: Incident['evidence'], {labChecks, promise}: Run) {
   const book = new EvidenceBook(() => 2_000_000)
   Object.assign(book.evidence, evidence)
-  const heard = new Heard()
+  const heard = new HostEvents()
   const {signal} = new AbortController()
   const trial = new LabRun({
     book,

@@ -44,6 +44,8 @@ const check = z.strictObject({
   cites: z.array(cite),
   loss,
   lacks: z.string().optional(),
+  cause: z.string().optional(),
+  errorCode: z.string().optional(),
   again: z.string(),
 })
 

@@ -1,6 +1,6 @@
 import {describe, expect, it, vi} from 'vitest'
 import type {ClusterSnapshot} from '../../src/contracts/supervisor-protocol.ts'
-import {givenBack} from '../../src/runner/cluster-release.ts'
+import {awaitRelease} from '../../src/runner/cluster-release.ts'
 import type {ClusterPlace} from '../../src/supervisor/registry.ts'
 
 const held: Array<string | undefined> = []
@@ -16,7 +16,7 @@ vi.mock('../../src/supervisor/registry.ts', () => ({
 
 const ended = (...by: Array<string | undefined>) => {
   held.splice(0, held.length, ...by)
-  return givenBack({name: 'mine'} as ClusterPlace, {name: 'test', pid: 1}, 300)
+  return awaitRelease({name: 'mine'} as ClusterPlace, {name: 'test', pid: 1}, 300)
 }
 
 describe('a cluster whose verification ended without giving it back', () => {

@@ -104,7 +104,7 @@ const committedAfterDone: AppCheck = about => {
 }
 
 /** After a fault the service resumes by itself, until no input is pending. */
-const goesOn: AppCheck = about => {
+const resumes: AppCheck = about => {
   const {seen, fromMs, stoodMs, rejected} = about
   const expected = 'the service resumes and processes every input'
   if (rejected !== undefined) {
@@ -197,7 +197,7 @@ export function appChecks(seen: AppEvidence): AppChecks {
     {title: 'no input has two outputs', check: noneTwice},
     {title: 'outputs in order for each key', check: inOrderForEachKey},
     {title: 'offsets committed after the output', check: committedAfterDone},
-    {title: 'the program goes on', check: goesOn},
+    {title: 'the program goes on', check: resumes},
     ...(filters ? [{title: 'filtered inputs have no output', check: filteredStayOut}] : []),
     ...(needsCommit(seen) ? [{title: 'every input is read', check: everyInputIsRead}] : []),
   ]

@@ -36,11 +36,12 @@ function committedShort(evidence: Evidence, about: About): Judgement | undefined
   if (about.engine?.rules.opaqueTopics) return undefined
   const copies = newestCopies(disks)
   const cutMs = Math.min(...copies.map(c => c.copiedAtMs))
-  const told = new Map<GroupName, PushedChange>()
-  for (const c of changes) if (c.atMs < cutMs && c.commit > (told.get(c.group)?.commit ?? 0)) told.set(c.group, c)
+  const reported = new Map<GroupName, PushedChange>()
+  for (const c of changes)
+    if (c.atMs < cutMs && c.commit > (reported.get(c.group)?.commit ?? 0)) reported.set(c.group, c)
   const short: Array<{change: PushedChange; term?: Term; on: NodeId[]; voters: NodeId[]}> = []
   const seen = membersSeen(readings)
-  for (const [group, change] of told) {
+  for (const [group, change] of reported) {
     const [members, ...others] = seen.get(group)?.values() ?? []
     // After a membership change the required quorum is unknown, and a recreated log has no earlier entries.
     if (!members || others.length > 0 || members.votersOutgoing?.length || wasDeleted(group, topicOrders)) continue

@@ -20,7 +20,7 @@ interface Rule<Id extends string = string, Name extends string = string>
   /** Returns why required operations are missing from the history, which makes the result unknown. */
   unseen?(h: HistoryReading): string | undefined
   because: string
-  sound(h: HistoryReading): string
+  summary(h: HistoryReading): string
 }
 
 function rule<const Id extends string, const Name extends string>(r: Rule<Id, Name>): Check<Id, Name> {
@@ -53,7 +53,7 @@ function judge(r: Rule, evidence: Evidence, about: About): Judgement {
     return {...broken(r, permitted, evidence), result: 'not applicable', because, loss: lost}
   }
   const stale = `; ${count(documented.count, 'stale response')}, permitted: ${reasonsOf(documented)}`
-  return pass({expected, seen: `${r.sound(reading)}${documented.count > 0 ? stale : ''}`})
+  return pass({expected, seen: `${r.summary(reading)}${documented.count > 0 ? stale : ''}`})
 }
 
 function missingEvidence(
@@ -158,7 +158,7 @@ export const noLostWrite = rule({
   loses: 'records',
   afterDrain: true,
   because: 'the broker acknowledged this record',
-  sound: h => `${h.acknowledged} acknowledged, ${h.readBack} read back`,
+  summary: h => `${h.acknowledged} acknowledged, ${h.readBack} read back`,
 })
 
 export const allSeen = rule({
@@ -171,7 +171,7 @@ export const allSeen = rule({
   loses: 'records',
   afterDrain: true,
   because: 'an acknowledged record is missing from the final read',
-  sound: h => `${h.acknowledged} acknowledged, ${h.readBack} read back (${h.undecided} more indeterminate)`,
+  summary: h => `${h.acknowledged} acknowledged, ${h.readBack} read back (${h.undecided} more indeterminate)`,
 })
 
 export const offsetsConsistent = rule({
@@ -183,7 +183,7 @@ export const offsetsConsistent = rule({
   kinds: ['inconsistent-offsets'],
   afterDrain: false,
   because: 'clients were served divergent logs',
-  sound: h => `${h.acknowledged} acknowledged, no conflicting offsets`,
+  summary: h => `${h.acknowledged} acknowledged, no conflicting offsets`,
 })
 
 export const noDuplicate = rule({
@@ -197,7 +197,7 @@ export const noDuplicate = rule({
   afterDrain: true,
   unseen: h => (h.sentTwice.length > 0 ? `sent twice by the clients themselves: ${some(h.sentTwice)}` : undefined),
   because: "the broker did not recognise a producer's retry",
-  sound: h => `${h.readBack} read back, once each`,
+  summary: h => `${h.readBack} read back, once each`,
 })
 
 export const inOrder = rule({
@@ -209,7 +209,7 @@ export const inOrder = rule({
   kinds: ['nonmonotonic-send', 'nonmonotonic-poll', 'int-nonmonotonic-poll'],
   afterDrain: true,
   because: "the log order differs from the client's order",
-  sound: h => `${h.acknowledged} sends and their reads in order`,
+  summary: h => `${h.acknowledged} sends and their reads in order`,
 })
 
 export const noSkip = rule({
@@ -221,7 +221,7 @@ export const noSkip = rule({
   kinds: ['poll-skip', 'int-poll-skip'],
   afterDrain: true,
   because: 'a consumer skipped existing records',
-  sound: h => `${h.readBack} read back, none skipped`,
+  summary: h => `${h.readBack} read back, none skipped`,
 })
 
 export const nothingVanished = rule({
@@ -234,7 +234,7 @@ export const nothingVanished = rule({
   loses: 'records',
   afterDrain: true,
   because: 'the record was served above the high watermark, or was lost',
-  sound: () => 'the final read contains every record read earlier',
+  summary: () => 'the final read contains every record read earlier',
 })
 
 export const noAbortedRead = rule({
@@ -246,7 +246,7 @@ export const noAbortedRead = rule({
   kinds: ['aborted-read', 'phantom-read'],
   afterDrain: false,
   because: 'the broker stored a record that it had rejected',
-  sound: h => `${h.readBack} read back, all of them sent; ${h.failed} sends were rejected`,
+  summary: h => `${h.readBack} read back, all of them sent; ${h.failed} sends were rejected`,
 })
 
 export const realTimeOrder = rule({
@@ -268,7 +268,7 @@ export const realTimeOrder = rule({
   ifLinearizable: ['stale-read'],
   afterDrain: true,
   because: 'a node served stale state',
-  sound: h =>
+  summary: h =>
     h.lag.answers === 0
       ? 'no stale responses'
       : `in order; ${count(h.lag.answers, 'response')} to a consumer missed up to ${count(h.lag.records, 'record')}, acknowledged ${h.lag.ms.toFixed(1)} ms earlier (allowed: the engine does not promise linearizable reads)`,
@@ -287,6 +287,6 @@ export const groupOffsetsKept = rule({
   afterDrain: false,
   unseen: h => (h.questions.groupOffsets === 0 ? 'no group offset was fetched' : undefined),
   because: 'the group would reprocess or skip records',
-  sound: h =>
+  summary: h =>
     `${h.questions.groupOffsets} responses, ${h.counts['stale-group-offset'] ? 'the last one' : 'each'} the last commit`,
 })

@@ -258,8 +258,8 @@ export const oneVoteATerm = defineCheck({
           total(groups, g => g.votes.length),
           'vote record',
         )
-        const told = given > 0 ? `; ${count(given, 'vote')} counted by a leader, each persisted` : ''
-        return `${records} in ${count(groups.length, 'log')}${told}`
+        const reported = given > 0 ? `; ${count(given, 'vote')} counted by a leader, each persisted` : ''
+        return `${records} in ${count(groups.length, 'log')}${reported}`
       },
       (disk, group) => {
         const counted = votesGiven({...e, changes: elections}, disk, group)

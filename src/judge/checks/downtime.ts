@@ -33,9 +33,9 @@ function nextIncarnationMs(
   ended: string,
   fromMs: number,
 ): number {
-  const told = changes.find(c => c.node === node && c.atMs > fromMs && c.incarnation !== ended)
+  const reported = changes.find(c => c.node === node && c.atMs > fromMs && c.incarnation !== ended)
   const answered = readings.find(r => r.node === node && r.monotonicMs > fromMs && r.live && r.incarnation !== ended)
-  return Math.min(told?.atMs ?? Number.POSITIVE_INFINITY, answered?.monotonicMs ?? Number.POSITIVE_INFINITY)
+  return Math.min(reported?.atMs ?? Number.POSITIVE_INFINITY, answered?.monotonicMs ?? Number.POSITIVE_INFINITY)
 }
 
 /** The periods in which so many of these nodes were dead that the others were not a quorum. */

@@ -149,8 +149,8 @@ function keptFrom(
   // No commit depends on the metadata log of a broker without a vote, and Kafka does not fsync it.
   const isObserved = about.controllers?.includes(disk.node) === false && g.group === metadataGroupOf(about)
   const committed = isObserved ? 0 : committedBefore(e, disk, g)
-  const told = g.hardState?.commit !== undefined
-  const held = about.oneMoment && !told ? heldByQuorum(first, g.group, about.quorum) : 0
+  const reported = g.hardState?.commit !== undefined
+  const held = about.oneMoment && !reported ? heldByQuorum(first, g.group, about.quorum) : 0
   if (held > committed) return {index: held, because: 'were stored on a quorum in its latest term'}
   return {index: committed, because: 'were committed'}
 }
@@ -171,10 +171,10 @@ function heldByQuorum(first: readonly DiskReading[], group: GroupName, quorum: n
  */
 function committedBefore({readings}: EvidenceSet, disk: DiskReading, g: GroupReading): Index {
   if (g.hardState?.commit !== undefined) return g.hardState.commit
-  const told = readings
+  const reported = readings
     .filter(r => r.monotonicMs <= disk.copiedAtMs)
     .flatMap(r => r.live?.groups.filter(live => live.group === g.group).map(live => live.commit) ?? [])
-  return Math.max(0, ...told)
+  return Math.max(0, ...reported)
 }
 
 function takenBack(before: DiskReading, after: DiskReading, g: GroupReading, kept: Kept, winner: boolean): Lost[] {

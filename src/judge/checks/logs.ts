@@ -27,12 +27,12 @@ interface OneLog {
  * HardState on disk may have a lower commit index. Only for brokers that report terms: others may define "synced"
  * differently.
  */
-function toldCommitted(changes: readonly PushedChange[], {after, copiedAtMs}: DiskReading): Map<GroupName, Index> {
-  const told = new Map<GroupName, Index>()
+function reportedCommitted(changes: readonly PushedChange[], {after, copiedAtMs}: DiskReading): Map<GroupName, Index> {
+  const reported = new Map<GroupName, Index>()
   for (const {atMs, commit, group, incarnation, lastTerm, synced} of changes)
     if (incarnation === after && atMs < copiedAtMs && lastTerm !== undefined)
-      told.set(group, Math.max(told.get(group) ?? 0, Math.min(commit, synced)))
-  return told
+      reported.set(group, Math.max(reported.get(group) ?? 0, Math.min(commit, synced)))
+  return reported
 }
 
 function sumAt({sums}: OneLog, index: number): number | undefined {
@@ -99,16 +99,17 @@ export const logsMatch = defineCheck({
     const logs = new Map<GroupName, OneLog[]>()
     for (const copy of newestCopies(disks)) {
       const {node, dir, groups} = copy
-      const told = toldCommitted(changes, copy)
+      const reported = reportedCommitted(changes, copy)
       for (const reading of groups) {
         if (!reading.sums || !isWhole(reading)) continue
         // After a permitted loss, a replica that was down still has the old records below its high watermark.
         const {group, highWatermark = 0} = reading
-        const isVoid = highWatermark > 0 && permissions.whyCopiesAreGone(group, {fromMs: 0, toMs: copy.copiedAtMs}, Infinity)
+        const isVoid =
+          highWatermark > 0 && permissions.whyCopiesAreGone(group, {fromMs: 0, toMs: copy.copiedAtMs}, Infinity)
         // Kafka's first entry has the index 0.
         const commit = Math.max(
           reading.hardState?.commit ?? (isVoid ? -1 : highWatermark - 1),
-          told.get(reading.group) ?? -1,
+          reported.get(reading.group) ?? -1,
         )
         const log = {node, dir, reading, sums: {...reading.sums}, commit}
         logs.set(reading.group, [...(logs.get(reading.group) ?? []), log])
@@ -194,13 +195,13 @@ export const leaderComplete = defineCheck({
       last.set(key, c)
       if (c.role !== 'leader' || elected.has(`${logOf(c)} ${c.term}`)) continue
       elected.add(`${logOf(c)} ${c.term}`)
-      const earlier = [...termsOf(commits, c)].filter(([term, told]) => term < c.term && told.commit > 0)
+      const earlier = [...termsOf(commits, c)].filter(([term, reported]) => term < c.term && reported.commit > 0)
       if (earlier.length === 0) continue
       compared++
       // Its log as a candidate, without the first entry that it wrote as leader.
       const asCandidate = before?.role === 'candidate' && before.term === c.term ? before : undefined
       const end = {index: (asCandidate ?? c).lastIndex, term: asCandidate?.lastTerm}
-      const most = earlier.map(([, told]) => told).reduce((a, b) => (b.commit > a.commit ? b : a))
+      const most = earlier.map(([, reported]) => reported).reduce((a, b) => (b.commit > a.commit ? b : a))
       const newest = [...termsOf(served, c)].filter(([term]) => term < c.term).sort(([a], [b]) => b - a)[0]
       if (end.index < most.commit) lacking.push({leader: c, end, committed: most})
       else if (newest && end.term !== undefined && end.term < newest[0])

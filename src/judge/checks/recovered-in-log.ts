@@ -5,7 +5,7 @@ import type {Cite, VerdictLine} from '../verdict.ts'
 import {count, hardStateWords, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
 
 /** A node whose logged recovery contradicts its disk. */
-export interface SaidWrongly {
+export interface WrongRecovery {
   disk: DiskReading
   onDisk: GroupReading
   log: LoggedState
@@ -23,16 +23,16 @@ function logCite(node: NodeId, log: LoggedState, line: LogLine, note: string): C
 }
 
 /** Did the node recover the HardState that remains when every record that could be an entry is read as one? */
-function tookPhantoms({onDisk, log}: SaidWrongly): boolean {
+function tookPhantoms({onDisk, log}: WrongRecovery): boolean {
   const {guessed} = onDisk
-  const told = log.hardState
-  if (!guessed || guessed.phantomCount === 0 || !told) return false
+  const reported = log.hardState
+  if (!guessed || guessed.phantomCount === 0 || !reported) return false
   const {term, vote, commit} = guessed.hardState ?? {term: 0, vote: 0, commit: 0}
-  return told.term === term && told.vote === vote && told.commit === commit
+  return reported.term === term && reported.vote === vote && reported.commit === commit
 }
 
 /** The disk's and the log's values for each node, and the conclusion. */
-export function hardStateLines(all: readonly SaidWrongly[]): VerdictLine[] {
+export function hardStateLines(all: readonly WrongRecovery[]): VerdictLine[] {
   const lines: VerdictLine[] = []
   for (const {disk, onDisk, log} of all) {
     const at = onDisk.hardState
@@ -56,22 +56,22 @@ export function hardStateLines(all: readonly SaidWrongly[]): VerdictLine[] {
 
 export const FOUND_NO_HARD_STATE = 'the node started as if no HardState had ever been written'
 
-function foundNone(wrong: SaidWrongly): boolean {
+function foundNone(wrong: WrongRecovery): boolean {
   return wentBack(wrong) && wrong.log.hardState?.term === 0
 }
 
-function wentBack({onDisk, log}: SaidWrongly): boolean {
+function wentBack({onDisk, log}: WrongRecovery): boolean {
   return onDisk.hardState !== undefined && (log.hardState?.term ?? onDisk.hardState.term) < onDisk.hardState.term
 }
 
 /** The reason in one sentence, if the bytes explain what was recovered. */
-export function hardStateCause(all: readonly SaidWrongly[]): string | undefined {
+export function hardStateCause(all: readonly WrongRecovery[]): string | undefined {
   const phantom = all.find(tookPhantoms)
   if (phantom) return phantomCause(phantom)
   return all.some(foundNone) ? FOUND_NO_HARD_STATE : undefined
 }
 
-function phantomCause({onDisk}: SaidWrongly): string {
+function phantomCause({onDisk}: WrongRecovery): string {
   const last = onDisk.guessed?.hardState
   return last
     ? `a HardState with a commit index also decodes as an Entry and was mistaken for one; the last unambiguous HardState is ${placeWords(last)}, ${hardStateWords(last)}`
@@ -79,7 +79,7 @@ function phantomCause({onDisk}: SaidWrongly): string {
 }
 
 /** A node that goes back to an earlier term can vote a second time there. */
-function votesAgain(all: readonly SaidWrongly[]): string | undefined {
+function votesAgain(all: readonly WrongRecovery[]): string | undefined {
   const back = all.flatMap(({disk, onDisk, log}) => {
     const {term, vote} = log.hardState ?? {term: Number.POSITIVE_INFINITY}
     const voted = onDisk.votes
@@ -94,15 +94,15 @@ function votesAgain(all: readonly SaidWrongly[]): string | undefined {
   return `${nodeWords(back.map(b => b.node))} can vote a second time in ${terms}: the earlier votes were lost`
 }
 
-export function entriesLines(all: readonly SaidWrongly[]): VerdictLine[] {
+export function entriesLines(all: readonly WrongRecovery[]): VerdictLine[] {
   const lines: VerdictLine[] = []
   for (const p of all) {
     const {disk, onDisk, log} = p
-    const told = log.entries
-    const words = told ? toldWords(told) : ''
+    const reported = log.entries
+    const words = reported ? describeLogged(reported) : ''
     lines.push({
       label: `n${disk.node}`,
-      text: `disk  ${entriesWords(onDisk).padEnd(18)}  node  ${words.padEnd(18)}  ${told ? placeOf(log, told) : ''}`,
+      text: `disk  ${entriesWords(onDisk).padEnd(18)}  node  ${words.padEnd(18)}  ${reported ? placeOf(log, reported) : ''}`,
     })
     lines.push(...labelled('', entriesCause(p) ?? ''), ...phantomLines(onDisk))
   }
@@ -113,11 +113,11 @@ export function entriesLines(all: readonly SaidWrongly[]): VerdictLine[] {
 }
 
 /** How the bytes explain the difference; undefined when they do not. */
-export function entriesCause({onDisk, log}: SaidWrongly): string | undefined {
-  const told = log.entries
+export function entriesCause({onDisk, log}: WrongRecovery): string | undefined {
+  const reported = log.entries
   const {guessed} = onDisk
-  if (!told) return undefined
-  const {entries = onDisk.entries, lastIndex} = told
+  if (!reported) return undefined
+  const {entries = onDisk.entries, lastIndex} = reported
   if (guessed && guessed.phantomCount > 0 && entries === guessed.entries)
     return `${count(guessed.phantomCount, 'HardState reads', 'HardStates read')} as entries too: ${onDisk.entries} + ${guessed.phantomCount} = ${entries}`
   const cut = log.cuts?.[0]
@@ -143,21 +143,21 @@ function phantomLines({guessed}: GroupReading): VerdictLine[] {
   return [...labelled('', places, 4), {label: '', text: `@${last.at} ${hardStateWords(last)} = ${last.reads}`}]
 }
 
-export function phantomCites({disk, onDisk}: SaidWrongly): Cite[] {
+export function phantomCites({disk, onDisk}: WrongRecovery): Cite[] {
   return (onDisk.guessed?.phantoms ?? []).map(p =>
     placeCite(disk.node, disk.dir, p, `${hardStateWords(p)} reads as ${p.reads} too`),
   )
 }
 
-export function logCites({disk, log}: SaidWrongly): Cite[] {
+export function logCites({disk, log}: WrongRecovery): Cite[] {
   const {hardState, entries} = log
   return [
-    ...(entries ? [logCite(disk.node, log, entries, `recovered ${toldWords(entries)}`)] : []),
+    ...(entries ? [logCite(disk.node, log, entries, `recovered ${describeLogged(entries)}`)] : []),
     ...(hardState ? [logCite(disk.node, log, hardState, `recovered ${hardStateWords(hardState)}`)] : []),
   ]
 }
 
-function toldWords({entries, firstIndex, lastIndex}: NonNullable<LoggedState['entries']>): string {
+function describeLogged({entries, firstIndex, lastIndex}: NonNullable<LoggedState['entries']>): string {
   if (entries === undefined) return `up to ${lastIndex}`
   return `${count(entries, 'entry', 'entries')}${firstIndex === undefined ? '' : ` (${firstIndex}-${lastIndex})`}`
 }

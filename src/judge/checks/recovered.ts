@@ -1,7 +1,7 @@
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import type {LoggedState, RecoveryReport, RefusedGroup} from '../../contracts/node-state.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
-import {defineCheck, wouldNeed} from '../check.ts'
+import {defineCheck, withNeeds} from '../check.ts'
 import {wasDamaged} from '../damage.ts'
 import {type About, type DiskReading, type Evidence, type GroupReading, metadataGroupOf} from '../evidence.ts'
 import {replicasOf} from '../replicas.ts'
@@ -18,7 +18,7 @@ import {
   hardStateLines,
   logCites,
   phantomCites,
-  type SaidWrongly,
+  type WrongRecovery,
 } from './recovered-in-log.ts'
 
 /**
@@ -89,7 +89,7 @@ function pairCopies({disks: all, readings, starts, topicOrders, about, exits, ..
         )
       // The group was deleted while the node was dead, or moved to another one, so it must not be opened.
       const isGone = (): boolean => wasDeleted(onDisk.group, topicOrders) || wasSeenDeleted(onDisk, readings)
-      if (!speaks && (isGone() || isElsewhere(readings, onDisk.group, disk.node))) continue
+      if (!speaks && (isGone() || isOnOtherNodes(readings, onDisk.group, disk.node))) continue
       const reading = speaks ?? incarnation[incarnation.length - 1]
       // Over the Kafka protocol a broker does not report which logs it has opened.
       const settled = start.caughtUpAtMs !== undefined && about.lacking === undefined
@@ -132,7 +132,7 @@ function keepsCommitted(later: DiskReading, {group, hardState}: GroupReading): b
   return later.groups.some(g => g.group === group && (g.hardState?.commit ?? 0) >= (hardState?.commit ?? 0))
 }
 
-function isElsewhere(readings: readonly NodeReading[], group: GroupName, node: NodeId): boolean {
+function isOnOtherNodes(readings: readonly NodeReading[], group: GroupName, node: NodeId): boolean {
   return replicasOf(readings, group)?.includes(node) === false
 }
 
@@ -160,9 +160,9 @@ interface Difference {
 interface OfLogs {
   /** The phrase that the log lacks; undefined when it is there. */
   missing(log: LoggedState): string | undefined
-  lines(all: readonly SaidWrongly[]): VerdictLine[]
-  cause(all: readonly SaidWrongly[]): string | undefined
-  cites(p: SaidWrongly): Cite[]
+  lines(all: readonly WrongRecovery[]): VerdictLine[]
+  cause(all: readonly WrongRecovery[]): string | undefined
+  cites(p: WrongRecovery): Cite[]
 }
 
 function verdict(
@@ -205,13 +205,15 @@ function verdict(
       ]),
     })
   }
-  if (all.length === 0 || silent.length > 0)
-    return unknown({
+  if (all.length === 0 || silent.length > 0) {
+    const judgement = unknown({
       expected,
       seen: silent.length > 0 ? some(silent.map(s => `n${s.node}: ${s.why}`)) : 'no disk copy of a stopped node',
-      because: `the node must report what it recovered${wouldNeed(e.about, 'disks', 'told')}`,
+      because: 'the node must report what it recovered',
       nodes: silent.map(s => s.node),
     })
+    return withNeeds(judgement, e.about, ['disks', 'told'])
+  }
   return pass({
     expected,
     seen: postponed === 0 ? sound(all) : `${sound(all)}; ${count(postponed, 'log')} not opened before the next kill`,
@@ -239,7 +241,7 @@ function otherLine(d: Difference): VerdictLine {
   return {label: `n${d.pair.disk.node}`, text: `${d.pair.onDisk.group}  disk ${d.disk}   node ${d.node}`}
 }
 
-function isSaid(p: Pair): p is Pair & SaidWrongly {
+function isSaid(p: Pair): p is Pair & WrongRecovery {
   return p.log !== undefined
 }
 
@@ -288,9 +290,9 @@ export const hardStateRecovered = defineCheck({
         const {term, vote, commit} = report
         const disk: Partial<RecoveryReport> = onDisk.hardState ?? {term: 0, vote: 0, commit: 0}
         // Only compares what the disk has and the node reports.
-        const told: Partial<RecoveryReport> = {term, vote, commit}
+        const reported: Partial<RecoveryReport> = {term, vote, commit}
         const differs = (['term', 'vote', 'commit'] as const).some(
-          field => told[field] !== undefined && disk[field] !== undefined && told[field] !== disk[field],
+          field => reported[field] !== undefined && disk[field] !== undefined && reported[field] !== disk[field],
         )
         if (!differs || (p.isPolled && (term > (disk.term ?? 0) || (term === disk.term && disk.vote === 0))))
           return undefined
@@ -362,7 +364,7 @@ export const entriesRecovered = defineCheck({
           ['records', onDisk.records, report.records],
           ['torn bytes', tornBytes, cutBytes],
         ]
-        const wrong = facts.filter(([, onDiskN, told]) => told !== undefined && onDiskN !== told)
+        const wrong = facts.filter(([, onDiskN, reported]) => reported !== undefined && onDiskN !== reported)
         if (wrong.length === 0) return undefined
         const {entries = onDisk.entries, lastIndex = onDisk.lastIndex} = report
         const dropped = entries < onDisk.entries && lastIndex < onDisk.lastIndex

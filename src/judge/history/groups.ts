@@ -29,7 +29,7 @@ export function groupOffsets(c: Columns, ends: ReadonlyMap<string, Offset>, anom
       .sort((a, b) => a.invokedAtMs - b.invokedAtMs)
     const responses = [...questions].sort((a, b) => (a.endedAtMs ?? 0) - (b.endedAtMs ?? 0))
     const refuted = new Set<Operation>()
-    let told: Operation | undefined
+    let reported: Operation | undefined
     let heard = 0
     for (const o of questions) {
       for (; complete < done.length && (done[complete].endedAtMs as number) < o.invokedAtMs; complete++)
@@ -41,11 +41,17 @@ export function groupOffsets(c: Columns, ends: ReadonlyMap<string, Offset>, anom
         refuted.add(o)
       }
       for (; heard < responses.length && (responses[heard].endedAtMs ?? 0) < o.invokedAtMs; heard++)
-        if (!refuted.has(responses[heard]) && !(told && told.invokedAtMs > responses[heard].invokedAtMs))
-          told = responses[heard]
-      const earlier = told?.offset ?? -1
-      if (right && told && earlier >= 0 && earlier !== response && (ended.get(response) ?? -1) < told.invokedAtMs) {
-        const {number} = told
+        if (!refuted.has(responses[heard]) && !(reported && reported.invokedAtMs > responses[heard].invokedAtMs))
+          reported = responses[heard]
+      const earlier = reported?.offset ?? -1
+      if (
+        right &&
+        reported &&
+        earlier >= 0 &&
+        earlier !== response &&
+        (ended.get(response) ?? -1) < reported.invokedAtMs
+      ) {
+        const {number} = reported
         // When this response is the last commit, one of the two is stale, and nothing is lost. It may be the earlier
         // one if that commit replaced its value.
         const current = last?.offset === response ? last : undefined

@@ -67,7 +67,7 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
     }
   }
   const asked = [...p.reads, ...p.lists]
-  const told = heightsOf(asked, c, o => (o.result === 'ok' ? o.highWatermark : undefined))
+  const reported = heightsOf(asked, c, o => (o.result === 'ok' ? o.highWatermark : undefined))
   for (const at of asked) {
     const o = c.history[at]
     if (o.result !== 'ok' || o.highWatermark === undefined) continue
@@ -81,7 +81,7 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
         text: `${o.process} received ${above.value} at ${p.key} offset ${above.offset} in a response with high watermark ${high}`,
         operations: [o.number],
       }))
-    const earlier = told.before(o.invokedAtMs)
+    const earlier = reported.before(o.invokedAtMs)
     if (earlier && earlier.height > high)
       anomalies.add('stale-high-watermark', () => ({
         key: p.key,

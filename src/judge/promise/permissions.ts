@@ -87,7 +87,14 @@ export class Permissions {
     if (operations.length < 2) return undefined
     const partition = isGroupOffset ? this.#offsetsPartition(operations[0]) : anomaly.key
     const period = {fromMs: Math.min(...operations.map(writtenAt)), toMs: Math.max(...operations.map(endedAt))}
-    return this.whyCopiesAreGone(partition, period, operations.map(confirmedAt).sort((a, b) => a - b).at(-2))
+    return this.whyCopiesAreGone(
+      partition,
+      period,
+      operations
+        .map(confirmedAt)
+        .sort((a, b) => a - b)
+        .at(-2),
+    )
   }
 
   /** How many replicas must hold a record before it is acknowledged with acks=all. */
@@ -115,7 +122,10 @@ export class Permissions {
 
   /** The replicas that may lack at `toMs` what was committed at `fromMs`. */
   withoutCopy(partition: GroupName, period: Period, committedMs = period.fromMs): NodeId[] {
-    return this.#timeline(partition).withoutCopy(period, (fault, node) => isLastingDamage(fault) || this.#copyAfter(partition, fault, node, committedMs) !== 'kept')
+    return this.#timeline(partition).withoutCopy(
+      period,
+      (fault, node) => isLastingDamage(fault) || this.#copyAfter(partition, fault, node, committedMs) !== 'kept',
+    )
   }
 
   /**
@@ -124,19 +134,34 @@ export class Permissions {
    */
   #couldRemoveCopies(partition: GroupName, period: Period, committedMs: number): boolean {
     const timeline = this.#timeline(partition)
-    const isRemoved = (f: FaultRecord, node: NodeId): boolean => this.#copyAfter(partition, f, node, committedMs) === 'removed'
-    if (!timeline.faultsIn(period).some(f => f.nodes.some(n => timeline.replicas.includes(n) && isRemoved(f, n)))) return false
+    const isRemoved = (f: FaultRecord, node: NodeId): boolean =>
+      this.#copyAfter(partition, f, node, committedMs) === 'removed'
+    if (!timeline.faultsIn(period).some(f => f.nodes.some(n => timeline.replicas.includes(n) && isRemoved(f, n))))
+      return false
     if (this.#promise.inSyncMin !== undefined) return true
     return this.withoutCopy(partition, period, committedMs).length >= this.requiredCopies(timeline.replicas.length)
   }
 
   /** What a fault may have done to a node's copy of something that was committed by this time. */
-  #copyAfter(partition: GroupName, fault: FaultRecord, node: NodeId, committedMs: number): 'removed' | 'not written yet' | 'kept' {
+  #copyAfter(
+    partition: GroupName,
+    fault: FaultRecord,
+    node: NodeId,
+    committedMs: number,
+  ): 'removed' | 'not written yet' | 'kept' {
     if (!this.#destroys(partition, fault)) return 'kept'
     // A wipe, or a power loss in a run from before removals were recorded.
     if (!fault.removed) return 'removed'
-    const writtenMs = this.#timeline(partition).wroteCopyBy(node, committedMs, fault, f => isDamage(f) || this.#destroys(partition, f)) + WRITE_LAG_MS
-    const reaches = fault.removed.some(r => r.node === node && removedAnything(r) && writtenMs >= fault.atMs - (r.ageMs ?? Infinity))
+    const writtenMs =
+      this.#timeline(partition).wroteCopyBy(
+        node,
+        committedMs,
+        fault,
+        f => isDamage(f) || this.#destroys(partition, f),
+      ) + WRITE_LAG_MS
+    const reaches = fault.removed.some(
+      r => r.node === node && removedAnything(r) && writtenMs >= fault.atMs - (r.ageMs ?? Infinity),
+    )
     if (reaches) return 'removed'
     return writtenMs >= fault.atMs ? 'not written yet' : 'kept'
   }
@@ -147,7 +172,12 @@ export class Permissions {
     return isWipe(fault) || (isUnsynced && fault.what === 'power loss')
   }
 
-  #allCopiesHit(partition: GroupName, period: Period, destroys: (fault: FaultRecord) => boolean, explains: (untilThen: Period) => boolean = () => true): boolean {
+  #allCopiesHit(
+    partition: GroupName,
+    period: Period,
+    destroys: (fault: FaultRecord) => boolean,
+    explains: (untilThen: Period) => boolean = () => true,
+  ): boolean {
     const timeline = this.#timeline(partition)
     const {replicas} = timeline
     return timeline
@@ -247,7 +277,10 @@ export class Permissions {
 
   #crashedBeforeCheckpoint(partition: GroupName, deletion: Operation, read: Operation): boolean {
     const fromMs = endedAt(deletion)
-    const {everyMs, firstAfterMs} = this.#promise.logStartCheckpoint ?? {everyMs: LOG_START_CHECKPOINT_MS, firstAfterMs: 0}
+    const {everyMs, firstAfterMs} = this.#promise.logStartCheckpoint ?? {
+      everyMs: LOG_START_CHECKPOINT_MS,
+      firstAfterMs: 0,
+    }
     const firstMs = this.#timeline(partition).lastStartedBy(fromMs) + firstAfterMs
     const period = {fromMs, toMs: Math.min(endedAt(read), Math.max(fromMs + everyMs, firstMs))}
     return this.#allCopiesHit(partition, period, f => f.what === 'kill' || f.what === 'power loss')

@@ -108,3 +108,8 @@ export function actionOf(step: ScheduleStep): StepAction {
   const {name: _name, partition: _partition, on: _on, operation: _operation, afterMs: _afterMs, ...action} = step
   return action
 }
+
+/** The id of the lab step that runs an incident, which is counted from 0. */
+export function incidentStepId(incident: number): string {
+  return `incident-${incident + 1}`
+}

@@ -6,7 +6,7 @@ import {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../judge/check
 import type {CheckName} from '../../judge/checks/index.ts'
 import type {ClusterState, LabContext, LoadSpec, Verdict} from '../api.ts'
 import {Injector} from './injector.ts'
-import {type Incident, isFault, type Schedule, type ScheduleListener} from './model.ts'
+import {type Incident, incidentStepId, isFault, type Schedule, type ScheduleListener} from './model.ts'
 import {ScheduleMonitor} from './monitor.ts'
 import {scheduleError} from './validate.ts'
 
@@ -44,7 +44,8 @@ export async function runSchedule(
   const run = new ScheduleRun(context, listener)
   try {
     for (const [at, incident] of schedule.incidents.entries())
-      if (run.isHealthy) await step(`incident ${at + 1}`, () => run.incident(incident, at))
+      if (run.isHealthy)
+        await step({id: incidentStepId(at), title: `incident ${at + 1}`}, () => run.incident(incident, at))
   } finally {
     await run.monitor.stop()
   }
@@ -165,6 +166,8 @@ class ScheduleRun {
     }
     await check(...new Set(names))
     note(history.summary)
+    // Before the last step kills all nodes. After a failed recovery there is no healthy cluster to compare.
+    if (this.isHealthy) await check.replicas()
   }
 
   async checkDisks(): Promise<void> {

@@ -10,7 +10,7 @@ export function text(value: string | number, most = VALUE_MAX): string {
 }
 
 /** Data in a `<script type="application/json">`: no `<` in it, so that nothing can end the element. */
-export function island(value: unknown): string {
+export function jsonScript(value: unknown): string {
   return JSON.stringify(value).replace(/[<>&\u2028\u2029]/g, c => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`)
 }
 

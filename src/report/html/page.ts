@@ -23,7 +23,7 @@ import {
   WORD,
   whereWords,
 } from '../text.ts'
-import {cspHash, island, text} from './escape.ts'
+import {cspHash, jsonScript, text} from './escape.ts'
 import {PageFacts} from './facts.ts'
 import {timelineOf} from './timeline.ts'
 import {badge, CLASS, inSeconds, verdictArticle} from './verdict.ts'
@@ -97,7 +97,7 @@ function page(title: string, body: string, o: {data?: unknown} = {}): string {
   const run =
     o.data === undefined
       ? ''
-      : `<script type="application/json" id="data">${island(o.data)}</script>\n<script>${script}</script>\n`
+      : `<script type="application/json" id="data">${jsonScript(o.data)}</script>\n<script>${script}</script>\n`
   return `<!doctype html>
 <html lang="en"><head><meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="${policy}">

@@ -34,7 +34,7 @@ ${causeOf(v)}
 ${linesTable(v)}
 ${places(v, facts)}
 ${operations(v, facts)}
-${told(v)}
+${summaryOf(v)}
 ${logLines(v, step, facts)}
 <p class="again"><button type="button" data-check="${text(v.number)}">Show it in the timeline</button> Run it again: <code>${text(v.again)}</code></p>
 </details>`
@@ -120,7 +120,7 @@ function operationRow(n: number, o: Operation | undefined, facts: PageFacts): st
   return `<tr><td>${text(n)}</td><td>${inSeconds(facts.labTime(o.invokedAtMs))}</td><td>${text(o.process)}</td><td>${text(what)}</td><td>${text(result)}${text(took)}</td></tr>`
 }
 
-function told(v: NumberedVerdict): string {
+function summaryOf(v: NumberedVerdict): string {
   const notes = [
     ...new Set(
       v.cites.flatMap(c =>
