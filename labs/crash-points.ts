@@ -50,7 +50,7 @@ export default lab(
         while (!over) {
           const name = `stir-${seed.toString(36)}-${++made}`
           await topics.create(name, cluster.nodes[made % cluster.nodes.length], {on: victim})
-          if (how.shortens) await topics.shorten(name, {records: 40})
+          if (how.shortens) await topics.writeAndTrim(name, {records: 40})
           const next = cluster.nodes[(made + 1) % cluster.nodes.length]
           if (how.keeps || !(await topics.remove(name, next))) leftOver.push(name)
         }

@@ -78,6 +78,3 @@ export function hadEffect({outcome}: NodeEffect): boolean {
 export function faultNames({did}: Pick<ActionResult, 'did'>): string[] {
   return [...new Set(did.flatMap(d => (d.event === undefined ? [] : [`f${d.event}`])))]
 }
-
-export type {Action} from '../faults/catalogue.ts'
-export type {RequestFault} from '../faults/kinds/request.ts'

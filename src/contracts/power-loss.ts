@@ -1,6 +1,5 @@
 import type {NodeId} from '../base/ids.ts'
 import {formatCount} from '../base/units.ts'
-import type {Lost} from '../io/node/power-loss.ts'
 
 /** What one power loss removed from one node. */
 export interface Removed {
@@ -17,9 +16,18 @@ export interface Removed {
   ageMs?: number
 }
 
+/** The loss of one file or name. Any `what` other than `bytes` is a reverted file operation. */
+interface FileLoss {
+  path: string
+  what: string
+  bytes: number
+  preallocated?: number
+  ageMs?: number
+}
+
 const FILES_MAX = 5
 
-export function removedBy(node: NodeId, lost: readonly Lost[]): Removed {
+export function removedBy(node: NodeId, lost: readonly FileLoss[]): Removed {
   const real = lost.filter(l => l.bytes > 0 || l.what !== 'bytes').sort((a, b) => b.bytes - a.bytes)
   const oldest = real.reduce((most, l) => Math.max(most, l.ageMs ?? Infinity), -Infinity)
   return {

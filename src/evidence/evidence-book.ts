@@ -1,10 +1,11 @@
 import {EXIT} from '../base/errors.ts'
 import type {GroupName, NodeId} from '../base/ids.ts'
 import {merged} from '../base/merged.ts'
-import type {Action, ActionResult} from '../contracts/action.ts'
+import type {ActionResult} from '../contracts/action.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import type {GroupChange, NodeLive} from '../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
+import type {Action} from '../faults/catalogue.ts'
 import {isDamage, lastingDamage} from '../judge/damage.ts'
 import {
   type DiskReading,

@@ -38,8 +38,8 @@ const OUTCOME_OF_ERROR: Readonly<Record<string, FaultOutcome>> = {
 }
 
 /**
- * Calls `perform` for one step after another, but not before its `atMs` from the start, and yields the results. An abort
- * skips the remaining steps.
+ * Calls `perform` for one step after another, but not before its `atMs` from the start, and yields the results. An
+ * abort skips the remaining steps.
  */
 export async function* runSteps<Step extends object, Result>(
   steps: ReadonlyArray<Step & {atMs?: number}>,

@@ -4,7 +4,7 @@
  */
 
 import type {GroupName, Index, NodeId, Term} from '../base/ids.ts'
-import type {Action, ActionResult, LinkShape, RequestFault, Selector} from '../contracts/action.ts'
+import type {ActionResult, LinkShape, Selector} from '../contracts/action.ts'
 import type {Need} from '../contracts/capabilities.ts'
 import type {EngineContract} from '../contracts/engine.ts'
 import type {LinkView} from '../contracts/faults.ts'
@@ -12,7 +12,8 @@ import type {NodeSettings} from '../contracts/node-config.ts'
 import type {GroupState, NodeLive} from '../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
 import type {DamageableFile, FileRecord, NodeFiles} from '../evidence/node-files-api.ts'
-import type {FaultName as NemesisFault} from '../faults/catalogue.ts'
+import type {Action, FaultName as NemesisFault} from '../faults/catalogue.ts'
+import type {RequestFault} from '../faults/kinds/request.ts'
 import type {CheckName, CheckId as ShortId} from '../judge/checks/index.ts'
 import type {DiskReading, Operation, PushedChange} from '../judge/evidence.ts'
 import type {Verdict} from '../judge/verdict.ts'

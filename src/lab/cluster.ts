@@ -1,15 +1,7 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
 import type {GroupName, NodeId} from '../base/ids.ts'
 import {SeededRandom} from '../base/random.ts'
-import {
-  type Action,
-  type ActionResult,
-  faultNames,
-  hadEffect,
-  type LinkShape,
-  type RequestFault,
-  type Selector,
-} from '../contracts/action.ts'
+import {type ActionResult, faultNames, hadEffect, type LinkShape, type Selector} from '../contracts/action.ts'
 import {type Lacks, lacksOfEngine, lacksOfSize, NEED_NAMES, type Need, unmetNeed} from '../contracts/capabilities.ts'
 import type {LinkView} from '../contracts/faults.ts'
 import {brokersOf, controllersOf} from '../contracts/layout.ts'
@@ -20,6 +12,8 @@ import type {EvidenceBook} from '../evidence/evidence-book.ts'
 import {lacks, lacksOfAttached} from '../evidence/lacking.ts'
 import {DeadNodeFiles} from '../evidence/node-files.ts'
 import {type ActionRecord, actionRecord} from '../faults/action-record.ts'
+import {type Action} from '../faults/catalogue.ts'
+import {type RequestFault} from '../faults/kinds/request.ts'
 import type {Codecs} from '../formats/kafka/codecs.ts'
 import {CRASH_POINTS, type CrashPoint} from '../io/crash-points.ts'
 import {given} from '../io/node/given-time.ts'

@@ -29,7 +29,7 @@ export function lackedForSync(
   return [name, brokerName].some(key => settings[key] === value) ? undefined : `${name}=${value}`
 }
 
-/** The schedule of Kafka's task `kafka-log-start-offset-checkpoint` (LogManager.startup), with the time that it takes. */
+/** The schedule of Kafka's task `kafka-log-start-offset-checkpoint` (LogManager.startup), plus its duration. */
 function logStartCheckpoint(settings: Readonly<Record<string, string>>): DurabilityPromise['logStartCheckpoint'] {
   const ms = (name: string, usual: number): number =>
     /^\d+$/.test(settings[name] ?? '') ? Number(settings[name]) : usual

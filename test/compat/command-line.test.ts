@@ -94,9 +94,10 @@ function flagLost(command: string, flag: string, was: Flag, is: Flag | undefined
   if (was.char && was.char !== is.char) broken.push(`${command} -${was.char} is gone`)
   if (was.multiple && !is.multiple) broken.push(`${name} is taken once`)
   if (was.allowNo && !is.allowNo) broken.push(`${command} --no-${flag} is gone`)
-  // A command may need to know whether a time was typed: then its summary alone names the default.
+  // A command may need to know whether a time was typed. Its summary then names the default, or the page that does.
   const named =
-    is.default === undefined && new RegExp(`\\((default: )?${Number(was.default) / 1_000}s\\)$`).test(is.summary ?? '')
+    is.default === undefined &&
+    new RegExp(`\\((default: )?${Number(was.default) / 1_000}s\\)$|help timeouts$`).test(is.summary ?? '')
   if (JSON.stringify(was.default) !== JSON.stringify(is.default) && !named)
     broken.push(`${name} is ${is.default} unless given, was ${was.default}`)
   for (const other of is.exclusive ?? [])

@@ -13,7 +13,7 @@ function trialOf({continueOnFailure = true, leads = true} = {}) {
   const did: string[] = []
   const steps: string[] = []
   const cluster = {
-    patienceMs: 5_000,
+    failoverTimeoutMs: 5_000,
     heal: async () => did.push('heal'),
     start: async () => did.push('start'),
     kill: async () => did.push('kill'),

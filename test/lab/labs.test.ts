@@ -24,7 +24,7 @@ async function judged({run}: Lab, title: string, {checksQuorum = true} = {}): Pr
     (typeof condition === 'function' ? condition(state) : undefined) || undefined
   const context = {
     cluster: {
-      patienceMs: 1,
+      failoverTimeoutMs: 1,
       checksQuorum,
       has: () => true,
       nodes: [node],

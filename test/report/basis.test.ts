@@ -41,7 +41,9 @@ it('every format states the basis, and the terminal gives each reason once', () 
 })
 
 it('a suite that does not apply leaves the result to the other runs, and is no pass by itself', () => {
-  const skipped: Report = {...reportOf(verdict('E', 'transactions')), result: 'unknown', exitCode: 3}
+  const report = reportOf(verdict('E', 'transactions'))
+  const steps = report.steps.map(step => ({...step, result: 'not applicable' as const}))
+  const skipped: Report = {...report, steps, result: 'unknown', exitCode: 3}
   const of = (...reports: Report[]) =>
     summaryOf(
       '.',

@@ -61,7 +61,7 @@ export interface ChangedFile {
 export interface NameChange {
   number: number
   second: number
-  /** c: created, m: directory made, r: removed, d: directory removed, n: renamed, e: exchanged, l: linked from outside. */
+  /** c: create, m: mkdir, r: unlink, d: rmdir, n: rename, e: exchange, l: link from outside the directory. */
   what: 'c' | 'm' | 'r' | 'd' | 'n' | 'e' | 'l'
   /** Relative to the directory, or absolute if it is outside. */
   path: string
