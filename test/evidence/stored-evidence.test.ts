@@ -121,7 +121,7 @@ describe('stored evidence', () => {
     ])
     const sameAs = (seen: string) => recheck(report([{...was, seen}]), stored)[0].same
     expect(sameAs(was.seen.replace('acknowledged', 'worded by another release'))).toBe(true)
-    expect(recheck(report([{...was, nodes: [2]}]), stored)[0].same).toBe(false)
+    expect(recheck(report([{...was, result: 'fail'}]), stored)[0].same).toBe(false)
     const lost = {...all, history: new Book().sent('a', 0).sent('b', 1).drained({1: 'b'}, 2).operations}
     expect(recheck(r, {...stored, evidence: lost})[0]).toMatchObject({same: false, now: {result: 'fail'}})
   })

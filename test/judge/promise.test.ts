@@ -166,7 +166,6 @@ describe('a power loss excuses only what it could have removed', () => {
       removedBy(i + 1, [
         {
           path: 'log',
-          at: 0,
           what: 'bytes',
           bytes: age === null ? 0 : 9,
           preallocated: 4_096,
