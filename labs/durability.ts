@@ -164,6 +164,9 @@ class Incident {
     await this.#kill([this.leader], this.#harm)
     const stale = followers.slice(0, Math.floor(followers.length / 2))
     const first = this.#harm === 'none' ? [followers[0]] : [this.leader, ...stale]
+    // A wiped Raft member can learn of its loss only from a running peer (etcd's isMemberBootstrapped asks for 1 s).
+    // If both started together, the result would depend on which one is faster.
+    if (this.#harm === 'disk' && cluster.inSyncMin === undefined) await this.#start(stale)
     await this.#start(first)
     // A Raft group needs an election, and a controller only needs to notice the broker.
     const isElecting = cluster.inSyncMin === undefined && this.#harm === 'power'
