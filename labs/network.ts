@@ -147,7 +147,7 @@ export default lab(
         })
       } else {
         // So that the cut lasts as long as an election timeout.
-        await cluster.seen(s => s.changes.some(c => c.role === 'candidate' && c.atMs > cut.atMs), within)
+        await cluster.seen(s => s.changes.some(c => c.role.endsWith('candidate') && c.atMs > cut.atMs), within)
         check.notApplicable(NO_LEADER, LEADS_ON)
       }
       await healed(cut, cluster.nodes)
