@@ -1,7 +1,7 @@
 import {DEFAULT_METADATA_GROUP} from './engine.ts'
 import type {ClusterSnapshot} from './supervisor-protocol.ts'
 
-/** `group orders/0`. The default name is shown only for a broker with Kafka's protocol, whose term it is. */
+/** `group orders/0`. The default name resembles a Kafka topic, so it is omitted for other protocols. */
 export function describeGroup({group, hasOwnClient}: ClusterSnapshot): string {
   return hasOwnClient && group === DEFAULT_METADATA_GROUP ? 'Raft group' : `group ${group}`
 }

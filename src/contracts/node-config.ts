@@ -16,7 +16,7 @@ export interface NodeConfig extends FirstMembers, Layout {
   clusterName: string
   node: NodeId
   dataDir: string
-  /** The directory id that the lab expects; the node itself relies on its `node.json`. */
+  /** The directory id that the supervisor expects; the node itself relies on its `node.json`. */
   directoryId?: string
   /** Where the node records what it has not synced, outside of `dataDir` (`--disk lossy`). Absent: a plain disk. */
   unsyncedDir?: string

@@ -156,7 +156,7 @@ export interface DiskProblem extends FilePosition {
   why: string
 }
 
-/** The lists are in file order. Only the `wal` commands iterate over them, once, so they can be generators. */
+/** The lists are in file order. Each is iterated at most once, so they can be generators. */
 export interface DiskLog {
   /** Absent: none has been written yet. */
   hardState?: FilePosition & {term: number; vote: BrokerId | null; commit?: number}
