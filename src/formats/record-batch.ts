@@ -122,7 +122,7 @@ export function checkBatch(bytes: Uint8Array): BatchRefusal | undefined {
 }
 
 /**
- * Checks the decompressed records of a batch: all complete, in order, and nothing after the last. Every consumer has to be
+ * Checks the decompressed records of a batch: complete, in order, and nothing after the last. Every consumer has to be
  * able to read what is accepted here.
  */
 export function checkRecords(bytes: Uint8Array, count: number): BatchRefusal | undefined {

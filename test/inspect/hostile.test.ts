@@ -210,7 +210,7 @@ describe('inspect: going on behind damage', () => {
     view.setUint32(4, bytes.length, true)
     const [seen] = walked(folder.write(FILE, bytes))
     expect(seen).toMatchObject({record: {version: 1, baseOffset: 41, dataBytes: 20}, content: {kind: 'Opaque'}})
-    expect(seen).toHaveProperty('words', 'version 1, offset 41, key key, value 20 bytes')
+    expect(seen).toHaveProperty('description', 'version 1, offset 41, key key, value 20 bytes')
     bytes[40] ^= 1
     expect(walked(folder.write(FILE, bytes))[0]).toMatchObject({seen: 'invalid'})
   })

@@ -2,7 +2,6 @@ import type {ExitCode} from '../../base/errors.ts'
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
 import type {DiffVerdict} from '../../inspect/diff.ts'
 import type {Selection} from './selection.ts'
-import type {Verdict} from './verdicts.ts'
 
 /**
  * The reader of one file format. It returns data; verify.ts, diff.ts and hardstate.ts print that data and choose the
@@ -56,6 +55,21 @@ export interface Source<Result> {
   /** Changes when the files do. Undefined if changes cannot be observed. */
   version(): string | undefined
 }
+
+/** From best to worst. docs/inspect.md defines them. */
+export const VERDICTS = [
+  'OK',
+  'IGNORED',
+  'LEFT OVER',
+  'open',
+  'AMBIGUOUS',
+  'WARNING',
+  'TORN',
+  'UNKNOWN',
+  'UNREADABLE',
+  'CORRUPT',
+] as const
+export type Verdict = (typeof VERDICTS)[number]
 
 export interface CheckedFile {
   /** The node or path that holds the file. */

@@ -1,21 +1,6 @@
-// The verdicts of the `wal` commands and `hardstate`, and their exit codes. They are the same for every format.
+// The exit codes of the `wal` commands and `hardstate`, and the comparison with a live state, for every format.
 import {EXIT, type ExitCode} from '../../base/errors.ts'
-import type {Comparison, LiveState, StoredState} from './inspector.ts'
-
-/** From best to worst. docs/inspect.md defines them. */
-export const VERDICTS = [
-  'OK',
-  'IGNORED',
-  'LEFT OVER',
-  'open',
-  'AMBIGUOUS',
-  'WARNING',
-  'TORN',
-  'UNKNOWN',
-  'UNREADABLE',
-  'CORRUPT',
-] as const
-export type Verdict = (typeof VERDICTS)[number]
+import {type Comparison, type LiveState, type StoredState, VERDICTS, type Verdict} from './inspector.ts'
 
 export type StateVerdict = 'same' | 'ahead' | 'DIFFERS' | 'damaged' | 'unknown'
 

@@ -4,9 +4,9 @@ import {EXIT, type ExitCode} from '../../base/errors.ts'
 import {formatCount} from '../../base/units.ts'
 import {sanitise} from '../render/sanitise.ts'
 import {columns} from '../terminal.ts'
-import type {CheckedFile, Finding, Inspection, Inspector} from './inspector.ts'
+import {type CheckedFile, type Finding, type Inspection, type Inspector, VERDICTS} from './inspector.ts'
 import {count, span} from './text.ts'
-import {bySeverity, exitOfVerdicts, VERDICTS} from './verdicts.ts'
+import {bySeverity, exitOfVerdicts} from './verdicts.ts'
 
 const HEADING = ['NODE', 'LOG', 'FILE', 'BYTES', 'CONTENT', 'RANGE', 'VERDICT']
 const FINDINGS_SHOWN = 10

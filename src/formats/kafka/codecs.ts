@@ -84,7 +84,7 @@ export async function loadCodec(codecs: Codecs, name: Compression): Promise<Deco
 const LZ4_MAGIC = 0x184d2204
 
 /**
- * The decompressed size of an LZ4 frame, by the lengths in its blocks, without decompressing it. 0 when it is not an LZ4 frame.
+ * The decompressed size of an LZ4 frame, computed from the lengths in its blocks. 0 if it is not an LZ4 frame.
  */
 function lz4PlainBytes(frame: Uint8Array): number {
   const view = new DataView(frame.buffer, frame.byteOffset, frame.byteLength)

@@ -2,10 +2,10 @@ import type {GroupName} from '../../../base/ids.ts'
 import type {DiskProblem} from '../../../engines/api.ts'
 import type {DecodedLog} from '../../../engines/disk-reader.ts'
 import {readSettled} from '../../../inspect/reread.ts'
-import type {CheckedFile} from '../inspector.ts'
+import type {CheckedFile, Verdict} from '../inspector.ts'
 import {noLog} from '../targets.ts'
 import {count, span} from '../text.ts'
-import {bySeverity, type Verdict} from '../verdicts.ts'
+import {bySeverity} from '../verdicts.ts'
 import {type Disk, holding} from './sources.ts'
 
 const VERDICT_OF = {torn: 'TORN', undecoded: 'UNKNOWN', corrupt: 'CORRUPT'} as const
