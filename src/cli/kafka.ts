@@ -166,7 +166,7 @@ async function fetchTopics(
 ): Promise<TopicSeen[]> {
   const untilMs = performance.now() + withinMs
   for (;;) {
-    const leftMs = Math.max(1, untilMs - performance.now())
+    const leftMs = Math.max(1, Math.round(untilMs - performance.now()))
     try {
       return await cluster.refreshFromAll(names, Math.min(RESPONSE_TIMEOUT_MS, leftMs))
     } catch (error) {
