@@ -12,8 +12,8 @@ import type {Io} from '../../io/ports.ts'
 import type {Permit, PermitRequest} from './partition/producers.ts'
 
 /**
- * What the Kafka side of a node (`broker/kafka`) may use of the rest. The Kafka side knows nothing of Raft, WALs or
- * peers, and the rest knows nothing of Kafka's protocol.
+ * The interface between a node's Kafka layer (`broker/kafka`) and the rest. The Kafka layer knows nothing of Raft, WALs
+ * or peers, and the rest knows nothing of Kafka's protocol.
  */
 export interface Backend {
   io: Pick<Io, 'clock' | 'random' | 'log' | 'network' | 'decompress' | 'compress' | 're2'>
@@ -24,52 +24,49 @@ export interface Backend {
   /** The local replica of a partition; undefined when this node has none (yet). */
   partition(topic: string, partition: number): Partition | undefined
   /**
-   * Creates a topic through the metadata group. Works on any node; settles when the topic is committed and applied
+   * Creates a topic through the metadata group. Works on any node; resolves when the topic is committed and applied
    * here.
    */
   createTopic(request: CreateTopic): Promise<Refusal & {topic?: TopicView}>
   deleteTopic(name: string): Promise<Refusal>
-  /** The topic has `count` partitions afterwards. `assignment`: the replicas of each new one. */
+  /** Grows the topic to `count` partitions. `assignment`: the replicas of each new one. */
   addPartitions(name: string, count: number, assignment?: NodeId[][], validateOnly?: boolean): Promise<Refusal>
-  /** `change` makes the new configurations from the present ones; it may be called more than once. */
+  /** `change` computes the new configs from the current ones, and may be called more than once. */
   configureTopic(name: string, change: (configs: Configs) => Configs): Promise<Refusal>
   readonly configs: DynamicConfigsView
   /** Like `configureTopic`. */
   configure(of: Configurable, name: string, change: (configs: Configs) => Configs): Promise<Refusal>
-  /** Settles when the order is committed; the replicas follow. Undefined: the reassignment under way ends. */
+  /** Resolves when the reassignment is committed; the replicas move afterwards. Undefined cancels the current one. */
   reassign(topic: string, partition: number, replicas: NodeId[] | undefined): Promise<Refusal>
   /** The folder of this node's logs. */
   logDir(): Promise<LogDir>
-  /** A producer id that nobody else has, from a block committed in the metadata group. */
+  /** A unique producer id, from a block committed in the metadata group. */
   allocateProducerId(): Promise<{error: KafkaErrorCode; producerId: number}>
-  /**
-   * `run` is called whenever the local replica of a partition begins or stops to serve as leader. For the group
-   * coordinator.
-   */
+  /** Calls `run` whenever a local replica starts or stops serving as leader. Used by the coordinators. */
   onLeadership(run: (topic: string, partition: number, serving: boolean, epoch: Term) => void): void
   /** The node's disk is full: new records are refused with KAFKA_STORAGE_ERROR. */
   readonly diskFull: boolean
   readonly protocol: SecurityProtocol
-  /** Absent: nobody has to log in. */
+  /** Absent: authentication is off. */
   readonly logins?: Logins
   /** The users that this node knows of. */
   credentials(): ReadonlyMap<string, UserCredentials>
   changeCredentials(changes: readonly CredentialChange[]): Promise<Refusal>
   /** Are access control lists in force? */
   readonly authorizes: boolean
-  /** Is a resource that no list names open to everybody? Kafka's `allow.everyone.if.no.acl.found`. */
+  /** Is a resource without ACLs open to all users? Kafka's `allow.everyone.if.no.acl.found`. */
   readonly allowsUnlisted: boolean
   acls(): readonly Acl[]
   changeAcls(change: AclChange): Promise<Refusal>
-  /** They are kept for clients that ask; nobody is slowed by them. */
+  /** Quotas are stored and described, but not enforced. */
   quotas(): readonly Quota[]
   changeQuotas(changes: QuotaChange[]): Promise<Refusal>
 }
 
-/** What clients have configured. The name of a broker is its number; the empty name stands for all brokers. */
+/** Dynamic configs. A broker's name is its id; the empty name stands for all brokers. */
 export interface DynamicConfigsView {
   get(of: Configurable, name: string): Configs
-  /** Those for which something is set. */
+  /** The names of the resources that have dynamic configs. */
   names(of: Configurable): string[]
   /** The topic's own configurations, over the defaults that were set for this broker. Internal topics take none. */
   ofTopic(topic: {name: string; configs: Configs}, node: NodeId): Configs
@@ -81,13 +78,13 @@ export interface AclChange {
 }
 
 export interface Logins {
-  /** Of the nodes and the lab. */
+  /** The internal login of the nodes and the lab. */
   own: Login
-  /** What a user has to prove, as it was committed when asked, if a quorum can tell. */
+  /** A user's credentials; up to date as of the call if a quorum is reachable. */
   credentials(user: string): Promise<UserCredentials | undefined>
 }
 
-/** Kept for each mechanism; none of them is the password. */
+/** Salted keys for each mechanism. The password is not stored. */
 export type UserCredentials = Partial<Record<ScramMechanism, ScramCredential>>
 
 export interface CredentialChange {
@@ -100,7 +97,7 @@ export interface CredentialChange {
 /** A Kafka error code; 0 means none. */
 export type KafkaErrorCode = number
 
-/** `error` 0: it is done. */
+/** `error` 0: success. */
 export interface Refusal {
   error: KafkaErrorCode
   message?: string
@@ -136,7 +133,7 @@ export interface PartitionView {
   leader: NodeId
   epoch: Term
   isr: NodeId[]
-  /** While it is being reassigned: the replicas that it had before. `replicas` are those that it is to have. */
+  /** During a reassignment: the original replicas. `replicas` are then the target. */
   before?: NodeId[]
 }
 
@@ -151,15 +148,15 @@ export interface MetadataView {
   topicById(id: string): TopicView | undefined
   topics(): Iterable<TopicView>
   /**
-   * Settles when each partition of this topic that can have a leader has one that serves, or the time is over. Without
-   * a time, it waits only while the topic is new.
+   * Resolves when every partition of this topic that can have a leader has a serving one, or on timeout. Without
+   * `withinMs`, it waits only while the topic is new.
    */
   led(topic: string, withinMs?: number): Promise<void>
   /** The voters of `__raft_metadata/0` as its leader sees them; undefined on other nodes. */
   quorum(): QuorumView | undefined
   /**
-   * Settles to true when this node has applied everything that was committed before the call; at once to false when no
-   * leader can be asked.
+   * Resolves to true when this node has applied everything committed before the call; at once to false if no leader is
+   * reachable.
    */
   caughtUp(): Promise<boolean>
   /** Has this node applied everything that was committed when it last heard from a metadata leader? */
@@ -211,12 +208,12 @@ export interface PartitionRead {
   /** Every transaction with records below this offset has ended. */
   lastStableOffset: Offset
   /**
-   * Aborted transactions with records in these batches, by their first offset; empty unless `committed` was asked for.
+   * The aborted transactions with records in these batches, by first offset; empty unless `committed` was requested.
    */
   aborted: ReadonlyArray<{producerId: number; firstOffset: Offset}>
 }
 
-/** What a producer has done in one partition. */
+/** A producer's state in one partition. */
 export interface ProducerView {
   producerId: number
   epoch: number
@@ -234,7 +231,7 @@ export interface AppendOptions {
   internal?: boolean
   /** For a batch that begins a transaction. */
   permit?: Permit
-  /** Only as the leader of this epoch, because the batch rests on what was read in it. */
+  /** Appends only in this leader epoch, because the batch depends on state that was read in it. */
   epoch?: Term
 }
 
@@ -243,7 +240,7 @@ export interface AppendResult {
   logStartOffset: Offset
 }
 
-/** One replica on this node. Synchronous answers come from memory. */
+/** One replica on this node. Synchronous methods use only memory. */
 export interface Partition {
   readonly topic: string
   readonly partition: number
@@ -255,10 +252,10 @@ export interface Partition {
   readonly lastStableOffset: Offset
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
-  /** It leads, and by its lease no other node can lead. */
+  /** It is the leader and holds a valid lease. */
   readonly serving: boolean
   /**
-   * Settles to true when this replica leads, and no other did at the time of the call. Its lease usually says so;
+   * Resolves to true if this replica was the only leader at the time of the call. Its lease usually proves that;
    * otherwise it takes one round trip to the quorum.
    */
   leadsStill(): Promise<boolean>
@@ -267,33 +264,36 @@ export interface Partition {
    * 6.4).
    */
   readable(): Promise<boolean>
-  /** Asks this replica to become the leader, when this node leads. False: it is not there. */
+  /** Transfers leadership to this replica, if this node leads. Returns false if the replica is unavailable. */
   handOverTo(node: NodeId): boolean
   /** What is wrong with a producer's batch (magic, sizes, CRC-32C, records), if anything. */
   refusalOf(batch: Uint8Array): BatchRefusal | undefined
   /**
-   * Appends one record batch (v2) whose magic, CRC-32C and sizes the caller has checked. acks=-1 settles when it is
+   * Appends one record batch (v2) whose magic, CRC-32C and sizes the caller has checked. acks=-1 resolves when it is
    * committed on min.insync.replicas synced replicas, acks=1 after the leader's own sync, acks=0 at once. The
    * producer's sequence is checked, and a retry of a batch in the log returns the offset of that batch. The partition
    * owns the bytes from now on, and writes base offset and leader epoch into them. Control batches come
    * from coordinators alone.
    */
   append(batch: Uint8Array, acks: -1 | 0 | 1, options?: AppendOptions): Promise<AppendResult | PartitionRefusal>
-  /** To be taken before the producer's coordinator is asked. Undefined: the producer's transaction is open here. */
+  /**
+   * Must be taken before the transaction coordinator is queried. Undefined if the producer's transaction is already
+   * open here.
+   */
   permit(request: PermitRequest): Permit | undefined
-  /** Everybody who has written with a producer id. */
+  /** All known idempotent producers. */
   producers(): ProducerView[]
   /**
    * Whole record batches from the one that holds `offset` up to the high watermark; at least one if there is any, even
-   * if it is larger than `maxBytes`. Empty at the high watermark; OFFSET_OUT_OF_RANGE (1) beyond it and below the log
-   * start. This is what the replica has applied, whoever leads: ask `leadsStill` before a client sees it. `committed`:
-   * only what lies below the last stable offset.
+   * if it exceeds `maxBytes`. Empty at the high watermark; OFFSET_OUT_OF_RANGE (1) beyond it and below the log start.
+   * It reads the applied state whether or not this replica leads, so check `leadsStill` before serving a client.
+   * `committed` stops at the last stable offset.
    */
   read(offset: Offset, maxBytes: number, committed?: boolean): Promise<PartitionRead | PartitionRefusal>
   /**
-   * Moves the log start up to `offset` (-1: the high watermark). Clients do not see what lies below it any more, and
-   * whole segments of it are removed. Settles with the log start when that is committed. OFFSET_OUT_OF_RANGE (1) above
-   * the high watermark.
+   * Advances the log start to `offset` (-1: the high watermark). Earlier records are hidden from clients, and whole
+   * segments of them are removed. Resolves to the log start once that is committed. OFFSET_OUT_OF_RANGE (1) above the
+   * high watermark.
    */
   deleteBefore(offset: Offset): Promise<{logStartOffset: Offset} | PartitionRefusal>
   /**

@@ -14,13 +14,13 @@ export interface ControlEvents {
   state(): NodeLive
   stop(): void
   members(order: MembersRequest): Promise<unknown>
-  /** Absent: faults cannot be ordered. */
+  /** Absent: fault injection is not supported. */
   injectFault?(order: InsideRequest): Promise<unknown>
 }
 
 /**
- * The control socket of a node: one JSON request per line (contracts/node-control). A client that breaks the rules
- * loses its connection, and nothing else happens.
+ * A node's control socket: one JSON request per line (contracts/node-control). A protocol violation only closes that
+ * client's connection.
  */
 export class Control {
   readonly #events: ControlEvents
@@ -44,7 +44,7 @@ export class Control {
     for (const client of this.#clients) client.close()
   }
 
-  /** Watchers are told with the next `flush`: many groups may change in one turn. */
+  /** Watchers are notified at the next `flush`, because many groups may change in one turn. */
   changed(change: GroupChange): void {
     if (this.#watchers.size > 0) this.#news += lineOf({change})
   }
@@ -78,7 +78,7 @@ export class Control {
   }
 
   #line(client: Connection, text: string): void {
-    // An answer must not overtake what changed before it.
+    // A response must not overtake earlier notifications.
     this.flush()
     let request: NodeRequest
     try {

@@ -36,7 +36,7 @@ export async function readIdentity(disk: Disk, config: NodeConfig): Promise<Node
   return identity
 }
 
-/** A file is damaged without which the node cannot run. */
+/** The error for a corrupt file that the node cannot run without. */
 export function refusesToStart(node: NodeId, {at, file, why}: Damage): ChronikError {
   return new ChronikError('CHRONIK_REFUSED', EXIT.environment, `n${node} refuses ${file}@${at}: ${why}`)
 }

@@ -165,7 +165,7 @@ export class NodeBackend implements Backend {
     return applied ? {error: 0} : NOT_IN_TIME
   }
 
-  /** To be called when committed commands have changed the metadata. */
+  /** Call when committed commands have changed the metadata. */
   metadataChanged(): void {
     this.#waits.recheck()
   }

@@ -43,7 +43,7 @@ const RESERVE_AFTER_MS = 1_000
 
 export interface RunningNode {
   ready: {incarnation: string; kafkaPort: number; raftPort: number}
-  /** Orders of the control socket about the members. */
+  /** Membership requests from the control socket. */
   members(order: MembersRequest): Promise<unknown>
   /** Clean shutdown: accepts nothing new, syncs what is queued, and ends files with an idle mark. */
   stop(): Promise<void>
@@ -55,32 +55,32 @@ export interface ProcessFacts {
   residentBytes(): number
   /** How many files and sockets it may open; undefined: no limit. */
   openFilesMax?: number
-  /** Carries out an order of the control socket to inject a fault; absent: not possible. */
+  /** Executes a fault request from the control socket; absent: not supported. */
   injectFault?(order: InsideRequest): Promise<unknown>
   /** Called when the control socket asks the node to stop. */
   stopAsked(): void
-  /** Called once, before recovery, with a read-only view of the node's inside. */
+  /** Called once, before recovery, with a read-only view of the node's internals. */
   look?(look: NodeLook): void
 }
 
-/** The inside of a running node, read-only. The simulator checks its invariants on it after every event. */
+/** A read-only view of a running node. The simulator checks its invariants on it after every event. */
 export interface NodeLook {
   groups(): Iterable<Group>
   group(name: GroupName): Group | undefined
   replicas(): Iterable<PartitionReplica>
   refused: readonly RefusedGroup[]
   image: MetadataImage
-  /** A write has found no room, and has not been tried again with success yet. */
+  /** A write failed with a full disk, and no retry has succeeded yet. */
   isDiskFull(): boolean
   /** The shortest election timeout; longer while the machine is busy. */
   electionMs(): number
-  /** The nodes that clients are told of, because they were heard lately. */
+  /** The nodes that are reported to clients, because they were heard from recently. */
   alive(): ReadonlySet<NodeId>
 }
 
 /**
- * Runs one node until `stop`. Rejects with a ChronikError when the data directory belongs to another node, or the disk
- * has no room for the start.
+ * Runs one node until `stop`. Rejects with a ChronikError if the data directory belongs to another node, or the disk is
+ * too full to start.
  */
 export async function runNode(
   io: Io,
@@ -138,7 +138,7 @@ class Node implements RunningNode {
   readonly #control: Control
   #kafka: KafkaServer | undefined
 
-  /** How many changes watchers were told. */
+  /** How many changes have been reported to watchers. */
   #sequence = 0
   #stopped = false
   ready: RunningNode['ready'] = {incarnation: '', kafkaPort: 0, raftPort: 0}

@@ -1,6 +1,6 @@
 import type {Clock} from '../../io/ports.ts'
 
-/** Calls that wait for a fact. Whoever changes something lets all of them check again. */
+/** Callers that wait for a condition. Call `recheck` after any change. */
 export class Waits {
   readonly #clock: Clock
   readonly #waiting = new Set<() => void>()
@@ -13,7 +13,7 @@ export class Waits {
     for (const look of [...this.#waiting]) look()
   }
 
-  /** Settles to true when the fact holds, at once if it does now; to false when the time is over. */
+  /** Resolves to true when the condition holds, possibly at once; to false on timeout. */
   until(fact: () => boolean, withinMs: number): Promise<boolean> {
     if (withinMs <= 0 || fact()) return Promise.resolve(fact())
     return new Promise(resolve => {

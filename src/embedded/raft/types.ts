@@ -278,7 +278,7 @@ export interface RawNode {
    * is pending, or a joint configuration must be left first), it becomes an empty entry.
    */
   proposeConfChange(change: ConfChange | ConfChangeV2 | undefined): {index: Index} | {dropped: Dropped}
-  /** To be called when a committed entry with a change is applied. Throws ConfChangeError when it does not fit. */
+  /** Call when a committed entry with a change is applied. Throws ConfChangeError when it does not fit. */
   applyConfChange(change: ConfChange | ConfChangeV2): ConfState
   /**
    * Requests an index that includes every write acknowledged so far. It arrives in `readStates` with this context, or

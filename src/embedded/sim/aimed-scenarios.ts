@@ -15,7 +15,10 @@ import {LARGE} from './large-scenarios.ts'
 import {DRAWN, SCENARIOS, type Scenario} from './scenarios.ts'
 import {between, Streams} from './streams.ts'
 
-/** Nobody hears the leader while its clients go on writing, so its log ends with entries that are never committed. */
+/**
+ * The leader cannot reach its followers while its clients keep writing, so its log ends with entries that are never
+ * committed.
+ */
 const writerIsolated: Make = (r, g) => ({
   do: 'isolate',
   who: {leaderOf: oneOf(r, g.slice(1))},
@@ -135,7 +138,7 @@ const COORDINATED = '__consumer_offsets/1'
 const coordinatorIsolated: Make = r => ({do: 'isolate', who: {leaderOf: COORDINATED}, forMs: between(r, 350, 700)})
 const coordinatorKilled: Make = r => ({do: 'kill', who: {leaderOf: COORDINATED}, downMs: between(r, 5, 300)})
 
-/** Scenarios in which one kind of bug shows. Planted bugs name them, and some seeds choose them. */
+/** Scenarios that each expose one kind of bug. Planted bugs name them, and some seeds choose them. */
 export const AIMED: readonly Scenario[] = [
   {
     name: 'isolated-writers',

@@ -19,22 +19,22 @@ import {Watcher} from './watcher.ts'
 
 /** How long the replicas may take to agree again, µs. */
 const SETTLED_WITHIN = 3_000_000
-/** When nobody asks for anything any more, every group has done all that it had to, and sleeps, after this time, µs. */
+/** An idle group must finish its work and sleep within this time, µs. */
 const ASLEEP_WITHIN = 2_000_000
 /**
- * A coordinator aborts a transaction that its producer has left open after 2 s. It waits 5 s for the answer to a marker
- * that a fault has swallowed, and then sends it again. µs.
+ * A coordinator aborts an abandoned transaction after 2 s, and resends a marker that a fault has dropped after 5 s. In
+ * µs.
  */
 const TRANSACTIONS_END_WITHIN = 7_000_000
 const SCENE_MS = 3_000
 const LOOK_EVERY = 20_000
-/** Logs that take no batch for so long have come to rest: the idle mark behind the last one takes 50 ms. */
+/** Logs without a new batch for this long are idle: the final idle mark takes 50 ms. */
 const STILL_FOR = 150_000
 
-/** In so many of a thousand seeds the visitor plays a drill. */
+/** The share of seeds that end with a drill. */
 const DRILL_PERMILLE = 400
 
-/** What the visitor may play in a simulated cluster. */
+/** What the conformance client may run in a simulated cluster. */
 export type Play = TestCase | Drill
 export const PLAYS: readonly Play[] = [...TEST_CASES, ...DRILLS]
 
@@ -45,21 +45,20 @@ export function playNamed(name: string): Play {
 export interface AtRestHost {
   cluster: SimCluster
   clients: Clients
-  /** Planted bugs and harmless changes may change what things cost, so that is only measured in the broker as it is. */
+  /** Planted bugs and harmless changes may affect performance, so it is measured only on the unmodified broker. */
   isAsShipped: boolean
   isOver(): boolean
-  /** What keeps the cluster from rest. */
+  /** Why the cluster has not settled. */
   unsettled(): string | undefined
   count(what: string): void
   overBudget: OverBudget
-  /** Called before the visitor comes. */
+  /** Called before the conformance client starts. */
   endFaults(): void
 }
 
 /**
- * What holds in a cluster that has nothing to do: the visitor gets the right answers at once, and when it is gone all
- * groups fall asleep and write no more. Settles to what is wrong. `scenes`: what the visitor does; by default the seed
- * draws one.
+ * Checks an idle cluster: the conformance client gets correct responses promptly, and afterwards all groups sleep and
+ * stop writing. Resolves to the violation, if any. `scenes`: the test cases to run; by default the seed chooses one.
  */
 export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): Promise<string | undefined> {
   const {clients, cluster, count, isOver} = host
@@ -110,7 +109,7 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): P
         if (wasMovedAway(life, group.name)) return []
         const waits = waitsFor(group)
         if (waits !== undefined) return `${life?.name} leads ${group.name}, and waits for n${waits}`
-        // Observers are told of their leader by its heartbeats.
+        // Observers learn of their leader from its heartbeats.
         if (group.name === METADATA_GROUP && life?.look?.image.observers.length) return []
         return group.asleep ? [] : `${life?.name} ${group.name} is not quiescent`
       }),
@@ -177,13 +176,13 @@ function unfinishedTransaction({machines}: SimCluster): string | undefined {
   return undefined
 }
 
-/** How many batches the nodes have written to their logs in their present lives. */
+/** How many batches the nodes' current incarnations have written to their logs. */
 function batchesOf({machines}: SimCluster): number {
   const groups = machines.flatMap(({incarnation: life}) => [...(life?.look?.groups() ?? [])])
   return groups.reduce((sum, {log}) => sum + log.figures().batches, 0)
 }
 
-/** The member whose answer a leader waits for, or to which it has something left to send. */
+/** The member for which a leader awaits a response or has unsent entries. */
 export function waitsFor({
   raft: {lastIndex, progress},
 }: {
@@ -197,7 +196,7 @@ export function waitsFor({
   return undefined
 }
 
-/** What may be left of a healed fault, although every group is served and all replicas have applied the same. */
+/** Remaining effects of a healed fault, although every group is served and all replicas have converged. */
 function leftOfFaults({machines, network, world}: AtRestHost['cluster']): string | undefined {
   if (world.now < network.heldUpUntil) return 'data delayed by a fault is still in flight'
   const full = machines.find(({incarnation: life}) => life?.look?.isDiskFull())

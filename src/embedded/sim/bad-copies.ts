@@ -18,7 +18,7 @@ const METADATA_PERMILLE = 200
 /** What is wrong with the copies on one machine. */
 interface Bad {
   machine: Machine
-  /** It came back with an empty disk, so the others refuse it for good. */
+  /** It came back with an empty disk, so the others reject it permanently. */
   wiped: boolean
   /** Its groups.log is damaged, so the node refuses to start. */
   listing: boolean
@@ -35,8 +35,8 @@ interface Batch {
 }
 
 /**
- * Limits damage and lost disks to one machine of a cluster, because data can only survive where good copies are left. A
- * node has to refuse what is damaged, and everything else has to go on.
+ * Limits corruption and disk loss to one machine, because data can only survive if intact copies remain. A node must
+ * refuse a corrupt log, and everything else must keep working.
  */
 export class BadCopies {
   readonly #streams: Streams
@@ -48,7 +48,7 @@ export class BadCopies {
     this.#allowed = nodes >= 3
   }
 
-  /** The machine that damage affects when it is meant for `machine`: always the same one after the first time. */
+  /** The machine that gets the damage intended for `machine`: always the same one after the first time. */
   #strikes(machine: Machine): Bad | undefined {
     if (!this.#allowed) return undefined
     this.#bad ??= {machine, wiped: false, listing: false, groups: new Set(), rebuilding: new Set()}
@@ -56,8 +56,8 @@ export class BadCopies {
   }
 
   /**
-   * Flips a bit of a synced batch. Sound batches follow it, because at the end of a log it could not be distinguished
-   * from a torn write. Returns where.
+   * Flips a bit of a synced batch that is followed by valid ones, because at the end of a log it would be
+   * indistinguishable from a torn write. Returns the location.
    */
   flip(machine: Machine): string | undefined {
     const bad = this.#strikes(machine)
@@ -81,7 +81,7 @@ export class BadCopies {
     return inWords(group)
   }
 
-  /** Makes a sector of a log unreadable; sound batches follow it. Returns where. */
+  /** Makes a sector of a log unreadable; valid batches follow it. Returns the location. */
   spoil(machine: Machine): string | undefined {
     const bad = this.#strikes(machine)
     if (!bad || bad.wiped) return undefined
@@ -94,8 +94,8 @@ export class BadCopies {
   }
 
   /**
-   * Moves a batch to a wrong place, over other bytes. Its own place has what is in a file that grew without a write.
-   * Sound batches follow both places. Returns where the bytes went.
+   * Simulates a misdirected write: a batch overwrites other bytes, and its own position looks unwritten. Valid batches
+   * follow both positions. Returns the overwritten location.
    */
   misdirect(machine: Machine): string | undefined {
     const bad = this.#strikes(machine)
@@ -116,7 +116,7 @@ export class BadCopies {
     const others = this.#places(bad).filter(p => p.group !== METADATA_GROUP && (p.file !== file || p.from !== from))
     const target = oneOf(random, chance(random, 500) ? others.filter(p => p.file === file) : others)
     if (!target) return undefined
-    // Not beyond the next sound batches.
+    // Stops short of the following valid batches.
     target.file.overwrite(target.from, bytes.subarray(0, target.to - target.from))
     bad.groups.add(target.group)
     this.#lose(bad, written)
@@ -193,7 +193,7 @@ export class BadCopies {
     return this.#bad?.machine === machine && this.#bad.wiped
   }
 
-  /** Can nothing be expected of this node any more? */
+  /** Is this node permanently out of service? */
   isOut(machine: Machine): boolean {
     const bad = this.#bad
     return bad?.machine === machine && (bad.wiped || bad.listing || bad.groups.has(METADATA_GROUP))
@@ -205,7 +205,7 @@ export class BadCopies {
     return bad !== undefined && (bad.wiped || bad.listing || bad.groups.size > 0)
   }
 
-  /** Is this copy damaged, lost, or being rebuilt? Then nothing can be expected of it. */
+  /** Is this copy damaged, lost, or being rebuilt? Then the invariants do not apply to it. */
   isDamaged(node: NodeId, group: GroupName): boolean {
     const bad = this.#bad
     return bad?.machine.id === node && (bad.wiped || bad.listing || bad.groups.has(group))
@@ -216,7 +216,7 @@ export class BadCopies {
     return this.#bad?.machine === machine && (/refuses groups\.log@/.test(why) || why.startsWith('exit 74'))
   }
 
-  /** A damaged log may be sound again in a reading, when the segment with the damage was deleted. */
+  /** A damaged log may be valid again if its corrupt segment was deleted. */
   seen(machine: Machine, groups: readonly GroupReading[]): void {
     const bad = this.#bad
     if (bad?.machine !== machine) return

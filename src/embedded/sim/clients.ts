@@ -50,7 +50,7 @@ export class Clients {
   readonly again: ReadonlySet<string>
   /** How many clients belong to a consumer group now, or try to join one. */
   belonging = 0
-  /** How many orders are neither answered nor given up: to create or delete one of these topics, or placements. */
+  /** The number of admin requests in flight: creating or deleting one of these topics, or changing placements. */
   ordering = 0
   readonly #cluster: SimCluster
   readonly #known = new Map<string, Client>()
@@ -62,12 +62,12 @@ export class Clients {
     this.#failed = failed
   }
 
-  /** Begins an operation, which ends some time later or never. */
+  /** Starts an operation, which may never complete. */
   begin(operation: Operation): void {
     this.client(operation.client).run(operation)
   }
 
-  /** A user whose requests are in no history, because he knows the right answers. */
+  /** A conformance client. Its requests are not recorded, because it checks the responses itself. */
   asker(nodes: readonly NodeId[], replicas: number): CheckingClient {
     const address = (node: NodeId) => ({host: this.#cluster.machine(node).name, port: KAFKA_PORT})
     const [one, other] = ['visitor', 'visitor-waits'].map(name => this.client(name).kafka)
@@ -220,7 +220,7 @@ class Client implements Owner, Host {
     }
     const value = `${this.name}-${++this.#values}`.padEnd(operation.bytes ?? 0, '.')
     const sent = await this.#recording.send({process: used.process, topic, partition}, used.producer, [value])
-    // After an operation with an unknown end, a process does no other one.
+    // As in Jepsen, a process issues nothing after an operation with an unknown outcome.
     if (sent.result === 'info' && this.#producers.get(kind) === used) this.#producers.delete(kind)
   }
 
@@ -270,7 +270,7 @@ class Client implements Owner, Host {
       const read = recorder.invoke({process, do: 'read', topic: as, partition, from, final: true})
       read.invokedAtMs = invokedAtMs
       recorder.read(read, fetched.records, fetched.highWatermark)
-      // Behind the last record there may be markers of transactions.
+      // Transaction markers may follow the last record.
       from = fetched.next
       if (from >= fetched.highWatermark) return
     }
@@ -289,7 +289,7 @@ class Client implements Owner, Host {
     await this.#recording.deleteRecords({process: this.#newProcess(), topic, partition}, end.offset - keep)
   }
 
-  /** The topics as one broker knows them; asks until it answers. */
+  /** The topics as one broker knows them. Retries until it responds. */
   async topicsOf(node: number): Promise<Record<string, {id: string; partitions: number}>> {
     for (;;) {
       try {
@@ -337,9 +337,7 @@ class Client implements Owner, Host {
     this.#clients.belonging--
   }
 
-  /**
-   * Joins a group, with as many tries as it takes, and leaves it. `refused` is called with the reason for each new try.
-   */
+  /** Joins a group, retrying as needed, and leaves it. `refused` receives the reason for each retry. */
   async joinOnce(group: string, refused: (why: string) => void): Promise<void> {
     const member = new GroupMember(this.kafka, group, MEMBER_TIMES)
     for (;;) {
@@ -368,15 +366,15 @@ class Client implements Owner, Host {
     const recorded = moved && recorder.invoke({process: written.value, do: 'commit', ...moved})
     written.outcome = await producer.write(topic, records, commit, moved)
     if (!recorded) return
-    // A group may learn of its offset a little after the commit was answered.
+    // A group may get its offset shortly after the commit was acknowledged.
     const known = written.outcome !== 'committed' || (await producer.begin()) !== undefined
     if (written.outcome === 'committed' && known) recorder.done(recorded)
     else recorder.ended(recorded, written.outcome === 'aborted' ? 'fail' : 'info', written.outcome)
   }
 
   /**
-   * Reads from now on as a consumer of committed records does. Gives what waits until it has reached the end of the
-   * topic, and stops it there.
+   * Starts a read_committed consumer. Returns a function that waits until it has reached the end of the topic, and
+   * stops it.
    */
   follow(topic: string, partitions: readonly number[]): () => Promise<void> {
     const read = new Map<number, string[]>(partitions.map(partition => [partition, []]))

@@ -16,7 +16,7 @@ export interface DiskWatcher {
   synced(path: string, file: DurableImage, mark: number): void
 }
 
-/** A disk that is never full says that it has so much room. */
+/** The free space that an unlimited disk reports. */
 const BYTES_MAX = 2 ** 40
 const SEGMENT = /^wal_\d+_\d+\.log$/
 
@@ -29,8 +29,8 @@ export class SimDisk {
   refused = 0
   watcher: DiskWatcher | undefined
   /**
-   * A sync failed since the machine was switched on. So what reads show may not be on the disk, and no later sync
-   * writes it.
+   * A sync has failed since the machine booted, so reads may return data that is not on the disk and that no later sync
+   * will write.
    */
   untrue = false
   /**
@@ -198,7 +198,7 @@ export interface Doing<T> {
   data?: Uint8Array
   whole(): T
   part?(permille: number): void
-  /** The call fails, and data are lost by that. */
+  /** The call fails and loses data. */
   failed?(): void
 }
 

@@ -241,7 +241,7 @@ export const slowRenewal: Make = (r, g, n) => {
   const [call, path] = oneOf(r, RENEWAL)
   return {do: 'disk-stall', who: who(r, g, n), call, path, skip: r.below(2), stallMs: oneOf(r, [30, 200, 700, 2_000])}
 }
-/** Away for so long that the others have compacted what it lacks, unless they were away, too. */
+/** Down for so long that the others have compacted the entries that it lacks, unless they were down too. */
 export const lagging: Make = (r, g) => ({
   do: 'isolate',
   who: {followerOf: oneOf(r, g), nth: r.below(2)},

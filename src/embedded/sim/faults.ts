@@ -14,14 +14,12 @@ type AwaitedRole = Extract<Fault, {do: 'crash-as' | 'hit-as'}>
 /** In a rolling restart, how long after one node's start the next one is stopped. */
 const ROLLING_MS = 1_600
 
-/** A starving node gets no CPU for at least so long, … */
+/** A starved node gets no CPU for at least this long, … */
 const STANDS_MS_MIN = 20
-/**
- * … and then runs for at most so long: mostly the few milliseconds that a busy machine gives to each process in turn.
- */
+/** … and then runs for at most this long: usually one time slice of a busy machine. */
 const RUNS_MS_MAX = [8, 8, 150]
 
-/** Carries out faults and undoes them. */
+/** Injects and heals faults. */
 export class Faults {
   readonly #cluster: SimCluster
   readonly #members: SimMembers
@@ -215,7 +213,7 @@ export class Faults {
         `crash ${atPoint.point.when} ${atPoint.point.call}${isNetCall(atPoint.point.call) ? ` ${atPoint.point.path}` : ''}`,
       )
       const {again} = atPoint
-      // If it ended during its recovery, the next one may live.
+      // If it crashed during recovery, the next one may survive.
       this.#startLater(machine, atPoint.downMs, next => {
         if (!again) return
         next.crashPoint = {...again}
@@ -289,7 +287,7 @@ export class Faults {
     }
   }
 
-  /** Nothing happens any more that a fault has ordered for later: a node that is killed from now on stays down. */
+  /** Cancels all deferred fault actions, so a node that is killed from now on stays down. */
   end(): void {
     this.#isOver = true
   }
@@ -358,7 +356,7 @@ export class Faults {
     if ('leaderOf' in who) return leader ?? machines[0]
     const voters = leader?.incarnation?.look?.group(group)?.voters ?? []
     const rest = machines.filter(m => m !== leader)
-    // Nodes with a replica come first. One that is alone is the node that is meant.
+    // Nodes with a replica come first. If one side has a single node, it is the fault's target.
     const others = [...rest.filter(m => voters.includes(m.id)), ...rest.filter(m => !voters.includes(m.id))]
     return others[who.nth % others.length] ?? machines[0]
   }

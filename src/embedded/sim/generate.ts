@@ -27,7 +27,7 @@ import {between, chance, Streams} from './streams.ts'
  */
 const LOSES_COPIES: ReadonlySet<FaultKind> = new Set(['wipe', 'flip', 'bad-sector', 'misdirect', 'members'])
 
-/** Faults after which a disk may give back something else than what was written, or nothing. */
+/** Faults after which a disk may return wrong data or none. */
 const BAD_READS: ReadonlySet<FaultKind> = new Set([...LOSES_COPIES, 'read-error'])
 
 function byWeight(kinds: Scenario['faults'], drawn: number): Make {
@@ -79,7 +79,7 @@ function* puts(r: Random, forMs: number): Generator<Scheduled> {
 /** The topic that is written in transactions. */
 const LEDGER = 'ledger'
 
-/** Each client has a group of its own, and somebody asks what that has committed. */
+/** Each client has its own group, whose committed offsets are polled. */
 function* transactions(r: Random, forMs: number): Generator<Scheduled> {
   for (let atMs = between(r, 300, 900); atMs < forMs; atMs += between(r, 1, 150)) {
     const client = between(r, 1, 3)
@@ -92,19 +92,16 @@ function* transactions(r: Random, forMs: number): Generator<Scheduled> {
   }
 }
 
-/** In how many of a thousand seeds nodes starve. */
+/** The share of seeds with CPU starvation. */
 const STARVED_PERMILLE = 100
 
-/** In how many the cluster has hundreds of partitions, or more than nine nodes. */
+/** The share of seeds with hundreds of partitions, or more than nine nodes. */
 const LARGE_PERMILLE = 12
 
 /** These names are in three different partitions of `__consumer_offsets`, so each has its own coordinator. */
 const CONSUMER_GROUPS = ['p', 'q', 'r']
 
-/**
- * Members of consumer groups that come and go, and requests for what they have committed. All are gone when the faults
- * end.
- */
+/** Group members that join and leave, and fetches of their offsets. All have left when the faults end. */
 function* memberships(r: Random, forMs: number, places: ReadonlyArray<{topic: string; partition: number}>) {
   for (let atMs = between(r, 300, 1_000); atMs < forMs; atMs += between(r, 50, 900)) {
     const about = {client: `m${between(r, 1, 4)}`, group: oneOf(r, CONSUMER_GROUPS), ...oneOf(r, places)}
@@ -124,7 +121,7 @@ export interface GenerateOptions {
   nodes?: number
 }
 
-/** With sound disks, a start may also read next to nothing of sealed segments: all of them are read after it. */
+/** With intact disks, startup may also skip almost all sealed segments, which are then checked afterwards. */
 const READ_AT_START = [0, 2_000, undefined, undefined]
 
 /** The kind of fault that this function makes. */
@@ -182,7 +179,7 @@ export function generate(options: GenerateOptions): Schedule {
     METADATA_GROUP,
     ...places.map(({topic, partition}) => `${topic}/${partition}`),
     ...again.map(topic => `${topic}/0`),
-    // Most faults are for it.
+    // Most faults target it.
     ...(scenario.compacts ? ['table/0', 'table/0', 'table/0'] : []),
     ...(scenario.moves ? [`${MOVED}/0`, `${MOVED}/0`, `${MOVED}/1`] : []),
     ...(scenario.transacts

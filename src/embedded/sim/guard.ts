@@ -1,7 +1,6 @@
 /**
- * While a step of the simulation runs, everything that would use real time or real random numbers throws, because a
- * trace that depended on them could not be repeated. Outside of steps it all works as usual, so test runners and
- * workers notice nothing.
+ * During a simulation step, any use of real time or real randomness throws, because it would break determinism. Outside
+ * of steps everything works as usual, so test runners and workers are unaffected.
  */
 export const real = {
   setImmediate: globalThis.setImmediate,

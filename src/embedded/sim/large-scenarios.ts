@@ -1,4 +1,4 @@
-// Scenarios of large clusters. A second of them costs much, so they are short, and few seeds have them.
+// Scenarios for large clusters. They are expensive to simulate, so they are short and few seeds use them.
 import {
   addNode,
   crashAs,

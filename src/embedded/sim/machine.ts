@@ -41,7 +41,7 @@ export interface DiskFault {
 
 export type Ending = 'process' | 'power' | 'exit' | 'stopped'
 
-/** Events of a machine, for those who watch the simulation. */
+/** The events of a machine, for the simulation's observers. */
 export interface MachineEvents {
   /** A process begins with this disk. */
   begins(machine: Machine, incarnation: Incarnation): void
@@ -83,8 +83,8 @@ export class Incarnation implements Owner {
   /** It is the first process with this disk. */
   first = false
   /**
-   * The kinds of disk calls that failed on purpose. The node may end because of that, and a log that it refuses after a
-   * failed read may be sound.
+   * The kinds of disk calls with injected failures. The node may exit because of them, and a log that it refuses after
+   * a failed read may be valid.
    */
   readonly failed = new Set<DiskCallName>()
   /** How many writes the disk had refused before, because it was full. */
@@ -128,7 +128,7 @@ export class Machine implements Host {
   lostPower = false
   /** How far its wall clock is off, ms. */
   wallOffsetMs = 0
-  /** Each sync takes so long; undefined: that is drawn, and now and then one is slow. */
+  /** A fixed sync duration; undefined: random, and occasionally slow. */
   syncMicros: Micros | undefined
   /** How fast its clocks run, since when, and what the monotonic clock showed then. */
   #clockRate = 1
@@ -168,8 +168,8 @@ export class Machine implements Host {
 
   start(): void {
     if (this.incarnation || this.#away) return
-    // After a failed sync, the page cache shows what is not on the disk. So whoever starts the node again has to
-    // restart its machine first (docs/formats.md).
+    // After a failed sync, the page cache holds data that is not on the disk, so the machine must be rebooted before
+    // the node is restarted (docs/formats.md).
     if (this.disk.untrue) this.#powerOff()
     if (!this.on) {
       this.on = true
@@ -245,7 +245,7 @@ export class Machine implements Host {
     this.disk.powerLoss(this.#streams.of('power', this.id))
   }
 
-  /** Nobody may start it until it comes back. It is switched off, unless `power` is false. */
+  /** Keeps it down until it is brought back. It is powered off, unless `power` is false. */
   decommission(power = true): void {
     this.kill(power)
     this.#away = true
@@ -255,7 +255,7 @@ export class Machine implements Host {
     this.#away = false
   }
 
-  /** Puts in an empty disk, which is watched like the old one. */
+  /** Installs an empty disk, which is monitored like the old one. */
   newDisk(): void {
     this.disk.wipe()
     this.disks++
@@ -263,7 +263,7 @@ export class Machine implements Host {
     this.lostPower = false
   }
 
-  /** Puts in an empty disk that nobody watches. */
+  /** Installs an empty, unmonitored disk. */
   wipe(): void {
     this.disk.wipe()
     this.disk.watcher = undefined

@@ -10,7 +10,7 @@ import type {Machine} from './machine.ts'
 import type {Fault} from './schedule.ts'
 
 const LOOK_MS = 40
-/** After so long, an unanswered order is repeated, to a node that is up then. */
+/** After this long without a response, a request is retried on a node that is up. */
 const ORDER_MS = 1_500
 
 type Change = Extract<Fault, {do: 'members'}>
@@ -40,7 +40,7 @@ export class SimMembers {
     this.#events = events
   }
 
-  /** Nothing is being done. */
+  /** No change is in progress. */
   get idle(): boolean {
     return this.#open === 0
   }
@@ -49,9 +49,7 @@ export class SimMembers {
     this.#next(() => this.#do(change, meant))
   }
 
-  /**
-   * Moves the logs that are damaged by then aside, and orders them to be rebuilt from the others (supervisor/repair).
-   */
+  /** Moves the damaged logs aside, and requests their rebuild from the other replicas (supervisor/repair). */
   repair(machine: Machine, damaged: () => ReadonlySet<GroupName>): void {
     this.#next(() => this.#repair(machine, damaged))
   }
@@ -96,7 +94,7 @@ export class SimMembers {
   async #replace(machine: Machine): Promise<void> {
     await this.#othersUp(machine)
     const had = this.#replicasOf(machine.id)
-    // It helps as long as it is alive: a group of two could not remove it otherwise.
+    // It keeps voting while it is alive, because a group of two could not remove it otherwise.
     await this.#order({call: 'retire', node: machine.id, returns: true, directoryId: directoryOf(machine)})
     const leaders = await this.#without(machine.id)
     machine.decommission()
@@ -116,7 +114,7 @@ export class SimMembers {
 
   async #repair(machine: Machine, damaged: () => ReadonlySet<GroupName>): Promise<void> {
     if (damaged().size === 0) return
-    // The others are asked when this node is down: then it makes no promises that they do not know.
+    // The others are queried while this node is down, so that it cannot vote or acknowledge in the meantime.
     machine.decommission(false)
     const leaders = await this.#until(() => this.#askOthers(machine, damaged()))
     for (const [group, leader] of leaders) {
@@ -167,7 +165,7 @@ export class SimMembers {
     }
   }
 
-  /** Gives the order to one node after the other, until one has done it. */
+  /** Sends the request to one node after another until one has executed it. */
   async #order(order: MembersRequest): Promise<void> {
     const {world} = this.#cluster
     for (let turn = 0; ; turn++) {
@@ -294,7 +292,7 @@ function orderRebuild({disk}: Machine, group: GroupName, {raft: {term, leader: v
   disk.put(`${dirOf(group)}/${REBUILD_FILE}`, utf8(`${JSON.stringify(order)}\n`))
 }
 
-/** It will be rebuilt by an order, if that has not begun yet. */
+/** The group has a pending rebuild request. */
 export function hasOrder({disk}: Machine, group: GroupName): boolean {
   return disk.file(`${dirOf(group)}/${REBUILD_FILE}`) !== undefined
 }

@@ -6,10 +6,7 @@ import {type Carrier, type Gate, type Sniffer, Socket} from './socket.ts'
 import {between, chance, type Streams} from './streams.ts'
 import type {Micros, Owner, World} from './world.ts'
 
-/**
- * A machine on the network. Without power it does not answer; with power, but without a listener, it refuses
- * connections.
- */
+/** A machine on the network. Without power it does not respond; with power but no listener, it refuses connections. */
 export interface Host {
   readonly name: string
   on: boolean
@@ -20,7 +17,7 @@ export interface LinkShape {
   /** Nothing passes. What is sent waits until the link is healed, or its connection dies. */
   cut: boolean
   delayMs: number
-  /** For messages between peers: how many of a thousand are lost, doubled, or overtaken by later ones. */
+  /** For peer messages: the share that is dropped, duplicated or reordered. */
   dropPermille: number
   doublePermille: number
   reorderPermille: number
@@ -33,7 +30,7 @@ interface Link {
   shape: LinkShape
   /** What is sent when the link works again. */
   readonly waiting: Array<() => void>
-  /** The next write arrives in part. */
+  /** The next write is delivered only in part. */
   tearsNext: boolean
   readonly delays: Random
   readonly fates: Random
@@ -64,18 +61,16 @@ export class SimNetwork implements Carrier {
   readonly #hosts = new Map<string, Host>()
   readonly #connections = new Set<Socket>()
   sniffer: Sniffer | undefined
-  /** When the last bytes arrive that a cut or a slow link has held up. A link is healed before that. */
+  /** When the last bytes delayed by a cut or slow link arrive, which is after the link is healed. */
   heldUpUntil = 0
-  /** No bytes are late by chance. */
+  /** Disables random delays. */
   isSteady = false
   /** Called for each frame that arrived in part. */
   torn: () => void = () => {}
   /** Called for each batch with a flipped bit. */
   flipped: () => void = () => {}
   #ports = 40_000
-  /**
-   * The port of the peers. Only messages between them can be lost or overtaken, because nothing else is made for that.
-   */
+  /** The peer port. Only peer messages can be dropped or reordered, because other protocols do not tolerate that. */
   peerPort = 0
 
   constructor(world: World, streams: Streams) {
@@ -172,7 +167,9 @@ export class SimNetwork implements Carrier {
     return copy
   }
 
-  /** A process has ended. With `quiet` (a power loss) nobody is told; otherwise its system closes its sockets. */
+  /**
+   * A process has ended. With `quiet` (a power loss), its peers are not notified; otherwise the OS closes its sockets.
+   */
   died(owner: Owner, quiet: boolean): void {
     for (const [key, listening] of this.#listening) if (listening.owner === owner) this.#listening.delete(key)
     for (const socket of [...this.#connections]) if (socket.owner === owner) socket.ownerDied(quiet)
@@ -285,7 +282,7 @@ export class SimNetwork implements Carrier {
   ): void {
     const {shape, waiting, delays} = this.#link(from, to)
     if (shape.cut) {
-      // A sender repeats with growing pauses, so what waited arrives some time after the link works again.
+      // TCP retransmits with backoff, so delayed data arrives some time after the link is healed.
       const again = between(this.#streams.of('again', from), 1_000, 120_000)
       waiting.push(() => this.carry(from, to, sender, bytes, kind, arrive, hearer, again))
       return
@@ -330,7 +327,7 @@ export class SimNetwork implements Carrier {
   }
 }
 
-/** Where the records of a sound batch are in a client's message. */
+/** The position of the records of a valid batch in a client's message. */
 function batchIn(bytes: Uint8Array): {from: number; to: number} | undefined {
   for (let at = 0; at + BATCH_HEADER_BYTES < bytes.length; at++) {
     const {bytes: length, magic} = readBatchHeader(bytes, at)

@@ -9,19 +9,19 @@ export const MOVED = 'moved'
 const PARTITIONS_MAX = 3
 const REPLICAS_MAX = 4
 
-/** An order that changes which partitions a topic has, or on which nodes they are. */
+/** A request that adds partitions to a topic, or reassigns them. */
 export type Placement = Extract<Operation, {do: 'add-partitions' | 'reassign'}>
 
 export interface GivenOrder {
   order: Placement
   givenAtMs: number
-  /** Absent: it was refused or not answered, and may be carried out at any time all the same. */
+  /** Absent: it was rejected or got no response, and may still take effect at any time. */
   acknowledgedAtMs?: number
 }
 
 /**
- * Orders to add and move partitions, some of them before the last one is carried out. Clients write to each partition
- * and read it from the moment at which it is ordered.
+ * Requests to add and move partitions, some of them overlapping. Clients write and read each partition from the moment
+ * that it is requested.
  */
 export function* placements(r: Random, nodes: number, forMs: number): Generator<Scheduled> {
   let count = 1
@@ -46,7 +46,9 @@ function someOf(r: Random, nodes: number): NodeId[] {
   return Array.from({length}, () => left.splice(r.below(left.length), 1)[0])
 }
 
-/** The acknowledged orders that are not in force in the end, in words. `replicasOf` gives those of each partition. */
+/**
+ * Describes the acknowledged requests that are not in effect at the end. `replicasOf` gives each partition's replicas.
+ */
 export function* forgottenOrders(
   given: readonly GivenOrder[],
   replicasOf: (topic: string) => ReadonlyArray<readonly NodeId[]>,
@@ -60,7 +62,7 @@ export function* forgottenOrders(
       continue
     }
     const now = replicas[order.partition]?.join(' ')
-    // This order, or one that may have been carried out after it. A cancellation does not name its replicas.
+    // Explained by this request, or one that may have taken effect after it. A cancellation does not name its replicas.
     const isExplained = given.some(
       ({acknowledgedAtMs: endedAtMs = Infinity, order: other}) =>
         other.do === 'reassign' &&
@@ -74,7 +76,9 @@ export function* forgottenOrders(
   }
 }
 
-/** Nodes that come and go never leave a partition with more replicas than it was created with, or reassigned to. */
+/**
+ * Adding and removing nodes must never leave a partition with more replicas than it was created with or reassigned to.
+ */
 export function* surplusReplicas(
   topics: ReadonlyArray<Pick<Topic, 'born' | 'name' | 'replicas' | 'sizes'>>,
 ): Generator<string> {

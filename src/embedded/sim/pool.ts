@@ -7,9 +7,7 @@ import type {Task, TaskDone} from './task.ts'
 /** A message from a worker. */
 export type FromWorker = {done: TaskDone} | {failed: string; number: number} | {trace: string[]; number: number}
 
-/**
- * Nearly everything that a step allocates is garbage when it is over. With more room for young objects, less is copied.
- */
+/** Nearly all allocations of a step are garbage when it ends, so a larger young generation means less copying. */
 const YOUNG_MB = 64
 
 /** What a worker gets when it starts. */
@@ -19,8 +17,8 @@ export interface WorkerData {
 }
 
 /**
- * When a single event takes so long, without the time in which the machine had no CPU for it, the broker is in an
- * endless loop. The longest sound event is a full check, which takes less than a second on a busy machine.
+ * An event that takes this long, excluding CPU starvation, means that the broker is in an endless loop. The longest
+ * legitimate event is a full check, which takes under a second on a busy machine.
  */
 const SPINS_MS = 60_000
 /** Memory for one run: a broker in an endless loop may also allocate without end. */

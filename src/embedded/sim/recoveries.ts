@@ -34,11 +34,10 @@ export class Recoveries {
     this.#verdicts = verdicts
   }
 
-  /** To be called before the process reads its disk. */
+  /** Call before the process reads its disk. */
   begins(machine: Machine, incarnation: Incarnation): void {
     const groups = readNode(machine.disk.readOnly(), '.')
-    // A log that is being rebuilt begins with an order, even if an earlier process left something, or nothing is
-    // written yet.
+    // A log that is being rebuilt starts from its rebuild request, whatever an earlier process has left.
     const kept = groups.filter(
       g => !this.#bad.isRebuilding(machine, g.group) && (g.hardState || !hasOrder(machine, g.group)),
     )
@@ -107,7 +106,7 @@ export class Recoveries {
         caughtUpAtMs: settled ? nowMs : undefined,
       },
     ]
-    // A recovery that finds no room is tried again, and then finds what the first try has written.
+    // A recovery that hits a full disk is retried, and then finds what the first attempt wrote.
     const tried = machine.disk.refused > incarnation.refusedBefore
     for (const id of tried ? ['D8'] : ['D8', 'D8e']) this.#verdicts.judge(id, evidence, incarnation.name)
   }
@@ -133,7 +132,7 @@ export class Recoveries {
   }
 }
 
-/** The answer on its control socket, as far as checks need it. */
+/** The response of its control socket, as far as checks need it. */
 export function readingOf(
   {machine, name}: Incarnation,
   look: NodeLook,

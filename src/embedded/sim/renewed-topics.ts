@@ -12,9 +12,8 @@ interface Known {
 }
 
 /**
- * Finds out which topic an operation was about when several had the same name. A client only uses the name, and the
- * node that answers may not know yet that a topic was deleted. So only the logs show to which topic a record was
- * written, or from which it was read.
+ * Attributes operations to topics that shared a name. A client uses only the name, and the responding node may not know
+ * yet that a topic was deleted, so only the logs show which topic a record was written to or read from.
  */
 export class RenewedTopics {
   readonly #again: ReadonlySet<string>
@@ -71,7 +70,7 @@ export class RenewedTopics {
     return {history: kept, gone}
   }
 
-  /** Undefined: nothing shows it, and leaving the operation out loses nothing. */
+  /** Undefined if it cannot be determined, in which case omitting the operation is safe. */
   #topicOf(o: Operation, fail: Known['fail']): string | undefined {
     const values = o.do === 'send' ? [o.value ?? ''] : (o.records ?? []).map(r => r.value)
     for (const value of values) for (const topic of this.#writtenTo.get(value) ?? []) return topic
@@ -80,7 +79,7 @@ export class RenewedTopics {
     return undefined
   }
 
-  /** All records in one answer must be from one topic. */
+  /** All records in one response must be from one topic. */
   #sound(o: Operation, topic: string, fail: Known['fail']): Operation {
     for (const {offset, value} of o.records ?? []) {
       const to = this.#writtenTo.get(value)

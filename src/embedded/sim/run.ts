@@ -36,7 +36,7 @@ const AT_END = ['D7', 'L9', 'H1', 'H2', 'H3', 'H4', 'H5', 'H6', 'H7', 'H8', 'H10
 export interface RunOptions {
   schedule: Schedule
   parts?: BrokerParts
-  /** After so many events, a run that does not settle is ended and fails. */
+  /** After this many events, a run that does not settle is ended and fails. */
   eventsMax?: number
   /** Settings of engine and topics that replace those of the schedule. */
   settings?: Readonly<Record<string, number | string>>
@@ -46,7 +46,7 @@ export interface RunOptions {
   /** Has the number of the newest finished event, so that another thread can see whether the run makes progress. */
   pulse?: Int32Array
   onLog?(incarnation: Incarnation, level: string, line: string): void
-  /** What a new user does when everything is at rest; by default the seed draws one. */
+  /** The test cases to run once the cluster has settled; by default the seed chooses one. */
   scenes?: readonly Play[]
 }
 
@@ -305,7 +305,7 @@ class Run {
     for (const read of this.#clients.followed.values())
       for (const {text} of tornTransactions({written, read})) this.#verdicts.violate('H13', text)
     if (this.#verdicts.isOver) return
-    // An earlier order may have stopped a process meanwhile; then the next one has not settled yet.
+    // An earlier fault may have stopped a process meanwhile, and its successor has not settled yet.
     for (const {incarnation: life} of machines)
       if (life) this.#recoveries.recovered(life, settled.has(life) && !this.#bad.isOut(life.machine))
     this.#invariants.full()
@@ -314,7 +314,7 @@ class Run {
   }
 
   async #rest(): Promise<void> {
-    // What is damaged or lost keeps its node from answering as others do.
+    // A node with damaged or lost data cannot respond like the others.
     if (this.#bad.any) return
     const host = {
       cluster: this.#cluster,
@@ -354,7 +354,7 @@ class Run {
     return false
   }
 
-  /** The topics as one sound node knows them. */
+  /** The topics as one intact node knows them. */
   #topicsNow(): Topic[] {
     const node = this.#cluster.machines.find(m => !this.#bad.isOut(m) && m.incarnation?.look)
     return [...(node?.incarnation?.look?.image.topics.values() ?? [])]
@@ -410,7 +410,7 @@ class Run {
       .join(' ')
   }
 
-  /** What keeps the cluster from rest. */
+  /** Why the cluster has not settled. */
   #unsettled(): string | undefined {
     return unsettled({
       machines: this.#cluster.machines,

@@ -57,9 +57,9 @@ export interface Scenario {
   /** The faults, with weights. */
   faults: ReadonlyArray<[weight: number, make: Make]>
   nodes?: readonly number[]
-  /** With fewer nodes it makes no sense. */
+  /** The minimum number of nodes that it needs. */
   nodesMin?: number
-  /** A further topic has so many partitions, at least and at most. */
+  /** The minimum and maximum partition count of an additional topic. */
   partitions?: readonly [number, number]
   /** How many machines can be added. */
   spares?: number
@@ -86,7 +86,7 @@ export interface Scenario {
   plain?: boolean
   /** Clients join consumer groups, leave them and commit offsets. */
   joins?: boolean
-  /** Clients write to keys of a compacted topic, which is compacted time and again. */
+  /** Clients write keys to a topic that is compacted repeatedly. */
   compacts?: boolean
   /** Clients write to a topic in transactions, and commit offsets of groups in them. */
   transacts?: boolean

@@ -182,7 +182,7 @@ export function checkedSchedule(value: unknown): Schedule | ScheduleProblem {
 
 function problemOf(issues: readonly z.core.$ZodIssue[], schedule: unknown): ScheduleProblem {
   const missing = issues.filter(i => i.code !== 'unrecognized_keys' && at(schedule, i.path) === undefined)
-  // An unknown key is mostly a missing one with a spelling mistake.
+  // An unknown key is usually a misspelt missing one.
   const unknown = issues.find(i => i.code === 'unrecognized_keys')
   if (unknown) {
     const [typed] = unknown.keys

@@ -13,8 +13,8 @@ export type Fault =
   | {do: 'power-loss-all'; downMs: number}
   | {do: 'stop'; who: Who; downMs: number}
   /**
-   * SIGSTOP. `clockMs`: its wall clock is moved meanwhile; `cutMs`: it stays cut off from the others for so long after
-   * it continues.
+   * SIGSTOP. `clockMs`: its wall clock is shifted meanwhile. `cutMs`: it stays partitioned for this long after it
+   * resumes.
    */
   | {do: 'pause'; who: Who; forMs: number; clockMs?: number; cutMs?: number}
   /**
@@ -37,7 +37,7 @@ export type Fault =
     }
   | {do: 'cut'; from: Who; to: Who; bothWays: boolean; forMs: number}
   | {do: 'isolate'; who: Who; forMs: number}
-  /** Two sides that do not hear each other. Nodes that are not named are on the second. */
+  /** A network partition into two sides. Nodes that are not named are on the second. */
   | {do: 'split'; one: readonly NodeId[]; forMs: number}
   | {do: 'shape'; from: Who; to: Who; delayMs: number; drop: number; double: number; reorder: number; forMs: number}
   /**
@@ -61,7 +61,7 @@ export type Fault =
    * `groups.log`.
    */
   | {do: 'misdirect'; who: Who}
-  /** One bit of a sound batch in the middle of a log flips, on the one machine that may have damage. */
+  /** Flips one bit of a valid batch in the middle of a log, on the one machine that may have damage. */
   | {do: 'flip'; who: Who}
   /** Moves damaged logs of that machine aside, and rebuilds them from the other replicas (`chronik repair`). */
   | {do: 'repair'}
@@ -97,7 +97,7 @@ export type Operation =
   | {do: 'reassign'; client: string; topic: string; partition: number; replicas: NodeId[] | null}
   | {do: 'commit-offset'; client: string; group: string; topic: string; partition: number}
   | {do: 'read-offset'; client: string; group: string; topic: string; partition: number}
-  /** Joins the group for so long, and commits its position. Then it leaves, or (`vanishes`) stops without a word. */
+  /** Joins the group for this long, and commits its position. Then it leaves, or crashes (`vanishes`). */
   | {
       do: 'join-group'
       client: string
@@ -121,7 +121,7 @@ export type Operation =
       key: string
       how: 'write' | 'remove' | 'commit' | 'abort'
     }
-  /** Reads the topic for so long as a consumer of committed records does. */
+  /** Reads the topic at read_committed for this long. */
   | {do: 'read-committed'; client: string; topic: string; partitions: readonly number[]; forMs: number}
 
 export type Scheduled = {atMs: number} & (Fault | Operation)

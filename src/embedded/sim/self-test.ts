@@ -31,7 +31,7 @@ export interface ControlRow {
 export interface SelfTestOptions {
   /** Only this planted bug, by its name, and no harmless changes. */
   plant?: string
-  /** When a bug is not caught within so many seeds, it has escaped. */
+  /** A bug that is not caught within this many seeds has escaped. */
   seedsMax: number
   controlSeeds: number
   /** Simulated time per seed, ms. */

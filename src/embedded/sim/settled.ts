@@ -19,8 +19,8 @@ export interface SettledHost {
 }
 
 /**
- * What keeps the cluster from rest, in words. At rest every group has a leader that serves, and all replicas have
- * applied the same.
+ * Why the cluster has not settled. It has when every group has a serving leader, and all replicas have applied the same
+ * entries.
  */
 export function unsettled({machines, bad, known, members, clients, topics: wanted}: SettledHost): string | undefined {
   const applied = new Map<string, Set<number>>()
@@ -81,7 +81,10 @@ export function unsettled({machines, bad, known, members, clients, topics: wante
   return undefined
 }
 
-/** Does this process hold a replica that, by its metadata, a reassignment took away? That gets no more entries. */
+/**
+ * Does this process hold a replica that, by its metadata, a reassignment has removed? Such a replica gets no more
+ * entries.
+ */
 export function wasMovedAway(incarnation: Incarnation | undefined, group: GroupName): boolean {
   if (!incarnation?.look?.group(group)) return false
   const {topic, partition} = splitGroupName(group)

@@ -3,10 +3,10 @@ import {systemError} from '../../base/errors.ts'
 import type {Connection, ConnectionHandlers} from '../../io/ports.ts'
 import type {Micros, Owner, World} from './world.ts'
 
-/** How much a real system buffers when nobody reads. */
+/** How much a real OS buffers when the receiver does not read. */
 const SOCKET_BYTES = 256 * 1024
 
-/** Calls to the network at which a node can crash. `accept` and `data` are handlers that are called. */
+/** The network calls at which a node can crash. `accept` and `data` are callbacks. */
 export type NetCallName = 'connect' | 'accept' | 'write' | 'data'
 
 /** Called before each such call. Says how much of it still happens, and what to do then. */
@@ -194,7 +194,7 @@ export class Socket implements Connection {
     for (const later of this.#inbox.splice(0)) later()
   }
 
-  /** Closes after everything written was sent. The other end is told, and closes too unless it wants to continue. */
+  /** Closes after flushing. The other end is notified, and closes too unless it supports half-open connections. */
   close(): void {
     if (this.over || this.#ended || !this.owner.alive) return
     this.#ended = true
@@ -236,7 +236,7 @@ export class Socket implements Connection {
     this.#report('closed', 0, () => this.#handlers?.closed())
   }
 
-  /** The network breaks the connection. Each end is told when the news arrives. */
+  /** The network breaks the connection. Each end is notified after a delay. */
   break(): void {
     this.#broken()
     const other = this.#other
@@ -262,7 +262,7 @@ export class Socket implements Connection {
     this.#net.carry(this.from, this.to, this, 0, 'reset', () => other.#broken())
   }
 
-  /** Something was sent to an end that no longer exists. Its machine says so, if it is on. */
+  /** Data was sent to an end that no longer exists. Its machine resets the connection, if it is on. */
   tellGone(): void {
     if (this.over || !this.#net.isOn(this.to)) return
     this.#net.carry(this.to, this.from, this, 0, 'reset', () => this.#broken())

@@ -22,13 +22,13 @@ export interface Task {
   scenario?: string
   /** … or is this one. */
   schedule?: Schedule
-  /** The scene or drill in the end (at-rest.ts); without it, the seed draws that. */
+  /** The final test case or drill (at-rest.ts); by default the seed chooses it. */
   scene?: string
   /** The broker has this planted bug. The run continues until the check that has to catch it fails. */
   plant?: string
   /** The broker has this harmless change. */
   control?: string
-  /** The broker was changed by a machine, and may have any bug: the number of the change (scripts/mutants). */
+  /** The number of a generated mutation of the broker (scripts/mutants). */
   mutant?: number
   trace?: boolean
 }
@@ -55,8 +55,8 @@ export async function runTask(task: Task, onTrace: (line: string) => void, pulse
     schedule,
     parts: partsOf(plant, control),
     settings: control?.settings,
-    // When logs contradict each other, nodes may send messages without end. A mutant counts as caught then, so its
-    // limit is far above what the busiest sound runs need.
+    // When logs contradict each other, nodes may exchange messages forever. A mutant then counts as caught, so its
+    // limit is far above what the busiest correct run needs.
     eventsMax: task.mutant !== undefined ? 40_000 + 30 * schedule.forMs : plant && 20_000 + 12 * schedule.forMs,
     stopAt: v => !caught || caught.includes(v.check),
     scenes: task.scene === undefined ? undefined : [playNamed(task.scene)],

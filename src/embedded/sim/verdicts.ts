@@ -19,7 +19,7 @@ export interface VerdictsHost {
   count(what: string): void
 }
 
-/** What did not hold in this run, by its own invariants and by the checks of `chronik verify`. */
+/** The violations of this run, from its own invariants and the checks of `chronik verify`. */
 export class Verdicts {
   readonly #host: VerdictsHost
   readonly violations: Violation[] = []

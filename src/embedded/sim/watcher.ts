@@ -5,7 +5,7 @@ import type {GroupChange, GroupState, NodeLive} from '../../contracts/node-state
 import {LINE_BYTES_MAX} from '../../contracts/rpc.ts'
 import type {Connection} from '../../io/ports.ts'
 
-/** What every change tells. */
+/** The fields of every reported change. */
 const TOLD = [
   'role',
   'leader',
@@ -21,12 +21,12 @@ const TOLD = [
   'voters',
 ] as const satisfies ReadonlyArray<keyof GroupState>
 
-/** A node also tells when it begins or ends to lead, which need not show in what it tells. */
+/** A node also reports when it starts or stops leading, which need not change any reported field. */
 const SAME_NEWS_MAX = 2
 
 /**
- * Watches a node over its control socket, as a lab does: it begins with the state of all groups, and then knows them by
- * the changes that it is told.
+ * Watches a node over its control socket, as a lab does: it reads the state of all groups, then follows the reported
+ * changes.
  */
 export class Watcher {
   readonly #connection: Connection
@@ -34,9 +34,9 @@ export class Watcher {
   readonly #groups = new Map<string, Partial<GroupState>>()
   #asked = 0
   #isClosed = false
-  /** The last change of each group, without its number and time, and how often it was told in a row. */
+  /** The last change of each group, without its number and time, and how often it was reported in a row. */
   readonly #last = new Map<string, {news: string; times: number}>()
-  /** A group of which the same was told again and again. */
+  /** A group for which the same change was reported repeatedly. */
   #repeated: string | undefined
 
   constructor(connection: Connection) {
@@ -77,7 +77,7 @@ export class Watcher {
     this.#groups.set(change.group, {...this.#groups.get(change.group), ...change, ...change.members})
   }
 
-  /** Asks for the state of all groups, and settles to the first of which it was told something else. */
+  /** Queries the state of all groups, and resolves to the first one that differs from its reported changes. */
   async wrong(): Promise<string | undefined> {
     if (this.#isClosed) return "a running node closed its monitor's connection"
     if (this.#repeated) return `a monitor repeatedly receives the same state for ${this.#repeated}`

@@ -10,7 +10,7 @@ export interface Owner {
   alive: boolean
   /** Its events wait until it continues. */
   paused: boolean
-  /** Its code threw an error that nobody caught, which would end a process. */
+  /** Its code threw an uncaught error, which would end a process. */
   threw(error: unknown): void
 }
 
@@ -29,9 +29,9 @@ export interface Step {
 const STEPS_A_TURN = 200
 
 /**
- * A heap of steps, sorted by time and order. A step settles one port call or calls one handler. Then all microtasks
- * run, then `after` is called, then the next step begins. Nothing else changes the time, so the same seed gives the
- * same steps.
+ * The event loop of the simulation: a heap of steps, sorted by time and order. A step settles one port call or calls
+ * one handler. Then all microtasks run, then `after` is called, then the next step begins. Nothing else advances time,
+ * so the same seed gives the same steps.
  */
 export class World {
   now: Micros = 0

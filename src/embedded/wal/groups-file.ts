@@ -18,8 +18,8 @@ const FILE = 'groups.log'
  *     crc32 + logId group\n       opened: CRC-32 (8 hex digits) of what follows it, log id (16 hex digits), group
  *     crc32 - logId group\n       removed, with its topic
  *
- * So a group that is listed and has no sound head has lost its log, and must not be created again: it may have voted. A
- * last line that is not complete is cut: nobody has relied on it.
+ * A listed group without a valid head has therefore lost its log, and must not be created again: it may have voted.
+ * An incomplete last line is truncated, since nothing can have relied on it.
  */
 export interface GroupsFile {
   listed(group: GroupName): Uint8Array | undefined

@@ -1,33 +1,33 @@
 /**
- * What happens to a group's directory when a log is opened. Only what a crash may leave is cut; everything else is
- * damage, and refused with file and byte (docs/formats.md). The first rule that applies decides:
+ * The recovery rules for a group's directory. Only what a crash can leave is truncated; everything else is
+ * corruption, and refused with its file and position (docs/formats.md). The first matching rule decides:
  *
- * | rule                  | found                                                                                  | done |
- * |-----------------------|----------------------------------------------------------------------------------------|------|
- * | birth                 | not listed; nothing, or segment 0 with at most its head                                  | created |
- * | unlisted-more         | not listed; anything more                                                                | refused |
- * | listed-nothing        | listed; no segment                                                                       | refused |
- * | earlier-…             | a segment before the last two: unsound bytes, no head, no seal, a batch after its seal, its seal elsewhere | refused |
- * | gap                   | a number is missing between two segments                                                 | refused |
- * | mark-after            | the last segment: a sound mark of this log after unsound bytes, or after the batch that they begin | refused |
- * | first-head            | the only segment has no sound batch                                                      | refused |
- * | no-head               | the last segment's first sound batch is not a head                                       | refused |
- * | previous-no-head      | the segment before it has no sound head                                                  | refused |
- * | after-seal            | a sound batch after a seal, in either                                                    | refused |
- * | sealed-last           | the last segment is sealed: its successor is lost                                        | refused |
- * | unsound-before-torn-head | the last segment has no sound batch, the one before it unsound bytes                  | refused |
- * | seal-before-torn-head | the last segment has no sound batch, the one before it is sealed: the head had been synced | refused |
- * | unsound-after-seal    | the segment before the last is sealed, and unsound bytes follow                          | refused |
- * | seal-elsewhere        | its seal does not stand at the length that the last head names                           | refused |
- * | unsealed-before-used  | it has no seal, and the last segment holds more than its head                            | refused |
- * | predecessor-short     | it has no seal, and its sound end is not the length that the last head names             | refused |
- * | mark-after-seal       | it has no seal, and a sound mark of this log stands after unsound bytes                  | refused |
- * | broken-fold           | the records contradict each other or the marks                                           | refused |
- * | snapshot              | the marker's snapshot file is missing or unsound                                         | refused |
- * | rotation-head         | the last segment has no sound batch, the one before it is sound to its end, unsealed     | torn head cut; head and seal written |
- * | rotation-seal         | the last segment holds only its head (torn bytes may follow); the seal before it is missing or torn | cut; seal written |
- * | torn-batch            | unsound bytes at the end of the last segment, after its head                             | cut |
- * | sound                 | none of these                                                                            | opened as it is |
+ * | rule                     | condition                                                                                | action |
+ * |--------------------------|------------------------------------------------------------------------------------------|--------|
+ * | birth                    | not listed; nothing, or segment 0 with at most its head                                  | created |
+ * | unlisted-more            | not listed; anything more                                                                | refused |
+ * | listed-nothing           | listed; no segment                                                                       | refused |
+ * | earlier-…                | a segment before the last two: invalid bytes, no head, no seal, a batch after its seal, its seal elsewhere | refused |
+ * | gap                      | a number is missing between two segments                                                 | refused |
+ * | mark-after               | the last segment: a valid mark of this log after invalid bytes, or after the batch that they begin | refused |
+ * | first-head               | the only segment has no valid batch                                                      | refused |
+ * | no-head                  | the last segment's first valid batch is not a head                                       | refused |
+ * | previous-no-head         | the segment before it has no valid head                                                  | refused |
+ * | after-seal               | a valid batch after a seal, in either                                                    | refused |
+ * | sealed-last              | the last segment is sealed: its successor is lost                                        | refused |
+ * | unsound-before-torn-head | the last segment has no valid batch, the one before it invalid bytes                     | refused |
+ * | seal-before-torn-head    | the last segment has no valid batch, the one before it is sealed: the head had been synced | refused |
+ * | unsound-after-seal       | the segment before the last is sealed, and invalid bytes follow                          | refused |
+ * | seal-elsewhere           | its seal is not at the length that the last head names                                   | refused |
+ * | unsealed-before-used     | it has no seal, and the last segment holds more than its head                            | refused |
+ * | predecessor-short        | it has no seal, and its valid end is not the length that the last head names             | refused |
+ * | mark-after-seal          | it has no seal, and a valid mark of this log follows invalid bytes                       | refused |
+ * | broken-fold              | the records contradict each other or the marks                                           | refused |
+ * | snapshot                 | the marker's snapshot file is missing or invalid                                         | refused |
+ * | rotation-head            | the last segment has no valid batch, the one before it is valid to its end, unsealed     | torn head truncated; head and seal written |
+ * | rotation-seal            | the last segment holds only its head (torn bytes may follow); the seal before it is missing or torn | truncated; seal written |
+ * | torn-batch               | invalid bytes at the end of the last segment, after its head                             | truncated |
+ * | sound                    | none of these                                                                            | opened as it is |
  */
 export interface Facts {
   listed: boolean

@@ -18,17 +18,15 @@ import {readFully, SegmentReader} from './segment-reader.ts'
 import {isHead, type ScannedSegment, type Segment} from './segment-scan.ts'
 
 /**
- * The sidecar of a sealed segment, `wal_0_3.idx` beside `wal_0_3.log` (docs/formats.md): at a start it
- * replaces the segment. It is used when
+ * The sidecar of a sealed segment, `wal_0_3.idx` next to `wal_0_3.log` (docs/formats.md), which recovery reads instead
+ * of the segment. It is removed if its segment is missing or the last one. It is used only if all of the following
+ * hold; otherwise the segment is read and the sidecar rewritten.
  *
- * | found                                                                                   | else |
- * |-----------------------------------------------------------------------------------------|------|
- * | the segment is not the last one, and it is there                                          | removed |
- * | it parses, its CRC is right, its version known                                            | the segment is read, the sidecar removed and written anew |
- * | it names this log and this segment                                                        | the same |
- * | the file has the length that it names, begins with a sound head, and the seal stands where it says, at the end | the same |
- * | its entries follow what the head says lies before them                                    | the same |
- * | the segment's CRC is the one that it names: checked at the start while that is quick (SegmentChecks), else after it | the same |
+ * - It parses, and has a valid CRC and a known version.
+ * - It names this log and this segment.
+ * - The segment has the recorded length, starts with a valid head, and ends with the seal at the recorded position.
+ * - Its entries continue from the last index in the head.
+ * - The segment has the recorded CRC. This is checked at startup within a budget (SegmentChecks), or else afterwards.
  */
 export interface UsableSidecar {
   sidecar: Sidecar

@@ -20,16 +20,16 @@ export function snapshotName({index, term}: SnapshotName): string {
 }
 
 /**
- * The snapshot files of one group. One is written aside, synced, renamed, and its directory synced: whoever finds its
- * name finds all of it.
+ * The snapshot files of one group. Each is written under a temporary name, synced and renamed, and then its directory
+ * is synced, so a file with the final name is complete.
  *
- * | the power fails …                         | found                                | done at the next start |
- * |-------------------------------------------|--------------------------------------|------------------------|
- * | while it is written, or before its rename | the old marker; a file in `.tmp`, or nothing | removed |
- * | before its directory is synced            | the old marker; either name, sound or not | removed: no marker names it |
- * | before the head that names it is synced   | the old marker; a sound file          | removed; a torn head is written anew with the old marker |
- * | before the seal of the segment before it  | the new marker; that seal missing     | seal written, as in every rotation |
- * | while old segments are removed            | the new marker; the oldest ones gone  | the rest is removed |
+ * | power loss                | on disk                             | recovery                                   |
+ * |---------------------------|-------------------------------------|--------------------------------------------|
+ * | before the rename         | old marker; a `.tmp` file or none   | removes it                                 |
+ * | before the directory sync | old marker; either name, maybe torn | removes it: no marker names it             |
+ * | before its head is synced | old marker; a valid file            | removes it; rewrites a torn head as before |
+ * | before the previous seal  | new marker; no seal                 | writes the seal, as in every rotation      |
+ * | while removing segments   | new marker; the oldest are gone     | removes the rest                           |
  */
 export class SnapshotFiles {
   readonly #disk: Disk

@@ -1,30 +1,30 @@
 import type {NodeId} from '../../../base/ids.ts'
 
-/** When a timer is late by less than this, the machine is not busy. */
+/** A timer that is late by less than this is not a stall. */
 const STALL_MS = 40
 /** How long a stall is remembered. */
 const WINDOW_MS = 5_000
-/** One or two pauses of a process do not make a busy machine: only a delay that was reached this often counts. */
+/** One or two pauses do not mean a busy machine: only a delay that occurred this often counts. */
 const TIMES = 3
-/** A leader is waited for until so many stalls in a row could explain its silence. */
+/** The election timeout covers this many consecutive stalls. */
 const STALLS_COVERED = 3
-/** The echo of a heartbeat may meet so many stalls: two at each of the two nodes. */
+/** A heartbeat's round trip may hit this many stalls: two on each node. */
 const STALLS_OF_AN_ECHO = 4
 /** Even on a very busy machine, a dead leader has to be replaced. */
 const FACTOR_MAX = 6
-/** The quickest of so many answers counts: a stall delays one of them, a slow link all. */
+/** The fastest of this many round trips counts: a stall delays one of them, a slow link all. */
 const TRIPS = 8
-/** After so many ticks without an answer a node is no longer counted on. */
+/** A node that has not responded for this many ticks is ignored. */
 const SILENT_TICKS = 50
-/** A candidate waits as long as so many trips to a quorum and back. */
+/** The election timeout covers this many round trips to a quorum. */
 const TRIPS_COVERED = 1.5
 
 /**
- * How much longer than usual a node waits for its leader, and a leader for its quorum. On a machine where processes
- * wait for a CPU, silence does not mean death, and leaders would be replaced for nothing again and again. Each node
- * measures how late its own timers fire, and tells the others in its heartbeats. Over slow links, candidates would
- * begin anew before any vote can have arrived (paper 5.6): so it also measures how long answers take. The factor only
- * delays campaigns: what voters promise, and how long a leader relies on that, stays the same.
+ * Stretches the election timeout and the check-quorum interval. When processes wait for a CPU, a silent leader may be
+ * alive, and would be replaced needlessly over and over. Each node therefore measures how late its timers fire, and
+ * reports that in its heartbeats. It also measures round trips, because over slow links candidates would time out
+ * before any vote arrives (paper 5.6). The factor only delays campaigns: the voters' promises and the leader's lease
+ * are unchanged.
  */
 export class AdaptiveTimeout {
   readonly #tickMs: number
@@ -32,9 +32,9 @@ export class AdaptiveTimeout {
   #tickedMs: number
   #stalls: Array<{atMs: number; ms: number}> = []
   readonly #reported = new Map<NodeId, {atMs: number; ms: number}>()
-  /** How long the last answers of each node took. */
+  /** The recent round-trip times of each node. */
   readonly #trips = new Map<NodeId, {atMs: number; ms: number[]}>()
-  /** When the answers of a node were last found to be too slow for the usual timeout. */
+  /** When a round trip was last too slow for the normal timeout. */
   #slowAtMs = Number.NEGATIVE_INFINITY
   #nodes = 1
 
@@ -44,7 +44,7 @@ export class AdaptiveTimeout {
     this.#tickedMs = nowMs
   }
 
-  /** To be called once per tick. */
+  /** Call once per tick. */
   tick(nowMs: number): void {
     const ms = nowMs - this.#tickedMs - this.#tickMs
     this.#tickedMs = nowMs
@@ -55,12 +55,12 @@ export class AdaptiveTimeout {
     for (const [node, {atMs}] of this.#trips) if (atMs < nowMs - SILENT_TICKS * this.#tickMs) this.#trips.delete(node)
   }
 
-  /** So many nodes there are, with this one. */
+  /** Sets the number of nodes, including this one. */
   nodes(count: number): void {
     this.#nodes = count
   }
 
-  /** An answer of that node came so long after what it answers. */
+  /** Records a round-trip time to that node. */
   answered(node: NodeId, afterMs: number, nowMs: number): void {
     const ms = this.#trips.get(node)?.ms ?? []
     if (ms.push(afterMs) > TRIPS) ms.shift()
@@ -68,42 +68,42 @@ export class AdaptiveTimeout {
     if (TRIPS_COVERED * Math.min(...ms) > this.#electionMs) this.#slowAtMs = nowMs
   }
 
-  /** How long it takes until a quorum has answered, as far as others answer at all. */
+  /** The round-trip time to a quorum, among the nodes that respond. */
   get #quorumMs(): number {
     const quickest = [...this.#trips.values()].map(({ms}) => Math.min(...ms)).sort((a, b) => a - b)
     const others = Math.floor(this.#nodes / 2)
     return quickest[Math.min(others, quickest.length) - 1] ?? 0
   }
 
-  /** How late (ms) this node's timers fire again and again; 0: they are on time. */
+  /** The recurring delay of this node's timers; 0 if they are on time. */
   get lateMs(): number {
     if (this.#stalls.length < TIMES) return 0
     const longest = this.#stalls.map(stall => stall.ms).sort((a, b) => b - a)
     return Math.round(longest[TIMES - 1])
   }
 
-  /** To be called with what another node says of its timers. */
+  /** Records the timer delay that another node reports. */
   observe(node: NodeId, lateMs: number, nowMs: number): void {
     if (lateMs > 0) this.#reported.set(node, {atMs: nowMs, ms: lateMs})
     else this.#reported.delete(node)
   }
 
-  /** How late the timers of the busiest node fire. */
+  /** The timer delay of the busiest node. */
   get #worstLateMs(): number {
     let lateMs = this.lateMs
     for (const {ms} of this.#reported.values()) lateMs = Math.max(lateMs, ms)
     return lateMs
   }
 
-  /** How much later than usual a node's heartbeats may come before sleeping groups wake; 0 on a quiet machine. */
+  /** The extra heartbeat delay that sleeping groups tolerate; 0 on an idle machine. */
   get slackMs(): number {
     return Math.min(WINDOW_MS, STALLS_OF_AN_ECHO * this.#worstLateMs)
   }
 
-  /** The factor for every wait for a leader or a quorum; 1 on a machine that is not busy, with quick links. */
+  /** The timeout multiplier; 1 on an idle machine with fast links. */
   get factor(): number {
     const busy = Math.min(FACTOR_MAX, 1 + (STALLS_COVERED * this.#worstLateMs) / this.#electionMs)
-    // Every tick asks, and links are seldom slow.
+    // Fast path: this runs on every tick, and links are rarely slow.
     if (this.#slowAtMs < this.#tickedMs - SILENT_TICKS * this.#tickMs) return busy
     return Math.max(busy, (TRIPS_COVERED * this.#quorumMs) / this.#electionMs)
   }

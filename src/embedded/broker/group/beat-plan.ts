@@ -2,31 +2,31 @@ import type {GroupAddress, NodeId, Term} from '../../../base/ids.ts'
 import {ALL_VOTE_MAX} from '../../../contracts/first-members.ts'
 import type {Beat} from '../peers/heartbeat.ts'
 
-/** After so many heartbeats, the whole list of led groups is sent again, and who is near is found anew. */
+/** After this many heartbeats, the full list of led groups is resent and the near nodes are recomputed. */
 const REPEAT_BEATS = 25
-/** How many nodes that are not near get each heartbeat, in turn. */
+/** How many far nodes get each heartbeat, round-robin. */
 const FAR_A_BEAT = 2
 
-/** What the plan says of one heartbeat to one node. */
+/** The planned content of one heartbeat to one node. */
 export type Planned = Pick<Beat, 'led' | 'near'>
 
 interface Receiver {
-  /** It votes in a group in which this node does; and it has said so itself. */
+  /** It shares a group with this node, according to this node and to its own heartbeats. */
   shares: boolean
   saysNear: boolean
-  /** The leaderships that it was not told yet. */
+  /** The leaderships not yet announced to it. */
   untold: Array<[GroupAddress, Term]>
   needsAll: boolean
-  /** It gets the next heartbeat, however far it is. */
+  /** It gets the next heartbeat even if it is far. */
   isDue: boolean
 }
 
 /**
- * Decides which nodes get a heartbeat, and what it says of the groups that are led here.
+ * Decides which nodes get each node heartbeat, and which local leaderships it announces.
  *
- * In a small cluster all get every one. Among 51 nodes that would be 2,550 messages each time, so there only nodes that
- * are near get all: those that vote in a group together, whose sleep rests on heartbeats. The others only need to know
- * who is alive and who leads what, for their answers to clients. They get one in turn, and when a leadership has begun.
+ * In a small cluster, every node gets every heartbeat. With 51 nodes that would be 2,550 messages per interval, so only
+ * "near" nodes get them all: those that share a group, whose quiescence depends on heartbeats. "Far" nodes only need
+ * liveness and leadership for Metadata responses. They get heartbeats round-robin, and when a leadership starts.
  */
 export class BeatPlan {
   readonly #node: NodeId
@@ -58,12 +58,12 @@ export class BeatPlan {
     return this.#isSmall || receiver?.shares === true || receiver?.saysNear === true
   }
 
-  /** A node that is not near gets one in so many heartbeats at least. */
+  /** A far node gets at least one in this many heartbeats. */
   get roundBeats(): number {
     return Math.ceil(this.#receivers.size / FAR_A_BEAT)
   }
 
-  /** A group has these voters now. */
+  /** Records a group's current voters. */
   grouped(voters: readonly NodeId[]): void {
     if (this.#isSmall || !voters.includes(this.#node)) return
     for (const voter of voters) {
@@ -77,7 +77,7 @@ export class BeatPlan {
     if (receiver) receiver.saysNear = near === true
   }
 
-  /** This node leads the group in that term; undefined: it does not. False when that is no news. */
+  /** Records that this node leads the group in that term; undefined: it does not. Returns false if nothing changed. */
   leads(group: GroupAddress, term: Term | undefined): boolean {
     if (this.#led.get(group) === term) return false
     if (term === undefined) this.#led.delete(group)
@@ -96,7 +96,7 @@ export class BeatPlan {
     receiver.isDue ||= atOnce
   }
 
-  /** Who gets heartbeat number `n`, and with what. */
+  /** The recipients and content of heartbeat number `n`. */
   plan(n: number): Map<NodeId, Planned> {
     const repeats = n % REPEAT_BEATS === 1
     if (repeats && !this.#isSmall) {

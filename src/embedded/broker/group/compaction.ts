@@ -5,8 +5,8 @@ import type {GroupLog} from '../../wal/types.ts'
 import type {GroupRules} from './rules.ts'
 
 /**
- * A snapshot waits for this part of the interval, so that followers that lag a little still find their entries in the
- * log.
+ * A snapshot is delayed by this fraction of the interval, so that slightly lagging followers still find their entries
+ * in the log.
  */
 const WAITS = 4
 
@@ -21,9 +21,8 @@ interface Compacted {
 }
 
 /**
- * Keeps the log of a group short. After every `interval` applied entries it takes a snapshot of the state; a quarter of
- * an interval later the log begins after it. Until then the snapshot is only in memory: when the node dies, nothing but
- * the work is lost.
+ * Keeps a group's log short. It takes a snapshot every `interval` applied entries, and truncates the log to it a
+ * quarter of an interval later. Until then the snapshot is only in memory, and a crash loses no data.
  */
 export class Compaction {
   readonly #group: Compacted
@@ -38,7 +37,7 @@ export class Compaction {
     this.#interval = interval
   }
 
-  /** To be called when the group has applied something. */
+  /** Call when the group has applied something. */
   applied(): void {
     const {applied, appliedTerm, log, machine, raft} = this.#group
     if (this.#running) return
@@ -50,7 +49,7 @@ export class Compaction {
     if (applied >= this.#taken.metadata.index + Math.floor(this.#interval / WAITS)) void this.#compact(this.#taken)
   }
 
-  /** To be called when a leader's snapshot was installed. */
+  /** Call when a leader's snapshot was installed. */
   installed(): void {
     this.#taken = undefined
   }

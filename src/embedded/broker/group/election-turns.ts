@@ -2,11 +2,11 @@ import type {NodeId} from '../../../base/ids.ts'
 import type {Role} from '../../raft/types.ts'
 import {HEARTBEAT_TICKS} from '../peers/heartbeat.ts'
 
-/** How many groups of one node may look for a leader at the same time. */
+/** How many groups of one node may hold elections at the same time. */
 export const ELECTIONS_MAX = 32
 /**
- * A former replica will probably never hear of a leader again. So it takes no turn, and its election timer runs so many
- * times slower. The timer does not stop, because this node's metadata may be out of date.
+ * A former replica will probably never hear from a leader again, so it takes no turn and its election timer runs this
+ * many times slower. The timer does not stop, because this node's metadata may be stale.
  */
 export const FORMER_SLOWDOWN = 20
 
@@ -17,7 +17,7 @@ export interface ElectingGroup {
   readonly role: Role
   /** This node has the first replica, which Kafka calls the preferred leader. */
   readonly isPreferred: boolean
-  /** A reassignment took this replica away. */
+  /** A reassignment removed this replica. */
   readonly isFormer: boolean
   /** Something was proposed here since the group last slept. */
   readonly hasWriters: boolean
@@ -26,18 +26,18 @@ export interface ElectingGroup {
 }
 
 /**
- * Lets the groups of a node elect their leaders a few at a time. After a start, a thousand of them have none. If all
- * campaigned at once, their votes would wait so long for the disk that they would campaign again, and again.
+ * Limits the number of concurrent elections on a node. After a start, a thousand groups may have no leader. If all
+ * campaigned at once, their votes would queue so long for the disk that the elections would keep timing out.
  *
- * A group without a leader needs a turn for its election timer to run. While it waits for one it costs nothing, and it
- * still votes and follows. Waiting is safe: in Raft, a node may campaign as late as it likes.
+ * A leaderless group needs a turn for its election timer to run. While it waits, it still votes and follows. Waiting is
+ * safe, because Raft allows a node to campaign arbitrarily late.
  */
 export class ElectionTurns<G extends ElectingGroup> {
   /** The groups that have a turn, and for how many ticks they have had it. */
   readonly #turns = new Map<G, number>()
-  /** These go first, and campaign as soon as their turn comes. Other nodes leave them to this one. */
+  /** These go first, and campaign as soon as their turn comes. Other nodes expect this one to campaign. */
   readonly #eager = new Set<G>()
-  /** These wait an election timeout in their turn: another replica is more likely to campaign. */
+  /** These wait for an election timeout in their turn, because another replica is more likely to campaign. */
   readonly #patient = new Set<G>()
   #ticks = 0
 
@@ -60,8 +60,8 @@ export class ElectionTurns<G extends ElectingGroup> {
   }
 
   /**
-   * While groups wait for a turn, a leader that nobody writes to leaves out every second heartbeat: theirs would be
-   * half of all messages. Two intervals are still about half of the shortest election timeout.
+   * While groups are queued, an idle leader skips every second heartbeat, since heartbeats would be half of all
+   * messages. Two intervals are still only about half of the shortest election timeout.
    */
   #skipsHeartbeat(group: G): boolean {
     const isSecond = Math.ceil(this.#ticks / HEARTBEAT_TICKS) % 2 === 0
@@ -73,7 +73,7 @@ export class ElectionTurns<G extends ElectingGroup> {
     else this.#patient.add(group)
   }
 
-  /** The group is to campaign: now if it has a turn or one is free, otherwise when its turn comes. */
+  /** Campaigns now if the group has a turn or one is free, otherwise when its turn comes. */
   campaign(group: G): void {
     this.#patient.delete(group)
     if (!this.#eager.has(group) && this.#take(group)) group.campaignIfIdle()
@@ -88,8 +88,8 @@ export class ElectionTurns<G extends ElectingGroup> {
   }
 
   /**
-   * To be called once per tick. A turn ends when its group has a leader. When others wait, it also ends after
-   * `turnTicks`, because the group may have no quorum. A follower gives way at once to groups that would campaign.
+   * Call once per tick. A turn ends when its group has a leader. If others are waiting, it also ends after `turnTicks`,
+   * because the group may have no quorum. A follower yields at once to groups that would campaign.
    */
   tick(turnTicks: number): void {
     this.#ticks++

@@ -7,13 +7,13 @@ export interface FullDiskHost {
   /** How long (ms) the transfer of a leadership may take. */
   handOverMs: number
   groups(): Iterable<{handOver(): boolean}>
-  /** Called when the first log waits for room (true), and when none does any more (false). */
+  /** Called when the first log waits for free space (true), and when none does any more (false). */
   changed(full: boolean): void
 }
 
 /**
- * Knows which logs of this node wait for room. While there is one, it transfers every leadership to members that can
- * write, again and again: an election may bring one back, and some groups have nobody else at first.
+ * Tracks the logs of this node that wait for free space. While there are any, it keeps transferring every leadership to
+ * members that can write: an election may bring one back, and some groups have no other candidate at first.
  */
 export class FullDisk {
   readonly #host: FullDiskHost

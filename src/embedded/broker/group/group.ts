@@ -39,9 +39,9 @@ export interface ReplicaSeen {
 
 /** What a group uses of its node. */
 export interface GroupHost {
-  /** The clock with which a leader measures how long ago it heard from others, ms. */
+  /** The clock for a leader's contact with its quorum, in ms. */
   now(): number
-  /** The clock for promises, ms. */
+  /** The clock for lease promises, in ms. */
   monotonicMs(): number
   send(group: GroupAddress, message: Message): void
   /** Schedules a turn for a group that has work, after the current events. */
@@ -54,16 +54,18 @@ export interface GroupHost {
   provenMs(node: NodeId): number
   log(line: string): void
   electionMs: number
-  /** How long a voter stands by a leader that it heard; less than the shortest election timeout. */
+  /**
+   * How long a voter refuses other candidates after hearing from its leader; less than the shortest election timeout.
+   */
   promiseMs: number
-  /** How long a leader relies on that: less, because its clock is another one. */
+  /** How long a leader relies on that promise; shorter, to allow for clock drift. */
   leaseMs: number
   tickMs: number
-  /** The node is about to stop, and wants no leadership. */
+  /** The node is about to stop, and declines leadership. */
   standsBack(): boolean
-  /** Does this other node answer heartbeats? */
+  /** Does this other node respond to heartbeats? */
   isAlive(node: NodeId): boolean
-  /** How much longer than usual a leader is waited for, and a leader waits for its quorum. */
+  /** The multiplier of the election timeout and the check-quorum interval. */
   timeoutFactor(): number
   /** When this process began (monotonic ms). */
   startedMs: number
@@ -77,13 +79,13 @@ export interface GroupParts {
   raft: RawNode
   log: GroupLog
   machine: StateMachine
-  /** The log is new, and this member leads it without an election. Undefined where there has to be one. */
+  /** The member that leads a new log without an election. Undefined if an election is needed. */
   firstLeader?: NodeId
   /** This node has the group's first replica. */
   isPreferred: boolean
-  /** After how many applied entries a snapshot shortens the log; undefined: not by their number. */
+  /** The number of applied entries between snapshots; undefined: no count-based snapshots. */
   snapshotEvery: number | undefined
-  /** How many members make a majority of so many voters. */
+  /** The size of a majority of this many voters. */
   quorum(voters: number): number
   rules: GroupRules
   /**
@@ -93,18 +95,18 @@ export interface GroupParts {
   rebuild?: {until: Index; done(): Promise<void>}
 }
 
-/** How many times longer than others the first leader of a new log is waited for, while its node is alive. */
+/** Multiplies the election timeout for the first leader of a new log, while its node is alive. */
 const FIRST_PATIENCE = 10
 
 /** Messages that a replica ignores while its lost log is being rebuilt. */
 const ELECTION: ReadonlySet<number> = new Set([MessageType.MsgVote, MessageType.MsgPreVote, MessageType.MsgTimeoutNow])
 
-/** An answer to a candidate: it depends on the stored term and vote, but not on entries. */
+/** A vote response depends on the stored term and vote, but not on entries. */
 const isVote = ({type}: Message): boolean => type === MessageType.MsgVoteResp || type === MessageType.MsgPreVoteResp
 
 /**
- * One Raft group of this node: connects the core, its log and its state machine. Messages that depend on nothing
- * unsynced leave at once. Those that promise something leave when the unit that they came with is synced.
+ * One Raft group of this node: connects the core, its log and its state machine. Messages that do not depend on
+ * unsynced state are sent at once. Votes and acknowledgements are sent when their unit is synced.
  */
 export class Group implements QuiescentGroup, ElectingGroup {
   readonly name: GroupName
@@ -137,7 +139,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
   /** The group neither ticks nor sends heartbeats: those of the nodes replace its own (broker/group/quiescence). */
   asleep = false
   hasWriters = false
-  /** The metadata says that a reassignment took this replica away. Its own log may not say so. */
+  /** The metadata says that a reassignment removed this replica. Its own log may not say so. */
   isFormer = false
   /**
    * When (monotonic ms) each member was last known to have everything committed, in the newest term that was led here.
@@ -147,7 +149,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
   #sleepers: ReadonlySet<NodeId> = NOBODY
   /** For voters that slept with this leader: up to when each was heard from. */
   readonly #restedAt = new Map<NodeId, number>()
-  /** The first leader of a new log, until it is heard: its node may be busy creating other groups. */
+  /** The first leader of a new log, until it makes contact: its node may be busy creating other groups. */
   #awaited: NodeId
   /** The group waits for its turn. */
   queued = false
@@ -188,14 +190,14 @@ export class Group implements QuiescentGroup, ElectingGroup {
     return this.raft.role === 'leader' && this.#rules.mayLead(this.appliedTerm, this.raft.term) && !this.#closed
   }
 
-  /** It leads, and a quorum has promised it not to elect anybody else yet. */
+  /** It leads and holds a valid lease. */
   get serving(): boolean {
     return this.leading && !this.#lease.isTransferring(this.raft.term) && this.#quorumHeard()
   }
 
   /**
-   * What watchers are told of `serving`. Where nodes wait for a CPU a lease runs out between two answers of the quorum,
-   * and clients are served after a round trip; there a leader is one that serves until it misses its quorum.
+   * `serving` as reported to watchers. On a CPU-starved machine, the lease expires between two quorum responses and
+   * clients are served after a round trip, so there a leader counts as serving until it loses its quorum.
    */
   get countsAsServing(): boolean {
     return (
@@ -236,7 +238,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
     return Math.max(this.#lease.promisedFromMs(voter), this.restedMs(voter))
   }
 
-  /** Up to when this voter is known to have slept as a follower of this leader with the whole log; -1: never. */
+  /** Until when this voter is known to have slept as a fully caught-up follower of this leader; -1: never. */
   restedMs(voter: NodeId): number {
     if (this.#sleepers.has(voter) && this.leading && this.#matched(voter)) return this.#host.provenMs(voter)
     return this.#restedAt.get(voter) ?? -1
@@ -266,7 +268,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
     if (this.#lease.isTransferring(raft.term)) return undefined
     if (this.#closed || this.queued || !this.#reads.idle || commit !== raft.lastIndex || this.applied !== commit)
       return undefined
-    // The members are being changed: a learner is about to become a voter.
+    // A membership change is in progress: a learner is about to become a voter.
     const {learners, votersOutgoing} = this.#configuration
     if (learners.length > 0 || votersOutgoing.length > 0) return undefined
     return log.syncedIndex === commit && !raft.hasReady() ? commit : undefined
@@ -277,9 +279,9 @@ export class Group implements QuiescentGroup, ElectingGroup {
   }
 
   /**
-   * Has this follower answered within the last election timeout? There are two signs, and each has a gap. The core
-   * clears `recentActive` at each check of the quorum, until the next answer. The clock goes on while a busy machine
-   * holds this node up, so that an answer looks older than it is in ticks.
+   * Has this follower responded within the last election timeout? Neither indicator suffices alone. The core clears
+   * `recentActive` at each check-quorum, until the next response. The clock keeps running while this node is starved,
+   * so a response looks older than it is in ticks.
    */
   #answeredLately(node: NodeId): boolean {
     if (this.raft.progress.get(node)?.recentActive) return true
@@ -290,7 +292,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
     const {leader, term} = this.raft
     const heartbeat = {...emptyMessage(MessageType.MsgHeartbeat), from: leader, to: this.#node, term}
     this.#lease.accepted(heartbeat, this.#host.monotonicMs())
-    // Its election timer has stood still since the last time.
+    // Its election timer has been stopped since the last heartbeat.
     if (this.asleep) return
     this.raft.step(heartbeat)
     this.#awaited = 0
@@ -311,7 +313,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
         const restedMs = voter === this.#node ? -1 : this.restedMs(voter)
         if (restedMs >= 0) this.#restedAt.set(voter, restedMs)
       }
-    // The heartbeats that it received while it slept were promises, too.
+    // The node heartbeats that it received while asleep also counted as promises.
     else this.#lease.promise(this.#host.monotonicMs() - ticks * this.#host.tickMs)
     this.asleep = false
     this.#sleepers = NOBODY
@@ -319,23 +321,20 @@ export class Group implements QuiescentGroup, ElectingGroup {
     this.#host.scheduleTurn(this)
   }
 
-  /**
-   * Does this message give a sleeping group something to do? A candidate that is refused because of the leader's lease
-   * does not.
-   */
+  /** Does this message wake a sleeping group? A vote request that is rejected because of the lease does not. */
   #wakes(message: Message, before: {term: Term; leader: NodeId; commit: Index}): boolean {
     const {raft} = this
     if (raft.term !== before.term || raft.leader !== before.leader || raft.commit !== before.commit) return true
     const {from, type} = message
-    // A replica that missed its removal goes on asking.
+    // A replica that missed its removal keeps sending pre-votes.
     if (type === MessageType.MsgPreVote && !this.#voters.includes(from)) return false
     if (this.leading) return type !== MessageType.MsgHeartbeatResp
     return type !== MessageType.MsgHeartbeat && type !== MessageType.MsgVote && type !== MessageType.MsgPreVote
   }
 
   /**
-   * `beats`: in this tick all leaders of the node send their heartbeats, so that they share frames. A new leader gets
-   * some extra ticks once, to join them.
+   * `beats`: all leaders of the node send their heartbeats in this tick, so that they share frames. A new leader gets a
+   * few extra ticks once, to align with them.
    */
   tick(beats: boolean): void {
     const {raft} = this
@@ -346,8 +345,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
       if (this.#led.term !== raft.term) this.#led = {term: raft.term, ticks: 0}
       this.#led.ticks++
       for (; beats && this.#led.ticks % HEARTBEAT_TICKS !== 0 && raft.role === 'leader'; this.#led.ticks++) raft.tick()
-      // The member that was told to campaign says nothing: another node may lead by now, so this one may not answer
-      // clients.
+      // The transferee is silent. Another node may lead by now, so this one must not serve clients.
       const silent = this.#lease.overdueTransfer(raft.term, this.#host.now(), 2 * this.#host.electionMs)
       if (silent !== undefined) this.handOver(silent)
     }
@@ -355,12 +353,12 @@ export class Group implements QuiescentGroup, ElectingGroup {
   }
 
   /**
-   * Settles to true when everything committed before this call is applied here, and the leader was still the leader
+   * Resolves to true when everything committed before this call is applied here, and the leader was still the leader
    * then.
    */
   readable(): Promise<boolean> {
     if (this.#closed) return Promise.resolve(false)
-    // The question to the leader may get lost. Only a group that ticks repeats it, and gives up in the end.
+    // The ReadIndex request may be lost, and only a ticking group retries it or times it out.
     if (this.asleep) this.#host.wake(this)
     const wait = this.#reads.wait()
     this.#host.scheduleTurn(this)
@@ -368,15 +366,15 @@ export class Group implements QuiescentGroup, ElectingGroup {
   }
 
   /**
-   * Settles to true when this node leads, and no other did at the time of the call: by its lease, or by a round trip to
-   * the quorum when the lease has run out. Settles to false when another node leads, or no quorum answers.
+   * Resolves to true if this node was the only leader at the time of the call, by its lease or else by a round trip to
+   * the quorum. Resolves to false if another node leads, or no quorum responds.
    */
   async leadsStill(): Promise<boolean> {
     if (this.serving) return true
     return this.raft.role === 'leader' && (await this.readable()) && this.leading
   }
 
-  /** Transfers the leadership to the voter with most of the log, except `not`. False when there is none. */
+  /** Transfers leadership to the most up-to-date voter other than `not`. Returns false if there is none. */
   handOver(not: NodeId = 0): boolean {
     if (this.#closed || this.raft.role !== 'leader') return false
     let best: NodeId = 0
@@ -389,7 +387,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
     return best !== 0 && this.handOverTo(best)
   }
 
-  /** Transfers the leadership to this voter, when it is there. */
+  /** Transfers leadership to this voter, if it is available. */
   handOverTo(node: NodeId): boolean {
     if (this.#closed || this.raft.role !== 'leader' || !this.#canTakeOver(node)) return false
     if (this.asleep) this.#host.wake(this)
@@ -398,7 +396,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
     return true
   }
 
-  /** Is this member a voter that answers? */
+  /** Is this member a responsive voter? */
   #canTakeOver(node: NodeId): boolean {
     return this.raft.progress.get(node)?.learner === false && this.#answeredLately(node)
   }
@@ -409,7 +407,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
     this.raft.forgetLeader()
   }
 
-  /** The process of this node is a new one: what it has must be asked again. */
+  /** That node has restarted, so its log position must be probed again. */
   memberRestarted(node: NodeId): void {
     if (this.#closed || !this.raft.progress.has(node)) return
     if (this.asleep) this.#host.wake(this)
@@ -492,7 +490,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
     return result
   }
 
-  /** Begins a change of the members, as their leader. A change that cannot follow now is dropped. */
+  /** Proposes a membership change as leader. A change that is not allowed now is dropped. */
   change(change: ConfChangeV2): void {
     if (this.#closed || !this.raft.mayChange) return
     if (this.asleep) this.#host.wake(this)
@@ -506,8 +504,8 @@ export class Group implements QuiescentGroup, ElectingGroup {
     while (this.raft.hasReady()) {
       const ready = this.raft.ready()
       for (const {context, index} of ready.readStates) this.#reads.confirmed(context, index)
-      // A node must store the term before it asks for votes in it. Otherwise it could forget that, and win the same
-      // term again with another log.
+      // A node must store a term before it requests votes in it. Otherwise it could forget the term, and win it again
+      // with another log.
       const asking = ready.append ? ready.messages.filter(m => this.#asksForVote(m)) : []
       for (const message of ready.messages) if (!asking.includes(message)) this.#send(message)
       if (ready.append) this.#append(ready.append, asking)
@@ -566,9 +564,9 @@ export class Group implements QuiescentGroup, ElectingGroup {
   }
 
   /**
-   * Writes a unit to the log. `asking` (requests for votes) and messages that promise something leave after the sync.
-   * On a full disk, entries wait, and so does this node's own candidacy, but answers to candidates do not: a majority
-   * without this node can elect a leader that can write.
+   * Writes a unit to the log. Vote requests (`voteRequests`), votes and acknowledgements are sent after the sync. On a
+   * full disk, entries and this node's own candidacy wait, but vote responses do not, so that the other nodes can elect
+   * a leader that can write.
    */
   #append(unit: NonNullable<Ready['append']>, asking: readonly Message[]): void {
     if (unit.hardState) this.vote = unit.hardState.vote
@@ -625,11 +623,11 @@ export class Group implements QuiescentGroup, ElectingGroup {
   }
 
   /**
-   * While a lost log is being rebuilt, nothing is promised beyond what the order says: if the new log is damaged, too,
-   * the same order begins again.
+   * While a lost log is being rebuilt, nothing is acknowledged beyond the rebuild request: if the new log is also
+   * damaged, the same request is run again.
    */
   #send(message: Message): void {
-    // A leader's own heartbeats have a context. This answers the one that `heardLeader` has made up.
+    // A leader's real heartbeats have a context. This is the response to the synthetic one from `heardLeader`.
     if (message.type === MessageType.MsgHeartbeatResp && message.context === undefined) return
     const until = this.#rebuild?.until
     if (until !== undefined && message.type === MessageType.MsgAppResp && !message.reject)
@@ -644,7 +642,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
       this.#host.log(`Persisting HardState: term=${hardState.term}, vote=${hardState.vote}, commit=${hardState.commit}`)
   }
 
-  /** An entry that is being overwritten does not count, however sound its bytes are. */
+  /** An entry that is being overwritten does not count, even if its bytes are valid. */
   get syncedHere(): Index {
     return Math.min(this.log.syncedIndex, this.raft.stableIndex)
   }

@@ -31,25 +31,28 @@ const ELECTION_TICKS = 15
 const PROMISE_TICKS = ELECTION_TICKS - 1
 /** How long a group may keep its turn for an election while others wait: the longest timeout, and a campaign. */
 const TURN_TICKS = 3 * ELECTION_TICKS
-/** How long a leader relies on a promise: less, because the clocks of two nodes may differ by a quarter. */
+/** How long a leader relies on a promise. It is shorter, because two nodes' clock rates may differ by a quarter. */
 const LEASE_TICKS = 11
 /**
  * Bytes per group that may be proposed and not committed; beyond that a leader refuses. What waits for the disk has a
  * lower limit.
  */
 const UNCOMMITTED_BYTES_MIN = 64 * 1024 * 1024
-/** About what it costs to wake 100 groups. A node with hundreds lets heartbeats be later by as much before it does. */
+/**
+ * The approximate cost of waking 100 groups. A node with hundreds tolerates that much more heartbeat delay before
+ * waking them.
+ */
 const WAKING_100_MS = 25
 /** How many messages are kept for groups that this node does not have yet because they are being created. */
 const EARLY_MESSAGES_MAX = 256
 
 export interface GroupsEvents {
   send(group: GroupAddress, message: Message): void
-  /** A heartbeat of this node for one peer; it leaves with the next flush. */
+  /** Queues a node heartbeat for one peer, until the next flush. */
   beat(to: NodeId, body: Uint8Array): void
   /** A peer's heartbeat arrived, which may say what the peer leads. */
   heard(from: NodeId, led: Led | undefined): void
-  /** The turn is over: messages may leave. */
+  /** The turn is over, so messages may be sent. */
   flush(): void
   changed(news: GroupNews): void
   full(full: boolean): void
@@ -108,7 +111,7 @@ export class Groups {
   readonly #elections = new ElectionTurns<Group>()
   readonly #full: FullDisk
   readonly #adaptiveTimeout: AdaptiveTimeout
-  /** The patience factor of the current tick. */
+  /** The timeout factor of the current tick. */
   #factor = 1
   #lastBeatMs: number
 
@@ -161,8 +164,8 @@ export class Groups {
       groups: () => this.#groups.values(),
       changed: full => {
         events.full(full)
-        // A full disk refuses writes that would otherwise wait for the log; a group without other members gets no other
-        // turn to do so.
+        // A full disk rejects writes that would otherwise wait for the log. A single-member group gets no other turn in
+        // which to do that.
         for (const group of this.#groups.values()) this.#scheduleTurn(group)
       },
     })
@@ -186,7 +189,7 @@ export class Groups {
         peers: at.peers,
         tickMs: this.#tickMs,
         beatTicks: HEARTBEAT_TICKS,
-        // It wakes before the time is over for which the echoes prove anything.
+        // The group wakes before the lease that the echoes prove has expired.
         staleMs: this.#tickMs * (LEASE_TICKS - 1),
       },
     )
@@ -197,7 +200,7 @@ export class Groups {
     return this.#tickMs * ELECTION_TICKS * this.#factor
   }
 
-  /** After how much silence (ms) a node has missed a heartbeat for certain, or is replaced as a leader. */
+  /** The silence (ms) after which a node has certainly missed a heartbeat, or is replaced as leader. */
   silenceMs(node: NodeId): number {
     return Math.max(this.electionMs, this.#quiescence.usualSilenceMs(node) * this.#factor)
   }
@@ -390,8 +393,8 @@ export class Groups {
   }
 
   /**
-   * Forgets that groups of this topic were refused, all or only for this file: what lies there now belongs to another
-   * topic.
+   * Clears the refusals of this topic's groups, all or only those for this file, because its directory now belongs to
+   * another topic.
    */
   forgetRefusals(topic: string, file?: string): void {
     for (let at = this.refused.length - 1; at >= 0; at--) {
@@ -440,7 +443,7 @@ export class Groups {
     this.#scheduleTurn(group)
   }
 
-  /** The process of this node is a new one. */
+  /** That node has restarted. */
   nodeRestarted(node: NodeId): void {
     for (const group of this.#groups.values()) group.memberRestarted(node)
   }
@@ -458,8 +461,8 @@ export class Groups {
   }
 
   /**
-   * A node is dead: it closed its connection and refuses a new one. Its followers do not wait for the timeout. They
-   * campaign one after the other, in the order of the voters, so that votes are not split.
+   * A node is dead: it closed its connection and refuses a new one. Its followers skip the election timeout, and
+   * campaign one after another in voter order to avoid split votes.
    */
   nodeDied(node: NodeId): void {
     this.#quiescence.connectionLost(node)
@@ -473,20 +476,21 @@ export class Groups {
       const rank = (others.indexOf(this.#node) + others.length - (group.raft.term % others.length)) % others.length
       this.#io.clock.after(rank * 4 * this.#tickMs, () => {
         if (group.name === METADATA_GROUP) group.campaignIfIdle()
-        // Where groups wait for turns, the first voter's campaign may be yet to come: a second would split the votes.
+        // While groups are queued for elections, the first voter may not have campaigned yet, and a second candidate
+        // would split the vote.
         else if (group.leader === 0 && !group.closed && (rank === 0 || !this.#elections.areQueued))
           this.#elections.campaign(group)
       })
     }
   }
 
-  /** Removes this node's number from the beginning of the core's lines: the whole log is this node's. */
+  /** Strips this node's id from the start of the core's log lines, where it is redundant. */
   #say(level: 'DEBUG' | 'INFO' | 'WARN' | 'ERROR', line: string): void {
     const name = `${this.#node.toString(16)} `
     this.#io.log(level, line.startsWith(name) ? line.slice(name.length) : line)
   }
 
-  /** The only line about the elections of a partition. Its core does not even put the others into words. */
+  /** The only log line about a partition's elections. Its core does not even format the others. */
   #sayLeads({name, term}: Group, how = ''): void {
     if (!this.#host.logsVerbosely(name)) this.#io.log('INFO', `${name} became leader at term ${term}${how}`)
   }
@@ -498,8 +502,7 @@ export class Groups {
     }
     if (this.#scheduled) return
     this.#scheduled = true
-    // Everything that the current events bring is handled in one turn: one write and sync per group, one frame per
-    // peer.
+    // All current events are handled in one turn: one write and sync per group, one frame per peer.
     this.#io.clock.soon(() => this.#turn())
   }
 
@@ -524,8 +527,9 @@ export class Groups {
     // All groups that are led here send their heartbeats in the same tick, together with the node's: one write per
     // peer.
     const together = ++this.#ticks % HEARTBEAT_TICKS === 0
-    // Counted by the clock and not by ticks, because a busy node that ticks late is alive. A heartbeat that is nearly
-    // due leaves with those of the groups; before them, because a group that has something to send is not at rest.
+    // Timed by the clock rather than by ticks, because a busy node that ticks late is still alive. A heartbeat that is
+    // nearly due is sent along with those of the groups, but before them, because a group with pending messages is not
+    // quiescent.
     const beats = now - this.#lastBeatMs >= (together ? 1 : HEARTBEAT_TICKS) * this.#tickMs - 1
     if (beats) {
       this.#lastBeatMs = now
@@ -540,7 +544,7 @@ export class Groups {
   #mayTick(group: Group): boolean {
     // The metadata group waits for no other.
     if (group.name === METADATA_GROUP) return true
-    // Its heartbeats would only hold up the elections of others.
+    // Its heartbeats would only delay the elections of other groups.
     if (this.#elections.areQueued && this.#quiescence.isAboutToSleep(group)) return false
     return this.#elections.mayTick(group)
   }
@@ -556,8 +560,9 @@ export class Groups {
   }
 
   /**
-   * After a start with many partitions, their elections keep the nodes so busy that the election timeout of the
-   * metadata group takes seconds. So its first voter campaigns, once, when a partition has shown that others answer.
+   * After a start with many partitions, their elections keep the nodes so busy that the metadata group's election
+   * timeout takes seconds. Its first voter therefore campaigns once, as soon as a partition shows that other nodes
+   * respond.
    */
   #hurryMetadata(): void {
     const metadata = this.#groups.get(METADATA_GROUP)
@@ -566,21 +571,20 @@ export class Groups {
   }
 
   /**
-   * Transfers every leadership to another member, before a clean stop or when this node is to leave, so that nobody
-   * waits for an election timeout. Gives up after two election timeouts; then the others elect new leaders, as after a
-   * crash.
+   * Transfers every leadership to another member before a clean stop or this node's removal, to avoid election
+   * timeouts. Gives up after two election timeouts; the others then elect new leaders, as after a crash.
    */
   async handOver(): Promise<void> {
     const going = [...this.#groups.values()].filter(group => group.handOver())
     if (going.length === 0) return
-    // Not only until it has stepped down: its vote for the successor leaves after a sync.
+    // Stepping down is not enough: its vote for the successor is sent only after a sync.
     const hasSuccessor = ({closed, leader}: Group): boolean => closed || (leader !== 0 && leader !== this.#node)
     await this.#waits.until(() => going.every(hasSuccessor), 2 * this.electionMs)
     const left = going.filter(group => group.raft.role === 'leader').length
     this.#io.log('INFO', `handed over ${going.length - left} of ${going.length} leaderships`)
   }
 
-  /** This node is about to stop: it campaigns no more, not even when a leader asks it to. It still votes. */
+  /** This node is about to stop: it no longer campaigns, even for a leadership transfer. It still votes. */
   standBack(): void {
     this.#standsBack = true
   }

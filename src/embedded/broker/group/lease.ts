@@ -5,40 +5,41 @@ import {type Message, MessageType} from '../../raft/types.ts'
 
 const {MsgApp, MsgAppResp, MsgHeartbeat, MsgHeartbeatResp, MsgPreVote, MsgSnap, MsgTimeoutNow, MsgVote} = MessageType
 
-/** How many unanswered appends are remembered per voter. Forgetting some only delays a proof. */
+/** How many unacknowledged appends are tracked per voter. Dropping some only delays a lease renewal. */
 const KEPT_MAX = 16
 const STAMP_BYTES = 8
 
 interface Voter {
-  /** When the newest message was sent that this voter accepted, which began its election timeout anew. */
+  /** The send time of the newest message that this voter accepted, which reset its election timer. */
   heardMs: number
   /** The end of each append, and when the first append with that end was sent. */
   appends: Array<[end: Index, sentMs: number]>
-  /** The highest end that was sent to it. Appends with the same end cannot be told apart. */
+  /** The highest end sent to it. Appends with the same end are indistinguishable. */
   endMax: Index
-  /** When it was told to campaign. */
+  /** When it was sent MsgTimeoutNow. */
   transferredMs?: number
 }
 
 /**
- * The lease allows a leader to answer clients without asking anybody (Raft thesis 6.4.1). A voter that accepts a
- * message of its leader does not campaign or vote for others within the shortest election timeout. The leader counts
- * that time from when it sent the message, not from when the answer came, which may have been on its way for long. So
- * heartbeats carry their time, which the answer returns, and an append is recognized by its end.
+ * The lease lets a leader serve clients without a round trip (Raft thesis 6.4.1). A voter that accepts a message from
+ * its leader promises not to campaign or vote for others within the shortest election timeout. The leader counts that
+ * time from when it sent the message, because the response may have been delayed. Heartbeats therefore carry their send
+ * time, which the response echoes, and an append is identified by its end index.
  *
- * The voter keeps its promise even if its term changes meanwhile, unless the leader itself sent the candidate. After a
- * restart, a voter does not know what it promised before, so it begins with a promise.
+ * The voter keeps its promise even if its term changes, except in a leadership transfer. A restarted voter does not
+ * remember its promises, so it starts with one.
  *
- * A leader that told a member to campaign answers no clients until that member has accepted a later heartbeat in the
- * same term. Then it did not campaign, and will not: an order that is older than a heartbeat it accepted is refused.
+ * After sending MsgTimeoutNow, a leader serves no clients until the transferee has accepted a later heartbeat in the
+ * same term. Then it has not campaigned and never will, because it rejects a MsgTimeoutNow that is older than an
+ * accepted heartbeat.
  */
 export class Lease {
   readonly #promiseMs: number
-  /** Until then (monotonic ms) this replica votes for nobody. */
+  /** This replica grants no votes until then (monotonic ms). */
   #heldUntilMs: number
-  /** The term of this node's leadership that the facts below are about. */
+  /** The term that the following fields refer to. */
   #term: Term = 0
-  /** When a new transfer was last begun because an earlier one had failed. */
+  /** When a failed transfer was last retried. */
   #triedMs = Number.NEGATIVE_INFINITY
   /** The newest heartbeat that was accepted from a leader. */
   #newestHeartbeat: {from: NodeId; term: Term; sentMs: number} = {from: 0, term: 0, sentMs: 0}
@@ -60,7 +61,7 @@ export class Lease {
     return (type === MsgVote || type === MsgPreVote) && this.hasPromised(nowMs) && !isTransferCampaign(message)
   }
 
-  /** To be called after a message was accepted from the leader of its term. */
+  /** Call after a message was accepted from the leader of its term. */
   accepted(message: Message, nowMs: number): void {
     const {type, from, term} = message
     if (type !== MsgHeartbeat && type !== MsgApp && type !== MsgSnap) return
@@ -75,7 +76,7 @@ export class Lease {
     return message.from === from && message.term === term && (stampOf(message) ?? sentMs) < sentMs
   }
 
-  /** Makes a promise that began at that time. */
+  /** Makes a promise that starts at that time. */
   promise(sinceMs: number): void {
     this.#heldUntilMs = Math.max(this.#heldUntilMs, sinceMs + this.#promiseMs)
   }
@@ -84,14 +85,12 @@ export class Lease {
     return nowMs < this.#heldUntilMs
   }
 
-  /** Ends the promise, because the leader that it was made to is dead. */
+  /** Ends the promise, because its leader is dead. */
   endPromise(): void {
     this.#heldUntilMs = Number.NEGATIVE_INFINITY
   }
 
-  /**
-   * To be called before a message leaves: heartbeats and orders to campaign get their time in front of their context.
-   */
+  /** Call before sending a message: prefixes the context of heartbeats and MsgTimeoutNow with the send time. */
   stampOutgoing(message: Message, nowMs: number): void {
     const {type, to, term, index, entries, snapshot, context} = message
     if (type !== MsgHeartbeat && type !== MsgApp && type !== MsgSnap && type !== MsgTimeoutNow) return
@@ -109,7 +108,7 @@ export class Lease {
     if (type === MsgApp && voter.appends.length < KEPT_MAX) voter.appends.push([end, nowMs])
   }
 
-  /** To be called before an answer is stepped: the answer to a heartbeat gets the original context back. */
+  /** Call before stepping a response: restores the original context of a heartbeat response. */
   readAnswer(message: Message): void {
     const {type, from, term, index, reject, context} = message
     if (type === MsgHeartbeatResp) {
@@ -132,7 +131,7 @@ export class Lease {
     return this.#voters.get(node)?.heardMs ?? Number.NEGATIVE_INFINITY
   }
 
-  /** May a member be campaigning because the leader of this term told it to? */
+  /** Might a member be campaigning because of a leadership transfer in this term? */
   isTransferring(term: Term): boolean {
     if (term !== this.#term) return false
     for (const {transferredMs} of this.#voters.values()) if (transferredMs !== undefined) return true
@@ -140,8 +139,8 @@ export class Lease {
   }
 
   /**
-   * A member that was told to campaign longer ago than this, and says nothing. It is returned once per that time, so
-   * that another one can be told.
+   * A transferee that has been silent for longer than `afterMs`. It is returned once per that interval, so that another
+   * can be tried.
    */
   overdueTransfer(term: Term, nowMs: number, afterMs: number): NodeId | undefined {
     if (term !== this.#term || nowMs - this.#triedMs <= afterMs) return undefined
@@ -173,7 +172,7 @@ export class Lease {
   }
 }
 
-/** The time in front of a context; undefined when there is none. */
+/** The timestamp that prefixes a context, if any. */
 function stampOf({context}: Message): number | undefined {
   return context === undefined || context.length < STAMP_BYTES ? undefined : viewOf(context).getFloat64(0)
 }

@@ -3,15 +3,17 @@ import {type Beat, encodeBeat, type Led, readBeat} from '../peers/heartbeat.ts'
 import {BeatPlan} from './beat-plan.ts'
 
 /**
- * For so many heartbeats a group must have had nothing to do before its leader offers to sleep, so that writers who
- * pause for a moment do not send it to sleep and wake it.
+ * A group must be idle for this many heartbeats before its leader offers to sleep, so that brief pauses in writes do
+ * not toggle it.
  */
 const REST_BEATS = 5
-/** A group that is awake for an election, or because a node came or went, need not wait for a writer. */
+/** A group that woke for an election, or because a node joined or left, need not wait for further writes. */
 const restBeats = (group: QuiescentGroup): number => (group.hasWriters ? REST_BEATS : 0)
-/** How many sent heartbeats are remembered: over slow links their echoes come late, and tell how slow those are. */
+/** How many sent heartbeats are remembered. Over slow links their echoes arrive late, and measure the delay. */
 const BEATS_KEPT = 512
-/** A follower that has not accepted an offer after so many heartbeats lacks something that only its leader can send. */
+/**
+ * A follower that has not accepted an offer after this many heartbeats lacks something that only its leader can send.
+ */
 const OFFER_BEATS = 12
 export const NOBODY: ReadonlySet<NodeId> = new Set()
 
@@ -31,9 +33,9 @@ export interface QuiescentGroup {
   readonly quiescentIndex: Index | undefined
   /** Something was proposed here since the group last slept. */
   readonly hasWriters: boolean
-  /** Leaders only: does this follower have the whole log, and does it answer heartbeats? */
+  /** Leaders only: does this follower have the whole log, and respond to heartbeats? */
   matched(node: NodeId): boolean
-  /** The leader was heard from: the election timeout begins anew. */
+  /** Resets the election timer after contact with the leader. */
   heardLeader(): void
   /** `sleepers`: for a leader, the voters that sleep with it. */
   fallAsleep(sleepers: ReadonlySet<NodeId>): void
@@ -54,11 +56,11 @@ interface Peer {
   awoke: GroupAddress[]
 }
 
-/** A group that is led here, has nothing to do, and does not sleep yet. */
+/** A locally led group that is idle but not yet asleep. */
 interface AtRest {
   term: Term
   index: Index
-  /** For how many heartbeats that has been so. */
+  /** For how many heartbeats it has been idle. */
   beats: number
   /** The followers that have accepted the offer to sleep. */
   slept: Set<NodeId>
@@ -75,38 +77,37 @@ export interface QuiescenceHost<G extends QuiescentGroup> {
    * A heartbeat of `from` arrived. `led`: the groups that it leads, if it says so; `lateMs`: how late its timers fire.
    */
   heard(from: NodeId, led: Led | undefined, lateMs: number): void
-  /** `from` answered the newest heartbeat that it had received, so long after that was sent. */
+  /** Reports the round-trip time of the newest heartbeat that `from` has echoed. */
   answered(from: NodeId, afterMs: number): void
   /** How late this node's timers fire. */
   lateMs(): number
 }
 
 /**
- * Lets idle groups sleep: they neither tick nor send heartbeats. The leader offers it to its followers, and when all
- * that are alive have accepted, the heartbeats between the nodes (one per peer, for all groups) replace those of the
- * group.
+ * Lets idle groups sleep, so that they neither tick nor send heartbeats. The leader offers this to its followers. Once
+ * all live ones have accepted, node heartbeats (one per peer, for all groups) replace the group's own.
  *
- * This is as safe as heartbeats of its own. Each heartbeat of a node echoes the newest one that it received from the
- * other node. So the leader knows up to when each follower heard it (`provenMs`), and a sleeping follower still waits a
- * whole election timeout from then on. A follower wakes when the leader's node is silent, its connection breaks, its
- * process is a new one, or a message changes something. The leader wakes when the echoes stop, before the lease that
- * they prove is over, or when it hears that a follower woke: heartbeats arrive in order, and a missing number wakes
- * everything. A message that changes nothing (a vote refused because of the lease) does not wake a follower, because
- * that would start a timeout that the leader does not know of.
+ * This is as safe as per-group heartbeats. Each node heartbeat echoes the newest one received from the peer, so the
+ * leader knows until when each follower has heard from it (`provenMs`), and a sleeping follower still waits a full
+ * election timeout from then. A follower wakes when the leader's node is silent, disconnects or restarts, or when a
+ * message changes its state. The leader wakes when the echoes stop, before the lease that they prove expires, or when
+ * it learns that a follower woke: heartbeats arrive in order, and a missing number wakes everything. A message without
+ * effect (a vote request rejected because of the lease) does not wake a follower, because that would start a timeout
+ * that the leader does not know about.
  *
- * On a busy machine heartbeats come late all the time. If each late one woke every group, their ticks would keep the
- * node busy for ever. So there they may be late by as much as stalls explain. Waking later is safe: a follower only
- * campaigns later, and a leader's lease ends by the clock, whether it sleeps or not.
+ * On a busy machine, heartbeats are constantly late. If each late one woke every group, their ticks would keep the node
+ * busy forever, so heartbeats may be as late as the measured stalls explain. Waking later is safe: a follower only
+ * campaigns later, and a leader's lease expires by the clock even while it sleeps.
  */
 export class Quiescence<G extends QuiescentGroup> {
   readonly #host: QuiescenceHost<G>
   readonly #node: NodeId
   readonly #incarnation: string
-  /** After so many silent ticks, a heartbeat was missed. */
+  /** This many silent ticks mean a missed heartbeat. */
   readonly #missedTicks: number
   /**
-   * When a proof is too old. It arrives with the other node's next heartbeat, so an age of up to two intervals is
-   * normal. Less than the shortest election timeout.
+   * The age at which an echo is stale. Echoes arrive with the peer's next heartbeat, so up to two intervals is normal.
+   * Less than the shortest election timeout.
    */
   readonly #staleMs: number
   /** What a busy machine adds to both limits. */
@@ -191,7 +192,7 @@ export class Quiescence<G extends QuiescentGroup> {
     this.#plan.tellAll(node, {atOnce: true})
   }
 
-  /** How long (ms) this other node may be silent because it sends heartbeats seldom; 0 when it sends all. */
+  /** How long this peer may be silent because it sends heartbeats rarely; 0 if it sends all of them. */
   usualSilenceMs(node: NodeId): number {
     return this.#plan.isNear(node) ? 0 : this.#plan.roundBeats * this.#beatTicks * this.#tickMs
   }
@@ -201,12 +202,12 @@ export class Quiescence<G extends QuiescentGroup> {
     return this.#peers.get(node)?.provenMs ?? Number.NEGATIVE_INFINITY
   }
 
-  /** Does this other node answer heartbeats? */
+  /** Does this peer respond to heartbeats? */
   isAlive(node: NodeId): boolean {
     return this.#peers.get(node)?.alive ?? false
   }
 
-  /** Its leader or its members may be others: updates what heartbeats say of the group, and who gets them. */
+  /** Call when its leader or members may have changed. Updates the content and recipients of heartbeats. */
   changed(group: G): void {
     this.#plan.grouped(group.voters)
     const term = group.leading ? group.term : undefined
@@ -248,7 +249,7 @@ export class Quiescence<G extends QuiescentGroup> {
 
   #lost(node: NodeId, peer: Peer): void {
     peer.alive = false
-    // Followers there may have woken meanwhile, and said so.
+    // Followers on that node may have woken meanwhile, and their notification may be lost.
     for (const {slept} of this.#atRest.values()) slept.delete(node)
     // Up to one interval of the silence came before the last heartbeat arrived.
     const ticks = Math.max(0, Math.min(peer.silentTicks - this.#beatTicks, this.#beatTicks))
@@ -257,7 +258,7 @@ export class Quiescence<G extends QuiescentGroup> {
         this.wake(group, group.leading ? 0 : ticks)
   }
 
-  /** Sends a heartbeat to each peer that is to get this one; to be called every `beatTicks`. */
+  /** Sends a heartbeat to each peer that is due for one. Call every `beatTicks`. */
   beat(): void {
     const n = ++this.#beat
     const nowMs = this.#host.now()
@@ -298,7 +299,7 @@ export class Quiescence<G extends QuiescentGroup> {
       rest.beats++
       this.#atRest.set(group, rest)
       if (rest.beats <= restBeats(group)) continue
-      // The last answer may have come while the group waited for a turn.
+      // The last acceptance may have arrived while the group waited for a turn.
       if (this.#allSleep(group, rest)) this.#sleep(group, rest.slept)
       else if (this.#isAnswered(group, rest)) {
         rest.offeredMs = nowMs
@@ -308,20 +309,18 @@ export class Quiescence<G extends QuiescentGroup> {
     return offers
   }
 
-  /** The answer to an offer comes with the echo of its heartbeat, so repeating the offer before that is of no use. */
+  /** The response to an offer arrives with the echo of its heartbeat, so repeating the offer earlier is useless. */
   #isAnswered(group: G, {offeredMs}: AtRest): boolean {
     return group.voters.every(voter => !this.isAlive(voter) || this.provenMs(voter) >= offeredMs)
   }
 
-  /** Has this leader, to which nobody writes, lately offered to sleep? Its followers take each offer as a heartbeat. */
+  /** Has this idle leader recently offered to sleep? Its followers treat each offer as a heartbeat. */
   isAboutToSleep(group: G): boolean {
     const rest = this.#atRest.get(group)
     return rest !== undefined && rest.beats <= OFFER_BEATS && !group.hasWriters
   }
 
-  /**
-   * Is a quorum alive, and does every living member have the whole log? A member that comes back later wakes the group.
-   */
+  /** Is a quorum alive, and does every live member have the whole log? A member that returns later wakes the group. */
   #mayRest(group: G): boolean {
     let alive = 0
     for (const voter of group.voters) {
@@ -334,7 +333,7 @@ export class Quiescence<G extends QuiescentGroup> {
     return 2 * alive > group.voters.length
   }
 
-  /** Handles a heartbeat. Returns why its bytes are not one, or undefined. */
+  /** Handles a heartbeat. Returns why it is invalid, or undefined. */
   heard(from: NodeId, body: Uint8Array): string | undefined {
     const beat = readBeat(body)
     if (!beat) return 'a heartbeat that does not parse'
@@ -347,10 +346,10 @@ export class Quiescence<G extends QuiescentGroup> {
     const again = beat.i !== peer.incarnation
     // An older heartbeat that arrives late is out of date.
     if (!again && beat.n <= peer.heard) return
-    // A heartbeat was lost, and nobody knows what it said: everything wakes.
+    // A heartbeat with unknown content was lost, so everything wakes.
     if (!again && beat.n !== peer.heard + 1) this.#lost(from, peer)
     if (again) {
-      // The new process has forgotten which groups slept there, and whom it heard.
+      // The restarted process has forgotten its sleeping groups and its promises.
       this.#lost(from, peer)
       peer.incarnation = beat.i
       peer.provenMs = Number.NEGATIVE_INFINITY
@@ -370,9 +369,9 @@ export class Quiescence<G extends QuiescentGroup> {
     }
     if (!peer.alive && this.#echoes(peer)) {
       peer.alive = true
-      // It has echoed a heartbeat of this process, so the next one arrives, too. What earlier ones said may be lost.
+      // It has echoed a heartbeat of this process, so the next one will arrive too. Earlier ones may have been lost.
       this.#plan.tellAll(from, {atOnce: false})
-      // The node may have missed something while its groups here slept without it.
+      // The node may have missed something while its groups slept without it.
       for (const group of this.#host.groups())
         if (group.asleep && group.leading && group.voters.includes(from)) this.wake(group)
     }

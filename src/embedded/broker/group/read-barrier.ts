@@ -5,8 +5,8 @@ import type {RawNode} from '../../raft/types.ts'
 type Waiter = (mayRead: boolean) => void
 
 /**
- * A leader's questions end when it loses its quorum, and with it the leadership; the time limit is a last resort, and
- * much longer.
+ * A leader's ReadIndex requests end when it loses its quorum and steps down, so its timeout is a much longer last
+ * resort.
  */
 const LEADER_PATIENCE = 10
 
@@ -19,9 +19,9 @@ interface Round {
 }
 
 /**
- * Delays reads of a group's state until they see every write that was answered before them (Raft thesis 6.4). All reads
- * that arrive in one turn share one question to the core. They may begin when the index that it answers is applied
- * here, and are refused when the leader changes or no answer comes in time.
+ * Delays reads of a group's state until they see every earlier acknowledged write (Raft thesis 6.4). All reads that
+ * arrive in one turn share one ReadIndex request. They proceed when its index is applied here, and are rejected if the
+ * leader changes or the request times out.
  */
 export class ReadBarrier {
   readonly #raft: RawNode
@@ -36,7 +36,7 @@ export class ReadBarrier {
     this.#withinMs = withinMs
   }
 
-  /** Settles to true when the state may be read, which has to happen in the same turn. */
+  /** Resolves to true when the state may be read, which has to happen in the same turn. */
   wait(): Promise<boolean> {
     return new Promise(resolve => this.#next.push(resolve))
   }
@@ -45,7 +45,7 @@ export class ReadBarrier {
     return this.#next.length === 0 && this.#rounds.length === 0
   }
 
-  /** Asks the core for the reads that arrived since the last question. */
+  /** Sends one ReadIndex request for the reads that arrived since the last one. */
   ask(nowMs: number): void {
     if (this.#next.length === 0) return
     const {term, leader} = this.#raft
@@ -69,12 +69,12 @@ export class ReadBarrier {
     if (round) round.index = index
   }
 
-  /** To be called after a turn: answers the reads that may begin, and those that never will. */
+  /** Call after a turn: releases the reads that may proceed, and rejects those that never will. */
   settle(applied: Index, nowMs: number): void {
     if (this.#rounds.length === 0) return
     const {term, leader} = this.#raft
     if (term !== this.#asked.term || leader !== this.#asked.leader) this.#refuseAsked()
-    // A follower's question may be lost on its way; a leader repeats its own with every heartbeat.
+    // A follower's request may be lost; a leader repeats its own with every heartbeat.
     const withinMs = this.#withinMs() * (this.#raft.role === 'leader' ? LEADER_PATIENCE : 1)
     const waiting: Round[] = []
     for (const round of this.#rounds)

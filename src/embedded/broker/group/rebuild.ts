@@ -12,7 +12,7 @@ interface Where {
   dir: string
 }
 
-/** The order to rebuild this group; undefined when there is none. Rejects when it is not for this group. */
+/** The request to rebuild this group; undefined if there is none. Rejects if it is for another group. */
 export async function readRebuild(disk: Disk, {name, dir}: Where): Promise<Rebuild | undefined> {
   if (!(await disk.list(dir)).includes(REBUILD_FILE)) return undefined
   const path = `${dir}/${REBUILD_FILE}`
@@ -36,7 +36,7 @@ function parsed(text: string): Partial<Rebuild> | undefined {
   }
 }
 
-/** Removes what an interrupted rebuilding has left: the others have all of it. */
+/** Removes the remains of an interrupted rebuild. The other replicas have all of it. */
 export async function emptyForRebuild(disk: Disk, {dir}: Where): Promise<void> {
   for (const name of await disk.list(dir))
     if (/^wal_\d+_\d+\.(log|idx)$/.test(name)) await disk.remove(`${dir}/${name}`)

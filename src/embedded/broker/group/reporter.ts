@@ -5,10 +5,10 @@ import type {ConfState} from '../../../formats/eraftpb.ts'
 import {type Message, MessageType, type RawNode} from '../../raft/types.ts'
 import type {GroupLog} from '../../wal/types.ts'
 
-/** What watchers are told of a group. */
+/** A group's state as reported to watchers. */
 export type GroupNews = Omit<GroupChange, 'sequence' | 'monotonicMs' | 'wallMs'>
 
-/** The part that watchers always get. It is compared with what they got last, so that no change is missed. */
+/** The fields in every report. They are compared with the last report, so that no change is missed. */
 type Told = Omit<GroupNews, 'votes' | 'members'>
 
 /** The part of a group that is reported. */
@@ -25,7 +25,7 @@ interface Reported {
   readonly configuration: ConfState
 }
 
-/** Decides what the watchers of a node are told of one group, and when. */
+/** Decides what is reported about one group to the node's watchers, and when. */
 export class Reporter {
   readonly #group: Reported
   #reported: Told
@@ -33,7 +33,7 @@ export class Reporter {
   #ledWhenTold = false
   /** The last turn has left a change for the next tick. */
   #hasUntold = false
-  /** A tick has found a change that no turn has told watchers. */
+  /** A tick has found a change that no turn has reported. */
   #tellsAll = false
   /** Who voted for this node, and in which term. */
   #votes: {term: Term; from: NodeId[]} = {term: 0, from: []}
@@ -44,7 +44,7 @@ export class Reporter {
     this.#toldMembers = group.configuration
   }
 
-  /** To be called with each message that is stepped: watchers learn who elected a leader. */
+  /** Call with each stepped message, so that watchers learn who elected a leader. */
   countVote(message: Message): void {
     if (message.type !== MessageType.MsgVoteResp || message.reject) return
     if (message.term !== this.#votes.term) this.#votes = {term: message.term, from: []}
@@ -81,16 +81,16 @@ export class Reporter {
   }
 
   /**
-   * Has anything changed since watchers were told? Then the next turn tells them. Every group that is awake asks with
-   * every tick, so nothing is built for it.
+   * Has anything changed since the last report? If so, the next turn reports it. Every awake group calls this on every
+   * tick, so it allocates nothing.
    */
   lookForChanges(): boolean {
-    // Between turns, only time changes anything: a lease runs out.
+    // Between turns, the only possible change is an expiring lease.
     this.#tellsAll ||= this.#hasUntold || this.#reported.serving !== this.#group.countsAsServing
     return this.#tellsAll
   }
 
-  /** What watchers have to be told at the end of this turn, if anything. It counts as told from now on. */
+  /** The report for the end of this turn, if any. It then counts as sent. */
   takeNews(): GroupNews | undefined {
     const now = this.current()
     const {configuration, leading} = this.#group
@@ -112,7 +112,7 @@ export class Reporter {
   }
 }
 
-/** These changes are told in the turn that makes them. */
+/** These changes are reported in the turn that makes them. */
 function isNewsForNow(told: Told, now: Told): boolean {
   return (
     told.role !== now.role ||
@@ -127,7 +127,7 @@ function isNewsForNow(told: Told, now: Told): boolean {
   )
 }
 
-/** These change with every write, so watchers are told at the next tick. */
+/** These change with every write, so they are reported at the next tick. */
 function hasWrittenOrApplied(told: Told, now: Told): boolean {
   return (
     told.applied !== now.applied ||

@@ -18,10 +18,10 @@ export interface GroupRules {
   beforeSync(message: Message, node: NodeId): boolean
   /** The HardState that is stored. */
   stored(hardState: HardState, node: NodeId): HardState
-  /** Has a leader of `term` applied enough to answer clients? */
+  /** Has a leader of `term` applied enough to serve clients? */
   mayLead(appliedTerm: Term, term: Term): boolean
   contact: QuorumContact
-  /** Settles when a new group may act: when its line in groups.log is synced. */
+  /** Resolves when a new group may act: when its line in groups.log is synced. */
   listed(add: () => Promise<void>): Promise<void>
   /** The state that is stored in a snapshot. */
   snapshotOf(state: Uint8Array): Uint8Array

@@ -17,9 +17,8 @@ export interface StateMachine {
   /** The log no longer has the entries up to and including `index`. */
   dropped(index: Index): void
   /**
-   * Continues at a start from the newest of `states`, which the sidecars of segments hold (GroupLog.keepState).
-   * `recovered` is the last index that was found in the log. Throws when the bytes are not a state; then nothing has
-   * changed.
+   * At startup, resumes from the newest of `states`, which come from segment sidecars (GroupLog.keepState). `recovered`
+   * is the last index found in the log. Throws on invalid bytes, without changing anything.
    */
   resume?(states: readonly SegmentState[], recovered: Index): void
 }

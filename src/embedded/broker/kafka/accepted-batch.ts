@@ -14,26 +14,26 @@ import type {Backend, Partition} from '../backend.ts'
 import {compacts} from '../partition/compaction-rule.ts'
 import {maxMessageBytes} from './configs/topic-configs.ts'
 
-/** A compressed batch may grow to so many times the size limit of batches, but not beyond the limit of readers. */
+/** A batch may decompress to this multiple of the batch size limit, but not beyond the readers' limit. */
 const GROWS_MAX = 32
 
-/** So that an answer stays small, however many records were packed into a batch. */
+/** Keeps the response small, however many records the batch has. */
 const CULPRITS_MAX = 10_000
 
 /** Kafka's minimum. Smaller segments exist only here, to force frequent rolls, and do not limit the batch size. */
 const KAFKA_SEGMENT_BYTES_MIN = 1024 * 1024
 
 interface Refused extends BatchRefusal {
-  /** The places in the batch of the records for which it is refused (KIP-467). */
+  /** The positions in the batch of the rejected records (KIP-467). */
   culprits?: number[]
 }
 
-/** What a topic wants of the batches that it takes. */
+/** A topic's requirements for its batches. */
 export interface BatchPolicy {
   bytesMax: number
   /** A batch must also fit into a segment. */
   segmentBytes: number
-  /** How its records are to be packed; undefined: as the producer did. */
+  /** The topic's compression; undefined: the producer's. */
   compression: Compression | undefined
   level: number | undefined
   /** Records get the time at which they are appended. */
@@ -66,13 +66,13 @@ export function batchPolicy(configs: Readonly<Record<string, string>>, settings:
   }
 }
 
-/** Partitions with batches that are being looked into; the promise is that of the last one. */
+/** Partitions with batches under validation, each with the promise of the last one. */
 const busy = new WeakMap<Partition, Promise<unknown>>()
 
 /**
- * Appends a batch whose header is sound, after earlier batches for the same partition. A compressed batch is unpacked
- * and checked first, as Kafka does, because every consumer has to be able to read it; and packed again when the topic
- * wants another codec.
+ * Appends a batch with a valid header, after earlier batches for the same partition. As in Kafka, a compressed batch is
+ * first decompressed and validated, because every consumer must be able to read it. It is recompressed if the topic
+ * requires another codec.
  */
 export function afterLookingInside<T>(
   backend: Backend,
@@ -87,7 +87,7 @@ export function afterLookingInside<T>(
     compression === 'none' && !policy.timestamps && !policy.keyed && (policy.compression ?? 'none') === 'none'
   if (!before && asItIs) return append(batch)
   const accepted = asItIs ? batch : lookInside(backend, batch, policy)
-  // The next batch does not wait for the append to be answered.
+  // The next batch does not wait for this append's acknowledgement.
   const turn = Promise.all([accepted, before]).then(([ready]) => ({respond: append(ready)}))
   busy.set(partition, turn)
   return turn.then(({respond: answer}) => {
@@ -122,11 +122,11 @@ async function lookInside(backend: Backend, batch: Uint8Array, policy: BatchPoli
   const wanted = policy.compression ?? compression
   if (wanted === compression) return batch
   const repacked = wanted === 'none' ? records : await backend.io.compress(wanted, records, policy.level)
-  // Without the codec, the batch stays as its producer packed it.
+  // Without the codec, the batch keeps the producer's compression.
   return repacked ? repackBatch(batch, wanted, repacked) : batch
 }
 
-/** Why the first record that the topic does not take is refused, and which others are. */
+/** The error of the first invalid record, and the positions of all invalid ones. */
 function refusedRecords(
   records: ReturnType<typeof recordsIn>,
   {keyed, timestamps}: BatchPolicy,

@@ -19,8 +19,8 @@ export interface Request {
 }
 
 /**
- * Closes the connection. Where no answer is expected (acks=0), it is the only way to report a failure, and the client
- * looks for the leader again.
+ * Closes the connection. With acks=0, this is the only way to report a failure, and makes the client look up the leader
+ * again.
  */
 export const CLOSE = 'close'
 
@@ -38,8 +38,8 @@ export interface Api {
   /** First version with compact types and tagged fields (KIP-482) in request and response header. */
   flexible: number
   /**
-   * For what needs DESCRIBE of the cluster: the only broker that can answer now; 0 when it is not known. Others pass
-   * the request on to it.
+   * For APIs that need DESCRIBE on the cluster: the only broker that can respond now, or 0 if unknown. Others forward
+   * the request to it.
    */
   handledBy?(backend: Backend): NodeId
   handle(request: Request, backend: Backend): Promise<ResponseWriter>
@@ -51,7 +51,7 @@ export interface Versions {
   last: number
 }
 
-/** Makes an API: read the request, answer it, and write the response in the same version. */
+/** Defines an API: decodes the request, handles it, and encodes the response in the same version. */
 export function api<Q, P extends object>(of: {
   key: number
   name: string
@@ -80,14 +80,14 @@ export function api<Q, P extends object>(of: {
       const guard = GUARDS.get(of.key) as Guard<Q, P> | undefined
       let guarded: Guarded<Q, P> = (may && guard?.(asked, may, {backend, version})) ?? {request: asked}
       if (guard && may?.hasRefused) {
-        // It may have been allowed a moment ago, on another node.
+        // The ACL may have just been created through another node.
         await backend.metadata.caughtUp()
         guarded = guard(asked, may, {backend, version})
       }
       if (guarded.closes) return CLOSE
       const answered =
         guarded.request && (await of.respond(guarded.request, {backend, version, clientId, remote, login}))
-      // Without an answer (acks=0) there is none to say what was refused.
+      // With acks=0, there is no response in which to report the denial.
       const isSilent = answered === CLOSE || (guarded.request !== undefined && answered === undefined)
       const response = isSilent || !guarded.respond ? answered : guarded.respond(answered as P | undefined)
       if (response === CLOSE) return CLOSE

@@ -25,8 +25,8 @@ const SIZE_BYTES = 4
 const FRAME_BYTES_MIN = 8
 
 /**
- * One client connection: reads frames, and answers in the order of the requests. Its memory is limited. It is closed
- * when a client sends something that is not a frame, stops in the middle of one, or does not read its answers.
+ * One client connection: reads frames, and responds in request order, with bounded memory. It is closed if the client
+ * sends an invalid frame, stalls in the middle of one, or does not read its responses.
  */
 export class Client {
   readonly connection: Connection
@@ -34,10 +34,10 @@ export class Client {
   readonly #host: ClientHost
   readonly #login: Login
   readonly #queue = new ByteQueue()
-  /** What the frame that is being read takes of the byte budget. */
+  /** The share of the byte budget held by the frame being read. */
   #reserved = 0
   #slots: Slot[] = []
-  /** Bytes of answers that wait for the answer to an earlier request. */
+  /** Bytes of responses that wait for an earlier response. */
   #answersBytes = 0
   /** Unsent bytes of this connection that the budget counts. */
   #countedBytes = 0
@@ -50,7 +50,7 @@ export class Client {
   #paused = false
   /** The client will send nothing more. */
   #ended = false
-  /** Nothing more is read. The connection closes after the answers in `#slots`. */
+  /** Nothing more is read. The connection closes after the responses in `#slots`. */
   #closing = false
   #closed = false
   readonly #roomAgain = (): void => this.#resume()
@@ -66,7 +66,7 @@ export class Client {
       data: bytes => this.#data(bytes),
       drain: () => this.#drained(),
       end: () => {
-        // What it has asked for is still answered.
+        // Its pending requests still get responses.
         this.#ended = true
         this.#maybeFinish()
       },
@@ -196,14 +196,14 @@ export class Client {
       )
   }
 
-  /** Sends the last answer of this connection, after those to earlier requests, and closes it. */
+  /** Sends a final response after those to earlier requests, then closes the connection. */
   #answerAndClose(reply: Reply): void {
     this.#closing = true
     this.#slots.push({done: true, ...reply})
     this.#respond()
   }
 
-  /** One commit often settles several requests: their answers leave in one write. */
+  /** One commit often completes several requests, whose responses then share one write. */
   #answerSoon(): void {
     if (this.#answersSoon) return
     this.#answersSoon = true
@@ -246,19 +246,16 @@ export class Client {
     this.#closeGently()
   }
 
-  /** Closes the connection when everything is answered and the client will send nothing more. */
+  /** Closes the connection when all responses are sent and the client has ended its side. */
   #maybeFinish(): void {
     if (!this.#ended || this.#closed || this.#closing || this.#slots.length > 0) return
-    // A complete frame may still wait for room; an incomplete one never becomes complete.
+    // A complete frame may still be waiting for budget; an incomplete one will never complete.
     if (this.#paused && this.#queue.length >= SIZE_BYTES) return
     this.#closing = true
     this.#closeGently()
   }
 
-  /**
-   * Closes after everything written was sent, but does not wait for ever for a client that does not read it or keeps
-   * its side open.
-   */
+  /** Closes after flushing, but does not wait forever for a client that does not read or keeps its side open. */
   #closeGently(): void {
     const {clock, limits} = this.#host
     this.connection.close()
@@ -302,7 +299,7 @@ export class Client {
   }
 }
 
-/** What a client did that does not speak TLS, or does not trust this node. */
+/** An error from a client that does not speak TLS, or does not trust this node. */
 function isOfTls(why: Error | undefined): why is Error {
   return /^(EPROTO|ERR_SSL_.*)$/.test(systemCode(why) ?? '')
 }

@@ -42,7 +42,7 @@ import {Verification} from './transactions/verification.ts'
 
 const API_VERSIONS = 18
 const LOGIN_FAILED = 'its login failed'
-/** What a client may ask before it has logged in. */
+/** The APIs that are allowed before authentication. */
 const BEFORE_LOGIN: readonly number[] = [API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE]
 /**
  * How many array elements one request may have: a frame full of empty strings would not fit into memory when decoded.
@@ -51,15 +51,15 @@ const REQUEST_ITEMS_MAX = 200_000
 /** KIP-511. */
 const SOFTWARE_NAME = /^[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?$/
 
-/** The result of one request. With neither `bytes` nor `close` there is no answer (acks=0). */
+/** The result of one request. With neither `bytes` nor `close`, there is no response (acks=0). */
 export interface Reply {
-  /** The complete frame of the answer. */
+  /** The complete response frame. */
   bytes?: Uint8Array
-  /** The connection closes after this answer, for this reason. */
+  /** The connection closes after this response, for this reason. */
   close?: string
 }
 
-/** Decodes requests by their API key, handles them, and encodes the answers. */
+/** Decodes requests by their API key, handles them, and encodes the responses. */
 export class Dispatch {
   readonly #backend: Backend
   readonly #apis = new Map<number, Api>()
@@ -80,7 +80,7 @@ export class Dispatch {
         const {clientSoftwareName, clientSoftwareVersion} = request
         const named = SOFTWARE_NAME.test(clientSoftwareName) && SOFTWARE_NAME.test(clientSoftwareVersion)
         if (version >= 3 && !named) return {errorCode: KafkaError.INVALID_REQUEST}
-        // KIP-1242: a client that takes this node for another one has to look up the cluster again.
+        // KIP-1242: a client that mistakes this node for another one must bootstrap again.
         const meant =
           (request.clusterId === null || request.clusterId === backend.clusterId) &&
           (request.nodeId < 0 || request.nodeId === backend.node)
@@ -138,8 +138,8 @@ export class Dispatch {
   }
 
   /**
-   * Answers one frame (without its length). Throws a WireError when the bytes are not a request: then the connection
-   * cannot be trusted any more.
+   * Handles one frame (without its length). Throws a WireError on an invalid request, after which the connection is
+   * unusable.
    */
   async handle(frame: Uint8Array, remote: string, login = this.login()): Promise<Reply> {
     if (login.isBare) {
@@ -155,7 +155,7 @@ export class Dispatch {
     const correlationId = r.int32()
     const found = this.#apis.get(key)
     if (!found || version < found.first || version > found.last) {
-      // KIP-511: clients understand this answer whatever version they asked for.
+      // KIP-511: clients understand this response whatever version they requested.
       if (key === API_VERSIONS)
         return respond(correlationId, false, w =>
           versionResponses.writeApiVersionsResponse(
@@ -164,8 +164,8 @@ export class Dispatch {
             0,
           ),
         )
-      // As with Kafka, the connection closes without an answer: no answer could be read by a client that asks for what
-      // was not advertised.
+      // As in Kafka, the connection closes without a response, which a client that ignores the advertised versions
+      // could not read.
       return {close: `UNSUPPORTED_VERSION: API ${found ? `${found.name} ` : ''}${key} version ${version}`}
     }
     if (!BEFORE_LOGIN.includes(key)) {
@@ -177,7 +177,7 @@ export class Dispatch {
     const isGuarded = this.#backend.authorizes && !SUPER_USERS.includes(principal)
     const may = isGuarded ? mayOf(this.#backend, principal, remote) : undefined
     const isElsewhere = found.handledBy && found.handledBy(this.#backend) !== this.#backend.node
-    // What is passed on is asked in this node's own name, so it is refused here.
+    // A forwarded request uses this node's own principal, so it must be authorized here.
     if (found.handledBy && isElsewhere && !wasPassedOn(clientId) && (!may || may.cluster(OPERATION.DESCRIBE))) {
       const {handledBy} = found
       const body = frame.subarray(frame.length - r.left)

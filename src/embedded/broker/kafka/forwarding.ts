@@ -5,9 +5,9 @@ import {pause} from '../../../io/pause.ts'
 import {ByteQueue} from '../../io/byte-queue.ts'
 import type {Backend, BrokerView} from '../backend.ts'
 
-/** The client id of a request that another broker passes on. It is not passed on again, so it cannot go round. */
+/** The client id of a forwarded request. It is never forwarded again, so it cannot loop. */
 const PASSED_ON = 'chronik-passed-on'
-/** How long a leader is looked for. Clients repeat requests that nobody could answer. */
+/** How long to look for a leader. Clients retry after that. */
 const WITHIN_MS = 3_000
 const AGAIN_MS = 50
 const RESPONSE_BYTES_MAX = 16 * 1024 * 1024
@@ -17,8 +17,8 @@ export function wasPassedOn(clientId: string | null): boolean {
 }
 
 /**
- * Asks the broker that `leader` names, as any client would, and returns the frame of its answer. Undefined when that is
- * this node, or nobody answers in time. `body` is what follows the client id of the request.
+ * Forwards a request to the broker that `leader` names, and returns its response frame. Undefined if that is this node,
+ * or on timeout. `body` is the part of the request after the client id.
  */
 export async function passOn(
   backend: Backend,
@@ -40,7 +40,7 @@ export async function passOn(
   }
 }
 
-/** One request of this broker to another one, in the version in which both write it. Undefined: no answer. */
+/** Sends one inter-broker request. Undefined if there is no response. */
 export async function askBroker<Q, P>(
   backend: Backend,
   broker: BrokerView,
@@ -83,7 +83,7 @@ function frameOf(
   return frame
 }
 
-/** One request on a connection of its own. Undefined: no answer. */
+/** Sends one request on a new connection. Undefined if there is no response. */
 function ask(
   backend: Backend,
   {host, port}: BrokerView,

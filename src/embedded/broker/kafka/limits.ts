@@ -1,4 +1,4 @@
-/** The limits of a Kafka port. Everything that a stranger could make grow has one. */
+/** The limits of a Kafka port. Every resource that an untrusted client could exhaust has one. */
 export interface ServerLimits {
   /** Kafka's socket.request.max.bytes. */
   frameBytesMax: number
@@ -9,20 +9,20 @@ export interface ServerLimits {
   frameMs: number
   /** Kafka's connections.max.idle.ms. */
   idleMs: number
-  /** A client that reads none of its answers for so long is disconnected. */
+  /** A client that reads no response for this long is disconnected. */
   unreadMs: number
   /** How many requests of one connection are handled at a time; others wait in its socket. */
   pipelineMax: number
-  /** Bytes of requests and unsent answers, over all connections. A quarter is reserved for small frames. */
+  /** Bytes of requests and unsent responses, over all connections. A quarter is reserved for small frames. */
   heldBytesMax: number
   /**
    * A frame up to this size is small: it counts towards `heldBytesMax` when it is complete, a larger one before it is
    * read.
    */
   smallFrameBytes: number
-  /** With more unsent answers, no further request of the connection is read. */
+  /** Above this many unsent bytes, no further request of the connection is read. */
   unreadPauseBytes: number
-  /** With more unsent answers, the connection is closed. */
+  /** Above this many unsent bytes, the connection is closed. */
   unreadBytesMax: number
 }
 
@@ -43,8 +43,8 @@ export const SERVER_LIMITS: ServerLimits = {
 }
 
 /**
- * Counts the bytes that all connections hold. A connection that finds no room waits, and is called when there is some
- * again.
+ * Counts the bytes that all connections hold. A connection that exceeds the budget waits, and is called back when bytes
+ * are released.
  */
 export class ByteBudget {
   readonly #max: number
@@ -60,7 +60,7 @@ export class ByteBudget {
   }
 
   /**
-   * Is there room for a frame? Small ones may also use the last quarter, so that a flood of large ones does not block
+   * Does another frame fit? Small ones may also use the last quarter, so that a flood of large ones does not block
    * them.
    */
   room(small: boolean): boolean {

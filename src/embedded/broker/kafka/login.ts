@@ -19,22 +19,22 @@ export interface LoginStep {
   error: number
   message?: string
   bytes?: Uint8Array
-  /** With the last step: within this time the client has to log in again. */
+  /** In the last step: the session lifetime, within which the client must re-authenticate. */
   lastsMs?: number
 }
 
 /**
- * Who is at the other end of a connection, and how that is found out: SaslHandshake names the mechanism, then
- * SaslAuthenticate carries its messages. Where nobody has to log in, everybody is anonymous.
+ * The authentication state of a connection: SaslHandshake selects the mechanism, then SaslAuthenticate carries its
+ * messages. Without authentication, every client is anonymous.
  *
- * With `connections.max.reauth.ms` a login expires. The client renews it on the same connection, as the same user and
- * by the same mechanism (KIP-368).
+ * With `connections.max.reauth.ms`, a session expires. The client renews it on the same connection, with the same user
+ * and mechanism (KIP-368).
  */
 export class Login {
   readonly #backend: Backend
-  /** Undefined until the client has proved who it is. */
+  /** Undefined until the client has authenticated. */
   principal: string | undefined
-  /** It failed: the connection ends with the answer that says so. */
+  /** Authentication failed, and the connection closes after the error response. */
   failed = false
   #mechanism: string | undefined
   /** Between a handshake and the last message of its mechanism. */
@@ -122,7 +122,7 @@ export class Login {
     return {error: KafkaError.NONE, bytes: utf8(exchange.challenge)}
   }
 
-  /** Undefined: the connection is another user's. */
+  /** Undefined if the connection belongs to another user. */
   #is(user: string, bytes?: Uint8Array): LoginStep | undefined {
     const principal = `User:${user}`
     if ((this.principal ?? principal) !== principal) return undefined

@@ -6,14 +6,14 @@ import {type CoordinatorRules, defaultCoordinatorRules} from './coordinator/rule
 import {Dispatch} from './dispatch.ts'
 import {ByteBudget, SERVER_LIMITS, type ServerLimits} from './limits.ts'
 
-/** Clients can cause log lines. So many are written per interval, then only their number. */
+/** Clients can cause log lines. This many are written per interval, then only a count. */
 const LINES_AN_INTERVAL = 20
 const INTERVAL_MS = 10_000
 
 export interface KafkaServer {
   address: Address
   connections(): number
-  /** How many bytes requests and unsent answers take now. */
+  /** The bytes currently held by requests and unsent responses. */
   heldBytes(): number
   close(): void
 }

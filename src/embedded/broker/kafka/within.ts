@@ -1,6 +1,6 @@
 import type {Backend} from '../backend.ts'
 
-/** Waits for all, at most `ms`; what is not there by then is replaced by `late`, although it may still happen. */
+/** Waits at most `ms` for all promises. An unsettled one is replaced by `late`, although it may still complete. */
 export function within<T>(
   backend: Backend,
   ms: number | undefined,

@@ -12,11 +12,11 @@ export const LEAVE_JOINT: ConfChangeV2 = {
 }
 
 /**
- * The next change that leads from a configuration to the wanted voters; undefined when there is none to make now. New
- * members are learners first. When all of them have what is committed, one joint change makes them voters and removes
- * the others (Raft paper 6, thesis 4.3), and the next change leaves the joint configuration.
+ * The next change from a configuration towards the wanted voters; undefined if there is none to make now. New members
+ * start as learners. When all have caught up, one joint change promotes them and removes the others (Raft paper 6,
+ * thesis 4.3), and the next change leaves the joint configuration.
  *
- * `ready`: does this learner have what is committed? `observers` are to be learners, and to stay so.
+ * `ready`: has this learner caught up? `observers` stay learners.
  */
 export function nextChange(
   {voters, votersOutgoing, learners}: ConfState,

@@ -8,10 +8,7 @@ import type {Peers} from '../peers/peers.ts'
 /** How long the metadata may take to accept a change of the members. */
 const WITHIN_MS = 10_000
 
-/**
- * Carries out the lab's orders about the members, from the control socket. Rejects when the metadata does not accept
- * them.
- */
+/** Executes the lab's membership requests from the control socket. Rejects if the metadata does not accept them. */
 export async function orderMembers(
   order: MembersRequest,
   node: {config: NodeConfig; groups: Groups; machine: MetadataMachine; peers: Peers},

@@ -1,7 +1,7 @@
 import type {NodeId} from '../../../base/ids.ts'
 import type {Group} from '../group/group.ts'
 
-/** After so many election timeouts, a member would have heard from a leader that exists. */
+/** A member would hear from an existing leader within this many election timeouts. */
 const TIMEOUTS = 6
 
 export interface OutsiderHost {
@@ -15,11 +15,10 @@ export interface OutsiderHost {
 }
 
 /**
- * Notices that this node was removed from the metadata group while it was down or lagged. It never learns of that,
- * because nobody sends it anything there any more. But it still votes in the groups of its partitions, and would stay
- * the leader of what it wins: only a leader changes the members, and it does that by its own metadata, which no longer
- * changes. So when another node claims again and again to lead the metadata group and sends this node nothing, it
- * transfers its leaderships.
+ * Detects that this node was removed from the metadata group while it was down or lagging. It never learns that from
+ * the log, which it no longer receives. It still votes in its partitions, and would keep any leadership that it wins,
+ * because only a leader changes the members, using its own stale metadata. So if another node keeps claiming to lead
+ * the metadata group but sends this node nothing, this node transfers its leaderships.
  */
 export class Outsider {
   readonly #host: OutsiderHost
@@ -32,15 +31,15 @@ export class Outsider {
     this.#host = host
   }
 
-  /** To be called for each message of the metadata group. */
+  /** Call for each message of the metadata group. */
   received(): void {
     this.#hasReceived = true
   }
 
-  /** To be called when `from` claims to lead the metadata group. */
+  /** Call when `from` claims to lead the metadata group. */
   observe(from: NodeId, metadata: Pick<Group, 'asleep' | 'leader'> | undefined): void {
     const now = this.#host.now()
-    // A voter forgets a silent leader when it campaigns. An observer never campaigns, so it goes by the messages.
+    // A voter forgets a silent leader when it campaigns. An observer never campaigns, so it relies on the messages.
     const waitsInVain = this.#host.isObserver && metadata?.asleep === false && !this.#hasReceived
     this.#hasReceived = false
     if (metadata?.leader !== 0 && !waitsInVain) this.#silent = undefined

@@ -9,12 +9,12 @@ import {LEAVE_JOINT, nextChange, sameNodes} from './next-change.ts'
  */
 const LOOK_MS = 20
 
-/** Says in the metadata that a partition is on the replicas that it was reassigned to. Settles when that is tried. */
+/** Records in the metadata that a partition's reassignment is complete. Resolves after one attempt. */
 type Reassigned = (topic: Topic, partition: number) => Promise<unknown>
 
 /**
- * Changes the members of the groups that this node leads to those that the metadata wants, one change after the other.
- * It stores nothing: the next leader continues from the configuration that it finds.
+ * Moves the membership of each locally led group towards the metadata, one change at a time. It stores nothing: the
+ * next leader continues from the configuration that it finds.
  */
 export class Reconfiguration {
   readonly #clock: Clock
@@ -80,8 +80,9 @@ export class Reconfiguration {
   }
 
   /**
-   * A leader that removes itself leaves its partition without one for an election timeout. So it first hands over to a
-   * replica that stays, which then makes the change. It tries that once a term: no write is taken during a transfer.
+   * A leader that removes itself leaves its partition leaderless for an election timeout. It therefore first transfers
+   * leadership to a remaining replica, which then makes the change. It tries once per term, because a transfer blocks
+   * writes.
    */
   #handsOver(group: Group, wanted: readonly NodeId[]): boolean {
     const {leader, term} = group.raft

@@ -1,6 +1,6 @@
 import {type Acl, aclKey} from '../../../formats/acl.ts'
 
-/** The access control lists of a cluster, each of them once, in an order that does not depend on who came first. */
+/** The ACLs of a cluster, deduplicated and in a canonical order. */
 export class AclList {
   #known = new Map<string, Acl>()
   #all: readonly Acl[] | undefined
@@ -14,7 +14,7 @@ export class AclList {
     for (const acl of remove) this.#known.delete(aclKey(acl))
     for (const acl of add) {
       const {host, operation, patternType, permission, principal, resourceName, resourceType} = acl
-      // In one order of fields, too: a snapshot is the same bytes everywhere.
+      // The field order is canonical too, so that snapshots are identical on all nodes.
       const kept = {resourceType, patternType, resourceName, principal, host, operation, permission}
       this.#known.set(aclKey(acl), kept)
     }

@@ -11,7 +11,7 @@ const byKey = ([a]: [string, unknown], [b]: [string, unknown]): number => (a < b
 export class DynamicConfigs implements DynamicConfigsView {
   readonly #of: Record<Configurable, Map<string, Configs>> = {broker: new Map(), group: new Map()}
 
-  /** In one order, whatever was changed first. */
+  /** In a canonical order. */
   get all(): StoredConfigs[] {
     return (['broker', 'group'] as const).flatMap(of =>
       this.names(of).map((name): StoredConfigs => [of, name, this.get(of, name)]),

@@ -3,13 +3,13 @@ import type {Clock} from '../../../io/ports.ts'
 import {Waits} from '../waits.ts'
 import type {Topic} from './image.ts'
 
-/** How long after a topic is first asked for its leaders are waited for. */
+/** How long a topic counts as new after it is first requested. */
 const NEW_MS = 2_000
 
 /**
  * Waits for the first leaders of a new topic. They are elected within milliseconds, but some clients give up when they
- * see a partition without a leader. So creating a topic, or asking for one that this node has just learned of, waits
- * for them.
+ * see a partition without a leader. Creating a topic, or requesting one that this node has just learned of, therefore
+ * waits for them.
  */
 export class FirstLeaders {
   readonly #clock: Clock
@@ -26,17 +26,17 @@ export class FirstLeaders {
     this.#alive = alive
   }
 
-  /** To be called when a node has said what it leads. */
+  /** Call when a node has announced its leaderships. */
   leadersChanged(): void {
     this.#waits.recheck()
   }
 
   /**
-   * Settles when every partition that can have a leader has had one, or the time is over. Without a time, it waits only
+   * Resolves when every partition that can have a leader has had one, or on timeout. Without `withinMs`, it waits only
    * while the topic is new.
    */
   async wait(topic: Topic, withinMs = this.#newForMs(topic)): Promise<void> {
-    // One after the other: with a thousand partitions, each new leader would have all of them looked at again.
+    // Advances a cursor, so that each new leader does not cause a rescan of a thousand partitions.
     let led = 0
     const areThere = (): boolean => {
       const alive = this.#alive()

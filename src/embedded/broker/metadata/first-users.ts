@@ -9,8 +9,8 @@ const AGAIN_MS = 50
 const SALT_WORDS = 4
 
 /**
- * Gives a new cluster its first users. Every node tries, and the first one to be committed counts; a user that was
- * removed later does not come back.
+ * Creates the initial users of a new cluster. Every node tries, and the first commit wins, so a user that is removed
+ * later does not come back.
  */
 export async function giveFirstUsers(
   {clock, random}: Pick<Io, 'clock' | 'random'>,

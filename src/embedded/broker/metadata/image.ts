@@ -35,8 +35,8 @@ export interface Topic {
   /** The partitions that are being reassigned, with the replicas that each had before. */
   moving?: Array<[partition: number, before: NodeId[]]>
   /**
-   * The replicas that reassignments took away. Their nodes keep the log open: the group needs them until its members
-   * have changed, and a node that gets the replica back must remember its votes.
+   * The replicas that reassignments removed. Their nodes keep the log open: the group needs them until its membership
+   * has changed, and a node that gets the replica back must remember its votes.
    */
   former?: Array<[partition: number, node: NodeId]>
 }
@@ -60,9 +60,9 @@ export class MetadataImage {
   readonly acls = new AclList()
   readonly quotas = new QuotaList()
   readonly configs = new DynamicConfigs()
-  /** How users prove who they are. */
+  /** The SCRAM credentials of each user. */
   readonly credentials = new Map<string, UserCredentials>()
-  /** Credentials were changed at least once: the first users have been there. */
+  /** Credentials were changed at least once, so the initial users have been created. */
   hasUsers = false
   /** Nodes that were admitted and have not registered yet. */
   readonly #admitted = new Map<NodeId, string>()
@@ -84,7 +84,7 @@ export class MetadataImage {
     return this.#voters ?? this.#bornVoters
   }
 
-  /** The nodes that are to get the metadata without a vote. */
+  /** The nodes that replicate the metadata without a vote. */
   get observers(): readonly NodeId[] {
     return this.#observers ?? []
   }
@@ -100,7 +100,7 @@ export class MetadataImage {
     return topic && this.configs.ofTopic(topic, node)
   }
 
-  /** The partitions of a topic whose replicas on this node a finished reassignment has taken away. */
+  /** The partitions of a topic that a finished reassignment has removed from this node. */
   formerOn(node: NodeId, topic: string): Set<number> {
     const {former = [], moving = []} = this.topics.get(topic) ?? {}
     const partitions = new Set(former.flatMap(([partition, on]) => (on === node ? [partition] : [])))
@@ -221,7 +221,7 @@ export class MetadataImage {
         this.#pruneFormer(topic)
         const sizes = (topic.sizes ?? []).filter(([p]) => p !== partition)
         topic.sizes = [...sizes, [partition, command.replicas.length] as [number, number]].sort(([a], [b]) => a - b)
-        // When it is reassigned again meanwhile, the first replicas are still those to go back to.
+        // After a second reassignment, a cancellation still returns to the original replicas.
         const moving = topic.moving ?? []
         if (!moving.some(([p]) => p === partition)) moving.push([partition, replicas])
         topic.moving = moving.sort(([a], [b]) => a - b)
@@ -266,14 +266,14 @@ export class MetadataImage {
     return topic?.id === topicId ? topic : undefined
   }
 
-  /** Puts another object in a topic's place: its new partitions are waited for as those of a new topic. */
+  /** Replaces the topic's object, so that its new partitions are awaited like those of a new topic. */
   #changed(topic: Topic): Applied {
     this.topics.set(topic.name, topic)
     this.topicsById.set(topic.id, topic)
     return {done: true, topic}
   }
 
-  /** The proposer may not have known yet that a node leaves. Nobody would ever serve what only such nodes are given. */
+  /** The proposer may not have known that a node is leaving. A partition on such nodes only would never be served. */
   #oneHasLeft({unlessLeft}: MetadataCommand, replicas: readonly NodeId[]): boolean {
     return unlessLeft === true && replicas.some(node => this.retired.has(node))
   }
@@ -284,7 +284,7 @@ export class MetadataImage {
     return stay.length > 0 ? stay : nodes
   }
 
-  /** A topic that Kafka takes for the same in the names of metrics, where `.` becomes `_`. */
+  /** A topic whose name collides in Kafka's metrics, where `.` becomes `_`. */
   collidingWith(name: string): string | undefined {
     const plain = name.replaceAll('.', '_')
     for (const other of this.topics.keys()) if (other !== name && other.replaceAll('.', '_') === plain) return other
@@ -362,7 +362,7 @@ export class MetadataImage {
     return utf8(JSON.stringify(state))
   }
 
-  /** The lowest one whose readers lose nothing of this image. */
+  /** The lowest format version that can represent this image. */
   #formatVersion(): ImageState['formatVersion'] {
     if (this.#observers) return 6
     if ([...this.topics.values()].some(topic => topic.former)) return 5
@@ -412,7 +412,7 @@ export class MetadataImage {
 }
 
 interface ImageState {
-  /** Above 1: with what came after the first version and must not be passed over. */
+  /** Above 1, the image has later fields that a reader must not ignore. */
   formatVersion: 1 | 2 | 3 | 4 | 5 | 6
   brokers: Broker[]
   topics: Topic[]
@@ -456,7 +456,7 @@ function leastLoaded(load: ReadonlyMap<NodeId, number>, than: readonly NodeId[])
 
 const byKey = ([a]: [string, unknown], [b]: [string, unknown]): number => (a < b ? -1 : 1)
 
-/** A user's credentials in one order, whichever came first. */
+/** A user's credentials in a canonical order. */
 function inOrder([user, known]: [string, UserCredentials]): [string, UserCredentials] {
   return [user, Object.fromEntries(SCRAM_MECHANISMS.flatMap(m => (known[m] ? [[m, known[m]]] : [])))]
 }

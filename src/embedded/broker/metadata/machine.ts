@@ -31,9 +31,8 @@ type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never
 export type NewCommand = WithoutId<MetadataCommand>
 
 /**
- * The state machine of `__raft_metadata/0`, and the way to propose commands. A command is proposed here when this node
- * leads, else sent to the leader, and repeated until it is applied here or the time is over. Its proposer recognizes it
- * by its random id.
+ * The state machine of `__raft_metadata/0`, which also proposes commands. A command is proposed locally or forwarded to
+ * the leader, and retried until it is applied here or times out. Its proposer recognizes it by its random id.
  */
 export class MetadataMachine implements StateMachine {
   readonly image: MetadataImage
@@ -94,8 +93,8 @@ export class MetadataMachine implements StateMachine {
   }
 
   /**
-   * Settles when the command is committed and applied on this node; to undefined when the time is over, although it may
-   * still happen.
+   * Resolves when the command is committed and applied on this node; to undefined on timeout, although it may still
+   * take effect.
    */
   propose(command: NewCommand, withinMs: number): Promise<Applied | undefined> {
     const {clock, random} = this.#host.io
@@ -127,7 +126,7 @@ export class MetadataMachine implements StateMachine {
     return leader !== 0 && this.#host.forward(leader, command)
   }
 
-  /** Handles a command from a node that takes this one for the leader. */
+  /** Handles a command that another node forwarded to this one as leader. */
   forwarded(command: Uint8Array): void {
     if (this.#group && decodeMetadataCommand(command)) this.#group.propose(new Uint8Array(command), CONTEXT_METADATA)
   }

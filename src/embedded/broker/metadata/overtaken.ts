@@ -1,14 +1,14 @@
 import {KafkaError} from '../../../formats/kafka/errors.ts'
 import type {Refusal} from '../backend.ts'
 
-/** How often a change is computed anew because another one came first. */
+/** How often a change is recomputed after a conflict. */
 export const TRIES = 10
 
-/** The metadata has refused a change because another one came first, which this node knows now. */
+/** The metadata rejected a change because of a concurrent one, which this node has now applied. */
 export const OVERTAKEN = Symbol('overtaken')
 export type Attempt<R = Refusal> = Promise<R | typeof OVERTAKEN>
 
-/** Computes a change anew as long as others are committed before it. `what` is changed: `topic orders`. */
+/** Recomputes a change for as long as concurrent ones are committed first. `what` names its subject: `topic orders`. */
 export async function untilNotOvertaken<R extends Refusal>(
   what: string,
   attempt: () => Attempt<R>,

@@ -1,6 +1,6 @@
 import type {Quota, QuotaChange} from '../../../formats/quota.ts'
 
-/** The quotas that clients have set. Equal lists are in one order, whatever was changed first. */
+/** The quotas that clients have set, in a canonical order. */
 export class QuotaList {
   readonly #quotas = new Map<string, Quota>()
 

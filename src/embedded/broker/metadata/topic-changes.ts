@@ -11,7 +11,7 @@ import {type Attempt, OVERTAKEN, untilNotOvertaken} from './overtaken.ts'
 const OTHER_FILES = 128
 const WITHIN_MS = 10_000
 
-/** Changes topics as clients ask for it: checks, decides who gets which replicas, and commits that in the metadata. */
+/** Handles topic requests: validates them, assigns replicas, and commits the change to the metadata. */
 export class TopicChanges {
   readonly #random: Random
   readonly #settings: NodeSettings
@@ -19,7 +19,7 @@ export class TopicChanges {
   readonly #view: MetadataView
   readonly #openFilesMax: number
 
-  /** `openFilesMax`: that of this node, which the lab has started like all others. */
+  /** `openFilesMax`: this node's limit, which the lab gives to all nodes alike. */
   constructor(
     node: {random: Random; settings: NodeSettings; openFilesMax?: number},
     machine: MetadataMachine,
@@ -88,7 +88,7 @@ export class TopicChanges {
     )
   }
 
-  /** Each replica keeps a file open, and a node that can open no more has to end. Undefined: these fit. */
+  /** Each replica keeps a file open, and a node that runs out of descriptors must exit. Undefined if these fit. */
   #refusalForOpenFiles(added: readonly NodeId[][]): Refusal | undefined {
     const room = this.#openFilesMax - OTHER_FILES - 2 * this.#nodes().length
     const held = new Map<NodeId, number>(added.flat().map(node => [node, 0]))
@@ -110,7 +110,7 @@ export class TopicChanges {
     return applied.done ? {error: 0} : unknown(name)
   }
 
-  /** The topic has `count` partitions afterwards. `assignment`: the replicas of each new one. */
+  /** Grows the topic to `count` partitions. `assignment`: the replicas of each new one. */
   addPartitions(
     name: string,
     count: number,
@@ -141,7 +141,7 @@ export class TopicChanges {
         message: `${assignment.length} assignments for ${count - from} new partitions`,
       }
     const factor = Math.min(topic.replicas[0].length, nodes.length)
-    // Goes on where the last partition ended.
+    // Continues the round-robin placement after the last partition.
     const first = nodes.indexOf(topic.replicas[from - 1][0]) + 1
     const replicas = assignment
       ? byHand(new Map(assignment.entries()), nodes)
@@ -155,7 +155,7 @@ export class TopicChanges {
     return this.#commit(name, {do: 'add-partitions', topic: name, topicId: topic.id, from, replicas, unlessLeft: true})
   }
 
-  /** `change` is called again when somebody else has changed the configurations meanwhile. */
+  /** `change` is called again after a concurrent change. */
   configure(name: string, change: (configs: Configs) => Configs): Promise<Refusal> {
     return untilNotOvertaken(`topic ${name}`, async () => {
       await this.#view.caughtUp()
@@ -166,7 +166,7 @@ export class TopicChanges {
     })
   }
 
-  /** Gives a partition other replicas. Without `to`, it goes back to those from before the reassignment under way. */
+  /** Reassigns a partition. Without `to`, it cancels the current reassignment. */
   reassign(name: string, partition: number, to: NodeId[] | undefined): Promise<Refusal> {
     return untilNotOvertaken(`topic ${name}`, () => this.#reassign(name, partition, to))
   }
@@ -187,7 +187,7 @@ export class TopicChanges {
         error: KafkaError.INVALID_REPLICA_ASSIGNMENT,
         message: `n${forgetful} was one of the first replicas of ${name}/${partition}, on a disk that was replaced since`,
       }
-    // A node that lags may only know where the partition used to be. Its command is then refused, and computed anew.
+    // A lagging node may know only the partition's old replicas. Its command is then rejected and recomputed.
     if (isCurrent && replicas.join() === was.join()) return {error: 0}
     return this.#commit(name, {
       do: 'reassign',
@@ -209,15 +209,15 @@ export class TopicChanges {
 }
 
 /**
- * Was this node a first replica, and has no log of the partition any more? A new log begins with the first voters, so
- * the node would take the partition for new, and could lead it beside its real leader.
+ * Was this node an initial replica that no longer has the partition's log? A new log starts with the initial voters, so
+ * the node would treat the partition as new, and could become a second leader.
  */
 function hasForgotten({born, former = [], replicas}: Topic, partition: number, node: NodeId): boolean {
   const hasLog = replicas[partition].includes(node) || former.some(([p, on]) => p === partition && on === node)
   return !hasLog && (born?.[partition]?.includes(node) ?? false)
 }
 
-/** To be called when a partition is on the replicas that it was reassigned to. */
+/** Call when a partition is on the replicas that it was reassigned to. */
 export function endReassignment(machine: MetadataMachine, topic: Topic, partition: number): Promise<unknown> {
   const replicas = [...topic.replicas[partition]]
   return machine.propose({do: 'end-reassignment', topic: topic.name, topicId: topic.id, partition, replicas}, WITHIN_MS)

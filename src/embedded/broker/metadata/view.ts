@@ -8,7 +8,7 @@ import type {Leaders} from '../peers/leaders.ts'
 import {FirstLeaders} from './first-leaders.ts'
 import type {MetadataImage, Topic} from './image.ts'
 
-/** Finds the leaders of the partitions when they are first asked for: every Produce needs only the configurations. */
+/** Resolves partition leaders lazily, because Produce needs only the configs. */
 class LazyTopicView implements TopicView {
   readonly name: string
   readonly id: string
@@ -58,7 +58,7 @@ export class ImageView implements MetadataView {
     )
   }
 
-  /** To be called when a node has said what it leads. */
+  /** Call when a node has announced its leaderships. */
   leadersChanged(): void {
     this.#firstLeaders.leadersChanged()
   }
@@ -68,7 +68,7 @@ export class ImageView implements MetadataView {
     if (topic) await this.#firstLeaders.wait(topic, withinMs)
   }
 
-  /** Only what leaders say of themselves counts: a follower may know a leader that has committed nothing yet. */
+  /** Only a leader's own announcement counts: a follower may know a leader that has committed nothing yet. */
   #isLed(topic: Topic, partition: number): boolean {
     if (this.#replica(topic.name, partition)?.leading) return true
     const told = this.#leaders.of(groupAddress(groupName(topic.name, partition), topic.id))

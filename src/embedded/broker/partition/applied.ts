@@ -23,9 +23,9 @@ export class AppliedState {
   readonly batches = new BatchIndex()
   readonly producers = new Producers()
   readonly transactions = new Transactions()
-  /** What compactions have left of the batches before those. */
+  /** The earlier batches that survived compaction. */
   readonly kept = new KeptBatches()
-  /** The newest order to compact the log. */
+  /** The newest compaction command. */
   compaction: CompactionState | undefined
   #epochs: Array<{epoch: Term; startOffset: Offset}> = []
   #digest = 0
@@ -139,8 +139,8 @@ export class AppliedState {
     const newest = ends[ends.length - 1]
     const logBegins = this.nextOffset
     this.#become(newest.state)
-    // A sidecar may be older than the last compaction, and still name aborted transactions whose markers are gone. A
-    // reader that is told of one skips everything that its producer has written since.
+    // A sidecar may predate the last compaction, and still list aborted transactions whose markers are gone. A consumer
+    // that got one would skip everything that its producer has written since.
     this.transactions.forgetBelow(logBegins)
     if (!rules.remembers(newest.index, recovered)) this.producers.restore([])
     for (const {batches} of ends)

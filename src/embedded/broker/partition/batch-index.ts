@@ -10,8 +10,8 @@ interface BatchFound {
 }
 
 /**
- * Finds the Raft index of each committed batch by its Kafka offset, in memory and with three numbers per batch. (The
- * log itself knows where an index lies in its files.)
+ * Maps the Kafka offset of each committed batch to its Raft index, in memory with three numbers per batch. The log maps
+ * an index to a file position.
  */
 export class BatchIndex {
   #index: Index[] = []
@@ -98,8 +98,8 @@ export class BatchIndex {
   }
 
   /**
-   * Raft index of the batch that holds `offset`; the first batch when the offset lies before all; undefined when there
-   * is none.
+   * The Raft index of the batch that holds `offset`; the first batch if the offset precedes all; undefined if there is
+   * none.
    */
   holding(offset: Offset): Index | undefined {
     return this.#index[this.#holding(offset)]

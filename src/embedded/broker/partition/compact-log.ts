@@ -16,7 +16,7 @@ import {keptRecords} from '../../formats/kept-records.ts'
 import {AppliedState} from './applied.ts'
 import {type Newer, NewestRecords} from './newest-records.ts'
 
-/** What compactions leave is held in memory, and sent to other replicas in one piece. */
+/** Compacted data is held in memory, and sent to other replicas in one piece. */
 const KEPT_BYTES_MAX = 128 * 1024 * 1024
 const KEYS_MAX = 4_000_000
 const DECOMPRESSED_BYTES_MAX = 128 * 1024 * 1024
@@ -40,9 +40,8 @@ interface CompactedLog {
 }
 
 /**
- * The state with which a log begins when everything up to `order.index` is compacted. It depends on the committed
- * entries alone, whichever earlier compactions this replica has carried out, so it is the same on all of them. A text
- * says why there is none.
+ * The initial state of a log after compacting everything up to `order.index`. It depends only on the committed entries,
+ * not on this replica's earlier compactions, so it is the same on all replicas. A string is the reason for a failure.
  */
 export async function compactLog(
   {topic, partition}: {topic: string; partition: number},
@@ -88,7 +87,7 @@ export async function compactLog(
   const state = applied.state()
   if (state.nextOffset !== order.offset)
     return `offset ${state.nextOffset} follows index ${order.index}, not ${order.offset}`
-  // The leader orders a compaction when all transactions have ended that begin before its end.
+  // The leader requests a compaction only when all transactions that start before its end have ended.
   if (newest.undecided)
     await each(log, order.index + 1, log.applied, async entry => {
       const marker = isBatch(entry) ? readMarker(entry.data) : undefined
@@ -116,9 +115,9 @@ export async function compactLog(
 }
 
 /**
- * The state as it is stored when the log begins with it, the same on every replica. Aborted transactions before it have
- * no records any more, and which of them a replica still knows depends on where its own log began. (Where the log of a
- * partition starts that was never compacted is stored as by earlier versions.)
+ * The state as stored at the start of a log, identical on every replica. It omits earlier aborted transactions, which
+ * have no records left and which replicas know to different extents. The log start of a partition that was never
+ * compacted is stored as in earlier versions.
  */
 export function beginning(state: PartitionState, logStart: number): PartitionState {
   if (!state.compaction && !state.kept?.length) return {...state, aborted: []}
@@ -143,7 +142,7 @@ async function each(
   return true
 }
 
-/** The records of a batch, unpacked; undefined when this machine cannot read them. */
+/** The decompressed records of a batch; undefined if this machine cannot read them. */
 async function plain(
   batch: Uint8Array,
   {compression}: BatchHeader,
@@ -165,11 +164,11 @@ async function keptOf(
   const header = readBatchHeader(batch)
   const lastOffset = header.baseOffset + header.lastOffsetDelta
   if (lastOffset < logStart) return undefined
-  // Readers have to get past the end of the compaction, even when nothing follows it. (If that is an aborted batch, its
-  // marker follows, and readers of committed records are told.)
+  // Consumers must be able to get past the end of the compaction, even if nothing follows it. If the last batch is
+  // aborted, its marker follows, and read_committed consumers are informed of it.
   const isLast = lastOffset === end - 1
   if (header.control || newest.isAborted(header)) return isLast ? batch : undefined
-  // Unpacking may fail for a moment, for want of memory: what was not counted then must not go now.
+  // Decompression may fail temporarily for lack of memory. A batch that the first pass skipped must be kept.
   const records = unread.has(header.baseOffset) ? undefined : await plain(batch, header, decompress)
   if (!records) return batch
   return keptRecords(batch, records, ({key, offset, value}) => {

@@ -13,15 +13,15 @@ const READ_BYTES = 256 * 1024
 
 /** What compacting uses of its node. */
 export interface CompactingHost {
-  /** Lets everything else that waits have its turn. */
+  /** Yields to the event loop. */
   pause(): Promise<void>
   decompress: Decompress
   log(line: string): void
 }
 
 /**
- * Compacts the log of a partition as far as the newest order in it says. The result becomes the snapshot with which the
- * log then begins; clients read what it has kept from memory.
+ * Compacts a partition's log up to its newest compaction command. The result becomes the snapshot at the start of the
+ * log, and clients read the surviving records from memory.
  */
 export class Compacting {
   readonly #at: {topic: string; partition: number}
@@ -30,9 +30,9 @@ export class Compacting {
   readonly #host: CompactingHost
   readonly #newer: Newer
   #running = false
-  /** The last order that was carried out here, or given up. */
+  /** The last command that was executed or abandoned here. */
   #done: Index = 0
-  /** There was no room on the disk for what remained. */
+  /** The result did not fit on the disk. */
   #lackedRoom = false
   /** The members after these entries, until the next one. */
   #members: Array<{after: Index; confState: ConfState}> = []
@@ -51,25 +51,25 @@ export class Compacting {
     this.#newer = newer
   }
 
-  /** To be called before entries are applied, beginning with this index. */
+  /** Call before entries are applied, beginning with this index. */
   before(index: Index): void {
     const confState = this.#group().configuration
     if (this.#members[this.#members.length - 1]?.confState !== confState)
       this.#members.push({after: index - 1, confState})
   }
 
-  /** To be called when a start has read the states at the ends of segments from their sidecars. */
+  /** Call at startup with the states from the segments' sidecars. */
   resumed(ends: ReadonlyArray<{index: Index; confState: ConfState}>): void {
     for (const {confState, index} of ends) this.#members.push({after: index, confState})
   }
 
-  /** There is an order that this replica has neither carried out nor given up. */
+  /** A command is neither executed nor abandoned on this replica. */
   get pending(): boolean {
     const order = this.#applied.compaction
     return order !== undefined && order.index > this.#done && order.index >= this.#group().log.firstIndex()
   }
 
-  /** The compaction that the leader should order now. */
+  /** The compaction that the leader should propose now. */
   wanted(lastStableOffset: number, policy: CompactionPolicy, nowMs: number): ReturnType<typeof wantedCompaction> {
     if (this.pending) return undefined
     const {compaction: before, kept} = this.#applied
@@ -98,14 +98,14 @@ export class Compacting {
     return closed
   }
 
-  /** To be called from time to time: there may be room now. */
+  /** Call periodically to retry after a full disk. */
   again(): void {
     if (this.#lackedRoom) this.#done = 0
     this.#lackedRoom = false
     this.run()
   }
 
-  /** To be called when something was applied or synced. */
+  /** Call when something was applied or synced. */
   run(): void {
     const order = this.#applied.compaction
     if (!order || this.#running || !this.pending) return
@@ -119,7 +119,7 @@ export class Compacting {
     this.#running = false
     this.#done = order.index
     if (why !== undefined && !group.closed) this.#host.log(`${group.name} stays as long as it is: ${why}`)
-    // The next order may have come meanwhile, and a group that sleeps gets no turn.
+    // The next command may have arrived meanwhile, and a sleeping group gets no turn.
     this.run()
   }
 

@@ -43,7 +43,7 @@ export interface ClosedSegment {
 /** What the leader of a partition knows of it. */
 export interface Compactable {
   closed: readonly ClosedSegment[]
-  /** What earlier compactions have left. */
+  /** The size of the data that survived earlier compactions. */
   keptBytes: number
   lastStableOffset: Offset
   before: CompactionState | undefined
@@ -79,10 +79,10 @@ export function wantedCompaction(
   return {...end, tombstonesBelow, atMs: Math.round(nowMs)}
 }
 
-/** When there are more, every other one is forgotten: then some tombstones stay longer. */
+/** Above this many, every second one is dropped, so some tombstones stay longer. */
 const PASSED_MAX = 32
 
-/** The state after an order. One that goes no further than an earlier one changes nothing. */
+/** The state after a compaction command. One that does not go beyond an earlier one has no effect. */
 export function ordered(
   before: CompactionState | undefined,
   {atMs, index, offset, tombstonesBelow}: CompactionOrder,

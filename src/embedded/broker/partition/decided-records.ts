@@ -9,8 +9,8 @@ interface Keyed {
 }
 
 /**
- * Gives the records of a coordinator's topic as they come into force: at once, or when their transaction is committed,
- * after everything that was in the log by then. Compressed batches do not occur: coordinators write none.
+ * Emits the records of a coordinator's topic as they take effect: at once, or at their transaction's commit marker.
+ * Coordinators write no compressed batches.
  */
 export class DecidedRecords {
   readonly #give: (key: Uint8Array, value: Uint8Array | undefined) => void
@@ -18,7 +18,7 @@ export class DecidedRecords {
   /** By producer id. */
   readonly #undecided = new Map<number, Keyed[]>()
 
-  /** `wait`: those of a transaction wait for its outcome. */
+  /** `wait`: transactional records wait for the outcome. */
   constructor(give: (key: Uint8Array, value: Uint8Array | undefined) => void, wait = true) {
     this.#give = give
     this.#wait = wait

@@ -1,4 +1,4 @@
-/** Lets callers in one after the other, in the order in which they came. While the gate is closed, they wait. */
+/** Admits callers in arrival order. They wait while the gate is closed. */
 export class Gate {
   readonly #shut: () => boolean
   #waiting: Array<() => void> = []
@@ -12,7 +12,7 @@ export class Gate {
     return new Promise(resolve => this.#waiting.push(() => resolve(run())))
   }
 
-  /** To be called when the gate may be open. */
+  /** Call when the gate may be open. */
   admitWaiting(): void {
     while (this.#waiting.length > 0 && !this.#shut()) this.#waiting.shift()?.()
   }

@@ -8,7 +8,7 @@ interface Kept {
   maxTimestampMs: number
 }
 
-/** What compactions have left of the batches before the log's first entry. */
+/** The batches before the log's first entry that survived compaction. */
 export class KeptBatches {
   #all: readonly Kept[] = []
   bytes = 0
@@ -17,7 +17,7 @@ export class KeptBatches {
     return this.#all.length
   }
 
-  /** Another array whenever they have changed. */
+  /** A new array after every change. */
   get all(): readonly Kept[] {
     return this.#all
   }

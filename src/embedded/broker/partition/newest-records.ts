@@ -32,7 +32,7 @@ export class NewestRecords {
     return this.#offsets.size
   }
 
-  /** Are there records of which it is not known yet whether they count? */
+  /** Are there records of open transactions? */
   get undecided(): boolean {
     return this.#undecided.size > 0
   }
@@ -54,7 +54,7 @@ export class NewestRecords {
     else for (const baseOffset of batches) this.#aborted.add(baseOffset)
   }
 
-  /** What a transaction wrote comes into force later than it was written. */
+  /** A transactional record takes effect after later records may have been written. */
   #note(key: string, offset: Offset): void {
     const known = this.#offsets.get(key)
     this.#offsets.set(key, known === undefined ? offset : this.#newer(Math.min(known, offset), Math.max(known, offset)))

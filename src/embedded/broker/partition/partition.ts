@@ -34,12 +34,12 @@ const REPLICATED_BYTES_MAX = FRAME_BYTES_MAX - 512 * 1024
 export interface PartitionHost extends CompactingHost {
   now(): number
   diskFull(): boolean
-  /** The replica begins or stops to lead. */
+  /** The replica starts or stops leading. */
   leadership(partition: PartitionReplica, leading: boolean, epoch: Term): void
 }
 
 export interface PartitionSettings {
-  /** Default: those of a sound broker. */
+  /** Default: the correct rules. */
   rules?: PartitionRules
   minInsyncReplicas: number
   replicaLagTimeMaxMs: number
@@ -49,16 +49,16 @@ export interface PartitionSettings {
 interface Pending {
   index: Index
   baseOffset: Offset
-  /** The answers of acks=all for this batch, including those to its retries. */
+  /** The pending acks=all responses for this batch, including its retries. */
   settle: Array<(result: AppendResult | PartitionRefusal) => void>
 }
 
 /**
  * One replica of a topic partition: the state machine of its group.
  *
- * A leader also has an append state (next offset, producer table): the applied state plus what it has proposed. It
- * accepts its first write when an entry of its own term is applied, so nothing of another term can come in between.
- * When it stops leading, the append state is dropped.
+ * A leader also has an append state (next offset, producer table): the applied state plus its own proposals. It accepts
+ * its first write once an entry of its own term is applied, so no entry of another term can intervene. The append state
+ * is dropped when it stops leading.
  */
 export class PartitionReplica implements Partition, StateMachine {
   readonly topic: string
@@ -211,8 +211,8 @@ export class PartitionReplica implements Partition, StateMachine {
   }
 
   /**
-   * The leader's own batch at `index` is committed, which means synced on a majority. It is answered when it is also on
-   * min.insync.replicas.
+   * The leader's own batch at `index` is committed, which means synced on a majority. It is acknowledged once it is
+   * also on min.insync.replicas.
    */
   #committed(index: Index): void {
     const {logStartOffset} = this
@@ -260,7 +260,7 @@ export class PartitionReplica implements Partition, StateMachine {
     this.#gate.admitWaiting()
   }
 
-  /** Answers the writes that can be answered now. */
+  /** Acknowledges the writes that are ready. */
   #answerWrites(): void {
     const {group} = this
     if (this.#untilSynced.length > 0) {
@@ -277,7 +277,7 @@ export class PartitionReplica implements Partition, StateMachine {
       this.#respond((this.#untilReplicated.shift() as {pending: Pending}).pending)
   }
 
-  /** This node cannot answer the writes that wait: they may be committed or not. */
+  /** This node can no longer determine the outcome of its pending writes. */
   #stopLeading(): void {
     const term = this.#leadingTerm
     this.#leadingTerm = 0
@@ -315,9 +315,8 @@ export class PartitionReplica implements Partition, StateMachine {
   }
 
   /**
-   * Writes wait while as much waits for the disk as one batch takes, and while a new leader applies what was committed
-   * before it. A connection whose requests wait is not read. With a full disk all of them are let in and refused,
-   * because it may stay full.
+   * Writes wait while a full batch is queued for the disk, and while a new leader applies earlier entries. A connection
+   * with waiting requests is not read. On a full disk, all writes are admitted and rejected, because it may stay full.
    */
   #appendsWait(): boolean {
     const {log, raft} = this.group
@@ -371,7 +370,8 @@ export class PartitionReplica implements Partition, StateMachine {
       return this.leadsStill().then(still => ({error: still ? error : KafkaError.NOT_LEADER_OR_FOLLOWER}))
     }
     if (header.transactional && !marker && !overlay.permits(header.producerId, options?.permit))
-      // With a permit that is void, or of a time when nothing was known here, the coordinator has to be asked again.
+      // If the permit is void, or predates this replica's knowledge of the producer, the coordinator must be queried
+      // again.
       return Promise.resolve({
         error: options && 'permit' in options ? KafkaError.NOT_ENOUGH_REPLICAS : KafkaError.INVALID_TXN_STATE,
       })
@@ -417,7 +417,7 @@ export class PartitionReplica implements Partition, StateMachine {
     if (to !== undefined && to > this.logStartOffset) void this.deleteBefore(to)
   }
 
-  /** Orders a compaction when the policy wants one and this replica leads. */
+  /** Proposes a compaction if the policy calls for one and this replica leads. */
   compact(policy: CompactionPolicy, nowMs: number): void {
     this.#compacting.again()
     if (!this.serving) return
@@ -425,7 +425,7 @@ export class PartitionReplica implements Partition, StateMachine {
     if (order) this.group.propose(encodeCompactionOrder(order), CONTEXT_COMPACTION)
   }
 
-  /** Answers a retry of a batch in the log: it waits for the same commit, or the same sync. */
+  /** Handles a retry of a batch that is in the log: it waits for the same commit or sync. */
   #answerRetry(baseOffset: Offset, acks: -1 | 0 | 1): Promise<AppendResult | PartitionRefusal> {
     const waiting =
       this.#pending.find(p => p.baseOffset === baseOffset) ??
@@ -458,9 +458,9 @@ export class PartitionReplica implements Partition, StateMachine {
     const last = end < highWatermark ? (batches.holding(end) ?? 1) - 1 : this.#rules.shown.lastIndex(batches, log)
     const goesOn = first !== undefined && ends && (bytes === 0 || room > 0)
     const entries = goesOn ? await log.read(first, last + 1, Math.max(1, room)) : []
-    // The log was shortened while it was read, and nobody knows any more which of its transactions were aborted.
+    // The log start advanced during the read, so its aborted transactions are no longer known.
     if (offset < this.logStartOffset) return {error: KafkaError.OFFSET_OUT_OF_RANGE}
-    // It was compacted: what is kept of it is there now, or in a moment.
+    // It was compacted, and the surviving batches are available now or shortly.
     if (kept.all !== all) return this.read(offset, maxBytes, committed)
     if (goesOn && entries.length === 0 && bytes === 0) {
       if (!this.#applied.compaction || this.group.closed) return {error: KafkaError.OFFSET_OUT_OF_RANGE}

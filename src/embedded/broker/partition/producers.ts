@@ -7,7 +7,7 @@ import type {TransactionMarker} from '../../../formats/transaction-marker.ts'
 const BATCHES_KEPT = 5
 const SEQUENCES = 2 ** 31
 
-/** What a record batch says of its producer; `producerId` -1: not idempotent. */
+/** The producer fields of a record batch; `producerId` -1: not idempotent. */
 export interface ProducerBatch {
   producerId: number
   producerEpoch: number
@@ -39,9 +39,9 @@ interface Producer {
 }
 
 /**
- * Lets a producer begin a transaction in one partition. It is given before the producer's coordinator is asked whether
- * the partition belongs to the transaction, and void when that transaction has ended meanwhile: otherwise a late batch
- * would begin one that nobody ends (KIP-890).
+ * Lets a producer begin a transaction in one partition. It is issued before the coordinator is asked whether the
+ * partition belongs to the transaction, and voided if that transaction ends meanwhile. Otherwise a late batch would
+ * start a hanging transaction (KIP-890).
  */
 export interface Permit {
   readonly producerEpoch: number
@@ -60,8 +60,8 @@ export interface PermitRequest {
 export type SequenceCheck = 'fresh' | KnownBatch | {error: number}
 
 /**
- * The producer table of one partition: the last batches of each idempotent producer, and its open transaction. A retry
- * of a known batch is answered, and not appended again.
+ * The producer table of one partition: each idempotent producer's last batches and open transaction. A retry of a known
+ * batch is acknowledged without being appended again.
  */
 export class Producers {
   readonly #producers = new Map<number, Producer>()
@@ -118,7 +118,8 @@ export class ProducersOverlay {
       return overtakes ? {error: KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER} : 'fresh'
     }
     if (batch.producerEpoch < known.epoch) return {error: KafkaError.INVALID_PRODUCER_EPOCH}
-    // An epoch begins when the transaction of the one before has ended here: its marker would be refused otherwise.
+    // A new epoch may start only after the previous epoch's transaction has ended here, or its marker would be
+    // rejected.
     if (known.openFrom !== undefined && (!batch.transactional || batch.producerEpoch > known.epoch))
       return {error: KafkaError.INVALID_TXN_STATE}
     // Offsets of a consumer group that are committed in a transaction have no sequence.
@@ -133,7 +134,7 @@ export class ProducersOverlay {
     return {error: KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER}
   }
 
-  /** Undefined: its transaction is open, and goes on without one. A newer epoch starts the next transaction. */
+  /** Undefined if its transaction is open and needs no permit. A newer epoch starts the next transaction. */
   permit({producerId, producerEpoch, firstSequence = 0}: PermitRequest): Permit | undefined {
     const known = this.get(producerId)
     if (known?.openFrom !== undefined && producerEpoch <= known.epoch) return undefined
@@ -156,7 +157,7 @@ export class ProducersOverlay {
     this.#ahead.set(batch.producerId, appended(this.get(batch.producerId), batch, baseOffset))
   }
 
-  /** A marker is refused when a newer producer or coordinator than it names has been here. */
+  /** A marker is rejected if the partition has seen a newer producer epoch or coordinator epoch. */
   checkEnd({coordinatorEpoch, producerEpoch, producerId}: TransactionMarker): 'fresh' | {error: number} {
     const known = this.get(producerId)
     if (!known) return 'fresh'
@@ -171,7 +172,7 @@ export class ProducersOverlay {
   }
 }
 
-/** Nothing is remembered of such a batch. */
+/** Such a batch leaves no producer state. */
 function isAnonymous({baseSequence, producerId, transactional}: ProducerBatch): boolean {
   return producerId < 0 || (baseSequence < 0 && !transactional)
 }
@@ -199,7 +200,7 @@ function appended(known: Producer | undefined, batch: ProducerBatch, baseOffset:
   }
 }
 
-/** Its sequence numbers begin anew when the marker has a newer epoch (KIP-360). */
+/** Sequence numbers restart if the marker has a newer epoch (KIP-360). */
 function ended(known: Producer | undefined, {coordinatorEpoch, producerEpoch: epoch}: TransactionMarker): Producer {
   const batches = known && known.epoch === epoch ? known.batches : []
   return {epoch, batches, coordinatorEpoch, lastTimestampMs: known?.lastTimestampMs}

@@ -12,16 +12,16 @@ import {deletesOld, type RetentionPolicy} from './retention-rule.ts'
  */
 const JUMP_MS_MAX = 60_000
 
-/** Nothing is compacted, and no tombstone goes, because it is old. */
+/** Disables compaction and tombstone removal by age. */
 const AGELESS = {maxLagMs: Number.POSITIVE_INFINITY, deleteRetentionMs: Number.POSITIVE_INFINITY}
 
 /**
- * The bounds of `log.cleaner.backoff.ms`. With 0 a node would do nothing else. A change counts when the rest under way
- * is over, so that must not take for ever.
+ * The bounds of `log.cleaner.backoff.ms`. With 0, a node would do nothing else. A change applies only after the current
+ * pause, which must therefore be bounded.
  */
 const BACKOFF_MS = {min: 50, max: 300_000}
 
-/** What a node holds, and how it is configured, at the moment of the call. */
+/** A node's current replicas and configs. */
 export interface Holdings {
   /** Undefined: the topic does not exist any more. */
   topicConfigs(topic: string): Configs | undefined
@@ -30,9 +30,9 @@ export interface Holdings {
 }
 
 /**
- * Regularly removes the records that a topic is not to keep from the partitions that this node leads. There are two
- * timers, as in Kafka: the retention check goes by age and size, the cleaner by key. The retention check compacts, too,
- * so one setting of the cluster is enough to hurry both.
+ * Enforces retention and compaction on the partitions that this node leads. As in Kafka, there are two timers: the
+ * retention check deletes by age and size, the cleaner by key. The retention check also compacts, so one cluster
+ * setting speeds up both.
  */
 export class Retention {
   readonly #io: Pick<Io, 'clock' | 'log'>

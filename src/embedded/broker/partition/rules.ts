@@ -19,8 +19,8 @@ interface Shown {
 /** Decisions of a partition that a planted bug may replace. */
 export interface PartitionRules {
   /**
-   * What the answer to an append waits for. -1: the commit · 1: the sync on this node · 0: nothing. `internal` marks
-   * writes of the group coordinator.
+   * What the acknowledgement of an append waits for. -1: the commit · 1: the sync on this node · 0: nothing. `internal`
+   * marks writes of the group coordinator.
    */
   acknowledgesAfter(acks: Acks, internal: boolean): Acks
   /**
@@ -37,11 +37,11 @@ export interface PartitionRules {
    * Raft index of the first batch for a read from `offset`; `epochStart` is the first offset of the leader's own epoch.
    */
   begins(batches: BatchIndex, offset: Offset, epochStart: Offset): Index | undefined
-  /** The batches of one answer, given those from the log. */
+  /** The batches of a fetch response, given those from the log. */
   answered(batches: readonly Uint8Array[]): Uint8Array[]
   /** The last stable offset. `openFrom`: where the oldest open transaction begins. */
   stable(highWatermark: Offset, openFrom: Offset | undefined): Offset
-  /** The aborted transactions of which a reader of committed records is told. */
+  /** The aborted transactions that are reported to a read_committed consumer. */
   aborted(within: AbortedTransaction[]): AbortedTransaction[]
   /** The error for writes that still wait when a leader stops leading: the next leader may have them. */
   deposed(): number

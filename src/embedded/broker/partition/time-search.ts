@@ -37,7 +37,7 @@ export async function offsetForTimestamp(
   const found = kept.newerThan(timestampMs, logStartOffset) ?? batches.newerThan(timestampMs, logStartOffset)
   if (!found) return {offset: -1, timestampMs: -1}
   const data = await dataOf(found, log)
-  // A compressed batch is not unpacked: with its first offset as the answer, no record is missed.
+  // A compressed batch is not decompressed. Returning its first offset misses no record.
   if (data.length > 0 && (readBatchHeader(data, 0).attributes & 7) === 0)
     for (const record of iterateRecords(data))
       if (record.timestamp >= timestampMs && record.offset >= logStartOffset)

@@ -15,26 +15,26 @@ import type {BrokerParts} from '../parts.ts'
 import {compacts} from './compaction-rule.ts'
 import {type PartitionHost, PartitionReplica} from './partition.ts'
 
-/** Enough replicas to share syncs of their directories. A thousand half-opened ones would only burden the collector. */
+/** Enough replicas to share directory syncs. A thousand half-opened ones would only burden the garbage collector. */
 const OPENING_MAX = 48
 
 /** How soon a full disk is tried again. */
 const FULL_RETRY_MS = 200
-/** How the folder of a deleted topic ends. */
+/** The suffix of a deleted topic's directory. */
 const ASIDE = /\.deleted-[^/]+$/
 
 interface OpenTopic {
   id: string
   folder: string
   replicas: Map<number, PartitionReplica>
-  /** The partitions that a reassignment took away from this node. */
+  /** The partitions that a reassignment removed from this node. */
   former: ReadonlySet<number>
 }
 
 /**
- * Makes the replicas on this node's disk match the metadata. It compares the disk with the whole image, not with single
- * commands, and makes one change after the other. A directory with another topic id than the image's is neither opened
- * nor removed. It is renamed aside only when the deletion of that id was committed.
+ * Reconciles the replicas on this node's disk with the metadata. It compares the disk with the whole image rather than
+ * with single commands, and makes one change at a time. A directory whose topic id differs from the image's is neither
+ * opened nor removed. It is renamed aside only once the deletion of that id is committed.
  */
 export class Topics {
   readonly #io: Io
@@ -52,7 +52,7 @@ export class Topics {
   #aside: string[] | undefined
   /** Folders of topics that earlier processes left, as long as this one has neither opened nor moved them. */
   #inherited: Set<string> | undefined
-  /** How many topics were known as deleted when those folders were last looked at. */
+  /** The number of deleted topics when those directories were last checked. */
   #deletedSeen = 0
   #full = false
   #running = false
@@ -85,7 +85,7 @@ export class Topics {
     return open.replicas.get(partition)
   }
 
-  /** Without those that a reassignment took away. */
+  /** Excludes those that a reassignment removed. */
   *replicas(): Iterable<PartitionReplica> {
     for (const {replicas} of this.#open.values())
       for (const replica of replicas.values()) if (!replica.group.isFormer) yield replica
@@ -102,7 +102,7 @@ export class Topics {
     this.#stopped = true
   }
 
-  /** To be called when the image has changed. */
+  /** Call when the image has changed. */
   reconcile(): void {
     this.#markFormer()
     if (this.#running) {
@@ -128,8 +128,8 @@ export class Topics {
   }
 
   /**
-   * False: the disk became full meanwhile. What is done stays, and the rest is done when there is room, because the
-   * metadata will not repeat it.
+   * Returns false if the disk became full. The remaining work is retried when there is free space, because the metadata
+   * will not trigger it again.
    */
   async #reconcileUntilFull(): Promise<boolean> {
     try {
@@ -194,7 +194,7 @@ export class Topics {
   async #openTopic(topic: Topic): Promise<void> {
     const mine = this.#mine(topic)
     const places = placesOf(mine)
-    // A snapshot may contain a topic whose deletion comes later in the log, and was already carried out by an earlier
+    // A snapshot may contain a topic whose deletion comes later in the log, and was already executed by an earlier
     // process of this node.
     if (mine.length === 0 || (await this.#isAside(topic))) {
       this.#complete.set(topic.id, places)
@@ -274,7 +274,7 @@ export class Topics {
           const configured = Number(
             image.configsOf(topic.name, node)?.['min.insync.replicas'] ?? settings['min.insync.replicas'],
           )
-          // More replicas than at the beginning may have been ordered, and none may be there yet.
+          // A reassignment may have increased the replica count before any new replica exists.
           const ordered = image.topics.get(topic.name)?.sizes?.find(([p]) => p === partition)?.[1]
           const size = Math.min(replicas.length, ordered ?? replicas.length)
           return Math.min(configured, size < 3 ? 1 : size)
@@ -297,7 +297,7 @@ export class Topics {
       segmentLimits: () => {
         const configs = image.configsOf(topic.name, node) ?? {}
         const ms = Number(configs['segment.ms'] ?? settings['segment.ms'])
-        // What is to be compacted soon has to be in an older segment by then.
+        // Records that are due for compaction must be in a closed segment by then.
         const lagMs = configs['max.compaction.lag.ms']
         return {
           bytes: Number(configs['segment.bytes'] ?? settings['segment.bytes']),
@@ -351,8 +351,8 @@ export class Topics {
   }
 
   /**
-   * A topic was deleted while this node was away, and its name differs from the new one's in case alone. On a disk that
-   * ignores case its folder would be taken for the new topic's.
+   * Handles a topic that was deleted while this node was down, and whose name differs from the new one's only in case.
+   * On a case-insensitive file system, its directory would be mistaken for the new topic's.
    */
   async #putDeletedTwinAside(folder: string): Promise<void> {
     const folded = folder.toLowerCase()
@@ -428,7 +428,7 @@ export class Topics {
   }
 }
 
-/** The name of a file has 255 bytes at most. */
+/** A file name has at most 255 bytes. */
 function asideName(folder: string, id: string): string {
   return `${folder.slice(0, 214)}.deleted-${id}`
 }

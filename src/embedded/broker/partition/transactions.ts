@@ -2,8 +2,8 @@ import type {Offset} from '../../../base/ids.ts'
 import type {AbortedTransaction, ProducerState} from '../../../formats/partition-state.ts'
 
 /**
- * What readers of committed records must not see: everything from the oldest open transaction on, and the records of
- * aborted transactions, which are named to the reader.
+ * Tracks what read_committed consumers must not see: everything from the oldest open transaction on, and aborted
+ * transactions, which are listed in fetch responses.
  */
 export class Transactions {
   /** Producer → first offset. The oldest is the first, because a transaction begins at the end of the log. */

@@ -6,7 +6,7 @@ import type {AppliedState} from './applied.ts'
 import {beginning} from './compact-log.ts'
 import type {SegmentContent} from './retention-rule.ts'
 
-/** When there are more states, every other one is forgotten: then segments are removed later, and more at once. */
+/** Above this many states, every second one is dropped, so segments are removed later and in larger groups. */
 const STATES_MAX = 64
 
 /** The state at the end of a segment. */
@@ -18,14 +18,13 @@ interface AtSegmentEnd {
 }
 
 /**
- * Removes segments whose records lie below the log start. A log can only begin after an entry at which the state is
- * known. So the state is remembered at the end of each segment, and becomes a small snapshot with which the log then
- * begins.
+ * Removes segments whose records are below the log start. A log can only start after an entry at which the state is
+ * known, so the state is recorded at the end of each segment, and becomes the small snapshot at the new start.
  */
 export class Trimming {
   readonly #applied: AppliedState
   readonly #group: () => Group
-  /** Is the log to be compacted first? Then other replicas begin theirs with what that leaves. */
+  /** Is a compaction pending? Other replicas will start their logs with its result, so it must run first. */
   readonly #waits: () => boolean
   #ends: AtSegmentEnd[] = []
   #running = false
@@ -36,7 +35,7 @@ export class Trimming {
     this.#group = group
   }
 
-  /** To be called before an entry is applied. */
+  /** Call before an entry is applied. */
   before(entry: Entry): void {
     const {log} = this.#group()
     if (log.beginsSegment(entry.index)) this.#note(entry.index - 1, log.term(entry.index - 1))
@@ -58,12 +57,12 @@ export class Trimming {
     if (this.#ends.length > STATES_MAX) this.#ends = this.#ends.filter((_, i) => i % 2 === 1)
   }
 
-  /** The states at the ends of segments that a start has read from their sidecars. */
+  /** Call at startup with the states from the segments' sidecars. */
   resumed(ends: readonly AtSegmentEnd[]): void {
     for (const end of ends) this.#keep(end)
   }
 
-  /** To be called when a leader's snapshot has replaced the log. */
+  /** Call when a leader's snapshot has replaced the log. */
   restored(): void {
     this.#ends = []
   }
@@ -86,7 +85,7 @@ export class Trimming {
     return found
   }
 
-  /** To be called when the log start may have moved, after all committed entries at hand were applied. */
+  /** Call when the log start may have moved, after all committed entries at hand were applied. */
   async trim(): Promise<void> {
     const group = this.#group()
     const to = this.#running || group.closed || this.#waits() ? undefined : this.#newestBelowStart(group)

@@ -15,8 +15,8 @@ import type {Message} from '../../raft/types.ts'
 export const FRAME_BYTES_MAX = 8 * 1024 * 1024
 const HEADER = 8
 /**
- * Payloads of entries of at least this size are sent without a copy. Smaller ones are copied, because each piece of a
- * write has its cost, too.
+ * Entry payloads of at least this size are sent without a copy. Smaller ones are copied, because each chunk of a write
+ * also has a cost.
  */
 const BY_REFERENCE_BYTES_MIN = 512
 
@@ -125,10 +125,10 @@ export class RaftFrame {
   }
 }
 
-/** The bytes of so many group addresses are remembered: few groups are awake at a time. */
+/** The number of cached encoded group addresses. Few groups are awake at a time. */
 const NAMES_KEPT = 256
 const INITIAL_SCRATCH = 512
-/** A scratch buffer that has grown beyond this is given up after its frame. */
+/** A scratch buffer that has grown beyond this is released after its frame. */
 const SCRATCH_BYTES_KEPT = 64 * 1024
 
 /** The size of a length-delimited field with a one-byte tag. */

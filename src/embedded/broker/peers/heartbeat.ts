@@ -1,7 +1,7 @@
 import {fromUtf8, utf8} from '../../../base/bytes.ts'
 import type {GroupAddress, Index, Term} from '../../../base/ids.ts'
 
-/** Ticks between two heartbeats, of a leader as of a node. */
+/** Ticks between two heartbeats, for both group and node heartbeats. */
 export const HEARTBEAT_TICKS = 4
 
 /** The body of a heartbeat frame, as JSON. */
@@ -12,7 +12,7 @@ export interface Beat {
   n: number
   /** The newest heartbeat that the sender has received from the other node; 0: none. */
   e: number
-  /** How late (ms) the sender's timers fire again and again (broker/group/patience); absent: they do not. */
+  /** The recurring delay (ms) of the sender's timers (group/adaptive-timeout.ts); absent: none. */
   late?: number
   /** Groups that the sender leads: those that are new, and from time to time all. */
   led?: Array<[GroupAddress, Term]>

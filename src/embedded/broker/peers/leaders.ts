@@ -4,8 +4,8 @@ import type {Led} from './heartbeat.ts'
 const ALIVE_MS_MIN = 1_500
 
 /**
- * Which node leads which groups, and which are alive, as the nodes' heartbeats say. It answers Metadata requests for
- * partitions without a replica on this node. It may be out of date, so no decision depends on it.
+ * Leadership and liveness according to node heartbeats. It serves Metadata requests for partitions without a local
+ * replica. It may be stale, so no decision depends on it.
  */
 export class Leaders {
   readonly #now: () => number
@@ -13,7 +13,7 @@ export class Leaders {
   readonly #heardAt = new Map<NodeId, number>()
   readonly #leads = new Map<GroupAddress, {node: NodeId; term: Term}>()
 
-  /** `silenceMs`: how long a node may be silent before anything follows from that. */
+  /** `silenceMs`: how long a node may be silent before it counts as dead. */
   constructor(now: () => number, silenceMs: (node: NodeId) => number) {
     this.#now = now
     this.#silenceMs = silenceMs
@@ -45,7 +45,7 @@ export class Leaders {
     return Object.fromEntries([...this.#heardAt].map(([node, at]) => [node, now - at]))
   }
 
-  /** Clients are told that a leader is dead only when its followers would replace it. */
+  /** A leader is reported as dead only when its followers would replace it. */
   alive(node: NodeId): boolean {
     const silentMs = this.#now() - (this.#heardAt.get(node) ?? Number.NEGATIVE_INFINITY)
     return silentMs < Math.max(ALIVE_MS_MIN, 2 * this.#silenceMs(node))

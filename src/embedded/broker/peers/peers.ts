@@ -28,7 +28,7 @@ const HELLO_BYTES_MAX = 4_096
  * How many connections each other node may have open: it may dial again before its last connection is known to be dead.
  */
 const INCOMING_A_PEER = 16
-/** The errors when nobody listens at an address; the second is that of a unix socket. */
+/** The errors when nothing listens at an address; the second is for a unix socket. */
 const NOBODY = new Set(['ECONNREFUSED', 'ENOENT'])
 
 interface Hello {
@@ -56,7 +56,7 @@ export interface PeerEvents {
   unreachable(node: NodeId): void
   /** The node closed its connection and refuses a new one: it is dead. */
   refused(node: NodeId): void
-  /** The process of this node is a new one; messages of the old one are ignored from now on. */
+  /** That node has restarted. Messages of its old process are ignored from now on. */
   restarted(node: NodeId): void
   /** Does this directory id differ from the one that is known of that node? */
   wiped(node: NodeId, directoryId: string): boolean
@@ -130,7 +130,7 @@ export class Peers {
     else this.#outgoing.get(to)?.add(group, message)
   }
 
-  /** To be called at the end of a turn: everything for one peer leaves in one write. */
+  /** Call at the end of a turn: everything for one peer is sent in one write. */
   flush(): void {
     for (const link of this.#outgoing.values()) link.flush()
   }
@@ -139,7 +139,7 @@ export class Peers {
     return this.#outgoing.get(to)?.sendFrame(encodeFrame(FrameKind.Forward, command)) ?? false
   }
 
-  /** Leaves with the next flush. */
+  /** Sent with the next flush. */
   heartbeat(to: NodeId, body: Uint8Array): void {
     this.#outgoing.get(to)?.beat(encodeFrame(FrameKind.Heartbeat, body))
   }
@@ -165,7 +165,7 @@ export class Peers {
       connection.reset()
       return
     }
-    // A stranger's first frame is a hello, so nothing larger is read.
+    // An unauthenticated peer's first frame must be a hello, so nothing larger is read.
     const reader = new FrameReader(HELLO_BYTES_MAX)
     let from: NodeId | undefined
     const snapshot = new IncomingSnapshot()
@@ -208,7 +208,7 @@ export class Peers {
     })
   }
 
-  /** Messages of the node's old process may still be on their way, about entries that the new one does not have. */
+  /** Messages of the node's old process may still be in flight, about entries that the new one lacks. */
   #heard({node, incarnation}: Hello): void {
     if (this.#incarnations.get(node) === incarnation) return
     this.#incarnations.set(node, incarnation)
@@ -303,7 +303,7 @@ class Outgoing {
   #everOpen = false
   #lost = false
   readonly #frame = new RaftFrame()
-  /** Heartbeats, which leave before the frame. */
+  /** Heartbeats, which are sent before the frame. */
   #beats: Uint8Array[] = []
   /** Frames from before the first connection was open. */
   #early: Uint8Array[][] = []
@@ -329,7 +329,7 @@ class Outgoing {
     this.#connection?.reset()
   }
 
-  /** Ends the wait between two tries. For a peer that has just said hello: it listens, and waits for its leaders. */
+  /** Skips the reconnect backoff. A peer that has just sent a hello is listening, and waiting for its leaders. */
   dialNow(): void {
     if (this.#connection) return
     this.#retry?.cancel()
@@ -362,8 +362,8 @@ class Outgoing {
     if (this.#stopped) return
     if (wasOpen) {
       this.#events.unreachable(this.#node)
-      // At once, because a dead node refuses the connection, and that is worth knowing now. But not when the peer
-      // closed a new connection: then it refuses this node.
+      // Redials at once, because a refused connection reveals a dead node. Not if the peer closed a new connection,
+      // which means that it rejects this node.
       if (this.#io.clock.monotonicMs() - this.#openedMs > RETRY_MS_MAX) {
         this.#retryMs = RETRY_MS_FIRST
         this.#dial()

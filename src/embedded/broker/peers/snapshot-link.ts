@@ -11,7 +11,7 @@ const CHUNK_BYTES = 1024 * 1024
 /** How many bytes may wait in a connection before more are written. */
 const BUFFERED_BYTES_MAX = 2 * CHUNK_BYTES
 const PUMP_MS = 5
-/** A receiver that accepts nothing for so long is given up. */
+/** The transfer fails if the receiver accepts nothing for this long. */
 const STALLED_MS = 10_000
 /** How many snapshots may wait while another one is sent to the same peer. */
 const WAITING_MAX = 64
@@ -45,8 +45,8 @@ export class SnapshotLink {
   }
 
   /**
-   * `done` is called when the snapshot has left this node, or was given up. Whether it was installed, the receiver says
-   * in its own answer.
+   * `done` is called when the snapshot has been sent or has failed. The receiver reports the installation in its own
+   * response.
    */
   send(group: GroupAddress, message: Message, done: (ok: boolean) => void): void {
     if (this.#stopped || this.#waiting.length >= WAITING_MAX) {
@@ -135,7 +135,7 @@ function* framesOf(group: GroupAddress, message: Message): Generator<Uint8Array>
   } while (at < data.length)
 }
 
-/** Puts the snapshot on one connection together again. */
+/** Reassembles the snapshot of one connection. */
 export class IncomingSnapshot {
   #begun: {group: GroupAddress; message: Message; state: Uint8Array; at: number} | undefined
 

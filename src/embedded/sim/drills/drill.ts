@@ -24,9 +24,9 @@ const BACK_MS = 3_000
 const STUCK_MS = 5_000
 
 /**
- * A scene that only a simulator can play, because it looks into the nodes and decides how fast their disks are. It has
- * a new topic of three partitions with three replicas. No sync and no link is slow by chance meanwhile, so it is known
- * beforehand how much work each thing takes, and how long.
+ * A test case that only the simulator can run, because it inspects the nodes and controls their disks' speed. It gets a
+ * new topic with three partitions and three replicas. Random disk and link delays are off, so the work and duration of
+ * each operation are predictable.
  */
 export interface Drill extends Pick<TestCase, 'name' | 'configs' | 'withinMs'> {
   play(on: Ground): Promise<void>
@@ -35,7 +35,7 @@ export interface Drill extends Pick<TestCase, 'name' | 'configs' | 'withinMs'> {
 /** Reports behaviour that is correct, but takes more time or work than it should (check S3). */
 export type OverBudget = (text: string) => void
 
-/** The drill as a scene of the visitor in this cluster. */
+/** Wraps the drill as a conformance test case for this cluster. */
 export function sceneOf(
   {configs, name, play, withinMs = 20_000}: Drill,
   cluster: SimCluster,
@@ -59,7 +59,7 @@ export function sceneOf(
   return {name, configs: {'segment.bytes': 8 * 1024 * 1024, ...configs}, withinMs, run}
 }
 
-/** What a drill works with. Where no group is named, it is that of partition 0 of the drill's topic. */
+/** The context of a drill. The default group is partition 0 of the drill's topic. */
 export class Ground {
   readonly cluster: SimCluster
   readonly client: CheckingClient
@@ -125,14 +125,17 @@ export class Ground {
     if (count > budget) this.#overBudget(`${what}: ${count}; the budget is ${budget}`)
   }
 
-  /** Until no node takes its machine for busy. */
+  /** Waits until no node considers its machine busy. */
   calm(): Promise<void> {
     const isCalm = (): boolean =>
       this.cluster.machines.every(({incarnation: life}) => life?.look?.electionMs() === ELECTION_MS)
     return this.until(`the election timeout is ${ELECTION_MS} ms`, isCalm, CALM_MS)
   }
 
-  /** Until every replica of the topic is open. A majority serves it while a slow disk still creates the last one. */
+  /**
+   * Waits until every replica of the topic is open. A majority may serve it while a slow disk still creates the last
+   * one.
+   */
   opened(): Promise<void> {
     const areOpen = (): boolean =>
       this.cluster.machines
@@ -142,7 +145,7 @@ export class Ground {
     return this.until(`every replica of ${this.topic} is open`, areOpen, BACK_MS)
   }
 
-  /** Until the group sleeps on all these nodes. */
+  /** Waits until the group sleeps on all these nodes. */
   asleep(nodes: readonly NodeId[]): Promise<void> {
     return this.until(`${this.group} sleeps`, () => nodes.every(node => this.find(node)?.asleep), ASLEEP_MS)
   }
@@ -157,7 +160,7 @@ export class Ground {
     await this.until(`${nodes.map(node => `n${node}`)} caught up`, () => followers.every(isBack), BACK_MS)
   }
 
-  /** From now on each sync of these nodes takes so long. */
+  /** Sets the duration of each sync on these nodes. */
   setSyncs(nodes: readonly NodeId[], ms = SYNC_MS): void {
     for (const node of nodes) this.cluster.machine(node).syncMicros = 1_000 * ms
   }
@@ -173,7 +176,7 @@ export class Ground {
     for (const from of nodes) for (const to of nodes) if (from !== to) this.setLink(from, to, shape)
   }
 
-  /** Creates another topic, and returns its name. With `timeoutMs` 0 the answer does not wait for leaders. */
+  /** Creates another topic, and returns its name. With `timeoutMs` 0, the response does not wait for leaders. */
   async create(
     suffix: string,
     brokerIds: readonly NodeId[],
@@ -205,12 +208,14 @@ export class Ground {
     await this.until(`n${to} has taken over`, () => this.replica(to).serving, ELECTION_MS)
   }
 
-  /** Writes `count` batches of one record to that leader, a millisecond apart, without waiting for answers between. */
+  /**
+   * Writes `count` single-record batches to that leader, a millisecond apart, without awaiting responses in between.
+   */
   async writeTogether(leader: NodeId, count: number): Promise<void> {
     await Promise.all(range(1, count).map(ms => this.pause(ms).then(() => this.write(leader))))
   }
 
-  /** Writes `count` batches of one record to that leader, each after the answer to the one before. */
+  /** Writes `count` single-record batches to that leader, one at a time. */
   async write(leader: NodeId, count = 1, {acks = -1, bytes = 3} = {}): Promise<void> {
     for (let n = 0; n < count; n++) {
       const batch = batchOf([this.client.kafka.clock.wallMs()], {bytes})
@@ -242,7 +247,7 @@ export class Ground {
   }
 }
 
-/** A write to partition 0 with acks=all that may take so long. Returns its error. */
+/** Writes to partition 0 with acks=all and this timeout. Returns the error code. */
 export async function produce(
   client: CheckingClient,
   topic: string,

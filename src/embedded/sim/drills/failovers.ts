@@ -1,4 +1,4 @@
-// How soon a group has a new leader, and who is disturbed by that.
+// Failover time, and its effect on other groups.
 import {groupName, type NodeId} from '../../../base/ids.ts'
 import {KafkaError} from '../../../formats/kafka/errors.ts'
 import {CALLS} from '../../../workload/conformance/calls.ts'
@@ -7,7 +7,7 @@ import {MessageType} from '../../raft/types.ts'
 import {type Drill, ELECTION_MS, type Ground, produce, TIMED_OUT_MS} from './drill.ts'
 
 const {MsgPreVote, MsgVote} = MessageType
-/** A node dials again at once when a connection breaks that was open for so long. */
+/** A node redials at once if a connection breaks after being open this long. */
 const CONNECTED_MS = 250
 
 export const DEAD_LEADER: Drill = {
@@ -52,7 +52,7 @@ export const SILENT_LEADER: Drill = {
     setCut(on, leader, true)
     await on.write(leader, 3, {acks: 1})
     const refusal = produce(on.client.secondary, on.topic, leader, 2 * TIMED_OUT_MS)
-    // What is wrong before may end the drill.
+    // An earlier failure may end the drill before this is awaited.
     refusal.catch(() => undefined)
     const isConfirmed = on.replica(leader).readable()
     await on.until(

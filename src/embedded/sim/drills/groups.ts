@@ -85,7 +85,7 @@ export const FEW_MOVES: Drill = {
     const [first, second, third] = ['c', 'b', 'a'].map(id => memberOf(group, id))
     await agree(on, [first])
     await second.poll()
-    // It is told to give up a partition, and says that it still reads all.
+    // It is told to revoke a partition, but keeps reporting all of them.
     await first.poll()
     const {id: topicId} = group.topics.get(on.topic) ?? {}
     await first.beat({topicPartitions: [{topicId, partitions: [0, 1, 2]}]})

@@ -6,7 +6,7 @@ import {Meter} from './meter.ts'
 
 /** How long an idle cluster is measured, µs. */
 const IDLE_FOR = 1_000_000
-/** A heartbeat that was late by chance has woken groups. They sleep again after this time, µs. */
+/** A randomly delayed heartbeat may have woken groups. They sleep again after this time, µs. */
 const STEADY_AFTER = 400_000
 /** Per link and second; about twice the usual rate. */
 const HEARTBEATS_MAX = 50
@@ -23,8 +23,8 @@ export async function idleWaste(cluster: SimCluster, isOver: () => boolean): Pro
 }
 
 function wasteIn(meter: Meter, machines: readonly Machine[]): string | undefined {
-  // Observers are told of their leader by its heartbeats. A replica that was away when a reassignment took it out of
-  // its group never learns of that, and asks for votes now and then.
+  // Observers learn of their leader from its heartbeats. A replica that was down when a reassignment removed it never
+  // learns of that, and requests votes occasionally.
   const hasFormer = (group: GroupName): boolean => machines.some(({incarnation: life}) => wasMovedAway(life, group))
   const other = meter.messages.find(({group}) => group !== METADATA_GROUP && !hasFormer(group))
   if (other) return `n${other.from} sends messages in ${other.group}, which sleeps`

@@ -1,4 +1,4 @@
-// What a node does when messages are lost, and when nothing comes for a long time.
+// A node's behaviour under message loss and long idle periods.
 import {groupName, type NodeId} from '../../../base/ids.ts'
 import {ConformanceFailure} from '../../../workload/conformance/client.ts'
 import {SERVER_LIMITS} from '../../broker/kafka/limits.ts'

@@ -10,12 +10,12 @@ import type {Step} from '../world.ts'
 
 export type Sent = Message & {group: GroupName}
 
-/** Notes what the nodes of a cluster do with their disks and links, until it is stopped. */
+/** Records the disk and network activity of a cluster's nodes until it is stopped. */
 export class Meter {
   readonly messages: Sent[] = []
   /** Heartbeats between nodes, which stand in for those of sleeping groups. */
   readonly beats: Array<{from: NodeId; to: NodeId}> = []
-  /** The links over which a connection was asked for: `n1>n2`. */
+  /** The links on which a connection was attempted: `n1>n2`. */
   readonly dialled = new Set<string>()
   readonly stop: () => void
   readonly #steps: Array<{node: NodeId; kind: string; about: string}> = []

@@ -1,4 +1,4 @@
-// What logs of many segments cost at a start and for a reader, and how they become shorter.
+// The cost of multi-segment logs at startup and for readers, and how they are shortened.
 import {utf8} from '../../../base/bytes.ts'
 import {groupName, METADATA_GROUP, type NodeId} from '../../../base/ids.ts'
 import {decodeCompactionOrder} from '../../../formats/compaction.ts'
@@ -15,7 +15,7 @@ import {MessageType} from '../../raft/types.ts'
 import {type Drill, type Ground, range} from './drill.ts'
 
 const RECORDS = 24
-/** So many of them are written at once: most of these lie in one batch of the log. */
+/** This many are written at once, so most of them share one WAL batch. */
 const TOGETHER = 6
 /** A head and three batches, each of which takes a sector. */
 const SMALL_SEGMENTS = {'segment.bytes': 2_048}
@@ -60,7 +60,7 @@ export const SIDECARS: Drill = {
   },
 }
 
-/** Entries that lie next to each other are read together, and no more of them than a client asks for. */
+/** Adjacent entries are read together, and no more of them than a client requests. */
 async function readFromDisk(on: Ground, replicas: NodeId[]): Promise<void> {
   for (const node of replicas) await on.nodes.kill(node)
   await on.start(...replicas)
@@ -75,7 +75,7 @@ async function readFromDisk(on: Ground, replicas: NodeId[]): Promise<void> {
   on.client.expectEqual('one record, from the disk', await on.log.read(1, {to, bytes: 1}), '1')
 }
 
-/** A segment goes with its last record. */
+/** A segment is removed with its last record. */
 async function deleteSegments(on: Ground, replicas: NodeId[]): Promise<void> {
   const {leader} = await on.roles()
   const {first} = on.replica(leader).log.segments()[3]

@@ -1,4 +1,4 @@
-// What a partition does when it lacks room, or a replica.
+// A partition's behaviour with a full disk or a missing replica.
 import type {NodeId} from '../../../base/ids.ts'
 import {KafkaError} from '../../../formats/kafka/errors.ts'
 import {CALLS} from '../../../workload/conformance/calls.ts'

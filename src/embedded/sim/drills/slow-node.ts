@@ -81,7 +81,7 @@ class Brokers {
     }
     const name = await this.#create('asked', replicas)
     const {client: asker} = this.#on
-    // Each over a connection of its own, so that no answer waits for another.
+    // Each on its own connection, so that no response waits for another.
     const beside = asker.secondary.ask(CALLS.Metadata, {topics: null}, asker.secondary.to(quick), RESPONDED_MS)
     await Promise.all([
       beside.then(() => isLed('Metadata for all topics', name)),

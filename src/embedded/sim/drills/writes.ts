@@ -77,7 +77,10 @@ export const SLOW_FOLLOWERS: Drill = {
   },
 }
 
-/** Over slow links a lease has ended when its answers arrive. The leader asks its followers then, and answers. */
+/**
+ * Over slow links, a lease has expired by the time its responses arrive. The leader then confirms with its followers
+ * before it serves the read.
+ */
 async function readWithoutLease(on: Ground, leader: NodeId, followers: readonly NodeId[]): Promise<void> {
   for (const node of followers) on.setLink(node, leader, {delayMs: SLOW_LINK_MS})
   await on.until(`the lease of n${leader} runs out`, () => !on.replica(leader).serving, 2 * ELECTION_MS)

@@ -15,7 +15,7 @@ import {
   wrongTerm,
 } from './steps.ts'
 
-/** The Raft core of one replica, whose steps are compared with the protocol (S2). It behaves as any other. */
+/** A Raft core whose steps are checked against the protocol (S2). Its behaviour is unchanged. */
 export class CheckedMember extends Member {
   /** Undefined during the event in which the group is opened. */
   group: Group | undefined

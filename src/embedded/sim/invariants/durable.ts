@@ -3,9 +3,9 @@ import type {Group} from '../../broker/group/group.ts'
 import type {SimDisk} from '../disk.ts'
 
 /**
- * A process may find files that the one before it had written and not synced. A node that opens a group promises
- * things on the strength of what it has read, so all of that has to outlive a power loss by then: the segments, the
- * list of groups, the name of the topic, and the names of all these in their folders. Gives what would not.
+ * A process may find files that its predecessor wrote but did not sync. A node that opens a group votes and
+ * acknowledges based on what it has read, so all of that must be durable by then: the segments, groups.log, topic.json,
+ * and their directory entries. Returns what is not.
  */
 export function notDurable(disk: SimDisk, {log, name}: Group): string | undefined {
   // After a failed sync, no later one makes those bytes durable.
@@ -13,7 +13,7 @@ export function notDurable(disk: SimDisk, {log, name}: Group): string | undefine
   const segments = log.report.files.map(({file}) => file)
   const ofTopic = name === METADATA_GROUP ? [] : [`${segments[0].split('/').slice(0, -2).join('/')}/topic.json`]
   for (const path of [...segments, ...ofTopic]) if (disk.file(path)?.unsynced) return `the content of ${path}`
-  // Lines of other groups may be on their way; the metadata group is the first to be opened.
+  // Lines of other groups may be in flight; the metadata group is the first to be opened.
   if (name === METADATA_GROUP && disk.file('groups.log')?.unsynced) return 'the content of groups.log'
   for (const path of [...segments, ...ofTopic, 'groups.log']) {
     const lacks = nameNotSynced(disk, path)
@@ -22,7 +22,7 @@ export function notDurable(disk: SimDisk, {log, name}: Group): string | undefine
   return undefined
 }
 
-/** What a power loss may take of this file: its content, or a name on the way to it. */
+/** What a power loss could remove of this file: its content, or a directory entry on its path. */
 export function notSynced(disk: SimDisk, path: string): string | undefined {
   const file = disk.file(path)
   return !file || file.unsynced ? `the content of ${path}` : nameNotSynced(disk, path)

@@ -14,7 +14,7 @@ export interface FullPassHost {
   mirrors: ReadonlyMap<number, WalMirror>
   truths: ReadonlyMap<GroupIdentity, GroupTruth>
   bad: BadCopies
-  /** The deletion of its topic is committed, so nobody has to keep anything of it. */
+  /** The deletion of its topic is committed, so none of its data has to be kept. */
   isDeleted(group: GroupIdentity): boolean
   fail(check: string, text: string): void
 }
@@ -58,8 +58,8 @@ function states(host: FullPassHost, machine: Machine): void {
 }
 
 /**
- * Committed entries must be synced on the disks of a majority, whether the nodes are up or not. Returns the first entry
- * from `from` on for which that is not so, in words.
+ * Committed entries must be synced on a majority of disks, whether or not the nodes are up. Describes the first entry
+ * from `from` on that is not.
  */
 export function notHeld(
   {mirrors, bad}: Pick<FullPassHost, 'mirrors' | 'bad'>,

@@ -60,7 +60,7 @@ export class Invariants {
       )
   }
 
-  /** To be called after each event; `life` is the process that it was about. */
+  /** Call after each event, with the incarnation that it concerned. */
   after(incarnation: Incarnation | undefined): void {
     if (incarnation) this.#running.touched(incarnation)
     if (this.#known.event() % FULL_EVERY === 0) this.full()

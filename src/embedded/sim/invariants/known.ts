@@ -104,7 +104,7 @@ export class Known {
     }
     for (const [group, {votes}] of this.truths) {
       if (!groups.has(nameOf(group))) continue
-      // As a candidate, it only promised something to itself, and that ends with the process.
+      // A candidate's vote for itself binds only that process.
       for (const [key, candidate] of votes) if (candidate === id && key.startsWith(`${id}.${disks} `)) votes.delete(key)
     }
   }

@@ -5,19 +5,19 @@ import type {Incarnation} from '../machine.ts'
 import type {Known} from './known.ts'
 
 /**
- * A leader with a lease answers readers without asking anybody. So its lease must be over before a later leader can
- * acknowledge a write, whether a reader happens to ask just then or not.
+ * A leader with a lease serves reads without a round trip. Its lease must therefore expire before a later leader can
+ * acknowledge a write, whether or not a read happens at that moment.
  */
 export class Leases {
   readonly #known: Known
-  /** The latest leader of each group that has got so far. */
+  /** The latest leader of each group that could acknowledge writes. */
   readonly #latest = new Map<GroupIdentity, {term: Term; name: string}>()
 
   constructor(known: Known) {
     this.#known = known
   }
 
-  /** To be called after each event that may have changed a group that leads. */
+  /** Call after each event that may have changed a group that leads. */
   leads(incarnation: Incarnation, group: Group, is: GroupIdentity): void {
     if (group.term <= (this.#latest.get(is)?.term ?? 0)) {
       this.#mustBeOver(incarnation, group, is)

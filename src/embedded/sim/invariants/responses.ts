@@ -10,11 +10,11 @@ const ANSWERS: readonly MessageType[] = [MsgAppResp, MsgHeartbeatResp, MsgPreVot
 interface Request {
   from: NodeId
   response: MessageType
-  /** The answer has to come, and has not yet. */
+  /** A response is required and has not been sent yet. */
   isOwed: boolean
 }
 
-/** The requests that a replica has got since it last sent messages. Every answer belongs to one of them. */
+/** The requests that a replica has received since it last sent messages. Every response must match one. */
 export class Requests {
   readonly #requests: Request[] = []
 
@@ -23,7 +23,7 @@ export class Requests {
     const add = (response: MessageType, isOwed: boolean): void =>
       void this.#requests.push({from: m.from, response, isOwed})
     if (m.type === MsgApp) add(MsgAppResp, true)
-    // A leader of an old term learns of the new one from the answer.
+    // A leader of an old term learns the new one from the response.
     else if (m.type === MsgHeartbeat) add(m.term < term ? MsgAppResp : MsgHeartbeatResp, true)
     else if (m.type === MsgSnap && m.term >= term) add(MsgAppResp, true)
     // A replica that hears its leader ignores candidates.
@@ -31,7 +31,7 @@ export class Requests {
     else if (m.type === MsgPreVote) add(MsgPreVoteResp, false)
   }
 
-  /** Says what is wrong with a message for another node. */
+  /** Returns the violation in an outgoing message, if any. */
   sends(m: Message): string | undefined {
     if (!ANSWERS.includes(m.type)) return undefined
     const at = this.#requests.findIndex(({response: answer, from}) => from === m.to && answer === m.type)
@@ -40,7 +40,7 @@ export class Requests {
     return undefined
   }
 
-  /** The replica has sent all that it wants to. Says which answer is missing. */
+  /** The replica has finished sending. Returns which response is missing, if any. */
   end(): string | undefined {
     if (this.#requests.length === 0) return undefined
     const owed = this.#requests.splice(0).find(({isOwed}) => isOwed)

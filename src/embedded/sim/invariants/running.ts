@@ -81,7 +81,7 @@ export class Running {
       if (!mayHaveMoved(group, seen)) continue
       seen.queued = group.queued
       this.#group(incarnation, group, seen)
-      // Until the turn of its group, a deposed leader still has a leader's state, but shows it to nobody.
+      // Until its group's next turn, a deposed leader still has a leader's state, but does not expose it.
       if (group.raft.role !== 'leader') continue
       if (group.leading) this.#leases.leads(incarnation, group, seen.is)
       const {machine} = group
@@ -102,7 +102,7 @@ export class Running {
     return this.#ledFirst.get(incarnation)?.get(topicId)?.[splitGroupName(name).partition]?.[0]
   }
 
-  /** A node only answers for the topic that it knows by the name. */
+  /** A node serves only the topic that it currently knows by that name. */
   #knowsNow(incarnation: Incarnation, {image}: NodeLook): void {
     if (this.#known.again.size === 0) return
     const before = this.#knows.get(incarnation) ?? new Map<string, string>()
@@ -111,7 +111,7 @@ export class Running {
       const topic = image.topics.get(name)
       const key = topic && topicKey(name, topic.id)
       const last = before.get(name)
-      // It may have answered during the event in which it learned of the new one.
+      // It may have responded during the event in which it learned of the new one.
       if (last !== undefined && last !== key) this.#known.lastKnown.set(last, this.#known.now())
       if (key !== undefined) this.#known.lastKnown.set(key, this.#known.now())
       if (key !== undefined) before.set(name, key)
@@ -336,8 +336,8 @@ export class Running {
     if (this.#known.isDeleted(is)) return
 
     const holds = (log: LogMirror | undefined): boolean => log?.synced.term(at) === term
-    // A log that was moved aside still counts. Its entries are in the order to rebuild it: they were acknowledged, and
-    // the acknowledgement may be on its way.
+    // A log that was moved aside still counts. Its rebuild request covers its entries: they were acknowledged, and the
+    // acknowledgement may be in flight.
     const has = (voter: NodeId): boolean =>
       holds(this.#known.mirrors.get(voter)?.groups.get(is)) ||
       (this.#known.bad.isDamaged(voter, group.name) && holds(this.#known.asideOf(voter, is)))

@@ -1,6 +1,6 @@
 import type {Group} from '../../broker/group/group.ts'
 
-/** A group that sleeps repeats no message and runs no timer, so it must have nothing left to do. Says what is left. */
+/** A sleeping group resends no message and runs no timer, so it must have no pending work. Returns any that it has. */
 export function leftUndone({configuration, raft}: Group): string | undefined {
   const {commit, lastIndex} = raft
   if (commit < lastIndex) return `with entries up to ${lastIndex} but commit index ${commit}`

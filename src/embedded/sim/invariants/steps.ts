@@ -1,5 +1,5 @@
-// Raft repairs much of what a node gets wrong: a lost answer is asked for again, an entry is sent once more. Such a bug
-// shows in no result, so each step is compared with the protocol. Each function says what is wrong, or undefined.
+// Raft masks many bugs by retrying: a lost response is requested again, an entry is resent. Such bugs affect no result,
+// so each step is checked against the protocol. Each function returns the violation, or undefined.
 import type {Index, Term} from '../../../base/ids.ts'
 import {entrySize} from '../../../formats/eraftpb.ts'
 import {Progress} from '../../raft/progress.ts'
@@ -18,7 +18,9 @@ function inWords({match, next, state, paused}: Place): string {
   return `${state}, match ${match}, next ${next}${paused ? ', paused' : ''}`
 }
 
-/** Paper 5.1: a node joins a later term. Only candidates may be ignored, and a pre-vote begins no term (thesis 9.6). */
+/**
+ * Paper 5.1: a node adopts a later term. Only candidates may be ignored, and a pre-vote starts no term (thesis 9.6).
+ */
 export function wrongTerm(m: Message, before: Term, after: Term): string | undefined {
   if (m.term <= before || after >= m.term) return undefined
   if (m.type === MsgVote || m.type === MsgPreVote || (m.type === MsgPreVoteResp && !m.reject)) return undefined
@@ -35,7 +37,7 @@ export function repeatedBy(m: Message, raft: RawNode, {storage}: RaftOptions): I
   return last
 }
 
-/** What a leader has concluded from the answer `m` to an append. */
+/** Checks a leader's progress update after the append response `m`. */
 export function wrongConclusion(m: Message, before: Place, after: Place, options: RaftOptions): string | undefined {
   if (isOutdated(m, before))
     return inWords(before) === inWords(after)
@@ -51,13 +53,13 @@ export function wrongConclusion(m: Message, before: Place, after: Place, options
     : undefined
 }
 
-/** Answers overtake each other, and arrive twice. */
+/** Responses may be reordered and duplicated. */
 function isOutdated({index, reject}: Message, {match, next, state}: Place): boolean {
   if (reject) return state === 'replicate' ? index <= match : index !== next - 1
   return index < match || (index === match && state !== 'probe')
 }
 
-/** A new process of a member has probably lost nothing, so its leader asks for what it knew of the old one. */
+/** A restarted member has probably lost nothing, so its leader probes at the previously known position. */
 export function wrongProbe(node: number, before: Place, after: Place): string | undefined {
   const next = before.state === 'probe' ? before.next : before.match + 1
   return after.state === 'probe' && after.next !== next
@@ -65,7 +67,7 @@ export function wrongProbe(node: number, before: Place, after: Place): string | 
     : undefined
 }
 
-/** The node may say what became of a snapshot when the member no longer waits for it. */
+/** The node may report a snapshot's outcome when the member no longer waits for it. */
 export function wrongAfterSnapshot(node: number, before: Place, after: Place): string | undefined {
   return before.state === 'snapshot' || inWords(before) === inWords(after)
     ? undefined

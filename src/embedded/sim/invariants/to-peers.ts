@@ -19,7 +19,7 @@ function typeOf(message: Uint8Array): number {
   return message[0] === 1 << 3 ? message[1] : 0
 }
 
-/** What must hold for everything that a node promises to its peers: it is on the disk before it is said. */
+/** Checks that every vote and acknowledgement is on the disk before it is sent. */
 export class ToPeers {
   readonly #known: Known
 
@@ -110,7 +110,7 @@ export class ToPeers {
       )
   }
 
-  /** If a log that is being rebuilt is damaged again, the same order is carried out anew, and brings back no more. */
+  /** If a log is damaged again during its rebuild, the same request is rerun and restores no more than before. */
   #withinOrder(machine: Machine, group: GroupIdentity, {index}: Message): void {
     const replica = this.#known.open(machine, group)
     const order = replica && machine.disk.file(`${folderOfLog(replica)}/${REBUILD_FILE}`)

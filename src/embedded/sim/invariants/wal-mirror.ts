@@ -16,7 +16,7 @@ import type {DurableImage} from '../../../io/durable-image.ts'
 import type {DiskWatcher} from '../disk.ts'
 import {type GroupIdentity, groupIdentity, nameOf} from '../group-identity.ts'
 
-/** The terms of a log, by its bytes. */
+/** The terms of a log, decoded from its bytes. */
 class Terms {
   /** Entries up to this index are not in the log any more, or not known; with the term of the last of them. */
   base: Index = 0

@@ -1,5 +1,5 @@
-// A power loss shows a wrong order of calls to the disk only when it comes in the microseconds between them. So the
-// order itself is checked: each function here says what is wrong when a call begins, or undefined.
+// A power loss exposes a wrong order of disk calls only if it hits the microseconds between them, so the order itself
+// is checked. Each function returns the violation when a call starts, or undefined.
 import {EMPTY} from '../../../base/bytes.ts'
 import {splitGroupName, topicInFolder} from '../../../base/ids.ts'
 import {REBUILD_FILE} from '../../../contracts/rebuild.ts'
@@ -49,7 +49,9 @@ function segmentAt(path: string): Segment | undefined {
   return {path, dir: path.slice(0, slash), name, number: Number(number), sibling: n => `wal_${partition}_${n}.log`}
 }
 
-/** A disk may carry out two calls in any order, so nothing is done to a file or folder while a change is under way. */
+/**
+ * A disk may reorder concurrent calls, so a file or directory must not be touched while a change to it is in progress.
+ */
 function overlaps({underWay}: Incarnation, {call, path}: Doing<unknown>): string | undefined {
   // Readers only ask for what was synced. Old snapshots are removed while new ones are stored.
   if (call === 'read' || path.includes('/snapshots')) return undefined
@@ -90,7 +92,7 @@ function beforeCreate(disk: SimDisk, {dir, number, sibling}: Segment): string | 
   return lacks && `${lacks} is not synced`
 }
 
-/** Whoever finds a head has to find the snapshot that it names. */
+/** A head must not be durable before the snapshot that it names. */
 function beforeHead(disk: SimDisk, {dir}: Segment, head: Uint8Array | undefined): string | undefined {
   const marker = recordIn(WalKind.SnapshotMarker, head)
   if (!marker) return undefined
@@ -120,7 +122,7 @@ function namesUnsyncedHead({created, machine: {disk}, underWay}: Incarnation, di
   return undefined
 }
 
-/** Entries never take the room that a node has released from its reserve for votes. */
+/** Entries must not use the space that a node has released from its reserve for votes. */
 function beforeEntries(
   {hasUsedReserve, machine: {disk}}: Incarnation,
   batch: Uint8Array | undefined,
@@ -138,7 +140,7 @@ function beforeBatch(disk: SimDisk, {dir, name, number, sibling}: Segment): stri
   return changed && `the name ${dir}/${changed} is not synced`
 }
 
-/** A start cuts a torn end only when its copy is complete and durable. */
+/** Recovery truncates a torn tail only after its copy is complete and durable. */
 function beforeCut(
   {created, machine: {disk}}: Incarnation,
   {dir, name, path}: Segment,
@@ -163,7 +165,10 @@ function beforeRemove(disk: SimDisk, {dir, name, number, sibling}: Segment): str
   return durable?.has(sibling(number - 1)) ? 'the one before it would come back after a power loss' : undefined
 }
 
-/** A replica that votes again must not find its order after a power loss: it would begin anew, and forget that vote. */
+/**
+ * A replica that votes again must not find its rebuild request after a power loss, or it would rebuild again and forget
+ * that vote.
+ */
 export function orderOutlivesRebuild(disk: SimDisk, dir: string): boolean {
   return disk.folder(dir)?.durable.has(REBUILD_FILE) ?? false
 }

@@ -15,7 +15,7 @@ const rate = (what: string): Definition => ({
   documentation: idle(`Bytes a second for ${what}.`),
 })
 
-/** What can be changed while a broker runs: the defaults of its topics, and what tools and operators like to set. */
+/** The dynamic broker configs: topic defaults, and those that tools and operators commonly set. */
 export const BROKER_CONFIGS: Definitions = {
   ...Object.fromEntries(Object.values(TOPIC_CONFIGS).flatMap(d => (d.brokerName ? [[d.brokerName, d]] : []))),
   'background.threads': threads(10, 'work in the background'),
@@ -33,10 +33,13 @@ export const BROKER_CONFIGS: Definitions = {
   'replica.alter.log.dirs.io.max.bytes.per.second': rate('logs that move to another folder'),
 }
 
-/** Whoever sets these relies on them, and their values are secrets that must not get into the metadata log. */
+/**
+ * Listener and security configs are rejected: callers would rely on them, and their secrets must not reach the metadata
+ * log.
+ */
 const OF_PORTS = /^(ssl\.|listener|advertised\.)|password|secret|jaas|mechanism/
 
-/** Does it stay as it is while the broker runs? */
+/** Is it read-only while the broker runs? */
 export function isFixed(backend: Backend, name: string): boolean {
   return !Object.hasOwn(BROKER_CONFIGS, name) && (Object.hasOwn(fixedValues(backend), name) || OF_PORTS.test(name))
 }
@@ -65,7 +68,7 @@ export function startValue(settings: NodeSettings, name: string, {byDefault, set
 const SETTING_TYPES: Partial<Record<string, number>> = {boolean: ConfigType.BOOLEAN, number: ConfigType.LONG}
 const UNKNOWN = {type: ConfigType.UNKNOWN, byDefault: '', documentation: ''}
 
-/** All configurations of a broker, by name. As in Kafka, the value of a name that it does not know is not shown. */
+/** All configs of a broker, by name. As in Kafka, the value of an unknown name is hidden. */
 export function brokerConfigs(backend: Backend, broker: string): ShownConfig[] {
   const {configs, settings} = backend
   const all = new Map<string, ShownConfig>()

@@ -5,7 +5,7 @@ export const ConfigType = {UNKNOWN: 0, BOOLEAN: 1, STRING: 2, INT: 3, LONG: 5, D
 
 export interface Definition {
   type: number
-  /** What holds when neither the topic nor a setting of the broker says otherwise. */
+  /** The value when neither the topic nor a broker setting overrides it. */
   byDefault: string
   /** The setting of the broker that is the default of its topics. */
   setting?: keyof NodeSettings
@@ -17,7 +17,7 @@ export interface Definition {
 
 export type Definitions = Readonly<Record<string, Definition>>
 
-/** Why a configuration cannot have this value, or undefined. One without a definition takes every text. */
+/** Why this value is invalid, or undefined. A config without a definition accepts any text. */
 export function valueError(definitions: Definitions, name: string, value: string | null): string | undefined {
   if (
     value !== null &&
@@ -47,7 +47,7 @@ const oneOf =
   (value: string): boolean =>
     words.includes(value)
 const boolean = oneOf('true', 'false')
-/** Kept and shown as Kafka shows it, without an effect. */
+/** Stored and described as in Kafka, but without effect. */
 export const idle = (what: string): string => `${what} It is kept and shown, and has no effect here.`
 
 export const int = (min: number, max = INT_MAX) => ({type: ConfigType.INT, accepts: whole(min, max)})

@@ -7,18 +7,18 @@ import {GROUP_CONFIGS, groupConfigs, groupConflict} from './group-configs.ts'
 import type {ShownConfig} from './shown.ts'
 import {topicConfigs, topicConflict} from './topic-configs.ts'
 
-/** A broker keeps names that it does not know, and all of them are in every snapshot of the metadata. */
+/** Limits unknown configs, which a broker stores and every metadata snapshot contains. */
 const BROKER_LETTERS_MAX = 65_536
 
-/** A topic, a broker or a group, as something that has configurations. */
+/** A configurable topic, broker or group. */
 export interface Resource {
   definitions: Definitions
-  /** What was set for it. */
+  /** Its explicit overrides. */
   own: Configs
   shown(): ShownConfig[]
   /** Why a name without a definition cannot be set; undefined: it is kept. */
   refuses(name: string): Refusal | undefined
-  /** Why it cannot have all of these at once, or undefined. */
+  /** Why these configs conflict, or undefined. */
   conflict?(configs: Configs): string | undefined
   configure(change: (configs: Configs) => Configs): Promise<Refusal>
 }
@@ -29,7 +29,7 @@ const unknown = (of: string, name: string): Refusal => ({
   message: `unknown ${of} configuration ${name.slice(0, 100)}`,
 })
 
-/** What a request names, or why there is no such thing. */
+/** The resource that a request names, or why it does not exist. */
 export function resourceOf(backend: Backend, type: number, name: string): Resource | Refusal {
   if (type === TOPIC) return topicResource(backend, name)
   if (type === BROKER) return brokerResource(backend, name)

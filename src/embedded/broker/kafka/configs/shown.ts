@@ -16,7 +16,7 @@ export interface ShownConfig extends ShownValue {
   type: number
   documentation: string
   readOnly?: true
-  /** Every value that was given for it, the one that holds first. */
+  /** Every value set for it, in order of precedence. */
   synonyms: ShownValue[]
 }
 
@@ -25,7 +25,7 @@ export function valueIn(configs: Configs, name: string, source: number): ShownVa
   return Object.hasOwn(configs, name) ? [{name, value: configs[name], source}] : []
 }
 
-/** The first of `synonyms` holds; without any, the default. */
+/** The first of `synonyms` applies, or else the default. */
 export function shown(name: string, definition: Omit<Definition, 'accepts'>, synonyms: ShownValue[]): ShownConfig {
   const {byDefault, documentation, type} = definition
   const {source, value} = synonyms[0] ?? {value: byDefault, source: ConfigSource.DEFAULT}

@@ -16,8 +16,8 @@ const GROUPS_MAX = 10_000
 const NO_TOPIC_ID = '0'.repeat(32)
 
 /**
- * Consumer groups. A group is coordinated by the leader of its partition of `__consumer_offsets`, which answers offsets
- * and generations after their commit.
+ * Consumer groups. A group is coordinated by the leader of its partition of `__consumer_offsets`, which acknowledges
+ * offsets and generations once they are committed.
  */
 export class GroupCoordinator {
   readonly #backend: Backend
@@ -30,7 +30,7 @@ export class GroupCoordinator {
       backend,
       OFFSETS_TOPIC,
       (partition, epoch) => {
-        // Not in a later term: what is written rests on what was read in this one.
+        // Only in this term, because the records depend on state that was read in it.
         const append: Append = records => this.#append(partition, records, {epoch})
         const around = {configs: backend.configs, metadata: backend.metadata, patterns: this.patterns}
         return new GroupShard(id => new Group(id, backend.io.clock, around, append), rules.offsetsWait)
@@ -50,10 +50,7 @@ export class GroupCoordinator {
     return this.#shards.find(groupId)
   }
 
-  /**
-   * Like `group`, but makes sure that no other node coordinates it by now: a node that was cut off may have an old
-   * state.
-   */
+  /** Like `group`, but first confirms leadership, because a partitioned node may have stale state. */
   async current(groupId: string, make: 'make' | 'known'): Promise<Group | undefined | number> {
     if (groupId === '') return KafkaError.INVALID_GROUP_ID
     const shard = await this.#shards.current(partitionOf(groupId))
@@ -61,8 +58,8 @@ export class GroupCoordinator {
   }
 
   /**
-   * The group, when this node coordinates it; undefined when it does not exist and is not to be made; otherwise the
-   * error that sends a client to its coordinator.
+   * The group, if this node coordinates it; undefined if it does not exist and is not to be created; otherwise the
+   * error that redirects the client.
    */
   group(groupId: string, make: 'make' | 'known'): Group | undefined | number {
     if (groupId === '') return KafkaError.INVALID_GROUP_ID
@@ -99,8 +96,8 @@ export class GroupCoordinator {
   }
 
   /**
-   * Does the group have offsets of topics that this node does not know, or knows under other ids? Then its metadata may
-   * be old.
+   * Does the group have offsets for topics that this node does not know, or knows under other ids? Then its metadata
+   * may be stale.
    */
   hasForeignOffsets(group: Group): boolean {
     for (const [key, offset] of group.offsets)
@@ -118,7 +115,7 @@ export class GroupCoordinator {
     return `${name.slice(0, 100) || 'member'}-${hex}`
   }
 
-  /** Appends records that count when their transaction is committed, or the marker that ends it. */
+  /** Appends transactional offsets, or the marker that ends their transaction. */
   async appendInTransaction(partition: number, batch: Uint8Array, permit?: Permit): Promise<number> {
     const shard = this.#shards.at(partition)
     if (typeof shard === 'number') return shard
@@ -128,8 +125,8 @@ export class GroupCoordinator {
   }
 
   /**
-   * The places, as `orders/0`, whose offsets depend on open transactions of this group: those that are committed may
-   * change at any time.
+   * The partitions, as `orders/0`, for which this group has offsets in open transactions, so that their committed
+   * offsets are unstable.
    */
   undecided(groupId: string): ReadonlySet<string> {
     const shard = this.#shards.at(partitionOf(groupId))
@@ -145,13 +142,13 @@ export class GroupCoordinator {
     const group = await this.current(request.groupId, 'known')
     if (typeof group === 'number') return group
     if (group) return group.mayCommit(request, partitions, inTransaction)
-    // Nobody ever joined the group: offsets without a group protocol.
+    // The group never had members: it only stores offsets.
     return request.generationIdOrMemberEpoch < 0 ? 0 : KafkaError.ILLEGAL_GENERATION
   }
 
   /**
-   * Settles when the offsets are committed in the log, to the error of each one in order. With a transaction, they
-   * count when that is committed.
+   * Resolves to one error code per offset once they are committed in the log. Transactional offsets take effect when
+   * their transaction commits.
    */
   async commit(
     groupId: string,
@@ -198,7 +195,7 @@ export class GroupCoordinator {
     return errors
   }
 
-  /** Forgets a group without members, with its offsets. Settles when that is committed, to the error or 0. */
+  /** Deletes an empty group and its offsets. Resolves to the error or 0 once that is committed. */
   async delete(groupId: string): Promise<number> {
     const group = await this.current(groupId, 'known')
     if (typeof group === 'number') return group
@@ -209,14 +206,14 @@ export class GroupCoordinator {
     for (const key of offsets) group.offsets.delete(key)
     const shard = this.#shards.at(partitionOf(groupId))
     const groups = typeof shard === 'number' ? undefined : shard.groups
-    // Somebody may have joined it meanwhile, or committed an offset.
+    // A member may have joined or committed an offset meanwhile.
     if (!group.hasMembers && group.offsets.size === 0 && groups?.get(groupId) === group) groups.delete(groupId)
     return 0
   }
 
   /**
-   * Forgets offsets of topics that no member of the group reads. Settles when that is committed: to the error of the
-   * group, or of each place.
+   * Deletes offsets of topics that no member subscribes to. Resolves, once that is committed, to the group's error or
+   * to one per partition.
    */
   async deleteOffsets(
     groupId: string,

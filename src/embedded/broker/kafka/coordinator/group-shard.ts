@@ -10,7 +10,7 @@ export class GroupShard implements Shard {
   readonly #make: (id: string) => Group
   readonly #records: DecidedRecords
 
-  /** `offsetsWait`: those that are committed in a transaction wait for its outcome. */
+  /** `offsetsWait`: transactional offsets wait for the transaction's outcome. */
   constructor(make: (id: string) => Group, offsetsWait = true) {
     this.#make = make
     this.#records = new DecidedRecords((key, value) => this.#replay(key, value), offsetsWait)
@@ -22,7 +22,7 @@ export class GroupShard implements Shard {
     this.#records.restore([])
   }
 
-  /** Offsets that are committed in a transaction count when a marker ends it. */
+  /** Transactional offsets take effect at their commit marker. */
   take(batch: Uint8Array): void {
     this.#records.take(batch)
   }
@@ -39,7 +39,7 @@ export class GroupShard implements Shard {
     else group.offsets.delete(`${record.topic}/${record.partition}`)
   }
 
-  /** It is made when there is none. */
+  /** Creates the group if it does not exist. */
   group(id: string): Group {
     let group = this.groups.get(id)
     if (!group) {
@@ -49,7 +49,7 @@ export class GroupShard implements Shard {
     return group
   }
 
-  /** The places, as `orders/0`, for which the group has offsets in open transactions. */
+  /** The partitions, as `orders/0`, for which the group has offsets in open transactions. */
   undecided(groupId: string): Set<string> {
     const places = new Set<string>()
     for (const {records} of this.#records.undecided())
@@ -60,7 +60,7 @@ export class GroupShard implements Shard {
     return places
   }
 
-  /** Some of these records may have left the log; no earlier marker of their producers counts for them. */
+  /** Some of these records may no longer be in the log. Earlier markers of their producers do not apply to them. */
   loaded(undecided: ReturnType<Partition['compacted']>['undecided']): void {
     this.#records.restore(undecided)
     for (const [id, group] of this.groups) if (group.idle) this.groups.delete(id)

@@ -38,8 +38,8 @@ const OF_EMPTY: readonly ConsumerRecord[] = [
 ]
 
 /**
- * A group: the offsets that it committed, and its members. It has the consumer protocol as soon as one member speaks
- * that, and goes back to the classic protocol when only classic members are left, or one joins it while it is empty.
+ * A group: its committed offsets and its members. It uses the consumer protocol as soon as one member does, and returns
+ * to the classic protocol when only classic members remain, or one joins it while it is empty.
  */
 export class Group {
   readonly id: string
@@ -109,7 +109,7 @@ export class Group {
   }
 
   heartbeat(memberId: string, instanceId: string | null, generation: number): Promise<number> {
-    // Its turn may take a while, and that is not the member's silence.
+    // Queueing may take a while, which must not count against the member's session.
     this.consumer.heardFrom(memberId)
     return this.#classicCall(
       () => this.classic.heartbeat(memberId, instanceId, generation),
@@ -128,15 +128,15 @@ export class Group {
   }
 
   /**
-   * Answers by the protocol that the group has once all earlier changes are written. `asConsumerGroup` returns
-   * undefined when it has made the group a classic one, which then answers.
+   * Handles a call in the protocol that the group has once all earlier changes are written. `asConsumerGroup` returns
+   * undefined if it has downgraded the group, which then handles the call as a classic one.
    */
   async #classicCall<T>(
     asClassicGroup: () => T | Promise<T>,
     asConsumerGroup: () => Promise<T | undefined>,
   ): Promise<T> {
     if (this.type === 'classic' && !this.consumer.isUsed) return asClassicGroup()
-    // Who knows less of the topics than the members do would take partitions from them.
+    // With older metadata than the members have, this node would revoke their partitions.
     if (!this.#metadata.current()) await this.#metadata.caughtUp()
     const {respond: answer} = await this.consumer.inTurn(async () => {
       const ofConsumerGroup = this.type === 'consumer' ? await asConsumerGroup() : undefined
@@ -146,7 +146,7 @@ export class Group {
     return answer
   }
 
-  /** Goes back to the classic protocol if it can. True: it has. */
+  /** Downgrades to the classic protocol if possible, and returns whether it did. */
   async #downgrade(): Promise<boolean> {
     const {state} = this.consumer
     const stand = downgraded(state, this.#metadata)
@@ -158,15 +158,15 @@ export class Group {
     return true
   }
 
-  /** The records that make the log forget the consumer protocol's state of this group. */
+  /** The tombstones for this group's consumer protocol state. */
   #consumerTombstones(): KeyAndValue[] {
     const ofMembers = [...this.consumer.state.members.keys()].flatMap(memberTombstones)
     return [...ofMembers, ...OF_EMPTY].map(record => consumerRecord(this.id, record))
   }
 
   /**
-   * Forgets it when it has no members, with these records in the same write. Returns 0 or the error. Somebody may join
-   * it meanwhile.
+   * Deletes the group if it is empty, with these records in the same write. Returns 0 or the error. A member may join
+   * meanwhile.
    */
   remove(records: readonly KeyAndValue[]): Promise<number> {
     return this.consumer.inTurn(async () => {
@@ -182,10 +182,7 @@ export class Group {
     })
   }
 
-  /**
-   * The topics that its members read; undefined when they do not say that in the way of consumers, so that it cannot be
-   * known.
-   */
+  /** The subscribed topics; undefined if the members do not use the consumer protocol's subscription format. */
   subscribed(): ReadonlySet<string> | undefined {
     return this.type === 'consumer' ? this.consumer.state.subscribed() : this.classic.subscribed()
   }
@@ -199,7 +196,7 @@ export class Group {
     if (generation < 0 && (isAnonymous || !this.consumer.isUsed)) return 0
     const error = this.#memberError(memberId, generation)
     if (error === KafkaError.STALE_MEMBER_EPOCH && this.#ownsAllSince(memberId, generation, partitions)) return 0
-    // Producers and classic members know the codes of the classic protocol alone.
+    // Producers and classic members know only the error codes of the classic protocol.
     const isClassic = inTransaction || this.consumer.state.members.get(memberId)?.classic !== undefined
     return isClassic && error === KafkaError.STALE_MEMBER_EPOCH ? KafkaError.ILLEGAL_GENERATION : error
   }
@@ -213,7 +210,7 @@ export class Group {
     })
   }
 
-  /** May a member with this epoch read offsets? Without both, it is no member. */
+  /** May a member with this epoch fetch offsets? Without an id and an epoch, the caller is not a member. */
   mayFetch(memberId: string | null, epoch: number): number {
     return this.type === 'classic' || (memberId === null && epoch < 0) ? 0 : this.#memberError(memberId ?? '', epoch)
   }
@@ -224,7 +221,7 @@ export class Group {
     return state.standing(memberId).epoch === epoch ? 0 : KafkaError.STALE_MEMBER_EPOCH
   }
 
-  /** Everything that the log says of it was read. */
+  /** Called when its records have been loaded. */
   resume(): void {
     this.classic.resume()
     this.consumer.resume()

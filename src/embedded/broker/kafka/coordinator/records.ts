@@ -32,7 +32,7 @@ export interface CommittedOffset {
   topicId: string
 }
 
-/** Who is in a generation, and what was assigned to whom: its next coordinator goes on with it. */
+/** The members and assignments of a generation, from which the next coordinator continues. */
 export interface Generation {
   protocol: string
   leader: string
@@ -74,7 +74,7 @@ export function groupRecord(
   return {key: key.written(), value: w.written()}
 }
 
-/** Undefined: a record of something else. */
+/** Undefined for other kinds of record. */
 export function readOffsetsRecord(key: Uint8Array, value: Uint8Array | undefined): OffsetsRecord | undefined {
   const k = new WireReader(key)
   const version = k.int16()

@@ -11,7 +11,7 @@ const PARTITIONS = 3
 const READ_BYTES = 1024 * 1024
 /** How soon a failed read is repeated. */
 const LOAD_AGAIN_MS = 200
-/** What a client has to know; every other error says that the coordinator could not write. */
+/** Errors that are passed on to the client. All others mean that the coordinator could not write. */
 const TOLD: ReadonlySet<number> = new Set([
   KafkaError.INVALID_PRODUCER_EPOCH,
   KafkaError.INVALID_TXN_STATE,
@@ -21,10 +21,10 @@ const TOLD: ReadonlySet<number> = new Set([
 
 /** What a coordinator keeps of one partition of its topic while this node leads it. */
 export interface Shard {
-  /** Begins anew, with what may no longer be in the log. */
+  /** Resets the state to the compacted values, which may no longer be in the log. */
   restore(values: ReturnType<Partition['compacted']>['values']): void
   take(batch: Uint8Array): void
-  /** Everything was read: from now on it is asked. `undecided`: the records of transactions that are open now. */
+  /** The log is fully loaded, and requests may follow. `undecided`: the records of open transactions. */
   loaded(undecided: ReturnType<Partition['compacted']>['undecided']): void
   drop(): void
 }
@@ -35,8 +35,8 @@ interface Held<S> {
 }
 
 /**
- * A coordinator's topic. Whoever has a name there (a group, a transactional id) is coordinated by the leader of its
- * partition. When a node begins to lead one, it loads the shard from its log, and drops it when it stops leading.
+ * A coordinator's topic. Each group or transactional id is coordinated by the leader of its partition. A node loads a
+ * shard from the log when it becomes its leader, and drops it when it steps down.
  */
 export class Shards<S extends Shard> {
   readonly #backend: Backend
@@ -63,7 +63,7 @@ export class Shards<S extends Shard> {
     })
   }
 
-  /** Repeated until this leadership ends, because nobody else would load this shard. */
+  /** Retries until this leadership ends, because no other node would load this shard. */
   async #load(partition: number, epoch: Term): Promise<void> {
     const held: Held<S> = {shard: this.#make(partition, epoch), loaded: false}
     this.#held.set(partition, held)
@@ -74,8 +74,7 @@ export class Shards<S extends Shard> {
         if ((await this.#replayLog(held, partition)) === 'given up') return
         if (held.loaded) return
       } catch (error) {
-        // It stays unavailable until all of the log was read: what is missing would be answered as if it had never
-        // been.
+        // It stays unavailable until the whole log is read, or missing state would be reported as nonexistent.
         const why = messageOf(error)
         if (why !== said) log('ERROR', `${this.#topic}/${partition} cannot be loaded: ${why}; it is tried again`)
         said = why
@@ -135,23 +134,21 @@ export class Shards<S extends Shard> {
     return metadata.brokers().find(b => b.node === leader)
   }
 
-  /** The shard, when this node coordinates it; otherwise the error that sends a client to its coordinator. */
+  /** The shard, if this node coordinates it; otherwise the error that redirects the client. */
   at(partition: number): S | number {
     const held = this.#held.get(partition)
     if (!held) return KafkaError.NOT_COORDINATOR
     return held.loaded ? held.shard : KafkaError.COORDINATOR_LOAD_IN_PROGRESS
   }
 
-  /**
-   * Like `at`, but makes sure that no other node coordinates it by now: a node that was cut off may have an old state.
-   */
+  /** Like `at`, but first confirms leadership, because a partitioned node may have stale state. */
   async current(partition: number): Promise<S | number> {
     const leads = await this.#backend.partition(this.#topic, partition)?.leadsStill()
     return leads ? this.at(partition) : KafkaError.NOT_COORDINATOR
   }
 
   /**
-   * Settles to true when everything that was committed before the call is applied here; to false when this node cannot
+   * Resolves to true when everything that was committed before the call is applied here; to false when this node cannot
    * know that.
    */
   async readable(partition: number): Promise<boolean> {
@@ -165,7 +162,7 @@ export class Shards<S extends Shard> {
   async all(): Promise<S[] | number> {
     const found: S[] = []
     for (const [partition, held] of [...this.#held]) {
-      // Another node coordinates it now, and will answer for it.
+      // Another node coordinates it now, and will list it.
       if (!(await this.readable(partition)) || this.#held.get(partition) !== held) continue
       if (!held.loaded) return KafkaError.COORDINATOR_LOAD_IN_PROGRESS
       found.push(held.shard)
@@ -173,7 +170,7 @@ export class Shards<S extends Shard> {
     return found
   }
 
-  /** Settles to 0 when the batch is committed, otherwise to the error for a client. */
+  /** Resolves to 0 when the batch is committed, otherwise to the error for a client. */
   async append(partition: number, batch: Uint8Array, options: AppendOptions = {}): Promise<number> {
     const log = this.#backend.partition(this.#topic, partition)
     if (!log) return KafkaError.NOT_COORDINATOR
@@ -186,7 +183,7 @@ export class Shards<S extends Shard> {
   }
 }
 
-/** The partition that has what belongs to this name: Kafka's Utils.abs(name.hashCode()) % partitions. */
+/** The partition for this name: Kafka's Utils.abs(name.hashCode()) % partitions. */
 export function partitionOf(name: string): number {
   let hash = 0
   for (let i = 0; i < name.length; i++) hash = (Math.imul(31, hash) + name.charCodeAt(i)) | 0

@@ -19,7 +19,7 @@ import {clusterOperationsOf} from './operations.ts'
 
 const errorMessage = 'Cluster authorization failed.'
 
-/** Where the brokers are is open to everybody. */
+/** Broker addresses need no authorization. */
 export const describeCluster: Guard<DescribeClusterRequest, DescribeClusterResponseInit> = (request, may) => ({
   request,
   respond: response => ({
@@ -28,7 +28,7 @@ export const describeCluster: Guard<DescribeClusterRequest, DescribeClusterRespo
   }),
 })
 
-/** For requests whose answer has room for one error. */
+/** For requests whose response has a single error code. */
 export const toDescribe: Guard<object, {errorCode?: number}> = ofCluster(OPERATION.DESCRIBE, (_, errorCode) => ({
   errorCode,
 }))

@@ -28,7 +28,7 @@ function groupOperationsOf(may: May, isAsked: boolean, groupId = ''): number {
   return operationsOf('group', isAsked, operation => may.group(operation, groupId))
 }
 
-/** JoinGroup, SyncGroup, Heartbeat, LeaveGroup: who is a member of a group may read it. */
+/** JoinGroup, SyncGroup, Heartbeat and LeaveGroup need READ on the group. */
 export const membership: Guard<{groupId: string}, {errorCode?: number}> = (request, may) =>
   may.group(OPERATION.READ, request.groupId) ? {request} : {respond: () => ({errorCode})}
 
@@ -44,7 +44,7 @@ export const consumerGroupHeartbeat: Guard<SeeingHeartbeat, ConsumerGroupHeartbe
   return {request: {...request, sees}}
 }
 
-/** Of a group that reads a topic that may not be described, nothing is told. */
+/** A group is hidden if it reads a topic that the client may not describe. */
 export const consumerGroupDescribe: Guard<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponseInit> = (
   request,
   may,
@@ -133,7 +133,7 @@ export const deleteGroups: Guard<DeleteGroupsRequest, DeleteGroupsResponseInit> 
   }
 }
 
-/** The refusal of whole topics in the answers to all requests that commit or delete offsets. */
+/** The per-topic denials in the responses to all requests that commit or delete offsets. */
 export function refusedOffsets<T extends {name: string; topicId?: string; partitions: Array<{partitionIndex: number}>}>(
   topics: readonly T[],
   code: number,
@@ -167,7 +167,7 @@ export const offsetDelete: Guard<OffsetDeleteRequest, OffsetDeleteResponseInit> 
   }
 }
 
-/** Of a group that may be described, offsets of topics that may not are refused when named, else left out. */
+/** Offsets of topics that the client may not describe are denied if requested by name, and otherwise omitted. */
 export const offsetFetch: Guard<OffsetFetchRequest, OffsetFetchResponseInit> = (request, may, {backend, version}) => {
   const mayTopic = (topic: {name?: string; topicId?: string}): boolean =>
     isUnknownId(backend, topic) || may.topic(OPERATION.DESCRIBE, topicNameOf(backend, topic))

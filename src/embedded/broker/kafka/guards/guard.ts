@@ -10,31 +10,31 @@ import {
 import {KafkaError} from '../../../../formats/kafka/errors.ts'
 import type {Backend} from '../../backend.ts'
 
-/** What one client may do. */
+/** The permissions of one client. */
 export interface May {
   topic(operation: number, name: string): boolean
   group(operation: number, id: string): boolean
   transaction(operation: number, id: string): boolean
   cluster(operation: number): boolean
-  /** With at least one topic. */
+  /** Is the operation allowed on at least one topic? */
   someTopic(operation: number): boolean
-  /** It was asked for something that they may not do. */
+  /** At least one check has been denied. */
   hasRefused: boolean
 }
 
-/** What becomes of a request: the part of it that is carried out, and what its answer is made of. */
+/** The result of authorization: the allowed part of a request, and how to build its response. */
 export interface Guarded<Q, P> {
-  /** Absent: nothing of it. */
+  /** Absent: nothing is allowed. */
   request?: Q
-  /** It is refused by the end of the connection, because no answer is expected. */
+  /** The denial closes the connection, because no response is expected. */
   closes?: true
-  /** Gets the answer to `request`, and gives the one that is sent. */
+  /** Turns the response to `request` into the one that is sent. */
   respond?(response: P | undefined): P
 }
 
 /**
- * Takes out of a request what a client may not do, and puts that into its answer. Everything but this asks as if there
- * were no access control lists.
+ * Removes the unauthorized parts from a request, and adds their errors to the response. Handlers need not know about
+ * ACLs.
  */
 export type Guard<Q, P> = (request: Q, may: May, context: {backend: Backend; version: number}) => Guarded<Q, P>
 
@@ -65,24 +65,24 @@ export function mayOf(backend: Backend, principal: string, remote: string): May 
   return may
 }
 
-/** Whom a relay brings has dialled loopback: the relay listens nowhere else. */
+/** A client that arrives through a relay is on loopback, the only address on which the relay listens. */
 export function hostOf(remote: string): string {
   const host = remote.slice(0, remote.lastIndexOf(':')).replace(/^::ffff:/, '')
   return host === 'unix' ? '127.0.0.1' : host
 }
 
-/** All of it, or this answer. */
+/** Allows the whole request, or returns this response. */
 function allOr<Q, P>(allowed: boolean, request: Q, refused: () => P): Guarded<Q, P> {
   return allowed ? {request} : {respond: refused}
 }
 
-/** For requests that ask for something of the whole cluster. */
+/** For requests that need a permission on the cluster. */
 export function ofCluster<Q, P>(operation: number, refused: (request: Q, errorCode: number) => P): Guard<Q, P> {
   return (request, may) =>
     allOr(may.cluster(operation), request, () => refused(request, KafkaError.CLUSTER_AUTHORIZATION_FAILED))
 }
 
-/** The answer to what was allowed, with what was refused behind it in the same field. */
+/** The response to the allowed items, with the denied ones appended in the same field. */
 export function withRefused<P extends object, K extends keyof P>(
   field: K,
   refused: NonNullable<P[K]>,
@@ -98,7 +98,7 @@ export function parted<T>(items: readonly T[], allowed: (item: T) => boolean): [
   return [kept, denied]
 }
 
-/** Later versions name topics by their ids alone. An id that nobody has is for the request's own answer to tell. */
+/** Later versions identify topics by id only. An unknown id is left for the handler to report. */
 export function topicNameOf(backend: Backend, {name, topicId}: {name?: string | null; topicId?: string}): string {
   return name || (topicId && backend.metadata.topicById(topicId)?.name) || ''
 }

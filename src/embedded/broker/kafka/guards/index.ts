@@ -8,7 +8,7 @@ import * as transactions from './transactions.ts'
 // biome-ignore lint/suspicious/noExplicitAny: each belongs to the API of its key, whose request and answer it knows
 type AnyGuard = Guard<any, any>
 
-/** What each API needs, by its key, as Apache Kafka asks for it. An API without an entry is open to every user. */
+/** The permissions that each API needs, by key, as in Apache Kafka. An API without an entry is open to every user. */
 export const GUARDS: ReadonlyMap<number, AnyGuard> = new Map<number, AnyGuard>([
   [0, records.produce],
   [1, records.fetch],

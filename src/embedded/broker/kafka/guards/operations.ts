@@ -24,7 +24,7 @@ export function operationsOf(
   return OPERATIONS[kind].reduce((bits: number, operation) => (mayDo(operation) ? bits | (1 << operation) : bits), 0)
 }
 
-/** Nobody learns them who may not describe the cluster. */
+/** They are reported only to a client that may describe the cluster. */
 export function clusterOperationsOf(may: May, isAsked: boolean): number {
   return isAsked && !may.cluster(OP.DESCRIBE)
     ? 0

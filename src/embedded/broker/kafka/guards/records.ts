@@ -55,7 +55,7 @@ export const fetch: Guard<FetchRequest, FetchResponseInit> = (request, may, {bac
     })),
   }))
   return {
-    // What is refused is told at once: nothing is waited for.
+    // A fetch with denied topics returns at once, without waiting for records.
     ...(allowed.length > 0 ? {request: {...request, topics: allowed, maxWaitMs: 0}} : {}),
     respond: withRefused('responses', refused),
   }

@@ -17,8 +17,8 @@ const errorMessage = 'Authorization failed.'
 const NO_ID = '0'.repeat(32)
 
 /**
- * All topics: those that may be described. One that is named is refused, whether it exists or not; of an id nobody
- * learns that it exists.
+ * A request for all topics gets those that may be described. A named topic is denied whether or not it exists, and the
+ * existence of an id is not revealed.
  */
 export const metadata: Guard<MetadataRequest, MetadataResponseInit> = (request, may, {backend, version}) => {
   const visible = (name: string | null | undefined): boolean => !name || may.topic(OPERATION.DESCRIBE, name)
@@ -48,7 +48,7 @@ export const metadata: Guard<MetadataRequest, MetadataResponseInit> = (request, 
   )
   return {
     request: {...request, topics},
-    // In version 0 no topics are all topics.
+    // In version 0, an empty list means all topics.
     respond: response => ({
       ...response,
       clusterAuthorizedOperations,
@@ -71,7 +71,7 @@ export const createTopics: Guard<CreateTopicsRequest, CreateTopicsResponseInit> 
   }
 }
 
-/** Who may not even describe a topic does not learn by its id that it exists, nor what it is called. */
+/** Without DESCRIBE, a request by id reveals neither the topic's existence nor its name. */
 export const deleteTopics: Guard<DeleteTopicsRequest, DeleteTopicsResponseInit> = (request, may, {backend}) => {
   const allowed = (topic: {name?: string | null; topicId?: string}): boolean =>
     isUnknownId(backend, topic) || may.topic(OPERATION.DELETE, topicNameOf(backend, topic))
@@ -101,7 +101,7 @@ export const createPartitions: Guard<CreatePartitionsRequest, CreatePartitionsRe
   }
 }
 
-/** Its handler has to know which topics a client may see: a page must not end with the name of another one. */
+/** The handler must know which topics the client may see, so that a page's cursor does not reveal another name. */
 export type SeeingDescription = DescribeTopicPartitionsRequest & {sees?(topic: string): boolean}
 
 export const describeTopicPartitions: Guard<SeeingDescription, DescribeTopicPartitionsResponseInit> = (

@@ -19,10 +19,10 @@ import {refusedOffsets} from './groups.ts'
 import {type Guard, isUnknownId, OPERATION, ofCluster, parted, topicNameOf, withRefused} from './guard.ts'
 
 const errorCode = KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
-/** Versions from this one on are asked by brokers. */
+/** From this version on, only brokers send the request. */
 const OF_BROKERS = 4
 
-/** Without a transactional id: whoever may write to any topic may be idempotent there. */
+/** Without a transactional id, WRITE on any topic is enough. */
 export const initProducerId: Guard<InitProducerIdRequest, InitProducerIdResponseInit> = (request, may) => {
   const {transactionalId} = request
   const allowed =

@@ -86,7 +86,7 @@ const createAcls = api<createRequests.CreateAclsRequest, createResponses.CreateA
 const isOneOf = (values: Record<string, number>, value: number, ...not: number[]): boolean =>
   Object.values(values).includes(value) && !not.includes(value)
 
-/** Why Kafka would not keep such a list. */
+/** Why Kafka would reject this ACL. */
 function whyNot({host, operation, patternType, permission, principal, resourceName, resourceType}: Acl) {
   if (!isOneOf(RESOURCE_TYPE, resourceType, RESOURCE_TYPE.ANY)) return `Invalid resource type ${resourceType}`
   if (!isOneOf(PATTERN_TYPE, patternType, PATTERN_TYPE.ANY, PATTERN_TYPE.MATCH))

@@ -16,7 +16,7 @@ import type {SeeingHeartbeat} from '../guards/groups.ts'
 import {hostOf} from '../guards/guard.ts'
 import {operationsOf} from '../guards/operations.ts'
 
-/** Names are stored with lengths of 16 bits, and each letter may take 3 bytes. */
+/** Names are stored with 16-bit lengths, and each character may take 3 bytes. */
 const NAME_LENGTH_MAX = 10_000
 /** From this version on, members choose their ids (KIP-1082). */
 const OWN_ID = 1
@@ -37,7 +37,7 @@ export function consumerGroupApis(coordinator: GroupCoordinator): Api[] {
       const wrong = invalid(request, version) ?? unsupported(coordinator, request)
       if (wrong) return {errorCode: wrong.error, errorMessage: wrong.message}
       const {memberEpoch: epoch} = request
-      // Who knows less of the topics than the members do would take partitions from them.
+      // With older metadata than the members have, this node would revoke their partitions.
       if (!backend.metadata.current()) await backend.metadata.caughtUp()
       const group = await coordinator.current(request.groupId, epoch === 0 ? 'make' : 'known')
       if (typeof group === 'number') return {errorCode: group}
@@ -109,7 +109,7 @@ interface Wrong {
   message: string
 }
 
-/** What no member that speaks this protocol would send. */
+/** Validates a heartbeat request. */
 function invalid(request: SeeingHeartbeat, version: number): Wrong | undefined {
   const {groupId, instanceId, memberEpoch, memberId, rackId, subscribedTopicNames, subscribedTopicRegex} = request
   const is = (message: string): Wrong => ({error: KafkaError.INVALID_REQUEST, message})

@@ -84,7 +84,7 @@ const alterCredentials = api<Alter, alterResponses.AlterUserScramCredentialsResp
   },
 })
 
-/** As Kafka's controller refuses all that a request wants for one user. */
+/** As in Kafka's controller, one invalid change rejects all changes for that user. */
 function refusalOf(
   user: string,
   {deletions, upsertions}: Alter,

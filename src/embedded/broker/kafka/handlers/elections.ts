@@ -8,11 +8,11 @@ import {api} from '../api.ts'
 import {passOn, wasPassedOn} from '../forwarding.ts'
 
 const KEY = 43
-/** The version in which a broker asks another one. */
+/** The version for inter-broker requests. */
 const VERSION = 2
 const UNCLEAN = 1
 const LOOK_MS = 20
-/** A transfer that was given up, because the replica was too slow, is begun again. */
+/** A transfer that timed out because the replica was too slow is retried after this long. */
 const AGAIN_MS = 500
 /** How long a replica may take to become the leader. */
 const WITHIN_MS = 8_000
@@ -22,7 +22,7 @@ interface Place {
   partition: number
 }
 
-/** KIP-460: the first replica of each partition becomes its leader. Only the present leader can arrange that. */
+/** KIP-460: the first replica of each partition becomes its leader. Only the current leader can transfer leadership. */
 export const electLeaders = api<requests.ElectLeadersRequest, responses.ElectLeadersResponseInit>({
   key: KEY,
   name: 'ElectLeaders',
@@ -32,7 +32,7 @@ export const electLeaders = api<requests.ElectLeadersRequest, responses.ElectLea
   write: responses.writeElectLeadersResponse,
   async respond(request, {backend, clientId}) {
     const {electionType, timeoutMs, topicPartitions} = request
-    // Whose turn it is may just have been changed on another node.
+    // The preferred replica may have just been changed through another node.
     await backend.metadata.caughtUp()
     const places: Place[] = topicPartitions
       ? topicPartitions.flatMap(({partitions, topic}) => partitions.map(partition => ({topic, partition})))
@@ -41,7 +41,7 @@ export const electLeaders = api<requests.ElectLeadersRequest, responses.ElectLea
     await Promise.all(
       places.map(async place => {
         const result = await elect(backend, place, {electionType, timeoutMs, passedOn: wasPassedOn(clientId)})
-        // Whoever asks for all partitions is not told of those that needed nothing.
+        // A request for all partitions omits those that needed no election.
         if (!topicPartitions && result.errorCode === KafkaError.ELECTION_NOT_NEEDED) return
         results.set(place.topic, [...(results.get(place.topic) ?? []), result])
       }),

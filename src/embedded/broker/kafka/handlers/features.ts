@@ -10,7 +10,7 @@ const LEVELS: ReadonlyMap<string, number> = new Map([
   ['transaction.version', 2],
 ])
 
-/** For an answer to ApiVersions. KIP-1022: before version 4, no feature could be told that may be off. */
+/** For an ApiVersions response. KIP-1022: before version 4, it cannot list a feature whose minimum level is 0. */
 export function featuresOf(version: number): ApiVersionsResponseInit {
   return {
     supportedFeatures:

@@ -6,7 +6,7 @@ import type {Backend, Partition} from '../../backend.ts'
 import {api} from '../api.ts'
 
 const WAIT_MS_MAX = 60_000
-/** The largest answer, whatever the client asks for. Only the first batch may exceed it. */
+/** The largest response, whatever the client requests. Only the first batch may exceed it. */
 const BYTES_MAX = 8 * 1024 * 1024
 /** From this version on, topics are named by id (KIP-516). */
 const BY_ID = 13
@@ -22,7 +22,7 @@ export const fetch = api<requests.FetchRequest, responses.FetchResponseInit>({
   read: requests.readFetchRequest,
   write: responses.writeFetchResponse,
   async respond(request, {backend, version}) {
-    // A request within a session names only what changed. There are no sessions here, so the client has to begin anew.
+    // An incremental fetch lists only changes. There are no sessions here, so the client has to send a full fetch.
     if (request.sessionId !== 0 && !FULL_EPOCHS.includes(request.sessionEpoch))
       return {errorCode: KafkaError.FETCH_SESSION_ID_NOT_FOUND, responses: []}
     const until = backend.io.clock.monotonicMs() + Math.min(Math.max(0, request.maxWaitMs), WAIT_MS_MAX)
@@ -112,12 +112,12 @@ async function leaderHere(
       : KafkaError.UNKNOWN_TOPIC_OR_PARTITION
   const wrongEpoch = checkEpoch(partition, currentLeaderEpoch)
   if (wrongEpoch) return wrongEpoch
-  // This node may have been paused or cut off. Then another one may lead, and the local data may be older than what
+  // This node may have been paused or partitioned. Another may lead by now, and the local data may be older than what
   // clients have already seen.
   return (await partition.leadsStill()) ? partition : KafkaError.NOT_LEADER_OR_FOLLOWER
 }
 
-/** KIP-320: a client with an older epoch is fenced; one with a newer epoch has to ask again. */
+/** KIP-320: a client with an older epoch is fenced; one with a newer epoch has to retry. */
 export function checkEpoch(partition: Partition, epoch: number): number {
   if (epoch < 0 || epoch === partition.epoch) return 0
   return epoch < partition.epoch ? KafkaError.FENCED_LEADER_EPOCH : KafkaError.UNKNOWN_LEADER_EPOCH

@@ -10,10 +10,7 @@ import {operationsOf} from '../guards/operations.ts'
 /** From this version of DescribeGroups on, an unknown group is an error (KIP-1043); before, its state is Dead. */
 const UNKNOWN_IS_ERROR = 6
 
-/**
- * Requests that read consumer groups. Each answer includes everything that was answered before it was asked (read
- * index).
- */
+/** Requests that read consumer groups. They are linearizable (read index). */
 export function groupReads(coordinator: GroupCoordinator): Api[] {
   const list = api<listRequests.ListGroupsRequest, listResponses.ListGroupsResponseInit>({
     key: 16,

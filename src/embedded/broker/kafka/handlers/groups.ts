@@ -23,7 +23,7 @@ import {groupReads} from './group-reads.ts'
 
 const SESSION_MS_MIN = 100
 const SESSION_MS_MAX = 1_800_000
-/** Names are stored with lengths of 16 bits, and each letter may take 3 bytes. */
+/** Names are stored with 16-bit lengths, and each character may take 3 bytes. */
 const NAME_LENGTH_MAX = 10_000
 const GROUP_KEY_TYPE = 0
 const TRANSACTION_KEY_TYPE = 1
@@ -261,10 +261,7 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
   ]
 }
 
-/**
- * May this node answer with the group's offsets? It also has to know which of their topics were deleted, and for that
- * all of the metadata.
- */
+/** May this node serve the group's offsets? It also needs current metadata, to know which topics were deleted. */
 async function readable(coordinator: GroupCoordinator, backend: Backend, groupId: string): Promise<boolean> {
   if (!(await coordinator.readable(groupId))) return false
   const group = coordinator.group(groupId, 'known')
@@ -303,7 +300,7 @@ function offsetsOf(
         name: t.name,
         topicId: t.topicId,
         partitions: t.partitionIndexes.map(partitionIndex => {
-          // KIP-447: a consumer waits until the transactions of the one before it have ended.
+          // KIP-447: a consumer waits until its predecessor's transactions have ended.
           if (undecided.has(`${name}/${partitionIndex}`))
             return {partitionIndex, committedOffset: -1, metadata: '', errorCode: KafkaError.UNSTABLE_OFFSET_COMMIT}
           const found = name === undefined ? undefined : offset(name, partitionIndex)

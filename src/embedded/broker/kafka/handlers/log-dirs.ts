@@ -27,7 +27,7 @@ export const describeLogDirs = api<requests.DescribeLogDirsRequest, responses.De
   },
 })
 
-/** As on a Kafka with one folder: a replica is where it is wanted, or there is no such folder. */
+/** As in Kafka with one log directory: the replica is already there, or the directory does not exist. */
 export const alterReplicaLogDirs = api<
   alterRequests.AlterReplicaLogDirsRequest,
   alterResponses.AlterReplicaLogDirsResponseInit

@@ -17,7 +17,7 @@ export const metadata = api<requests.MetadataRequest, responses.MetadataResponse
   read: requests.readMetadataRequest,
   write: responses.writeMetadataResponse,
   async respond(request, {backend, version}) {
-    // Waits for topics that were created on another node. A node that reaches nobody answers with what it knows.
+    // Waits for topics that were created through another node. An isolated node responds with what it knows.
     await backend.metadata.caughtUp()
     const asked = version === 0 && request.topics?.length === 0 ? null : request.topics
     if (asked === null) await Promise.all([...backend.metadata.topics()].map(t => backend.metadata.led(t.name)))
@@ -46,7 +46,7 @@ async function find(
   mayCreate: boolean,
 ): Promise<responses.MetadataResponseTopicInit> {
   const {name, topicId} = asked
-  // Java's clients leave the name of a topic empty when they know its id alone.
+  // Java clients leave a topic's name empty when they know only its id.
   if (name === null || topicId !== NO_ID) {
     const named = backend.metadata.topicById(topicId)?.name
     if (named !== undefined) await backend.metadata.led(named)
@@ -83,7 +83,7 @@ export function shownTopic(backend: Backend, topic: TopicView): responses.Metada
     name: topic.name,
     topicId: topic.id,
     isInternal: isInternalTopic(topic.name),
-    // A leader that is not among the brokers cannot be asked; its successor is being elected.
+    // A leader that is not among the brokers is unreachable; its successor is being elected.
     partitions: topic.partitions.map(p => ({
       errorCode: alive.has(p.leader) ? 0 : KafkaError.LEADER_NOT_AVAILABLE,
       partitionIndex: p.partition,
@@ -98,8 +98,8 @@ export function shownTopic(backend: Backend, topic: TopicView): responses.Metada
 }
 
 /**
- * The node that clients ask to create topics. Every node can do that. When the leader of the metadata group is not
- * known, this node names itself, because some clients take "none" for a failure.
+ * The node to which clients send admin requests; any node can handle them. If the metadata leader is unknown, this node
+ * names itself, because some clients treat "none" as a failure.
  */
 export function controllerOf(backend: Backend): number {
   const leader = backend.metadata.controller()

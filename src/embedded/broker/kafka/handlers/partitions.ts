@@ -40,7 +40,7 @@ export const createPartitions = api<
   },
 })
 
-/** KIP-455. Answered when the order is committed; the replicas follow. */
+/** KIP-455. Responds when the reassignment is committed; the replicas move afterwards. */
 export const alterPartitionReassignments = api<
   alterRequests.AlterPartitionReassignmentsRequest,
   alterResponses.AlterPartitionReassignmentsResponseInit

@@ -46,7 +46,7 @@ export const produceApi = (verification: Verification): Api =>
         appends.map(a => a.done),
         n => ({...refusal(appends[n].index, KafkaError.REQUEST_TIMED_OUT), errorMessage: 'not replicated in time'}),
       )
-      // There is no answer; a client that has to look for another leader notices it by the closed connection.
+      // There is no response, so closing the connection makes the client look up the leader again.
       if (acks === 0) return answered.some(a => a.errorCode !== 0) ? CLOSE : undefined
       let next = 0
       return {
@@ -123,7 +123,7 @@ function append(
   const producer = {transactionalId, producerId, producerEpoch, verifyOnly, firstSequence}
   return verification.whenKnown(partition, producer, known => {
     if (!('error' in known)) return take(known)
-    // Producers know this one from the time before transactions.
+    // Produce uses the error code from before transactions, which all producers know.
     const fenced = known.error === KafkaError.PRODUCER_FENCED
     return refuse(fenced ? KafkaError.INVALID_PRODUCER_EPOCH : known.error, 'the partition is in no open transaction')
   })

@@ -8,8 +8,8 @@ import {api} from '../api.ts'
 const METADATA_LOG = '__cluster_metadata'
 
 /**
- * KIP-595, KIP-836, KIP-853. Only the leader of the metadata group knows how far the others are, so other nodes pass
- * the request on to it.
+ * KIP-595, KIP-836, KIP-853. Only the metadata leader knows the other replicas' progress, so other nodes forward the
+ * request to it.
  */
 export const describeQuorum = api<requests.DescribeQuorumRequest, responses.DescribeQuorumResponseInit>({
   key: 55,

@@ -6,7 +6,7 @@ import * as describeResponses from '../../../../formats/kafka/generated/describe
 import type {QuotaChange, QuotaEntity} from '../../../../formats/quota.ts'
 import {type Api, api} from '../api.ts'
 
-/** What can be set for whom, in the order of Kafka's answers: programs compare with it. `whole`: no fractions. */
+/** The quota keys for clients, in the order of Kafka's responses, on which programs rely. `whole`: integers only. */
 const OF_CLIENTS: Readonly<Record<string, 'whole' | 'any'>> = {
   consumer_byte_rate: 'whole',
   controller_mutation_rate: 'any',
@@ -18,7 +18,7 @@ const KEYS: Readonly<Record<string, Readonly<Record<string, 'whole' | 'any'>>>> 
   'client-id': OF_CLIENTS,
   ip: {connection_creation_rate: 'whole'},
 }
-/** How a part of an entity is looked for: by this name, as the one without a name, or whatever it is. */
+/** How an entity component is matched: by name, as the default entity, or any. */
 const MATCH = {EXACT: 0, DEFAULT: 1, ANY: 2} as const
 
 const describeQuotas = api<

@@ -12,7 +12,7 @@ const COMMIT_MS = 5_000
 
 type PartitionResult = responses.DeleteRecordsPartitionResultInit
 
-/** KIP-107: answered when the new log start is committed. */
+/** KIP-107: responds when the new log start is committed. */
 export const deleteRecords = api<requests.DeleteRecordsRequest, responses.DeleteRecordsResponseInit>({
   key: 21,
   name: 'DeleteRecords',

@@ -10,7 +10,7 @@ import {shownTopic} from './metadata.ts'
 /** Kafka's `max.request.partition.size.limit`. */
 const PARTITIONS_MAX = 2_000
 
-/** KIP-966: what Metadata says of topics, in the order of their names and a page at a time. It creates none. */
+/** KIP-966: topic metadata, sorted by name and paginated. It creates no topics. */
 export const describeTopicPartitions = api<SeeingDescription, responses.DescribeTopicPartitionsResponseInit>({
   key: 75,
   name: 'DescribeTopicPartitions',

@@ -11,10 +11,10 @@ import type {TransactionCoordinator} from '../transactions/coordinator.ts'
 import {byTopic} from '../transactions/records.ts'
 import {STATES} from '../transactions/transaction.ts'
 
-/** Version 2 has a regular expression, and one of a client's could take for ever here. */
+/** Version 2 has a client-supplied regular expression, which could run indefinitely here. */
 const LIST_VERSIONS = {...listRequests.listTransactionsRequestVersions, last: 1}
 
-/** What `kafka-transactions` asks (KIP-664). */
+/** The APIs that `kafka-transactions` uses (KIP-664). */
 export function transactionReads(coordinator: TransactionCoordinator): Api[] {
   const describe = api<
     describeRequests.DescribeTransactionsRequest,

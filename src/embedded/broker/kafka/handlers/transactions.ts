@@ -23,12 +23,12 @@ const MANY = 4
 /** From this version of EndTxn on, every transaction has its own epoch (KIP-890). */
 const OWN_EPOCH = 5
 
-/** What older clients know of a producer that was fenced. */
+/** Maps PRODUCER_FENCED to the code that older clients know. */
 function forVersion(error: number, version: number, knowsFenced: number): number {
   return error === KafkaError.PRODUCER_FENCED && version < knowsFenced ? KafkaError.INVALID_PRODUCER_EPOCH : error
 }
 
-/** Producers with a transactional id, from their beginning to the markers in the logs. */
+/** The APIs of transactional producers, from InitProducerId to WriteTxnMarkers. */
 export function transactionApis(
   coordinator: TransactionCoordinator,
   groups: GroupCoordinator,
@@ -61,7 +61,7 @@ export function transactionApis(
     },
   })
 
-  /** Settles to the error of each place, as `orders/0`. */
+  /** Resolves to the error of each partition, as `orders/0`. */
   async function add(
     backend: Backend,
     id: string,
@@ -70,7 +70,7 @@ export function transactionApis(
     verifyOnly: boolean,
   ): Promise<Map<string, number>> {
     const known = (place: string): boolean => exists(place, backend)
-    // One that does not exist keeps the others out.
+    // One unknown partition fails them all.
     if (!verifyOnly && !places.every(known))
       return new Map(
         places.map(place => [
@@ -133,7 +133,7 @@ export function transactionApis(
     async respond(request, {backend, version}) {
       const {groupId, transactionalId} = request
       if (groupId === '') return {errorCode: KafkaError.INVALID_GROUP_ID}
-      // Makes the log for offsets, which need not have a leader now.
+      // Creates the offsets topic, which need not have a leader yet.
       if (!backend.metadata.topic(OFFSETS_TOPIC)) await groups.find(groupId)
       if (!backend.metadata.topic(OFFSETS_TOPIC)) return {errorCode: KafkaError.COORDINATOR_NOT_AVAILABLE}
       const place = groupName(OFFSETS_TOPIC, partitionOf(groupId))

@@ -23,24 +23,24 @@ import {
   withPlaces,
 } from './transaction.ts'
 
-/** How long a request waits for a transaction that is ending. Then its client is told to ask again. */
+/** How long a request waits for a transaction that is ending, before its client is told to retry. */
 const WAIT_MS = 2_000
 const AGAIN_MS = 100
 /** Loading takes about as long. */
 const LOADED_MS = 10
 /** Kafka's `transaction.max.timeout.ms`. */
 const TIMEOUT_MS_MAX = 900_000
-/** A coordinator's epoch is its term and, in the last digits, the number of its markers that were not answered. */
+/** A coordinator epoch is its term followed by three digits that count its marker writes without a response. */
 const UNANSWERED_MAX = 999
 
 /**
- * Transactions of producers. A transactional id is coordinated by the leader of its partition of `__transaction_state`.
- * Every step is in that log before it is answered, and whoever leads next goes on from there:
+ * The transaction coordinator. A transactional id is coordinated by the leader of its partition of
+ * `__transaction_state`. Every step is in that log before it is acknowledged, and the next leader continues from there:
  *
- * - Ongoing: partitions and groups are added. A coordinator that dies leaves the transaction open, until its producer
- *   ends it or its time is over.
- * - PrepareCommit, PrepareAbort: the outcome is decided. The markers that make it known to the partitions are written,
- *   by the next coordinator again if need be: a second one changes nothing.
+ * - Ongoing: partitions and groups are added. The transaction survives a coordinator failure, until its producer
+ *   ends it or it times out.
+ * - PrepareCommit, PrepareAbort: the outcome is decided, and the markers are being written. The next coordinator
+ *   rewrites them if necessary; duplicates have no effect.
  * - CompleteCommit, CompleteAbort: all partitions have their marker, and the next transaction may begin.
  */
 export class TransactionCoordinator {
@@ -66,7 +66,7 @@ export class TransactionCoordinator {
     return this.#shards.find(id)
   }
 
-  /** Begins a producer: it gets an epoch with which it fences its predecessor, whose open transaction is aborted. */
+  /** InitProducerId: gives the producer an epoch that fences its predecessor, whose open transaction is aborted. */
   async begin(id: string, timeoutMs: number, named: Identity | undefined): Promise<Identity | number> {
     if (timeoutMs <= 0 || timeoutMs > TIMEOUT_MS_MAX) return KafkaError.INVALID_TRANSACTION_TIMEOUT
     const until = this.#untilMs()
@@ -102,14 +102,14 @@ export class TransactionCoordinator {
     return error || begun(before, named, producerId, timeoutMs)
   }
 
-  /** Settles when these partitions take part in the producer's transaction, which this may begin. */
+  /** Resolves when these partitions take part in the producer's transaction, which this may begin. */
   async add(id: string, producer: Identity, places: readonly string[]): Promise<number> {
     for (;;) {
       const found = await this.#of(id, producer)
       if (typeof found === 'number') return found
       const {entry, shard, transaction} = found
       if (transaction.state === 'Ongoing' && places.every(place => transaction.places.includes(place))) return 0
-      // The leaders of several partitions ask at once, and another one was first.
+      // The leaders of several partitions send this concurrently, and another request was first.
       if (entry.busy) continue
       return this.#store(
         shard,
@@ -129,12 +129,12 @@ export class TransactionCoordinator {
     return state === 'Ongoing' && places.every(place => own.includes(place)) ? 0 : KafkaError.INVALID_TXN_STATE
   }
 
-  /** Settles when the outcome is durable. As in Kafka, the markers follow, so consumers see it a moment later. */
+  /** Resolves when the outcome is durable. As in Kafka, the markers follow, so consumers see it a moment later. */
   async end(id: string, producer: Identity, committed: boolean): Promise<number> {
     const found = await this.#of(id, producer)
     if (typeof found === 'number') return found
     const {entry, shard, transaction} = found
-    // A request that is repeated, because its answer was lost.
+    // A retry after a lost response.
     if (transaction.state === (committed ? 'CompleteCommit' : 'CompleteAbort')) return 0
     if (transaction.state !== 'Ongoing') return KafkaError.INVALID_TXN_STATE
     return this.#store(shard, id, entry, transaction, ending(transaction, committed, false))
@@ -162,13 +162,13 @@ export class TransactionCoordinator {
     return {producerId: next.producerId, producerEpoch: next.producerEpoch}
   }
 
-  /** Undefined: nobody has used this transactional id. */
+  /** Undefined if this transactional id is unknown. */
   async describe(id: string): Promise<Transaction | undefined | number> {
     const shard = await this.#shards.current(partitionOf(id))
     return typeof shard === 'number' ? shard : shard.entries.get(id)?.transaction
   }
 
-  /** All that this node coordinates. */
+  /** All transactions that this node coordinates. */
   async list(): Promise<Array<{id: string; transaction: Transaction}> | number> {
     const shards = await this.#shards.all()
     if (typeof shards === 'number') return shards
@@ -225,8 +225,8 @@ export class TransactionCoordinator {
   }
 
   /**
-   * Settles to 0 when the change is committed in the log, and only then in force. `before`: what it was made from;
-   * others may have been quicker.
+   * Resolves to 0 when the change is committed in the log; only then does it take effect. `before`: the state that it
+   * was derived from, to detect concurrent changes.
    */
   async #store(
     shard: TransactionShard,
@@ -250,10 +250,7 @@ export class TransactionCoordinator {
     return error
   }
 
-  /**
-   * What a transaction needs by itself: an end when its time is over, markers when it ends. `loaded`: it was found in
-   * the log.
-   */
+  /** Schedules a transaction's background work: its timeout, or its markers. `loaded`: it was found in the log. */
   #goOn(shard: TransactionShard, id: string, entry: Entry, loaded = false): void {
     const {transaction} = entry
     entry.timer?.cancel()

@@ -37,7 +37,7 @@ export class Markers {
     this.#groups = groups
   }
 
-  /** Into a partition that this node leads. Settles to the error, or to 0 when it is committed. */
+  /** Writes a marker to a partition that this node leads. Resolves to the error, or to 0 when it is committed. */
   async writeHere(place: string, marker: TransactionMarker): Promise<number> {
     const {partition, topic} = splitGroupName(place)
     if (marker.producerId < 0 || marker.producerEpoch < 0 || marker.coordinatorEpoch < -1)
@@ -56,8 +56,8 @@ export class Markers {
   }
 
   /**
-   * Into all these partitions, each by its leader. Returns those that have no marker yet as far as is known. `unsure`:
-   * a leader did not answer, and may still write the marker at any time.
+   * Writes a marker to each partition through its leader. Returns those not known to have one. `unsure`: a leader did
+   * not respond, and may still write the marker at any time.
    */
   async write(places: readonly string[], marker: TransactionMarker): Promise<{left: string[]; unsure: boolean}> {
     const {metadata} = this.#backend
@@ -71,7 +71,7 @@ export class Markers {
     let unsure = false
     const keep = async (place: string, error: number): Promise<void> => {
       if (!(await this.#isOver(place, error))) left.push(place)
-      // Whoever fenced this marker knows a newer one: perhaps an earlier attempt that was not answered.
+      // The leader has seen a newer coordinator epoch, perhaps from an earlier attempt that got no response.
       if (error === KafkaError.TRANSACTION_COORDINATOR_FENCED) unsure = true
     }
     const writes = [...byLeader].map(async ([leader, own]) => {
@@ -91,7 +91,7 @@ export class Markers {
 
   /** Is nothing left to write there? */
   async #isOver(place: string, error: number): Promise<boolean> {
-    // A newer epoch of the producer has been there, for which this transaction had to be over.
+    // The partition has seen a newer producer epoch, so this transaction has already ended there.
     if (error === 0 || error === KafkaError.INVALID_PRODUCER_EPOCH) return true
     const known = (): boolean => exists(place, this.#backend)
     // The topic was deleted, unless this node has not heard of it yet.

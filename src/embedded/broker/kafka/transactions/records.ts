@@ -37,7 +37,7 @@ export function transactionRecord(id: string, transaction: Transaction, nowMs: n
   return {key: key.written(), value: w.written()}
 }
 
-/** Undefined: a record of something else. Without a transaction, the id was forgotten. */
+/** Undefined for other kinds of record. Without a transaction, it is a tombstone. */
 export function readTransactionRecord(
   key: Uint8Array,
   value: Uint8Array | undefined,

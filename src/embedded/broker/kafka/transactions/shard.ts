@@ -10,9 +10,9 @@ import type {Transaction} from './transaction.ts'
 export class Entry {
   /** As it is in the log; undefined until its first record is. */
   transaction: Transaction | undefined
-  /** A change is being written: until then there is no other. */
+  /** A change is being written, which blocks all others. */
   busy = false
-  /** How many times a partition's leader has not answered, and may still write an old marker. */
+  /** How many marker writes got no response, and may still take effect. */
   unanswered = 0
   /** Ends a transaction that takes too long. */
   timer: Cancellable | undefined
@@ -59,7 +59,7 @@ export class TransactionShard implements Shard {
     else if (record) this.entries.delete(record.id)
   }
 
-  /** It is made when there is none. */
+  /** Creates the entry if it does not exist. */
   entry(id: string): Entry {
     const entry = this.entries.get(id) ?? new Entry()
     this.entries.set(id, entry)

@@ -1,6 +1,6 @@
 import {KafkaError} from '../../../../formats/kafka/errors.ts'
 
-/** The states by their names in Kafka's protocol; their places are the numbers in its log. */
+/** The states by their names in Kafka's protocol. Their positions are the numbers in its log. */
 export const STATES = [
   'Empty',
   'Ongoing',
@@ -13,20 +13,20 @@ export const STATES = [
 ] as const
 export type TransactionState = (typeof STATES)[number]
 
-/** The last epoch of a producer id for its owner; the one after it is left for fencing it. */
+/** The last epoch that a producer may use; the next one is reserved for fencing it. */
 const EPOCH_LAST = 32_766
 
-/** A producer as it names itself. */
+/** A producer's id and epoch, as it sends them. */
 export interface Identity {
   producerId: number
   producerEpoch: number
 }
 
-/** What is known of a transactional id: its producer, and its open transaction or the one before. */
+/** The state of a transactional id: its producer, and its open or most recent transaction. */
 export interface Transaction extends Identity {
   /** The producer id before this one, whose epochs were used up; -1: there was none. */
   previousProducerId: number
-  /** The epoch from which its owner came to this one; -1: not known. In the log only where an end raised it. */
+  /** The producer's previous epoch; -1: unknown. It is stored only if ending a transaction bumped the epoch. */
   lastEpoch: number
   timeoutMs: number
   state: TransactionState
@@ -36,14 +36,14 @@ export interface Transaction extends Identity {
   startedMs: number
 }
 
-/** It ends: nothing is added any more, and the markers are being written. */
+/** The transaction is ending: nothing can be added, and the markers are being written. */
 export function isEnding({state}: Transaction): boolean {
   return state === 'PrepareCommit' || state === 'PrepareAbort'
 }
 
 /**
- * May a producer that names itself so begin anew (KIP-360)? One that names nobody always may, and fences its
- * predecessor. One that names an older epoch was itself fenced, unless it missed the answer that gave it the last one.
+ * May a producer with this identity reinitialise (KIP-360)? One without an identity always may, and fences its
+ * predecessor. One with an older epoch is itself fenced, unless it missed the response with the latest epoch.
  */
 export function mayBegin(transaction: Transaction, named: Identity | undefined): boolean {
   if (!named) return true
@@ -53,20 +53,20 @@ export function mayBegin(transaction: Transaction, named: Identity | undefined):
   return named.producerEpoch === producerEpoch || named.producerEpoch === lastEpoch
 }
 
-/** It is new, or its producer id has no epoch left that may be given out. */
+/** The transactional id is new, or its producer id has run out of epochs. */
 export function needsId(before: Transaction | undefined, named: Identity | undefined): boolean {
   if (!before) return true
   return before.producerEpoch >= EPOCH_LAST + (isRepeated(before, named) ? 1 : 0)
 }
 
-/** The producer asks again for the epoch that it was given last. */
+/** The producer is retrying the request that gave it its latest epoch. */
 function isRepeated(before: Transaction, named: Identity | undefined): boolean {
   return named !== undefined && (named.producerId !== before.producerId || named.producerEpoch !== before.producerEpoch)
 }
 
 /**
- * The transactional id after a producer has begun. `newId` is for one that is new, or whose epochs are used up. A
- * producer that repeats its request gets what the first one gave.
+ * The state after InitProducerId. `newId` is used if the id is new or out of epochs. A retry gets the same result as
+ * the first request.
  */
 export function begun(
   before: Transaction | undefined,
@@ -85,7 +85,7 @@ export function begun(
   return {...fresh, producerId, producerEpoch: producerEpoch + 1, previousProducerId, lastEpoch}
 }
 
-/** The transaction with these partitions; it begins when none is open. */
+/** Adds these partitions, starting a transaction if none is open. */
 export function withPlaces(transaction: Transaction, places: readonly string[], nowMs: number): Transaction {
   const open = transaction.state === 'Ongoing'
   return {
@@ -97,10 +97,7 @@ export function withPlaces(transaction: Transaction, places: readonly string[], 
   }
 }
 
-/**
- * `fence`: its epoch ends with it. Its producer was silent for too long, another one begins, or it takes a new epoch
- * for each transaction.
- */
+/** `fence` also bumps the epoch: after a timeout, for a new producer, or with one epoch per transaction. */
 export function ending(transaction: Transaction, committed: boolean, fence: boolean): Transaction {
   const state = committed ? 'PrepareCommit' : 'PrepareAbort'
   const {producerEpoch} = transaction
@@ -119,26 +116,26 @@ export function endedItsEpoch({lastEpoch, state}: Transaction): boolean {
   return lastEpoch >= 0 && state !== 'Empty'
 }
 
-/** Who the producer was before the end of a transaction gave it this epoch. */
+/** The producer's identity before the end of a transaction bumped its epoch. */
 export function formerIdentity(now: Identity & {previousProducerId: number}): Identity {
   return now.producerEpoch === 0
     ? {producerId: now.previousProducerId, producerEpoch: EPOCH_LAST}
     : {producerId: now.producerId, producerEpoch: now.producerEpoch - 1}
 }
 
-/** Its epoch is only good for markers. */
+/** Its epoch can only be used for markers. */
 export function isUsedUp({producerEpoch}: Identity): boolean {
   return producerEpoch > EPOCH_LAST
 }
 
-/** The same outcome under a producer id that has all its epochs left. */
+/** The same outcome under a fresh producer id. */
 export function renewed(transaction: Transaction, producerId: number): Transaction {
   return {...transaction, producerId, producerEpoch: 0, previousProducerId: transaction.producerId}
 }
 
 /**
- * What becomes of a request to end a transaction together with its epoch (KIP-890): the error, the transaction that
- * ends, or the same one when it has ended so already.
+ * Handles an EndTxn that bumps the epoch (KIP-890). Returns the error, the ending transaction, or the same one if it
+ * has already ended that way.
  */
 export function endingWithEpoch(
   transaction: Transaction,
@@ -153,6 +150,6 @@ export function endingWithEpoch(
   }
   if (producerId !== producer.producerId) return KafkaError.INVALID_PRODUCER_ID_MAPPING
   if (producerEpoch !== producer.producerEpoch || isUsedUp(producer)) return KafkaError.PRODUCER_FENCED
-  // An abort needs no open transaction: the write that would open it may still be on its way.
+  // An abort needs no open transaction: the write that would open it may still be in flight.
   return committed && state !== 'Ongoing' ? KafkaError.INVALID_TXN_STATE : ending(transaction, committed, true)
 }

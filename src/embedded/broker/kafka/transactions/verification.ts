@@ -21,7 +21,7 @@ const ADD_PARTITIONS = {
 }
 const WITHIN_MS = 5_000
 const AGAIN_MS = 50
-/** They pass: the coordinator changes, loads its state, or ends the transaction before. */
+/** Transient errors: the coordinator is moving, loading, or ending the previous transaction. */
 const PASSING: ReadonlySet<number> = new Set([
   KafkaError.COORDINATOR_LOAD_IN_PROGRESS,
   KafkaError.COORDINATOR_NOT_AVAILABLE,
@@ -37,13 +37,13 @@ export interface TransactionalProducer extends PermitRequest {
 }
 
 /**
- * Lets a producer write in a transaction only where its coordinator knows of it, so that whoever ends the transaction
- * also ends it there (KIP-890). One question for each partition of a transaction.
+ * Allows a transactional write only if the coordinator knows the partition, so that the transaction's markers will
+ * reach it (KIP-890). It takes one request per partition and transaction.
  */
 export class Verification {
   readonly #backend: Backend
   readonly #coordinator: TransactionCoordinator
-  /** By partition and producer: batches of one that wait for the answer, so that they keep their order. */
+  /** By partition and producer: the batches that wait for verification, which keeps them in order. */
   readonly #turns = new Map<string, Promise<unknown>>()
 
   constructor(backend: Backend, coordinator: TransactionCoordinator) {
@@ -51,7 +51,7 @@ export class Verification {
     this.#coordinator = coordinator
   }
 
-  /** Calls `append` when the producer may write there, or with the reason why not; after its earlier batches. */
+  /** Calls `append`, after the producer's earlier batches, with a permit or the reason for the rejection. */
   async whenKnown<T>(
     partition: Partition,
     producer: TransactionalProducer,
@@ -65,7 +65,7 @@ export class Verification {
     return answer
   }
 
-  /** Settles when `append` was called; its answer comes later. */
+  /** Resolves when `append` was called, without waiting for its result. */
   async #after<T>(
     before: Promise<unknown> | undefined,
     partition: Partition,

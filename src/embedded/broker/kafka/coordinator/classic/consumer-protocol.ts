@@ -1,12 +1,12 @@
 import {WireError, WireReader, WireWriter} from '../../../../../formats/kafka/wire.ts'
 
 /**
- * In the classic protocol, what members ask for and what they are given are bytes that the coordinator only passes on.
- * Groups of this type fill them with Kafka's ConsumerProtocolSubscription and ConsumerProtocolAssignment.
+ * In the classic protocol, subscriptions and assignments are opaque to the coordinator. Groups of this type use Kafka's
+ * ConsumerProtocolSubscription and ConsumerProtocolAssignment.
  */
 export const CONSUMER_TYPE = 'consumer'
 
-/** From these versions on, a subscription says what its member still reads, its generation, and its rack. */
+/** The versions that added owned partitions, the generation and the rack to a subscription. */
 const SINCE = {owned: 1, generation: 2, rack: 3}
 /** All versions of an assignment have the same fields, and every client reads the first one. */
 const ASSIGNMENT_VERSION = 0
@@ -18,18 +18,18 @@ export interface NamedPartitions {
 
 export interface Subscription {
   topics: string[]
-  /** What the member goes on reading while it joins. One that rebalances eagerly has given up everything. */
+  /** The partitions that the member keeps while it rejoins. Empty with eager rebalancing. */
   owned: NamedPartitions[]
   rackId: string | null
 }
 
 export interface Assignment {
   topics: NamedPartitions[]
-  /** The leader's assignor has added something that only its own kind understands. */
+  /** The leader's assignor has added opaque user data. */
   hasUserData: boolean
 }
 
-/** Undefined when the bytes are not a subscription. Some clients end it before their version does. */
+/** Undefined if the bytes are not a subscription. Some clients omit trailing fields of their version. */
 export function readSubscription(bytes: Uint8Array): Subscription | undefined {
   return parsed(bytes, r => {
     const version = r.int16()

@@ -55,8 +55,8 @@ export type Persist = (generation: number, protocolType: string, stand: Generati
 
 /**
  * One consumer group with the classic protocol: Empty → Preparing (members join) → Completing (the leader assigns) →
- * Stable. Stable generations and offsets are in `__consumer_offsets`: the next coordinator goes on with the same
- * members, and none of them has to join again.
+ * Stable. Stable generations and offsets are stored in `__consumer_offsets`, so members need not rejoin after a
+ * coordinator failover.
  */
 export class ClassicGroup {
   readonly #clock: Clock
@@ -71,7 +71,7 @@ export class ClassicGroup {
   protocolType = ''
   #protocol = ''
   #leader = ''
-  /** Ends the current phase: members may join until then, or sync. */
+  /** The timeout of the current join or sync phase. */
   #phase: Cancellable | undefined
   /** The first generation waits for its full time, so that members that start together join together. */
   #first = false
@@ -108,10 +108,7 @@ export class ClassicGroup {
     }
   }
 
-  /**
-   * The topics that its members read; undefined when they do not say that in the way of consumers, so that it cannot be
-   * known.
-   */
+  /** The subscribed topics; undefined if the members do not use the consumer protocol's subscription format. */
   subscribed(): Set<string> | undefined {
     const topics = new Set<string>()
     if (this.#members.size === 0) return topics
@@ -129,12 +126,12 @@ export class ClassicGroup {
     return this.state === 'Stable' ? [...this.#members.values()] : undefined
   }
 
-  /** It has members, or will have those who were given an id. */
+  /** It has members or pending members. */
   get isUsed(): boolean {
     return this.#members.size > 0 || this.#pending.size > 0
   }
 
-  /** As the log has it. */
+  /** Restores the state from the log. */
   restore(generation: number, protocolType: string, {leader, members, protocol}: Generation): void {
     this.generation = Math.max(this.generation, generation)
     this.protocolType = protocolType
@@ -150,7 +147,7 @@ export class ClassicGroup {
     this.state = 'Stable'
   }
 
-  /** The log says nothing of it any more. */
+  /** Applies a tombstone. */
   forget(): void {
     this.#forgetAll()
     this.generation = 0
@@ -162,7 +159,10 @@ export class ClassicGroup {
     for (const member of this.#members.values()) this.#alive(member)
   }
 
-  /** Takes its members back from the consumer protocol. They rebalance, so that one of them knows that it leads. */
+  /**
+   * Takes over the members of a downgraded consumer group. They rebalance, so that one of them learns that it is the
+   * leader.
+   */
   takeBack(generation: number, stand: Generation): void {
     this.restore(generation, CONSUMER_TYPE, stand)
     this.resume()
@@ -212,18 +212,15 @@ export class ClassicGroup {
     const same = sameProtocols(member, request)
     Object.assign(member, request)
     settleJoin(member, notJoined(member.memberId, KafkaError.REBALANCE_IN_PROGRESS))
-    // The member has missed the answer to its last join, or joins again without a reason: the generation stays. But the
-    // leader of a stable group joins again when it wants to assign anew.
+    // A member that missed its last JoinGroup response, or rejoins without changes, keeps the generation. But the
+    // leader of a stable group rejoins to trigger a new assignment.
     const stands = this.state === 'Completing' || (this.state === 'Stable' && member.memberId !== this.#leader)
     if (!same || !stands) return this.#awaitGeneration(member)
     this.#alive(member)
     return Promise.resolve(this.#joinedOf(member))
   }
 
-  /**
-   * A static member came back as a new process and takes its former place. There is no rebalance when it wants the same
-   * as before.
-   */
+  /** A restarted static member replaces its former self, without a rebalance if its protocols are unchanged. */
   #replace(formerId: string, request: JoinRequest): Promise<Joined> {
     const former = this.#members.get(formerId) as Member
     const same = sameProtocols(former, request)
@@ -245,8 +242,8 @@ export class ClassicGroup {
     if (!same || this.state !== 'Stable') return this.#awaitGeneration(member)
     this.#alive(member)
     const joined = this.#joinedOf(member)
-    // KIP-814: a leader that came back must not assign anew. If it does not know the flag for that, it is not told that
-    // it leads.
+    // KIP-814: a restarted leader must not compute a new assignment. If its version lacks that flag, it is not told
+    // that it leads.
     const respond = !led
       ? joined
       : request.maySkipAssignment
@@ -258,7 +255,7 @@ export class ClassicGroup {
   #awaitGeneration(member: Member): Promise<Joined> {
     return new Promise(resolve => {
       member.joining = resolve
-      // While it waits for the others, it is not silent.
+      // Its session does not expire while it waits for the others.
       member.expiry?.cancel()
       this.#prepare()
       this.#maybeComplete()
@@ -305,8 +302,8 @@ export class ClassicGroup {
   }
 
   /**
-   * Everybody has joined, or the time is over. Members that did not join are removed, except static ones, whose
-   * sessions decide.
+   * All members have joined, or the phase has timed out. Missing members are removed, except static ones, which stay
+   * until their sessions expire.
    */
   #complete(): void {
     if (this.state !== 'Preparing') return
@@ -372,9 +369,9 @@ export class ClassicGroup {
     }
   }
 
-  // Living
+  // Sessions
 
-  /** The member was heard from: its session begins anew. */
+  /** Restarts the member's session timer. */
   #alive(member: Member): void {
     member.expiry?.cancel()
     member.expiry = this.#clock.after(member.sessionTimeoutMs, () => this.#remove(member))
@@ -490,8 +487,8 @@ export class ClassicGroup {
   }
 
   /**
-   * May this member commit offsets? A negative generation means a client that chooses its partitions itself, or a
-   * transactional producer that does not know who reads for it (before KIP-447).
+   * May this member commit offsets? A negative generation means a client with a manual assignment, or a transactional
+   * producer that does not know its consumer (before KIP-447).
    */
   mayCommit(memberId: string, instanceId: string | null, generation: number, inTransaction = false): number {
     const anonymous = inTransaction && memberId === '' && instanceId === null

@@ -1,7 +1,7 @@
 import type {MemberMetadata} from '../../../../../formats/kafka/generated/group-metadata-value.ts'
 import type {Cancellable} from '../../../../../io/ports.ts'
 
-/** The assignors that a member knows, the one that it prefers first, each with what it tells the leader. */
+/** A member's assignors in order of preference, each with its metadata for the leader. */
 export interface Offer {
   protocols: ReadonlyArray<{name: string; metadata: Uint8Array}>
 }
@@ -75,14 +75,14 @@ export function notSynced(error: number): Synced {
   return {error, assignment: NOTHING, protocolType: '', protocol: ''}
 }
 
-/** Answers its join, if one waits. */
+/** Responds to its pending JoinGroup, if any. */
 export function settleJoin(member: Member, joined: Joined): void {
   const {joining} = member
   member.joining = undefined
   joining?.(joined)
 }
 
-/** Answers its sync; false when none waits. */
+/** Responds to its pending SyncGroup; false if there is none. */
 export function settleSync(member: Member, synced: Synced): boolean {
   const {syncing} = member
   member.syncing = undefined
@@ -94,7 +94,7 @@ export function protocolOf(member: Offer, name: string): Uint8Array {
   return member.protocols.find(p => p.name === name)?.metadata ?? NOTHING
 }
 
-/** The member as the log has it: of its protocols only the one that its group has chosen. */
+/** The member as stored in the log, with only the protocol that its group has chosen. */
 export function storedMember(member: Member, protocol: string, assignment: Uint8Array): MemberMetadata {
   const {memberId, instanceId, clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs} = member
   return {

@@ -1,18 +1,18 @@
 import {NOWHERE, type Places, placeOf, topicIdOf} from './places.ts'
 
-/** What an assignor decides on. */
+/** The input of an assignor. */
 export interface Assignable {
   /** Each member with the ids of the topics that it reads. */
   members: ReadonlyMap<string, {instanceId: string | null; topicIds: ReadonlySet<string>}>
   /** How many partitions each topic has, by its id. */
   partitions: ReadonlyMap<string, number>
-  /** What each member has so far. */
+  /** The current target assignment of each member. */
   targets: ReadonlyMap<string, Places>
 }
 
 type Assignor = (assignable: Assignable) => Map<string, Set<string>>
 
-/** Every member gets as much as the others, and keeps what it has as far as that allows. */
+/** A balanced, sticky assignment. */
 function uniform({members, partitions, targets}: Assignable): Map<string, Set<string>> {
   const made = new Map([...members.keys()].map(id => [id, new Set<string>()]))
   const sizeOf = (id: string): number => made.get(id)?.size ?? 0
@@ -34,12 +34,12 @@ function uniform({members, partitions, targets}: Assignable): Map<string, Set<st
       readers: [...members].filter(([, {topicIds}]) => topicIds.has(topicId)).map(([id]) => id),
     }))
     .filter(({readers}) => readers.length > 0)
-    // Who can be served by few topics has its part before the others take it.
+    // Topics with few subscribers are assigned first.
     .sort((a, b) => a.readers.length - b.readers.length)
   const leastOf = (readers: readonly string[]): string => readers.reduce((a, b) => (sizeOf(b) < sizeOf(a) ? b : a))
   for (const {places, readers} of topics)
     for (const place of places) if (!owners.has(place)) give(place, leastOf(readers))
-  // Each move makes the parts more alike, so there is a last one.
+  // Each move improves the balance, so the loop terminates.
   for (let moved = true; moved; ) {
     moved = false
     for (const {places, readers} of topics) {
@@ -55,10 +55,10 @@ function uniform({members, partitions, targets}: Assignable): Map<string, Set<st
   return made
 }
 
-/** Neighbouring partitions of each topic go to one member, and the same ones of topics that are alike. */
+/** Assigns contiguous ranges per topic, so that topics with equal partition counts are co-partitioned. */
 function range({members, partitions}: Assignable): Map<string, Set<string>> {
   const made = new Map([...members.keys()].map(id => [id, new Set<string>()]))
-  // Static members come first, by what outlives their processes.
+  // Static members come first, ordered by instance id, which survives restarts.
   const keyOf = ([id, {instanceId}]: [string, {instanceId: string | null}]): string =>
     instanceId === null ? `1${id}` : `0${instanceId}`
   const sorted = [...members].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))
@@ -78,7 +78,7 @@ export const ASSIGNORS: ReadonlyMap<string, Assignor> = new Map([
   ['range', range],
 ])
 
-/** The one that most members ask for; Kafka's first one when nobody does. */
+/** The assignor that most members request, or Kafka's default. */
 export function preferredAssignor(members: Iterable<{assignor: string | null}>): string {
   const votes = new Map<string, number>()
   for (const {assignor} of members) if (assignor) votes.set(assignor, (votes.get(assignor) ?? 0) + 1)

@@ -14,7 +14,7 @@ import type {TopicPatterns} from './topic-pattern.ts'
 /** Members of one group. */
 const MEMBERS_MAX = 1_000
 
-/** A heartbeat. What is null has not changed since the last one. */
+/** A heartbeat. Null fields are unchanged since the last one. */
 export interface Beat {
   memberId: string
   /** 0: it joins. */
@@ -24,13 +24,13 @@ export interface Beat {
   rackId: string | null
   rebalanceTimeoutMs: number | null
   topics: readonly string[] | null
-  /** Its topics by a regular expression of their names; empty: by none. */
+  /** The subscription's regular expression; empty: none. */
   expression: string | null
   assignor: string | null
   owned: Places | null
   clientId: string
   clientHost: string
-  /** May the member know of this topic? */
+  /** May the member describe this topic? */
   sees(topic: string): boolean
   /** It stands for a JoinGroup of the classic protocol. */
   classic?: ClassicMember
@@ -41,13 +41,13 @@ export interface Refused {
   message: string
 }
 
-/** What a group knows of the world. */
+/** What a group needs from its broker. */
 export interface Surroundings {
   metadata: Pick<MetadataView, 'topic' | 'topicById' | 'topics' | 'current' | 'caughtUp'>
   patterns: Pick<TopicPatterns, 'of'>
 }
 
-/** A member joins, or lives on: it gets the next part of its way to the target. */
+/** Handles a heartbeat: the member joins or stays, and takes the next step towards its target assignment. */
 export function beaten(draft: Draft, beat: Beat, around: Surroundings): Refused | Standing {
   const {memberId: id} = beat
   const wrong = beat.epoch === 0 ? admit(draft, beat) : refusalOf(draft.state, beat)
@@ -59,7 +59,7 @@ export function beaten(draft: Draft, beat: Beat, around: Surroundings): Refused 
   const matchesOther = matchTopics(draft, id, beat, around)
   forgetExpression(draft, was?.expression)
   const hash = metadataHash(draft.state, around)
-  // Who has not heard of all topics yet takes none away.
+  // A node with stale metadata must not revoke partitions.
   const hasOtherTopics = hash !== draft.state.metadataHash && around.metadata.current()
   if (wantsOther || matchesOther || hasOtherTopics)
     draft.put({kind: 'group', id: '', value: {epoch: draft.state.epoch + 1, metadataHash: hash}})
@@ -76,7 +76,7 @@ export function beaten(draft: Draft, beat: Beat, around: Surroundings): Refused 
   return next
 }
 
-/** May this member join? A static one takes the place that it had. */
+/** May this member join? A static one replaces its former self. */
 function admit(draft: Draft, {classic, instanceId, memberId}: Beat): Refused | undefined {
   const {state} = draft
   const formerId = instanceId === null ? undefined : state.ofInstance(instanceId)
@@ -85,7 +85,7 @@ function admit(draft: Draft, {classic, instanceId, memberId}: Beat): Refused | u
     return isFull ? refused(KafkaError.GROUP_MAX_SIZE_REACHED, `the group has ${MEMBERS_MAX} members`) : undefined
   }
   const former = state.standing(formerId)
-  // In the classic protocol a static member never says that it leaves: its next process fences it.
+  // In the classic protocol a static member never leaves explicitly; its successor fences it.
   if (former.epoch !== AWAY && !classic && !state.members.get(formerId)?.classic)
     return refused(KafkaError.UNRELEASED_INSTANCE_ID, `${instanceId} is used by the member ${formerId}`)
   draft.put({kind: 'member', id: memberId, value: state.members.get(formerId)})
@@ -134,8 +134,8 @@ function sameMember({classic: was, ...a}: StoredMember, {classic: now, ...b}: St
 }
 
 /**
- * Looks for the topics of this member's expression. Of those that share one, the first does that for all, because
- * another may see other topics.
+ * Resolves this member's regular expression. The first member with an expression resolves it for all, because members
+ * may be allowed to see different topics.
  */
 function matchTopics(draft: Draft, id: string, {sees}: Beat, {metadata, patterns}: Surroundings): boolean {
   const {expressions, members} = draft.state
@@ -154,7 +154,7 @@ function matchTopics(draft: Draft, id: string, {sees}: Beat, {metadata, patterns
   return true
 }
 
-/** When no member has it any more. */
+/** Removes an expression that no member uses any more. */
 function forgetExpression(draft: Draft, expression: string | null | undefined): void {
   const {expressions, members} = draft.state
   if (!expression || !expressions.has(expression)) return
@@ -168,7 +168,7 @@ export function metadataHash(state: GroupState, {metadata}: Pick<Surroundings, '
   return crc32c(utf8(topics.map(t => (t ? `${t.id}:${t.partitions.length}` : '')).join()))
 }
 
-/** Makes the target anew. */
+/** Recomputes the target assignment. */
 function assign(draft: Draft, {metadata}: Surroundings): void {
   const {state} = draft
   const partitions = new Map<string, number>()
@@ -191,7 +191,7 @@ function assign(draft: Draft, {metadata}: Surroundings): void {
   draft.put({kind: 'targetEpoch', id: '', value: state.epoch})
 }
 
-/** A member leaves; a static one for a while, if it says so by its epoch. */
+/** A member leaves. A static one does so temporarily if its epoch says so. */
 export function left(draft: Draft, beat: Beat, around: Surroundings): Refused | undefined {
   const {epoch, instanceId, memberId: id} = beat
   const unknown = unknownMember(draft.state, id, instanceId)
@@ -203,7 +203,7 @@ export function left(draft: Draft, beat: Beat, around: Surroundings): Refused | 
   return undefined
 }
 
-/** What it had is free. */
+/** Removes a member and frees its partitions. */
 export function removed(draft: Draft, id: string, around: Surroundings): undefined {
   const was = draft.state.members.get(id)
   for (const record of memberTombstones(id)) draft.put(record)

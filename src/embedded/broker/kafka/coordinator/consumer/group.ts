@@ -7,15 +7,15 @@ import {Draft, GroupState} from './state.ts'
 
 const NO_GROUP: Refused = {error: KafkaError.GROUP_ID_NOT_FOUND, message: 'no such consumer group'}
 
-/** When what could not be written is tried again. */
+/** The delay before a failed write is retried. */
 const AGAIN_MS = 1_000
 
 /** The timers of one member. */
 interface Timers {
   session: Cancellable
-  /** Of the time that it has to give up partitions, in the epoch in which it was told. */
+  /** The timeout for revoking partitions, with the epoch in which that was requested. */
   revoking?: {epoch: number; timer: Cancellable}
-  /** Of the time that a classic member has for the call with which it must go on. */
+  /** The timeout for a classic member's next expected call. */
   expected?: {call: ClassicCall; timer: Cancellable}
 }
 
@@ -23,11 +23,11 @@ type ClassicCall = 'JoinGroup' | 'SyncGroup'
 
 interface Host extends Surroundings {
   clock: Clock
-  /** How long a member may be silent, unless it speaks the classic protocol and has said that itself. */
+  /** The session timeout. Classic members set their own. */
   sessionMs(): number
   /** Writes all or nothing. Returns 0, or the error when this node no longer coordinates the group. */
   persist(records: readonly ConsumerRecord[]): Promise<number>
-  /** To be called at once when the state has become what was written. */
+  /** Called synchronously once the written records are applied. */
   persisted(): void
   /** Is it a classic group with members? */
   isClassic(): boolean
@@ -36,9 +36,9 @@ interface Host extends Surroundings {
 }
 
 /**
- * One consumer group with the protocol of KIP-848: the coordinator assigns, and tells each member in the answers to its
- * heartbeats. Changes are made one after the other, and count when they are in the log. So the next coordinator goes on
- * with the same members, and gives each a whole session to find it.
+ * One KIP-848 consumer group: the coordinator computes assignments, and delivers them in heartbeat responses. Changes
+ * are serialised, and take effect once they are in the log. The next coordinator therefore has the same members, and
+ * gives each a full session to reconnect.
  */
 export class ConsumerGroup {
   readonly #host: Host
@@ -57,12 +57,12 @@ export class ConsumerGroup {
     return this.#state
   }
 
-  /** It has members, or will have some in a moment. */
+  /** It has members, or joins in progress. */
   get isUsed(): boolean {
     return this.#joins > 0 || this.#state.members.size > 0
   }
 
-  /** As the log has it. */
+  /** Applies a record from the log. */
   replay(record: ConsumerRecord): void {
     this.#state.apply(record)
   }
@@ -83,7 +83,7 @@ export class ConsumerGroup {
     return this.#dropped
   }
 
-  /** The log says nothing of it any more. */
+  /** Applies the group's deletion. */
   clear(): void {
     this.#state = new GroupState()
     for (const id of [...this.#timers.keys()]) this.#forget(id)
@@ -119,7 +119,7 @@ export class ConsumerGroup {
     return this.inTurn(() => this.decide(decide))
   }
 
-  /** To be called in its turn. What is decided counts when it is in the log. */
+  /** Call within `inTurn`. The decision takes effect once it is in the log. */
   async decide<T>(decide: (draft: Draft) => Refused | T): Promise<Refused | T> {
     if (this.#dropped) return notWritten(KafkaError.NOT_COORDINATOR)
     const draft = new Draft(this.#state)
@@ -139,14 +139,14 @@ export class ConsumerGroup {
     return decided
   }
 
-  /** The session of this member begins anew, if it is one. */
+  /** Restarts the member's session timer, if it is a member. */
   heardFrom(id: string): void {
     if (this.#timers.has(id)) this.#alive(id)
   }
 
   /**
-   * A classic member sends heartbeats from a thread of its own, also while its program hangs. So it is removed unless
-   * it makes this call within its rebalance timeout, counted from when it was first expected.
+   * A classic member sends heartbeats from a background thread even while its application hangs. It is therefore
+   * removed unless it makes this call within its rebalance timeout, counted from when it was first expected.
    */
   expectCall(id: string, call: ClassicCall): void {
     const timers = this.#timers.get(id)
@@ -177,7 +177,7 @@ export class ConsumerGroup {
     return this.#timers.get(id)?.session === session
   }
 
-  /** Who has to give up partitions has the rebalance timeout for that. */
+  /** A member must revoke partitions within its rebalance timeout. */
   #watchRevoking(id: string): void {
     const timers = this.#timers.get(id)
     if (!timers) return
@@ -195,7 +195,7 @@ export class ConsumerGroup {
     timers.revoking = {epoch, timer: this.#host.clock.after(ms, () => this.#expire(id, isLate))}
   }
 
-  /** Removes a member if that is still right when its turn comes. */
+  /** Removes a member if `isOver` still holds when the change runs. */
   #expire(id: string, isOver: () => boolean): void {
     void this.#change(draft => (draft.state.members.has(id) && isOver() ? removed(draft, id, this.#host) : undefined))
       .catch(() => notWritten(KafkaError.COORDINATOR_NOT_AVAILABLE))

@@ -20,7 +20,7 @@ export function placesOf(topics: readonly TopicPartitions[]): Set<string> {
   return new Set(topics.flatMap(t => t.partitions.map(partition => placeOf(t.topicId, partition))))
 }
 
-/** As messages and records have them; partitions ascend. */
+/** The form used in messages and records, with ascending partitions. */
 export function byTopic(places: Places): TopicPartitions[] {
   const topics = new Map<string, number[]>()
   for (const place of places) {
@@ -37,7 +37,7 @@ export function samePlaces(a: Places, b: Places): boolean {
   return a.size === b.size && isWithin(a, b)
 }
 
-/** Is all of `a` in `b`? */
+/** Is `a` a subset of `b`? */
 export function isWithin(a: Places, b: Places): boolean {
   for (const place of a) if (!b.has(place)) return false
   return true

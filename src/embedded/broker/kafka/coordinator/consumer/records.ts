@@ -16,7 +16,7 @@ import type {KeyAndValue} from '../key-and-value.ts'
 import {byTopic, type Places, placeOf, placesOf} from './places.ts'
 import {assignmentEpoch, type Standing} from './standing.ts'
 
-/** What a member wants, and who it is. */
+/** A member's identity and subscription. */
 export interface StoredMember {
   instanceId: string | null
   rackId: string | null
@@ -25,10 +25,10 @@ export interface StoredMember {
   clientHost: string
   /** Sorted. */
   topics: readonly string[]
-  /** Of the names of topics; null or empty: none. */
+  /** A regular expression for topic names; null or empty: none. */
   expression: string | null
   rebalanceTimeoutMs: number
-  /** Null: it leaves that to the others. */
+  /** Null: no preference. */
   assignor: string | null
   /** Only of a member that speaks the classic protocol. */
   classic?: ClassicMember
@@ -38,28 +38,27 @@ export interface ClassicMember extends Offer {
   sessionTimeoutMs: number
 }
 
-/** What is stored of a group, by what it is about. All but the epochs have an id each: a member, or an expression. */
+/** The stored state of a group, by record kind. All but the epochs are keyed by a member id or an expression. */
 export interface Stored {
   group: {epoch: number; metadataHash: number}
   targetEpoch: number
   member: StoredMember
   target: Places
   standing: Standing
-  /** The topics that an expression stands for. */
+  /** The topics that an expression matches. */
   expression: readonly string[]
 }
 
-/** Without a value: it is forgotten. */
+/** Without a value, it is a tombstone. */
 export type ConsumerRecord = {
   [K in keyof Stored]: {kind: K; id: string; value: Stored[K] | undefined}
 }[keyof Stored]
 
-/** The records that make the log forget a member. */
 export function memberTombstones(id: string): ConsumerRecord[] {
   return (['member', 'target', 'standing'] as const).map(kind => ({kind, id, value: undefined}))
 }
 
-/** The versions of the keys: each says of what kind the record is, as in Kafka. */
+/** Key versions, which identify the record kind, as in Kafka. */
 const KEY = {group: 3, member: 5, targetEpoch: 6, target: 7, standing: 8, expression: 16} as const
 const KIND = new Map<number, keyof Stored>(Object.entries(KEY).map(([kind, key]) => [key, kind as keyof Stored]))
 const VALUE = 0
@@ -120,7 +119,7 @@ function withEpochs(standing: Standing, places: Places): currentValues.TopicPart
   }))
 }
 
-/** Undefined: a record of something else. `k`: the key behind its version. */
+/** Undefined for other kinds of record. `k` is positioned after the key's version. */
 export function readConsumerRecord(
   version: number,
   k: WireReader,

@@ -3,21 +3,21 @@ import {isWithin, NOWHERE, type Places, samePlaces} from './places.ts'
 /** The states of a member by their numbers in the log. */
 export const MEMBER_STATE = {STABLE: 0, UNREVOKED: 1, UNRELEASED: 2} as const
 
-/** How far a member has come on its way to its part of the target. */
+/** A member's current assignment, on its way to the target assignment. */
 export interface Standing {
-  /** 0: it has just come; `AWAY`: a static member has left, and may come back. */
+  /** 0: it has just joined. `AWAY`: a static member has left temporarily. */
   epoch: number
-  /** Its answer may not have arrived: a member may still come with this one. */
+  /** Still accepted, because the response with the new epoch may have been lost. */
   previousEpoch: number
   state: number
   assigned: Places
-  /** What it has to give up, and may still read. */
+  /** Partitions that it must revoke, and may still be reading. */
   revoking: Places
   /** The member epoch in which it got each assigned or revoking partition (KIP-1251). Read with `assignmentEpoch`. */
   assignmentEpochs?: ReadonlyMap<string, number>
 }
 
-/** The epoch with which a static member leaves for a while. */
+/** The epoch with which a static member leaves temporarily. */
 export const AWAY = -2
 
 export const NEWCOMER: Standing = {
@@ -31,25 +31,26 @@ export const NEWCOMER: Standing = {
 interface Towards {
   epoch: number
   target: Places
-  /** What the member says that it reads. Undefined: as before. */
+  /** The partitions that the member reports owning. Undefined: unchanged. */
   owned: Places | undefined
   /** Does no other member have this partition? */
   isFree(place: string): boolean
 }
 
 /**
- * The next step of a member (KIP-848). No partition has two owners: it is given up by one before another gets it.
+ * A member's next reconciliation step (KIP-848). A partition never has two owners: one member revokes it before
+ * another gets it.
  *
- * | state      | it                           | next                                                             |
- * |------------|------------------------------|------------------------------------------------------------------|
- * | STABLE     | has the target's epoch       | stays                                                            |
- * | STABLE     | has an older epoch           | a step towards the target                                        |
- * | UNREVOKED  | still reads what it gives up | stays                                                            |
- * | UNREVOKED  | has given it up              | its epoch rises by one, and there is a step towards the target   |
- * | UNRELEASED | whatever it says             | a step towards the target                                        |
+ * | state      | condition                     | result                                                       |
+ * |------------|-------------------------------|--------------------------------------------------------------|
+ * | STABLE     | has the target's epoch        | unchanged                                                    |
+ * | STABLE     | has an older epoch            | steps towards the target                                     |
+ * | UNREVOKED  | still owns revoked partitions | unchanged                                                    |
+ * | UNREVOKED  | has released them             | its epoch increases by one, then it steps towards the target |
+ * | UNRELEASED | any                           | steps towards the target                                     |
  *
- * A step: with something to give up, it becomes UNREVOKED in its epoch. Otherwise it gets the target's epoch and what
- * is free of its part, and is UNRELEASED while others have some of that, or STABLE.
+ * In a step, a member with partitions to revoke becomes UNREVOKED in its current epoch. Otherwise it gets the target's
+ * epoch and its free target partitions. It is then UNRELEASED while other members hold the rest, or else STABLE.
  */
 export function nextStanding(was: Standing, towards: Towards): Standing {
   if (was.state === MEMBER_STATE.STABLE && was.epoch === towards.epoch) return was
@@ -98,8 +99,8 @@ function ownsSomeOf(places: Places, owned: Places | undefined): boolean {
 }
 
 /**
- * May a member come with this epoch? The answer with its present one may have been lost: then it comes with the one
- * before, and reads nothing else.
+ * Is this epoch valid for the member? If the response with its current epoch was lost, it sends the previous one, and
+ * must own no other partitions.
  */
 export function isOfMember(
   {assigned, epoch, previousEpoch}: Standing,

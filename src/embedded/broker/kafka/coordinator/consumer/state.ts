@@ -3,37 +3,37 @@ import type {ConsumerRecord, Stored, StoredMember} from './records.ts'
 import {MEMBER_STATE, NEWCOMER, type Standing} from './standing.ts'
 
 /**
- * What the log says of a group. Each record is a value of its own: the newest ones of all keys make the same state in
- * whatever order they come.
+ * A group's state according to the log. Records are independent: the newest ones of all keys give the same state in any
+ * order.
  */
 export class GroupState {
   #group: Stored['group'] | undefined
   #targetEpoch = 0
   readonly members = new Map<string, StoredMember>()
-  /** The topics that each expression stands for. */
+  /** The topics that each expression matches. */
   readonly expressions = new Map<string, readonly string[]>()
   readonly #targets = new Map<string, Places>()
   readonly #standings = new Map<string, Standing>()
-  /** Made from the above when asked for. */
+  /** Derived lazily from the fields above. */
   #owners: ReadonlyMap<string, string> | undefined
   #subscribed: ReadonlySet<string> | undefined
 
-  /** Without: there is no such group, or it speaks the classic protocol. */
+  /** False if there is no such group, or it uses the classic protocol. */
   get exists(): boolean {
     return this.#group !== undefined
   }
 
-  /** Rises whenever the target has to be made anew. */
+  /** Increases whenever the target assignment must be recomputed. */
   get epoch(): number {
     return this.#group?.epoch ?? 0
   }
 
-  /** Of the topics that it reads, when its epoch last rose. */
+  /** The hash of its topics' metadata when its epoch last increased. */
   get metadataHash(): number {
     return this.#group?.metadataHash ?? 0
   }
 
-  /** The epoch of the group for which the target was made. */
+  /** The group epoch for which the target assignment was computed. */
   get targetEpoch(): number {
     return this.#targetEpoch
   }
@@ -51,7 +51,7 @@ export class GroupState {
     return undefined
   }
 
-  /** The member that reads a partition, or has still to give it up. */
+  /** The member that owns a partition, or has yet to revoke it. */
   ownerOf(place: string): string | undefined {
     if (!this.#owners) {
       const owners = new Map<string, string>()
@@ -73,7 +73,7 @@ export class GroupState {
     return this.#subscribed
   }
 
-  /** In Kafka's words. */
+  /** The state's name in Kafka's protocol. */
   get word(): 'Empty' | 'Assigning' | 'Reconciling' | 'Stable' {
     if (this.members.size === 0) return 'Empty'
     if (this.epoch > this.#targetEpoch) return 'Assigning'

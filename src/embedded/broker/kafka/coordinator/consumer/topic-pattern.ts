@@ -1,8 +1,8 @@
 import type {Io} from '../../../../../io/ports.ts'
 
-/** Expressions that are kept. */
+/** The number of cached expressions. */
 const PATTERNS_MAX = 100
-/** Names whose answer is kept, for each expression. */
+/** The number of cached match results per expression. */
 const NAMES_MAX = 5_000
 
 export interface TopicPattern {
@@ -10,14 +10,14 @@ export interface TopicPattern {
 }
 
 /**
- * Regular expressions for whole names of topics, in RE2's syntax, as Kafka's brokers have it. None of them takes for
- * ever, as JavaScript's own may.
+ * Regular expressions that match whole topic names, in RE2's syntax as in Kafka. Unlike JavaScript's, they run in
+ * linear time.
  */
 export class TopicPatterns {
   readonly #known = new Map<string, TopicPattern>()
   #compile: ((expression: string) => TopicPattern) | undefined
 
-  /** To be waited for before the first use. What no other client needs is no part of a node's start. */
+  /** Await this before the first use. RE2 is loaded lazily to keep startup fast. */
   async ready(loaded?: Io['re2']): Promise<void> {
     if (this.#compile) return
     const {RE2JS} = loaded ?? (await import('re2js'))

@@ -15,16 +15,14 @@ import {MEMBER_STATE} from '../consumer/standing.ts'
 import {assignmentOf, placesNamed} from './conversion.ts'
 
 /**
- * Members that speak the classic protocol in a group that has the consumer protocol. The coordinator assigns for them,
- * too: none of them is the leader, and none waits for another. A member's generation is its epoch.
+ * Classic-protocol members of a group that uses the consumer protocol. The coordinator computes their assignments
+ * too, so none of them is the leader or waits for another. A member's generation is its epoch.
  *
- * | call      | what it means here                                                                        |
- * |-----------|-------------------------------------------------------------------------------------------|
- * | JoinGroup | the member says what it still reads, and takes the next step towards its target           |
- * | SyncGroup | it is told the partitions that it has after that step                                     |
- * | Heartbeat | REBALANCE_IN_PROGRESS whenever there is another step to take, so that it joins again      |
+ * - JoinGroup reports the owned partitions, and takes the next step towards the target assignment.
+ * - SyncGroup returns the assignment after that step.
+ * - Heartbeat returns REBALANCE_IN_PROGRESS whenever another step is due, so that the member rejoins.
  *
- * All methods are to be called in the group's turn.
+ * Call all methods within the group's `inTurn`.
  */
 export class ClassicMembers {
   readonly #group: ConsumerGroup
@@ -43,7 +41,7 @@ export class ClassicMembers {
     if (request.memberId === '' && instanceId === null && request.idRequired)
       return notJoined(request.newMemberId, KafkaError.MEMBER_ID_REQUIRED)
     const memberId = request.memberId || request.newMemberId
-    // Ids that were given out are not remembered, so a dynamic member may come with any that is free.
+    // Issued ids are not tracked, so a dynamic member may join with any unused id.
     const isNew = instanceId === null ? !this.#group.state.members.has(memberId) : request.memberId === ''
     const wrong = isNew ? 0 : this.#unknown(memberId, instanceId)
     if (wrong) return notJoined(request.memberId, wrong)
@@ -107,7 +105,7 @@ export class ClassicMembers {
     const standing = state.standing(memberId)
     if (standing.epoch < state.epoch || standing.state === MEMBER_STATE.UNREVOKED) return true
     if ([...state.target(memberId)].some(place => state.ownerOf(place) === undefined)) return true
-    // In a classic group the leader watches the topics. Here nobody leads.
+    // In a classic group the leader watches the topics, but here there is no leader.
     return this.#around.metadata.current() && metadataHash(state, this.#around) !== state.metadataHash
   }
 

@@ -16,19 +16,18 @@ import type {Draft, GroupState} from '../consumer/state.ts'
 import type {Generation} from '../records.ts'
 
 /**
- * A group changes its protocol while its members go on reading (KIP-848, "online migration"). It does so only when it
- * is stable, in both directions: then all members have one generation, which is also their epoch, and the coordinator
- * knows what each of them reads.
+ * Online migration between the protocols (KIP-848). In both directions the group must be stable: then all members have
+ * one generation, which is also their epoch, and the coordinator knows each one's assignment.
  */
 
 type Topics = Surroundings['metadata']
 
-/** Takes the members of a classic group into the empty state of the consumer protocol, or says why it cannot. */
+/** Converts the members of a classic group into the empty consumer protocol state, or returns why it cannot. */
 export function upgrade(draft: Draft, classic: ClassicGroup, topics: Topics): Refused | undefined {
   if (classic.protocolType !== CONSUMER_TYPE) return cannotChange(`its members are of the type ${classic.protocolType}`)
   const {generation: epoch} = classic
   const stable = classic.stableMembers()
-  // Clients ask again after this error.
+  // Clients retry after this error.
   if (!stable) return refused(KafkaError.COORDINATOR_LOAD_IN_PROGRESS, 'its classic members are rebalancing')
   for (const member of stable) {
     const {clientHost, clientId, instanceId, memberId: id, protocols, rebalanceTimeoutMs, sessionTimeoutMs} = member
@@ -39,7 +38,7 @@ export function upgrade(draft: Draft, classic: ClassicGroup, topics: Topics): Re
     const who = {instanceId, rackId: subscription.rackId, clientId, clientHost, rebalanceTimeoutMs}
     const wants = {topics: [...new Set(subscription.topics)].sort(), expression: null, assignor: null}
     const assigned = placesNamed(assignment.topics, topics)
-    // A cooperative member may still read what this generation has taken from it, until it joins again.
+    // A cooperative member may still read the partitions that this generation revoked, until it rejoins.
     const revoking = new Set([...placesNamed(subscription.owned, topics)].filter(place => !assigned.has(place)))
     const state = revoking.size > 0 ? MEMBER_STATE.UNREVOKED : MEMBER_STATE.STABLE
     const standing = {epoch, previousEpoch: epoch, state, assigned, revoking}
@@ -92,7 +91,7 @@ export function assignmentOf(places: Places, topics: Topics): Uint8Array {
   )
 }
 
-/** With Kafka's code for it, which ends a client. */
+/** Kafka's error code for this case, which is fatal for a client. */
 function cannotChange(why: string): Refused {
   return refused(KafkaError.GROUP_ID_NOT_FOUND, `the group cannot change to the consumer protocol: ${why}`)
 }
