@@ -1,8 +1,9 @@
 // What bench-sim measures, in a process of its own; prints one JSON line.
 // Usage: sim-speed.ts seeds WORKER_PROGRAM WORKERS FROM TO [SCENARIO] | sim-speed.ts bare EVENTS
+
+import {EventLoop} from '../../src/embedded/sim/event-loop.ts'
 import {Pool} from '../../src/embedded/sim/pool.ts'
 import type {Task, TaskDone} from '../../src/embedded/sim/task.ts'
-import {World} from '../../src/embedded/sim/world.ts'
 
 /** Runs before the measured ones, for each worker: code is compiled while it runs. */
 const WARM = 3
@@ -41,7 +42,7 @@ async function run(pool: Pool, all: Array<Omit<Task, 'number'>>): Promise<TaskDo
 
 /** The same loop with nothing in it: each event makes the next one. */
 async function bare(events: number): Promise<unknown> {
-  const world = new World()
+  const world = new EventLoop()
   let left = events
   const next = (n: number): void => {
     if (--left > 0) world.schedule(1 + ((n * 7_919) % 997), undefined, 'bare', '', 0, () => next(n + 1))

@@ -29,7 +29,7 @@ export const HARMLESS: ReadonlyArray<Named & {harmless: string}> = [
   },
   {
     file: 'src/embedded/broker/group/group.ts',
-    code: 'this.#deliver(asking)',
+    code: 'this.#deliver(voteRequests)',
     change: 'it comes after the next statement',
     harmless: 'requests for votes and promises are sent after the same sync, in either order',
   },
@@ -71,7 +71,7 @@ export const HARMLESS: ReadonlyArray<Named & {harmless: string}> = [
   },
   {
     file: 'src/embedded/broker/group/groups.ts',
-    code: 'this.#patience.tick(now)',
+    code: 'this.#adaptiveTimeout.tick(now)',
     change: 'it comes after the next statement',
     harmless: 'a node becomes more or less patient one tick later',
   },
@@ -113,8 +113,8 @@ export const HARMLESS: ReadonlyArray<Named & {harmless: string}> = [
   },
   {
     file: 'src/embedded/broker/group/reporter.ts',
-    code: 'this.#tellsAll ||= this.#hasUntold || this.#told.serving !== this.#group.countsAsServing',
-    change: '!== becomes === after this.#told.serving',
+    code: 'this.#reportsAll ||= this.#hasUnreported || this.#reported.serving !== this.#group.countsAsServing',
+    change: '!== becomes === after this.#reported.serving',
     harmless: 'a group that is awake gets a turn with each tick, and watchers hear of a write a little earlier',
   },
   {
@@ -167,7 +167,7 @@ export const HARMLESS: ReadonlyArray<Named & {harmless: string}> = [
   },
   {
     file: 'src/embedded/broker/node.ts',
-    code: 'this.#groups.standBack()',
+    code: 'this.#groups.declineLeadership()',
     change: 'it comes after the next statement',
     harmless: 'a node may be elected in the moment before it stops; the others then elect again, as after a crash',
   },
@@ -337,7 +337,7 @@ export const HARMLESS: ReadonlyArray<Named & {harmless: string}> = [
   },
   {
     file: 'src/embedded/wal/sidecars.ts',
-    code: 'if (at > 0 && goOn && !(await goOn())) return undefined',
+    code: 'if (at > 0 && shouldContinue && !(await shouldContinue())) return undefined',
     change: '> becomes >= after at',
     harmless: 'the check of a segment also pauses before its first piece',
   },
@@ -373,7 +373,7 @@ export const HARMLESS: ReadonlyArray<Named & {harmless: string}> = [
   },
   {
     file: 'src/embedded/wal/writer.ts',
-    code: 'turns.give()',
+    code: 'turns.release()',
     change: 'it comes after the next statement',
     harmless: 'the log asks for its next turn just before it gives this one back',
   },

@@ -15,7 +15,7 @@ import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs
 import {join} from 'node:path'
 import {parseArgs} from 'node:util'
 import {ALL_SCENARIOS} from '../../src/embedded/sim/aimed-scenarios.ts'
-import {PLAYS} from '../../src/embedded/sim/at-rest.ts'
+import {FINAL_CASES} from '../../src/embedded/sim/at-rest.ts'
 import {bundle} from './bundle.ts'
 import {DECIDED} from './decided.ts'
 import {ALL_SUITES, type RealOutcome, RealTrials} from './real.ts'
@@ -93,7 +93,7 @@ const sound = await SoundRuns.of(root, scratch, {
   changed,
   kept: join(cache, 'sound.json'),
   scenarios: ALL_SCENARIOS.map(s => s.name),
-  scenes: PLAYS.map(s => s.name),
+  scenes: FINAL_CASES.map(s => s.name),
   sources,
 })
 const program = join(scratch, 'mutants.mjs')

@@ -29,8 +29,8 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/embedded/broker/group/election-turns.ts',
-    code: 'return this.#eager.size + this.#patient.size > 0',
-    change: '> becomes >= after ager.size + this.#patient.size',
+    code: 'return this.#eager.size + this.#deferred.size > 0',
+    change: '> becomes >= after ger.size + this.#deferred.size',
     noticedBy: 'test/embedded/broker/group/election-turns.test.ts',
   },
   {
@@ -117,13 +117,13 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     file: 'src/embedded/broker/group/adaptive-timeout.ts',
     code: 'if (this.#stalls.length < TIMES) return 0',
     change: '< becomes <= after this.#stalls.length',
-    noticedBy: 'test/embedded/broker/group/patience.test.ts',
+    noticedBy: 'test/embedded/broker/group/adaptive-timeout.test.ts',
   },
   {
     file: 'src/embedded/broker/group/adaptive-timeout.ts',
     code: 'return quickest[Math.min(others, quickest.length) - 1] ?? 0',
     change: '- 1 is dropped after h.min(others, quickest.length)',
-    noticedBy: 'test/embedded/broker/group/patience.test.ts',
+    noticedBy: 'test/embedded/broker/group/adaptive-timeout.test.ts',
   },
   {
     file: 'src/embedded/broker/group/quiescence.ts',
@@ -151,7 +151,7 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/embedded/broker/group/read-barrier.ts',
-    code: "const withinMs = this.#withinMs() * (this.#raft.role === 'leader' ? LEADER_PATIENCE : 1)",
+    code: "const withinMs = this.#withinMs() * (this.#raft.role === 'leader' ? LEADER_TIMEOUT_FACTOR : 1)",
     change: '=== becomes !== after this.#raft.role',
     noticedBy: 'test/embedded/broker/group/read-barrier.test.ts',
   },
@@ -163,7 +163,7 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/embedded/broker/kafka/client.ts',
-    code: 'if (!answered && this.connection.bufferedBytes() === 0) {',
+    code: 'if (!responded && this.connection.bufferedBytes() === 0) {',
     change: '=== becomes !== after his.connection.bufferedBytes()',
     noticedBy: 'test/embedded/broker/kafka/server.test.ts',
   },
@@ -181,7 +181,7 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/embedded/broker/kafka/coordinator/consumer/assignors.ts',
-    code: 'const exists = Number(place.slice(topicId.length + 1)) < (partitions.get(topicId) ?? 0)',
+    code: 'const exists = Number(topicPartition.slice(topicId.length + 1)) < (partitions.get(topicId) ?? 0)',
     change: '+ 1 is dropped after topicId.length',
     noticedBy: 'test/embedded/broker/kafka/assignors.test.ts',
   },
@@ -198,14 +198,14 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/embedded/broker/kafka/consumer-groups.test.ts',
   },
   {
-    file: 'src/embedded/broker/kafka/coordinator/consumer/standing.ts',
-    code: 'for (const place of owned) if (places.has(place)) return true',
+    file: 'src/embedded/broker/kafka/coordinator/consumer/reconciliation.ts',
+    code: 'for (const topicPartition of owned) if (topicPartitions.has(topicPartition)) return true',
     change: 'the guard is taken out',
     noticedBy: 'test/embedded/broker/kafka/mixed-groups.test.ts',
   },
   {
     file: 'src/embedded/broker/kafka/coordinator/coordinator.ts',
-    code: 'if (sound.length === 0) return errors',
+    code: 'if (valid.length === 0) return errors',
     change: 'the guard is taken out',
     noticedBy: 'test/embedded/broker/kafka/groups.test.ts',
   },
@@ -217,7 +217,7 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/embedded/broker/kafka/forwarding.ts',
-    code: 'if (length < 0 || length > ANSWER_BYTES_MAX) end()',
+    code: 'if (length < 0 || length > RESPONSE_BYTES_MAX) end()',
     change: '< becomes <= after length',
     noticedBy: 'test/embedded/broker/kafka/quorum.test.ts',
   },
@@ -235,7 +235,7 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/embedded/broker/kafka/transactions/markers.ts',
-    code: 'await Promise.all(own.map(place => keep(place, errors?.get(place) ?? missing)))',
+    code: 'await Promise.all(own.map(topicPartition => keep(topicPartition, errors?.get(topicPartition) ?? missing)))',
     change: 'nobody awaits it',
     noticedBy: 'test/embedded/broker/kafka/markers.test.ts',
   },
@@ -246,10 +246,10 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     noticedBy: 'test/embedded/broker/kafka/verification.test.ts',
   },
   {
-    file: 'src/embedded/broker/members/outsider.ts',
-    code: 'if (metadata?.leader !== 0 && !waitsInVain) this.#silent = undefined',
+    file: 'src/embedded/broker/members/removal-detector.ts',
+    code: 'if (metadata?.leader !== 0 && !receivesNothing) this.#silent = undefined',
     change: '!== becomes === after metadata?.leader',
-    noticedBy: 'test/embedded/broker/members/outsider.test.ts',
+    noticedBy: 'test/embedded/broker/members/removal-detector.test.ts',
   },
   {
     file: 'src/embedded/broker/members/reconfiguration.ts',
@@ -283,7 +283,7 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/embedded/broker/metadata/registration.ts',
-    code: 'if (applied?.done === false) await pause(clock, AGAIN_MS)',
+    code: 'if (applied?.done === false) await pause(clock, RETRY_MS)',
     change: '=== becomes !== after applied?.done',
     noticedBy: 'test/embedded/broker/metadata/registration.test.ts',
   },
@@ -296,14 +296,14 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/embedded/broker/metadata/view.ts',
-    code: 'if (told && (leader === 0 ? told.term >= epoch : told.term > epoch)) {',
+    code: 'if (announced && (leader === 0 ? announced.term >= epoch : announced.term > epoch)) {',
     change: '=== becomes !== after leader',
     noticedBy: 'test/embedded/broker/metadata/view.test.ts',
   },
   {
     file: 'src/embedded/broker/metadata/view.ts',
-    code: 'if (told && (leader === 0 ? told.term >= epoch : told.term > epoch)) {',
-    change: '>= becomes > after told.term',
+    code: 'if (announced && (leader === 0 ? announced.term >= epoch : announced.term > epoch)) {',
+    change: '>= becomes > after announced.term',
     noticedBy: 'test/embedded/broker/metadata/view.test.ts',
   },
   {
@@ -326,7 +326,7 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/embedded/broker/partition/compact-log.ts',
-    code: 'await each(log, order.index + 1, log.applied, async entry => {',
+    code: 'await each(log, command.index + 1, log.applied, async entry => {',
     change: 'nobody awaits it',
     noticedBy: 'test/embedded/broker/partition/compact-log.test.ts',
   },
@@ -447,7 +447,7 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/embedded/raft/elections.ts',
-    code: 'const answer = newMessage(m.type === MsgPreVote ? MsgPreVoteResp : MsgVoteResp, m.from, core.term)',
+    code: 'const response = newMessage(m.type === MsgPreVote ? MsgPreVoteResp : MsgVoteResp, m.from, core.term)',
     change: '=== becomes !== after m.type',
     noticedBy: 'test/embedded/raft/conformance.test.ts',
   },
@@ -507,8 +507,8 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/embedded/raft/log.ts',
-    code: 'this.append(news === 0 ? entries : entries.slice(news))',
-    change: '=== becomes !== after news',
+    code: 'this.append(firstNew === 0 ? entries : entries.slice(firstNew))',
+    change: '=== becomes !== after firstNew',
     noticedBy: 'test/embedded/raft/conformance.test.ts',
   },
   {
@@ -634,7 +634,7 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
   },
   {
     file: 'src/embedded/wal/recovery.ts',
-    code: 'if (bytes > 0) cuts.push({file: segment.path, at: segment.size, bytes, why: `torn ${what}: ${segment.unsound}`})',
+    code: 'if (bytes > 0) cuts.push({file: segment.path, at: segment.size, bytes, why: `torn ${what}: ${segment.invalid}`})',
     change: '> becomes >= after bytes',
     noticedBy: 'test/embedded/wal/recovery.test.ts',
   },

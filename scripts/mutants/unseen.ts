@@ -69,7 +69,7 @@ export const UNSEEN: readonly Unseen[] = [
     why: 'groups leave out heartbeats only while more than 32 are awake on one node, and only the simulator counts heartbeats',
   },
   {
-    file: 'src/embedded/wal/keep-aside.ts',
+    file: 'src/embedded/wal/save-torn-tail.ts',
     code: 'await file.append([piece])',
     change: 'nobody awaits it',
     why: 'the copy of a torn end may be synced too early; it holds nothing that was acknowledged, and no node reads it',

@@ -159,7 +159,7 @@ const REQUEST_MS = 3_000
  */
 const TRY_NEXT_NODE: ReadonlySet<number> = new Set([5, 6, 7, 41])
 
-async function order(
+async function tryEachNode(
   cluster: KafkaCluster,
   withinMs: number,
   send: (node: KafkaConnection, ms: number) => Promise<{errorCode: number; errorMessage: string | null} | undefined>,
@@ -207,14 +207,14 @@ export async function makeTopic(cluster: KafkaCluster, topic: TopicSpec, withinM
 }
 
 function requestTopic(cluster: KafkaCluster, topic: TopicSpec, withinMs: number): Promise<TopicResult> {
-  return order(cluster, withinMs, async (node, ms) => {
+  return tryEachNode(cluster, withinMs, async (node, ms) => {
     const response = await node.ask(CREATE_TOPICS, {topics: [topic], timeoutMs: ms}, ms)
     return response.topics[0]
   })
 }
 
 export function removeTopic(cluster: KafkaCluster, topic: string, withinMs: number): Promise<TopicResult> {
-  return order(cluster, withinMs, async (node, ms) => {
+  return tryEachNode(cluster, withinMs, async (node, ms) => {
     const response = await node.ask(DELETE_TOPICS, {topicNames: [topic], timeoutMs: ms}, ms)
     return response.responses[0]
   })
@@ -243,8 +243,8 @@ const DEFINITE_FAILURES: ReadonlySet<number> = new Set([
 ])
 
 /** Does this error guarantee that a topic request had no effect? */
-export function isDefiniteFailure(order: 'create' | 'enlarge' | 'delete', code: number): boolean {
+export function isDefiniteFailure(operation: 'create' | 'enlarge' | 'delete', code: number): boolean {
   // A retry that finds its partitions already added gets INVALID_PARTITIONS.
-  if (order === 'enlarge') return code === KafkaError.UNKNOWN_TOPIC_OR_PARTITION
+  if (operation === 'enlarge') return code === KafkaError.UNKNOWN_TOPIC_OR_PARTITION
   return DEFINITE_FAILURES.has(code)
 }

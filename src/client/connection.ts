@@ -232,7 +232,7 @@ export class KafkaConnection {
       const size = viewOf(all).getInt32(0)
       if (size < 4 || size > RESPONSE_BYTES_MAX) {
         this.#ports.foreign?.malformed?.(`a frame with a length of ${size} bytes`)
-        this.close(`an answer of ${size} bytes`)
+        this.close(`a response of ${size} bytes`)
         return
       }
       this.#wanted = 4 + size
@@ -270,9 +270,9 @@ export class KafkaConnection {
     this.lost = why
     const waiting = [...this.#waiting.values()]
     this.#waiting.clear()
-    for (const {reject: refuse, timer} of waiting) {
+    for (const {reject, timer} of waiting) {
       timer.cancel()
-      refuse(new NoResponse(why))
+      reject(new NoResponse(why))
     }
   }
 }

@@ -26,7 +26,7 @@ export async function responseOrError<P extends PartitionResponse>(
 ): Promise<P | {error: string}> {
   try {
     const one = await ask()
-    if (!one) return {error: 'an answer without the partition'}
+    if (!one) return {error: 'a response without the partition'}
     return one.errorCode === 0 ? one : {error: nameOf(one.errorCode)}
   } catch (error) {
     if (!(error instanceof NoResponse)) throw error

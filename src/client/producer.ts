@@ -110,7 +110,7 @@ export class Producer {
       }
       if (acks === 0) {
         leader.send(PRODUCE, request)
-        return {result: 'info', error: 'acks=0 is never answered'}
+        return {result: 'info', error: 'acks=0 has no response'}
       }
       const once = await this.#attempt(leader.ask(PRODUCE, request, requestMs), ended)
       ended = once.ended
@@ -132,7 +132,7 @@ export class Producer {
     const open = (error: string): Sent => ({result: 'info', error})
     try {
       const one = (await response).responses[0]?.partitionResponses[0]
-      if (!one) return {ended: open('an answer without the partition'), again: false}
+      if (!one) return {ended: open('a response without the partition'), again: false}
       if (one.errorCode === 0) return {ended: {result: 'ok', offset: one.baseOffset}, again: false}
       const name = nameOf(one.errorCode)
       const isDefinite = DEFINITE_FAILURES.has(one.errorCode) && before.result !== 'info'

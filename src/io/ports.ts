@@ -95,7 +95,7 @@ export interface Address {
 
 export interface Network {
   /**
-   * `trouble`: no connection can be accepted for now, because file descriptors ran out; the listener recovers by
+   * `onError`: no connection can be accepted for now, because file descriptors ran out; the listener recovers by
    * itself.
    */
   listen(

@@ -167,7 +167,7 @@ export class LabLoad implements Load {
       creates(output.topic)
       this.#transactions = new TransactionWorkload({
         ...context,
-        movers: spec.transactions,
+        processors: spec.transactions,
         openMs: spec.transactionOpenMs ?? 0,
         input: {topic, begins: basic.begins},
         output,

@@ -53,7 +53,7 @@ export class Recorder {
     if (this.#end(o, 'ok', {ok})) Object.assign(o, ok)
   }
 
-  /** `stands`: the reader's next position, if offsets have gaps. */
+  /** `position`: the reader's next position, if offsets have gaps. */
   read(
     o: Operation,
     records: NonNullable<Operation['records']>,

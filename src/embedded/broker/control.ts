@@ -13,9 +13,9 @@ const UNREAD_BYTES_MAX = 16 * 1024 * 1024
 export interface ControlEvents {
   state(): NodeLive
   stop(): void
-  members(order: MembersRequest): Promise<unknown>
+  members(request: MembersRequest): Promise<unknown>
   /** Absent: fault injection is not supported. */
-  injectFault?(order: InsideRequest): Promise<unknown>
+  injectFault?(request: InsideRequest): Promise<unknown>
 }
 
 /**
@@ -28,7 +28,7 @@ export class Control {
   readonly #watchers = new Set<Connection>()
   #listener: Listener | undefined
   /** Lines that wait for the next `flush`. */
-  #news = ''
+  #pendingLines = ''
 
   constructor(events: ControlEvents) {
     this.#events = events
@@ -46,16 +46,16 @@ export class Control {
 
   /** Watchers are notified at the next `flush`, because many groups may change in one turn. */
   changed(change: GroupChange): void {
-    if (this.#watchers.size > 0) this.#news += lineOf({change})
+    if (this.#watchers.size > 0) this.#pendingLines += lineOf({change})
   }
 
   flush(): void {
-    if (this.#news.length === 0) return
-    const news = [Buffer.from(this.#news)]
-    this.#news = ''
+    if (this.#pendingLines.length === 0) return
+    const lines = [Buffer.from(this.#pendingLines)]
+    this.#pendingLines = ''
     for (const watcher of this.#watchers) {
       if (watcher.bufferedBytes() > UNREAD_BYTES_MAX) watcher.reset()
-      else watcher.write(news)
+      else watcher.write(lines)
     }
   }
 

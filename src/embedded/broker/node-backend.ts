@@ -23,13 +23,13 @@ import type {
   TopicView,
   UserCredentials,
 } from './backend.ts'
+import {CONFLICT, retryOnConflict} from './metadata/conflicts.ts'
 import type {MetadataMachine, NewCommand} from './metadata/machine.ts'
-import {OVERTAKEN, untilNotOvertaken} from './metadata/overtaken.ts'
 import {NOT_IN_TIME, TopicChanges} from './metadata/topic-changes.ts'
 import type {Topics} from './partition/topics.ts'
 import {Waits} from './waits.ts'
 
-const PRODUCER_IDS_A_BLOCK = 1_000
+const PRODUCER_IDS_PER_BLOCK = 1_000
 const WITHIN_MS = 10_000
 /** How long a login waits for the first users of a new cluster. */
 const FIRST_USERS_MS = 5_000
@@ -118,11 +118,11 @@ export class NodeBackend implements Backend {
   }
 
   configure(of: Configurable, name: string, change: (configs: Configs) => Configs): Promise<Refusal> {
-    return untilNotOvertaken(`the configurations of ${of} ${name}`, async () => {
+    return retryOnConflict(`the configurations of ${of} ${name}`, async () => {
       const was = this.configs.get(of, name)
       const applied = await this.#machine.propose({do: 'configure', of, name, was, configs: change(was)}, WITHIN_MS)
       if (!applied) return NOT_IN_TIME
-      return applied.done ? {error: 0} : OVERTAKEN
+      return applied.done ? {error: 0} : CONFLICT
     })
   }
 
@@ -188,7 +188,7 @@ export class NodeBackend implements Backend {
   }
 
   async #nextBlock(): Promise<boolean> {
-    const count = PRODUCER_IDS_A_BLOCK
+    const count = PRODUCER_IDS_PER_BLOCK
     const applied = await this.#machine.propose({do: 'producer-ids', node: this.node, count}, WITHIN_MS)
     if (!applied?.done || applied.firstProducerId === undefined) return false
     this.#block = {next: applied.firstProducerId, end: applied.firstProducerId + count}

@@ -15,10 +15,10 @@ import {Groups, type GroupsEvents} from './group/groups.ts'
 import {readIdentity, refusesToStart} from './identity.ts'
 import {SERVER_LIMITS, type ServerLimits} from './kafka/limits.ts'
 import {type KafkaServer, startKafkaServer} from './kafka/server.ts'
-import {orderMembers} from './members/orders.ts'
-import {Outsider} from './members/outsider.ts'
 import {Reconfiguration} from './members/reconfiguration.ts'
-import {giveFirstUsers} from './metadata/first-users.ts'
+import {RemovalDetector} from './members/removal-detector.ts'
+import {changeMembers} from './members/requests.ts'
+import {createInitialUsers} from './metadata/first-users.ts'
 import type {MetadataImage} from './metadata/image.ts'
 import {MetadataMachine} from './metadata/machine.ts'
 import {openMetadata} from './metadata/open.ts'
@@ -44,7 +44,7 @@ const RESERVE_AFTER_MS = 1_000
 export interface RunningNode {
   ready: {incarnation: string; kafkaPort: number; raftPort: number}
   /** Membership requests from the control socket. */
-  members(order: MembersRequest): Promise<unknown>
+  members(request: MembersRequest): Promise<unknown>
   /** Clean shutdown: accepts nothing new, syncs what is queued, and ends files with an idle mark. */
   stop(): Promise<void>
 }
@@ -56,15 +56,15 @@ export interface ProcessFacts {
   /** How many files and sockets it may open; undefined: no limit. */
   openFilesMax?: number
   /** Executes a fault request from the control socket; absent: not supported. */
-  injectFault?(order: InsideRequest): Promise<unknown>
+  injectFault?(request: InsideRequest): Promise<unknown>
   /** Called when the control socket asks the node to stop. */
-  stopAsked(): void
+  stopRequested(): void
   /** Called once, before recovery, with a read-only view of the node's internals. */
-  look?(look: NodeLook): void
+  onView?(view: NodeView): void
 }
 
 /** A read-only view of a running node. The simulator checks its invariants on it after every event. */
-export interface NodeLook {
+export interface NodeView {
   groups(): Iterable<Group>
   group(name: GroupName): Group | undefined
   replicas(): Iterable<PartitionReplica>
@@ -129,7 +129,7 @@ class Node implements RunningNode {
   readonly #machine: MetadataMachine
   #metadata: Group | undefined
   readonly #reconfiguration: Reconfiguration
-  readonly #outsider: Outsider
+  readonly #removalDetector: RemovalDetector
   readonly #topics: Topics
   #retention: Retention | undefined
   // For clients and the lab.
@@ -180,7 +180,7 @@ class Node implements RunningNode {
       peers: config.peers.map(p => p.node),
       reserve: disk.reserve,
     })
-    this.#outsider = new Outsider({
+    this.#removalDetector = new RemovalDetector({
       isObserver: isObserver(config, node),
       now: () => clock.monotonicMs(),
       electionMs: () => this.#groups.electionMs,
@@ -213,8 +213,8 @@ class Node implements RunningNode {
     this.#backend = new NodeBackend(io, config, this.#machine, this.#view, () => this.#topics, facts.openFilesMax)
     this.#control = new Control({
       state: () => this.#state(),
-      stop: () => facts.stopAsked(),
-      members: order => this.members(order),
+      stop: () => facts.stopRequested(),
+      members: request => this.members(request),
       injectFault: facts.injectFault,
     })
   }
@@ -223,7 +223,7 @@ class Node implements RunningNode {
     return {
       message: (group, message) => {
         this.#leaders.heard(message.from)
-        if (group === METADATA_GROUP) this.#outsider.received()
+        if (group === METADATA_GROUP) this.#removalDetector.received()
         this.#groups.receive(group, message)
       },
       forwarded: (_from, command) => this.#machine.forwarded(command),
@@ -253,17 +253,17 @@ class Node implements RunningNode {
         this.#leaders.observe(from, led)
         if (!led) return
         this.#view.leadersChanged()
-        if (led.some(([group]) => group === METADATA_GROUP)) this.#outsider.observe(from, this.#metadata)
+        if (led.some(([group]) => group === METADATA_GROUP)) this.#removalDetector.observe(from, this.#metadata)
       },
       flush: () => {
         this.#peers.flush()
         this.#control.flush()
       },
-      changed: news => {
+      changed: change => {
         const {clock} = this.#io
         const when = {sequence: ++this.#sequence, monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs()}
-        this.#control.changed(Object.assign(when, news))
-        const group = this.#groups.get(news.group)
+        this.#control.changed(Object.assign(when, change))
+        const group = this.#groups.get(change.group)
         if (group) this.#reconfiguration.check(group)
         this.#view.leadersChanged()
       },
@@ -281,7 +281,7 @@ class Node implements RunningNode {
   async start(): Promise<void> {
     const config = this.#config
     const {clock, network} = this.#io
-    this.#facts.look?.({
+    this.#facts.onView?.({
       groups: () => this.#groups.all(),
       group: name => this.#groups.get(name),
       replicas: () => this.#topics.replicas(),
@@ -317,7 +317,7 @@ class Node implements RunningNode {
     void register(clock, this.#machine, broker, () => this.#stopped)
     const {users} = config.security ?? {}
     if (users)
-      void giveFirstUsers(
+      void createInitialUsers(
         this.#io,
         this.#machine,
         users,
@@ -326,8 +326,8 @@ class Node implements RunningNode {
       )
   }
 
-  members(order: MembersRequest): Promise<unknown> {
-    return orderMembers(order, {
+  members(request: MembersRequest): Promise<unknown> {
+    return changeMembers(request, {
       config: this.#config,
       groups: this.#groups,
       machine: this.#machine,
@@ -378,7 +378,7 @@ class Node implements RunningNode {
     this.#reconfiguration.stop()
     this.#io.log('INFO', 'stopping')
     this.#kafka?.close()
-    this.#groups.standBack()
+    this.#groups.declineLeadership()
     await this.#groups.handOver()
     this.#retention?.stop()
     this.#topics.stop()

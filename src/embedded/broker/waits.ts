@@ -10,7 +10,7 @@ export class Waits {
   }
 
   recheck(): void {
-    for (const look of [...this.#waiting]) look()
+    for (const check of [...this.#waiting]) check()
   }
 
   /** Resolves to true when the condition holds, possibly at once; to false on timeout. */
@@ -19,14 +19,14 @@ export class Waits {
     return new Promise(resolve => {
       const end = (): void => {
         timer.cancel()
-        this.#waiting.delete(look)
+        this.#waiting.delete(check)
         resolve(fact())
       }
-      const look = (): void => {
+      const check = (): void => {
         if (fact()) end()
       }
       const timer = this.#clock.after(withinMs, end)
-      this.#waiting.add(look)
+      this.#waiting.add(check)
     })
   }
 }

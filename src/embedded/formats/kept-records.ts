@@ -16,7 +16,7 @@ import {
 export function keptRecords(
   batch: Uint8Array,
   plain: Uint8Array,
-  stays: (record: KafkaRecord) => boolean,
+  keeps: (record: KafkaRecord) => boolean,
 ): Uint8Array | undefined {
   const header = readBatchHeader(batch)
   const kept: Uint8Array[] = []
@@ -27,7 +27,7 @@ export function keptRecords(
     const length = readVarint(plain, at)
     if (!length) break
     const end = length.end + length.value
-    if (stays(record)) {
+    if (keeps(record)) {
       kept.push(plain.subarray(at, end))
       maxTimestamp = Math.max(maxTimestamp, record.timestamp)
     }

@@ -29,7 +29,7 @@ export interface DiskError {
 export class FaultyDisk implements Disk {
   readonly #disk: Disk
   readonly #clock: Clock
-  #trouble: DiskTrouble = {}
+  #faults: DiskTrouble = {}
 
   constructor(disk: Disk, clock: Clock) {
     this.#disk = disk
@@ -38,24 +38,24 @@ export class FaultyDisk implements Disk {
 
   /** The current faults, with the remaining error count. */
   get trouble(): Readonly<DiskTrouble> {
-    return this.#trouble
+    return this.#faults
   }
 
   /** No fault is set, so appends and syncs go straight to the underlying disk. */
-  get #isSound(): boolean {
-    const {eio, roomBytes, syncDelayMs} = this.#trouble
+  get #isHealthy(): boolean {
+    const {eio, roomBytes, syncDelayMs} = this.#faults
     return !eio && !syncDelayMs && roomBytes === undefined
   }
 
   /** Replaces the current faults. */
   set(trouble: DiskTrouble): void {
-    this.#trouble = {...trouble, eio: trouble.eio && {...trouble.eio}}
+    this.#faults = {...trouble, eio: trouble.eio && {...trouble.eio}}
   }
 
   async open(path: string, mode: 'create' | 'append' | 'read'): Promise<DiskFile> {
     if (mode === 'create') {
       this.#mayFail('write', path)
-      if (this.#trouble.roomBytes === 0) throw systemError('ENOSPC', path)
+      if (this.#faults.roomBytes === 0) throw systemError('ENOSPC', path)
     }
     return this.#file(await this.#disk.open(path, mode), path)
   }
@@ -81,19 +81,19 @@ export class FaultyDisk implements Disk {
 
   async remove(path: string): Promise<void> {
     this.#mayFail('write', path)
-    const bytes = this.#trouble.roomBytes === undefined ? 0 : await this.#sizeOf(path)
+    const bytes = this.#faults.roomBytes === undefined ? 0 : await this.#sizeOf(path)
     await this.#disk.remove(path)
     this.#reserve(bytes)
   }
 
   async freeBytes(): Promise<number> {
-    return Math.min(await this.#disk.freeBytes(), this.#trouble.roomBytes ?? Number.POSITIVE_INFINITY)
+    return Math.min(await this.#disk.freeBytes(), this.#faults.roomBytes ?? Number.POSITIVE_INFINITY)
   }
 
   #file(file: DiskFile, path: string): DiskFile {
     return {
-      append: chunks => (this.#isSound ? file.append(chunks) : this.#append(file, path, chunks)),
-      sync: () => (this.#isSound ? file.sync() : this.#syncWait(path).then(() => file.sync())),
+      append: chunks => (this.#isHealthy ? file.append(chunks) : this.#append(file, path, chunks)),
+      sync: () => (this.#isHealthy ? file.sync() : this.#syncWait(path).then(() => file.sync())),
       read: async (at, into) => {
         this.#mayFail('read', path)
         return file.read(at, into)
@@ -112,7 +112,7 @@ export class FaultyDisk implements Disk {
   /** Without enough free space, it makes a short write and then fails. */
   async #append(file: DiskFile, path: string, chunks: readonly Uint8Array[]): Promise<void> {
     this.#mayFail('write', path)
-    const {roomBytes} = this.#trouble
+    const {roomBytes} = this.#faults
     if (roomBytes === undefined) return file.append(chunks)
     let bytes = 0
     for (const chunk of chunks) bytes += chunk.length
@@ -134,19 +134,19 @@ export class FaultyDisk implements Disk {
   }
 
   #reserve(bytes: number): void {
-    if (this.#trouble.roomBytes !== undefined) this.#trouble.roomBytes += bytes
+    if (this.#faults.roomBytes !== undefined) this.#faults.roomBytes += bytes
   }
 
   async #syncWait(path: string): Promise<void> {
-    const {syncDelayMs = 0} = this.#trouble
+    const {syncDelayMs = 0} = this.#faults
     if (syncDelayMs > 0) await pause(this.#clock, syncDelayMs)
     this.#mayFail('sync', path)
   }
 
   #mayFail(on: DiskError['on'], path: string): void {
-    const {eio} = this.#trouble
+    const {eio} = this.#faults
     if (!eio || eio.on !== on || (eio.path !== undefined && eio.path !== path)) return
-    if (eio.times !== undefined && --eio.times <= 0) this.#trouble.eio = undefined
+    if (eio.times !== undefined && --eio.times <= 0) this.#faults.eio = undefined
     throw systemError('EIO', path)
   }
 }

@@ -5,7 +5,7 @@ import {changedDisk} from './changed-disk.ts'
 import type {Control} from './control.ts'
 
 /** Another way to read, write or sync the same bytes. */
-function otherFile(name: string, change: string, file: (sound: DiskFile) => Partial<DiskFile>): Control {
+function otherFile(name: string, change: string, file: (original: DiskFile) => Partial<DiskFile>): Control {
   return {
     name,
     change,
@@ -14,7 +14,7 @@ function otherFile(name: string, change: string, file: (sound: DiskFile) => Part
 }
 
 /** Other options for the Raft core. */
-function otherCore(name: string, change: string, core: (sound: RaftOptions) => RaftOptions): Control {
+function otherCore(name: string, change: string, core: (original: RaftOptions) => RaftOptions): Control {
   return {name, change, parts: {group: {core}}}
 }
 

@@ -6,5 +6,5 @@ export const k32: Plant = {
   change: 'a fetch response lists batches in reverse order',
   caughtBy: 'H5',
   scenarios: ['elections', 'network'],
-  parts: {partition: {answered: batches => [...batches].reverse()}},
+  parts: {partition: {served: batches => [...batches].reverse()}},
 }

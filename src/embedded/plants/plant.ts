@@ -1,7 +1,7 @@
 import type {BrokerParts} from '../broker/parts.ts'
 
 /** The functions that a planted bug or a harmless change replaces, by broker component. */
-export type ChangedParts = {readonly [Room in keyof BrokerParts]?: Partial<BrokerParts[Room]>}
+export type ChangedParts = {readonly [Component in keyof BrokerParts]?: Partial<BrokerParts[Component]>}
 
 /** A planted bug. Only the path of the node program shows that it is in use. */
 export interface Plant {

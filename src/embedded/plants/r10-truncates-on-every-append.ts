@@ -13,8 +13,8 @@ export const r10: Plant = {
     raft: {
       accept: (log, m) => {
         if (!log.matches(m.index, m.logTerm)) return undefined
-        const news = m.entries.filter(entry => entry.index > log.committed)
-        if (news.length > 0) log.append(news)
+        const newEntries = m.entries.filter(entry => entry.index > log.committed)
+        if (newEntries.length > 0) log.append(newEntries)
         return defaultBrokerParts.raft.accept(log, m)
       },
     },

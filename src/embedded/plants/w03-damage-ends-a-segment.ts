@@ -14,6 +14,6 @@ export const w03: Plant = {
 
 function opened(rule: Rule): Rule {
   if (rule.name === 'mark-after') return {...rule, does: {do: 'open', cut: ['last'], write: []}}
-  const forgiven = /^(earlier-|previous-|unsound-after|seal-|unsealed-|broken-fold)/.test(rule.name)
-  return forgiven ? {...rule, does: {do: 'open', cut: [], write: []}} : rule
+  const tolerated = /^(earlier-|previous-|unsound-after|seal-|unsealed-|broken-fold)/.test(rule.name)
+  return tolerated ? {...rule, does: {do: 'open', cut: [], write: []}} : rule
 }

@@ -1,6 +1,6 @@
 import {type Core, hex} from './core.ts'
 import {countVote} from './elections.ts'
-import {hearLeader} from './follower.ts'
+import {handleLeaderMessage} from './follower.ts'
 import {becomeFollower} from './roles.ts'
 import {type Message, MessageType, type Refused} from './types.ts'
 
@@ -15,7 +15,7 @@ export function stepCandidate(core: Core, m: Message): Refused | undefined {
     case MessageType.MsgSnap:
       // Another node won this term (paper 5.2).
       becomeFollower(core, m.term, m.from)
-      hearLeader(core, m)
+      handleLeaderMessage(core, m)
       return undefined
     case MessageType.MsgPreVoteResp:
       if (core.role === 'pre-candidate') countVote(core, m)

@@ -99,8 +99,8 @@ export function restore(base: Omit<ChangeBase, keyof Membership>, state: ConfSta
     ...state.learnersNext.map(change(ConfChangeType.AddLearnerNode)),
   ]
   const {lastIndex, newInflights} = base
-  const nobody = {voters: [], outgoing: [], learners: [], learnersNext: [], autoLeave: false}
-  const draft = new Draft({lastIndex, newInflights, config: nobody, members: new Map()})
+  const empty = {voters: [], outgoing: [], learners: [], learnersNext: [], autoLeave: false}
+  const draft = new Draft({lastIndex, newInflights, config: empty, members: new Map()})
   if (state.votersOutgoing.length === 0) {
     if (incoming.length > 0) draft.apply(incoming)
     return draft.finish(false)

@@ -58,7 +58,7 @@ export class Core {
   afterAppend: Message[] = []
   readStates: ReadState[] = []
   /** Read requests that wait until an entry of this leader's term is committed (thesis 6.4). */
-  readsTooEarly: Message[] = []
+  deferredReads: Message[] = []
 
   /** Followers whose next entries are being read from the disk. */
   readonly fetching = new Set<NodeId>()
@@ -127,7 +127,7 @@ export class Core {
     if (type === MessageType.MsgAppResp || type === MessageType.MsgVoteResp || type === MessageType.MsgPreVoteResp)
       this.afterAppend.push(m)
     else {
-      invariant(m.to !== this.id, 'nothing but answers is sent to oneself', {type})
+      invariant(m.to !== this.id, 'only responses are sent to oneself', {type})
       this.messages.push(m)
     }
   }

@@ -46,10 +46,10 @@ export function campaignAs(core: Core, campaign: Campaign): void {
     return
   }
   core.info?.(`${core.name} is starting a new election at term ${core.term}`)
-  askForVotes(core, campaign)
+  requestVotes(core, campaign)
 }
 
-function askForVotes(core: Core, campaign: Campaign): void {
+function requestVotes(core: Core, campaign: Campaign): void {
   const pre = campaign === 'pre-election'
   if (pre) becomePreCandidate(core)
   else becomeCandidate(core)
@@ -79,7 +79,7 @@ export function countVote(core: Core, m: Message): void {
   const {granted, rejected, result} = core.tracker.tally()
   core.info?.(`${core.name} has received ${granted} ${type} votes and ${rejected} vote rejections`)
   if (result === 'won') {
-    if (core.role === 'pre-candidate') askForVotes(core, 'election')
+    if (core.role === 'pre-candidate') requestVotes(core, 'election')
     else {
       becomeLeader(core)
       broadcastAppend(core)
@@ -103,7 +103,7 @@ export function refusedByLease(core: Core, m: Message): boolean {
 }
 
 /** Responds to MsgVote or MsgPreVote, of this term or (pre-vote) a later one. */
-export function answerVoteRequest(core: Core, m: Message): void {
+export function handleVoteRequest(core: Core, m: Message): void {
   const {log, parts} = core
   const pre = m.type === MsgPreVote
   const may = parts.mayVote({vote: core.vote, leader: core.leader}, m.from) || (pre && m.term > core.term)

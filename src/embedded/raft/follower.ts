@@ -16,7 +16,7 @@ export function stepFollower(core: Core, m: Message): Refused | undefined {
       core.leader = m.from
       // There is a leader again, so a pending campaign is obsolete.
       core.waitingCampaign = undefined
-      hearLeader(core, m)
+      handleLeaderMessage(core, m)
       return undefined
     case MessageType.MsgTransferLeader:
       if (core.leader) forward(core, m)
@@ -76,7 +76,7 @@ function forgetLeader(core: Core): void {
 }
 
 /** MsgApp, MsgHeartbeat or MsgSnap from the leader of this term. */
-export function hearLeader(core: Core, m: Message): void {
+export function handleLeaderMessage(core: Core, m: Message): void {
   if (m.type === MessageType.MsgApp) appended(core, m)
   else if (m.type === MessageType.MsgHeartbeat) heartbeat(core, m)
   else receiveSnapshot(core, m)
@@ -84,7 +84,7 @@ export function hearLeader(core: Core, m: Message): void {
 
 function appended(core: Core, m: Message): void {
   const {log} = core
-  if (!isSequel(m)) return
+  if (!isContiguous(m)) return
   if (core.parts.late(log, m)) {
     core.send(newMessage(MessageType.MsgAppResp, m.from, 0, log.committed))
     return
@@ -118,7 +118,7 @@ function heartbeat(core: Core, m: Message): void {
  * Do the entries follow the previous one without a gap, in terms that never decrease nor exceed the leader's? No leader
  * sends anything else.
  */
-function isSequel(m: Message): boolean {
+function isContiguous(m: Message): boolean {
   let term = m.logTerm
   for (let i = 0; i < m.entries.length; i++) {
     const entry = m.entries[i]

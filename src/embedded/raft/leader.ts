@@ -1,10 +1,10 @@
 import {type Core, hex} from './core.ts'
 import type {Progress} from './progress.ts'
 import {proposeAsLeader} from './proposals.ts'
-import {confirmReads, handleReadRequest, releaseEarlyReads} from './reads.ts'
+import {confirmReads, handleReadRequest, releaseDeferredReads} from './reads.ts'
 import {broadcastAppend, broadcastHeartbeat, maybeCommit, sendAppend} from './replication.ts'
 import {becomeFollower} from './roles.ts'
-import {transferAsked, transfereeCaughtUp} from './transfer.ts'
+import {handleTransferRequest, transfereeCaughtUp} from './transfer.ts'
 import {type Message, MessageType, type Refused} from './types.ts'
 
 /** How a leader handles a message of its term, and a tick. */
@@ -29,7 +29,7 @@ export function stepLeader(core: Core, m: Message): Refused | undefined {
 function stepMember(core: Core, m: Message, from: Progress): void {
   switch (m.type) {
     case MessageType.MsgAppResp:
-      appendAnswered(core, m, from)
+      onAppendResponse(core, m, from)
       return
     case MessageType.MsgHeartbeatResp:
       from.recentActive = true
@@ -47,15 +47,15 @@ function stepMember(core: Core, m: Message, from: Progress): void {
       core.debug?.(`${core.name} failed to send message to ${hex(from.id)} because it is unreachable [${from}]`)
       return
     case MessageType.MsgTransferLeader:
-      transferAsked(core, from)
+      handleTransferRequest(core, from)
       return
   }
 }
 
-function appendAnswered(core: Core, m: Message, from: Progress): void {
+function onAppendResponse(core: Core, m: Message, from: Progress): void {
   from.recentActive = true
   if (m.reject) {
-    appendRefused(core, m, from)
+    onAppendRejected(core, m, from)
     return
   }
   // A member cannot have entries that were never sent.
@@ -76,11 +76,12 @@ function appendAnswered(core: Core, m: Message, from: Progress): void {
   const hasJustChanged = core.pendingConfIndex >= core.log.applied
   const announces = !core.options.piggybackCommit || hasJustChanged
   // A follower that was still being probed has missed the announcement of that entry's commit.
-  const isUntold = from.sentCommit <= core.pendingConfIndex
+  const missedCommit = from.sentCommit <= core.pendingConfIndex
   if (maybeCommit(core)) {
-    releaseEarlyReads(core)
+    releaseDeferredReads(core)
     if (announces) broadcastAppend(core)
-  } else if ((announces || isUntold) && !own && from.mayLearnCommit(core.log.committed)) sendAppend(core, from, true)
+  } else if ((announces || missedCommit) && !own && from.mayLearnCommit(core.log.committed))
+    sendAppend(core, from, true)
   if (own) return
   while (sendAppend(core, from, false)) {
     // The inflight window may allow more than one.
@@ -88,7 +89,7 @@ function appendAnswered(core: Core, m: Message, from: Progress): void {
   transfereeCaughtUp(core, from)
 }
 
-function appendRefused(core: Core, m: Message, from: Progress): void {
+function onAppendRejected(core: Core, m: Message, from: Progress): void {
   core.debug?.(
     `${core.name} received MsgAppResp(rejected, hint: (index ${m.rejectHint}, term ${m.logTerm})) from ${hex(m.from)} for index ${m.index}`,
   )

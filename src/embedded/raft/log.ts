@@ -77,7 +77,7 @@ export class RaftLog {
   slice(low: Index, high: Index, bytesMax: number, why: EntriesWanted): Entry[] | 'compacted' | 'pending' {
     if (low < this.firstIndex) return 'compacted'
     if (low >= high) return []
-    invariant(high <= this.lastIndex + 1, 'a slice lies in the log', {low, high, lastIndex: this.lastIndex})
+    invariant(high <= this.lastIndex + 1, 'a slice is within the log', {low, high, lastIndex: this.lastIndex})
     const {offset} = this.unstable
     if (low >= offset) return this.#limit(this.unstable.slice(low, high), bytesMax)
     const stableHigh = Math.min(high, offset)
@@ -106,18 +106,18 @@ export class RaftLog {
   maybeAppend(index: Index, logTerm: Term, entries: readonly Entry[], leaderCommit: Index): Index | undefined {
     if (!this.matches(index, logTerm)) return undefined
     const last = index + entries.length
-    const news = this.#findNews(entries)
-    if (news < entries.length) {
-      const at = index + 1 + news
+    const firstNew = this.#findFirstNew(entries)
+    if (firstNew < entries.length) {
+      const at = index + 1 + firstNew
       invariant(at > this.committed, 'a committed entry is never overwritten', {at, committed: this.committed})
-      this.append(news === 0 ? entries : entries.slice(news))
+      this.append(firstNew === 0 ? entries : entries.slice(firstNew))
     }
     this.commitTo(Math.min(leaderCommit, last))
     return last
   }
 
   /** Position of the first entry that is not in the log with its term. */
-  #findNews(entries: readonly Entry[]): number {
+  #findFirstNew(entries: readonly Entry[]): number {
     for (let i = 0; i < entries.length; i++) {
       const {index, term} = entries[i]
       if (this.matches(index, term)) continue
@@ -162,8 +162,8 @@ export class RaftLog {
     if (!this.hasNextCommitted(allowUnstable)) return []
     const low = this.applying + 1
     const high = this.#maxAppliable(allowUnstable) + 1
-    const room = this.#options.maxApplyingBytes - this.#applyingBytes
-    const entries = this.slice(low, high, room, {low, high, why: 'apply'})
+    const budget = this.#options.maxApplyingBytes - this.#applyingBytes
+    const entries = this.slice(low, high, budget, {low, high, why: 'apply'})
     invariant(entries !== 'compacted', 'entries to apply are still in the log', {low, high, first: this.firstIndex})
     return entries
   }

@@ -4,7 +4,7 @@ import type {Inflights} from './inflights.ts'
 
 export type ProgressState = 'probe' | 'replicate' | 'snapshot'
 
-const STATE_WORDS = {probe: 'StateProbe', replicate: 'StateReplicate', snapshot: 'StateSnapshot'} as const
+const STATE_NAMES = {probe: 'StateProbe', replicate: 'StateReplicate', snapshot: 'StateSnapshot'} as const
 
 /**
  * A leader's view of one member, as in etcd/raft's tracker. Invariant: match < next.
@@ -141,7 +141,7 @@ export class Progress {
   }
 
   toString(): string {
-    let text = `${STATE_WORDS[this.state]} match=${this.match} next=${this.next}`
+    let text = `${STATE_NAMES[this.state]} match=${this.match} next=${this.next}`
     if (this.learner) text += ' learner'
     if (this.paused) text += ' paused'
     if (this.pendingSnapshot > 0) text += ` pendingSnap=${this.pendingSnapshot}`

@@ -197,7 +197,7 @@ export class Member implements RawNode {
   }
 
   waitLonger(factor: number): void {
-    invariant(factor >= 1, 'nobody campaigns earlier than after an election timeout', {factor})
+    invariant(factor >= 1, 'the election timeout is never shortened', {factor})
     this.#core.timeoutFactor = factor
   }
 
@@ -262,7 +262,7 @@ export class Member implements RawNode {
       this.#handed.hardState = hardState
     }
     const after = core.afterAppend
-    const response = unstable.length > 0 || snapshot ? this.#appendAnswer(snapshot) : undefined
+    const response = unstable.length > 0 || snapshot ? this.#appendResponse(snapshot) : undefined
     const needed = entries.length > 0 || snapshot || hardState || after.length > 0
     unstable.acceptInProgress()
     if (!this.#async) {
@@ -282,7 +282,7 @@ export class Member implements RawNode {
    * this write has none: after a change of term, responses to earlier writes are ignored, so this one confirms their
    * entries again.
    */
-  #appendAnswer(snapshot: Snapshot | undefined): Message {
+  #appendResponse(snapshot: Snapshot | undefined): Message {
     const core = this.#core
     const m = newMessage(MessageType.MsgStorageAppendResp, core.id, core.term)
     m.from = LOCAL_APPEND_THREAD

@@ -11,7 +11,7 @@ export function handleReadRequest(core: Core, m: Message): void {
   if (m.entries.length === 0) return
   if (core.tracker.singleton) response(core, m, core.log.committed)
   // Before an entry of its own term is committed, a new leader does not know what is committed.
-  else if (!committedInTerm(core)) core.readsTooEarly.push(m)
+  else if (!committedInTerm(core)) core.deferredReads.push(m)
   else begin(core, m)
 }
 
@@ -31,14 +31,14 @@ function begin(core: Core, m: Message): void {
 }
 
 /** The commit index has advanced, so deferred reads may start. */
-export function releaseEarlyReads(core: Core): void {
-  if (core.readsTooEarly.length === 0) return
+export function releaseDeferredReads(core: Core): void {
+  if (core.deferredReads.length === 0) return
   if (!committedInTerm(core)) {
     core.error?.('pending MsgReadIndex should be released only after first commit in current term')
     return
   }
-  const early = core.readsTooEarly
-  core.readsTooEarly = []
+  const early = core.deferredReads
+  core.deferredReads = []
   for (const m of early) begin(core, m)
 }
 

@@ -64,11 +64,11 @@ function membershipIn(core: Core, snapshot: Snapshot): Membership | undefined {
 
 /** In protobuf's text format. */
 function describeConfState(state: ConfState): string {
-  const words: string[] = []
-  for (const node of state.voters) words.push(`voters:${node}`)
-  for (const node of state.learners) words.push(`learners:${node}`)
-  for (const node of state.votersOutgoing) words.push(`voters_outgoing:${node}`)
-  for (const node of state.learnersNext) words.push(`learners_next:${node}`)
-  words.push(`auto_leave:${state.autoLeave}`)
-  return words.join(' ')
+  const parts: string[] = []
+  for (const node of state.voters) parts.push(`voters:${node}`)
+  for (const node of state.learners) parts.push(`learners:${node}`)
+  for (const node of state.votersOutgoing) parts.push(`voters_outgoing:${node}`)
+  for (const node of state.learnersNext) parts.push(`learners_next:${node}`)
+  parts.push(`auto_leave:${state.autoLeave}`)
+  return parts.join(' ')
 }

@@ -3,7 +3,7 @@ import type {Index} from '../../base/ids.ts'
 import {EntryType} from '../../formats/eraftpb.ts'
 import {stepCandidate} from './candidate.ts'
 import {type Core, hex} from './core.ts'
-import {answerVoteRequest, campaignAs, refusedByLease, refuseVote} from './elections.ts'
+import {campaignAs, handleVoteRequest, refusedByLease, refuseVote} from './elections.ts'
 import {stepFollower} from './follower.ts'
 import {stepLeader, tickLeader} from './leader.ts'
 import {messageName, newMessage} from './messages.ts'
@@ -38,7 +38,7 @@ export function step(core: Core, m: Message): Refused | undefined {
     if (refusedByLease(core, m)) return undefined
     raiseTerm(core, m)
   } else if (m.term < core.term && m.term !== 0) {
-    answerOldTerm(core, m)
+    handleOldTerm(core, m)
     return undefined
   }
   switch (m.type) {
@@ -54,7 +54,7 @@ export function step(core: Core, m: Message): Refused | undefined {
       return undefined
     case MsgVote:
     case MsgPreVote:
-      answerVoteRequest(core, m)
+      handleVoteRequest(core, m)
       return undefined
   }
   if (core.role === 'leader') return stepLeader(core, m)
@@ -73,7 +73,7 @@ function raiseTerm(core: Core, m: Message): void {
 }
 
 /** Messages of an old term change nothing (paper 5.1). Some get a response, so that the sender learns the new term. */
-function answerOldTerm(core: Core, m: Message): void {
+function handleOldTerm(core: Core, m: Message): void {
   const {options} = core
   // With these options, a node whose vote requests are ignored may have a higher term than its leader. This response
   // informs the leader.

@@ -7,7 +7,7 @@ import {MessageType} from './types.ts'
 
 /** Transfers the leadership to a member that is up to date. Raft thesis 3.10. */
 
-export function transferAsked(core: Core, to: Progress): void {
+export function handleTransferRequest(core: Core, to: Progress): void {
   const {term, name} = core
   if (to.learner) {
     core.debug?.(`${name} is learner. Ignored transferring leadership`)

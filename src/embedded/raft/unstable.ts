@@ -43,7 +43,7 @@ export class Unstable {
   }
 
   slice(low: Index, high: Index): Entry[] {
-    invariant(low >= this.offset && high <= this.offset + this.#entries.length, 'a slice lies in the unstable log', {
+    invariant(low >= this.offset && high <= this.offset + this.#entries.length, 'a slice is within the unstable log', {
       low,
       high,
       offset: this.offset,

@@ -62,9 +62,9 @@ const leaderBack: Make = (r, g) => ({
   downMs: between(r, 1, 40),
 })
 
-const everybodyBriefly: Make = r => ({do: 'power-loss-all', downMs: between(r, 5, 120)})
+const allBriefly: Make = r => ({do: 'power-loss-all', downMs: between(r, 5, 120)})
 const leaderKilled: Make = (r, g) => ({do: 'kill', who: {leaderOf: oneOf(r, g.slice(1))}, downMs: between(r, 1, 60)})
-const anyoneKilled: Make = (r, g) => ({
+const anyNodeKilled: Make = (r, g) => ({
   do: 'kill',
   who: r.below(2) === 0 ? {leaderOf: oneOf(r, g)} : {followerOf: oneOf(r, g), nth: r.below(2)},
   downMs: between(r, 5, 100),
@@ -75,7 +75,7 @@ const diesAtSync: Make = (r, g) => ({
   point: {call: 'sync', path: '.log', skip: r.below(12), when: oneOf(r, ['before', 'after'] as const), power: true},
   downMs: between(r, 300, 900),
 })
-const noRoom: Make = (r, g) => ({
+const noFreeSpace: Make = (r, g) => ({
   do: 'disk-full',
   who: r.below(2) === 0 ? {leaderOf: oneOf(r, g)} : {followerOf: oneOf(r, g), nth: r.below(2)},
   bytes: between(r, 0, 2_000),
@@ -99,7 +99,7 @@ const winnerKilled: Make = r => ({
   power: false,
   downMs: between(r, 200, 700),
 })
-const slowAnswers: Make = (r, g) => ({
+const slowResponses: Make = (r, g) => ({
   do: 'shape',
   from: {followerOf: oneOf(r, g.slice(1)), nth: r.below(2)},
   to: {leaderOf: oneOf(r, g.slice(1))},
@@ -142,7 +142,7 @@ const coordinatorKilled: Make = r => ({do: 'kill', who: {leaderOf: COORDINATED},
 export const AIMED: readonly Scenario[] = [
   {
     name: 'isolated-writers',
-    about: 'leaders that nobody hears while their clients go on writing',
+    about: 'isolated leaders whose clients keep writing',
     everyMs: 700,
     faults: [[1, writerIsolated]],
   },
@@ -160,7 +160,7 @@ export const AIMED: readonly Scenario[] = [
   },
   {
     name: 'failovers',
-    about: 'one leader dies after the other, is back at once, and a follower hears nobody meanwhile',
+    about: 'leaders that die in turn and restart at once, while a follower is isolated',
     everyMs: 220,
     burst: 4,
     faults: [
@@ -180,11 +180,11 @@ export const AIMED: readonly Scenario[] = [
   },
   {
     name: 'slow-answers',
-    about: 'leaders that are paused with answers under way to them, while their wall clocks go back',
+    about: 'leaders that are paused with responses in flight to them, while their wall clocks go back',
     everyMs: 500,
     faults: [
       [2, leaderPausedClockBack],
-      [2, slowAnswers],
+      [2, slowResponses],
     ],
   },
   {
@@ -220,7 +220,7 @@ export const AIMED: readonly Scenario[] = [
     faults: [
       [2, flip],
       [2, badKilled],
-      [1, anyoneKilled],
+      [1, anyNodeKilled],
     ],
   },
   {
@@ -258,7 +258,7 @@ export const AIMED: readonly Scenario[] = [
     faults: [
       [3, readError],
       [1, badSector],
-      [1, anyoneKilled],
+      [1, anyNodeKilled],
       [1, followerCutLong],
     ],
   },
@@ -278,8 +278,8 @@ export const AIMED: readonly Scenario[] = [
     segmentBytes: 1_024,
     settings: {'log.retention.check.interval.ms': 250},
     faults: [
-      [2, anyoneKilled],
-      [1, everybodyBriefly],
+      [2, anyNodeKilled],
+      [1, allBriefly],
     ],
   },
   {
@@ -297,11 +297,11 @@ export const AIMED: readonly Scenario[] = [
   },
   {
     name: 'overwritten',
-    about: 'leaders that nobody hears, followed by restarts: logs whose ends were overwritten',
+    about: 'isolated leaders, followed by restarts: logs whose ends were overwritten',
     everyMs: 400,
     faults: [
       [3, writerIsolated],
-      [2, anyoneKilled],
+      [2, anyNodeKilled],
     ],
   },
   {
@@ -315,11 +315,11 @@ export const AIMED: readonly Scenario[] = [
   },
   {
     name: 'full-disks',
-    about: 'disks that are full and have room again, and restarts',
+    about: 'disks that are full for a while, and restarts',
     everyMs: 500,
     faults: [
-      [3, noRoom],
-      [1, anyoneKilled],
+      [3, noFreeSpace],
+      [1, anyNodeKilled],
     ],
   },
   {
@@ -327,7 +327,7 @@ export const AIMED: readonly Scenario[] = [
     about: 'leaders and clusters that die and are back while clients try again',
     everyMs: 400,
     faults: [
-      [2, everybodyBriefly],
+      [2, allBriefly],
       [2, leaderKilled],
       [1, writerIsolated],
     ],
@@ -339,13 +339,13 @@ export const AIMED: readonly Scenario[] = [
     creates: 300,
     writesToNew: true,
     faults: [
-      [3, everybodyBriefly],
-      [1, anyoneKilled],
+      [3, allBriefly],
+      [1, anyNodeKilled],
     ],
   },
   {
     name: 'coordinators',
-    about: 'coordinators of a group that die or that nobody hears',
+    about: 'coordinators of a group that die or are isolated',
     everyMs: 600,
     faults: [
       [3, coordinatorIsolated],
@@ -354,7 +354,7 @@ export const AIMED: readonly Scenario[] = [
   },
   {
     name: 'standard',
-    about: 'three groups and a fault of any kind every two seconds: what the speed of the simulator is told by',
+    about: 'three groups and a fault of any kind every two seconds: the simulator benchmark',
     everyMs: 2_000,
     faults: DRAWN[0].faults,
     plain: true,

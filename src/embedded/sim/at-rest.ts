@@ -10,7 +10,7 @@ import {Progress} from '../raft/progress.ts'
 import type {RawNode} from '../raft/types.ts'
 import type {Clients} from './clients.ts'
 import type {SimCluster} from './cluster.ts'
-import {type Drill, type OverBudget, sceneOf} from './drills/drill.ts'
+import {type Drill, type OverBudget, testCaseOf} from './drills/drill.ts'
 import {idleWaste} from './drills/idle.ts'
 import {DRILLS} from './drills/index.ts'
 import {wasMovedAway} from './settled.ts'
@@ -26,8 +26,8 @@ const ASLEEP_WITHIN = 2_000_000
  * µs.
  */
 const TRANSACTIONS_END_WITHIN = 7_000_000
-const SCENE_MS = 3_000
-const LOOK_EVERY = 20_000
+const TEST_CASE_MS = 3_000
+const POLL_EVERY = 20_000
 /** Logs without a new batch for this long are idle: the final idle mark takes 50 ms. */
 const STILL_FOR = 150_000
 
@@ -35,10 +35,10 @@ const STILL_FOR = 150_000
 const DRILL_PERMILLE = 400
 
 /** What the conformance client may run in a simulated cluster. */
-export type Play = TestCase | Drill
-export const PLAYS: readonly Play[] = [...TEST_CASES, ...DRILLS]
+export type FinalCase = TestCase | Drill
+export const FINAL_CASES: readonly FinalCase[] = [...TEST_CASES, ...DRILLS]
 
-export function playNamed(name: string): Play {
+export function finalCaseNamed(name: string): FinalCase {
   return DRILLS.find(drill => drill.name === name) ?? testCaseNamed(name)
 }
 
@@ -58,23 +58,23 @@ export interface AtRestHost {
 
 /**
  * Checks an idle cluster: the conformance client gets correct responses promptly, and afterwards all groups sleep and
- * stop writing. Resolves to the violation, if any. `scenes`: the test cases to run; by default the seed chooses one.
+ * stop writing. Resolves to the violation, if any. Without `testCases`, the seed chooses one.
  */
-export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): Promise<string | undefined> {
+export async function checkAtRest(host: AtRestHost, testCases?: readonly FinalCase[]): Promise<string | undefined> {
   const {clients, cluster, count, isOver} = host
   const unsettled = (): string | undefined => host.unsettled() ?? leftOfFaults(cluster)
-  const {machines, streams, world} = cluster
+  const {machines, streams, loop} = cluster
   const until = async (within: number, fact: () => boolean): Promise<boolean> => {
-    for (const end = world.now + within; !fact(); ) {
-      if (world.now >= end || isOver()) return false
-      await world.run(world.now + LOOK_EVERY, isOver)
+    for (const end = loop.now + within; !fact(); ) {
+      if (loop.now >= end || isOver()) return false
+      await loop.run(loop.now + POLL_EVERY, isOver)
     }
     return true
   }
   const isSettled = (): boolean => unsettled() === undefined
   if (!(await until(TRANSACTIONS_END_WITHIN, () => unfinishedTransaction(cluster) === undefined)))
     return isOver() ? undefined : `the transaction of ${unfinishedTransaction(cluster)} never completes`
-  const client = clients.asker(
+  const client = clients.checkingClient(
     machines.map(m => m.id),
     Math.min(3, machines.length),
   )
@@ -87,31 +87,31 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): P
   const nodes = nodesOf(cluster, client)
   const clocksAgree = new Set(machines.map(machine => machine.wallOffsetMs)).size === 1
   const keepsAcls = machines[0].config.settings.acls === 'kept'
-  for (const [n, play] of (scenes ?? [drawPlay(host, random)]).entries()) {
-    const scene = 'play' in play ? sceneOf(play, cluster, host.overBudget) : play
+  for (const [n, finalCase] of (testCases ?? [drawFinalCase(host, random)]).entries()) {
+    const testCase = 'play' in finalCase ? testCaseOf(finalCase, cluster, host.overBudget) : finalCase
     if (!(await until(SETTLED_WITHIN, isSettled))) return isOver() ? undefined : unsettled()
     host.endFaults()
     let ended: {wrong: string | undefined} | undefined
-    world.schedule(0, user, 'visit', scene.name, 0, () => {
-      void runTestCase(client, scene, {topic: `visited-${n}`, nodes, keepsAcls, clocksAgree, random}).then(wrong => {
+    loop.schedule(0, user, 'visit', testCase.name, 0, () => {
+      void runTestCase(client, testCase, {topic: `visited-${n}`, nodes, keepsAcls, clocksAgree, random}).then(wrong => {
         ended = {wrong}
       })
     })
-    await world.run(world.now + 1_000 * (scene.withinMs ?? SCENE_MS), () => isOver() || ended !== undefined)
+    await loop.run(loop.now + 1_000 * (testCase.withinMs ?? TEST_CASE_MS), () => isOver() || ended !== undefined)
     if (isOver()) return undefined
-    if (!ended) return `${scene.name} never completes`
-    if (ended.wrong !== undefined) return `${scene.name}: ${ended.wrong}`
-    count(`at rest: ${scene.name}`)
+    if (!ended) return `${testCase.name} never completes`
+    if (ended.wrong !== undefined) return `${testCase.name}: ${ended.wrong}`
+    count(`at rest: ${testCase.name}`)
   }
   const notAtRest = (): string[] =>
-    machines.flatMap(({incarnation: life}) =>
-      [...(life?.look?.groups() ?? [])].flatMap(group => {
-        if (wasMovedAway(life, group.name)) return []
+    machines.flatMap(({incarnation}) =>
+      [...(incarnation?.view?.groups() ?? [])].flatMap(group => {
+        if (wasMovedAway(incarnation, group.name)) return []
         const waits = waitsFor(group)
-        if (waits !== undefined) return `${life?.name} leads ${group.name}, and waits for n${waits}`
+        if (waits !== undefined) return `${incarnation?.name} leads ${group.name}, and waits for n${waits}`
         // Observers learn of their leader from its heartbeats.
-        if (group.name === METADATA_GROUP && life?.look?.image.observers.length) return []
-        return group.asleep ? [] : `${life?.name} ${group.name} is not quiescent`
+        if (group.name === METADATA_GROUP && incarnation?.view?.image.observers.length) return []
+        return group.asleep ? [] : `${incarnation?.name} ${group.name} is not quiescent`
       }),
     )
   if (!(await until(ASLEEP_WITHIN, () => notAtRest().length === 0)))
@@ -119,28 +119,28 @@ export async function wrongAtRest(host: AtRestHost, scenes?: readonly Play[]): P
   let last = {batches: -1, since: 0}
   const isStill = (): boolean => {
     const batches = batchesOf(cluster)
-    if (batches !== last.batches) last = {batches, since: world.now}
-    return world.now - last.since >= STILL_FOR
+    if (batches !== last.batches) last = {batches, since: loop.now}
+    return loop.now - last.since >= STILL_FOR
   }
   if (!(await until(ASLEEP_WITHIN, isStill)))
     return isOver() ? undefined : 'quiescent groups keep writing to their logs'
   const wasteful = host.isAsShipped ? await idleWaste(cluster, isOver) : undefined
   if (wasteful) host.overBudget(`when idle, ${wasteful}`)
-  let told: Array<string | undefined> | undefined
-  world.schedule(0, user, 'watched', '', 0, () => {
-    void Promise.all(watchers.map(({incarnation: life, watcher}) => (life?.alive ? watcher.wrong() : undefined))).then(
+  let reported: Array<string | undefined> | undefined
+  loop.schedule(0, user, 'watched', '', 0, () => {
+    void Promise.all(watchers.map(({incarnation, watcher}) => (incarnation?.alive ? watcher.wrong() : undefined))).then(
       all => {
-        told = all
+        reported = all
       },
     )
   })
-  await world.run(world.now + SETTLED_WITHIN, () => isOver() || told !== undefined)
+  await loop.run(loop.now + SETTLED_WITHIN, () => isOver() || reported !== undefined)
   for (const {watcher} of watchers) watcher.close()
   if (isOver()) return undefined
-  return told ? told.find(wrong => wrong !== undefined) : 'a node does not report its state'
+  return reported ? reported.find(wrong => wrong !== undefined) : 'a node does not report its state'
 }
 
-function drawPlay({cluster: {machines, streams}, isAsShipped}: AtRestHost, random: Random): Play {
+function drawFinalCase({cluster: {machines, streams}, isAsShipped}: AtRestHost, random: Random): FinalCase {
   const drills = streams.of('drills')
   return isAsShipped && machines.length >= 3 && chance(drills, DRILL_PERMILLE)
     ? oneOf(drills, DRILLS)
@@ -165,7 +165,7 @@ function nodesOf(cluster: SimCluster, {kafka}: CheckingClient): Nodes {
 
 /** A transactional id whose transaction is open, or is decided and lacks some of its markers. */
 function unfinishedTransaction({machines}: SimCluster): string | undefined {
-  for (const replica of machines.flatMap(({incarnation: life}) => [...(life?.look?.replicas() ?? [])])) {
+  for (const replica of machines.flatMap(({incarnation}) => [...(incarnation?.view?.replicas() ?? [])])) {
     if (replica.topic !== TRANSACTIONS_TOPIC || !replica.leading) continue
     for (const {key, value} of replica.compacted().values) {
       const record = readTransactionRecord(key, value)
@@ -178,7 +178,7 @@ function unfinishedTransaction({machines}: SimCluster): string | undefined {
 
 /** How many batches the nodes' current incarnations have written to their logs. */
 function batchesOf({machines}: SimCluster): number {
-  const groups = machines.flatMap(({incarnation: life}) => [...(life?.look?.groups() ?? [])])
+  const groups = machines.flatMap(({incarnation}) => [...(incarnation?.view?.groups() ?? [])])
   return groups.reduce((sum, {log}) => sum + log.figures().batches, 0)
 }
 
@@ -197,17 +197,18 @@ export function waitsFor({
 }
 
 /** Remaining effects of a healed fault, although every group is served and all replicas have converged. */
-function leftOfFaults({machines, network, world}: AtRestHost['cluster']): string | undefined {
-  if (world.now < network.heldUpUntil) return 'data delayed by a fault is still in flight'
-  const full = machines.find(({incarnation: life}) => life?.look?.isDiskFull())
+function leftOfFaults({machines, network, loop}: AtRestHost['cluster']): string | undefined {
+  if (loop.now < network.heldUpUntil) return 'data delayed by a fault is still in flight'
+  const full = machines.find(({incarnation}) => incarnation?.view?.isDiskFull())
   if (full) return `${full.incarnation?.name} still treats its disk as full`
-  for (const {incarnation: life} of machines) {
-    const alive = life?.look?.alive()
+  for (const {incarnation} of machines) {
+    const alive = incarnation?.view?.alive()
     const unheard = machines.find(({id}) => !alive?.has(id))
-    if (unheard) return `${life?.name} has not heard from ${unheard.name}`
+    if (unheard) return `${incarnation?.name} has not heard from ${unheard.name}`
   }
-  for (const {incarnation: life} of machines)
-    for (const group of life?.look?.groups() ?? [])
-      if (group.leader === 0 && !wasMovedAway(life, group.name)) return `${life?.name} knows no leader of ${group.name}`
+  for (const {incarnation} of machines)
+    for (const group of incarnation?.view?.groups() ?? [])
+      if (group.leader === 0 && !wasMovedAway(incarnation, group.name))
+        return `${incarnation?.name} knows no leader of ${group.name}`
   return undefined
 }

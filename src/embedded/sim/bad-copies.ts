@@ -78,7 +78,7 @@ export class BadCopies {
     const {file, group, from, to} = place
     file.flip(between(random, from, to - 1), random.below(8))
     bad.groups.add(group)
-    return inWords(group)
+    return describe(group)
   }
 
   /** Makes a sector of a log unreadable; valid batches follow it. Returns the location. */
@@ -90,7 +90,7 @@ export class BadCopies {
     if (!place) return undefined
     place.file.makeUnreadable(between(random, place.from, place.to - 1))
     bad.groups.add(place.group)
-    return inWords(place.group)
+    return describe(place.group)
   }
 
   /**
@@ -140,7 +140,7 @@ export class BadCopies {
   #places({machine, groups}: Bad): Batch[] {
     const places: Batch[] = []
     for (const {file, group} of logFiles(machine))
-      if (!groups.has(group)) for (const batch of batchesBeforeSound(file)) places.push({file, group, ...batch})
+      if (!groups.has(group)) for (const batch of batchesBeforeValid(file)) places.push({file, group, ...batch})
     return places
   }
 
@@ -243,12 +243,12 @@ function* logFiles({disk}: Machine): Generator<{file: DurableImage; group: Group
   }
 }
 
-function inWords(group: GroupName): string {
+function describe(group: GroupName): string {
   return group === METADATA_GROUP ? 'the metadata log' : 'a log'
 }
 
 /** The synced batches of a segment that are followed by two more synced ones. */
-function batchesBeforeSound(file: DurableImage): Array<{from: number; to: number}> {
+function batchesBeforeValid(file: DurableImage): Array<{from: number; to: number}> {
   const bytes = file.content()
   const batches: Array<{from: number; to: number}> = []
   for (let from = 0; from < bytes.length; ) {

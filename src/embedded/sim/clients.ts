@@ -17,10 +17,10 @@ import {CheckingClient} from '../../workload/conformance/client.ts'
 import {Recorder} from '../../workload/recorder.ts'
 import {RecordingClient} from '../../workload/recording-client.ts'
 import {KAFKA_PORT, type SimCluster} from './cluster.ts'
+import type {Owner} from './event-loop.ts'
 import type {Host} from './network.ts'
-import type {GivenOrder, Placement} from './placements.ts'
+import type {Placement, PlacementRequest} from './placements.ts'
 import type {Operation} from './schedule.ts'
-import type {Owner} from './world.ts'
 
 const REQUEST_MS = 1_500
 const DELIVERY_MS = 4_000
@@ -45,13 +45,13 @@ export class Clients {
   /** What consumers of committed records saw from the beginning on, by topic and partition. */
   readonly followed = new Map<string, Map<number, string[]>>()
   readonly tables: SeenTables = {written: [], read: new Map()}
-  readonly placements: GivenOrder[] = []
+  readonly placements: PlacementRequest[] = []
   /** The names of topics that are deleted and created again. */
   readonly again: ReadonlySet<string>
   /** How many clients belong to a consumer group now, or try to join one. */
-  belonging = 0
+  groupMembers = 0
   /** The number of admin requests in flight: creating or deleting one of these topics, or changing placements. */
-  ordering = 0
+  pendingRequests = 0
   readonly #cluster: SimCluster
   readonly #known = new Map<string, Client>()
   readonly #failed: (error: unknown) => void
@@ -68,7 +68,7 @@ export class Clients {
   }
 
   /** A conformance client. Its requests are not recorded, because it checks the responses itself. */
-  asker(nodes: readonly NodeId[], replicas: number): CheckingClient {
+  checkingClient(nodes: readonly NodeId[], replicas: number): CheckingClient {
     const address = (node: NodeId) => ({host: this.#cluster.machine(node).name, port: KAFKA_PORT})
     const [one, other] = ['visitor', 'visitor-waits'].map(name => this.client(name).kafka)
     return new CheckingClient([one, other], {nodes, replicas, address})
@@ -84,7 +84,7 @@ export class Clients {
   }
 
   nowMs(): number {
-    return this.#cluster.world.now / 1_000
+    return this.#cluster.loop.now / 1_000
   }
 }
 
@@ -110,13 +110,13 @@ class Client implements Owner, Host {
     this.#cluster = cluster
     this.#failed = failed
     cluster.network.add(this)
-    const {world} = cluster
+    const {loop} = cluster
     const ports: ClientPorts = {
       clock: {
-        monotonicMs: () => world.now / 1_000,
-        wallMs: () => Math.floor(1_700_000_000_000 + world.now / 1_000),
+        monotonicMs: () => loop.now / 1_000,
+        wallMs: () => Math.floor(1_700_000_000_000 + loop.now / 1_000),
         after: (ms, run): Cancellable => {
-          const step = world.schedule(Math.ceil(ms * 1_000), this, 'timer', '', Math.round(ms), run)
+          const step = loop.schedule(Math.ceil(ms * 1_000), this, 'timer', '', Math.round(ms), run)
           return {
             cancel: () => {
               step.run = undefined
@@ -124,7 +124,7 @@ class Client implements Owner, Host {
           }
         },
         soon: run => {
-          world.schedule(1, this, 'soon', '', 0, run)
+          loop.schedule(1, this, 'soon', '', 0, run)
         },
       },
       network: cluster.network.port(this, this),
@@ -144,10 +144,10 @@ class Client implements Owner, Host {
   }
 
   run(operation: Operation): void {
-    void this.#carryOut(operation)
+    void this.#execute(operation)
   }
 
-  async #carryOut(operation: Operation): Promise<void> {
+  async #execute(operation: Operation): Promise<void> {
     try {
       switch (operation.do) {
         case 'send':
@@ -156,12 +156,12 @@ class Client implements Owner, Host {
           if (this.#clients.again.has(operation.topic)) return await this.#readWhole(operation)
           return await this.#read(operation.topic, operation.partition)
         case 'create-topic':
-          return await this.#order(operation.topic, createTopic(this.kafka, operation, REQUEST_MS))
+          return await this.#topicRequest(operation.topic, createTopic(this.kafka, operation, REQUEST_MS))
         case 'delete-topic':
-          return await this.#order(operation.topic, deleteTopic(this.kafka, operation.topic, REQUEST_MS))
+          return await this.#topicRequest(operation.topic, deleteTopic(this.kafka, operation.topic, REQUEST_MS))
         case 'add-partitions':
         case 'reassign':
-          return await this.#place(operation)
+          return await this.#changePlacement(operation)
         case 'commit-offset':
           return await this.#commitOffset(operation)
         case 'delete-records':
@@ -171,7 +171,7 @@ class Client implements Owner, Host {
         case 'read-offset':
           return await this.#readOffset(operation)
         case 'join-group':
-          return await this.#belong(operation)
+          return await this.#joinGroup(operation)
         case 'transact':
           return await this.#transact(operation)
         case 'put':
@@ -184,27 +184,27 @@ class Client implements Owner, Host {
     }
   }
 
-  async #order(topic: string, response: Promise<number>): Promise<void> {
+  async #topicRequest(topic: string, response: Promise<number>): Promise<void> {
     const counts = this.#clients.again.has(topic) ? 1 : 0
-    this.#clients.ordering += counts
+    this.#clients.pendingRequests += counts
     try {
       await response
     } finally {
-      this.#clients.ordering -= counts
+      this.#clients.pendingRequests -= counts
     }
   }
 
-  async #place(order: Placement): Promise<void> {
-    const given: GivenOrder = {order, givenAtMs: this.#clients.nowMs()}
+  async #changePlacement(request: Placement): Promise<void> {
+    const given: PlacementRequest = {request, givenAtMs: this.#clients.nowMs()}
     this.#clients.placements.push(given)
-    this.#clients.ordering++
+    this.#clients.pendingRequests++
     try {
-      const errorCode = await (order.do === 'reassign'
-        ? reassign(this.kafka, order, REQUEST_MS)
-        : addPartitions(this.kafka, order, REQUEST_MS))
+      const errorCode = await (request.do === 'reassign'
+        ? reassign(this.kafka, request, REQUEST_MS)
+        : addPartitions(this.kafka, request, REQUEST_MS))
       if (errorCode === 0) given.acknowledgedAtMs = this.#clients.nowMs()
     } finally {
-      this.#clients.ordering--
+      this.#clients.pendingRequests--
     }
   }
 
@@ -324,17 +324,17 @@ class Client implements Owner, Host {
     await this.#recording.commit({process: this.#newProcess(), topic, partition, group}, by, offset)
   }
 
-  async #belong(operation: Extract<Operation, {do: 'join-group'}>): Promise<void> {
+  async #joinGroup(operation: Extract<Operation, {do: 'join-group'}>): Promise<void> {
     const {group, forMs, vanishes} = operation
     const member = new GroupMember(this.kafka, group, MEMBER_TIMES)
     const untilMs = this.#clients.nowMs() + forMs
-    this.#clients.belonging++
+    this.#clients.groupMembers++
     for (let isMember = false; this.#clients.nowMs() < untilMs; await this.kafka.pause(BEAT_MS)) {
       isMember = isMember ? 'member' in (await member.beat()) : 'joined' in (await member.join())
       if (isMember) await this.#commitOffset(operation, member)
     }
     if (!vanishes) await member.leave()
-    this.#clients.belonging--
+    this.#clients.groupMembers--
   }
 
   /** Joins a group, retrying as needed, and leaves it. `refused` receives the reason for each retry. */

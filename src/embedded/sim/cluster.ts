@@ -2,10 +2,10 @@ import {utf8} from '../../base/bytes.ts'
 import {firstMembers} from '../../contracts/first-members.ts'
 import {DEFAULT_SETTINGS, type NodeConfig, type NodeIdentity, type NodeSettings} from '../../contracts/node-config.ts'
 import type {BrokerParts} from '../broker/parts.ts'
+import {EventLoop} from './event-loop.ts'
 import {Machine, type MachineEvents} from './machine.ts'
 import {SimNetwork} from './network.ts'
 import {Streams} from './streams.ts'
-import {World} from './world.ts'
 
 export const KAFKA_PORT = 9092
 const RAFT_PORT = 9192
@@ -22,7 +22,7 @@ export interface ClusterOptions {
 
 /** Machines that run the broker, with one network and one simulated time. */
 export class SimCluster {
-  readonly world = new World()
+  readonly loop = new EventLoop()
   readonly streams: Streams
   readonly network: SimNetwork
   /** The nodes of the cluster. */
@@ -35,12 +35,12 @@ export class SimCluster {
   constructor(options: ClusterOptions) {
     const {seed, nodes, spares = 0, parts, events} = options
     this.streams = new Streams(seed)
-    this.network = new SimNetwork(this.world, this.streams)
+    this.network = new SimNetwork(this.loop, this.streams)
     this.network.peerPort = RAFT_PORT
     for (let id = 1; id <= nodes + spares; id++) {
       const config = configOf(id, nodes, {...DEFAULT_SETTINGS, acls: 'kept', ...options.settings})
       const machine = new Machine({
-        world: this.world,
+        loop: this.loop,
         network: this.network,
         streams: this.streams,
         seed,

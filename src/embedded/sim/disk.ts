@@ -24,7 +24,7 @@ const SEGMENT = /^wal_\d+_\d+\.log$/
 export class SimDisk {
   #root = new Folder()
   /** How many bytes still fit. */
-  room = Number.POSITIVE_INFINITY
+  freeSpace = Number.POSITIVE_INFINITY
   /** How many writes did not fit. */
   refused = 0
   watcher: DiskWatcher | undefined
@@ -32,7 +32,7 @@ export class SimDisk {
    * A sync has failed since the machine booted, so reads may return data that is not on the disk and that no later sync
    * will write.
    */
-  untrue = false
+  hasFailedSync = false
   /**
    * A power loss may also destroy synced bytes in a sector that is being written. The format of the logs allows for
    * that (docs/formats.md).
@@ -41,7 +41,7 @@ export class SimDisk {
 
   /** The machine loses power: what was not synced survives, disappears, or survives in part. */
   powerLoss(random: Random): void {
-    this.untrue = false
+    this.hasFailedSync = false
     const {tears} = this
     const seen = new Set<Entry>()
     const lose = (folder: Folder): void => {
@@ -140,7 +140,7 @@ export class SimDisk {
     const entry = parent?.names.get(name)
     if (!parent || !entry) throw systemError('ENOENT', path)
     if (entry instanceof Folder) throw systemError('EPERM', path)
-    this.room += entry.length
+    this.freeSpace += entry.length
     parent.change({name, to: undefined})
   }
 
@@ -190,7 +190,7 @@ export class SimDisk {
  * The effect of a port call on the disk. `part`: how much of it, in thousandths, happens when the process dies during
  * the call.
  */
-export interface Doing<T> {
+export interface DiskOperation<T> {
   call: DiskCallName
   path: string
   bytes: number
@@ -221,10 +221,10 @@ export type OpenFiles = Set<{readonly path: string}>
 /** The Disk port of one process. `call` decides when each call happens, and whether it does. */
 export class DiskPort implements Disk {
   readonly #disk: SimDisk
-  readonly #call: <T>(doing: Doing<T>) => Promise<T>
+  readonly #call: <T>(operation: DiskOperation<T>) => Promise<T>
   readonly #open: OpenFiles
 
-  constructor(disk: SimDisk, call: <T>(doing: Doing<T>) => Promise<T>, open: OpenFiles = new Set()) {
+  constructor(disk: SimDisk, call: <T>(operation: DiskOperation<T>) => Promise<T>, open: OpenFiles = new Set()) {
     this.#disk = disk
     this.#call = call
     this.#open = open
@@ -280,7 +280,7 @@ export class DiskPort implements Disk {
   }
 
   async freeBytes(): Promise<number> {
-    return Math.min(this.#disk.room, BYTES_MAX)
+    return Math.min(this.#disk.freeSpace, BYTES_MAX)
   }
 }
 
@@ -288,14 +288,14 @@ class FilePort implements DiskFile {
   readonly #disk: SimDisk
   readonly path: string
   readonly #file: DurableImage
-  readonly #call: <T>(doing: Doing<T>) => Promise<T>
+  readonly #call: <T>(operation: DiskOperation<T>) => Promise<T>
   readonly #open: OpenFiles
 
   constructor(
     disk: SimDisk,
     path: string,
     file: DurableImage,
-    call: <T>(doing: Doing<T>) => Promise<T>,
+    call: <T>(operation: DiskOperation<T>) => Promise<T>,
     open: OpenFiles,
   ) {
     this.#disk = disk
@@ -311,7 +311,7 @@ class FilePort implements DiskFile {
       this.#mustBeOpen()
       const from = this.#file.length
       this.#file.append(bytes)
-      this.#disk.room -= bytes.length
+      this.#disk.freeSpace -= bytes.length
       this.#disk.watcher?.appended(this.path, this.#file, from)
     }
     return this.#call({
@@ -320,7 +320,7 @@ class FilePort implements DiskFile {
       bytes: data.length,
       data,
       whole: () => {
-        const fits = Math.max(0, Math.min(data.length, this.#disk.room))
+        const fits = Math.max(0, Math.min(data.length, this.#disk.freeSpace))
         write(fits === data.length ? data : data.subarray(0, fits))
         if (fits === data.length) return
         this.#disk.refused++
@@ -338,7 +338,7 @@ class FilePort implements DiskFile {
       bytes: 0,
       failed: () => {
         this.#file.syncFailed(mark)
-        this.#disk.untrue = true
+        this.#disk.hasFailedSync = true
       },
       whole: () => {
         this.#mustBeOpen()
@@ -371,7 +371,7 @@ class FilePort implements DiskFile {
       bytes: size,
       whole: () => {
         this.#mustBeOpen()
-        this.#disk.room += Math.max(0, this.#file.length - size)
+        this.#disk.freeSpace += Math.max(0, this.#file.length - size)
         this.#file.truncate(size)
         this.#disk.watcher?.truncated(this.path, this.#file)
       },

@@ -2,12 +2,12 @@ import type {NodeId} from '../../base/ids.ts'
 import {oneOf} from '../../base/random.ts'
 import type {BadCopies} from './bad-copies.ts'
 import {giveIdentity, type SimCluster} from './cluster.ts'
+import type {Micros} from './event-loop.ts'
 import type {CrashPoint, DiskFault, Ending, Incarnation, Machine} from './machine.ts'
 import type {SimMembers} from './members.ts'
 import {CLEAR, type LinkShape} from './network.ts'
 import type {Fault, Who} from './schedule.ts'
 import {between} from './streams.ts'
-import type {Micros} from './world.ts'
 
 type AwaitedRole = Extract<Fault, {do: 'crash-as' | 'hit-as'}>
 
@@ -74,14 +74,14 @@ export class Faults {
       }
       case 'starve': {
         const all = fault.who === undefined ? this.#cluster.machines : [this.#machine(fault.who)]
-        for (const machine of all) this.#starve(machine, this.#cluster.world.now + fault.forMs * 1_000, fault.standsMs)
+        for (const machine of all) this.#starve(machine, this.#cluster.loop.now + fault.forMs * 1_000, fault.standsMs)
         return
       }
       case 'crash-at': {
-        const {incarnation: life} = this.#machine(fault.who)
-        if (!life) return
-        life.crashPoint = {...fault.point}
-        this.#afterPoint.set(life, fault)
+        const {incarnation} = this.#machine(fault.who)
+        if (!incarnation) return
+        incarnation.crashPoint = {...fault.point}
+        this.#afterPoint.set(incarnation, fault)
         return
       }
       case 'crash-as':
@@ -182,7 +182,7 @@ export class Faults {
         const {machines} = this.#cluster
         const meant = this.#machine(fault.who)
         // Not before all nodes have applied its registration, because they know it by its directory.
-        if (!machines.every(m => m.incarnation?.look?.image.brokers.has(meant.id))) return
+        if (!machines.every(m => m.incarnation?.view?.image.brokers.has(meant.id))) return
         const machine = this.#bad.wipe(meant)
         if (!machine) return
         machine.kill(true)
@@ -196,9 +196,9 @@ export class Faults {
         return
       case 'disk-full': {
         const {disk} = this.#machine(fault.who)
-        disk.room = fault.bytes
+        disk.freeSpace = fault.bytes
         this.#later(fault.forMs, 'room again', this.#machine(fault.who), () => {
-          disk.room = Number.POSITIVE_INFINITY
+          disk.freeSpace = Number.POSITIVE_INFINITY
         })
         return
       }
@@ -225,7 +225,7 @@ export class Faults {
     if (how === 'exit') {
       const downMs = this.#failing.get(machine.id)
       this.#startLater(machine, downMs ?? 500)
-      const full = machine.disk.room !== Number.POSITIVE_INFINITY
+      const full = machine.disk.freeSpace !== Number.POSITIVE_INFINITY
       const expected =
         (incarnation.failed.size > 0 && /^exit (74|4: .*EIO)/.test(why)) ||
         (full && why.startsWith('exit 74')) ||
@@ -277,7 +277,7 @@ export class Faults {
     this.#awaited.length = 0
     this.#cluster.network.healAll()
     for (const machine of this.#cluster.machines) {
-      machine.disk.room = Number.POSITIVE_INFINITY
+      machine.disk.freeSpace = Number.POSITIVE_INFINITY
       machine.setClockRate(1)
       machine.resume()
       if (machine.incarnation) {
@@ -306,8 +306,8 @@ export class Faults {
 
   /** Until then its event loop stops, runs for a moment, and stops again. */
   #starve(machine: Machine, until: Micros, standsMs: number): void {
-    const {streams, world} = this.#cluster
-    if (this.#healed || world.now >= until) return
+    const {streams, loop} = this.#cluster
+    if (this.#healed || loop.now >= until) return
     const random = streams.of('starve', machine.id)
     const stillMs = between(random, STANDS_MS_MIN, standsMs)
     this.#pause(machine, stillMs)
@@ -317,7 +317,7 @@ export class Faults {
     )
   }
 
-  /** Starts the next process later. `meets` prepares faults for it, unless everything is healed by then. */
+  /** Starts the next process later. `prepare` prepares faults for it, unless everything is healed by then. */
   #startLater(machine: Machine, downMs: number, prepare?: (incarnation: Incarnation) => void): void {
     this.#later(downMs, 'start', machine, () => {
       if (machine.incarnation) return
@@ -327,7 +327,7 @@ export class Faults {
   }
 
   #later(ms: number, kind: string, machine: Machine, run: () => void): void {
-    this.#cluster.world.schedule(ms * 1_000, undefined, kind, machine.name, 0, () => {
+    this.#cluster.loop.schedule(ms * 1_000, undefined, kind, machine.name, 0, () => {
       if (!this.#isOver) run()
     })
   }
@@ -354,7 +354,7 @@ export class Faults {
     const group = 'leaderOf' in who ? who.leaderOf : who.followerOf
     const leader = this.#leaderOf(group)
     if ('leaderOf' in who) return leader ?? machines[0]
-    const voters = leader?.incarnation?.look?.group(group)?.voters ?? []
+    const voters = leader?.incarnation?.view?.group(group)?.voters ?? []
     const rest = machines.filter(m => m !== leader)
     // Nodes with a replica come first. If one side has a single node, it is the fault's target.
     const others = [...rest.filter(m => voters.includes(m.id)), ...rest.filter(m => !voters.includes(m.id))]
@@ -371,7 +371,7 @@ export class Faults {
   #leaderOf(group: string): Machine | undefined {
     let found: {machine: Machine; term: number} | undefined
     for (const machine of this.#cluster.machines) {
-      const raft = machine.incarnation?.look?.group(group)?.raft
+      const raft = machine.incarnation?.view?.group(group)?.raft
       if (raft?.role === 'leader' && raft.term > (found?.term ?? -1)) found = {machine, term: raft.term}
     }
     return found?.machine

@@ -48,9 +48,9 @@ function* renewals(r: Random, topic: string, forMs: number, replicationFactor: n
   for (let atMs = between(r, 300, 900); atMs < forMs; ) {
     const endsMs = atMs + (chance(r, 300) ? between(r, 5, 100) : between(r, 100, 1_500))
     const nextMs = endsMs + (chance(r, 600) ? between(r, 0, 40) : between(r, 40, 700))
-    for (const orderMs of [atMs, atMs + between(r, 20, 200)])
-      if (orderMs < endsMs)
-        yield {atMs: orderMs, do: 'create-topic', client: client(), topic, partitions: 1, replicationFactor}
+    for (const requestMs of [atMs, atMs + between(r, 20, 200)])
+      if (requestMs < endsMs)
+        yield {atMs: requestMs, do: 'create-topic', client: client(), topic, partitions: 1, replicationFactor}
     for (let ms = atMs + between(r, 1, 40); ms < nextMs && ms < forMs; ms += between(r, 1, 90)) {
       const about = {client: client(), topic, partition: 0}
       // A send without a sequence number is not repeated, because a repeated record could be in both topics.

@@ -5,15 +5,15 @@ import {InvariantError} from '../../base/invariant.ts'
 import {type Random, SeededRandom} from '../../base/random.ts'
 import type {NodeConfig} from '../../contracts/node-config.ts'
 import type {Cancellable, Io, LogLevel} from '../../io/ports.ts'
-import type {NodeLook, RunningNode} from '../broker/node.ts'
+import type {NodeView, RunningNode} from '../broker/node.ts'
 import {runNode} from '../broker/node.ts'
 import type {BrokerParts} from '../broker/parts.ts'
 import {RESERVE_FILE} from '../wal/reserve.ts'
-import {type DiskCallName, DiskPort, type Doing, type OpenFiles, SimDisk} from './disk.ts'
+import {type DiskCallName, type DiskOperation, DiskPort, type OpenFiles, SimDisk} from './disk.ts'
+import type {EventLoop, Micros, Owner} from './event-loop.ts'
 import type {Host, SimNetwork} from './network.ts'
 import type {NetCallName} from './socket.ts'
 import {between, chance, type Streams} from './streams.ts'
-import type {Micros, Owner, World} from './world.ts'
 
 /**
  * Where a process crashes: at its n-th call of this kind on a path that contains this text, before, during or after the
@@ -47,7 +47,7 @@ export interface MachineEvents {
   begins(machine: Machine, incarnation: Incarnation): void
   ended(machine: Machine, incarnation: Incarnation, how: Ending, why: string): void
   /** A process begins a call to its disk. */
-  calls(incarnation: Incarnation, doing: Doing<unknown>): void
+  calls(incarnation: Incarnation, operation: DiskOperation<unknown>): void
   /** An injected disk fault has happened. */
   happened(what: string): void
   logged(incarnation: Incarnation, level: LogLevel, line: string): void
@@ -64,7 +64,7 @@ export class Incarnation implements Owner {
   readonly machine: Machine
   alive = true
   paused = false
-  look: NodeLook | undefined
+  view: NodeView | undefined
   node: RunningNode | undefined
   /** When this process began. */
   readonly bornAt: Micros
@@ -73,7 +73,7 @@ export class Incarnation implements Owner {
   /** How many of its calls to the disk a fault is holding up. */
   stalledCalls = 0
   /** Its calls to the disk that have not ended. */
-  readonly underWay = new Set<Doing<unknown>>()
+  readonly inFlight = new Set<DiskOperation<unknown>>()
   readonly openFiles: OpenFiles = new Set()
   /** The paths of the files that it has created. */
   readonly created = new Set<string>()
@@ -134,7 +134,7 @@ export class Machine implements Host {
   #clockRate = 1
   #rateSince: Micros = 0
   #shownThen = 1_000
-  readonly #world: World
+  readonly #loop: EventLoop
   readonly #network: SimNetwork
   readonly #streams: Streams
   /** Draws how long calls to its disk take. */
@@ -145,7 +145,7 @@ export class Machine implements Host {
   readonly #events: MachineEvents
 
   constructor(of: {
-    world: World
+    loop: EventLoop
     network: SimNetwork
     streams: Streams
     seed: number
@@ -153,7 +153,7 @@ export class Machine implements Host {
     parts: BrokerParts
     events: MachineEvents
   }) {
-    this.#world = of.world
+    this.#loop = of.loop
     this.#network = of.network
     this.#streams = of.streams
     this.#seed = of.seed
@@ -170,12 +170,12 @@ export class Machine implements Host {
     if (this.incarnation || this.#away) return
     // After a failed sync, the page cache holds data that is not on the disk, so the machine must be rebooted before
     // the node is restarted (docs/formats.md).
-    if (this.disk.untrue) this.#powerOff()
+    if (this.disk.hasFailedSync) this.#powerOff()
     if (!this.on) {
       this.on = true
       this.#network.booted(this)
     }
-    const incarnation = new Incarnation(this, ++this.incarnations, this.#world.now)
+    const incarnation = new Incarnation(this, ++this.incarnations, this.#loop.now)
     incarnation.first = this.#fresh
     this.#fresh = false
     this.incarnation = incarnation
@@ -183,12 +183,12 @@ export class Machine implements Host {
     const facts = {
       pid: 1_000 * this.id + incarnation.number,
       residentBytes: () => 0,
-      stopAsked: () => this.stop(),
-      look: (look: NodeLook) => {
-        incarnation.look = look
+      stopRequested: () => this.stop(),
+      onView: (view: NodeView) => {
+        incarnation.view = view
       },
     }
-    this.#world.schedule(
+    this.#loop.schedule(
       between(this.#streams.of('start', this.id), 1_000, 30_000),
       incarnation,
       'start',
@@ -211,22 +211,22 @@ export class Machine implements Host {
 
   /** SIGTERM: the node ends by itself. */
   stop(): void {
-    const {incarnation: life} = this
-    if (!life?.node || life.stopping) return
-    life.stopping = true
-    const {node} = life
-    this.#world.schedule(0, life, 'stop', life.name, 0, () => {
+    const {incarnation} = this
+    if (!incarnation?.node || incarnation.stopping) return
+    incarnation.stopping = true
+    const {node} = incarnation
+    this.#loop.schedule(0, incarnation, 'stop', incarnation.name, 0, () => {
       node.stop().then(
-        () => this.end(life, 'stopped', 'stopped'),
-        error => life.threw(error),
+        () => this.end(incarnation, 'stopped', 'stopped'),
+        error => incarnation.threw(error),
       )
     })
   }
 
   /** Ends the process at once. With `power` the machine is off, too, and its disk loses what was not synced. */
   kill(power: boolean): void {
-    const {incarnation: life} = this
-    if (life) this.end(life, power ? 'power' : 'process', power ? 'power lost' : 'killed')
+    const {incarnation} = this
+    if (incarnation) this.end(incarnation, power ? 'power' : 'process', power ? 'power lost' : 'killed')
     else if (power) this.#powerOff()
   }
 
@@ -271,12 +271,12 @@ export class Machine implements Host {
 
   setClockRate(rate: number): void {
     this.#shownThen = this.#monotonicMs()
-    this.#rateSince = this.#world.now
+    this.#rateSince = this.#loop.now
     this.#clockRate = rate
   }
 
   #monotonicMs(): number {
-    return this.#shownThen + ((this.#world.now - this.#rateSince) / 1_000) * this.#clockRate
+    return this.#shownThen + ((this.#loop.now - this.#rateSince) / 1_000) * this.#clockRate
   }
 
   pause(): void {
@@ -286,11 +286,11 @@ export class Machine implements Host {
   resume(): void {
     if (!this.incarnation?.paused) return
     this.incarnation.paused = false
-    this.#world.release(this.incarnation)
+    this.#loop.release(this.incarnation)
   }
 
   #io(incarnation: Incarnation): Io {
-    const world = this.#world
+    const loop = this.#loop
     const timerRandom = this.#streams.of('timer', this.id)
     return {
       clock: {
@@ -300,7 +300,7 @@ export class Machine implements Host {
           // Like a real timer, it never fires early and always a little late.
           const inMicros = Math.ceil((Math.max(1, ms) * 1_000) / this.#clockRate) + timerRandom.below(300)
           if (!incarnation.alive) return {cancel: () => {}}
-          const step = world.schedule(inMicros, incarnation, 'timer', '', Math.round(ms), run)
+          const step = loop.schedule(inMicros, incarnation, 'timer', '', Math.round(ms), run)
           return {
             cancel: () => {
               step.run = undefined
@@ -308,11 +308,11 @@ export class Machine implements Host {
           }
         },
         soon: run => {
-          if (incarnation.alive) world.schedule(1 + timerRandom.below(20), incarnation, 'soon', '', 0, run)
+          if (incarnation.alive) loop.schedule(1 + timerRandom.below(20), incarnation, 'soon', '', 0, run)
         },
       },
       random: new SeededRandom(`${this.#seed}/random/${this.id}/${incarnation.number}`),
-      disk: new DiskPort(this.disk, doing => this.#call(incarnation, doing), incarnation.openFiles),
+      disk: new DiskPort(this.disk, operation => this.#call(incarnation, operation), incarnation.openFiles),
       network: this.#network.port(incarnation, this, (call, about) => {
         const point = incarnation.alive ? this.#pointReached(incarnation, call, about) : undefined
         return point && {when: point.when, die: () => this.#crash(incarnation, point)}
@@ -333,41 +333,41 @@ export class Machine implements Host {
   }
 
   /** Decides when a call to the disk happens, and whether it does. */
-  #call<T>(incarnation: Incarnation, doing: Doing<T>): Promise<T> {
-    return new Promise((settle, refuse) => {
+  #call<T>(incarnation: Incarnation, operation: DiskOperation<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
       if (!incarnation.alive) return
-      const {call, path, bytes} = doing
-      this.#events.calls(incarnation, doing)
-      incarnation.underWay.add(doing)
+      const {call, path, bytes} = operation
+      this.#events.calls(incarnation, operation)
+      incarnation.inFlight.add(operation)
       if (call === 'create') incarnation.created.add(path)
       if (call === 'truncate' && path === RESERVE_FILE) incarnation.hasUsedReserve = true
       const fault = this.#faultOf(incarnation, call, path)
       const stall = typeof fault?.what === 'object' ? fault.what.stallMs * 1_000 : 0
       if (stall > 0) incarnation.stalledCalls++
-      this.#world.schedule(this.#delay(call) + stall, incarnation, call, path, bytes, () => {
-        incarnation.underWay.delete(doing)
+      this.#loop.schedule(this.#delay(call) + stall, incarnation, call, path, bytes, () => {
+        incarnation.inFlight.delete(operation)
         if (stall > 0) incarnation.stalledCalls--
         const point = this.#pointReached(incarnation, call, path)
         if (point && point.when !== 'after') {
-          if (point.when === 'inside') doing.part?.(this.#streams.of('part', this.id).below(1_000))
+          if (point.when === 'inside') operation.part?.(this.#streams.of('part', this.id).below(1_000))
           this.#crash(incarnation, point)
           return
         }
         try {
           if (fault) this.#events.happened(`${fault.what === 'EIO' ? 'EIO' : 'stall'} in ${call}`)
           if (fault?.what === 'EIO') {
-            doing.failed?.()
+            operation.failed?.()
             incarnation.failed.add(call)
             if (call === 'sync') this.#mustEnd(incarnation, path)
             throw systemError('EIO', path)
           }
-          const result = doing.whole()
+          const result = operation.whole()
           if (point) this.#crash(incarnation, point)
-          else settle(result)
+          else resolve(result)
         } catch (error) {
           if (isDiskFull(error)) this.#events.happened(`no room in ${call}`)
           if (point) this.#crash(incarnation, point)
-          else refuse(error as Error)
+          else reject(error as Error)
         }
       })
     })
@@ -375,7 +375,7 @@ export class Machine implements Host {
 
   /** A failed sync is final: the node has to end soon. */
   #mustEnd(incarnation: Incarnation, path: string): void {
-    this.#world.schedule(1_000_000, undefined, 'must have ended', incarnation.name, 0, () => {
+    this.#loop.schedule(1_000_000, undefined, 'must have ended', incarnation.name, 0, () => {
       if (incarnation.alive && !incarnation.paused) this.#events.outlived(incarnation, path)
     })
   }

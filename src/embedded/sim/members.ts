@@ -9,9 +9,9 @@ import {giveIdentity, type SimCluster} from './cluster.ts'
 import type {Machine} from './machine.ts'
 import type {Fault} from './schedule.ts'
 
-const LOOK_MS = 40
+const POLL_MS = 40
 /** After this long without a response, a request is retried on a node that is up. */
-const ORDER_MS = 1_500
+const REQUEST_MS = 1_500
 
 type Change = Extract<Fault, {do: 'members'}>
 
@@ -76,26 +76,26 @@ export class SimMembers {
 
   async #add(machine: Machine): Promise<void> {
     this.#cluster.enter(machine)
-    this.#tellPeers()
+    this.#updatePeers()
     machine.start()
-    await this.#order({call: 'admit', node: machine.id, directoryId: directoryOf(machine)})
+    await this.#send({call: 'admit', node: machine.id, directoryId: directoryOf(machine)})
     await this.#voter(machine.id)
   }
 
   async #remove(machine: Machine): Promise<void> {
     await this.#othersUp(machine)
-    await this.#order({call: 'retire', node: machine.id, returns: false, directoryId: directoryOf(machine)})
+    await this.#send({call: 'retire', node: machine.id, returns: false, directoryId: directoryOf(machine)})
     await this.#without(machine.id)
     machine.decommission()
     this.#cluster.exit(machine)
-    this.#tellPeers()
+    this.#updatePeers()
   }
 
   async #replace(machine: Machine): Promise<void> {
     await this.#othersUp(machine)
     const had = this.#replicasOf(machine.id)
     // It keeps voting while it is alive, because a group of two could not remove it otherwise.
-    await this.#order({call: 'retire', node: machine.id, returns: true, directoryId: directoryOf(machine)})
+    await this.#send({call: 'retire', node: machine.id, returns: true, directoryId: directoryOf(machine)})
     const leaders = await this.#without(machine.id)
     machine.decommission()
     machine.newDisk()
@@ -103,10 +103,10 @@ export class SimMembers {
     for (const group of [METADATA_GROUP, ...had]) {
       const leader = leaders.get(group)
       if (!leader) continue
-      orderRebuild(machine, group, leader, leader.raft.commit)
+      requestRebuild(machine, group, leader, leader.raft.commit)
     }
     this.#events.newDisk(machine)
-    await this.#order({call: 'admit', node: machine.id, directoryId: directoryOf(machine)})
+    await this.#send({call: 'admit', node: machine.id, directoryId: directoryOf(machine)})
     machine.comeBack()
     machine.start()
     await this.#voter(machine.id)
@@ -120,7 +120,7 @@ export class SimMembers {
     for (const [group, leader] of leaders) {
       machine.disk.empty(dirOf(group))
       machine.disk.empty(snapshotDirOf(group))
-      orderRebuild(machine, group, leader, leader.raft.lastIndex)
+      requestRebuild(machine, group, leader, leader.raft.lastIndex)
     }
     this.#events.aside(machine, new Set(leaders.keys()))
     this.#events.count('repaired')
@@ -133,7 +133,7 @@ export class SimMembers {
     const found = new Map<GroupName, Group>()
     for (const name of groups) {
       const others = this.#cluster.machines.flatMap(m =>
-        m === machine ? [] : (m.incarnation?.look?.group(name) ?? []),
+        m === machine ? [] : (m.incarnation?.view?.group(name) ?? []),
       )
       const term = Math.max(0, ...others.map(g => g.term))
       const leader = others.find(g => g.serving && g.term === term)
@@ -144,51 +144,51 @@ export class SimMembers {
     return found
   }
 
-  #tellPeers(): void {
+  #updatePeers(): void {
     const {machines} = this.#cluster
     for (const machine of machines) {
-      const {config, incarnation: life} = machine
+      const {config, incarnation} = machine
       const peers = machines
         .filter(m => m !== machine)
         .map(({config: {node, raft, kafka}}) => ({node, raft: {...raft}, kafka: {...kafka}}))
       // A node that is down reads it when it starts.
       config.peers = peers
-      if (life)
-        this.#cluster.world.schedule(
+      if (incarnation)
+        this.#cluster.loop.schedule(
           0,
-          life,
+          incarnation,
           'peers',
-          life.name,
+          incarnation.name,
           0,
-          () => void life.node?.members({call: 'peers', peers}),
+          () => void incarnation.node?.members({call: 'peers', peers}),
         )
     }
   }
 
   /** Sends the request to one node after another until one has executed it. */
-  async #order(order: MembersRequest): Promise<void> {
-    const {world} = this.#cluster
+  async #send(request: MembersRequest): Promise<void> {
+    const {loop} = this.#cluster
     for (let turn = 0; ; turn++) {
       const up = this.#cluster.machines.filter(m => m.incarnation?.node && !m.incarnation.paused)
       const incarnation = up[turn % Math.max(1, up.length)]?.incarnation
       let done = false
       if (incarnation)
-        world.schedule(0, incarnation, order.call, incarnation.name, 0, () => {
-          incarnation.node?.members(order).then(
+        loop.schedule(0, incarnation, request.call, incarnation.name, 0, () => {
+          incarnation.node?.members(request).then(
             () => {
               done = true
             },
             () => undefined,
           )
         })
-      for (let waited = 0; !done && waited < ORDER_MS; waited += LOOK_MS) await this.#sleep()
+      for (let waited = 0; !done && waited < REQUEST_MS; waited += POLL_MS) await this.#sleep()
       if (done) return
     }
   }
 
   #sleep(): Promise<void> {
     return new Promise(resolve =>
-      this.#cluster.world.schedule(LOOK_MS * 1_000, undefined, 'look', 'members', 0, resolve),
+      this.#cluster.loop.schedule(POLL_MS * 1_000, undefined, 'look', 'members', 0, resolve),
     )
   }
 
@@ -210,18 +210,18 @@ export class SimMembers {
   /** The leader of each group that is served. */
   #leaders(): Map<GroupName, Group> {
     const found = new Map<GroupName, Group>()
-    for (const {incarnation: life} of this.#cluster.machines)
-      for (const group of life?.look?.groups() ?? [])
+    for (const {incarnation} of this.#cluster.machines)
+      for (const group of incarnation?.view?.groups() ?? [])
         if (group.serving && group.term > (found.get(group.name)?.term ?? -1)) found.set(group.name, group)
     return found
   }
 
   /** The groups that are open somewhere, and those whose nodes are just starting. */
   #groups(): Set<GroupName> {
-    const looks = this.#cluster.machines.flatMap(m => m.incarnation?.look ?? [])
+    const views = this.#cluster.machines.flatMap(m => m.incarnation?.view ?? [])
     return new Set([
-      ...looks.flatMap(look => [...look.groups()].map(g => g.name)),
-      ...looks.flatMap(({image}) =>
+      ...views.flatMap(view => [...view.groups()].map(g => g.name)),
+      ...views.flatMap(({image}) =>
         [...image.topics.values()].flatMap(t => t.replicas.map((_, p) => groupName(t.name, p))),
       ),
     ])
@@ -247,7 +247,7 @@ export class SimMembers {
     })
   }
 
-  /** No change of its members is under way. Only observers of the metadata stay learners. */
+  /** No membership change is in progress. Only observers of the metadata stay learners. */
   #isSettled({name, configuration: {votersOutgoing, learners}}: Group): boolean {
     const [{config}] = this.#cluster.all
     return votersOutgoing.length === 0 && learners.every(node => name === METADATA_GROUP && isObserver(config, node))
@@ -255,9 +255,9 @@ export class SimMembers {
 
   /** The partitions and their replicas, by the newest metadata that a node has applied. */
   #partitions(): Array<{name: GroupName; replicas: readonly NodeId[]}> {
-    const looks = this.#cluster.machines.flatMap(m => (m.incarnation?.look ? [m.incarnation.look] : []))
-    const applied = (look: (typeof looks)[number]): number => look.group(METADATA_GROUP)?.applied ?? -1
-    const [newest] = looks.sort((a, b) => applied(b) - applied(a))
+    const views = this.#cluster.machines.flatMap(m => (m.incarnation?.view ? [m.incarnation.view] : []))
+    const applied = (view: (typeof views)[number]): number => view.group(METADATA_GROUP)?.applied ?? -1
+    const [newest] = views.sort((a, b) => applied(b) - applied(a))
     return [...(newest?.image.topics.values() ?? [])].flatMap(topic =>
       topic.replicas.map((replicas, p) => ({name: groupName(topic.name, p), replicas})),
     )
@@ -287,13 +287,13 @@ function snapshotDirOf(group: GroupName): string {
   return group === METADATA_GROUP ? METADATA_SNAPSHOT_DIR : `${dirOf(group)}/snapshots`
 }
 
-function orderRebuild({disk}: Machine, group: GroupName, {raft: {term, leader: vote}}: Group, until: Index): void {
-  const order: Rebuild = {formatVersion: 1, group, term, vote, until}
-  disk.put(`${dirOf(group)}/${REBUILD_FILE}`, utf8(`${JSON.stringify(order)}\n`))
+function requestRebuild({disk}: Machine, group: GroupName, {raft: {term, leader: vote}}: Group, until: Index): void {
+  const request: Rebuild = {formatVersion: 1, group, term, vote, until}
+  disk.put(`${dirOf(group)}/${REBUILD_FILE}`, utf8(`${JSON.stringify(request)}\n`))
 }
 
 /** The group has a pending rebuild request. */
-export function hasOrder({disk}: Machine, group: GroupName): boolean {
+export function hasRebuildRequest({disk}: Machine, group: GroupName): boolean {
   return disk.file(`${dirOf(group)}/${REBUILD_FILE}`) !== undefined
 }
 

@@ -2,9 +2,9 @@ import {systemError} from '../../base/errors.ts'
 import type {Random} from '../../base/random.ts'
 import {BATCH_HEADER_BYTES, batchCrcOk, readBatchHeader} from '../../formats/record-batch.ts'
 import type {Address, Connection, Listener, Network} from '../../io/ports.ts'
+import type {EventLoop, Micros, Owner} from './event-loop.ts'
 import {type Carrier, type Gate, type Sniffer, Socket} from './socket.ts'
 import {between, chance, type Streams} from './streams.ts'
-import type {Micros, Owner, World} from './world.ts'
 
 /** A machine on the network. Without power it does not respond; with power but no listener, it refuses connections. */
 export interface Host {
@@ -51,7 +51,7 @@ interface Listening {
  * one direction only.
  */
 export class SimNetwork implements Carrier {
-  readonly #world: World
+  readonly #loop: EventLoop
   readonly #streams: Streams
   readonly #listening = new Map<string, Listening>()
   readonly #links = new Map<string, Map<string, Link>>()
@@ -73,8 +73,8 @@ export class SimNetwork implements Carrier {
   /** The peer port. Only peer messages can be dropped or reordered, because other protocols do not tolerate that. */
   peerPort = 0
 
-  constructor(world: World, streams: Streams) {
-    this.#world = world
+  constructor(loop: EventLoop, streams: Streams) {
+    this.#loop = loop
     this.#streams = streams
   }
 
@@ -119,17 +119,17 @@ export class SimNetwork implements Carrier {
   setShape(from: string, to: string, shape: LinkShape): void {
     const link = this.#link(from, to)
     this.#shaped.add(link)
-    this.#give(link, shape)
+    this.#applyShape(link, shape)
   }
 
-  #give(link: Link, shape: LinkShape): void {
+  #applyShape(link: Link, shape: LinkShape): void {
     link.shape = shape
     if (shape.cut) return
     for (const send of link.waiting.splice(0)) send()
   }
 
   healAll(): void {
-    for (const link of this.#shaped) this.#give(link, CLEAR)
+    for (const link of this.#shaped) this.#applyShape(link, CLEAR)
     this.#flipped.clear()
   }
 
@@ -177,7 +177,7 @@ export class SimNetwork implements Carrier {
 
   /** The machine is on again. It does not know the connections that others still have to it. */
   booted(host: Host): void {
-    for (const socket of [...this.#connections]) if (socket.to === host.name && socket.unanswered) socket.tellGone()
+    for (const socket of [...this.#connections]) if (socket.to === host.name && socket.isPeerGone) socket.notifyGone()
   }
 
   isOn(host: string): boolean {
@@ -192,10 +192,10 @@ export class SimNetwork implements Carrier {
     accept: (c: Connection) => void,
   ): Promise<Listener> {
     const key = 'path' in at ? `${host.name} ${at.path}` : `${at.host}:${at.port}`
-    await new Promise<void>((done, refuse) => {
-      this.#world.schedule(20, owner, 'listen', key, 0, () => {
+    await new Promise<void>((done, reject) => {
+      this.#loop.schedule(20, owner, 'listen', key, 0, () => {
         if (this.#listening.has(key)) {
-          refuse(systemError('EADDRINUSE', key))
+          reject(systemError('EADDRINUSE', key))
           return
         }
         this.#listening.set(key, {owner, gate, accept})
@@ -211,7 +211,7 @@ export class SimNetwork implements Carrier {
     const peers = 'port' in to && to.port === this.peerPort
     const socket = new Socket(
       this,
-      this.#world,
+      this.#loop,
       owner,
       host.name,
       target,
@@ -234,7 +234,7 @@ export class SimNetwork implements Carrier {
       if (socket.over) return
       const host = this.#hosts.get(socket.to)
       if (!host?.on) {
-        this.#world.schedule(SYN_AGAIN, undefined, 'connect again', key, 0, () => {
+        this.#loop.schedule(SYN_AGAIN, undefined, 'connect again', key, 0, () => {
           if (socket.over) return
           if (tries > 0) this.#syn(socket, key, tries - 1)
           else socket.fails('ETIMEDOUT')
@@ -248,7 +248,7 @@ export class SimNetwork implements Carrier {
       }
       const other = new Socket(
         this,
-        this.#world,
+        this.#loop,
         listening.owner,
         socket.to,
         socket.from,
@@ -258,7 +258,7 @@ export class SimNetwork implements Carrier {
       )
       this.#connections.add(other)
       other.joins(socket)
-      this.#world.schedule(0, listening.owner, 'accept', other.remote, 0, () => {
+      this.#loop.schedule(0, listening.owner, 'accept', other.remote, 0, () => {
         const point = listening.gate?.('accept', other.about)
         if (point?.when !== 'before') listening.accept(other)
         point?.die()
@@ -277,22 +277,22 @@ export class SimNetwork implements Carrier {
     bytes: number,
     kind: string,
     arrive: () => void,
-    hearer?: Owner,
+    receiver?: Owner,
     late = 0,
   ): void {
     const {shape, waiting, delays} = this.#link(from, to)
     if (shape.cut) {
       // TCP retransmits with backoff, so delayed data arrives some time after the link is healed.
       const again = between(this.#streams.of('again', from), 1_000, 120_000)
-      waiting.push(() => this.carry(from, to, sender, bytes, kind, arrive, hearer, again))
+      waiting.push(() => this.carry(from, to, sender, bytes, kind, arrive, receiver, again))
       return
     }
     let delay = between(delays, 80, 400) + late + shape.delayMs * 1_000
     if (!this.isSteady && chance(delays, 10)) delay += between(delays, 1_000, 15_000)
-    const at = Math.max(this.#world.now + delay, sender.lastArrival)
+    const at = Math.max(this.#loop.now + delay, sender.lastArrival)
     sender.lastArrival = at
     if (late > 0 || shape.delayMs > 0) this.heldUpUntil = Math.max(this.heldUpUntil, at)
-    this.#world.schedule(at - this.#world.now, hearer, kind, hearer ? sender.heardAs : sender.link, bytes, arrive)
+    this.#loop.schedule(at - this.#loop.now, receiver, kind, receiver ? sender.heardAs : sender.link, bytes, arrive)
   }
 
   /** What the faults of a link do to one message between peers. */

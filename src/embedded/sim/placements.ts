@@ -12,8 +12,8 @@ const REPLICAS_MAX = 4
 /** A request that adds partitions to a topic, or reassigns them. */
 export type Placement = Extract<Operation, {do: 'add-partitions' | 'reassign'}>
 
-export interface GivenOrder {
-  order: Placement
+export interface PlacementRequest {
+  request: Placement
   givenAtMs: number
   /** Absent: it was rejected or got no response, and may still take effect at any time. */
   acknowledgedAtMs?: number
@@ -25,18 +25,18 @@ export interface GivenOrder {
  */
 export function* placements(r: Random, nodes: number, forMs: number): Generator<Scheduled> {
   let count = 1
-  let orderMs = between(r, 400, 1_200)
+  let requestMs = between(r, 400, 1_200)
   for (let atMs = between(r, 300, 600); atMs < forMs; atMs += between(r, 1, 70)) {
     const about = {atMs, client: `c${between(r, 1, 3)}`, topic: MOVED}
     const partition = r.below(count)
-    if (atMs < orderMs) {
+    if (atMs < requestMs) {
       if (chance(r, 700)) yield {...about, do: 'send', partition, acks: -1, idempotent: chance(r, 500)}
       else yield {...about, do: 'read', partition}
       continue
     }
     if (count < PARTITIONS_MAX && chance(r, 250)) yield {...about, do: 'add-partitions', count: ++count}
     else yield {...about, do: 'reassign', partition, replicas: chance(r, 150) ? null : someOf(r, nodes)}
-    orderMs = atMs + (chance(r, 400) ? between(r, 1, 100) : between(r, 200, 1_500))
+    requestMs = atMs + (chance(r, 400) ? between(r, 1, 100) : between(r, 200, 1_500))
   }
 }
 
@@ -49,30 +49,30 @@ function someOf(r: Random, nodes: number): NodeId[] {
 /**
  * Describes the acknowledged requests that are not in effect at the end. `replicasOf` gives each partition's replicas.
  */
-export function* forgottenOrders(
-  given: readonly GivenOrder[],
+export function* forgottenRequests(
+  given: readonly PlacementRequest[],
   replicasOf: (topic: string) => ReadonlyArray<readonly NodeId[]>,
 ): Generator<string> {
-  for (const {acknowledgedAtMs, givenAtMs, order} of given) {
+  for (const {acknowledgedAtMs, givenAtMs, request} of given) {
     if (acknowledgedAtMs === undefined) continue
-    const replicas = replicasOf(order.topic)
-    if (order.do === 'add-partitions') {
-      if (replicas.length < order.count)
-        yield `${order.topic} has ${replicas.length} partitions; ${order.count} were acknowledged`
+    const replicas = replicasOf(request.topic)
+    if (request.do === 'add-partitions') {
+      if (replicas.length < request.count)
+        yield `${request.topic} has ${replicas.length} partitions; ${request.count} were acknowledged`
       continue
     }
-    const now = replicas[order.partition]?.join(' ')
+    const now = replicas[request.partition]?.join(' ')
     // Explained by this request, or one that may have taken effect after it. A cancellation does not name its replicas.
     const isExplained = given.some(
-      ({acknowledgedAtMs: endedAtMs = Infinity, order: other}) =>
+      ({acknowledgedAtMs: endedAtMs = Infinity, request: other}) =>
         other.do === 'reassign' &&
-        other.topic === order.topic &&
-        other.partition === order.partition &&
+        other.topic === request.topic &&
+        other.partition === request.partition &&
         endedAtMs >= givenAtMs &&
         (other.replicas === null || other.replicas.join(' ') === now),
     )
     if (!isExplained)
-      yield `${order.topic}/${order.partition} is on the nodes ${now}; a move to ${order.replicas?.join(' ')} was acknowledged`
+      yield `${request.topic}/${request.partition} is on the nodes ${now}; a move to ${request.replicas?.join(' ')} was acknowledged`
   }
 }
 

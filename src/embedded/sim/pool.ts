@@ -26,8 +26,8 @@ const HEAP_MB_MAX = 3_072
 
 interface Waiting {
   task: Task
-  settle(done: TaskDone): void
-  refuse(why: Error): void
+  resolve(done: TaskDone): void
+  reject(why: Error): void
   onTrace?(lines: string[]): void
 }
 
@@ -44,7 +44,7 @@ export class Pool {
   #unwatch: (() => void) | undefined
   readonly size: number
   #number = 0
-  #looking: NodeJS.Timeout | undefined
+  #watchdog: NodeJS.Timeout | undefined
 
   /**
    * `program` is the built sim-worker. An event that takes longer than `spinsMs` by `clock` counts as an endless loop.
@@ -57,8 +57,8 @@ export class Pool {
   }
 
   run(task: Omit<Task, 'number'>, onTrace?: (lines: string[]) => void): Promise<TaskDone> {
-    return new Promise((settle, refuse) => {
-      this.#queue.push({task: {...task, number: ++this.#number}, settle, refuse, onTrace})
+    return new Promise((resolve, reject) => {
+      this.#queue.push({task: {...task, number: ++this.#number}, resolve, reject, onTrace})
       this.#next()
     })
   }
@@ -107,18 +107,18 @@ export class Pool {
     this.#all.push(worker)
     this.#pulses.set(worker, {pulse, seen: 0, atMs: this.#clock.now()})
     this.#unwatch ??= this.#clock.watch()
-    this.#looking ??= setInterval(() => this.#look(), this.#spinsMs / 10).unref()
-    worker.on('message', (said: FromWorker) => {
+    this.#watchdog ??= setInterval(() => this.#checkPulses(), this.#spinsMs / 10).unref()
+    worker.on('message', (message: FromWorker) => {
       const waiting = this.#busy.get(worker)
       if (!waiting) return
-      if ('trace' in said) {
-        waiting.onTrace?.(said.trace)
+      if ('trace' in message) {
+        waiting.onTrace?.(message.trace)
         return
       }
       this.#busy.delete(worker)
       this.#idle.push(worker)
-      if ('done' in said) waiting.settle(said.done)
-      else waiting.refuse(new Error(said.failed))
+      if ('done' in message) waiting.resolve(message.done)
+      else waiting.reject(new Error(message.failed))
       this.#next()
     })
     worker.on('error', error => {
@@ -129,7 +129,7 @@ export class Pool {
         this.#fails(waiting, worker, `takes more than ${HEAP_MB_MAX} MB of memory`)
       else {
         this.#pulses.delete(worker)
-        waiting?.refuse(new Error(`a simulation ended with ${messageOf(error)}`))
+        waiting?.reject(new Error(`a simulation ended with ${messageOf(error)}`))
       }
       this.#next()
     })
@@ -142,7 +142,7 @@ export class Pool {
   }
 
   /** During an endless loop, no other code of the worker runs, so only this thread can end it. */
-  #look(): void {
+  #checkPulses(): void {
     for (const worker of [...this.#busy.keys()]) {
       const {pulse, seen, atMs} = this.#pulses.get(worker) ?? {}
       if (!pulse || atMs === undefined) continue
@@ -173,10 +173,10 @@ export class Pool {
     this.#pulses.delete(worker)
     if (!waiting) return
     const {task} = waiting
-    const settle = async (): Promise<void> => {
+    const resolve = async (): Promise<void> => {
       const {scheduleOf} = await import('./task.ts')
       const schedule = task.schedule ?? scheduleOf(task)
-      waiting.settle({
+      waiting.resolve({
         number: task.number,
         seed: schedule.seed,
         scenario: schedule.scenario,
@@ -188,11 +188,11 @@ export class Pool {
         schedule,
       })
     }
-    settle().catch(waiting.refuse)
+    resolve().catch(waiting.reject)
   }
 
   async close(): Promise<void> {
-    clearInterval(this.#looking)
+    clearInterval(this.#watchdog)
     this.#unwatch?.()
     this.#queue.length = 0
     await Promise.all(this.#all.map(worker => worker.terminate()))

@@ -3,14 +3,14 @@ import type {NodeLive} from '../../contracts/node-state.ts'
 import {readNode} from '../../inspect/node.ts'
 import type {GroupReading} from '../../inspect/reading.ts'
 import {type EvidenceSet, emptyEvidence} from '../../judge/evidence.ts'
-import type {NodeLook} from '../broker/node.ts'
+import type {NodeView} from '../broker/node.ts'
 import type {BadCopies} from './bad-copies.ts'
+import type {EventLoop} from './event-loop.ts'
 import {type GroupIdentity, groupIdentity, identityOf, topicIdOn} from './group-identity.ts'
 import type {Known} from './invariants/known.ts'
 import type {Incarnation, Machine} from './machine.ts'
-import {hasOrder} from './members.ts'
+import {hasRebuildRequest} from './members.ts'
 import type {Verdicts} from './verdicts.ts'
-import type {World} from './world.ts'
 
 /** The checks of a disk as a crash has left it. */
 export const AFTER_CRASH = ['D1', 'D2', 'D3', 'D4', 'D5', 'D6']
@@ -20,15 +20,15 @@ type Imaged = GroupReading & {is: GroupIdentity}
 
 /** Compares what each process recovers with what the independent reader found on its disk before it began. */
 export class Recoveries {
-  readonly #world: World
+  readonly #loop: EventLoop
   readonly #bad: BadCopies
   readonly #known: Known
   readonly #verdicts: Verdicts
   /** What the independent reader found on the disk when each process began. */
   readonly #images = new Map<Incarnation, {groups: Imaged[]; unreadable: string[]}>()
 
-  constructor(world: World, bad: BadCopies, known: Known, verdicts: Verdicts) {
-    this.#world = world
+  constructor(loop: EventLoop, bad: BadCopies, known: Known, verdicts: Verdicts) {
+    this.#loop = loop
     this.#bad = bad
     this.#known = known
     this.#verdicts = verdicts
@@ -39,7 +39,7 @@ export class Recoveries {
     const groups = readNode(machine.disk.readOnly(), '.')
     // A log that is being rebuilt starts from its rebuild request, whatever an earlier process has left.
     const kept = groups.filter(
-      g => !this.#bad.isRebuilding(machine, g.group) && (g.hardState || !hasOrder(machine, g.group)),
+      g => !this.#bad.isRebuilding(machine, g.group) && (g.hardState || !hasRebuildRequest(machine, g.group)),
     )
     const imaged = kept.map(g => ({...g, is: identityOn(machine, g.group)}))
     this.#images.set(incarnation, {groups: imaged, unreadable: this.#bad.unreadable(machine)})
@@ -56,47 +56,47 @@ export class Recoveries {
     machine.lostPower = false
     if (incarnation.first || this.#bad.isWiped(machine)) return
     const evidence = emptyEvidence()
-    const sound = groups.filter(g => !this.#bad.isDamaged(machine.id, g.group))
-    if (sound.length === 0) return
-    evidence.disks = [this.#diskOf(machine, incarnation, sound)]
+    const intact = groups.filter(g => !this.#bad.isDamaged(machine.id, g.group))
+    if (intact.length === 0) return
+    evidence.disks = [this.#diskOf(machine, incarnation, intact)]
     for (const id of AFTER_CRASH) this.#verdicts.judge(id, evidence, `the image that ${incarnation.name} starts from`)
   }
 
   /** D8: this process must have recovered what the independent reader found before it began. */
   recovered(incarnation: Incarnation, settled: boolean): void {
     const image = this.#images.get(incarnation)
-    const {look, machine} = incarnation
-    if (!image || !look || incarnation.first) return
+    const {view, machine} = incarnation
+    if (!image || !view || incarnation.first) return
     this.#images.delete(incarnation)
     if (this.#bad.isWiped(machine)) return
     // A deleted topic is not open any more, but another one of the same name may be.
     const isOpen = ({group, is}: Imaged): boolean => {
-      const open = look.group(group)
+      const open = view.group(group)
       return open !== undefined && identityOf(open) === is
     }
     const known = image.groups.filter(g => isOpen(g) || !this.#known.isDeleted(g.is))
     for (const {group, damage} of known)
-      if (damage.length > 0 && look.group(group))
+      if (damage.length > 0 && view.group(group))
         this.#verdicts.violate(
           'P2',
           `${incarnation.name} opened ${group}, which is damaged at ${damage[0].file}@${damage[0].at}: ${damage[0].why}`,
         )
     for (const group of image.unreadable)
-      if (look.group(group))
+      if (view.group(group))
         this.#verdicts.violate('P2', `${incarnation.name} opened ${group}, a part of which cannot be read`)
-    for (const {group} of look.refused)
+    for (const {group} of view.refused)
       this.#known.count(`refused ${group.startsWith('__raft') ? 'metadata' : 'a partition'}`)
     const evidence = emptyEvidence()
     // A bit that flipped after the disk was read does not show in that reading.
-    const told = known.filter(
+    const expected = known.filter(
       ({group, damage}) =>
         (damage.length > 0 || !this.#bad.isDamaged(machine.id, group)) &&
-        !(incarnation.failed.has('read') && look.refused.some(r => r.group === group)),
+        !(incarnation.failed.has('read') && view.refused.some(r => r.group === group)),
     )
-    if (told.length === 0) return
-    evidence.disks = [this.#diskOf(machine, incarnation, told)]
-    const nowMs = this.#world.now / 1_000
-    evidence.readings = [readingOf(incarnation, look, nowMs)]
+    if (expected.length === 0) return
+    evidence.disks = [this.#diskOf(machine, incarnation, expected)]
+    const nowMs = this.#loop.now / 1_000
+    evidence.readings = [readingOf(incarnation, view, nowMs)]
     evidence.starts = [
       {
         node: machine.id,
@@ -125,7 +125,7 @@ export class Recoveries {
       node: machine.id,
       dir: machine.name,
       after: incarnation.number === 1 ? '' : `n${machine.id}.${incarnation.number - 1}`,
-      copiedAtMs: this.#world.now / 1_000,
+      copiedAtMs: this.#loop.now / 1_000,
       groups,
       records: [],
     }
@@ -135,15 +135,15 @@ export class Recoveries {
 /** The response of its control socket, as far as checks need it. */
 export function readingOf(
   {machine, name}: Incarnation,
-  look: NodeLook,
+  view: NodeView,
   nowMs: number,
 ): EvidenceSet['readings'][number] {
   const live = {
     node: machine.id,
     incarnation: name,
-    groups: [...look.groups()].map(g => g.state()),
+    groups: [...view.groups()].map(g => g.state()),
     partitions: [],
-    refused: look.refused,
+    refused: view.refused,
   } as unknown as NodeLive
   return {
     node: machine.id,

@@ -51,7 +51,7 @@ export class RenewedTopics {
     const gone: Operation[] = []
     for (const o of history) {
       if (o.topic.includes('@')) {
-        if (o.number > this.#drainedFrom) kept.push(this.#sound(o, o.topic, fail))
+        if (o.number > this.#drainedFrom) kept.push(this.#checkSingleTopic(o, o.topic, fail))
       } else if (!this.#again.has(o.topic)) kept.push(o)
       else {
         const topic = this.#topicOf(o, fail)
@@ -64,7 +64,7 @@ export class RenewedTopics {
           )
         if (this.#there && !there && !isDeleted(topic))
           fail('L9', `${topic} was written to and never deleted, but no node lists it`)
-        ;(there ? kept : gone).push(this.#sound({...o, topic}, topic, fail))
+        ;(there ? kept : gone).push(this.#checkSingleTopic({...o, topic}, topic, fail))
       }
     }
     return {history: kept, gone}
@@ -80,7 +80,7 @@ export class RenewedTopics {
   }
 
   /** All records in one response must be from one topic. */
-  #sound(o: Operation, topic: string, fail: Known['fail']): Operation {
+  #checkSingleTopic(o: Operation, topic: string, fail: Known['fail']): Operation {
     for (const {offset, value} of o.records ?? []) {
       const to = this.#writtenTo.get(value)
       if (to && !to.has(topic))

@@ -6,11 +6,12 @@ import {type SeenTransactions, tornTransactions} from '../../judge/transactions.
 import type {Topic} from '../broker/metadata/image.ts'
 import {type BrokerParts, defaultBrokerParts} from '../broker/parts.ts'
 import {scenarioNamed} from './aimed-scenarios.ts'
-import {type Play, wrongAtRest} from './at-rest.ts'
+import {checkAtRest, type FinalCase} from './at-rest.ts'
 import {BadCopies} from './bad-copies.ts'
 import {EFFICIENCY_CHECK} from './checks.ts'
 import {Clients} from './clients.ts'
 import {SimCluster} from './cluster.ts'
+import type {Step} from './event-loop.ts'
 import {Faults} from './faults.ts'
 import {topicKey} from './group-identity.ts'
 import {Invariants} from './invariants/invariants.ts'
@@ -18,14 +19,13 @@ import {Known} from './invariants/known.ts'
 import type {Violation} from './invariants/truth.ts'
 import type {Incarnation} from './machine.ts'
 import {SimMembers} from './members.ts'
-import {forgottenOrders, surplusReplicas} from './placements.ts'
+import {forgottenRequests, surplusReplicas} from './placements.ts'
 import {AFTER_CRASH, Recoveries, readingOf} from './recoveries.ts'
 import {RenewedTopics} from './renewed-topics.ts'
 import {isOperation, isTable, type Schedule} from './schedule.ts'
 import {OTHER_TOPICS, unsettled} from './settled.ts'
 import {REFUSES, stateOf} from './states.ts'
 import {HEALED_WITHIN, Verdicts} from './verdicts.ts'
-import type {Step} from './world.ts'
 
 /** How many events pass between two checks for a settled cluster, because a check costs more than an event. */
 const SETTLED_EVERY = 64
@@ -47,7 +47,7 @@ export interface RunOptions {
   pulse?: Int32Array
   onLog?(incarnation: Incarnation, level: string, line: string): void
   /** The test cases to run once the cluster has settled; by default the seed chooses one. */
-  scenes?: readonly Play[]
+  testCases?: readonly FinalCase[]
 }
 
 export interface RunResult {
@@ -82,15 +82,15 @@ class Run {
   readonly #recoveries: Recoveries
   readonly #evidence: EvidenceSet = emptyEvidence()
   readonly #renewed: RenewedTopics
-  readonly #scenes: readonly Play[] | undefined
+  readonly #testCases: readonly FinalCase[] | undefined
   readonly #isAsShipped: boolean
   /** By topic that is written in transactions: waits until its reader has come to the end. */
   readonly #followed = new Map<string, () => Promise<void>>()
-  #restless = false
+  #unsettledReason = false
 
   constructor(options: RunOptions) {
     this.#schedule = options.schedule
-    this.#scenes = options.scenes
+    this.#testCases = options.testCases
     this.#isAsShipped = isAsShipped(options)
     const {core, nodes, spares, seed, segmentBytes, settings, snapshotEntries, tornSectors} = options.schedule
     const parts = partsOf(options)
@@ -121,7 +121,7 @@ class Run {
             'P1',
             `${incarnation.name} is still running one second after its fsync of ${path} failed`,
           ),
-        calls: (incarnation, doing) => this.#invariants.calls(incarnation, doing),
+        calls: (incarnation, operation) => this.#invariants.calls(incarnation, operation),
         happened: what => this.#known.count(what),
         logged: (incarnation, level, line) => {
           const state = stateOf(line)
@@ -136,11 +136,11 @@ class Run {
         },
       },
     })
-    const {world, network, all: machines, streams} = this.#cluster
+    const {loop, network, all: machines, streams} = this.#cluster
     for (const {disk} of machines) disk.tears = tornSectors ?? false
     this.#bad = new BadCopies(streams, nodes)
     this.#verdicts = new Verdicts({
-      world,
+      loop,
       nodes: () => this.#cluster.machines.map(m => m.id),
       schedule: options.schedule,
       stopAt: options.stopAt,
@@ -149,12 +149,12 @@ class Run {
     this.#known = new Known({
       machines,
       bad: this.#bad,
-      event: () => world.steps,
-      now: () => world.now,
+      event: () => loop.steps,
+      now: () => loop.now,
       violated: v => this.#verdicts.violated(v),
     })
     this.#invariants = new Invariants(this.#known)
-    this.#recoveries = new Recoveries(world, this.#bad, this.#known, this.#verdicts)
+    this.#recoveries = new Recoveries(loop, this.#bad, this.#known, this.#verdicts)
     this.#members = new SimMembers(this.#cluster, {
       count: what => this.#known.count(what),
       newDisk: machine => this.#known.mirrors.get(machine.id)?.forget(),
@@ -175,30 +175,30 @@ class Run {
       this.#verdicts.violate('client', String((error as Error)?.stack ?? error)),
     )
     this.#renewed = new RenewedTopics(again, this.#known.writtenTo)
-    world.after = step => {
+    loop.after = step => {
       options.onStep?.(step)
-      if (options.pulse) Atomics.store(options.pulse, 0, world.steps)
+      if (options.pulse) Atomics.store(options.pulse, 0, loop.steps)
       const {owner} = step
       this.#invariants.after(owner && 'machine' in owner ? (owner as Incarnation) : undefined)
-      if (options.eventsMax !== undefined && world.steps > options.eventsMax && !this.#verdicts.isOver) {
-        this.#verdicts.violate('L8', `the cluster is not idle after ${world.steps} events`)
+      if (options.eventsMax !== undefined && loop.steps > options.eventsMax && !this.#verdicts.isOver) {
+        this.#verdicts.violate('L8', `the cluster is not idle after ${loop.steps} events`)
         this.#verdicts.isOver = true
-        this.#restless = true
+        this.#unsettledReason = true
       }
     }
   }
 
   async run(): Promise<RunResult> {
-    const {world, machines} = this.#cluster
+    const {loop, machines} = this.#cluster
     const {list, forMs, topics} = this.#schedule
     for (const machine of machines) machine.start()
     const setup = this.#clients.client('setup')
-    world.schedule(0, setup, 'set up', 'topics', topics.length, () => {
+    loop.schedule(0, setup, 'set up', 'topics', topics.length, () => {
       for (const t of topics) void setup.create(t)
     })
     const transacted = new Set(list.flatMap(one => (one.do === 'transact' ? [one.topic] : [])))
     const follower = this.#clients.client('follower')
-    world.schedule(1, follower, 'follow', 'transactions', transacted.size, () => {
+    loop.schedule(1, follower, 'follow', 'transactions', transacted.size, () => {
       for (const {partitions, topic} of topics)
         if (transacted.has(topic))
           this.#followed.set(
@@ -211,18 +211,18 @@ class Run {
     })
     for (const one of list) {
       const client = isOperation(one) ? this.#clients.client(one.client) : undefined
-      world.schedule(one.atMs * 1_000, client, one.do, describe(one), 0, () => {
+      loop.schedule(one.atMs * 1_000, client, one.do, describe(one), 0, () => {
         if (isOperation(one)) this.#clients.begin(one)
         else this.#faults.begin(one)
       })
     }
-    await world.run(forMs * 1_000, () => this.#verdicts.isOver)
+    await loop.run(forMs * 1_000, () => this.#verdicts.isOver)
     if (!this.#verdicts.isOver) await this.#end()
-    if (this.#restless) this.#judgeEnd([...AFTER_CRASH, 'D7'])
+    if (this.#unsettledReason) this.#judgeEnd([...AFTER_CRASH, 'D7'])
     return {
       violations: this.#verdicts.violations,
-      steps: world.steps,
-      simulated: world.now,
+      steps: loop.steps,
+      simulated: loop.now,
       reached: this.#known.reached,
       history: this.#clients.history,
       transactions: this.#clients.transactions,
@@ -241,12 +241,12 @@ class Run {
 
   /** Heals everything. Then the cluster has to work again, nothing may be missing, and all nodes must agree. */
   async #end(): Promise<void> {
-    const {world, machines} = this.#cluster
+    const {loop, machines} = this.#cluster
     this.#faults.healAll()
-    const until = world.now + HEALED_WITHIN
-    await world.run(
+    const until = loop.now + HEALED_WITHIN
+    await loop.run(
       until,
-      () => this.#verdicts.isOver || (world.steps % SETTLED_EVERY === 0 && this.#unsettled() === undefined),
+      () => this.#verdicts.isOver || (loop.steps % SETTLED_EVERY === 0 && this.#unsettled() === undefined),
     )
     if (this.#verdicts.isOver) return
     const why = this.#unsettled()
@@ -259,7 +259,7 @@ class Run {
       this.#judgeEnd([...AFTER_CRASH, 'D7'])
       return
     }
-    for (const text of forgottenOrders(this.#clients.placements, topic => this.#replicasOf(topic)))
+    for (const text of forgottenRequests(this.#clients.placements, topic => this.#replicasOf(topic)))
       this.#verdicts.violate('L9', text)
     for (const text of surplusReplicas(this.#topicsNow())) this.#verdicts.violate('L9', text)
     const settled = new Set(machines.map(m => m.incarnation))
@@ -278,7 +278,7 @@ class Run {
         what: `n${id}`,
         run: async () => {
           const topics = await drainer.topicsOf(id)
-          this.#evidence.metadata.push({node: id, atMs: world.now / 1_000, topics})
+          this.#evidence.metadata.push({node: id, atMs: loop.now / 1_000, topics})
         },
       }))
     if (!(await this.#groupsJoined())) return
@@ -288,7 +288,7 @@ class Run {
       isRead = await this.#drainRenewed()
       // The creation of a topic may be committed after its client has given up. So the nodes are asked until nothing
       // changes any more.
-      for (let asked = ''; isRead && !(asked === this.#metadataAt() && allEqual(asked)) && world.now < 2 * until; ) {
+      for (let asked = ''; isRead && !(asked === this.#metadataAt() && allEqual(asked)) && loop.now < 2 * until; ) {
         asked = this.#metadataAt()
         this.#evidence.metadata = []
         isRead = await this.#all(nodes)
@@ -306,8 +306,9 @@ class Run {
       for (const {text} of tornTransactions({written, read})) this.#verdicts.violate('H13', text)
     if (this.#verdicts.isOver) return
     // An earlier fault may have stopped a process meanwhile, and its successor has not settled yet.
-    for (const {incarnation: life} of machines)
-      if (life) this.#recoveries.recovered(life, settled.has(life) && !this.#bad.isOut(life.machine))
+    for (const {incarnation} of machines)
+      if (incarnation)
+        this.#recoveries.recovered(incarnation, settled.has(incarnation) && !this.#bad.isOut(incarnation.machine))
     this.#invariants.full()
     if (!this.#verdicts.isOver) this.#judgeEnd([...AFTER_CRASH, ...AT_END])
     if (this.#verdicts.violations.length === 0) await this.#rest()
@@ -326,7 +327,7 @@ class Run {
       overBudget: (text: string) => this.#verdicts.violate(EFFICIENCY_CHECK, `at rest: ${text}`),
       endFaults: () => this.#faults.end(),
     }
-    const wrong = await wrongAtRest(host, this.#scenes)
+    const wrong = await checkAtRest(host, this.#testCases)
     if (wrong !== undefined) this.#verdicts.violate('L8', `at rest: ${wrong}`)
     this.#invariants.full()
   }
@@ -345,10 +346,10 @@ class Run {
     }))
     if (await this.#all(jobs)) return true
     if (this.#verdicts.isOver) return false
-    const words = [...refused].map(([group, why]) => `${group} (${why})`).join(', ')
+    const text = [...refused].map(([group, why]) => `${group} (${why})`).join(', ')
     this.#verdicts.violate(
       'L8',
-      `groups that cannot be joined ${HEALED_WITHIN / 1e6} s after everything was healed: ${words}`,
+      `groups that cannot be joined ${HEALED_WITHIN / 1e6} s after everything was healed: ${text}`,
     )
     this.#judgeEnd([...AFTER_CRASH, 'D7'])
     return false
@@ -356,8 +357,8 @@ class Run {
 
   /** The topics as one intact node knows them. */
   #topicsNow(): Topic[] {
-    const node = this.#cluster.machines.find(m => !this.#bad.isOut(m) && m.incarnation?.look)
-    return [...(node?.incarnation?.look?.image.topics.values() ?? [])]
+    const node = this.#cluster.machines.find(m => !this.#bad.isOut(m) && m.incarnation?.view)
+    return [...(node?.incarnation?.view?.image.topics.values() ?? [])]
   }
 
   #replicasOf(topic: string): NodeId[][] {
@@ -389,16 +390,16 @@ class Run {
 
   /** Runs all jobs at once. False: they were not done in time, or the run has ended. */
   async #all(jobs: ReadonlyArray<{what: string; run(): Promise<void>}>): Promise<boolean> {
-    const {world} = this.#cluster
+    const {loop} = this.#cluster
     const drainer = this.#clients.client('drainer')
     let done = 0
     for (const {what, run} of jobs)
-      world.schedule(0, drainer, 'drain', what, 0, () => {
+      loop.schedule(0, drainer, 'drain', what, 0, () => {
         void run().then(() => {
           done++
         })
       })
-    await world.run(world.now + HEALED_WITHIN, () => this.#verdicts.isOver || done === jobs.length)
+    await loop.run(loop.now + HEALED_WITHIN, () => this.#verdicts.isOver || done === jobs.length)
     return !this.#verdicts.isOver && done === jobs.length
   }
 
@@ -406,7 +407,7 @@ class Run {
   #metadataAt(): string {
     return this.#cluster.machines
       .filter(machine => !this.#bad.isOut(machine))
-      .map(({incarnation: life}) => life?.look?.group(METADATA_GROUP)?.applied)
+      .map(({incarnation}) => incarnation?.view?.group(METADATA_GROUP)?.applied)
       .join(' ')
   }
 
@@ -423,17 +424,19 @@ class Run {
   }
 
   #judgeEnd(checks: readonly string[]): void {
-    const {machines, world} = this.#cluster
+    const {machines, loop} = this.#cluster
     const {history, gone} = this.#renewed.judged(this.#clients.history, {
       isDeleted: key => this.#known.isDeleted(key),
       lastKnownMs: key => (this.#known.lastKnown.get(key) ?? 0) / 1_000,
       fail: (check, text) => this.#verdicts.violate(check, text),
     })
     this.#evidence.history = history
-    this.#evidence.readings = machines.flatMap(({incarnation: life}) =>
-      life?.look && !this.#bad.isOut(life.machine) ? [readingOf(life, life.look, world.now / 1_000)] : [],
+    this.#evidence.readings = machines.flatMap(({incarnation}) =>
+      incarnation?.view && !this.#bad.isOut(incarnation.machine)
+        ? [readingOf(incarnation, incarnation.view, loop.now / 1_000)]
+        : [],
     )
-    const nowMs = world.now / 1_000 + 1
+    const nowMs = loop.now / 1_000 + 1
     this.#evidence.disks = machines
       .filter(m => !this.#bad.isWiped(m))
       .map(machine => ({machine, ...readNodeAndRecords(machine.disk.readOnly(), '.', undefined)}))

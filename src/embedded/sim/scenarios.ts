@@ -273,7 +273,7 @@ export const DRAWN: readonly Scenario[] = [
   },
   {
     name: 'leader-churn',
-    about: 'leaders that stop, die, pause or are cut off as soon as somebody follows them',
+    about: 'leaders that stop, die, pause or are cut off as soon as they have a follower',
     everyMs: 350,
     faults: [
       [4, hitAs],

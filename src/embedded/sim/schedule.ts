@@ -93,7 +93,7 @@ export type Operation =
   | {do: 'create-topic'; client: string; topic: string; partitions: number; replicationFactor: number}
   | {do: 'delete-topic'; client: string; topic: string}
   | {do: 'add-partitions'; client: string; topic: string; count: number}
-  /** With `replicas: null` it cancels the reassignment that is under way. */
+  /** With `replicas: null`, it cancels the current reassignment. */
   | {do: 'reassign'; client: string; topic: string; partition: number; replicas: NodeId[] | null}
   | {do: 'commit-offset'; client: string; group: string; topic: string; partition: number}
   | {do: 'read-offset'; client: string; group: string; topic: string; partition: number}

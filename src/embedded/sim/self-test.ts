@@ -67,7 +67,7 @@ export async function selfTest(
       report(`${id} ${name}: ${caught ? 'caught' : 'ESCAPED'} in ${seeds} seeds`)
     }),
     ...(options.plant === undefined ? CONTROLS : []).map((control, at) => async () => {
-      controls[at] = await acquit(pool, control, options)
+      controls[at] = await runControl(pool, control, options)
       report(`${control.name}: ${controls[at].accused ? `FALSE POSITIVE in ${controls[at].accused?.check}` : 'green'}`)
     }),
   ]
@@ -81,7 +81,7 @@ export async function selfTest(
   if (options.plant === undefined)
     for (const check of vacuous(plants)) {
       const row = plants.find(p => p.named.includes(check))
-      if (row) await goOn(pool, row, [check], options)
+      if (row) await continueSearch(pool, row, [check], options)
     }
   return {
     plants,
@@ -94,12 +94,12 @@ export async function selfTest(
 async function search(pool: Pool, plant: Plant, options: SelfTestOptions): Promise<PlantRow> {
   const named = namedFor(plant)
   const row: PlantRow = {id: plant.id, name: plant.name, named, fired: {}, seeds: 0, caught: false}
-  row.caught = await goOn(pool, row, named, options)
+  row.caught = await continueSearch(pool, row, named, options)
   return row
 }
 
 /** Takes one seed after the other until one of these checks has failed. False: none did. */
-async function goOn(
+async function continueSearch(
   pool: Pool,
   row: PlantRow,
   checks: readonly string[],
@@ -114,7 +114,7 @@ async function goOn(
   return failed()
 }
 
-async function acquit(pool: Pool, control: Control, {controlSeeds, forMs}: SelfTestOptions): Promise<ControlRow> {
+async function runControl(pool: Pool, control: Control, {controlSeeds, forMs}: SelfTestOptions): Promise<ControlRow> {
   const {name, change} = control
   const row: ControlRow = {name, change, seeds: 0, acknowledged: 0}
   while (!row.accused && row.seeds < controlSeeds) {

@@ -29,14 +29,14 @@ export function unsettled({machines, bad, known, members, clients, topics: wante
   for (const machine of machines) {
     if (bad.isOut(machine)) {
       // Damage is noticed when it is read. Until then, the node may lead.
-      for (const group of machine.incarnation?.look?.groups() ?? []) if (group.serving) serving.add(identityOf(group))
+      for (const group of machine.incarnation?.view?.groups() ?? []) if (group.serving) serving.add(identityOf(group))
       continue
     }
-    const {look, node} = machine.incarnation ?? {}
-    if (!look || !node || machine.incarnation?.stopping) return `${machine.name} is not up`
+    const {view, node} = machine.incarnation ?? {}
+    if (!view || !node || machine.incarnation?.stopping) return `${machine.name} is not up`
     if (machine.incarnation?.stalledCalls) return `the disk of ${machine.name} still stalls`
     const open = new Set<string>()
-    for (const group of look.groups()) {
+    for (const group of view.groups()) {
       const is = identityOf(group)
       if (known.isDeleted(is)) return `${machine.name} has not put ${is} aside`
       open.add(is)
@@ -45,28 +45,28 @@ export function unsettled({machines, bad, known, members, clients, topics: wante
       const at = applied.get(is) ?? new Set()
       applied.set(is, at.add(group.applied))
     }
-    const topics = [...look.image.topics.values()]
+    const topics = [...view.image.topics.values()]
       .map(t => topicKey(t.name, t.id))
       .sort()
       .join(' ')
     image ??= topics
     if (image !== topics) return `${machine.name} ${OTHER_TOPICS} ${topics}, others ${image}`
-    for (const {moving, name} of look.image.topics.values())
+    for (const {moving, name} of view.image.topics.values())
       if (moving) return `${name}/${moving[0][0]} is still being reassigned`
-    for (const t of look.image.topics.values())
+    for (const t of view.image.topics.values())
       for (const [p, replicas] of t.replicas.entries())
         if (
           replicas.includes(machine.id) &&
           !open.has(groupIdentity(groupName(t.name, p), t.id)) &&
           !bad.isDamaged(machine.id, `${t.name}/${p}`)
         )
-          return `${machine.name} has not opened ${t.name}/${p}: ${JSON.stringify(look.refused)}`
+          return `${machine.name} has not opened ${t.name}/${p}: ${JSON.stringify(view.refused)}`
   }
   if (!members.idle) return 'a membership change is in progress'
   if (applied.size === 0) return 'there is no group'
-  // What is still under way could be acknowledged after everything was read.
-  if (clients.ordering > 0) return 'a topic request is in flight'
-  if (clients.belonging > 0) return 'a client still belongs to a consumer group'
+  // A request in flight could be acknowledged after the final read.
+  if (clients.pendingRequests > 0) return 'a topic request is in flight'
+  if (clients.groupMembers > 0) return 'a client still belongs to a consumer group'
   const underWay = clients.history.find(o => o.result === 'open')
   if (underWay) return `operation ${underWay.number} is still in flight`
   const put = clients.tables.written.find(p => p.result === 'open')
@@ -86,8 +86,8 @@ export function unsettled({machines, bad, known, members, clients, topics: wante
  * entries.
  */
 export function wasMovedAway(incarnation: Incarnation | undefined, group: GroupName): boolean {
-  if (!incarnation?.look?.group(group)) return false
+  if (!incarnation?.view?.group(group)) return false
   const {topic, partition} = splitGroupName(group)
-  const {replicas = [], sizes = []} = incarnation.look.image.topics.get(topic) ?? {}
+  const {replicas = [], sizes = []} = incarnation.view.image.topics.get(topic) ?? {}
   return sizes.some(([p]) => p === partition) && !replicas[partition].includes(incarnation.machine.id)
 }

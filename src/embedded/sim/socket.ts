@@ -1,7 +1,7 @@
 import {concat} from '../../base/bytes.ts'
 import {systemError} from '../../base/errors.ts'
 import type {Connection, ConnectionHandlers} from '../../io/ports.ts'
-import type {Micros, Owner, World} from './world.ts'
+import type {EventLoop, Micros, Owner} from './event-loop.ts'
 
 /** How much a real OS buffers when the receiver does not read. */
 const SOCKET_BYTES = 256 * 1024
@@ -23,7 +23,15 @@ export interface Carrier {
   /** What the host receives of the bytes that a client sends. */
   receivedBytes(to: string, bytes: Uint8Array): Uint8Array
   partOf(from: string, bytes: number): number
-  carry(from: string, to: string, sender: Socket, bytes: number, kind: string, arrive: () => void, hearer?: Owner): void
+  carry(
+    from: string,
+    to: string,
+    sender: Socket,
+    bytes: number,
+    kind: string,
+    arrive: () => void,
+    receiver?: Owner,
+  ): void
   fate(from: string, to: string): 'lost' | 'doubled' | 'overtaken' | 'whole'
   cutAt(from: string, to: string, bytes: number): number
   lateMicros(from: string, to: string): Micros
@@ -40,7 +48,7 @@ export class Socket implements Connection {
   readonly peers: boolean
   readonly #gate: Gate | undefined
   readonly #net: Carrier
-  readonly #world: World
+  readonly #loop: EventLoop
   #handlers: ConnectionHandlers | undefined
   #other: Socket | undefined
   #open = false
@@ -53,7 +61,7 @@ export class Socket implements Connection {
   #inFlight = 0
   #written = 0
   /** Something was written, but the other end had disappeared silently. */
-  unanswered = false
+  isPeerGone = false
   lastArrival: Micros = 0
   readonly link: string
   /** The sender's name in the receiver's trace. */
@@ -61,7 +69,7 @@ export class Socket implements Connection {
 
   constructor(
     net: Carrier,
-    world: World,
+    loop: EventLoop,
     owner: Owner,
     from: string,
     to: string,
@@ -70,7 +78,7 @@ export class Socket implements Connection {
     gate: Gate | undefined,
   ) {
     this.#net = net
-    this.#world = world
+    this.#loop = loop
     this.owner = owner
     this.from = from
     this.to = to
@@ -134,8 +142,8 @@ export class Socket implements Connection {
     if (this.peers && !part) this.#net.sniffer?.(this.owner, bytes, this.to)
     const other = this.#other
     if (!other || other.over) {
-      this.unanswered = true
-      this.#net.carry(this.from, this.to, this, bytes.length, 'to nobody', () => this.tellGone())
+      this.isPeerGone = true
+      this.#net.carry(this.from, this.to, this, bytes.length, 'to nobody', () => this.notifyGone())
       return
     }
     const fate = this.peers && !opens && !part ? this.#net.fate(this.from, this.to) : 'whole'
@@ -145,7 +153,7 @@ export class Socket implements Connection {
     }
     if (fate === 'overtaken' || fate === 'doubled') {
       const late = this.#net.lateMicros(this.from, this.to)
-      this.#world.schedule(late, other.owner, fate, this.heardAs, bytes.length, () => other.#hears(bytes))
+      this.#loop.schedule(late, other.owner, fate, this.heardAs, bytes.length, () => other.#hears(bytes))
       if (fate === 'overtaken') {
         this.#inFlight -= bytes.length
         return
@@ -167,7 +175,7 @@ export class Socket implements Connection {
     if (this.over) return
     if (this.#paused)
       this.#inbox.push(() =>
-        this.#world.schedule(0, this.owner, 'data', this.remote, bytes.length, () => this.#hears(bytes)),
+        this.#loop.schedule(0, this.owner, 'data', this.remote, bytes.length, () => this.#hears(bytes)),
       )
     else {
       const point = this.#gate?.('data', this.about)
@@ -178,7 +186,7 @@ export class Socket implements Connection {
 
   /** Calls a handler as its own event, after everything that came before it. */
   #report(kind: string, bytes: number, run: () => void): void {
-    this.#world.schedule(0, this.owner, kind, this.remote, bytes, run)
+    this.#loop.schedule(0, this.owner, kind, this.remote, bytes, run)
   }
 
   bufferedBytes(): number {
@@ -256,14 +264,14 @@ export class Socket implements Connection {
     const other = this.#other
     if (!other) return
     if (quiet) {
-      if (other.#inFlight > 0) other.unanswered = true
+      if (other.#inFlight > 0) other.isPeerGone = true
       return
     }
     this.#net.carry(this.from, this.to, this, 0, 'reset', () => other.#broken())
   }
 
   /** Data was sent to an end that no longer exists. Its machine resets the connection, if it is on. */
-  tellGone(): void {
+  notifyGone(): void {
     if (this.over || !this.#net.isOn(this.to)) return
     this.#net.carry(this.to, this.from, this, 0, 'reset', () => this.#broken())
   }

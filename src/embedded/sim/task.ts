@@ -4,7 +4,7 @@ import {CONTROLS} from '../plants/controls.ts'
 import {planted, plantOf} from '../plants/index.ts'
 import type {Plant} from '../plants/plant.ts'
 import {scenarioNamed} from './aimed-scenarios.ts'
-import {playNamed} from './at-rest.ts'
+import {finalCaseNamed} from './at-rest.ts'
 import {generate} from './generate.ts'
 import type {Violation} from './invariants/truth.ts'
 import {runSchedule} from './run.ts'
@@ -59,7 +59,7 @@ export async function runTask(task: Task, onTrace: (line: string) => void, pulse
     // limit is far above what the busiest correct run needs.
     eventsMax: task.mutant !== undefined ? 40_000 + 30 * schedule.forMs : plant && 20_000 + 12 * schedule.forMs,
     stopAt: v => !caught || caught.includes(v.check),
-    scenes: task.scene === undefined ? undefined : [playNamed(task.scene)],
+    testCases: task.scene === undefined ? undefined : [finalCaseNamed(task.scene)],
     pulse,
     onStep: task.trace ? step => onTrace(traceLine(step)) : undefined,
   })

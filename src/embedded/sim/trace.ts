@@ -1,4 +1,4 @@
-import type {Step} from './world.ts'
+import type {Step} from './event-loop.ts'
 
 /**
  * One line per event, in columns: simulated time in seconds, number of the event, owner, what happens, to what, and a

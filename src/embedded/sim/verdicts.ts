@@ -2,15 +2,15 @@ import {majorityOf} from '../../base/majority.ts'
 import {runCheck} from '../../judge/check.ts'
 import {CHECKS} from '../../judge/checks/index.ts'
 import type {About, EvidenceSet} from '../../judge/evidence.ts'
+import type {EventLoop} from './event-loop.ts'
 import type {Violation} from './invariants/truth.ts'
 import type {Schedule} from './schedule.ts'
-import type {World} from './world.ts'
 
 /** When the faults are over, everything has to work again within this time, µs. */
 export const HEALED_WITHIN = 15_000_000
 
 export interface VerdictsHost {
-  world: World
+  loop: EventLoop
   /** The nodes of the cluster as it is now. */
   nodes(): number[]
   schedule: Schedule
@@ -31,8 +31,8 @@ export class Verdicts {
   }
 
   violate(check: string, text: string): void {
-    const {world} = this.#host
-    this.violated({check, text, event: world.steps, at: world.now})
+    const {loop} = this.#host
+    this.violated({check, text, event: loop.steps, at: loop.now})
   }
 
   violated(violation: Violation): void {

@@ -6,7 +6,7 @@ import {LINE_BYTES_MAX} from '../../contracts/rpc.ts'
 import type {Connection} from '../../io/ports.ts'
 
 /** The fields of every reported change. */
-const TOLD = [
+const REPORTED_FIELDS = [
   'role',
   'leader',
   'term',
@@ -22,7 +22,7 @@ const TOLD = [
 ] as const satisfies ReadonlyArray<keyof GroupState>
 
 /** A node also reports when it starts or stops leading, which need not change any reported field. */
-const SAME_NEWS_MAX = 2
+const SAME_REPORT_MAX = 2
 
 /**
  * Watches a node over its control socket, as a lab does: it reads the state of all groups, then follows the reported
@@ -35,7 +35,7 @@ export class Watcher {
   #asked = 0
   #isClosed = false
   /** The last change of each group, without its number and time, and how often it was reported in a row. */
-  readonly #last = new Map<string, {news: string; times: number}>()
+  readonly #last = new Map<string, {report: string; times: number}>()
   /** A group for which the same change was reported repeatedly. */
   #repeated: string | undefined
 
@@ -57,8 +57,8 @@ export class Watcher {
   #ask(call: 'watch' | 'state'): Promise<NodeLive> {
     const id = ++this.#asked
     const request: NodeRequest = {id, call}
-    return new Promise(settle => {
-      this.#waiting.set(id, settle)
+    return new Promise(resolve => {
+      this.#waiting.set(id, resolve)
       this.#connection.write([utf8(`${JSON.stringify(request)}\n`)])
     })
   }
@@ -69,11 +69,11 @@ export class Watcher {
   }
 
   #changed(change: GroupChange): void {
-    const news = JSON.stringify({...change, sequence: 0, monotonicMs: 0, wallMs: 0})
+    const report = JSON.stringify({...change, sequence: 0, monotonicMs: 0, wallMs: 0})
     const last = this.#last.get(change.group)
-    const times = last?.news === news ? last.times + 1 : 1
-    this.#last.set(change.group, {news, times})
-    if (times > SAME_NEWS_MAX) this.#repeated = change.group
+    const times = last?.report === report ? last.times + 1 : 1
+    this.#last.set(change.group, {report, times})
+    if (times > SAME_REPORT_MAX) this.#repeated = change.group
     this.#groups.set(change.group, {...this.#groups.get(change.group), ...change, ...change.members})
   }
 
@@ -83,12 +83,12 @@ export class Watcher {
     if (this.#repeated) return `a monitor repeatedly receives the same state for ${this.#repeated}`
     const {groups, node} = await this.#ask('state')
     for (const group of groups) {
-      const told = this.#groups.get(group.group)
-      if (!told) return `n${node} reported nothing for ${group.group}`
+      const reported = this.#groups.get(group.group)
+      if (!reported) return `n${node} reported nothing for ${group.group}`
       // The members of a group that is new since then are only in the whole state.
-      for (const name of TOLD)
-        if (told[name] !== undefined && `${told[name]}` !== `${group[name]}`)
-          return `n${node} reported that ${name} of ${group.group} is ${told[name]}; it is ${group[name]}`
+      for (const name of REPORTED_FIELDS)
+        if (reported[name] !== undefined && `${reported[name]}` !== `${group[name]}`)
+          return `n${node} reported that ${name} of ${group.group} is ${reported[name]}; it is ${group[name]}`
     }
     return undefined
   }

@@ -23,12 +23,12 @@ export async function scanBatch(
   at: number,
   group: GroupIdentity,
   parts: WalParts,
-): Promise<Batch | {unsound: string}> {
+): Promise<Batch | {invalid: string}> {
   // The writer's marks take less than two sectors, but readers do not rely on that.
   for (let wanted = 1536; ; ) {
     const found = batchIn(await reader.view(at, wanted), at, group, parts)
     if (!('needs' in found)) return found
-    if (found.needs <= wanted || (found.isExact && at + found.needs > reader.size)) return {unsound: 'ends early'}
+    if (found.needs <= wanted || (found.isExact && at + found.needs > reader.size)) return {invalid: 'ends early'}
     wanted = found.needs
   }
 }
@@ -39,15 +39,15 @@ export function batchIn(
   at: number,
   group: GroupIdentity,
   parts: WalParts,
-): Batch | {unsound: string} | {needs: number; isExact: boolean} {
+): Batch | {invalid: string} | {needs: number; isExact: boolean} {
   const {scan} = parts.records
   const scannedMark = scan(bytes, 0, Math.min(bytes.length, MARK_BYTES_MAX))
   if (scannedMark.found === 'short') return {needs: MARK_BYTES_MAX, isExact: false}
-  if (scannedMark.found === 'corrupt') return {unsound: scannedMark.why}
+  if (scannedMark.found === 'corrupt') return {invalid: scannedMark.why}
   const mark = markOf(scannedMark.record, group)
-  if (typeof mark === 'string') return {unsound: mark}
-  if (mark.at !== at) return {unsound: `mark of byte ${mark.at}`}
-  if (mark.batchBytes < scannedMark.bytes) return {unsound: 'its mark names a length that is too short'}
+  if (typeof mark === 'string') return {invalid: mark}
+  if (mark.at !== at) return {invalid: `mark of byte ${mark.at}`}
+  if (mark.batchBytes < scannedMark.bytes) return {invalid: 'its mark names a length that is too short'}
   if (mark.batchBytes > bytes.length) return {needs: mark.batchBytes, isExact: true}
   // Not a view, which would keep the whole window alive.
   mark.logId = group.logId ?? mark.logId.slice()
@@ -69,7 +69,7 @@ export function batchIn(
           ? 'its records overrun its length'
           : scanned.why
     if (scanned.found !== 'record' || why)
-      return parts.keepsHalf() ? {...batch, end: at + from} : {unsound: why as string}
+      return parts.keepsHalf() ? {...batch, end: at + from} : {invalid: why as string}
     batch.records++
     from += scanned.bytes
   }
@@ -135,7 +135,7 @@ function takeRecord(
  * `after`, a mark must also store its own position, because the payload of a torn batch may look like anything. Beyond
  * it any mark of this log counts, since only one batch can be torn.
  */
-export async function soundMarkAfter(
+export async function validMarkAfter(
   reader: SegmentReader,
   after: number,
   group: GroupIdentity,

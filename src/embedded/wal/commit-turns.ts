@@ -51,7 +51,7 @@ export class CommitTurns {
     go()
   }
 
-  give(): void {
+  release(): void {
     const next = this.#waiting.shift()
     if (next) {
       next()

@@ -2,7 +2,7 @@ import type {Index, Term} from '../../base/ids.ts'
 import type {EntryTable} from '../../formats/sidecar.ts'
 
 /** The position and term of an entry. */
-export interface EntryPlace {
+export interface EntryPosition {
   segment: number
   at: number
   bytes: number
@@ -49,7 +49,7 @@ export class EntryIndex {
   }
 
   /** Adds `first` to `last` as holes; only in an empty index. */
-  layHoles(last: Index): void {
+  addHoles(last: Index): void {
     this.#holes = Math.max(0, last - this.first + 1)
   }
 
@@ -114,7 +114,7 @@ export class EntryIndex {
     }
   }
 
-  place(index: Index): EntryPlace {
+  place(index: Index): EntryPosition {
     const i = index - this.first - this.#holes
     return {segment: this.#segments[i], at: this.#ats[i], bytes: this.#bytes[i], term: this.#terms[i]}
   }

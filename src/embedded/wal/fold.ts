@@ -82,7 +82,7 @@ export class Fold {
     this.#begun = true
     if (head.marker) this.marker = head.marker
     this.index = new EntryIndex(this.marker.index + 1)
-    this.index.layHoles(head.mark.lastIndex)
+    this.index.addHoles(head.mark.lastIndex)
   }
 
   #mark(marker: Marker): void {
@@ -99,7 +99,7 @@ export class Fold {
 
   #atEnd(): string | undefined {
     const {hardState, index, marker} = this
-    if (index.holes > 0) return `entry ${index.first} lay in a segment that is lost`
+    if (index.holes > 0) return `entry ${index.first} was in a segment that is lost`
     let term = marker.term
     for (let i = index.first; i <= index.last; i++) {
       const own = index.term(i) as Term

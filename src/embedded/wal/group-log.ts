@@ -15,11 +15,11 @@ import {
 import type {SegmentState} from '../../formats/sidecar.ts'
 import {WalKind} from '../../formats/wal-record.ts'
 import type {EntriesWanted} from '../raft/types.ts'
-import {EntryIndex, type EntryPlace} from './entry-index.ts'
-import {keepAside} from './keep-aside.ts'
+import {EntryIndex, type EntryPosition} from './entry-index.ts'
 import {isUnreadable, LogReadError} from './read-error.ts'
 import {identity, recover, segmentName} from './recovery.ts'
 import {withReserve} from './reserve.ts'
+import {saveTornTail} from './save-torn-tail.ts'
 import {createSegment, type HeadState, writeSeal} from './segment-ends.ts'
 import {SegmentFiles} from './segment-files.ts'
 import {readFully} from './segment-reader.ts'
@@ -89,7 +89,7 @@ export async function openGroupLog(
   const {snapshot, states} = recovered
   const log = new OpenLog(options, logId, {index, segments, head, snapshot, states}, report)
   // A crash in the middle of a snapshot may have left files.
-  await log.removeUseless()
+  await log.removeObsolete()
   return {log, logId, isFirst: false}
 }
 
@@ -116,7 +116,7 @@ async function makeDurable(
   for (const cut of cuts) {
     const file = segments.find(s => s.path === cut.file)?.file
     invariant(file, 'what is cut is a segment', cut)
-    const kept = await keepAside(options.disk, options.dir, cut, file)
+    const kept = await saveTornTail(options.disk, options.dir, cut, file)
     if (kept !== undefined) cut.kept = kept
   }
   for (const cut of cuts) await segments.find(s => s.path === cut.file)?.file.truncate(cut.at)
@@ -192,7 +192,7 @@ class OpenLog implements GroupLog {
   /** This node's own snapshot, while it is being stored. */
   #storing: Promise<unknown> | undefined
   /** Serialises file removals and sidecar writes. */
-  #tidying: Promise<void> = Promise.resolve()
+  #cleanup: Promise<void> = Promise.resolve()
   #closing = false
 
   constructor(options: GroupLogOptions, logId: Uint8Array, found: Found, report: RecoveryReport) {
@@ -302,7 +302,7 @@ class OpenLog implements GroupLog {
     if (!snapshot) return
     this.#snapshot = snapshot
     this.#snapshots.settled(snapshot.metadata)
-    void this.removeUseless()
+    void this.removeObsolete()
   }
 
   async compact(snapshot: Snapshot): Promise<boolean> {
@@ -314,7 +314,7 @@ class OpenLog implements GroupLog {
     const taken = stored && !this.#closing && (await this.#writer.startAfter(snapshot))
     this.#snapshots.settled(snapshot.metadata)
     if (taken) this.#snapshot = snapshot
-    if (stored && !this.#closing) void this.removeUseless()
+    if (stored && !this.#closing) void this.removeObsolete()
     return taken
   }
 
@@ -338,7 +338,7 @@ class OpenLog implements GroupLog {
     if (!begun) return
     const {segment, entries} = begun
     const kept = {state, batches: batches(Math.max(this.#index.first, this.#index.firstFrom(number)))}
-    this.#tidying = this.#tidying.then(() => this.#writeSidecar(segment, entries, kept))
+    this.#cleanup = this.#cleanup.then(() => this.#writeSidecar(segment, entries, kept))
   }
 
   async #writeSidecar(segment: Segment, entries: Uint8Array, state: SegmentState): Promise<void> {
@@ -355,9 +355,9 @@ class OpenLog implements GroupLog {
    * Removes old snapshots, and the segments before the first entry, oldest first. Each segment's removal is durable
    * before the next one starts.
    */
-  removeUseless(): Promise<void> {
-    this.#tidying = this.#tidying.then(() => this.#remove())
-    return this.#tidying
+  removeObsolete(): Promise<void> {
+    this.#cleanup = this.#cleanup.then(() => this.#remove())
+    return this.#cleanup
   }
 
   async #remove(): Promise<void> {
@@ -366,13 +366,13 @@ class OpenLog implements GroupLog {
     let path = this.#options.snapshotDir
     try {
       if (files.synced.marker.index > 0) await this.#snapshots.removeOthers(() => files.synced.marker)
-      for (let useless = files.releaseUseless(); useless; useless = files.releaseUseless()) {
-        path = useless.path
+      for (let obsolete = files.releaseObsolete(); obsolete; obsolete = files.releaseObsolete()) {
+        path = obsolete.path
         // New reads no longer find it; wait for those in progress.
         await Promise.allSettled(this.#reads)
-        await useless.file.close()
+        await obsolete.file.close()
         // The sidecar first: a crash in between leaves a segment without one, which recovery scans.
-        if (useless.hasSidecar) await removeSidecar(disk, useless)
+        if (obsolete.hasSidecar) await removeSidecar(disk, obsolete)
         await disk.remove(path)
         await disk.syncDir(dir)
       }
@@ -436,7 +436,7 @@ class OpenLog implements GroupLog {
     if (crc === undefined || crc === segment.crc32) return undefined
     const group = identity(this.#options, this.#logId)
     const scanned = await scanSegment(path, number, file, group, this.#options.parts, () => {})
-    return new LogReadError(path, scanned.size, scanned.unsound ?? 'it is not what its sidecar says', 'EIO')
+    return new LogReadError(path, scanned.size, scanned.invalid ?? 'it is not what its sidecar says', 'EIO')
   }
 
   async #read(low: Index, high: Index, bytesMax: number): Promise<Entry[]> {
@@ -471,11 +471,11 @@ class OpenLog implements GroupLog {
 
   async #readPlace(segment: number, at: number, bytes: number): Promise<Uint8Array> {
     const found = this.#files.all.find(s => s.number === segment)
-    invariant(found, 'every entry lies in a segment', {segment, at})
+    invariant(found, 'every entry is in a segment', {segment, at})
     return readFully(found.path, found.file, at, bytes)
   }
 
-  #decode(bytes: Uint8Array, from: number, index: Index, place: EntryPlace): Entry {
+  #decode(bytes: Uint8Array, from: number, index: Index, place: EntryPosition): Entry {
     const {dir, topic, partition, parts} = this.#options
     const scanned = parts.records.scan(bytes, from)
     if (scanned.found === 'record') {
@@ -528,7 +528,7 @@ class OpenLog implements GroupLog {
     this.#closing = true
     await this.#storing
     await this.#writer.close()
-    await this.#tidying
+    await this.#cleanup
     await Promise.allSettled(this.#reads)
     this.#tail.close()
     for (const segment of this.#files.all) await segment.file.close()

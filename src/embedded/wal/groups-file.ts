@@ -143,10 +143,10 @@ class OpenGroupsFile implements GroupsFile {
    * the two sectors a power loss keeps, whole lines are left, and at most one broken line at the end.
    */
   #takeBatch(): Waiting[] {
-    const border = this.#size - (this.#size % SECTOR_BYTES) + SECTOR_BYTES
+    const sectorEnd = this.#size - (this.#size % SECTOR_BYTES) + SECTOR_BYTES
     let end = this.#size
     let n = 0
-    while (n < this.#waiting.length && end < border) end += this.#waiting[n++].line.length
+    while (n < this.#waiting.length && end < sectorEnd) end += this.#waiting[n++].line.length
     return this.#waiting.splice(0, n)
   }
 
@@ -155,7 +155,7 @@ class OpenGroupsFile implements GroupsFile {
     try {
       await this.#file.append(lines)
     } catch (error) {
-      if (isDiskFull(error)) await this.#back()
+      if (isDiskFull(error)) await this.#truncateToSynced()
       else this.#dead = {error}
       throw error
     }
@@ -169,7 +169,7 @@ class OpenGroupsFile implements GroupsFile {
   }
 
   /** After a full disk: removes the partly written line. */
-  async #back(): Promise<void> {
+  async #truncateToSynced(): Promise<void> {
     try {
       await this.#file.truncate(this.#size)
       await this.#file.sync()

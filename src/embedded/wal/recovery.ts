@@ -4,7 +4,7 @@ import {type ConfState, type HardState, NO_CONF_STATE, type Snapshot} from '../.
 import type {SegmentState, Sidecar} from '../../formats/sidecar.ts'
 import {topicBytes, WalKind, type WalRecord} from '../../formats/wal-record.ts'
 import type {DiskFile} from '../../io/ports.ts'
-import {type GroupIdentity, soundMarkAfter} from './batch-scan.ts'
+import {type GroupIdentity, validMarkAfter} from './batch-scan.ts'
 import type {EntryIndex} from './entry-index.ts'
 import {Fold, type Marker} from './fold.ts'
 import type {RecordBytes} from './parts.ts'
@@ -90,11 +90,11 @@ const NOTHING: Facts = {
   gap: false,
   previous: 'none',
   previousSeal: 'none',
-  previousUnsound: 'no',
+  previousInvalid: 'no',
   previousEndsAsNamed: true,
   last: 'none',
   lastSeal: 'none',
-  lastUnsound: 'no',
+  lastInvalid: 'no',
   fold: 'sound',
   snapshot: 'none',
 }
@@ -163,7 +163,7 @@ async function byteAfterHead(options: GroupLogOptions, path: string): Promise<nu
     }
     if (size > HEAD_BYTES_MAX) return 0
     const reader = new SegmentReader(path, file, size)
-    return (await soundMarkAfter(reader, 0, identity(options, undefined), records)) ? 0 : undefined
+    return (await validMarkAfter(reader, 0, identity(options, undefined), records)) ? 0 : undefined
   } finally {
     await file.close()
   }
@@ -229,7 +229,7 @@ async function listed(
       const segment = which === 'last' ? last : previous
       const bytes = segment.fileBytes - segment.size
       const what = which === 'previous' ? 'seal' : segment.batches === 0 ? 'head of an interrupted rotation' : 'batch'
-      if (bytes > 0) cuts.push({file: segment.path, at: segment.size, bytes, why: `torn ${what}: ${segment.unsound}`})
+      if (bytes > 0) cuts.push({file: segment.path, at: segment.size, bytes, why: `torn ${what}: ${segment.invalid}`})
     }
   const writes = does.do === 'open' ? does.write : []
   const {first, last: lastIndex} = fold.index
@@ -289,9 +289,9 @@ async function findings(
   }
   const last = segments[segments.length - 1]
   if (!last) return {facts, places}
-  await lookAtLast(facts, places, last, group, options.parts.records)
+  await inspectLast(facts, places, last, group, options.parts.records)
   const previous = segments[segments.length - 2]
-  if (previous) await lookAtPrevious(facts, places, previous, last, group, options.parts.records)
+  if (previous) await inspectPrevious(facts, places, previous, last, group, options.parts.records)
   return {facts, places}
 }
 
@@ -300,8 +300,8 @@ async function findings(
  * head says.
  */
 function earlierSegment(s: ScannedSegment, next: ScannedSegment): {earlier: Facts['earlier']; at: number; why: string} {
-  if (s.unsound !== undefined) return {earlier: 'unsound', at: s.size, why: s.unsound}
-  if (!s.hasHead) return {earlier: 'no head', at: 0, why: headWords(s)}
+  if (s.invalid !== undefined) return {earlier: 'unsound', at: s.size, why: s.invalid}
+  if (!s.hasHead) return {earlier: 'no head', at: 0, why: headText(s)}
   if (s.afterSeal !== undefined) return {earlier: 'after seal', at: s.afterSeal, why: 'a batch after its seal'}
   if (s.sealAt === undefined)
     return {earlier: 'no seal', at: s.size, why: 'its last batch is not a seal, and a later segment exists'}
@@ -310,13 +310,13 @@ function earlierSegment(s: ScannedSegment, next: ScannedSegment): {earlier: Fact
   return {earlier: 'sound', at: 0, why: ''}
 }
 
-function headWords({batches, unsound}: ScannedSegment): string {
+function headText({batches, invalid}: ScannedSegment): string {
   if (batches > 0) return 'its first batch is not a head'
-  return `it has no sound head (${unsound ?? 'it is empty'})`
+  return `it has no valid head (${invalid ?? 'it is empty'})`
 }
 
 function elsewhere(s: ScannedSegment, next: ScannedSegment): string {
-  const end = s.sealAt === undefined ? `it is sound up to ${s.size}` : `its seal stands at ${s.sealAt}`
+  const end = s.sealAt === undefined ? `it is valid up to ${s.size}` : `its seal is at ${s.sealAt}`
   return `${end}, the next head names ${next.predecessorBytes}`
 }
 
@@ -324,21 +324,21 @@ function sealOf({afterSeal, sealAt}: ScannedSegment): Facts['lastSeal'] {
   return sealAt === undefined ? 'none' : afterSeal === undefined ? 'last batch' : 'batch after'
 }
 
-async function unsoundOf(
+async function invalidOf(
   segment: ScannedSegment,
   group: GroupIdentity,
   records: RecordBytes,
-): Promise<Facts['lastUnsound']> {
-  if (segment.unsound === undefined) return 'no'
-  return (await soundMarkAfter(segment.reader, segment.size, group, records)) ? 'mark after' : 'yes'
+): Promise<Facts['lastInvalid']> {
+  if (segment.invalid === undefined) return 'no'
+  return (await validMarkAfter(segment.reader, segment.size, group, records)) ? 'mark after' : 'yes'
 }
 
-function endWords(segment: ScannedSegment, unsound: Facts['lastUnsound'], otherwise: string): string {
-  if (segment.unsound === undefined) return otherwise
-  return unsound === 'mark after' ? `${segment.unsound}, and a sound mark follows` : segment.unsound
+function endText(segment: ScannedSegment, invalid: Facts['lastInvalid'], otherwise: string): string {
+  if (segment.invalid === undefined) return otherwise
+  return invalid === 'mark after' ? `${segment.invalid}, and a valid mark follows` : segment.invalid
 }
 
-async function lookAtLast(
+async function inspectLast(
   facts: Facts,
   places: Findings['places'],
   last: ScannedSegment,
@@ -347,15 +347,15 @@ async function lookAtLast(
 ) {
   facts.last = last.batches === 0 ? 'none' : !last.hasHead ? 'no head' : last.batches === 1 ? 'head' : 'used'
   facts.lastSeal = sealOf(last)
-  facts.lastUnsound = await unsoundOf(last, group, records)
+  facts.lastInvalid = await invalidOf(last, group, records)
   const file = last.path
-  places['last begin'] = {file, at: 0, why: headWords(last)}
+  places['last begin'] = {file, at: 0, why: headText(last)}
   places['last seal'] = {file, at: last.afterSeal ?? 0, why: 'a batch after its seal'}
   const sealed = 'it is sealed, and no later segment exists'
-  places['last end'] = {file, at: last.size, why: endWords(last, facts.lastUnsound, sealed)}
+  places['last end'] = {file, at: last.size, why: endText(last, facts.lastInvalid, sealed)}
 }
 
-async function lookAtPrevious(
+async function inspectPrevious(
   facts: Facts,
   places: Findings['places'],
   previous: ScannedSegment,
@@ -365,15 +365,15 @@ async function lookAtPrevious(
 ) {
   facts.previous = previous.hasHead ? 'head' : 'no head'
   facts.previousSeal = sealOf(previous)
-  facts.previousUnsound = await unsoundOf(previous, group, records)
+  facts.previousInvalid = await invalidOf(previous, group, records)
   const end = previous.sealAt ?? previous.size
   facts.previousEndsAsNamed = last.batches === 0 || end === last.predecessorBytes
   const file = previous.path
-  places['previous begin'] = {file, at: 0, why: headWords(previous)}
+  places['previous begin'] = {file, at: 0, why: headText(previous)}
   places['previous seal'] = {file, at: previous.afterSeal ?? 0, why: 'a batch after its seal'}
   const used = 'its last batch is not a seal, and the next segment is used'
-  places['previous end'] = {file, at: previous.size, why: endWords(previous, facts.previousUnsound, used)}
-  const named = previous.unsound ?? elsewhere(previous, last)
+  places['previous end'] = {file, at: previous.size, why: endText(previous, facts.previousInvalid, used)}
+  const named = previous.invalid ?? elsewhere(previous, last)
   places['previous named'] = {file, at: Math.min(end, last.predecessorBytes), why: named}
 }
 

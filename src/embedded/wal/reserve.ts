@@ -14,13 +14,13 @@ export interface Reserve {
    */
   readonly whole: boolean
   /** Releases a piece. Resolves to false if nothing is left. */
-  give(): Promise<boolean>
+  release(): Promise<boolean>
   /** Reclaims the released space. Rejects with ENOSPC if not all of it is available. */
   refill(): Promise<void>
 }
 
 /** For logs without votes: nothing can be written to a full disk. */
-export const NO_RESERVE: Reserve = {whole: true, give: async () => false, refill: async () => {}}
+export const NO_RESERVE: Reserve = {whole: true, release: async () => false, refill: async () => {}}
 
 /**
  * Runs work that must succeed even on a full disk, releasing a piece of the reserve after each ENOSPC. `work` must
@@ -31,7 +31,7 @@ export async function withReserve<T>(reserve: Reserve, work: () => Promise<T>): 
     try {
       return await work()
     } catch (error) {
-      if (!isDiskFull(error) || !(await reserve.give())) throw error
+      if (!isDiskFull(error) || !(await reserve.release())) throw error
     }
 }
 
@@ -42,7 +42,7 @@ export async function withReserve<T>(reserve: Reserve, work: () => Promise<T>): 
 export class ReserveFile implements Reserve {
   readonly #file: DiskFile
   #bytes: number
-  #given = false
+  #released = false
   #turn: Promise<unknown> = Promise.resolve()
 
   private constructor(file: DiskFile, bytes: number) {
@@ -58,7 +58,7 @@ export class ReserveFile implements Reserve {
   }
 
   get whole(): boolean {
-    return !this.#given
+    return !this.#released
   }
 
   /** Used at startup. If the whole reserve does not fit, it takes the available space. */
@@ -70,10 +70,10 @@ export class ReserveFile implements Reserve {
     }
   }
 
-  give(): Promise<boolean> {
+  release(): Promise<boolean> {
     return this.#next(async () => {
       if (this.#bytes === 0) return false
-      this.#given = true
+      this.#released = true
       const left = Math.max(0, this.#bytes - PIECE_BYTES)
       await this.#file.truncate(left)
       this.#bytes = left
@@ -94,7 +94,7 @@ export class ReserveFile implements Reserve {
         }
         await this.#file.sync()
       }
-      this.#given = false
+      this.#released = false
     })
   }
 

@@ -41,13 +41,13 @@ export interface Facts {
   /** The segment before the last one. */
   previous: 'none' | 'no head' | 'head'
   previousSeal: Seal
-  previousUnsound: Unsound
+  previousInvalid: Invalid
   /** It ends where the head of the last segment says: at its seal, or at its last valid byte if it has no seal. */
   previousEndsAsNamed: boolean
   /** The valid batches of the last segment: none, a first one that is not a head, only its head, or more. */
   last: 'none' | 'no head' | 'head' | 'used'
   lastSeal: Seal
-  lastUnsound: Unsound
+  lastInvalid: Invalid
   fold: 'sound' | 'broken'
   snapshot: 'none' | 'sound' | 'bad'
 }
@@ -55,7 +55,7 @@ export interface Facts {
 /** `last batch`: the last valid batch is a seal. `batch after`: a valid batch follows a seal. */
 type Seal = 'none' | 'last batch' | 'batch after'
 /** `mark after`: invalid bytes, followed by a valid mark of this log. */
-type Unsound = 'no' | 'yes' | 'mark after'
+type Invalid = 'no' | 'yes' | 'mark after'
 
 export type Place =
   | 'segment 0'
@@ -97,7 +97,7 @@ export const RULES: readonly Rule[] = [
   {name: 'earlier-after-seal', when: f => f.earlier === 'after seal', does: refuse('earlier')},
   {name: 'earlier-seal-elsewhere', when: f => f.earlier === 'seal elsewhere', does: refuse('earlier')},
   {name: 'gap', when: f => f.gap, does: refuse('gap')},
-  {name: 'mark-after', when: f => f.lastUnsound === 'mark after', does: refuse('last end')},
+  {name: 'mark-after', when: f => f.lastInvalid === 'mark after', does: refuse('last end')},
   {name: 'first-head', when: f => f.previous === 'none' && f.last === 'none', does: refuse('last begin')},
   {name: 'no-head', when: f => f.last === 'no head', does: refuse('last begin')},
   {name: 'previous-no-head', when: f => f.previous === 'no head', does: refuse('previous begin')},
@@ -106,7 +106,7 @@ export const RULES: readonly Rule[] = [
   {name: 'sealed-last', when: f => f.lastSeal === 'last batch', does: refuse('last end')},
   {
     name: 'unsound-before-torn-head',
-    when: f => f.last === 'none' && f.previousUnsound !== 'no',
+    when: f => f.last === 'none' && f.previousInvalid !== 'no',
     does: refuse('previous end'),
   },
   {
@@ -116,7 +116,7 @@ export const RULES: readonly Rule[] = [
   },
   {
     name: 'unsound-after-seal',
-    when: f => f.previousSeal === 'last batch' && f.previousUnsound !== 'no',
+    when: f => f.previousSeal === 'last batch' && f.previousInvalid !== 'no',
     does: refuse('previous end'),
   },
   {
@@ -136,7 +136,7 @@ export const RULES: readonly Rule[] = [
   },
   {
     name: 'mark-after-seal',
-    when: f => f.previousSeal === 'none' && f.previousUnsound === 'mark after',
+    when: f => f.previousSeal === 'none' && f.previousInvalid === 'mark after',
     does: refuse('previous end'),
   },
   {name: 'broken-fold', when: f => f.fold === 'broken', does: refuse('fold')},
@@ -147,7 +147,7 @@ export const RULES: readonly Rule[] = [
     when: f => f.previous === 'head' && f.previousSeal === 'none',
     does: {do: 'open', cut: ['last', 'previous'], write: ['seal']},
   },
-  {name: 'torn-batch', when: f => f.lastUnsound === 'yes', does: {do: 'open', cut: ['last'], write: []}},
+  {name: 'torn-batch', when: f => f.lastInvalid === 'yes', does: {do: 'open', cut: ['last'], write: []}},
   {name: 'sound', when: () => true, does: {do: 'open', cut: [], write: []}},
 ]
 

@@ -49,7 +49,7 @@ export class SegmentFiles {
     this.#segments = segments
     this.#synced = head
     this.#begunMs = options.clock.monotonicMs()
-    this.#noteUseless()
+    this.#updateFirstLive()
   }
 
   /** Oldest first. */
@@ -83,7 +83,7 @@ export class SegmentFiles {
   }
 
   /** Detaches the oldest segment if it holds no live entry. The caller removes its files. */
-  releaseUseless(): Segment | undefined {
+  releaseObsolete(): Segment | undefined {
     return this.#segments[0].number < this.#firstLiveSegment ? this.#segments.shift() : undefined
   }
 
@@ -104,17 +104,17 @@ export class SegmentFiles {
     this.#synced = merged(this.#synced, {hardState})
   }
 
-  /** Writes one batch at the end of the last segment and syncs it. `atAnyCost`: the reserve may be used. */
-  async append(content: BatchContent, atAnyCost = false): Promise<void> {
+  /** Writes one batch at the end of the last segment and syncs it. `mayUseReserve` applies to a full disk. */
+  async append(content: BatchContent, mayUseReserve = false): Promise<void> {
     const {clock} = this.#options
     const {entries, hardState} = content
-    if (!atAnyCost && !this.#options.reserve.whole) await this.refillReserve()
+    if (!mayUseReserve && !this.#options.reserve.whole) await this.refillReserve()
     const segment = this.#last
     const {number, size} = segment
     const {bytes, places} = this.#encoder.encode(content, size, this.#index.last)
     const begunMs = clock.monotonicMs()
     const records = entries.length + (hardState ? 2 : 1)
-    if (atAnyCost) await this.#fromReserve(() => this.#appendTo(segment, bytes, records))
+    if (mayUseReserve) await this.#fromReserve(() => this.#appendTo(segment, bytes, records))
     else await this.#appendTo(segment, bytes, records)
     if (entries.length > 0) this.#index.truncate(entries[0].index)
     for (let i = 0; i < entries.length; i++)
@@ -174,11 +174,11 @@ export class SegmentFiles {
     this.#synced = head
     if (drops) this.#index.restart(index)
     else this.#index.dropTo(index)
-    this.#noteUseless()
+    this.#updateFirstLive()
   }
 
   /** Only called while nothing is being written: an entry that is being replaced still counts. */
-  #noteUseless(): void {
+  #updateFirstLive(): void {
     const index = this.#index
     this.#firstLiveSegment = index.count > 0 ? index.place(index.first).segment : this.#last.number
   }

@@ -45,7 +45,7 @@ export interface ScannedSegment extends Segment {
   /** The first valid batch after the seal. */
   afterSeal: number | undefined
   /** Why the byte at `size` is invalid; undefined if the whole file is valid. */
-  unsound: string | undefined
+  invalid: string | undefined
 }
 
 /** Reads a segment up to the first invalid byte. */
@@ -75,14 +75,14 @@ export async function scanSegment(
     predecessorBytes: 0,
     sealAt: undefined,
     afterSeal: undefined,
-    unsound: undefined,
+    invalid: undefined,
   }
   const {reader} = segment
   while (segment.size < fileBytes) {
     const from = segment.size
     const first = await scanBatch(reader, from, group, parts)
-    if ('unsound' in first) {
-      segment.unsound = first.unsound
+    if ('invalid' in first) {
+      segment.invalid = first.invalid
       break
     }
     // That read buffered many batches, which are processed synchronously with one checksum call.

@@ -72,7 +72,7 @@ export async function usableSidecar(
   const reader = new SegmentReader(path, file, fileBytes, WINDOW_BYTES)
   const head = await scanBatch(reader, 0, group, parts)
   const seal = await scanBatch(reader, sidecar.sealAt, group, parts)
-  if ('unsound' in head || 'unsound' in seal || !isHead(head) || !seal.seal || seal.end !== fileBytes) return undefined
+  if ('invalid' in head || 'invalid' in seal || !isHead(head) || !seal.seal || seal.end !== fileBytes) return undefined
   if (!follows(sidecar, head)) return undefined
   // The CRC is checked last, because it reads the whole segment and uses up the budget of other logs.
   const checked = mayCheck(fileBytes)
@@ -96,7 +96,7 @@ export async function usableSidecar(
     confState: head.confState,
     predecessorBytes: head.mark.predecessorBytes,
     afterSeal: undefined,
-    unsound: undefined,
+    invalid: undefined,
   }
   return {sidecar, segment, head, seal}
 }
@@ -139,11 +139,11 @@ export async function crcOf(
   path: string,
   file: DiskFile,
   bytes: number,
-  goOn?: () => Promise<boolean>,
+  shouldContinue?: () => Promise<boolean>,
 ): Promise<number | undefined> {
   let crc = 0
   for (let at = 0; at < bytes; at += PIECE_BYTES) {
-    if (at > 0 && goOn && !(await goOn())) return undefined
+    if (at > 0 && shouldContinue && !(await shouldContinue())) return undefined
     crc = crc32(await readFully(path, file, at, Math.min(PIECE_BYTES, bytes - at)), crc)
   }
   return crc

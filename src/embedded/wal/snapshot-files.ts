@@ -35,7 +35,7 @@ export class SnapshotFiles {
   readonly #disk: Disk
   readonly #dir: string
   /** Snapshots that are being written, or that no head names yet. */
-  readonly #underWay = new Set<string>()
+  readonly #inProgress = new Set<string>()
   readonly #kept: WalParts['keptSnapshot']
   #made = false
 
@@ -56,31 +56,31 @@ export class SnapshotFiles {
   async store(snapshot: Snapshot): Promise<void> {
     const disk = this.#disk
     const path = this.pathOf(snapshot.metadata)
-    const aside = `${path}.tmp`
-    this.#underWay.add(snapshotName(snapshot.metadata))
+    const temporary = `${path}.tmp`
+    this.#inProgress.add(snapshotName(snapshot.metadata))
     if (!this.#made) {
       await disk.makeDir(this.#dir)
       await disk.syncDir(this.#dir.slice(0, this.#dir.lastIndexOf('/')))
       this.#made = true
     }
-    await this.#removeIfThere(aside)
-    const file = await disk.open(aside, 'create')
+    await this.#removeIfThere(temporary)
+    const file = await disk.open(temporary, 'create')
     try {
       await file.append([encodeSnapshotFile(snapshot)])
       await file.sync()
     } catch (error) {
       await file.close()
-      if (isDiskFull(error)) await disk.remove(aside)
+      if (isDiskFull(error)) await disk.remove(temporary)
       throw error
     }
     await file.close()
-    await disk.rename(aside, path)
+    await disk.rename(temporary, path)
     await disk.syncDir(this.#dir)
   }
 
   /** A head names the snapshot now, or never will. */
   settled(name: SnapshotName): void {
-    this.#underWay.delete(snapshotName(name))
+    this.#inProgress.delete(snapshotName(name))
   }
 
   /** The snapshot that a marker names, or why it cannot be read. */
@@ -107,7 +107,7 @@ export class SnapshotFiles {
     const wholes = names.filter(name => !name.endsWith('.tmp'))
     for (const name of names) {
       const finished = name.replace(/\.tmp$/, '')
-      if (name === this.#kept(wholes, snapshotName(named())) || this.#underWay.has(finished)) continue
+      if (name === this.#kept(wholes, snapshotName(named())) || this.#inProgress.has(finished)) continue
       // The writer of an abandoned snapshot may already have removed it.
       await this.#removeIfThere(`${this.#dir}/${name}`)
     }

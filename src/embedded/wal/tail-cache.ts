@@ -8,7 +8,7 @@ const ENTRY_BYTES = 100
 const BYTES_NOT_RELEASED = 64 * 1024
 /** For entries of at least this size, the budget grows to hold those in flight, up to a multiple of its usual size. */
 const LARGE_BYTES = 64 * 1024
-const ON_THEIR_WAY = 32
+const ENTRIES_IN_FLIGHT = 32
 const LARGE_TIMES = 4
 const GONE: Entry = {type: EntryType.Normal, term: 0, index: 0, data: EMPTY, context: EMPTY}
 
@@ -27,7 +27,7 @@ export class TailBudget {
 
   /** Grows the budget for large entries, so that those in flight need not be read back to be applied. */
   expect(entryBytes: number): void {
-    const wanted = Math.min(ON_THEIR_WAY * entryBytes, LARGE_TIMES * this.#usualBytes)
+    const wanted = Math.min(ENTRIES_IN_FLIGHT * entryBytes, LARGE_TIMES * this.#usualBytes)
     this.#bytesMax = entryBytes < LARGE_BYTES ? this.#usualBytes : Math.max(wanted, this.#usualBytes)
   }
 
@@ -43,7 +43,7 @@ export class TailBudget {
     for (const oldest of this.#tails) {
       if (this.#bytes <= this.#bytesMax) return
       // The newest entry of the log that was just written stays, whatever its size.
-      this.#bytes -= oldest.give(this.#bytes - this.#bytesMax, oldest === tail ? 1 : 0)
+      this.#bytes -= oldest.evict(this.#bytes - this.#bytesMax, oldest === tail ? 1 : 0)
       if (oldest.bytes === 0) this.#tails.delete(oldest)
     }
   }
@@ -97,7 +97,7 @@ export class TailCache {
    * Drops the oldest entries until `wanted` bytes are free, but keeps the newest `keep`. Returns how many bytes were
    * freed.
    */
-  give(wanted: number, keep: number): number {
+  evict(wanted: number, keep: number): number {
     const before = this.#bytes
     while (before - this.#bytes < wanted && this.#entries.length - this.#head > keep) {
       this.#bytes -= costOf(this.#entries[this.#head])
@@ -115,7 +115,7 @@ export class TailCache {
   release(index: Index): void {
     if (this.#bytes <= BYTES_NOT_RELEASED) return
     const last = this.#first + this.#entries.length - this.#head - 1
-    this.#budget.took(this, -this.give(this.#bytes - BYTES_NOT_RELEASED, Math.max(1, last - index)))
+    this.#budget.took(this, -this.evict(this.#bytes - BYTES_NOT_RELEASED, Math.max(1, last - index)))
   }
 
   /** Restarts the cache after a snapshot. */

@@ -97,7 +97,7 @@ export class LogWriter {
   /** Resolves the promise of `close`. */
   #whenClosed: (() => void) | undefined
   /** The last value reported to `options.full`. */
-  #toldFull = false
+  #reportedFull = false
   /** The newest HardState submitted, synced or not. */
   #newest: HardState
   /** The HardState that was synced ahead of older units, while one of them still waits. */
@@ -243,7 +243,7 @@ export class LogWriter {
     try {
       await work()
     } catch (error) {
-      turns.give()
+      turns.release()
       if (this.#files.hasFailed) this.#enter({at: 'failed'})
       if (this.#hasEnded) return
       invariant(isDiskFull(error), 'all but a full disk ends the node', {error: String(error)})
@@ -252,16 +252,16 @@ export class LogWriter {
         this.#writes += writes
         this.#bytes += bytes
       }
-      this.#waitForRoom()
+      this.#waitForSpace()
       return
     }
-    this.#tellFull(false)
-    turns.give()
+    this.#reportFull(false)
+    turns.release()
     this.#next()
   }
 
-  #waitForRoom(): void {
-    this.#tellFull(true)
+  #waitForSpace(): void {
+    this.#reportFull(true)
     if (this.#whenClosed) {
       this.#endClosed()
       return
@@ -395,9 +395,9 @@ export class LogWriter {
           this.#endClosed()
           throw error
         }
-        this.#tellFull(true)
+        this.#reportFull(true)
         const {clock, turns} = this.#options
-        turns.give()
+        turns.release()
         await pause(clock, FULL_RETRY_MS)
         await new Promise<void>(resolve => turns.take(resolve))
       }
@@ -443,9 +443,9 @@ export class LogWriter {
     for (const {done} of batch) done()
   }
 
-  #tellFull(full: boolean): void {
-    if (full === this.#toldFull) return
-    this.#toldFull = full
+  #reportFull(full: boolean): void {
+    if (full === this.#reportedFull) return
+    this.#reportedFull = full
     this.#options.full(full)
   }
 }

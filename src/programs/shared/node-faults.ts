@@ -1,7 +1,7 @@
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {InsideRequest, InsideResponses} from '../../contracts/inside.ts'
 import type {FaultyDisk} from '../../embedded/io/faulty-disk.ts'
-import type {MovedClock} from '../../embedded/io/node/offset-clock.ts'
+import type {OffsetClock} from '../../embedded/io/node/offset-clock.ts'
 import {CRASH_POINTS, CrashPoints} from '../../io/crash-points.ts'
 
 /** Crashes with SIGKILL, so not even pending continuations run. */
@@ -24,7 +24,7 @@ export function armAt(points: CrashPoints, name: string | undefined, times?: num
 /** Injects a fault into this node, and measures its effect through the same ports that the broker uses. */
 export async function injectFault(
   request: InsideRequest,
-  at: {disk: FaultyDisk; clock: MovedClock; points: CrashPoints},
+  at: {disk: FaultyDisk; clock: OffsetClock; points: CrashPoints},
 ): Promise<InsideResponses[InsideRequest['call']]> {
   switch (request.call) {
     case 'disk': {

@@ -4,7 +4,7 @@ import {tlsOf} from '../../contracts/security.ts'
 import {FaultyDisk} from '../../embedded/io/faulty-disk.ts'
 import {NodeDisk} from '../../embedded/io/node/disk.ts'
 import {LossyDisk} from '../../embedded/io/node/lossy-disk.ts'
-import {MovedClock} from '../../embedded/io/node/offset-clock.ts'
+import {OffsetClock} from '../../embedded/io/node/offset-clock.ts'
 import {NodeRandom} from '../../embedded/io/node/random.ts'
 import {nodeClock} from '../../io/node/clock.ts'
 import {nodeNetwork} from '../../io/node/network.ts'
@@ -22,7 +22,7 @@ interface NodeIo {
 /** The real disk, clock and network of a node, each wrapped so that the lab can put a fault into it. */
 export function ioOfNode(config: NodeConfig, log: Io['log'], exit: Io['exit']): NodeIo {
   const disk = new FaultyDisk(new NodeDisk(config.dataDir), nodeClock)
-  const clock = new MovedClock(nodeClock)
+  const clock = new OffsetClock(nodeClock)
   const points = crashPoints(line => log('WARN', line))
   armAt(points, config.dieAt)
   const lossy = config.unsyncedDir ? new LossyDisk(disk, config.dataDir, config.unsyncedDir) : disk

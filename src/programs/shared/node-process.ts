@@ -56,7 +56,7 @@ export async function startNodeProgram(parts: BrokerParts): Promise<void> {
       pid: process.pid,
       residentBytes: () => process.memoryUsage.rss(),
       openFilesMax: openFilesMax(),
-      stopAsked: stop,
+      stopRequested: stop,
       injectFault,
     }
     tuneNodeHeap()

@@ -50,7 +50,7 @@ export async function changeConfigs(client: CheckingClient, topic: string): Prom
   for (const node of client.nodes) {
     const size = 'max.message.bytes=300 of 1'
     await client.expectEventually(
-      `cleanup.policy set anew, by n${node}`,
+      `cleanup.policy replaced, by n${node}`,
       () => shown('cleanup.policy', node),
       'cleanup.policy=delete of 5',
     )

@@ -112,7 +112,7 @@ export class NewConsumer implements Member {
     if (memberEpoch < Math.max(1, this.epoch))
       throw new ConformanceFailure(`${this.id} had epoch ${this.epoch}, then ${memberEpoch}`)
     if (response === 'all' && !assignment)
-      throw new ConformanceFailure(`${this.id} says all, and is not told its partitions`)
+      throw new ConformanceFailure(`${this.id} sends a full heartbeat, and gets no assignment`)
     if (this.#losesResponse) {
       this.#losesResponse = false
       this.#isOutdated = memberEpoch > this.epoch && [...this.reads].some(partition => !reads.has(partition))
@@ -120,7 +120,7 @@ export class NewConsumer implements Member {
     }
     const isOther = format(reads) !== format(this.reads)
     if (assignment && !isOther && response === 'nothing')
-      throw new ConformanceFailure(`${this.id} is told the partitions that it has`)
+      throw new ConformanceFailure(`${this.id} is sent an unchanged assignment`)
     const hasChanged = isOther || response !== 'nothing' || memberEpoch !== this.epoch
     this.#changedFields = isOther ? 'what it reads' : 'nothing'
     this.epoch = memberEpoch
@@ -147,7 +147,7 @@ export class NewConsumer implements Member {
     })
   }
 
-  /** `forAWhile`: its partitions are kept for the next process with its instance id. */
+  /** `temporarily`: its partitions are kept for the next process with its instance id. */
   async leave(temporarily = false): Promise<void> {
     const memberEpoch = temporarily ? -2 : -1
     this.reads = new Set()

@@ -123,7 +123,7 @@ class GroupActions {
 
   async #loseResponse(member: NewConsumer): Promise<string> {
     member.loseNextResponse()
-    return `${member.id} lost an answer`
+    return `${member.id} lost a response`
   }
 
   /** A crashed member is removed when its session expires, and no earlier. */

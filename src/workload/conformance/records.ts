@@ -124,7 +124,7 @@ export async function writeAndRead(client: CheckingClient, topic: string): Promi
   client.expectEqual('the first batch', await log.write(batchOf([now, now + 10, now + 20])), 'at 0')
   const isLate = client.deadline(50)
   client.expectEqual('what a reader gets that waited for it', await waits, '0')
-  if (isLate()) throw new ConformanceFailure('a reader that waits is told late')
+  if (isLate()) throw new ConformanceFailure('a waiting fetch returns late')
   client.expectEqual('the second batch', await log.write(batchOf([now + 30, now + 40]), {acks: 1}), 'at 3')
   client.expectEqual('the third batch', await log.write(batchOf([now + 5])), 'at 5')
   client.expectEqual(
@@ -186,7 +186,7 @@ export async function writeAndRead(client: CheckingClient, topic: string): Promi
   client.expectEqual('what is left then', await log.read(7), '')
   // Kafka deletes segments at its next retention check.
   if (!client.foreign)
-    await client.expectEventually('the log takes less room then', async () => (await log.bytes()) < bytesBefore, true)
+    await client.expectEventually('the log is smaller then', async () => (await log.bytes()) < bytesBefore, true)
 }
 
 /** How many writes are timed. */
@@ -263,7 +263,7 @@ export async function writeInvalid(client: CheckingClient, topic: string): Promi
   const log = new Log(client, topic, 2)
   const now = client.kafka.clock.wallMs()
   const junk = await log.write(repackBatch(batchOf([now]), 'gzip', utf8('not packed')))
-  client.expectEqual('a batch that cannot be unpacked is refused', typeof junk, 'number')
+  client.expectEqual('a batch that cannot be decompressed is rejected', typeof junk, 'number')
   const refuses = async (name: string, value: string, batch: Uint8Array, expected: number): Promise<void> => {
     const resources = [{resourceType: TOPIC, resourceName: topic, configs: [{name, value}]}]
     client.expectEqual(
@@ -306,8 +306,12 @@ export async function retryIdempotently(client: CheckingClient, topic: string): 
   const {topics} = await client.ask(CALLS.DescribeProducers, asked, await log.leader())
   const seen = topics[0].partitions[0].activeProducers.map(p => [p.producerId, p.producerEpoch, p.lastSequence])
   client.expectEqual('the producers of a partition', seen, [[producerId, producerEpoch, 3]])
-  const anew = (baseSequence: number) =>
+  const writeInNewEpoch = (baseSequence: number) =>
     log.write(batchOf([now], {producerId, producerEpoch: producerEpoch + 1, baseSequence}))
-  client.expectEqual('a new epoch that goes on counting', await anew(4), KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER)
-  client.expectEqual('a new epoch that begins with 0', await anew(0), 'at 4')
+  client.expectEqual(
+    'a new epoch that goes on counting',
+    await writeInNewEpoch(4),
+    KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER,
+  )
+  client.expectEqual('a new epoch that begins with 0', await writeInNewEpoch(0), 'at 4')
 }

@@ -61,7 +61,7 @@ async function whatLacks(client: CheckingClient, node: NodeId): Promise<string |
     const unserved = topics.find(t => t.partitions.some(p => p.leader < 0 || p.isr.length < p.replicas.length))
     return unserved && `says that ${unserved.name} lacks a leader or a replica`
   } catch (error) {
-    if (error instanceof NoResponse) return `does not answer: ${error.message}`
+    if (error instanceof NoResponse) return `does not respond: ${error.message}`
     throw error
   }
 }

@@ -23,7 +23,7 @@ export interface TransactionsContext extends DrainContext<KafkaDriver> {
   /** Shortens time limits in a run that has already failed. */
   waits: {readonly hasFailed: boolean; forCleanup(ms: number): number; forFinalRead(ms: number): number}
   /** The number of transactional producers. */
-  movers: number
+  processors: number
   tag: string
   seed: number
   /** The time limit for a failover. */
@@ -72,10 +72,10 @@ export class TransactionWorkload implements Workload {
   }
 
   async setup(): Promise<void> {
-    const {clients, history, input, movers, now, output, seed, tag} = this.#context
+    const {clients, history, input, processors, now, output, seed, tag} = this.#context
     await connectWithRetry(() => clients.createTopic(output.topic, output.partitions, output.replicas))
     this.#began = {wallMs: performance.now(), ms: now()}
-    for (let n = 0; n < movers; n++) {
+    for (let n = 0; n < processors; n++) {
       const partition = n % input.begins.length
       const processor = new Processor(`${output.topic}-${n}`, {
         history,

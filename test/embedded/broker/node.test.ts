@@ -34,7 +34,11 @@ function newDisk(): MemoryDisk {
 function run(disk: MemoryDisk, network = new FakeNetwork()): Promise<RunningNode> {
   const nothing = (): void => undefined
   const io = {clock: new FakeClock(), disk, network, random: new SeededRandom(1), log: nothing, point: nothing}
-  return runNode(io as unknown as Io, CONFIG, defaultBrokerParts, {pid: 1, residentBytes: () => 0, stopAsked: nothing})
+  return runNode(io as unknown as Io, CONFIG, defaultBrokerParts, {
+    pid: 1,
+    residentBytes: () => 0,
+    stopRequested: nothing,
+  })
 }
 
 describe('the start of a node', () => {

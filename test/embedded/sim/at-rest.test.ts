@@ -16,7 +16,7 @@ const schedule = generate({seed: 3, scenario: scenarioNamed('keys'), forMs: 1_50
 
 describe('a cluster at rest', () => {
   it('sim: a new user gets the right answers at once, and when it is gone every group falls asleep', async () => {
-    const {reached, violations} = await runSchedule({schedule, scenes: TEST_CASES})
+    const {reached, violations} = await runSchedule({schedule, testCases: TEST_CASES})
     expect(violations).toEqual([])
     for (const {name} of TEST_CASES) expect(reached.get(`at rest: ${name}`), name).toBe(1)
   }, 120_000)
@@ -29,14 +29,14 @@ describe('a cluster at rest', () => {
   it('sim: its records do not expire on nodes whose clocks are a day ahead', async () => {
     const ahead = withFaults(1_000, who => ({do: 'clock-jump', who, byMs: 86_400_000}))
     const settings = {...ahead.settings, 'log.retention.check.interval.ms': 10}
-    expect((await runSchedule({schedule: {...ahead, settings}, scenes: TEST_CASES})).violations).toEqual([])
+    expect((await runSchedule({schedule: {...ahead, settings}, testCases: TEST_CASES})).violations).toEqual([])
   }, 120_000)
 
   it('sim: a broker that appends a repeated batch again is seen (L8)', async () => {
     const plant = plantOf('K12')
     if (!plant) throw new Error('no K12')
-    const scenes = [testCaseNamed('batches are repeated')]
-    const {violations} = await runSchedule({schedule, scenes, parts: planted(plant)})
+    const testCases = [testCaseNamed('batches are repeated')]
+    const {violations} = await runSchedule({schedule, testCases, parts: planted(plant)})
     expect(violations.map(v => `${v.check} ${v.text}`)).toEqual([
       'L8 at rest: batches are repeated: the first one again: "at 4" instead of "at 0"',
     ])

@@ -13,14 +13,14 @@ const scheduleOf = (nodes: number): Schedule =>
   generate({seed: 3, scenario: scenarioNamed('standard'), forMs: 600, nodes})
 
 async function wrongIn(drill: Drill, differs: Partial<Schedule>, parts?: BrokerParts): Promise<string[]> {
-  const {violations} = await runSchedule({schedule: {...scheduleOf(3), ...differs}, scenes: [drill], parts})
+  const {violations} = await runSchedule({schedule: {...scheduleOf(3), ...differs}, testCases: [drill], parts})
   return violations.map(({check, text}) => `${check} ${text.replace(`at rest: ${drill.name}: `, '')}`)
 }
 
 describe('drills', () => {
   for (const nodes of [3, 5, 9])
     it(`sim: a correct cluster of ${nodes} nodes passes all of them`, {tags: nodes > 3 ? 'long' : []}, async () => {
-      const {reached, violations} = await runSchedule({schedule: scheduleOf(nodes), scenes: DRILLS})
+      const {reached, violations} = await runSchedule({schedule: scheduleOf(nodes), testCases: DRILLS})
       expect(violations).toEqual([])
       for (const {name} of DRILLS) expect(reached.get(`at rest: ${name}`), name).toBe(1)
     })

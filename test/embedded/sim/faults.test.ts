@@ -34,7 +34,7 @@ async function run(schedule: Schedule): Promise<RunResult & {lines: string[]}> {
   const onLog = (incarnation: Incarnation, _level: string, line: string): number =>
     lines.push(`${incarnation.name} ${line}`)
   // What a user does afterwards has elections of its own.
-  const result = await runSchedule({schedule, scenes: [], onLog})
+  const result = await runSchedule({schedule, testCases: [], onLog})
   return {...result, lines}
 }
 

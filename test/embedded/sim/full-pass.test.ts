@@ -42,7 +42,7 @@ function host(
     return {
       id: i + 1,
       name: `n${i + 1}`,
-      life: {name: `n${i + 1}.1`, look: {groups: () => groups}},
+      incarnation: {name: `n${i + 1}.1`, view: {groups: () => groups}},
     } as unknown as Machine
   })
   return {

@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {forgottenOrders, type GivenOrder, surplusReplicas} from '../../../src/embedded/sim/placements.ts'
+import {forgottenRequests, type PlacementRequest, surplusReplicas} from '../../../src/embedded/sim/placements.ts'
 import {runSchedule} from '../../../src/embedded/sim/run.ts'
 import type {Schedule, Scheduled} from '../../../src/embedded/sim/schedule.ts'
 
@@ -77,13 +77,13 @@ it('sim: writes go on without an election while a partition is taken from its le
 
 describe('orders that are forgotten', () => {
   const about = {client: 'c1', topic: 't'}
-  const move = (replicas: number[] | null, givenAtMs: number, acknowledgedAtMs?: number): GivenOrder => ({
-    order: {...about, do: 'reassign', partition: 0, replicas},
+  const move = (replicas: number[] | null, givenAtMs: number, acknowledgedAtMs?: number): PlacementRequest => ({
+    request: {...about, do: 'reassign', partition: 0, replicas},
     givenAtMs,
     acknowledgedAtMs,
   })
-  const forgotten = (given: GivenOrder[], ...replicas: number[][]): string[] => [
-    ...forgottenOrders(given, () => replicas),
+  const forgotten = (given: PlacementRequest[], ...replicas: number[][]): string[] => [
+    ...forgottenRequests(given, () => replicas),
   ]
 
   it('sim: the last acknowledged move has to be in force', () => {
@@ -99,9 +99,9 @@ describe('orders that are forgotten', () => {
   })
 
   it('sim: acknowledged partitions have to exist', () => {
-    const order = {...about, do: 'add-partitions', count: 2} as const
-    expect(forgotten([{order, givenAtMs: 0}], [1])).toEqual([])
-    expect(forgotten([{order, givenAtMs: 0, acknowledgedAtMs: 1}], [1])).toEqual([
+    const request = {...about, do: 'add-partitions', count: 2} as const
+    expect(forgotten([{request, givenAtMs: 0}], [1])).toEqual([])
+    expect(forgotten([{request, givenAtMs: 0, acknowledgedAtMs: 1}], [1])).toEqual([
       't has 1 partitions; 2 were acknowledged',
     ])
   })

@@ -3,7 +3,7 @@ import {dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
 import {afterAll, describe, expect, it} from 'vitest'
 import {programPath} from '../../../src/base/package-root.ts'
-import type {Play} from '../../../src/embedded/sim/at-rest.ts'
+import type {FinalCase} from '../../../src/embedded/sim/at-rest.ts'
 import {CLEAN_STOPS} from '../../../src/embedded/sim/drills/failovers.ts'
 import {LONG_REST} from '../../../src/embedded/sim/drills/links.ts'
 import {MOVES} from '../../../src/embedded/sim/drills/moves.ts'
@@ -27,7 +27,7 @@ describe('regressions', () => {
 })
 
 /** Failures that were not shrunk. `scene` runs at the end, and `control` names a harmless change to the broker. */
-const FULL_LENGTH: ReadonlyArray<{title: string; schedule: string; scene?: Play; control?: string}> = [
+const FULL_LENGTH: ReadonlyArray<{title: string; schedule: string; scene?: FinalCase; control?: string}> = [
   {
     title: 'a node that died while it deleted a topic does not lead its first term again (L1)',
     schedule: 'crash-during-topic-deletion',

@@ -76,7 +76,7 @@ describe('large clusters', () => {
     const schedule = generate({seed: 1, scenario: scenarioNamed('many-partitions'), nodes: 3, faults: []})
     const topics = [{topic: 'orders', partitions: 200, replicationFactor: 3}]
     const list: Schedule['list'] = [{atMs: 2_000, do: 'restart-all', rolling: false, downMs: 100}]
-    const run = await runSchedule({schedule: {...schedule, topics, list}, scenes: []})
+    const run = await runSchedule({schedule: {...schedule, topics, list}, testCases: []})
     expect(run.violations).toEqual([])
     const elections = run.reached.get('candidate') ?? 0
     expect(elections).toBeGreaterThanOrEqual(200)

@@ -10,12 +10,12 @@ import {Probes} from '../../../src/embedded/sim/invariants/probes.ts'
 import {Requests} from '../../../src/embedded/sim/invariants/responses.ts'
 import {leftUndone} from '../../../src/embedded/sim/invariants/sleep.ts'
 import {
-  type Place,
+  type ProgressView,
   wrongAfterSnapshot,
   wrongAppend,
   wrongCampaign,
-  wrongConclusion,
   wrongProbe,
+  wrongProgress,
   wrongTerm,
 } from '../../../src/embedded/sim/invariants/steps.ts'
 import {type Entry, EntryType, NO_CONF_STATE} from '../../../src/formats/eraftpb.ts'
@@ -33,7 +33,12 @@ const message = (type: MessageType, m: Partial<Message> = {}): Message => ({
   ...m,
 })
 const entry = (index: number): Entry => ({type: EntryType.Normal, term: 1, index, data: EMPTY, context: EMPTY})
-const place = (state: Place['state'], match: number, next: number): Place => ({state, match, next, paused: false})
+const place = (state: ProgressView['state'], match: number, next: number): ProgressView => ({
+  state,
+  match,
+  next,
+  paused: false,
+})
 
 describe('the steps of a replica (S2)', () => {
   it('a later term is joined, unless a candidate names it', () => {
@@ -64,8 +69,8 @@ describe('the steps of a replica (S2)', () => {
 
   it('a leader ignores outdated answers, and goes on from new ones', () => {
     const options = {storage: {firstIndex: () => 5, snapshot: () => ({})}} as unknown as RaftOptions
-    const concluded = (index: number, before: Place, now: Place): string | undefined =>
-      wrongConclusion(message(MsgAppResp, {index}), before, now, options)
+    const concluded = (index: number, before: ProgressView, now: ProgressView): string | undefined =>
+      wrongProgress(message(MsgAppResp, {index}), before, now, options)
     expect(concluded(6, place('replicate', 7, 9), place('replicate', 7, 9))).toBeUndefined()
     expect(concluded(6, place('replicate', 7, 9), place('replicate', 6, 9))).toMatch(/on a stale response from n2/)
     expect(concluded(6, place('probe', 0, 7), place('replicate', 6, 7))).toBeUndefined()
@@ -78,7 +83,11 @@ describe('the steps of a replica (S2)', () => {
     const waiting = {...place('probe', 0, 7), paused: true, learner: false, recentActive: true, pendingSnapshot: 0}
     const send = (term: number): string | undefined =>
       probes.sends([message(MsgApp, {to: 2, term})], {progress: new Map([[2, waiting]])})
-    expect([1, 1, 2].map(send)).toEqual([undefined, 'sends n2 another append before its probe is answered', undefined])
+    expect([1, 1, 2].map(send)).toEqual([
+      undefined,
+      'sends n2 another append before the response to its probe',
+      undefined,
+    ])
     probes.end(2)
     expect(send(2)).toBeUndefined()
   })

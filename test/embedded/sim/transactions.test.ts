@@ -50,8 +50,8 @@ describe('transactions', () => {
     }, 300_000)
 
   it('sim: a broker that does not show readers where an aborted transaction ends is seen', async () => {
-    const answered = (batches: readonly Uint8Array[]) => batches.filter(batch => !readBatchHeader(batch).control)
-    const parts = {...defaultBrokerParts, partition: {...defaultBrokerParts.partition, answered}}
+    const served = (batches: readonly Uint8Array[]) => batches.filter(batch => !readBatchHeader(batch).control)
+    const parts = {...defaultBrokerParts, partition: {...defaultBrokerParts.partition, served}}
     const {transactions} = await runSchedule({schedule: schedule(SEEDS[0]), parts})
     expect(tornTransactions(transactions)[0].text).toMatch(/\(committed\) was read 0, 0 times in 0, 1$/)
   }, 300_000)

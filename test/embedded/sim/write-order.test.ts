@@ -1,14 +1,19 @@
 import {describe, expect, it} from 'vitest'
 import {utf8} from '../../../src/base/bytes.ts'
-import {type DiskCallName, type Doing, SimDisk} from '../../../src/embedded/sim/disk.ts'
-import {orderOutlivesRebuild, outOfOrder} from '../../../src/embedded/sim/invariants/write-order.ts'
+import {type DiskCallName, type DiskOperation, SimDisk} from '../../../src/embedded/sim/disk.ts'
+import {outOfOrder, requestOutlivesRebuild} from '../../../src/embedded/sim/invariants/write-order.ts'
 import {Incarnation, type Machine} from '../../../src/embedded/sim/machine.ts'
 import {RESERVE_BYTES, RESERVE_FILE} from '../../../src/embedded/wal/reserve.ts'
 import {WalKind, walRecordSize, writeWalRecord} from '../../../src/formats/wal-record.ts'
 
 const DIR = 'wal/orders/0'
 const segment = (number: number): string => `${DIR}/wal_0_${number}.log`
-const doing = (call: DiskCallName, path: string, bytes = 0): Doing<void> => ({call, path, bytes, whole: () => {}})
+const doing = (call: DiskCallName, path: string, bytes = 0): DiskOperation<void> => ({
+  call,
+  path,
+  bytes,
+  whole: () => {},
+})
 
 /** A process whose disk has a topic with so many segments, all of it durable. */
 function withSegments(count: number): {disk: SimDisk; life: Incarnation; syncDir(dir?: string): void} {
@@ -22,7 +27,7 @@ function withSegments(count: number): {disk: SimDisk; life: Incarnation; syncDir
 describe('the order of calls to the disk', () => {
   it('a file is not synced while an append to it is under way; it may be read', () => {
     const {life} = withSegments(1)
-    life.underWay.add(doing('append', segment(0)))
+    life.inFlight.add(doing('append', segment(0)))
     expect(outOfOrder(life, doing('sync', segment(0)))).toBe('its append has not ended')
     expect(outOfOrder(life, doing('read', segment(0)))).toBeUndefined()
   })
@@ -90,7 +95,7 @@ describe('the order of calls to the disk', () => {
     expect(outOfOrder(life, doing('rename', 'wal/orders'))).toBe('groups.log still lists orders/0')
     disk.file('groups.log')?.append(utf8('crc - id orders/0\n'))
     expect(outOfOrder(life, doing('rename', 'wal/orders'))).toBeUndefined()
-    life.underWay.add(doing('rename', 'wal/orders'))
+    life.inFlight.add(doing('rename', 'wal/orders'))
     expect(outOfOrder(life, doing('syncDir', 'wal'))).toBe('the rename of wal/orders has not ended')
   })
 
@@ -125,8 +130,8 @@ describe('the order of calls to the disk', () => {
     const {disk, syncDir} = withSegments(1)
     disk.put(`${DIR}/rebuild.json`, utf8('{}'))
     disk.remove(`${DIR}/rebuild.json`)
-    expect(orderOutlivesRebuild(disk, DIR)).toBe(true)
+    expect(requestOutlivesRebuild(disk, DIR)).toBe(true)
     syncDir()
-    expect(orderOutlivesRebuild(disk, DIR)).toBe(false)
+    expect(requestOutlivesRebuild(disk, DIR)).toBe(false)
   })
 })

@@ -75,9 +75,9 @@ describe('group commit', () => {
     const go = vi.fn()
     for (let n = 0; n < 2; n++) turns.take(() => undefined)
     turns.gather(new FakeClock(), go)
-    turns.give()
+    turns.release()
     expect(go).not.toHaveBeenCalled()
-    turns.give()
+    turns.release()
     expect(go).toHaveBeenCalledOnce()
   })
 

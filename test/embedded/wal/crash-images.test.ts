@@ -245,7 +245,7 @@ class SmallDisk implements Reserve {
     }
   }
 
-  async give(): Promise<boolean> {
+  async release(): Promise<boolean> {
     const {roomBytes} = this.disk.trouble
     this.whole = false
     if (roomBytes !== undefined) this.disk.set({roomBytes: roomBytes + 700})

@@ -50,18 +50,18 @@ describe('the reserve', () => {
     disk.room = 100_000
     const reserve = await filled(disk)
     expect(reserve.whole).toBe(true)
-    expect(await reserve.give()).toBe(true)
+    expect(await reserve.release()).toBe(true)
     expect(disk.room).toBe(65_536)
-    expect(await reserve.give()).toBe(true)
-    expect(await reserve.give()).toBe(false)
+    expect(await reserve.release()).toBe(true)
+    expect(await reserve.release()).toBe(false)
     expect(reserve.whole).toBe(false)
     await expect(reserve.refill()).rejects.toMatchObject({code: 'ENOSPC'})
   })
 
-  it.each(['give', 'refill'] as const)('%s settles only after its sync, and fails when that does', async what => {
+  it.each(['release', 'refill'] as const)('%s settles only after its sync, and fails when that does', async what => {
     const disk = new MemoryDisk()
     const reserve = await filled(disk)
-    await reserve.give()
+    await reserve.release()
     let fail = (_error: Error): void => {}
     disk.meet = ({call}) => (call === 'sync' ? new Promise((_, reject) => (fail = reject)) : undefined)
     const doing = reserve[what]()

@@ -16,11 +16,11 @@ const VALUES: {[K in keyof Facts]: ReadonlyArray<Facts[K]>} = {
   gap: [false, true],
   previous: ['none', 'no head', 'head'],
   previousSeal: ['none', 'last batch', 'batch after'],
-  previousUnsound: ['no', 'yes', 'mark after'],
+  previousInvalid: ['no', 'yes', 'mark after'],
   previousEndsAsNamed: [false, true],
   last: ['none', 'no head', 'head', 'used'],
   lastSeal: ['none', 'last batch', 'batch after'],
-  lastUnsound: ['no', 'yes', 'mark after'],
+  lastInvalid: ['no', 'yes', 'mark after'],
   fold: ['sound', 'broken'],
   snapshot: ['none', 'sound', 'bad'],
 }
@@ -35,9 +35,9 @@ function* combinations(): Generator<Facts> {
       const unlisted = !f.listed
       // What is not listed is not looked into; what has no predecessor has no seal before it.
       if (unlisted && (f.earlier !== 'sound' || f.gap || f.previous !== 'none' || f.last !== 'none')) return
-      if (unlisted && (f.lastSeal !== 'none' || f.lastUnsound !== 'no' || f.fold !== 'sound')) return
+      if (unlisted && (f.lastSeal !== 'none' || f.lastInvalid !== 'no' || f.fold !== 'sound')) return
       if (f.listed && f.beyondHead) return
-      if (f.previous === 'none' && (f.previousSeal !== 'none' || f.previousUnsound !== 'no' || f.earlier !== 'sound'))
+      if (f.previous === 'none' && (f.previousSeal !== 'none' || f.previousInvalid !== 'no' || f.earlier !== 'sound'))
         return
       if (f.last === 'none' && f.lastSeal !== 'none') return
       if (f.files === 'none' && (f.previous !== 'none' || f.last !== 'none' || f.gap)) return
@@ -57,23 +57,23 @@ function legal(f: Facts): string {
   if (!f.listed) return f.files === 'others' || f.beyondHead ? 'refuse' : 'birth'
   if (f.files === 'none' || f.earlier !== 'sound' || f.gap || f.fold === 'broken' || f.snapshot === 'bad')
     return 'refuse'
-  if (f.lastUnsound === 'mark after' || f.lastSeal !== 'none' || f.last === 'no head') return 'refuse'
-  const cutLast = f.lastUnsound === 'yes' ? ' cut last' : ''
+  if (f.lastInvalid === 'mark after' || f.lastSeal !== 'none' || f.last === 'no head') return 'refuse'
+  const cutLast = f.lastInvalid === 'yes' ? ' cut last' : ''
   if (f.last === 'none')
-    return f.previous === 'head' && f.previousSeal === 'none' && f.previousUnsound === 'no'
+    return f.previous === 'head' && f.previousSeal === 'none' && f.previousInvalid === 'no'
       ? `open${cutLast} write head seal`
       : 'refuse'
   if (f.previous === 'none') return `open${cutLast}`
   if (f.previous !== 'head' || !f.previousEndsAsNamed) return 'refuse'
-  if (f.previousSeal === 'last batch') return f.previousUnsound === 'no' ? `open${cutLast}` : 'refuse'
-  if (f.previousSeal === 'batch after' || f.last === 'used' || f.previousUnsound === 'mark after') return 'refuse'
-  return `open${cutLast}${f.previousUnsound === 'yes' ? ' cut previous' : ''} write seal`
+  if (f.previousSeal === 'last batch') return f.previousInvalid === 'no' ? `open${cutLast}` : 'refuse'
+  if (f.previousSeal === 'batch after' || f.last === 'used' || f.previousInvalid === 'mark after') return 'refuse'
+  return `open${cutLast}${f.previousInvalid === 'yes' ? ' cut previous' : ''} write seal`
 }
 
 function said(f: Facts): string {
   const {does} = decide(f)
   if (does.do !== 'open') return does.do
-  const cut = does.cut.filter(which => (which === 'last' ? f.lastUnsound : f.previousUnsound) === 'yes')
+  const cut = does.cut.filter(which => (which === 'last' ? f.lastInvalid : f.previousInvalid) === 'yes')
   return ['open', ...cut.map(which => `cut ${which}`), ...(does.write.length > 0 ? ['write', ...does.write] : [])].join(
     ' ',
   )

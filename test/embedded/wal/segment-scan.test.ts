@@ -19,5 +19,5 @@ it('a scan finds batches that cross the end of its window or exceed it, and the 
   )
   const bytes = lab.disk.bytes(segment(0))
   expect(indexes).toEqual([1, 2, 3, 4, 5, 6, 7, 8])
-  expect([scanned.unsound, scanned.size, scanned.crc32]).toEqual([undefined, bytes.length, crc32(bytes)])
+  expect([scanned.invalid, scanned.size, scanned.crc32]).toEqual([undefined, bytes.length, crc32(bytes)])
 })

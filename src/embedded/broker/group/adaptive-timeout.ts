@@ -61,7 +61,7 @@ export class AdaptiveTimeout {
   }
 
   /** Records a round-trip time to that node. */
-  answered(node: NodeId, afterMs: number, nowMs: number): void {
+  recordRoundTrip(node: NodeId, afterMs: number, nowMs: number): void {
     const ms = this.#trips.get(node)?.ms ?? []
     if (ms.push(afterMs) > TRIPS) ms.shift()
     this.#trips.set(node, {atMs: nowMs, ms})

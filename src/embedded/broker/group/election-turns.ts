@@ -38,12 +38,12 @@ export class ElectionTurns<G extends ElectingGroup> {
   /** These go first, and campaign as soon as their turn comes. Other nodes expect this one to campaign. */
   readonly #eager = new Set<G>()
   /** These wait for an election timeout in their turn, because another replica is more likely to campaign. */
-  readonly #patient = new Set<G>()
+  readonly #deferred = new Set<G>()
   #ticks = 0
 
   /** Do groups wait for a turn? */
   get areQueued(): boolean {
-    return this.#eager.size + this.#patient.size > 0
+    return this.#eager.size + this.#deferred.size > 0
   }
 
   /** May this group's timers run in this tick? One without a leader takes a turn that is free, or joins the queue. */
@@ -53,7 +53,7 @@ export class ElectionTurns<G extends ElectingGroup> {
       this.forget(group)
       return this.#ticks % FORMER_SLOWDOWN === 0
     }
-    if (this.#eager.has(group) || this.#patient.has(group)) return false
+    if (this.#eager.has(group) || this.#deferred.has(group)) return false
     if (this.#take(group)) return true
     this.#queue(group)
     return false
@@ -70,12 +70,12 @@ export class ElectionTurns<G extends ElectingGroup> {
 
   #queue(group: G): void {
     if (group.isPreferred && group.role === 'follower') this.#eager.add(group)
-    else this.#patient.add(group)
+    else this.#deferred.add(group)
   }
 
   /** Campaigns now if the group has a turn or one is free, otherwise when its turn comes. */
   campaign(group: G): void {
-    this.#patient.delete(group)
+    this.#deferred.delete(group)
     if (!this.#eager.has(group) && this.#take(group)) group.campaignIfIdle()
     else this.#eager.add(group)
   }
@@ -101,7 +101,7 @@ export class ElectionTurns<G extends ElectingGroup> {
       else this.#turns.set(group, ticks + 1)
       if (group.leader === 0 && isOver) this.#queue(group)
     }
-    for (const queue of [this.#eager, this.#patient])
+    for (const queue of [this.#eager, this.#deferred])
       for (const group of queue) {
         if (group.leader === 0 && !this.#take(group)) return
         queue.delete(group)
@@ -110,6 +110,6 @@ export class ElectionTurns<G extends ElectingGroup> {
   }
 
   forget(group: G): void {
-    for (const groups of [this.#turns, this.#eager, this.#patient]) groups.delete(group)
+    for (const groups of [this.#turns, this.#eager, this.#deferred]) groups.delete(group)
   }
 }

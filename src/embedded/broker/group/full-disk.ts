@@ -30,12 +30,12 @@ export class FullDisk {
     const now = this.#waiting.size > 0
     if (now === before) return
     this.#host.changed(now)
-    if (now) this.#giveAway()
+    if (now) this.#transferAll()
   }
 
-  #giveAway(): void {
+  #transferAll(): void {
     if (this.#waiting.size === 0) return
     for (const group of this.#host.groups()) group.handOver()
-    this.#host.clock.after(this.#host.handOverMs, () => this.#giveAway())
+    this.#host.clock.after(this.#host.handOverMs, () => this.#transferAll())
   }
 }

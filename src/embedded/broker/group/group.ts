@@ -18,9 +18,9 @@ import {HEARTBEAT_TICKS} from '../peers/heartbeat.ts'
 import {Compaction} from './compaction.ts'
 import type {ElectingGroup} from './election-turns.ts'
 import {Lease} from './lease.ts'
-import {NOBODY, type QuiescentGroup} from './quiescence.ts'
+import {NO_MEMBERS, type QuiescentGroup} from './quiescence.ts'
 import {ReadBarrier} from './read-barrier.ts'
-import {type GroupNews, Reporter} from './reporter.ts'
+import {type GroupReport, Reporter} from './reporter.ts'
 import type {GroupRules} from './rules.ts'
 import type {StateMachine} from './state-machine.ts'
 
@@ -47,7 +47,7 @@ export interface GroupHost {
   /** Schedules a turn for a group that has work, after the current events. */
   scheduleTurn(group: Group): void
   /** Called when role, leader, term, vote, commit or members changed. */
-  changed(group: Group, news: GroupNews): void
+  changed(group: Group, report: GroupReport): void
   /** Called when a sleeping group has something to do. */
   wake(group: Group): void
   /** Up to when (monotonic ms) `node` is known to have heard this node's heartbeats. */
@@ -62,7 +62,7 @@ export interface GroupHost {
   leaseMs: number
   tickMs: number
   /** The node is about to stop, and declines leadership. */
-  standsBack(): boolean
+  declinesLeadership(): boolean
   /** Does this other node respond to heartbeats? */
   isAlive(node: NodeId): boolean
   /** The multiplier of the election timeout and the check-quorum interval. */
@@ -96,7 +96,7 @@ export interface GroupParts {
 }
 
 /** Multiplies the election timeout for the first leader of a new log, while its node is alive. */
-const FIRST_PATIENCE = 10
+const FIRST_LEADER_TIMEOUT_FACTOR = 10
 
 /** Messages that a replica ignores while its lost log is being rebuilt. */
 const ELECTION: ReadonlySet<number> = new Set([MessageType.MsgVote, MessageType.MsgPreVote, MessageType.MsgTimeoutNow])
@@ -146,7 +146,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
    */
   readonly #caughtUp: {term: Term; atMs: Map<NodeId, number>} = {term: 0, atMs: new Map()}
   /** For a sleeping leader: the voters that sleep with it. */
-  #sleepers: ReadonlySet<NodeId> = NOBODY
+  #sleepers: ReadonlySet<NodeId> = NO_MEMBERS
   /** For voters that slept with this leader: up to when each was heard from. */
   readonly #restedAt = new Map<NodeId, number>()
   /** The first leader of a new log, until it makes contact: its node may be busy creating other groups. */
@@ -275,7 +275,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
   }
 
   matched(node: NodeId): boolean {
-    return this.#answeredLately(node) && this.raft.progress.get(node)?.state === 'replicate' && this.#matched(node)
+    return this.#respondedRecently(node) && this.raft.progress.get(node)?.state === 'replicate' && this.#matched(node)
   }
 
   /**
@@ -283,7 +283,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
    * `recentActive` at each check-quorum, until the next response. The clock keeps running while this node is starved,
    * so a response looks older than it is in ticks.
    */
-  #answeredLately(node: NodeId): boolean {
+  #respondedRecently(node: NodeId): boolean {
     if (this.raft.progress.get(node)?.recentActive) return true
     return this.#heardMs(node) >= this.#host.now() - this.#host.electionMs * this.#host.timeoutFactor()
   }
@@ -304,7 +304,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
     this.hasWriters = false
     this.#sleepers = sleepers
     // While the group sleeps, no tick will check for changes.
-    if (this.#reporter.lookForChanges()) this.#host.scheduleTurn(this)
+    if (this.#reporter.checkForChanges()) this.#host.scheduleTurn(this)
   }
 
   wake(ticks: number): void {
@@ -316,7 +316,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
     // The node heartbeats that it received while asleep also counted as promises.
     else this.#lease.promise(this.#host.monotonicMs() - ticks * this.#host.tickMs)
     this.asleep = false
-    this.#sleepers = NOBODY
+    this.#sleepers = NO_MEMBERS
     if (this.#mayCampaign) for (let i = 0; i < ticks; i++) this.raft.tick()
     this.#host.scheduleTurn(this)
   }
@@ -338,7 +338,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
    */
   tick(beats: boolean): void {
     const {raft} = this
-    raft.waitLonger(this.#host.timeoutFactor() * (this.#host.isAlive(this.#awaited) ? FIRST_PATIENCE : 1))
+    raft.waitLonger(this.#host.timeoutFactor() * (this.#host.isAlive(this.#awaited) ? FIRST_LEADER_TIMEOUT_FACTOR : 1))
     // A follower's ticks only count towards elections.
     if (raft.role === 'leader' || this.#mayCampaign) raft.tick()
     if (raft.role === 'leader') {
@@ -349,7 +349,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
       const silent = this.#lease.overdueTransfer(raft.term, this.#host.now(), 2 * this.#host.electionMs)
       if (silent !== undefined) this.handOver(silent)
     }
-    if (this.#reporter.lookForChanges() || this.raft.hasReady() || !this.#reads.idle) this.#host.scheduleTurn(this)
+    if (this.#reporter.checkForChanges() || this.raft.hasReady() || !this.#reads.idle) this.#host.scheduleTurn(this)
   }
 
   /**
@@ -398,7 +398,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
 
   /** Is this member a responsive voter? */
   #canTakeOver(node: NodeId): boolean {
-    return this.raft.progress.get(node)?.learner === false && this.#answeredLately(node)
+    return this.raft.progress.get(node)?.learner === false && this.#respondedRecently(node)
   }
 
   /** The leader is dead, so its followers need not wait for it. */
@@ -418,9 +418,9 @@ export class Group implements QuiescentGroup, ElectingGroup {
   receive(message: Message): void {
     if (this.#closed) return
     if (this.#rebuild && ELECTION.has(message.type)) return
-    if (message.type === MessageType.MsgTimeoutNow && this.#host.standsBack()) return
+    if (message.type === MessageType.MsgTimeoutNow && this.#host.declinesLeadership()) return
     if (this.#lease.refuses(message, this.#host.monotonicMs())) return
-    this.#lease.readAnswer(message)
+    this.#lease.readResponse(message)
     this.#reporter.countVote(message)
     if (this.asleep) {
       const {term, leader, commit} = this.raft
@@ -466,7 +466,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
   }
 
   get #mayCampaign(): boolean {
-    return !this.#rebuild && !this.#host.standsBack()
+    return !this.#rebuild && !this.#host.declinesLeadership()
   }
 
   campaignIfIdle(): void {
@@ -506,9 +506,9 @@ export class Group implements QuiescentGroup, ElectingGroup {
       for (const {context, index} of ready.readStates) this.#reads.confirmed(context, index)
       // A node must store a term before it requests votes in it. Otherwise it could forget the term, and win it again
       // with another log.
-      const asking = ready.append ? ready.messages.filter(m => this.#asksForVote(m)) : []
-      for (const message of ready.messages) if (!asking.includes(message)) this.#send(message)
-      if (ready.append) this.#append(ready.append, asking)
+      const voteRequests = ready.append ? ready.messages.filter(m => this.#asksForVote(m)) : []
+      for (const message of ready.messages) if (!voteRequests.includes(message)) this.#send(message)
+      if (ready.append) this.#append(ready.append, voteRequests)
       if (ready.apply) {
         const {entries, done} = ready.apply
         this.#apply(entries)
@@ -521,8 +521,8 @@ export class Group implements QuiescentGroup, ElectingGroup {
     this.#noteCaughtUp()
     this.machine.afterTurn()
     this.#rebuilt()
-    const news = this.#reporter.takeNews()
-    if (news) this.#host.changed(this, news)
+    const report = this.#reporter.takeReport()
+    if (report) this.#host.changed(this, report)
     this.#reads.settle(this.applied, this.#host.now())
   }
 
@@ -568,10 +568,10 @@ export class Group implements QuiescentGroup, ElectingGroup {
    * full disk, entries and this node's own candidacy wait, but vote responses do not, so that the other nodes can elect
    * a leader that can write.
    */
-  #append(unit: NonNullable<Ready['append']>, asking: readonly Message[]): void {
+  #append(unit: NonNullable<Ready['append']>, voteRequests: readonly Message[]): void {
     if (unit.hardState) this.vote = unit.hardState.vote
-    const talk = unit.mustSync && this.#host.logsVerbosely(this.name)
-    if (talk) this.#logPersisting(unit)
+    const verbose = unit.mustSync && this.#host.logsVerbosely(this.name)
+    if (verbose) this.#logPersisting(unit)
     const rules = this.#rules
     const early = unit.after.filter(m => rules.beforeSync(m, this.#node))
     this.#deliver(early)
@@ -587,15 +587,15 @@ export class Group implements QuiescentGroup, ElectingGroup {
     const stored = hardState === unit.hardState ? unit : {...unit, hardState}
     const appended = this.log.append(stored, votes.length > 0 ? voted : undefined)
     // Nothing waits for a commit index alone.
-    if (!unit.mustSync && unit.after.length === 0 && asking.length === 0) return
+    if (!unit.mustSync && unit.after.length === 0 && voteRequests.length === 0) return
     void appended.then(() => {
       if (this.#closed) return
       if (unit.snapshot) this.#install(unit.snapshot)
-      if (talk && hardState)
+      if (verbose && hardState)
         this.#host.log(
           `✓ Persisted HardState: term=${hardState.term}, vote=${hardState.vote}, commit=${hardState.commit}`,
         )
-      this.#deliver(asking)
+      this.#deliver(voteRequests)
       this.#deliver(sent.length === 0 ? unit.after : unit.after.filter(m => !sent.includes(m)))
       this.#host.scheduleTurn(this)
     })

@@ -21,7 +21,7 @@ import {FullDisk} from './full-disk.ts'
 import {Group, type GroupHost} from './group.ts'
 import {Quiescence} from './quiescence.ts'
 import {emptyForRebuild, endRebuild, readRebuild} from './rebuild.ts'
-import type {GroupNews} from './reporter.ts'
+import type {GroupReport} from './reporter.ts'
 import type {StateMachine} from './state-machine.ts'
 
 const TICK_MS = 10
@@ -54,7 +54,7 @@ export interface GroupsEvents {
   heard(from: NodeId, led: Led | undefined): void
   /** The turn is over, so messages may be sent. */
   flush(): void
-  changed(news: GroupNews): void
+  changed(report: GroupReport): void
   full(full: boolean): void
 }
 
@@ -100,7 +100,7 @@ export class Groups {
   #scheduled = false
   #early: Array<{to: GroupAddress; message: Message}> = []
   #ticks = 0
-  #standsBack = false
+  #declinesLeadership = false
   #hasHurriedMetadata = false
   #stopped = false
   /** Calls that wait until leaderships were transferred. */
@@ -145,7 +145,7 @@ export class Groups {
       monotonicMs: () => io.clock.monotonicMs(),
       send: (group, message) => events.send(group, message),
       scheduleTurn: group => this.#scheduleTurn(group),
-      changed: (group, news) => this.#changed(group, news),
+      changed: (group, report) => this.#changed(group, report),
       log: line => io.log('INFO', line),
       electionMs,
       tickMs: this.#tickMs,
@@ -153,7 +153,7 @@ export class Groups {
       leaseMs: this.#tickMs * LEASE_TICKS,
       startedMs: io.clock.monotonicMs(),
       wake: group => this.#quiescence.wake(group),
-      standsBack: () => this.#standsBack,
+      declinesLeadership: () => this.#declinesLeadership,
       isAlive: node => this.#quiescence.isAlive(node),
       provenMs: node => this.#quiescence.provenMs(node),
       logsVerbosely: group => group === at.logsVerbosely,
@@ -180,7 +180,8 @@ export class Groups {
           this.#adaptiveTimeout.observe(from, lateMs, io.clock.monotonicMs())
           events.heard(from, led)
         },
-        answered: (from, afterMs) => this.#adaptiveTimeout.answered(from, afterMs, io.clock.monotonicMs()),
+        recordRoundTrip: (from, afterMs) =>
+          this.#adaptiveTimeout.recordRoundTrip(from, afterMs, io.clock.monotonicMs()),
         lateMs: () => this.#adaptiveTimeout.lateMs,
       },
       {
@@ -195,7 +196,7 @@ export class Groups {
     )
   }
 
-  /** Followers campaign when they have not heard their leader for so long; longer while the machine is busy. */
+  /** The election timeout, which is longer while the machine is busy. */
   get electionMs(): number {
     return this.#tickMs * ELECTION_TICKS * this.#factor
   }
@@ -333,9 +334,9 @@ export class Groups {
       stepDownOnRemoval: true,
       acceptSnapshotOfOthers: true,
       coalesceProposals: true,
-      // Every node answers clients from its own metadata, but no client reads from the follower of a partition.
+      // Every node serves clients from its own metadata, but no client reads from the follower of a partition.
       piggybackCommit: spec.name !== METADATA_GROUP,
-      log: this.#host.logsVerbosely(spec.name) ? (level, line) => this.#say(level, line) : undefined,
+      log: this.#host.logsVerbosely(spec.name) ? (level, line) => this.#log(level, line) : undefined,
       parts: this.#parts.raft,
     })
     const raft = this.#parts.group.member(core)
@@ -352,7 +353,7 @@ export class Groups {
       rebuild: rebuild && {until: rebuild.until, done: () => this.#rebuilt(spec)},
     })
     spec.machine.attach(group)
-    if (firstLeader === this.#node) this.#sayLeads(group, ', the first one')
+    if (firstLeader === this.#node) this.#logLeadership(group, ', the first one')
     this.#groups.set(spec.name, group)
     const {address} = group
     this.#addressed.set(address, group)
@@ -485,13 +486,13 @@ export class Groups {
   }
 
   /** Strips this node's id from the start of the core's log lines, where it is redundant. */
-  #say(level: 'DEBUG' | 'INFO' | 'WARN' | 'ERROR', line: string): void {
+  #log(level: 'DEBUG' | 'INFO' | 'WARN' | 'ERROR', line: string): void {
     const name = `${this.#node.toString(16)} `
     this.#io.log(level, line.startsWith(name) ? line.slice(name.length) : line)
   }
 
   /** The only log line about a partition's elections. Its core does not even format the others. */
-  #sayLeads({name, term}: Group, how = ''): void {
+  #logLeadership({name, term}: Group, how = ''): void {
     if (!this.#host.logsVerbosely(name)) this.#io.log('INFO', `${name} became leader at term ${term}${how}`)
   }
 
@@ -549,14 +550,14 @@ export class Groups {
     return this.#elections.mayTick(group)
   }
 
-  #changed(group: Group, news: GroupNews): void {
-    if (news.votes) {
-      this.#sayLeads(group)
+  #changed(group: Group, report: GroupReport): void {
+    if (report.votes) {
+      this.#logLeadership(group)
       if (this.#elections.areQueued) this.#hurryMetadata()
     }
     this.#quiescence.changed(group)
     this.#waits.recheck()
-    this.#events.changed(news)
+    this.#events.changed(report)
   }
 
   /**
@@ -585,8 +586,8 @@ export class Groups {
   }
 
   /** This node is about to stop: it no longer campaigns, even for a leadership transfer. It still votes. */
-  standBack(): void {
-    this.#standsBack = true
+  declineLeadership(): void {
+    this.#declinesLeadership = true
   }
 
   async stop(): Promise<void> {

@@ -109,7 +109,7 @@ export class Lease {
   }
 
   /** Call before stepping a response: restores the original context of a heartbeat response. */
-  readAnswer(message: Message): void {
+  readResponse(message: Message): void {
     const {type, from, term, index, reject, context} = message
     if (type === MsgHeartbeatResp) {
       const sentMs = stampOf(message)

@@ -1,6 +1,6 @@
 import type {GroupAddress, Index, NodeId, Term} from '../../../base/ids.ts'
-import {type Beat, encodeBeat, type Led, readBeat} from '../peers/heartbeat.ts'
-import {BeatPlan} from './beat-plan.ts'
+import {encodeBeat, type Led, type NodeHeartbeat, readBeat} from '../peers/heartbeat.ts'
+import {HeartbeatPlan} from './heartbeat-plan.ts'
 
 /**
  * A group must be idle for this many heartbeats before its leader offers to sleep, so that brief pauses in writes do
@@ -15,7 +15,7 @@ const BEATS_KEPT = 512
  * A follower that has not accepted an offer after this many heartbeats lacks something that only its leader can send.
  */
 const OFFER_BEATS = 12
-export const NOBODY: ReadonlySet<NodeId> = new Set()
+export const NO_MEMBERS: ReadonlySet<NodeId> = new Set()
 
 /** The part of a group that quiescence uses. */
 export interface QuiescentGroup {
@@ -57,7 +57,7 @@ interface Peer {
 }
 
 /** A locally led group that is idle but not yet asleep. */
-interface AtRest {
+interface IdleGroup {
   term: Term
   index: Index
   /** For how many heartbeats it has been idle. */
@@ -78,7 +78,7 @@ export interface QuiescenceHost<G extends QuiescentGroup> {
    */
   heard(from: NodeId, led: Led | undefined, lateMs: number): void
   /** Reports the round-trip time of the newest heartbeat that `from` has echoed. */
-  answered(from: NodeId, afterMs: number): void
+  recordRoundTrip(from: NodeId, afterMs: number): void
   /** How late this node's timers fire. */
   lateMs(): number
 }
@@ -118,8 +118,8 @@ export class Quiescence<G extends QuiescentGroup> {
   readonly #awake = new Set<G>()
   #beat = 0
   readonly #sentMs = new Map<number, number>()
-  readonly #atRest = new Map<G, AtRest>()
-  readonly #plan: BeatPlan
+  readonly #idle = new Map<G, IdleGroup>()
+  readonly #plan: HeartbeatPlan
   /**
    * Sleeping followers, with the node whose heartbeats they rely on. When they wake, they may know another leader, or
    * none.
@@ -144,7 +144,7 @@ export class Quiescence<G extends QuiescentGroup> {
     this.#beatTicks = at.beatTicks
     this.#missedTicks = 2 * at.beatTicks
     this.#staleMs = at.staleMs
-    this.#plan = new BeatPlan(at.node, () => Array.from(host.groups(), group => group.voters))
+    this.#plan = new HeartbeatPlan(at.node, () => Array.from(host.groups(), group => group.voters))
     this.peers(at.peers)
   }
 
@@ -182,14 +182,14 @@ export class Quiescence<G extends QuiescentGroup> {
 
   closed(group: G): void {
     this.#awake.delete(group)
-    this.#atRest.delete(group)
+    this.#idle.delete(group)
     this.#under.delete(group)
     this.#plan.leads(group.address, undefined)
   }
 
   /** A new connection to this node is open. It may be a new process, or have missed much. */
   reached(node: NodeId): void {
-    this.#plan.tellAll(node, {atOnce: true})
+    this.#plan.announceAll(node, {atOnce: true})
   }
 
   /** How long this peer may be silent because it sends heartbeats rarely; 0 if it sends all of them. */
@@ -212,12 +212,12 @@ export class Quiescence<G extends QuiescentGroup> {
     this.#plan.grouped(group.voters)
     const term = group.leading ? group.term : undefined
     if (!this.#plan.leads(group.address, term) || term !== undefined) return
-    this.#atRest.delete(group)
+    this.#idle.delete(group)
     for (const voter of group.voters) this.#peers.get(voter)?.wake.push(group.address)
   }
 
   wake(group: G, ticks = 0): void {
-    this.#atRest.delete(group)
+    this.#idle.delete(group)
     if (!group.asleep) return
     this.#awake.add(group)
     const leader = this.#under.get(group)
@@ -250,7 +250,7 @@ export class Quiescence<G extends QuiescentGroup> {
   #lost(node: NodeId, peer: Peer): void {
     peer.alive = false
     // Followers on that node may have woken meanwhile, and their notification may be lost.
-    for (const {slept} of this.#atRest.values()) slept.delete(node)
+    for (const {slept} of this.#idle.values()) slept.delete(node)
     // Up to one interval of the silence came before the last heartbeat arrived.
     const ticks = Math.max(0, Math.min(peer.silentTicks - this.#beatTicks, this.#beatTicks))
     for (const group of this.#host.groups())
@@ -269,7 +269,7 @@ export class Quiescence<G extends QuiescentGroup> {
     const late = this.#host.lateMs()
     for (const [node, peer] of this.#peers) {
       if (!planned.has(node)) continue
-      const body: Beat = {i: this.#incarnation, n, e: peer.heard, ...planned.get(node)}
+      const body: NodeHeartbeat = {i: this.#incarnation, n, e: peer.heard, ...planned.get(node)}
       if (late > 0) body.late = late
       const rest = offers.filter(o => o.voters.includes(node)).map(o => o.offer)
       if (rest.length > 0) body.rest = rest
@@ -288,20 +288,20 @@ export class Quiescence<G extends QuiescentGroup> {
     for (const group of this.#awake) {
       const index = group.leading && this.#mayRest(group) ? group.quiescentIndex : undefined
       if (index === undefined) {
-        this.#atRest.delete(group)
+        this.#idle.delete(group)
         continue
       }
-      const known = this.#atRest.get(group)
+      const known = this.#idle.get(group)
       const same = known && known.index === index && known.term === group.term
       const rest = same
         ? known
         : {term: group.term, index, beats: 0, slept: new Set<NodeId>(), offeredMs: Number.NEGATIVE_INFINITY}
       rest.beats++
-      this.#atRest.set(group, rest)
+      this.#idle.set(group, rest)
       if (rest.beats <= restBeats(group)) continue
       // The last acceptance may have arrived while the group waited for a turn.
       if (this.#allSleep(group, rest)) this.#sleep(group, rest.slept)
-      else if (this.#isAnswered(group, rest)) {
+      else if (this.#isOfferEchoed(group, rest)) {
         rest.offeredMs = nowMs
         offers.push({voters: group.voters, offer: [group.address, rest.term, index]})
       }
@@ -310,13 +310,13 @@ export class Quiescence<G extends QuiescentGroup> {
   }
 
   /** The response to an offer arrives with the echo of its heartbeat, so repeating the offer earlier is useless. */
-  #isAnswered(group: G, {offeredMs}: AtRest): boolean {
+  #isOfferEchoed(group: G, {offeredMs}: IdleGroup): boolean {
     return group.voters.every(voter => !this.isAlive(voter) || this.provenMs(voter) >= offeredMs)
   }
 
   /** Has this idle leader recently offered to sleep? Its followers treat each offer as a heartbeat. */
   isAboutToSleep(group: G): boolean {
-    const rest = this.#atRest.get(group)
+    const rest = this.#idle.get(group)
     return rest !== undefined && rest.beats <= OFFER_BEATS && !group.hasWriters
   }
 
@@ -342,7 +342,7 @@ export class Quiescence<G extends QuiescentGroup> {
     return undefined
   }
 
-  #heard(from: NodeId, peer: Peer, beat: Beat): void {
+  #heard(from: NodeId, peer: Peer, beat: NodeHeartbeat): void {
     const again = beat.i !== peer.incarnation
     // An older heartbeat that arrives late is out of date.
     if (!again && beat.n <= peer.heard) return
@@ -365,12 +365,12 @@ export class Quiescence<G extends QuiescentGroup> {
     const sentMs = this.#sentMs.get(beat.e)
     if (sentMs !== undefined && sentMs > peer.provenMs) {
       peer.provenMs = sentMs
-      if (this.#plan.isNear(from)) this.#host.answered(from, this.#host.now() - sentMs)
+      if (this.#plan.isNear(from)) this.#host.recordRoundTrip(from, this.#host.now() - sentMs)
     }
     if (!peer.alive && this.#echoes(peer)) {
       peer.alive = true
       // It has echoed a heartbeat of this process, so the next one will arrive too. Earlier ones may have been lost.
-      this.#plan.tellAll(from, {atOnce: false})
+      this.#plan.announceAll(from, {atOnce: false})
       // The node may have missed something while its groups slept without it.
       for (const group of this.#host.groups())
         if (group.asleep && group.leading && group.voters.includes(from)) this.wake(group)
@@ -394,13 +394,13 @@ export class Quiescence<G extends QuiescentGroup> {
     if (!hasAll) return false
     if (group.asleep) return true
     this.#under.set(group, from)
-    this.#sleep(group, NOBODY)
+    this.#sleep(group, NO_MEMBERS)
     return true
   }
 
   #taken(from: NodeId, name: GroupAddress, term: Term, index: Index): void {
     const group = this.#host.group(name)
-    const rest = group && this.#atRest.get(group)
+    const rest = group && this.#idle.get(group)
     if (!group || !rest || rest.term !== term || rest.index !== index || group.asleep) return
     // The follower may have woken since it accepted such an old offer.
     if (rest.beats <= restBeats(group)) return
@@ -411,12 +411,12 @@ export class Quiescence<G extends QuiescentGroup> {
   }
 
   /** Has every follower that is alive accepted the offer? */
-  #allSleep(group: G, {slept}: AtRest): boolean {
+  #allSleep(group: G, {slept}: IdleGroup): boolean {
     return group.voters.every(voter => voter === this.#node || slept.has(voter) || !this.isAlive(voter))
   }
 
   #sleep(group: G, sleepers: ReadonlySet<NodeId>): void {
-    this.#atRest.delete(group)
+    this.#idle.delete(group)
     this.#awake.delete(group)
     group.fallAsleep(sleepers)
   }

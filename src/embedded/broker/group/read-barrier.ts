@@ -8,7 +8,7 @@ type Waiter = (mayRead: boolean) => void
  * A leader's ReadIndex requests end when it loses its quorum and steps down, so its timeout is a much longer last
  * resort.
  */
-const LEADER_PATIENCE = 10
+const LEADER_TIMEOUT_FACTOR = 10
 
 interface Round {
   number: number
@@ -75,7 +75,7 @@ export class ReadBarrier {
     const {term, leader} = this.#raft
     if (term !== this.#asked.term || leader !== this.#asked.leader) this.#refuseAsked()
     // A follower's request may be lost; a leader repeats its own with every heartbeat.
-    const withinMs = this.#withinMs() * (this.#raft.role === 'leader' ? LEADER_PATIENCE : 1)
+    const withinMs = this.#withinMs() * (this.#raft.role === 'leader' ? LEADER_TIMEOUT_FACTOR : 1)
     const waiting: Round[] = []
     for (const round of this.#rounds)
       if (round.index !== undefined && round.index <= applied) for (const waiter of round.waiters) waiter(true)

@@ -16,16 +16,17 @@ interface Where {
 export async function readRebuild(disk: Disk, {name, dir}: Where): Promise<Rebuild | undefined> {
   if (!(await disk.list(dir)).includes(REBUILD_FILE)) return undefined
   const path = `${dir}/${REBUILD_FILE}`
-  const order = parsed(fromUtf8(await readFile(disk, path, BYTES_MAX)))
-  const sound =
-    order?.formatVersion === 1 &&
-    order.group === name &&
-    [order.term, order.vote].every(n => Number.isSafeInteger(n) && (n as number) > 0) &&
+  const request = parsed(fromUtf8(await readFile(disk, path, BYTES_MAX)))
+  const isValid =
+    request?.formatVersion === 1 &&
+    request.group === name &&
+    [request.term, request.vote].every(n => Number.isSafeInteger(n) && (n as number) > 0) &&
     // A new partition has a leader before it has an entry.
-    Number.isSafeInteger(order.until) &&
-    (order.until as number) >= 0
-  if (!sound) throw new ChronikError('CHRONIK_REBUILD', EXIT.environment, `${path} is not an order to rebuild ${name}`)
-  return order as Rebuild
+    Number.isSafeInteger(request.until) &&
+    (request.until as number) >= 0
+  if (!isValid)
+    throw new ChronikError('CHRONIK_REBUILD', EXIT.environment, `${path} is not a request to rebuild ${name}`)
+  return request as Rebuild
 }
 
 function parsed(text: string): Partial<Rebuild> | undefined {

@@ -6,10 +6,10 @@ import {type Message, MessageType, type RawNode} from '../../raft/types.ts'
 import type {GroupLog} from '../../wal/types.ts'
 
 /** A group's state as reported to watchers. */
-export type GroupNews = Omit<GroupChange, 'sequence' | 'monotonicMs' | 'wallMs'>
+export type GroupReport = Omit<GroupChange, 'sequence' | 'monotonicMs' | 'wallMs'>
 
 /** The fields in every report. They are compared with the last report, so that no change is missed. */
-type Told = Omit<GroupNews, 'votes' | 'members'>
+type ReportedState = Omit<GroupReport, 'votes' | 'members'>
 
 /** The part of a group that is reported. */
 interface Reported {
@@ -28,20 +28,20 @@ interface Reported {
 /** Decides what is reported about one group to the node's watchers, and when. */
 export class Reporter {
   readonly #group: Reported
-  #reported: Told
-  #toldMembers: ConfState
-  #ledWhenTold = false
+  #reported: ReportedState
+  #reportedMembers: ConfState
+  #ledWhenReported = false
   /** The last turn has left a change for the next tick. */
-  #hasUntold = false
+  #hasUnreported = false
   /** A tick has found a change that no turn has reported. */
-  #tellsAll = false
+  #reportsAll = false
   /** Who voted for this node, and in which term. */
   #votes: {term: Term; from: NodeId[]} = {term: 0, from: []}
 
   constructor(group: Reported) {
     this.#group = group
     this.#reported = {...this.current(), commit: 0, synced: 0, syncedTerm: 0}
-    this.#toldMembers = group.configuration
+    this.#reportedMembers = group.configuration
   }
 
   /** Call with each stepped message, so that watchers learn who elected a leader. */
@@ -51,7 +51,7 @@ export class Reporter {
     if (!this.#votes.from.includes(message.from)) this.#votes.from.push(message.from)
   }
 
-  current(): Told {
+  current(): ReportedState {
     const group = this.#group
     const {log, raft} = group
     return {
@@ -84,55 +84,55 @@ export class Reporter {
    * Has anything changed since the last report? If so, the next turn reports it. Every awake group calls this on every
    * tick, so it allocates nothing.
    */
-  lookForChanges(): boolean {
+  checkForChanges(): boolean {
     // Between turns, the only possible change is an expiring lease.
-    this.#tellsAll ||= this.#hasUntold || this.#reported.serving !== this.#group.countsAsServing
-    return this.#tellsAll
+    this.#reportsAll ||= this.#hasUnreported || this.#reported.serving !== this.#group.countsAsServing
+    return this.#reportsAll
   }
 
   /** The report for the end of this turn, if any. It then counts as sent. */
-  takeNews(): GroupNews | undefined {
+  takeReport(): GroupReport | undefined {
     const now = this.current()
     const {configuration, leading} = this.#group
-    const members = configuration === this.#toldMembers ? undefined : this.members()
-    if (!members && leading === this.#ledWhenTold && !isNewsForNow(this.#reported, now)) {
-      this.#hasUntold = hasWrittenOrApplied(this.#reported, now)
-      const isDue = this.#hasUntold && this.#tellsAll
-      this.#tellsAll = false
+    const members = configuration === this.#reportedMembers ? undefined : this.members()
+    if (!members && leading === this.#ledWhenReported && !isUrgent(this.#reported, now)) {
+      this.#hasUnreported = hasWrittenOrApplied(this.#reported, now)
+      const isDue = this.#hasUnreported && this.#reportsAll
+      this.#reportsAll = false
       if (!isDue) return undefined
     }
     const elected = now.role === 'leader' && this.#reported.role !== 'leader'
     this.#reported = now
-    this.#toldMembers = configuration
-    this.#ledWhenTold = leading
-    this.#hasUntold = false
-    this.#tellsAll = false
+    this.#reportedMembers = configuration
+    this.#ledWhenReported = leading
+    this.#hasUnreported = false
+    this.#reportsAll = false
     const votes = elected ? [...this.#votes.from].sort((a, b) => a - b) : undefined
     return votes || members ? merged(now, {votes, members}) : now
   }
 }
 
 /** These changes are reported in the turn that makes them. */
-function isNewsForNow(told: Told, now: Told): boolean {
+function isUrgent(last: ReportedState, now: ReportedState): boolean {
   return (
-    told.role !== now.role ||
-    told.leader !== now.leader ||
-    told.term !== now.term ||
-    told.vote !== now.vote ||
-    told.commit !== now.commit ||
-    told.syncedTerm !== now.syncedTerm ||
+    last.role !== now.role ||
+    last.leader !== now.leader ||
+    last.term !== now.term ||
+    last.vote !== now.vote ||
+    last.commit !== now.commit ||
+    last.syncedTerm !== now.syncedTerm ||
     // Committed entries that are synced here survive this process. Entries that wait for their commit may not.
-    Math.min(told.commit, told.synced) !== Math.min(told.commit, now.synced) ||
-    told.serving !== now.serving
+    Math.min(last.commit, last.synced) !== Math.min(last.commit, now.synced) ||
+    last.serving !== now.serving
   )
 }
 
 /** These change with every write, so they are reported at the next tick. */
-function hasWrittenOrApplied(told: Told, now: Told): boolean {
+function hasWrittenOrApplied(last: ReportedState, now: ReportedState): boolean {
   return (
-    told.applied !== now.applied ||
-    told.lastIndex !== now.lastIndex ||
-    told.lastTerm !== now.lastTerm ||
-    told.synced !== now.synced
+    last.applied !== now.applied ||
+    last.lastIndex !== now.lastIndex ||
+    last.lastTerm !== now.lastTerm ||
+    last.synced !== now.synced
   )
 }

@@ -15,17 +15,17 @@ import {compacts} from '../partition/compaction-rule.ts'
 import {maxMessageBytes} from './configs/topic-configs.ts'
 
 /** A batch may decompress to this multiple of the batch size limit, but not beyond the readers' limit. */
-const GROWS_MAX = 32
+const EXPANSION_MAX = 32
 
 /** Keeps the response small, however many records the batch has. */
-const CULPRITS_MAX = 10_000
+const RECORD_ERRORS_MAX = 10_000
 
 /** Kafka's minimum. Smaller segments exist only here, to force frequent rolls, and do not limit the batch size. */
 const KAFKA_SEGMENT_BYTES_MIN = 1024 * 1024
 
 interface Refused extends BatchRefusal {
   /** The positions in the batch of the rejected records (KIP-467). */
-  culprits?: number[]
+  invalidRecords?: number[]
 }
 
 /** A topic's requirements for its batches. */
@@ -74,7 +74,7 @@ const busy = new WeakMap<Partition, Promise<unknown>>()
  * first decompressed and validated, because every consumer must be able to read it. It is recompressed if the topic
  * requires another codec.
  */
-export function afterLookingInside<T>(
+export function validateAndAppend<T>(
   backend: Backend,
   partition: Partition,
   batch: Uint8Array,
@@ -86,7 +86,7 @@ export function afterLookingInside<T>(
   const asItIs =
     compression === 'none' && !policy.timestamps && !policy.keyed && (policy.compression ?? 'none') === 'none'
   if (!before && asItIs) return append(batch)
-  const accepted = asItIs ? batch : lookInside(backend, batch, policy)
+  const accepted = asItIs ? batch : validateRecords(backend, batch, policy)
   // The next batch does not wait for this append's acknowledgement.
   const turn = Promise.all([accepted, before]).then(([ready]) => ({respond: append(ready)}))
   busy.set(partition, turn)
@@ -96,20 +96,27 @@ export function afterLookingInside<T>(
   })
 }
 
-async function lookInside(backend: Backend, batch: Uint8Array, policy: BatchPolicy): Promise<Uint8Array | Refused> {
+async function validateRecords(
+  backend: Backend,
+  batch: Uint8Array,
+  policy: BatchPolicy,
+): Promise<Uint8Array | Refused> {
   const header = readBatchHeader(batch)
   const {compression = 'none', recordCount} = header
   const compressed = batch.subarray(BATCH_HEADER_BYTES)
   let records: Uint8Array | undefined = compressed
   if (compression !== 'none') {
-    const plainBytesMax = Math.min(PLAIN_BYTES_MAX, GROWS_MAX * policy.bytesMax)
+    const plainBytesMax = Math.min(PLAIN_BYTES_MAX, EXPANSION_MAX * policy.bytesMax)
     try {
       records = await backend.io.decompress(compression, compressed, plainBytesMax)
     } catch (error) {
       const {message} = error as Error
       // Producers react to this error by splitting the batch.
-      if (error instanceof Oversized) return {error: KafkaError.MESSAGE_TOO_LARGE, message: `unpacked ${message}`}
-      return {error: KafkaError.INVALID_RECORD, message: `its records cannot be unpacked (${compression}): ${message}`}
+      if (error instanceof Oversized) return {error: KafkaError.MESSAGE_TOO_LARGE, message: `decompressed ${message}`}
+      return {
+        error: KafkaError.INVALID_RECORD,
+        message: `its records cannot be decompressed (${compression}): ${message}`,
+      }
     }
     if (!records) return {error: KafkaError.UNSUPPORTED_COMPRESSION_TYPE, message: `this node has no ${compression}`}
     const refused = checkRecords(records, recordCount)
@@ -121,9 +128,9 @@ async function lookInside(backend: Backend, batch: Uint8Array, policy: BatchPoli
   }
   const wanted = policy.compression ?? compression
   if (wanted === compression) return batch
-  const repacked = wanted === 'none' ? records : await backend.io.compress(wanted, records, policy.level)
+  const recompressed = wanted === 'none' ? records : await backend.io.compress(wanted, records, policy.level)
   // Without the codec, the batch keeps the producer's compression.
-  return repacked ? repackBatch(batch, wanted, repacked) : batch
+  return recompressed ? repackBatch(batch, wanted, recompressed) : batch
 }
 
 /** The error of the first invalid record, and the positions of all invalid ones. */
@@ -133,7 +140,7 @@ function refusedRecords(
   nowMs: number,
 ): Refused | undefined {
   let first: BatchRefusal | undefined
-  const culprits: number[] = []
+  const invalidRecords: number[] = []
   let at = -1
   for (const {key, timestamp} of records) {
     at++
@@ -145,7 +152,7 @@ function refusedRecords(
         message: `timestamp ${timestamp} is too far from ${Math.round(nowMs)}`,
       }
     else continue
-    if (culprits.push(at) === CULPRITS_MAX) break
+    if (invalidRecords.push(at) === RECORD_ERRORS_MAX) break
   }
-  return first && {...first, culprits}
+  return first && {...first, invalidRecords}
 }

@@ -1,7 +1,7 @@
 import type {NodeId} from '../../../base/ids.ts'
 import type {WireReader, WireWriter} from '../../../formats/kafka/wire.ts'
 import type {Backend} from '../backend.ts'
-import type {Guard, Guarded, May} from './guards/guard.ts'
+import type {Guard, Guarded, Permissions} from './guards/guard.ts'
 import {GUARDS} from './guards/index.ts'
 import type {Login} from './login.ts'
 
@@ -15,7 +15,7 @@ export interface Request {
   remote: string
   login: Login
   /** What the client may do. Absent: everything. */
-  may?: May
+  may?: Permissions
 }
 
 /**
@@ -85,11 +85,10 @@ export function api<Q, P extends object>(of: {
         guarded = guard(asked, may, {backend, version})
       }
       if (guarded.closes) return CLOSE
-      const answered =
-        guarded.request && (await of.respond(guarded.request, {backend, version, clientId, remote, login}))
+      const result = guarded.request && (await of.respond(guarded.request, {backend, version, clientId, remote, login}))
       // With acks=0, there is no response in which to report the denial.
-      const isSilent = answered === CLOSE || (guarded.request !== undefined && answered === undefined)
-      const response = isSilent || !guarded.respond ? answered : guarded.respond(answered as P | undefined)
+      const isSilent = result === CLOSE || (guarded.request !== undefined && result === undefined)
+      const response = isSilent || !guarded.respond ? result : guarded.respond(result as P | undefined)
       if (response === CLOSE) return CLOSE
       return response && (w => of.write(w, response as P, version))
     },

@@ -38,7 +38,7 @@ export class Client {
   #reserved = 0
   #slots: Slot[] = []
   /** Bytes of responses that wait for an earlier response. */
-  #answersBytes = 0
+  #responseBytes = 0
   /** Unsent bytes of this connection that the budget counts. */
   #countedBytes = 0
   #writtenBytes = 0
@@ -46,14 +46,14 @@ export class Client {
   #unreadTimer: Cancellable | undefined
   #idleTimer: Cancellable
   #heardAt: number
-  #answersSoon = false
+  #isFlushScheduled = false
   #paused = false
   /** The client will send nothing more. */
   #ended = false
   /** Nothing more is read. The connection closes after the responses in `#slots`. */
   #closing = false
   #closed = false
-  readonly #roomAgain = (): void => this.#resume()
+  readonly #onBudgetFreed = (): void => this.#resume()
 
   constructor(host: ClientHost, connection: Connection) {
     this.#host = host
@@ -84,8 +84,8 @@ export class Client {
     this.#unreadTimer?.cancel()
     this.#idleTimer.cancel()
     const {budget} = this.#host
-    budget.forget(this.#roomAgain)
-    budget.give(this.#reserved + this.#countedBytes)
+    budget.forget(this.#onBudgetFreed)
+    budget.release(this.#reserved + this.#countedBytes)
     this.#reserved = 0
     this.#countedBytes = 0
     this.#host.gone(this)
@@ -147,14 +147,14 @@ export class Client {
       }
       const size = new DataView(head.buffer, head.byteOffset).getInt32(0)
       if (size < FRAME_BYTES_MIN || size > limits.frameBytesMax) {
-        this.#answerAndClose({close: whyBadSize(head, size)})
+        this.#respondAndClose({close: whyBadSize(head, size)})
         return
       }
       const small = size <= limits.smallFrameBytes
       const whole = this.#queue.length >= SIZE_BYTES + size
       if (this.#reserved === 0 && (whole || !small)) {
-        if (!budget.room(small)) {
-          budget.wait(this.#roomAgain)
+        if (!budget.fits(small)) {
+          budget.wait(this.#onBudgetFreed)
           this.#pause()
           return
         }
@@ -182,12 +182,12 @@ export class Client {
     const slot: Slot = {done: false}
     this.#slots.push(slot)
     const settled = (reply: Reply): void => {
-      this.#host.budget.give(frame.length)
+      this.#host.budget.release(frame.length)
       if (this.#closed) return
       Object.assign(slot, reply)
       slot.done = true
-      this.#answersBytes += slot.bytes?.length ?? 0
-      this.#answerSoon()
+      this.#responseBytes += slot.bytes?.length ?? 0
+      this.#scheduleFlush()
     }
     this.#host.dispatch
       .handle(frame, this.connection.remote, this.#login)
@@ -197,18 +197,18 @@ export class Client {
   }
 
   /** Sends a final response after those to earlier requests, then closes the connection. */
-  #answerAndClose(reply: Reply): void {
+  #respondAndClose(reply: Reply): void {
     this.#closing = true
     this.#slots.push({done: true, ...reply})
     this.#respond()
   }
 
   /** One commit often completes several requests, whose responses then share one write. */
-  #answerSoon(): void {
-    if (this.#answersSoon) return
-    this.#answersSoon = true
+  #scheduleFlush(): void {
+    if (this.#isFlushScheduled) return
+    this.#isFlushScheduled = true
     void Promise.resolve().then(() => {
-      this.#answersSoon = false
+      this.#isFlushScheduled = false
       if (!this.#closed) this.#respond()
     })
   }
@@ -220,7 +220,7 @@ export class Client {
       const {bytes, close} = this.#slots.shift() as Slot
       if (bytes) {
         ready.push(bytes)
-        this.#answersBytes -= bytes.length
+        this.#responseBytes -= bytes.length
         this.#writtenBytes += bytes.length
       }
       why = close
@@ -231,14 +231,14 @@ export class Client {
       return
     }
     this.#account()
-    if (this.#unsentBytes() > this.#host.limits.unreadBytesMax) this.drop('its answers are not read')
+    if (this.#unsentBytes() > this.#host.limits.unreadBytesMax) this.drop('its responses are not read')
     else if (this.#paused) this.#resume()
     this.#maybeFinish()
   }
 
-  #finish(why: string, answered: boolean): void {
+  #finish(why: string, responded: boolean): void {
     this.#closing = true
-    if (!answered && this.connection.bufferedBytes() === 0) {
+    if (!responded && this.connection.bufferedBytes() === 0) {
       this.drop(why)
       return
     }
@@ -267,7 +267,7 @@ export class Client {
   }
 
   #unsentBytes(): number {
-    return this.#answersBytes + this.connection.bufferedBytes()
+    return this.#responseBytes + this.connection.bufferedBytes()
   }
 
   #account(): void {
@@ -277,7 +277,7 @@ export class Client {
     const more = unsent - this.#countedBytes
     this.#countedBytes = unsent
     if (more > 0) budget.take(more)
-    else if (more < 0) budget.give(-more)
+    else if (more < 0) budget.release(-more)
     if (this.#unreadTimer === undefined && this.connection.bufferedBytes() > 0) this.#watchUnread()
   }
 
@@ -287,7 +287,7 @@ export class Client {
     this.#unreadTimer = clock.after(limits.unreadMs, () => {
       this.#unreadTimer = undefined
       const buffered = this.connection.bufferedBytes()
-      if (buffered > 0 && this.#writtenBytes - buffered <= taken) this.drop('its answers are not read')
+      if (buffered > 0 && this.#writtenBytes - buffered <= taken) this.drop('its responses are not read')
       else this.#account()
     })
   }

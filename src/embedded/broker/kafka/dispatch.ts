@@ -9,8 +9,8 @@ import type {Backend} from '../backend.ts'
 import {type Api, api, CLOSE, type ResponseWriter} from './api.ts'
 import type {GroupCoordinator} from './coordinator/coordinator.ts'
 import {type CoordinatorRules, defaultCoordinatorRules} from './coordinator/rules.ts'
-import {passOn, wasPassedOn} from './forwarding.ts'
-import {mayOf, OPERATION} from './guards/guard.ts'
+import {forward, wasForwarded} from './forwarding.ts'
+import {OPERATION, permissionsOf} from './guards/guard.ts'
 import {aclApis} from './handlers/acls.ts'
 import {alterConfigs, incrementalAlterConfigs} from './handlers/alter-configs.ts'
 import {describeCluster} from './handlers/cluster.ts'
@@ -175,13 +175,13 @@ export class Dispatch {
     const clientId = r.nullableString(false)
     const {principal = ''} = login
     const isGuarded = this.#backend.authorizes && !SUPER_USERS.includes(principal)
-    const may = isGuarded ? mayOf(this.#backend, principal, remote) : undefined
+    const may = isGuarded ? permissionsOf(this.#backend, principal, remote) : undefined
     const isElsewhere = found.handledBy && found.handledBy(this.#backend) !== this.#backend.node
     // A forwarded request uses this node's own principal, so it must be authorized here.
-    if (found.handledBy && isElsewhere && !wasPassedOn(clientId) && (!may || may.cluster(OPERATION.DESCRIBE))) {
+    if (found.handledBy && isElsewhere && !wasForwarded(clientId) && (!may || may.cluster(OPERATION.DESCRIBE))) {
       const {handledBy} = found
       const body = frame.subarray(frame.length - r.left)
-      const bytes = await passOn(this.#backend, () => handledBy(this.#backend), {key, version, correlationId, body})
+      const bytes = await forward(this.#backend, () => handledBy(this.#backend), {key, version, correlationId, body})
       if (bytes) return {bytes}
     }
     const flexible = version >= found.flexible
@@ -194,7 +194,7 @@ export class Dispatch {
       this.#backend.io.log('ERROR', `${found.name} v${version} of ${remote} failed: ${messageOf(error)}`)
       throw error
     }
-    if (writeResponse === CLOSE) return {close: `${found.name} without an answer failed`}
+    if (writeResponse === CLOSE) return {close: `${found.name} without a response failed`}
     // The header of an ApiVersions response never has tagged fields, because its reader may not know them.
     const reply = writeResponse ? respond(correlationId, flexible && key !== API_VERSIONS, writeResponse) : {}
     return login.failed ? {...reply, close: LOGIN_FAILED} : reply

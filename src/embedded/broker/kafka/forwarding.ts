@@ -6,21 +6,21 @@ import {ByteQueue} from '../../io/byte-queue.ts'
 import type {Backend, BrokerView} from '../backend.ts'
 
 /** The client id of a forwarded request. It is never forwarded again, so it cannot loop. */
-const PASSED_ON = 'chronik-passed-on'
+const FORWARDED = 'chronik-passed-on'
 /** How long to look for a leader. Clients retry after that. */
 const WITHIN_MS = 3_000
-const AGAIN_MS = 50
+const RETRY_MS = 50
 const RESPONSE_BYTES_MAX = 16 * 1024 * 1024
 
-export function wasPassedOn(clientId: string | null): boolean {
-  return clientId === PASSED_ON
+export function wasForwarded(clientId: string | null): boolean {
+  return clientId === FORWARDED
 }
 
 /**
  * Forwards a request to the broker that `leader` names, and returns its response frame. Undefined if that is this node,
  * or on timeout. `body` is the part of the request after the client id.
  */
-export async function passOn(
+export async function forward(
   backend: Backend,
   leader: () => number,
   request: {key: number; version: number; correlationId: number; body: Uint8Array},
@@ -36,12 +36,12 @@ export async function passOn(
     if (node === backend.node || left <= 0) return undefined
     const respond = broker && (await ask(backend, broker, frame, left))
     if (respond) return respond
-    await pause(clock, AGAIN_MS)
+    await pause(clock, RETRY_MS)
   }
 }
 
 /** Sends one inter-broker request. Undefined if there is no response. */
-export async function askBroker<Q, P>(
+export async function callBroker<Q, P>(
   backend: Backend,
   broker: BrokerView,
   api: {
@@ -76,7 +76,7 @@ function frameOf(
   w.int16(key)
   w.int16(version)
   w.int32(correlationId)
-  w.string(PASSED_ON, false)
+  w.string(FORWARDED, false)
   body(w)
   const frame = w.written()
   viewOf(frame).setInt32(0, frame.length - 4)

@@ -63,7 +63,7 @@ export class ByteBudget {
    * Does another frame fit? Small ones may also use the last quarter, so that a flood of large ones does not block
    * them.
    */
-  room(small: boolean): boolean {
+  fits(small: boolean): boolean {
     return this.#held < (small ? this.#max : this.#max * 0.75)
   }
 
@@ -71,9 +71,9 @@ export class ByteBudget {
     this.#held += bytes
   }
 
-  give(bytes: number): void {
+  release(bytes: number): void {
     this.#held -= bytes
-    if (this.#waiting.size === 0 || !this.room(false)) return
+    if (this.#waiting.size === 0 || !this.fits(false)) return
     const waiting = this.#waiting
     this.#waiting = new Set()
     for (const run of waiting) run()

@@ -7,7 +7,7 @@ import {Dispatch} from './dispatch.ts'
 import {ByteBudget, SERVER_LIMITS, type ServerLimits} from './limits.ts'
 
 /** Clients can cause log lines. This many are written per interval, then only a count. */
-const LINES_AN_INTERVAL = 20
+const LINES_PER_INTERVAL = 20
 const INTERVAL_MS = 10_000
 
 export interface KafkaServer {
@@ -54,7 +54,7 @@ class Server implements ClientHost {
     const listener: Listener = await network.listen(
       at,
       connection => this.#accept(connection),
-      trouble => this.log(`new connections wait: ${trouble.message}`),
+      error => this.log(`new connections wait: ${error.message}`),
     )
     return {
       address: listener.address as Address,
@@ -94,12 +94,12 @@ class Server implements ClientHost {
   log(line: string): void {
     const now = this.clock.monotonicMs()
     if (now - this.#intervalFrom > INTERVAL_MS) {
-      if (this.#lines > LINES_AN_INTERVAL)
-        this.#backend.io.log('WARN', `${this.#lines - LINES_AN_INTERVAL} more lines about clients were left out`)
+      if (this.#lines > LINES_PER_INTERVAL)
+        this.#backend.io.log('WARN', `${this.#lines - LINES_PER_INTERVAL} more lines about clients were left out`)
       this.#intervalFrom = now
       this.#lines = 0
     }
     this.#lines++
-    if (this.#lines <= LINES_AN_INTERVAL) this.#backend.io.log('WARN', line)
+    if (this.#lines <= LINES_PER_INTERVAL) this.#backend.io.log('WARN', line)
   }
 }

@@ -7,7 +7,7 @@ import {LEAVE_JOINT, nextChange, sameNodes} from './next-change.ts'
 /**
  * How often a learner is checked. When it has what was committed at the last check, it has caught up (thesis 4.2.1).
  */
-const LOOK_MS = 20
+const POLL_MS = 20
 
 /** Records in the metadata that a partition's reassignment is complete. Resolves after one attempt. */
 type Reassigned = (topic: Topic, partition: number) => Promise<unknown>
@@ -49,7 +49,7 @@ export class Reconfiguration {
   check(group: Group): void {
     if (this.#stopped || !this.#step(group) || this.#waiting) return
     this.#waiting = true
-    this.#clock.after(LOOK_MS, () => {
+    this.#clock.after(POLL_MS, () => {
       this.#waiting = false
       for (const unfinished of [...this.#targets.keys()]) this.check(unfinished)
     })

@@ -5,14 +5,14 @@ import type {Io} from '../../../io/ports.ts'
 import type {MetadataMachine} from './machine.ts'
 
 const WITHIN_MS = 30_000
-const AGAIN_MS = 50
+const RETRY_MS = 50
 const SALT_WORDS = 4
 
 /**
  * Creates the initial users of a new cluster. Every node tries, and the first commit wins, so a user that is removed
  * later does not come back.
  */
-export async function giveFirstUsers(
+export async function createInitialUsers(
   {clock, random}: Pick<Io, 'clock' | 'random'>,
   machine: MetadataMachine,
   users: readonly FirstUser[],
@@ -25,7 +25,7 @@ export async function giveFirstUsers(
     const knows = await caughtUp()
     if (machine.image.hasUsers) return
     if (!knows) {
-      await pause(clock, AGAIN_MS)
+      await pause(clock, RETRY_MS)
       continue
     }
     const changes = users.flatMap(({username: user, password}) =>

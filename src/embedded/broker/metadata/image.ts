@@ -159,10 +159,10 @@ export class MetadataImage {
           if (!replicas.includes(node)) return replicas
           // A node that returns gets its replicas back, copied from the others. A replica that only it had is assigned
           // to another node.
-          const heir = command.returns && replicas.length > 1 ? undefined : leastLoaded(load, replicas)
-          if (heir === undefined) return replicas.filter(r => r !== node)
-          load.set(heir, (load.get(heir) ?? 0) + 1)
-          return replicas.map(r => (r === node ? heir : r))
+          const successor = command.returns && replicas.length > 1 ? undefined : leastLoaded(load, replicas)
+          if (successor === undefined) return replicas.filter(r => r !== node)
+          load.set(successor, (load.get(successor) ?? 0) + 1)
+          return replicas.map(r => (r === node ? successor : r))
         })
         return {done: true}
       }

@@ -4,7 +4,7 @@ import type {Broker} from './image.ts'
 import type {MetadataMachine} from './machine.ts'
 
 /** How soon a node that may not register tries again. */
-const AGAIN_MS = 1_000
+const RETRY_MS = 1_000
 const WITHIN_MS = 30_000
 
 /** Registers this broker and its addresses in the metadata. Repeats that until it succeeds or `stopped` is true. */
@@ -18,6 +18,6 @@ export async function register(
     const known = machine.image.brokers.get(broker.node)
     if (known?.host === broker.host && known.port === broker.port) return
     const applied = await machine.propose({do: 'register-broker', ...broker}, WITHIN_MS)
-    if (applied?.done === false) await pause(clock, AGAIN_MS)
+    if (applied?.done === false) await pause(clock, RETRY_MS)
   }
 }

@@ -3,9 +3,9 @@ import type {Random} from '../../../base/random.ts'
 import type {NodeSettings} from '../../../contracts/node-config.ts'
 import {KafkaError} from '../../../formats/kafka/errors.ts'
 import type {Configs, CreateTopic, MetadataView, Refusal, TopicView} from '../backend.ts'
+import {type Attempt, CONFLICT, retryOnConflict} from './conflicts.ts'
 import type {Topic} from './image.ts'
 import type {MetadataMachine, NewCommand} from './machine.ts'
-import {type Attempt, OVERTAKEN, untilNotOvertaken} from './overtaken.ts'
 
 /** Open files that a node needs beside its logs and its peers: clients, folders being synced, Node.js itself. */
 const OTHER_FILES = 128
@@ -38,21 +38,21 @@ export class TopicChanges {
   }
 
   create(request: CreateTopic): Promise<Refusal & {topic?: TopicView}> {
-    return untilNotOvertaken(`topic ${request.name}`, () => this.#create(request))
+    return retryOnConflict(`topic ${request.name}`, () => this.#create(request))
   }
 
   async #create(request: CreateTopic): Attempt<Refusal & {topic?: TopicView}> {
     const {name, configs} = request
-    // The name becomes a folder, so only Kafka's legal characters are accepted, whoever calls.
+    // The name becomes a directory, so it is validated for every caller.
     if (!isTopicName(name)) return {error: KafkaError.INVALID_TOPIC, message: `"${name}" is not a legal topic name`}
     if (this.#view.topic(name)) return {error: KafkaError.TOPIC_ALREADY_EXISTS, message: `topic ${name} exists`}
     const other = this.#machine.image.collidingWith(name)
     if (other) return colliding(name, other)
     const nodes = this.#nodes()
-    const replicas = request.assignment ? byHand(request.assignment, nodes) : this.#spread(request, nodes)
+    const replicas = request.assignment ? manualAssignment(request.assignment, nodes) : this.#spread(request, nodes)
     if ('error' in replicas) return replicas
-    const crowded = this.#refusalForOpenFiles(replicas)
-    if (crowded) return crowded
+    const fileLimitError = this.#refusalForOpenFiles(replicas)
+    if (fileLimitError) return fileLimitError
     const topicId = Array.from({length: 4}, () => this.#random.u32().toString(16).padStart(8, '0')).join('')
     if (request.validateOnly) {
       const partitions = replicas.map((r, partition) => ({partition, replicas: r, leader: 0, epoch: 0, isr: []}))
@@ -63,7 +63,7 @@ export class TopicChanges {
       WITHIN_MS,
     )
     if (!applied) return NOT_IN_TIME
-    if (!applied.done && applied.why === 'changed') return OVERTAKEN
+    if (!applied.done && applied.why === 'changed') return CONFLICT
     if (!applied.done && applied.why === 'collides') return colliding(name, this.#machine.image.collidingWith(name))
     if (!applied.done) return {error: KafkaError.TOPIC_ALREADY_EXISTS, message: `topic ${name} exists`}
     return {error: 0, topic: this.#view.topic(name)}
@@ -90,15 +90,15 @@ export class TopicChanges {
 
   /** Each replica keeps a file open, and a node that runs out of descriptors must exit. Undefined if these fit. */
   #refusalForOpenFiles(added: readonly NodeId[][]): Refusal | undefined {
-    const room = this.#openFilesMax - OTHER_FILES - 2 * this.#nodes().length
+    const capacity = this.#openFilesMax - OTHER_FILES - 2 * this.#nodes().length
     const held = new Map<NodeId, number>(added.flat().map(node => [node, 0]))
     for (const replicas of [added, ...Array.from(this.#machine.image.topics.values(), topic => topic.replicas)])
       for (const node of replicas.flat()) if (held.has(node)) held.set(node, (held.get(node) ?? 0) + 1)
-    const [node, count] = [...held].find(([, count]) => count > room) ?? []
+    const [node, count] = [...held].find(([, count]) => count > capacity) ?? []
     if (node === undefined) return undefined
     return {
       error: KafkaError.POLICY_VIOLATION,
-      message: `n${node} would hold ${count} replicas; ${this.#openFilesMax} open files (ulimit -n) are enough for ${Math.max(0, room)}`,
+      message: `n${node} would hold ${count} replicas; ${this.#openFilesMax} open files (ulimit -n) are enough for ${Math.max(0, capacity)}`,
     }
   }
 
@@ -117,7 +117,7 @@ export class TopicChanges {
     assignment: NodeId[][] | undefined,
     validateOnly: boolean,
   ): Promise<Refusal> {
-    return untilNotOvertaken(`topic ${name}`, () => this.#addPartitions(name, count, assignment, validateOnly))
+    return retryOnConflict(`topic ${name}`, () => this.#addPartitions(name, count, assignment, validateOnly))
   }
 
   async #addPartitions(
@@ -144,20 +144,20 @@ export class TopicChanges {
     // Continues the round-robin placement after the last partition.
     const first = nodes.indexOf(topic.replicas[from - 1][0]) + 1
     const replicas = assignment
-      ? byHand(new Map(assignment.entries()), nodes)
+      ? manualAssignment(new Map(assignment.entries()), nodes)
       : Array.from({length: count - from}, (_, p) =>
           Array.from({length: factor}, (_, r) => nodes[(first + p + r) % nodes.length]),
         )
     if ('error' in replicas) return replicas
-    const crowded = this.#refusalForOpenFiles(replicas)
-    if (crowded) return crowded
+    const fileLimitError = this.#refusalForOpenFiles(replicas)
+    if (fileLimitError) return fileLimitError
     if (validateOnly) return {error: 0}
     return this.#commit(name, {do: 'add-partitions', topic: name, topicId: topic.id, from, replicas, unlessLeft: true})
   }
 
   /** `change` is called again after a concurrent change. */
   configure(name: string, change: (configs: Configs) => Configs): Promise<Refusal> {
-    return untilNotOvertaken(`topic ${name}`, async () => {
+    return retryOnConflict(`topic ${name}`, async () => {
       await this.#view.caughtUp()
       const topic = this.#machine.image.topics.get(name)
       if (!topic) return unknown(name)
@@ -168,7 +168,7 @@ export class TopicChanges {
 
   /** Reassigns a partition. Without `to`, it cancels the current reassignment. */
   reassign(name: string, partition: number, to: NodeId[] | undefined): Promise<Refusal> {
-    return untilNotOvertaken(`topic ${name}`, () => this.#reassign(name, partition, to))
+    return retryOnConflict(`topic ${name}`, () => this.#reassign(name, partition, to))
   }
 
   async #reassign(name: string, partition: number, to: NodeId[] | undefined): Attempt {
@@ -179,7 +179,7 @@ export class TopicChanges {
     const replicas = to ?? topic.moving?.find(([p]) => p === partition)?.[1]
     if (!replicas)
       return {error: KafkaError.NO_REASSIGNMENT_IN_PROGRESS, message: `${name}/${partition} is not being reassigned`}
-    const wanted = byHand(new Map([[0, replicas]]), this.#nodes())
+    const wanted = manualAssignment(new Map([[0, replicas]]), this.#nodes())
     if ('error' in wanted) return wanted
     const forgetful = replicas.find(node => hasForgotten(topic, partition, node))
     if (forgetful !== undefined)
@@ -204,7 +204,7 @@ export class TopicChanges {
     const applied = await this.#machine.propose(command, WITHIN_MS)
     if (!applied) return NOT_IN_TIME
     if (applied.done) return {error: 0}
-    return applied.why === 'changed' ? OVERTAKEN : unknown(name)
+    return applied.why === 'changed' ? CONFLICT : unknown(name)
   }
 }
 
@@ -243,13 +243,14 @@ function colliding(name: string, other = 'another one'): Refusal {
   return {error: KafkaError.INVALID_TOPIC, message: `topic ${name} collides with ${other}: they differ only in . and _`}
 }
 
-function byHand(assignment: Map<number, NodeId[]>, nodes: NodeId[]): NodeId[][] | Refusal {
+function manualAssignment(assignment: Map<number, NodeId[]>, nodes: NodeId[]): NodeId[][] | Refusal {
   const replicas: NodeId[][] = []
   for (let p = 0; p < assignment.size; p++) {
     const wanted = assignment.get(p)
-    const sound =
+    const isValid =
       wanted && wanted.length > 0 && new Set(wanted).size === wanted.length && wanted.every(n => nodes.includes(n))
-    if (!sound) return {error: KafkaError.INVALID_REPLICA_ASSIGNMENT, message: `partition ${p} has no sound assignment`}
+    if (!isValid)
+      return {error: KafkaError.INVALID_REPLICA_ASSIGNMENT, message: `partition ${p} has no valid assignment`}
     replicas.push([...wanted])
   }
   return replicas.length > 0 && replicas.length <= PARTITIONS_MAX

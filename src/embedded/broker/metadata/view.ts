@@ -71,8 +71,8 @@ export class ImageView implements MetadataView {
   /** Only a leader's own announcement counts: a follower may know a leader that has committed nothing yet. */
   #isLed(topic: Topic, partition: number): boolean {
     if (this.#replica(topic.name, partition)?.leading) return true
-    const told = this.#leaders.of(groupAddress(groupName(topic.name, partition), topic.id))
-    return told !== undefined && this.#leaders.alive(told.node)
+    const announced = this.#leaders.of(groupAddress(groupName(topic.name, partition), topic.id))
+    return announced !== undefined && this.#leaders.alive(announced.node)
   }
 
   brokers(): BrokerView[] {
@@ -147,12 +147,12 @@ export class ImageView implements MetadataView {
 
   #partition(topic: Topic, partition: number, replicas: NodeId[], alive: ReadonlySet<NodeId>): PartitionView {
     const local = this.#replica(topic.name, partition)
-    const told = this.#leaders.of(groupAddress(groupName(topic.name, partition), topic.id))
+    const announced = this.#leaders.of(groupAddress(groupName(topic.name, partition), topic.id))
     let leader = local?.leader ?? 0
     let epoch = local?.epoch ?? 0
-    if (told && (leader === 0 ? told.term >= epoch : told.term > epoch)) {
-      leader = told.node
-      epoch = told.term
+    if (announced && (leader === 0 ? announced.term >= epoch : announced.term > epoch)) {
+      leader = announced.node
+      epoch = announced.term
     }
     const isr = local?.leading ? local.isr() : replicas.filter(r => r === leader || alive.has(r))
     const before = topic.moving?.find(([p]) => p === partition)?.[1]

@@ -9,7 +9,7 @@ import type {SegmentState} from '../../../formats/sidecar.ts'
 import {readMarker} from '../../../formats/transaction-marker.ts'
 import {decodeLogStart} from '../../formats/log-start.ts'
 import {BatchIndex} from './batch-index.ts'
-import {ordered} from './compaction-rule.ts'
+import {applyCompaction} from './compaction-rule.ts'
 import {KeptBatches} from './kept-batches.ts'
 import {LastValues} from './last-values.ts'
 import {Producers, producerBatchOf} from './producers.ts'
@@ -70,9 +70,9 @@ export class AppliedState {
       return
     }
     if (entry.type === EntryType.Normal && entry.context[0] === CONTEXT_COMPACTION[0]) {
-      const order = decodeCompactionOrder(entry.data)
-      this.compaction = ordered(this.compaction, order, this.#logStart)
-      this.#digest = mixed(this.#digest, entry.index, entry.term, order.index >>> 0)
+      const command = decodeCompactionOrder(entry.data)
+      this.compaction = applyCompaction(this.compaction, command, this.#logStart)
+      this.#digest = mixed(this.#digest, entry.index, entry.term, command.index >>> 0)
       return
     }
     if (entry.type !== EntryType.Normal || entry.context[0] !== CONTEXT_BATCH[0]) {

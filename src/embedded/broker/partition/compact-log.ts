@@ -40,13 +40,14 @@ interface CompactedLog {
 }
 
 /**
- * The initial state of a log after compacting everything up to `order.index`. It depends only on the committed entries,
- * not on this replica's earlier compactions, so it is the same on all replicas. A string is the reason for a failure.
+ * The initial state of a log after compacting everything up to `command.index`. It depends only on the committed
+ * entries, not on this replica's earlier compactions, so it is the same on all replicas. A string is the reason for a
+ * failure.
  */
 export async function compactLog(
   {topic, partition}: {topic: string; partition: number},
   log: CompactableLog,
-  order: CompactionState,
+  command: CompactionState,
   decompress: Decompress,
   newer: Newer,
 ): Promise<CompactedLog | string> {
@@ -72,7 +73,7 @@ export async function compactLog(
   const applied = new AppliedState(topic, partition)
   if (log.state) applied.restore(log.state)
   let changed: Index = 0
-  const found = await each(log, log.firstIndex, order.index, async entry => {
+  const found = await each(log, log.firstIndex, command.index, async entry => {
     applied.apply(entry)
     if (entry.type !== EntryType.Normal) changed = entry.index
     if (!isBatch(entry)) return true
@@ -85,11 +86,11 @@ export async function compactLog(
   if (!found) return 'the log has changed meanwhile'
   if (newest.keys > KEYS_MAX) return `it has more than ${KEYS_MAX} keys`
   const state = applied.state()
-  if (state.nextOffset !== order.offset)
-    return `offset ${state.nextOffset} follows index ${order.index}, not ${order.offset}`
+  if (state.nextOffset !== command.offset)
+    return `offset ${state.nextOffset} follows index ${command.index}, not ${command.offset}`
   // The leader requests a compaction only when all transactions that start before its end have ended.
   if (newest.undecided)
-    await each(log, order.index + 1, log.applied, async entry => {
+    await each(log, command.index + 1, log.applied, async entry => {
       const marker = isBatch(entry) ? readMarker(entry.data) : undefined
       if (marker) newest.end(marker)
       return newest.undecided
@@ -99,19 +100,19 @@ export async function compactLog(
   const stays: Uint8Array[] = []
   let bytes = 0
   const take = async (batch: Uint8Array): Promise<void> => {
-    const left = await keptOf(batch, order, newest, unread, decompress)
+    const left = await keptOf(batch, command, newest, unread, decompress)
     if (!left) return
     stays.push(left.slice())
     bytes += left.length
   }
   for (const batch of kept) await take(batch)
-  const whole = await each(log, log.firstIndex, order.index, async entry => {
+  const whole = await each(log, log.firstIndex, command.index, async entry => {
     if (isBatch(entry)) await take(entry.data)
     return bytes <= KEPT_BYTES_MAX
   })
   if (bytes > KEPT_BYTES_MAX) return `more than ${KEPT_BYTES_MAX} bytes would remain`
   if (!whole) return 'the log has changed meanwhile'
-  return {state: beginning({...state, kept: stays}, order.logStart), changed}
+  return {state: beginning({...state, kept: stays}, command.logStart), changed}
 }
 
 /**

@@ -33,7 +33,7 @@ export class Compacting {
   /** The last command that was executed or abandoned here. */
   #done: Index = 0
   /** The result did not fit on the disk. */
-  #lackedRoom = false
+  #lackedSpace = false
   /** The members after these entries, until the next one. */
   #members: Array<{after: Index; confState: ConfState}> = []
 
@@ -65,8 +65,8 @@ export class Compacting {
 
   /** A command is neither executed nor abandoned on this replica. */
   get pending(): boolean {
-    const order = this.#applied.compaction
-    return order !== undefined && order.index > this.#done && order.index >= this.#group().log.firstIndex()
+    const command = this.#applied.compaction
+    return command !== undefined && command.index > this.#done && command.index >= this.#group().log.firstIndex()
   }
 
   /** The compaction that the leader should propose now. */
@@ -100,35 +100,35 @@ export class Compacting {
 
   /** Call periodically to retry after a full disk. */
   again(): void {
-    if (this.#lackedRoom) this.#done = 0
-    this.#lackedRoom = false
+    if (this.#lackedSpace) this.#done = 0
+    this.#lackedSpace = false
     this.run()
   }
 
   /** Call when something was applied or synced. */
   run(): void {
-    const order = this.#applied.compaction
-    if (!order || this.#running || !this.pending) return
+    const command = this.#applied.compaction
+    if (!command || this.#running || !this.pending) return
     const group = this.#group()
-    if (!group.closed && group.log.syncedIndex >= order.index) void this.#run(group, order)
+    if (!group.closed && group.log.syncedIndex >= command.index) void this.#run(group, command)
   }
 
-  async #run(group: Group, order: CompactionState): Promise<void> {
+  async #run(group: Group, command: CompactionState): Promise<void> {
     this.#running = true
-    const why = await this.#carryOut(group, order)
+    const why = await this.#execute(group, command)
     this.#running = false
-    this.#done = order.index
+    this.#done = command.index
     if (why !== undefined && !group.closed) this.#host.log(`${group.name} stays as long as it is: ${why}`)
     // The next command may have arrived meanwhile, and a sleeping group gets no turn.
     this.run()
   }
 
   /** Returns why the log is not compacted; undefined when it is. */
-  async #carryOut(group: Group, order: CompactionState): Promise<string | undefined> {
+  async #execute(group: Group, command: CompactionState): Promise<string | undefined> {
     const {log} = group
     const snapshot = log.snapshot()
     const begun = snapshot === 'pending' ? undefined : snapshot
-    const {index} = order
+    const {index} = command
     const view: CompactableLog = {
       state: begun?.data,
       firstIndex: (begun?.metadata.index ?? 0) + 1,
@@ -138,7 +138,7 @@ export class Compacting {
         return group.closed ? [] : log.read(low, high + 1, READ_BYTES)
       },
     }
-    const found = await compactLog(this.#at, view, order, this.#host.decompress, this.#newer)
+    const found = await compactLog(this.#at, view, command, this.#host.decompress, this.#newer)
     if (typeof found === 'string') return found
     const {changed, state} = found
     const known = this.#members.findLast(({after}) => after <= index && after >= changed)
@@ -147,8 +147,8 @@ export class Compacting {
     if (group.closed || !confState || typeof term !== 'number') return 'its members at that time are not known'
     const data = encodePartitionState(state)
     if (!(await log.compact({data, metadata: {index, term, confState}}))) {
-      this.#lackedRoom = true
-      return 'there is no room for what would remain'
+      this.#lackedSpace = true
+      return 'there is no free space for the result'
     }
     // Views of the snapshot, which is in memory anyway.
     if (!group.closed) this.#applied.compacted(index, decodePartitionState(data))

@@ -83,7 +83,7 @@ export function wantedCompaction(
 const PASSED_MAX = 32
 
 /** The state after a compaction command. One that does not go beyond an earlier one has no effect. */
-export function ordered(
+export function applyCompaction(
   before: CompactionState | undefined,
   {atMs, index, offset, tombstonesBelow}: CompactionOrder,
   logStart: Offset,

@@ -13,14 +13,14 @@ interface Keyed {
  * Coordinators write no compressed batches.
  */
 export class DecidedRecords {
-  readonly #give: (key: Uint8Array, value: Uint8Array | undefined) => void
+  readonly #emit: (key: Uint8Array, value: Uint8Array | undefined) => void
   readonly #wait: boolean
   /** By producer id. */
   readonly #undecided = new Map<number, Keyed[]>()
 
   /** `wait`: transactional records wait for the outcome. */
-  constructor(give: (key: Uint8Array, value: Uint8Array | undefined) => void, wait = true) {
-    this.#give = give
+  constructor(emit: (key: Uint8Array, value: Uint8Array | undefined) => void, wait = true) {
+    this.#emit = emit
     this.#wait = wait
   }
 
@@ -30,12 +30,12 @@ export class DecidedRecords {
     if (control) {
       const records = this.#undecided.get(producerId) ?? []
       this.#undecided.delete(producerId)
-      if (readMarker(batch)?.committed) for (const {key, value} of records) this.#give(key, value)
+      if (readMarker(batch)?.committed) for (const {key, value} of records) this.#emit(key, value)
       return
     }
     for (const {key, value} of iterateRecords(batch)) {
       if (!key) continue
-      if (!transactional || !this.#wait) this.#give(key, value)
+      if (!transactional || !this.#wait) this.#emit(key, value)
       else {
         const records = this.#undecided.get(producerId)
         const record = {key: key.slice(), value: value?.slice()}

@@ -256,12 +256,12 @@ export class PartitionReplica implements Partition, StateMachine {
       this.#overlay = this.#applied.producers.overlay()
       this.#host.leadership(this, true, term)
     } else if (!leads && this.#leadingTerm !== 0) this.#stopLeading()
-    if (leads) this.#answerWrites()
+    if (leads) this.#acknowledgeWrites()
     this.#gate.admitWaiting()
   }
 
   /** Acknowledges the writes that are ready. */
-  #answerWrites(): void {
+  #acknowledgeWrites(): void {
     const {group} = this
     if (this.#untilSynced.length > 0) {
       const {syncedIndex} = group.log
@@ -364,7 +364,7 @@ export class PartitionReplica implements Partition, StateMachine {
     const marker = header.control ? readMarker(batch) : undefined
     const check = marker ? overlay.checkEnd(marker) : this.#rules.sequence(overlay.check(producer))
     if (check !== 'fresh') {
-      if (!('error' in check)) return this.#answerRetry(check.baseOffset, acks)
+      if (!('error' in check)) return this.#acknowledgeRetry(check.baseOffset, acks)
       // Another node may lead by now and have the batch before this one; there this sequence is correct.
       const {error} = check
       return this.leadsStill().then(still => ({error: still ? error : KafkaError.NOT_LEADER_OR_FOLLOWER}))
@@ -421,12 +421,12 @@ export class PartitionReplica implements Partition, StateMachine {
   compact(policy: CompactionPolicy, nowMs: number): void {
     this.#compacting.again()
     if (!this.serving) return
-    const order = this.#compacting.wanted(this.lastStableOffset, policy, nowMs)
-    if (order) this.group.propose(encodeCompactionOrder(order), CONTEXT_COMPACTION)
+    const command = this.#compacting.wanted(this.lastStableOffset, policy, nowMs)
+    if (command) this.group.propose(encodeCompactionOrder(command), CONTEXT_COMPACTION)
   }
 
   /** Handles a retry of a batch that is in the log: it waits for the same commit or sync. */
-  #answerRetry(baseOffset: Offset, acks: -1 | 0 | 1): Promise<AppendResult | PartitionRefusal> {
+  #acknowledgeRetry(baseOffset: Offset, acks: -1 | 0 | 1): Promise<AppendResult | PartitionRefusal> {
     const waiting =
       this.#pending.find(p => p.baseOffset === baseOffset) ??
       this.#untilReplicated.find(w => w.pending.baseOffset === baseOffset)?.pending
@@ -452,29 +452,29 @@ export class PartitionReplica implements Partition, StateMachine {
     const {all} = kept
     const {batches: found, bytes, ends} = kept.read(offset, Math.max(1, maxBytes))
     if (offset >= end || (first === undefined && found.length === 0)) return {batches: [], aborted: [], ...known}
-    const room = maxBytes - bytes
+    const budget = maxBytes - bytes
     const {log} = this.group
     // The last stable offset is where a batch begins.
     const last = end < highWatermark ? (batches.holding(end) ?? 1) - 1 : this.#rules.shown.lastIndex(batches, log)
-    const goesOn = first !== undefined && ends && (bytes === 0 || room > 0)
-    const entries = goesOn ? await log.read(first, last + 1, Math.max(1, room)) : []
+    const continues = first !== undefined && ends && (bytes === 0 || budget > 0)
+    const entries = continues ? await log.read(first, last + 1, Math.max(1, budget)) : []
     // The log start advanced during the read, so its aborted transactions are no longer known.
     if (offset < this.logStartOffset) return {error: KafkaError.OFFSET_OUT_OF_RANGE}
     // It was compacted, and the surviving batches are available now or shortly.
     if (kept.all !== all) return this.read(offset, maxBytes, committed)
-    if (goesOn && entries.length === 0 && bytes === 0) {
+    if (continues && entries.length === 0 && bytes === 0) {
       if (!this.#applied.compaction || this.group.closed) return {error: KafkaError.OFFSET_OUT_OF_RANGE}
       await this.#host.pause()
       return this.read(offset, maxBytes, committed)
     }
     for (const {context, data} of entries) {
       if (context[0] !== CONTEXT_BATCH[0]) continue
-      if (bytes > 0 && data.length > room) break
+      if (bytes > 0 && data.length > budget) break
       found.push(data)
     }
-    const answered = this.#rules.answered(found)
-    const aborted = committed ? this.#rules.aborted(transactions.abortedWithin(offset, endOf(answered) ?? end)) : []
-    return {batches: answered, aborted, ...known}
+    const served = this.#rules.served(found)
+    const aborted = committed ? this.#rules.aborted(transactions.abortedWithin(offset, endOf(served) ?? end)) : []
+    return {batches: served, aborted, ...known}
   }
 
   compacted(): ReturnType<Partition['compacted']> {

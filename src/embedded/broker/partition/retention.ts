@@ -22,7 +22,7 @@ const AGELESS = {maxLagMs: Number.POSITIVE_INFINITY, deleteRetentionMs: Number.P
 const BACKOFF_MS = {min: 50, max: 300_000}
 
 /** A node's current replicas and configs. */
-export interface Holdings {
+export interface RetentionHost {
   /** Undefined: the topic does not exist any more. */
   topicConfigs(topic: string): Configs | undefined
   brokerConfigs(): Configs
@@ -37,17 +37,17 @@ export interface Holdings {
 export class Retention {
   readonly #io: Pick<Io, 'clock' | 'log'>
   readonly #settings: NodeSettings
-  readonly #holdings: Holdings
+  readonly #host: RetentionHost
   /** How far the wall clock was ahead of the monotonic clock at the last check. */
   #aheadMs: number
   /** The last check found that the wall clock had jumped. */
   #hadJumped = false
   #stopped = false
 
-  constructor(io: Pick<Io, 'clock' | 'log'>, settings: NodeSettings, holdings: Holdings) {
+  constructor(io: Pick<Io, 'clock' | 'log'>, settings: NodeSettings, host: RetentionHost) {
     this.#io = io
     this.#settings = settings
-    this.#holdings = holdings
+    this.#host = host
     this.#aheadMs = io.clock.wallMs() - io.clock.monotonicMs()
     this.#repeat(
       () => settings['log.retention.check.interval.ms'],
@@ -72,7 +72,7 @@ export class Retention {
   }
 
   #backoffMs(): number {
-    const wanted = Number(this.#holdings.brokerConfigs()['log.cleaner.backoff.ms'] ?? CLEANER_BACKOFF_MS)
+    const wanted = Number(this.#host.brokerConfigs()['log.cleaner.backoff.ms'] ?? CLEANER_BACKOFF_MS)
     return Math.min(Math.max(wanted, BACKOFF_MS.min), BACKOFF_MS.max)
   }
 
@@ -91,7 +91,7 @@ export class Retention {
       this.#io.log('WARN', `the clock went ${Math.round(jumpMs / 1_000)} s ahead at once: ${until}`)
     }
     const nowMs = this.#io.clock.wallMs()
-    for (const replica of this.#holdings.replicas()) {
+    for (const replica of this.#host.replicas()) {
       const policy = this.#policy(replica.topic)
       if (policy) replica.retain(this.#hadJumped ? {...policy, retentionMs: -1} : policy, nowMs)
     }
@@ -101,19 +101,19 @@ export class Retention {
   #clean(): void {
     const trustsClock = !this.#hadJumped && this.#jumpMs() <= JUMP_MS_MAX
     const nowMs = this.#io.clock.wallMs()
-    for (const replica of this.#holdings.replicas()) {
+    for (const replica of this.#host.replicas()) {
       const policy = this.#compaction(replica.topic)
       if (policy) replica.compact(trustsClock ? policy : {...policy, ...AGELESS}, nowMs)
     }
   }
 
   #compaction(topic: string): CompactionPolicy | undefined {
-    const configs = this.#holdings.topicConfigs(topic)
+    const configs = this.#host.topicConfigs(topic)
     return configs && !keepsValues(topic) && compacts(configs) ? compactionPolicy(configs) : undefined
   }
 
   #policy(topic: string): RetentionPolicy | undefined {
-    const configs = this.#holdings.topicConfigs(topic)
+    const configs = this.#host.topicConfigs(topic)
     if (!configs || keepsValues(topic) || !deletesOld(configs)) return undefined
     return {
       retentionMs: Number(configs['retention.ms'] ?? this.#settings['retention.ms']),

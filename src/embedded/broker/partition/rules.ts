@@ -38,7 +38,7 @@ export interface PartitionRules {
    */
   begins(batches: BatchIndex, offset: Offset, epochStart: Offset): Index | undefined
   /** The batches of a fetch response, given those from the log. */
-  answered(batches: readonly Uint8Array[]): Uint8Array[]
+  served(batches: readonly Uint8Array[]): Uint8Array[]
   /** The last stable offset. `openFrom`: where the oldest open transaction begins. */
   stable(highWatermark: Offset, openFrom: Offset | undefined): Offset
   /** The aborted transactions that are reported to a read_committed consumer. */
@@ -58,7 +58,7 @@ export const defaultPartitionRules: PartitionRules = {
   refusal: checkBatch,
   shown: {highWatermark: nextOffset => nextOffset, lastIndex: batches => batches.lastIndex},
   begins: (batches, offset) => batches.holding(offset),
-  answered: batches => [...batches],
+  served: batches => [...batches],
   stable: (highWatermark, openFrom = highWatermark) => Math.min(highWatermark, openFrom),
   aborted: within => within,
   deposed: () => KafkaError.NOT_LEADER_OR_FOLLOWER,

@@ -411,8 +411,8 @@ export class Topics {
   async #idIn(path: string, topic: string): Promise<string | undefined> {
     const bytes = await readFile(this.#io.disk, path, 4_096)
     try {
-      const said = JSON.parse(fromUtf8(bytes)) as {topic?: unknown; id?: unknown}
-      return said.topic === topic && typeof said.id === 'string' ? said.id : undefined
+      const stored = JSON.parse(fromUtf8(bytes)) as {topic?: unknown; id?: unknown}
+      return stored.topic === topic && typeof stored.id === 'string' ? stored.id : undefined
     } catch {
       return undefined
     }

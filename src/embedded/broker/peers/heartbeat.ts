@@ -5,7 +5,7 @@ import type {GroupAddress, Index, Term} from '../../../base/ids.ts'
 export const HEARTBEAT_TICKS = 4
 
 /** The body of a heartbeat frame, as JSON. */
-export interface Beat {
+export interface NodeHeartbeat {
   /** The id of the sender's process: a new one has forgotten what it promised. */
   i: string
   /** The number of this heartbeat, from 1. */
@@ -30,15 +30,15 @@ export interface Beat {
 
 export type Led = ReadonlyArray<[GroupAddress, Term]>
 
-export function encodeBeat(beat: Beat): Uint8Array {
+export function encodeBeat(beat: NodeHeartbeat): Uint8Array {
   return utf8(JSON.stringify(beat))
 }
 
 /** Undefined when the bytes are not a heartbeat. */
-export function readBeat(body: Uint8Array): Beat | undefined {
-  let beat: Partial<Beat>
+export function readBeat(body: Uint8Array): NodeHeartbeat | undefined {
+  let beat: Partial<NodeHeartbeat>
   try {
-    beat = JSON.parse(fromUtf8(body)) as Partial<Beat>
+    beat = JSON.parse(fromUtf8(body)) as Partial<NodeHeartbeat>
   } catch {
     return undefined
   }
@@ -50,7 +50,7 @@ export function readBeat(body: Uint8Array): Beat | undefined {
   for (const name of [...wake, ...awoke]) if (typeof name !== 'string') return undefined
   for (const one of led) if (!isRow(one, 2)) return undefined
   for (const one of [...rest, ...slept]) if (!isRow(one, 3)) return undefined
-  return beat as Beat
+  return beat as NodeHeartbeat
 }
 
 /** Is it a group's name followed by whole numbers? */

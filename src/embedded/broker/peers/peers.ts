@@ -27,9 +27,9 @@ const HELLO_BYTES_MAX = 4_096
 /**
  * How many connections each other node may have open: it may dial again before its last connection is known to be dead.
  */
-const INCOMING_A_PEER = 16
+const INCOMING_PER_PEER = 16
 /** The errors when nothing listens at an address; the second is for a unix socket. */
-const NOBODY = new Set(['ECONNREFUSED', 'ENOENT'])
+const NOT_LISTENING = new Set(['ECONNREFUSED', 'ENOENT'])
 
 interface Hello {
   magic: 'chronik-peer'
@@ -161,7 +161,7 @@ export class Peers {
   }
 
   #accept(connection: Connection): void {
-    if (this.#incoming.size >= this.#config.peers.length * INCOMING_A_PEER) {
+    if (this.#incoming.size >= this.#config.peers.length * INCOMING_PER_PEER) {
       connection.reset()
       return
     }
@@ -370,7 +370,7 @@ class Outgoing {
         return
       }
     }
-    if (this.#everOpen && NOBODY.has(systemCode(why) ?? '')) {
+    if (this.#everOpen && NOT_LISTENING.has(systemCode(why) ?? '')) {
       this.#everOpen = false
       this.#events.refused(this.#node)
     }

@@ -121,7 +121,7 @@ export class NodeDisk implements Disk {
   async #syncFolder(path: string): Promise<void> {
     const fd = await this.#descriptor(path, O_RDONLY)
     try {
-      await new Promise<void>((done, refuse) => fs.fsync(fd, error => (error ? refuse(error) : done())))
+      await new Promise<void>((done, reject) => fs.fsync(fd, error => (error ? reject(error) : done())))
     } finally {
       // Nothing was written through it, so closing does not block.
       fs.closeSync(fd)
@@ -184,28 +184,28 @@ class NodeFile implements DiskFile {
   }
 
   #write(chunks: readonly Uint8Array[]): Promise<number> {
-    return new Promise((done, refuse) => {
-      fs.writev(this.#fd, chunks, this.#end, (error, written) => (error ? refuse(error) : done(written)))
+    return new Promise((done, reject) => {
+      fs.writev(this.#fd, chunks, this.#end, (error, written) => (error ? reject(error) : done(written)))
     })
   }
 
   sync(): Promise<void> {
-    return new Promise((done, refuse) => {
-      fs.fdatasync(this.#fd, error => (error ? refuse(error) : done()))
+    return new Promise((done, reject) => {
+      fs.fdatasync(this.#fd, error => (error ? reject(error) : done()))
     })
   }
 
   read(at: number, into: Uint8Array): Promise<number> {
-    return new Promise((done, refuse) => {
+    return new Promise((done, reject) => {
       if (into.length === 0) return done(0)
-      fs.read(this.#fd, into, 0, into.length, at, (error, got) => (error ? refuse(error) : done(got)))
+      fs.read(this.#fd, into, 0, into.length, at, (error, got) => (error ? reject(error) : done(got)))
     })
   }
 
   truncate(size: number): Promise<void> {
-    return new Promise((done, refuse) => {
+    return new Promise((done, reject) => {
       fs.ftruncate(this.#fd, size, error => {
-        if (error) return refuse(error)
+        if (error) return reject(error)
         this.#end = size
         done()
       })
@@ -217,8 +217,8 @@ class NodeFile implements DiskFile {
   }
 
   close(): Promise<void> {
-    return new Promise((done, refuse) => {
-      fs.close(this.#fd, error => (error ? refuse(error) : done()))
+    return new Promise((done, reject) => {
+      fs.close(this.#fd, error => (error ? reject(error) : done()))
     })
   }
 }

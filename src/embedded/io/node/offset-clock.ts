@@ -1,7 +1,7 @@
 import type {Clock} from '../../../io/ports.ts'
 
 /** A clock whose wall time can be shifted. Monotonic time is unaffected, as on a real machine. */
-export class MovedClock implements Clock {
+export class OffsetClock implements Clock {
   readonly #clock: Clock
   /** The offset from the underlying clock's wall time. */
   byMs = 0

@@ -29,28 +29,28 @@ const STUCK_MS = 5_000
  * each operation are predictable.
  */
 export interface Drill extends Pick<TestCase, 'name' | 'configs' | 'withinMs'> {
-  play(on: Ground): Promise<void>
+  play(on: DrillContext): Promise<void>
 }
 
 /** Reports behaviour that is correct, but takes more time or work than it should (check S3). */
 export type OverBudget = (text: string) => void
 
 /** Wraps the drill as a conformance test case for this cluster. */
-export function sceneOf(
+export function testCaseOf(
   {configs, name, play, withinMs = 20_000}: Drill,
   cluster: SimCluster,
   overBudget: OverBudget,
 ): TestCase {
   const run = async (client: CheckingClient, target: ConformanceTarget): Promise<void> => {
-    const ground = new Ground(cluster, client, target, text => overBudget(`${name}: ${text}`))
+    const context = new DrillContext(cluster, client, target, text => overBudget(`${name}: ${text}`))
     // An earlier drill may have killed them.
     client.coordinators.clear()
     cluster.network.isSteady = true
-    ground.setSyncs(client.nodes)
+    context.setSyncs(client.nodes)
     try {
-      await ground.calm()
-      await ground.opened()
-      await play(ground)
+      await context.calm()
+      await context.opened()
+      await play(context)
     } finally {
       cluster.network.isSteady = false
       for (const machine of cluster.all) machine.syncMicros = undefined
@@ -60,7 +60,7 @@ export function sceneOf(
 }
 
 /** The context of a drill. The default group is partition 0 of the drill's topic. */
-export class Ground {
+export class DrillContext {
   readonly cluster: SimCluster
   readonly client: CheckingClient
   readonly nodes: Nodes
@@ -83,7 +83,7 @@ export class Ground {
   }
 
   get nowMs(): number {
-    return this.cluster.world.now / 1_000
+    return this.cluster.loop.now / 1_000
   }
 
   pause(ms: number): Promise<void> {
@@ -92,7 +92,7 @@ export class Ground {
 
   /** Undefined: the node is down, or has not opened the group. */
   find(node: NodeId, group = this.group): Group | undefined {
-    return this.cluster.machine(node).incarnation?.look?.group(group)
+    return this.cluster.machine(node).incarnation?.view?.group(group)
   }
 
   replica(node: NodeId, group = this.group): Group {
@@ -128,7 +128,7 @@ export class Ground {
   /** Waits until no node considers its machine busy. */
   calm(): Promise<void> {
     const isCalm = (): boolean =>
-      this.cluster.machines.every(({incarnation: life}) => life?.look?.electionMs() === ELECTION_MS)
+      this.cluster.machines.every(({incarnation}) => incarnation?.view?.electionMs() === ELECTION_MS)
     return this.until(`the election timeout is ${ELECTION_MS} ms`, isCalm, CALM_MS)
   }
 
@@ -139,7 +139,7 @@ export class Ground {
   opened(): Promise<void> {
     const areOpen = (): boolean =>
       this.cluster.machines
-        .flatMap(({incarnation: life}) => [...(life?.look?.groups() ?? [])])
+        .flatMap(({incarnation}) => [...(incarnation?.view?.groups() ?? [])])
         .filter(({name}) => splitGroupName(name).topic === this.topic)
         .every(({name, voters}) => voters.every(voter => this.find(voter, name)))
     return this.until(`every replica of ${this.topic} is open`, areOpen, BACK_MS)
@@ -182,24 +182,34 @@ export class Ground {
     brokerIds: readonly NodeId[],
     {at = brokerIds[0], partitions = 1, timeoutMs = 0} = {},
   ): Promise<string> {
-    const {client: asker} = this
+    const {client: checkingClient} = this
     const name = `${this.topic}-${suffix}`
     const assignments = range(0, partitions).map(partitionIndex => ({partitionIndex, brokerIds: [...brokerIds]}))
     const topics = [{name, numPartitions: -1, replicationFactor: -1, assignments}]
-    const response = await asker.ask(CALLS.CreateTopics, {topics, timeoutMs}, asker.to(at), TIMED_OUT_MS)
-    asker.expectEqual(`creation of ${name}`, response.topics[0].errorCode, 0)
+    const response = await checkingClient.ask(
+      CALLS.CreateTopics,
+      {topics, timeoutMs},
+      checkingClient.to(at),
+      TIMED_OUT_MS,
+    )
+    checkingClient.expectEqual(`creation of ${name}`, response.topics[0].errorCode, 0)
     return name
   }
 
   /** Asks the node `at` to move a partition; null cancels a move. */
   async reassign(at: NodeId, name: string, nodes: readonly NodeId[] | null, partitionIndex = 0): Promise<void> {
-    const {client: asker} = this
+    const {client: checkingClient} = this
     const request = {
       topics: [{name, partitions: [{partitionIndex, replicas: nodes && [...nodes]}]}],
       timeoutMs: TIMED_OUT_MS,
     }
-    const {responses} = await asker.ask(CALLS.AlterPartitionReassignments, request, asker.to(at), TIMED_OUT_MS)
-    asker.expectEqual(`a reassignment of ${name} by n${at}`, responses[0].partitions[0].errorCode, 0)
+    const {responses} = await checkingClient.ask(
+      CALLS.AlterPartitionReassignments,
+      request,
+      checkingClient.to(at),
+      TIMED_OUT_MS,
+    )
+    checkingClient.expectEqual(`a reassignment of ${name} by n${at}`, responses[0].partitions[0].errorCode, 0)
   }
 
   /** The leader transfers its leadership. */

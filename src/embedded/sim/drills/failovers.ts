@@ -4,7 +4,7 @@ import {KafkaError} from '../../../formats/kafka/errors.ts'
 import {CALLS} from '../../../workload/conformance/calls.ts'
 import {ConformanceFailure} from '../../../workload/conformance/client.ts'
 import {MessageType} from '../../raft/types.ts'
-import {type Drill, ELECTION_MS, type Ground, produce, TIMED_OUT_MS} from './drill.ts'
+import {type Drill, type DrillContext, ELECTION_MS, produce, TIMED_OUT_MS} from './drill.ts'
 
 const {MsgPreVote, MsgVote} = MessageType
 /** A node redials at once if a connection breaks after being open this long. */
@@ -65,8 +65,7 @@ export const SILENT_LEADER: Drill = {
       throw new ConformanceFailure(`a new leader after ${on.nowMs - cutMs} ms of silence`)
     await on.until(`n${leader} steps down`, () => on.replica(leader).role !== 'leader', 3 * ELECTION_MS)
     on.client.expectEqual('a write that waited for its commit', await refusal, KafkaError.NOT_LEADER_OR_FOLLOWER)
-    if (await isConfirmed)
-      throw new ConformanceFailure(`n${leader} is sure that it leads, without an answer of anybody`)
+    if (await isConfirmed) throw new ConformanceFailure(`n${leader} is sure that it leads, without any response`)
     // The leader after the next one has to find out where the logs agree.
     const {leader: second} = await on.roles()
     await on.write(second, 4)
@@ -83,7 +82,7 @@ export const SILENT_LEADER: Drill = {
   },
 }
 
-function setCut(on: Ground, node: NodeId, cut: boolean): void {
+function setCut(on: DrillContext, node: NodeId, cut: boolean): void {
   const {cluster} = on
   for (const {id, name} of cluster.machines.filter(machine => machine.id !== node)) {
     // Otherwise what was sent in earlier terms would arrive when the cut ends.
@@ -111,7 +110,7 @@ export const CLEAN_STOPS: Drill = {
 }
 
 /** `behind`: its followers do not have the last entry yet. */
-async function stopLeader(on: Ground, {behind}: {behind: boolean}): Promise<void> {
+async function stopLeader(on: DrillContext, {behind}: {behind: boolean}): Promise<void> {
   const {leader, followers} = await on.roles()
   await on.write(leader)
   await on.asleep([leader, ...followers])

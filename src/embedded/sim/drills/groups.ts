@@ -8,7 +8,7 @@ import {type KnownGroup, NewConsumer} from '../../../workload/conformance/consum
 import {coordinatorOf} from '../../../workload/conformance/coordinator.ts'
 import {Log} from '../../../workload/conformance/records.ts'
 import {PARTITION, TransactionFixture} from '../../../workload/conformance/transaction-fixture.ts'
-import type {Drill, Ground} from './drill.ts'
+import type {Drill, DrillContext} from './drill.ts'
 
 /** Java's hash of this name leaves 1 when it is divided by the three partitions of the offsets. */
 const GROUP = {id: 'drilling', partition: 1}
@@ -20,8 +20,8 @@ export const QUIET_COORDINATORS: Drill = {
   name: 'coordinators store what changes, and nothing else',
   async play(on) {
     const group = await knownGroup(on)
-    await beatInVain(on, group)
-    await commitInVain(on, group)
+    await sendIdleHeartbeats(on, group)
+    await sendRejectedCommits(on, group)
     await endAtOnce(on)
     await writeWithoutCoordinator(on)
   },
@@ -32,15 +32,15 @@ interface DrillGroup extends KnownGroup {
   node: NodeId
 }
 
-async function knownGroup(on: Ground): Promise<DrillGroup> {
-  const {client: asker, topic} = on
-  if (!(await findCoordinator(asker.kafka, 'group', GROUP.id, 2_000)))
+async function knownGroup(on: DrillContext): Promise<DrillGroup> {
+  const {client: checkingClient, topic} = on
+  if (!(await findCoordinator(checkingClient.kafka, 'group', GROUP.id, 2_000)))
     throw new ConformanceFailure('no coordinator at the first try')
-  const {connection, node} = await coordinatorOf(asker, 'group', GROUP.id)
-  asker.expectEqual(`the coordinator of ${GROUP.id}`, `n${node}`, `n${(await on.roles(OFFSETS)).leader}`)
-  const [{topicId}] = (await asker.ask(CALLS.Metadata, {topics: [{name: topic}]})).topics
+  const {connection, node} = await coordinatorOf(checkingClient, 'group', GROUP.id)
+  checkingClient.expectEqual(`the coordinator of ${GROUP.id}`, `n${node}`, `n${(await on.roles(OFFSETS)).leader}`)
+  const [{topicId}] = (await checkingClient.ask(CALLS.Metadata, {topics: [{name: topic}]})).topics
   const topics = new Map([[topic, {id: topicId, partitions: 3}]])
-  return {client: asker, groupId: GROUP.id, coordinator: connection, topics, node}
+  return {client: checkingClient, groupId: GROUP.id, coordinator: connection, topics, node}
 }
 
 function memberOf(group: KnownGroup, id: string): NewConsumer {
@@ -53,7 +53,7 @@ function memberOf(group: KnownGroup, id: string): NewConsumer {
   })
 }
 
-async function beatInVain(on: Ground, group: DrillGroup): Promise<void> {
+async function sendIdleHeartbeats(on: DrillContext, group: DrillGroup): Promise<void> {
   const member = memberOf(group, 'only')
   while (await member.poll()) await on.pause(5)
   const {raft} = on.replica(group.node, OFFSETS)
@@ -65,16 +65,19 @@ async function beatInVain(on: Ground, group: DrillGroup): Promise<void> {
 }
 
 /** A commit that is refused stores nothing. */
-async function commitInVain(on: Ground, {client: asker, coordinator, groupId, node}: DrillGroup): Promise<void> {
+async function sendRejectedCommits(
+  on: DrillContext,
+  {client: checkingClient, coordinator, groupId, node}: DrillGroup,
+): Promise<void> {
   const commit = async (partitionIndex: number): Promise<number> => {
     const topics = [{name: on.topic, partitions: [{partitionIndex, committedOffset: 7}]}]
     const request = {groupId, memberId: '', generationIdOrMemberEpoch: -1, topics}
-    return (await asker.ask(CALLS.OffsetCommit, request, coordinator)).topics[0].partitions[0].errorCode
+    return (await checkingClient.ask(CALLS.OffsetCommit, request, coordinator)).topics[0].partitions[0].errorCode
   }
-  asker.expectEqual('a commit', await commit(0), 0)
+  checkingClient.expectEqual('a commit', await commit(0), 0)
   const {raft} = on.replica(node, OFFSETS)
   const {lastIndex} = raft
-  asker.expectEqual('a commit for no partition', await commit(3), KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
+  checkingClient.expectEqual('a commit for no partition', await commit(3), KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
   on.atMost('entries for a commit that is refused', raft.lastIndex - lastIndex, 0)
 }
 
@@ -100,7 +103,7 @@ export const FEW_MOVES: Drill = {
 }
 
 /** The members send heartbeats until nothing changes. Returns how many partitions have a new reader then. */
-async function agree(on: Ground, members: readonly NewConsumer[]): Promise<number> {
+async function agree(on: DrillContext, members: readonly NewConsumer[]): Promise<number> {
   const before = members.map(({reads}) => reads)
   for (let isChanging = true; isChanging; await on.pause(5)) {
     isChanging = false
@@ -110,37 +113,45 @@ async function agree(on: Ground, members: readonly NewConsumer[]): Promise<numbe
   return members.flatMap(({reads}, n) => [...reads].filter(partition => !before[n].has(partition))).length
 }
 
-async function endAtOnce(on: Ground): Promise<void> {
-  const {client: asker} = on
-  const producer = await new TransactionFixture(asker, on.topic).begin()
-  asker.expectEqual('a transaction', [await producer.addPartition(), await producer.write(0)], [0, 'at 0'])
-  asker.expectEqual('its partition once more', await producer.addPartition(), 0)
+async function endAtOnce(on: DrillContext): Promise<void> {
+  const {client: checkingClient} = on
+  const producer = await new TransactionFixture(checkingClient, on.topic).begin()
+  checkingClient.expectEqual('a transaction', [await producer.addPartition(), await producer.write(0)], [0, 'at 0'])
+  checkingClient.expectEqual('its partition once more', await producer.addPartition(), 0)
   const askedMs = on.nowMs
-  asker.expectEqual('its commit', await producer.end(true), 0)
+  checkingClient.expectEqual('its commit', await producer.end(true), 0)
   on.atMost('ms until a transaction has ended', Math.round(on.nowMs - askedMs), ENDED_MS)
 
-  asker.expectEqual('a second transaction', [await producer.addPartition(), await producer.write(1)], [0, 'at 2'])
+  checkingClient.expectEqual(
+    'a second transaction',
+    [await producer.addPartition(), await producer.write(1)],
+    [0, 'at 2'],
+  )
   const stall = {call: 'sync', path: `wal/${on.topic}/${PARTITION}/`, skip: 0, what: {stallMs: 60}} as const
   const {leader, followers} = await on.roles(groupName(on.topic, PARTITION))
   for (const node of [leader, ...followers]) on.cluster.machine(node).incarnation?.diskFaults.push({...stall})
-  asker.expectEqual('its commit, whose marker waits for the disks', await producer.end(true), 0)
-  asker.expectEqual(
+  checkingClient.expectEqual('its commit, whose marker waits for the disks', await producer.end(true), 0)
+  checkingClient.expectEqual(
     'what is committed then',
-    await new Log(asker, on.topic, PARTITION).offsetOf(-1, {committed: true}),
+    await new Log(checkingClient, on.topic, PARTITION).offsetOf(-1, {committed: true}),
     'at 4',
   )
 }
 
 /** A leader asks the coordinator about the first write of a transaction, and about no other. */
-async function writeWithoutCoordinator(on: Ground): Promise<void> {
-  const {client: asker} = on
-  const producer = await new TransactionFixture(asker, on.topic, `second-writer-of-${on.topic}`).begin()
-  const {node} = await coordinatorOf(asker, 'transactions', producer.id)
+async function writeWithoutCoordinator(on: DrillContext): Promise<void> {
+  const {client: checkingClient} = on
+  const producer = await new TransactionFixture(checkingClient, on.topic, `second-writer-of-${on.topic}`).begin()
+  const {node} = await coordinatorOf(checkingClient, 'transactions', producer.id)
   const {leader} = await on.roles(groupName(on.topic, PARTITION))
-  asker.expectEqual('a third transaction', [await producer.addPartition(), await producer.write(0)], [0, 'at 4'])
+  checkingClient.expectEqual(
+    'a third transaction',
+    [await producer.addPartition(), await producer.write(0)],
+    [0, 'at 4'],
+  )
   const coordinator = on.cluster.machine(node)
   if (node !== leader) coordinator.pause()
-  const written = await producer.write(1, asker.to(leader)).finally(() => coordinator.resume())
-  asker.expectEqual('its second write, while its coordinator stands still', written, 'at 5')
-  asker.expectEqual('its commit', await producer.end(true), 0)
+  const written = await producer.write(1, checkingClient.to(leader)).finally(() => coordinator.resume())
+  checkingClient.expectEqual('its second write, while its coordinator stands still', written, 'at 5')
+  checkingClient.expectEqual('its commit', await producer.end(true), 0)
 }

@@ -13,11 +13,11 @@ const HEARTBEATS_MAX = 50
 
 /** An idle cluster should cost almost no CPU time. Returns what it does besides sending heartbeats between nodes. */
 export async function idleWaste(cluster: SimCluster, isOver: () => boolean): Promise<string | undefined> {
-  const {machines, network, world} = cluster
+  const {machines, network, loop} = cluster
   network.isSteady = true
-  await world.run(world.now + STEADY_AFTER, isOver)
+  await loop.run(loop.now + STEADY_AFTER, isOver)
   const meter = new Meter(cluster)
-  await world.run(world.now + IDLE_FOR, isOver)
+  await loop.run(loop.now + IDLE_FOR, isOver)
   meter.stop()
   return isOver() ? undefined : wasteIn(meter, machines)
 }
@@ -25,7 +25,7 @@ export async function idleWaste(cluster: SimCluster, isOver: () => boolean): Pro
 function wasteIn(meter: Meter, machines: readonly Machine[]): string | undefined {
   // Observers learn of their leader from its heartbeats. A replica that was down when a reassignment removed it never
   // learns of that, and requests votes occasionally.
-  const hasFormer = (group: GroupName): boolean => machines.some(({incarnation: life}) => wasMovedAway(life, group))
+  const hasFormer = (group: GroupName): boolean => machines.some(({incarnation}) => wasMovedAway(incarnation, group))
   const other = meter.messages.find(({group}) => group !== METADATA_GROUP && !hasFormer(group))
   if (other) return `n${other.from} sends messages in ${other.group}, which sleeps`
   for (const {id: from, name} of machines) {

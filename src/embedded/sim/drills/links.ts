@@ -3,7 +3,7 @@ import {groupName, type NodeId} from '../../../base/ids.ts'
 import {ConformanceFailure} from '../../../workload/conformance/client.ts'
 import {SERVER_LIMITS} from '../../broker/kafka/limits.ts'
 import {MessageType} from '../../raft/types.ts'
-import {type Drill, ELECTION_MS, type Ground, TIMED_OUT_MS} from './drill.ts'
+import {type Drill, type DrillContext, ELECTION_MS, TIMED_OUT_MS} from './drill.ts'
 
 export const BAD_LINKS: Drill = {
   name: 'lost messages block no read and keep no leader in place',
@@ -11,13 +11,13 @@ export const BAD_LINKS: Drill = {
     const {leader, followers} = await on.roles()
     await on.write(leader)
     await on.asleep([leader, ...followers])
-    await loseAQuestion(on, leader, followers[0])
+    await loseReadIndexRequest(on, leader, followers[0])
     await loseTheOnlyFollower(on, leader, followers[0])
   },
 }
 
 /** Before a follower reads its state, it asks its leader what is committed. It gives up after two election timeouts. */
-async function loseAQuestion(on: Ground, leader: NodeId, follower: NodeId): Promise<void> {
+async function loseReadIndexRequest(on: DrillContext, leader: NodeId, follower: NodeId): Promise<void> {
   let mayRead: boolean | undefined
   on.setLink(follower, leader, {dropPermille: 1_000})
   void on
@@ -29,11 +29,11 @@ async function loseAQuestion(on: Ground, leader: NodeId, follower: NodeId): Prom
   await on.pause(1)
   on.setLink(follower, leader)
   await on.until(`n${follower} gives up a question that was lost`, () => mayRead !== undefined, 3 * ELECTION_MS)
-  if (mayRead) throw new ConformanceFailure(`n${follower} reads without an answer of its leader`)
+  if (mayRead) throw new ConformanceFailure(`n${follower} reads without a response from its leader`)
 }
 
 /** One of two replicas is no majority. */
-async function loseTheOnlyFollower(on: Ground, leader: NodeId, follower: NodeId): Promise<void> {
+async function loseTheOnlyFollower(on: DrillContext, leader: NodeId, follower: NodeId): Promise<void> {
   const group = groupName(await on.create('pair', [leader, follower], {timeoutMs: TIMED_OUT_MS}), 0)
   const replica = on.replica(leader, group)
   await on.until(`${group} sleeps`, () => replica.asleep, TIMED_OUT_MS)

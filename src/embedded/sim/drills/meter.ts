@@ -3,10 +3,10 @@ import {eachFrame, FrameKind} from '../../broker/peers/frame.ts'
 import {decodeMessage} from '../../raft/codec.ts'
 import type {Message, MessageType} from '../../raft/types.ts'
 import type {SimCluster} from '../cluster.ts'
+import type {Step} from '../event-loop.ts'
 import {nameOf} from '../group-identity.ts'
 import {Incarnation} from '../machine.ts'
 import {eachRaftMessage} from '../peer-frames.ts'
-import type {Step} from '../world.ts'
 
 export type Sent = Message & {group: GroupName}
 
@@ -20,10 +20,10 @@ export class Meter {
   readonly stop: () => void
   readonly #steps: Array<{node: NodeId; kind: string; about: string}> = []
 
-  constructor({all, network, world}: SimCluster) {
-    const {after} = world
+  constructor({all, network, loop}: SimCluster) {
+    const {after} = loop
     const {sniffer} = network
-    world.after = step => {
+    loop.after = step => {
       this.#happened(step)
       after(step)
     }
@@ -33,7 +33,7 @@ export class Meter {
       sniffer?.(from, bytes, to)
     }
     this.stop = () => {
-      world.after = after
+      loop.after = after
       network.sniffer = sniffer
     }
   }

@@ -3,7 +3,7 @@ import {groupName, type NodeId} from '../../../base/ids.ts'
 import {CALLS} from '../../../workload/conformance/calls.ts'
 import {ConformanceFailure} from '../../../workload/conformance/client.ts'
 import {MessageType} from '../../raft/types.ts'
-import {type Drill, type Ground, range, TIMED_OUT_MS} from './drill.ts'
+import {type Drill, type DrillContext, range, TIMED_OUT_MS} from './drill.ts'
 
 export const MOVES: Drill = {
   name: 'a partition is moved without an election, and a cancelled move is undone',
@@ -27,7 +27,7 @@ export const MOVES: Drill = {
 }
 
 /** A move to a dead node does not end, so it can be replaced and cancelled. */
-async function cancelMoves(on: Ground, first: NodeId, [second, dead]: readonly NodeId[]): Promise<void> {
+async function cancelMoves(on: DrillContext, first: NodeId, [second, dead]: readonly NodeId[]): Promise<void> {
   const topic = await on.create('moved', [first], {partitions: 2, timeoutMs: TIMED_OUT_MS})
   await on.nodes.kill(dead)
   await on.pause(TIMED_OUT_MS / 2)
@@ -73,12 +73,17 @@ export const MISSED_MOVES: Drill = {
   },
 }
 
-async function moving({client: asker}: Ground, node: NodeId): Promise<number[]> {
-  const {topics} = await asker.ask(CALLS.ListPartitionReassignments, {topics: null}, asker.to(node), TIMED_OUT_MS)
+async function moving({client: checkingClient}: DrillContext, node: NodeId): Promise<number[]> {
+  const {topics} = await checkingClient.ask(
+    CALLS.ListPartitionReassignments,
+    {topics: null},
+    checkingClient.to(node),
+    TIMED_OUT_MS,
+  )
   return topics.flatMap(topic => topic.partitions.map(partition => partition.partitionIndex))
 }
 
-function untilMoved(on: Ground, node: NodeId): Promise<void> {
+function untilMoved(on: DrillContext, node: NodeId): Promise<void> {
   return on.client.expectEventually(
     'partitions that are still being moved',
     () => moving(on, node),

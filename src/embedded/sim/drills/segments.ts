@@ -12,7 +12,7 @@ import {untilRecovered} from '../../../workload/conformance/restart.ts'
 import {createTopic} from '../../../workload/conformance/topics.ts'
 import {PARTITION, TransactionFixture} from '../../../workload/conformance/transaction-fixture.ts'
 import {MessageType} from '../../raft/types.ts'
-import {type Drill, type Ground, range} from './drill.ts'
+import {type Drill, type DrillContext, range} from './drill.ts'
 
 const RECORDS = 24
 /** This many are written at once, so most of them share one WAL batch. */
@@ -61,7 +61,7 @@ export const SIDECARS: Drill = {
 }
 
 /** Adjacent entries are read together, and no more of them than a client requests. */
-async function readFromDisk(on: Ground, replicas: NodeId[]): Promise<void> {
+async function readFromDisk(on: DrillContext, replicas: NodeId[]): Promise<void> {
   for (const node of replicas) await on.nodes.kill(node)
   await on.start(...replicas)
   const {leader} = await on.roles()
@@ -76,7 +76,7 @@ async function readFromDisk(on: Ground, replicas: NodeId[]): Promise<void> {
 }
 
 /** A segment is removed with its last record. */
-async function deleteSegments(on: Ground, replicas: NodeId[]): Promise<void> {
+async function deleteSegments(on: DrillContext, replicas: NodeId[]): Promise<void> {
   const {leader} = await on.roles()
   const {first} = on.replica(leader).log.segments()[3]
   // The first entry has offset 0.
@@ -92,34 +92,34 @@ async function deleteSegments(on: Ground, replicas: NodeId[]): Promise<void> {
 }
 
 /** How often the nodes look for something to compact. */
-const LOOK_MS = 100
+const POLL_MS = 100
 
 export const COMPACTION: Drill = {
   name: 'a compacted topic keeps the newest record of each key',
   configs: {...SMALL_SEGMENTS, 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': 0},
   async play(on) {
-    const {client: asker, cluster, topic} = on
-    for (const {config} of cluster.machines) config.settings['log.retention.check.interval.ms'] = LOOK_MS
+    const {client: checkingClient, cluster, topic} = on
+    for (const {config} of cluster.machines) config.settings['log.retention.check.interval.ms'] = POLL_MS
     await on.nodes.restartAll()
-    await untilRecovered(asker)
+    await untilRecovered(checkingClient)
     const group = groupName(topic, PARTITION)
     const table = new Table(on)
     for (const key of 'abcabcabc') await table.put(key)
-    const producer = await new TransactionFixture(asker, topic).begin()
+    const producer = await new TransactionFixture(checkingClient, topic).begin()
     for (const [sequence, isCommitted] of [false, true].entries()) {
-      asker.expectEqual('a partition of a transaction', await producer.addPartition(), 0)
+      checkingClient.expectEqual('a partition of a transaction', await producer.addPartition(), 0)
       const offset = await table.put(isCommitted ? 'a' : 'b', {producer, sequence, counts: isCommitted})
-      const meter = await on.measure(() => table.fillSegments().then(() => on.pause(3 * LOOK_MS)))
+      const meter = await on.measure(() => table.fillSegments().then(() => on.pause(3 * POLL_MS)))
       // What an open transaction has written may yet be aborted.
-      const orders = meter.sent(group, MessageType.MsgApp).flatMap(({entries}) => entries.filter(isOrder))
-      const beyond = orders.map(({data}) => decodeCompactionOrder(data).offset).filter(end => end > offset)
-      asker.expectEqual(`ends of compactions beyond the open transaction at ${offset}`, beyond, [])
-      asker.expectEqual(
+      const commands = meter.sent(group, MessageType.MsgApp).flatMap(({entries}) => entries.filter(isCommand))
+      const beyond = commands.map(({data}) => decodeCompactionOrder(data).offset).filter(end => end > offset)
+      checkingClient.expectEqual(`ends of compactions beyond the open transaction at ${offset}`, beyond, [])
+      checkingClient.expectEqual(
         'the first record of an open transaction',
         await table.log.read(offset, {bytes: 1}),
         `${offset}`,
       )
-      asker.expectEqual('the end of a transaction', await producer.end(isCommitted), 0)
+      checkingClient.expectEqual('the end of a transaction', await producer.end(isCommitted), 0)
     }
     const {leader, followers} = await on.roles(group)
     const {lastIndex} = on.replica(leader, group).raft
@@ -128,38 +128,42 @@ export const COMPACTION: Drill = {
       await on.until(
         `n${node} has compacted ${group}`,
         () => on.replica(node, group).log.firstIndex() > lastIndex,
-        5 * LOOK_MS,
+        5 * POLL_MS,
       )
-    asker.expectEqual('what is left', await table.records(), table.newest())
+    checkingClient.expectEqual('what is left', await table.records(), table.newest())
     const {leader: unused} = await on.roles()
-    asker.expectEqual(`the first entry of ${on.group}, which has no record`, [on.replica(unused).log.firstIndex()], [1])
+    checkingClient.expectEqual(
+      `the first entry of ${on.group}, which has no record`,
+      [on.replica(unused).log.firstIndex()],
+      [1],
+    )
   },
 }
 
-function isOrder({context}: Entry): boolean {
+function isCommand({context}: Entry): boolean {
   return context[0] === CONTEXT_COMPACTION[0]
 }
 
 /** Writes to the keys of a partition, and knows what a compaction has to leave. */
 class Table {
   readonly log: Log
-  readonly #on: Ground
+  readonly #on: DrillContext
   readonly #offsets = new Map<string, number>()
   readonly #written = new Set<number>()
 
-  constructor(on: Ground) {
+  constructor(on: DrillContext) {
     this.#on = on
     this.log = new Log(on.client, on.topic, PARTITION)
   }
 
   /** Returns the offset. `counts`: its transaction will be committed. */
   async put(key: string, within?: {producer: TransactionFixture; sequence: number; counts: boolean}): Promise<number> {
-    const {client: asker} = this.#on
-    const records = [{key: utf8(key), value: new Uint8Array(300), timestamp: asker.kafka.clock.wallMs()}]
+    const {client: checkingClient} = this.#on
+    const records = [{key: utf8(key), value: new Uint8Array(300), timestamp: checkingClient.kafka.clock.wallMs()}]
     const {id, producerEpoch, producerId} = within?.producer ?? {}
     const about = within && {producerId, producerEpoch, baseSequence: within.sequence, transactional: true}
     const response = await this.log.write(encodeBatch({records, ...about}), {id})
-    asker.expectEqual(`a write of key ${key}`, typeof response === 'string' ? 0 : response, 0)
+    checkingClient.expectEqual(`a write of key ${key}`, typeof response === 'string' ? 0 : response, 0)
     const offset = Number(String(response).slice('at '.length))
     this.#written.add(offset)
     if (within?.counts ?? true) this.#offsets.set(key, offset)

@@ -3,7 +3,7 @@ import {groupName, METADATA_GROUP, type NodeId} from '../../../base/ids.ts'
 import {TOPIC} from '../../../formats/kafka/config-resources.ts'
 import {CALLS, type Named} from '../../../workload/conformance/calls.ts'
 import {ConformanceFailure} from '../../../workload/conformance/client.ts'
-import type {Drill, Ground} from './drill.ts'
+import type {Drill, DrillContext} from './drill.ts'
 
 const SLOW_SYNC_MS = 25
 /** A new log takes a dozen syncs. */
@@ -23,11 +23,11 @@ export const SLOW_NODE: Drill = {
 }
 
 class Brokers {
-  readonly #on: Ground
+  readonly #on: DrillContext
   readonly #quick: NodeId
   readonly #slow: NodeId
 
-  constructor(on: Ground, {quick, slow}: {quick: NodeId; slow: NodeId}) {
+  constructor(on: DrillContext, {quick, slow}: {quick: NodeId; slow: NodeId}) {
     this.#on = on
     this.#quick = quick
     this.#slow = slow
@@ -80,9 +80,14 @@ class Brokers {
         throw new ConformanceFailure(`n${quick} answers ${what} before ${name}/${partition} has its first leader`)
     }
     const name = await this.#create('asked', replicas)
-    const {client: asker} = this.#on
+    const {client: checkingClient} = this.#on
     // Each on its own connection, so that no response waits for another.
-    const beside = asker.secondary.ask(CALLS.Metadata, {topics: null}, asker.secondary.to(quick), RESPONDED_MS)
+    const beside = checkingClient.secondary.ask(
+      CALLS.Metadata,
+      {topics: null},
+      checkingClient.secondary.to(quick),
+      RESPONDED_MS,
+    )
     await Promise.all([
       beside.then(() => isLed('Metadata for all topics', name)),
       this.#ask(quick, CALLS.Metadata, {topics: [{name}]}).then(() => isLed('Metadata', name)),

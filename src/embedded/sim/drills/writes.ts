@@ -2,7 +2,7 @@
 import type {NodeId} from '../../../base/ids.ts'
 import {entrySize} from '../../../formats/eraftpb.ts'
 import {MessageType} from '../../raft/types.ts'
-import {type Drill, ELECTION_MS, type Ground} from './drill.ts'
+import {type Drill, type DrillContext, ELECTION_MS} from './drill.ts'
 
 const {MsgApp} = MessageType
 const WRITES = 12
@@ -81,7 +81,7 @@ export const SLOW_FOLLOWERS: Drill = {
  * Over slow links, a lease has expired by the time its responses arrive. The leader then confirms with its followers
  * before it serves the read.
  */
-async function readWithoutLease(on: Ground, leader: NodeId, followers: readonly NodeId[]): Promise<void> {
+async function readWithoutLease(on: DrillContext, leader: NodeId, followers: readonly NodeId[]): Promise<void> {
   for (const node of followers) on.setLink(node, leader, {delayMs: SLOW_LINK_MS})
   await on.until(`the lease of n${leader} runs out`, () => !on.replica(leader).serving, 2 * ELECTION_MS)
   const response = await on.log.read(0, {to: on.client.to(leader), bytes: 1})
@@ -98,7 +98,7 @@ export const CATCH_UP: Drill = {
   },
 }
 
-async function catchUp(on: Ground, {newLeader}: {newLeader: boolean}): Promise<void> {
+async function catchUp(on: DrillContext, {newLeader}: {newLeader: boolean}): Promise<void> {
   const {leader, followers} = await on.roles()
   const [away, other] = followers
   await on.write(leader, 5)

@@ -5,13 +5,13 @@ import {type Message, MessageType, type RaftOptions, type RawNode, type Ready, t
 import {Probes} from './probes.ts'
 import {Requests} from './responses.ts'
 import {
-  placeOf,
+  progressViewOf,
   repeatedBy,
   wrongAfterSnapshot,
   wrongAppend,
   wrongCampaign,
-  wrongConclusion,
   wrongProbe,
+  wrongProgress,
   wrongTerm,
 } from './steps.ts'
 
@@ -40,14 +40,14 @@ export class CheckedMember extends Member {
     if (this.group?.closed) this.#check('accepts a message after it was closed')
     const {term} = this
     const member = m.type === MessageType.MsgAppResp && m.term === term ? this.progress.get(m.from) : undefined
-    const before = member && placeOf(member)
+    const before = member && progressViewOf(member)
     const repeated = m.type === MessageType.MsgApp ? repeatedBy(m, this, this.#options) : 0
     const refused = super.step(m)
     if (refused) return refused
     this.#requests.got(m, term)
     this.#probes.end(m.from)
     this.#check(wrongTerm(m, term, this.term))
-    if (before) this.#check(wrongConclusion(m, before, member, this.#options))
+    if (before) this.#check(wrongProgress(m, before, member, this.#options))
     if (this.stableIndex < repeated) this.#check(`rewrites entry ${repeated}, which is already stored`)
     return undefined
   }
@@ -72,7 +72,7 @@ export class CheckedMember extends Member {
 
   override reportRestarted(node: NodeId): void {
     const member = this.progress.get(node)
-    const before = member && placeOf(member)
+    const before = member && progressViewOf(member)
     super.reportRestarted(node)
     this.#probes.end(node)
     if (before) this.#check(wrongProbe(node, before, member))
@@ -80,7 +80,7 @@ export class CheckedMember extends Member {
 
   override reportSnapshot(node: NodeId, ok: boolean): void {
     const member = this.progress.get(node)
-    const before = member && placeOf(member)
+    const before = member && progressViewOf(member)
     super.reportSnapshot(node, ok)
     if (before) this.#check(wrongAfterSnapshot(node, before, member))
   }

@@ -9,7 +9,7 @@ import type {SimDisk} from '../disk.ts'
  */
 export function notDurable(disk: SimDisk, {log, name}: Group): string | undefined {
   // After a failed sync, no later one makes those bytes durable.
-  if (disk.untrue) return undefined
+  if (disk.hasFailedSync) return undefined
   const segments = log.report.files.map(({file}) => file)
   const ofTopic = name === METADATA_GROUP ? [] : [`${segments[0].split('/').slice(0, -2).join('/')}/topic.json`]
   for (const path of [...segments, ...ofTopic]) if (disk.file(path)?.unsynced) return `the content of ${path}`

@@ -38,21 +38,21 @@ export function fullPass(host: FullPassHost): void {
  */
 function states(host: FullPassHost, machine: Machine): void {
   const {mirrors, truths} = host
-  const {incarnation: life} = machine
-  for (const group of life?.look?.groups() ?? []) {
+  const {incarnation} = machine
+  for (const group of incarnation?.view?.groups() ?? []) {
     const is = identityOf(group)
     const mirror = mirrors.get(machine.id)?.groups.get(is)
     if (mirror && group.raft.term < mirror.hardState.term)
       host.fail(
         'L2',
-        `${life?.name} ${group.name} is in term ${group.raft.term}; the synced term is ${mirror.hardState.term}`,
+        `${incarnation?.name} ${group.name} is in term ${group.raft.term}; the synced term is ${mirror.hardState.term}`,
       )
     const known = truths.get(is)?.states.get(group.applied)
     const hash = group.machine.stateHash()
     if (group.applied > 0 && known && known.hash !== hash)
       host.fail(
         'L4',
-        `${life?.name} and ${known.by} have different states of ${group.name} at applied index ${group.applied}`,
+        `${incarnation?.name} and ${known.by} have different states of ${group.name} at applied index ${group.applied}`,
       )
   }
 }

@@ -1,6 +1,6 @@
 import type {GroupName} from '../../../base/ids.ts'
 import type {RaftOptions, RawNode} from '../../raft/types.ts'
-import type {Doing} from '../disk.ts'
+import type {DiskOperation} from '../disk.ts'
 import type {Incarnation} from '../machine.ts'
 import {CheckedMember} from './checked-member.ts'
 import {folderOfLog} from './durable.ts'
@@ -9,7 +9,7 @@ import type {Known} from './known.ts'
 import {OnDisk} from './on-disk.ts'
 import {Running} from './running.ts'
 import {ToPeers} from './to-peers.ts'
-import {orderOutlivesRebuild, outOfOrder} from './write-order.ts'
+import {outOfOrder, requestOutlivesRebuild} from './write-order.ts'
 
 /**
  * Everything that must hold after every event, over all nodes and all their processes. Only the node that the event was
@@ -45,15 +45,15 @@ export class Invariants {
   }
 
   /** Checks each call of a node to its disk, before it begins. */
-  calls(incarnation: Incarnation, doing: Doing<unknown>): void {
-    const wrong = outOfOrder(incarnation, doing)
-    if (wrong) this.#known.fail('S1', `${incarnation.name} begins to ${doing.call} ${doing.path}; ${wrong}`)
+  calls(incarnation: Incarnation, operation: DiskOperation<unknown>): void {
+    const wrong = outOfOrder(incarnation, operation)
+    if (wrong) this.#known.fail('S1', `${incarnation.name} begins to ${operation.call} ${operation.path}; ${wrong}`)
   }
 
   /** A node says that it has rebuilt the log of this group. */
   rebuilt(incarnation: Incarnation, group: GroupName): void {
-    const replica = incarnation.look?.group(group)
-    if (replica && orderOutlivesRebuild(incarnation.machine.disk, folderOfLog(replica)))
+    const replica = incarnation.view?.group(group)
+    if (replica && requestOutlivesRebuild(incarnation.machine.disk, folderOfLog(replica)))
       this.#known.fail(
         'S1',
         `${incarnation.name} votes in ${group} again before the removal of its rebuild marker is synced`,

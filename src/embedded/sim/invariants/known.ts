@@ -81,7 +81,7 @@ export class Known {
 
   /** The open replica of this group, not one of another topic with the same name. */
   open(machine: Machine, group: GroupIdentity): Group | undefined {
-    const here = machine.incarnation?.look?.group(nameOf(group))
+    const here = machine.incarnation?.view?.group(nameOf(group))
     return here && identityOf(here) === group ? here : undefined
   }
 

@@ -20,6 +20,6 @@ export class Probes {
       const member = progress.get(to)
       if (member?.state === 'probe' && member.paused) this.#awaited.set(to, term)
     }
-    return early && `sends n${early.to} another append before its probe is answered`
+    return early && `sends n${early.to} another append before the response to its probe`
   }
 }

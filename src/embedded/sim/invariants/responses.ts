@@ -5,7 +5,7 @@ import {type Message, MessageType} from '../../raft/types.ts'
 const {MsgApp, MsgAppResp, MsgHeartbeat, MsgHeartbeatResp, MsgPreVote, MsgPreVoteResp, MsgSnap, MsgVote, MsgVoteResp} =
   MessageType
 
-const ANSWERS: readonly MessageType[] = [MsgAppResp, MsgHeartbeatResp, MsgPreVoteResp, MsgVoteResp]
+const RESPONSES: readonly MessageType[] = [MsgAppResp, MsgHeartbeatResp, MsgPreVoteResp, MsgVoteResp]
 
 interface Request {
   from: NodeId
@@ -33,7 +33,7 @@ export class Requests {
 
   /** Returns the violation in an outgoing message, if any. */
   sends(m: Message): string | undefined {
-    if (!ANSWERS.includes(m.type)) return undefined
+    if (!RESPONSES.includes(m.type)) return undefined
     const at = this.#requests.findIndex(({response: answer, from}) => from === m.to && answer === m.type)
     if (at < 0) return `sends n${m.to} an unsolicited ${messageName(m.type)}`
     this.#requests.splice(at, 1)

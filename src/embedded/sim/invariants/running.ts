@@ -2,7 +2,7 @@ import {formatMembers} from '../../../base/format-members.ts'
 import {type GroupName, type Index, METADATA_GROUP, type NodeId, splitGroupName, type Term} from '../../../base/ids.ts'
 import type {ConfState} from '../../../formats/eraftpb.ts'
 import type {Group} from '../../broker/group/group.ts'
-import type {NodeLook} from '../../broker/node.ts'
+import type {NodeView} from '../../broker/node.ts'
 import {PartitionReplica} from '../../broker/partition/partition.ts'
 import {type GroupIdentity, groupIdentity, identityOf, idOf, topicKey} from '../group-identity.ts'
 import type {Incarnation} from '../machine.ts'
@@ -64,18 +64,18 @@ export class Running {
   }
 
   touched(incarnation: Incarnation): void {
-    const {look} = incarnation
-    if (!look || !incarnation.alive) return
-    this.#knowsNow(incarnation, look)
+    const {view} = incarnation
+    if (!view || !incarnation.alive) return
+    this.#knowsNow(incarnation, view)
     if (this.#known.bad.isWiped(incarnation.machine)) {
-      for (const {name, raft} of look.groups())
+      for (const {name, raft} of view.groups())
         if (raft.role === 'leader')
           this.#known.fail('L5', `${incarnation.name} leads ${name}; its disk was replaced by an empty one`)
       return
     }
     const all = this.#seenIn(incarnation)
     let at = 0
-    for (const group of look.groups()) {
+    for (const group of view.groups()) {
       const seen = all[at]?.group === group ? all[at] : this.#putAt(all, at, incarnation, group)
       at++
       if (!mayHaveMoved(group, seen)) continue
@@ -93,17 +93,17 @@ export class Running {
   #noteFirstLeaders(incarnation: Incarnation): void {
     if (!this.#ledFirst.has(incarnation)) this.#ledFirst.set(incarnation, new Map())
     const known = this.#ledFirst.get(incarnation)
-    for (const {id, led, born, replicas} of incarnation.look?.image.topics.values() ?? [])
+    for (const {id, led, born, replicas} of incarnation.view?.image.topics.values() ?? [])
       if (led && !born) known?.set(id, replicas)
   }
 
-  /** Who leads the group from its beginning, as the metadata said; undefined: its members elect somebody. */
+  /** The group's initial leader according to the metadata; undefined if it is elected. */
   #firstLeaderOf(incarnation: Incarnation, {name, topicId}: Group): NodeId | undefined {
     return this.#ledFirst.get(incarnation)?.get(topicId)?.[splitGroupName(name).partition]?.[0]
   }
 
   /** A node serves only the topic that it currently knows by that name. */
-  #knowsNow(incarnation: Incarnation, {image}: NodeLook): void {
+  #knowsNow(incarnation: Incarnation, {image}: NodeView): void {
     if (this.#known.again.size === 0) return
     const before = this.#knows.get(incarnation) ?? new Map<string, string>()
     this.#knows.set(incarnation, before)
@@ -310,8 +310,8 @@ export class Running {
   }
 
   /** A deletion that one node has applied is committed. */
-  #deletions({look}: Incarnation): void {
-    for (const id of look?.image.deleted ?? []) {
+  #deletions({view}: Incarnation): void {
+    for (const id of view?.image.deleted ?? []) {
       const digits = idOf(groupIdentity('', id))
       if (this.#known.deleted.has(digits)) continue
       this.#known.deleted.add(digits)

@@ -8,13 +8,13 @@ import {type Message, MessageType, type ProgressStatus, type RaftOptions, type R
 const {MsgApp, MsgPreVote, MsgPreVoteResp, MsgVote} = MessageType
 
 /** What a leader knows of a member. */
-export type Place = Pick<ProgressStatus, 'match' | 'next' | 'state' | 'paused'>
+export type ProgressView = Pick<ProgressStatus, 'match' | 'next' | 'state' | 'paused'>
 
-export function placeOf({match, next, state, paused}: Place): Place {
+export function progressViewOf({match, next, state, paused}: ProgressView): ProgressView {
   return {match, next, state, paused}
 }
 
-function inWords({match, next, state, paused}: Place): string {
+function describe({match, next, state, paused}: ProgressView): string {
   return `${state}, match ${match}, next ${next}${paused ? ', paused' : ''}`
 }
 
@@ -38,15 +38,20 @@ export function repeatedBy(m: Message, raft: RawNode, {storage}: RaftOptions): I
 }
 
 /** Checks a leader's progress update after the append response `m`. */
-export function wrongConclusion(m: Message, before: Place, after: Place, options: RaftOptions): string | undefined {
+export function wrongProgress(
+  m: Message,
+  before: ProgressView,
+  after: ProgressView,
+  options: RaftOptions,
+): string | undefined {
   if (isOutdated(m, before))
-    return inWords(before) === inWords(after)
+    return describe(before) === describe(after)
       ? undefined
-      : `goes from ${inWords(before)} to ${inWords(after)} on a stale response from n${m.from} about entry ${m.index}`
+      : `goes from ${describe(before)} to ${describe(after)} on a stale response from n${m.from} about entry ${m.index}`
   if (m.reject) return undefined
   const isInLog = m.index + 1 >= options.storage.firstIndex()
   if (isInLog && before.state !== 'replicate' && after.state !== 'replicate')
-    return `knows that n${m.from} has entry ${m.index}, but does not continue from there: ${inWords(after)}`
+    return `knows that n${m.from} has entry ${m.index}, but does not continue from there: ${describe(after)}`
   const lacksSnapshot = after.next < options.storage.firstIndex() && after.state === 'replicate' && !after.paused
   return lacksSnapshot && options.storage.snapshot() !== 'pending'
     ? `no longer has entry ${after.next} for n${m.from}, and sends no snapshot`
@@ -54,24 +59,24 @@ export function wrongConclusion(m: Message, before: Place, after: Place, options
 }
 
 /** Responses may be reordered and duplicated. */
-function isOutdated({index, reject}: Message, {match, next, state}: Place): boolean {
+function isOutdated({index, reject}: Message, {match, next, state}: ProgressView): boolean {
   if (reject) return state === 'replicate' ? index <= match : index !== next - 1
   return index < match || (index === match && state !== 'probe')
 }
 
 /** A restarted member has probably lost nothing, so its leader probes at the previously known position. */
-export function wrongProbe(node: number, before: Place, after: Place): string | undefined {
+export function wrongProbe(node: number, before: ProgressView, after: ProgressView): string | undefined {
   const next = before.state === 'probe' ? before.next : before.match + 1
   return after.state === 'probe' && after.next !== next
-    ? `asks the new process of n${node} for entry ${after.next - 1}, after ${inWords(before)}`
+    ? `asks the new process of n${node} for entry ${after.next - 1}, after ${describe(before)}`
     : undefined
 }
 
 /** The node may report a snapshot's outcome when the member no longer waits for it. */
-export function wrongAfterSnapshot(node: number, before: Place, after: Place): string | undefined {
-  return before.state === 'snapshot' || inWords(before) === inWords(after)
+export function wrongAfterSnapshot(node: number, before: ProgressView, after: ProgressView): string | undefined {
+  return before.state === 'snapshot' || describe(before) === describe(after)
     ? undefined
-    : `goes from ${inWords(before)} to ${inWords(after)} for a snapshot that n${node} no longer needs`
+    : `goes from ${describe(before)} to ${describe(after)} for a snapshot that n${node} no longer needs`
 }
 
 /** An append fits the limits of its leader. */

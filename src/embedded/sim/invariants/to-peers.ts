@@ -41,9 +41,9 @@ export class ToPeers {
   }
 
   /** A message without a topic's id is about the topic that its sender has open. */
-  #addressed({look}: Incarnation, address: GroupAddress): GroupIdentity {
+  #addressed({view}: Incarnation, address: GroupAddress): GroupIdentity {
     if (address === METADATA_GROUP || idOf(address) !== '') return address
-    const open = look?.group(address)
+    const open = view?.group(address)
     return open ? identityOf(open) : address
   }
 
@@ -87,7 +87,7 @@ export class ToPeers {
     }
     if (m.reject || m.index === 0) return
     this.#promises(machine, group, m.term)
-    if (this.#known.bad.any) this.#withinOrder(machine, group, m)
+    if (this.#known.bad.any) this.#withinRebuildRequest(machine, group, m)
     if (hardState.term < m.term)
       this.#known.fail(
         'S1',
@@ -111,10 +111,10 @@ export class ToPeers {
   }
 
   /** If a log is damaged again during its rebuild, the same request is rerun and restores no more than before. */
-  #withinOrder(machine: Machine, group: GroupIdentity, {index}: Message): void {
+  #withinRebuildRequest(machine: Machine, group: GroupIdentity, {index}: Message): void {
     const replica = this.#known.open(machine, group)
-    const order = replica && machine.disk.file(`${folderOfLog(replica)}/${REBUILD_FILE}`)
-    const until = order && /"until":\s*(\d+)/.exec(fromUtf8(order.content()))?.[1]
+    const request = replica && machine.disk.file(`${folderOfLog(replica)}/${REBUILD_FILE}`)
+    const until = request && /"until":\s*(\d+)/.exec(fromUtf8(request.content()))?.[1]
     if (until !== undefined && index > Number(until))
       this.#known.fail('S1', `n${machine.id} acknowledges entry ${index} of ${group}, which it rebuilds up to ${until}`)
   }

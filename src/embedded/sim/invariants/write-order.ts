@@ -6,7 +6,7 @@ import {REBUILD_FILE} from '../../../contracts/rebuild.ts'
 import {decodeSnapshotMetadata} from '../../../formats/eraftpb.ts'
 import {scanWalRecord, WalKind, type WalRecord} from '../../../formats/wal-record.ts'
 import {RESERVE_BYTES, RESERVE_FILE} from '../../wal/reserve.ts'
-import type {DiskCallName, Doing, SimDisk} from '../disk.ts'
+import type {DiskCallName, DiskOperation, SimDisk} from '../disk.ts'
 import type {Incarnation} from '../machine.ts'
 import {notSynced} from './durable.ts'
 import {listedIn} from './wal-mirror.ts'
@@ -24,14 +24,17 @@ interface Segment {
   sibling(number: number): string
 }
 
-export function outOfOrder(incarnation: Incarnation, doing: Doing<unknown>): string | undefined {
+export function outOfOrder(incarnation: Incarnation, operation: DiskOperation<unknown>): string | undefined {
   // After a failed sync, no later one makes those bytes durable.
-  if (incarnation.machine.disk.untrue) return undefined
-  if (doing.call === 'syncDir') return overlaps(incarnation, doing) ?? namesUnsyncedHead(incarnation, doing.path)
-  return overlaps(incarnation, doing) ?? (CHANGES.has(doing.call) ? tooEarly(incarnation, doing) : undefined)
+  if (incarnation.machine.disk.hasFailedSync) return undefined
+  if (operation.call === 'syncDir')
+    return overlaps(incarnation, operation) ?? namesUnsyncedHead(incarnation, operation.path)
+  return (
+    overlaps(incarnation, operation) ?? (CHANGES.has(operation.call) ? tooEarly(incarnation, operation) : undefined)
+  )
 }
 
-function tooEarly(incarnation: Incarnation, {bytes, call, data, path}: Doing<unknown>): string | undefined {
+function tooEarly(incarnation: Incarnation, {bytes, call, data, path}: DiskOperation<unknown>): string | undefined {
   if (call === 'rename') return stillOpen(incarnation, path) ?? stillListed(incarnation.machine.disk, path)
   const {disk} = incarnation.machine
   const segment = segmentAt(path)
@@ -52,10 +55,10 @@ function segmentAt(path: string): Segment | undefined {
 /**
  * A disk may reorder concurrent calls, so a file or directory must not be touched while a change to it is in progress.
  */
-function overlaps({underWay}: Incarnation, {call, path}: Doing<unknown>): string | undefined {
+function overlaps({inFlight}: Incarnation, {call, path}: DiskOperation<unknown>): string | undefined {
   // Readers only ask for what was synced. Old snapshots are removed while new ones are stored.
   if (call === 'read' || path.includes('/snapshots')) return undefined
-  for (const other of underWay) {
+  for (const other of inFlight) {
     if (other.path === path && CHANGES.has(other.call)) return `its ${other.call} has not ended`
     if (call === 'syncDir' && other.call === 'rename' && folderOf(other.path) === path)
       return `the rename of ${other.path} has not ended`
@@ -111,13 +114,13 @@ function recordIn(kind: WalKind, bytes: Uint8Array = EMPTY): WalRecord | undefin
   return undefined
 }
 
-/** The head of a new segment is synced before its name. Another call may sync the folder while that is under way. */
-function namesUnsyncedHead({created, machine: {disk}, underWay}: Incarnation, dir: string): string | undefined {
+/** The head of a new segment is synced before its directory entry. Another call may sync the directory meanwhile. */
+function namesUnsyncedHead({created, machine: {disk}, inFlight}: Incarnation, dir: string): string | undefined {
   const {durable, names = []} = disk.folder(dir) ?? {}
   for (const [name] of names) {
     const path = `${dir}/${name}`
     if (durable?.has(name) || !SEGMENT.test(name) || !created.has(path) || !disk.file(path)?.unsynced) continue
-    if (![...underWay].some(other => other.path === path)) return `the head of ${name} is not synced`
+    if (![...inFlight].some(other => other.path === path)) return `the head of ${name} is not synced`
   }
   return undefined
 }
@@ -169,6 +172,6 @@ function beforeRemove(disk: SimDisk, {dir, name, number, sibling}: Segment): str
  * A replica that votes again must not find its rebuild request after a power loss, or it would rebuild again and forget
  * that vote.
  */
-export function orderOutlivesRebuild(disk: SimDisk, dir: string): boolean {
+export function requestOutlivesRebuild(disk: SimDisk, dir: string): boolean {
   return disk.folder(dir)?.durable.has(REBUILD_FILE) ?? false
 }

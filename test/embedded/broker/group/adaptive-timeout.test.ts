@@ -54,7 +54,7 @@ describe('patience', () => {
   it('over slow links a candidate waits until a quorum can have answered; one slow answer, or one slow node, is no slow link', () => {
     timeout.nodes(3)
     const responses = (node: number, ...ms: number[]): void => {
-      for (const after of ms) timeout.answered(node, after, now)
+      for (const after of ms) timeout.recordRoundTrip(node, after, now)
     }
     responses(2, 5, 900, 400)
     expect(timeout.factor).toBe(1)

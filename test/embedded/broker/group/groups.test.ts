@@ -57,7 +57,7 @@ describe('groups: handing over what is led here', () => {
   ])('a follower %s', async (_, isStopping, role) => {
     const node = await OneGroup.open(new MemoryDisk(), 1)
     await node.hear(MsgHeartbeat, {from: 2, term: 3})
-    if (isStopping) node.groups.standBack()
+    if (isStopping) node.groups.declineLeadership()
     await node.hear(MsgTimeoutNow, {from: 2, term: 3})
     if (isStopping) for (let tick = 0; tick < 100; tick++) node.group?.tick(false)
     expect(node.group?.role).toBe(role)

@@ -29,7 +29,7 @@ function led(): {group: Group; core: {role: string; term: number; ticks: number}
     scheduleTurn: () => undefined,
     electionMs: 150,
     isAlive: () => false,
-    standsBack: () => false,
+    declinesLeadership: () => false,
     timeoutFactor: () => 1,
   } as unknown as GroupHost
   const parts = {

@@ -46,11 +46,11 @@ describe('a lease: from when a promise is counted', () => {
     lease.stampOutgoing(append(0, 3), 1_000)
     lease.stampOutgoing(append(3, 2), 1_010)
     expect(lease.promisedFromMs(2)).toBe(NEVER)
-    lease.readAnswer(acknowledged(3))
+    lease.readResponse(acknowledged(3))
     expect(lease.promisedFromMs(2)).toBe(1_000)
-    lease.readAnswer(acknowledged(4))
+    lease.readResponse(acknowledged(4))
     expect(lease.promisedFromMs(2)).toBe(1_000)
-    lease.readAnswer(acknowledged(5))
+    lease.readResponse(acknowledged(5))
     expect([lease.promisedFromMs(2), lease.promisedFromMs(3)]).toEqual([1_010, NEVER])
   })
 
@@ -58,15 +58,15 @@ describe('a lease: from when a promise is counted', () => {
     lease.stampOutgoing(append(0, 3), 1_000)
     lease.stampOutgoing(append(0, 3), 1_500)
     lease.stampOutgoing(append(3, 0), 1_510)
-    lease.readAnswer(acknowledged(3))
+    lease.readResponse(acknowledged(3))
     expect(lease.promisedFromMs(2)).toBe(1_000)
   })
 
   it('a refusal, and an answer in another term, say nothing', () => {
     lease.stampOutgoing(append(0, 3), 1_000)
-    lease.readAnswer(acknowledged(3, {reject: true}))
-    lease.readAnswer(acknowledged(3, {term: 2}))
-    lease.readAnswer({...beat(1_000), term: 2})
+    lease.readResponse(acknowledged(3, {reject: true}))
+    lease.readResponse(acknowledged(3, {term: 2}))
+    lease.readResponse({...beat(1_000), term: 2})
     expect(lease.promisedFromMs(2)).toBe(NEVER)
   })
 
@@ -78,47 +78,47 @@ describe('a lease: from when a promise is counted', () => {
     ] as const) {
       const response = beat(sentMs, {context: own})
       expect(response.context).toHaveLength(8 + (own?.length ?? 0))
-      lease.readAnswer(response)
+      lease.readResponse(response)
       expect(response.context).toEqual(own)
       expect(lease.promisedFromMs(2)).toBe(sentMs)
     }
-    lease.readAnswer(beat(1_030))
+    lease.readResponse(beat(1_030))
     expect(lease.promisedFromMs(2)).toBe(1_040.5)
     for (const none of [undefined, Uint8Array.of(1, 2)]) {
       const response = of(MsgHeartbeatResp, {from: 2, context: none})
-      lease.readAnswer(response)
+      lease.readResponse(response)
       expect(response.context).toBe(none)
     }
   })
 
   it('keeps little for a voter that never answers, and does not count more for it afterwards', () => {
     for (let at = 1; at <= 100; at++) lease.stampOutgoing(append(at - 1, 1), at)
-    lease.readAnswer(acknowledged(100))
+    lease.readResponse(acknowledged(100))
     expect(lease.promisedFromMs(2)).toBe(16)
   })
 
   it('what was proven in a term says nothing in the next one', () => {
     lease.stampOutgoing(append(0, 3), 1_000)
-    lease.readAnswer(acknowledged(3))
+    lease.readResponse(acknowledged(3))
     const old = beat(1_050)
     const response = beat(1_100, {term: 4})
-    lease.readAnswer(acknowledged(3))
-    lease.readAnswer(old)
+    lease.readResponse(acknowledged(3))
+    lease.readResponse(old)
     expect(lease.promisedFromMs(2)).toBe(NEVER)
-    lease.readAnswer(response)
+    lease.readResponse(response)
     expect(lease.promisedFromMs(2)).toBe(1_100)
   })
 
   it('an end that was sent says nothing of a later sending up to there, also when its answer is there already, or it was a snapshot’s', () => {
     lease.stampOutgoing(append(0, 3), 1_000)
-    lease.readAnswer(acknowledged(3))
+    lease.readResponse(acknowledged(3))
     lease.stampOutgoing(append(3, 0), 1_100)
-    lease.readAnswer(acknowledged(3))
+    lease.readResponse(acknowledged(3))
     expect(lease.promisedFromMs(2)).toBe(1_000)
     const metadata = {index: 9, term: 1} as NonNullable<Message['snapshot']>['metadata']
     lease.stampOutgoing(of(MsgSnap, {to: 2, snapshot: {data: new Uint8Array(0), metadata}}), 1_200)
     lease.stampOutgoing(append(9, 0), 1_300)
-    lease.readAnswer(acknowledged(9))
+    lease.readResponse(acknowledged(9))
     expect(lease.promisedFromMs(2)).toBe(1_000)
   })
 
@@ -128,13 +128,13 @@ describe('a lease: from when a promise is counted', () => {
     lease.stampOutgoing(of(MsgTimeoutNow, {to: 2}), 1_000)
     const [other, later] = [beat(1_010, {to: 3}), beat(1_020)]
     for (const response of [before, other]) {
-      lease.readAnswer(response)
+      lease.readResponse(response)
       expect([lease.isTransferring(1), lease.isTransferring(2)]).toEqual([true, false])
     }
     lease.stampOutgoing(of(MsgTimeoutNow, {to: 3}), 1_030)
-    lease.readAnswer(later)
+    lease.readResponse(later)
     expect(lease.isTransferring(1)).toBe(true)
-    lease.readAnswer(beat(1_040, {to: 3}))
+    lease.readResponse(beat(1_040, {to: 3}))
     expect(lease.isTransferring(1)).toBe(false)
   })
 

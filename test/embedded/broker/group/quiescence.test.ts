@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest'
 import type {NodeId} from '../../../../src/base/ids.ts'
 import {Quiescence, type QuiescentGroup} from '../../../../src/embedded/broker/group/quiescence.ts'
-import {type Beat, encodeBeat, readBeat} from '../../../../src/embedded/broker/peers/heartbeat.ts'
+import {encodeBeat, type NodeHeartbeat, readBeat} from '../../../../src/embedded/broker/peers/heartbeat.ts'
 
 const TICK_MS = 10
 const BEAT_TICKS = 4
@@ -87,7 +87,7 @@ class Net {
               led.map(([group]) => group),
             )
         },
-        answered: () => {},
+        recordRoundTrip: () => {},
         lateMs: () => 0,
       },
       {
@@ -332,13 +332,13 @@ test('quiescence: a follower that woke before its leader slept is not slept with
 })
 
 /** A beat of that node, as it would send it; `ahead`: how far behind the newest that node 1 heard its number is. */
-function beatOf(net: Net, node: NodeId, ahead: number, more: Partial<Beat> = {}): void {
+function beatOf(net: Net, node: NodeId, ahead: number, more: Partial<NodeHeartbeat> = {}): void {
   const newest = net.numbers.get(node) ?? 0
   net.numbers.set(node, Math.max(newest, newest + ahead))
   net.node(1).heard(node, encodeBeat({i: `first ${node}`, n: newest + ahead, e: net.numbers.get(1) ?? 0, ...more}))
 }
 
-const SLEPT: Partial<Beat> = {slept: [['a/0', 1, 5]]}
+const SLEPT: Partial<NodeHeartbeat> = {slept: [['a/0', 1, 5]]}
 
 test('quiescence: an older beat that comes late, or twice, says nothing: nobody wakes for it', () => {
   const net = asleep()

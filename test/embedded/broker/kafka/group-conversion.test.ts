@@ -20,5 +20,5 @@ it.each([
   const classic = {protocolType: 'consumer', generation: 3, stableMembers: () => [member]} as unknown as ClassicGroup
   const draft = new Draft(new GroupState())
   expect(upgrade(draft, classic, backend.metadata)).toBeUndefined()
-  expect(draft.state.word).toBe(state)
+  expect(draft.state.stateName).toBe(state)
 })

@@ -132,7 +132,7 @@ describe('records', () => {
     it('acks=0: nothing is answered; a failure ends the connection, so that the client looks anew', async () => {
       const reply = (index: number) => client.raw(requestFrame('Produce', 9, producing(batch(), {acks: 0}, index)))
       expect(await reply(0)).toEqual({})
-      expect(await reply(2)).toEqual({close: 'Produce without an answer failed'})
+      expect(await reply(2)).toEqual({close: 'Produce without a response failed'})
     })
 
     const CODECS = ['gzip', 'snappy', 'lz4', 'zstd'] as const

@@ -197,7 +197,7 @@ describe('the Kafka port', () => {
     expect(client.ended).toBeUndefined()
     await backend.clock.advance(61_000)
     expect(client.ended).toBe('reset')
-    expect(backend.lines).toEqual([`WARN client ${client.remote} closed: its answers are not read`])
+    expect(backend.lines).toEqual([`WARN client ${client.remote} closed: its responses are not read`])
     expect(server.heldBytes()).toBe(0)
   })
 

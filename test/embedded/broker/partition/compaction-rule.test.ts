@@ -1,9 +1,9 @@
 import {describe, expect, it} from 'vitest'
 import {
+  applyCompaction,
   type ClosedSegment,
   type Compactable,
   type CompactionPolicy,
-  ordered,
   wantedCompaction,
 } from '../../../../src/embedded/broker/partition/compaction-rule.ts'
 import type {CompactionState} from '../../../../src/formats/partition-state.ts'
@@ -78,16 +78,17 @@ describe('when a partition is compacted, and how far', () => {
 
 describe('the state after an order', () => {
   it('remembers when each offset was passed, and nothing of an order that goes no further', () => {
-    const one = ordered(undefined, {index: 5, offset: 4, tombstonesBelow: 0, atMs: 1}, 2)
+    const one = applyCompaction(undefined, {index: 5, offset: 4, tombstonesBelow: 0, atMs: 1}, 2)
     expect(one).toEqual({index: 5, offset: 4, tombstonesBelow: 0, logStart: 2, passed: [{offset: 4, atMs: 1}]})
-    expect(ordered(one, {index: 5, offset: 4, tombstonesBelow: 4, atMs: 2}, 3)).toBe(one)
-    const two = ordered(one, {index: 9, offset: 8, tombstonesBelow: 4, atMs: 3}, 2)
+    expect(applyCompaction(one, {index: 5, offset: 4, tombstonesBelow: 4, atMs: 2}, 3)).toBe(one)
+    const two = applyCompaction(one, {index: 9, offset: 8, tombstonesBelow: 4, atMs: 3}, 2)
     expect(two.passed).toEqual([{offset: 8, atMs: 3}])
   })
 
   it('forgets every other time when there are many, never the last', () => {
     let state: CompactionState | undefined
-    for (let n = 1; n <= 1_000; n++) state = ordered(state, {index: n, offset: n, tombstonesBelow: 0, atMs: n}, 0)
+    for (let n = 1; n <= 1_000; n++)
+      state = applyCompaction(state, {index: n, offset: n, tombstonesBelow: 0, atMs: n}, 0)
     expect(state?.passed.length).toBeLessThanOrEqual(32)
     expect(state?.passed.at(-1)).toEqual({offset: 1_000, atMs: 1_000})
   })

@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
 import {utf8} from '../../../../src/base/bytes.ts'
-import {type Beat, encodeBeat, readBeat} from '../../../../src/embedded/broker/peers/heartbeat.ts'
+import {encodeBeat, type NodeHeartbeat, readBeat} from '../../../../src/embedded/broker/peers/heartbeat.ts'
 
-const FULL: Beat = {
+const FULL: NodeHeartbeat = {
   i: 'one',
   n: 7,
   e: 0,
@@ -21,7 +21,7 @@ describe('the heartbeat of a node', () => {
   })
 
   it('with one field that no node writes is none', () => {
-    const wrong: Array<[keyof Beat, unknown]> = [
+    const wrong: Array<[keyof NodeHeartbeat, unknown]> = [
       ['i', undefined],
       ['i', 1],
       ['n', undefined],

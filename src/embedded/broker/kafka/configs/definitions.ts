@@ -43,12 +43,12 @@ function whole(min: number, max: number = Number.POSITIVE_INFINITY): (value: str
   return value => /^-?\d{1,19}$/.test(value) && Number(value) >= min && Number(value) <= max
 }
 const oneOf =
-  (...words: string[]) =>
+  (...choices: string[]) =>
   (value: string): boolean =>
-    words.includes(value)
+    choices.includes(value)
 const boolean = oneOf('true', 'false')
 /** Stored and described as in Kafka, but without effect. */
-export const idle = (what: string): string => `${what} It is kept and shown, and has no effect here.`
+export const noEffect = (what: string): string => `${what} It is kept and shown, and has no effect here.`
 
 export const int = (min: number, max = INT_MAX) => ({type: ConfigType.INT, accepts: whole(min, max)})
 export const long = (min: number) => ({type: ConfigType.LONG, accepts: whole(min)})
@@ -75,14 +75,14 @@ export const TOPIC_CONFIGS: Definitions = {
     ...int(1, 17),
     byDefault: '9',
     brokerName: 'compression.lz4.level',
-    documentation: idle('The level at which the broker packs when compression.type is lz4.'),
+    documentation: noEffect('The level at which the broker packs when compression.type is lz4.'),
   },
   'compression.type': {
     type: ConfigType.STRING,
     byDefault: 'producer',
     brokerName: 'compression.type',
     accepts: oneOf('uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'producer'),
-    documentation: 'How record batches are packed in the log: producer keeps what the producer chose.',
+    documentation: 'How record batches are compressed in the log: producer keeps what the producer chose.',
   },
   'compression.zstd.level': {
     ...int(-131_072, 22),
@@ -98,54 +98,56 @@ export const TOPIC_CONFIGS: Definitions = {
   },
   'errors.deadletterqueue.group.enable': {
     ...flag,
-    documentation: idle('May share groups write undeliverable records to this topic?'),
+    documentation: noEffect('May share groups write undeliverable records to this topic?'),
   },
   'file.delete.delay.ms': {
     ...long(0),
     byDefault: '60000',
     brokerName: 'log.segment.delete.delay.ms',
-    documentation: idle('How long a deleted segment stays on the disk.'),
+    documentation: noEffect('How long a deleted segment stays on the disk.'),
   },
   'flush.messages': {
     ...long(1),
     byDefault: LONGEST,
     brokerName: 'log.flush.interval.messages',
-    documentation: idle('After how many records the log is synced. Every write is synced before it is acknowledged.'),
+    documentation: noEffect(
+      'After how many records the log is synced. Every write is synced before it is acknowledged.',
+    ),
   },
   'flush.ms': {
     ...long(0),
     byDefault: LONGEST,
-    documentation: idle('After how much time the log is synced. Every write is synced before it is acknowledged.'),
+    documentation: noEffect('After how much time the log is synced. Every write is synced before it is acknowledged.'),
   },
   'follower.replication.throttled.replicas': {
     type: ConfigType.LIST,
     byDefault: '',
     accepts: throttled,
-    documentation: idle('Replicas whose replication is throttled on the follower.'),
+    documentation: noEffect('Replicas whose replication is throttled on the follower.'),
   },
   'index.interval.bytes': {
     ...int(0),
     byDefault: '4096',
     brokerName: 'log.index.interval.bytes',
-    documentation: idle('How often a record is entered into the index. Every batch is.'),
+    documentation: noEffect('How often a record is entered into the index. Every batch is.'),
   },
   'leader.replication.throttled.replicas': {
     type: ConfigType.LIST,
     byDefault: '',
     accepts: throttled,
-    documentation: idle('Replicas whose replication is throttled on the leader.'),
+    documentation: noEffect('Replicas whose replication is throttled on the leader.'),
   },
   'local.retention.bytes': {
     ...long(-2),
     byDefault: '-2',
     brokerName: 'log.local.retention.bytes',
-    documentation: idle('How much of a tiered log stays on local disks.'),
+    documentation: noEffect('How much of a tiered log stays on local disks.'),
   },
   'local.retention.ms': {
     ...long(-2),
     byDefault: '-2',
     brokerName: 'log.local.retention.ms',
-    documentation: idle('How long a segment of a tiered log stays on local disks.'),
+    documentation: noEffect('How long a segment of a tiered log stays on local disks.'),
   },
   'max.compaction.lag.ms': {
     ...long(1),
@@ -157,14 +159,14 @@ export const TOPIC_CONFIGS: Definitions = {
     ...int(1),
     byDefault: '2147483639',
     brokerName: 'max.decompressed.message.bytes',
-    documentation: idle('The largest unpacked record.'),
+    documentation: noEffect('The largest decompressed record.'),
   },
   'max.message.bytes': {
     ...int(0),
     byDefault: '1048588',
     setting: 'message.max.bytes',
     brokerName: 'message.max.bytes',
-    documentation: 'The largest record batch that is taken, as it is packed.',
+    documentation: 'The largest record batch that is accepted, after compression.',
   },
   'message.timestamp.after.max.ms': {
     ...long(0),
@@ -206,21 +208,21 @@ export const TOPIC_CONFIGS: Definitions = {
     documentation:
       'How many replicas have to be in sync for a write with acks=all, and have it before it is acknowledged.',
   },
-  preallocate: {...flag, brokerName: 'log.preallocate', documentation: idle('Are new segments allocated at once?')},
+  preallocate: {...flag, brokerName: 'log.preallocate', documentation: noEffect('Are new segments allocated at once?')},
   'remote.copy.lag.bytes': {
     ...long(-1),
     byDefault: '-1',
     brokerName: 'log.remote.copy.lag.bytes',
-    documentation: idle('After how many newer bytes a segment is copied to remote storage.'),
+    documentation: noEffect('After how many newer bytes a segment is copied to remote storage.'),
   },
   'remote.copy.lag.ms': {
     ...long(-1),
     byDefault: '0',
     brokerName: 'log.remote.copy.lag.ms',
-    documentation: idle('After how long a segment is copied to remote storage.'),
+    documentation: noEffect('After how long a segment is copied to remote storage.'),
   },
-  'remote.log.copy.disable': {...flag, documentation: idle('Is nothing more copied to remote storage?')},
-  'remote.log.delete.on.disable': {...flag, documentation: idle('Is remote data deleted with tiered storage?')},
+  'remote.log.copy.disable': {...flag, documentation: noEffect('Is nothing more copied to remote storage?')},
+  'remote.log.delete.on.disable': {...flag, documentation: noEffect('Is remote data deleted with tiered storage?')},
   'remote.storage.enable': {
     ...flag,
     accepts: oneOf('false'),
@@ -251,9 +253,9 @@ export const TOPIC_CONFIGS: Definitions = {
     ...int(4),
     byDefault: '10485760',
     brokerName: 'log.index.size.max.bytes',
-    documentation: idle('The size of the index of a segment.'),
+    documentation: noEffect('The size of the index of a segment.'),
   },
-  'segment.jitter.ms': {...long(0), byDefault: '0', documentation: idle('How much segment.ms varies.')},
+  'segment.jitter.ms': {...long(0), byDefault: '0', documentation: noEffect('How much segment.ms varies.')},
   'segment.ms': {
     ...long(1),
     byDefault: '604800000',
@@ -264,7 +266,7 @@ export const TOPIC_CONFIGS: Definitions = {
   'unclean.leader.election.enable': {
     ...flag,
     brokerName: 'unclean.leader.election.enable',
-    documentation: idle('May a replica lead that lacks acknowledged records? It never does.'),
+    documentation: noEffect('May a replica lead that lacks acknowledged records? It never does.'),
   },
 }
 

@@ -1,6 +1,6 @@
 import type {Configs} from '../../backend.ts'
 import {type Definitions, int} from './definitions.ts'
-import {ConfigSource, type ShownConfig, shown, valueIn} from './shown.ts'
+import {ConfigSource, type DescribedConfig, describedConfig, valueIn} from './described.ts'
 
 const HEARTBEAT = 'consumer.heartbeat.interval.ms'
 const SESSION = 'consumer.session.timeout.ms'
@@ -25,8 +25,8 @@ export function groupConflict(configs: Configs): string | undefined {
 }
 
 /** All configurations of a group, by name. */
-export function groupConfigs(configs: Configs): ShownConfig[] {
+export function groupConfigs(configs: Configs): DescribedConfig[] {
   return Object.entries(GROUP_CONFIGS).map(([name, definition]) =>
-    shown(name, definition, valueIn(configs, name, ConfigSource.GROUP)),
+    describedConfig(name, definition, valueIn(configs, name, ConfigSource.GROUP)),
   )
 }

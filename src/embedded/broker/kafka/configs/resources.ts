@@ -3,19 +3,19 @@ import {KafkaError} from '../../../../formats/kafka/errors.ts'
 import type {Backend, Configs, Refusal} from '../../backend.ts'
 import {BROKER_CONFIGS, brokerConfigs, isFixed} from './broker-configs.ts'
 import {type Definitions, TOPIC_CONFIGS} from './definitions.ts'
+import type {DescribedConfig} from './described.ts'
 import {GROUP_CONFIGS, groupConfigs, groupConflict} from './group-configs.ts'
-import type {ShownConfig} from './shown.ts'
 import {topicConfigs, topicConflict} from './topic-configs.ts'
 
 /** Limits unknown configs, which a broker stores and every metadata snapshot contains. */
-const BROKER_LETTERS_MAX = 65_536
+const BROKER_CHARS_MAX = 65_536
 
 /** A configurable topic, broker or group. */
 export interface Resource {
   definitions: Definitions
   /** Its explicit overrides. */
   own: Configs
-  shown(): ShownConfig[]
+  shown(): DescribedConfig[]
   /** Why a name without a definition cannot be set; undefined: it is kept. */
   refuses(name: string): Refusal | undefined
   /** Why these configs conflict, or undefined. */
@@ -60,8 +60,8 @@ function brokerResource(backend: Backend, name: string): Resource | Refusal {
     refuses: config =>
       isFixed(backend, config) ? invalid(`${config.slice(0, 100)} cannot be changed while a broker runs`) : undefined,
     conflict: configs =>
-      JSON.stringify(configs).length > BROKER_LETTERS_MAX
-        ? `the configurations of a broker have ${BROKER_LETTERS_MAX} letters at most`
+      JSON.stringify(configs).length > BROKER_CHARS_MAX
+        ? `the configurations of a broker have ${BROKER_CHARS_MAX} letters at most`
         : undefined,
     configure: change => backend.configure('broker', name, change),
   }

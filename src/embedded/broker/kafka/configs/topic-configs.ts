@@ -3,7 +3,7 @@ import type {NodeSettings} from '../../../../contracts/node-config.ts'
 import type {Backend, Configs} from '../../backend.ts'
 import {changedValues, startValue} from './broker-configs.ts'
 import {TOPIC_CONFIGS, valueError} from './definitions.ts'
-import {ConfigSource, type ShownConfig, shown, valueIn} from './shown.ts'
+import {ConfigSource, type DescribedConfig, describedConfig, valueIn} from './described.ts'
 
 /** Why a configuration cannot be set, or undefined. */
 export function topicConfigError(name: string, value: string | null): string | undefined {
@@ -23,7 +23,7 @@ export function maxMessageBytes(configs: Configs, settings: NodeSettings): numbe
 }
 
 /** All configurations of a topic on this broker, by name. */
-export function topicConfigs(backend: Backend, topic: {name: string; configs: Configs}): ShownConfig[] {
+export function topicConfigs(backend: Backend, topic: {name: string; configs: Configs}): DescribedConfig[] {
   return Object.entries(TOPIC_CONFIGS).map(([name, definition]) => {
     const {brokerName} = definition
     const synonyms = valueIn(topic.configs, name, ConfigSource.TOPIC)
@@ -31,6 +31,6 @@ export function topicConfigs(backend: Backend, topic: {name: string; configs: Co
       if (!keepsValues(topic.name)) synonyms.push(...changedValues(backend, String(backend.node), brokerName))
       synonyms.push(startValue(backend.settings, brokerName, definition))
     }
-    return shown(name, definition, synonyms)
+    return describedConfig(name, definition, synonyms)
   })
 }

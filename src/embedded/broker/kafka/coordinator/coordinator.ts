@@ -32,8 +32,8 @@ export class GroupCoordinator {
       (partition, epoch) => {
         // Only in this term, because the records depend on state that was read in it.
         const append: Append = records => this.#append(partition, records, {epoch})
-        const around = {configs: backend.configs, metadata: backend.metadata, patterns: this.patterns}
-        return new GroupShard(id => new Group(id, backend.io.clock, around, append), rules.offsetsWait)
+        const context = {configs: backend.configs, metadata: backend.metadata, patterns: this.patterns}
+        return new GroupShard(id => new Group(id, backend.io.clock, context, append), rules.offsetsWait)
       },
       rules,
     )
@@ -75,7 +75,7 @@ export class GroupCoordinator {
   }
 
   /**
-   * Settles when everything that was committed for this group before the call is applied here, or when this node cannot
+   * Resolves when everything committed for this group before the call is applied here, or when this node cannot
    * know that: then `group` refuses it.
    */
   readable(groupId: string): Promise<boolean> {
@@ -173,15 +173,15 @@ export class GroupCoordinator {
             ? 0
             : KafkaError.UNKNOWN_TOPIC_OR_PARTITION,
     )
-    const sound = offsets.flatMap(({topic, ...o}, i) => (errors[i] === 0 && topic !== undefined ? [{topic, ...o}] : []))
-    if (sound.length === 0) return errors
+    const valid = offsets.flatMap(({topic, ...o}, i) => (errors[i] === 0 && topic !== undefined ? [{topic, ...o}] : []))
+    if (valid.length === 0) return errors
     const group = this.group(groupId, 'make')
     if (!group || typeof group === 'number') return errors.map(e => e || group || KafkaError.COORDINATOR_NOT_AVAILABLE)
-    const values = sound.map(({topic, offset, leaderEpoch, metadata}) => {
+    const values = valid.map(({topic, offset, leaderEpoch, metadata}) => {
       const topicId = this.#backend.metadata.topic(topic)?.id ?? NO_TOPIC_ID
       return {offset, leaderEpoch, metadata, commitTimestampMs, topicId}
     })
-    const records = sound.map((o, i) => offsetRecord(groupId, o.topic, o.partition, values[i]))
+    const records = valid.map((o, i) => offsetRecord(groupId, o.topic, o.partition, values[i]))
     if (transaction) {
       const {permit, ...producer} = transaction
       const timestamp = commitTimestampMs
@@ -191,7 +191,7 @@ export class GroupCoordinator {
     }
     const failed = await this.#append(partitionOf(groupId), records)
     if (failed) return errors.map(e => e || failed)
-    for (const [i, o] of sound.entries()) group.offsets.set(`${o.topic}/${o.partition}`, values[i])
+    for (const [i, o] of valid.entries()) group.offsets.set(`${o.topic}/${o.partition}`, values[i])
     return errors
   }
 
@@ -217,21 +217,21 @@ export class GroupCoordinator {
    */
   async deleteOffsets(
     groupId: string,
-    places: ReadonlyArray<{topic: string; partition: number}>,
+    topicPartitions: ReadonlyArray<{topic: string; partition: number}>,
   ): Promise<number | number[]> {
     const group = await this.current(groupId, 'known')
     if (typeof group === 'number') return group
     if (!group) return KafkaError.GROUP_ID_NOT_FOUND
     const read = group.subscribed()
     if (!read) return KafkaError.NON_EMPTY_GROUP
-    const errors = places.map(({partition, topic}) =>
+    const errors = topicPartitions.map(({partition, topic}) =>
       read.has(topic)
         ? KafkaError.GROUP_SUBSCRIBED_TO_TOPIC
         : this.#backend.metadata.topic(topic)?.partitions[partition] || group.offsets.has(`${topic}/${partition}`)
           ? 0
           : KafkaError.UNKNOWN_TOPIC_OR_PARTITION,
     )
-    const keys = places
+    const keys = topicPartitions
       .filter((_, n) => errors[n] === 0)
       .map(({partition, topic}) => `${topic}/${partition}`)
       .filter(key => group.offsets.has(key))
@@ -254,8 +254,8 @@ const NO_OFFSET: CommittedOffset = {
   topicId: NO_TOPIC_ID,
 }
 
-/** `place`: the topic and the partition, as `orders/0`. */
-function offsetTombstone(groupId: string, place: string): KeyAndValue {
-  const {partition, topic} = splitGroupName(place)
+/** `topicPartition` has the form `orders/0`. */
+function offsetTombstone(groupId: string, topicPartition: string): KeyAndValue {
+  const {partition, topic} = splitGroupName(topicPartition)
   return tombstone(offsetRecord(groupId, topic, partition, NO_OFFSET))
 }

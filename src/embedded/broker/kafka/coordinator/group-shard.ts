@@ -51,13 +51,14 @@ export class GroupShard implements Shard {
 
   /** The partitions, as `orders/0`, for which the group has offsets in open transactions. */
   undecided(groupId: string): Set<string> {
-    const places = new Set<string>()
+    const topicPartitions = new Set<string>()
     for (const {records} of this.#records.undecided())
       for (const {key, value} of records) {
         const record = readOffsetsRecord(key, value)
-        if (record?.kind === 'offset' && record.group === groupId) places.add(`${record.topic}/${record.partition}`)
+        if (record?.kind === 'offset' && record.group === groupId)
+          topicPartitions.add(`${record.topic}/${record.partition}`)
       }
-    return places
+    return topicPartitions
   }
 
   /** Some of these records may no longer be in the log. Earlier markers of their producers do not apply to them. */

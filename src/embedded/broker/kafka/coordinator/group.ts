@@ -5,11 +5,11 @@ import {groupTimes} from '../configs/group-configs.ts'
 import {CONSUMER_TYPE} from './classic/consumer-protocol.ts'
 import {ClassicGroup} from './classic/group.ts'
 import {type Joined, type JoinRequest, notJoined, type Synced, type SyncRequest} from './classic/member.ts'
-import type {Surroundings} from './consumer/decisions.ts'
+import type {GroupContext} from './consumer/decisions.ts'
 import {ConsumerGroup} from './consumer/group.ts'
-import {placeOf} from './consumer/places.ts'
+import {partitionKey} from './consumer/partition-set.ts'
+import {ownsSince} from './consumer/reconciliation.ts'
 import {type ConsumerRecord, consumerRecord, memberTombstones} from './consumer/records.ts'
-import {ownsSince} from './consumer/standing.ts'
 import {type KeyAndValue, tombstone} from './key-and-value.ts'
 import {ClassicMembers} from './mixed/classic-members.ts'
 import {downgraded, upgrade} from './mixed/conversion.ts'
@@ -47,29 +47,29 @@ export class Group {
   readonly classic: ClassicGroup
   readonly consumer: ConsumerGroup
   readonly #classicMembers: ClassicMembers
-  readonly #metadata: Surroundings['metadata']
+  readonly #metadata: GroupContext['metadata']
   readonly #append: Append
 
-  constructor(id: string, clock: Clock, around: Surroundings & Pick<Backend, 'configs'>, append: Append) {
+  constructor(id: string, clock: Clock, context: GroupContext & Pick<Backend, 'configs'>, append: Append) {
     this.id = id
     this.#append = append
-    this.#metadata = around.metadata
+    this.#metadata = context.metadata
     this.classic = new ClassicGroup(clock, (generation, type, stand) =>
       append([groupRecord(id, generation, type, stand)]),
     )
     this.consumer = new ConsumerGroup({
-      ...around,
+      ...context,
       clock,
-      sessionMs: () => groupTimes(around.configs.get('group', id)).sessionMs,
+      sessionMs: () => groupTimes(context.configs.get('group', id)).sessionMs,
       isClassic: () => this.classic.members > 0,
-      upgrade: draft => upgrade(draft, this.classic, around.metadata),
+      upgrade: draft => upgrade(draft, this.classic, context.metadata),
       persist: records => {
         const former = this.classic.generation > 0 ? [tombstone(groupRecord(id, 0, ''))] : []
         return append([...former, ...records.map(r => consumerRecord(id, r))])
       },
       persisted: () => this.classic.forget(),
     })
-    this.#classicMembers = new ClassicMembers(this.consumer, around)
+    this.#classicMembers = new ClassicMembers(this.consumer, context)
   }
 
   get type(): 'classic' | 'consumer' {
@@ -206,7 +206,7 @@ export class Group {
     const standing = this.consumer.state.standing(memberId)
     return partitions.every(({topic = '', partition}) => {
       const id = this.#metadata.topic(topic)?.id
-      return id !== undefined && ownsSince(standing, placeOf(id, partition), epoch)
+      return id !== undefined && ownsSince(standing, partitionKey(id, partition), epoch)
     })
   }
 

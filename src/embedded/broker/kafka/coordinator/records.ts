@@ -39,7 +39,7 @@ export interface Generation {
   members: MemberMetadata[]
 }
 
-export const NOBODY: Generation = {protocol: '', leader: '', members: []}
+export const NO_MEMBERS: Generation = {protocol: '', leader: '', members: []}
 
 export type OffsetsRecord =
   | {kind: 'offset'; group: string; topic: string; partition: number; value: CommittedOffset | undefined}
@@ -62,7 +62,7 @@ export function groupRecord(
   group: string,
   generation: number,
   protocolType: string,
-  {protocol, leader, members}: Generation = NOBODY,
+  {protocol, leader, members}: Generation = NO_MEMBERS,
 ): KeyAndValue {
   const key = new WireWriter(64)
   key.int16(GROUP_KEY)
@@ -91,7 +91,7 @@ export function readOffsetsRecord(key: Uint8Array, value: Uint8Array | undefined
     return found && {kind: 'consumer', ...found}
   }
   const {group} = readGroupMetadataKey(k, version)
-  if (!value) return {kind: 'group', group, generation: undefined, protocolType: '', stand: NOBODY}
+  if (!value) return {kind: 'group', group, generation: undefined, protocolType: '', stand: NO_MEMBERS}
   const r = new WireReader(value)
   const {generation, protocolType, protocol, leader, members} = readGroupMetadataValue(r, r.int16())
   return {

@@ -10,9 +10,9 @@ import type {CoordinatorRules} from './rules.ts'
 const PARTITIONS = 3
 const READ_BYTES = 1024 * 1024
 /** How soon a failed read is repeated. */
-const LOAD_AGAIN_MS = 200
+const LOAD_RETRY_MS = 200
 /** Errors that are passed on to the client. All others mean that the coordinator could not write. */
-const TOLD: ReadonlySet<number> = new Set([
+const CLIENT_ERRORS: ReadonlySet<number> = new Set([
   KafkaError.INVALID_PRODUCER_EPOCH,
   KafkaError.INVALID_TXN_STATE,
   KafkaError.TRANSACTION_COORDINATOR_FENCED,
@@ -68,7 +68,7 @@ export class Shards<S extends Shard> {
     const held: Held<S> = {shard: this.#make(partition, epoch), loaded: false}
     this.#held.set(partition, held)
     const {clock, log} = this.#backend.io
-    let said = ''
+    let logged = ''
     while (this.#held.get(partition) === held) {
       try {
         if ((await this.#replayLog(held, partition)) === 'given up') return
@@ -76,10 +76,10 @@ export class Shards<S extends Shard> {
       } catch (error) {
         // It stays unavailable until the whole log is read, or missing state would be reported as nonexistent.
         const why = messageOf(error)
-        if (why !== said) log('ERROR', `${this.#topic}/${partition} cannot be loaded: ${why}; it is tried again`)
-        said = why
+        if (why !== logged) log('ERROR', `${this.#topic}/${partition} cannot be loaded: ${why}; it is tried again`)
+        logged = why
       }
-      await pause(clock, LOAD_AGAIN_MS)
+      await pause(clock, LOAD_RETRY_MS)
     }
   }
 
@@ -176,7 +176,7 @@ export class Shards<S extends Shard> {
     if (!log) return KafkaError.NOT_COORDINATOR
     const done = await log.append(batch, -1, {...options, internal: true})
     if (!('error' in done)) return 0
-    if (TOLD.has(done.error)) return done.error
+    if (CLIENT_ERRORS.has(done.error)) return done.error
     return done.error === KafkaError.NOT_LEADER_OR_FOLLOWER
       ? KafkaError.NOT_COORDINATOR
       : KafkaError.COORDINATOR_NOT_AVAILABLE

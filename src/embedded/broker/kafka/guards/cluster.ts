@@ -14,7 +14,7 @@ import type {DescribeClusterRequest} from '../../../../formats/kafka/generated/d
 import type {DescribeClusterResponseInit} from '../../../../formats/kafka/generated/describe-cluster-response.ts'
 import type {ElectLeadersRequest} from '../../../../formats/kafka/generated/elect-leaders-request.ts'
 import type {ElectLeadersResponseInit} from '../../../../formats/kafka/generated/elect-leaders-response.ts'
-import {type Guard, type May, OPERATION, ofCluster, parted} from './guard.ts'
+import {type Guard, OPERATION, ofCluster, type Permissions, parted} from './guard.ts'
 import {clusterOperationsOf} from './operations.ts'
 
 const errorMessage = 'Cluster authorization failed.'
@@ -74,7 +74,7 @@ interface Resource {
   resourceName: string
 }
 
-function mayConfigure(may: May, operation: number, {resourceType, resourceName}: Resource): boolean {
+function mayConfigure(may: Permissions, operation: number, {resourceType, resourceName}: Resource): boolean {
   if (resourceType === TOPIC) return may.topic(operation, resourceName)
   return resourceType === GROUP ? may.group(operation, resourceName) : may.cluster(operation)
 }
@@ -94,7 +94,7 @@ export function describeConfigs<
   R extends Resource,
   Q extends {resources: R[]},
   P extends {results?: readonly object[]},
->(request: Q, may: May) {
+>(request: Q, may: Permissions) {
   const [resources, denied] = parted(request.resources, r => mayConfigure(may, OPERATION.DESCRIBE_CONFIGS, r))
   return {
     request: {...request, resources},
@@ -105,7 +105,7 @@ export function describeConfigs<
 
 export function alterConfigs<R extends Resource, Q extends {resources: R[]}, P extends {responses?: readonly object[]}>(
   request: Q,
-  may: May,
+  may: Permissions,
 ) {
   const [resources, denied] = parted(request.resources, r => mayConfigure(may, OPERATION.ALTER_CONFIGS, r))
   return {

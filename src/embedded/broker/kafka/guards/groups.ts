@@ -17,14 +17,14 @@ import type {OffsetDeleteRequest} from '../../../../formats/kafka/generated/offs
 import type {OffsetDeleteResponseInit} from '../../../../formats/kafka/generated/offset-delete-response.ts'
 import type {OffsetFetchRequest} from '../../../../formats/kafka/generated/offset-fetch-request.ts'
 import type {OffsetFetchResponseInit} from '../../../../formats/kafka/generated/offset-fetch-response.ts'
-import {type Guard, isUnknownId, type May, OPERATION, parted, topicNameOf, withRefused} from './guard.ts'
+import {type Guard, isUnknownId, OPERATION, type Permissions, parted, topicNameOf, withRefused} from './guard.ts'
 import {operationsOf} from './operations.ts'
 
 const errorCode = KafkaError.GROUP_AUTHORIZATION_FAILED
 const topicErrorCode = KafkaError.TOPIC_AUTHORIZATION_FAILED
 const TRANSACTION_KEY = 1
 
-function groupOperationsOf(may: May, isAsked: boolean, groupId = ''): number {
+function groupOperationsOf(may: Permissions, isAsked: boolean, groupId = ''): number {
   return operationsOf('group', isAsked, operation => may.group(operation, groupId))
 }
 
@@ -33,11 +33,14 @@ export const membership: Guard<{groupId: string}, {errorCode?: number}> = (reque
   may.group(OPERATION.READ, request.groupId) ? {request} : {respond: () => ({errorCode})}
 
 /** `sees`: which topics a regular expression may find. Absent: all. */
-export interface SeeingHeartbeat extends ConsumerGroupHeartbeatRequest {
+export interface AuthorizedHeartbeat extends ConsumerGroupHeartbeatRequest {
   sees?(topic: string): boolean
 }
 
-export const consumerGroupHeartbeat: Guard<SeeingHeartbeat, ConsumerGroupHeartbeatResponseInit> = (request, may) => {
+export const consumerGroupHeartbeat: Guard<AuthorizedHeartbeat, ConsumerGroupHeartbeatResponseInit> = (
+  request,
+  may,
+) => {
   if (!may.group(OPERATION.READ, request.groupId)) return {respond: () => ({errorCode})}
   const sees = (topic: string): boolean => may.topic(OPERATION.DESCRIBE, topic)
   if (!(request.subscribedTopicNames ?? []).every(sees)) return {respond: () => ({errorCode: topicErrorCode})}
@@ -210,4 +213,4 @@ export const offsetFetch: Guard<OffsetFetchRequest, OffsetFetchResponseInit> = (
   }
 }
 
-const mayGroup = (may: May, id: string): boolean => may.group(OPERATION.DESCRIBE, id)
+const mayGroup = (may: Permissions, id: string): boolean => may.group(OPERATION.DESCRIBE, id)

@@ -11,7 +11,7 @@ import {KafkaError} from '../../../../formats/kafka/errors.ts'
 import type {Backend} from '../../backend.ts'
 
 /** The permissions of one client. */
-export interface May {
+export interface Permissions {
   topic(operation: number, name: string): boolean
   group(operation: number, id: string): boolean
   transaction(operation: number, id: string): boolean
@@ -36,9 +36,9 @@ export interface Guarded<Q, P> {
  * Removes the unauthorized parts from a request, and adds their errors to the response. Handlers need not know about
  * ACLs.
  */
-export type Guard<Q, P> = (request: Q, may: May, context: {backend: Backend; version: number}) => Guarded<Q, P>
+export type Guard<Q, P> = (request: Q, may: Permissions, context: {backend: Backend; version: number}) => Guarded<Q, P>
 
-export function mayOf(backend: Backend, principal: string, remote: string): May {
+export function permissionsOf(backend: Backend, principal: string, remote: string): Permissions {
   const access = {principal, host: hostOf(remote)}
   const noted = (isSo: boolean): boolean => {
     if (!isSo) may.hasRefused = true
@@ -52,7 +52,7 @@ export function mayOf(backend: Backend, principal: string, remote: string): May 
       isOpen(resourceType, resourceName) ||
       noted(isAllowed(backend.acls(), {...access, operation, resourceType, resourceName}))
   const cluster = of(RESOURCE_TYPE.CLUSTER)
-  const may: May = {
+  const may: Permissions = {
     hasRefused: false,
     topic: of(RESOURCE_TYPE.TOPIC),
     group: of(RESOURCE_TYPE.GROUP),

@@ -1,8 +1,8 @@
 import {OPERATION as OP} from '../../../../formats/acl.ts'
-import type {May} from './guard.ts'
+import type {Permissions} from './guard.ts'
 
 /** Kafka's value for "not asked for". */
-const NOT_ASKED = -2_147_483_648
+const NOT_REQUESTED = -2_147_483_648
 
 /** What may be allowed with each kind of resource. */
 const OPERATIONS = {
@@ -20,12 +20,12 @@ export function operationsOf(
   isAsked: boolean,
   mayDo: (operation: number) => boolean = () => true,
 ): number {
-  if (!isAsked) return NOT_ASKED
+  if (!isAsked) return NOT_REQUESTED
   return OPERATIONS[kind].reduce((bits: number, operation) => (mayDo(operation) ? bits | (1 << operation) : bits), 0)
 }
 
 /** They are reported only to a client that may describe the cluster. */
-export function clusterOperationsOf(may: May, isAsked: boolean): number {
+export function clusterOperationsOf(may: Permissions, isAsked: boolean): number {
   return isAsked && !may.cluster(OP.DESCRIBE)
     ? 0
     : operationsOf('cluster', isAsked, operation => may.cluster(operation))

@@ -102,9 +102,9 @@ export const createPartitions: Guard<CreatePartitionsRequest, CreatePartitionsRe
 }
 
 /** The handler must know which topics the client may see, so that a page's cursor does not reveal another name. */
-export type SeeingDescription = DescribeTopicPartitionsRequest & {sees?(topic: string): boolean}
+export type AuthorizedDescribe = DescribeTopicPartitionsRequest & {sees?(topic: string): boolean}
 
-export const describeTopicPartitions: Guard<SeeingDescription, DescribeTopicPartitionsResponseInit> = (
+export const describeTopicPartitions: Guard<AuthorizedDescribe, DescribeTopicPartitionsResponseInit> = (
   request,
   may,
 ) => ({

@@ -31,7 +31,10 @@ export const alterConfigs = api<alterRequests.AlterConfigsRequest, alterResponse
   async respond({resources, validateOnly}, {backend}) {
     const responses = resources.map(async ({configs, resourceName, resourceType}) => {
       const steps = configs.map(c => ({name: c.name, operation: SET, value: c.value}))
-      const {error, message} = await alter(backend, {resourceName, resourceType}, steps, {validateOnly, anew: true})
+      const {error, message} = await alter(backend, {resourceName, resourceType}, steps, {
+        validateOnly,
+        replacesAll: true,
+      })
       return {errorCode: error, errorMessage: message ?? null, resourceType, resourceName}
     })
     return {responses: await Promise.all(responses)}
@@ -51,7 +54,10 @@ export const incrementalAlterConfigs = api<
   async respond({resources, validateOnly}, {backend}) {
     const responses = resources.map(async ({configs, resourceName, resourceType}) => {
       const steps = configs.map(c => ({name: c.name, operation: c.configOperation, value: c.value}))
-      const {error, message} = await alter(backend, {resourceName, resourceType}, steps, {validateOnly, anew: false})
+      const {error, message} = await alter(backend, {resourceName, resourceType}, steps, {
+        validateOnly,
+        replacesAll: false,
+      })
       return {errorCode: error, errorMessage: message ?? null, resourceType, resourceName}
     })
     return {responses: await Promise.all(responses)}
@@ -62,19 +68,19 @@ async function alter(
   backend: Backend,
   {resourceName, resourceType}: {resourceName: string; resourceType: number},
   steps: readonly Step[],
-  {anew, validateOnly}: {anew: boolean; validateOnly: boolean},
+  {replacesAll, validateOnly}: {replacesAll: boolean; validateOnly: boolean},
 ): Promise<Refusal> {
   if (new Set(steps.map(s => s.name)).size < steps.length)
     return {error: KafkaError.INVALID_REQUEST, message: 'a configuration is named twice'}
   await backend.metadata.caughtUp()
   const resource = resourceOf(backend, resourceType, resourceName)
   if ('error' in resource) return resource
-  const wrong = wrongIn(resource, steps, anew)
+  const wrong = wrongIn(resource, steps, replacesAll)
   if (wrong) return wrong
-  return validateOnly ? {error: 0} : resource.configure(configs => changed(resource, anew ? {} : configs, steps))
+  return validateOnly ? {error: 0} : resource.configure(configs => changed(resource, replacesAll ? {} : configs, steps))
 }
 
-function wrongIn(resource: Resource, steps: readonly Step[], anew: boolean): Refusal | undefined {
+function wrongIn(resource: Resource, steps: readonly Step[], replacesAll: boolean): Refusal | undefined {
   const {definitions} = resource
   const invalid = (message: string | undefined): Refusal | undefined =>
     message === undefined ? undefined : {error: KafkaError.INVALID_CONFIG, message}
@@ -88,7 +94,7 @@ function wrongIn(resource: Resource, steps: readonly Step[], anew: boolean): Ref
     if (operation !== DELETE && value === null)
       return {error: KafkaError.INVALID_REQUEST, message: valueError(definitions, name, value)}
   }
-  const then = changed(resource, anew ? {} : resource.own, steps)
+  const then = changed(resource, replacesAll ? {} : resource.own, steps)
   for (const {name} of steps) {
     const message = Object.hasOwn(then, name) ? valueError(definitions, name, then[name]) : undefined
     if (message) return invalid(message)
@@ -98,10 +104,10 @@ function wrongIn(resource: Resource, steps: readonly Step[], anew: boolean): Ref
 
 function changed(resource: Resource, now: Configs, steps: readonly Step[]): Configs {
   const configs = {...now}
-  const words = (text?: string | null): string[] => (text ?? '').split(',').flatMap(w => w.trim() || [])
-  const present = (name: string): string[] => words(now[name] ?? resource.shown().find(c => c.name === name)?.value)
+  const items = (text?: string | null): string[] => (text ?? '').split(',').flatMap(w => w.trim() || [])
+  const present = (name: string): string[] => items(now[name] ?? resource.shown().find(c => c.name === name)?.value)
   for (const {name, operation, value} of steps) {
-    const given = words(value)
+    const given = items(value)
     if (operation === DELETE) delete configs[name]
     else if (operation === APPEND) configs[name] = [...new Set([...present(name), ...given])].join()
     else if (operation === SUBTRACT)

@@ -6,8 +6,8 @@ import * as listRequests from '../../../../formats/kafka/generated/list-config-r
 import * as listResponses from '../../../../formats/kafka/generated/list-config-resources-response.ts'
 import type {Backend} from '../../backend.ts'
 import {api} from '../api.ts'
+import type {DescribedConfig} from '../configs/described.ts'
 import {resourceOf} from '../configs/resources.ts'
-import type {ShownConfig} from '../configs/shown.ts'
 
 export const describeConfigs = api<requests.DescribeConfigsRequest, responses.DescribeConfigsResponseInit>({
   key: 32,
@@ -50,7 +50,7 @@ function configsOf(
   backend: Backend,
   type: number,
   name: string,
-): ShownConfig[] | {errorCode: number; errorMessage: string} {
+): DescribedConfig[] | {errorCode: number; errorMessage: string} {
   if (type === BROKER && name !== '' && name !== String(backend.node))
     return {errorCode: KafkaError.INVALID_REQUEST, errorMessage: `this is node ${backend.node}: ask the node itself`}
   const resource = resourceOf(backend, type, name)

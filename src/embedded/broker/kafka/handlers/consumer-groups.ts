@@ -8,11 +8,11 @@ import type {MetadataView} from '../../backend.ts'
 import {type Api, api} from '../api.ts'
 import {groupTimes} from '../configs/group-configs.ts'
 import {ASSIGNORS, preferredAssignor} from '../coordinator/consumer/assignors.ts'
-import {type Beat, isRefused} from '../coordinator/consumer/decisions.ts'
-import {byTopic, type Places, placesOf, samePlaces} from '../coordinator/consumer/places.ts'
+import {type Heartbeat, isRefused} from '../coordinator/consumer/decisions.ts'
+import {byTopic, type PartitionSet, partitionSetOf, samePartitions} from '../coordinator/consumer/partition-set.ts'
 import type {GroupState} from '../coordinator/consumer/state.ts'
 import type {GroupCoordinator} from '../coordinator/coordinator.ts'
-import type {SeeingHeartbeat} from '../guards/groups.ts'
+import type {AuthorizedHeartbeat} from '../guards/groups.ts'
 import {hostOf} from '../guards/guard.ts'
 import {operationsOf} from '../guards/operations.ts'
 
@@ -25,7 +25,7 @@ const MEMBER_TYPE = {classic: 0, consumer: 1}
 
 /** The consumer group protocol (KIP-848). */
 export function consumerGroupApis(coordinator: GroupCoordinator): Api[] {
-  const heartbeat = api<SeeingHeartbeat, beatResponses.ConsumerGroupHeartbeatResponseInit>({
+  const heartbeat = api<AuthorizedHeartbeat, beatResponses.ConsumerGroupHeartbeatResponseInit>({
     key: 68,
     name: 'ConsumerGroupHeartbeat',
     versions: beatRequests.consumerGroupHeartbeatRequestVersions,
@@ -42,7 +42,7 @@ export function consumerGroupApis(coordinator: GroupCoordinator): Api[] {
       const group = await coordinator.current(request.groupId, epoch === 0 ? 'make' : 'known')
       if (typeof group === 'number') return {errorCode: group}
       if (!group) return {errorCode: KafkaError.GROUP_ID_NOT_FOUND, errorMessage: `no group ${request.groupId}`}
-      const beat: Beat = {
+      const beat: Heartbeat = {
         memberId: request.memberId || coordinator.newMemberId(clientId ?? ''),
         epoch,
         instanceId: request.instanceId,
@@ -51,7 +51,7 @@ export function consumerGroupApis(coordinator: GroupCoordinator): Api[] {
         topics: request.subscribedTopicNames,
         expression: request.subscribedTopicRegex,
         assignor: request.serverAssignor,
-        owned: request.topicPartitions && placesOf(request.topicPartitions),
+        owned: request.topicPartitions && partitionSetOf(request.topicPartitions),
         clientId: clientId ?? '',
         clientHost: `/${hostOf(remote)}`,
         sees: request.sees ?? (() => true),
@@ -62,16 +62,16 @@ export function consumerGroupApis(coordinator: GroupCoordinator): Api[] {
         return refused ? {errorCode: refused.error, errorMessage: refused.message} : {memberId, memberEpoch: epoch}
       }
       const before = group.consumer.state.standing(memberId).assigned
-      const beaten = await group.consumer.heartbeat(beat)
-      if (isRefused(beaten)) return {errorCode: beaten.error, errorMessage: beaten.message}
+      const result = await group.consumer.heartbeat(beat)
+      if (isRefused(result)) return {errorCode: result.error, errorMessage: result.message}
       const isFull =
         beat.rebalanceTimeoutMs !== null && (beat.topics ?? beat.expression) !== null && beat.owned !== null
-      const isTold = epoch === 0 || isFull || !samePlaces(beaten.assigned, before)
+      const sendsAssignment = epoch === 0 || isFull || !samePartitions(result.assigned, before)
       return {
         memberId,
-        memberEpoch: beaten.epoch,
+        memberEpoch: result.epoch,
         heartbeatIntervalMs: groupTimes(backend.configs.get('group', request.groupId)).heartbeatMs,
-        assignment: isTold ? {topicPartitions: byTopic(beaten.assigned)} : null,
+        assignment: sendsAssignment ? {topicPartitions: byTopic(result.assigned)} : null,
       }
     },
   })
@@ -110,7 +110,7 @@ interface Wrong {
 }
 
 /** Validates a heartbeat request. */
-function invalid(request: SeeingHeartbeat, version: number): Wrong | undefined {
+function invalid(request: AuthorizedHeartbeat, version: number): Wrong | undefined {
   const {groupId, instanceId, memberEpoch, memberId, rackId, subscribedTopicNames, subscribedTopicRegex} = request
   const is = (message: string): Wrong => ({error: KafkaError.INVALID_REQUEST, message})
   if (groupId === '') return is('a group needs a name')
@@ -125,7 +125,7 @@ function invalid(request: SeeingHeartbeat, version: number): Wrong | undefined {
   return (subscribedTopicNames ?? subscribedTopicRegex) ? undefined : is('who joins has to say what it wants to read')
 }
 
-function unsupported(coordinator: GroupCoordinator, request: SeeingHeartbeat): Wrong | undefined {
+function unsupported(coordinator: GroupCoordinator, request: AuthorizedHeartbeat): Wrong | undefined {
   const {serverAssignor, subscribedTopicRegex} = request
   if (serverAssignor !== null && !ASSIGNORS.has(serverAssignor)) {
     const message = `no assignor ${serverAssignor}; there are ${[...ASSIGNORS.keys()].join(' and ')}`
@@ -143,14 +143,14 @@ function unsupported(coordinator: GroupCoordinator, request: SeeingHeartbeat): W
 const byId = ([a]: [string, unknown], [b]: [string, unknown]): number => (a < b ? -1 : 1)
 
 function described(state: GroupState, metadata: MetadataView): describeResponses.DescribedGroupInit {
-  const assignmentOf = (places: Places) => ({
-    topicPartitions: byTopic(places).flatMap(t => {
+  const assignmentOf = (topicPartitions: PartitionSet) => ({
+    topicPartitions: byTopic(topicPartitions).flatMap(t => {
       const topicName = metadata.topicById(t.topicId)?.name
       return topicName === undefined ? [] : [{...t, topicName}]
     }),
   })
   return {
-    groupState: state.word,
+    groupState: state.stateName,
     groupEpoch: state.epoch,
     assignmentEpoch: state.targetEpoch,
     assignorName: preferredAssignor(state.members.values()),

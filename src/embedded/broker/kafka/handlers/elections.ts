@@ -5,19 +5,19 @@ import {WireReader, WireWriter} from '../../../../formats/kafka/wire.ts'
 import {pause} from '../../../../io/pause.ts'
 import type {Backend, PartitionView} from '../../backend.ts'
 import {api} from '../api.ts'
-import {passOn, wasPassedOn} from '../forwarding.ts'
+import {forward, wasForwarded} from '../forwarding.ts'
 
 const KEY = 43
 /** The version for inter-broker requests. */
 const VERSION = 2
 const UNCLEAN = 1
-const LOOK_MS = 20
+const POLL_MS = 20
 /** A transfer that timed out because the replica was too slow is retried after this long. */
-const AGAIN_MS = 500
+const RETRY_MS = 500
 /** How long a replica may take to become the leader. */
 const WITHIN_MS = 8_000
 
-interface Place {
+interface TopicPartition {
   topic: string
   partition: number
 }
@@ -34,16 +34,16 @@ export const electLeaders = api<requests.ElectLeadersRequest, responses.ElectLea
     const {electionType, timeoutMs, topicPartitions} = request
     // The preferred replica may have just been changed through another node.
     await backend.metadata.caughtUp()
-    const places: Place[] = topicPartitions
+    const targets: TopicPartition[] = topicPartitions
       ? topicPartitions.flatMap(({partitions, topic}) => partitions.map(partition => ({topic, partition})))
       : [...backend.metadata.topics()].flatMap(t => t.partitions.map(p => ({topic: t.name, partition: p.partition})))
     const results = new Map<string, responses.PartitionResultInit[]>()
     await Promise.all(
-      places.map(async place => {
-        const result = await elect(backend, place, {electionType, timeoutMs, passedOn: wasPassedOn(clientId)})
+      targets.map(async topicPartition => {
+        const result = await elect(backend, topicPartition, {electionType, timeoutMs, passedOn: wasForwarded(clientId)})
         // A request for all partitions omits those that needed no election.
         if (!topicPartitions && result.errorCode === KafkaError.ELECTION_NOT_NEEDED) return
-        results.set(place.topic, [...(results.get(place.topic) ?? []), result])
+        results.set(topicPartition.topic, [...(results.get(topicPartition.topic) ?? []), result])
       }),
     )
     const all = [...results].map(([topic, partitionResult]) => ({topic, partitionResult}))
@@ -53,7 +53,7 @@ export const electLeaders = api<requests.ElectLeadersRequest, responses.ElectLea
 
 async function elect(
   backend: Backend,
-  {partition, topic}: Place,
+  {partition, topic}: TopicPartition,
   how: {electionType: number; timeoutMs: number; passedOn: boolean},
 ): Promise<responses.PartitionResultInit> {
   const result = (errorCode: number, errorMessage: string | null = null): responses.PartitionResultInit => ({
@@ -61,8 +61,8 @@ async function elect(
     errorCode,
     errorMessage,
   })
-  const look = (): PartitionView | undefined => backend.metadata.topic(topic)?.partitions[partition]
-  const view = look()
+  const currentView = (): PartitionView | undefined => backend.metadata.topic(topic)?.partitions[partition]
+  const view = currentView()
   if (!view) return result(KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
   const alive = backend.metadata.alive()
   const isLed = alive.has(view.leader)
@@ -80,22 +80,22 @@ async function elect(
   }
   const {clock} = backend.io
   const deadlineMs = clock.monotonicMs() + Math.min(how.timeoutMs, WITHIN_MS)
-  let orderedMs = Number.NEGATIVE_INFINITY
+  let requestedMs = Number.NEGATIVE_INFINITY
   while (clock.monotonicMs() < deadlineMs) {
-    const leader = look()?.leader
+    const leader = currentView()?.leader
     if (leader === preferred) return result(0)
-    if (leader === backend.node && clock.monotonicMs() - orderedMs >= AGAIN_MS) {
+    if (leader === backend.node && clock.monotonicMs() - requestedMs >= RETRY_MS) {
       if (!backend.partition(topic, partition)?.handOverTo(preferred)) return unavailable
-      orderedMs = clock.monotonicMs()
+      requestedMs = clock.monotonicMs()
     }
-    await pause(clock, LOOK_MS)
+    await pause(clock, POLL_MS)
   }
   return result(KafkaError.REQUEST_TIMED_OUT)
 }
 
 async function askLeader(
   backend: Backend,
-  {partition, topic}: Place,
+  {partition, topic}: TopicPartition,
 ): Promise<responses.PartitionResultInit | undefined> {
   const w = new WireWriter(128)
   w.tagged()
@@ -105,7 +105,7 @@ async function askLeader(
     VERSION,
   )
   const leader = (): number => backend.metadata.topic(topic)?.partitions[partition]?.leader ?? 0
-  const frame = await passOn(
+  const frame = await forward(
     backend,
     leader,
     {key: KEY, version: VERSION, correlationId: 0, body: w.written()},

@@ -54,7 +54,7 @@ async function readAll(
   const found = await Promise.all(
     request.topics.map(topic => Promise.all(topic.partitions.map(p => leaderHere(backend, topic, p, version)))),
   )
-  const answered: responses.FetchableTopicResponseInit[] = []
+  const outcomes: responses.FetchableTopicResponseInit[] = []
   for (const [t, topic] of request.topics.entries()) {
     const partitions: responses.PartitionDataInit[] = []
     for (const [n, p] of topic.partitions.entries()) {
@@ -69,12 +69,12 @@ async function readAll(
         continue
       }
       // The first batch may exceed every limit (KIP-74), so that a large one never blocks its readers.
-      const room = Math.min(p.partitionMaxBytes, maxBytes - bytes)
+      const remaining = Math.min(p.partitionMaxBytes, maxBytes - bytes)
       const {highWatermark, lastStableOffset, logStartOffset} = partition
       const read =
-        room <= 0 && bytes > 0
+        remaining <= 0 && bytes > 0
           ? {batches: [], aborted: [], highWatermark, lastStableOffset, logStartOffset}
-          : await partition.read(p.fetchOffset, Math.max(1, room), committed)
+          : await partition.read(p.fetchOffset, Math.max(1, remaining), committed)
       if ('error' in read) {
         refuse(read.error)
         continue
@@ -90,9 +90,9 @@ async function readAll(
         records: read.batches,
       })
     }
-    answered.push({topic: topic.topic, topicId: topic.topicId, partitions})
+    outcomes.push({topic: topic.topic, topicId: topic.topicId, partitions})
   }
-  return {response: {responses: answered}, bytes, failed, waiting}
+  return {response: {responses: outcomes}, bytes, failed, waiting}
 }
 
 /** The local replica if it leads; otherwise the error that tells the client what to do. */

@@ -27,8 +27,8 @@ export function groupDeletions(coordinator: GroupCoordinator): Api[] {
     read: offsetRequests.readOffsetDeleteRequest,
     write: offsetResponses.writeOffsetDeleteResponse,
     async respond({groupId, topics}) {
-      const places = topics.flatMap(t => t.partitions.map(p => ({topic: t.name, partition: p.partitionIndex})))
-      const errors = await coordinator.deleteOffsets(groupId, places)
+      const topicPartitions = topics.flatMap(t => t.partitions.map(p => ({topic: t.name, partition: p.partitionIndex})))
+      const errors = await coordinator.deleteOffsets(groupId, topicPartitions)
       if (typeof errors === 'number') return {errorCode: errors}
       let next = 0
       return {

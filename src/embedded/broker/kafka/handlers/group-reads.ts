@@ -28,7 +28,7 @@ export function groupReads(coordinator: GroupCoordinator): Api[] {
         groups: groups
           .map(({classic, consumer, id: groupId, type: groupType}) =>
             groupType === 'consumer'
-              ? {groupId, groupType, protocolType: 'consumer', groupState: consumer.state.word}
+              ? {groupId, groupType, protocolType: 'consumer', groupState: consumer.state.stateName}
               : {groupId, groupType, protocolType: classic.protocolType, groupState: classic.described().state},
           )
           .filter(({groupState, groupType}) => wanted(statesFilter, groupState) && wanted(typesFilter, groupType)),

@@ -23,7 +23,7 @@ export const metadata = api<requests.MetadataRequest, responses.MetadataResponse
     if (asked === null) await Promise.all([...backend.metadata.topics()].map(t => backend.metadata.led(t.name)))
     const topics =
       asked === null
-        ? [...backend.metadata.topics()].map(t => shownTopic(backend, t))
+        ? [...backend.metadata.topics()].map(t => topicMetadata(backend, t))
         : await Promise.all(asked.map(t => find(backend, t, request.allowAutoTopicCreation)))
     const topicAuthorizedOperations = operationsOf('topic', request.includeTopicAuthorizedOperations)
     const alive = backend.metadata.alive()
@@ -52,12 +52,12 @@ async function find(
     if (named !== undefined) await backend.metadata.led(named)
     const topic = backend.metadata.topicById(topicId)
     return topic
-      ? shownTopic(backend, topic)
+      ? topicMetadata(backend, topic)
       : {errorCode: KafkaError.UNKNOWN_TOPIC_ID, name: null, topicId, partitions: []}
   }
   await backend.metadata.led(name)
   const known = backend.metadata.topic(name)
-  if (known) return shownTopic(backend, known)
+  if (known) return topicMetadata(backend, known)
   const refuse = (errorCode: number): responses.MetadataResponseTopicInit => ({
     errorCode,
     name,
@@ -71,12 +71,12 @@ async function find(
   const made = await backend.createTopic({name, partitions: -1, replicationFactor: -1, configs: {}})
   await backend.metadata.led(name)
   const now = backend.metadata.topic(name)
-  if (now) return shownTopic(backend, now)
+  if (now) return topicMetadata(backend, now)
   return refuse(made.error || KafkaError.LEADER_NOT_AVAILABLE)
 }
 
 /** A topic with the leaders that clients can reach. */
-export function shownTopic(backend: Backend, topic: TopicView): responses.MetadataResponseTopicInit {
+export function topicMetadata(backend: Backend, topic: TopicView): responses.MetadataResponseTopicInit {
   const alive = backend.metadata.alive()
   return {
     errorCode: 0,

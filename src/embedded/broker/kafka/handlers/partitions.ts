@@ -26,8 +26,8 @@ export const createPartitions = api<
       if (topics.filter(t => t.name === name).length > 1)
         return {error: KafkaError.INVALID_REQUEST, message: 'a topic is named twice in the request'}
       if (isInternalTopic(name)) return {error: KafkaError.INVALID_TOPIC, message: `${name} is internal`}
-      const byHand = assignments?.map(a => a.brokerIds)
-      const done = await backend.addPartitions(name, count, byHand, validateOnly)
+      const isManual = assignments?.map(a => a.brokerIds)
+      const done = await backend.addPartitions(name, count, isManual, validateOnly)
       // Some clients give up when they see a partition without a leader.
       if (!done.error && !validateOnly) await backend.metadata.led(name, deadlineMs - clock.monotonicMs())
       return done

@@ -4,7 +4,7 @@ import * as requests from '../../../../formats/kafka/generated/produce-request.t
 import * as responses from '../../../../formats/kafka/generated/produce-response.ts'
 import {readBatchHeader, stampAppendTime} from '../../../../formats/record-batch.ts'
 import type {AppendOptions, Backend, TopicView} from '../../backend.ts'
-import {afterLookingInside, batchPolicy} from '../accepted-batch.ts'
+import {batchPolicy, validateAndAppend} from '../accepted-batch.ts'
 import {type Api, api, CLOSE} from '../api.ts'
 import type {Verification} from '../transactions/verification.ts'
 import {within} from '../within.ts'
@@ -40,20 +40,20 @@ export const produceApi = (verification: Verification): Api =>
         for (const data of topic.partitionData)
           appends.push({index: data.index, done: append(backend, verification, view, byId, data, request, version)})
       }
-      const answered = await within(
+      const outcomes = await within(
         backend,
         acks === 0 ? undefined : request.timeoutMs,
         appends.map(a => a.done),
         n => ({...refusal(appends[n].index, KafkaError.REQUEST_TIMED_OUT), errorMessage: 'not replicated in time'}),
       )
       // There is no response, so closing the connection makes the client look up the leader again.
-      if (acks === 0) return answered.some(a => a.errorCode !== 0) ? CLOSE : undefined
+      if (acks === 0) return outcomes.some(a => a.errorCode !== 0) ? CLOSE : undefined
       let next = 0
       return {
         responses: request.topicData.map(({name, topicId, partitionData}) => ({
           name,
           topicId,
-          partitionResponses: partitionData.map(() => answered[next++]),
+          partitionResponses: partitionData.map(() => outcomes[next++]),
         })),
       }
     },
@@ -93,9 +93,9 @@ function append(
   if (version < ZSTD && readBatchHeader(records).compression === 'zstd')
     return refuse(KafkaError.UNSUPPORTED_COMPRESSION_TYPE, 'zstd needs a newer version of Produce')
   const take = (options?: AppendOptions): PartitionResult | Promise<PartitionResult> =>
-    afterLookingInside(backend, partition, records, policy, accepted => {
+    validateAndAppend(backend, partition, records, policy, accepted => {
       if ('error' in accepted) {
-        const recordErrors = accepted.culprits?.map(batchIndex => ({batchIndex}))
+        const recordErrors = accepted.invalidRecords?.map(batchIndex => ({batchIndex}))
         return {...refuse(accepted.error, accepted.message), recordErrors}
       }
       if (accepted.length > policy.segmentBytes)

@@ -98,7 +98,7 @@ function changesOf({entity, ops}: Entry): QuotaChange[] {
 
 function refusalOf({entity, ops}: Entry): string | undefined {
   const types = entity.map(e => e.entityType)
-  if (types.length === 0) return 'a quota needs somebody whom it is for'
+  if (types.length === 0) return 'a quota needs an entity'
   const unknown = types.find(type => !Object.hasOwn(KEYS, type))
   if (unknown !== undefined) return `there are no quotas for the type ${unknown}`
   if (new Set(types).size < types.length) return 'a type of entities is named twice'

@@ -22,7 +22,7 @@ export const deleteRecords = api<requests.DeleteRecordsRequest, responses.Delete
   write: responses.writeDeleteRecordsResponse,
   async respond(request, {backend}) {
     const asked = request.topics.flatMap(({name, partitions}) => partitions.map(p => ({name, ...p})))
-    const answered = await within(
+    const outcomes = await within(
       backend,
       request.timeoutMs > 0 ? request.timeoutMs : COMMIT_MS,
       asked.map(({name, offset, partitionIndex}) => deleteBefore(backend, name, partitionIndex, offset)),
@@ -30,7 +30,7 @@ export const deleteRecords = api<requests.DeleteRecordsRequest, responses.Delete
     )
     let next = 0
     return {
-      topics: request.topics.map(({name, partitions}) => ({name, partitions: partitions.map(() => answered[next++])})),
+      topics: request.topics.map(({name, partitions}) => ({name, partitions: partitions.map(() => outcomes[next++])})),
     }
   },
 })

@@ -3,15 +3,15 @@ import * as requests from '../../../../formats/kafka/generated/describe-topic-pa
 import * as responses from '../../../../formats/kafka/generated/describe-topic-partitions-response.ts'
 import {api} from '../api.ts'
 import {operationsOf} from '../guards/operations.ts'
-import type {SeeingDescription} from '../guards/topics.ts'
+import type {AuthorizedDescribe} from '../guards/topics.ts'
 import {topicNameError} from '../names.ts'
-import {shownTopic} from './metadata.ts'
+import {topicMetadata} from './metadata.ts'
 
 /** Kafka's `max.request.partition.size.limit`. */
 const PARTITIONS_MAX = 2_000
 
 /** KIP-966: topic metadata, sorted by name and paginated. It creates no topics. */
-export const describeTopicPartitions = api<SeeingDescription, responses.DescribeTopicPartitionsResponseInit>({
+export const describeTopicPartitions = api<AuthorizedDescribe, responses.DescribeTopicPartitionsResponseInit>({
   key: 75,
   name: 'DescribeTopicPartitions',
   versions: requests.describeTopicPartitionsRequestVersions,
@@ -28,21 +28,21 @@ export const describeTopicPartitions = api<SeeingDescription, responses.Describe
     const names = all.filter(name => !cursor || name >= cursor.topicName).sort()
     await Promise.all(names.map(name => metadata.led(name)))
     const topics: responses.DescribeTopicPartitionsResponseTopicInit[] = []
-    let room = Math.max(1, Math.min(responsePartitionLimit, PARTITIONS_MAX))
+    let remaining = Math.max(1, Math.min(responsePartitionLimit, PARTITIONS_MAX))
     for (const name of names) {
       const topic = metadata.topic(name)
       if (!topic || !sees(name)) {
         topics.push({name, errorCode: sees(name) ? whyMissing(name) : KafkaError.TOPIC_AUTHORIZATION_FAILED})
         continue
       }
-      if (room === 0) return {topics, nextCursor: {topicName: name, partitionIndex: 0}}
+      if (remaining === 0) return {topics, nextCursor: {topicName: name, partitionIndex: 0}}
       const from = name === cursor?.topicName ? cursor.partitionIndex : 0
-      const page = shownTopic(backend, {...topic, partitions: topic.partitions.slice(from, from + room)})
+      const page = topicMetadata(backend, {...topic, partitions: topic.partitions.slice(from, from + remaining)})
       const partitions = (page.partitions ?? []).map(p => ({...p, eligibleLeaderReplicas: [], lastKnownElr: []}))
       topics.push({...page, partitions, topicAuthorizedOperations: operationsOf('topic', true)})
-      if (from + room < topic.partitions.length)
-        return {topics, nextCursor: {topicName: name, partitionIndex: from + room}}
-      room -= partitions.length
+      if (from + remaining < topic.partitions.length)
+        return {topics, nextCursor: {topicName: name, partitionIndex: from + remaining}}
+      remaining -= partitions.length
     }
     return {topics}
   },

@@ -38,10 +38,10 @@ export const createTopics = api<createRequests.CreateTopicsRequest, createRespon
         )
         const conflict = topicConflict(configs)
         if (conflict) return refuse(KafkaError.INVALID_CONFIG, conflict)
-        const byHand = t.assignments.length > 0
-        if (byHand && (t.numPartitions !== -1 || t.replicationFactor !== -1))
+        const isManual = t.assignments.length > 0
+        if (isManual && (t.numPartitions !== -1 || t.replicationFactor !== -1))
           return refuse(KafkaError.INVALID_REQUEST, 'assignments leave no choice of partitions and replication factor')
-        const assignment = byHand ? new Map(t.assignments.map(a => [a.partitionIndex, a.brokerIds])) : undefined
+        const assignment = isManual ? new Map(t.assignments.map(a => [a.partitionIndex, a.brokerIds])) : undefined
         if (assignment && assignment.size < t.assignments.length)
           return refuse(KafkaError.INVALID_REPLICA_ASSIGNMENT, 'a partition is assigned twice')
         const made = await backend.createTopic({
@@ -89,7 +89,7 @@ export const deleteTopics = api<deleteRequests.DeleteTopicsRequest, deleteRespon
       version >= 6
         ? request.topics.map(t => ({name: t.name ?? backend.metadata.topicById(t.topicId)?.name, topicId: t.topicId}))
         : request.topicNames.map(name => ({name, topicId: undefined}))
-    const answered = await Promise.all(
+    const outcomes = await Promise.all(
       asked.map(async ({name, topicId}) => {
         if (name === undefined) return {name: null, topicId, errorCode: KafkaError.UNKNOWN_TOPIC_ID, errorMessage: null}
         if (isInternalTopic(name))
@@ -99,6 +99,6 @@ export const deleteTopics = api<deleteRequests.DeleteTopicsRequest, deleteRespon
         return {name, topicId: id, errorCode: done.error, errorMessage: done.message ?? null}
       }),
     )
-    return {responses: answered}
+    return {responses: outcomes}
   },
 })

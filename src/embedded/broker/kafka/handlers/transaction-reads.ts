@@ -38,7 +38,7 @@ export function transactionReads(coordinator: TransactionCoordinator): Api[] {
           transactionStartTimeMs: found.startedMs,
           producerId: found.producerId,
           producerEpoch: found.producerEpoch,
-          topics: byTopic(found.places),
+          topics: byTopic(found.topicPartitions),
         }
       })
       return {transactionStates: await Promise.all(states)}

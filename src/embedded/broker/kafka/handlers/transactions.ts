@@ -66,22 +66,22 @@ export function transactionApis(
     backend: Backend,
     id: string,
     producer: Identity,
-    places: readonly string[],
+    topicPartitions: readonly string[],
     verifyOnly: boolean,
   ): Promise<Map<string, number>> {
-    const known = (place: string): boolean => exists(place, backend)
+    const known = (topicPartition: string): boolean => exists(topicPartition, backend)
     // One unknown partition fails them all.
-    if (!verifyOnly && !places.every(known))
+    if (!verifyOnly && !topicPartitions.every(known))
       return new Map(
-        places.map(place => [
-          place,
-          known(place) ? KafkaError.OPERATION_NOT_ATTEMPTED : KafkaError.UNKNOWN_TOPIC_OR_PARTITION,
+        topicPartitions.map(topicPartition => [
+          topicPartition,
+          known(topicPartition) ? KafkaError.OPERATION_NOT_ATTEMPTED : KafkaError.UNKNOWN_TOPIC_OR_PARTITION,
         ]),
       )
     const error = await (verifyOnly
-      ? coordinator.includes(id, producer, places)
-      : coordinator.add(id, producer, places))
-    return new Map(places.map(place => [place, error]))
+      ? coordinator.includes(id, producer, topicPartitions)
+      : coordinator.add(id, producer, topicPartitions))
+    return new Map(topicPartitions.map(topicPartition => [topicPartition, error]))
   }
 
   const placesOf = (topics: ReadonlyArray<{name: string; partitions: readonly number[]}>): string[] =>
@@ -136,8 +136,8 @@ export function transactionApis(
       // Creates the offsets topic, which need not have a leader yet.
       if (!backend.metadata.topic(OFFSETS_TOPIC)) await groups.find(groupId)
       if (!backend.metadata.topic(OFFSETS_TOPIC)) return {errorCode: KafkaError.COORDINATOR_NOT_AVAILABLE}
-      const place = groupName(OFFSETS_TOPIC, partitionOf(groupId))
-      return {errorCode: forVersion(await coordinator.add(transactionalId, request, [place]), version, 2)}
+      const topicPartition = groupName(OFFSETS_TOPIC, partitionOf(groupId))
+      return {errorCode: forVersion(await coordinator.add(transactionalId, request, [topicPartition]), version, 2)}
     },
   })
 

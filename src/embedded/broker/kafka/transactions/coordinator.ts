@@ -20,18 +20,18 @@ import {
   needsId,
   renewed,
   type Transaction,
-  withPlaces,
+  withPartitions,
 } from './transaction.ts'
 
 /** How long a request waits for a transaction that is ending, before its client is told to retry. */
 const WAIT_MS = 2_000
-const AGAIN_MS = 100
+const RETRY_MS = 100
 /** Loading takes about as long. */
 const LOADED_MS = 10
 /** Kafka's `transaction.max.timeout.ms`. */
 const TIMEOUT_MS_MAX = 900_000
 /** A coordinator epoch is its term followed by three digits that count its marker writes without a response. */
-const UNANSWERED_MAX = 999
+const UNCONFIRMED_MAX = 999
 
 /**
  * The transaction coordinator. A transactional id is coordinated by the leader of its partition of
@@ -55,7 +55,7 @@ export class TransactionCoordinator {
     this.#rules = rules
     const make = (_partition: number, term: number): TransactionShard =>
       new TransactionShard(term, shard => {
-        for (const [id, entry] of shard.entries) this.#goOn(shard, id, entry, true)
+        for (const [id, entry] of shard.entries) this.#schedule(shard, id, entry, true)
       })
     this.#shards = new Shards(backend, TRANSACTIONS_TOPIC, make, rules)
   }
@@ -103,12 +103,16 @@ export class TransactionCoordinator {
   }
 
   /** Resolves when these partitions take part in the producer's transaction, which this may begin. */
-  async add(id: string, producer: Identity, places: readonly string[]): Promise<number> {
+  async add(id: string, producer: Identity, topicPartitions: readonly string[]): Promise<number> {
     for (;;) {
       const found = await this.#of(id, producer)
       if (typeof found === 'number') return found
       const {entry, shard, transaction} = found
-      if (transaction.state === 'Ongoing' && places.every(place => transaction.places.includes(place))) return 0
+      if (
+        transaction.state === 'Ongoing' &&
+        topicPartitions.every(topicPartition => transaction.topicPartitions.includes(topicPartition))
+      )
+        return 0
       // The leaders of several partitions send this concurrently, and another request was first.
       if (entry.busy) continue
       return this.#store(
@@ -116,17 +120,19 @@ export class TransactionCoordinator {
         id,
         entry,
         transaction,
-        withPlaces(transaction, places, this.#backend.io.clock.wallMs()),
+        withPartitions(transaction, topicPartitions, this.#backend.io.clock.wallMs()),
       )
     }
   }
 
   /** Does this partition take part in the producer's open transaction? */
-  async includes(id: string, producer: Identity, places: readonly string[]): Promise<number> {
+  async includes(id: string, producer: Identity, topicPartitions: readonly string[]): Promise<number> {
     const found = await this.#of(id, producer)
     if (typeof found === 'number') return found
-    const {state, places: own} = found.transaction
-    return state === 'Ongoing' && places.every(place => own.includes(place)) ? 0 : KafkaError.INVALID_TXN_STATE
+    const {state, topicPartitions: own} = found.transaction
+    return state === 'Ongoing' && topicPartitions.every(topicPartition => own.includes(topicPartition))
+      ? 0
+      : KafkaError.INVALID_TXN_STATE
   }
 
   /** Resolves when the outcome is durable. As in Kafka, the markers follow, so consumers see it a moment later. */
@@ -187,7 +193,7 @@ export class TransactionCoordinator {
     return this.#backend.io.clock.monotonicMs() + WAIT_MS
   }
 
-  /** The transaction of this producer, when no change of it is under way. */
+  /** The transaction of this producer, once no change to it is in progress. */
   async #of(
     id: string,
     {producerEpoch, producerId}: Identity,
@@ -244,14 +250,14 @@ export class TransactionCoordinator {
     entry.busy = false
     if (!error) {
       entry.transaction = next
-      this.#goOn(shard, id, entry)
+      this.#schedule(shard, id, entry)
     }
     entry.changed()
     return error
   }
 
   /** Schedules a transaction's background work: its timeout, or its markers. `loaded`: it was found in the log. */
-  #goOn(shard: TransactionShard, id: string, entry: Entry, loaded = false): void {
+  #schedule(shard: TransactionShard, id: string, entry: Entry, loaded = false): void {
     const {transaction} = entry
     entry.timer?.cancel()
     if (!transaction || shard.dropped) return
@@ -276,16 +282,16 @@ export class TransactionCoordinator {
           return
         }
       }
-      await pause(this.#backend.io.clock, AGAIN_MS)
+      await pause(this.#backend.io.clock, RETRY_MS)
     }
   }
 
   async #finish(shard: TransactionShard, id: string, entry: Entry, transaction: Transaction): Promise<void> {
     const {producerEpoch, producerId, state} = transaction
-    let {places: left} = transaction
+    let {topicPartitions: left} = transaction
     let again = false
     while (left.length > 0) {
-      const coordinatorEpoch = shard.term * (UNANSWERED_MAX + 1) + Math.min(entry.unanswered, UNANSWERED_MAX)
+      const coordinatorEpoch = shard.term * (UNCONFIRMED_MAX + 1) + Math.min(entry.unconfirmedMarkers, UNCONFIRMED_MAX)
       const marker = {
         producerId,
         producerEpoch,
@@ -296,10 +302,10 @@ export class TransactionCoordinator {
       if (shard.dropped) return
       left = written.left
       again = true
-      if (written.unsure) entry.unanswered++
-      if (left.length > 0) await pause(this.#backend.io.clock, AGAIN_MS)
+      if (written.unsure) entry.unconfirmedMarkers++
+      if (left.length > 0) await pause(this.#backend.io.clock, RETRY_MS)
     }
     while (!shard.dropped && (await this.#store(shard, id, entry, transaction, ended(transaction))))
-      await pause(this.#backend.io.clock, AGAIN_MS)
+      await pause(this.#backend.io.clock, RETRY_MS)
   }
 }

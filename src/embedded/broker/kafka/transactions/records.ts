@@ -19,7 +19,7 @@ export function transactionRecord(id: string, transaction: Transaction, nowMs: n
   const key = new WireWriter(64)
   key.int16(KEY)
   writeTransactionLogKey(key, {transactionalId: id}, KEY)
-  const {places, previousProducerId, producerEpoch, producerId, startedMs, state, timeoutMs} = transaction
+  const {topicPartitions, previousProducerId, producerEpoch, producerId, startedMs, state, timeoutMs} = transaction
   const w = new WireWriter(128)
   w.int16(VALUE)
   const fields = {
@@ -28,7 +28,7 @@ export function transactionRecord(id: string, transaction: Transaction, nowMs: n
     producerEpoch,
     transactionTimeoutMs: timeoutMs,
     transactionStatus: STATES.indexOf(state),
-    transactionPartitions: byTopic(places).map(({topic, partitions}) => ({topic, partitionIds: partitions})),
+    transactionPartitions: byTopic(topicPartitions).map(({topic, partitions}) => ({topic, partitionIds: partitions})),
     transactionLastUpdateTimestampMs: Math.round(nowMs),
     transactionStartTimestampMs: Math.round(startedMs),
     clientTransactionVersion: endedItsEpoch(transaction) ? OWN_EPOCH : 0,
@@ -55,16 +55,16 @@ export function readTransactionRecord(
     lastEpoch: v.clientTransactionVersion === OWN_EPOCH ? formerIdentity(v).producerEpoch : -1,
     timeoutMs: v.transactionTimeoutMs,
     state: STATES[v.transactionStatus] ?? 'Dead',
-    places: (v.transactionPartitions ?? []).flatMap(t => t.partitionIds.map(p => groupName(t.topic, p))),
+    topicPartitions: (v.transactionPartitions ?? []).flatMap(t => t.partitionIds.map(p => groupName(t.topic, p))),
     startedMs: v.transactionStartTimestampMs,
   }
   return {id, transaction}
 }
 
-export function byTopic(places: readonly string[]): Array<{topic: string; partitions: number[]}> {
+export function byTopic(topicPartitions: readonly string[]): Array<{topic: string; partitions: number[]}> {
   const topics = new Map<string, number[]>()
-  for (const place of places) {
-    const {partition, topic} = splitGroupName(place)
+  for (const topicPartition of topicPartitions) {
+    const {partition, topic} = splitGroupName(topicPartition)
     topics.set(topic, [...(topics.get(topic) ?? []), partition])
   }
   return [...topics].map(([topic, partitions]) => ({topic, partitions}))

@@ -13,7 +13,7 @@ export class Entry {
   /** A change is being written, which blocks all others. */
   busy = false
   /** How many marker writes got no response, and may still take effect. */
-  unanswered = 0
+  unconfirmedMarkers = 0
   /** Ends a transaction that takes too long. */
   timer: Cancellable | undefined
   #waiting: Array<() => void> = []

@@ -31,7 +31,7 @@ export interface Transaction extends Identity {
   timeoutMs: number
   state: TransactionState
   /** The partitions that take part, as `orders/0`; while a transaction ends, those of `__consumer_offsets` too. */
-  places: readonly string[]
+  topicPartitions: readonly string[]
   /** When it began; -1: none is open. */
   startedMs: number
 }
@@ -74,7 +74,7 @@ export function begun(
   newId: number | undefined,
   timeoutMs: number,
 ): Transaction {
-  const fresh = {timeoutMs, state: 'Empty', places: [], startedMs: -1} as const
+  const fresh = {timeoutMs, state: 'Empty', topicPartitions: [], startedMs: -1} as const
   const lastEpoch = named && before ? before.producerEpoch : -1
   if (!before || newId !== undefined) {
     const previousProducerId = before?.producerId ?? -1
@@ -86,12 +86,16 @@ export function begun(
 }
 
 /** Adds these partitions, starting a transaction if none is open. */
-export function withPlaces(transaction: Transaction, places: readonly string[], nowMs: number): Transaction {
+export function withPartitions(
+  transaction: Transaction,
+  topicPartitions: readonly string[],
+  nowMs: number,
+): Transaction {
   const open = transaction.state === 'Ongoing'
   return {
     ...transaction,
     state: 'Ongoing',
-    places: [...new Set([...(open ? transaction.places : []), ...places])].sort(),
+    topicPartitions: [...new Set([...(open ? transaction.topicPartitions : []), ...topicPartitions])].sort(),
     startedMs: open ? transaction.startedMs : nowMs,
     lastEpoch: -1,
   }
@@ -108,7 +112,7 @@ export function ending(transaction: Transaction, committed: boolean, fence: bool
 
 export function ended(transaction: Transaction): Transaction {
   const state = transaction.state === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort'
-  return {...transaction, state, places: [], startedMs: -1}
+  return {...transaction, state, topicPartitions: [], startedMs: -1}
 }
 
 /** The transaction is decided, and its epoch has ended with it. */

@@ -9,7 +9,7 @@ import {readAddPartitionsToTxnResponse} from '../../../../formats/kafka/generate
 import {pause} from '../../../../io/pause.ts'
 import type {Backend, Partition, PartitionRefusal} from '../../backend.ts'
 import type {Permit, PermitRequest} from '../../partition/producers.ts'
-import {askBroker} from '../forwarding.ts'
+import {callBroker} from '../forwarding.ts'
 import type {TransactionCoordinator} from './coordinator.ts'
 
 const ADD_PARTITIONS = {
@@ -20,9 +20,9 @@ const ADD_PARTITIONS = {
   read: readAddPartitionsToTxnResponse,
 }
 const WITHIN_MS = 5_000
-const AGAIN_MS = 50
+const RETRY_MS = 50
 /** Transient errors: the coordinator is moving, loading, or ending the previous transaction. */
-const PASSING: ReadonlySet<number> = new Set([
+const RETRIABLE: ReadonlySet<number> = new Set([
   KafkaError.COORDINATOR_LOAD_IN_PROGRESS,
   KafkaError.COORDINATOR_NOT_AVAILABLE,
   KafkaError.NOT_COORDINATOR,
@@ -88,10 +88,10 @@ export class Verification {
     const until = clock.monotonicMs() + WITHIN_MS
     for (;;) {
       const error = await this.#once(producer, topic, partition, until - clock.monotonicMs())
-      if (!PASSING.has(error)) return error
+      if (!RETRIABLE.has(error)) return error
       // Nothing was written: the producer may try again.
       if (clock.monotonicMs() >= until) return KafkaError.NOT_ENOUGH_REPLICAS
-      await pause(clock, AGAIN_MS)
+      await pause(clock, RETRY_MS)
     }
   }
 
@@ -106,7 +106,7 @@ export class Verification {
     const request: AddPartitionsToTxnRequestInit = {
       transactions: [{...producer, topics: [{name: topic, partitions: [partition]}]}],
     }
-    const respond = await askBroker(this.#backend, broker, ADD_PARTITIONS, request, withinMs)
+    const respond = await callBroker(this.#backend, broker, ADD_PARTITIONS, request, withinMs)
     const [result] = respond?.resultsByTransaction ?? []
     const known = result?.topicResults[0]?.resultsByPartition[0]?.partitionErrorCode
     return respond?.errorCode || (known ?? KafkaError.COORDINATOR_NOT_AVAILABLE)

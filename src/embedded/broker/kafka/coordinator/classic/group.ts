@@ -1,6 +1,6 @@
 import {KafkaError} from '../../../../../formats/kafka/errors.ts'
 import type {Cancellable, Clock} from '../../../../../io/ports.ts'
-import {type Generation, NOBODY} from '../records.ts'
+import {type Generation, NO_MEMBERS} from '../records.ts'
 import {CONSUMER_TYPE, readSubscription} from './consumer-protocol.ts'
 import {
   type Joined,
@@ -29,7 +29,7 @@ const FIRST_JOIN_MS = 50
 const MEMBERS_MAX = 1_000
 
 /** The states by their names in Kafka's protocol. */
-const STATE_WORDS = {
+const STATE_NAMES = {
   Empty: 'Empty',
   Preparing: 'PreparingRebalance',
   Completing: 'CompletingRebalance',
@@ -37,7 +37,7 @@ const STATE_WORDS = {
 } as const
 
 export interface DescribedGroup {
-  state: (typeof STATE_WORDS)[keyof typeof STATE_WORDS] | 'Dead'
+  state: (typeof STATE_NAMES)[keyof typeof STATE_NAMES] | 'Dead'
   protocolType: string
   protocol: string
   members: Array<{
@@ -94,7 +94,7 @@ export class ClassicGroup {
   described(): DescribedGroup {
     const stable = this.state === 'Stable'
     return {
-      state: STATE_WORDS[this.state],
+      state: STATE_NAMES[this.state],
       protocolType: this.protocolType,
       protocol: stable ? this.#protocol : '',
       members: [...this.#members.values()].map(m => ({
@@ -317,7 +317,7 @@ export class ClassicGroup {
     if (joined.length === 0) {
       this.state = 'Empty'
       this.#leader = ''
-      void this.#persist(this.generation, this.protocolType, NOBODY)
+      void this.#persist(this.generation, this.protocolType, NO_MEMBERS)
       return
     }
     if (!joined.some(m => m.memberId === this.#leader)) this.#leader = joined[0].memberId

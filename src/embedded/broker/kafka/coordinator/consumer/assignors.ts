@@ -1,4 +1,4 @@
-import {NOWHERE, type Places, placeOf, topicIdOf} from './places.ts'
+import {NO_PARTITIONS, type PartitionSet, partitionKey, topicIdOf} from './partition-set.ts'
 
 /** The input of an assignor. */
 export interface Assignable {
@@ -7,7 +7,7 @@ export interface Assignable {
   /** How many partitions each topic has, by its id. */
   partitions: ReadonlyMap<string, number>
   /** The current target assignment of each member. */
-  targets: ReadonlyMap<string, Places>
+  targets: ReadonlyMap<string, PartitionSet>
 }
 
 type Assignor = (assignable: Assignable) => Map<string, Set<string>>
@@ -17,36 +17,37 @@ function uniform({members, partitions, targets}: Assignable): Map<string, Set<st
   const made = new Map([...members.keys()].map(id => [id, new Set<string>()]))
   const sizeOf = (id: string): number => made.get(id)?.size ?? 0
   const owners = new Map<string, string>()
-  const give = (place: string, id: string): void => {
-    made.get(owners.get(place) ?? '')?.delete(place)
-    made.get(id)?.add(place)
-    owners.set(place, id)
+  const assignTo = (topicPartition: string, id: string): void => {
+    made.get(owners.get(topicPartition) ?? '')?.delete(topicPartition)
+    made.get(id)?.add(topicPartition)
+    owners.set(topicPartition, id)
   }
   for (const [id, {topicIds}] of members)
-    for (const place of targets.get(id) ?? NOWHERE) {
-      const topicId = topicIdOf(place)
-      const exists = Number(place.slice(topicId.length + 1)) < (partitions.get(topicId) ?? 0)
-      if (exists && topicIds.has(topicId) && !owners.has(place)) give(place, id)
+    for (const topicPartition of targets.get(id) ?? NO_PARTITIONS) {
+      const topicId = topicIdOf(topicPartition)
+      const exists = Number(topicPartition.slice(topicId.length + 1)) < (partitions.get(topicId) ?? 0)
+      if (exists && topicIds.has(topicId) && !owners.has(topicPartition)) assignTo(topicPartition, id)
     }
   const topics = [...partitions]
     .map(([topicId, count]) => ({
-      places: Array.from({length: count}, (_, partition) => placeOf(topicId, partition)),
+      topicPartitions: Array.from({length: count}, (_, partition) => partitionKey(topicId, partition)),
       readers: [...members].filter(([, {topicIds}]) => topicIds.has(topicId)).map(([id]) => id),
     }))
     .filter(({readers}) => readers.length > 0)
     // Topics with few subscribers are assigned first.
     .sort((a, b) => a.readers.length - b.readers.length)
   const leastOf = (readers: readonly string[]): string => readers.reduce((a, b) => (sizeOf(b) < sizeOf(a) ? b : a))
-  for (const {places, readers} of topics)
-    for (const place of places) if (!owners.has(place)) give(place, leastOf(readers))
+  for (const {topicPartitions, readers} of topics)
+    for (const topicPartition of topicPartitions)
+      if (!owners.has(topicPartition)) assignTo(topicPartition, leastOf(readers))
   // Each move improves the balance, so the loop terminates.
   for (let moved = true; moved; ) {
     moved = false
-    for (const {places, readers} of topics) {
+    for (const {topicPartitions, readers} of topics) {
       let least = leastOf(readers)
-      for (const place of places) {
-        if (sizeOf(owners.get(place) ?? '') < sizeOf(least) + 2) continue
-        give(place, least)
+      for (const topicPartition of topicPartitions) {
+        if (sizeOf(owners.get(topicPartition) ?? '') < sizeOf(least) + 2) continue
+        assignTo(topicPartition, least)
         least = leastOf(readers)
         moved = true
       }
@@ -67,7 +68,7 @@ function range({members, partitions}: Assignable): Map<string, Set<string>> {
     let next = 0
     for (const [n, id] of readers.entries()) {
       const part = Math.floor(count / readers.length) + (n < count % readers.length ? 1 : 0)
-      for (const end = next + part; next < end; next++) made.get(id)?.add(placeOf(topicId, next))
+      for (const end = next + part; next < end; next++) made.get(id)?.add(partitionKey(topicId, next))
     }
   }
   return made

@@ -5,9 +5,9 @@ import {KafkaError} from '../../../../../formats/kafka/errors.ts'
 import type {MetadataView} from '../../../backend.ts'
 import {sameProtocols} from '../classic/member.ts'
 import {ASSIGNORS, preferredAssignor} from './assignors.ts'
-import {NOWHERE, type Places, samePlaces} from './places.ts'
+import {NO_PARTITIONS, type PartitionSet, samePartitions} from './partition-set.ts'
+import {AWAY, type CurrentAssignment, isValidEpoch, MEMBER_STATE, reconcile} from './reconciliation.ts'
 import {type ClassicMember, memberTombstones, type StoredMember} from './records.ts'
-import {AWAY, isOfMember, MEMBER_STATE, nextStanding, type Standing} from './standing.ts'
 import type {Draft, GroupState} from './state.ts'
 import type {TopicPatterns} from './topic-pattern.ts'
 
@@ -15,7 +15,7 @@ import type {TopicPatterns} from './topic-pattern.ts'
 const MEMBERS_MAX = 1_000
 
 /** A heartbeat. Null fields are unchanged since the last one. */
-export interface Beat {
+export interface Heartbeat {
   memberId: string
   /** 0: it joins. */
   epoch: number
@@ -27,7 +27,7 @@ export interface Beat {
   /** The subscription's regular expression; empty: none. */
   expression: string | null
   assignor: string | null
-  owned: Places | null
+  owned: PartitionSet | null
   clientId: string
   clientHost: string
   /** May the member describe this topic? */
@@ -42,13 +42,13 @@ export interface Refused {
 }
 
 /** What a group needs from its broker. */
-export interface Surroundings {
+export interface GroupContext {
   metadata: Pick<MetadataView, 'topic' | 'topicById' | 'topics' | 'current' | 'caughtUp'>
   patterns: Pick<TopicPatterns, 'of'>
 }
 
 /** Handles a heartbeat: the member joins or stays, and takes the next step towards its target assignment. */
-export function beaten(draft: Draft, beat: Beat, around: Surroundings): Refused | Standing {
+export function applyHeartbeat(draft: Draft, beat: Heartbeat, context: GroupContext): Refused | CurrentAssignment {
   const {memberId: id} = beat
   const wrong = beat.epoch === 0 ? admit(draft, beat) : refusalOf(draft.state, beat)
   if (wrong) return wrong
@@ -56,28 +56,28 @@ export function beaten(draft: Draft, beat: Beat, around: Surroundings): Refused 
   const now = updated(was, beat)
   if (!was || !sameMember(was, now)) draft.put({kind: 'member', id, value: now})
   const wantsOther = !was || was.topics.join() !== now.topics.join() || was.expression !== now.expression
-  const matchesOther = matchTopics(draft, id, beat, around)
+  const matchesOther = matchTopics(draft, id, beat, context)
   forgetExpression(draft, was?.expression)
-  const hash = metadataHash(draft.state, around)
+  const hash = metadataHash(draft.state, context)
   // A node with stale metadata must not revoke partitions.
-  const hasOtherTopics = hash !== draft.state.metadataHash && around.metadata.current()
+  const hasOtherTopics = hash !== draft.state.metadataHash && context.metadata.current()
   if (wantsOther || matchesOther || hasOtherTopics)
     draft.put({kind: 'group', id: '', value: {epoch: draft.state.epoch + 1, metadataHash: hash}})
-  if (draft.state.epoch > draft.state.targetEpoch) assign(draft, around)
+  if (draft.state.epoch > draft.state.targetEpoch) assign(draft, context)
   const {state} = draft
   const before = state.standing(id)
-  const next = nextStanding(before, {
+  const next = reconcile(before, {
     epoch: state.targetEpoch,
     target: state.target(id),
     owned: beat.owned ?? undefined,
-    isFree: place => (state.ownerOf(place) ?? id) === id,
+    isFree: topicPartition => (state.ownerOf(topicPartition) ?? id) === id,
   })
   if (next !== before) draft.put({kind: 'standing', id, value: next})
   return next
 }
 
 /** May this member join? A static one replaces its former self. */
-function admit(draft: Draft, {classic, instanceId, memberId}: Beat): Refused | undefined {
+function admit(draft: Draft, {classic, instanceId, memberId}: Heartbeat): Refused | undefined {
   const {state} = draft
   const formerId = instanceId === null ? undefined : state.ofInstance(instanceId)
   if (formerId === undefined || formerId === memberId) {
@@ -95,13 +95,13 @@ function admit(draft: Draft, {classic, instanceId, memberId}: Beat): Refused | u
   return undefined
 }
 
-function refusalOf(state: GroupState, {epoch, instanceId, memberId, owned}: Beat): Refused | undefined {
+function refusalOf(state: GroupState, {epoch, instanceId, memberId, owned}: Heartbeat): Refused | undefined {
   const unknown = unknownMember(state, memberId, instanceId)
   if (unknown) return unknown
   if (state.members.get(memberId)?.classic)
     return refused(KafkaError.UNKNOWN_MEMBER_ID, `${memberId} speaks the classic protocol`)
   const standing = state.standing(memberId)
-  if (isOfMember(standing, epoch, owned ?? undefined)) return undefined
+  if (isValidEpoch(standing, epoch, owned ?? undefined)) return undefined
   return refused(KafkaError.FENCED_MEMBER_EPOCH, `the member has epoch ${standing.epoch}, not ${epoch}`)
 }
 
@@ -113,7 +113,7 @@ export function unknownMember(state: GroupState, memberId: string, instanceId: s
   return undefined
 }
 
-function updated(was: StoredMember | undefined, beat: Beat): StoredMember {
+function updated(was: StoredMember | undefined, beat: Heartbeat): StoredMember {
   return {
     instanceId: beat.instanceId ?? was?.instanceId ?? null,
     rackId: beat.rackId ?? was?.rackId ?? null,
@@ -137,7 +137,7 @@ function sameMember({classic: was, ...a}: StoredMember, {classic: now, ...b}: St
  * Resolves this member's regular expression. The first member with an expression resolves it for all, because members
  * may be allowed to see different topics.
  */
-function matchTopics(draft: Draft, id: string, {sees}: Beat, {metadata, patterns}: Surroundings): boolean {
+function matchTopics(draft: Draft, id: string, {sees}: Heartbeat, {metadata, patterns}: GroupContext): boolean {
   const {expressions, members} = draft.state
   const expression = members.get(id)?.expression
   if (!expression) return false
@@ -163,13 +163,13 @@ function forgetExpression(draft: Draft, expression: string | null | undefined): 
 }
 
 /** Changes with the ids and the numbers of partitions of all topics that the group reads. */
-export function metadataHash(state: GroupState, {metadata}: Pick<Surroundings, 'metadata'>): number {
+export function metadataHash(state: GroupState, {metadata}: Pick<GroupContext, 'metadata'>): number {
   const topics = [...state.subscribed()].sort().map(name => metadata.topic(name))
   return crc32c(utf8(topics.map(t => (t ? `${t.id}:${t.partitions.length}` : '')).join()))
 }
 
 /** Recomputes the target assignment. */
-function assign(draft: Draft, {metadata}: Surroundings): void {
+function assign(draft: Draft, {metadata}: GroupContext): void {
   const {state} = draft
   const partitions = new Map<string, number>()
   const idOf = new Map<string, string>()
@@ -187,29 +187,29 @@ function assign(draft: Draft, {metadata}: Surroundings): void {
   const targets = new Map([...members.keys()].map(id => [id, state.target(id)]))
   const assignor = ASSIGNORS.get(preferredAssignor(state.members.values())) ?? ASSIGNORS.values().next().value
   for (const [id, target] of assignor?.({members, partitions, targets}) ?? [])
-    if (!samePlaces(target, targets.get(id) ?? NOWHERE)) draft.put({kind: 'target', id, value: target})
+    if (!samePartitions(target, targets.get(id) ?? NO_PARTITIONS)) draft.put({kind: 'target', id, value: target})
   draft.put({kind: 'targetEpoch', id: '', value: state.epoch})
 }
 
 /** A member leaves. A static one does so temporarily if its epoch says so. */
-export function left(draft: Draft, beat: Beat, around: Surroundings): Refused | undefined {
+export function left(draft: Draft, beat: Heartbeat, context: GroupContext): Refused | undefined {
   const {epoch, instanceId, memberId: id} = beat
   const unknown = unknownMember(draft.state, id, instanceId)
   if (unknown) return unknown
-  if (epoch !== AWAY || instanceId === null) return removed(draft, id, around)
+  if (epoch !== AWAY || instanceId === null) return removed(draft, id, context)
   const {assigned, epoch: previousEpoch} = draft.state.standing(id)
-  const value = {epoch: AWAY, previousEpoch, state: MEMBER_STATE.STABLE, assigned, revoking: NOWHERE}
+  const value = {epoch: AWAY, previousEpoch, state: MEMBER_STATE.STABLE, assigned, revoking: NO_PARTITIONS}
   draft.put({kind: 'standing', id, value})
   return undefined
 }
 
 /** Removes a member and frees its partitions. */
-export function removed(draft: Draft, id: string, around: Surroundings): undefined {
+export function removed(draft: Draft, id: string, context: GroupContext): undefined {
   const was = draft.state.members.get(id)
   for (const record of memberTombstones(id)) draft.put(record)
   forgetExpression(draft, was?.expression)
   const {state} = draft
-  const value = {epoch: state.epoch + 1, metadataHash: metadataHash(state, around)}
+  const value = {epoch: state.epoch + 1, metadataHash: metadataHash(state, context)}
   draft.put({kind: 'group', id: '', value})
 }
 

@@ -1,14 +1,14 @@
 import {KafkaError} from '../../../../../formats/kafka/errors.ts'
 import type {Cancellable, Clock} from '../../../../../io/ports.ts'
-import {type Beat, beaten, isRefused, left, type Refused, removed, type Surroundings} from './decisions.ts'
+import {applyHeartbeat, type GroupContext, type Heartbeat, isRefused, left, type Refused, removed} from './decisions.ts'
+import {type CurrentAssignment, MEMBER_STATE} from './reconciliation.ts'
 import type {ConsumerRecord} from './records.ts'
-import {MEMBER_STATE, type Standing} from './standing.ts'
 import {Draft, GroupState} from './state.ts'
 
 const NO_GROUP: Refused = {error: KafkaError.GROUP_ID_NOT_FOUND, message: 'no such consumer group'}
 
 /** The delay before a failed write is retried. */
-const AGAIN_MS = 1_000
+const RETRY_MS = 1_000
 
 /** The timers of one member. */
 interface Timers {
@@ -21,7 +21,7 @@ interface Timers {
 
 type ClassicCall = 'JoinGroup' | 'SyncGroup'
 
-interface Host extends Surroundings {
+interface Host extends GroupContext {
   clock: Clock
   /** The session timeout. Classic members set their own. */
   sessionMs(): number
@@ -96,7 +96,7 @@ export class ConsumerGroup {
     return done
   }
 
-  async heartbeat(beat: Beat): Promise<Refused | Standing> {
+  async heartbeat(beat: Heartbeat): Promise<Refused | CurrentAssignment> {
     const joins = beat.epoch === 0
     this.heardFrom(beat.memberId)
     if (joins) this.#joins++
@@ -104,14 +104,14 @@ export class ConsumerGroup {
       return await this.#change(draft => {
         const isClassic = this.#host.isClassic()
         if (!joins && !draft.state.exists) return NO_GROUP
-        return (joins && isClassic ? this.#host.upgrade(draft) : undefined) ?? beaten(draft, beat, this.#host)
+        return (joins && isClassic ? this.#host.upgrade(draft) : undefined) ?? applyHeartbeat(draft, beat, this.#host)
       })
     } finally {
       if (joins) this.#joins--
     }
   }
 
-  async leave(beat: Beat): Promise<Refused | undefined> {
+  async leave(beat: Heartbeat): Promise<Refused | undefined> {
     return this.#change(draft => (draft.state.exists ? left(draft, beat, this.#host) : NO_GROUP))
   }
 
@@ -200,7 +200,7 @@ export class ConsumerGroup {
     void this.#change(draft => (draft.state.members.has(id) && isOver() ? removed(draft, id, this.#host) : undefined))
       .catch(() => notWritten(KafkaError.COORDINATOR_NOT_AVAILABLE))
       .then(respond => {
-        if (isRefused(respond) && !this.#dropped) this.#host.clock.after(AGAIN_MS, () => this.#expire(id, isOver))
+        if (isRefused(respond) && !this.#dropped) this.#host.clock.after(RETRY_MS, () => this.#expire(id, isOver))
       })
   }
 

@@ -13,8 +13,8 @@ import * as epochValues from '../../../../../formats/kafka/generated/consumer-gr
 import {WireReader, WireWriter} from '../../../../../formats/kafka/wire.ts'
 import type {Offer} from '../classic/member.ts'
 import type {KeyAndValue} from '../key-and-value.ts'
-import {byTopic, type Places, placeOf, placesOf} from './places.ts'
-import {assignmentEpoch, type Standing} from './standing.ts'
+import {byTopic, type PartitionSet, partitionKey, partitionSetOf} from './partition-set.ts'
+import {assignmentEpoch, type CurrentAssignment} from './reconciliation.ts'
 
 /** A member's identity and subscription. */
 export interface StoredMember {
@@ -43,8 +43,8 @@ export interface Stored {
   group: {epoch: number; metadataHash: number}
   targetEpoch: number
   member: StoredMember
-  target: Places
-  standing: Standing
+  target: PartitionSet
+  standing: CurrentAssignment
   /** The topics that an expression matches. */
   expression: readonly string[]
 }
@@ -112,10 +112,12 @@ function writeValue(w: WireWriter, record: ConsumerRecord): void {
   else expressionValues.writeConsumerGroupRegularExpressionValue(w, {topics: value}, VALUE)
 }
 
-function withEpochs(standing: Standing, places: Places): currentValues.TopicPartitions[] {
-  return byTopic(places).map(topic => ({
+function withEpochs(standing: CurrentAssignment, topicPartitions: PartitionSet): currentValues.TopicPartitions[] {
+  return byTopic(topicPartitions).map(topic => ({
     ...topic,
-    assignmentEpochs: topic.partitions.map(partition => assignmentEpoch(standing, placeOf(topic.topicId, partition))),
+    assignmentEpochs: topic.partitions.map(partition =>
+      assignmentEpoch(standing, partitionKey(topic.topicId, partition)),
+    ),
   }))
 }
 
@@ -149,11 +151,11 @@ export function readConsumerRecord(
   }
   if (kind === 'standing') {
     const {groupId: group, memberId: id} = currentKeys.readConsumerGroupCurrentMemberAssignmentKey(k, VALUE)
-    return {group, record: {kind, id, value: r && readStanding(r)}}
+    return {group, record: {kind, id, value: r && readCurrentAssignment(r)}}
   }
   const {groupId: group, memberId: id} = targetKeys.readConsumerGroupTargetAssignmentMemberKey(k, VALUE)
   const target = r && targetValues.readConsumerGroupTargetAssignmentMemberValue(r, VALUE).topicPartitions
-  return {group, record: {kind, id, value: target && placesOf(target)}}
+  return {group, record: {kind, id, value: target && partitionSetOf(target)}}
 }
 
 function readMember(r: WireReader): StoredMember {
@@ -167,17 +169,17 @@ function readMember(r: WireReader): StoredMember {
   return {...member, classic: {sessionTimeoutMs, protocols}}
 }
 
-function readStanding(r: WireReader): Standing {
+function readCurrentAssignment(r: WireReader): CurrentAssignment {
   const v = currentValues.readConsumerGroupCurrentMemberAssignmentValue(r, VALUE)
   const epochs = [...v.assignedPartitions, ...v.partitionsPendingRevocation].flatMap(
-    t => t.assignmentEpochs?.map((epoch, at) => [placeOf(t.topicId, t.partitions[at]), epoch] as const) ?? [],
+    t => t.assignmentEpochs?.map((epoch, at) => [partitionKey(t.topicId, t.partitions[at]), epoch] as const) ?? [],
   )
   return {
     assignmentEpochs: new Map(epochs),
     epoch: v.memberEpoch,
     previousEpoch: v.previousMemberEpoch,
     state: v.state,
-    assigned: placesOf(v.assignedPartitions),
-    revoking: placesOf(v.partitionsPendingRevocation),
+    assigned: partitionSetOf(v.assignedPartitions),
+    revoking: partitionSetOf(v.partitionsPendingRevocation),
   }
 }

@@ -1,6 +1,6 @@
-import {NOWHERE, type Places} from './places.ts'
+import {NO_PARTITIONS, type PartitionSet} from './partition-set.ts'
+import {type CurrentAssignment, MEMBER_STATE, NEW_MEMBER} from './reconciliation.ts'
 import type {ConsumerRecord, Stored, StoredMember} from './records.ts'
-import {MEMBER_STATE, NEWCOMER, type Standing} from './standing.ts'
 
 /**
  * A group's state according to the log. Records are independent: the newest ones of all keys give the same state in any
@@ -12,8 +12,8 @@ export class GroupState {
   readonly members = new Map<string, StoredMember>()
   /** The topics that each expression matches. */
   readonly expressions = new Map<string, readonly string[]>()
-  readonly #targets = new Map<string, Places>()
-  readonly #standings = new Map<string, Standing>()
+  readonly #targets = new Map<string, PartitionSet>()
+  readonly #standings = new Map<string, CurrentAssignment>()
   /** Derived lazily from the fields above. */
   #owners: ReadonlyMap<string, string> | undefined
   #subscribed: ReadonlySet<string> | undefined
@@ -38,12 +38,12 @@ export class GroupState {
     return this.#targetEpoch
   }
 
-  target(memberId: string): Places {
-    return this.#targets.get(memberId) ?? NOWHERE
+  target(memberId: string): PartitionSet {
+    return this.#targets.get(memberId) ?? NO_PARTITIONS
   }
 
-  standing(memberId: string): Standing {
-    return this.#standings.get(memberId) ?? NEWCOMER
+  standing(memberId: string): CurrentAssignment {
+    return this.#standings.get(memberId) ?? NEW_MEMBER
   }
 
   ofInstance(instanceId: string): string | undefined {
@@ -52,14 +52,14 @@ export class GroupState {
   }
 
   /** The member that owns a partition, or has yet to revoke it. */
-  ownerOf(place: string): string | undefined {
+  ownerOf(topicPartition: string): string | undefined {
     if (!this.#owners) {
       const owners = new Map<string, string>()
       for (const [id, {assigned, revoking}] of this.#standings)
-        for (const places of [assigned, revoking]) for (const one of places) owners.set(one, id)
+        for (const topicPartitions of [assigned, revoking]) for (const one of topicPartitions) owners.set(one, id)
       this.#owners = owners
     }
-    return this.#owners.get(place)
+    return this.#owners.get(topicPartition)
   }
 
   topicsOf({expression, topics}: StoredMember): readonly string[] {
@@ -74,7 +74,7 @@ export class GroupState {
   }
 
   /** The state's name in Kafka's protocol. */
-  get word(): 'Empty' | 'Assigning' | 'Reconciling' | 'Stable' {
+  get stateName(): 'Empty' | 'Assigning' | 'Reconciling' | 'Stable' {
     if (this.members.size === 0) return 'Empty'
     if (this.epoch > this.#targetEpoch) return 'Assigning'
     for (const id of this.members.keys()) {

@@ -9,10 +9,17 @@ import {
   type SyncRequest,
   sharedProtocols,
 } from '../classic/member.ts'
-import {beaten, isRefused, metadataHash, removed, type Surroundings, unknownMember} from '../consumer/decisions.ts'
+import {
+  applyHeartbeat,
+  type GroupContext,
+  isRefused,
+  metadataHash,
+  removed,
+  unknownMember,
+} from '../consumer/decisions.ts'
 import type {ConsumerGroup} from '../consumer/group.ts'
-import {MEMBER_STATE} from '../consumer/standing.ts'
-import {assignmentOf, placesNamed} from './conversion.ts'
+import {MEMBER_STATE} from '../consumer/reconciliation.ts'
+import {assignmentOf, partitionSetByName} from './conversion.ts'
 
 /**
  * Classic-protocol members of a group that uses the consumer protocol. The coordinator computes their assignments
@@ -26,11 +33,11 @@ import {assignmentOf, placesNamed} from './conversion.ts'
  */
 export class ClassicMembers {
   readonly #group: ConsumerGroup
-  readonly #around: Surroundings
+  readonly #context: GroupContext
 
-  constructor(group: ConsumerGroup, around: Surroundings) {
+  constructor(group: ConsumerGroup, context: GroupContext) {
     this.#group = group
-    this.#around = around
+    this.#context = context
   }
 
   async join(request: JoinRequest): Promise<Joined> {
@@ -46,11 +53,11 @@ export class ClassicMembers {
     const wrong = isNew ? 0 : this.#unknown(memberId, instanceId)
     if (wrong) return notJoined(request.memberId, wrong)
     const {owned, rackId, topics} = subscription
-    const who = {memberId, instanceId, rackId, clientId, clientHost, rebalanceTimeoutMs}
+    const identity = {memberId, instanceId, rackId, clientId, clientHost, rebalanceTimeoutMs}
     const wants = {topics, expression: '', assignor: null, sees: () => true}
-    const beat = {...who, ...wants, epoch: 0, owned: placesNamed(owned, this.#around.metadata)}
+    const beat = {...identity, ...wants, epoch: 0, owned: partitionSetByName(owned, this.#context.metadata)}
     const standing = await this.#group.decide(draft =>
-      beaten(draft, {...beat, classic: {sessionTimeoutMs, protocols}}, this.#around),
+      applyHeartbeat(draft, {...beat, classic: {sessionTimeoutMs, protocols}}, this.#context),
     )
     if (isRefused(standing)) return notJoined(request.memberId, standing.error)
     this.#group.heardFrom(memberId)
@@ -87,7 +94,7 @@ export class ClassicMembers {
       return notSynced(KafkaError.INCONSISTENT_GROUP_PROTOCOL)
     this.#group.heardFrom(memberId)
     this.#group.called(memberId, 'SyncGroup')
-    const assignment = assignmentOf(state.standing(memberId).assigned, this.#around.metadata)
+    const assignment = assignmentOf(state.standing(memberId).assigned, this.#context.metadata)
     return {error: 0, assignment, protocolType: CONSUMER_TYPE, protocol}
   }
 
@@ -104,9 +111,9 @@ export class ClassicMembers {
     const {state} = this.#group
     const standing = state.standing(memberId)
     if (standing.epoch < state.epoch || standing.state === MEMBER_STATE.UNREVOKED) return true
-    if ([...state.target(memberId)].some(place => state.ownerOf(place) === undefined)) return true
+    if ([...state.target(memberId)].some(topicPartition => state.ownerOf(topicPartition) === undefined)) return true
     // In a classic group the leader watches the topics, but here there is no leader.
-    return this.#around.metadata.current() && metadataHash(state, this.#around) !== state.metadataHash
+    return this.#context.metadata.current() && metadataHash(state, this.#context) !== state.metadataHash
   }
 
   /** An administrator may remove a static member of either protocol this way, by its instance id alone. */
@@ -114,7 +121,7 @@ export class ClassicMembers {
     const {state} = this.#group
     const id = memberId === '' && instanceId !== null ? (state.ofInstance(instanceId) ?? '') : memberId
     const wrong = unknownMember(state, id, instanceId)
-    return (wrong ?? (await this.#group.decide(draft => removed(draft, id, this.#around))))?.error ?? 0
+    return (wrong ?? (await this.#group.decide(draft => removed(draft, id, this.#context))))?.error ?? 0
   }
 
   #unknown(memberId: string, instanceId: string | null): number {

@@ -9,9 +9,9 @@ import {
 } from '../classic/consumer-protocol.ts'
 import type {ClassicGroup} from '../classic/group.ts'
 import {protocolOf, sharedProtocols} from '../classic/member.ts'
-import {metadataHash, type Refused, refused, type Surroundings} from '../consumer/decisions.ts'
-import {byTopic, type Places, placesOf} from '../consumer/places.ts'
-import {MEMBER_STATE} from '../consumer/standing.ts'
+import {type GroupContext, metadataHash, type Refused, refused} from '../consumer/decisions.ts'
+import {byTopic, type PartitionSet, partitionSetOf} from '../consumer/partition-set.ts'
+import {MEMBER_STATE} from '../consumer/reconciliation.ts'
 import type {Draft, GroupState} from '../consumer/state.ts'
 import type {Generation} from '../records.ts'
 
@@ -20,7 +20,7 @@ import type {Generation} from '../records.ts'
  * one generation, which is also their epoch, and the coordinator knows each one's assignment.
  */
 
-type Topics = Surroundings['metadata']
+type Topics = GroupContext['metadata']
 
 /** Converts the members of a classic group into the empty consumer protocol state, or returns why it cannot. */
 export function upgrade(draft: Draft, classic: ClassicGroup, topics: Topics): Refused | undefined {
@@ -35,14 +35,16 @@ export function upgrade(draft: Draft, classic: ClassicGroup, topics: Topics): Re
     const assignment = readAssignment(member.assignment)
     if (!subscription || !assignment) return cannotChange(`its member ${id} is not a consumer`)
     if (assignment.hasUserData) return cannotChange('its members have an assignor of their own, which sends user data')
-    const who = {instanceId, rackId: subscription.rackId, clientId, clientHost, rebalanceTimeoutMs}
+    const identity = {instanceId, rackId: subscription.rackId, clientId, clientHost, rebalanceTimeoutMs}
     const wants = {topics: [...new Set(subscription.topics)].sort(), expression: null, assignor: null}
-    const assigned = placesNamed(assignment.topics, topics)
+    const assigned = partitionSetByName(assignment.topics, topics)
     // A cooperative member may still read the partitions that this generation revoked, until it rejoins.
-    const revoking = new Set([...placesNamed(subscription.owned, topics)].filter(place => !assigned.has(place)))
+    const revoking = new Set(
+      [...partitionSetByName(subscription.owned, topics)].filter(topicPartition => !assigned.has(topicPartition)),
+    )
     const state = revoking.size > 0 ? MEMBER_STATE.UNREVOKED : MEMBER_STATE.STABLE
     const standing = {epoch, previousEpoch: epoch, state, assigned, revoking}
-    draft.put({kind: 'member', id, value: {...who, ...wants, classic: {sessionTimeoutMs, protocols}}})
+    draft.put({kind: 'member', id, value: {...identity, ...wants, classic: {sessionTimeoutMs, protocols}}})
     draft.put({kind: 'target', id, value: assigned})
     draft.put({kind: 'standing', id, value: standing})
   }
@@ -54,7 +56,7 @@ export function upgrade(draft: Draft, classic: ClassicGroup, topics: Topics): Re
 /** The group as a classic generation; undefined unless it is stable, and all its members speak the classic protocol. */
 export function downgraded(state: GroupState, topics: Topics): Generation | undefined {
   const offers = [...state.members.values()].flatMap(({classic}) => classic ?? [])
-  if (offers.length < state.members.size || state.word !== 'Stable') return undefined
+  if (offers.length < state.members.size || state.stateName !== 'Stable') return undefined
   const [protocol] = sharedProtocols(offers)
   const members = [...state.members].map(
     ([memberId, member], n): MemberMetadata => ({
@@ -72,8 +74,8 @@ export function downgraded(state: GroupState, topics: Topics): Generation | unde
 }
 
 /** Classic members know topics by name, the consumer protocol by id. Topics that are gone are left out. */
-export function placesNamed(named: readonly NamedPartitions[], topics: Topics): Places {
-  return placesOf(
+export function partitionSetByName(named: readonly NamedPartitions[], topics: Topics): PartitionSet {
+  return partitionSetOf(
     named.flatMap(({partitions, topic}) => {
       const topicId = topics.topic(topic)?.id
       return topicId === undefined ? [] : {topicId, partitions}
@@ -82,9 +84,9 @@ export function placesNamed(named: readonly NamedPartitions[], topics: Topics): 
 }
 
 /** What SyncGroup gives to a classic member that has these partitions. */
-export function assignmentOf(places: Places, topics: Topics): Uint8Array {
+export function assignmentOf(topicPartitions: PartitionSet, topics: Topics): Uint8Array {
   return encodeAssignment(
-    byTopic(places).flatMap(({partitions, topicId}) => {
+    byTopic(topicPartitions).flatMap(({partitions, topicId}) => {
       const topic = topics.topicById(topicId)?.name
       return topic === undefined ? [] : {topic, partitions}
     }),

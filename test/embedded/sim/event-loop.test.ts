@@ -1,8 +1,8 @@
 import {createHash} from 'node:crypto'
 import {describe, expect, it} from 'vitest'
+import {EventLoop, type Owner, type Step} from '../../../src/embedded/sim/event-loop.ts'
 import {generate} from '../../../src/embedded/sim/generate.ts'
 import {runSchedule} from '../../../src/embedded/sim/run.ts'
-import {type Owner, type Step, World} from '../../../src/embedded/sim/world.ts'
 
 function owner(name: string): Owner & {threwWhat: unknown[]} {
   return {
@@ -45,8 +45,8 @@ describe('a simulated world', () => {
     expect((await traceOf(4)).hash).not.toBe((await traceOf(5)).hash)
   }, 120_000)
 
-  it('world: all microtasks of a step are done before the next step begins', async () => {
-    const world = new World()
+  it('event loop: all microtasks of a step are done before the next step begins', async () => {
+    const world = new EventLoop()
     const seen: string[] = []
     const one = owner('one')
     world.schedule(5, one, 'a', '', 0, () => {
@@ -62,8 +62,8 @@ describe('a simulated world', () => {
     expect(seen).toEqual(['a', 'a drained', 'after a', 'b', 'after b'])
   })
 
-  it('world: what a step throws, at once or in a microtask, is told to its owner before the next look', async () => {
-    const world = new World()
+  it('event loop: what a step throws, at once or in a microtask, is told to its owner before the next look', async () => {
+    const world = new EventLoop()
     const one = owner('one')
     const two = owner('two')
     const counts: number[] = []
@@ -81,8 +81,8 @@ describe('a simulated world', () => {
     expect([one.threwWhat, two.threwWhat].map(w => (w[0] as Error).message)).toEqual(['at once', 'later'])
   })
 
-  it('world: a dead owner has no more steps, a paused one has them later in their order', async () => {
-    const world = new World()
+  it('event loop: a dead owner has no more steps, a paused one has them later in their order', async () => {
+    const world = new EventLoop()
     const dead = owner('dead')
     const paused = owner('paused')
     const seen: string[] = []
@@ -101,8 +101,8 @@ describe('a simulated world', () => {
     expect(seen).toEqual(['first 9', 'second 9'])
   })
 
-  it('world: a timer that is cancelled after its owner went on, and before it fires, does not fire', async () => {
-    const world = new World()
+  it('event loop: a timer that is cancelled after its owner went on, and before it fires, does not fire', async () => {
+    const world = new EventLoop()
     const paused = owner('paused')
     const seen: string[] = []
     paused.paused = true
@@ -119,7 +119,7 @@ describe('a simulated world', () => {
     expect(seen).toEqual(['cancelled'])
   })
 
-  it('world: a step that asks for real time or chance throws, and outside of steps nothing is changed', async () => {
+  it('event loop: a step that asks for real time or chance throws, and outside of steps nothing is changed', async () => {
     const forbidden: Array<[string, () => unknown]> = [
       ['Date.now', () => Date.now()],
       ['Date', () => new Date()],
@@ -132,7 +132,7 @@ describe('a simulated world', () => {
       ['crypto.getRandomValues', () => crypto.getRandomValues(new Uint8Array(1))],
     ]
     for (const [what, ask] of forbidden) {
-      const world = new World()
+      const world = new EventLoop()
       const one = owner('one')
       world.schedule(1, one, 'asks', '', 0, () => {
         ask()

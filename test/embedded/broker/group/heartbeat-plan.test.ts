@@ -1,9 +1,9 @@
 import {describe, expect, it} from 'vitest'
-import {BeatPlan} from '../../../../src/embedded/broker/group/beat-plan.ts'
+import {HeartbeatPlan} from '../../../../src/embedded/broker/group/heartbeat-plan.ts'
 
 /** The plan of n7 after its first heartbeat, which all get. */
 function planOf(nodes: number, groups: number[][] = []) {
-  const plan = new BeatPlan(7, () => groups)
+  const plan = new HeartbeatPlan(7, () => groups)
   const others = Array.from({length: nodes}, (_, i) => i + 1).filter(node => node !== 7)
   plan.peers(others)
   let beat = 0
@@ -40,7 +40,7 @@ describe('who gets a heartbeat', () => {
     expect([...next().keys()]).toEqual(others)
     plan.leads('a/1', 2)
     expect(next().get(8)).toEqual({led: [['a/1', 2]], near: true})
-    plan.tellAll(40, {atOnce: true})
+    plan.announceAll(40, {atOnce: true})
     expect(next().get(40)?.led).toEqual([
       ['a/0', 3],
       ['a/1', 2],

@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest'
-import {Outsider} from '../../../../src/embedded/broker/members/outsider.ts'
+import {RemovalDetector} from '../../../../src/embedded/broker/members/removal-detector.ts'
 
 const ELECTION_MS = 150
 
@@ -9,7 +9,7 @@ function outsider({isObserver = false, asleep = false} = {}): {
 } {
   let now = 0
   let handed = 0
-  const made = new Outsider({
+  const made = new RemovalDetector({
     isObserver,
     now: () => now,
     electionMs: () => ELECTION_MS,

@@ -9,28 +9,28 @@ import type {Peers} from '../peers/peers.ts'
 const WITHIN_MS = 10_000
 
 /** Executes the lab's membership requests from the control socket. Rejects if the metadata does not accept them. */
-export async function orderMembers(
-  order: MembersRequest,
+export async function changeMembers(
+  request: MembersRequest,
   node: {config: NodeConfig; groups: Groups; machine: MetadataMachine; peers: Peers},
 ): Promise<unknown> {
   const {config, groups, machine, peers} = node
-  if (order.call === 'peers') {
-    config.peers = order.peers
+  if (request.call === 'peers') {
+    config.peers = request.peers
     peers.changed()
     groups.peers(config.peers.map(p => p.node))
     return {}
   }
-  if (order.call === 'hand-over') {
+  if (request.call === 'hand-over') {
     await groups.handOver()
     return {}
   }
   const command: NewCommand =
-    order.call === 'admit'
-      ? {do: 'admit-broker', node: order.node, directoryId: order.directoryId}
-      : {do: 'retire-broker', node: order.node, returns: order.returns, directoryId: order.directoryId}
+    request.call === 'admit'
+      ? {do: 'admit-broker', node: request.node, directoryId: request.directoryId}
+      : {do: 'retire-broker', node: request.node, returns: request.returns, directoryId: request.directoryId}
   const applied = await machine.propose(command, WITHIN_MS)
   if (applied?.done) return {}
   const why = applied ? `refused (${applied.why})` : 'the metadata group did not commit it in time'
   const reason = applied ? 'refused' : 'not committed'
-  throw new ChronikError('CHRONIK_MEMBERS', EXIT.labState, `${order.call} n${order.node}: ${why}.`, {reason})
+  throw new ChronikError('CHRONIK_MEMBERS', EXIT.labState, `${request.call} n${request.node}: ${why}.`, {reason})
 }

@@ -26,14 +26,14 @@ export interface Step {
 }
 
 /** How many steps run in one turn of the real event loop. */
-const STEPS_A_TURN = 200
+const STEPS_PER_TURN = 200
 
 /**
  * The event loop of the simulation: a heap of steps, sorted by time and order. A step settles one port call or calls
  * one handler. Then all microtasks run, then `after` is called, then the next step begins. Nothing else advances time,
  * so the same seed gives the same steps.
  */
-export class World {
+export class EventLoop {
   now: Micros = 0
   steps = 0
   /** The owner of the current step, and of what is thrown in its microtasks. */
@@ -113,7 +113,7 @@ export class World {
       // Node.js runs microtasks and reports rejections after each immediate. A turn of its event loop per step would
       // cost more than the step itself.
       const batch = (): void => {
-        for (let i = 0; i < STEPS_A_TURN; i++) real.setImmediate(next)
+        for (let i = 0; i < STEPS_PER_TURN; i++) real.setImmediate(next)
         real.setImmediate(last)
       }
       batch()

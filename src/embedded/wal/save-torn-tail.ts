@@ -10,7 +10,7 @@ const FOLDER = 'cut'
  * Durably copies the bytes that are about to be truncated to `cut/wal_0_3.log@1024` in the group's directory, replacing
  * an older copy. Undefined if the disk is full, because a node must start even then.
  */
-export async function keepAside(
+export async function saveTornTail(
   disk: Disk,
   dir: string,
   cut: {file: string; at: number; bytes: number},

@@ -1,21 +1,21 @@
 import type {GroupAddress, NodeId, Term} from '../../../base/ids.ts'
 import {ALL_VOTE_MAX} from '../../../contracts/first-members.ts'
-import type {Beat} from '../peers/heartbeat.ts'
+import type {NodeHeartbeat} from '../peers/heartbeat.ts'
 
 /** After this many heartbeats, the full list of led groups is resent and the near nodes are recomputed. */
 const REPEAT_BEATS = 25
 /** How many far nodes get each heartbeat, round-robin. */
-const FAR_A_BEAT = 2
+const FAR_PER_HEARTBEAT = 2
 
 /** The planned content of one heartbeat to one node. */
-export type Planned = Pick<Beat, 'led' | 'near'>
+export type Planned = Pick<NodeHeartbeat, 'led' | 'near'>
 
 interface Receiver {
   /** It shares a group with this node, according to this node and to its own heartbeats. */
   shares: boolean
-  saysNear: boolean
+  claimsNear: boolean
   /** The leaderships not yet announced to it. */
-  untold: Array<[GroupAddress, Term]>
+  unannounced: Array<[GroupAddress, Term]>
   needsAll: boolean
   /** It gets the next heartbeat even if it is far. */
   isDue: boolean
@@ -28,7 +28,7 @@ interface Receiver {
  * "near" nodes get them all: those that share a group, whose quiescence depends on heartbeats. "Far" nodes only need
  * liveness and leadership for Metadata responses. They get heartbeats round-robin, and when a leadership starts.
  */
-export class BeatPlan {
+export class HeartbeatPlan {
   readonly #node: NodeId
   readonly #voters: () => Iterable<readonly NodeId[]>
   readonly #receivers = new Map<NodeId, Receiver>()
@@ -45,7 +45,7 @@ export class BeatPlan {
     for (const node of this.#receivers.keys()) if (!nodes.includes(node)) this.#receivers.delete(node)
     for (const node of nodes)
       if (!this.#receivers.has(node))
-        this.#receivers.set(node, {shares: false, saysNear: false, untold: [], needsAll: true, isDue: true})
+        this.#receivers.set(node, {shares: false, claimsNear: false, unannounced: [], needsAll: true, isDue: true})
   }
 
   get #isSmall(): boolean {
@@ -55,12 +55,12 @@ export class BeatPlan {
   /** Do this node and that one send each other every heartbeat? */
   isNear(node: NodeId): boolean {
     const receiver = this.#receivers.get(node)
-    return this.#isSmall || receiver?.shares === true || receiver?.saysNear === true
+    return this.#isSmall || receiver?.shares === true || receiver?.claimsNear === true
   }
 
   /** A far node gets at least one in this many heartbeats. */
   get roundBeats(): number {
-    return Math.ceil(this.#receivers.size / FAR_A_BEAT)
+    return Math.ceil(this.#receivers.size / FAR_PER_HEARTBEAT)
   }
 
   /** Records a group's current voters. */
@@ -74,7 +74,7 @@ export class BeatPlan {
 
   heard(node: NodeId, {near}: Planned): void {
     const receiver = this.#receivers.get(node)
-    if (receiver) receiver.saysNear = near === true
+    if (receiver) receiver.claimsNear = near === true
   }
 
   /** Records that this node leads the group in that term; undefined: it does not. Returns false if nothing changed. */
@@ -83,13 +83,13 @@ export class BeatPlan {
     if (term === undefined) this.#led.delete(group)
     else {
       this.#led.set(group, term)
-      for (const {untold} of this.#receivers.values()) untold.push([group, term])
+      for (const {unannounced} of this.#receivers.values()) unannounced.push([group, term])
     }
     return true
   }
 
   /** That node may have missed something: its next heartbeat names all groups that are led here. */
-  tellAll(node: NodeId, {atOnce}: {atOnce: boolean}): void {
+  announceAll(node: NodeId, {atOnce}: {atOnce: boolean}): void {
     const receiver = this.#receivers.get(node)
     if (!receiver) return
     receiver.needsAll = true
@@ -109,12 +109,12 @@ export class BeatPlan {
     for (const [node, receiver] of this.#receivers) {
       const isNear = this.isNear(node)
       const hasTurn = place++ % this.roundBeats === n % this.roundBeats && !isNear
-      if (!isNear && !hasTurn && !receiver.isDue && receiver.untold.length === 0) continue
-      let led: Planned['led'] = receiver.untold.filter(([group, term]) => this.#led.get(group) === term)
+      if (!isNear && !hasTurn && !receiver.isDue && receiver.unannounced.length === 0) continue
+      let led: Planned['led'] = receiver.unannounced.filter(([group, term]) => this.#led.get(group) === term)
       if (receiver.needsAll || hasTurn || (repeats && isNear)) led = all ??= [...this.#led]
       else if (led.length === 0) led = undefined
       planned.set(node, {led, near: receiver.shares || undefined})
-      receiver.untold = []
+      receiver.unannounced = []
       receiver.needsAll = receiver.isDue = false
     }
     return planned

@@ -4,7 +4,7 @@ import type {Group} from '../group/group.ts'
 /** A member would hear from an existing leader within this many election timeouts. */
 const TIMEOUTS = 6
 
-export interface OutsiderHost {
+export interface RemovalDetectorHost {
   /** This node follows the metadata without a vote. */
   isObserver: boolean
   now(): number
@@ -20,14 +20,14 @@ export interface OutsiderHost {
  * because only a leader changes the members, using its own stale metadata. So if another node keeps claiming to lead
  * the metadata group but sends this node nothing, this node transfers its leaderships.
  */
-export class Outsider {
-  readonly #host: OutsiderHost
+export class RemovalDetector {
+  readonly #host: RemovalDetectorHost
   /** The leader that sends nothing, and since when (monotonic ms). */
   #silent: {leader: NodeId; sinceMs: number} | undefined
   /** A message of the metadata group has arrived since the last claim. */
   #hasReceived = false
 
-  constructor(host: OutsiderHost) {
+  constructor(host: RemovalDetectorHost) {
     this.#host = host
   }
 
@@ -40,9 +40,9 @@ export class Outsider {
   observe(from: NodeId, metadata: Pick<Group, 'asleep' | 'leader'> | undefined): void {
     const now = this.#host.now()
     // A voter forgets a silent leader when it campaigns. An observer never campaigns, so it relies on the messages.
-    const waitsInVain = this.#host.isObserver && metadata?.asleep === false && !this.#hasReceived
+    const receivesNothing = this.#host.isObserver && metadata?.asleep === false && !this.#hasReceived
     this.#hasReceived = false
-    if (metadata?.leader !== 0 && !waitsInVain) this.#silent = undefined
+    if (metadata?.leader !== 0 && !receivesNothing) this.#silent = undefined
     else if (this.#silent?.leader !== from) this.#silent = {leader: from, sinceMs: now}
     else if (now - this.#silent.sinceMs >= TIMEOUTS * this.#host.electionMs()) this.#host.handOver()
   }

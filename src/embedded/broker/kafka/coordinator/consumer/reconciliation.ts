@@ -1,18 +1,18 @@
-import {isWithin, NOWHERE, type Places, samePlaces} from './places.ts'
+import {isSubset, NO_PARTITIONS, type PartitionSet, samePartitions} from './partition-set.ts'
 
 /** The states of a member by their numbers in the log. */
 export const MEMBER_STATE = {STABLE: 0, UNREVOKED: 1, UNRELEASED: 2} as const
 
 /** A member's current assignment, on its way to the target assignment. */
-export interface Standing {
+export interface CurrentAssignment {
   /** 0: it has just joined. `AWAY`: a static member has left temporarily. */
   epoch: number
   /** Still accepted, because the response with the new epoch may have been lost. */
   previousEpoch: number
   state: number
-  assigned: Places
+  assigned: PartitionSet
   /** Partitions that it must revoke, and may still be reading. */
-  revoking: Places
+  revoking: PartitionSet
   /** The member epoch in which it got each assigned or revoking partition (KIP-1251). Read with `assignmentEpoch`. */
   assignmentEpochs?: ReadonlyMap<string, number>
 }
@@ -20,21 +20,21 @@ export interface Standing {
 /** The epoch with which a static member leaves temporarily. */
 export const AWAY = -2
 
-export const NEWCOMER: Standing = {
+export const NEW_MEMBER: CurrentAssignment = {
   epoch: 0,
   previousEpoch: 0,
   state: MEMBER_STATE.STABLE,
-  assigned: NOWHERE,
-  revoking: NOWHERE,
+  assigned: NO_PARTITIONS,
+  revoking: NO_PARTITIONS,
 }
 
-interface Towards {
+interface ReconcileInput {
   epoch: number
-  target: Places
+  target: PartitionSet
   /** The partitions that the member reports owning. Undefined: unchanged. */
-  owned: Places | undefined
+  owned: PartitionSet | undefined
   /** Does no other member have this partition? */
-  isFree(place: string): boolean
+  isFree(topicPartition: string): boolean
 }
 
 /**
@@ -52,29 +52,37 @@ interface Towards {
  * In a step, a member with partitions to revoke becomes UNREVOKED in its current epoch. Otherwise it gets the target's
  * epoch and its free target partitions. It is then UNRELEASED while other members hold the rest, or else STABLE.
  */
-export function nextStanding(was: Standing, towards: Towards): Standing {
+export function reconcile(was: CurrentAssignment, towards: ReconcileInput): CurrentAssignment {
   if (was.state === MEMBER_STATE.STABLE && was.epoch === towards.epoch) return was
   if (was.state !== MEMBER_STATE.UNREVOKED) return step(was, was.epoch, towards)
   if (ownsSomeOf(was.revoking, towards.owned)) return was
   return step(was, Math.min(was.epoch + 1, towards.epoch), towards)
 }
 
-function step(was: Standing, epoch: number, {epoch: targetEpoch, isFree, owned, target}: Towards): Standing {
-  const kept = new Set([...was.assigned].filter(place => target.has(place)))
-  const revoking = new Set([...was.assigned].filter(place => !target.has(place)))
+function step(
+  was: CurrentAssignment,
+  epoch: number,
+  {epoch: targetEpoch, isFree, owned, target}: ReconcileInput,
+): CurrentAssignment {
+  const kept = new Set([...was.assigned].filter(topicPartition => target.has(topicPartition)))
+  const revoking = new Set([...was.assigned].filter(topicPartition => !target.has(topicPartition)))
   if (revoking.size > 0 && ownsSomeOf(revoking, owned))
     return moved(was, epoch, {state: MEMBER_STATE.UNREVOKED, assigned: kept, revoking})
-  for (const place of target) if (!kept.has(place) && isFree(place)) kept.add(place)
+  for (const topicPartition of target) if (!kept.has(topicPartition) && isFree(topicPartition)) kept.add(topicPartition)
   const state = kept.size === target.size ? MEMBER_STATE.STABLE : MEMBER_STATE.UNRELEASED
-  return moved(was, targetEpoch, {state, assigned: kept, revoking: NOWHERE})
+  return moved(was, targetEpoch, {state, assigned: kept, revoking: NO_PARTITIONS})
 }
 
-function moved(was: Standing, epoch: number, now: Pick<Standing, 'state' | 'assigned' | 'revoking'>): Standing {
+function moved(
+  was: CurrentAssignment,
+  epoch: number,
+  now: Pick<CurrentAssignment, 'state' | 'assigned' | 'revoking'>,
+): CurrentAssignment {
   const isSame =
     epoch === was.epoch &&
     now.state === was.state &&
-    samePlaces(now.assigned, was.assigned) &&
-    samePlaces(now.revoking, was.revoking)
+    samePartitions(now.assigned, was.assigned) &&
+    samePartitions(now.revoking, was.revoking)
   if (isSame) return was
   const owned = [...now.assigned, ...now.revoking]
   const assignmentEpochs = new Map(owned.map(p => [p, was.assigned.has(p) ? assignmentEpoch(was, p) : epoch]))
@@ -82,19 +90,19 @@ function moved(was: Standing, epoch: number, now: Pick<Standing, 'state' | 'assi
 }
 
 /** Where none was recorded, the member's current epoch counts; 0 for a static member that is away. */
-export function assignmentEpoch(standing: Standing, place: string): number {
-  return standing.assignmentEpochs?.get(place) ?? Math.max(standing.epoch, 0)
+export function assignmentEpoch(standing: CurrentAssignment, topicPartition: string): number {
+  return standing.assignmentEpochs?.get(topicPartition) ?? Math.max(standing.epoch, 0)
 }
 
 /** Whether the member has owned the partition without interruption since this epoch. */
-export function ownsSince(standing: Standing, place: string, epoch: number): boolean {
-  const isOwner = standing.assigned.has(place) || standing.revoking.has(place)
-  return isOwner && assignmentEpoch(standing, place) <= epoch && epoch <= standing.epoch
+export function ownsSince(standing: CurrentAssignment, topicPartition: string, epoch: number): boolean {
+  const isOwner = standing.assigned.has(topicPartition) || standing.revoking.has(topicPartition)
+  return isOwner && assignmentEpoch(standing, topicPartition) <= epoch && epoch <= standing.epoch
 }
 
-function ownsSomeOf(places: Places, owned: Places | undefined): boolean {
+function ownsSomeOf(topicPartitions: PartitionSet, owned: PartitionSet | undefined): boolean {
   if (!owned) return true
-  for (const place of owned) if (places.has(place)) return true
+  for (const topicPartition of owned) if (topicPartitions.has(topicPartition)) return true
   return false
 }
 
@@ -102,10 +110,10 @@ function ownsSomeOf(places: Places, owned: Places | undefined): boolean {
  * Is this epoch valid for the member? If the response with its current epoch was lost, it sends the previous one, and
  * must own no other partitions.
  */
-export function isOfMember(
-  {assigned, epoch, previousEpoch}: Standing,
+export function isValidEpoch(
+  {assigned, epoch, previousEpoch}: CurrentAssignment,
   came: number,
-  owned: Places | undefined,
+  owned: PartitionSet | undefined,
 ): boolean {
-  return came === epoch || (came === previousEpoch && came < epoch && owned !== undefined && isWithin(owned, assigned))
+  return came === epoch || (came === previousEpoch && came < epoch && owned !== undefined && isSubset(owned, assigned))
 }
