@@ -1,6 +1,14 @@
 import type {NodeId} from '../base/ids.ts'
 import {formatCount} from '../base/units.ts'
 
+export const FILE_SYSTEM_MODELS = ['posix', 'ext4'] as const
+
+/**
+ * Which crash states a power loss can leave. `posix`: any that POSIX permits. `ext4`: those of ext4 with its default
+ * options (data=ordered, auto_da_alloc), a subset.
+ */
+export type FileSystemModel = (typeof FILE_SYSTEM_MODELS)[number]
+
 /** What one power loss removed from one node. */
 export interface Removed {
   node: NodeId
