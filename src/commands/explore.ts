@@ -4,6 +4,7 @@ import {oneLine} from '../base/one-line.ts'
 import {formatAge, formatDuration} from '../base/units.ts'
 import {BaseCommand, duration, integer} from '../cli/base.ts'
 import {chosenEngines, controllersFlag, engineFlags, settingFlags} from '../cli/engine-choice.ts'
+import {fileSystemFlag} from '../cli/file-system.ts'
 import {findingText, reduceFlags, reduceOptions} from '../cli/findings.ts'
 import {clearLine, showProgress, showRunEvent} from '../cli/progress.ts'
 import {rateFlag} from '../cli/rate.ts'
@@ -45,6 +46,7 @@ export default class Explore extends BaseCommand {
       helpValue: 'LIST',
       summary: `any of ${FAULT_NAMES.join(', ')}, and default: those that the engine promises to survive`,
     }),
+    'file-system': fileSystemFlag(),
     for: duration({summary: 'start no run after this time (default: 5m, or no limit with --runs)'}),
     runs: integer({min: 1, summary: 'start at most this many runs'}),
     seed: seedFlag(),
@@ -134,10 +136,10 @@ export default class Explore extends BaseCommand {
     if (this.placeTyped) throw new UsageError('explore starts a temporary cluster for each run: omit -c and --dir.')
     const [engine, ...more] = await chosenEngines(flags)
     if (more.length > 0) throw new UsageError('explore takes one engine.')
-    const {controllers, nodes, rate} = flags
+    const {controllers, nodes, rate, 'file-system': fileSystem} = flags
     const plant = flags.plant === undefined ? undefined : await plantNamed(flags.plant)
     const withinMs = this.typed.has('timeout') ? this.timeoutMs : undefined
-    const options = {nodes, controllers, ...engineOptionsAsTyped(engine, flags), plant, rate}
+    const options = {nodes, controllers, ...engineOptionsAsTyped(engine, flags), plant, rate, fileSystem}
     return {...engine, options, withinMs, who: this.requester}
   }
 

@@ -4,6 +4,7 @@ import {type ExitCode, UsageError} from '../base/errors.ts'
 import {nearest} from '../base/nearest.ts'
 import {duration, integer} from '../cli/base.ts'
 import {FaultCommand} from '../cli/fault.ts'
+import {fileSystemFlag} from '../cli/file-system.ts'
 import {nodeFlags, requiredSelector} from '../cli/nodes.ts'
 import {seedFlag} from '../cli/seed.ts'
 import {CRASH_POINTS} from '../io/crash-points.ts'
@@ -12,7 +13,7 @@ import {whenHolds} from '../supervisor/verbs/when.ts'
 export default class Kill extends FaultCommand {
   static override summary = 'Kill nodes (SIGKILL) and report the election time.'
   static override usage =
-    'NODES [-s SIGNAL] [--power-loss [--seed S | --lose-all] [--strict-names]] [--at POINT] [--when EXPR] [--for DUR] [--repeat N]'
+    'NODES [-s SIGNAL] [--power-loss [--seed S | --lose-all] [--file-system FS]] [--at POINT] [--when EXPR] [--for DUR] [--repeat N]'
   static override examples = [
     'chronik kill --leader',
     'chronik kill 2 --for 5s',
@@ -37,9 +38,11 @@ export default class Kill extends FaultCommand {
       dependsOn: ['power-loss'],
       exclusive: ['seed'],
     }),
+    'file-system': fileSystemFlag({dependsOn: ['power-loss']}),
     'strict-names': Flags.boolean({
-      summary: 'keep directory entries only if the directory was fsynced (always on for the embedded broker)',
+      summary: 'the same as --file-system posix',
       dependsOn: ['power-loss'],
+      exclusive: ['file-system'],
     }),
     for: duration({summary: 'restart the nodes after this duration'}),
     at: Flags.string({
@@ -80,6 +83,7 @@ export default class Kill extends FaultCommand {
         powerLoss: flags['power-loss'],
         seed: flags.seed,
         losesAll: flags['lose-all'],
+        fileSystem: flags['file-system'],
         strictNames: flags['strict-names'],
         forMs: flags.for,
         repeat: flags.repeat,

@@ -6,6 +6,7 @@ import {type Lacks, lacksOfEngine, lacksOfSize, NEED_NAMES, type Need, unmetNeed
 import type {LinkView} from '../contracts/faults.ts'
 import {brokersOf, controllersOf} from '../contracts/layout.ts'
 import type {NodeLive} from '../contracts/node-state.ts'
+import type {FileSystemModel} from '../contracts/power-loss.ts'
 import type {ClusterSnapshot, NodeReading, NodeView} from '../contracts/supervisor-protocol.ts'
 import {contractOf} from '../engines/index.ts'
 import type {EvidenceBook} from '../evidence/evidence-book.ts'
@@ -70,6 +71,7 @@ export class LabCluster implements Cluster {
   readonly #random: SeededRandom
   readonly #signal: AbortSignal
   readonly #brokerLacks: Lacks
+  readonly #fileSystem: FileSystemModel | undefined
 
   constructor(o: {
     client: SupervisorClient
@@ -82,6 +84,8 @@ export class LabCluster implements Cluster {
     isScratch: boolean
     /** Every kill is a power loss. */
     powerLoss?: boolean
+    /** Overrides the model of every power loss. */
+    fileSystem?: FileSystemModel
     syncsOnlyWith?: string
     inSyncMin?: number
     codecs?: Codecs
@@ -93,6 +97,7 @@ export class LabCluster implements Cluster {
     this.#random = new SeededRandom(o.seed)
     this.#signal = o.signal
     this.losesPower = o.powerLoss ?? false
+    this.#fileSystem = o.fileSystem
     this.syncsOnlyWith = o.syncsOnlyWith
     this.inSyncMin = o.inSyncMin
     const contract = contractOf(o.snapshot)
@@ -254,6 +259,11 @@ export class LabCluster implements Cluster {
     })
   }
 
+  #withFileSystem(action: Action): Action {
+    const fileSystem = this.#fileSystem
+    return fileSystem && action.do === 'kill' && action.powerLoss ? {...action, fileSystem} : action
+  }
+
   async #dieAt(who: Selector, at: string, waitMs: number): Promise<CompletedAction | undefined> {
     if (!CRASH_POINTS.some(p => p.name === at))
       throw new ChronikError('CHRONIK_LAB', EXIT.usage, `there is no point ${at}`)
@@ -337,7 +347,7 @@ export class LabCluster implements Cluster {
   }
 
   async act(requested: Action): Promise<CompletedAction> {
-    const action = this.has('raft-state') ? requested : await this.#withLeaderNamed(requested)
+    const action = this.#withFileSystem(this.has('raft-state') ? requested : await this.#withLeaderNamed(requested))
     this.nodeDisks.resetHashes()
     const before = new Map(this.#snapshot.nodes.map(n => [n.id, n.incarnation ?? n.live?.incarnation ?? '']))
     const atMs = this.#book.now()

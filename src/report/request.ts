@@ -1,7 +1,9 @@
 // What a run was asked to do, as data. The report stores it, and the rerun command is rendered from it.
+
 import {type Redaction, redactArguments, redactText, redactWord} from '../base/secrets.ts'
 import {shellWord} from '../base/shell-word.ts'
 import {formatRate} from '../base/units.ts'
+import type {FileSystemModel} from '../contracts/power-loss.ts'
 import type {PromiseName} from '../judge/promise/names.ts'
 
 /**
@@ -23,6 +25,8 @@ export interface RunOptions {
   noRerun?: boolean
   plant?: string
   powerLoss?: boolean
+  /** The model of every power loss of the run. */
+  fileSystem?: FileSystemModel
   /** Absent: the engine's own. */
   promise?: PromiseName
   /** Writes per second. */

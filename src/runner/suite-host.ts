@@ -114,6 +114,7 @@ async function onCluster(
     signal,
     isScratch: !run.cluster,
     powerLoss,
+    fileSystem: run.request.fileSystem,
     syncsOnlyWith: powerLoss ? lacked : undefined,
     inSyncMin: rules.acksFromIsr ? inForce.inSyncMin : undefined,
     codecs,

@@ -1,4 +1,5 @@
 // The flags of `verify`, in the groups of its help.
+
 import {Flags, type Interfaces} from '@oclif/core'
 import {UsageError} from '../../base/errors.ts'
 import {ENGINE_NAMES} from '../../engines/index.ts'
@@ -7,6 +8,7 @@ import {INCIDENTS} from '../../lab/incidents.ts'
 import type {RunOptions} from '../../report/request.ts'
 import {integer} from '../base.ts'
 import {controllersFlag, engineFlags, settingFlags} from '../engine-choice.ts'
+import {fileSystemFlag} from '../file-system.ts'
 import {rateFlag} from '../rate.ts'
 import {seedFlag} from '../seed.ts'
 
@@ -56,6 +58,7 @@ export const runFlags = {
       summary: 'enable a planted bug that the checks should catch (see verify ls --plants)',
     }),
     'power-loss': Flags.boolean({summary: 'simulate a power loss on every kill, which can discard unsynced data'}),
+    'file-system': fileSystemFlag(),
     promise: Flags.option({
       options: PROMISES,
       helpValue: 'NAME',

@@ -2,6 +2,7 @@ import * as z from 'zod/mini'
 import {oneOf} from '../../base/random.ts'
 import {formatDuration} from '../../base/units.ts'
 import type {Selector} from '../../contracts/action.ts'
+import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../contracts/power-loss.ts'
 import {durationFlag, selectorFlags} from '../arguments.ts'
 import type {ActionDefinition, FaultType} from '../definition.ts'
 import {integer, matching, maybeFlag, maybeMs, maybeText, who} from '../fields.ts'
@@ -17,7 +18,9 @@ export interface KillAction {
   powerLoss?: boolean
   seed?: string
   losesAll?: boolean
-  /** Names are durable when their folder was synced, and not before. */
+  /** Absent: POSIX for the contents of files, while directory changes that ext4 has committed are kept. */
+  fileSystem?: FileSystemModel
+  /** The same as `fileSystem: 'posix'`. */
   strictNames?: boolean
   forMs?: number
   repeat?: number
@@ -42,6 +45,7 @@ export const kill: ActionDefinition<KillAction> & FaultType<KillAction, 'kill'> 
     signal: z.optional(matching(/^SIG[A-Z0-9]{2,10}$/)),
     powerLoss: maybeFlag,
     losesAll: maybeFlag,
+    fileSystem: z.optional(z.enum(FILE_SYSTEM_MODELS)),
     strictNames: maybeFlag,
     seed: z.optional(matching(/^[0-9a-f]{1,16}$/)),
     forMs: maybeMs,
@@ -59,6 +63,7 @@ export const kill: ActionDefinition<KillAction> & FaultType<KillAction, 'kill'> 
     action.powerLoss && '--power-loss',
     action.seed && `--seed ${action.seed}`,
     action.losesAll && '--lose-all',
+    action.fileSystem && `--file-system ${action.fileSystem}`,
     action.strictNames && '--strict-names',
     durationFlag('for', action.forMs),
     action.repeat !== undefined && `--repeat ${action.repeat}`,
