@@ -15,6 +15,7 @@
 /** Instead of an offset: that of the descriptor. */
 #define HERE (-1)
 #define WRITE_SYNCS 6         /* RWF_DSYNC, RWF_SYNC */
+#define WRITE_SYNCS_INODE 4   /* RWF_SYNC */
 #define WRITE_APPENDS 0x10    /* RWF_APPEND */
 #define WRITE_IN_PLACE 0x20   /* RWF_NOAPPEND */
 #define SHIFTS_BYTES (8 | 32) /* FALLOC_FL_COLLAPSE_RANGE, FALLOC_FL_INSERT_RANGE */
@@ -71,6 +72,7 @@ static enum effect writes(struct call *call, int fd, int64_t at, long vector, ui
   if (flags < 0) return effect;
   if ((how & WRITE_APPENDS) || ((flags & O_APPEND) && !(how & WRITE_IN_PLACE))) offset = call->change.size;
   call->change.syncs = (flags & O_DSYNC) || (how & WRITE_SYNCS);
+  call->change.syncs_inode = (flags & O_SYNC) == O_SYNC || (how & WRITE_SYNCS_INODE);
   will_write(&call->change, offset, vector ? vector_bytes(call, vector, count) : count);
   return effect;
 }
@@ -101,7 +103,7 @@ static enum effect syncs(struct call *call, const struct extent *extents, int co
     if (!may_begin(call, slot_of(extents[i].fd), 0)) return MUST_WAIT;
   call->syncs.count = 0;
   for (int i = 0; i < count; i++)
-    call->syncs.count += will_sync(call->syncs.of + call->syncs.count, extents[i].fd, extents[i].from, extents[i].to);
+    call->syncs.count += will_sync(call->syncs.of + call->syncs.count, extents[i].fd, extents[i].from, extents[i].to, call->number == SYS_fsync);
   return call->syncs.count ? SYNCS : NO_EFFECT;
 }
 

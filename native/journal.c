@@ -32,6 +32,9 @@ struct own {
   uint64_t size, modified_ns; /* after the last change that was seen; time 0: unknown */
   uint64_t resized_to;    /* its length, without what writes have appended since it was last set */
   uint64_t cut_samples;   /* how many samples there were when it was last made shorter */
+  uint64_t sampled_change; /* the last metadata change when its length was last recorded */
+  uint64_t allocations;   /* counts the changes that even fdatasync has to commit: of its length or its blocks */
+  uint64_t synced_allocations;
   int now;                /* images go to this one of two files */
   uint64_t newest[2];     /* the last generation in each */
   uint64_t latest[2];     /* and its last second */
@@ -47,6 +50,8 @@ static struct table *table;
 static struct slot *slots;
 static struct own *owns;
 static int table_lock, names_lock, sync_all_lock;
+/** The last metadata change of the processes before this one. */
+static uint64_t inherited_change;
 static int names_file;
 static uint64_t names_latest[2];
 /** The pid of this process, in a page that a fork empties. */
@@ -177,6 +182,7 @@ LARGE_FRAME int claim(void) {
     sys(SYS_madvise, ours, PAGE, 18 /* MADV_WIPEONFORK */);
     *ours = sys(SYS_getpid);
     owns = room;
+    inherited_change = found->changes;
     slots = (void *)((char *)found + PAGE);
     if (found->version != VERSION) found->trouble = OTHER_VERSION;
     else if (is_second) found->trouble = SECOND_PROCESS;
@@ -194,6 +200,10 @@ void cannot_see(enum unseen what) {
 void changed_by(int thread) {
   if (claim()) table->writer = thread;
 }
+
+static uint64_t last_change(void) { return __atomic_load_n(&table->changes, __ATOMIC_ACQUIRE); }
+
+static uint64_t next_change(void) { return __atomic_add_fetch(&table->changes, 1, __ATOMIC_ACQ_REL); }
 
 static struct own *own(struct slot *slot) { return owns + (slot - slots); }
 
@@ -246,13 +256,6 @@ static uint64_t synced_bytes(struct slot *slot, uint64_t bytes) {
   return slot->first < slot->samples ? slot->sample[slot->first % SAMPLES].bytes : bytes;
 }
 
-static void will_be_as_long(struct slot *slot, uint64_t bytes) {
-  uint64_t now = seconds(), last = slot->samples - 1;
-  if (slot->samples > slot->first && slot->samples > own(slot)->sync_samples && slot->sample[last % SAMPLES].second + SAMPLE_SECONDS > now) return;
-  slot->sample[slot->samples % SAMPLES] = (struct sample){now, bytes};
-  __atomic_store_n(&slot->samples, slot->samples + 1, __ATOMIC_RELEASE);
-}
-
 /** Whether a power loss could need what is in this one of the two image files. */
 static int has_images(struct slot *slot, int which) {
   return own(slot)->newest[which] >= slot->generation && own(slot)->latest[which] + AGED >= seconds();
@@ -290,6 +293,33 @@ static void write_image(int fd, struct image *head, const void *bytes) {
   if (sys(SYS_writev, fd, parts, 2) != all) give_up(NOT_WRITTEN);
 }
 
+/** A record without data. */
+static void write_record(struct slot *slot, struct image head) {
+  int fd = open_images(slot);
+  write_image(fd, &head, 0);
+  if (fd >= 0) sys(SYS_close, fd);
+}
+
+static void record_length(struct slot *slot, enum image_kind kind, uint64_t before, uint64_t after, uint64_t change) {
+  if (own(slot)->bits_second + AGED < seconds()) begin_generation(slot);
+  write_record(slot, (struct image){IMAGE, kind, before, after, slot->last_generation, seconds(), change});
+  own(slot)->sampled_change = change;
+}
+
+/** Before a file of this length gets another one. */
+static void sample_length(struct slot *slot, uint64_t bytes) {
+  struct own *it = own(slot);
+  uint64_t now = seconds(), change = last_change(), last = slot->samples - 1;
+  it->allocations++;
+  if (slot->samples > slot->first && slot->samples > it->sync_samples && slot->sample[last % SAMPLES].second + SAMPLE_SECONDS > now) {
+    if (it->sampled_change != change) record_length(slot, LENGTH, bytes, 0, change);
+    return;
+  }
+  it->sampled_change = change;
+  slot->sample[slot->samples % SAMPLES] = (struct sample){now, change, bytes};
+  __atomic_store_n(&slot->samples, slot->samples + 1, __ATOMIC_RELEASE);
+}
+
 /** Keeps what stands in these bytes of a file, as far as it is on the disk and not kept yet. */
 static void keep(struct slot *slot, int fd, uint64_t from, uint64_t to, uint64_t synced) {
   if (to > synced) to = synced;
@@ -313,11 +343,12 @@ static void keep(struct slot *slot, int fd, uint64_t from, uint64_t to, uint64_t
     }
     uint64_t at = page * PAGE, pages = 1;
     long data = sys(SYS_lseek, source, at, SEEK_DATA);
-    struct image head = {IMAGE, BYTES, at, 0, slot->last_generation, now};
+    struct image head = {IMAGE, BYTES, at, 0, slot->last_generation, now, 0};
     if (data < 0 && errno == ENXIO) data = INT64_MAX;
     if (data > 0 && (uint64_t)data / PAGE > page) {
       /* Zeros up to the next data. */
       while ((page + pages) * PAGE < to && page + pages < (uint64_t)data / PAGE && !has_bit(it, page + pages)) pages++;
+      it->allocations++;
       head.kind = ZEROS;
       head.bytes = pages * PAGE;
       write_image(into, &head, 0);
@@ -368,7 +399,7 @@ static struct slot *locked(int fd, struct file *file) {
     return 0;
   }
   if (has_unseen_change(slot, file)) slot->unseen = file->modified.second / SAMPLE_SECONDS;
-  if (!it->is_known) it->resized_to = file->size;
+  if (!it->is_known) it->resized_to = file->size, it->allocations = slot->first < slot->samples;
   if (!it->is_known && slot->last_generation) {
     /* A process before this one may have left images. */
     it->newest[0] = it->newest[1] = slot->last_generation;
@@ -379,10 +410,27 @@ static struct slot *locked(int fd, struct file *file) {
   return slot;
 }
 
-/** A sync of any file makes all names durable that had changed before it. */
-static void names_synced(uint64_t names) {
+static struct commit commit_now(void) {
+  uint64_t ns = now_ns();
+  return (struct commit){last_change(), ns};
+}
+
+/**
+ * What the sync of a file commits on ext4. It waits for the running transaction only if that has changed the inode: in
+ * any way for fsync, and in its length or blocks for fdatasync (ext4_fsync_journal in fs/ext4/fsync.c).
+ */
+static struct commit commit_of(struct slot *slot, const struct file *file, int syncs_inode) {
+  int has_allocated = own(slot)->allocations != own(slot)->synced_allocations || slot->unseen;
+  int has_changed = syncs_inode && nanoseconds(file->changed) + TICK_NS >= table->commit_ns;
+  /* Which inodes an earlier process has changed is not known. */
+  int may_have_changed = table->committed < inherited_change;
+  return has_allocated || has_changed || may_have_changed ? commit_now() : (struct commit){0, 0};
+}
+
+static void has_committed(struct commit commit) {
   lock(&names_lock);
-  if (table->committed < names) table->committed = names;
+  if (table->committed < commit.change) table->committed = commit.change;
+  if (table->commit_ns < commit.ns) table->commit_ns = commit.ns;
   unlock(&names_lock);
 }
 
@@ -409,6 +457,7 @@ static void sync_begins(struct sync *s, int fd, uint64_t size, uint64_t from, ui
   s->ino = slot->ino;
   s->generation = slot->last_generation;
   s->first = slot->samples;
+  s->allocations = own(slot)->allocations;
   if (s->is_whole) own(slot)->sync_samples = slot->samples;
   /* Whoever maps it can change it at any time: what is synced now is kept for that. */
   if (own(slot)->is_writable) keep(slot, fd, s->from, s->to, size);
@@ -418,12 +467,6 @@ static void file_synced(struct slot *slot, uint64_t generation, uint64_t first) 
   if (slot->generation < generation) slot->generation = generation;
   if (slot->first < first) slot->first = first;
   slot->unseen = 0;
-}
-
-static void write_range(struct slot *slot, struct image head) {
-  int fd = open_images(slot);
-  write_image(fd, &head, 0);
-  if (fd >= 0) sys(SYS_close, fd);
 }
 
 /** The pages of the range are durable, and so is the length that they need, or that ftruncate or fallocate has set. */
@@ -436,9 +479,9 @@ static void range_synced(const struct sync *s) {
     if (slot->sample[i % SAMPLES].bytes <= synced) since = slot->sample[i % SAMPLES].second;
   /* In the oldest generation, so that an fsync that is already running discards it. */
   if (length > synced && (s->from > synced || s->to < length))
-    write_range(slot, (struct image){IMAGE, ZEROS, synced, length - synced, slot->generation, since});
+    write_record(slot, (struct image){IMAGE, ZEROS, synced, length - synced, slot->generation, since, 0});
   if (s->from < s->to && (has_images(slot, 0) || has_images(slot, 1)))
-    write_range(slot, (struct image){IMAGE, SYNCED, s->from, s->to - s->from, s->generation, seconds()});
+    write_record(slot, (struct image){IMAGE, SYNCED, s->from, s->to - s->from, s->generation, seconds(), 0});
   for (uint64_t i = slot->first; i < slot->samples; i++)
     if (slot->sample[i % SAMPLES].bytes < length) slot->sample[i % SAMPLES].bytes = length;
 }
@@ -446,8 +489,10 @@ static void range_synced(const struct sync *s) {
 /** The slot is locked. It may have been freed since the sync began. */
 static void sync_ended(const struct sync *s) {
   if (s->slot->ino != s->ino) return;
-  if (s->is_whole) file_synced(s->slot, s->generation, s->first);
-  else range_synced(s);
+  if (s->is_whole) {
+    file_synced(s->slot, s->generation, s->first);
+    own(s->slot)->synced_allocations = s->allocations;
+  } else range_synced(s);
 }
 
 int begin_change(struct change *c, int fd) {
@@ -456,7 +501,6 @@ int begin_change(struct change *c, int fd) {
   if (!c->slot) return 0;
   c->ino = file.ino;
   c->size = file.size;
-  c->names = table->names;
   c->slot->changing = table->pid;
   return 1;
 }
@@ -468,13 +512,13 @@ void will_write(struct change *c, uint64_t at, uint64_t bytes) {
   c->at = at;
   c->syncs_all = c->syncs && synced == c->size && !slot->mapped && !slot->unseen && !has_images(slot, 0) && !has_images(slot, 1);
   keep(slot, c->fd, at, end, synced);
-  if (end > c->size) will_be_as_long(slot, c->size);
+  if (end > c->size) sample_length(slot, c->size);
 }
 
 void will_cut(struct change *c, uint64_t at) {
   c->resizes = 1;
   keep(c->slot, c->fd, at, TO_THE_END, synced_bytes(c->slot, c->size));
-  will_be_as_long(c->slot, c->size);
+  sample_length(c->slot, c->size);
   if (at < c->size) own(c->slot)->cut_samples = c->slot->samples;
 }
 
@@ -482,6 +526,7 @@ void end_change(struct change *c, long result) {
   struct slot *slot = c->slot;
   struct file file;
   int has_synced = c->syncs && result > 0;
+  struct sync s = {.slot = slot};
   if (slot->ino == c->ino) {
     /* Another thread may have closed the descriptor. */
     if (look(c->fd, "", 0, &file) != 0 || !is_same(id_of(&file), slot_id(slot))) {
@@ -489,30 +534,60 @@ void end_change(struct change *c, long result) {
       file = (struct file){.size = end > c->size ? end : c->size};
     }
     remember(slot, &file);
-    if (c->resizes && file.size != c->size) own(slot)->resized_to = file.size;
+    if (c->resizes && file.size != c->size) {
+      own(slot)->resized_to = file.size;
+      record_length(slot, RESIZE, c->size, file.size, next_change());
+    }
     if (has_synced) {
-      struct sync s = {.slot = slot};
+      s.commit = commit_of(slot, &file, c->syncs_inode);
       sync_begins(&s, c->fd, file.size, c->syncs_all ? 0 : c->at, c->syncs_all ? TO_THE_END : c->at + result);
       sync_ended(&s);
     }
     slot->changing = 0;
   }
   unlock(&own(slot)->lock);
-  if (has_synced) names_synced(c->names);
+  if (has_synced) has_committed(s.commit);
 }
 
-int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to) {
+/**
+ * Records the fsync of a file outside the directory, from which the lab learns that the program keeps data there. The
+ * entry depends on the path, so that a file that is replaced again and again needs only one.
+ */
+LARGE_FRAME static void record_outside(int fd, const struct file *file) {
+  static uint64_t recorded[OUTSIDE_FILES];
+  char path[PATH_BYTES], entry[PATH_BYTES];
+  if (!path_of(fd, path, 0) || below(path)) return;
+  uint64_t hash = 0;
+  for (const char *c = path; *c; c++) hash = hash * 31 + (unsigned char)*c;
+  unsigned index = hash % OUTSIDE_FILES;
+  if (__atomic_exchange_n(recorded + index, hash + file->ino, __ATOMIC_RELAXED) == hash + file->ino) return;
+  char *end = text(text(id_text(entry, id_of(file)), " "), path);
+  *end++ = 0;
+  *text(text(path, side), "/outside") = 0;
+  int into = sys(SYS_openat, AT_FDCWD, path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+  if (into < 0) return;
+  sys(SYS_pwrite64, into, entry, end - entry, index * PATH_BYTES);
+  sys(SYS_close, into);
+}
+
+int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to, int syncs_inode) {
   struct file file;
   *s = (struct sync){.fd = fd};
-  if (look(fd, "", 0, &file) == 0 && (file.mode & S_IFMT) == S_IFDIR) {
+  if (look(fd, "", 0, &file) != 0) return 0;
+  if (S_ISDIR(file.mode)) {
     if (!(is_below(fd, 0) || (table && *ours && table->has_outside_names)) || !claim()) return 0;
-  } else {
-    s->slot = locked(fd, &file);
-    if (!s->slot) return 0;
-    sync_begins(s, fd, file.size, from, to);
-    unlock(&own(s->slot)->lock);
+    /* ext4 always commits for a directory. */
+    s->commit = commit_now();
+    return 1;
   }
-  s->names = table->names;
+  s->slot = locked(fd, &file);
+  if (!s->slot) {
+    if (S_ISREG(file.mode)) record_outside(fd, &file);
+    return 0;
+  }
+  s->commit = commit_of(s->slot, &file, syncs_inode);
+  sync_begins(s, fd, file.size, from, to);
+  unlock(&own(s->slot)->lock);
   return 1;
 }
 
@@ -524,12 +599,12 @@ void has_synced(struct sync *s) {
     lock(&own(s->slot)->lock);
     sync_ended(s);
     unlock(&own(s->slot)->lock);
-  } else if (s->names && path_of(s->fd, folder, 0)) {
+  } else if (s->commit.change && path_of(s->fd, folder, 0)) {
     lock(&names_lock);
-    write_name('s', s->names, folder, NO_FILE, 0, NO_FILE);
+    write_name('s', s->commit.change, folder, NO_FILE, 0, NO_FILE);
     unlock(&names_lock);
   }
-  names_synced(s->names);
+  has_committed(s->commit);
 }
 
 /** The slots of files on this device, one after the other; 0: on any. `at` begins with 0. */
@@ -556,7 +631,7 @@ int will_sync_all(struct sync_all *s, int fd) {
   /* One after the other, for each file has room for what one of them saw. */
   lock(&sync_all_lock);
   int holds_data = !device || device == device_of(&top) || is_below(fd, 0) || next_slot(&(unsigned){0}, device);
-  s->names = holds_data ? table->names : 0;
+  s->commit = holds_data ? commit_now() : (struct commit){0, 0};
   struct slot *slot;
   for (unsigned at = 0; (slot = next_slot(&at, device));) {
     struct own *it = own(slot);
@@ -581,9 +656,9 @@ void has_synced_all(struct sync_all *s, long result) {
     unlock(&it->lock);
   }
   lock(&names_lock);
-  if (result == 0 && s->names) write_name('a', s->names, 0, NO_FILE, 0, NO_FILE);
-  if (result == 0 && table->committed < s->names) table->committed = s->names;
+  if (result == 0 && s->commit.change) write_name('a', s->commit.change, 0, NO_FILE, 0, NO_FILE);
   unlock(&names_lock);
+  if (result == 0) has_committed(s->commit);
   unlock(&sync_all_lock);
 }
 
@@ -742,7 +817,7 @@ uint64_t will_change_name(char what, const char *from, const char *to) {
     return 0;
   }
   /* Counted first, so that no later change finds the copy of a process that died here. */
-  uint64_t count = ++table->names;
+  uint64_t count = next_change();
   if (to && !(below(from) && below(to))) table->has_outside_names = 1;
   /* A file that leaves the directory may be deleted there unseen. */
   if (what == 'r' || what == 'n') keep_file(what == 'n' && below(to) ? to : from, count);
@@ -769,7 +844,7 @@ void created(int fd) {
     file_synced(slot, slot->last_generation, slot->samples);
     own(slot)->resized_to = 0;
     slot->mapped = 0;
-    will_be_as_long(slot, 0);
+    sample_length(slot, 0);
   }
   unlock(&own(slot)->lock);
 }

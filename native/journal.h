@@ -5,6 +5,7 @@
  *   table          a page with what concerns all, then 512 bytes for each file that was changed; mapped into memory
  *   images/ID.0    what stood in a file before it was written over, one record after the other; ID.1 takes turns
  *   names.0        a line for each name that came or went, in order; names.1 takes turns
+ *   outside        the files outside the directory that were fsynced: OUTSIDE_FILES entries `ID PATH` of PATH_BYTES
  *   kept/ID        files that have lost their names, under a second one; on another file system, copies (COPIES)
  *
  * An ID is DEVICE-INODE: several file systems may be mounted below the directory.
@@ -23,6 +24,7 @@
 #define PATH_BYTES 4096
 #define SLOTS 32768
 #define SAMPLES 28
+#define OUTSIDE_FILES 256
 /** After so many seconds the system has written a changed page to the disk (vm.dirty_expire_centisecs). */
 #define AGED 30
 /** Each length of a file stands for so many seconds. */
@@ -53,8 +55,8 @@ struct table {
   uint32_t pid; /* who writes it; 0: nobody has changed a file yet */
   uint32_t trouble;
   uint32_t error;
-  uint64_t names;     /* how many changes of names there were */
-  uint64_t committed; /* of those, how many came before a sync that has ended: a file system with a journal has them */
+  uint64_t changes;   /* the number of the last metadata change: of a name, or of a length by ftruncate or fallocate */
+  uint64_t committed; /* ext4 has committed the changes up to this one */
   uint64_t began_ns;  /* when the process was started, by whoever started it */
   uint32_t traced;    /* set by whoever started it: `pid` is that of the tracer */
   uint32_t writer;    /* the traced thread that made the last change */
@@ -62,6 +64,8 @@ struct table {
   uint32_t earlier_unseen;  /* that of an earlier process, */
   uint64_t earlier_ended_ns; /* which had ended by this time */
   uint32_t has_outside_names; /* a name change had a path outside the directory, so directory syncs count there too */
+  uint64_t commit_ns;         /* when the last sync that committed had begun */
+  uint64_t first_began_ns;    /* `began_ns` of the first process since the last power loss */
 };
 
 struct file_id {
@@ -69,9 +73,11 @@ struct file_id {
   uint64_t ino;
 };
 
+/** The length of a file just before it changed. */
 struct sample {
-  uint64_t second;
-  uint64_t bytes; /* how long the file was before the first change of its length in that second */
+  uint32_t second;
+  uint32_t change; /* the last metadata change at that time */
+  uint64_t bytes;
 };
 
 /** Instead of an inode: the file is gone, and the slot free. */
@@ -97,6 +103,8 @@ enum image_kind {
   BYTES = 0,  /* the old bytes follow */
   ZEROS = 1,  /* the disk holds zeros here; the only kind that can begin within a page */
   SYNCED = 2, /* these pages were synced: their images of earlier generations are obsolete */
+  LENGTH = 3, /* as a sample, when a metadata change has come since the last one: the length was `at` */
+  RESIZE = 4, /* the metadata change `change` set the length from `at` to `bytes`; the only kind written afterwards */
 };
 
 /** The header of a record in an image file. */
@@ -107,6 +115,7 @@ struct image {
   uint64_t bytes;
   uint64_t generation;
   uint64_t second;
+  uint64_t change; /* of LENGTH and RESIZE */
 };
 #define IMAGE 0x31474d49
 
@@ -149,10 +158,10 @@ struct change {
   struct slot *slot;
   int fd;
   int syncs;     /* set by the caller: O_DSYNC or the like */
+  int syncs_inode; /* set by the caller: O_SYNC or the like */
   int resizes;   /* set by the caller: a new length does not depend on data being written */
   int syncs_all; /* it syncs, and is the only unsynced change of the file */
   uint64_t ino, size, at;
-  uint64_t names; /* how many had changed by then */
 };
 /** Locks the file until `end_change`. 0 if it is not watched. */
 int begin_change(struct change *c, int fd);
@@ -161,19 +170,25 @@ void will_write(struct change *c, uint64_t at, uint64_t bytes);
 void will_cut(struct change *c, uint64_t at);
 void end_change(struct change *c, long result);
 
+/** What a sync commits on ext4: the metadata changes up to `change`, which were all there were at `ns`. 0: nothing. */
+struct commit {
+  uint64_t change, ns;
+};
+
 struct sync {
   struct slot *slot; /* 0: a directory */
   int fd, is_whole;
-  uint64_t ino, from, to, generation, first, names;
+  uint64_t ino, from, to, generation, first, allocations;
+  struct commit commit;
 };
-/** Before a directory, or these bytes of a file, are synced. 0 if it is not watched. */
-int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to);
+/** Before a directory, or these bytes of a file, are synced. `syncs_inode`: by fsync, not fdatasync. 0 if it is not watched. */
+int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to, int syncs_inode);
 /** Only after a sync that succeeded. */
 void has_synced(struct sync *s);
 
 /** The same for all files of the file system on which `fd` lies; -1: for all there are. */
 struct sync_all {
-  uint64_t names;
+  struct commit commit;
 };
 int will_sync_all(struct sync_all *s, int fd);
 void has_synced_all(struct sync_all *s, long result);

@@ -17,8 +17,8 @@ const COMMAND_LINE = list(
 const MODULES: Record<string, readonly string[]> = {
   base: [],
   formats: [],
-  io: [],
   contracts: [],
+  io: list('contracts'),
   client: list('formats io'),
   inspect: list('formats io'),
   judge: list('inspect contracts'),
@@ -53,6 +53,7 @@ const MODULES: Record<string, readonly string[]> = {
 
 /** Imports that are limited to a part of a module. */
 const PARTIAL_IMPORTS: ReadonlyArray<{from: string; into: string; only: RegExp}> = [
+  {from: 'io', into: 'contracts', only: /^src\/contracts\/power-loss\.ts$/},
   {from: 'judge', into: 'inspect', only: /^src\/inspect\/reading\.ts$/},
   {from: 'workload', into: 'engines', only: /^src\/engines\/within\.ts$/},
   {from: 'supervisor', into: 'formats', only: /^src\/formats\/kafka\/request-header\.ts$/},

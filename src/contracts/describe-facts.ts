@@ -5,6 +5,7 @@ import {oneLine} from '../base/one-line.ts'
 import {formatCount, formatDuration} from '../base/units.ts'
 import type {Damaged} from './damage.ts'
 import type {Fact, HardStateSeen, Loss, MembersFact, PowerLost, RepairFact, Started} from './fact.ts'
+import {describePossibility} from './power-loss.ts'
 
 /** A node may lead hundreds of partitions. */
 const GROUPS_NAMED = 6
@@ -240,7 +241,7 @@ function damaged(node: NodeId, d: Damaged): string[] {
 }
 
 /** `n2 lost power (seed 7f3a91): 512 of 1,040 unsynced bytes, 0 of 1 unsynced names`, and a line for each file. */
-function powerLost(node: NodeId, {unsyncedBytes, unsyncedNames, lost}: PowerLost, how: string): string[] {
+function powerLost(node: NodeId, {unsyncedBytes, unsyncedNames, lost, fileSystem}: PowerLost, how: string): string[] {
   if (unsyncedBytes === 0 && unsyncedNames === 0 && lost.length === 0)
     return [`n${node} lost power: all writes were fsynced, nothing was lost`]
   const changedNames = lost.filter(l => l.what === 'name' || l.what === 'removal' || l.what === 'replacement').length
@@ -255,6 +256,7 @@ function powerLost(node: NodeId, {unsyncedBytes, unsyncedNames, lost}: PowerLost
       l =>
         `  ${oneLine(l.path)}${describeFileLoss(l)}${l.preallocated ? `, and ${formatCount(l.preallocated)} preallocated bytes` : ''}`,
     ),
+    ...(fileSystem && lost.length > 0 ? [`  ${describePossibility(fileSystem)}`] : []),
   ]
 }
 

@@ -22,6 +22,8 @@ export interface Removed {
   files: string[]
   /** No change that it undid is older than this. Absent: it undid none, or the age is not known. */
   ageMs?: number
+  /** `ext4` if ext4 can leave this result, otherwise `posix`. Absent for the embedded broker. */
+  fileSystem?: FileSystemModel
 }
 
 /** The loss of one file or name. Any `what` other than `bytes` is a reverted file operation. */
@@ -35,7 +37,7 @@ interface FileLoss {
 
 const FILES_MAX = 5
 
-export function removedBy(node: NodeId, lost: readonly FileLoss[]): Removed {
+export function removedBy(node: NodeId, lost: readonly FileLoss[], fileSystem?: FileSystemModel): Removed {
   const real = lost.filter(l => l.bytes > 0 || l.what !== 'bytes').sort((a, b) => b.bytes - a.bytes)
   const oldest = real.reduce((most, l) => Math.max(most, l.ageMs ?? Infinity), -Infinity)
   return {
@@ -45,11 +47,25 @@ export function removedBy(node: NodeId, lost: readonly FileLoss[]): Removed {
     changes: real.filter(l => l.what !== 'bytes').length,
     files: [...new Set(real.map(l => l.path))].slice(0, FILES_MAX),
     ...(Number.isFinite(oldest) ? {ageMs: oldest} : {}),
+    ...(fileSystem ? {fileSystem} : {}),
   }
 }
 
 export function removedAnything({bytes, changes}: Removed): boolean {
   return bytes > 0 || changes > 0
+}
+
+export function describePossibility(fileSystem: FileSystemModel): string {
+  return fileSystem === 'ext4' ? 'possible on ext4' : 'permitted by POSIX, but not possible on ext4'
+}
+
+/** Empty if the model is not known. */
+function possibilityOf(losses: readonly Removed[]): string {
+  const models = losses.flatMap(l => l.fileSystem ?? [])
+  const posix = models.filter(model => model === 'posix').length
+  if (models.length === 0) return ''
+  const isMixed = posix > 0 && posix < models.length
+  return `; ${isMixed ? `${posix} of them ` : ''}${describePossibility(posix > 0 ? 'posix' : 'ext4')}`
 }
 
 function counted(n: number, noun: string): string {
@@ -67,5 +83,5 @@ export function describeRemoved(losses: readonly Removed[] = []): string | undef
   if (real.length === 0) return `${subject} removed no data${space}`
   const nodes = [...new Set(real.map(l => l.node))].sort((a, b) => a - b).map(node => `n${node}`)
   const changes = total('changes') > 0 ? ` and reverted ${counted(total('changes'), 'file operation')}` : ''
-  return `${subject} removed ${counted(total('bytes'), 'byte')}${changes} on ${nodes.join(' ')}, most in ${real[0].files[0]}${space}`
+  return `${subject} removed ${counted(total('bytes'), 'byte')}${changes} on ${nodes.join(' ')}, most in ${real[0].files[0]}${space}${possibilityOf(real)}`
 }

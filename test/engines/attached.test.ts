@@ -112,7 +112,7 @@ describe.skipIf(unlessLinux)(`a program that is started behind {lossy}${unlessLi
     await attached.run('start', config, {dir, options: {attached: options}}, {})
     expect(readFileSync(join(dataDir, 'log'), 'utf8')).toBe('record\n')
     expect(await writerHasEnded(config.unsyncedDir ?? '')).toBe(true)
-    cutPowerOfProgram(dataDir, config.unsyncedDir ?? '', new SeededRandom(1), {all: true, names: 'strict'})
+    cutPowerOfProgram(dataDir, config.unsyncedDir ?? '', new SeededRandom(1), {all: true, fileSystem: 'posix'})
     expect(existsSync(join(dataDir, 'log'))).toBe(false)
   })
 })

@@ -101,6 +101,7 @@ export default class ReportShrink extends BaseCommand {
       ...engineOptionsAsTyped(engine, flags),
       plant: flags.plant && (await plantNamed(flags.plant)),
       promise: flags.promise,
+      fileSystem: flags['file-system'],
       rate: report.load?.rate,
     }
     return {...engine, options, who: this.requester}

@@ -15,6 +15,7 @@ import {
 } from 'node:fs'
 import {join} from 'node:path'
 import type {Random} from '../../base/random.ts'
+import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import {DurableImage, drawKept, type Kept, SECTOR} from '../durable-image.ts'
 import {Names} from '../names.ts'
 import {type FileEvent, type Id, keptDir, logPath, readSideLog, type Tracked, type Unsynced} from './unsynced.ts'
@@ -49,6 +50,8 @@ export interface PowerLoss {
   /** Creations, renames and removals whose directory was not synced. */
   unsyncedNames: number
   lost: Lost[]
+  /** `ext4` if ext4 can leave this result. Absent for the embedded broker. */
+  fileSystem?: FileSystemModel
 }
 
 /**

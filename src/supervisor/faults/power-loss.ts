@@ -3,6 +3,7 @@ import {SeededRandom} from '../../base/random.ts'
 import type {Requester} from '../../contracts/action.ts'
 import {describeFact} from '../../contracts/describe-facts.ts'
 import type {Fact} from '../../contracts/fact.ts'
+import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import {contractOf} from '../../engines/index.ts'
 import {cutPower} from '../../io/node/power-loss.ts'
 import {whyUnwitnessed, writerHasEnded} from '../../io/node/undo-journal/completeness.ts'
@@ -23,6 +24,13 @@ export function mustBeLossy(spec: ClusterSpec): void {
     `${spec.name} has plain disks, which do not track unsynced writes.`,
     {next: 'chronik cluster up -c lossy --disk lossy'},
   )
+}
+
+/** The embedded broker tracks its own writes, and only by POSIX. */
+export function requireModel(fileSystem: FileSystemModel | undefined, spec: ClusterSpec): void {
+  if (fileSystem !== 'ext4' || !contractOf(spec).bundled) return
+  const message = 'A power loss of the embedded broker cannot be restricted to ext4, so nothing was done.'
+  throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message)
 }
 
 /** Throws unless the unsynced writes of every node are known. Called before the kill. */
@@ -56,7 +64,7 @@ export async function writersMustEnd(who: readonly NodeHandle[]): Promise<void> 
  */
 export function losePower(
   who: readonly NodeHandle[],
-  {seed, all, diedWallMs, strictNames}: {seed: string; all: boolean; diedWallMs?: number; strictNames?: boolean},
+  {seed, all, diedWallMs, fileSystem}: {seed: string; all: boolean; diedWallMs?: number; fileSystem?: FileSystemModel},
   by: Requester,
   {journal}: {journal: Journal},
 ): PowerLostFact[] {
@@ -65,11 +73,7 @@ export function losePower(
     if (n.running || unsyncedDir === undefined) return []
     const random = new SeededRandom(`${seed}/${node}`)
     const loss = hasJournal(unsyncedDir)
-      ? cutPowerOfProgram(dataDir, unsyncedDir, random, {
-          all,
-          names: strictNames ? 'strict' : 'journalled',
-          nowMs: diedWallMs,
-        })
+      ? cutPowerOfProgram(dataDir, unsyncedDir, random, {all, fileSystem, nowMs: diedWallMs})
       : cutPower(dataDir, unsyncedDir, random, {all})
     const fact: PowerLostFact = {fact: 'power lost', node, drawnBy: all ? 'all' : {seed}, ...loss}
     const text = describeFact(fact).map(line => line.trim())

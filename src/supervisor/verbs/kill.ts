@@ -8,7 +8,7 @@ import type {Fact, Outcome} from '../../contracts/fact.ts'
 import {removedBy} from '../../contracts/power-loss.ts'
 import {within} from '../../engines/within.ts'
 import type {Action} from '../../faults/catalogue.ts'
-import {losePower, mustBeLossy, requireWriteTracking, writersMustEnd} from '../faults/power-loss.ts'
+import {losePower, mustBeLossy, requireModel, requireWriteTracking, writersMustEnd} from '../faults/power-loss.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {killAt, waitWhen} from './kill-at.ts'
 import {startAgainAfter} from './start-again.ts'
@@ -36,7 +36,9 @@ export const kill: Verb<'kill'> = {
 
 async function killNow(action: Kill, cluster: Cluster, context: ActionContext): Promise<Outcome> {
   const {by} = context
+  const fileSystem = action.fileSystem ?? (action.strictNames ? 'posix' : undefined)
   if (action.powerLoss) mustBeLossy(cluster.spec)
+  if (action.powerLoss) requireModel(fileSystem, cluster.spec)
   const who = await cluster.chosen(action.who)
   if (action.powerLoss) requireWriteTracking(who, cluster.spec)
   startAgainAfter(action.forMs, 'kill', who, cluster, by)
@@ -64,11 +66,11 @@ async function killNow(action: Kill, cluster: Cluster, context: ActionContext): 
   if (action.powerLoss) {
     await writersMustEnd(who)
     const seed = action.seed ?? cluster.random.u32().toString(16)
-    const how = {seed, all: action.losesAll === true, strictNames: action.strictNames === true, diedWallMs}
+    const how = {seed, all: action.losesAll === true, fileSystem, diedWallMs}
     for (const fact of losePower(who, how, by, cluster)) {
       report(fact)
       const effect = did.find(d => d.node === fact.node)
-      if (effect) effect.removed = removedBy(fact.node, fact.lost)
+      if (effect) effect.removed = removedBy(fact.node, fact.lost, fact.fileSystem)
     }
   }
   return {did, facts}

@@ -6,6 +6,7 @@ import {kernelText} from '../kernel-text.ts'
 import {idAt} from './file-id.ts'
 import {filesBelow} from './files-below.ts'
 import {AGED, readHeader, readJournal} from './journal.ts'
+import {whyDataIsOutside} from './outside-data.ts'
 
 /** Later than the clock that files get their times from. */
 const TICK_MS = 10
@@ -20,6 +21,8 @@ export function whyUnwitnessed(root: string, side: string, o: {isAlive: boolean}
   if (trouble !== undefined) return trouble
   // Its power was cut, and no process has begun since.
   if (beganMs === 0) return o.isAlive ? 'it was started outside chronik, so its writes are not tracked' : undefined
+  const outside = whyDataIsOutside(root, side)
+  if (outside !== undefined) return outside
   if (pid === 0 && !isTraced)
     return 'the preloaded library has seen no change: the program is static, or makes system calls directly, as Go does'
   if (o.isAlive && !hasJournalOpen(pid, side))

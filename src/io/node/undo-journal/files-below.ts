@@ -1,23 +1,42 @@
-import {lstatSync, readdirSync} from 'node:fs'
+import {type Dirent, lstatSync, readdirSync} from 'node:fs'
 import {join} from 'node:path'
 import {type FileId, idOf} from './file-id.ts'
 
-/** Every file below, with its path there, in a fixed order. Those that go meanwhile are left out. */
-export function filesBelow(root: string): Array<{path: string; id: FileId; size: number; mtimeMs: number}> {
-  return readdirSync(root, {withFileTypes: true, recursive: true})
-    .flatMap(e => {
-      const path = join(e.parentPath, e.name)
-      const there = e.isFile() ? lstatSync(path, {throwIfNoEntry: false, bigint: true}) : undefined
-      return there
-        ? [
-            {
-              path: path.slice(root.length + 1),
-              id: idOf(there),
-              size: Number(there.size),
-              mtimeMs: Number(there.mtimeNs) / 1e6,
-            },
-          ]
-        : []
+export interface FileBelow {
+  /** Relative to the directory. */
+  path: string
+  id: FileId
+  size: number
+  mtimeMs: number
+}
+
+/** The regular files below a directory, sorted by path. Those that are deleted meanwhile are omitted. */
+export function filesBelow(root: string): FileBelow[] {
+  return [...entriesBelow(root)]
+    .flatMap(({path, entry}) => {
+      const stats = entry.isFile() ? lstatSync(path, {throwIfNoEntry: false, bigint: true}) : undefined
+      if (!stats) return []
+      const [size, mtimeMs] = [Number(stats.size), Number(stats.mtimeNs) / 1e6]
+      return [{path: path.slice(root.length + 1), id: idOf(stats), size, mtimeMs}]
     })
     .sort((a, b) => (a.path < b.path ? -1 : 1))
+}
+
+/** Unlike a recursive `readdirSync`, it follows no symbolic link and tolerates directories that disappear. */
+export function* entriesBelow(dir: string): Generator<{path: string; entry: Dirent}> {
+  for (const entry of entriesOf(dir)) {
+    const path = join(dir, entry.name)
+    yield {path, entry}
+    if (entry.isDirectory()) yield* entriesBelow(path)
+  }
+}
+
+/** Empty if the directory does not exist, or may not be read, as `lost+found`. */
+export function entriesOf(dir: string): Dirent[] {
+  try {
+    return readdirSync(dir, {withFileTypes: true})
+  } catch (error) {
+    if (['ENOENT', 'ENOTDIR', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) return []
+    throw error
+  }
 }

@@ -28,7 +28,11 @@ export interface Header {
   trouble?: string
   /** When the process was started: milliseconds on the wall, like all times here. */
   beganMs: number
-  /** So many changes of names were made before a sync that has ended. */
+  /** `beganMs` of the first process since the last power loss. */
+  firstBeganMs: number
+  /** The number of the last metadata change: of a name, or of a length by ftruncate or fallocate. */
+  changes: number
+  /** A sync has made ext4 commit the metadata changes up to this one. */
   committed: number
 }
 
@@ -54,8 +58,24 @@ export interface ChangedFile {
   changing: boolean
   /** Changed through memory, too: such changes are not seen one by one. */
   mapped: boolean
-  /** How long it was before it got another length, since its last sync. */
-  lengths: Array<{second: number; bytes: number}>
+  /** Samples since its last sync, the oldest first. */
+  lengths: Length[]
+}
+
+/** The length of a file just before it changed. */
+export interface Length {
+  bytes: number
+  second: number
+  /** The last metadata change at that time; of a resize, its own number. */
+  change: number
+  /** The length that ftruncate, O_TRUNC or fallocate set. */
+  resizedTo?: number
+}
+
+/** The records of a file's image files, the oldest first. */
+export interface FileRecords {
+  images: Image[]
+  lengths: Array<Length & {generation: number}>
 }
 
 export interface NameChange {
@@ -94,19 +114,20 @@ const OLD_VERSION = 1
 const NO_FILE = '0-0'
 const FREE_SLOT = 2n ** 64n - 1n
 const PAGE = 4_096
+const PATH_BYTES = 4_096
 const SLOTS = 32_768
 const SLOT_BYTES = 512
 const SAMPLES = 28
 const SAMPLE_MS = 2_000
-const IMAGE_KIND = {bytes: 0, zeros: 1, synced: 2}
-const IMAGE_HEAD_BYTES = 40
+const IMAGE_KIND = {bytes: 0, zeros: 1, synced: 2, length: 3, resize: 4}
+const IMAGE_HEAD_BYTES = 48
 const IMAGE_MAGIC = 0x31474d49
 const HEAD = {
   version: 8,
   pid: 12,
   trouble: 16,
   error: 20,
-  names: 24,
+  changes: 24,
   committed: 32,
   began: 40,
   traced: 48,
@@ -114,7 +135,10 @@ const HEAD = {
   unseen: 56,
   earlierUnseen: 60,
   earlierEnded: 64,
+  firstBegan: 88,
 }
+/** What the journal consists of. Its directory holds other files, too. */
+const PARTS = ['table', 'images', 'kept', 'names.0', 'names.1', 'outside']
 const TROUBLE = [
   '',
   'two processes change its files, and each keeps half of what undoing that needs',
@@ -179,6 +203,7 @@ function prepare(side: string, beganMs: number, mechanism: Mechanism): void {
     for (const at of [HEAD.pid, HEAD.writer, HEAD.unseen]) head.writeUInt32LE(0, at)
     head.writeUInt32LE(mechanism === 'ptrace' ? 1 : 0, HEAD.traced)
     head.writeBigUInt64LE(beganNs, HEAD.began)
+    if (number(head, HEAD.firstBegan) === 0) head.writeBigUInt64LE(beganNs, HEAD.firstBegan)
     writeSync(fd, head, 0, PAGE, 0)
   } finally {
     closeSync(fd)
@@ -193,7 +218,7 @@ export function forgetAll(side: string): void {
 }
 
 function clear(side: string): void {
-  for (const name of readdirSync(side)) rmSync(join(side, name), {recursive: true, force: true})
+  for (const name of PARTS) rmSync(join(side, name), {recursive: true, force: true})
 }
 
 function isOld(head: Buffer): boolean {
@@ -227,7 +252,7 @@ function forgetOld(side: string, nowMs: number): void {
 /** The process may have died while it wrote its last image: the next one appends behind it. */
 function cutTornImage(path: string): void {
   const bytes = readFileSync(path)
-  const {end} = imagesIn(bytes)
+  const {end} = recordsIn(bytes)
   if (end !== 'damaged' && end < bytes.length) truncateSync(path, end)
 }
 
@@ -249,6 +274,8 @@ export function readHeader(side: string): Header {
     writer: table.readUInt32LE(HEAD.writer),
     trouble: isOld(table) ? TROUBLE[OTHER_VERSION] : troubleIn(table),
     beganMs: number(table, HEAD.began) / 1e6,
+    firstBeganMs: number(table, HEAD.firstBegan) / 1e6,
+    changes: number(table, HEAD.changes),
     committed: number(table, HEAD.committed),
   }
 }
@@ -285,7 +312,11 @@ function slots(table: Buffer): ChangedFile[] {
     const lengths: ChangedFile['lengths'] = []
     for (let i = Math.max(first, count - SAMPLES); i < count; i++) {
       const sample = at + 64 + (i % SAMPLES) * 16
-      lengths.push({second: number(table, sample), bytes: number(table, sample + 8)})
+      lengths.push({
+        second: table.readUInt32LE(sample),
+        change: table.readUInt32LE(sample + 4),
+        bytes: number(table, sample + 8),
+      })
     }
     found.push({
       id: idOf({dev: table.readBigUInt64LE(at + 8), ino}),
@@ -340,41 +371,53 @@ function readNames(side: string): Pick<Journal, 'names' | 'syncedFolders'> {
   return {names: [...names.values()].sort((a, b) => a.number - b.number), syncedFolders}
 }
 
-/** What is kept of one file, the oldest first. */
-export function readImages(side: string, id: FileId): Image[] {
-  const images = [0, 1].flatMap(which => {
-    const path = join(side, 'images', `${id}.${which}`)
-    if (!existsSync(path)) return []
-    const {images, end} = imagesIn(readFileSync(path))
-    if (end === 'damaged') throw damaged(`${path} is damaged`)
-    return images
-  })
-  return images.sort((a, b) => a.generation - b.generation)
+/** The files outside the directory that the program has fsynced, with the paths that they had then. */
+export function readOutsideSyncs(side: string): Array<{id: FileId; path: string}> {
+  const path = join(side, 'outside')
+  const entries = existsSync(path) ? readFileSync(path) : Buffer.alloc(0)
+  const found: Array<{id: FileId; path: string}> = []
+  for (let at = 0; at < entries.length; at += PATH_BYTES) {
+    const entry = /^(\d+-\d+) (.+)$/s.exec(entries.toString('utf8', at, entries.indexOf(0, at)))
+    if (entry) found.push({id: entry[1] as FileId, path: entry[2]})
+  }
+  return found
 }
 
-/** The whole images of a file, and where they end. Damage is left as it is, for who needs what lies behind it. */
-function imagesIn(bytes: Buffer): {images: Image[]; end: number | 'damaged'} {
-  const images: Image[] = []
+export function readRecords(side: string, id: FileId): FileRecords {
+  const halves = [0, 1].flatMap(which => {
+    const path = join(side, 'images', `${id}.${which}`)
+    if (!existsSync(path)) return []
+    const records = recordsIn(readFileSync(path))
+    if (records.end === 'damaged') throw damaged(`${path} is damaged`)
+    return [records]
+  })
+  return {
+    images: halves.flatMap(half => half.images).sort((a, b) => a.generation - b.generation),
+    lengths: halves.flatMap(half => half.lengths).sort((a, b) => a.generation - b.generation),
+  }
+}
+
+/** The complete records of an image file, and the offset at which they end. */
+function recordsIn(file: Buffer): FileRecords & {end: number | 'damaged'} {
+  const records: FileRecords = {images: [], lengths: []}
   let from = 0
-  while (from + IMAGE_HEAD_BYTES <= bytes.length) {
-    const length = number(bytes, from + 16)
-    const kind = bytes.readUInt32LE(from + 4)
-    const hasBytes = kind === IMAGE_KIND.bytes
-    if (bytes.readUInt32LE(from) !== IMAGE_MAGIC || kind > IMAGE_KIND.synced || !Number.isSafeInteger(length))
-      return {images, end: 'damaged'}
+  while (from + IMAGE_HEAD_BYTES <= file.length) {
+    const kind = file.readUInt32LE(from + 4)
+    const [at, length, generation, second, change] = [8, 16, 24, 32, 40].map(field => number(file, from + field))
+    if (file.readUInt32LE(from) !== IMAGE_MAGIC || kind > IMAGE_KIND.resize || !Number.isSafeInteger(length))
+      return {...records, end: 'damaged'}
     const start = from + IMAGE_HEAD_BYTES
-    const end = start + (hasBytes ? length : 0)
-    // The process died while it wrote this one: it had not begun to change what it is an image of.
-    if (end > bytes.length) break
-    images.push({
-      at: number(bytes, from + 8),
-      length,
-      isSync: kind === IMAGE_KIND.synced,
-      ...(hasBytes ? {bytes: bytes.subarray(start, end)} : {}),
-      generation: number(bytes, from + 24),
-      second: number(bytes, from + 32),
-    })
+    const end = start + (kind === IMAGE_KIND.bytes ? length : 0)
+    // The process died while it wrote this record, so the change had not begun.
+    if (end > file.length) break
+    if (kind === IMAGE_KIND.length || kind === IMAGE_KIND.resize) {
+      const resizedTo = kind === IMAGE_KIND.resize ? length : undefined
+      records.lengths.push({bytes: at, resizedTo, change, generation, second})
+    } else {
+      const bytes = kind === IMAGE_KIND.bytes ? file.subarray(start, end) : undefined
+      records.images.push({at, length, isSync: kind === IMAGE_KIND.synced, bytes, generation, second})
+    }
     from = end
   }
-  return {images, end: from}
+  return {...records, end: from}
 }

@@ -1,22 +1,14 @@
 // The part of a power loss that undoes creations, removals, renames and links.
+
 import {existsSync, lstatSync, mkdirSync, renameSync, rmSync} from 'node:fs'
 import {dirname, join, relative, resolve} from 'node:path'
 import {kernelText} from '../kernel-text.ts'
 import type {Lost} from '../power-loss.ts'
 import {contentsOf} from './contents.ts'
 import {idAt} from './file-id.ts'
-import {AGED, type Journal, type NameChange} from './journal.ts'
+import type {Journal, NameChange} from './journal.ts'
+import {isIn} from './paths.ts'
 import type {RemovedFiles} from './removed-files.ts'
-
-/** A file system with a journal writes it so often (ext4: commit=5). */
-const COMMITTED_AFTER = 5
-
-/**
- * What a power loss does to names. `journalled`, as ext4 and XFS do it: they are lost in the reverse order of their
- * changes, and every sync of any file makes all that came before it durable. `strict`, as POSIX has it: a name is
- * durable when its directory was synced.
- */
-export type NamesModel = 'journalled' | 'strict'
 
 /** A loss, with the time of the oldest change that it undid. */
 export type Undone = Lost & {second: number}
@@ -25,12 +17,17 @@ export type Undone = Lost & {second: number}
 const IRREVERSIBLE = 'irreversible'
 type Outcome = Lost[] | typeof IRREVERSIBLE
 
-/** The changes that are not durable at this time, the oldest first. */
-export function unsyncedNames(journal: Journal, model: NamesModel, second: number): NameChange[] {
-  const {names, committed} = journal
-  return model === 'strict'
-    ? names.filter(n => n.second >= second - AGED && !isSyncedByFolder(n, journal))
-    : names.filter(n => n.number > committed && n.second >= second - COMMITTED_AFTER)
+export interface UndoneNames {
+  undone: Undone[]
+  /** The number of the first change that was visibly undone, or Infinity. */
+  firstLost: number
+  /** The number of the last change that survives, or 0. */
+  lastKept: number
+}
+
+/** Those of these changes whose directory was not synced afterwards. */
+export function unsyncedByPosix(names: readonly NameChange[], journal: Journal): NameChange[] {
+  return names.filter(name => !isSyncedByFolder(name, journal))
 }
 
 /** A name is durable with its directory, and a file that was moved later with the directory of its later name. */
@@ -53,8 +50,10 @@ export function undoNames(
   removed: RemovedFiles,
   names: readonly NameChange[],
   lost: readonly NameChange[],
-): Undone[] {
+): UndoneNames {
   const undone: Undone[] = []
+  const handled = new Set<NameChange>()
+  let firstLost = Infinity
   /** The later changes that are durable, with absolute paths. */
   const later: NameChange[] = []
   const now = (path: string): string | undefined => later.reduce<string | undefined>(pathAfter, path)
@@ -69,12 +68,14 @@ export function undoNames(
       continue
     }
     const [path, to] = [now(change.path), now(change.to ?? change.path)]
-    if (path === undefined || to === undefined || !(isIn(path, root) || isIn(to, root))) continue
-    const outcome = reverter.revert(change, path, to)
+    const isReachable = path !== undefined && to !== undefined && (isIn(path, root) || isIn(to, root))
+    const outcome = isReachable ? reverter.revert(change, path, to) : []
     if (outcome === IRREVERSIBLE) break
+    handled.add(original)
+    if (outcome.length > 0) firstLost = change.number
     undone.push(...outcome.map(it => ({...it, second: change.second})))
   }
-  return undone
+  return {undone, firstLost, lastKept: names.findLast(name => !handled.has(name))?.number ?? 0}
 }
 
 class Reverter {
@@ -159,10 +160,6 @@ class Reverter {
   #lost(path: string, what: Lost['what']): Lost {
     return {path: relative(this.#root, path), bytes: 0, at: 0, what}
   }
-}
-
-function isIn(path: string, folder: string): boolean {
-  return path === folder || path.startsWith(`${folder}/`)
 }
 
 /** Where a later change has moved a path. Undefined: it has removed or replaced a directory above it. */

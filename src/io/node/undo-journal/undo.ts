@@ -1,131 +1,158 @@
-import {closeSync, constants, fstatSync, ftruncateSync, openSync, readSync, realpathSync, writeSync} from 'node:fs'
+// Applies the undo journal of a dead program, as a power loss would.
+import {closeSync, constants, openSync, realpathSync} from 'node:fs'
 import {join} from 'node:path'
-import type {Random} from '../../../base/random.ts'
+import {oneOf, type Random} from '../../../base/random.ts'
+import type {FileSystemModel} from '../../../contracts/power-loss.ts'
 import {drawKept, type Kept} from '../../durable-image.ts'
 import type {PowerLoss} from '../power-loss.ts'
-import {contentsFrom} from './contents.ts'
+import {drawAnyNames, drawExt4File, drawLastNames, drawPosixFile} from './draw.ts'
+import {FileHistory} from './file-history.ts'
+import type {FileId} from './file-id.ts'
 import {filesBelow} from './files-below.ts'
-import {AGED, type ChangedFile, forgetAll, type Image, type NameChange, readImages, readJournal} from './journal.ts'
+import {AGED, forgetAll, type Journal, type NameChange, readJournal, readRecords} from './journal.ts'
 import {RemovedFiles} from './removed-files.ts'
-import {type NamesModel, type Undone, undoNames, unsyncedNames} from './undo-names.ts'
+import {type FileOutcome, type FilePlan, fitsExt4, UnsyncedFile} from './undo-data.ts'
+import {type Undone, undoNames, unsyncedByPosix} from './undo-names.ts'
 
-const PAGE = 4_096
+/** ext4 commits its journal after so many seconds (commit=5). */
+const COMMIT_INTERVAL = 5
 
-/**
- * Undoes a random part of what a dead program has not synced below `root`, with `all` all of it. What it had kept for
- * that lies in `side`. What is left counts as synced.
- */
-export function cutPowerOfProgram(
-  root: string,
-  side: string,
-  random: Random,
-  o: {all?: boolean; names?: NamesModel; nowMs?: number} = {},
-): PowerLoss {
-  const journal = readJournal(side)
+export interface PowerLossOptions {
+  /** Discards everything that the model permits, instead of a random part. */
+  all?: boolean
+  /** Absent: `posix`, except that name changes are lost in order, and not after a sync that commits them on ext4. */
+  fileSystem?: FileSystemModel
+  /** The time of the power loss. */
+  nowMs?: number
+}
+
+interface TrackedFile {
+  path: string
+  history: FileHistory
+}
+
+/** Discards unsynced changes below `root`, whose journal is in `side`. What remains counts as synced. */
+export function cutPowerOfProgram(root: string, side: string, random: Random, o: PowerLossOptions = {}): PowerLoss {
   const nowMs = o.nowMs ?? Date.now()
-  const second = Math.floor(nowMs / 1_000)
-  const nothing = random.below(2) === 0 || o.all === true
-  const draw = (): Kept => (nothing ? 'none' : drawKept(random))
-  const names = unsyncedNames(journal, o.names ?? 'journalled', second)
-  const removed = new RemovedFiles(side)
-  const namesLost = undoNames(realpathSync(root), removed, journal.names, drawNames(names, draw(), random))
-  const undone: Undone[] = []
-  let unsyncedBytes = 0
-  for (const [id, path] of new Map(filesBelow(root).map(f => [f.id, f.path]))) {
-    const file = journal.files.get(removed.journalId(id))
-    if (!file) continue
-    const {unsynced, lost} = loseBytes(join(root, path), file, readImages(side, file.id), second - AGED, random, draw())
-    unsyncedBytes += unsynced
-    if (lost) undone.push({path, ...lost})
+  const disk = new Disk(realpathSync(root), side, Math.floor(nowMs / 1_000))
+  const losesAll = random.below(2) === 0 || o.all === true
+  const draw = (): Kept => (losesAll ? 'none' : drawKept(random))
+  // Drawn by POSIX, a loss in many files would hardly ever be one that ext4 can leave.
+  const isExt4 = o.fileSystem === undefined ? !o.all && random.below(3) === 0 : o.fileSystem === 'ext4'
+  const names = disk.unsyncedNames(isExt4 ? 'ext4' : o.fileSystem)
+  if (isExt4) {
+    const kept = draw()
+    const commits = disk.possibleCommits()
+    const commit = kept === 'some' ? oneOf(random, commits) : commits[kept === 'none' ? 0 : commits.length - 1]
+    disk.loseNames(names.filter(name => name.number > commit))
+    disk.loseData(history => drawExt4File(history, Math.max(commit, disk.lastKeptName), draw(), random))
+  } else {
+    disk.loseNames((o.fileSystem === 'posix' ? drawAnyNames : drawLastNames)(names, draw(), random))
+    disk.loseData(history => drawPosixFile(history, draw(), random))
   }
   forgetAll(side)
-  const lost = [...undone, ...namesLost].map(({second, ...it}) => ({...it, ageMs: Math.max(0, nowMs - second * 1_000)}))
-  return {unsyncedBytes, unsyncedNames: names.length, lost}
-}
-
-function loseBytes(
-  path: string,
-  {lengths, generation}: ChangedFile,
-  images: readonly Image[],
-  old: number,
-  random: Random,
-  kept: Kept,
-): {unsynced: number; lost?: Omit<Undone, 'path'>} {
-  const fd = openSync(path, constants.O_RDWR | constants.O_NOFOLLOW)
-  try {
-    const {size} = fstatSync(fd)
-    const resized = lengths.find(l => l.second >= old)
-    const synced = resized?.bytes ?? size
-    const recent = images.filter(i => i.generation >= generation && i.second >= old)
-    const before = pagesBefore(fd, recent)
-    const changed = [...before].filter(([page, bytes]) => page * PAGE < synced && !sameBytes(fd, page, bytes, synced))
-    const tail = contentsFrom(fd, synced)
-    const unsynced = tail.bytes + changed.length * PAGE
-    if (kept === 'all' || (unsynced === 0 && size === synced)) return {unsynced}
-    const length = kept === 'none' ? synced : lengthBetween(synced, size, random)
-    const undone = changed.filter(([page]) => page * PAGE < length && (kept === 'none' || random.below(2) === 0))
-    const cut = length === synced ? tail : contentsFrom(fd, length)
-    if (length !== size) ftruncateSync(fd, length)
-    for (const [page, bytes] of undone) {
-      const now = Buffer.alloc(Math.min(PAGE, length - page * PAGE))
-      now.set(bytes.subarray(0, now.length))
-      writeSync(fd, now, 0, now.length, page * PAGE)
-    }
-    const bytes = cut.bytes + undone.length * PAGE
-    if (bytes === 0 && length === size) return {unsynced}
-    const at = Math.min(length, size, ...undone.map(([page]) => page * PAGE))
-    const second = recent.reduce((oldest, i) => Math.min(oldest, i.second), resized?.second ?? Infinity)
-    const preallocated = cut.preallocated > 0 ? {preallocated: cut.preallocated} : {}
-    return {unsynced, lost: {bytes, at, what: length > size ? 'truncation' : 'bytes', second, ...preallocated}}
-  } finally {
-    closeSync(fd)
+  return {
+    unsyncedBytes: disk.unsyncedBytes,
+    unsyncedNames: names.length,
+    lost: disk.lost.map(({second, ...it}) => ({...it, ageMs: Math.max(0, nowMs - second * 1_000)})),
+    fileSystem: isExt4 || disk.isPossibleOnExt4() ? 'ext4' : 'posix',
   }
 }
 
-/** What stood in each page when it was on the disk for the last time. */
-function pagesBefore(fd: number, images: readonly Image[]): Map<number, Uint8Array> {
-  const syncedIn = new Map<number, number>()
-  for (const sync of images.filter(i => i.isSync)) for (const page of pagesOf(sync)) syncedIn.set(page, sync.generation)
-  const pages = new Map<number, Uint8Array>()
-  // The newest first, so that older images replace them.
-  for (const image of images.filter(i => !i.isSync).reverse())
-    for (const page of pagesOf(image)) {
-      if (image.generation < (syncedIn.get(page) ?? 0)) continue
-      const from = page * PAGE - image.at
-      // Zeros that begin within a page leave its start as it is.
-      if (from < 0) pages.set(page, (pages.get(page) ?? readPage(fd, page)).subarray(0, -from))
-      else pages.set(page, image.bytes?.subarray(from, from + PAGE) ?? new Uint8Array(0))
-    }
-  return pages
-}
+/** A data directory during a power loss. Names are undone first, which restores deleted files, and then data. */
+class Disk {
+  unsyncedBytes = 0
+  readonly lost: Undone[] = []
+  /** The number of the last name change that survives. */
+  lastKeptName = 0
+  /** The number of the first name change that was visibly undone. */
+  #firstLostName = Infinity
+  readonly #outcomes: Array<{history: FileHistory; outcome: FileOutcome}> = []
+  readonly #root: string
+  readonly #side: string
+  readonly #second: number
+  readonly #journal: Journal
+  readonly #removed: RemovedFiles
+  /** The numbers and times of the known metadata changes. */
+  readonly #changes: Array<{number: number; second: number}>
 
-function* pagesOf({at, length}: Image): Generator<number> {
-  for (let page = Math.floor(at / PAGE); page * PAGE < at + Math.max(length, 1); page++) yield page
-}
+  constructor(root: string, side: string, second: number) {
+    this.#root = root
+    this.#side = side
+    this.#second = second
+    this.#journal = readJournal(side)
+    this.#removed = new RemovedFiles(side)
+    const resizes = [...this.#journal.files.keys()]
+      .flatMap(id => readRecords(side, id).lengths)
+      .flatMap(({change, second, resizedTo}) => (resizedTo === undefined ? [] : [{number: change, second}]))
+    this.#changes = [...this.#journal.names, ...resizes]
+  }
 
-function readPage(fd: number, page: number): Buffer {
-  const bytes = Buffer.alloc(PAGE)
-  readSync(fd, bytes, 0, PAGE, page * PAGE)
-  return bytes
-}
+  /** The name changes that a power loss can undo, the oldest first. */
+  unsyncedNames(model: FileSystemModel | undefined): NameChange[] {
+    const recent = this.#journal.names.filter(name => name.second >= this.#second - AGED)
+    if (model === 'posix') return unsyncedByPosix(recent, this.#journal)
+    const committed = model === 'ext4' ? this.possibleCommits()[0] : this.#journal.committed
+    return recent.filter(name => name.number > committed)
+  }
 
-function sameBytes(fd: number, page: number, bytes: Uint8Array, end: number): boolean {
-  const length = Math.min(PAGE, end - page * PAGE)
-  const was = Buffer.alloc(length)
-  was.set(bytes.subarray(0, length))
-  return was.equals(readPage(fd, page).subarray(0, length))
-}
+  /** Each metadata change that can be the last one in ext4's journal, in ascending order. */
+  possibleCommits(): number[] {
+    const committed = this.#changes
+      .filter(change => change.second < this.#second - COMMIT_INTERVAL)
+      .reduce((last, change) => Math.max(last, change.number), this.#journal.committed)
+    const later = this.#changes.map(change => change.number).filter(number => number > committed)
+    // Also a truncation that the process did not live to record.
+    return [committed, ...later.sort((a, b) => a - b), this.#journal.changes + 1]
+  }
 
-/** The end of a file is written page after page. */
-function lengthBetween(synced: number, size: number, random: Random): number {
-  if (size <= synced) return random.below(2) === 0 ? size : synced
-  const pages = Math.ceil(size / PAGE) - Math.floor(synced / PAGE)
-  const upTo = (Math.floor(synced / PAGE) + random.below(pages + 1)) * PAGE
-  return Math.min(size, Math.max(synced, upTo))
-}
+  loseNames(names: readonly NameChange[]): void {
+    const {undone, firstLost, lastKept} = undoNames(this.#root, this.#removed, this.#journal.names, names)
+    this.lost.push(...undone)
+    this.#firstLostName = firstLost
+    this.lastKeptName = lastKept
+  }
 
-/** Names are lost from the last one back. */
-function drawNames(names: readonly NameChange[], kept: Kept, random: Random): NameChange[] {
-  if (kept === 'all') return []
-  return names.slice(kept === 'none' ? 0 : random.below(names.length + 1))
+  loseData(plan: (history: FileHistory) => FilePlan): void {
+    const losses = this.#trackedFiles().flatMap(({path, history}) => {
+      const fd = openSync(join(this.#root, path), constants.O_RDWR | constants.O_NOFOLLOW)
+      try {
+        const file = new UnsyncedFile(fd, history)
+        const unsynced = file.unsyncedBytes()
+        const {outcome, lost} = file.apply(plan(history))
+        // A file that was truncated and rewritten with the same data can still lose it.
+        this.unsyncedBytes += Math.max(unsynced, lost?.bytes ?? 0)
+        this.#outcomes.push({history, outcome})
+        return lost ? [{path, ...lost}] : []
+      } finally {
+        closeSync(fd)
+      }
+    })
+    this.lost.unshift(...losses)
+  }
+
+  /** Whether one commit of ext4's journal explains all names and files. */
+  isPossibleOnExt4(): boolean {
+    return this.possibleCommits()
+      .filter(commit => commit >= this.lastKeptName && commit < this.#firstLostName)
+      .some(commit => this.#outcomes.every(({history, outcome}) => fitsExt4(outcome, history.ext4Bounds(commit))))
+  }
+
+  /** The files with unsynced changes, each once, however many links it has. */
+  #trackedFiles(): TrackedFile[] {
+    const replacements = new Map<FileId | undefined, number[]>()
+    for (const {what, id, replaced, number} of this.#journal.names)
+      if (what === 'n' && replaced) replacements.set(id, [...(replacements.get(id) ?? []), number])
+    return [...new Map(filesBelow(this.#root).map(file => [file.id, file])).values()].flatMap(({id, path, size}) => {
+      const file = this.#journal.files.get(this.#removed.journalId(id))
+      if (!file) return []
+      const history = new FileHistory(file, readRecords(this.#side, file.id), {
+        size,
+        writtenBack: this.#second - AGED,
+        replacements: replacements.get(this.#removed.originalAt(join(this.#root, path))) ?? [],
+        lastChange: this.#journal.changes,
+      })
+      return Number.isFinite(history.second) ? [{path, history}] : []
+    })
+  }
 }

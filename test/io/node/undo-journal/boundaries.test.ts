@@ -50,11 +50,11 @@ describe.each(['ptrace', 'preload'] as const)('power loss by %s', mechanism => {
     return m
   }
 
-  describe.each(['journalled', 'strict'] as const)('with %s names', names => {
+  describe.each([undefined, 'posix'] as const)('with the model %s', fileSystem => {
     it.each(MOVES)('%s', async (_, code, after = BEFORE) => {
       const m = machine()
       await m.life(code)
-      m.cut({names})
+      m.cut({fileSystem})
       expect(filesAround(m)).toEqual(after)
     })
   })
@@ -64,7 +64,7 @@ describe.each(['ptrace', 'preload'] as const)('power loss by %s', mechanism => {
     await m.life(`
 rw('d/q', os.O_CREAT); os.unlink('d/q'); os.unlink('d/g'); os.rmdir('d'); os.rename('../out/p', 'd'); sync('.')
 os.write(rw('d/x', os.O_CREAT), b'x'); sync('d/x'); c('syscall', RENAMEAT2, -100, b'd/x', -100, b'f', 2); sync('.')`)
-    m.cut({names: 'strict'})
+    m.cut({fileSystem: 'posix'})
     expect(m.tree).toEqual({d: 'folder', 'd/q': 'q', 'd/x': 'f', f: 'x'})
   })
 
@@ -89,7 +89,7 @@ for name in ('a/log', 'b/log'):
 maps[1].flush(); sync('a', 'b')
 os.write(rw('c/log', os.O_CREAT), b'new'); c('syncfs', os.open('c', os.O_RDONLY))`)
         expect(statSync(join(m.root, 'a/log')).ino).toBe(statSync(join(m.root, 'b/log')).ino)
-        m.cut({names: 'strict'})
+        m.cut({fileSystem: 'posix'})
         expect(m.tree).toMatchObject({'a/log': 'old', 'b/log': 'new', 'c/log': 'new'})
       } finally {
         spawnSync('umount', ['a', 'b', 'c'], {cwd: m.root})

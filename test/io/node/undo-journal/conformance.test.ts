@@ -1,13 +1,10 @@
 // Programs whose surviving bytes are known, under the tracer and with the preloaded library.
-import {execFileSync} from 'node:child_process'
 import {
   appendFileSync,
-  cpSync,
   lstatSync,
   mkdirSync,
   readdirSync,
   readFileSync,
-  rmSync,
   statSync,
   truncateSync,
   utimesSync,
@@ -18,7 +15,7 @@ import {join} from 'node:path'
 import {beforeEach, describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../../../src/base/random.ts'
 import {filesOfProcess} from '../../../../src/io/node/files-of-process.ts'
-import {Machine, type Tree, UNAVAILABLE} from './machine.ts'
+import {Machine, runs, type Tree, UNAVAILABLE} from './machine.ts'
 
 const PAGE = 4_096
 
@@ -109,7 +106,7 @@ describe.each(['ptrace', 'preload'] as const)('power loss by %s', mechanism => {
       expect(inside(changed, i), name).not.toEqual(inside(before, i))
       expect(inside(m.tree, i), name).toEqual(inside(before, i))
     }
-    expect(m.cut()).toEqual({unsyncedBytes: 0, unsyncedNames: 0, lost: []})
+    expect(m.cut()).toEqual({unsyncedBytes: 0, unsyncedNames: 0, lost: [], fileSystem: 'ext4'})
   })
 
   it('what was synced stays, file by file and folder by folder', async () => {
@@ -117,7 +114,7 @@ describe.each(['ptrace', 'preload'] as const)('power loss by %s', mechanism => {
     folders(m)
     await m.life(RUN_ALL + SYNC_ALL)
     const synced = m.tree
-    expect(m.cut({names: 'strict'}).lost).toEqual([])
+    expect(m.cut({fileSystem: 'posix'}).lost).toEqual([])
     expect(m.tree).toEqual(synced)
   })
 
@@ -125,7 +122,7 @@ describe.each(['ptrace', 'preload'] as const)('power loss by %s', mechanism => {
     ['sync', 'os.sync()'],
     ['syncfs', 'assert libc.syncfs(os.open(ROOT, os.O_RDONLY)) == 0'],
   ])('%s keeps every file and name that had changed before it', async (_, everything) => {
-    for (const names of ['strict', 'journalled'] as const) {
+    for (const fileSystem of ['posix', undefined] as const) {
       const m = new Machine(mechanism)
       folders(m)
       await m.life(`${RUN_ALL}\nos.chdir(ROOT)\nos.mkdir('*')`)
@@ -133,7 +130,7 @@ describe.each(['ptrace', 'preload'] as const)('power loss by %s', mechanism => {
       // Also what a process before this one has left.
       const mapped = `m = mmap.mmap(rw('0/g'), 0); m[0:3] = b'new'`
       await m.life(`${everything}; os.pwrite(rw('1/f'), b'later', 0); os.rename('0/f', '0/e'); ${mapped}`)
-      m.cut({names})
+      m.cut({fileSystem})
       expect(m.tree).toEqual(synced)
     }
   })
@@ -319,7 +316,7 @@ for error, call in [
     await m.life(
       `${make('x')}; os.rename('drafts/x', 'wal/x'); sync('wal'); ${make('y')}; os.rename('drafts/y', 'wal/y')`,
     )
-    m.cut({names: 'strict'})
+    m.cut({fileSystem: 'posix'})
     expect(m.tree).toEqual({drafts: 'folder', wal: 'folder', 'wal/x': 'a'})
   })
 
@@ -331,7 +328,7 @@ for error, call in [
     expect(journalled.tree).toEqual({b: 'a', d: 'folder'})
     const strict = new Machine(mechanism)
     await strict.life(`${work}; sync('.'); os.rename('b', 'c'); sync('c')`)
-    strict.cut({names: 'strict'})
+    strict.cut({fileSystem: 'posix'})
     expect(strict.tree).toEqual({b: 'a', d: 'folder'})
   })
 
@@ -341,32 +338,6 @@ for error, call in [
     await m.life(`os.pwrite(rw('f'), b'new', 0); os.write(rw('g', os.O_CREAT), b'new')`)
     expect(m.cut({nowMs: Date.now() + 60_000}).lost).toEqual([])
     expect(m.tree).toEqual({f: 'new', g: 'new'})
-  })
-
-  it('a drawn part: each page is the old or the new one, and a file ends somewhere between both', async () => {
-    const origin = new Machine(mechanism)
-    writeFileSync(join(origin.root, 'f'), 'A'.repeat(5 * 4_096))
-    await origin.life(`os.pwrite(rw('f'), b'B' * 10 * 4096, 0)`)
-    const seen = new Set<string>()
-    for (let seed = 0; seed < 16; seed++) {
-      const copy = new Machine(mechanism)
-      rmSync(copy.root, {recursive: true})
-      // By hand: a copy has other inodes.
-      execFileSync('mv', [origin.root, copy.root])
-      cpSync(origin.side, copy.side, {recursive: true})
-      const f = join(copy.root, 'f')
-      copy.cut({seed, all: false})
-      const left = readFileSync(f, 'latin1')
-      const pages = left.match(/[AB]{1,4096}/g)!.map(page => [...new Set(page)].join(''))
-      expect(pages.slice(5).join('')).toMatch(/^B*$/)
-      expect(pages.slice(0, 5).join('')).toMatch(/^[AB]{5}$/)
-      seen.add(pages.join(''))
-      writeFileSync(f, 'B'.repeat(10 * 4_096))
-      execFileSync('mv', [copy.root, origin.root])
-    }
-    expect(seen.size).toBeGreaterThan(3)
-    expect(seen).toContain('AAAAA')
-    expect(seen).toContain('BBBBBBBBBB')
   })
 
   it('the journal ends somewhere, however much is written', async () => {
@@ -487,11 +458,6 @@ os.wait()`)
 /** One page of each letter. */
 function pages(letters: string): string {
   return [...letters].map(letter => letter.repeat(PAGE)).join('')
-}
-
-/** `A3 B1` for `AAAB`. */
-function runs(text: string): string {
-  return text.replace(/(.)\1*/g, (run, letter) => `${letter}${run.length} `)
 }
 
 function inside(tree: Tree, i: number): Tree {

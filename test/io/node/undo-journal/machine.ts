@@ -1,5 +1,6 @@
 // Small Python programs that change a directory and are killed, and the power loss that follows.
-import {type ChildProcess, spawn, spawnSync} from 'node:child_process'
+
+import {type ChildProcess, execFileSync, spawn, spawnSync} from 'node:child_process'
 import {once} from 'node:events'
 import {
   lstatSync,
@@ -12,17 +13,18 @@ import {
   writeFileSync,
 } from 'node:fs'
 import {tmpdir} from 'node:os'
-import {join} from 'node:path'
+import {dirname, join} from 'node:path'
 import {expect, onTestFinished, vi} from 'vitest'
 import {SeededRandom} from '../../../../src/base/random.ts'
 import type {NodeConfig} from '../../../../src/contracts/node-config.ts'
+import type {FileSystemModel} from '../../../../src/contracts/power-loss.ts'
 import {trackingPrefix} from '../../../../src/engines/write-tracking/index.ts'
 import {whyNoTracing} from '../../../../src/engines/write-tracking/tracer.ts'
 import type {PowerLoss} from '../../../../src/io/node/power-loss.ts'
 import {whyUnwitnessed, writerHasEnded} from '../../../../src/io/node/undo-journal/completeness.ts'
+import {filesBelow} from '../../../../src/io/node/undo-journal/files-below.ts'
 import {type Mechanism, WRITE_TRACKING} from '../../../../src/io/node/undo-journal/mechanism.ts'
-import {cutPowerOfProgram} from '../../../../src/io/node/undo-journal/undo.ts'
-import type {NamesModel} from '../../../../src/io/node/undo-journal/undo-names.ts'
+import {cutPowerOfProgram, type PowerLossOptions} from '../../../../src/io/node/undo-journal/undo.ts'
 
 const FIND_PYTHON = 'import os, mmap, ctypes, sys; os.copy_file_range; print(sys.executable)'
 const PYTHON = spawnSync('python3', ['-c', FIND_PYTHON], {encoding: 'utf8'}).stdout?.trim()
@@ -57,6 +59,14 @@ def sync(*names):
 
 /** Every file and folder below a directory, with its content. */
 export type Tree = Record<string, string>
+
+/** `A3 B1` for `AAAB`; zeros are `_`. */
+export function runs(text: string): string {
+  return text
+    .replaceAll('\0', '_')
+    .replace(/(.)\1*/gs, (run, letter) => `${letter}${run.length} `)
+    .trim()
+}
 
 function temporary(parent: string): string {
   const dir = realpathSync(mkdtempSync(join(parent, 'chronik-journal-')))
@@ -105,8 +115,30 @@ export class Machine {
     await this.kill(child)
   }
 
-  cut(o: {seed?: number; all?: boolean; names?: NamesModel; nowMs?: number} = {}): PowerLoss {
+  cut(o: PowerLossOptions & {seed?: number} = {}): PowerLoss {
     return cutPowerOfProgram(this.root, this.side, new SeededRandom(o.seed ?? 1), {all: true, nowMs: this.#nowMs, ...o})
+  }
+
+  /** The results of the same power loss under many seeds, as `name=runs` of each file, and where each is possible. */
+  states(o: PowerLossOptions, seeds = 40): Record<string, FileSystemModel | undefined> {
+    // Hard links keep the inodes, by which the journal knows the files.
+    const [parent, backup] = [dirname(this.root), temporary(tmpdir())]
+    execFileSync('cp', ['-al', this.root, this.side, backup])
+    const files = filesBelow(backup).filter(({path}) => /^data\/|\/kept\//.test(path))
+    const contents = files.map(({path}) => readFileSync(join(backup, path)))
+    const states: Record<string, FileSystemModel | undefined> = {}
+    for (let seed = 0; seed < seeds; seed++) {
+      const {fileSystem} = this.cut({all: false, ...o, seed})
+      const state = Object.entries(this.tree)
+        .map(([name, text]) => `${name}=${runs(text)}`)
+        .join(', ')
+      expect(states[state] ?? fileSystem, state).toBe(fileSystem)
+      states[state] = fileSystem
+      for (const dir of [this.root, this.side]) rmSync(dir, {recursive: true})
+      execFileSync('cp', ['-al', `${backup}/.`, parent])
+      for (const [i, {path}] of files.entries()) writeFileSync(join(backup, path), contents[i])
+    }
+    return states
   }
 
   /** Why a power loss would be refused. */

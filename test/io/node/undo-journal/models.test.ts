@@ -1,0 +1,111 @@
+// Which states each file system model leaves, and what a power loss says about them.
+import {beforeEach, describe, expect, it} from 'vitest'
+import {Machine, type Tree, UNAVAILABLE} from './machine.ts'
+
+/** For tests that try enough seeds to reach every state. */
+const LONG = {tags: 'long'}
+const RENAME = `os.rename('vote.tmp', 'vote')`
+
+describe.each(['ptrace', 'preload'] as const)('commits of ext4, by %s', mechanism => {
+  beforeEach(({skip}) => skip(UNAVAILABLE[mechanism] !== undefined, UNAVAILABLE[mechanism]))
+
+  it.each([
+    ['fdatasync of an overwrite', 'old', `os.write(fd, b'x'); os.fdatasync(fd)`],
+    ['an overwrite with O_DSYNC', 'old', `os.write(rw('wal', os.O_DSYNC), b'x')`],
+    ['fsync of an unchanged file', 'old', 'os.fsync(fd)'],
+    ['fsync of an overwrite', 'new', `os.write(fd, b'x'); os.fsync(fd)`],
+    ['an overwrite with O_SYNC', 'new', `os.write(rw('wal', os.O_SYNC), b'x')`],
+    ['fdatasync of an append', 'new', `os.pwrite(fd, b'x', 16384); os.fdatasync(fd)`],
+    ['fdatasync of a write into a hole', 'new', `os.pwrite(fd, b'x', 8192); os.fdatasync(fd)`],
+    ['fsync of the renamed file', 'new', `sync('vote')`],
+  ])('after %s, an earlier rename leaves the %s file', async (_, vote, code) => {
+    const m = new Machine(mechanism, {wal: 'wal', vote: 'old', 'vote.tmp': 'new'})
+    // File times have a resolution of 10 ms.
+    const commit = `os.ftruncate(fd, 16384); import time; time.sleep(0.02); os.fsync(fd)`
+    await m.life(`fd = rw('wal'); ${commit}; ${RENAME}; ${code}`)
+    expect(m.cut().fileSystem).toBe('ext4')
+    expect(m.tree.vote).toBe(vote)
+  })
+})
+
+describe.skipIf(UNAVAILABLE.preload)('crash states', () => {
+  async function after(files: Tree, code: string): Promise<Machine> {
+    const m = new Machine('preload', files)
+    await m.life(code)
+    return m
+  }
+
+  it('ext4 commits a rename after 5 s, and other file systems may take 30 s', async () => {
+    const m = await after({vote: 'A', 'vote.tmp': 'B'}, RENAME)
+    const later = {all: true, nowMs: Date.now() + 10_000}
+    expect(m.states({...later, fileSystem: 'ext4'}, 1)).toEqual({'vote=B1': 'ext4'})
+    expect(m.states(later, 1)).toEqual({'vote=A1, vote.tmp=B1': 'posix'})
+  })
+
+  it('a file rewritten with O_TRUNC can be empty, and on ext4 holds no mixture', LONG, async () => {
+    const m = await after({f: 'AAAA'}, `os.write(rw('f', os.O_TRUNC), b'BB')`)
+    const ext4 = {'f=A4': 'ext4', 'f=': 'ext4', 'f=B2': 'ext4'}
+    expect(m.states({fileSystem: 'ext4'})).toEqual(ext4)
+    expect(m.states({}, 120)).toMatchObject({...ext4, 'f=_2': 'posix', 'f=A2': 'posix'})
+  })
+
+  it('on ext4, the fsync of a new file commits an earlier truncation', async () => {
+    const m = await after({f: 'AA'}, `os.write(rw('f', os.O_TRUNC), b'BB'); os.fsync(rw('g', os.O_CREAT))`)
+    expect(m.states({all: true, fileSystem: 'ext4'}, 1)).toEqual({'f=, g=': 'ext4'})
+    expect(m.states({all: true}, 1)).toEqual({'f=A2, g=': 'posix'})
+  })
+
+  it('an append is a prefix on ext4, and by POSIX can have a zero-filled tail or holes', LONG, async () => {
+    const m = await after({f: 'A'}, `os.write(rw('f', os.O_APPEND), b'B' * 8191)`)
+    const prefixes = {'f=A1': 'ext4', 'f=A1 B4095': 'ext4', 'f=A1 B8191': 'ext4'}
+    expect(m.states({fileSystem: 'ext4'})).toEqual(prefixes)
+    const states = Object.entries(m.states({fileSystem: 'posix'}, 80))
+    expect(Object.fromEntries(states.filter(([state]) => !state.includes('_')))).toEqual(prefixes)
+    expect(states).toContainEqual([expect.stringMatching(/^f=A1 B\d+ _\d+$/), 'posix'])
+    expect(states).toContainEqual([expect.stringMatching(/_\d+ B/), 'posix'])
+  })
+
+  it('an overwritten page can be torn at its sectors, also on ext4', LONG, async () => {
+    const m = await after({f: 'A'.repeat(1_024)}, `os.write(rw('f'), b'B' * 1024)`)
+    expect(m.states({fileSystem: 'ext4'}, 120)).toEqual({
+      'f=A1024': 'ext4',
+      'f=A512 B512': 'ext4',
+      'f=B512 A512': 'ext4',
+      'f=B1024': 'ext4',
+    })
+  })
+
+  it('on ext4, a file that replaces another has its data, and a new one may be empty', async () => {
+    const write = (name: string): string => `os.write(rw('t', os.O_CREAT), b'B'); os.rename('t', '${name}')`
+    const m = await after({f: 'A'}, `${write('f')}; os.write(rw('f', os.O_APPEND), b'C'); sync('.')`)
+    expect(m.states({all: true, fileSystem: 'ext4'}, 1)).toEqual({'f=B1': 'ext4'})
+    expect(m.states({all: true}, 1)).toEqual({'f=': 'posix'})
+    const created = await after({}, `${write('f')}; sync('.')`)
+    expect(created.states({all: true}, 1)).toEqual({'f=': 'ext4'})
+  })
+
+  it('on ext4, an append does not outlive an earlier change of a name', LONG, async () => {
+    const m = await after({f: '', g: ''}, `fd = rw('f'); os.write(fd, b'A'); os.unlink('g'); os.write(fd, b'B')`)
+    expect(m.states({fileSystem: 'ext4'})).not.toHaveProperty(['f=A1 B1, g='])
+    expect(m.states({}, 80)).toMatchObject({'f=A1 B1, g=': 'posix', 'f=A1, g=': 'ext4', 'f=A1 B1': 'ext4'})
+  })
+
+  it('only by POSIX can a deletion outlive an earlier rename', LONG, async () => {
+    const m = await after({a: '', old: ''}, `os.rename('a', 'b'); os.unlink('old')`)
+    const inOrder = {'a=, old=': 'ext4', 'b=, old=': 'ext4', 'b=': 'ext4'}
+    expect(m.states({})).toEqual(inOrder)
+    expect(m.states({fileSystem: 'posix'}, 120)).toEqual({...inOrder, 'a=': 'posix'})
+  })
+
+  it.each(['ext4', 'posix', undefined] as const)('the model %s keeps what was synced', async fileSystem => {
+    const m = await after(
+      {append: 'A', cut: 'AAAA', dsync: 'AAAA', grown: ''},
+      `
+fd = rw('append', os.O_APPEND); os.write(fd, b'S' * 700); os.fsync(fd); os.write(fd, b'x' * 5000)
+fd = rw('cut', os.O_TRUNC); os.write(fd, b'S' * 700); os.fdatasync(fd); os.write(fd, b'x' * 900); os.ftruncate(fd, 800)
+os.write(rw('dsync', os.O_TRUNC | os.O_DSYNC), b'S' * 700)
+fd = rw('grown'); os.ftruncate(fd, 100); os.pwrite(fd, b'x', 9000); os.write(rw('grown', os.O_DSYNC), b'S' * 700)`,
+    )
+    for (const state of Object.keys(m.states({fileSystem}, 25))) expect(state.match(/S700/g), state).toHaveLength(4)
+  })
+})
