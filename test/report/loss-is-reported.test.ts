@@ -76,7 +76,7 @@ async function reportOf(evidence: Incident['evidence'], {labChecks, promise}: Ru
     about: () => promise,
     again: '',
     title: 'lab',
-    say: heard.take.bind(heard),
+    emit: heard.take.bind(heard),
   } as never)
   const history = labHistory('t', evidence.history)
   await trial.step('read back', async () => {

@@ -26,7 +26,7 @@ describe('one suite on several engines', () => {
   })
 
   it('an engine whose cluster never came up has its name', () => {
-    const stuck = {...kafka(), cluster: undefined, again: 'chronik verify recovery --engine chronik-server --seed 1'}
+    const stuck = {...kafka(), cluster: undefined, request: {suite: 'recovery', seed: '1', engine: 'chronik-server'}}
     expect(sideBySide([kafka(), stuck]).columns).toEqual(['kafka', 'chronik-server'])
   })
 

@@ -46,6 +46,11 @@ def work():
   fd = rw('f', os.O_APPEND)
   while True: os.write(fd, b'x')
 for _ in range(3): threading.Thread(target=work).start()`
+  const growthDuringCheck = () => {
+    const before = size()
+    m.refusal()
+    return size() - before
+  }
   await m.life(writers, {
     async alive(pid) {
       const tracer = readHeader(m.side).pid
@@ -56,6 +61,8 @@ for _ in range(3): threading.Thread(target=work).start()`
         await expect.poll(size, SOON).toBeGreaterThan(before + 100)
         await signalTree(pid, 'SIGSTOP')
         await expect.poll(() => isStopped({pid, startTime: ''}), SOON).toBe(true)
+        // The main thread also looks stopped while the tracer has yet to deliver the signal.
+        await expect.poll(growthDuringCheck, SOON).toBe(0)
         const paused = size()
         // This takes long enough for hundreds of writes. Each thread may still finish one.
         expect(m.refusal()).toBeUndefined()
