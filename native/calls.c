@@ -19,6 +19,8 @@
 #define WRITE_APPENDS 0x10    /* RWF_APPEND */
 #define WRITE_IN_PLACE 0x20   /* RWF_NOAPPEND */
 #define SHIFTS_BYTES (8 | 32) /* FALLOC_FL_COLLAPSE_RANGE, FALLOC_FL_INSERT_RANGE */
+#define KEEPS_LENGTH 1        /* FALLOC_FL_KEEP_SIZE */
+#define ZEROES_BYTES (2 | 16) /* FALLOC_FL_PUNCH_HOLE, FALLOC_FL_ZERO_RANGE */
 #define EXCHANGES 2           /* RENAME_EXCHANGE */
 #define RING_POLLS 2          /* IORING_SETUP_SQPOLL */
 #define VECTORS_MAX 1024
@@ -72,8 +74,15 @@ static enum effect writes(struct call *call, int fd, int64_t at, long vector, ui
   if (flags < 0) return effect;
   if ((how & WRITE_APPENDS) || ((flags & O_APPEND) && !(how & WRITE_IN_PLACE))) offset = call->change.size;
   call->change.syncs = (flags & O_DSYNC) || (how & WRITE_SYNCS);
+<<<<<<< HEAD
   call->change.syncs_inode = (flags & O_SYNC) == O_SYNC || (how & WRITE_SYNCS_INODE);
   will_write(&call->change, offset, vector ? vector_bytes(call, vector, count) : count);
+=======
+  uint64_t bytes = vector ? vector_bytes(call, vector, count) : count;
+  will_write(&call->change, offset, bytes);
+  describe_file(&call->op, WRITE, call->borrowed, offset, bytes);
+  if (call->change.syncs) call->op.flags |= IS_SYNCED;
+>>>>>>> f18e2f12 (tracking: trace file operations, and inject their faults)
   return effect;
 }
 
@@ -85,16 +94,22 @@ static enum effect copies(struct call *call, int fd, long offset_address, uint64
 
 static enum effect cuts(struct call *call, int own_fd, uint64_t at) {
   enum effect effect = changes(call, own_fd);
-  if (effect == CHANGES) will_cut(&call->change, at);
+  if (effect != CHANGES) return effect;
+  will_cut(&call->change, at);
+  describe_file(&call->op, TRUNCATE, own_fd, at, 0);
   return effect;
 }
 
 static enum effect allocates(struct call *call, int fd, int mode, uint64_t at, uint64_t bytes) {
-  if (mode & SHIFTS_BYTES) return cuts(call, borrow(call, fd), at);
-  enum effect effect = changes(call, borrow(call, fd));
+  enum effect effect = mode & SHIFTS_BYTES ? cuts(call, borrow(call, fd), at) : changes(call, borrow(call, fd));
   if (effect != CHANGES) return effect;
+  /* The trace cannot describe shifted or cloned bytes. */
+  if (((mode & SHIFTS_BYTES) || bytes == TO_THE_END) && control()) control()->is_incomplete = 1;
+  if (mode & SHIFTS_BYTES) return effect;
   call->change.resizes = 1;
   will_write(&call->change, at, bytes);
+  describe_file(&call->op, ALLOCATE, call->borrowed, at, bytes == TO_THE_END ? 0 : bytes);
+  call->op.flags |= (mode & KEEPS_LENGTH ? KEEPS_SIZE : 0) | (mode & ZEROES_BYTES ? ZEROES : 0);
   return effect;
 }
 
@@ -103,13 +118,30 @@ static enum effect syncs(struct call *call, const struct extent *extents, int co
     if (!may_begin(call, slot_of(extents[i].fd), 0)) return MUST_WAIT;
   call->syncs.count = 0;
   for (int i = 0; i < count; i++)
+<<<<<<< HEAD
     call->syncs.count += will_sync(call->syncs.of + call->syncs.count, extents[i].fd, extents[i].from, extents[i].to, call->number == SYS_fsync);
   return call->syncs.count ? SYNCS : NO_EFFECT;
+=======
+    call->syncs.count += will_sync(call->syncs.of + call->syncs.count, extents[i].fd, extents[i].from, extents[i].to);
+  if (!call->syncs.count) return NO_EFFECT;
+  for (struct sync *s = call->syncs.of; s < call->syncs.of + call->syncs.count; s++)
+    if (s->slot && s->slot->mapped) record_contents(s->fd, s->from, s->to);
+  enum kind kind = call->number == SYS_fsync ? FSYNC : call->number == SYS_fdatasync ? FDATASYNC : MSYNC;
+  describe_file(&call->op, kind, call->syncs.of->fd, 0, 0);
+  return SYNCS;
+}
+
+static int is_on_root_device(int fd) {
+  struct file file, top;
+  return look(fd, "", 0, &file) == 0 && look(AT_FDCWD, root_directory(), 0, &top) == 0 && id_of(&file).device == id_of(&top).device;
+>>>>>>> f18e2f12 (tracking: trace file operations, and inject their faults)
 }
 
 static enum effect syncs_all(struct call *call, int own_fd) {
   if (!may_begin(call, &all_files, 1)) return MUST_WAIT;
-  return will_sync_all(&call->sync_all, own_fd) ? SYNCS_ALL : NO_EFFECT;
+  if (!will_sync_all(&call->sync_all, own_fd)) return NO_EFFECT;
+  if (own_fd < 0 || is_on_root_device(own_fd)) describe_names(&call->op, SYNC, root_directory(), 0);
+  return SYNCS_ALL;
 }
 
 /** Whether mprotect could make a mapping of a watched file writable for the first time. */
@@ -118,7 +150,8 @@ static int has_read_only_mapping;
 static enum effect maps(struct call *call, int protection, int flags, int fd) {
   if (!(flags & MAP_SHARED) || (flags & MAP_ANONYMOUS) || borrow(call, fd) < 0) return NO_EFFECT;
   if ((fd_flags(call, fd, 0) & O_ACCMODE) != O_RDWR || !will_map(call->borrowed, protection & PROT_WRITE)) return NO_EFFECT;
-  if (!(protection & PROT_WRITE)) has_read_only_mapping = 1;
+  if (protection & PROT_WRITE) describe_file(&call->op, MAP, call->borrowed, 0, 0);
+  else has_read_only_mapping = 1;
   return MAPS;
 }
 
@@ -135,10 +168,17 @@ static enum effect syncs_mapping(struct call *call, long address, uint64_t bytes
   return syncs(call, extents, mapped_at(call->thread, address, bytes, extents, EXTENTS));
 }
 
+/** The kind for a letter of `will_change_name`. `opens` corrects LINK to CREATE. */
+static enum kind name_kind(char what) {
+  return what == 'm' ? MKDIR : what == 'r' ? UNLINK : what == 'd' ? RMDIR : what == 'n' ? RENAME : what == 'e' ? EXCHANGE : LINK;
+}
+
 static enum effect begin_name(struct call *call, char what, const char *from, const char *to) {
   if (!may_begin(call, &all_names, 1)) return MUST_WAIT;
   call->name = will_change_name(what, from, to);
-  return call->name ? CHANGES_NAME : NO_EFFECT;
+  if (!call->name) return NO_EFFECT;
+  describe_names(&call->op, name_kind(what), from, to);
+  return CHANGES_NAME;
 }
 
 LARGE_FRAME static enum effect changes_name(struct call *call, char what, int dir, long address) {
@@ -165,8 +205,11 @@ static enum effect opens(struct call *call, int dir, long path, int flags) {
   if (!(flags & OPEN_CHANGES) || (flags & O_PATH)) return NO_EFFECT;
   if ((flags & O_TMPFILE) == O_TMPFILE) return call->name = 0, CREATES;
   enum effect effect = flags & O_CREAT ? changes_name(call, 'c', dir, path) : NO_EFFECT;
+  if (call->op.kind == LINK) call->op.kind = CREATE;
   if (effect != NO_EFFECT) return effect == CHANGES_NAME ? CREATES : effect;
-  return flags & O_TRUNC ? cuts(call, open_path(call, dir, path), 0) : NO_EFFECT;
+  effect = flags & O_TRUNC ? cuts(call, open_path(call, dir, path), 0) : NO_EFFECT;
+  call->op.flags |= BY_OPEN;
+  return effect;
 }
 
 /** A program can learn from shared memory that a request is complete, so the end of an asynchronous sync is not visible. */
@@ -258,14 +301,49 @@ static void release(struct call *call) {
   if (call->opened >= 0) sys(SYS_close, call->opened);
 }
 
+/** Makes a short write a plain write of part of its first buffer. Any other call that does not fit fails. */
+static void shorten(struct call *call) {
+  struct iovec first = {(void *)call->args[1], call->args[2]};
+  int has_vector = call->number == SYS_writev || call->number == SYS_pwritev;
+  int is_plain = call->number == SYS_write || call->number == SYS_pwrite64;
+  if (!is_plain && !(has_vector && read_memory(call, call->args[1], &first, sizeof first))) first.iov_len = 0;
+  call->shortened.number = call->number == SYS_write || call->number == SYS_writev ? SYS_write : SYS_pwrite64;
+  call->shortened.buffer = (long)first.iov_base;
+  if (call->fault.short_bytes > first.iov_len) call->fault.short_bytes = first.iov_len;
+  if (!call->fault.short_bytes) call->fault.error = ENOSPC;
+}
+
 enum effect before_call(struct call *call) {
   call->borrowed = call->opened = -1;
+  call->op.kind = NO_KIND;
+  call->fault = (struct fault){0};
   call->effect = watching() ? decode(call) : NO_EFFECT;
   if (call->effect == NO_EFFECT || call->effect == MUST_WAIT) release(call);
+  else if (call->op.kind) call->fault = fault_for(&call->op, call->effect == CHANGES ? call->change.size : 0);
+  if (call->fault.short_bytes) shorten(call);
   return call->effect;
 }
 
+/** Runs while the call still holds its file or the names, so that the trace has the order of their changes. */
+static void record_call(struct call *call, long result) {
+  struct operation *op = &call->op;
+  int error = result < 0 && result > -PAGE ? -result : 0;
+  if (call->effect == CREATES && !call->name && !error) describe_file(op, CREATE, call->borrowed, 0, 0);
+  if (!op->kind || result == DIED || (error && !call->fault.error)) return;
+  if (call->fault.error || call->fault.short_bytes) op->flags |= IS_INJECTED;
+  if (op->kind == WRITE && !error) op->length = result;
+  if (call->effect != SYNCS) return record_operation(op, call->effect == CHANGES ? call->change.fd : call->borrowed, error);
+  for (struct sync *s = call->syncs.of; s < call->syncs.of + call->syncs.count; s++) {
+    op->at = s->from;
+    op->length = s->to - s->from;
+    record_operation(op, s->fd, error);
+  }
+}
+
 void after_call(struct call *call, long result) {
+  if (call->effect == NO_EFFECT || call->effect == MUST_WAIT) return;
+  if (call->effect == CREATES && result >= 0) borrow(call, result);
+  record_call(call, result);
   switch (call->effect) {
     case CHANGES: end_change(&call->change, result); break;
     case SYNCS:
@@ -273,7 +351,7 @@ void after_call(struct call *call, long result) {
       break;
     case SYNCS_ALL: has_synced_all(&call->sync_all, result); break;
     case CREATES:
-      if (result >= 0) created(borrow(call, result));
+      if (result >= 0) created(call->borrowed);
       if (call->name) name_changed(call->name, result);
       break;
     case CHANGES_NAME: name_changed(call->name, result); break;
@@ -281,8 +359,7 @@ void after_call(struct call *call, long result) {
     case OPENS_RING:
       if (result >= 0) cannot_see(IO_URING);
       break;
-    case NO_EFFECT:
-    case MUST_WAIT: return;
+    default: break;
   }
   release(call);
 }

@@ -1,5 +1,9 @@
-/* Turns system calls into journal entries. The calls come from the tracer (tracer.c) or the preloaded library (preload.c). */
+/*
+ * Turns system calls into journal entries and trace records, and decides on their faults. The calls come from the tracer
+ * (tracer.c) or the preloaded library (preload.c).
+ */
 #pragma once
+#include "faults.h"
 #include "journal.h"
 
 /* Missing from older headers. */
@@ -25,11 +29,17 @@ struct call {
     struct sync_all sync_all;
     uint64_t name;
   };
+  struct fault fault;
+  struct {long number, buffer;} shortened; /* with `fault.short_bytes`: the call to make instead */
+  struct operation op;                     /* NO_KIND: it is not traced */
 };
 
-/** NO_EFFECT: just make the call. MUST_WAIT: ask again when another call has ended. Otherwise `after_call` has to follow. */
+/**
+ * NO_EFFECT: just make the call. MUST_WAIT: ask again when another call has ended. Otherwise the caller carries out
+ * `call->fault`, and `after_call` has to follow.
+ */
 enum effect before_call(struct call *call);
-/** `result` is negative for a failure, or DIED. */
+/** `result` is the negated error number for a failure, or DIED. */
 void after_call(struct call *call, long result);
 
 /* Access to the calling thread, which each source of calls implements. */

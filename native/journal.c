@@ -104,6 +104,10 @@ int watching(void) {
   return (known = 1) > 0;
 }
 
+const char *root_directory(void) { return root; }
+
+const char *side_directory(void) { return side; }
+
 int look(int fd, const char *path, int flags, struct file *found) {
   return sys(SYS_statx, fd, path, *path ? flags : EMPTY_PATH, BASIC_STATS, found);
 }

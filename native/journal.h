@@ -137,6 +137,9 @@ struct file {
 
 /** Is there a directory to watch? */
 int watching(void);
+/** The real paths of the watched directory and of the journal. */
+const char *root_directory(void);
+const char *side_directory(void);
 /** What is `path`, or the open `fd` when it is empty? 0, or -1. */
 int look(int fd, const char *path, int flags, struct file *found);
 struct file_id id_of(const struct file *file);

@@ -3,6 +3,7 @@
 #define _GNU_SOURCE
 #include "calls.h"
 #include "system.h"
+#include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,6 +11,7 @@
 #include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <sys/uio.h>
+#include <time.h>
 
 #define UNUSED __attribute__((unused))
 
@@ -34,15 +36,30 @@ int read_path(struct call *call, long address, char *out) {
 /* Threads wait in the locks of the journal. */
 int may_begin(UNUSED struct call *call, UNUSED const void *resource, UNUSED int holds) { return 1; }
 
+static void die(void) { sys(SYS_kill, sys(SYS_getpid), SIGKILL); }
+
+/** Makes the call, unless a fault prevents that. Returns the negated error number for a failure. */
+static long perform(const struct call *call) {
+  const struct fault *fault = &call->fault;
+  const long *a = call->args;
+  while (is_delayed(fault)) sys(SYS_nanosleep, &((struct timespec){0, POLL_NS}));
+  if (fault->kills_before) die();
+  if (fault->error) return -fault->error;
+  long result = fault->short_bytes ? sys(call->shortened.number, a[0], call->shortened.buffer, fault->short_bytes, a[3])
+                                   : sys(call->number, a[0], a[1], a[2], a[3], a[4], a[5]);
+  return result == -1 ? -errno : result;
+}
+
 static long journalled_call(long number, long a, long b, long c, long d, long e, long f) {
   struct call call = {.number = number, .args = {a, b, c, d, e, f}};
   int error = errno;
   before_call(&call);
-  long result = sys(number, a, b, c, d, e, f);
-  if (result == -1) error = errno;
+  long result = perform(&call);
   after_call(&call, result);
-  errno = error;
-  return result;
+  if (call.fault.kills_after) die();
+  int has_failed = result < 0 && result > -PAGE;
+  errno = has_failed ? -result : error;
+  return has_failed ? -1 : result;
 }
 #define journalled(...) WITH_SIX(journalled_call, __VA_ARGS__)
 

@@ -2,6 +2,7 @@
 #define _GNU_SOURCE
 #include "tracer.h"
 #include "calls.h"
+#include "registers.h"
 #include "system.h"
 #include <linux/ptrace.h>
 #include <signal.h>
@@ -16,6 +17,7 @@
 struct pending {
   struct call call;
   const void *holds, *waits_for;
+  int is_delayed; /* by a fault */
   struct pending *next;
 };
 static struct pending *calls;
@@ -104,13 +106,30 @@ static void drop(struct pending *it) {
   free(it);
 }
 
+/** Lets a call run, with its fault. A skipped call stops on exit like any other. */
+static void perform(struct pending *it) {
+  const struct call *call = &it->call;
+  it->is_delayed = is_delayed(&call->fault);
+  if (it->is_delayed) return;
+  if (call->fault.kills_before) return (void)kill(call->thread, SIGKILL);
+  if (call->fault.error) skip_call(call->thread, call->fault.error);
+  if (call->fault.short_bytes) {
+    set_call_number(call->thread, call->shortened.number);
+    set_arguments(call->thread, call->shortened.buffer, call->fault.short_bytes);
+  }
+  resume(PTRACE_SYSCALL, call->thread, 0);
+}
+
 static void begin(struct pending *it) {
   it->waits_for = 0;
   enum effect effect = before_call(&it->call);
   if (effect == MUST_WAIT) return;
-  if (it->holds && effect != NO_EFFECT) changed_by(it->call.thread);
-  resume(effect == NO_EFFECT ? PTRACE_CONT : PTRACE_SYSCALL, it->call.thread, 0);
-  if (effect == NO_EFFECT) drop(it);
+  if (effect == NO_EFFECT) {
+    resume(PTRACE_CONT, it->call.thread, 0);
+    return drop(it);
+  }
+  if (it->holds) changed_by(it->call.thread);
+  perform(it);
 }
 
 static void call_entered(int thread) {
@@ -135,6 +154,8 @@ static void call_ended(int thread, long result) {
   struct ptrace_syscall_info info;
   if (!ended) return;
   after_call(&ended->call, result);
+  if (result != DIED && ended->call.fault.short_bytes) set_arguments(thread, ended->call.args[1], ended->call.args[2]);
+  if (result != DIED && ended->call.fault.kills_after) kill(thread, SIGKILL);
   drop(ended);
   for (struct pending *it = calls, *next; it; it = next) {
     next = it->next;
@@ -175,13 +196,28 @@ int attach(int pid) {
   return 0;
 }
 
+/** Performs the calls whose delay is over. Returns whether any remain. */
+static int perform_delayed(void) {
+  int remain = 0;
+  for (struct pending *it = calls; it; it = it->next) {
+    if (it->is_delayed) perform(it);
+    remain |= it->is_delayed;
+  }
+  return remain;
+}
+
 void trace(void) {
   int threads[EVENTS], statuses[EVENTS];
+  sigset_t child;
+  sigemptyset(&child);
+  sigaddset(&child, SIGCHLD);
   for (;;) {
+    int must_poll = perform_delayed();
     /* All stopped threads first: waitpid always prefers the same ones, which would starve the others. */
     int count = 0;
-    while (count < EVENTS && (threads[count] = waitpid(-1, statuses + count, __WALL | (count ? WNOHANG : 0))) > 0) count++;
-    if (count == 0 && errno != EINTR) return;
+    while (count < EVENTS && (threads[count] = waitpid(-1, statuses + count, __WALL | (count || must_poll ? WNOHANG : 0))) > 0) count++;
+    if (count == 0 && *threads < 0 && errno != EINTR) return;
+    if (count == 0 && must_poll) sigtimedwait(&child, 0, &(struct timespec){0, POLL_NS});
     for (int i = 0; i < count; i++) handle(threads[i], statuses[i]);
   }
 }

@@ -7,7 +7,7 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)))
 
 const list = (names: string) => names.split(' ')
 const COMMAND_LINE = list(
-  'formats io contracts client inspect judge engines faults supervisor app workload evidence report lab runner explore tui',
+  'formats io contracts client inspect crash judge engines faults supervisor app workload evidence report lab runner explore tui',
 )
 
 /**
@@ -21,15 +21,16 @@ const MODULES: Record<string, readonly string[]> = {
   io: list('contracts'),
   client: list('formats io'),
   inspect: list('formats io'),
+  crash: list('io contracts'),
   judge: list('inspect contracts'),
   engines: list('client contracts io'),
-  faults: list('contracts formats io'),
+  faults: list('crash contracts formats io'),
   workload: list('client judge engines contracts formats io'),
-  supervisor: list('faults engines inspect contracts io formats'),
+  supervisor: list('faults engines crash inspect contracts io formats'),
   app: list('faults workload judge client io formats'),
   evidence: list('faults supervisor engines inspect judge contracts io formats'),
   report: list('evidence engines inspect judge contracts io'),
-  lab: list('report evidence app workload faults supervisor engines inspect judge client contracts io formats'),
+  lab: list('report evidence app workload faults supervisor engines crash inspect judge client contracts io formats'),
   runner: list('lab report evidence app workload faults supervisor engines inspect judge client contracts io formats'),
   explore: list('runner lab report evidence faults supervisor engines judge contracts io'),
   library: list('faults supervisor engines client contracts io'),
@@ -177,8 +178,10 @@ describe('tidy', () => {
     'chronik-server',
     'nats',
   ])('the engine %s reaches the supervisor through chronik/engine alone', name => {
-    // base, client and io are libraries, as a user's engine would have its own.
-    const allowed = new RegExp(`^src/(engines/(api\\.ts|${name}/)|base/|client/|io/)`)
+    // base, client and io are libraries, as a user's engine would have its own. Quirks are not public.
+    const allowed = new RegExp(
+      `^src/(engines/(api\\.ts|defined/(definition|contract)\\.ts|${name}/)|base/|client/|io/)`,
+    )
     const used = files.filter(file => file.startsWith(`src/engines/${name}/`)).flatMap(file => imports.get(file) ?? [])
     expect(used).toContain('src/engines/api.ts')
     expect(used.filter(target => target.startsWith('src/') && !allowed.test(target))).toEqual([])

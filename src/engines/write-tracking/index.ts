@@ -1,7 +1,9 @@
 // On a lossy disk, a broker that is not chronik's own is started so that its unsynced changes are journalled
 // (native/journal.h): under a tracer, or with a preloaded library.
+
 import {mkdirSync, realpathSync} from 'node:fs'
 import type {NodeConfig} from '../../contracts/node-config.ts'
+import {TraceControl} from '../../io/node/file-trace/control.ts'
 import {beginIncarnation} from '../../io/node/undo-journal/journal.ts'
 import type {NodeLaunch} from '../engine.ts'
 import {libraryFor} from './library.ts'
@@ -24,6 +26,7 @@ export async function trackingPrefix({unsyncedDir, dataDir}: NodeConfig, command
   mkdirSync(unsyncedDir, {recursive: true, mode: 0o700})
   const side = realpathSync(unsyncedDir)
   beginIncarnation(side, mechanism)
+  new TraceControl(side).mark('start')
   // Set by `env`, so that no shell on the way to the program loads the library.
   const prefix = [ENV, `CHRONIK_UNSYNCED_ROOT=${realpathSync(dataDir)}`, `CHRONIK_UNSYNCED_SIDE=${side}`]
   // Both end with `env`, so the command may begin with assignments.

@@ -1,0 +1,33 @@
+#define _GNU_SOURCE
+#include "control.h"
+#include "journal.h"
+#include "system.h"
+#include <sys/mman.h>
+#include <time.h>
+
+char *side_path(char *out, const char *name) {
+  *text(text(text(out, side_directory()), "/"), name) = 0;
+  return out;
+}
+
+LARGE_FRAME static struct control *map_control(void) {
+  char path[PATH_BYTES];
+  int fd = sys(SYS_openat, AT_FDCWD, side_path(path, "faults"), O_RDWR | O_CLOEXEC);
+  if (fd < 0) return MAP_FAILED;
+  struct control *found = (void *)sys(SYS_mmap, 0, sizeof *found, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+  sys(SYS_close, fd);
+  return found != MAP_FAILED && found->version == CONTROL_VERSION ? found : MAP_FAILED;
+}
+
+struct control *control(void) {
+  /* Two threads may both map the file, which is harmless. */
+  static struct control *mapped;
+  if (!mapped) mapped = map_control();
+  return mapped == MAP_FAILED ? 0 : mapped;
+}
+
+uint64_t monotonic_ns(void) {
+  struct timespec now;
+  sys(SYS_clock_gettime, CLOCK_MONOTONIC, &now);
+  return now.tv_sec * 1000000000ull + now.tv_nsec;
+}

@@ -1,0 +1,48 @@
+/*
+ * The file `faults` in the journal's directory. chronik writes it, and the program's file operations read it through a
+ * shared mapping. Without the file, nothing is traced and no fault is injected. src/io/node/file-trace/control.ts has
+ * the same layout.
+ */
+#pragma once
+#include <stdint.h>
+
+#define CONTROL_VERSION 1
+#define RULES 15
+#define PATTERN_BYTES 228
+
+enum action {
+  NO_ACTION = 0,
+  KILL_BEFORE = 1,
+  KILL_AFTER = 2,
+  FAIL = 3,  /* with the error number `value` */
+  FILL = 4,  /* the disk becomes full in the middle of this operation */
+  DELAY = 5, /* by `value` milliseconds */
+  HOLD = 6,  /* until the rule is removed */
+};
+
+struct rule {
+  uint32_t action;
+  uint32_t kinds; /* a bit for each `enum kind` that it matches */
+  uint32_t skip;  /* matches that pass before it fires */
+  uint32_t times; /* how often it fires; 0: without limit */
+  uint32_t value;
+  uint32_t matched, fired;
+  char pattern[PATTERN_BYTES]; /* empty: every file */
+};
+
+struct control {
+  uint32_t version;
+  uint32_t records_data;  /* the trace holds the written bytes, and is never rotated */
+  uint64_t trace_bytes;   /* the end of the last complete record */
+  uint32_t is_incomplete; /* an operation could not be recorded */
+  uint32_t is_limited;    /* files can grow only by `free_bytes` */
+  uint64_t free_bytes;
+  char spare[224];
+  struct rule rules[RULES];
+};
+
+/** Maps the file at the first call. 0 if there is none. */
+struct control *control(void);
+/** Writes the path of a file in the journal's directory to `out`, which has PATH_BYTES. */
+char *side_path(char *out, const char *name);
+uint64_t monotonic_ns(void);

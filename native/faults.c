@@ -1,0 +1,75 @@
+#define _GNU_SOURCE
+#include "faults.h"
+#include "system.h"
+
+static int rules_lock;
+
+/** `*` and `?` do not match a slash, and `**` does. */
+static int matches_glob(const char *pattern, const char *path) {
+  for (; *pattern != '*'; pattern++, path++) {
+    if (!*pattern || !*path) return !*pattern && !*path;
+    if (*pattern == '?' ? *path == '/' : *pattern != *path) return 0;
+  }
+  int crosses = pattern[1] == '*';
+  while (*pattern == '*') pattern++;
+  for (;; path++) {
+    if (matches_glob(pattern, path)) return 1;
+    if (!*path || (*path == '/' && !crosses)) return 0;
+  }
+}
+
+/** A pattern matches the last components of a path. */
+static int matches_path(const char *pattern, const char *path) {
+  for (const char *at = path; *at; at++)
+    if ((at == path || at[-1] == '/') && matches_glob(pattern, at)) return 1;
+  return 0;
+}
+
+static int fires(struct rule *rule, const struct operation *op) {
+  if (!(rule->kinds >> op->kind & 1)) return 0;
+  if (*rule->pattern && !matches_path(rule->pattern, op->path) && !matches_path(rule->pattern, op->to)) return 0;
+  if (++rule->matched <= rule->skip || (rule->times && rule->fired >= rule->times)) return 0;
+  rule->fired++;
+  return 1;
+}
+
+static uint64_t growth_of(const struct operation *op, uint64_t size) {
+  int grows = (op->kind == WRITE || (op->kind == ALLOCATE && !(op->flags & ZEROES))) && op->at + op->length > size;
+  return grows ? op->at + op->length - (op->at > size ? op->at : size) : 0;
+}
+
+/** As on Linux, a write stores what fits, and the next one fails. */
+static void take_space(struct control *it, const struct operation *op, uint64_t growth, struct fault *fault) {
+  if (growth <= it->free_bytes && (op->kind != MKDIR || it->free_bytes > 0)) {
+    it->free_bytes -= growth;
+    return;
+  }
+  if (op->kind == WRITE) fault->short_bytes = op->length - growth + it->free_bytes, it->free_bytes = 0;
+  if (!fault->short_bytes) fault->error = ENOSPC;
+}
+
+struct fault fault_for(const struct operation *op, uint64_t size) {
+  struct control *it = control();
+  struct fault fault = {0};
+  uint64_t growth = growth_of(op, size);
+  lock(&rules_lock);
+  for (struct rule *rule = it->rules; rule < it->rules + RULES; rule++) {
+    enum action action = __atomic_load_n(&rule->action, __ATOMIC_ACQUIRE);
+    if (action == NO_ACTION || !fires(rule, op)) continue;
+    if (action == KILL_BEFORE) fault.kills_before = 1;
+    if (action == KILL_AFTER) fault.kills_after = 1;
+    if (action == FAIL) fault.error = rule->value;
+    if (action == DELAY) fault.not_before_ns = monotonic_ns() + rule->value * 1000000ull;
+    if (action == HOLD) fault.hold = rule;
+    if (action == FILL) it->is_limited = 1, it->free_bytes = growth / 2;
+    if (action == FILL && !growth) fault.error = ENOSPC;
+  }
+  if (it->is_limited && !fault.error) take_space(it, op, growth, &fault);
+  unlock(&rules_lock);
+  return fault;
+}
+
+int is_delayed(const struct fault *fault) {
+  if (fault->hold && __atomic_load_n(&fault->hold->action, __ATOMIC_ACQUIRE) == HOLD) return 1;
+  return fault->not_before_ns && monotonic_ns() < fault->not_before_ns;
+}

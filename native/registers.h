@@ -1,0 +1,9 @@
+/* Changes the system call of a traced thread that is stopped before or after it. */
+#pragma once
+
+/** Before the call: it is not made, and fails with this error number. */
+void skip_call(int thread, int error);
+/** Before the call: replaces its number. */
+void set_call_number(int thread, long number);
+/** Sets the second and third arguments. The program expects their old values after the call. */
+void set_arguments(int thread, long second, long third);

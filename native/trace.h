@@ -1,0 +1,57 @@
+/*
+ * The file `trace` in the journal's directory: one record for each operation below the watched directory, in the order
+ * of completion. Without data it is rotated to `trace.1`. src/io/node/file-trace/records.ts reads it.
+ */
+#pragma once
+#include <stdint.h>
+
+/** Longer relative paths make the trace incomplete. */
+#define NAME_BYTES 512
+
+enum kind {
+  NO_KIND = 0,
+  CREATE, MKDIR, LINK, SYMLINK, RENAME, EXCHANGE, UNLINK, RMDIR,
+  WRITE, TRUNCATE, ALLOCATE,
+  FSYNC, FDATASYNC, MSYNC, SYNC,
+  MAP,      /* a writable shared mapping */
+  CONTENTS, /* not an operation: the bytes of a range that was changed through a mapping, or outside the directory */
+};
+
+enum operation_flag {
+  ON_DIRECTORY = 1,
+  IS_SYNCED = 2,   /* O_DSYNC or the like */
+  BY_OPEN = 4,     /* O_TRUNC */
+  KEEPS_SIZE = 8,  /* FALLOC_FL_KEEP_SIZE */
+  ZEROES = 16,     /* FALLOC_FL_PUNCH_HOLE or FALLOC_FL_ZERO_RANGE */
+  IS_INJECTED = 32, /* a fault failed or shortened it */
+  IS_UNNAMED = 64, /* the file has no name: it is deleted, or was opened with O_TMPFILE */
+};
+
+struct operation {
+  enum kind kind;
+  int flags;
+  uint64_t at, length, began_ns;
+  /* Relative to the watched directory; empty if outside it. `to`: the new name of RENAME and EXCHANGE. */
+  char path[NAME_BYTES], to[NAME_BYTES];
+};
+
+/** It is followed by the path, the second path or the target of a symbolic link, and the data. */
+struct record {
+  uint32_t bytes; /* of the whole record */
+  uint8_t kind, flags;
+  uint16_t error;
+  uint16_t path_bytes, to_bytes;
+  uint32_t spare;
+  uint64_t began_ns, ended_ns; /* CLOCK_MONOTONIC */
+  uint64_t device, ino;
+  uint64_t at, length;
+};
+
+/** Begins an operation on an open file. */
+void describe_file(struct operation *op, enum kind kind, int fd, uint64_t at, uint64_t length);
+/** Begins an operation on real paths. `to` may be null. */
+void describe_names(struct operation *op, enum kind kind, const char *from, const char *to);
+/** Records a completed operation. `fd`: its file, or -1 for an operation on names. `error`: 0, or the error number. */
+void record_operation(struct operation *op, int fd, int error);
+/** Records what a range of a file holds now, if the trace has data. */
+void record_contents(int fd, uint64_t from, uint64_t to);

@@ -1,0 +1,77 @@
+import {SparseFile} from './sparse-file.ts'
+
+/** Identifies a file or directory across renames and restores. */
+export type Inode = number
+export const ROOT: Inode = 0
+
+export type Directory = Map<string, Inode>
+/** A string is the target of a symbolic link. */
+export type Content = Directory | SparseFile | string
+
+/** A directory tree in memory. */
+export class Image {
+  readonly #inodes = new Map<Inode, Content>([[ROOT, new Map()]])
+
+  copy(): Image {
+    const copy = new Image()
+    for (const [inode, content] of this.#inodes)
+      copy.set(
+        inode,
+        typeof content === 'string' ? content : content instanceof Map ? new Map(content) : content.copy(),
+      )
+    return copy
+  }
+
+  get(inode: Inode): Content | undefined {
+    return this.#inodes.get(inode)
+  }
+
+  set(inode: Inode, content: Content): void {
+    this.#inodes.set(inode, content)
+  }
+
+  /** An inode that does not exist yet is empty: its contents may reach the disk although its name does not. */
+  file(inode: Inode): SparseFile {
+    const found = this.get(inode)
+    if (found instanceof SparseFile) return found
+    this.set(inode, new SparseFile())
+    return this.file(inode)
+  }
+
+  directory(inode: Inode): Directory {
+    const found = this.get(inode)
+    if (found instanceof Map) return found
+    this.set(inode, new Map())
+    return this.directory(inode)
+  }
+
+  /** Every name, each directory before its entries. */
+  *walk(
+    directory = ROOT,
+    prefix = '',
+    parents: Inode[] = [],
+  ): Generator<{path: string; inode: Inode; content: Content}> {
+    for (const [name, inode] of this.directory(directory)) {
+      const content = this.get(inode) ?? this.file(inode)
+      // A rename that is lost can make a directory its own ancestor.
+      if (parents.includes(inode)) continue
+      yield {path: prefix + name, inode, content}
+      if (content instanceof Map) yield* this.walk(inode, `${prefix}${name}/`, [...parents, inode])
+    }
+  }
+
+  /** The first path at which two trees differ. */
+  differenceFrom(other: Image): string | undefined {
+    const theirs = new Map([...other.walk()].map(({path, content}) => [path, content]))
+    for (const {path, content} of this.walk()) {
+      if (!isEqual(content, theirs.get(path))) return path
+      theirs.delete(path)
+    }
+    return theirs.keys().next().value
+  }
+}
+
+function isEqual(a: Content, b: Content | undefined): boolean {
+  if (a instanceof SparseFile) return b instanceof SparseFile && a.equals(b)
+  return a instanceof Map ? b instanceof Map : a === b
+}

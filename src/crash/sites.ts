@@ -1,0 +1,77 @@
+// Groups file operations into sites: the same call on the same kind of file.
+import {formatCount} from '../base/units.ts'
+import type {FileOperation, OperationKind} from '../io/node/file-trace/records.ts'
+
+export interface Site {
+  kind: OperationKind
+  /** The kind, or `open(O_TRUNC)`. */
+  call: string
+  /** A glob that matches the files of this site, with `*` for numbers and generated names. */
+  file: string
+}
+
+const SYNCS: ReadonlySet<OperationKind> = new Set(['fsync', 'fdatasync', 'msync', 'sync'])
+const ERRORS: Readonly<Record<number, string>> = {5: 'EIO', 28: 'ENOSPC'}
+
+export function isSync({kind}: Pick<FileOperation, 'kind'>): boolean {
+  return SYNCS.has(kind)
+}
+
+/** The site of a rename has its new name. */
+export function siteOf({kind, path, to, byOpen}: FileOperation): Site {
+  const name = kind === 'symlink' ? path : to || path
+  return {kind, call: byOpen ? 'open(O_TRUNC)' : kind, file: filePattern(name)}
+}
+
+/** `fsync *.log` */
+export function siteName({call, file}: Pick<Site, 'call' | 'file'>): string {
+  return `${call} ${file}`
+}
+
+/** An engine's own directory is `data` within the node's. Paths are shown relative to it. */
+export function shownPath(path: string): string {
+  return path.replace(/^data\//, '')
+}
+
+const patterns = new Map<string, string>()
+
+/** `data/orders-0/00000000000000000120.log` gives `orders-*` and `*.log`, joined by a slash. */
+export function filePattern(path: string): string {
+  if (patterns.size > 10_000) patterns.clear()
+  const pattern =
+    patterns.get(path) ??
+    shownPath(path)
+      .replace(/[^\s/._-]+/g, generalise)
+      .replace(/\*(?:[_-]*\*)+/g, '*')
+  patterns.set(path, pattern)
+  return pattern
+}
+
+/** Hexadecimal numbers and random identifiers vary as a whole; in other words only the digits do. */
+function generalise(word: string): string {
+  const isHex = /^[\da-f]+$/i.test(word) && (/\d/.test(word) || word.length >= 8)
+  const changesOfCase = word.match(/[a-z][A-Z]|[A-Z]{2}[a-z]|\d[A-Za-z]/g)?.length ?? 0
+  return isHex || (word.length >= 6 && changesOfCase >= 2) ? '*' : word.replace(/\d+/g, '*')
+}
+
+/** Matches paths as a `FaultRule` with this pattern does (native/faults.c). */
+export function pathMatcher(pattern: string): (operation: Pick<FileOperation, 'path' | 'to'>) => boolean {
+  const source = pattern.replace(/\*+|\?|[^\w/]/gu, token => {
+    if (token.startsWith('*')) return token.length > 1 ? '.*' : '[^/]*'
+    return token === '?' ? '[^/]' : `\\u{${token.codePointAt(0)?.toString(16)}}`
+  })
+  const regex = new RegExp(`(?:^|/)${source}$`, 'su')
+  return ({path, to}) => [path, to].some(name => name !== '' && regex.test(name))
+}
+
+/** `rename manifest.tmp manifest`, `write 000001.log: 61 bytes at 4,096` */
+export function describeOperation(operation: FileOperation, {brief = false} = {}): string {
+  const {kind, path, to, at, length, error, isDirectory, isInjected} = operation
+  const names = [path, to].filter(Boolean).map(name => `${shownPath(name)}${isDirectory ? '/' : ''}`)
+  const text = [siteOf(operation).call, ...names].join(' ')
+  if (error) return `${text} fails with ${ERRORS[error] ?? `error ${error}`}`
+  if (isInjected) return `${text} stores only ${formatCount(length)} bytes`
+  if (brief) return text
+  if (kind === 'write' || kind === 'allocate') return `${text}: ${formatCount(length)} bytes at ${formatCount(at)}`
+  return kind === 'truncate' && !operation.byOpen ? `${text} to ${formatCount(at)} bytes` : text
+}

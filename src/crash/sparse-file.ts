@@ -1,0 +1,72 @@
+export const PAGE_BYTES = 4_096
+const ZEROS = Buffer.alloc(PAGE_BYTES)
+
+/** The contents of a file in memory. Pages of zeros take no space, and a copy shares its pages until it writes. */
+export class SparseFile {
+  size = 0
+  #pages = new Map<number, Buffer>()
+  /** The pages that no copy shares. */
+  #owned = new Set<number>()
+
+  copy(): SparseFile {
+    const copy = new SparseFile()
+    copy.size = this.size
+    copy.#pages = new Map(this.#pages)
+    this.#owned = new Set()
+    return copy
+  }
+
+  write(at: number, data: Uint8Array): void {
+    for (let done = 0; done < data.length; ) {
+      const [page, offset] = [Math.floor((at + done) / PAGE_BYTES), (at + done) % PAGE_BYTES]
+      const part = data.subarray(done, done + PAGE_BYTES - offset)
+      if (this.#pages.has(page) || !ZEROS.subarray(0, part.length).equals(part)) this.#own(page).set(part, offset)
+      done += part.length
+    }
+    if (data.length > 0) this.extend(at + data.length)
+  }
+
+  extend(size: number): void {
+    this.size = Math.max(this.size, size)
+  }
+
+  truncate(size: number): void {
+    this.zero(size, this.size)
+    this.size = size
+  }
+
+  zero(from: number, to: number): void {
+    for (const page of [...this.#pages.keys()]) {
+      const [start, end] = [Math.max(0, from - page * PAGE_BYTES), Math.min(PAGE_BYTES, to - page * PAGE_BYTES)]
+      if (end - start === PAGE_BYTES) {
+        this.#pages.delete(page)
+        this.#owned.delete(page)
+      } else if (start < end) this.#own(page).fill(0, start, end)
+    }
+  }
+
+  /** The bytes of a page that are within the file. */
+  page(page: number): Buffer {
+    return (this.#pages.get(page) ?? ZEROS).subarray(0, Math.max(0, this.size - page * PAGE_BYTES))
+  }
+
+  /** The runs of pages that are stored, in order. */
+  *extents(): Generator<{at: number; pages: Buffer[]}> {
+    const numbers = [...this.#pages.keys()].sort((a, b) => a - b)
+    for (let first = 0, end = 1; first < numbers.length; first = end++) {
+      while (numbers[end] === numbers[end - 1] + 1) end++
+      yield {at: numbers[first] * PAGE_BYTES, pages: numbers.slice(first, end).map(page => this.page(page))}
+    }
+  }
+
+  equals(other: SparseFile): boolean {
+    const pages = [...this.#pages.keys(), ...other.#pages.keys()]
+    return this.size === other.size && pages.every(page => this.page(page).equals(other.page(page)))
+  }
+
+  #own(page: number): Buffer {
+    if (!this.#owned.has(page)) this.#pages.set(page, Buffer.from(this.#pages.get(page) ?? ZEROS))
+    this.#owned.add(page)
+    return this.#pages.get(page) as Buffer
+  }
+}

@@ -1,0 +1,151 @@
+// The file that native/control.h describes, and the trace whose length it holds.
+import {
+  closeSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  readSync,
+  rmSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs'
+import {join} from 'node:path'
+import {type FileOperation, markerRecord, OPERATION_KINDS, type OperationKind, parseRecords} from './records.ts'
+
+/** In the order of `enum action`, from 1. */
+const ACTIONS = ['kill-before', 'kill-after', 'fail', 'fill', 'delay', 'hold'] as const
+
+/** A fault for the file operations that match. */
+export interface FaultRule {
+  /** `fill`: the disk becomes full in the middle of the operation. `hold`: it waits until the rule is removed. */
+  action: (typeof ACTIONS)[number]
+  kinds: readonly OperationKind[]
+  /** A glob for the last components of a path. `*` and `?` do not match a slash, and `**` does. Default: any file. */
+  pattern?: string
+  /** The number of matches that pass first. */
+  skip?: number
+  /** Default: without limit. */
+  times?: number
+  /** The error number for `fail`, or the milliseconds for `delay`. */
+  value?: number
+}
+
+const VERSION = 1
+export const RULES_MAX = 15
+export const PATTERN_BYTES_MAX = 227
+const RULE_BYTES = 256
+const HEAD = {recordsData: 4, traceBytes: 8, isIncomplete: 16, isLimited: 20, freeBytes: 24}
+const RULE = {kinds: 4, skip: 8, times: 12, value: 16, fired: 24, pattern: 28}
+
+/** The trace and the injected faults of one node. Rules take effect at once, and outlast its process. */
+export class TraceControl {
+  readonly #side: string
+  readonly #path: string
+
+  /** `side`: the directory of the node's undo journal. */
+  constructor(side: string) {
+    this.#side = side
+    this.#path = join(side, 'faults')
+  }
+
+  get exists(): boolean {
+    return existsSync(this.#path)
+  }
+
+  /** Discards the trace and all faults. The node must be down. */
+  reset({recordsData = false} = {}): void {
+    mkdirSync(this.#side, {recursive: true, mode: 0o700})
+    for (const name of ['trace', 'trace.1']) rmSync(join(this.#side, name), {force: true})
+    const page = Buffer.alloc(RULE_BYTES * (RULES_MAX + 1))
+    page.writeUInt32LE(VERSION, 0)
+    page.writeUInt32LE(Number(recordsData), HEAD.recordsData)
+    writeFileSync(this.#path, page, {mode: 0o600})
+  }
+
+  /** Appends an event to the trace. The node must be down. */
+  mark(kind: 'start' | 'power-loss'): void {
+    if (!this.exists) this.reset()
+    const [record, end] = [markerRecord(kind), this.traceBytes]
+    writeAt(join(this.#side, 'trace'), end, record)
+    writeAt(this.#path, HEAD.traceBytes, u64(end + record.length))
+  }
+
+  get traceBytes(): number {
+    return Number(readAt(this.#path, HEAD.traceBytes, 8).readBigUInt64LE())
+  }
+
+  /** An operation could not be recorded. */
+  get isIncomplete(): boolean {
+    return readAt(this.#path, HEAD.isIncomplete, 4).readUInt32LE() !== 0
+  }
+
+  /** The operations from a byte of the current file on, and the byte after them. */
+  readFrom(from: number): {operations: FileOperation[]; end: number} {
+    const end = this.traceBytes
+    const operations = end > from ? parseRecords(readAt(join(this.#side, 'trace'), from, end - from)) : []
+    return {operations, end}
+  }
+
+  /** All operations that are still kept, oldest first. */
+  readAll(): FileOperation[] {
+    const older = join(this.#side, 'trace.1')
+    return [...(existsSync(older) ? parseRecords(readFileSync(older)) : []), ...this.readFrom(0).operations]
+  }
+
+  /** Replaces the rule in a slot, from 0. Undefined removes it. */
+  setRule(slot: number, rule: FaultRule | undefined): void {
+    const at = RULE_BYTES * (slot + 1)
+    writeAt(this.#path, at, u32(0))
+    if (!rule) return
+    const bytes = Buffer.alloc(RULE_BYTES)
+    const kinds = rule.kinds.reduce((bits, kind) => bits | (2 << OPERATION_KINDS.indexOf(kind)), 0)
+    bytes.writeUInt32LE(kinds, RULE.kinds)
+    for (const field of ['skip', 'times', 'value'] as const) bytes.writeUInt32LE(rule[field] ?? 0, RULE[field])
+    bytes.write(rule.pattern ?? '', RULE.pattern, PATTERN_BYTES_MAX)
+    writeAt(this.#path, at, bytes)
+    // The action comes last, so that the program never sees half a rule.
+    writeAt(this.#path, at, u32(ACTIONS.indexOf(rule.action) + 1))
+  }
+
+  /** How often the last rule in this slot has fired. */
+  fired(slot: number): number {
+    return readAt(this.#path, RULE_BYTES * (slot + 1) + RULE.fired, 4).readUInt32LE()
+  }
+
+  /** Limits the bytes by which files can grow. Undefined removes the limit. */
+  setFreeBytes(bytes: number | undefined): void {
+    writeAt(this.#path, HEAD.freeBytes, u64(bytes ?? 0))
+    writeAt(this.#path, HEAD.isLimited, u32(bytes === undefined ? 0 : 1))
+  }
+}
+
+function u32(value: number): Buffer {
+  return u64(value).subarray(0, 4)
+}
+
+function u64(value: number): Buffer {
+  const bytes = Buffer.alloc(8)
+  bytes.writeBigUInt64LE(BigInt(value))
+  return bytes
+}
+
+function readAt(path: string, at: number, length: number): Buffer {
+  const fd = openSync(path, 'r')
+  try {
+    const bytes = Buffer.allocUnsafe(length)
+    return bytes.subarray(0, readSync(fd, bytes, 0, length, at))
+  } finally {
+    closeSync(fd)
+  }
+}
+
+function writeAt(path: string, at: number, bytes: Buffer): void {
+  const fd = openSync(path, constants.O_WRONLY | constants.O_CREAT, 0o600)
+  try {
+    writeSync(fd, bytes, 0, bytes.length, at)
+  } finally {
+    closeSync(fd)
+  }
+}

@@ -1,0 +1,113 @@
+// The records of the trace that native/trace.h describes.
+import {type FileId, idOf} from '../undo-journal/file-id.ts'
+
+/** In the order of `enum kind`, from 1. chronik itself appends `start` and `power-loss`. */
+export const OPERATION_KINDS = [
+  'create',
+  'mkdir',
+  'link',
+  'symlink',
+  'rename',
+  'exchange',
+  'unlink',
+  'rmdir',
+  'write',
+  'truncate',
+  'allocate',
+  'fsync',
+  'fdatasync',
+  'msync',
+  'sync',
+  'map',
+  'contents',
+  'start',
+  'power-loss',
+] as const
+export type OperationKind = (typeof OPERATION_KINDS)[number]
+
+/** One completed system call on a file below a node's directory. */
+export interface FileOperation {
+  kind: OperationKind
+  /** Relative to the node's directory, which is `.`. Empty: the source of a rename or link is outside it. */
+  path: string
+  /** The new name of a rename, exchange or link from outside, or the target of a symbolic link. */
+  to: string
+  file: FileId
+  /** The offset of a write, or the new length of a truncation. */
+  at: number
+  length: number
+  /** The written bytes, if the trace records data. */
+  data?: Uint8Array
+  /** On the clock of `monotonicMs`. */
+  beganMs: number
+  endedMs: number
+  /** The error number of an injected failure, or 0. Calls that fail by themselves are not recorded. */
+  error: number
+  isDirectory: boolean
+  /** A write with O_DSYNC or the like. */
+  isSynced: boolean
+  /** A truncation by O_TRUNC. */
+  byOpen: boolean
+  /** An allocation that does not extend the file. */
+  keepsSize: boolean
+  /** An allocation that zeroes its range. */
+  zeroes: boolean
+  /** A fault failed or shortened it. */
+  isInjected: boolean
+  /** The file is deleted, or was opened with O_TMPFILE. */
+  isUnnamed: boolean
+}
+
+const HEAD_BYTES = 64
+
+/** CLOCK_MONOTONIC, which all processes of a machine share. */
+export function monotonicMs(): number {
+  return Number(process.hrtime.bigint()) / 1e6
+}
+
+/** Stops at the first record that is incomplete. The results refer to `bytes`. */
+export function parseRecords(bytes: Buffer): FileOperation[] {
+  const operations: FileOperation[] = []
+  for (let at = 0; at + HEAD_BYTES <= bytes.length; ) {
+    const record = bytes.subarray(at, at + bytes.readUInt32LE(at))
+    if (record.length < Math.max(HEAD_BYTES, bytes.readUInt32LE(at)) || !OPERATION_KINDS[record[4] - 1]) break
+    operations.push(parseRecord(record))
+    at += record.length
+  }
+  return operations
+}
+
+function parseRecord(record: Buffer): FileOperation {
+  const number = (at: number): number => Number(record.readBigUInt64LE(at))
+  const flag = (bit: number): boolean => (record[5] & bit) !== 0
+  const toAt = HEAD_BYTES + record.readUInt16LE(8)
+  const dataAt = toAt + record.readUInt16LE(10)
+  return {
+    kind: OPERATION_KINDS[record[4] - 1],
+    path: record.toString('utf8', HEAD_BYTES, toAt),
+    to: record.toString('utf8', toAt, dataAt),
+    file: idOf({dev: record.readBigUInt64LE(32), ino: record.readBigUInt64LE(40)}),
+    at: number(48),
+    length: number(56),
+    data: dataAt < record.length ? record.subarray(dataAt) : undefined,
+    beganMs: number(16) / 1e6,
+    endedMs: number(24) / 1e6,
+    error: record.readUInt16LE(6),
+    isDirectory: flag(1),
+    isSynced: flag(2),
+    byOpen: flag(4),
+    keepsSize: flag(8),
+    zeroes: flag(16),
+    isInjected: flag(32),
+    isUnnamed: flag(64),
+  }
+}
+
+/** A record without a file, for an event that happens now. */
+export function markerRecord(kind: 'start' | 'power-loss'): Buffer {
+  const record = Buffer.alloc(HEAD_BYTES)
+  record.writeUInt32LE(HEAD_BYTES, 0)
+  record[4] = OPERATION_KINDS.indexOf(kind) + 1
+  for (const at of [16, 24]) record.writeBigUInt64LE(process.hrtime.bigint(), at)
+  return record
+}

@@ -1,0 +1,164 @@
+import {once} from 'node:events'
+import {constants} from 'node:os'
+import {text} from 'node:stream/consumers'
+import {describe, expect, it} from 'vitest'
+import {DiskHistory} from '../../../../src/crash/disk-history.ts'
+import {readImage, writeImage} from '../../../../src/crash/image-files.ts'
+import {describeOperation, pathMatcher} from '../../../../src/crash/sites.ts'
+import {type FaultRule, TraceControl} from '../../../../src/io/node/file-trace/control.ts'
+import {Machine, UNAVAILABLE} from '../undo-journal/machine.ts'
+
+const PRELUDE = `
+const fs = require('fs')
+const attempt = run => { try { return run() ?? 'ok' } catch (error) { return error.code } }
+const print = (...values) => console.log(JSON.stringify(values))
+`
+
+describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
+  const test = it.skipIf(UNAVAILABLE[mechanism])
+
+  function traced(files = {}, ...rules: FaultRule[]) {
+    const machine = new Machine(mechanism, files)
+    const control = new TraceControl(machine.side)
+    control.reset({recordsData: true})
+    for (const [slot, rule] of rules.entries()) control.setRule(slot, rule)
+    const run = async (code: string) => {
+      const child = await machine.start([process.execPath, '-e', PRELUDE + code])
+      const [output, [, signal]] = await Promise.all([text(child.stdout!), once(child, 'close')])
+      return {printed: output && JSON.parse(output), signal}
+    }
+    const operations = () => control.readAll().filter(operation => operation.kind !== 'start')
+    return {machine, control, run, operations}
+  }
+
+  function historyOf(machine: Machine) {
+    const history = new DiskHistory(readImage(machine.root))
+    history.bind(writeImage(history.current, machine.root))
+    return history
+  }
+
+  test('records every change, and the records rebuild the directory', async () => {
+    const {machine, run, operations} = traced({old: 'old text'})
+    const history = historyOf(machine)
+    await run(`
+      fs.mkdirSync('d')
+      const fd = fs.openSync('d/a', 'w')
+      fs.writevSync(fd, [Buffer.from('ab'), Buffer.from('cd')])
+      fs.writeSync(fd, 'X', 9000)
+      fs.fdatasyncSync(fd)
+      fs.ftruncateSync(fd, 3)
+      fs.linkSync('d/a', 'b')
+      fs.symlinkSync('b', 'c')
+      fs.renameSync('d', 'e')
+      fs.writeFileSync('old', 'new')
+      fs.unlinkSync('e/a')
+      fs.rmdirSync('e')
+      fs.fsyncSync(fs.openSync('.', 'r'))
+      attempt(() => fs.unlinkSync('absent'))
+      fs.writeFileSync('../outside', 'moved')
+      fs.renameSync('../outside', 'inside')`)
+    expect(operations().map(operation => describeOperation(operation))).toEqual([
+      'mkdir d/',
+      'create d/a',
+      'write d/a: 4 bytes at 0',
+      'write d/a: 1 bytes at 9,000',
+      'fdatasync d/a',
+      'truncate d/a to 3 bytes',
+      'link b',
+      'symlink c b',
+      'rename d/ e/',
+      'open(O_TRUNC) old',
+      'write old: 3 bytes at 0',
+      'unlink e/a',
+      'rmdir e',
+      'fsync ./',
+      'rename inside',
+      'contents inside',
+    ])
+    for (const operation of operations()) history.add(operation)
+    expect(history.current.differenceFrom(readImage(machine.root))).toBeUndefined()
+  })
+
+  test('records the changes to a mapped file when it is synced', async () => {
+    const {machine, operations} = traced()
+    const history = historyOf(machine)
+    await machine.life(
+      `fd = rw('m', os.O_CREAT); os.ftruncate(fd, 16384); m = mmap.mmap(fd, 0); m[8192:8194] = b'hi'; m.flush()`,
+    )
+    for (const operation of operations()) history.add(operation)
+    expect(history.steps.slice(2).map(({operation: {kind, at}, durableAt}) => [kind, at, durableAt])).toEqual([
+      ['write', 8_192, 3],
+      ['msync', 0, 3],
+    ])
+    expect(history.current.differenceFrom(readImage(machine.root))).toBeUndefined()
+  })
+
+  test.for([
+    ['kill-before', 'ab'],
+    ['kill-after', 'abc'],
+  ] as const)('%s the third write to a matching file', async ([action, stored]) => {
+    const {machine, control, run} = traced({}, {action, kinds: ['write'], pattern: '*.log', skip: 2})
+    const {signal} = await run(
+      `for (const c of 'abcde') for (const name of ['other', '1.log']) fs.appendFileSync(name, c)`,
+    )
+    expect([signal, machine.tree['1.log'], control.fired(0)]).toEqual(['SIGKILL', stored, 1])
+  })
+
+  test('fails a call without making it, once', async () => {
+    const rule = {action: 'fail', kinds: ['fsync', 'rename'], value: constants.errno.EIO, times: 2} as const
+    const {machine, run, operations} = traced({a: 'a'}, rule)
+    const {printed} = await run(`
+      const fd = fs.openSync('a', 'r+')
+      print(...[() => fs.renameSync('a', 'b'), () => fs.fsyncSync(fd), () => fs.fsyncSync(fd)].map(attempt))`)
+    expect([printed, machine.tree]).toEqual([['EIO', 'EIO', 'ok'], {a: 'a'}])
+    expect(operations().map(({error}) => error)).toEqual([5, 5, 0])
+  })
+
+  test('a full disk stores what fits, fails the next write, and still allows overwrites', async () => {
+    const {machine, run} = traced({}, {action: 'fill', kinds: ['write'], skip: 1, times: 1})
+    const {printed} = await run(`
+      const fd = fs.openSync('a', 'w')
+      const write = (...args) => attempt(() => fs.writeSync(fd, ...args))
+      print(write('0123'), write('abcdef'), write('g'), write('X', 0), attempt(() => fs.mkdirSync('d')))`)
+    expect([printed, machine.tree]).toEqual([[4, 3, 'ENOSPC', 1, 'ENOSPC'], {a: 'X123abc'}])
+  })
+
+  test('a full disk shortens a vectored write', async () => {
+    const {machine, control, run} = traced()
+    control.setFreeBytes(2)
+    await run(`print(attempt(() => fs.writevSync(fs.openSync('a', 'w'), [Buffer.from('abc'), Buffer.from('def')])))`)
+    expect(machine.tree).toEqual({a: 'ab'})
+  })
+
+  test('holds one fsync until its rule is removed, while other calls continue', async () => {
+    const {machine, control, run, operations} = traced({}, {action: 'hold', kinds: ['fsync'], times: 1})
+    const running = run(`
+      fs.fsync(fs.openSync('a', 'w'), () => process.exit())
+      setInterval(() => fs.appendFileSync('b', '.'), 2)`)
+    await expect.poll(() => control.fired(0), {timeout: 60_000}).toBe(1)
+    const before = machine.tree.b?.length ?? 0
+    await expect.poll(() => machine.tree.b?.length ?? 0, {timeout: 60_000}).toBeGreaterThan(before + 5)
+    expect(operations().filter(({kind}) => kind === 'fsync')).toEqual([])
+    control.setRule(0, undefined)
+    await running
+    expect(operations().filter(({kind}) => kind === 'fsync')).toHaveLength(1)
+  })
+
+  test('delays a call', async () => {
+    const {run, operations} = traced({}, {action: 'delay', kinds: ['fsync'], value: 50})
+    await run(`fs.fsyncSync(fs.openSync('a', 'w'))`)
+    expect(operations()[1].endedMs - operations()[1].beganMs).toBeGreaterThanOrEqual(50)
+  })
+
+  test('matches patterns as pathMatcher does', async () => {
+    const patterns = ['a.log', '*.log', 'd/*', 'd/**', '?.l*', 'log', 'e/a.log']
+    const rules = patterns.map(pattern => ({action: 'delay', kinds: ['create'], pattern}) as const)
+    const {control, run, operations} = traced({}, ...rules)
+    await run(
+      `fs.mkdirSync('d/e', {recursive: true}); for (const name of ['a.log', 'd/ba.log', 'd/e/a.log', 'd/x']) fs.openSync(name, 'w')`,
+    )
+    const created = operations().filter(({kind}) => kind === 'create')
+    expect(patterns.map((_, slot) => control.fired(slot))).toEqual([2, 3, 2, 3, 2, 0, 1])
+    expect(patterns.map(pattern => created.filter(pathMatcher(pattern)).length)).toEqual([2, 3, 2, 3, 2, 0, 1])
+  })
+})
