@@ -74,15 +74,11 @@ static enum effect writes(struct call *call, int fd, int64_t at, long vector, ui
   if (flags < 0) return effect;
   if ((how & WRITE_APPENDS) || ((flags & O_APPEND) && !(how & WRITE_IN_PLACE))) offset = call->change.size;
   call->change.syncs = (flags & O_DSYNC) || (how & WRITE_SYNCS);
-<<<<<<< HEAD
   call->change.syncs_inode = (flags & O_SYNC) == O_SYNC || (how & WRITE_SYNCS_INODE);
-  will_write(&call->change, offset, vector ? vector_bytes(call, vector, count) : count);
-=======
   uint64_t bytes = vector ? vector_bytes(call, vector, count) : count;
   will_write(&call->change, offset, bytes);
   describe_file(&call->op, WRITE, call->borrowed, offset, bytes);
   if (call->change.syncs) call->op.flags |= IS_SYNCED;
->>>>>>> f18e2f12 (tracking: trace file operations, and inject their faults)
   return effect;
 }
 
@@ -118,11 +114,7 @@ static enum effect syncs(struct call *call, const struct extent *extents, int co
     if (!may_begin(call, slot_of(extents[i].fd), 0)) return MUST_WAIT;
   call->syncs.count = 0;
   for (int i = 0; i < count; i++)
-<<<<<<< HEAD
     call->syncs.count += will_sync(call->syncs.of + call->syncs.count, extents[i].fd, extents[i].from, extents[i].to, call->number == SYS_fsync);
-  return call->syncs.count ? SYNCS : NO_EFFECT;
-=======
-    call->syncs.count += will_sync(call->syncs.of + call->syncs.count, extents[i].fd, extents[i].from, extents[i].to);
   if (!call->syncs.count) return NO_EFFECT;
   for (struct sync *s = call->syncs.of; s < call->syncs.of + call->syncs.count; s++)
     if (s->slot && s->slot->mapped) record_contents(s->fd, s->from, s->to);
@@ -134,7 +126,6 @@ static enum effect syncs(struct call *call, const struct extent *extents, int co
 static int is_on_root_device(int fd) {
   struct file file, top;
   return look(fd, "", 0, &file) == 0 && look(AT_FDCWD, root_directory(), 0, &top) == 0 && id_of(&file).device == id_of(&top).device;
->>>>>>> f18e2f12 (tracking: trace file operations, and inject their faults)
 }
 
 static enum effect syncs_all(struct call *call, int own_fd) {
