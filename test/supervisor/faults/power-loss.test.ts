@@ -3,9 +3,10 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {describeFact} from '../../../src/contracts/describe-facts.ts'
+import {describeRemoved, type FileSystemModel, removedBy} from '../../../src/contracts/power-loss.ts'
 import {NodeDisk} from '../../../src/embedded/io/node/disk.ts'
 import {LossyDisk} from '../../../src/embedded/io/node/lossy-disk.ts'
-import {losePower, mustBeLossy} from '../../../src/supervisor/faults/power-loss.ts'
+import {losePower, mustBeLossy, requireModel} from '../../../src/supervisor/faults/power-loss.ts'
 import type {ClusterSpec} from '../../../src/supervisor/files/spec.ts'
 import {Journal} from '../../../src/supervisor/journal.ts'
 import type {NodeHandle} from '../../../src/supervisor/processes/node-handle.ts'
@@ -72,6 +73,20 @@ describe('kill --power-loss', () => {
     expect(losePower([bad], {seed: 'c', all: false}, BY, {journal}).flatMap(describeFact)).toEqual([
       'n1 lost power: all writes were fsynced, nothing was lost',
     ])
+  })
+
+  it('power loss: only an external broker can be restricted to ext4', () => {
+    const embedded = {name: 'default'} as ClusterSpec
+    expect(() => requireModel('ext4', embedded)).toThrow(expect.objectContaining({code: 'CHRONIK_NOT_APPLICABLE'}))
+    requireModel('posix', embedded)
+    requireModel('ext4', {...embedded, engine: 'nats'})
+  })
+
+  it('power loss: a step is possible on ext4 only if all its losses are', () => {
+    const described = (...models: FileSystemModel[]) =>
+      describeRemoved(models.map(model => removedBy(1, [{path: 'f', what: 'bytes', bytes: 1}], model)))
+    expect(described('ext4', 'ext4')).toMatch(/; possible on ext4$/)
+    expect(described('ext4', 'posix')).toMatch(/; 1 of them .* not possible on ext4$/)
   })
 
   it('power loss: a cluster with plain disks has none, and says what has', () => {
