@@ -18,29 +18,29 @@
 #define SECOND_NS 1000000000ull
 /** The resolution of file times. */
 #define TICK_NS 10000000
-/** One bit for each page of a file of 4 GiB; pages beyond are kept at every write. */
+/** One bit for each page of a file of 4 GiB; later pages are saved at every write. */
 #define BITS_BYTES (128 * 1024)
 
 #define NO_FILE ((struct file_id){0, 0})
 
-/** What is known of a file besides its slot, in this process alone. */
-struct own {
+/** The state of a file that is not shared through its slot. */
+struct local {
   int lock;
   int is_known;           /* this process has seen the file before */
   int is_mapped, fd;      /* it has had a shared mapping, and stays open until it is deleted */
   int is_writable;        /* one such mapping was writable */
   uint64_t size, modified_ns; /* after the last change that was seen; time 0: unknown */
-  uint64_t resized_to;    /* its length, without what writes have appended since it was last set */
-  uint64_t cut_samples;   /* how many samples there were when it was last made shorter */
+  uint64_t resized_to;    /* its length, excluding appends since the last resize */
+  uint64_t cut_samples;   /* the sample count at its last truncation */
   uint64_t sampled_change; /* the last metadata change when its length was last recorded */
   uint64_t allocations;   /* counts the changes that even fdatasync has to commit: of its length or its blocks */
   uint64_t synced_allocations;
-  int now;                /* images go to this one of two files */
+  int current;            /* the image file in use: 0 or 1 */
   uint64_t newest[2];     /* the last generation in each */
   uint64_t latest[2];     /* and its last second */
   uint64_t bits_second;   /* when `bits` was emptied */
   uint64_t sync_samples;  /* how many samples there were when the last sync began */
-  uint64_t generation, first; /* what holds once the sync of all files that is running has ended */
+  uint64_t generation, first; /* the slot's values once the running sync or syncfs succeeds */
   unsigned char *bits;    /* pages of which this generation has an image */
 };
 
@@ -48,14 +48,14 @@ static char root[PATH_BYTES], side[PATH_BYTES];
 static size_t root_bytes;
 static struct table *table;
 static struct slot *slots;
-static struct own *owns;
+static struct local *locals;
 static int table_lock, names_lock, sync_all_lock;
 /** The last metadata change of the processes before this one. */
 static uint64_t inherited_change;
 static int names_file;
 static uint64_t names_latest[2];
-/** The pid of this process, in a page that a fork empties. */
-static int *ours;
+/** The pid of this process, in a page that fork zeroes in the child. */
+static int *own_pid;
 
 static uint64_t now_ns(void) {
   struct timespec now;
@@ -145,10 +145,10 @@ int real_path(int dir, const char *path, char *out) {
   if (bytes == 0 || bytes - name > 255 || name > PATH_BYTES - 300) return 0;
   if (name == 0) memcpy(out, ".", 2);
   else memcpy(out, path, name), out[name] = 0;
-  int folder = sys(SYS_openat, dir, out, O_PATH | O_DIRECTORY | O_CLOEXEC, 0);
-  if (folder < 0) return 0;
-  int has_path = path_of(folder, out, 0);
-  sys(SYS_close, folder);
+  int directory = sys(SYS_openat, dir, out, O_PATH | O_DIRECTORY | O_CLOEXEC, 0);
+  if (directory < 0) return 0;
+  int has_path = path_of(directory, out, 0);
+  sys(SYS_close, directory);
   if (!has_path) return 0;
   char *end = out + strlen(out);
   if (end[-1] != '/') *end++ = '/';
@@ -158,12 +158,12 @@ int real_path(int dir, const char *path, char *out) {
 }
 
 LARGE_FRAME int claim(void) {
-  if (table && *ours) {
-    if (table->pid && table->pid != (uint32_t)*ours) table->trouble = SECOND_PROCESS;
+  if (table && *own_pid) {
+    if (table->pid && table->pid != (uint32_t)*own_pid) table->trouble = SECOND_PROCESS;
     return !table->trouble;
   }
   lock(&table_lock);
-  if (table && *ours) {
+  if (table && *own_pid) {
     unlock(&table_lock);
     return !table->trouble;
   }
@@ -178,19 +178,19 @@ LARGE_FRAME int claim(void) {
     /* An earlier tracer may still follow a wrapper script. It reports the conflict if it sees another change. */
     int is_second = 0;
 #else
-    /* The lock goes with the process. Its descriptor stays open. */
+    /* The descriptor stays open, so the lock is held until the process ends. */
     int is_second = sys(SYS_flock, fd, 2 | 4) != 0;
 #endif
-    struct own *room = (void *)sys(SYS_mmap, 0, SLOTS * sizeof(struct own), PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-    ours = (void *)sys(SYS_mmap, 0, PAGE, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-    sys(SYS_madvise, ours, PAGE, 18 /* MADV_WIPEONFORK */);
-    *ours = sys(SYS_getpid);
-    owns = room;
+    struct local *memory = (void *)sys(SYS_mmap, 0, SLOTS * sizeof(struct local), PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    own_pid = (void *)sys(SYS_mmap, 0, PAGE, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    sys(SYS_madvise, own_pid, PAGE, 18 /* MADV_WIPEONFORK */);
+    *own_pid = sys(SYS_getpid);
+    locals = memory;
     inherited_change = found->changes;
     slots = (void *)((char *)found + PAGE);
     if (found->version != VERSION) found->trouble = OTHER_VERSION;
     else if (is_second) found->trouble = SECOND_PROCESS;
-    else found->pid = *ours;
+    else found->pid = *own_pid;
     __atomic_store_n(&table, found, __ATOMIC_RELEASE);
   }
   unlock(&table_lock);
@@ -209,9 +209,9 @@ static uint64_t last_change(void) { return __atomic_load_n(&table->changes, __AT
 
 static uint64_t next_change(void) { return __atomic_add_fetch(&table->changes, 1, __ATOMIC_ACQ_REL); }
 
-static struct own *own(struct slot *slot) { return owns + (slot - slots); }
+static struct local *local(struct slot *slot) { return locals + (slot - slots); }
 
-/** Looks from where its inode says, up to a slot that was never taken. `make`: takes the first free one when there is none. Device 0: any. */
+/** A hash table with linear probing. `make`: inserts the file if it is absent. Device 0 matches any. */
 static struct slot *find_slot(uint64_t ino, uint64_t device, int make) {
   struct slot *free = 0;
   unsigned from = (ino * 0x9e3779b97f4a7c15ull) >> 49;
@@ -242,7 +242,7 @@ static struct slot *find(struct file_id id, int make) {
 
 static struct slot *tracked(int fd, struct file *file) {
   if (look(fd, "", 0, file) != 0 || (file->mode & S_IFMT) != S_IFREG) return 0;
-  struct slot *slot = table && *ours ? find(id_of(file), 0) : 0;
+  struct slot *slot = table && *own_pid ? find(id_of(file), 0) : 0;
   if (slot) return slot;
   return is_below(fd, 0) && claim() ? find(id_of(file), 1) : 0;
 }
@@ -252,42 +252,42 @@ struct slot *slot_of(int fd) {
   return tracked(fd, &file);
 }
 
-/** Up to here the file is as long on the disk. What is old enough has been written back, and is forgotten here. */
+/** The durable length of a file that now has `bytes`. Discards the samples that have been written back. */
 static uint64_t synced_bytes(struct slot *slot, uint64_t bytes) {
-  uint64_t old = seconds() - AGED;
+  uint64_t old = seconds() - WRITEBACK_SECONDS;
   if (slot->first + SAMPLES < slot->samples) slot->first = slot->samples - SAMPLES;
   while (slot->first < slot->samples && slot->sample[slot->first % SAMPLES].second < old) slot->first++;
   return slot->first < slot->samples ? slot->sample[slot->first % SAMPLES].bytes : bytes;
 }
 
-/** Whether a power loss could need what is in this one of the two image files. */
+/** Whether this image file holds records that a power loss may need. */
 static int has_images(struct slot *slot, int which) {
-  return own(slot)->newest[which] >= slot->generation && own(slot)->latest[which] + AGED >= seconds();
+  return local(slot)->newest[which] >= slot->generation && local(slot)->latest[which] + WRITEBACK_SECONDS >= seconds();
 }
 
-/** Images after this are of another generation; of two files one can be emptied then, as a rule. */
+/** Also switches to the other image file, and empties it, if its records are obsolete. */
 static void begin_generation(struct slot *slot) {
-  struct own *it = own(slot);
+  struct local *it = local(slot);
   slot->last_generation++;
   it->bits_second = seconds();
   if (it->bits) sys(SYS_madvise, it->bits, BITS_BYTES, MADV_DONTNEED);
-  int other = !it->now;
-  if (!it->latest[it->now] || has_images(slot, other)) return;
+  int other = !it->current;
+  if (!it->latest[it->current] || has_images(slot, other)) return;
   char path[PATH_BYTES];
   images_path(path, slot_id(slot), other);
-  if (sys(SYS_truncate, path, 0) == 0 || errno == ENOENT) it->now = other, it->newest[other] = it->latest[other] = 0;
+  if (sys(SYS_truncate, path, 0) == 0 || errno == ENOENT) it->current = other, it->newest[other] = it->latest[other] = 0;
 }
 
-static int has_bit(struct own *it, uint64_t page) {
+static int has_bit(struct local *it, uint64_t page) {
   return page < BITS_BYTES * 8ull && (it->bits[page / 8] >> page % 8 & 1);
 }
 
 static int open_images(struct slot *slot) {
-  struct own *it = own(slot);
+  struct local *it = local(slot);
   char path[PATH_BYTES];
-  images_path(path, slot_id(slot), it->now);
-  it->newest[it->now] = slot->last_generation;
-  it->latest[it->now] = seconds();
+  images_path(path, slot_id(slot), it->current);
+  it->newest[it->current] = slot->last_generation;
+  it->latest[it->current] = seconds();
   return sys(SYS_openat, AT_FDCWD, path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
 }
 
@@ -305,14 +305,14 @@ static void write_record(struct slot *slot, struct image head) {
 }
 
 static void record_length(struct slot *slot, enum image_kind kind, uint64_t before, uint64_t after, uint64_t change) {
-  if (own(slot)->bits_second + AGED < seconds()) begin_generation(slot);
+  if (local(slot)->bits_second + WRITEBACK_SECONDS < seconds()) begin_generation(slot);
   write_record(slot, (struct image){IMAGE, kind, before, after, slot->last_generation, seconds(), change});
-  own(slot)->sampled_change = change;
+  local(slot)->sampled_change = change;
 }
 
-/** Before a file of this length gets another one. */
+/** Records the length of a file before it changes. */
 static void sample_length(struct slot *slot, uint64_t bytes) {
-  struct own *it = own(slot);
+  struct local *it = local(slot);
   uint64_t now = seconds(), change = last_change(), last = slot->samples - 1;
   it->allocations++;
   if (slot->samples > slot->first && slot->samples > it->sync_samples && slot->sample[last % SAMPLES].second + SAMPLE_SECONDS > now) {
@@ -324,16 +324,16 @@ static void sample_length(struct slot *slot, uint64_t bytes) {
   __atomic_store_n(&slot->samples, slot->samples + 1, __ATOMIC_RELEASE);
 }
 
-/** Keeps what stands in these bytes of a file, as far as it is on the disk and not kept yet. */
-static void keep(struct slot *slot, int fd, uint64_t from, uint64_t to, uint64_t synced) {
+/** Saves the pages of this range that lie within the durable length and have no image in this generation. */
+static void save_pages(struct slot *slot, int fd, uint64_t from, uint64_t to, uint64_t synced) {
   if (to > synced) to = synced;
   if (from >= to) return;
-  struct own *it = own(slot);
+  struct local *it = local(slot);
   uint64_t now = seconds();
   if (!it->bits) {
     it->bits = (void *)sys(SYS_mmap, 0, BITS_BYTES, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     begin_generation(slot);
-  } else if (it->bits_second + AGED < now) begin_generation(slot);
+  } else if (it->bits_second + WRITEBACK_SECONDS < now) begin_generation(slot);
   int into = -1, source = -1;
   for (uint64_t page = from / PAGE; page * PAGE < to; page++) {
     if (has_bit(it, page)) continue;
@@ -375,7 +375,7 @@ static uint64_t nanoseconds(struct time time) { return time.second * SECOND_NS +
 
 /** Whether the file has changed since the last change that was seen, as it does when glibc's stdio bypasses the library. */
 static int has_unseen_change(struct slot *slot, const struct file *file) {
-  struct own *it = own(slot);
+  struct local *it = local(slot);
   uint64_t modified = nanoseconds(file->modified);
   if (table->traced || (it->is_known && !it->modified_ns)) return 0;
   if (it->is_known && file->size != it->size) return 1;
@@ -386,18 +386,18 @@ static int has_unseen_change(struct slot *slot, const struct file *file) {
 }
 
 static void remember(struct slot *slot, const struct file *file) {
-  own(slot)->size = file->size;
-  own(slot)->modified_ns = nanoseconds(file->modified);
+  local(slot)->size = file->size;
+  local(slot)->modified_ns = nanoseconds(file->modified);
   slot->seen_ns = now_ns();
 }
 
-/** The slot of an open file, locked; 0 when it has none, or lost it while others had the lock. */
+/** Locks and returns the slot of an open file. 0 if it has none, or if it was freed during the wait. */
 static struct slot *locked(int fd, struct file *file) {
   struct slot *slot = tracked(fd, file);
   if (!slot) return 0;
-  struct own *it = own(slot);
+  struct local *it = local(slot);
   lock(&it->lock);
-  /* Its length may be another one by now. */
+  /* The file may have changed during the wait. */
   if (look(fd, "", 0, file) != 0 || !is_same(slot_id(slot), id_of(file))) {
     unlock(&it->lock);
     return 0;
@@ -405,7 +405,7 @@ static struct slot *locked(int fd, struct file *file) {
   if (has_unseen_change(slot, file)) slot->unseen = file->modified.second / SAMPLE_SECONDS;
   if (!it->is_known) it->resized_to = file->size, it->allocations = slot->first < slot->samples;
   if (!it->is_known && slot->last_generation) {
-    /* A process before this one may have left images. */
+    /* An earlier process may have left images. */
     it->newest[0] = it->newest[1] = slot->last_generation;
     it->latest[0] = it->latest[1] = seconds();
   }
@@ -424,7 +424,7 @@ static struct commit commit_now(void) {
  * any way for fsync, and in its length or blocks for fdatasync (ext4_fsync_journal in fs/ext4/fsync.c).
  */
 static struct commit commit_of(struct slot *slot, const struct file *file, int syncs_inode) {
-  int has_allocated = own(slot)->allocations != own(slot)->synced_allocations || slot->unseen;
+  int has_allocated = local(slot)->allocations != local(slot)->synced_allocations || slot->unseen;
   int has_changed = syncs_inode && nanoseconds(file->changed) + TICK_NS >= table->commit_ns;
   /* Which inodes an earlier process has changed is not known. */
   int may_have_changed = table->committed < inherited_change;
@@ -440,7 +440,7 @@ static void has_committed(struct commit commit) {
 
 /** Whether the file has become shorter since its last sync. */
 static int was_cut(struct slot *slot, uint64_t size) {
-  if (own(slot)->cut_samples > slot->first) return 1;
+  if (local(slot)->cut_samples > slot->first) return 1;
   for (uint64_t i = slot->samples; i > slot->first && i + SAMPLES > slot->samples; i--) {
     uint64_t before = slot->sample[(i - 1) % SAMPLES].bytes;
     if (before > size) return 1;
@@ -449,7 +449,7 @@ static int was_cut(struct slot *slot, uint64_t size) {
   return 0;
 }
 
-/** Changes from now on do not belong to the sync that begins. The slot is locked. */
+/** Separates the changes that a sync covers from later ones. The slot is locked. */
 static void sync_begins(struct sync *s, int fd, uint64_t size, uint64_t from, uint64_t to) {
   struct slot *slot = s->slot;
   /* The kernel writes whole pages. It also commits a truncation, after which the old pages cannot come back. */
@@ -461,10 +461,10 @@ static void sync_begins(struct sync *s, int fd, uint64_t size, uint64_t from, ui
   s->ino = slot->ino;
   s->generation = slot->last_generation;
   s->first = slot->samples;
-  s->allocations = own(slot)->allocations;
-  if (s->is_whole) own(slot)->sync_samples = slot->samples;
-  /* Whoever maps it can change it at any time: what is synced now is kept for that. */
-  if (own(slot)->is_writable) keep(slot, fd, s->from, s->to, size);
+  s->allocations = local(slot)->allocations;
+  if (s->is_whole) local(slot)->sync_samples = slot->samples;
+  /* A write through the mapping is not seen, so the pages are saved in advance. */
+  if (local(slot)->is_writable) save_pages(slot, fd, s->from, s->to, size);
 }
 
 static void file_synced(struct slot *slot, uint64_t generation, uint64_t first) {
@@ -476,7 +476,7 @@ static void file_synced(struct slot *slot, uint64_t generation, uint64_t first) 
 /** The pages of the range are durable, and so is the length that they need, or that ftruncate or fallocate has set. */
 static void range_synced(const struct sync *s) {
   struct slot *slot = s->slot;
-  struct own *it = own(slot);
+  struct local *it = local(slot);
   uint64_t synced = synced_bytes(slot, it->size), since = seconds();
   uint64_t length = s->to > it->resized_to ? s->to : it->resized_to;
   for (uint64_t i = slot->first; i < slot->samples; i++)
@@ -495,7 +495,7 @@ static void sync_ended(const struct sync *s) {
   if (s->slot->ino != s->ino) return;
   if (s->is_whole) {
     file_synced(s->slot, s->generation, s->first);
-    own(s->slot)->synced_allocations = s->allocations;
+    local(s->slot)->synced_allocations = s->allocations;
   } else range_synced(s);
 }
 
@@ -515,15 +515,15 @@ void will_write(struct change *c, uint64_t at, uint64_t bytes) {
   uint64_t synced = synced_bytes(slot, c->size);
   c->at = at;
   c->syncs_all = c->syncs && synced == c->size && !slot->mapped && !slot->unseen && !has_images(slot, 0) && !has_images(slot, 1);
-  keep(slot, c->fd, at, end, synced);
+  save_pages(slot, c->fd, at, end, synced);
   if (end > c->size) sample_length(slot, c->size);
 }
 
 void will_cut(struct change *c, uint64_t at) {
   c->resizes = 1;
-  keep(c->slot, c->fd, at, TO_THE_END, synced_bytes(c->slot, c->size));
+  save_pages(c->slot, c->fd, at, TO_THE_END, synced_bytes(c->slot, c->size));
   sample_length(c->slot, c->size);
-  if (at < c->size) own(c->slot)->cut_samples = c->slot->samples;
+  if (at < c->size) local(c->slot)->cut_samples = c->slot->samples;
 }
 
 void end_change(struct change *c, long result) {
@@ -539,7 +539,7 @@ void end_change(struct change *c, long result) {
     }
     remember(slot, &file);
     if (c->resizes && file.size != c->size) {
-      own(slot)->resized_to = file.size;
+      local(slot)->resized_to = file.size;
       record_length(slot, RESIZE, c->size, file.size, next_change());
     }
     if (has_synced) {
@@ -549,7 +549,7 @@ void end_change(struct change *c, long result) {
     }
     slot->changing = 0;
   }
-  unlock(&own(slot)->lock);
+  unlock(&local(slot)->lock);
   if (has_synced) has_committed(s.commit);
 }
 
@@ -579,7 +579,7 @@ int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to, int syncs_inod
   *s = (struct sync){.fd = fd};
   if (look(fd, "", 0, &file) != 0) return 0;
   if (S_ISDIR(file.mode)) {
-    if (!(is_below(fd, 0) || (table && *ours && table->has_outside_names)) || !claim()) return 0;
+    if (!(is_below(fd, 0) || (table && *own_pid && table->has_outside_names)) || !claim()) return 0;
     /* ext4 always commits for a directory. */
     s->commit = commit_now();
     return 1;
@@ -591,27 +591,27 @@ int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to, int syncs_inod
   }
   s->commit = commit_of(s->slot, &file, syncs_inode);
   sync_begins(s, fd, file.size, from, to);
-  unlock(&own(s->slot)->lock);
+  unlock(&local(s->slot)->lock);
   return 1;
 }
 
 static void write_name(char what, uint64_t number, const char *from, struct file_id id, const char *to, struct file_id replaced);
 
 void has_synced(struct sync *s) {
-  char folder[PATH_BYTES];
+  char directory[PATH_BYTES];
   if (s->slot) {
-    lock(&own(s->slot)->lock);
+    lock(&local(s->slot)->lock);
     sync_ended(s);
-    unlock(&own(s->slot)->lock);
-  } else if (s->commit.change && path_of(s->fd, folder, 0)) {
+    unlock(&local(s->slot)->lock);
+  } else if (s->commit.change && path_of(s->fd, directory, 0)) {
     lock(&names_lock);
-    write_name('s', s->commit.change, folder, NO_FILE, 0, NO_FILE);
+    write_name('s', s->commit.change, directory, NO_FILE, 0, NO_FILE);
     unlock(&names_lock);
   }
   has_committed(s->commit);
 }
 
-/** The slots of files on this device, one after the other; 0: on any. `at` begins with 0. */
+/** Iterates over the slots of a device, or of all for 0. `at` starts at 0. */
 static struct slot *next_slot(unsigned *at, uint64_t device) {
   while (*at < SLOTS) {
     struct slot *slot = slots + (*at)++;
@@ -632,13 +632,13 @@ int will_sync_all(struct sync_all *s, int fd) {
   struct file file = {0}, top;
   if (look(AT_FDCWD, root, 0, &top) != 0 || (fd >= 0 && look(fd, "", 0, &file) != 0) || !claim()) return 0;
   uint64_t device = synced_device(fd, &file);
-  /* One after the other, for each file has room for what one of them saw. */
+  /* Serialised, because a file stores the state of only one such sync. */
   lock(&sync_all_lock);
   int holds_data = !device || device == device_of(&top) || is_below(fd, 0) || next_slot(&(unsigned){0}, device);
   s->commit = holds_data ? commit_now() : (struct commit){0, 0};
   struct slot *slot;
   for (unsigned at = 0; (slot = next_slot(&at, device));) {
-    struct own *it = own(slot);
+    struct local *it = local(slot);
     lock(&it->lock);
     if (slot->ino != GONE) {
       sync_begins(&(struct sync){.slot = slot}, it->fd, it->size, 0, TO_THE_END);
@@ -653,7 +653,7 @@ int will_sync_all(struct sync_all *s, int fd) {
 void has_synced_all(struct sync_all *s, long result) {
   struct slot *slot;
   for (unsigned at = 0; (slot = next_slot(&at, 0));) {
-    struct own *it = own(slot);
+    struct local *it = local(slot);
     lock(&it->lock);
     if (result == 0 && it->generation) file_synced(slot, it->generation, it->first);
     it->generation = it->first = 0;
@@ -670,7 +670,7 @@ int will_map(int fd, int is_writable) {
   struct file file;
   struct slot *slot = locked(fd, &file);
   if (!slot) return 0;
-  struct own *it = own(slot);
+  struct local *it = local(slot);
   if (!it->is_mapped) {
     it->fd = reopen(fd, O_PATH);
     it->is_mapped = it->fd >= 0;
@@ -678,7 +678,7 @@ int will_map(int fd, int is_writable) {
   }
   if (is_writable) {
     slot->mapped = it->is_writable = 1;
-    keep(slot, fd, 0, file.size, synced_bytes(slot, file.size));
+    save_pages(slot, fd, 0, file.size, synced_bytes(slot, file.size));
   }
   unlock(&it->lock);
   return 1;
@@ -686,10 +686,10 @@ int will_map(int fd, int is_writable) {
 
 int mapped_file(struct file_id id) {
   struct slot *slot = table ? find(id, 0) : 0;
-  return slot && own(slot)->is_mapped ? own(slot)->fd : -1;
+  return slot && local(slot)->is_mapped ? local(slot)->fd : -1;
 }
 
-/** Relative to the directory, or absolute if outside it. As in a URL, what is no letter, digit or one of `._-/` stands in hexadecimal after `%`. */
+/** Relative to the directory, or absolute if outside it. All but letters, digits and `._-/` is percent-encoded. */
 static char *name(char *to, const char *path) {
   static const char hex[] = "0123456789ABCDEF";
   if (below(path)) path += root_bytes + (path[root_bytes] == '/');
@@ -704,8 +704,8 @@ static char *name(char *to, const char *path) {
 }
 
 /**
- * A line: `WHAT NUMBER SECOND FROM ID TO ID`; from `FROM` on, what there is. `WHAT` is that of will_change_name; or s: this
- * folder was synced, a: all of them, x: the change did not happen.
+ * Appends `WHAT NUMBER SECOND [FROM ID [TO ID]]`. `WHAT` is as in will_change_name, or s: this directory was synced,
+ * a: all directories were, x: the change failed.
  */
 static void write_name(char what, uint64_t count, const char *from, struct file_id id, const char *to, struct file_id replaced) {
   static char line[6 * PATH_BYTES + 200];
@@ -723,20 +723,20 @@ static void write_name(char what, uint64_t count, const char *from, struct file_
   names_latest[names_file] = now;
   long bytes = fd < 0 ? 0 : sys(SYS_lseek, fd, 0, SEEK_CUR);
   if (fd >= 0) sys(SYS_close, fd);
-  if (bytes < NAMES_BYTES || names_latest[!names_file] + AGED >= now) return;
+  if (bytes < NAMES_BYTES || names_latest[!names_file] + WRITEBACK_SECONDS >= now) return;
   names_path(path, !names_file);
   if (sys(SYS_truncate, path, 0) == 0 || errno == ENOENT) names_file = !names_file;
 }
 
 #define SLOT_KEY_BYTES offsetof(struct slot, generation)
 #define KEPT 4096
-/** Files that lost their names, in order; after a while nothing brings them back. */
+/** A queue of deleted files, each kept until its deletion is durable. */
 static struct {struct file_id id; uint64_t second; struct slot *slot;} kept[KEPT];
 static unsigned kept_first, kept_end;
 
 /** Frees the slot of a file that no longer exists. */
 static void forget_file(struct slot *slot, struct file_id id) {
-  struct own *it = own(slot);
+  struct local *it = local(slot);
   char path[PATH_BYTES];
   lock(&it->lock);
   if (is_same(slot_id(slot), id)) {
@@ -755,7 +755,7 @@ static void forget_file(struct slot *slot, struct file_id id) {
 
 static void forget_kept(int all) {
   char path[PATH_BYTES];
-  uint64_t old = seconds() - AGED - 1;
+  uint64_t old = seconds() - WRITEBACK_SECONDS - 1;
   for (; kept_first != kept_end && (kept[kept_first % KEPT].second < old || all); kept_first++, all = 0) {
     struct slot *slot = kept[kept_first % KEPT].slot;
     struct file_id id = kept[kept_first % KEPT].id;
@@ -768,7 +768,7 @@ static void forget_kept(int all) {
   }
 }
 
-/** A copied file that ends with the running change of a name. */
+/** A copied file whose last link the running name change removes. */
 static struct {struct slot *slot; struct file_id id;} ending;
 
 /** Copies a file with its slot and images, under `id` instead of its inode, which the next new file may get. */
@@ -776,7 +776,7 @@ static struct slot *keep_copy(const char *path, const struct file *file, struct 
   char from[PATH_BYTES], to[PATH_BYTES];
   struct slot *slot = find(id_of(file), 0), *copy = find(id, 1);
   if (!copy) return 0;
-  if (slot) lock(&own(slot)->lock);
+  if (slot) lock(&local(slot)->lock);
   kept_path(to, id);
   if (copy_file(path, to) != 0) give_up(NOT_WRITTEN);
   for (int which = 0; which < 2; which++) {
@@ -787,11 +787,11 @@ static struct slot *keep_copy(const char *path, const struct file *file, struct 
   if (!slot) return copy;
   memcpy((char *)copy + SLOT_KEY_BYTES, (char *)slot + SLOT_KEY_BYTES, sizeof *slot - SLOT_KEY_BYTES);
   if (file->nlink == 1) ending.slot = slot, ending.id = id_of(file);
-  unlock(&own(slot)->lock);
+  unlock(&local(slot)->lock);
   return copy;
 }
 
-/** Gives a file that is about to lose its name a second one, or copies it if the journal is on another file system. */
+/** Before a file is unlinked, links it into the journal, or copies it if that is on another file system. */
 static void keep_file(const char *path, uint64_t count) {
   struct file file;
   if (look(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, &file) != 0 || (file.mode & S_IFMT) == S_IFDIR) return;
@@ -842,13 +842,13 @@ void created(int fd) {
   if (look(fd, "", 0, &file) != 0 || !is_below(fd, 1) || !claim() || !find(id_of(&file), 1)) return;
   struct slot *slot = locked(fd, &file);
   if (!slot) return;
-  /* A file of before may have had its number. If it is not empty, another thread has already written to it. */
+  /* A deleted file may have had the same inode. If it is not empty, another thread has already written to it. */
   if (file.size == 0) {
     begin_generation(slot);
     file_synced(slot, slot->last_generation, slot->samples);
-    own(slot)->resized_to = 0;
+    local(slot)->resized_to = 0;
     slot->mapped = 0;
     sample_length(slot, 0);
   }
-  unlock(&own(slot)->lock);
+  unlock(&local(slot)->lock);
 }

@@ -1,18 +1,18 @@
 /*
- * What a process has changed below one directory and not synced, kept so that somebody else can undo it once the process
- * is dead. The folder of the journal lies outside of that directory:
+ * An undo journal of the unsynced changes below one directory, which the lab applies after the process has died. It is
+ * stored outside that directory:
  *
- *   table          a page with what concerns all, then 512 bytes for each file that was changed; mapped into memory
- *   images/ID.0    what stood in a file before it was written over, one record after the other; ID.1 takes turns
- *   names.0        a line for each name that came or went, in order; names.1 takes turns
+ *   table          a header page, then a slot of 512 bytes for each changed file; memory-mapped
+ *   images/ID.0    a file's overwritten contents and earlier lengths, as records; alternates with ID.1
+ *   names.0        a line for each creation, deletion, rename and directory sync; alternates with names.1
  *   outside        the files outside the directory that were fsynced: OUTSIDE_FILES entries `ID PATH` of PATH_BYTES
- *   kept/ID        files that have lost their names, under a second one; on another file system, copies (COPIES)
+ *   kept/ID        hard links to deleted files; on another file system, copies (COPIES)
  *
  * An ID is DEVICE-INODE: several file systems may be mounted below the directory.
  *
- * Rules. Everything is written before the change that it is for: a process that dies in between has changed nothing, and
- * undoing that does nothing. Nothing is synced: the journal has to survive the process, not the machine. What the system
- * has written back by itself by now (AGED) counts as synced, and is forgotten; so the journal ends somewhere.
+ * An entry is written before its change, so if the process dies in between, undoing it has no effect. The journal is
+ * never synced: it has to survive the process, not the machine. Changes older than WRITEBACK_SECONDS count as synced
+ * and are discarded, which bounds its size.
  */
 #pragma once
 #include <limits.h>
@@ -25,15 +25,15 @@
 #define SLOTS 32768
 #define SAMPLES 28
 #define OUTSIDE_FILES 256
-/** After so many seconds the system has written a changed page to the disk (vm.dirty_expire_centisecs). */
-#define AGED 30
-/** Each length of a file stands for so many seconds. */
+/** Linux has written a dirty page back after this time (vm.dirty_expire_centisecs). */
+#define WRITEBACK_SECONDS 30
+/** The minimum interval between samples of a file's length, unless it is synced. */
 #define SAMPLE_SECONDS 2
 
-/** Why undoing would prove nothing: `trouble` in the table. */
+/** Why the journal is incomplete: `trouble` in the table. */
 enum trouble {
-  SOUND = 0,
-  SECOND_PROCESS = 1, /* two processes change files here, and each knows half of it */
+  NO_TROUBLE = 0,
+  SECOND_PROCESS = 1, /* two processes with the library change files here */
   FULL = 2,           /* more files than there are slots */
   NOT_WRITTEN = 3,    /* the journal could not be written: `error` says why */
   OTHER_VERSION = 4,  /* the table was prepared by another version of chronik */
@@ -52,13 +52,13 @@ enum unseen {
 struct table {
   char magic[8];
   uint32_t version;
-  uint32_t pid; /* who writes it; 0: nobody has changed a file yet */
+  uint32_t pid; /* the process that writes the journal; 0 before the first change */
   uint32_t trouble;
   uint32_t error;
   uint64_t changes;   /* the number of the last metadata change: of a name, or of a length by ftruncate or fallocate */
   uint64_t committed; /* ext4 has committed the changes up to this one */
-  uint64_t began_ns;  /* when the process was started, by whoever started it */
-  uint32_t traced;    /* set by whoever started it: `pid` is that of the tracer */
+  uint64_t began_ns;  /* set by the lab: when it started the process */
+  uint32_t traced;    /* set by the lab: `pid` is that of the tracer */
   uint32_t writer;    /* the traced thread that made the last change */
   uint32_t unseen;
   uint32_t earlier_unseen;  /* that of an earlier process, */
@@ -88,13 +88,13 @@ struct sample {
 struct slot {
   uint64_t ino;
   uint64_t device;
-  uint64_t generation; /* images of earlier ones are of no use: a sync that came after them has ended */
+  uint64_t generation; /* images of earlier generations are obsolete, because a later sync has completed */
   uint64_t last_generation;
   uint64_t seen_ns; /* when the last change that was seen had been made */
   uint32_t changing; /* the process that is changing it now, or died while it did */
-  uint32_t mapped : 1; /* it was mapped into memory to be written there: such changes are not seen one by one */
+  uint32_t mapped : 1; /* it has a writable shared mapping, whose writes are not seen individually */
   uint32_t unseen : 31; /* the time of an unsynced change that bypassed the library, in SAMPLE_SECONDS */
-  uint64_t first;  /* samples before this one are of no use */
+  uint64_t first;  /* samples before this one are obsolete */
   uint64_t samples;
   struct sample sample[SAMPLES];
 };
@@ -119,7 +119,7 @@ struct image {
 };
 #define IMAGE 0x31474d49
 
-/** What the system tells of a file (statx), in its own layout. */
+/** The layout of struct statx, which older headers lack. */
 struct file {
   uint32_t mask, blksize;
   uint64_t attributes;
@@ -135,12 +135,12 @@ struct file {
 #define DIED LONG_MIN
 #define TO_THE_END UINT64_MAX
 
-/** Is there a directory to watch? */
+/** Whether there is a directory to watch. */
 int watching(void);
 /** The real paths of the watched directory and of the journal. */
 const char *root_directory(void);
 const char *side_directory(void);
-/** What is `path`, or the open `fd` when it is empty? 0, or -1. */
+/** statx of `path`, or of `fd` if the path is empty. 0, or -1. */
 int look(int fd, const char *path, int flags, struct file *found);
 struct file_id id_of(const struct file *file);
 uint64_t device_number(uint64_t major, uint64_t minor);
@@ -169,7 +169,7 @@ struct change {
 /** Locks the file until `end_change`. 0 if it is not watched. */
 int begin_change(struct change *c, int fd);
 void will_write(struct change *c, uint64_t at, uint64_t bytes);
-/** Before a file gets another length, or loses bytes from `at` on. */
+/** Before a file is resized, or loses its bytes from `at` on. */
 void will_cut(struct change *c, uint64_t at);
 void end_change(struct change *c, long result);
 
@@ -189,7 +189,7 @@ int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to, int syncs_inod
 /** Only after a sync that succeeded. */
 void has_synced(struct sync *s);
 
-/** The same for all files of the file system on which `fd` lies; -1: for all there are. */
+/** The same for syncfs of `fd`, or for sync if it is -1. */
 struct sync_all {
   struct commit commit;
 };
@@ -202,11 +202,11 @@ int will_map(int fd, int is_writable);
 int mapped_file(struct file_id id);
 
 /**
- * Names change one after the other. `what`: c created, m directory made, r removed, d directory removed, n renamed,
+ * Name changes are serialised. `what`: c created, m directory made, r removed, d directory removed, n renamed,
  * e exchanged, l hard link to a file outside. One path of n or e may be outside the directory.
  * Unless it is 0, the returned number goes to `name_changed` with the result of the call.
  */
 uint64_t will_change_name(char what, const char *from, const char *to);
 void name_changed(uint64_t number, long result);
-/** An open file was created just now: nothing of it is on the disk. */
+/** After the creation of a file, none of which is durable yet. */
 void created(int fd);

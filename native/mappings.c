@@ -60,7 +60,7 @@ static int load(int thread) {
   return got == 0;
 }
 
-int mapped_at(int thread, uint64_t address, uint64_t bytes, struct extent *found, int room) {
+int mapped_at(int thread, uint64_t address, uint64_t bytes, struct extent *found, int capacity) {
   if (!has_mappings()) return 0;
   lock(&cache_lock);
   uint64_t now = __atomic_load_n(&version, __ATOMIC_ACQUIRE);
@@ -77,7 +77,7 @@ int mapped_at(int thread, uint64_t address, uint64_t bytes, struct extent *found
     struct extent next = {mapped_file(it->id), it->offset + start - it->start, it->offset + end - it->start};
     if (next.fd < 0) continue;
     if (count > 0 && found[count - 1].fd == next.fd && found[count - 1].to == next.from) found[count - 1].to = next.to;
-    else if (count < room) found[count++] = next;
+    else if (count < capacity) found[count++] = next;
     else cannot_see(MAPPING);
   }
   unlock(&cache_lock);

@@ -12,5 +12,5 @@ struct extent {
 void mappings_changed(void);
 /** Whether a watched file has ever been mapped. */
 int has_mappings(void);
-/** Stores up to `room` extents that a thread (0: of this process) has mapped in this range, and returns their number. */
-int mapped_at(int thread, uint64_t address, uint64_t bytes, struct extent *found, int room);
+/** Stores up to `capacity` extents that a thread (0: of this process) has mapped in this range, and returns their number. */
+int mapped_at(int thread, uint64_t address, uint64_t bytes, struct extent *found, int capacity);

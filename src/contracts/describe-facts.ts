@@ -241,7 +241,8 @@ function damaged(node: NodeId, d: Damaged): string[] {
 }
 
 /** `n2 lost power (seed 7f3a91): 512 of 1,040 unsynced bytes, 0 of 1 unsynced names`, and a line for each file. */
-function powerLost(node: NodeId, {unsyncedBytes, unsyncedNames, lost, fileSystem}: PowerLost, how: string): string[] {
+function powerLost(node: NodeId, loss: PowerLost, how: string): string[] {
+  const {unsyncedBytes, unsyncedNames, lost} = loss
   if (unsyncedBytes === 0 && unsyncedNames === 0 && lost.length === 0)
     return [`n${node} lost power: all writes were fsynced, nothing was lost`]
   const changedNames = lost.filter(l => l.what === 'name' || l.what === 'removal' || l.what === 'replacement').length
@@ -250,13 +251,14 @@ function powerLost(node: NodeId, {unsyncedBytes, unsyncedNames, lost, fileSystem
     unsyncedNames > 0
       ? `, ${formatCount(changedNames)} of ${formatCount(unsyncedNames)} unsynced directory entries`
       : ''
+  const possibility = lost.length > 0 && describePossibility([loss])
   return [
     `n${node} lost power (${how}): ${formatCount(bytes)} of ${formatCount(unsyncedBytes)} unsynced bytes${ofNames}`,
     ...lost.map(
       l =>
         `  ${oneLine(l.path)}${describeFileLoss(l)}${l.preallocated ? `, and ${formatCount(l.preallocated)} preallocated bytes` : ''}`,
     ),
-    ...(fileSystem && lost.length > 0 ? [`  ${describePossibility(fileSystem)}`] : []),
+    ...(possibility ? [`  ${possibility}`] : []),
   ]
 }
 

@@ -2,7 +2,7 @@ import type {GroupName, Index, NodeId, Term} from '../base/ids.ts'
 import type {NodeEffect} from './action.ts'
 import type {Damaged} from './damage.ts'
 import type {FaultKind} from './faults.ts'
-import type {FileSystemModel} from './power-loss.ts'
+import type {Possibility} from './power-loss.ts'
 
 /** How many nodes a group needs to commit. */
 interface Quorum {
@@ -84,7 +84,7 @@ export type MembersFact =
   | {fact: 'voter of'; node: NodeId; groups: GroupName[]}
   | ({fact: 'members changed'; node: NodeId; how: string; group: GroupName; voters: NodeId[]; afterMs: number} & Quorum)
 
-export interface PowerLost {
+export interface PowerLost extends Possibility {
   unsyncedBytes: number
   unsyncedNames: number
   lost: Array<{
@@ -95,8 +95,6 @@ export interface PowerLost {
     ageMs?: number
     what: 'bytes' | 'truncation' | 'name' | 'removal' | 'replacement'
   }>
-  /** `ext4` if ext4 can leave this result. Absent for the embedded broker. */
-  fileSystem?: FileSystemModel
 }
 
 /** The progress of a started node, and its recovered state next to the one on its disk before the start. */

@@ -1,4 +1,5 @@
 import type {NodeId} from '../base/ids.ts'
+import {oneLine} from '../base/one-line.ts'
 import {formatCount} from '../base/units.ts'
 
 export const FILE_SYSTEM_MODELS = ['posix', 'ext4'] as const
@@ -9,8 +10,16 @@ export const FILE_SYSTEM_MODELS = ['posix', 'ext4'] as const
  */
 export type FileSystemModel = (typeof FILE_SYSTEM_MODELS)[number]
 
+/** Where the result of a power loss is possible. The embedded broker does not report it. */
+export interface Possibility {
+  /** `ext4` if ext4 can leave the result, otherwise `posix`. */
+  fileSystem?: FileSystemModel
+  /** With `posix`: the files whose state ext4 cannot leave. */
+  notOnExt4?: string[]
+}
+
 /** What one power loss removed from one node. */
-export interface Removed {
+export interface Removed extends Possibility {
   node: NodeId
   /** Bytes of data that are gone or were reverted. */
   bytes: number
@@ -22,8 +31,6 @@ export interface Removed {
   files: string[]
   /** No change that it undid is older than this. Absent: it undid none, or the age is not known. */
   ageMs?: number
-  /** `ext4` if ext4 can leave this result, otherwise `posix`. Absent for the embedded broker. */
-  fileSystem?: FileSystemModel
 }
 
 /** The loss of one file or name. Any `what` other than `bytes` is a reverted file operation. */
@@ -37,7 +44,7 @@ interface FileLoss {
 
 const FILES_MAX = 5
 
-export function removedBy(node: NodeId, lost: readonly FileLoss[], fileSystem?: FileSystemModel): Removed {
+export function removedBy(node: NodeId, lost: readonly FileLoss[], {fileSystem, notOnExt4}: Possibility = {}): Removed {
   const real = lost.filter(l => l.bytes > 0 || l.what !== 'bytes').sort((a, b) => b.bytes - a.bytes)
   const oldest = real.reduce((most, l) => Math.max(most, l.ageMs ?? Infinity), -Infinity)
   return {
@@ -48,6 +55,7 @@ export function removedBy(node: NodeId, lost: readonly FileLoss[], fileSystem?: 
     files: [...new Set(real.map(l => l.path))].slice(0, FILES_MAX),
     ...(Number.isFinite(oldest) ? {ageMs: oldest} : {}),
     ...(fileSystem ? {fileSystem} : {}),
+    ...(notOnExt4 ? {notOnExt4} : {}),
   }
 }
 
@@ -55,17 +63,13 @@ export function removedAnything({bytes, changes}: Removed): boolean {
   return bytes > 0 || changes > 0
 }
 
-export function describePossibility(fileSystem: FileSystemModel): string {
-  return fileSystem === 'ext4' ? 'possible on ext4' : 'permitted by POSIX, but not possible on ext4'
-}
-
-/** Empty if the model is not known. */
-function possibilityOf(losses: readonly Removed[]): string {
-  const models = losses.flatMap(l => l.fileSystem ?? [])
-  const posix = models.filter(model => model === 'posix').length
-  if (models.length === 0) return ''
-  const isMixed = posix > 0 && posix < models.length
-  return `; ${isMixed ? `${posix} of them ` : ''}${describePossibility(posix > 0 ? 'posix' : 'ext4')}`
+/** Undefined: it is not known. */
+export function describePossibility(losses: readonly Possibility[]): string | undefined {
+  if (!losses.some(l => l.fileSystem)) return undefined
+  const files = [...new Set(losses.flatMap(l => l.notOnExt4 ?? []))]
+  if (files.length === 0) return 'possible on ext4'
+  const others = files.length > 1 ? ` and ${counted(files.length - 1, 'other file')}` : ''
+  return `permitted by POSIX, but ext4 would differ in ${oneLine(files[0])}${others}`
 }
 
 function counted(n: number, noun: string): string {
@@ -83,5 +87,6 @@ export function describeRemoved(losses: readonly Removed[] = []): string | undef
   if (real.length === 0) return `${subject} removed no data${space}`
   const nodes = [...new Set(real.map(l => l.node))].sort((a, b) => a - b).map(node => `n${node}`)
   const changes = total('changes') > 0 ? ` and reverted ${counted(total('changes'), 'file operation')}` : ''
-  return `${subject} removed ${counted(total('bytes'), 'byte')}${changes} on ${nodes.join(' ')}, most in ${real[0].files[0]}${space}${possibilityOf(real)}`
+  const possibility = describePossibility(real)
+  return `${subject} removed ${counted(total('bytes'), 'byte')}${changes} on ${nodes.join(' ')}, most in ${real[0].files[0]}${space}${possibility ? `; ${possibility}` : ''}`
 }

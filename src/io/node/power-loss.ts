@@ -15,7 +15,7 @@ import {
 } from 'node:fs'
 import {join} from 'node:path'
 import type {Random} from '../../base/random.ts'
-import type {FileSystemModel} from '../../contracts/power-loss.ts'
+import type {Possibility} from '../../contracts/power-loss.ts'
 import {DurableImage, drawKept, type Kept, SECTOR} from '../durable-image.ts'
 import {Names} from '../names.ts'
 import {type FileEvent, type Id, keptDir, logPath, readSideLog, type Tracked, type Unsynced} from './unsynced.ts'
@@ -24,46 +24,44 @@ import {type FileEvent, type Id, keptDir, logPath, readSideLog, type Tracked, ty
 export interface Lost {
   /** Relative to the data directory, at the time of the power loss. */
   path: string
-  /** How many bytes are gone or are the old ones again. */
+  /** How many bytes were discarded or reverted. */
   bytes: number
   /** Allocated space that was lost too, but held only zeros. */
   preallocated?: number
   /** No change that was undone is older than this. Absent: not known. */
   ageMs?: number
-  /** Where the first of them was. */
+  /** The offset of the first lost byte. */
   at: number
   what:
     | 'bytes'
-    /** A truncation was undone: the file is as long as before. */
+    /** A truncation was undone. */
     | 'truncation'
-    /** Its creation or renaming was undone: the name is gone. */
+    /** Its creation or rename was undone. */
     | 'name'
-    /** Its removal was undone: it is there again. */
+    /** Its deletion was undone. */
     | 'removal'
-    /** Its replacement was undone: the older file is there again. */
+    /** The file that it had replaced was restored. */
     | 'replacement'
 }
 
-export interface PowerLoss {
+export interface PowerLoss extends Possibility {
   /** Bytes that were written and not synced, lost or not. */
   unsyncedBytes: number
   /** Creations, renames and removals whose directory was not synced. */
   unsyncedNames: number
   lost: Lost[]
-  /** `ext4` if ext4 can leave this result. Absent for the embedded broker. */
-  fileSystem?: FileSystemModel
 }
 
 /**
- * Undoes a random part of what was not synced in a data directory: single sectors of 512 bytes, lengths and names; with
- * `all` all of it. Only for the disk of a dead process. What is left counts as synced.
+ * The power loss of the embedded broker, whose process must be dead. Undoes a random part of the unsynced sectors,
+ * lengths and names, or `all` of them. What remains counts as synced.
  */
 export function cutPower(root: string, side: string, random: Random, o: {all?: boolean} = {}): PowerLoss {
   const state = readSideLog(side)
   const result: PowerLoss = {unsyncedBytes: 0, unsyncedNames: 0, lost: []}
   // Half of the time everything that was not synced is lost; otherwise it is drawn for each file.
-  const nothing = random.below(2) === 0 || o.all === true
-  const draw = (): Kept => (nothing ? 'none' : drawKept(random))
+  const losesAll = random.below(2) === 0 || o.all === true
+  const draw = (): Kept => (losesAll ? 'none' : drawKept(random))
   const tracked = [...state.tracked.values()].sort((a, b) => a.id - b.id)
   const place = (it: Tracked): string => (it.kept ? join(keptDir(side), String(it.id)) : join(root, it.path))
   for (const it of tracked) {
@@ -83,15 +81,15 @@ export function cutPower(root: string, side: string, random: Random, o: {all?: b
   return result
 }
 
-/** Restores the end of a file as it was before some of its writes, going back from what is there now. */
+/** Undoes some of a file's unsynced appends and truncations. */
 function loseBytes(
   path: string,
   events: readonly FileEvent[],
   random: Random,
   share: Kept,
 ): Omit<Lost, 'path'> | undefined {
-  const there = lstatSync(path, {throwIfNoEntry: false})
-  if (!there?.isFile()) return undefined
+  const stats = lstatSync(path, {throwIfNoEntry: false})
+  if (!stats?.isFile()) return undefined
   const starts = events.flatMap(e => ('append' in e ? [e.at] : 'cut' in e ? [e.to] : []))
   const base = Math.min(...starts)
   const from = base - (base % SECTOR)
@@ -145,16 +143,16 @@ function kept(before: Uint8Array, from: number, events: readonly FileEvent[], ra
   return image.content()
 }
 
-interface FolderChanges {
-  folder: Tracked
-  /** Only the names that change: the file of each now, and after the loss. */
+interface DirChanges {
+  dir: Tracked
+  /** The names that the power loss changes, with the file of each before and after it. */
   names: Array<{name: string; now: Id | undefined; later: Id | undefined}>
 }
 
-function changesOf(folder: Tracked, random: Random, share: Kept): FolderChanges {
+function changesOf(dir: Tracked, random: Random, share: Kept): DirChanges {
   const names = new Names<Id>()
   const changed = new Set<string>()
-  for (const {changes} of folder.names) {
+  for (const {changes} of dir.names) {
     for (const [name, was] of changes) {
       if (changed.has(name)) continue
       changed.add(name)
@@ -168,38 +166,38 @@ function changesOf(folder: Tracked, random: Random, share: Kept): FolderChanges 
   const now = new Map(names.names)
   names.powerLoss(random, share)
   const list = [...changed].map(name => ({name, now: now.get(name), later: names.names.get(name)}))
-  return {folder, names: list.filter(c => c.now !== c.later)}
+  return {dir, names: list.filter(c => c.now !== c.later)}
 }
 
 /** First removes what loses its name, from the deepest directory up; then restores names, from the top down. */
-function loseNames(state: Unsynced, changes: readonly FolderChanges[], root: string, side: string): Lost[] {
+function loseNames(state: Unsynced, changes: readonly DirChanges[], root: string, side: string): Lost[] {
   const lost: Lost[] = []
-  const depth = (c: FolderChanges): number => c.folder.path.split('/').length
-  const limbo = (id: Id): string => join(keptDir(side), String(id))
-  for (const {folder, names} of [...changes].sort((a, b) => depth(b) - depth(a)))
+  const depth = (c: DirChanges): number => c.dir.path.split('/').length
+  const keptPath = (id: Id): string => join(keptDir(side), String(id))
+  for (const {dir, names} of [...changes].sort((a, b) => depth(b) - depth(a)))
     for (const {name, now, later} of names) {
-      const path = folder.path === '.' ? name : `${folder.path}/${name}`
+      const path = dir.path === '.' ? name : `${dir.path}/${name}`
       const full = join(root, path)
-      const there = lstatSync(full, {throwIfNoEntry: false})
-      const bytes = there?.isFile() ? there.size : 0
-      if (now !== undefined && there) {
-        rmSync(limbo(now), {recursive: true, force: true})
-        renameSync(full, limbo(now))
+      const stats = lstatSync(full, {throwIfNoEntry: false})
+      const bytes = stats?.isFile() ? stats.size : 0
+      if (now !== undefined && stats) {
+        rmSync(keptPath(now), {recursive: true, force: true})
+        renameSync(full, keptPath(now))
         const it = state.of(now)
         if (it) state.take({is: now, kind: it.kind, path: it.path, kept: true})
       }
       if (now !== undefined) lost.push({path, bytes, at: 0, what: later === undefined ? 'name' : 'replacement'})
       else lost.push({path, bytes: 0, at: 0, what: 'removal'})
     }
-  const back = changes.flatMap(({folder, names}) => names.map(c => ({folder, ...c})))
+  const back = changes.flatMap(({dir, names}) => names.map(c => ({dir, ...c})))
   // A directory has to be restored before what is in it.
   for (let left = back.filter(b => b.later !== undefined); left.length > 0; ) {
-    const rest = left.filter(({folder, name, later}) => {
-      const where = folder.kept ? limbo(folder.id) : join(root, folder.path)
-      if (later === undefined || !existsSync(where) || !existsSync(limbo(later))) return true
-      renameSync(limbo(later), join(where, name))
+    const rest = left.filter(({dir, name, later}) => {
+      const where = dir.kept ? keptPath(dir.id) : join(root, dir.path)
+      if (later === undefined || !existsSync(where) || !existsSync(keptPath(later))) return true
+      renameSync(keptPath(later), join(where, name))
       const it = state.of(later)
-      const path = folder.path === '.' ? name : `${folder.path}/${name}`
+      const path = dir.path === '.' ? name : `${dir.path}/${name}`
       for (const inside of it ? state.below(it.path) : [])
         state.take({is: inside.id, kind: inside.kind, path: path + inside.path.slice((it?.path ?? '').length)})
       if (it) state.take({is: later, kind: it.kind, path})

@@ -6,7 +6,7 @@ import type {Fact} from '../../contracts/fact.ts'
 import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import {contractOf} from '../../engines/index.ts'
 import {cutPower} from '../../io/node/power-loss.ts'
-import {whyUnwitnessed, writerHasEnded} from '../../io/node/undo-journal/completeness.ts'
+import {whyUntracked, writerHasEnded} from '../../io/node/undo-journal/completeness.ts'
 import {hasJournal} from '../../io/node/undo-journal/journal.ts'
 import {cutPowerOfProgram} from '../../io/node/undo-journal/undo.ts'
 import type {ClusterSpec} from '../files/spec.ts'
@@ -39,7 +39,7 @@ export function requireWriteTracking(who: readonly NodeHandle[], spec: ClusterSp
     const {node, dataDir, unsyncedDir} = config
     if (unsyncedDir === undefined || contractOf(spec).bundled) continue
     const why = hasJournal(unsyncedDir)
-      ? whyUnwitnessed(dataDir, unsyncedDir, {isAlive: running})
+      ? whyUntracked(dataDir, unsyncedDir, {isAlive: running})
       : 'chronik has not started it yet, so its writes are not tracked'
     if (why === undefined) continue
     const message = `Cannot simulate a power loss on n${node}, so nothing was done: ${why}.`

@@ -70,7 +70,7 @@ async function killNow(action: Kill, cluster: Cluster, context: ActionContext): 
     for (const fact of losePower(who, how, by, cluster)) {
       report(fact)
       const effect = did.find(d => d.node === fact.node)
-      if (effect) effect.removed = removedBy(fact.node, fact.lost, fact.fileSystem)
+      if (effect) effect.removed = removedBy(fact.node, fact.lost, fact)
     }
   }
   return {did, facts}

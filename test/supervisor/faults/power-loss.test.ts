@@ -3,7 +3,7 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {describeFact} from '../../../src/contracts/describe-facts.ts'
-import {describeRemoved, type FileSystemModel, removedBy} from '../../../src/contracts/power-loss.ts'
+import {describeRemoved, removedBy} from '../../../src/contracts/power-loss.ts'
 import {NodeDisk} from '../../../src/embedded/io/node/disk.ts'
 import {LossyDisk} from '../../../src/embedded/io/node/lossy-disk.ts'
 import {losePower, mustBeLossy, requireModel} from '../../../src/supervisor/faults/power-loss.ts'
@@ -83,10 +83,11 @@ describe('kill --power-loss', () => {
   })
 
   it('power loss: a step is possible on ext4 only if all its losses are', () => {
-    const described = (...models: FileSystemModel[]) =>
-      describeRemoved(models.map(model => removedBy(1, [{path: 'f', what: 'bytes', bytes: 1}], model)))
-    expect(described('ext4', 'ext4')).toMatch(/; possible on ext4$/)
-    expect(described('ext4', 'posix')).toMatch(/; 1 of them .* not possible on ext4$/)
+    const lost = [{path: 'log', what: 'bytes', bytes: 1}]
+    const ext4 = removedBy(1, lost, {fileSystem: 'ext4'})
+    const posix = removedBy(2, lost, {fileSystem: 'posix', notOnExt4: ['index']})
+    expect(describeRemoved([ext4, ext4])).toMatch(/; possible on ext4$/)
+    expect(describeRemoved([ext4, posix])).toMatch(/ext4 would differ in index$/)
   })
 
   it('power loss: a cluster with plain disks has none, and says what has', () => {

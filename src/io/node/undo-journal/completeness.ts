@@ -5,21 +5,21 @@ import {given} from '../given-time.ts'
 import {kernelText} from '../kernel-text.ts'
 import {idAt} from './file-id.ts'
 import {filesBelow} from './files-below.ts'
-import {AGED, readHeader, readJournal} from './journal.ts'
+import {readHeader, readJournal, WRITEBACK_SECONDS} from './journal.ts'
 import {whyDataIsOutside} from './outside-data.ts'
 
-/** Later than the clock that files get their times from. */
+/** The resolution of file times. */
 const TICK_MS = 10
 const CLOSE_MS = 3_000
 
 /** Why the journal may lack changes, so that undoing it would prove nothing. Undefined: it is complete. */
-export function whyUnwitnessed(root: string, side: string, o: {isAlive: boolean}): string | undefined {
-  // Before the journal: what is written meanwhile is in the journal then.
+export function whyUntracked(root: string, side: string, o: {isAlive: boolean}): string | undefined {
+  // Listed before the journal is read, so that the journal includes any concurrent write.
   const onDisk = existsSync(root) ? filesBelow(root) : []
   const {pid, mechanism, writer, trouble, beganMs, files} = readJournal(side)
   const isTraced = mechanism === 'ptrace'
   if (trouble !== undefined) return trouble
-  // Its power was cut, and no process has begun since.
+  // No process has started since the last power loss.
   if (beganMs === 0) return o.isAlive ? 'it was started outside chronik, so its writes are not tracked' : undefined
   const outside = whyDataIsOutside(root, side)
   if (outside !== undefined) return outside
@@ -32,7 +32,7 @@ export function whyUnwitnessed(root: string, side: string, o: {isAlive: boolean}
     return `pid ${pid} uses io_uring, which the preloaded library cannot see`
   // The tracer has seen all that the program did. A later change, such as injected damage, is not the program's.
   if (!o.isAlive && writer !== 0) return undefined
-  const writtenBackMs = Date.now() - AGED * 1_000
+  const writtenBackMs = Date.now() - WRITEBACK_SECONDS * 1_000
   const unseen = onDisk.find(({path, id, size, mtimeMs}) => {
     const file = files.get(id)
     if (file && file.unseenMs >= writtenBackMs) return true

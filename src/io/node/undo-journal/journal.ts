@@ -26,7 +26,7 @@ export interface Header {
   writer: number
   /** Why the journal is incomplete. */
   trouble?: string
-  /** When the process was started: milliseconds on the wall, like all times here. */
+  /** When the process was started. Like all times here, it is wall-clock time. */
   beganMs: number
   /** `beganMs` of the first process since the last power loss. */
   firstBeganMs: number
@@ -43,20 +43,20 @@ export interface Header {
 export interface Journal extends Header {
   files: Map<FileId, ChangedFile>
   names: NameChange[]
-  /** Directories that were synced, each with how many changes of names there had been; without `path`: all of them. */
-  syncedFolders: Array<{path?: string; upTo: number}>
+  /** The synced directories, each with the last metadata change before its sync. Without `path`: all directories. */
+  syncedDirs: Array<{path?: string; upTo: number}>
 }
 
 export interface ChangedFile {
   id: FileId
-  /** Images of earlier generations are of no use. */
+  /** Images of earlier generations are obsolete. */
   generation: number
   seenMs: number
   /** The time of an unsynced change that bypassed the library, or 0. */
   unseenMs: number
   /** The process is in the middle of a change, or was when it died. */
   changing: boolean
-  /** Changed through memory, too: such changes are not seen one by one. */
+  /** It has a writable shared mapping, whose writes are not seen individually. */
   mapped: boolean
   /** Samples since its last sync, the oldest first. */
   lengths: Length[]
@@ -93,7 +93,7 @@ export interface NameChange {
   replaced?: FileId
 }
 
-/** What stood in a part of a file before it was written over; without bytes: zeros. */
+/** The contents of a range before it was overwritten. Without `bytes`: zeros. */
 export interface Image {
   /** Not an image: this range was synced, so its images of earlier generations are obsolete. */
   isSync: boolean
@@ -104,8 +104,8 @@ export interface Image {
   second: number
 }
 
-/** After so many seconds the system has written back what was changed. As in native/journal.h. */
-export const AGED = 30
+/** Linux has written a change back after this time, as in native/journal.h. */
+export const WRITEBACK_SECONDS = 30
 
 const MAGIC = 'UNSYNCED'
 const VERSION = 2
@@ -141,9 +141,9 @@ const HEAD = {
 const PARTS = ['table', 'images', 'kept', 'names.0', 'names.1', 'outside']
 const TROUBLE = [
   '',
-  'two processes change its files, and each keeps half of what undoing that needs',
-  'it changes more files than can be followed',
-  'what undoing needs could not be kept',
+  'two processes change its files, and the preloaded library can track only one',
+  'it changes more files than can be tracked',
+  'the undo journal could not be written',
   'its writes are tracked by another version of chronik; restart the node',
 ]
 const UNSEEN = [
@@ -153,7 +153,7 @@ const UNSEEN = [
   'it makes 32-bit system calls, which chronik does not decode',
   'the tracer may not inspect one of its processes, for example after PR_SET_DUMPABLE',
   'it has a shared mapping that chronik could not track',
-  `another version of chronik tracked some of its writes of the last ${AGED} s`,
+  `another version of chronik tracked some of its writes of the last ${WRITEBACK_SECONDS} s`,
 ]
 const OTHER_VERSION = 4
 const OLD_JOURNAL = 6
@@ -169,12 +169,12 @@ export function hasJournal(side: string): boolean {
   return existsSync(tablePath(side))
 }
 
-/** Before each start of the program. What the process before has not synced stays so. */
+/** Called before each start of the program. The unsynced changes of earlier processes stay unsynced. */
 export function beginIncarnation(side: string, mechanism: Mechanism): void {
   prepare(side, Date.now(), mechanism)
 }
 
-/** `beganMs`: when the process begins whose changes are kept from now on; 0: there is none yet. */
+/** `beganMs`: the start time of the next process, or 0 if none is starting. */
 function prepare(side: string, beganMs: number, mechanism: Mechanism): void {
   const oldUntilMs = hasJournal(side) && isOld(firstPage(side)) ? discardOld(side) : undefined
   mkdirSync(join(side, 'images'), {recursive: true, mode: 0o700})
@@ -195,7 +195,7 @@ function prepare(side: string, beganMs: number, mechanism: Mechanism): void {
     ftruncateSync(fd, PAGE + SLOTS * SLOT_BYTES)
     const head = firstPage(side)
     const beganNs = BigInt(beganMs) * 1_000_000n
-    // What the last process wrote unseen stays unsynced until it is written back.
+    // Untracked writes of the last process stay unsynced until they are written back.
     if (head.readUInt32LE(HEAD.unseen) !== 0) {
       head.writeUInt32LE(head.readUInt32LE(HEAD.unseen), HEAD.earlierUnseen)
       head.writeBigUInt64LE(beganNs, HEAD.earlierEnded)
@@ -210,7 +210,7 @@ function prepare(side: string, beganMs: number, mechanism: Mechanism): void {
   }
 }
 
-/** Nothing is unsynced from now on. */
+/** Empties the journal, so that everything counts as synced. */
 export function forgetAll(side: string): void {
   const {mechanism} = readHeader(side)
   clear(side)
@@ -236,9 +236,9 @@ function discardOld(side: string): number {
   return troubleIn(table) ? Date.now() : times.reduce((a, b) => Math.max(a, b), 0)
 }
 
-/** The process itself forgets what it has seen; what one before it has left is forgotten here. */
+/** Removes the expired entries of earlier processes. A running process removes its own. */
 function forgetOld(side: string, nowMs: number): void {
-  const second = Math.floor(nowMs / 1_000) - AGED - 1
+  const second = Math.floor(nowMs / 1_000) - WRITEBACK_SECONDS - 1
   const lines = nameLines(side).filter(line => Number(line.split(' ')[2]) >= second)
   writeFileSync(join(side, 'names.0'), lines.map(line => `${line}\n`).join(''), {mode: 0o600})
   rmSync(join(side, 'names.1'), {force: true})
@@ -249,7 +249,7 @@ function forgetOld(side: string, nowMs: number): void {
   for (const name of readdirSync(join(side, 'images'))) cutTornImage(join(side, 'images', name))
 }
 
-/** The process may have died while it wrote its last image: the next one appends behind it. */
+/** Removes an incomplete last record, because the next process appends to the file. */
 function cutTornImage(path: string): void {
   const bytes = readFileSync(path)
   const {end} = recordsIn(bytes)
@@ -259,7 +259,7 @@ function cutTornImage(path: string): void {
 export function readJournal(side: string): Journal {
   const table = readFileSync(tablePath(side))
   if (table.length !== PAGE + SLOTS * SLOT_BYTES) throw damaged(`${tablePath(side)} is damaged`)
-  if (isOld(table)) return {...readHeader(side), files: new Map(), names: [], syncedFolders: []}
+  if (isOld(table)) return {...readHeader(side), files: new Map(), names: [], syncedDirs: []}
   return {...readHeader(side), files: new Map(slots(table).map(file => [file.id, file])), ...readNames(side)}
 }
 
@@ -294,7 +294,7 @@ function firstPage(side: string): Buffer {
 function troubleIn(head: Buffer): string | undefined {
   const [trouble, error] = [head.readUInt32LE(HEAD.trouble), head.readUInt32LE(HEAD.error)]
   if (trouble !== 0) return `${TROUBLE[trouble] ?? `trouble ${trouble}`}${error === 0 ? '' : ` (errno ${error})`}`
-  const isRecent = number(head, HEAD.earlierEnded) / 1e6 > Date.now() - AGED * 1_000
+  const isRecent = number(head, HEAD.earlierEnded) / 1e6 > Date.now() - WRITEBACK_SECONDS * 1_000
   const unseen = head.readUInt32LE(HEAD.unseen) || (isRecent ? head.readUInt32LE(HEAD.earlierUnseen) : 0)
   return unseen === 0 ? undefined : (UNSEEN[unseen] ?? `it made a change that chronik cannot see (${unseen})`)
 }
@@ -331,7 +331,7 @@ function slots(table: Buffer): ChangedFile[] {
   return found
 }
 
-/** Without the last line of a process that died while it wrote it: it had not begun what that describes. */
+/** Omits an incomplete last line: the process died before it began that change. */
 function nameLines(side: string): string[] {
   return ['names.0', 'names.1'].flatMap(name => {
     const path = join(side, name)
@@ -339,9 +339,9 @@ function nameLines(side: string): string[] {
   })
 }
 
-function readNames(side: string): Pick<Journal, 'names' | 'syncedFolders'> {
+function readNames(side: string): Pick<Journal, 'names' | 'syncedDirs'> {
   const names = new Map<number, NameChange>()
-  const syncedFolders: Journal['syncedFolders'] = []
+  const syncedDirs: Journal['syncedDirs'] = []
   const failed: number[] = []
   for (const line of nameLines(side)) {
     const [, what, count, second, path, id, to, replaced] =
@@ -354,8 +354,8 @@ function readNames(side: string): Pick<Journal, 'names' | 'syncedFolders'> {
       throw damaged(`${side}: "${line.slice(0, 100)}" is no change of a name`)
     const it = {number: Number(count), second: Number(second)}
     if (what === 'x') failed.push(it.number)
-    else if (what === 'a') syncedFolders.push({upTo: it.number})
-    else if (what === 's') syncedFolders.push({path: decodeURIComponent(path), upTo: it.number})
+    else if (what === 'a') syncedDirs.push({upTo: it.number})
+    else if (what === 's') syncedDirs.push({path: decodeURIComponent(path), upTo: it.number})
     else
       names.set(it.number, {
         ...it,
@@ -368,7 +368,7 @@ function readNames(side: string): Pick<Journal, 'names' | 'syncedFolders'> {
       })
   }
   for (const it of failed) names.delete(it)
-  return {names: [...names.values()].sort((a, b) => a.number - b.number), syncedFolders}
+  return {names: [...names.values()].sort((a, b) => a.number - b.number), syncedDirs}
 }
 
 /** The files outside the directory that the program has fsynced, with the paths that they had then. */

@@ -18,20 +18,19 @@ const IRREVERSIBLE = 'irreversible'
 type Outcome = Lost[] | typeof IRREVERSIBLE
 
 export interface UndoneNames {
-  undone: Undone[]
-  /** The number of the first change that was visibly undone, or Infinity. */
-  firstLost: number
+  /** Each with the number of its change. */
+  undone: Array<Undone & {change: number}>
   /** The number of the last change that survives, or 0. */
   lastKept: number
 }
 
 /** Those of these changes whose directory was not synced afterwards. */
 export function unsyncedByPosix(names: readonly NameChange[], journal: Journal): NameChange[] {
-  return names.filter(name => !isSyncedByFolder(name, journal))
+  return names.filter(name => !isSyncedByDir(name, journal))
 }
 
-/** A name is durable with its directory, and a file that was moved later with the directory of its later name. */
-function isSyncedByFolder(change: NameChange, journal: Journal): boolean {
+/** Whether the change's directory was synced, or that of a later rename of the same file. */
+function isSyncedByDir(change: NameChange, journal: Journal): boolean {
   const {what, path, to = path, number} = change
   const movesOut = what === 'n' && to.startsWith('/')
   const movesAgain = (later: NameChange, name: string): boolean =>
@@ -39,21 +38,20 @@ function isSyncedByFolder(change: NameChange, journal: Journal): boolean {
     (later.what === 'e' ? [later.path, later.to].includes(name) : later.what === 'n' && later.path === name)
   return (what === 'e' || movesOut ? [path, to] : [to]).some(
     name =>
-      journal.syncedFolders.some(s => (s.path ?? dirname(name)) === dirname(name) && s.upTo >= number) ||
-      journal.names.some(later => movesAgain(later, name) && isSyncedByFolder(later, journal)),
+      journal.syncedDirs.some(s => (s.path ?? dirname(name)) === dirname(name) && s.upTo >= number) ||
+      journal.names.some(later => movesAgain(later, name) && isSyncedByDir(later, journal)),
   )
 }
 
-/** Goes back through all changes of names, and undoes those that are lost. `root` is a real path. */
+/** Undoes the `lost` changes, the newest first. `root` is a real path. */
 export function undoNames(
   root: string,
   removed: RemovedFiles,
   names: readonly NameChange[],
   lost: readonly NameChange[],
 ): UndoneNames {
-  const undone: Undone[] = []
+  const undone: UndoneNames['undone'] = []
   const handled = new Set<NameChange>()
-  let firstLost = Infinity
   /** The later changes that are durable, with absolute paths. */
   const later: NameChange[] = []
   const now = (path: string): string | undefined => later.reduce<string | undefined>(pathAfter, path)
@@ -72,10 +70,9 @@ export function undoNames(
     const outcome = isReachable ? reverter.revert(change, path, to) : []
     if (outcome === IRREVERSIBLE) break
     handled.add(original)
-    if (outcome.length > 0) firstLost = change.number
-    undone.push(...outcome.map(it => ({...it, second: change.second})))
+    undone.push(...outcome.map(it => ({...it, second: change.second, change: change.number})))
   }
-  return {undone, firstLost, lastKept: names.findLast(name => !handled.has(name))?.number ?? 0}
+  return {undone, lastKept: names.findLast(name => !handled.has(name))?.number ?? 0}
 }
 
 class Reverter {
@@ -88,7 +85,7 @@ class Reverter {
     this.#removed = removed
   }
 
-  /** `path` and `to`: where those of the change are now. */
+  /** `path` and `to` are those of the change, adjusted for later durable renames. */
   revert(change: NameChange, path: string, to: string): Outcome {
     if (this.#mounts.some(mount => isIn(mount, to))) return IRREVERSIBLE
     switch (change.what) {

@@ -9,7 +9,7 @@ import {drawAnyNames, drawExt4File, drawLastNames, drawPosixFile} from './draw.t
 import {FileHistory} from './file-history.ts'
 import type {FileId} from './file-id.ts'
 import {filesBelow} from './files-below.ts'
-import {AGED, forgetAll, type Journal, type NameChange, readJournal, readRecords} from './journal.ts'
+import {forgetAll, type Journal, type NameChange, readJournal, readRecords, WRITEBACK_SECONDS} from './journal.ts'
 import {RemovedFiles} from './removed-files.ts'
 import {type FileOutcome, type FilePlan, fitsExt4, UnsyncedFile} from './undo-data.ts'
 import {type Undone, undoNames, unsyncedByPosix} from './undo-names.ts'
@@ -51,11 +51,12 @@ export function cutPowerOfProgram(root: string, side: string, random: Random, o:
     disk.loseData(history => drawPosixFile(history, draw(), random))
   }
   forgetAll(side)
+  const notOnExt4 = isExt4 ? [] : disk.notOnExt4()
   return {
     unsyncedBytes: disk.unsyncedBytes,
     unsyncedNames: names.length,
     lost: disk.lost.map(({second, ...it}) => ({...it, ageMs: Math.max(0, nowMs - second * 1_000)})),
-    fileSystem: isExt4 || disk.isPossibleOnExt4() ? 'ext4' : 'posix',
+    ...(notOnExt4.length === 0 ? {fileSystem: 'ext4'} : {fileSystem: 'posix', notOnExt4}),
   }
 }
 
@@ -65,9 +66,8 @@ class Disk {
   readonly lost: Undone[] = []
   /** The number of the last name change that survives. */
   lastKeptName = 0
-  /** The number of the first name change that was visibly undone. */
-  #firstLostName = Infinity
-  readonly #outcomes: Array<{history: FileHistory; outcome: FileOutcome}> = []
+  readonly #lostNames: Array<{path: string; change: number}> = []
+  readonly #outcomes: Array<TrackedFile & {outcome: FileOutcome}> = []
   readonly #root: string
   readonly #side: string
   readonly #second: number
@@ -90,7 +90,7 @@ class Disk {
 
   /** The name changes that a power loss can undo, the oldest first. */
   unsyncedNames(model: FileSystemModel | undefined): NameChange[] {
-    const recent = this.#journal.names.filter(name => name.second >= this.#second - AGED)
+    const recent = this.#journal.names.filter(name => name.second >= this.#second - WRITEBACK_SECONDS)
     if (model === 'posix') return unsyncedByPosix(recent, this.#journal)
     const committed = model === 'ext4' ? this.possibleCommits()[0] : this.#journal.committed
     return recent.filter(name => name.number > committed)
@@ -107,9 +107,9 @@ class Disk {
   }
 
   loseNames(names: readonly NameChange[]): void {
-    const {undone, firstLost, lastKept} = undoNames(this.#root, this.#removed, this.#journal.names, names)
-    this.lost.push(...undone)
-    this.#firstLostName = firstLost
+    const {undone, lastKept} = undoNames(this.#root, this.#removed, this.#journal.names, names)
+    this.lost.push(...undone.map(({change: _change, ...loss}) => loss))
+    this.#lostNames.push(...undone)
     this.lastKeptName = lastKept
   }
 
@@ -122,7 +122,7 @@ class Disk {
         const {outcome, lost} = file.apply(plan(history))
         // A file that was truncated and rewritten with the same data can still lose it.
         this.unsyncedBytes += Math.max(unsynced, lost?.bytes ?? 0)
-        this.#outcomes.push({history, outcome})
+        this.#outcomes.push({path, history, outcome})
         return lost ? [{path, ...lost}] : []
       } finally {
         closeSync(fd)
@@ -131,11 +131,17 @@ class Disk {
     this.lost.unshift(...losses)
   }
 
-  /** Whether one commit of ext4's journal explains all names and files. */
-  isPossibleOnExt4(): boolean {
+  /** The paths whose state ext4 cannot leave, under the commit of its journal that explains the most. */
+  notOnExt4(): string[] {
+    const unexplained = (commit: number): string[] => {
+      const files = this.#outcomes.filter(({history, outcome}) => !fitsExt4(outcome, history.ext4Bounds(commit)))
+      const names = this.#lostNames.filter(({change}) => change <= commit)
+      return [...new Set([...files, ...names].map(({path}) => path))]
+    }
     return this.possibleCommits()
-      .filter(commit => commit >= this.lastKeptName && commit < this.#firstLostName)
-      .some(commit => this.#outcomes.every(({history, outcome}) => fitsExt4(outcome, history.ext4Bounds(commit))))
+      .filter(commit => commit >= this.lastKeptName)
+      .map(unexplained)
+      .reduce((fewest, paths) => (paths.length < fewest.length ? paths : fewest))
   }
 
   /** The files with unsynced changes, each once, however many links it has. */
@@ -148,7 +154,7 @@ class Disk {
       if (!file) return []
       const history = new FileHistory(file, readRecords(this.#side, file.id), {
         size,
-        writtenBack: this.#second - AGED,
+        writtenBack: this.#second - WRITEBACK_SECONDS,
         replacements: replacements.get(this.#removed.originalAt(join(this.#root, path))) ?? [],
         lastChange: this.#journal.changes,
       })

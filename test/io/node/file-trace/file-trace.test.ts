@@ -82,7 +82,7 @@ describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
   test('records the changes to a mapped file when it is synced', async () => {
     const {machine, operations} = traced()
     const history = historyOf(machine)
-    await machine.life(
+    await machine.run(
       `fd = rw('m', os.O_CREAT); os.ftruncate(fd, 16384); m = mmap.mmap(fd, 0); m[8192:8194] = b'hi'; m.flush()`,
     )
     for (const operation of operations()) history.add(operation)

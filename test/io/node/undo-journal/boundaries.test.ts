@@ -53,7 +53,7 @@ describe.each(['ptrace', 'preload'] as const)('power loss by %s', mechanism => {
   describe.each([undefined, 'posix'] as const)('with the model %s', fileSystem => {
     it.each(MOVES)('%s', async (_, code, after = BEFORE) => {
       const m = machine()
-      await m.life(code)
+      await m.run(code)
       m.cut({fileSystem})
       expect(filesAround(m)).toEqual(after)
     })
@@ -61,7 +61,7 @@ describe.each(['ptrace', 'preload'] as const)('power loss by %s', mechanism => {
 
   it('a lost creation does not remove a file that took its path durably', async () => {
     const m = machine()
-    await m.life(`
+    await m.run(`
 rw('d/q', os.O_CREAT); os.unlink('d/q'); os.unlink('d/g'); os.rmdir('d'); os.rename('../out/p', 'd'); sync('.')
 os.write(rw('d/x', os.O_CREAT), b'x'); sync('d/x'); c('syscall', RENAMEAT2, -100, b'd/x', -100, b'f', 2); sync('.')`)
     m.cut({fileSystem: 'posix'})
@@ -80,7 +80,7 @@ os.write(rw('d/x', os.O_CREAT), b'x'); sync('d/x'); c('syscall', RENAMEAT2, -100
     it('in a mount namespace', async () => {
       const m = new Machine(mechanism)
       try {
-        await m.life(`
+        await m.run(`
 for disk in (b'a', b'b', b'c'):
   os.mkdir(disk); assert c('mount', b'tmpfs', disk, b'tmpfs', 0, 0) == 0
 maps = []
@@ -104,14 +104,14 @@ os.write(rw('c/log', os.O_CREAT), b'new'); c('syncfs', os.open('c', os.O_RDONLY)
       edit(table)
       writeFileSync(join(m.side, 'table'), table)
     }
-    await m.life(`os.write(rw('f'), b'new')`)
+    await m.run(`os.write(rw('f'), b'new')`)
     downgrade()
     expect(m.refusal(false)).toMatch(/another version/)
-    await m.life(`sync('.')`)
+    await m.run(`sync('.')`)
     expect(m.refusal(false)).toMatch(/another version/)
 
     downgrade(table => table.fill(0, 60, 72))
-    await m.life(`os.write(rw('f'), b'two')`)
+    await m.run(`os.write(rw('f'), b'two')`)
     expect(m.refusal(false)).toBeUndefined()
     m.cut()
     expect(m.tree).toEqual({f: 'new'})
@@ -119,7 +119,7 @@ os.write(rw('c/log', os.O_CREAT), b'new'); c('syncfs', os.open('c', os.O_RDONLY)
 
   it('reports preallocated space apart from data, and the age of each loss', async () => {
     const m = new Machine(mechanism, {log: '', spare: ''})
-    await m.life(`
+    await m.run(`
 fd = rw('log'); os.write(fd, b'x' * 4096 + bytes(8192)); os.write(rw('spare'), bytes(8192))
 `)
     const {lost, unsyncedBytes} = m.cut({nowMs: Date.now() + 1_000})

@@ -99,7 +99,7 @@ describe.each(['ptrace', 'preload'] as const)('power loss by %s', mechanism => {
     const m = new Machine(mechanism, {}, dir)
     folders(m)
     const before = m.tree
-    await m.life(RUN_ALL, {alive: () => expect(m.refusal()).toBeUndefined()})
+    await m.run(RUN_ALL, {alive: () => expect(m.refusal()).toBeUndefined()})
     const changed = m.tree
     m.cut()
     for (const [i, [name]] of CALLS.entries()) {
@@ -112,7 +112,7 @@ describe.each(['ptrace', 'preload'] as const)('power loss by %s', mechanism => {
   it('what was synced stays, file by file and folder by folder', async () => {
     const m = new Machine(mechanism)
     folders(m)
-    await m.life(RUN_ALL + SYNC_ALL)
+    await m.run(RUN_ALL + SYNC_ALL)
     const synced = m.tree
     expect(m.cut({fileSystem: 'posix'}).lost).toEqual([])
     expect(m.tree).toEqual(synced)
@@ -125,11 +125,11 @@ describe.each(['ptrace', 'preload'] as const)('power loss by %s', mechanism => {
     for (const fileSystem of ['posix', undefined] as const) {
       const m = new Machine(mechanism)
       folders(m)
-      await m.life(`${RUN_ALL}\nos.chdir(ROOT)\nos.mkdir('*')`)
+      await m.run(`${RUN_ALL}\nos.chdir(ROOT)\nos.mkdir('*')`)
       const synced = m.tree
       // Also what a process before this one has left.
       const mapped = `m = mmap.mmap(rw('0/g'), 0); m[0:3] = b'new'`
-      await m.life(`${everything}; os.pwrite(rw('1/f'), b'later', 0); os.rename('0/f', '0/e'); ${mapped}`)
+      await m.run(`${everything}; os.pwrite(rw('1/f'), b'later', 0); os.rename('0/f', '0/e'); ${mapped}`)
       m.cut({fileSystem})
       expect(m.tree).toEqual(synced)
     }
@@ -150,7 +150,7 @@ describe.each(['ptrace', 'preload'] as const)('power loss by %s', mechanism => {
       ([, open, sync]) => `fd = ${open}; os.pwrite(fd, b'new', 0); ${sync}; os.pwrite(fd, b'new', 8)`,
     )
     const mapped = `m = mmap.mmap(rw('msync'), 0); m[0:3] = b'new'; m.flush(); m[8:11] = b'new'`
-    await m.life([...lines, mapped].join('\n'))
+    await m.run([...lines, mapped].join('\n'))
     expect(new Set(Object.values(m.tree))).toEqual(new Set(['new old new']))
     m.cut()
     for (const [name, text] of Object.entries(m.tree)) expect(text, name).toBe('new old old')
@@ -159,7 +159,7 @@ describe.each(['ptrace', 'preload'] as const)('power loss by %s', mechanism => {
   it('msync and O_DSYNC make only their own pages durable', async () => {
     const old = pages('AAA')
     const m = new Machine(mechanism, {msync: old, moved: old, dsync: old, gap: 'old', tail: old, cut: old, grown: ''})
-    await m.life(`
+    await m.run(`
 B = b'B' * 4096
 m = mmap.mmap(rw('msync'), 0); m[:] = B * 3; m.flush(4096, 10); m[4096:4099] = b'new'
 m = mmap.mmap(rw('moved'), 4096, offset=4096); m.flush(); m.resize(8192); m[:] = B * 2; m.flush(4096, 4096)
@@ -183,7 +183,7 @@ fd = rw('grown'); os.ftruncate(fd, 3 * 4096); m = mmap.mmap(fd, 0); m[:] = B * 3
   it('random writes and syncs, over a restart, leave what a model of the page cache leaves', async () => {
     const random = new SeededRandom(7)
     const m = new Machine(mechanism)
-    const lives: string[][] = [[], []]
+    const programs: string[][] = [[], []]
     const expected: Tree = {}
     for (let file = 0; file < 60; file++) {
       const [cache, disk] = [Buffer.alloc(8 * PAGE), Buffer.alloc(8 * PAGE)]
@@ -196,11 +196,11 @@ fd = rw('grown'); os.ftruncate(fd, 3 * 4096); m = mmap.mmap(fd, 0); m[:] = B * 3
         if (kind === 0) cache.copy(disk)
         if (isDsync) cache.copy(disk, from, from, Math.ceil((at + bytes) / PAGE) * PAGE)
         const write = `fd = rw('${file}', ${isDsync ? 'os.O_DSYNC' : 0}); os.pwrite(fd, bytes([${65 + step}]) * ${bytes}, ${at})`
-        lives[step < file % 9 ? 0 : 1].push(`${write}; ${kind === 0 ? 'os.fsync(fd); ' : ''}os.close(fd)`)
+        programs[step < file % 9 ? 0 : 1].push(`${write}; ${kind === 0 ? 'os.fsync(fd); ' : ''}os.close(fd)`)
       }
       expected[file] = runs(disk.toString('latin1'))
     }
-    for (const lines of lives) await m.life(lines.join('\n'))
+    for (const lines of programs) await m.run(lines.join('\n'))
     m.cut()
     for (const [name, text] of Object.entries(m.tree))
       expect(runs(text.padEnd(8 * PAGE, '\0')), name).toBe(expected[name])
@@ -208,7 +208,7 @@ fd = rw('grown'); os.ftruncate(fd, 3 * 4096); m = mmap.mmap(fd, 0); m[:] = B * 3
 
   it('a file that got its name without an fsync is empty, whether or not it replaced another one', async () => {
     const m = new Machine(mechanism, {replaced: 'old', synced: 'old'})
-    await m.life(`
+    await m.run(`
 for name in 'new', 'replaced', 'synced':
   fd = rw('t', os.O_CREAT); os.write(fd, b'new')
   if name == 'synced': os.fsync(fd)
@@ -221,7 +221,7 @@ sync('.')`)
 
   it('threads that append, sync and rename at once lose nothing that they synced', async () => {
     const m = new Machine(mechanism, {log: ''})
-    await m.life(
+    await m.run(
       `
 import threading
 log = rw('log', os.O_APPEND)
@@ -241,7 +241,7 @@ sync('.'); os.write(log, b'lost')`,
 
   it('a call that fails keeps its error and changes nothing', async () => {
     const m = new Machine(mechanism, {f: 'old'})
-    await m.life(
+    await m.run(
       `
 import errno
 os.mkdir('d'); sync('.')
@@ -260,16 +260,16 @@ for error, call in [
 
   it('continues a journal that the library began', async () => {
     const m = new Machine('preload', {f: 'old', g: 'old'})
-    await m.life(`os.write(rw('f'), b'new'); os.write(rw('g'), b'new')`)
+    await m.run(`os.write(rw('f'), b'new'); os.write(rw('g'), b'new')`)
     m.mechanism = mechanism
-    await m.life(`sync('g')`)
+    await m.run(`sync('g')`)
     m.cut()
     expect(m.tree).toEqual({f: 'old', g: 'new'})
   })
 
   it('a new file that is written with O_DSYNC has its name, too', async () => {
     const m = new Machine(mechanism)
-    await m.life(`os.write(rw('new', os.O_CREAT | os.O_DSYNC), b'it'); os.write(rw('later', os.O_CREAT), b'it')`)
+    await m.run(`os.write(rw('new', os.O_CREAT | os.O_DSYNC), b'it'); os.write(rw('later', os.O_CREAT), b'it')`)
     m.cut()
     expect(m.tree).toEqual({new: 'it'})
   })
@@ -277,12 +277,12 @@ for error, call in [
   it('a process that was killed and started again leaves what neither has synced', async () => {
     const m = new Machine(mechanism)
     writeFileSync(join(m.root, 'f'), 'old')
-    await m.life(`os.pwrite(rw('f'), b'one', 0); os.write(rw('g', os.O_CREAT), b'one')`)
-    await m.life(`os.pwrite(rw('f'), b'two', 0); os.write(rw('g', os.O_APPEND), b'two')`)
+    await m.run(`os.pwrite(rw('f'), b'one', 0); os.write(rw('g', os.O_CREAT), b'one')`)
+    await m.run(`os.pwrite(rw('f'), b'two', 0); os.write(rw('g', os.O_APPEND), b'two')`)
     expect(m.tree).toEqual({f: 'two', g: 'onetwo'})
     m.cut()
     expect(m.tree).toEqual({f: 'old'})
-    await m.life(`fd = rw('f'); os.pwrite(fd, b'three', 0); os.fsync(fd); os.ftruncate(fd, 0)`)
+    await m.run(`fd = rw('f'); os.pwrite(fd, b'three', 0); os.fsync(fd); os.ftruncate(fd, 0)`)
     m.cut()
     expect(m.tree).toEqual({f: 'three'})
     expect(m.refusal(false), 'it is still down, and its power goes again').toBeUndefined()
@@ -291,21 +291,21 @@ for error, call in [
   it('an image that a death cut short does not hide what the next process adds', async () => {
     const m = new Machine(mechanism)
     writeFileSync(join(m.root, 'f'), 'old')
-    await m.life(`os.pwrite(rw('f'), b'one', 0)`)
+    await m.run(`os.pwrite(rw('f'), b'one', 0)`)
     const [image] = readdirSync(join(m.side, 'images')).map(name => join(m.side, 'images', name))
     appendFileSync(image, readFileSync(image).subarray(0, 41))
-    await m.life(`fd = rw('f'); os.fsync(fd); os.pwrite(fd, b'two', 0)`)
+    await m.run(`fd = rw('f'); os.fsync(fd); os.pwrite(fd, b'two', 0)`)
     m.cut()
     expect(m.tree).toEqual({f: 'one'})
   })
 
-  it('an image that is damaged is told, also after another process has begun', async () => {
+  it('a damaged image is reported, also after another process has started', async () => {
     const m = new Machine(mechanism)
     writeFileSync(join(m.root, 'f'), 'old')
-    await m.life(`os.pwrite(rw('f'), b'one', 0)`)
+    await m.run(`os.pwrite(rw('f'), b'one', 0)`)
     const [image] = readdirSync(join(m.side, 'images')).map(name => join(m.side, 'images', name))
     writeFileSync(image, readFileSync(image).fill(7, 0, 4))
-    await m.life('')
+    await m.run('')
     expect(() => m.cut()).toThrow(/is damaged/)
   })
 
@@ -313,21 +313,21 @@ for error, call in [
     const m = new Machine(mechanism)
     for (const name of ['drafts', 'wal']) mkdirSync(join(m.root, name))
     const make = (name: string): string => `os.write(rw('drafts/${name}', os.O_CREAT), b'a'); sync('drafts/${name}')`
-    await m.life(
+    await m.run(
       `${make('x')}; os.rename('drafts/x', 'wal/x'); sync('wal'); ${make('y')}; os.rename('drafts/y', 'wal/y')`,
     )
     m.cut({fileSystem: 'posix'})
     expect(m.tree).toEqual({drafts: 'folder', wal: 'folder', 'wal/x': 'a'})
   })
 
-  it('names: a sync of any file keeps them where the file system has a journal, by POSIX only one of their folder', async () => {
+  it('the fsync of a changed file commits earlier names, but by POSIX only that of their directory', async () => {
     const work = `os.write(rw('a', os.O_CREAT), b'a'); sync('a'); os.rename('a', 'b'); os.mkdir('d'); sync('b')`
     const journalled = new Machine(mechanism)
-    await journalled.life(work)
+    await journalled.run(work)
     journalled.cut()
     expect(journalled.tree).toEqual({b: 'a', d: 'folder'})
     const strict = new Machine(mechanism)
-    await strict.life(`${work}; sync('.'); os.rename('b', 'c'); sync('c')`)
+    await strict.run(`${work}; sync('.'); os.rename('b', 'c'); sync('c')`)
     strict.cut({fileSystem: 'posix'})
     expect(strict.tree).toEqual({b: 'a', d: 'folder'})
   })
@@ -335,15 +335,15 @@ for error, call in [
   it('what is old enough has been written back by the system', async () => {
     const m = new Machine(mechanism)
     writeFileSync(join(m.root, 'f'), 'old')
-    await m.life(`os.pwrite(rw('f'), b'new', 0); os.write(rw('g', os.O_CREAT), b'new')`)
+    await m.run(`os.pwrite(rw('f'), b'new', 0); os.write(rw('g', os.O_CREAT), b'new')`)
     expect(m.cut({nowMs: Date.now() + 60_000}).lost).toEqual([])
     expect(m.tree).toEqual({f: 'new', g: 'new'})
   })
 
-  it('the journal ends somewhere, however much is written', async () => {
+  it('the journal is bounded, however much is written', async () => {
     const m = new Machine(mechanism)
     writeFileSync(join(m.root, 'f'), 'A'.repeat(1 << 20))
-    await m.life(`
+    await m.run(`
 fd = rw('f')
 for n in range(300):
   os.pwrite(fd, b'x' * 65536, n % 16 * 65536); os.fsync(fd)
@@ -355,10 +355,10 @@ for n in range(2000): os.write(log, b'y' * 1000)
     expect(bytes).toBeLessThan(400_000)
   })
 
-  it('an end that was being written when the process died counts for nothing; other damage is told', async () => {
+  it('an incomplete last record is ignored, and other damage is reported', async () => {
     const m = new Machine(mechanism)
     writeFileSync(join(m.root, 'f'), 'old')
-    await m.life(`os.pwrite(rw('f'), b'new', 0); os.write(rw('g', os.O_CREAT), b'new')`)
+    await m.run(`os.pwrite(rw('f'), b'new', 0); os.write(rw('g', os.O_CREAT), b'new')`)
     const [image] = readdirSync(join(m.side, 'images')).map(name => join(m.side, 'images', name))
     appendFileSync(image, readFileSync(image).subarray(0, 41))
     appendFileSync(join(m.side, 'names.0'), 'c 2 17')
@@ -377,7 +377,7 @@ for n in range(2000): os.write(log, b'y' * 1000)
 
   it('is refused after a change from outside', async () => {
     const m = new Machine(mechanism, {f: 'old'})
-    await m.life(`os.pwrite(rw('f'), b'new', 0)`, {
+    await m.run(`os.pwrite(rw('f'), b'new', 0)`, {
       alive: () => {
         expect(m.refusal()).toBeUndefined()
         for (const name of ['past', 'f']) {
@@ -392,11 +392,11 @@ for n in range(2000): os.write(log, b'y' * 1000)
 
   it('is refused for io_uring, also after a restart', async ({skip}) => {
     const m = new Machine(mechanism)
-    await m.life(`c('syscall', 425, 8, ctypes.create_string_buffer(120))`, {
+    await m.run(`c('syscall', 425, 8, ctypes.create_string_buffer(120))`, {
       alive: pid => skip(!filesOfProcess(pid).includes('anon_inode:[io_uring]'), 'io_uring is disabled'),
     })
     expect(m.refusal(false)).toMatch(/uses io_uring/)
-    await m.life(`sync('.')`, {alive: () => expect(m.refusal()).toMatch(/uses io_uring/)})
+    await m.run(`sync('.')`, {alive: () => expect(m.refusal()).toMatch(/uses io_uring/)})
   })
 
   it('is refused for Linux AIO that writes, but not if it only reads', async () => {
@@ -406,9 +406,9 @@ sync('f'); context = ctypes.c_long(); data = ctypes.create_string_buffer(b'new')
 c('syscall', IO_SETUP, 1, ctypes.byref(context))
 request = ctypes.create_string_buffer(struct.pack('QQHhIQQ', 0, 0, ${opcode}, 0, rw('f'), ctypes.addressof(data), 3), 64)
 c('syscall', IO_SUBMIT, context, 1, struct.pack('Q', ctypes.addressof(request)))`
-    await m.life(submit(0))
+    await m.run(submit(0))
     expect(m.refusal(false)).toBeUndefined()
-    await m.life(submit(1))
+    await m.run(submit(1))
     expect(m.refusal(false)).toMatch(/uses Linux AIO/)
   })
 
@@ -419,7 +419,7 @@ c('syscall', IO_SUBMIT, context, 1, struct.pack('Q', ctypes.addressof(request)))
     const m = new Machine(mechanism, {f: ''})
     // File times have a resolution of several milliseconds.
     const later = `import time\nend = time.time() + 0.05\nwhile os.stat('f').st_mtime < end: stdio(b'f', b'N'); time.sleep(0.01)`
-    await m.life(`fd = rw('f', os.O_APPEND); os.write(fd, b'old'); os.fsync(fd)\n${later}\n${then}`)
+    await m.run(`fd = rw('f', os.O_APPEND); os.write(fd, b'old'); os.fsync(fd)\n${later}\n${then}`)
     if (mechanism === 'preload')
       expect(m.refusal(false)).toBe('f was changed by a call that the preloaded library cannot see')
     else {
@@ -431,7 +431,7 @@ c('syscall', IO_SUBMIT, context, 1, struct.pack('Q', ctypes.addressof(request)))
 
   it('bytes from stdio survive after an fsync', async () => {
     const m = new Machine(mechanism, {f: ''})
-    await m.life(
+    await m.run(
       `fd = rw('f', os.O_APPEND); os.write(fd, b'old'); stdio(b'f', b'NEW'); os.fsync(fd); os.write(fd, b'x')`,
     )
     expect(m.refusal(false)).toBeUndefined()
@@ -441,7 +441,7 @@ c('syscall', IO_SUBMIT, context, 1, struct.pack('Q', ctypes.addressof(request)))
 
   it('the tracer follows a second process, and the library refuses it', async () => {
     const m = new Machine(mechanism, {f: 'old old'})
-    await m.life(`
+    await m.run(`
 m = mmap.mmap(rw('f'), 0); m[0:3] = b'new'
 if os.fork() == 0:
   m.flush(); os.pwrite(rw('f'), b'two', 4); os._exit(0)

@@ -10,12 +10,12 @@ it('the compiler of the machine builds the library, too', {tags: 'long'}, async 
   const m = new Machine('preload', {f: 'old'})
   const library = `${m.root}.so`
   await compileLibrary(library)
-  await m.life(`os.pwrite(rw('f'), b'new', 0)`, {library})
+  await m.run(`os.pwrite(rw('f'), b'new', 0)`, {library})
   m.cut()
   expect(m.tree).toEqual({f: 'old'})
 })
 
 it('a power loss is refused if the library has seen no change', async () => {
   const m = new Machine('preload')
-  await m.life('', {alive: () => expect(m.refusal()).toMatch(/has seen no change: the program is static/)})
+  await m.run('', {alive: () => expect(m.refusal()).toMatch(/has seen no change: the program is static/)})
 })

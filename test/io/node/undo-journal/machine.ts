@@ -21,7 +21,7 @@ import type {FileSystemModel} from '../../../../src/contracts/power-loss.ts'
 import {trackingPrefix} from '../../../../src/engines/write-tracking/index.ts'
 import {whyNoTracing} from '../../../../src/engines/write-tracking/tracer.ts'
 import type {PowerLoss} from '../../../../src/io/node/power-loss.ts'
-import {whyUnwitnessed, writerHasEnded} from '../../../../src/io/node/undo-journal/completeness.ts'
+import {whyUntracked, writerHasEnded} from '../../../../src/io/node/undo-journal/completeness.ts'
 import {filesBelow} from '../../../../src/io/node/undo-journal/files-below.ts'
 import {type Mechanism, WRITE_TRACKING} from '../../../../src/io/node/undo-journal/mechanism.ts'
 import {cutPowerOfProgram, type PowerLossOptions} from '../../../../src/io/node/undo-journal/undo.ts'
@@ -41,7 +41,7 @@ const NUMBERS =
     ? 'PWRITE, FDATASYNC, IO_SETUP, IO_SUBMIT, RENAMEAT2 = 18, 75, 206, 209, 316'
     : 'PWRITE, FDATASYNC, IO_SETUP, IO_SUBMIT, RENAMEAT2 = 68, 83, 0, 2, 276'
 
-/** What Python's library has no name for. */
+/** Calls that Python's standard library lacks. */
 const PRELUDE = `
 import os, mmap, ctypes, signal, struct
 ${NUMBERS}
@@ -79,7 +79,7 @@ export class Machine {
   readonly side: string
   /** Undefined: chosen automatically. */
   mechanism: Mechanism | undefined
-  /** Power is cut now, however long the programs took: what is old counts as written back. */
+  /** The time of the power loss is fixed, so that nothing counts as written back on a slow machine. */
   readonly #nowMs = Date.now()
 
   constructor(mechanism: Mechanism | undefined, files: Tree = {}, journalIn?: string) {
@@ -106,7 +106,7 @@ export class Machine {
   }
 
   /** Runs Python there; `alive` is called before it is killed. */
-  async life(code: string, o: {alive?: (pid: number) => unknown; library?: string} = {}): Promise<void> {
+  async run(code: string, o: {alive?: (pid: number) => unknown; library?: string} = {}): Promise<void> {
     const program = `${PRELUDE}\nROOT = os.getcwd()\n${code}\nprint('done', flush=True)\nwhile True: signal.pause()\n`
     const child = await this.start([PYTHON, '-S', '-c', program], o.library)
     const [first] = await Promise.race([once(child.stdout!, 'data'), once(child, 'exit')])
@@ -143,7 +143,7 @@ export class Machine {
 
   /** Why a power loss would be refused. */
   refusal(isAlive = true): string | undefined {
-    return whyUnwitnessed(this.root, this.side, {isAlive})
+    return whyUntracked(this.root, this.side, {isAlive})
   }
 
   get tree(): Tree {

@@ -22,7 +22,7 @@ describe.each(['ptrace', 'preload'] as const)('commits of ext4, by %s', mechanis
     const m = new Machine(mechanism, {wal: 'wal', vote: 'old', 'vote.tmp': 'new'})
     // File times have a resolution of 10 ms.
     const commit = `os.ftruncate(fd, 16384); import time; time.sleep(0.02); os.fsync(fd)`
-    await m.life(`fd = rw('wal'); ${commit}; ${RENAME}; ${code}`)
+    await m.run(`fd = rw('wal'); ${commit}; ${RENAME}; ${code}`)
     expect(m.cut().fileSystem).toBe('ext4')
     expect(m.tree.vote).toBe(vote)
   })
@@ -31,7 +31,7 @@ describe.each(['ptrace', 'preload'] as const)('commits of ext4, by %s', mechanis
 describe.skipIf(UNAVAILABLE.preload)('crash states', () => {
   async function after(files: Tree, code: string): Promise<Machine> {
     const m = new Machine('preload', files)
-    await m.life(code)
+    await m.run(code)
     return m
   }
 
@@ -52,7 +52,8 @@ describe.skipIf(UNAVAILABLE.preload)('crash states', () => {
   it('on ext4, the fsync of a new file commits an earlier truncation', async () => {
     const m = await after({f: 'AA'}, `os.write(rw('f', os.O_TRUNC), b'BB'); os.fsync(rw('g', os.O_CREAT))`)
     expect(m.states({all: true, fileSystem: 'ext4'}, 1)).toEqual({'f=, g=': 'ext4'})
-    expect(m.states({all: true}, 1)).toEqual({'f=A2, g=': 'posix'})
+    expect(m.cut()).toMatchObject({fileSystem: 'posix', notOnExt4: ['f']})
+    expect(m.tree).toEqual({f: 'AA', g: ''})
   })
 
   it('an append is a prefix on ext4, and by POSIX can have a zero-filled tail or holes', LONG, async () => {

@@ -31,7 +31,7 @@ describe.each(['ptrace', 'preload'] as const)('data outside the directory, by %s
     ['binary data with the name of a log', 'data.log', `write('../out/data.log', bytes(8))`],
   ])('is refused for %s', async (_, file, code) => {
     const m = machine()
-    await m.life(SETUP + code)
+    await m.run(SETUP + code)
     expect(m.refusal(false)).toContain(file)
   })
 
@@ -40,7 +40,7 @@ describe.each(['ptrace', 'preload'] as const)('data outside the directory, by %s
     const config = join(m.root, '../config')
     writeFileSync(config, 'text')
     utimesSync(config, 1, 1)
-    await m.life(`${SETUP}
+    await m.run(`${SETUP}
 os.symlink('../out', 'logs'); write('logs/server.log'); write('logs/gc.log.1'); write('logs/broker.pid')
 os.mkdir('../out/hsperfdata_me'); write('../out/hsperfdata_me/17', bytes(8))
 write('../scratch'); os.unlink('../scratch')

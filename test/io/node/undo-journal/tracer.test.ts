@@ -51,7 +51,7 @@ for _ in range(3): threading.Thread(target=work).start()`
     m.refusal()
     return size() - before
   }
-  await m.life(writers, {
+  await m.run(writers, {
     async alive(pid) {
       const tracer = readHeader(m.side).pid
       expect(kernelText(`/proc/${tracer}/cmdline`)).not.toContain('threading')
@@ -72,7 +72,9 @@ for _ in range(3): threading.Thread(target=work).start()`
   })
   await expect.poll(() => startTimeOf(readHeader(m.side).pid), SOON).toBeUndefined()
   m.cut()
-  expect(m.tree).toEqual({f: ''})
+  expect(m.tree).toEqual({
+    f: '',
+  })
 })
 
 it('does not outlive its tracer', async () => {
