@@ -7,7 +7,7 @@ const LONG = Object.values(PARTS).flatMap(part => part.files ?? [])
 const E2E = ['test/e2e/**/*.test.ts']
 /** These keep no global state, so they can share a worker's loaded and optimised modules. */
 const PURE = [
-  'test/{client,formats,fuzz,inspect,judge}/**/*.test.ts',
+  'test/{client,crash,formats,fuzz,inspect,judge}/**/*.test.ts',
   'test/embedded/{sim,raft,wal,broker,plants}/**/*.test.ts',
 ]
 

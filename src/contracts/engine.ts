@@ -81,6 +81,8 @@ export interface EngineContract {
   lacks?: Partial<Record<Capability, string>>
   /** Glob patterns, relative to a node's data directory, of the files that may be damaged. */
   damage?: readonly string[]
+  /** Broker settings that make rolls, snapshots and other maintenance frequent. */
+  maintenanceSettings?: Readonly<Record<string, string>>
   /** The most nodes of a new cluster. Absent: 9. */
   maxNodes?: number
   minNodes?: number

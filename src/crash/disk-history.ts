@@ -1,5 +1,5 @@
 // The changes to one node's directory, and when each became durable.
-import type {FileOperation} from '../io/node/file-trace/records.ts'
+import {type FileOperation, markerRecord, parseRecords} from '../io/node/file-trace/records.ts'
 import {type Content, Image, type Inode, ROOT} from './image.ts'
 import type {InodeMap} from './image-files.ts'
 import {isSync} from './sites.ts'
@@ -142,12 +142,14 @@ export class DiskHistory {
     this.#addNameStep(operation)
   }
 
-  /** Adds what has changed in a mapped file as writes, one for each run of pages. */
-  addMappedContents(inode: Inode, contents: SparseFile, operation: FileOperation): void {
+  /** Adds what has changed in a mapped file by now. */
+  addMappedContents(inode: Inode, path: string, contents: SparseFile): void {
+    const [operation] = parseRecords(markerRecord('contents'))
     for (const {at, pages} of contents.extents())
-      this.#addContents({...operation, at, data: Buffer.concat(pages)}, inode)
+      this.#addContents({...operation, path, at, data: Buffer.concat(pages)}, inode)
   }
 
+  /** Adds a write for each run of pages that has changed. */
   #addContents(operation: FileOperation, inode = this.#inodeOf(operation)): void {
     const {at, data = new Uint8Array()} = operation
     const file = this.#current.file(inode)
@@ -168,7 +170,7 @@ export class DiskHistory {
       // Whether a file from outside was synced there is unknown, so it counts as synced.
       const isSynced = !this.mapped.has(inode)
       const write = {...operation, kind: 'write', at: at + from, length: changed.length, data: changed} as const
-      this.#addStep({...write, isSynced}, inode)
+      this.#addStep({...write, isSynced, isMapped: true}, inode)
     }
   }
 
@@ -210,7 +212,7 @@ export class DiskHistory {
     if (!isChange(step)) return
     applyStep(this.#current, step)
     if (operation.isSynced && grows(step)) this.#commit(index)
-    if (operation.isSynced) return
+    if (operation.isSynced) return this.#syncLength(step)
     step.durableAt = step.committedAt = Infinity
     this.#unsynced.push(step)
     this.#uncommitted.push(step)
@@ -241,6 +243,13 @@ export class DiskHistory {
     // ext4_fsync_journal: a file's sync waits only for the transaction that holds its own metadata.
     const isInJournal = (step: Step): boolean => step.inode === inode && (kind === 'fsync' || changesMetadata(step))
     if (isDirectory || covered.some(grows) || this.#uncommitted.some(isInJournal)) this.#commit(index)
+  }
+
+  /** A synchronous write also makes the length that it depends on durable. */
+  #syncLength({index, inode}: Step): void {
+    for (const step of this.#unsynced)
+      if (step.inode === inode && changesData(step) && step.operation.kind !== 'write') step.durableAt = index
+    this.#unsynced = this.#unsynced.filter(step => step.durableAt > index)
   }
 
   #syncAll(index: number): void {

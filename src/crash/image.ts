@@ -60,11 +60,11 @@ export class Image {
     }
   }
 
-  /** The first path at which two trees differ. */
-  differenceFrom(other: Image): string | undefined {
+  /** The first path at which two trees differ. The contents of `ignored` files may. */
+  differenceFrom(other: Image, ignored?: ReadonlySet<Inode>): string | undefined {
     const theirs = new Map([...other.walk()].map(({path, content}) => [path, content]))
-    for (const {path, content} of this.walk()) {
-      if (!isEqual(content, theirs.get(path))) return path
+    for (const {path, inode, content} of this.walk()) {
+      if (ignored?.has(inode) ? !theirs.has(path) : !isEqual(content, theirs.get(path))) return path
       theirs.delete(path)
     }
     return theirs.keys().next().value

@@ -243,6 +243,11 @@ export interface EngineDefinition<Port extends string = never> extends Deprecate
   disk?(dir: string): DiskState
   /** Glob patterns, relative to `node.dir`, of the files that suites may truncate, corrupt or delete. */
   damage?: readonly string[]
+  /**
+   * Values for `options.properties` that make segment rolls, snapshots, compaction and retention frequent.
+   * `verify crash-points` uses them, unless `--set` gives others.
+   */
+  maintenanceSettings?: Readonly<Record<string, string>>
   /** A client for a protocol other than Kafka's. */
   client?: LogClientFactory
   /** Features that suites must not use although ApiVersions lists them, each with the reason for the report. */

@@ -13,6 +13,7 @@ import type {GroupChange, NodeLive} from '../contracts/node-state.ts'
 import {RESPONSE_BYTES_MAX} from '../contracts/rpc.ts'
 import {NoResponse, SocketClient} from '../io/node/socket-client.ts'
 import type {Engine, IncarnationMonitor, ProcessIncarnation} from './engine.ts'
+import {withWriteTracking} from './write-tracking/index.ts'
 
 const FIRST_LINE_BYTES_MAX = 65_536
 const WATCH_AGAIN_MS = 100
@@ -46,11 +47,13 @@ export const embedded: Engine = {
   },
   // This broker needs no formatting.
   prepare: () => undefined,
-  async launch(node, {dir, plant}) {
+  async launch(node, {dir, plant, temporary}) {
     const file = join(dir, `node${node.node}.conf`)
-    writeFileSync(file, JSON.stringify(node), {mode: 0o600})
+    // A traced node is tracked from outside, like any other program.
+    writeFileSync(file, JSON.stringify(temporary?.traced ? {...node, unsyncedDir: undefined} : node), {mode: 0o600})
     const args = plant ? [...programArgs('node-planted'), file, plant] : [...programArgs('node'), file]
-    return {command: process.execPath, args: [NO_WARNING, ...args], env: mallocEnvironment(), guarded: false}
+    const launch = {command: process.execPath, args: [NO_WARNING, ...args], env: mallocEnvironment(), guarded: false}
+    return temporary?.traced ? withWriteTracking(node, launch) : launch
   },
   monitor: (node, incarnation) => new ControlSocket(node, incarnation),
 }

@@ -52,7 +52,7 @@ export interface EngineCluster {
   plant?: string
   options: EngineOptions
   /** Present if `dir` is deleted when the cluster ends. `logDir` then keeps the nodes' logs of a failure. */
-  temporary?: {logDir?: string}
+  temporary?: {logDir?: string; traced?: boolean}
 }
 
 /** How to start a node's process. */

@@ -52,6 +52,8 @@ export interface Verdict {
   cause?: string
   /** The code of the error that ended the step, if this verdict reports one. */
   errorCode?: string
+  /** For a bug that `crash-points` found: its class, the site to blame, and what selects its crash states. */
+  crash?: {cause?: string; call?: string; file?: string; isPossibleOnExt4: boolean; selector: object}
   /** The command that repeats it. */
   again: string
 }

@@ -28,6 +28,7 @@ const PARTS: Partial<Record<string, Kind>> = {
   cluster: 'cluster',
   load: 'load',
   logs: 'logs',
+  crashStates: 'crashStates',
   lateRequests: 'lateRequests',
   topics: 'topics',
   conformance: 'conformance',
@@ -62,8 +63,8 @@ export class ApiGuard {
     }
     const checks = this.#guarded(check, 'check', 'check')
     const {equal, that, history, notApplicable, replicas} = checks
-    const bordered = Object.assign(byIds, {equal, that, history, notApplicable, replicas})
-    return this.#guarded({...this.#methodsOf(context), check: bordered as unknown as Check}, 'trial', '')
+    const guardedCheck = Object.assign(byIds, {equal, that, history, notApplicable, replicas})
+    return this.#guarded({...this.#methodsOf(context), check: guardedCheck as unknown as Check}, 'context', '')
   }
 
   /** Calls that were never awaited, so their outcome is unknown. */
@@ -74,8 +75,8 @@ export class ApiGuard {
   /** The context's own fields and its methods, which labs destructure. */
   #methodsOf(context: LabContext): LabContext {
     const {cluster, app, load, logs, topics, conformance, visitor, check, seed, signal} = context
-    const {lateRequests, step, note, impact, time, now} = context
-    const parts = {cluster, app, load, logs, topics, conformance, visitor, lateRequests}
+    const {crashStates, lateRequests, step, note, impact, time, now} = context
+    const parts = {cluster, app, load, logs, topics, conformance, visitor, crashStates, lateRequests}
     return {...parts, check, seed, signal, step, note, impact, time, now}
   }
 

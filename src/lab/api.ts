@@ -20,6 +20,7 @@ import type {Verdict} from '../judge/verdict.ts'
 import type {Impact} from '../report/results.ts'
 import {OPERATION_TYPES, type OperationType} from '../workload/background/operation-types.ts'
 import type {TransactionCall, TransactionHeld} from '../workload/transactions/calls.ts'
+import type {CrashSelector, CrashStates} from './crash-states/api.ts'
 import type {LogExtent, Logs} from './logs-api.ts'
 import type {LateRequests} from './requests-api.ts'
 import type {Writer} from './writer-api.ts'
@@ -29,6 +30,8 @@ export type {
   ActionResult,
   CheckName,
   ClusterSnapshot,
+  CrashSelector,
+  CrashStates,
   DamageableFile,
   DiskReading,
   FileRecord,
@@ -588,6 +591,7 @@ export interface LabContext {
   conformance: ConformanceClient
   /** @deprecated Use `conformance`. */
   visitor: ConformanceClient
+  crashStates: CrashStates
   lateRequests: LateRequests
   logs: Logs
   load: Load

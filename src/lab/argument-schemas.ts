@@ -22,6 +22,7 @@ import type {
   TransactionCall,
   Writer,
 } from './api.ts'
+import {CRASH_FAULTS, type CrashStates} from './crash-states/api.ts'
 
 /** The arguments of a `chronik/lab` method, by name and in order. */
 export type Arguments = Readonly<Record<string, z.ZodType>>
@@ -303,7 +304,16 @@ export const RULES = {
   logs,
   topics,
   app,
-  trial: context,
+  context,
+  crashStates: {
+    trace: {},
+    check: {
+      only: z
+        .strictObject({call: text, file: text, during: text, fault: z.enum(CRASH_FAULTS)})
+        .partial()
+        .optional(),
+    },
+  } satisfies Rules<CrashStates>,
   conformance: {run: {testCase}, visit: {testCase}} satisfies Rules<ConformanceClient>,
   writer: {
     acknowledged: {n: count, o: within},

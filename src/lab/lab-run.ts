@@ -36,6 +36,7 @@ import type {
 } from './api.ts'
 import {NotSeen} from './cluster-observer.ts'
 import {hasLeader, isClusterError, restoreCluster} from './continue-on-failure.ts'
+import type {CrashStates} from './crash-states/api.ts'
 import {historyVerdict} from './history-verdict.ts'
 import {LoadNotStarted} from './load.ts'
 import type {ReplicaComparison} from './replicas/comparison.ts'
@@ -96,6 +97,7 @@ export class LabRun implements LabContext {
   readonly conformance: ConformanceClient
   readonly logs: Logs
   readonly lateRequests: LateRequests
+  readonly crashStates: CrashStates
   readonly visitor: ConformanceClient
   readonly seed: number
   readonly signal: AbortSignal
@@ -138,6 +140,7 @@ export class LabRun implements LabContext {
     topics: Topics
     logs: Logs
     lateRequests: LateRequests
+    crashStates: CrashStates
     conformance: ConformanceClient
     seed: number
     signal: AbortSignal
@@ -164,6 +167,7 @@ export class LabRun implements LabContext {
     this.conformance = o.conformance
     this.logs = o.logs
     this.lateRequests = o.lateRequests
+    this.crashStates = o.crashStates
     this.visitor = o.conformance
     this.seed = o.seed
     this.signal = o.signal
@@ -538,7 +542,7 @@ export class LabRun implements LabContext {
     const mayHaveCause = found.result === 'unknown' && !onAnyMachine && found.because !== STALLED
     const why = mayHaveCause ? this.#causeOfUnknown(found.check) : undefined
     const verdict = why === undefined ? found : {cause: found.because, ...found, because: `${found.because}; ${why}`}
-    if (verdict.result === 'fail') verdict.lines = [...verdict.lines, ...this.#contextLines()]
+    if (verdict.result === 'fail' && !verdict.crash) verdict.lines = [...verdict.lines, ...this.#contextLines()]
     if (this.#over) return verdict
     const step = this.#open ?? this.#begin({title: this.#title}, true)
     const numbered: NumberedVerdict = {...verdict, number: `${step.number}.${step.checks.length + 1}`}

@@ -23,6 +23,8 @@ const AWAITED: Readonly<Record<string, string | ((args: readonly unknown[]) => s
   'cluster.start': 'the nodes to start',
   'cluster.topics': 'the nodes to list the same topics',
   'cluster.until': condition,
+  'crashStates.check': 'the recoveries from crash states',
+  'crashStates.trace': 'the trace of a cluster from its first start to its stop',
   'load.acknowledged': ([n]) => `${n} acknowledged writes`,
   'load.committed': 'a transaction to commit',
   'load.start': 'the workload to start',

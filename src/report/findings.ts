@@ -11,8 +11,10 @@ const DATA_IS_GONE: ReadonlySet<string> = new Set(['D7', 'D7o', 'D9', 'H1', 'H11
 /** The distinct failures: data loss first, then in the order of the run. */
 export function failuresIn(verdicts: readonly NumberedVerdict[]): Finding[] {
   // A lab may use one title for different things, so its own checks differ by what was seen, numbers aside.
-  const keyOf = ({check, loss, seen, title}: NumberedVerdict): string =>
-    loss?.summary ?? (check === 'E' ? `${title} ${seen.replace(/\d+/g, '#')}` : `${check} ${title}`)
+  const keyOf = ({check, crash, loss, number, seen, title}: NumberedVerdict): string =>
+    (crash && number) ??
+    loss?.summary ??
+    (check === 'E' ? `${title} ${seen.replace(/\d+/g, '#')}` : `${check} ${title}`)
   const rank = ([{check, loss}]: Finding): number => (loss ? 0 : DATA_IS_GONE.has(check) ? 1 : 2)
   const failed = verdicts.filter(v => v.result === 'fail')
   return grouped(failed, keyOf).sort((a, b) => rank(a) - rank(b))

@@ -23,6 +23,8 @@ export interface RunOptions {
   acks?: 'all' | '1'
   incidents?: string
   noRerun?: boolean
+  /** A duration, as it was typed. */
+  for?: string
   plant?: string
   powerLoss?: boolean
   /** The model of every power loss of the run. */

@@ -32,6 +32,8 @@ export const TIME_WORDS: Readonly<Record<string, string>> = {
   writesStoodMs: 'writes blocked',
   rejoinMs: 'rejoin',
   restartMs: 'full restart until a leader is elected',
+  recoveryMs: 'fastest recovery from a crash state',
+  crashStateMs: 'time per crash state',
   totalMs: 'total run time',
 }
 

@@ -106,8 +106,8 @@ function findingLines(report: Report, look: Look): string[] {
     const [v] = finding
     // Several checks report the same loss.
     const times = finding.filter(other => other.check === v.check).length
-    const title = `${v.title}${v.loss ? `: ${v.loss.summary}` : ''}${times > 1 ? ` (${times} times)` : ''}`
-    if (v.loss || inFull.includes(v) || v.check === CHECK_IDS['replicas-agree'])
+    const title = `${v.title}${v.loss && !v.crash ? `: ${v.loss.summary}` : ''}${times > 1 ? ` (${times} times)` : ''}`
+    if (v.loss || v.crash || inFull.includes(v) || v.check === CHECK_IDS['replicas-agree'])
       return verdictLines({...v, title}, look)
     const damage = v.lines.filter(line => line.label === 'damage').flatMap(line => detailLines(line, look))
     return [...verdictLine({...v, title}, look, true), ...damage]
@@ -198,6 +198,7 @@ function indentOf(v: NumberedVerdict): number {
 }
 
 function titleAndNodes(v: NumberedVerdict): string {
+  if (v.crash) return oneLine(`${v.title}: ${v.seen}`)
   // Without nodes to name, show the count.
   if (v.check === 'E' && v.lines.length > 0) return `${oneLine(v.title).padEnd(44)} ${oneLine(v.seen)}`
   return `${oneLine(v.title)}${v.nodes.length > 0 ? `   ${v.nodes.map(n => `n${n}`).join(' ')}` : ''}`

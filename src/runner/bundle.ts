@@ -10,6 +10,7 @@ import {oneLine} from '../base/one-line.ts'
 import {decompressedMembers, gzipMember} from '../evidence/gzip-members.ts'
 import {EVIDENCE_FILE} from '../evidence/stored-evidence.ts'
 import {piecesOf, wholeLines} from '../evidence/text-files.ts'
+import {CRASH_STATES_DIR} from '../lab/crash-states/api.ts'
 
 /** The limit on the extracted size. A run of a few seconds has up to some tens of megabytes. */
 const BUNDLE_BYTES_MAX = 512 << 20
@@ -26,6 +27,7 @@ const TAKEN = new Set([
   EVIDENCE_FILE,
   'plan.json',
   'schedule.json',
+  CRASH_STATES_DIR,
   'nodes',
   'service',
 ])

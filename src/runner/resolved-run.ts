@@ -5,6 +5,7 @@ import type {EngineChoice, TypedSettings} from '../engines/settings.ts'
 import type {AppRequest} from '../lab/app.ts'
 import type {RunOptions, RunRequest} from '../report/request.ts'
 import {type ClusterPlace, clustersRoot} from '../supervisor/registry.ts'
+import type {Shard} from './batch/schedule.ts'
 import type {LabModule} from './suites.ts'
 
 /** A request with what its names mean on this machine. It may hold secrets, and is never stored. */
@@ -17,6 +18,9 @@ export interface ResolvedRun extends Partial<EngineChoice> {
   app?: AppRequest
   /** Only these steps of the lab, by id. */
   only?: string[]
+  /** For a lab that divides its own work: the number of clusters, and the part that this run does. */
+  jobs?: number
+  shard?: Shard
   failFast?: boolean
   /** Keep the data and logs of the nodes even if the run passes. */
   keepAlways?: boolean

@@ -14,6 +14,7 @@ import {basename, join, resolve} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {savedText} from '../base/saved-text.ts'
 import {makeFolder} from '../io/node/make-folder.ts'
+import {CRASH_STATES_DIR} from '../lab/crash-states/api.ts'
 import type {Report, SummaryReport} from '../report/report.ts'
 import type {NumberedVerdict, StepReport} from '../report/results.ts'
 import {runsRoot} from '../supervisor/registry.ts'
@@ -43,6 +44,7 @@ const RUN_FILES = new Set([
   SHARD_FILE,
   SCHEDULE_FILE,
   SCHEDULE_LAB,
+  CRASH_STATES_DIR,
   'suite-host.log',
   'nodes',
   'runs',

@@ -8,8 +8,8 @@ import {nodeNames} from '../base/node-names.ts'
 import {SeededRandom} from '../base/random.ts'
 import {redactArguments} from '../base/secrets.ts'
 import {shellWord} from '../base/shell-word.ts'
+import {parseDuration} from '../base/units.ts'
 import {lacksOfSize, unmetNeed} from '../contracts/capabilities.ts'
-import type {EngineOptions} from '../contracts/engine.ts'
 import {brokersOf} from '../contracts/layout.ts'
 import {contractOf} from '../engines/index.ts'
 import {EvidenceBook} from '../evidence/evidence-book.ts'
@@ -30,6 +30,7 @@ import {LAB_OPTIONS} from '../lab/argument-schemas.ts'
 import {labClients} from '../lab/clients.ts'
 import {LabCluster} from '../lab/cluster.ts'
 import {LabConformanceClient} from '../lab/conformance.ts'
+import {LabCrashStates} from '../lab/crash-states/crash-states.ts'
 import {CreatedTopics} from '../lab/created-topics.ts'
 import {LabRun, LabStopped} from '../lab/lab-run.ts'
 import {LabLateRequests} from '../lab/late-requests.ts'
@@ -39,11 +40,11 @@ import {ReplicaComparison} from '../lab/replicas/comparison.ts'
 import {SlowCalls} from '../lab/slow-calls.ts'
 import {enableSourceLocations, messageInPlace} from '../lab/source-location.ts'
 import {LabTopics} from '../lab/topics.ts'
+import {rerunCommand} from '../report/request.ts'
 import type {NumberedVerdict} from '../report/results.ts'
 import type {HostLine} from '../report/run-events.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import {connect} from '../supervisor/registry.ts'
-import {startLimitMs} from '../supervisor/start-limit.ts'
 import {takeDown} from '../supervisor/take-down.ts'
 import {scratch} from '../supervisor/up.ts'
 import {KafkaClients} from '../workload/clients/kafkajs.ts'
@@ -53,6 +54,7 @@ import {lackedForSync, promiseOf, rulesUnder} from './promise.ts'
 import type {HostedRun} from './resolved-run.ts'
 import {lacksOfSettings, settingsInForce, settingsReport} from './settings-in-force.ts'
 import {type ClusterSize, scratchSize, tooFewNodes} from './suites.ts'
+import {scratchRequest, tracedCluster} from './temporary-cluster.ts'
 
 /** All times and limits of a run use this clock, which excludes the time spent waiting for a CPU. */
 const now = (): number => given.now()
@@ -211,6 +213,21 @@ async function onCluster(
     lacking: lackingOf(snapshot, labCluster.nodeDisks.hasUnknownFiles),
     engine: labCluster.has('internals') ? undefined : {metadataGroup: contract.metadataGroup, rules},
   })
+  const crashStates = new LabCrashStates({
+    newCluster: run.cluster ? undefined : () => tracedCluster(run, lab, signal),
+    about,
+    signal,
+    runDir: run.runDir,
+    forMs: run.request.for === undefined ? undefined : parseDuration(run.request.for),
+    fileSystem: run.request.fileSystem,
+    jobs: run.jobs,
+    shard: run.shard,
+    rerun: suite => rerunCommand({...run.request, suite, for: undefined, nodes: undefined}),
+    judged: (title, judgement) => context.found(title, judgement),
+    note: text => context.note(text),
+    time: (name, ms) => context.time(name, ms),
+    emit,
+  })
   const logs = new LabLogs({...clients, cluster: labCluster, now, signal})
   const replicas = new ReplicaComparison({
     cluster: labCluster,
@@ -231,6 +248,7 @@ async function onCluster(
     topics,
     conformance,
     lateRequests,
+    crashStates,
     seed,
     signal,
     book,
@@ -313,7 +331,7 @@ async function onCluster(
     await judgeDisks()
   }
   emit({say: 'progress', text: run.cluster ? 'restoring the cluster' : 'stopping the cluster'})
-  await topics.close()
+  await Promise.all([topics.close(), crashStates.close()])
   const violation = clients.violation()
   if (violation) context.found('the log client returns valid results', violation)
   const {readerError: seen} = labCluster.nodeDisks
@@ -345,7 +363,12 @@ async function onCluster(
     records,
     loss,
     remedies: {unsafe: inForce.unsafe, fsync: lacked && sync && `${sync.brokerName ?? sync.name}=${sync.value}`},
-    findings: [...app.findings, ...lateRequests.findings, ...clients.findings(history.operations)],
+    findings: [
+      ...app.findings,
+      ...lateRequests.findings,
+      ...crashStates.findings,
+      ...clients.findings(history.operations),
+    ],
     table: book.beforeAfter(
       snapshot.nodes.map(n => n.id),
       snapshot.group,
@@ -354,12 +377,6 @@ async function onCluster(
     ...left,
     ...(error === undefined || signal.aborted ? {} : {error: errorOf(error)}),
   }
-}
-
-function engineOptionsOf(run: HostedRun, lab: Lab): EngineOptions {
-  const {engineOptions = {}} = run
-  if (!lab.about.needs?.includes('conformance')) return engineOptions
-  return {...engineOptions, properties: {...contractOf(run).rules.conformsWith, ...engineOptions.properties}}
 }
 
 async function sizeOf(run: HostedRun, lab: Lab): Promise<ClusterSize> {
@@ -409,23 +426,8 @@ async function cluster(run: HostedRun, lab: Lab, {powerLoss, signal}: {powerLoss
     const client = await connect(run.cluster, run.who)
     return {client, snapshot: await client.snapshot()}
   }
-  const {nodes, controllers} = scratchSize(lab.about, contractOf(run), run.request)
-  return scratch(
-    {
-      nodes,
-      controllers,
-      withinMs: startLimitMs({...run, nodes: nodes + controllers, typedMs: run.withinMs}),
-      ...(run.engine ? {engine: run.engine, engineOptions: engineOptionsOf(run, lab)} : {}),
-      ...(run.request.plant ? {plant: run.request.plant} : {}),
-      ...(powerLoss ? {disk: 'lossy' as const} : {}),
-      settings: {...lab.about.cluster?.settings, ...run.settings},
-      seed: run.request.seed,
-      wait: true,
-      onProgress: text => emit({say: 'progress', text}),
-      signal,
-    },
-    run.who,
-  )
+  const onProgress = (text: string): void => emit({say: 'progress', text})
+  return scratch({...scratchRequest(run, lab, powerLoss), onProgress, signal}, run.who)
 }
 
 /** The wait for a temporary cluster and its folder to be removed. The removal continues by itself after that. */

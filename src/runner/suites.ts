@@ -26,6 +26,8 @@ export const TRIALS = 'trials'
 /** `verify all` includes this suite only with `--to`. */
 export const UPGRADE = 'upgrade'
 
+/** Alone, this suite divides its crash states among `--jobs` and `--shard`. */
+export const CRASH_POINTS = 'crash-points'
 /** The lab behind `verify app`. It needs a service, so it is not a suite. */
 const APP = 'app'
 

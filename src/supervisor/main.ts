@@ -51,6 +51,8 @@ export interface SupervisorOptions {
   ownerPid?: number
   /** Where a scratch cluster leaves the nodes' logs if it does not start. Failures name the logs there. */
   logDir?: string
+  /** For a temporary cluster on lossy disks: every engine's file operations are traced, and the nodes are not started. */
+  traced?: boolean
 }
 
 /** The lines that a starting supervisor writes to descriptor 3. The last is `ready` or `failed`. */
@@ -134,7 +136,7 @@ class Supervisor {
   }
 
   async #start(): Promise<void> {
-    const {wait, ownerPid, logDir} = this.#options
+    const {wait, ownerPid, logDir, traced} = this.#options
     const dir = this.#dir
     const interrupted = listedProcesses(dir).length > 0
     const ended = await takeOver(dir)
@@ -147,7 +149,7 @@ class Supervisor {
     writeClientFiles(dir, spec.security)
     const {plant} = spec
     const engine = foreign ? attached : await engineOf(spec)
-    const temporary = ownerPid === undefined ? undefined : {logDir}
+    const temporary = ownerPid === undefined ? undefined : {logDir, traced}
     const cluster = {dir, options: spec.engineOptions ?? {}, ...(plant ? {plant} : {}), temporary}
     const journal = new Journal(dir)
     for (const p of ended)
@@ -179,9 +181,10 @@ class Supervisor {
     this.#controller = controller
     await this.#listen(controller, this.#socket)
     this.#record({starting: true})
-    await controller.startAll(progress => this.#report({progress}))
+    if (traced && 'prepare' in engine) await Promise.all(configs.map(config => engine.prepare(config, cluster)))
+    else await controller.startAll(progress => this.#report({progress}))
     // An attached cluster may be in any state, so it is not waited for.
-    if (wait && !foreign) {
+    if (wait && !foreign && !traced) {
       if (!(await getsLeader(controller, LEADER_MS))) throw noLeader(controller)
       if (showsLeader(spec)) this.#report({progress: 'leader elected'})
       await this.#finishAdd(controller)
@@ -191,7 +194,7 @@ class Supervisor {
       if (without.length > 0) this.#report({note: withoutLeader(without)})
     }
     if (this.#ending) return
-    await this.#checkSettings(controller)
+    if (!traced) await this.#checkSettings(controller)
     this.#record({})
     this.#ready = true
     keepReserve(this.#dir)

@@ -137,7 +137,7 @@ async function bringUp(r: UpRequest, who: Requester): Promise<UpResult> {
 
 /** A temporary cluster of this process. It is stopped and deleted when the connection closes. */
 export async function scratch(
-  r: Omit<UpRequest, 'place'> & {dir?: string; name?: string} & Pick<SupervisorOptions, 'logDir'>,
+  r: Omit<UpRequest, 'place'> & {dir?: string; name?: string} & Pick<SupervisorOptions, 'logDir' | 'traced'>,
   who: Requester,
 ): Promise<{client: SupervisorClient; snapshot: ClusterSnapshot; dir: string; tookMs: number; notes: string[]}> {
   const begun = performance.now()
@@ -145,7 +145,8 @@ export async function scratch(
   if (r.controllers) plannedSize(r)
   const dir = r.dir ?? realpathSync(makeTemporaryFolder(SCRATCH_PREFIX))
   const request = {...r, place: {name: r.name ?? 'scratch', dir}, newPorts: r.basePort === undefined}
-  const supervisorOptions = {...supervisorOptionsOf(request, dir), ownerPid: process.pid, logDir: r.logDir}
+  const {logDir, traced} = r
+  const supervisorOptions = {...supervisorOptionsOf(request, dir), ownerPid: process.pid, logDir, traced}
   const notes: string[] = []
   const messages = await withStartLimit(request, who, signal =>
     startSupervisor(supervisorOptions, {...request, signal}, notes),

@@ -47,6 +47,7 @@ async function judged(
     load: load as unknown as Load,
     topics: {create: async () => true} as unknown as Topics,
     lateRequests: {} as never,
+    crashStates: {} as never,
     logs: {} as never,
     conformance: {visit: async () => undefined} as unknown as ConformanceClient,
     seed: 1,

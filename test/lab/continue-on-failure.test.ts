@@ -32,6 +32,7 @@ function trialOf({continueOnFailure = true, leads = true} = {}) {
     load: {} as Load,
     topics: {} as Topics,
     lateRequests: {} as never,
+    crashStates: {} as never,
     logs: {} as never,
     conformance: {} as ConformanceClient,
     seed: 1,

@@ -46,6 +46,15 @@ const check = z.strictObject({
   lacks: z.string().optional(),
   cause: z.string().optional(),
   errorCode: z.string().optional(),
+  crash: z
+    .strictObject({
+      cause: z.string().optional(),
+      call: z.string().optional(),
+      file: z.string().optional(),
+      isPossibleOnExt4: z.boolean(),
+      selector: z.record(z.string(), z.string()),
+    })
+    .optional(),
   again: z.string(),
 })
 

@@ -11,7 +11,7 @@ import {drawSeed, type RunningSuite, startSuite} from '../../runner/run.ts'
 import {makeRunDir} from '../../runner/runs.ts'
 import {selfTest, selfTestFailed} from '../../runner/self-test.ts'
 import {several} from '../../runner/several.ts'
-import {whyNotFor} from '../../runner/suites.ts'
+import {CRASH_POINTS, whyNotFor} from '../../runner/suites.ts'
 import {type ClusterPlace, notUp, readCluster} from '../../supervisor/registry.ts'
 import {BaseCommand} from '../base.ts'
 import {LiveRun} from '../live-run.ts'
@@ -46,7 +46,10 @@ export abstract class VerifyCommand extends BaseCommand {
       )
     const many = shard !== undefined || planned.length * repeat > 1
     const applicable = this.#applicable(planned, {bySize: !cluster && calls.length > 1})
-    const all = Array.from({length: repeat}, () => applicable).flat()
+    const dividesItself = repeat === 1 && applicable.length === 1 && applicable[0].lab.typed === CRASH_POINTS
+    const all = dividesItself
+      ? Array.from({length: shard?.count ?? 1}, () => ({...applicable[0], jobs: flags.jobs, shard}))
+      : Array.from({length: repeat}, () => applicable).flat()
     const shards = assignShards(all, shard?.count ?? 1)
     const plan = all.map((run, at) => ({id: `${at + 1}-${run.lab.name}`, lab: run.lab, shard: shards[at], run}))
     const tasks = plan.filter(task => task.shard === (shard?.index ?? 1))

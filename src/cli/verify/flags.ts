@@ -2,12 +2,15 @@
 
 import {Flags, type Interfaces} from '@oclif/core'
 import {UsageError} from '../../base/errors.ts'
+import {parseDuration} from '../../base/units.ts'
 import {ENGINE_NAMES} from '../../engines/index.ts'
 import {PROMISES} from '../../judge/promise/names.ts'
 import {INCIDENTS} from '../../lab/incidents.ts'
 import type {RunOptions} from '../../report/request.ts'
+import {CRASH_POINTS} from '../../runner/suites.ts'
 import {integer} from '../base.ts'
 import {controllersFlag, engineFlags, settingFlags} from '../engine-choice.ts'
+import {flagValue} from '../errors.ts'
 import {fileSystemFlag} from '../file-system.ts'
 import {rateFlag} from '../rate.ts'
 import {seedFlag} from '../seed.ts'
@@ -51,6 +54,16 @@ export const runFlags = {
     })(),
     incidents: Flags.string({helpValue: 'LIST', summary: `only these of ${Object.keys(INCIDENTS).join(', ')}`}),
     'no-rerun': Flags.boolean({summary: 'do not rerun incidents to test the advice'}),
+  }),
+  ...onlyFor(CRASH_POINTS, {
+    for: Flags.string({
+      helpValue: 'DUR',
+      summary: 'time for the crash states (default: 100s to 500s, by how fast the broker recovers)',
+      parse: async text => {
+        flagValue('for', () => parseDuration(text))
+        return text
+      },
+    }),
   }),
   ...group('Faults and workload', {
     plant: Flags.string({

@@ -32,6 +32,7 @@ export function contractFor(definition: Definition): EngineContract {
     cannot: {...EMBEDDED_ONLY_FAULTS, members: 'chronik cannot change the members of this broker'},
     lacks: lackedBy(definition),
     damage: damage?.map(pattern => `${DATA}/${pattern.replace(/^\.\//, '')}`),
+    maintenanceSettings: definition.maintenanceSettings,
     maxNodes,
     minNodes: definition.minNodes,
     separateControllers: definition.separateControllers,

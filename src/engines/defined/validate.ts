@@ -103,6 +103,7 @@ const DEFINITION = object({command: func}, {
   damage: list(text.check(z.regex(/^(?!\/|.*\.\.)./, 'a pattern inside the data directory'))),
   client: func,
   unsupported: object({}, Object.fromEntries(KAFKA_FEATURES.map(feature => [feature, text]))),
+  maintenanceSettings: z.record(text, text),
   accepts: list(oneOf('binary', 'kafkaHome', 'properties', 'release')),
   latestRelease: text,
   release: func,

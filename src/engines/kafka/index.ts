@@ -36,6 +36,15 @@ export const kafkaDefinition: Definition<never> = {
     return [install.java, ...javaArgs(install, node)]
   },
   monitor: (node, process) => new KafkaMonitor(node, process),
+  maintenanceSettings: {
+    'log.roll.ms': '1500',
+    'log.initial.task.delay.ms': '500',
+    'log.retention.check.interval.ms': '500',
+    'log.cleaner.backoff.ms': '500',
+    'log.segment.delete.delay.ms': '500',
+    'log.flush.offset.checkpoint.interval.ms': '2000',
+    'log.flush.start.offset.checkpoint.interval.ms': '2000',
+  },
   // Partition logs, the metadata log, and its snapshots.
   damage: ['[!_]*/*.log', '__cluster_metadata-0/*.log', '__cluster_metadata-0/*.checkpoint'],
 }

@@ -17,7 +17,9 @@ const DIFFERENCES_KEPT = 50
 /** Elections are random, so not every node may lead within this many failovers per broker. */
 const FAILOVERS_PER_BROKER = 2
 
-export interface ComparisonContext extends Pick<LabContext, 'cluster' | 'logs' | 'signal' | 'now'> {
+export interface ComparisonContext extends Pick<LabContext, 'cluster' | 'signal' | 'now'> {
+  /** Absent: no leader is moved to read its replica. */
+  logs?: LabContext['logs']
   evidence: EvidenceSet
   fetcher(node: NodeId): NodeFetcher
   replicationFactor(): number
@@ -125,10 +127,12 @@ export class ReplicaComparison {
   async #fromLeaders(all: readonly Replica[]): Promise<void> {
     const cluster = this.#cluster
     const open = (): Replica[] => all.filter(r => isUnconfirmed(r) && !r.reading.failedAsLeader && this.#isUp(r.node))
+    const {logs} = this.#context
     await this.#readLeaders(open())
+    if (!logs) return
     const transfer = async (group: GroupName): Promise<void> => {
       for (const replica of open().filter(r => r.log.group === group))
-        if (await this.#context.logs.transferLeadership(group, replica.node, this.#within))
+        if (await logs.transferLeadership(group, replica.node, this.#within))
           await this.#readLeaders([replica], replica.node)
     }
     await Promise.all([...new Set(open().map(r => r.log.group))].map(transfer))

@@ -56,6 +56,8 @@ export interface FileOperation {
   isInjected: boolean
   /** The file is deleted, or was opened with O_TMPFILE. */
   isUnnamed: boolean
+  /** A write that is inferred from the contents of a file, and is no system call. */
+  isMapped?: boolean
 }
 
 const HEAD_BYTES = 64
@@ -104,7 +106,7 @@ function parseRecord(record: Buffer): FileOperation {
 }
 
 /** A record without a file, for an event that happens now. */
-export function markerRecord(kind: 'start' | 'power-loss'): Buffer {
+export function markerRecord(kind: OperationKind): Buffer {
   const record = Buffer.alloc(HEAD_BYTES)
   record.writeUInt32LE(HEAD_BYTES, 0)
   record[4] = OPERATION_KINDS.indexOf(kind) + 1

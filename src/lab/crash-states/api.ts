@@ -1,0 +1,27 @@
+/** In a run folder: the labs and disks of its findings. */
+export const CRASH_STATES_DIR = 'crash-states'
+
+/** How a crash state comes about. `all-nodes`: every node is killed when it reaches the site. */
+export const CRASH_FAULTS = ['kill', 'power-loss', 'error', 'all-nodes'] as const
+
+/** Selects crash states. An absent field matches all. */
+export interface CrashSelector {
+  /** As `chronik fault points` prints it, such as `rename` or `open(O_TRUNC)`. */
+  call?: string
+  /** The pattern of the site's files, such as `*.log`. */
+  file?: string
+  /** The phase of the trace, such as `writes` or `recovery`. */
+  during?: string
+  fault?: (typeof CRASH_FAULTS)[number]
+}
+
+/** Crashes the broker at its file operations. It uses clusters of its own, with the engine and settings of the lab's. */
+export interface CrashStates {
+  /** Traces the broker from its first start to a clean stop. False if its file operations cannot be traced. */
+  trace(): Promise<boolean>
+  /**
+   * Recovers the broker from each crash state, and records a failure for each bug. With a selector, it ends at the
+   * first one. It traces first if `trace` was not called.
+   */
+  check(only?: CrashSelector): Promise<void>
+}

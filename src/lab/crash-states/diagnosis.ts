@@ -1,0 +1,107 @@
+// Reduces a crash state that does harm to the one operation or loss that causes it.
+import type {NodeId} from '../../base/ids.ts'
+import {type Culprit, culprit, culpritOfKill, culpritOfLoss} from '../../crash/causes.ts'
+import {isChange, type Step} from '../../crash/disk-history.ts'
+import {isTorn, nameOfSite, type Variant} from '../../crash/power-loss.ts'
+import {isSync} from '../../crash/sites.ts'
+import {firstWrites, numberOf} from './occurrences.ts'
+import type {Harm} from './session.ts'
+import {type CrashState, killAfter, withPowerLoss} from './timeline.ts'
+
+export interface Failure {
+  state: CrashState
+  harm: Harm
+}
+
+export interface Diagnosis extends Failure {
+  /** Undefined: the state has no operation to blame. */
+  culprit: Culprit | undefined
+}
+
+/** Recovers from a state. Undefined: it does no harm, or there is no time left. */
+export type Probe = (state: CrashState | undefined) => Promise<Failure | undefined>
+
+const STEPS_BACK_MAX = 8
+const SITES_MAX = 8
+
+export async function diagnose(failure: Failure, probe: Probe): Promise<Diagnosis> {
+  const early = acknowledgedBeforeWrite(failure)
+  if (early) return {...failure, culprit: early}
+  const {state} = failure
+  if (state.losses.size === 0) return diagnoseKill(failure, probe)
+  const killed = await probe({...state, losses: new Map(), variant: undefined})
+  const failedSync = injectedStep(state, step => isSync(step.operation))
+  if (killed) return diagnoseKill(killed, probe)
+  return failedSync ? {...failure, culprit: culprit('fsync-error-ignored', failedSync)} : diagnoseLoss(failure, probe)
+}
+
+/** A lost record that the trace shows being written only after the crash. */
+function acknowledgedBeforeWrite({state, harm}: Failure): Culprit | undefined {
+  const {timeline, cuts, atMs} = state
+  const lost = harm.details.lost?.filter(send => (send.endedAtMs ?? Infinity) <= atMs) ?? []
+  if (lost.length === 0) return undefined
+  const writes = [...cuts].map(([node, cut]) => ({cut, steps: firstWrites(timeline, node)}))
+  for (const send of lost) {
+    const copies = writes.map(({cut, steps}) => ({cut, step: steps.get(numberOf(send))}))
+    const late = copies.flatMap(({cut, step}) => (step && step.index >= cut ? step : []))
+    if (2 * late.length > copies.length) return culprit('acknowledged-before-write', late[0])
+  }
+  return undefined
+}
+
+function injectedStep({timeline, node, cuts}: CrashState, matches = (_: Step) => true): Step | undefined {
+  const steps = timeline.disk(node).steps.slice(timeline.firstSteps.get(node), cuts.get(node))
+  return steps.find(step => step.operation.isInjected && matches(step))
+}
+
+/** Goes back to the first of the consecutive changes after which a kill does harm. */
+async function diagnoseKill(failure: Failure, probe: Probe): Promise<Diagnosis> {
+  const {timeline, cuts} = failure.state
+  const node = blamedNode(failure)
+  const disk = timeline.disk(node)
+  const changes = disk.steps.slice(timeline.firstSteps.get(node), cuts.get(node)).filter(isChange)
+  let [first, step] = [failure, changes.pop()]
+  for (const earlier of changes.slice(-STEPS_BACK_MAX).reverse()) {
+    if (step && culpritOfKill(disk, step).cause === 'rewritten-in-place') break
+    const found = await probe(killAfter(timeline, node, earlier))
+    if (!found) break
+    ;[first, step] = [found, earlier]
+  }
+  const found = step && culpritOfKill(disk, step)
+  const injected = injectedStep(failure.state)
+  if (!injected || found?.cause === 'rewritten-in-place' || (step && step.index < injected.index && first !== failure))
+    return {...first, state: {...first.state, node, step}, culprit: found}
+  // A short write that was never acknowledged is like any other incomplete write.
+  const isOldLoss = failure.harm.details.lost?.some(send => (send.endedAtMs ?? Infinity) <= failure.state.atMs)
+  const isIncomplete = !injected.operation.error && injected.index === step?.index && !isOldLoss
+  return {...failure, culprit: culprit(isIncomplete ? 'incomplete-write' : 'error-ignored', injected)}
+}
+
+/** All nodes crash in every state, so the one that suffers need not be the one whose site was tested. */
+function blamedNode({state, harm}: Failure): NodeId {
+  const {nodes = []} = harm.details
+  return nodes.length === 0 || nodes.includes(state.node) ? state.node : nodes[0]
+}
+
+/** Looks for one site whose loss is enough. */
+async function diagnoseLoss(failure: Failure, probe: Probe): Promise<Diagnosis> {
+  const {state} = failure
+  const nodes = [...state.losses.keys()]
+  const blamed = nodes.includes(blamedNode(failure)) ? blamedNode(failure) : nodes[0]
+  const lost = [...(state.losses.get(blamed) ?? [])]
+  const sites = [...new Set(lost.map(([step]) => nameOfSite(step)))]
+  const isSimple = sites.length === 1 && !isTorn(lost[0][1])
+  const variants = sites.slice(-SITES_MAX).map((site): Variant => ({loses: 'site', site}))
+  let simplest = failure
+  for (const variant of isSimple ? [] : variants.reverse()) {
+    const found = await probe(withPowerLoss(state, variant, nodes))
+    if (!found) continue
+    simplest = found
+    break
+  }
+  const [[step, remainder]] = simplest.state.losses.get(blamed) ?? lost
+  const cut = state.cuts.get(blamed) ?? 0
+  const found = culpritOfLoss(state.timeline.disk(blamed), cut, step, {isTorn: isTorn(remainder)})
+  const last = blamed === state.node ? state.step : state.timeline.disk(blamed).steps[cut - 1]
+  return {...simplest, state: {...simplest.state, node: blamed, step: last}, culprit: found}
+}

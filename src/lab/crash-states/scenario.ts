@@ -1,0 +1,160 @@
+// The life of a cluster that is traced: each phase makes it use other files.
+import {setTimeout} from 'node:timers/promises'
+import {utf8} from '../../base/bytes.ts'
+import {makeTopic, removeTopic} from '../../client/admin.ts'
+import {KafkaCluster} from '../../client/metadata.ts'
+import {Producer} from '../../client/producer.ts'
+import {brokersOf} from '../../contracts/layout.ts'
+import {nameOfSite} from '../../crash/power-loss.ts'
+import {clientPorts} from '../../io/node/client-ports.ts'
+import {monotonicMs} from '../../io/node/file-trace/records.ts'
+import {LOG, type Session} from './session.ts'
+
+export type Script = (session: Session) => Promise<void>
+
+const BATCH = 50
+/** The limits of the main write phase. Within them it ends when no site is new. */
+const WRITES = {min: 300, usual: 1_100, max: 2_500}
+const WRITES_MS = {min: 2_500, max: 15_000}
+const SLOW_DISK = {slot: 13, ms: 20, writes: 12}
+const MAINTENANCE_MS = 4_000
+const REQUEST_MS = 5_000
+const AT_ONCE = {'segment.ms': '300', 'file.delete.delay.ms': '200'}
+const MAINTAINED_TOPICS = {
+  'crash-states-expiring': {...AT_ONCE, 'retention.ms': '1000'},
+  'crash-states-compacted': {...AT_ONCE, 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01'},
+}
+
+/** Returns a script that writes as many records in each run, so that a replay reaches the same operations. */
+export function lifeScript(): Script {
+  let writes: number | undefined
+  return async session => {
+    const {lab} = session.cluster
+    session.phase('first start')
+    await session.start()
+    session.phase('topic creation')
+    await session.createTopic()
+    session.phase('writes')
+    if (writes === undefined) writes = await writeWhileSitesAreNew(session)
+    else await session.write(writes)
+    await recordTerms(session)
+    await session.write(BATCH, {writers: 3})
+    session.phase('writes to a slow disk')
+    await writeToSlowDisk(session)
+    await (session.cluster.hasOwnClient ? deleteTopic(session) : maintainTopics(session))
+    if (lab.has('failover')) await catchUp(session)
+    await session.settle(100, 1_000)
+    session.requireNoExit()
+  }
+}
+
+export async function stopCleanly(session: Session): Promise<void> {
+  session.phase('clean stop')
+  await session.cluster.lab.act({do: 'stop', who: {role: 'all'}})
+}
+
+/** Rolls and merges come after many writes, and background work after some time. Returns the number of writes. */
+async function writeWhileSitesAreNew(session: Session): Promise<number> {
+  const {cluster, timeline} = session
+  const beganMs = monotonicMs()
+  const sites = new Set<string>()
+  let [writes, writesAtNewSite] = [0, 0]
+  for (let isDone = false; !isDone; ) {
+    await session.write(BATCH)
+    writes += BATCH
+    cluster.collect(timeline)
+    const known = sites.size
+    for (const disk of timeline.disks.values()) for (const step of disk.steps) sites.add(nameOfSite(step))
+    if (sites.size > known) writesAtNewSite = writes
+    const tookMs = monotonicMs() - beganMs
+    const wanted = Math.max(2 * writesAtNewSite, tookMs < 2 * WRITES_MS.min ? WRITES.usual : WRITES.min)
+    isDone = writes >= Math.min(wanted, WRITES.max) || tookMs > WRITES_MS.max
+  }
+  await setTimeout(Math.max(0, beganMs + WRITES_MS.min - monotonicMs()))
+  return writes
+}
+
+/** Widens the gap between a write and its fsync, so that an acknowledgement that comes too early is seen. */
+async function writeToSlowDisk(session: Session): Promise<void> {
+  const rule = {action: 'delay', kinds: ['write', 'fsync', 'fdatasync', 'msync'], value: SLOW_DISK.ms} as const
+  const controls = session.cluster.nodes.map(node => node.control)
+  for (const control of controls) control.setRule(SLOW_DISK.slot, rule)
+  try {
+    await session.write(SLOW_DISK.writes)
+    await session.settle(3 * SLOW_DISK.ms, 500)
+  } finally {
+    for (const control of controls) control.setRule(SLOW_DISK.slot, undefined)
+  }
+}
+
+async function deleteTopic(session: Session): Promise<void> {
+  const log = {...LOG, topic: 'crash-states-deleted'}
+  const client = session.client()
+  session.phase('topic creation')
+  await client.create(log.topic, {partitions: 1, replicas: session.options.replicas}, REQUEST_MS)
+  await client.append(log, 'deleted')
+  session.phase('topic deletion')
+  await client.delete(log.topic, 1)
+  await session.write(2)
+}
+
+/** The records of these topics are not checked. A crash in their files must not harm the node or the main topic. */
+async function maintainTopics(session: Session): Promise<void> {
+  const {access, lab} = session.cluster
+  const addresses = brokersOf(lab.snapshot()).map(node => node.kafka)
+  const kafka = new KafkaCluster(clientPorts(access), addresses, 'chronik')
+  const producer = new Producer(kafka, {acks: -1, idempotent: false, requestMs: REQUEST_MS, deliveryMs: REQUEST_MS})
+  const topics: string[] = []
+  try {
+    session.phase('topic creation')
+    for (const [name, settings] of Object.entries(MAINTAINED_TOPICS)) {
+      const configs = Object.entries(settings).map(([name, value]) => ({name, value}))
+      const topic = {name, numPartitions: 1, replicationFactor: session.options.replicas, configs}
+      const created = await makeTopic(kafka, topic, REQUEST_MS).catch(() => undefined)
+      if (created?.errorCode === 0) topics.push(name)
+    }
+    if (topics.length === 0) return
+    session.phase('retention and compaction')
+    for (let n = 0, untilMs = monotonicMs() + MAINTENANCE_MS; monotonicMs() < untilMs; n++) {
+      const record = {key: utf8(`key-${n % 3}`), value: utf8(`value-${n}`.padEnd(500, '.'))}
+      await Promise.all([
+        ...topics.map(topic => producer.sendAll(topic, 0, [record])),
+        session.write(1),
+        setTimeout(50),
+      ])
+    }
+    session.phase('topic deletion')
+    for (const topic of topics) await removeTopic(kafka, topic, REQUEST_MS).catch(() => undefined)
+    await session.settle(500, 1_500)
+  } finally {
+    kafka.close()
+  }
+}
+
+/** The leader leaves, another is elected, and the old one catches up. */
+async function catchUp(session: Session): Promise<void> {
+  const {lab} = session.cluster
+  session.phase('an election')
+  const leader = await lab.leader()
+  await leader.stop()
+  await session.write(BATCH)
+  session.phase('catch-up')
+  await session.start([leader.id])
+  await session.write(5)
+  await lab.seen(leader.caughtUp, {withinMs: lab.failoverTimeoutMs})
+  await session.write(5)
+  await recordTerms(session)
+}
+
+/** A node that leads or follows while writes are acknowledged has persisted its term. */
+async function recordTerms(session: Session): Promise<void> {
+  const {lab} = session.cluster
+  if (!lab.has('raft-state')) return
+  const readings = await Promise.all(lab.nodes.map(node => node.state()))
+  await session.write(5)
+  for (const {node, live} of readings) {
+    const state = live?.groups.find(({group}) => group === lab.snapshot().group)
+    if (state?.leader && (state.role === 'leader' || state.role === 'follower'))
+      session.timeline.terms.push({node, term: state.term, vote: state.vote || undefined, atMs: monotonicMs()})
+  }
+}

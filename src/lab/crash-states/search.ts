@@ -1,0 +1,239 @@
+// Runs the tasks of a plan on one or more clusters, and collects the bugs that they show.
+
+import {utf8} from '../../base/bytes.ts'
+import {crc32} from '../../base/crc32.ts'
+import type {FileSystemModel} from '../../contracts/power-loss.ts'
+import {type Culprit, culpritOfKill, culpritOfLoss, keyOf} from '../../crash/causes.ts'
+import type {DiskHistory, Step} from '../../crash/disk-history.ts'
+import {isPossibleOnExt4, TEARS} from '../../crash/power-loss.ts'
+import type {CrashSelector} from './api.ts'
+import {type Diagnosis, diagnose, type Failure} from './diagnosis.ts'
+import {runWithKills} from './experiments.ts'
+import {type Attempt, type PlanOptions, planTasks, type Task} from './plan.ts'
+import {type RecoveryOptions, recover, recoveryScript} from './recovery.ts'
+import type {Script} from './scenario.ts'
+import {type CrashState, killAt, type Timeline, withPowerLoss} from './timeline.ts'
+import type {TracedCluster} from './traced-cluster.ts'
+
+/** A cluster with its own trace. Data directories hold ports and paths, so clusters cannot share one. */
+export interface Worker {
+  cluster: TracedCluster
+  timeline: Timeline
+  script: Script
+}
+
+export interface Finding extends Diagnosis {
+  /** How often its state did harm, and how often it was tried. */
+  failed: number
+  tried: number
+  isPossibleOnExt4: boolean
+  /** It may come from changes to mapped files that the trace does not show. */
+  isUnconfirmed: boolean
+}
+
+export interface SearchOptions extends PlanOptions, RecoveryOptions {
+  fileSystem?: FileSystemModel
+  only?: CrashSelector
+  shard?: {index: number; count: number}
+}
+
+const FINDINGS_MAX = 8
+const REPEATS = 2
+/** A bug that is found late gets this share of the time limit for its diagnosis. */
+const DIAGNOSIS_SHARE = 0.1
+
+export class Search {
+  readonly findings = new Map<string, Finding>()
+  /** Whether a crash at each site was tried. */
+  readonly sites = new Map<string, boolean>()
+  /** Patterns that were tried. */
+  readonly suspicions = new Map<string, Culprit>()
+  readonly startsMs: number[] = []
+  states = 0
+  /** States that timed out once, and not when they were repeated. */
+  flaky = 0
+  /** Tasks that there was no time for. */
+  left = 0
+  readonly #options: SearchOptions
+  readonly #claimed = new Set<string>()
+  readonly #results = new WeakMap<Timeline, Map<string, Failure | undefined>>()
+  #deadlineMs = Infinity
+  #overtimeMs = 0
+  #longestMs = 0
+  #isStopped = false
+
+  constructor(options: SearchOptions) {
+    this.#options = options
+  }
+
+  /** No task begins that would end after this time of `performance.now`. */
+  endBy(deadlineMs: number): void {
+    this.#deadlineMs = deadlineMs
+    this.#overtimeMs = (deadlineMs - performance.now()) * DIAGNOSIS_SHARE
+  }
+
+  stop(): void {
+    this.#isStopped = true
+  }
+
+  get isOver(): boolean {
+    const {only, signal} = this.#options
+    const hasEnough = this.findings.size >= (only ? 1 : FINDINGS_MAX)
+    return this.#isStopped || hasEnough || signal.aborted || performance.now() + this.#longestMs > this.#deadlineMs
+  }
+
+  /** A restart after the clean stop. If that does harm, so would most crashes, and the search ends. */
+  async tryCleanRestart(worker: Worker): Promise<Task[]> {
+    const {timeline, cluster} = worker
+    const tasks = await this.#try(worker, {kill: killAt(timeline, cluster.nodes[0].id, timeline.endedAtMs)})
+    if (this.findings.size > 0) this.stop()
+    return tasks
+  }
+
+  async run(worker: Worker, known: Task[] = []): Promise<void> {
+    const queue: Task[] = []
+    const enqueue = (tasks: Task[]): void => {
+      for (const {site} of tasks) this.sites.set(site, this.sites.get(site) ?? false)
+      queue.push(...tasks.filter(task => !this.#claimed.has(task.key)))
+      queue.sort((a, b) => a.rank - b.rank)
+    }
+    enqueue([...planTasks(worker.timeline, worker.script, this.#options), ...known].filter(task => this.#selects(task)))
+    while (!this.isOver) {
+      const task = queue.shift()
+      if (!task) return
+      if (this.#claimed.has(task.key)) continue
+      this.#claimed.add(task.key)
+      for (const attempt of await task.attempts(worker.cluster)) {
+        if (this.isOver) break
+        enqueue((await this.#try(worker, attempt, task)).filter(next => this.#isInShard(next)))
+      }
+    }
+    this.left = Math.max(this.left, new Set(queue.map(task => task.key).filter(key => !this.#claimed.has(key))).size)
+  }
+
+  #selects(task: Task): boolean {
+    const wanted = Object.entries(this.#options.only ?? {}) as Array<[keyof CrashSelector, string | undefined]>
+    return (
+      this.#isInShard(task) &&
+      wanted.every(([field, value]) => (value ?? task.selector[field]) === task.selector[field])
+    )
+  }
+
+  #isInShard({site}: Task): boolean {
+    const {index = 1, count = 1} = this.#options.shard ?? {}
+    return crc32(utf8(site)) % count === index - 1
+  }
+
+  /** Returns the tasks for a second crash, during this recovery. */
+  async #try(worker: Worker, attempt: Attempt, task?: Task): Promise<Task[]> {
+    const state = this.#stateOf(attempt)
+    if (!state) return []
+    if (task) this.sites.set(task.site, true)
+    if (task?.suspicion) this.suspicions.set(keyOf(task.suspicion), task.suspicion)
+    if (this.#resultsOf(state).has(identityOf(state, attempt.writes))) return []
+    const {failure, timeline} = await this.#recover(worker, state, attempt.writes)
+    if (failure) await this.#investigate(worker, failure, attempt.writes)
+    if (failure || state.timeline.origin || attempt.writes) return []
+    return planTasks(timeline, recoveryScript, {...this.#options, occurrences: 1})
+  }
+
+  /** Undefined: the attempt does not apply, or would only show a known bug again. */
+  #stateOf({kill, variant, onAllNodes}: Attempt): CrashState | undefined {
+    const {timeline, node, step} = kill
+    const isKnown = step && !timeline.injected && this.findings.has(keyOf(culpritOfKill(timeline.disk(node), step)))
+    if (!variant) return isKnown ? undefined : kill
+    const nodes = onAllNodes ? [...timeline.disks.keys()] : [node]
+    const whole = withPowerLoss(kill, variant, nodes)
+    if (!whole) return undefined
+    const isTorn = TEARS.some(tear => tear === variant.loses)
+    const onExt4 = isOnExt4(whole)
+    // A bug that is known only beyond ext4 is tried again with a state that ext4 can leave.
+    const spares = (disk: DiskHistory, cut: number, lost: Step): boolean => {
+      const known = this.#knownAs(culpritOfLoss(disk, cut, lost, {isTorn}), disk)
+      return known !== undefined && (known.isPossibleOnExt4 || !onExt4)
+    }
+    const state = this.findings.size === 0 ? whole : withPowerLoss(kill, variant, nodes, spares)
+    return state && this.#isAllowed(state) ? state : undefined
+  }
+
+  #isAllowed(state: CrashState): boolean {
+    return this.#options.fileSystem !== 'ext4' || isOnExt4(state)
+  }
+
+  /** A file that is written right after the site of a known bug, such as its deletion, belongs to that bug. */
+  #knownAs(culprit: Culprit, disk: DiskHistory): Finding | undefined {
+    const before = disk.steps.slice(Math.max(0, culprit.step.index - 3), culprit.step.index)
+    const related = before.map(step => culpritOfKill(disk, step)).filter(other => other.file === culprit.file)
+    return [culprit, ...related].map(one => this.findings.get(keyOf(one))).find(Boolean)
+  }
+
+  async #recover({cluster}: Worker, state: CrashState, writes?: number) {
+    const beganMs = performance.now()
+    const {harm, timeline, startMs} = await recover(cluster, state, this.#options, writes)
+    const failure = harm && {state, harm}
+    const [results, identity] = [this.#resultsOf(state), identityOf(state, writes)]
+    if (!results.has(identity)) this.states++
+    results.set(identity, failure)
+    if (startMs !== undefined && writes === undefined) {
+      this.startsMs.push(startMs)
+      this.#longestMs = performance.now() - beganMs
+    }
+    return {failure, timeline}
+  }
+
+  #resultsOf({timeline}: CrashState): Map<string, Failure | undefined> {
+    const results = this.#results.get(timeline) ?? new Map()
+    this.#results.set(timeline, results)
+    return results
+  }
+
+  get #hasTime(): boolean {
+    return performance.now() + this.#longestMs < this.#deadlineMs + this.#overtimeMs
+  }
+
+  async #investigate(worker: Worker, failure: Failure, writes?: number): Promise<void> {
+    const again = async (state: CrashState): Promise<Failure | undefined> =>
+      (await this.#recover(worker, state, writes)).failure
+    if (failure.harm.kind === 'timeout' && !(await again(failure.state))) return void this.flaky++
+    const diagnosis = await diagnose(failure, async state => {
+      if (!state || !this.#isAllowed(state)) return undefined
+      const [results, identity] = [this.#resultsOf(state), identityOf(state, writes)]
+      if (!results.has(identity)) return this.#hasTime ? again(state) : undefined
+      const harm = results.get(identity)?.harm
+      return harm && {state, harm}
+    })
+    const {state, culprit} = diagnosis
+    const known = culprit ? this.#knownAs(culprit, state.timeline.disk(state.node)) : this.findings.get('')
+    if (known && (known.isPossibleOnExt4 || !isOnExt4(state))) return
+    const finding = {...diagnosis, failed: 1, tried: 1, isPossibleOnExt4: isOnExt4(state), isUnconfirmed: false}
+    const key = known?.culprit ?? culprit
+    this.findings.set(key ? keyOf(key) : '', finding)
+    for (; finding.tried <= REPEATS && this.#hasTime; finding.tried++) if (await again(state)) finding.failed++
+    finding.isUnconfirmed = !(await this.#isConfirmed(worker, state))
+  }
+
+  /**
+   * A kill state lacks what was written through a mapping since the last sync. An engine that fsyncs must survive that
+   * too, as in a power loss. For another one, a real kill has to do the same harm.
+   */
+  async #isConfirmed(worker: Worker, {timeline, node, step, losses}: CrashState): Promise<boolean> {
+    const isExact = timeline.disk(node).mapped.size === 0 || timeline.injected !== undefined
+    if (isExact || this.#options.fsyncs || losses.size > 0 || !step) return true
+    const script = timeline.origin ? recoveryScript : worker.script
+    const killed = await runWithKills(worker.cluster, {timeline, script, node, step}, this.#options)
+    return killed !== undefined && !!(await this.#recover(worker, killAt(killed, node, killed.endedAtMs))).failure
+  }
+}
+
+function isOnExt4(state: CrashState | undefined): boolean {
+  if (!state) return true
+  const {timeline, losses, cuts} = state
+  const own = [...losses].every(([node, loss]) => isPossibleOnExt4(timeline.disk(node), cuts.get(node) ?? 0, loss))
+  return own && isOnExt4(timeline.origin)
+}
+
+/** Equal for states of one timeline with the same disks and acknowledgements. */
+function identityOf({timeline, atMs, cuts, losses}: CrashState, writes?: number): string {
+  const lost = [...losses].map(([node, loss]) => [node, [...loss].map(([step, remainder]) => [step.index, remainder])])
+  return JSON.stringify([[...cuts], timeline.acknowledgedBy(atMs).length, lost, writes])
+}

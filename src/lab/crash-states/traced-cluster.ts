@@ -1,0 +1,132 @@
+// A temporary cluster whose disks can be set to any crash state, and whose file operations are traced with their data.
+import type {NodeId} from '../../base/ids.ts'
+import {brokersOf} from '../../contracts/layout.ts'
+import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
+import type {Image} from '../../crash/image.ts'
+import {readFile, readImage, writeImage} from '../../crash/image-files.ts'
+import {logClientOf} from '../../engines/index.ts'
+import {EvidenceBook} from '../../evidence/evidence-book.ts'
+import {allCodecs} from '../../formats/kafka/codecs.ts'
+import type {Access} from '../../io/node/client-ports.ts'
+import {TraceControl} from '../../io/node/file-trace/control.ts'
+import {given} from '../../io/node/given-time.ts'
+import {whyUntracked, writerHasEnded} from '../../io/node/undo-journal/completeness.ts'
+import {forgetAll, hasJournal} from '../../io/node/undo-journal/journal.ts'
+import {accessTo} from '../../supervisor/access.ts'
+import type {SupervisorClient} from '../../supervisor/client.ts'
+import {takeDown} from '../../supervisor/take-down.ts'
+import {LogClientSource} from '../../workload/clients/checked-client.ts'
+import {kafkaLogClient} from '../../workload/clients/kafka-log-client.ts'
+import {LabCluster} from '../cluster.ts'
+import {type CrashState, Timeline} from './timeline.ts'
+
+const CLOSE_MS = 60_000
+
+/** A cluster that is formatted, and has never been started. */
+export interface NewCluster {
+  client: SupervisorClient
+  snapshot: ClusterSnapshot
+  dir: string
+}
+
+export interface TracedNode {
+  id: NodeId
+  dataDir: string
+  journalDir: string
+  control: TraceControl
+  /** How much of its trace is in the current timeline. */
+  readBytes: number
+}
+
+export class TracedCluster {
+  readonly lab: LabCluster
+  readonly nodes: readonly TracedNode[]
+  readonly access: Access
+  readonly clients: LogClientSource
+  readonly hasOwnClient: boolean
+  readonly #supervisor: SupervisorClient
+  readonly #formatted: ReadonlyMap<NodeId, Image>
+
+  private constructor({client, snapshot}: NewCluster, lab: LabCluster, own: Awaited<ReturnType<typeof logClientOf>>) {
+    this.#supervisor = client
+    this.lab = lab
+    this.nodes = snapshot.nodes.map(({id, dataDir}) => {
+      const journalDir = `${dataDir}.unsynced`
+      return {id, dataDir, journalDir, control: new TraceControl(journalDir), readBytes: 0}
+    })
+    this.#formatted = new Map(this.nodes.map(node => [node.id, readImage(node.dataDir)]))
+    this.access = accessTo(snapshot)
+    this.hasOwnClient = own !== undefined
+    const brokers = brokersOf(snapshot).map(({id, kafka}) => ({id, ...kafka}))
+    this.clients = new LogClientSource(own ?? kafkaLogClient(this.access), () => brokers)
+  }
+
+  static async of(cluster: NewCluster, signal: AbortSignal): Promise<TracedCluster> {
+    const book = new EvidenceBook(() => given.now())
+    const options = {book, signal, runDir: cluster.dir, seed: 0, isScratch: true, codecs: await allCodecs()}
+    const lab = new LabCluster({...cluster, ...options})
+    await lab.watch()
+    return new TracedCluster(cluster, lab, await logClientOf(cluster.snapshot))
+  }
+
+  /** Replaces the disks with a crash state, or with those of the new cluster. All nodes must be down. */
+  restore(state: CrashState | undefined): Timeline {
+    const timeline = state ? Timeline.after(state) : Timeline.ofNewCluster(this.#formatted)
+    for (const node of this.nodes) {
+      const disk = timeline.disk(node.id)
+      disk.bind(writeImage(disk.current, node.dataDir))
+      if (hasJournal(node.journalDir)) forgetAll(node.journalDir)
+      node.control.reset({recordsData: true})
+      node.readBytes = 0
+    }
+    return timeline
+  }
+
+  /** Adds the operations since the last call to the timeline. Returns their number. */
+  collect(timeline: Timeline): number {
+    let count = 0
+    for (const node of this.nodes) {
+      const {operations, end} = node.control.readFrom(node.readBytes)
+      for (const operation of operations) timeline.disk(node.id).add(operation)
+      node.readBytes = end
+      count += operations.length
+    }
+    return count
+  }
+
+  /** Adds the changes that were made through mappings, and never synced. All nodes must be down. */
+  collectMapped(timeline: Timeline): void {
+    for (const {id, dataDir} of this.nodes) {
+      const disk = timeline.disk(id)
+      for (const {path, inode} of [...disk.current.walk()].filter(({inode}) => disk.mapped.has(inode)))
+        disk.addMappedContents(inode, path, readFile(`${dataDir}/${path}`))
+    }
+  }
+
+  async kill(): Promise<void> {
+    await this.lab.act({do: 'kill', who: {role: 'all'}, patienceMs: 0})
+    // A tracer outlives its program by a moment, and may still append to the trace.
+    await Promise.all(this.nodes.map(({journalDir}) => hasJournal(journalDir) && writerHasEnded(journalDir)))
+  }
+
+  /** Why the running nodes' writes are not all seen; undefined if they are. */
+  whyUntracked(): string | undefined {
+    const reasons = this.nodes.map(({dataDir, journalDir}) => whyUntracked(dataDir, journalDir, {isAlive: true}))
+    return reasons.find(reason => reason !== undefined)
+  }
+
+  /** Why the timeline does not describe the disks of the stopped nodes; undefined if it does. */
+  whyIncomplete(timeline: Timeline): string | undefined {
+    for (const {id, dataDir, control} of this.nodes) {
+      if (control.isIncomplete) return `n${id} made a file operation that could not be recorded`
+      const disk = timeline.disk(id)
+      const path = disk.current.differenceFrom(readImage(dataDir), disk.mapped)
+      if (path !== undefined) return `n${id} changed ${path} in a way that the trace does not show`
+    }
+    return undefined
+  }
+
+  async close(): Promise<void> {
+    await takeDown(this.#supervisor, 'kill', CLOSE_MS).catch(() => this.#supervisor.close())
+  }
+}

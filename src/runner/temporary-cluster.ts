@@ -1,0 +1,45 @@
+// The temporary clusters of a run.
+import type {NodeSettings} from '../contracts/node-config.ts'
+import {contractOf} from '../engines/index.ts'
+import type {Lab} from '../lab/api.ts'
+import type {NewCluster} from '../lab/crash-states/traced-cluster.ts'
+import {startLimitMs} from '../supervisor/start-limit.ts'
+import {scratch, type UpRequest} from '../supervisor/up.ts'
+import type {HostedRun} from './resolved-run.ts'
+import {scratchSize} from './suites.ts'
+
+/** Frequent rolls and snapshots. No link fault is injected, so no proxy is needed. */
+const TRACED_SETTINGS: Partial<NodeSettings> = {
+  'segment.bytes': 65_536,
+  'snapshot.interval.entries': 8,
+  links: 'direct',
+}
+
+/** `properties`: broker settings that the user's override. */
+export function scratchRequest(
+  run: HostedRun,
+  lab: Lab,
+  powerLoss: boolean,
+  properties = lab.about.needs?.includes('conformance') ? contractOf(run).rules.conformsWith : undefined,
+): Omit<UpRequest, 'place'> {
+  const {nodes, controllers} = scratchSize(lab.about, contractOf(run), run.request)
+  const {engine, engineOptions: given = {}} = run
+  const engineOptions = properties ? {...given, properties: {...properties, ...given.properties}} : given
+  return {
+    nodes,
+    controllers,
+    withinMs: startLimitMs({...run, nodes: nodes + controllers, typedMs: run.withinMs}),
+    ...(engine ? {engine, engineOptions} : {}),
+    ...(run.request.plant ? {plant: run.request.plant} : {}),
+    ...(powerLoss ? {disk: 'lossy' as const} : {}),
+    settings: {...lab.about.cluster?.settings, ...run.settings},
+    seed: run.request.seed,
+    wait: true,
+  }
+}
+
+/** A cluster for `crashStates`: formatted, and not started. */
+export function tracedCluster(run: HostedRun, lab: Lab, signal: AbortSignal): Promise<NewCluster> {
+  const request = scratchRequest(run, lab, true, contractOf(run).maintenanceSettings)
+  return scratch({...request, settings: {...TRACED_SETTINGS, ...request.settings}, traced: true, signal}, run.who)
+}
