@@ -184,7 +184,7 @@ async function crashInSnapshot(run: Run): Promise<void> {
 
 async function killAll(run: Run): Promise<void> {
   const {check, cluster, note, time, within} = run
-  if (cluster.losesPower && cluster.has('disk') && cluster.has('peers')) await losePowerWithSlowFollowers(run)
+  if (cluster.losesPower && cluster.has('internals') && cluster.has('peers')) await losePowerWithSlowFollowers(run)
   await cluster.kill({role: 'all'})
   const disks = await cluster.disks()
   const started = await startAll(run)

@@ -18,7 +18,11 @@ enum action {
   FILL = 4,  /* the disk becomes full in the middle of this operation */
   DELAY = 5, /* by `value` milliseconds */
   HOLD = 6,  /* until the rule is removed */
+  LIMIT = 7, /* the matching files can grow by `value` bytes; it fires when an operation does not fit */
 };
+
+/** In `kinds`: only operations with the flag BY_OPEN match. */
+#define ONLY_BY_OPEN (1u << 31)
 
 struct rule {
   uint32_t action;
@@ -37,7 +41,8 @@ struct control {
   uint32_t is_incomplete; /* an operation could not be recorded */
   uint32_t is_limited;    /* files can grow only by `free_bytes` */
   uint64_t free_bytes;
-  char spare[224];
+  uint32_t kills; /* processes that rules have killed */
+  char spare[220];
   struct rule rules[RULES];
 };
 

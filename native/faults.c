@@ -1,6 +1,7 @@
 #define _GNU_SOURCE
 #include "faults.h"
 #include "system.h"
+#include <signal.h>
 
 static int rules_lock;
 
@@ -25,27 +26,36 @@ static int matches_path(const char *pattern, const char *path) {
   return 0;
 }
 
-static int fires(struct rule *rule, const struct operation *op) {
-  if (!(rule->kinds >> op->kind & 1)) return 0;
-  if (*rule->pattern && !matches_path(rule->pattern, op->path) && !matches_path(rule->pattern, op->to)) return 0;
-  if (++rule->matched <= rule->skip || (rule->times && rule->fired >= rule->times)) return 0;
-  rule->fired++;
-  return 1;
+static int matches(const struct rule *rule, const struct operation *op) {
+  if (!(rule->kinds >> op->kind & 1) || ((rule->kinds & ONLY_BY_OPEN) && !(op->flags & BY_OPEN))) return 0;
+  return !*rule->pattern || matches_path(rule->pattern, op->path) || matches_path(rule->pattern, op->to);
 }
+
+static int is_due(struct rule *rule) { return ++rule->matched > rule->skip && (!rule->times || rule->fired < rule->times); }
 
 static uint64_t growth_of(const struct operation *op, uint64_t size) {
   int grows = (op->kind == WRITE || (op->kind == ALLOCATE && !(op->flags & ZEROES))) && op->at + op->length > size;
   return grows ? op->at + op->length - (op->at > size ? op->at : size) : 0;
 }
 
-/** As on Linux, a write stores what fits, and the next one fails. */
-static void take_space(struct control *it, const struct operation *op, uint64_t growth, struct fault *fault) {
-  if (growth <= it->free_bytes && (op->kind != MKDIR || it->free_bytes > 0)) {
-    it->free_bytes -= growth;
-    return;
-  }
-  if (op->kind == WRITE) fault->short_bytes = op->length - growth + it->free_bytes, it->free_bytes = 0;
+static int fits(const struct operation *op, uint64_t growth, uint64_t free_bytes) {
+  return growth <= free_bytes && (op->kind != MKDIR || free_bytes > 0);
+}
+
+/** As on Linux, a write stores what fits, and the next one fails. Returns the bytes that remain free. */
+static uint64_t take_space(const struct operation *op, uint64_t growth, uint64_t free_bytes, struct fault *fault) {
+  if (fits(op, growth, free_bytes)) return free_bytes - growth;
+  if (op->kind == WRITE) fault->short_bytes = op->length - growth + free_bytes, free_bytes = 0;
   if (!fault->short_bytes) fault->error = ENOSPC;
+  return free_bytes;
+}
+
+/** Returns whether the rule fires. Even without free space the first write is short, as if a block were partly used. */
+static int limit(struct rule *rule, const struct operation *op, uint64_t growth, struct fault *fault) {
+  int is_refused = !fits(op, growth, rule->value);
+  int is_first_write = op->kind == WRITE && !rule->fired && !rule->value;
+  rule->value = take_space(op, growth, is_first_write ? growth / 2 : rule->value, fault);
+  return is_refused;
 }
 
 struct fault fault_for(const struct operation *op, uint64_t size) {
@@ -55,16 +65,19 @@ struct fault fault_for(const struct operation *op, uint64_t size) {
   lock(&rules_lock);
   for (struct rule *rule = it->rules; rule < it->rules + RULES; rule++) {
     enum action action = __atomic_load_n(&rule->action, __ATOMIC_ACQUIRE);
-    if (action == NO_ACTION || !fires(rule, op)) continue;
+    if (action == NO_ACTION || !matches(rule, op) || !is_due(rule)) continue;
+    if (action == LIMIT && (fault.error || !limit(rule, op, growth, &fault))) continue;
+    if (!rule->fired) record_hit(op, rule - it->rules);
+    __atomic_add_fetch(&rule->fired, 1, __ATOMIC_RELEASE);
     if (action == KILL_BEFORE) fault.kills_before = 1;
     if (action == KILL_AFTER) fault.kills_after = 1;
     if (action == FAIL) fault.error = rule->value;
-    if (action == DELAY) fault.not_before_ns = monotonic_ns() + rule->value * 1000000ull;
+    if (action == DELAY) fault.not_before_ns = (fault.not_before_ns ?: monotonic_ns()) + rule->value * 1000000ull;
     if (action == HOLD) fault.hold = rule;
     if (action == FILL) it->is_limited = 1, it->free_bytes = growth / 2;
     if (action == FILL && !growth) fault.error = ENOSPC;
   }
-  if (it->is_limited && !fault.error) take_space(it, op, growth, &fault);
+  if (it->is_limited && !fault.error) it->free_bytes = take_space(op, growth, it->free_bytes, &fault);
   unlock(&rules_lock);
   return fault;
 }
@@ -72,4 +85,9 @@ struct fault fault_for(const struct operation *op, uint64_t size) {
 int is_delayed(const struct fault *fault) {
   if (fault->hold && __atomic_load_n(&fault->hold->action, __ATOMIC_ACQUIRE) == HOLD) return 1;
   return fault->not_before_ns && monotonic_ns() < fault->not_before_ns;
+}
+
+void kill_by_rule(int thread) {
+  __atomic_add_fetch(&control()->kills, 1, __ATOMIC_RELEASE);
+  sys(SYS_kill, thread, SIGKILL);
 }

@@ -36,7 +36,7 @@ int read_path(struct call *call, long address, char *out) {
 /* Threads wait in the locks of the journal. */
 int may_begin(UNUSED struct call *call, UNUSED const void *resource, UNUSED int holds) { return 1; }
 
-static void die(void) { sys(SYS_kill, sys(SYS_getpid), SIGKILL); }
+static void die(void) { kill_by_rule(sys(SYS_getpid)); }
 
 /** Makes the call, unless a fault prevents that. Returns the negated error number for a failure. */
 static long perform(const struct call *call) {

@@ -55,20 +55,26 @@ static int copy_range(int into, int fd, int64_t at, uint64_t bytes) {
   return bytes == 0;
 }
 
+static struct record head_of(const struct operation *op) {
+  size_t path_bytes = strlen(op->path), to_bytes = strlen(op->to);
+  return (struct record){
+    .bytes = sizeof(struct record) + path_bytes + to_bytes, .kind = op->kind, .flags = op->flags,
+    .path_bytes = path_bytes, .to_bytes = to_bytes, .began_ns = op->began_ns, .at = op->at, .length = op->length,
+  };
+}
+
 /** `trace_bytes` advances last, so a process that is killed here leaves no partial record. */
 LARGE_FRAME static void append(const struct operation *op, const struct file *file, int error, int fd) {
   struct control *it = control();
   char path[PATH_BYTES], older[PATH_BYTES];
   uint64_t data = it->records_data && !error && (op->kind == WRITE || op->kind == CONTENTS) ? op->length : 0;
   struct file_id id = id_of(file);
-  struct record head = {
-    .kind = op->kind, .flags = op->flags | (S_ISDIR(file->mode) ? ON_DIRECTORY : 0), .error = error,
-    .path_bytes = strlen(op->path), .to_bytes = strlen(op->to),
-    .began_ns = op->began_ns, .device = id.device, .ino = id.ino, .at = op->at, .length = op->length,
-  };
+  struct record head = head_of(op);
+  head.flags |= S_ISDIR(file->mode) ? ON_DIRECTORY : 0;
+  head.error = error, head.device = id.device, head.ino = id.ino;
   struct iovec parts[] = {{&head, sizeof head}, {(void *)op->path, head.path_bytes}, {(void *)op->to, head.to_bytes}};
-  long head_bytes = sizeof head + head.path_bytes + head.to_bytes;
-  head.bytes = head_bytes + data;
+  long head_bytes = head.bytes;
+  head.bytes += data;
   side_path(path, "trace");
   lock(&trace_lock);
   head.ended_ns = monotonic_ns();
@@ -127,4 +133,14 @@ void record_operation(struct operation *op, int fd, int error) {
   if (op->kind <= RMDIR && fd < 0) return record_name(op, error);
   if (fd >= 0) look(fd, "", 0, &file);
   append(op, &file, error, fd);
+}
+
+LARGE_FRAME void record_hit(const struct operation *op, int rule) {
+  char path[PATH_BYTES];
+  struct record head = head_of(op);
+  struct iovec parts[] = {{&head, sizeof head}, {(void *)op->path, head.path_bytes}, {(void *)op->to, head.to_bytes}};
+  int into = sys(SYS_openat, AT_FDCWD, side_path(path, "hits"), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+  if (into < 0) return;
+  sys(SYS_pwritev, into, parts, 3, rule * HIT_BYTES, 0);
+  sys(SYS_close, into);
 }

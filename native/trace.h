@@ -55,3 +55,8 @@ void describe_names(struct operation *op, enum kind kind, const char *from, cons
 void record_operation(struct operation *op, int fd, int error);
 /** Records what a range of a file holds now, if the trace has data. */
 void record_contents(int fd, uint64_t from, uint64_t to);
+
+/** The file `hits` has so many bytes for each rule. */
+#define HIT_BYTES 2048
+/** Stores the first operation at which a rule fires, as a record. The trace lacks it if it is held, or never made. */
+void record_hit(const struct operation *op, int rule);

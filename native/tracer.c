@@ -111,7 +111,7 @@ static void perform(struct pending *it) {
   const struct call *call = &it->call;
   it->is_delayed = is_delayed(&call->fault);
   if (it->is_delayed) return;
-  if (call->fault.kills_before) return (void)kill(call->thread, SIGKILL);
+  if (call->fault.kills_before) return kill_by_rule(call->thread);
   if (call->fault.error) skip_call(call->thread, call->fault.error);
   if (call->fault.short_bytes) {
     set_call_number(call->thread, call->shortened.number);
@@ -155,7 +155,7 @@ static void call_ended(int thread, long result) {
   if (!ended) return;
   after_call(&ended->call, result);
   if (result != DIED && ended->call.fault.short_bytes) set_arguments(thread, ended->call.args[1], ended->call.args[2]);
-  if (result != DIED && ended->call.fault.kills_after) kill(thread, SIGKILL);
+  if (result != DIED && ended->call.fault.kills_after) kill_by_rule(thread);
   drop(ended);
   for (struct pending *it = calls, *next; it; it = next) {
     next = it->next;

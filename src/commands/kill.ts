@@ -7,6 +7,7 @@ import {FaultCommand} from '../cli/fault.ts'
 import {fileSystemFlag} from '../cli/file-system.ts'
 import {nodeFlags, requiredSelector} from '../cli/nodes.ts'
 import {seedFlag} from '../cli/seed.ts'
+import {isFilePoint, parseFilePoint} from '../faults/file-point.ts'
 import {CRASH_POINTS} from '../io/crash-points.ts'
 import {whenHolds} from '../supervisor/verbs/when.ts'
 
@@ -20,6 +21,7 @@ export default class Kill extends FaultCommand {
     'chronik kill --leader -t orders --partition 1',
     'chronik kill --all --power-loss',
     'chronik kill 2 --at metadata-wal.sync.before',
+    "chronik kill 2 --at 'before:fsync:*.log:3' --power-loss",
     "chronik kill --leader --when 'hardstate.term>=3'",
   ]
   static override flags = {
@@ -47,7 +49,7 @@ export default class Kill extends FaultCommand {
     for: duration({summary: 'restart the nodes after this duration'}),
     at: Flags.string({
       helpValue: 'POINT',
-      summary: 'crash the node at this crash point (see fault points)',
+      summary: 'crash at a named point, or at before|after:CALL[:PATTERN[:N]] (see fault points)',
     }),
     when: Flags.string({
       helpValue: 'EXPR',
@@ -68,8 +70,8 @@ export default class Kill extends FaultCommand {
         'chronik kill --leader --for 3s --repeat 5',
       )
     const {at, when} = flags
-    if (at !== undefined && (flags.signal !== undefined || flags['power-loss']))
-      throw new UsageError('--at always uses SIGKILL and cannot be combined with --signal or --power-loss')
+    if (at !== undefined && flags.signal !== undefined)
+      throw new UsageError('--at always uses SIGKILL and cannot be combined with --signal')
     if (at !== undefined) knownPoint(at)
     if (when !== undefined) whenHolds(when)
     // The supervisor times out first, so that it can report the outcome.
@@ -98,6 +100,7 @@ export default class Kill extends FaultCommand {
 }
 
 function knownPoint(name: string): void {
+  if (isFilePoint(name)) return void parseFilePoint(name)
   const names = CRASH_POINTS.map(p => p.name)
   if (names.includes(name)) return
   const like = nearest(name, names)

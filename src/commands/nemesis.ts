@@ -3,11 +3,11 @@ import {ChronikError, EXIT, type ExitCode, UsageError} from '../base/errors.ts'
 import {BaseCommand, duration} from '../cli/base.ts'
 import {clearLine, showWaiting} from '../cli/progress.ts'
 import {seedFlag} from '../cli/seed.ts'
-import {type Lacks, lacksOfEngine, lacksOfSize} from '../contracts/capabilities.ts'
+import {type Lacks, lacksOfEngine, lacksOfSize, withDisksOf} from '../contracts/capabilities.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {contractOf} from '../engines/index.ts'
 import {FAULTS, type FaultName, parseFaults} from '../faults/catalogue.ts'
-import {type InjectedFault, lacksOfSetup, nemesis, skippedFaults} from '../faults/nemesis.ts'
+import {type InjectedFault, lacksOfSetup, NEMESIS_FAULTS, nemesis, skippedFaults} from '../faults/nemesis.ts'
 import type {Driver, FaultOutcome} from '../faults/runner.ts'
 import {drawSeed} from '../runner/run.ts'
 import {after} from '../workload/after.ts'
@@ -26,7 +26,7 @@ export default class Nemesis extends BaseCommand {
     faults: Flags.string({
       helpValue: 'LIST',
       default: DEFAULT_FAULTS.join(','),
-      summary: `comma-separated fault types: ${FAULTS.flatMap(f => (f.effect === 'data-loss' ? [] : f.name)).join(' ')}`,
+      summary: `comma-separated fault types: ${NEMESIS_FAULTS.join(' ')}`,
     }),
     every: duration({default: EVERY_MS, summary: 'interval between faults (default: 3s)'}),
     for: duration({default: FOR_MS, summary: 'total duration (default: 30s)'}),
@@ -102,5 +102,5 @@ export default class Nemesis extends BaseCommand {
 
 function lacksOf(snapshot: ClusterSnapshot): Lacks {
   const {peers} = lacksOfSize(snapshot.nodes.length)
-  return {peers, ...lacksOfSetup(snapshot), ...lacksOfEngine(contractOf(snapshot))}
+  return {peers, ...lacksOfSetup(snapshot), ...withDisksOf(snapshot, lacksOfEngine(contractOf(snapshot)))}
 }

@@ -77,6 +77,12 @@ export function lacksOfEngine({cannot, lacks: listed, rules}: EngineContract): L
   return lacks
 }
 
+/** On lossy disks, chronik intercepts the file operations of any broker that it starts, and can make them fail. */
+export function withDisksOf<L extends Lacks>(cluster: {disk?: 'lossy'; attached?: unknown}, lacks: L): L {
+  const {disk: _, ...others} = lacks
+  return cluster.disk === 'lossy' && !cluster.attached ? (others as L) : lacks
+}
+
 /** What a cluster of this size lacks. `controllers` counts the separate ones. */
 export function lacksOfSize(brokers: number, controllers = 0): Lacks {
   const noun = controllers > 0 ? 'broker' : 'node'

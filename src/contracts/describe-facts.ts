@@ -41,6 +41,7 @@ export function describeFact(f: Fact): string[] {
     case 'died at point':
       return [
         `n${f.node} ${f.wasStarted ? 'was started and ' : ''}died at ${f.point} after ${formatDuration(f.afterMs)}`,
+        ...(f.operation ? [`  ${f.operation}`] : []),
       ]
     case 'power lost':
       return powerLost(f.node, f, f.drawnBy === 'all' ? 'all unsynced data' : `seed ${f.drawnBy.seed}`)

@@ -34,7 +34,8 @@ export type Fact =
   | ({fact: 'no quorum'; running: number} & Quorum)
   /** The condition of `--when` is true for these nodes. */
   | {fact: 'condition holds'; when: string; nodes: NodeId[]}
-  | {fact: 'died at point'; node: NodeId; point: string; afterMs: number; wasStarted: boolean}
+  /** `operation`: the file operation that matched the point, such as `before fsync 1.log`. */
+  | {fact: 'died at point'; node: NodeId; point: string; operation?: string; afterMs: number; wasStarted: boolean}
   | ({fact: 'power lost'; node: NodeId; drawnBy: {seed: string} | 'all'} & PowerLost)
   | {fact: 'stopped'; node: NodeId; afterMs: number; forced: boolean}
   | ({fact: 'started'; node: NodeId} & Started)

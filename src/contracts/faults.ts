@@ -20,6 +20,8 @@ export interface FaultView {
   state: 'asked' | 'in force' | 'not seen'
   /** The evidence that it works. */
   proof?: string
+  /** The number of file operations that a disk fault of an external broker has failed, shortened, delayed or held. */
+  fired?: number
 }
 
 /** The current state of a link; `clients` stands for all clients of that node. */

@@ -1,4 +1,4 @@
-/** Faults inside a running node, requested over its control socket. */
+/** Faults inside a running node. The embedded broker takes them over its control socket. */
 export type InsideRequest =
   /** Replaces the faults of its disk; `{}`: none. */
   | {call: 'disk'; trouble: DiskFaults}
@@ -17,6 +17,16 @@ export interface DiskFaults {
   eio?: {on: 'read' | 'write' | 'sync'; times?: number}
   /** Extra latency (ms) of every fsync. */
   syncDelayMs?: number
+  /** Extra latency (ms) of every write. This and the following fields are for external brokers only. */
+  writeDelayMs?: number
+  /** The next such call waits until the fault is healed. */
+  hold?: 'write' | 'sync'
+  /** Restricts the fault to these files: a glob for the last components of a path, such as `*.log`. */
+  file?: string
+}
+
+export function causesErrors({eio, roomBytes}: DiskFaults): boolean {
+  return eio !== undefined || roomBytes !== undefined
 }
 
 /** The node's immediate measurement of its disk or clock, which confirms the fault. */

@@ -104,6 +104,8 @@ export interface OutputExcerpt {
 export interface NodeFailure {
   /** Why chronik killed the process during its start. Absent: it exited by itself. */
   notStarted?: string
+  /** The injected disk error that it received shortly before. A broker may exit on one. */
+  diskError?: string
   output: OutputExcerpt
   /** A log that outlasts the cluster. Absent: there is none. */
   log?: string

@@ -17,6 +17,10 @@ export function isSync({kind}: Pick<FileOperation, 'kind'>): boolean {
   return SYNCS.has(kind)
 }
 
+export function errorName(error: number): string {
+  return ERRORS[error] ?? `error ${error}`
+}
+
 /** The site of a rename has its new name. */
 export function siteOf({kind, path, to, byOpen}: FileOperation): Site {
   const name = kind === 'symlink' ? path : to || path
@@ -69,7 +73,7 @@ export function describeOperation(operation: FileOperation, {brief = false} = {}
   const {kind, path, to, at, length, error, isDirectory, isInjected} = operation
   const names = [path, to].filter(Boolean).map(name => `${shownPath(name)}${isDirectory ? '/' : ''}`)
   const text = [siteOf(operation).call, ...names].join(' ')
-  if (error) return `${text} fails with ${ERRORS[error] ?? `error ${error}`}`
+  if (error) return `${text} fails with ${errorName(error)}`
   if (isInjected) return `${text} stores only ${formatCount(length)} bytes`
   if (brief) return text
   if (kind === 'write' || kind === 'allocate') return `${text}: ${formatCount(length)} bytes at ${formatCount(at)}`

@@ -1,8 +1,10 @@
 // Finds the engine that a user names or a cluster runs.
+
 import {existsSync, realpathSync} from 'node:fs'
 import {resolve} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
+import {shellWord} from '../base/shell-word.ts'
 import type {EngineContract, EngineFile, EngineName, EngineOptions, EnginePorts} from '../contracts/engine.ts'
 import {ALL_VOTE_MAX} from '../contracts/first-members.ts'
 import type {LogClientFactory} from '../contracts/log-client.ts'
@@ -111,6 +113,11 @@ function splitRelease(typed: string): {word: string; release?: string} {
 /** The value of `--engine` that selects this engine and release. */
 export function engineWord({engine = DEFAULT_ENGINE, engineOptions}: EngineRef): string {
   return withRelease(engineOptions?.file?.path ?? engine, engineOptions?.release)
+}
+
+/** Creates a cluster of the same engine whose file operations are intercepted. */
+export function lossyClusterCommand(ref: EngineRef): string {
+  return `chronik cluster up -c lossy --engine ${shellWord(engineWord(ref))} --disk lossy`
 }
 
 export function withRelease(name: string, release: string | undefined): string {

@@ -86,7 +86,8 @@ export class EvidenceBook {
       const key = `${node.id} ${node.sinceWallMs}`
       if (!exit || this.#crashes.has(key)) continue
       this.#crashes.add(key)
-      const asked = this.#disksFail && node.detail === `exit ${EXIT.diskFailed}`
+      const asked =
+        node.failure?.diskError !== undefined || (this.#disksFail && node.detail === `exit ${EXIT.diskFailed}`)
       const incarnation = node.incarnation ?? this.lastIncarnation(node.id)
       const afterDamage = lastingDamage(this.evidence, node.id).length > 0 || undefined
       this.evidence.exits.push({node: node.id, incarnation, asked, ...exit, ...(afterDamage && {afterDamage})})

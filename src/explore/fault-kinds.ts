@@ -1,9 +1,12 @@
 import {UsageError} from '../base/errors.ts'
-import type {Lacks} from '../contracts/capabilities.ts'
-import {FAULT_NAMES, FAULTS, type FaultName, parseFaults, whyUnsupported} from '../faults/catalogue.ts'
+import {type Lacks, type Need, withDisksOf} from '../contracts/capabilities.ts'
+import {FAULT_NAMES, FAULTS, type FaultName, faultNamed, parseFaults, whyUnsupported} from '../faults/catalogue.ts'
 import type {ScheduleStep} from '../lab/schedule/model.ts'
 
-/** The faults in a `--faults` list. `default` stands for those that the cluster supports and promises to survive. */
+/**
+ * The faults in a `--faults` list. `default` stands for those that the engine supports by itself and promises to survive.
+ * Those that need intercepted file operations are drawn only on request, which keeps the released seeds.
+ */
 export function chooseFaults(
   list: string,
   {fsyncs, fsyncsVotes, lacks}: {fsyncs: boolean; fsyncsVotes: boolean; lacks: Lacks},
@@ -12,15 +15,21 @@ export function chooseFaults(
   const defaults = promised.map(fault => fault.name).filter(name => whyUnsupported(name, lacks) === undefined)
   const chosen = parseFaults(list, defaults)
   for (const name of chosen) {
-    const reason = whyUnsupported(name, lacks)
+    const reason = whyUnsupported(name, withDisksOf({disk: 'lossy'}, lacks))
     if (reason !== undefined) throw new UsageError(`The fault ${name} is not available: ${reason}.`)
   }
   return FAULT_NAMES.filter(name => chosen.includes(name))
 }
 
+/** Does this fault type need lossy disks? */
+export function needsLossyDisks(name: FaultName, has: (need: Need) => boolean): boolean {
+  return faultNamed(name).needs?.some(need => need === 'power-loss' || (need === 'disk' && !has(need))) ?? false
+}
+
 /** The type of a fault that hit this many nodes. */
 export function kindOf(step: ScheduleStep, nodes: number): string {
   if (step.do !== 'kill') return step.do
+  if (step.at) return 'crash-point'
   if (step.powerLoss) return nodes > 1 ? 'power-loss-many' : 'power-loss'
-  return step.at ? 'crash-point' : 'kill'
+  return 'kill'
 }

@@ -38,7 +38,8 @@ export function drawTestCase(space: SearchSpace, random: Random): TestCase {
   }
   // A damaged node may never return, so that incident is the last.
   if (damage.length > 0) incidents.push(drawIncident(swarm, random, oneOf(random, damage)))
-  return {cluster: {controllers, settings}, load, incidents}
+  const isIntercepted = !space.has('disk') && faults.some(kind => faultNamed(kind).needs?.includes('disk'))
+  return {cluster: {controllers, settings, disk: isIntercepted ? 'lossy' : undefined}, load, incidents}
 }
 
 function drawFaults({faults, isSlow}: SearchSpace, random: Random): FaultName[] {

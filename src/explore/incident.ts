@@ -137,6 +137,7 @@ class IncidentBuilder {
       // The oldest outage has the stalest replica.
       const [outage] = outages.splice(this.#oneIn(2) ? 0 : this.#random.below(outages.length), 1)
       if (outage.exits && this.#swarm.faults.includes('kill') && this.#oneIn(4)) this.#interruptRecovery(outage)
+      if (outage.exits && this.#hasFilePoints && this.#oneIn(2)) this.#crashInRecovery(outage)
       const isPartial = outage.exits && outage.nodes > 1 && this.#oneIn(3)
       if (outages.length === 0 && extra === 0 && !isPartial) return
       const one = {of: outage.name, nth: this.#random.below(outage.nodes)}
@@ -160,6 +161,16 @@ class IncidentBuilder {
         this.#add({do: 'undo', step: name}, {})
         this.#add({do: 'kill', who}, {on: 'recovering'})
       }
+  }
+
+  get #hasFilePoints(): boolean {
+    return this.#swarm.faults.includes('crash-point') && !this.#swarm.space.has('crash-points')
+  }
+
+  /** Starts the nodes with a crash point at one of their first file operations. */
+  #crashInRecovery({name}: Outage): void {
+    const nth = 1 + this.#random.below(2 ** this.#random.below(7))
+    this.#add({do: 'kill', who: {of: name}, at: `after:any:*:${nth}`}, {})
   }
 
   get #longestDelayMs(): number {

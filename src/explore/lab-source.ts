@@ -17,7 +17,7 @@ export function labOptions(name: string, {cluster, incidents}: TestCase): LabOpt
     cluster: {
       ...cluster,
       settings,
-      disk: losesPower({incidents}) ? 'lossy' : undefined,
+      disk: losesPower({incidents}) ? 'lossy' : cluster.disk,
     },
     damages: steps.some(isDamage) || undefined,
     survivesOneNode: losesPower({incidents}) || steps.some(isDamage) || undefined,

@@ -1,10 +1,10 @@
 import {ChronikError, EXIT, type ExitCode} from '../base/errors.ts'
 import {SeededRandom} from '../base/random.ts'
-import {faultNamed} from '../faults/catalogue.ts'
 import {verdictsOf} from '../report/report.ts'
 import type {Shard} from '../runner/batch/schedule.ts'
 import {several} from '../runner/several.ts'
 import {Coverage} from './coverage.ts'
+import {needsLossyDisks} from './fault-kinds.ts'
 import {Finding, type ReduceOptions} from './finding.ts'
 import {drawTestCase} from './generate.ts'
 import type {Runner, RunResult} from './runner.ts'
@@ -139,8 +139,13 @@ export class Search {
 
   /** Whether a program's unsynced writes can be tracked is known only when it is started. */
   #withdrawsPowerLoss(testCase: TestCase, {report: {error}, steps}: RunResult): boolean {
-    if (error?.code !== 'CHRONIK_NOT_APPLICABLE' || steps.length > 0 || !losesPower(testCase)) return false
-    const faults = this.#space.faults.filter(kind => !faultNamed(kind).needs?.includes('power-loss'))
+    if (
+      error?.code !== 'CHRONIK_NOT_APPLICABLE' ||
+      steps.length > 0 ||
+      !(losesPower(testCase) || testCase.cluster.disk)
+    )
+      return false
+    const faults = this.#space.faults.filter(kind => !needsLossyDisks(kind, this.#space.has))
     if (faults.length === 0) return false
     if (faults.length < this.#space.faults.length) this.#o.warn(`Continuing without power loss. ${error.message}`)
     this.#space = {...this.#space, faults}

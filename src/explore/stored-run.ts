@@ -29,7 +29,11 @@ export function storedTestCase(dir: string): TestCase | undefined {
 function fromPlan({replay}: Plan): TestCase | undefined {
   if (!replay) return undefined
   const {actions, cluster, load} = replay
-  return {cluster: {settings: cluster?.settings}, load, incidents: recordedIncidents(actions, Number.POSITIVE_INFINITY)}
+  return {
+    cluster: {settings: cluster?.settings, disk: cluster?.disk},
+    load,
+    incidents: recordedIncidents(actions, Number.POSITIVE_INFINITY),
+  }
 }
 
 function read<T>(dir: string, file: string): T | undefined {

@@ -3,7 +3,8 @@ import {type Incident, isFault, referenceOf, type Schedule, type ScheduleStep} f
 
 /** A schedule and the cluster that it runs on: the contents of a generated lab. */
 export interface TestCase extends Schedule {
-  cluster: Omit<NonNullable<LabOptions['cluster']>, 'disk'>
+  /** A power loss makes the disks lossy, whatever `disk` says. */
+  cluster: NonNullable<LabOptions['cluster']>
 }
 
 export function faultCount({incidents}: Schedule): number {

@@ -9,6 +9,7 @@ import {
   type Action,
   actionToCommand,
   definitionOf,
+  FAULTS,
   type FaultName,
   faultNamed,
   parseFaults,
@@ -52,6 +53,9 @@ export const CHAOS_FAULTS: readonly FaultName[] = [
   'clock',
   'disk',
 ]
+
+/** All faults that can be healed. */
+export const NEMESIS_FAULTS: readonly FaultName[] = FAULTS.flatMap(f => (f.effect === 'data-loss' ? [] : f.name))
 
 /** In thousandths: how often the target is the leader. */
 const LEADER = 333

@@ -173,11 +173,11 @@ export interface NodeHandle {
   /** Sends SIGKILL. */
   kill(): Promise<CompletedAction>
   /**
-   * Crashes the node when it reaches a crash point (see `cluster.crashPoints`). A stopped node is started first, so
-   * points in recovery can be reached. Returns undefined on timeout; the node then keeps running and the crash point is
-   * disarmed.
+   * Crashes the node when it reaches a crash point: one of `cluster.crashPoints`, or a file operation of an external
+   * broker on a lossy disk, such as `before:fsync:*.log:3`. A stopped node is started first, so points in recovery can be
+   * reached. Returns undefined on timeout; the node then keeps running and the crash point is disarmed.
    */
-  dieAt(point: string, o: {withinMs: number}): Promise<CompletedAction | undefined>
+  dieAt(point: string, o: {withinMs: number; powerLoss?: boolean}): Promise<CompletedAction | undefined>
   /** Sends SIGTERM, then SIGKILL after a grace period. */
   stop(): Promise<CompletedAction>
   pause(): Promise<Undoable>
@@ -274,7 +274,7 @@ export interface Cluster {
   readonly syncsOnlyWith?: string | undefined
   /** The `min.insync.replicas` in force. Undefined if the engine acknowledges with a majority instead of an ISR. */
   readonly inSyncMin?: number | undefined
-  /** All crash points, as listed by `chronik fault points`. Empty for external engines. */
+  /** The named crash points of the embedded broker. Empty for external engines. */
   readonly crashPoints: readonly CrashPoint[]
   /** Whether this cluster offers a capability or supports a fault. Do not wait for something that it does not offer. */
   has(need: Need): boolean
@@ -312,7 +312,7 @@ export interface Cluster {
   request(fault: RequestFault): Promise<ArmedFault>
   /** Measures every node-to-node and client-to-node link. */
   links(): Promise<LinkView[]>
-  /** Delays every fsync on these nodes by `byMs`, until they exit or the fault is undone. */
+  /** Delays every fsync on these nodes by `byMs`, until they exit or the fault is undone. Needs `disk`. */
   slowDisks(who: Selector, byMs: number): Promise<Undoable>
   /** Injects random faults one at a time, then heals them and starts all stopped nodes. */
   nemesis(spec: NemesisSpec): Promise<NemesisResult>

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import {SELECTOR_ROLES} from '../contracts/action.ts'
 import {NEED_NAMES} from '../contracts/capabilities.ts'
 import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
-import {CHAOS_FAULTS} from '../faults/nemesis.ts'
+import {NEMESIS_FAULTS} from '../faults/nemesis.ts'
 import {OPERATION_TYPES} from '../workload/background/operation-types.ts'
 import {TEST_CASES} from '../workload/conformance/test-cases.ts'
 import type {
@@ -137,7 +137,7 @@ const cluster: Rules<Cluster> = {
   slowDisks: {who, byMs: ms},
   nemesis: {
     spec: z.strictObject({
-      faults: z.array(z.enum(CHAOS_FAULTS, `must be one of ${CHAOS_FAULTS.join(' ')}`)).min(1, 'must not be empty'),
+      faults: z.array(z.enum(NEMESIS_FAULTS, `must be one of ${NEMESIS_FAULTS.join(' ')}`)).min(1, 'must not be empty'),
       everyMs: ms.min(1, 'must be at least 1'),
       forMs: ms,
     }),
@@ -153,7 +153,7 @@ const cluster: Rules<Cluster> = {
 
 const node: Rules<NodeHandle> = {
   kill: {},
-  dieAt: {point: text, o: within},
+  dieAt: {point: text, o: within.extend({powerLoss: flag.optional()})},
   stop: {},
   pause: {},
   resume: {},

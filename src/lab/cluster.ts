@@ -1,8 +1,17 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
 import type {GroupName, NodeId} from '../base/ids.ts'
 import {SeededRandom} from '../base/random.ts'
+import {sameJson} from '../base/same-json.ts'
 import {type ActionResult, faultNames, hadEffect, type LinkShape, type Selector} from '../contracts/action.ts'
-import {type Lacks, lacksOfEngine, lacksOfSize, NEED_NAMES, type Need, unmetNeed} from '../contracts/capabilities.ts'
+import {
+  type Lacks,
+  lacksOfEngine,
+  lacksOfSize,
+  NEED_NAMES,
+  type Need,
+  unmetNeed,
+  withDisksOf,
+} from '../contracts/capabilities.ts'
 import type {LinkView} from '../contracts/faults.ts'
 import {brokersOf, controllersOf} from '../contracts/layout.ts'
 import type {NodeLive} from '../contracts/node-state.ts'
@@ -14,7 +23,9 @@ import {lacks, lacksOfAttached} from '../evidence/lacking.ts'
 import {DeadNodeFiles} from '../evidence/node-files.ts'
 import {type ActionRecord, actionRecord} from '../faults/action-record.ts'
 import type {Action} from '../faults/catalogue.ts'
+import {isFilePoint} from '../faults/file-point.ts'
 import type {RequestFault} from '../faults/kinds/request.ts'
+import {CHAOS_FAULTS} from '../faults/nemesis.ts'
 import type {Codecs} from '../formats/kafka/codecs.ts'
 import {CRASH_POINTS, type CrashPoint} from '../io/crash-points.ts'
 import {given} from '../io/node/given-time.ts'
@@ -102,14 +113,14 @@ export class LabCluster implements Cluster {
     this.inSyncMin = o.inSyncMin
     const contract = contractOf(o.snapshot)
     const {cannot, rules} = contract
-    this.#brokerLacks = lacksOfEngine(contract)
+    this.#brokerLacks = withDisksOf(o.snapshot, lacksOfEngine(contract))
     const {controllerQuorum, nodes} = o.snapshot
     if (controllerQuorum && controllerQuorum.voters.length < 3 && nodes.some(n => !n.observer)) {
       const reason = 'some brokers are voters, and the quorum cannot lose one'
       this.addLacks({failover: reason, 'broker-failover': reason})
     }
     this.crashPoints = cannot['crash-points'] === undefined ? CRASH_POINTS : []
-    this.cannot = cannot
+    this.cannot = withDisksOf(o.snapshot, cannot)
     this.failoverTimeoutMs = rules.leaderWithinMs
     this.servesStaleMetadata = rules.cutOffNodesMislead
     this.patienceMs = rules.leaderWithinMs
@@ -264,14 +275,19 @@ export class LabCluster implements Cluster {
     return fileSystem && action.do === 'kill' && action.powerLoss ? {...action, fileSystem} : action
   }
 
-  async #dieAt(who: Selector, at: string, waitMs: number): Promise<CompletedAction | undefined> {
-    if (!CRASH_POINTS.some(p => p.name === at))
+  async #dieAt(
+    who: Selector,
+    at: string,
+    {withinMs: waitMs, powerLoss}: {withinMs: number; powerLoss?: boolean},
+  ): Promise<CompletedAction | undefined> {
+    if (!isFilePoint(at) && !CRASH_POINTS.some(p => p.name === at))
       throw new ChronikError('CHRONIK_LAB', EXIT.usage, `there is no point ${at}`)
+    const loss = powerLoss && {powerLoss, seed: this.#random.u32().toString(16)}
     const untilMs = this.#book.now() + waitMs
     // The supervisor waits by the wall clock, which runs ahead of the lab's clock on a busy machine.
     for (let leftMs = waitMs; leftMs > POLL_MS; leftMs = Math.round(untilMs - this.#book.now()))
       try {
-        return await this.act({do: 'kill', who, at, waitMs: leftMs})
+        return await this.act({do: 'kill', who, at, waitMs: leftMs, ...loss})
       } catch (error) {
         if ((error as Partial<ChronikError>).code !== 'CHRONIK_NOT_REACHED') throw error
         await this.#observer.refresh()
@@ -319,9 +335,11 @@ export class LabCluster implements Cluster {
   }
 
   nemesis(spec: NemesisSpec): Promise<NemesisResult> {
+    // Released seeds of the default list draw no disk faults on an external broker.
+    const cannot = sameJson(spec.faults, CHAOS_FAULTS) ? contractOf(this.#snapshot).cannot : this.cannot
     return nemesis(spec, this.#seed.toString(16), {
       nodes: this.nodes.map(n => n.id),
-      cannot: {links: this.whyNot('peers'), ...this.cannot},
+      cannot: {links: this.whyNot('peers'), ...cannot},
       now: this.#book.now,
       pause: ms => after(ms, this.#signal),
       over: () => this.#signal.aborted,
@@ -430,7 +448,7 @@ export class LabCluster implements Cluster {
     return {
       id,
       kill: () => this.kill(one),
-      dieAt: (point, o) => this.#dieAt(one, point, o.withinMs),
+      dieAt: (point, o) => this.#dieAt(one, point, o),
       stop: () => this.act({do: 'stop', who: one}),
       start: () => this.start(one),
       resume: () => this.act({do: 'resume', who: one}),

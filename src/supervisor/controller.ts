@@ -5,7 +5,7 @@ import {merged} from '../base/merged.ts'
 import type {Random} from '../base/random.ts'
 import {formatAge} from '../base/units.ts'
 import type {Requester, Selector} from '../contracts/action.ts'
-import type {Lacks} from '../contracts/capabilities.ts'
+import {type Lacks, type Need, withDisksOf} from '../contracts/capabilities.ts'
 import type {Fact, Outcome} from '../contracts/fact.ts'
 import type {LinkView} from '../contracts/faults.ts'
 import {isObserver} from '../contracts/first-members.ts'
@@ -13,7 +13,7 @@ import type {NodeConfig, ReadyLine} from '../contracts/node-config.ts'
 import type {GroupChange} from '../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
 import type {AttachedEngine, Engine, EngineCluster} from '../engines/engine.ts'
-import {contractOf} from '../engines/index.ts'
+import {contractOf, lossyClusterCommand} from '../engines/index.ts'
 import type {Action} from '../faults/catalogue.ts'
 import {actionArguments, definitionOf} from '../faults/catalogue.ts'
 import {findLeader} from '../faults/leader.ts'
@@ -65,7 +65,6 @@ export class Controller implements Cluster {
   readonly metadataGroup: GroupName
   /** Why the cluster has no relays, if it has none. */
   readonly #noLinks: string
-  readonly whyNoPoints: string | undefined
   readonly #changed = new Set<() => void>()
   readonly #groupListeners = new Set<(g: GroupEvent) => void>()
   #queue: Promise<unknown> = Promise.resolve()
@@ -102,8 +101,7 @@ export class Controller implements Cluster {
     this.losses = new Losses(this.metadataGroup, journal)
     this.brokersStandAlone = contract.rules.brokersStandAlone ?? false
     this.#noLinks = `Not supported: ${cannot.links ?? 'its links are direct (--set links=direct)'}.`
-    this.whyNoPoints = cannot['crash-points']
-    this.#cannot = cannot
+    this.#cannot = withDisksOf({...spec, attached: spec.engineOptions?.attached}, cannot)
     this.#links = links
     this.faults = new FaultList(dir, journal, {expired: fault => this.#expired(fault), changed: () => this.#touch()})
     const processes = new ProcessList(dir)
@@ -181,9 +179,11 @@ export class Controller implements Cluster {
     const {node} = handle.config
     this.losses.died(handle)
     this.#links?.down(node)
+    this.inside.refresh()
     this.faults.over(['pause', 'clock', 'disk'], node, 'its process exited')
+    const cause = handle.failure?.diskError ? `, after ${handle.failure.diskError}` : ' unexpectedly'
     if (asked === undefined)
-      this.journal.add('node', `n${node} CRASHED unexpectedly: ${how}`, {
+      this.journal.add('node', `n${node} CRASHED${cause}: ${how}`, {
         node,
         data: {how, incarnation: handle.incarnation},
       })
@@ -242,20 +242,15 @@ export class Controller implements Cluster {
   }
 
   /** Queues an action. `signal`: the requester has disconnected, which ends a repeating action. */
-  act(
+  async act(
     action: Action,
     by: Requester,
     report: (fact: Fact) => void,
     signal: AbortSignal = new AbortController().signal,
   ): Promise<Outcome> {
     const why = this.nodes[0]?.refuses(action)
-    if (why !== undefined)
-      return Promise.reject(new ChronikError('CHRONIK_NO_COMMAND', EXIT.labState, `Not supported: ${why}.`))
-    const unmet = definitionOf(action)
-      ?.needs?.flatMap(need => this.#cannot[need] ?? [])
-      .at(0)
-    if (unmet !== undefined)
-      return Promise.reject(new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${unmet}.`))
+    if (why !== undefined) throw new ChronikError('CHRONIK_NO_COMMAND', EXIT.labState, `Not supported: ${why}.`)
+    this.require(definitionOf(action)?.needs ?? [])
     const context = {by, report, signal}
     const verb = verbOf(action)
     const run = (): Promise<Outcome> => {
@@ -270,6 +265,13 @@ export class Controller implements Cluster {
     })
     const reported = this.#waits.report(done, `"${actionArguments(action)}" to finish`, report)
     return reported.then(({did, facts}) => ({did, facts: [...facts, ...busy]}))
+  }
+
+  require(needs: readonly Need[]): void {
+    const unmet = needs.find(need => this.#cannot[need] !== undefined)
+    if (unmet === undefined) return
+    const next = unmet === 'disk' ? lossyClusterCommand(this.spec) : undefined
+    throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${this.#cannot[unmet]}.`, {next})
   }
 
   waitingFor<T>(what: string, work: Promise<T>): Promise<T> {

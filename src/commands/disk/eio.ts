@@ -4,7 +4,7 @@ import {DiskFaultCommand} from '../../cli/disk-fault.ts'
 
 export default class DiskEio extends DiskFaultCommand {
   static override summary = "Make a running node's disk operations fail with EIO."
-  static override usage = 'NODES [--on sync|write|read] [--once] [--for DUR]'
+  static override usage = 'NODES [--on sync|write|read] [--once] [--file PATTERN] [--for DUR]'
   static override examples = ['chronik disk eio 2 --once', 'chronik disk eio --leader --on write']
   static override flags = {
     ...DiskFaultCommand.flags,

@@ -4,7 +4,7 @@ import {DiskFaultCommand} from '../../cli/disk-fault.ts'
 
 export default class DiskFull extends DiskFaultCommand {
   static override summary = 'Simulate a full disk on a running node: writes fail with ENOSPC.'
-  static override usage = 'NODES [--for DUR]'
+  static override usage = 'NODES [--file PATTERN] [--for DUR]'
   static override examples = ['chronik disk full 2 --for 10s', 'chronik disk full --leader']
   static override flags = {...DiskFaultCommand.flags}
 

@@ -1,6 +1,6 @@
 import {EXIT, type ExitCode} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
-import {formatAge} from '../../base/units.ts'
+import {formatAge, formatCount} from '../../base/units.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {columns} from '../../cli/terminal.ts'
 import type {FaultView} from '../../contracts/faults.ts'
@@ -30,6 +30,7 @@ export default class FaultLs extends BaseCommand {
 }
 
 function row(f: FaultView, nowMs: number): string[] {
+  const state = f.fired ? `${f.state}, fired ${f.fired === 1 ? 'once' : `${formatCount(f.fired)} times`}` : f.state
   return [
     f.name,
     f.kind,
@@ -37,6 +38,6 @@ function row(f: FaultView, nowMs: number): string[] {
     oneLine(f.by),
     `${formatAge(nowMs - f.sinceWallMs)} ago`,
     f.endsWallMs === undefined ? '-' : `in ${formatAge(f.endsWallMs - nowMs)}`,
-    f.proof ? `${f.state}: ${oneLine(f.proof)}` : f.state,
+    f.proof ? `${state}: ${oneLine(f.proof)}` : state,
   ]
 }

@@ -21,7 +21,8 @@ export const DEFAULT_RULES: EngineRules = {
 }
 
 const INTERNAL = 'only the embedded broker has this fault'
-export const EMBEDDED_ONLY_FAULTS = {disk: INTERNAL, clock: INTERNAL, 'crash-points': INTERNAL, plants: INTERNAL}
+const NOT_TRACKED = 'the file operations of this broker are intercepted only with --disk lossy'
+export const EMBEDDED_ONLY_FAULTS = {disk: NOT_TRACKED, clock: INTERNAL, 'crash-points': INTERNAL, plants: INTERNAL}
 
 /** Derives the contract from the fields that a definition has. */
 export function contractFor(definition: Definition): EngineContract {

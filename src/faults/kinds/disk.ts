@@ -1,14 +1,15 @@
 import * as z from 'zod/mini'
 import {oneOf} from '../../base/random.ts'
+import {shellWord} from '../../base/shell-word.ts'
 import type {Selector} from '../../contracts/action.ts'
 import type {DiskFaults} from '../../contracts/inside.ts'
 import {durationFlag, selectorFlags} from '../arguments.ts'
 import type {ActionDefinition, DrawContext, FaultType} from '../definition.ts'
-import {integer, maybeMs, who} from '../fields.ts'
+import {integer, maybeMs, maybeText, who} from '../fields.ts'
 
 const SYNC_DELAY_MS_MAX = 300
 
-/** Makes the disk of running nodes full, failing or slow. */
+/** Makes the disk of running nodes full, failing or slow, or holds one call. */
 export interface DiskAction {
   do: 'disk'
   who: Selector
@@ -31,18 +32,42 @@ export const disk: ActionDefinition<DiskAction> & FaultType<DiskAction, 'disk'> 
         z.strictObject({on: z.enum(['read', 'write', 'sync']), times: z.optional(integer(1, 1_000_000))}),
       ),
       syncDelayMs: maybeMs,
+      writeDelayMs: maybeMs,
+      hold: z.optional(z.enum(['write', 'sync'])),
+      file: maybeText,
     }),
     forMs: maybeMs,
   },
-  command: ({who, trouble: {eio, syncDelayMs}, forMs}) => [
-    `disk ${eio ? 'eio' : syncDelayMs === undefined ? 'full' : 'slow'}`,
-    selectorFlags(who),
-    eio ? `--on ${eio.on}` : durationFlag('by', syncDelayMs),
-    eio?.times === 1 && '--once',
-    durationFlag('for', forMs),
-  ],
+  command({who, trouble, forMs}) {
+    const [verb, ...flags] = commandOf(trouble)
+    const file = trouble.file && `--file ${shellWord(trouble.file)}`
+    return [`disk ${verb}`, selectorFlags(who), ...flags, file, durationFlag('for', forMs)]
+  },
   next: () => ['chronik fault ls', 'chronik heal'],
-  draw: context => ({do: 'disk', trouble: drawTrouble(context)}),
+  draw: context => ({
+    do: 'disk',
+    trouble: context.has('crash-points') ? drawTrouble(context) : drawExternalTrouble(context),
+  }),
+}
+
+function commandOf({eio, hold, syncDelayMs, writeDelayMs}: DiskFaults): Array<string | false | undefined> {
+  if (eio) return ['eio', `--on ${eio.on}`, eio.times === 1 && '--once']
+  if (hold) return ['hold', `--on ${hold}`]
+  if (syncDelayMs !== undefined) return ['slow', durationFlag('by', syncDelayMs)]
+  return writeDelayMs === undefined ? ['full'] : ['slow', '--on write', durationFlag('by', writeDelayMs)]
+}
+
+/** An external broker may exit on a full disk, too. */
+function drawExternalTrouble({allowsExit, random}: DrawContext): DiskFaults {
+  const delayMs = 1 + random.below(SYNC_DELAY_MS_MAX)
+  const delays: DiskFaults[] = [{syncDelayMs: delayMs}, {writeDelayMs: delayMs}]
+  const errors: DiskFaults[] = [
+    {roomBytes: 0},
+    {eio: {on: 'write', times: 1}},
+    {eio: {on: 'sync', times: 1}},
+    {eio: {on: 'sync'}},
+  ]
+  return oneOf(random, allowsExit ? [...delays, ...errors] : delays)
 }
 
 function drawTrouble({allowsExit, random}: DrawContext): DiskFaults {

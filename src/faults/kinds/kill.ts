@@ -1,5 +1,6 @@
 import * as z from 'zod/mini'
-import {oneOf} from '../../base/random.ts'
+import {oneOf, type Random} from '../../base/random.ts'
+import {shellWord} from '../../base/shell-word.ts'
 import {formatDuration} from '../../base/units.ts'
 import type {Selector} from '../../contracts/action.ts'
 import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../contracts/power-loss.ts'
@@ -25,7 +26,7 @@ export interface KillAction {
   forMs?: number
   repeat?: number
   patienceMs?: number
-  /** The named point at which the node crashes by itself. */
+  /** A crash point: a name in the embedded broker, or a file operation such as `before:fsync:*.log:3` in another. */
   at?: string
   /** Starts the nodes that are down, and kills all of them this long after, whether or not they are ready. */
   afterStartMs?: number
@@ -67,12 +68,13 @@ export const kill: ActionDefinition<KillAction> & FaultType<KillAction, 'kill'> 
     action.strictNames && '--strict-names',
     durationFlag('for', action.forMs),
     action.repeat !== undefined && `--repeat ${action.repeat}`,
-    action.at && `--at ${action.at}`,
+    action.at && `--at ${shellWord(action.at)}`,
     action.when && `--when '${action.when}'`,
   ],
   describe({afterStartMs, at, losesAll, powerLoss, signal = 'SIGKILL'}, nodes) {
     if (afterStartMs !== undefined) return `start ${nodes}, and kill them ${formatDuration(afterStartMs)} later`
-    if (powerLoss) return `cut the power of ${nodes}, losing ${losesAll ? 'all' : 'some'} unsynced data`
+    if (powerLoss)
+      return `cut the power of ${nodes}${at ? ` at ${at}` : ''}, losing ${losesAll ? 'all' : 'some'} unsynced data`
     return at ? `crash ${nodes} at ${at}` : `kill ${nodes} (${signal})`
   },
   next: ({repeat = 1}) => (repeat > 1 ? ['chronik status'] : ['chronik hardstate', 'chronik start']),
@@ -81,12 +83,23 @@ export const kill: ActionDefinition<KillAction> & FaultType<KillAction, 'kill'> 
 
 export const crashPoint: FaultType<KillAction, 'crash-point'> = {
   name: 'crash-point',
-  summary: 'crash a node at a named point in its code',
-  needs: ['crash-points'],
+  summary: 'crash a node at a named point in its code, or at a file operation',
+  // A broker without named points needs its file operations intercepted, as for disk faults.
+  needs: ['disk'],
   simulated: ['crash-at'],
   effect: 'exit',
   isPromised: () => true,
-  draw: ({crashPoints, random}) => ({do: 'kill', at: oneOf(random, crashPoints)}),
+  draw: ({crashPoints, has, random}) => ({
+    do: 'kill',
+    at: has('crash-points') ? oneOf(random, crashPoints) : drawFilePoint(random),
+  }),
+}
+
+/** Changes of names and lengths are rare, and would hardly ever be drawn among all operations. */
+function drawFilePoint(random: Random): string {
+  const when = oneOf(random, ['before', 'after'])
+  if (random.below(3) === 0) return `${when}:create,truncate,rename,unlink:*:${1 + random.below(3)}`
+  return `${when}:any:*:${1 + random.below(20)}`
 }
 
 export const powerLoss: FaultType<KillAction, 'power-loss'> = {

@@ -1,5 +1,6 @@
 import type {NodeId} from '../../base/ids.ts'
 import {oneOf, SeededRandom} from '../../base/random.ts'
+import {causesErrors, type DiskFaults} from '../../contracts/inside.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import {isDown, nodesWithRole} from '../../faults/roles.ts'
 import {type Driver, type Injection, inject, orRefused, runSteps, sleepUntil} from '../../faults/runner.ts'
@@ -29,6 +30,8 @@ export class Injector {
   readonly #named = new Map<string, {nodes: NodeId[]; faults: string[]}>()
   readonly #requests: Array<Promise<unknown>> = []
   readonly #failedDisks = new Set<NodeId>()
+  /** The incarnations of external brokers whose disks return errors. */
+  readonly #impaired = new Map<NodeId, string | undefined>()
   #baseline: Baseline
   #mayExitAgain = false
 
@@ -80,6 +83,7 @@ export class Injector {
     const {cluster} = this.#context
     // A node may exit while its disk fault is being healed.
     await cluster.heal().catch(() => cluster.heal())
+    await this.#killImpaired()
     await this.#start(cluster.nodes.map(n => n.id)).catch((error: {code?: string}) => {
       if (error.code !== 'CHRONIK_NODE_FAILED') throw error
     })
@@ -144,10 +148,28 @@ export class Injector {
       default: {
         const action = {...actionOf(step), ...(nodes && {who: {nodes}})} as Action
         await this.#reboot()
-        if (action.do === 'disk' && action.trouble.eio) return this.#failDisks(action, nodes ?? [])
+        if (action.do === 'disk' && !cluster.has('internals')) this.#impair(action.trouble, nodes ?? [])
+        else if (action.do === 'disk' && action.trouble.eio) return this.#failDisks(action, nodes ?? [])
         return inject(this.#driver, action, this.#withinMs)
       }
     }
+  }
+
+  #impair(faults: DiskFaults, nodes: readonly NodeId[]): void {
+    if (!causesErrors(faults)) return
+    for (const {id, incarnation} of this.#context.cluster.snapshot().nodes.filter(n => nodes.includes(n.id))) {
+      this.#impaired.set(id, incarnation)
+      if (faults.eio?.on === 'sync') this.#failedDisks.add(id)
+    }
+  }
+
+  /** After a disk error, a broker may exit late, or refuse writes until an operator restarts it. */
+  async #killImpaired(): Promise<void> {
+    const {cluster} = this.#context
+    const nodes = cluster
+      .snapshot()
+      .nodes.flatMap(n => (this.#impaired.has(n.id) && this.#impaired.get(n.id) === n.incarnation ? n.id : []))
+    if (nodes.length > 0) await cluster.act({do: 'kill', who: {nodes}, patienceMs: 0})
   }
 
   /** Waits for the nodes to exit, which is expected only while the fault lasts. They may do so before responding. */

@@ -211,6 +211,12 @@ export class AttachedHandle extends NodeHandle {
     return {ready: {pid: 0, incarnation, kafkaPort: kafka.port, raftPort: raft.port, controlPath: ''}}
   }
 
+  armPoint(): Promise<never> {
+    return this.inject()
+  }
+
+  async disarmPoint(): Promise<void> {}
+
   async inject(): Promise<never> {
     throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${NOT_MANAGED}.`)
   }

@@ -6,6 +6,7 @@ import type {EngineOptions} from '../../contracts/engine.ts'
 import {DEFAULT_SETTINGS, type NodeConfig} from '../../contracts/node-config.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import {ATTACHED} from '../../engines/index.ts'
+import {unsyncedDirOf} from '../files/node-folder.ts'
 import type {ClusterSpec} from '../files/spec.ts'
 
 /** The directory for the files that the `fetch` command copies. */
@@ -39,7 +40,7 @@ export function attachedConfigs(dir: string, spec: ClusterSpec, {nodes}: Attache
     clusterName: spec.name,
     node,
     dataDir: dataDirOf(dir, spec, node),
-    ...(spec.disk ? {unsyncedDir: join(dir, `node${node}.unsynced`)} : {}),
+    ...(spec.disk ? {unsyncedDir: unsyncedDirOf(dir, node)} : {}),
     kafka,
     raft,
     secret: spec.secret,

@@ -1,24 +1,35 @@
+import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
-import {formatDuration} from '../../base/units.ts'
+import {formatCount, formatDuration} from '../../base/units.ts'
 import type {Requester} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import type {DiskFaults, InsideRequest} from '../../contracts/inside.ts'
+import {describeOperation} from '../../crash/sites.ts'
 import type {Action} from '../../faults/catalogue.ts'
-import type {NodeHandle} from '../processes/node-handle.ts'
+import {given} from '../../io/node/given-time.ts'
+import {type NodeHandle, notRunning} from '../processes/node-handle.ts'
+import type {ArmedRules} from './file-rules.ts'
 import type {Fault, FaultList} from './list.ts'
 
 /** The tolerance between two readings of the wall clock on one machine. */
 const CLOCK_MS = 1_000
+/** How long an action waits for a file operation that confirms its fault. */
+const FIRST_HIT = {withinMs: 1_000, everyMs: 10}
+const REFRESH_MS = 100
+
+type Evidence = {seen: string} | {missing: string}
 
 /**
- * Clock and disk faults of running nodes. The node applies them, and measures them through the interfaces that its
- * broker uses. They end with the node's process.
+ * Clock and disk faults of running nodes. They end with the node's process. The embedded broker applies them itself, and
+ * measures them through its own interfaces. In another broker, the file operations that a fault affects confirm it.
  */
 export class InsideFaults {
   readonly #faults: FaultList
   readonly #node: (id: NodeId) => NodeHandle
   /** Faults whose heal request is in flight. */
   readonly #ending = new Set<Fault>()
+  readonly #armed = new Map<Fault, ArmedRules>()
+  #refreshing: NodeJS.Timeout | undefined
 
   constructor(faults: FaultList, node: (id: NodeId) => NodeHandle) {
     this.#faults = faults
@@ -33,6 +44,7 @@ export class InsideFaults {
     const request: InsideRequest =
       action.do === 'clock' ? {call: 'clock', byMs: action.byMs} : {call: 'disk', trouble: action.trouble}
     const what = request.call === 'clock' ? `wall clock ${moved(request.byMs)}` : describeDisk(request.trouble)
+    if (request.call === 'disk' && who.some(n => !n.fileRules)) requireEmbeddedSupport(request.trouble)
     const done: Outcome = {did: [], facts: []}
     // In parallel, because confirming a slow disk takes as long as its delay.
     const begun = who.map(n => {
@@ -43,19 +55,13 @@ export class InsideFaults {
         () => ({inside: request}),
       )
       // Confirmed per node, so that one node's refusal leaves no other fault unconfirmed.
-      const reporting = this.#report(node, request.call).then(
-        seen => {
-          this.#faults.proven(fault, 'seen' in seen ? seen.seen : undefined, 'missing' in seen ? seen.missing : '')
-          return seen
-        },
-        (error: unknown) => {
-          this.#faults.healed(fault, 'the node did not apply it')
-          throw error
-        },
-      )
-      return {node, fault, telling: reporting}
+      const confirming = this.#apply(n, fault, request).catch((error: unknown) => {
+        this.#faults.healed(fault, 'the node did not apply it')
+        throw error
+      })
+      return {node, fault, confirming}
     })
-    const reported = await Promise.allSettled(begun.map(b => b.telling))
+    const reported = await Promise.allSettled(begun.map(b => b.confirming))
     for (const [i, {node, fault}] of begun.entries()) {
       const result = reported[i]
       if (result.status === 'rejected') throw result.reason
@@ -75,8 +81,48 @@ export class InsideFaults {
     return done
   }
 
+  async #apply(n: NodeHandle, fault: Fault, request: InsideRequest): Promise<Evidence> {
+    if (request.call !== 'disk' || !n.fileRules) {
+      const seen = await this.#report(n.config.node, request.call)
+      this.#faults.proven(fault, 'seen' in seen ? seen.seen : undefined, 'missing' in seen ? seen.missing : '')
+      return seen
+    }
+    if (!n.running) throw notRunning(n)
+    const rules = n.fileRules.injectDisk(request.trouble)
+    this.#armed.set(fault, rules)
+    this.#refreshing ??= setInterval(() => this.refresh(), REFRESH_MS).unref()
+    await given.until(() => rules.status().fired > 0 || !n.running, FIRST_HIT)
+    this.refresh()
+    if (fault.proof) return {seen: fault.proof}
+    const missing = n.running ? 'armed, but no file operation has matched yet' : 'its process exited'
+    this.#faults.proven(fault, undefined, missing)
+    return {missing}
+  }
+
+  /** Updates how often the faults of external brokers have fired, and confirms each the first time. */
+  refresh(): void {
+    for (const [fault, rules] of this.#armed) {
+      const {fired, first} = rules.status()
+      fault.fired = fired
+      if (!this.#faults.named(fault.name)) this.#armed.delete(fault)
+      else if (fired > 0 && fault.state !== 'in force')
+        this.#faults.proven(fault, `it hit ${first ? describeOperation(first) : 'a file operation'}`)
+    }
+    if (this.#armed.size > 0) return
+    clearInterval(this.#refreshing)
+    this.#refreshing = undefined
+  }
+
   async heal(fault: Fault, call: InsideRequest['call']): Promise<Fact> {
     const [node] = fault.nodes
+    const rules = this.#armed.get(fault)
+    if (rules) {
+      rules.disarm()
+      this.refresh()
+      const how = `it affected ${formatCount(rules.status().fired)} of n${node}'s file operations`
+      this.#faults.healed(fault, how)
+      return {fact: 'healed', name: fault.name, how}
+    }
     if (!this.#node(node).running) {
       this.#faults.healed(fault, 'its process exited')
       return {fact: 'healed', name: fault.name, how: `n${node} is not running`}
@@ -93,7 +139,7 @@ export class InsideFaults {
   }
 
   /** Sends a node all its faults of this kind, and checks its measurement. */
-  async #report(node: NodeId, call: InsideRequest['call']): Promise<{seen: string} | {missing: string}> {
+  async #report(node: NodeId, call: InsideRequest['call']): Promise<Evidence> {
     const requests = this.#faults
       .all()
       .filter(f => !this.#ending.has(f))
@@ -134,13 +180,22 @@ function moved(byMs: number): string {
   return `${formatDuration(Math.abs(byMs))} ${byMs < 0 ? 'behind' : 'ahead'}`
 }
 
-function describeDisk({roomBytes, eio, syncDelayMs}: DiskFaults): string {
+function requireEmbeddedSupport({file, hold, writeDelayMs}: DiskFaults): void {
+  if ((file ?? hold ?? writeDelayMs) === undefined) return
+  const message = 'Not supported: the embedded broker has no file patterns, held calls or delayed writes.'
+  throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message)
+}
+
+function describeDisk({eio, file, hold, roomBytes, syncDelayMs, writeDelayMs}: DiskFaults): string {
   return [
     roomBytes === undefined ? '' : 'full',
     eio
       ? `EIO on ${eio.on}${eio.times === undefined ? '' : `, ${eio.times === 1 ? 'once' : `${eio.times} times`}`}`
       : '',
     syncDelayMs === undefined ? '' : `fsync delayed by ${syncDelayMs} ms`,
+    writeDelayMs === undefined ? '' : `write delayed by ${writeDelayMs} ms`,
+    hold ? `one ${hold === 'sync' ? 'fsync' : hold} held` : '',
+    file === undefined ? '' : `only ${file}`,
   ]
     .filter(Boolean)
     .join(', ')

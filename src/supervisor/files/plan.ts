@@ -17,6 +17,7 @@ import {type LayoutRequest, plannedSize} from '../../engines/layout.ts'
 import {attachedSpec} from '../attached/attached.ts'
 import {makeCertificates} from './certificates.ts'
 import {clientHostOf, type HostRequest, requestedHost} from './client-host.ts'
+import {unsyncedDirOf} from './node-folder.ts'
 import {newPorts} from './ports.ts'
 import {clusterOf} from './remove.ts'
 import {type ClusterSpec, readSpecFile, type SpecNode, specPath} from './spec.ts'
@@ -192,7 +193,7 @@ export function nodeConfigs(dir: string, spec: ClusterSpec, socketDir: string): 
     node: id,
     dataDir: join(dir, `node${id}`),
     directoryId,
-    ...(spec.disk === 'lossy' ? {unsyncedDir: join(dir, `node${id}.unsynced`)} : {}),
+    ...(spec.disk === 'lossy' ? {unsyncedDir: unsyncedDirOf(dir, id)} : {}),
     kafka: {host, port: kafkaPort},
     listenHost: spec.clientHost?.listen,
     ...(byAddresses ? {kafkaListen: {path: kafkaPath(socketDir, id)}} : {}),

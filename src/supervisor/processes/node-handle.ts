@@ -7,6 +7,7 @@ import type {GroupChange, GroupState, NodeLive} from '../../contracts/node-state
 import type {NodeFailure, NodeReading, NodeStateWord} from '../../contracts/supervisor-protocol.ts'
 import type {IncarnationMonitor, StateError} from '../../engines/engine.ts'
 import type {Action} from '../../faults/catalogue.ts'
+import type {FileRules} from '../faults/file-rules.ts'
 import type {ProcessId} from './process-id.ts'
 
 const ASK_MS = 2_000
@@ -36,6 +37,13 @@ export interface NodeEvents {
   flooded(bytes: number): void
 }
 
+export function notRunning({config, paused, state}: NodeHandle): ChronikError {
+  const message = `n${config.node} is ${state}: this requires a running node.`
+  return new ChronikError('CHRONIK_NOT_RUNNING', EXIT.labState, message, {
+    next: paused ? 'chronik resume' : 'chronik start',
+  })
+}
+
 /** The observed state of one node, and the operations on it. */
 export abstract class NodeHandle {
   readonly config: NodeConfig
@@ -62,6 +70,10 @@ export abstract class NodeHandle {
   /** Set if its last process crashed or did not start. */
   failure: NodeFailure | undefined
   stateError: StateError | undefined
+  /** The file operation at which its last process was killed, such as `before fsync 1.log`. */
+  diedAt: string | undefined
+  /** Set for an external broker whose writes are tracked. */
+  fileRules: FileRules | undefined
   protected monitor: IncarnationMonitor | undefined
   /** Groups that have reported a change, but were in no complete state response yet. */
   readonly #newGroups = new Set<string>()
@@ -94,8 +106,11 @@ export abstract class NodeHandle {
   abstract signal(signal: NodeJS.Signals, becomes: NodeStateWord, by: string): boolean
   /** A graceful stop, then a kill after the grace period. Resolves when it has exited. */
   abstract stop(by: string): Promise<{forced: boolean}>
-  /** From now on, expects an exit by SIGKILL at a crash point, and no other. Undefined cancels that. */
+  /** From now on, expects an exit by SIGKILL, and no other. Undefined cancels that. */
   abstract expectKilled(by: string | undefined): void
+  /** Arms a crash point of a running node, and expects the resulting exit. */
+  abstract armPoint(point: string, by: string): Promise<void>
+  abstract disarmPoint(): Promise<void>
   /** Injects a fault inside the node; returns the node's measurement of it. */
   abstract inject<O extends InsideRequest>(request: O): Promise<InsideResponses[O['call']]>
   /** `confirmPaused` shows whether it took effect. False: it had already exited. */

@@ -8,13 +8,16 @@ import type {InsideRequest, InsideResponses} from '../../contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
 import type {NodeLive} from '../../contracts/node-state.ts'
 import {ANOTHER_DISK, type NodeFailure, type NodeStateWord, PORT_TAKEN} from '../../contracts/supervisor-protocol.ts'
+import {describeOperation} from '../../crash/sites.ts'
 import type {Engine, EngineCluster} from '../../engines/engine.ts'
 import {within} from '../../engines/within.ts'
+import {parseFilePoint} from '../../faults/file-point.ts'
 import {type ChildLog, openChildLog} from '../../io/node/child-log.ts'
 import {given} from '../../io/node/given-time.ts'
 import {GUARD_DISMISSED, guarded} from '../../io/node/guarded.ts'
 import {signalTree} from '../../io/node/signal-tree.ts'
-import {type NodeEvents, NodeHandle} from './node-handle.ts'
+import {type ArmedRules, FileRules} from '../faults/file-rules.ts'
+import {type NodeEvents, NodeHandle, notRunning} from './node-handle.ts'
 import {errorExcerpt, keptLog} from './node-output.ts'
 import {isAlive, isStopped, type ProcessId, signalProcess, startTimeOf} from './process-id.ts'
 import type {ProcessList} from './process-list.ts'
@@ -87,6 +90,8 @@ export class ProcessHandle extends NodeHandle {
   #portTaken = false
   /** Why chronik is killing the process during its start. */
   #notStarted: string | undefined
+  /** The armed crash point of an external broker. */
+  #filePoint: {rules: ArmedRules; when: string; by: string} | undefined
 
   constructor(
     dir: string,
@@ -104,6 +109,7 @@ export class ProcessHandle extends NodeHandle {
     this.#readyMs = o.readyMs ?? READY_MS
     this.#engine = engine
     this.#created = cluster
+    if (config.unsyncedDir && !engine.contract.bundled) this.fileRules = new FileRules(config.unsyncedDir)
   }
 
   get running(): boolean {
@@ -136,7 +142,11 @@ export class ProcessHandle extends NodeHandle {
   async start(o?: {dieAt: string; by: string}): Promise<ReadyLine> {
     await this.events.starting()
     await this.#engine.prepare(this.config, this.#cluster)
-    const launch = await this.#engine.launch(o ? {...this.config, dieAt: o.dieAt} : this.config, this.#cluster)
+    const named = this.fileRules ? undefined : o
+    const launch = await this.#engine.launch(named ? {...this.config, dieAt: named.dieAt} : this.config, this.#cluster)
+    this.fileRules?.reset()
+    this.#filePoint = undefined
+    if (o && this.fileRules) this.#armFilePoint(this.fileRules, o.dieAt, o.by)
     this.command = launch.shown
     this.#guarded = launch.guarded
     this.#launcher = launch.launcher === true
@@ -155,7 +165,8 @@ export class ProcessHandle extends NodeHandle {
     this.#portTaken = false
     this.#notStarted = undefined
     this.failure = undefined
-    this.expectKilled(o?.by)
+    this.diedAt = undefined
+    this.expectKilled(named?.by)
     this.paused = false
     this.startedMs = performance.now()
     this.live = undefined
@@ -267,10 +278,11 @@ export class ProcessHandle extends NodeHandle {
   #failure(notStarted: string | undefined): NodeFailure {
     const {temporary} = this.#created
     const log = temporary ? temporary.logDir && keptLog(temporary.logDir, this.config.node) : this.logFile
-    return {notStarted, output: errorExcerpt(this.logFile, this.logFrom), log}
+    return {notStarted, diskError: this.fileRules?.recentError(), output: errorExcerpt(this.logFile, this.logFrom), log}
   }
 
   #ended(how: string): void {
+    this.#endFileRules()
     const expected = this.#expected
     const child = this.#child
     this.#child = undefined
@@ -297,6 +309,18 @@ export class ProcessHandle extends NodeHandle {
     else if (asked !== undefined) this.become(this.#expectedState, asked)
     else this.become('CRASHED', this.#portTaken ? PORT_TAKEN : how)
     this.events.exited(how, asked)
+  }
+
+  /** After a crash point, any exit is expected: a wrapper script reports the death of its child as it likes. */
+  #endFileRules(): void {
+    const point = this.#filePoint
+    this.#filePoint = undefined
+    this.fileRules?.disarmAll()
+    const {fired, first} = point?.rules.status() ?? {}
+    if (!point || !fired) return
+    this.diedAt = `${point.when} ${first ? describeOperation(first) : 'a file operation'}`
+    this.expectKilled(point.by)
+    this.#expectedHow = undefined
   }
 
   signal(signal: NodeJS.Signals, becomes: NodeStateWord, by: string): boolean {
@@ -338,16 +362,38 @@ export class ProcessHandle extends NodeHandle {
     this.#expectedHow = 'SIGKILL'
   }
 
+  async armPoint(point: string, by: string): Promise<void> {
+    if (this.fileRules) return this.#armFilePoint(this.fileRules, point, by)
+    // Set first, because the node may crash before it responds.
+    this.expectKilled(by)
+    await this.inject({call: 'point', name: point}).catch((error: unknown) => {
+      this.expectKilled(undefined)
+      throw error
+    })
+  }
+
+  #armFilePoint(rules: FileRules, text: string, by: string): void {
+    if (this.#filePoint)
+      throw new ChronikError('CHRONIK_BUSY', EXIT.labState, `n${this.config.node} already has an armed crash point.`)
+    const point = parseFilePoint(text)
+    const killOthers = (): unknown => this.id && this.#send(this.id, 'SIGKILL')
+    this.#filePoint = {rules: rules.armPoint(point, killOthers), when: point.when, by}
+  }
+
+  async disarmPoint(): Promise<void> {
+    if (!this.fileRules) {
+      this.expectKilled(undefined)
+      return void (await this.inject({call: 'point'}).catch(() => undefined))
+    }
+    this.#filePoint?.rules.disarm()
+    if (!this.#filePoint?.rules.status().fired) this.#filePoint = undefined
+    // The operation has begun, so the kill can no longer be cancelled.
+    else if (this.id && this.#send(this.id, 'SIGKILL')) await this.#exited
+  }
+
   async inject<O extends InsideRequest>(request: O): Promise<InsideResponses[O['call']]> {
-    const {node} = this.config
     const monitor = this.monitor
-    if (!this.running || this.paused || !monitor)
-      throw new ChronikError(
-        'CHRONIK_NOT_RUNNING',
-        EXIT.labState,
-        `n${node} is ${this.state}: this requires a running node.`,
-        {next: this.paused ? 'chronik resume' : 'chronik start'},
-      )
+    if (!this.running || this.paused || !monitor) throw notRunning(this)
     if (!monitor.inject)
       throw new ChronikError(
         'CHRONIK_NOT_APPLICABLE',

@@ -2,11 +2,23 @@ import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {formatDuration} from '../../base/units.ts'
 import {type NodeEffect, type Requester, shortName} from '../../contracts/action.ts'
-import type {Fact, Outcome} from '../../contracts/fact.ts'
+import type {Fact} from '../../contracts/fact.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {Journal} from '../journal.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
+import {allDone} from './verb.ts'
 import {whenHolds} from './when.ts'
+
+interface KillAtContext {
+  journal: Journal
+  group: string
+  report(fact: Fact): void
+  signal: AbortSignal
+  /** Starts nodes together; each result resolves when its node is ready, or has exited. */
+  start(nodes: readonly NodeHandle[], how: {dieAt: string; by: string}): Array<Promise<unknown>>
+  /** Called for each node as soon as it has crashed. */
+  died?(n: NodeHandle, effect: NodeEffect): Promise<void>
+}
 
 /**
  * Arms a crash point on each node, and waits for the crash. On a timeout or an abort, it disarms the node and throws. A
@@ -17,79 +29,42 @@ export async function killAt(
   point: string,
   waitMs: number,
   by: Requester,
-  o: {
-    journal: Journal
-    group: string
-    report(fact: Fact): void
-    signal: AbortSignal
-    /** Starts a node; resolves when it is ready, or has exited. */
-    start(n: NodeHandle, how: {dieAt: string; by: string}): Promise<unknown>
-  },
-): Promise<Outcome> {
-  const facts: Fact[] = []
-  const did = await Promise.all(
-    who.map(async (n): Promise<NodeEffect> => {
-      const {node} = n.config
-      const asked = `${shortName(by)}, at ${point}`
-      const down = !n.running
-      const was = n.group(o.group)?.role
-      const event = o.journal.add(
-        'fault',
-        `n${node} ${down ? 'start, to be killed' : 'kill'} at ${point}${down ? '' : ` pid ${n.id?.pid}`} by ${by.name} (pid ${by.pid})`,
-        {node, data: {action: 'kill', point, pid: n.id?.pid, was, incarnation: n.incarnation}},
-      )
-      const begun = performance.now()
-      let refused: unknown
-      if (down) await o.start(n, {dieAt: point, by: asked})
-      else refused = await arm(n, point, asked)
-      const {id} = n
-      const dead = refused === undefined && (await inTime(n.exited, waitMs, o.signal))
-      const afterMs = performance.now() - begun
-      if (dead && n.state !== 'killed')
-        throw new ChronikError(
-          'CHRONIK_NODE_FAILED',
-          EXIT.environment,
-          `n${node} ${n.state} (${n.detail ?? 'by itself'}) before it reached ${point}.`,
-          {next: `chronik logs ${node}`},
-        )
-      if (dead) {
-        const fact: Fact = {fact: 'died at point', node, point, afterMs, wasStarted: down}
-        facts.push(fact)
-        o.report(fact)
-        return {
-          node,
-          outcome: 'applied',
-          effect: 'killed',
-          ...(id ? {pid: id.pid} : {}),
-          afterMs,
-          was,
-          event: event.number,
-        }
-      }
-      n.expectKilled(undefined)
-      if (refused !== undefined) throw refused
-      await n.inject({call: 'point'}).catch(() => undefined)
+  o: KillAtContext,
+): Promise<NodeEffect[]> {
+  const asked = `${shortName(by)}, at ${point}`
+  const down = who.filter(n => !n.running)
+  const begunMs = performance.now()
+  const effects = who.map((n): NodeEffect => {
+    const {node} = n.config
+    const was = n.group(o.group)?.role
+    const what = down.includes(n) ? `start, to be killed at ${point}` : `kill at ${point} pid ${n.id?.pid}`
+    const data = {action: 'kill', point, pid: n.id?.pid, was, incarnation: n.incarnation}
+    const event = o.journal.add('fault', `n${node} ${what} by ${by.name} (pid ${by.pid})`, {node, data})
+    return {node, outcome: 'applied', effect: 'killed', ...(n.id && {pid: n.id.pid}), was, event: event.number}
+  })
+  const started = o.start(down, {dieAt: point, by: asked})
+  const kills = who.map(async (n, i): Promise<NodeEffect> => {
+    const wasStarted = down.includes(n)
+    await (wasStarted ? started[down.indexOf(n)] : Promise.race([n.armPoint(point, asked), n.exited]))
+    const pid = n.id && {pid: n.id.pid}
+    if (!(await inTime(n.exited, waitMs, o.signal))) await n.disarmPoint()
+    const {node} = n.config
+    if (n.running) {
       o.journal.add('healed', `n${node} did not reach ${point}: disarmed`, {node})
-      throw new ChronikError(
-        'CHRONIK_NOT_REACHED',
-        EXIT.unknown,
-        `n${node} did not reach ${point} within ${formatDuration(waitMs)}; it is ${down ? 'up and ' : ''}disarmed.`,
-        {next: 'chronik fault points'},
-      )
-    }),
-  )
-  return {did, facts}
-}
-
-/** The node's error; undefined if it is armed, or has already crashed. */
-async function arm(n: NodeHandle, point: string, asked: string): Promise<unknown> {
-  // Set first, because the node may crash before it responds.
-  n.expectKilled(asked)
-  const armed = n.inject({call: 'point', name: point}).then(
-    () => undefined,
-    (error: unknown) => error,
-  )
-  return Promise.race([armed, n.exited.then(() => undefined)])
+      const message = `n${node} did not reach ${point} within ${formatDuration(waitMs)}; it is ${wasStarted ? 'up and ' : ''}disarmed.`
+      throw new ChronikError('CHRONIK_NOT_REACHED', EXIT.unknown, message, {next: 'chronik fault points'})
+    }
+    if (n.state !== 'killed' || n.detail !== asked) {
+      const message = `n${node} ${n.state} (${n.detail ?? 'by itself'}) before it reached ${point}.`
+      throw new ChronikError('CHRONIK_NODE_FAILED', EXIT.environment, message, {next: `chronik logs ${node}`})
+    }
+    const effect = {...effects[i], ...pid, afterMs: performance.now() - begunMs}
+    if (n.diedAt) o.journal.add('node', `n${node} died ${n.diedAt}`, {node})
+    o.report({fact: 'died at point', node, point, operation: n.diedAt, afterMs: effect.afterMs, wasStarted})
+    await o.died?.(n, effect)
+    return effect
+  })
+  return allDone(kills)
 }
 
 /** Waits until the condition holds on any of these nodes, and returns those on which it does. */
@@ -132,6 +107,7 @@ function inTime(exited: Promise<void>, waitMs: number, signal: AbortSignal): Pro
     const gone = (): void => end(false)
     const forget = given.after(waitMs, gone)
     signal.addEventListener('abort', gone, {once: true})
+    if (signal.aborted) gone()
     void exited.then(() => end(true))
   })
 }

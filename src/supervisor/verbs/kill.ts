@@ -6,8 +6,10 @@ import {formatDuration} from '../../base/units.ts'
 import {type NodeEffect, shortName} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import {removedBy} from '../../contracts/power-loss.ts'
+import {contractOf} from '../../engines/index.ts'
 import {within} from '../../engines/within.ts'
 import type {Action} from '../../faults/catalogue.ts'
+import {isFilePoint, parseFilePoint} from '../../faults/file-point.ts'
 import {losePower, mustBeLossy, requireModel, requireWriteTracking, writersMustEnd} from '../faults/power-loss.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {killAt, waitWhen} from './kill-at.ts'
@@ -36,11 +38,7 @@ export const kill: Verb<'kill'> = {
 
 async function killNow(action: Kill, cluster: Cluster, context: ActionContext): Promise<Outcome> {
   const {by} = context
-  const fileSystem = action.fileSystem ?? (action.strictNames ? 'posix' : undefined)
-  if (action.powerLoss) mustBeLossy(cluster.spec)
-  if (action.powerLoss) requireModel(fileSystem, cluster.spec)
-  const who = await cluster.chosen(action.who)
-  if (action.powerLoss) requireWriteTracking(who, cluster.spec)
+  const who = await victims(action, cluster)
   startAgainAfter(action.forMs, 'kill', who, cluster, by)
   const facts: Fact[] = []
   const report = (fact: Fact): void => {
@@ -63,17 +61,40 @@ async function killNow(action: Kill, cluster: Cluster, context: ActionContext): 
     say: report,
   })
   await Promise.all(who.map(n => n.filesFetched))
-  if (action.powerLoss) {
-    await writersMustEnd(who)
-    const seed = action.seed ?? cluster.random.u32().toString(16)
-    const how = {seed, all: action.losesAll === true, fileSystem, diedWallMs}
-    for (const fact of losePower(who, how, by, cluster)) {
-      report(fact)
-      const effect = did.find(d => d.node === fact.node)
-      if (effect) effect.removed = removedBy(fact.node, fact.lost, fact)
-    }
-  }
+  if (action.powerLoss) await cutPower(who, did, {...action, diedWallMs}, cluster, {...context, report})
   return {did, facts}
+}
+
+function modelOf({fileSystem, strictNames}: Kill): Kill['fileSystem'] {
+  return fileSystem ?? (strictNames ? 'posix' : undefined)
+}
+
+/** Refuses a power loss that cannot be simulated, before any node is killed. */
+async function victims(action: Kill, cluster: Cluster): Promise<NodeHandle[]> {
+  if (action.powerLoss) mustBeLossy(cluster.spec)
+  if (action.powerLoss) requireModel(modelOf(action), cluster.spec)
+  const who = await cluster.chosen(action.who)
+  if (action.powerLoss) requireWriteTracking(who, cluster.spec)
+  return who
+}
+
+/** Discards unsynced data of killed nodes, and adds what was lost to their effects. */
+async function cutPower(
+  who: readonly NodeHandle[],
+  did: readonly NodeEffect[],
+  action: Kill & {diedWallMs: number},
+  cluster: Cluster,
+  {by, report}: ActionContext,
+): Promise<void> {
+  await writersMustEnd(who)
+  const seed = action.seed ?? cluster.random.u32().toString(16)
+  const how = {seed, all: action.losesAll === true, fileSystem: modelOf(action), diedWallMs: action.diedWallMs}
+  for (const fact of losePower(who, how, by, cluster)) {
+    who.find(n => n.config.node === fact.node)?.fileRules?.markPowerLoss()
+    report(fact)
+    const effect = did.find(d => d.node === fact.node)
+    if (effect) effect.removed = removedBy(fact.node, fact.lost, fact)
+  }
 }
 
 interface Led {
@@ -165,19 +186,59 @@ async function killStarting(action: Kill, afterMs: number, cluster: Cluster, con
 }
 
 async function killAtPoint(action: Kill, point: string, cluster: Cluster, context: ActionContext): Promise<Outcome> {
-  const who = await cluster.chosen(action.who)
-  if (cluster.whyNoPoints !== undefined)
-    throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${cluster.whyNoPoints}.`)
+  requirePoint(point, cluster)
+  const who = await victims(action, cluster)
+  const facts: Fact[] = []
+  const report = (fact: Fact): void => {
+    facts.push(fact)
+    context.report(fact)
+  }
+  const seed = action.seed ?? (action.powerLoss ? cluster.random.u32().toString(16) : undefined)
   const dying = killAt(who, point, action.waitMs ?? TRIGGER_MS, context.by, {
     journal: cluster.journal,
     group: action.who.group ?? cluster.metadataGroup,
-    report: context.report,
+    report,
     signal: context.signal,
-    start: (n, how) => cluster.inTurn(() => cluster.boot(n, how)),
+    start: (nodes, how) => startTogether(nodes, how, cluster),
+    async died(n, effect) {
+      if (!action.powerLoss) return
+      const how = {...action, seed, diedWallMs: Date.now()}
+      // Again, because the journal may have become incomplete during the wait.
+      requireWriteTracking([n], cluster.spec)
+      await cluster.inTurn(() => cutPower([n], [effect], how, cluster, {...context, report}))
+    },
   })
-  const done = await cluster.waitingFor(`the crash point ${point}`, dying)
+  const did = await cluster.waitingFor(`the crash point ${point}`, dying)
   startAgainAfter(action.forMs, 'kill', who, cluster, context.by)
-  return done
+  return {did, facts}
+}
+
+/** In one turn, because a node may not become ready without its peers. */
+function startTogether(
+  nodes: readonly NodeHandle[],
+  how: {dieAt: string; by: string},
+  cluster: Cluster,
+): Array<Promise<unknown>> {
+  if (nodes.length === 0) return []
+  const booting = new Promise<Array<Promise<unknown>>>(resolve => {
+    void cluster.inTurn(() => {
+      const boots = nodes.map(n => cluster.boot(n, how))
+      resolve(boots)
+      return Promise.allSettled(boots)
+    })
+  })
+  return nodes.map(async (_, i) => (await booting)[i])
+}
+
+/** The embedded broker has named points, and other brokers have file operations. */
+function requirePoint(point: string, cluster: Cluster): void {
+  const hasNamedPoints = contractOf(cluster.spec).cannot['crash-points'] === undefined
+  if (isFilePoint(point)) parseFilePoint(point)
+  if (isFilePoint(point) !== hasNamedPoints) return cluster.require(['disk'])
+  const message = hasNamedPoints
+    ? 'Not supported: the embedded broker has named crash points instead of file operations.'
+    : 'Not supported: only the embedded broker has named crash points. Use a file operation, such as after:write.'
+  throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message, {next: 'chronik fault points'})
 }
 
 /** Kills the nodes on which the condition first holds. The role `leader` is resolved at that moment. */

@@ -1,6 +1,7 @@
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import type {Random} from '../../base/random.ts'
 import type {NodeEffect, Requester, Selector} from '../../contracts/action.ts'
+import type {Need} from '../../contracts/capabilities.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import type {ReadyLine} from '../../contracts/node-config.ts'
 import type {Action} from '../../faults/catalogue.ts'
@@ -50,8 +51,8 @@ export interface Cluster {
   readonly quorum: number
   /** The cluster is shutting down. */
   readonly isOver: boolean
-  /** Why its nodes have no crash points, if they have none. */
-  readonly whyNoPoints: string | undefined
+  /** Throws unless the cluster supports these faults. */
+  require(needs: readonly Need[]): void
   node(id: NodeId): NodeHandle
   /** Resolves a selector. One that refers to the leader waits for a running election. */
   chosen(who: Selector): Promise<NodeHandle[]>

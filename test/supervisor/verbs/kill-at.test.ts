@@ -2,6 +2,7 @@ import {mkdtempSync, realpathSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import type {Fact} from '../../../src/contracts/fact.ts'
 import type {Journal} from '../../../src/supervisor/journal.ts'
 import type {NodeHandle} from '../../../src/supervisor/processes/node-handle.ts'
 import {killAt, waitWhen} from '../../../src/supervisor/verbs/kill-at.ts'
@@ -10,10 +11,12 @@ import {READY, scripted} from '../../helpers/scripted-node.ts'
 let dir: string
 let handle: NodeHandle | undefined
 let journal: string[]
+let facts: Fact[]
 
 beforeEach(() => {
   dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-kill-at-')))
   journal = []
+  facts = []
 })
 afterEach(async () => {
   if (handle?.running) {
@@ -36,11 +39,9 @@ function kill(program: string, waitMs = 20_000) {
       },
     } as unknown as Journal,
     group: '__raft_metadata/0',
-    report: () => undefined,
+    report: fact => facts.push(fact),
     signal: new AbortController().signal,
-    start: async (n, how) => {
-      await n.start(how)
-    },
+    start: (nodes, how) => nodes.map(n => n.start(how)),
   })
 }
 
@@ -50,7 +51,7 @@ if (dieAt === 'metadata-wal.truncate.before') process.kill(process.pid, 'SIGKILL
 
 describe('kill --at of a node that is down', () => {
   it('starts it with the point armed from its first call on: it dies in its recovery, before it is ready', async () => {
-    const {did, facts} = await kill(DIES)
+    const did = await kill(DIES)
     expect(did).toEqual([expect.objectContaining({node: 1, effect: 'killed', event: 1})])
     const point = 'metadata-wal.truncate.before'
     expect(facts).toEqual([{fact: 'died at point', node: 1, point, afterMs: expect.any(Number), wasStarted: true}])
@@ -59,7 +60,7 @@ describe('kill --at of a node that is down', () => {
   })
 
   it('once it is ready, too', async () => {
-    expect((await kill(`${READY}\nsetTimeout(() => { ${DIES} }, 50)`)).did[0].effect).toBe('killed')
+    expect((await kill(`${READY}\nsetTimeout(() => { ${DIES} }, 50)`))[0].effect).toBe('killed')
   })
 
   it('a node that ends otherwise has not reached the point: it CRASHED, and that is said', async () => {

@@ -1,4 +1,5 @@
 // The file that native/control.h describes, and the trace whose length it holds.
+
 import {
   closeSync,
   constants,
@@ -12,23 +13,29 @@ import {
   writeSync,
 } from 'node:fs'
 import {join} from 'node:path'
+import {systemCode} from '../../../base/errors.ts'
 import {type FileOperation, markerRecord, OPERATION_KINDS, type OperationKind, parseRecords} from './records.ts'
 
 /** In the order of `enum action`, from 1. */
-const ACTIONS = ['kill-before', 'kill-after', 'fail', 'fill', 'delay', 'hold'] as const
+const ACTIONS = ['kill-before', 'kill-after', 'fail', 'fill', 'delay', 'hold', 'limit'] as const
 
 /** A fault for the file operations that match. */
 export interface FaultRule {
-  /** `fill`: the disk becomes full in the middle of the operation. `hold`: it waits until the rule is removed. */
+  /**
+   * `fill`: the disk becomes full in the middle of the operation. `hold`: it waits until the rule is removed. `limit`:
+   * the matching files can grow by `value` bytes, and the rule fires when an operation does not fit.
+   */
   action: (typeof ACTIONS)[number]
   kinds: readonly OperationKind[]
+  /** Only truncations by O_TRUNC match. */
+  byOpen?: boolean
   /** A glob for the last components of a path. `*` and `?` do not match a slash, and `**` does. Default: any file. */
   pattern?: string
   /** The number of matches that pass first. */
   skip?: number
   /** Default: without limit. */
   times?: number
-  /** The error number for `fail`, or the milliseconds for `delay`. */
+  /** The error number for `fail`, the milliseconds for `delay`, or the bytes for `limit`. */
   value?: number
 }
 
@@ -36,7 +43,9 @@ const VERSION = 1
 export const RULES_MAX = 15
 export const PATTERN_BYTES_MAX = 227
 const RULE_BYTES = 256
-const HEAD = {recordsData: 4, traceBytes: 8, isIncomplete: 16, isLimited: 20, freeBytes: 24}
+const HIT_BYTES = 2_048
+const ONLY_BY_OPEN = 2 ** 31
+const HEAD = {recordsData: 4, traceBytes: 8, isIncomplete: 16, isLimited: 20, freeBytes: 24, kills: 32}
 const RULE = {kinds: 4, skip: 8, times: 12, value: 16, fired: 24, pattern: 28}
 
 /** The trace and the injected faults of one node. Rules take effect at once, and outlast its process. */
@@ -57,7 +66,7 @@ export class TraceControl {
   /** Discards the trace and all faults. The node must be down. */
   reset({recordsData = false} = {}): void {
     mkdirSync(this.#side, {recursive: true, mode: 0o700})
-    for (const name of ['trace', 'trace.1']) rmSync(join(this.#side, name), {force: true})
+    for (const name of ['trace', 'trace.1', 'hits']) rmSync(join(this.#side, name), {force: true})
     const page = Buffer.alloc(RULE_BYTES * (RULES_MAX + 1))
     page.writeUInt32LE(VERSION, 0)
     page.writeUInt32LE(Number(recordsData), HEAD.recordsData)
@@ -73,12 +82,12 @@ export class TraceControl {
   }
 
   get traceBytes(): number {
-    return Number(readAt(this.#path, HEAD.traceBytes, 8).readBigUInt64LE())
+    return this.#number(HEAD.traceBytes, 6)
   }
 
   /** An operation could not be recorded. */
   get isIncomplete(): boolean {
-    return readAt(this.#path, HEAD.isIncomplete, 4).readUInt32LE() !== 0
+    return this.#number(HEAD.isIncomplete) !== 0
   }
 
   /** The operations from a byte of the current file on, and the byte after them. */
@@ -88,10 +97,15 @@ export class TraceControl {
     return {operations, end}
   }
 
+  /** The operations that precede those of the current file. */
+  readRotated(): FileOperation[] {
+    const older = join(this.#side, 'trace.1')
+    return existsSync(older) ? parseRecords(readFileSync(older)) : []
+  }
+
   /** All operations that are still kept, oldest first. */
   readAll(): FileOperation[] {
-    const older = join(this.#side, 'trace.1')
-    return [...(existsSync(older) ? parseRecords(readFileSync(older)) : []), ...this.readFrom(0).operations]
+    return [...this.readRotated(), ...this.readFrom(0).operations]
   }
 
   /** Replaces the rule in a slot, from 0. Undefined removes it. */
@@ -101,7 +115,7 @@ export class TraceControl {
     if (!rule) return
     const bytes = Buffer.alloc(RULE_BYTES)
     const kinds = rule.kinds.reduce((bits, kind) => bits | (2 << OPERATION_KINDS.indexOf(kind)), 0)
-    bytes.writeUInt32LE(kinds, RULE.kinds)
+    bytes.writeUInt32LE(kinds + (rule.byOpen ? ONLY_BY_OPEN : 0), RULE.kinds)
     for (const field of ['skip', 'times', 'value'] as const) bytes.writeUInt32LE(rule[field] ?? 0, RULE[field])
     bytes.write(rule.pattern ?? '', RULE.pattern, PATTERN_BYTES_MAX)
     writeAt(this.#path, at, bytes)
@@ -111,13 +125,30 @@ export class TraceControl {
 
   /** How often the last rule in this slot has fired. */
   fired(slot: number): number {
-    return readAt(this.#path, RULE_BYTES * (slot + 1) + RULE.fired, 4).readUInt32LE()
+    return this.#number(RULE_BYTES * (slot + 1) + RULE.fired)
+  }
+
+  /** The operation at which that rule first fired, as it was requested. */
+  firstHit(slot: number): FileOperation | undefined {
+    if (this.fired(slot) === 0) return undefined
+    return parseRecords(readAt(join(this.#side, 'hits'), slot * HIT_BYTES, HIT_BYTES))[0]
+  }
+
+  /** The number of processes that rules have killed. `fired` rises earlier, before the operation is made. */
+  get kills(): number {
+    return this.#number(HEAD.kills)
   }
 
   /** Limits the bytes by which files can grow. Undefined removes the limit. */
   setFreeBytes(bytes: number | undefined): void {
     writeAt(this.#path, HEAD.freeBytes, u64(bytes ?? 0))
     writeAt(this.#path, HEAD.isLimited, u32(bytes === undefined ? 0 : 1))
+  }
+
+  /** 0 without the file, which a wipe of the node removes. */
+  #number(at: number, length = 4): number {
+    const bytes = readAt(this.#path, at, length)
+    return bytes.length < length ? 0 : bytes.readUIntLE(0, length)
   }
 }
 
@@ -131,8 +162,15 @@ function u64(value: number): Buffer {
   return bytes
 }
 
+/** A missing file is empty: the program renames its trace when it rotates it. */
 function readAt(path: string, at: number, length: number): Buffer {
-  const fd = openSync(path, 'r')
+  let fd: number
+  try {
+    fd = openSync(path, 'r')
+  } catch (error) {
+    if (systemCode(error) === 'ENOENT') return Buffer.alloc(0)
+    throw error
+  }
   try {
     const bytes = Buffer.allocUnsafe(length)
     return bytes.subarray(0, readSync(fd, bytes, 0, length, at))

@@ -33,7 +33,7 @@ export interface FileOperation {
   /** The new name of a rename, exchange or link from outside, or the target of a symbolic link. */
   to: string
   file: FileId
-  /** The offset of a write, or the new length of a truncation. */
+  /** The offset of a write, the new length of a truncation, or the wall time (ms) of `start` and `power-loss`. */
   at: number
   length: number
   /** The written bytes, if the trace records data. */
@@ -111,5 +111,6 @@ export function markerRecord(kind: OperationKind): Buffer {
   record.writeUInt32LE(HEAD_BYTES, 0)
   record[4] = OPERATION_KINDS.indexOf(kind) + 1
   for (const at of [16, 24]) record.writeBigUInt64LE(process.hrtime.bigint(), at)
+  record.writeBigUInt64LE(BigInt(Date.now()), 48)
   return record
 }

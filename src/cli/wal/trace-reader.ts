@@ -1,0 +1,90 @@
+// Reads the trace of one node, and works out what has made each change durable.
+import type {NodeId} from '../../base/ids.ts'
+import {DiskHistory, isChange, type Step} from '../../crash/disk-history.ts'
+import {type FileOperation, monotonicMs} from '../../io/node/file-trace/records.ts'
+import type {NodeTrace} from './node-traces.ts'
+
+export interface TraceRow {
+  node: NodeId
+  /** Its position among the records that are still kept, from 1. */
+  number: number
+  wallMs: number
+  operation: FileOperation
+  /** By POSIX, as far as the trace has been read. Undefined: the operation changed nothing. */
+  durability(): Durability | undefined
+}
+
+export interface Durability {
+  /**
+   * `committed`: a name change that is unsynced by POSIX, but in ext4's journal. `dropped`: a write whose pages a failed
+   * fsync has marked as clean. `power-loss`: it was still unsynced when the power was cut.
+   */
+  state: 'synced' | 'unsynced' | 'committed' | 'dropped' | 'power-loss'
+  /** The operation that decided it. That of a synchronous write is the write itself. */
+  by?: TraceRow
+}
+
+/** The operations between two power losses. */
+interface Period {
+  history: DiskHistory
+  /** The row of each step. */
+  rows: TraceRow[]
+  powerLoss?: TraceRow
+}
+
+export class TraceReader {
+  readonly #source: NodeTrace
+  #period: Period = {history: new DiskHistory(), rows: []}
+  #rows = 0
+  #end = Infinity
+  #lastMs = -Infinity
+  /** The wall time at which the monotonic clock was 0. Each start has its own, because the machine may have rebooted. */
+  #epochMs = Date.now() - monotonicMs()
+
+  constructor(source: NodeTrace) {
+    this.#source = source
+  }
+
+  /** Some files are changed through a shared mapping, which the trace does not show. */
+  get hasMappings(): boolean {
+    return this.#period.history.mapped.size > 0
+  }
+
+  /** The rows that are new since the last call. */
+  read(): TraceRow[] {
+    const {trace} = this.#source
+    const isRotated = trace.traceBytes < this.#end
+    const older = isRotated ? trace.readRotated() : []
+    const {operations, end} = trace.readFrom(isRotated ? 0 : this.#end)
+    const added = [...older.filter(operation => operation.endedMs > this.#lastMs), ...operations]
+    this.#end = end
+    return added.filter(({kind}) => kind !== 'contents').map(operation => this.#add(operation))
+  }
+
+  #add(operation: FileOperation): TraceRow {
+    const {kind, at, endedMs} = operation
+    const period = this.#period
+    if ((kind === 'start' || kind === 'power-loss') && at > 0) this.#epochMs = at - endedMs
+    this.#lastMs = endedMs
+    if (kind === 'power-loss') this.#period = {history: new DiskHistory(), rows: []}
+    else period.history.add(operation)
+    const step: Step | undefined = period.history.steps[period.rows.length]
+    const row: TraceRow = {
+      node: this.#source.node,
+      number: ++this.#rows,
+      wallMs: this.#epochMs + endedMs,
+      operation,
+      durability: () => (step && isChange(step) ? durabilityOf(step, period) : undefined),
+    }
+    if (step) period.rows.push(row)
+    if (kind === 'power-loss') period.powerLoss = row
+    return row
+  }
+}
+
+function durabilityOf({committedAt, durableAt, entries, failedAt}: Step, {powerLoss, rows}: Period): Durability {
+  if (failedAt < durableAt) return {state: 'dropped', by: rows[failedAt]}
+  if (durableAt < Infinity) return {state: 'synced', by: rows[durableAt]}
+  if (entries.length > 0 && committedAt < Infinity) return {state: 'committed', by: rows[committedAt]}
+  return powerLoss ? {state: 'power-loss', by: powerLoss} : {state: 'unsynced'}
+}
