@@ -205,9 +205,10 @@ class IncidentBuilder {
   }
 
   #fault(kind: FaultName, role: Role): StepAction {
-    const {has, replicas} = this.#swarm.space
+    const {fsyncs, has, replicas} = this.#swarm.space
     const crashPoints = this.#likelyCrashPoints()
-    const {do: action, ...fields} = faultNamed(kind).draw({random: this.#random, has, crashPoints, allowsExit: true})
+    const context = {random: this.#random, has, crashPoints, allowsExit: true, allowsReboot: fsyncs}
+    const {do: action, ...fields} = faultNamed(kind).draw(context)
     return {do: action, who: replicas > 1 ? role : 'all', ...fields} as StepAction
   }
 

@@ -77,6 +77,8 @@ export interface DrawContext {
   crashPoints: readonly string[]
   /** The schedule expects that a node may exit by itself, as it must after an I/O error. */
   allowsExit: boolean
+  /** The engine promises to survive the reboot that follows a failed fsync. */
+  allowsReboot?: boolean
   /** Draws one directed link, for schedules that name nodes by id. */
   link?(): {from: NodeId; to: NodeId}
 }

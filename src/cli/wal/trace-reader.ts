@@ -1,4 +1,5 @@
 // Reads the trace of one node, and works out what has made each change durable.
+import {PAGE_BYTES} from '../../crash/sparse-file.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {DiskHistory, isChange, type Step} from '../../crash/disk-history.ts'
 import {type FileOperation, monotonicMs} from '../../io/node/file-trace/records.ts'
@@ -50,6 +51,11 @@ export class TraceReader {
     return this.#period.history.mapped.size > 0
   }
 
+  /** The number of changes since the last power loss that are not durable. */
+  get unsynced(): number {
+    return this.#period.rows.filter(isNotDurable).length
+  }
+
   /** The rows that are new since the last call. */
   read(): TraceRow[] {
     const {trace} = this.#source
@@ -82,8 +88,35 @@ export class TraceReader {
   }
 }
 
-function durabilityOf({committedAt, durableAt, entries, failedAt}: Step, {powerLoss, rows}: Period): Durability {
-  if (failedAt < durableAt) return {state: 'dropped', by: rows[failedAt]}
+export function isNotDurable(row: TraceRow): boolean {
+  return (row.durability()?.state ?? 'synced') !== 'synced'
+}
+
+/** The step that made the pages of a dropped write durable after all, because they were written again. */
+function rewrittenAt(dropped: Step, steps: readonly Step[]): number {
+  const {at, length} = dropped.operation
+  const pages = new Map<number, number>()
+  const [first, last] = [pageOf(at), pageOf(at + length - 1)]
+  for (const step of steps.slice(dropped.index + 1)) {
+    const {operation: write, inode, durableAt, failedAt} = step
+    if (inode !== dropped.inode || write.kind !== 'write' || !isChange(step) || durableAt >= failedAt) continue
+    const end = Math.min(last, pageOf(write.at + write.length - 1))
+    for (let page = Math.max(first, pageOf(write.at)); page <= end; page++)
+      if (!pages.has(page)) pages.set(page, durableAt)
+    if (pages.size > last - first) return [...pages.values()].reduce((a, b) => Math.max(a, b))
+  }
+  return Infinity
+}
+
+function pageOf(at: number): number {
+  return Math.floor(at / PAGE_BYTES)
+}
+
+function durabilityOf(step: Step, {history, powerLoss, rows}: Period): Durability {
+  const {committedAt, entries, failedAt} = step
+  const isDropped = failedAt < step.durableAt
+  const durableAt = isDropped ? rewrittenAt(step, history.steps) : step.durableAt
+  if (isDropped && durableAt === Infinity) return {state: 'dropped', by: rows[failedAt]}
   if (durableAt < Infinity) return {state: 'synced', by: rows[durableAt]}
   if (entries.length > 0 && committedAt < Infinity) return {state: 'committed', by: rows[committedAt]}
   return powerLoss ? {state: 'power-loss', by: powerLoss} : {state: 'unsynced'}

@@ -5,7 +5,7 @@ import {Printer} from '../../cli/render/printer.ts'
 import {terminalColumns} from '../../cli/terminal.ts'
 import {nodeTraces} from '../../cli/wal/node-traces.ts'
 import {count} from '../../cli/wal/text.ts'
-import {TraceReader, type TraceRow} from '../../cli/wal/trace-reader.ts'
+import {isNotDurable, TraceReader, type TraceRow} from '../../cli/wal/trace-reader.ts'
 import {type TraceLayout, traceHeading, traceJson, traceLine} from '../../cli/wal/trace-text.ts'
 import {pathMatcher} from '../../crash/sites.ts'
 import {parseFilePattern} from '../../faults/file-point.ts'
@@ -57,15 +57,11 @@ export default class WalTrace extends BaseCommand {
         if (rows.length > 0) this.verbatim(rows.map(format).join('\n'))
       }, cluster.name)
     if (this.asJson || this.quiet) return EXIT.ok
-    const unsynced = all.filter(isNotDurable).length
-    this.out(`${count(all.length, 'operation')} traced, ${count(unsynced, 'change')} not durable.`)
+    const unsynced = readers.reduce((sum, reader) => sum + reader.unsynced, 0)
+    this.out(`${count(all.length, 'operation')} traced, ${count(unsynced, 'change')} not yet durable.`)
     if (readers.some(reader => reader.hasMappings)) this.out('Writes to memory-mapped files are not shown.')
     return EXIT.ok
   }
-}
-
-function isNotDurable(row: TraceRow): boolean {
-  return (row.durability()?.state ?? 'synced') !== 'synced'
 }
 
 /** Starts and power losses concern every file. */

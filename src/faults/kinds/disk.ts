@@ -58,16 +58,12 @@ function commandOf({eio, hold, syncDelayMs, writeDelayMs}: DiskFaults): Array<st
 }
 
 /** An external broker may exit on a full disk, too. */
-function drawExternalTrouble({allowsExit, random}: DrawContext): DiskFaults {
+function drawExternalTrouble({allowsExit, allowsReboot, random}: DrawContext): DiskFaults {
   const delayMs = 1 + random.below(SYNC_DELAY_MS_MAX)
-  const delays: DiskFaults[] = [{syncDelayMs: delayMs}, {writeDelayMs: delayMs}]
-  const errors: DiskFaults[] = [
-    {roomBytes: 0},
-    {eio: {on: 'write', times: 1}},
-    {eio: {on: 'sync', times: 1}},
-    {eio: {on: 'sync'}},
-  ]
-  return oneOf(random, allowsExit ? [...delays, ...errors] : delays)
+  const choices: DiskFaults[] = [{syncDelayMs: delayMs}, {writeDelayMs: delayMs}]
+  if (allowsExit) choices.push({roomBytes: 0}, {eio: {on: 'write', times: 1}})
+  if (allowsExit && allowsReboot) choices.push({eio: {on: 'sync', times: 1}}, {eio: {on: 'sync'}})
+  return oneOf(random, choices)
 }
 
 function drawTrouble({allowsExit, random}: DrawContext): DiskFaults {

@@ -147,7 +147,8 @@ export class Injector {
         return this.#damage(step.do, nodes ?? [])
       default: {
         const action = {...actionOf(step), ...(nodes && {who: {nodes}})} as Action
-        await this.#reboot()
+        // A node that is about to exit must not be started by this action before its reboot.
+        await this.#reboot(!cluster.has('internals') && mayStartNodes(action) ? nodes : [])
         if (action.do === 'disk' && !cluster.has('internals')) this.#impair(action.trouble, nodes ?? [])
         else if (action.do === 'disk' && action.trouble.eio) return this.#failDisks(action, nodes ?? [])
         return inject(this.#driver, action, this.#withinMs)
@@ -185,9 +186,9 @@ export class Injector {
    * After a failed fsync, the page cache may hold data that never reaches the disk. The broker requires a restart of
    * the machine then (docs/formats.md), which a power loss stands for.
    */
-  async #reboot(): Promise<void> {
+  async #reboot(evenIfRunning: readonly NodeId[] = []): Promise<void> {
     const {cluster} = this.#context
-    const nodes = this.#down([...this.#failedDisks])
+    const nodes = [...this.#failedDisks].filter(id => evenIfRunning.includes(id) || this.#down([id]).length > 0)
     if (nodes.length === 0 || cluster.snapshot().disk !== 'lossy') return
     for (const node of nodes) this.#failedDisks.delete(node)
     await cluster.act({do: 'kill', who: {nodes}, powerLoss: true, losesAll: true, patienceMs: 0})
@@ -242,6 +243,11 @@ export class Injector {
     }
     return applied(nodes)
   }
+}
+
+function mayStartNodes(action: Action): boolean {
+  if (action.do === 'kill') return (action.at ?? action.afterStartMs ?? action.forMs) !== undefined
+  return action.do === 'restart' || (action.do === 'stop' && action.forMs !== undefined)
 }
 
 function applied(nodes: NodeId[]): Effect {

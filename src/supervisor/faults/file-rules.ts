@@ -45,9 +45,8 @@ export class FileRules {
   }
 
   injectDisk(faults: DiskFaults): ArmedRules {
-    const armed = this.#arm(rulesOf(faults))
     this.#hasInjectedErrors ||= causesErrors(faults)
-    return armed
+    return this.#arm(diskRules(faults))
   }
 
   /** The rule kills only the calling process. `killed` is called then, to end the others. */
@@ -106,7 +105,8 @@ export class FileRules {
   }
 }
 
-function rulesOf({eio, file, hold, roomBytes, syncDelayMs, writeDelayMs}: DiskFaults): FaultRule[] {
+/** Throws for a fault that rules cannot express. */
+export function diskRules({eio, file, hold, roomBytes, syncDelayMs, writeDelayMs}: DiskFaults): FaultRule[] {
   if (eio?.on === 'read') {
     const message = 'Not supported: chronik does not intercept the reads of an external broker.'
     throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message, {next: 'chronik disk flip --help'})

@@ -8,7 +8,7 @@ import {describeOperation} from '../../crash/sites.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import {given} from '../../io/node/given-time.ts'
 import {type NodeHandle, notRunning} from '../processes/node-handle.ts'
-import type {ArmedRules} from './file-rules.ts'
+import {type ArmedRules, diskRules} from './file-rules.ts'
 import type {Fault, FaultList} from './list.ts'
 
 /** The tolerance between two readings of the wall clock on one machine. */
@@ -44,7 +44,7 @@ export class InsideFaults {
     const request: InsideRequest =
       action.do === 'clock' ? {call: 'clock', byMs: action.byMs} : {call: 'disk', trouble: action.trouble}
     const what = request.call === 'clock' ? `wall clock ${moved(request.byMs)}` : describeDisk(request.trouble)
-    if (request.call === 'disk' && who.some(n => !n.fileRules)) requireEmbeddedSupport(request.trouble)
+    if (request.call === 'disk') requireSupport(request.trouble, who)
     const done: Outcome = {did: [], facts: []}
     // In parallel, because confirming a slow disk takes as long as its delay.
     const begun = who.map(n => {
@@ -180,8 +180,9 @@ function moved(byMs: number): string {
   return `${formatDuration(Math.abs(byMs))} ${byMs < 0 ? 'behind' : 'ahead'}`
 }
 
-function requireEmbeddedSupport({file, hold, writeDelayMs}: DiskFaults): void {
-  if ((file ?? hold ?? writeDelayMs) === undefined) return
+function requireSupport(faults: DiskFaults, who: readonly NodeHandle[]): void {
+  if (who.every(n => n.fileRules)) return void diskRules(faults)
+  if ((faults.file ?? faults.hold ?? faults.writeDelayMs) === undefined) return
   const message = 'Not supported: the embedded broker has no file patterns, held calls or delayed writes.'
   throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message)
 }
