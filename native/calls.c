@@ -339,6 +339,7 @@ void after_call(struct call *call, long result) {
     case CHANGES: end_change(&call->change, result); break;
     case SYNCS:
       for (int i = 0; result == 0 && i < call->syncs.count; i++) has_synced(call->syncs.of + i);
+      for (int i = 0; result == -EIO && i < call->syncs.count; i++) sync_failed(call->syncs.of + i);
       break;
     case SYNCS_ALL: has_synced_all(&call->sync_all, result); break;
     case CREATES:

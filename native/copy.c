@@ -33,3 +33,12 @@ int copy_file(const char *from, const char *to) {
   if (into >= 0) sys(SYS_close, into);
   return failed ? -1 : 0;
 }
+
+int append_file(const char *from, int into) {
+  int source = sys(SYS_openat, AT_FDCWD, from, O_RDONLY | O_CLOEXEC);
+  if (source < 0) return errno == ENOENT ? 0 : -1;
+  long copied = sys(SYS_lseek, into, 0, SEEK_END) < 0 ? -1 : 1;
+  while (copied > 0) copied = sys(SYS_sendfile, into, source, 0, 1 << 30);
+  sys(SYS_close, source);
+  return copied;
+}

@@ -91,6 +91,8 @@ static void images_path(char *out, struct file_id id, int which) {
 
 static void kept_path(char *out, struct file_id id) { *id_text(text(text(out, side), "/kept/"), id) = 0; }
 
+static void dropped_path(char *out, struct file_id id) { *id_text(text(text(out, side), "/dropped/"), id) = 0; }
+
 static void names_path(char *out, int which) { *number(text(text(out, side), "/names."), which) = 0; }
 
 int watching(void) {
@@ -304,6 +306,32 @@ static void write_record(struct slot *slot, struct image head) {
   if (fd >= 0) sys(SYS_close, fd);
 }
 
+/** Appends a record to the file's list of dropped pages, if it has one. */
+LARGE_FRAME static void update_dropped(struct slot *slot, enum image_kind kind, uint64_t at, uint64_t bytes) {
+  char path[PATH_BYTES];
+  if (!table->has_failed_sync) return;
+  dropped_path(path, slot_id(slot));
+  int fd = sys(SYS_openat, AT_FDCWD, path, O_WRONLY | O_APPEND | O_CLOEXEC);
+  if (fd < 0) return;
+  write_image(fd, &(struct image){IMAGE, kind, at, bytes, slot->generation, seconds(), 0}, 0);
+  sys(SYS_close, fd);
+}
+
+/** Starts or extends that list. The images are copied, because the next sync discards them. */
+LARGE_FRAME static void record_dropped(struct slot *slot, uint64_t size) {
+  char path[PATH_BYTES];
+  dropped_path(path, slot_id(slot));
+  int into = sys(SYS_openat, AT_FDCWD, path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+  if (into < 0) return give_up(NOT_WRITTEN);
+  for (int which = 0; which < 2; which++) {
+    images_path(path, slot_id(slot), which);
+    if (has_images(slot, which) && append_file(path, into) != 0) give_up(NOT_WRITTEN);
+  }
+  sys(SYS_close, into);
+  table->has_failed_sync = 1;
+  update_dropped(slot, FAILED, synced_bytes(slot, local(slot)->size), size);
+}
+
 static void record_length(struct slot *slot, enum image_kind kind, uint64_t before, uint64_t after, uint64_t change) {
   if (local(slot)->bits_second + WRITEBACK_SECONDS < seconds()) begin_generation(slot);
   write_record(slot, (struct image){IMAGE, kind, before, after, slot->last_generation, seconds(), change});
@@ -471,6 +499,7 @@ static void file_synced(struct slot *slot, uint64_t generation, uint64_t first) 
   if (slot->generation < generation) slot->generation = generation;
   if (slot->first < first) slot->first = first;
   slot->unseen = 0;
+  update_dropped(slot, SYNCED, 0, 0);
 }
 
 /** The pages of the range are durable, and so is the length that they need, or that ftruncate or fallocate has set. */
@@ -517,13 +546,16 @@ void will_write(struct change *c, uint64_t at, uint64_t bytes) {
   c->syncs_all = c->syncs && synced == c->size && !slot->mapped && !slot->unseen && !has_images(slot, 0) && !has_images(slot, 1);
   save_pages(slot, c->fd, at, end, synced);
   if (end > c->size) sample_length(slot, c->size);
+  update_dropped(slot, end == TO_THE_END ? FORGOTTEN : REWRITTEN, at, end == TO_THE_END ? 0 : bytes);
 }
 
 void will_cut(struct change *c, uint64_t at) {
   c->resizes = 1;
   save_pages(c->slot, c->fd, at, TO_THE_END, synced_bytes(c->slot, c->size));
   sample_length(c->slot, c->size);
-  if (at < c->size) local(c->slot)->cut_samples = c->slot->samples;
+  if (at >= c->size) return;
+  local(c->slot)->cut_samples = c->slot->samples;
+  update_dropped(c->slot, FORGOTTEN, at, 0);
 }
 
 void end_change(struct change *c, long result) {
@@ -611,6 +643,15 @@ void has_synced(struct sync *s) {
   has_committed(s->commit);
 }
 
+void sync_failed(struct sync *s) {
+  if (!s->slot || !s->is_whole || s->slot->mapped) return;
+  lock(&local(s->slot)->lock);
+  if (s->slot->ino == s->ino) record_dropped(s->slot, s->to);
+  unlock(&local(s->slot)->lock);
+  /* The pages are clean now, and ext4 commits the length nevertheless. */
+  has_synced(s);
+}
+
 /** Iterates over the slots of a device, or of all for 0. `at` starts at 0. */
 static struct slot *next_slot(unsigned *at, uint64_t device) {
   while (*at < SLOTS) {
@@ -678,6 +719,8 @@ int will_map(int fd, int is_writable) {
   }
   if (is_writable) {
     slot->mapped = it->is_writable = 1;
+    /* A write through the mapping would not be seen. */
+    update_dropped(slot, FORGOTTEN, 0, 0);
     save_pages(slot, fd, 0, file.size, synced_bytes(slot, file.size));
   }
   unlock(&it->lock);
@@ -744,6 +787,8 @@ static void forget_file(struct slot *slot, struct file_id id) {
       images_path(path, id, which);
       sys(SYS_unlinkat, AT_FDCWD, path, 0);
     }
+    dropped_path(path, id);
+    if (table->has_failed_sync) sys(SYS_unlinkat, AT_FDCWD, path, 0);
     if (it->is_mapped) sys(SYS_close, it->fd);
     if (it->bits) sys(SYS_munmap, it->bits, BITS_BYTES);
     memset((char *)it + sizeof it->lock, 0, sizeof *it - sizeof it->lock);
@@ -848,6 +893,7 @@ void created(int fd) {
     file_synced(slot, slot->last_generation, slot->samples);
     local(slot)->resized_to = 0;
     slot->mapped = 0;
+    update_dropped(slot, FORGOTTEN, 0, 0);
     sample_length(slot, 0);
   }
   unlock(&local(slot)->lock);

@@ -4,6 +4,7 @@
  *
  *   table          a header page, then a slot of 512 bytes for each changed file; memory-mapped
  *   images/ID.0    a file's overwritten contents and earlier lengths, as records; alternates with ID.1
+ *   dropped/ID     after a failed fsync: which pages it has dropped, and what has happened to them since, as records
  *   names.0        a line for each creation, deletion, rename and directory sync; alternates with names.1
  *   outside        the files outside the directory that were fsynced: OUTSIDE_FILES entries `ID PATH` of PATH_BYTES
  *   kept/ID        hard links to deleted files; on another file system, copies (COPIES)
@@ -66,6 +67,7 @@ struct table {
   uint32_t has_outside_names; /* a name change had a path outside the directory, so directory syncs count there too */
   uint64_t commit_ns;         /* when the last sync that committed had begun */
   uint64_t first_began_ns;    /* `began_ns` of the first process since the last power loss */
+  uint32_t has_failed_sync;   /* `dropped` is not empty */
 };
 
 struct file_id {
@@ -105,6 +107,10 @@ enum image_kind {
   SYNCED = 2, /* these pages were synced: their images of earlier generations are obsolete */
   LENGTH = 3, /* as a sample, when a metadata change has come since the last one: the length was `at` */
   RESIZE = 4, /* the metadata change `change` set the length from `at` to `bytes`; the only kind written afterwards */
+  /* Only in `dropped`, where SYNCED stands for a whole fsync. */
+  FAILED = 5,    /* an fsync failed when the length was `bytes`, and `at` on the disk; copies of the images precede it */
+  REWRITTEN = 6, /* this range is dirty again */
+  FORGOTTEN = 7, /* no page from `at` on counts as dropped any more */
 };
 
 /** The header of a record in an image file. */
@@ -188,6 +194,8 @@ struct sync {
 int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to, int syncs_inode);
 /** Only after a sync that succeeded. */
 void has_synced(struct sync *s);
+/** As on Linux, the dirty pages become clean without being written. Those of a mapped file stay dirty. */
+void sync_failed(struct sync *s);
 
 /** The same for syncfs of `fd`, or for sync if it is -1. */
 struct sync_all {

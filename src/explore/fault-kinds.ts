@@ -4,8 +4,8 @@ import {FAULT_NAMES, FAULTS, type FaultName, faultNamed, parseFaults, whyUnsuppo
 import type {ScheduleStep} from '../lab/schedule/model.ts'
 
 /**
- * The faults in a `--faults` list. `default` stands for those that the engine supports by itself and promises to survive.
- * Those that need intercepted file operations are drawn only on request, which keeps the released seeds.
+ * The faults in a `--faults` list. `default` stands for those that the engine supports by itself and promises to
+ * survive. Those that need intercepted file operations are drawn only on request, which keeps the released seeds.
  */
 export function chooseFaults(
   list: string,

@@ -174,8 +174,8 @@ export interface NodeHandle {
   kill(): Promise<CompletedAction>
   /**
    * Crashes the node when it reaches a crash point: one of `cluster.crashPoints`, or a file operation of an external
-   * broker on a lossy disk, such as `before:fsync:*.log:3`. A stopped node is started first, so points in recovery can be
-   * reached. Returns undefined on timeout; the node then keeps running and the crash point is disarmed.
+   * broker on a lossy disk, such as `before:fsync:*.log:3`. A stopped node is started first, so points in recovery can
+   * be reached. Returns undefined on timeout; the node then keeps running and the crash point is disarmed.
    */
   dieAt(point: string, o: {withinMs: number; powerLoss?: boolean}): Promise<CompletedAction | undefined>
   /** Sends SIGTERM, then SIGKILL after a grace period. */

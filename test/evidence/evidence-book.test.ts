@@ -78,6 +78,14 @@ describe('the evidence of a node that ends itself', () => {
     expect(judged()).toBe('fail')
   })
 
+  it('an external broker may exit in any way after an injected error', () => {
+    const book = new EvidenceBook(() => 0)
+    const snapshot = crashed('exit 1', 1)
+    snapshot.nodes[0].failure = {diskError: 'fsync log fails with EIO', output: {lines: [], at: 0, isError: false}}
+    book.recordSnapshot(snapshot)
+    expect(book.evidence.exits).toMatchObject([{asked: true}])
+  })
+
   it('nobody made its disk fail: it died by itself', () => {
     const book = new EvidenceBook(() => 0)
     book.recordSnapshot(crashed('exit 74', 1))

@@ -37,6 +37,8 @@ export function scripted(
     graceMs?: number
     readyMs?: number
     dir?: string
+    /** It is an external broker on a lossy disk. */
+    isTracked?: boolean
     launch?: Engine['launch']
     flooded?(bytes: number): void
   } = {},
@@ -45,10 +47,11 @@ export function scripted(
   writeFileSync(file, `import fs from 'node:fs'\nprocess.stdin.resume().on('end', () => process.exit())\n${program}\n`)
   return new ProcessHandle(
     o.dir ?? dir,
-    scriptedConfig(dir),
+    {...scriptedConfig(dir), ...(o.isTracked && {unsyncedDir: join(dir, 'node1.unsynced')})},
     {
       engine: {
         ...embedded,
+        contract: {...embedded.contract, bundled: o.isTracked ? undefined : true},
         launch:
           o.launch ??
           (async (node, at) => ({...(await embedded.launch(node, at)), args: [file, join(at.dir, 'node1.conf')]})),

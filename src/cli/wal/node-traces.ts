@@ -3,8 +3,8 @@ import type {NodeId} from '../../base/ids.ts'
 import {nodeNames} from '../../base/node-names.ts'
 import {ATTACHED, contractOf, lossyClusterCommand} from '../../engines/index.ts'
 import {TraceControl} from '../../io/node/file-trace/control.ts'
-import {unsyncedDirOf} from '../../supervisor/files/node-folder.ts'
 import type {ClusterSpec} from '../../supervisor/files/spec.ts'
+import {unsyncedDirOf} from '../../supervisor/files/spec.ts'
 import {nodeOf} from '../nodes.ts'
 
 export interface NodeTrace {

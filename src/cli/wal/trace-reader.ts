@@ -1,7 +1,8 @@
 // Reads the trace of one node, and works out what has made each change durable.
-import {PAGE_BYTES} from '../../crash/sparse-file.ts'
+
 import type {NodeId} from '../../base/ids.ts'
 import {DiskHistory, isChange, type Step} from '../../crash/disk-history.ts'
+import {PAGE_BYTES} from '../../crash/sparse-file.ts'
 import {type FileOperation, monotonicMs} from '../../io/node/file-trace/records.ts'
 import type {NodeTrace} from './node-traces.ts'
 
@@ -17,8 +18,8 @@ export interface TraceRow {
 
 export interface Durability {
   /**
-   * `committed`: a name change that is unsynced by POSIX, but in ext4's journal. `dropped`: a write whose pages a failed
-   * fsync has marked as clean. `power-loss`: it was still unsynced when the power was cut.
+   * `committed`: a name change that is unsynced by POSIX, but in ext4's journal. `dropped`: a write whose pages a
+   * failed fsync has marked as clean. `power-loss`: it was still unsynced when the power was cut.
    */
   state: 'synced' | 'unsynced' | 'committed' | 'dropped' | 'power-loss'
   /** The operation that decided it. That of a synchronous write is the write itself. */
@@ -39,7 +40,7 @@ export class TraceReader {
   #rows = 0
   #end = Infinity
   #lastMs = -Infinity
-  /** The wall time at which the monotonic clock was 0. Each start has its own, because the machine may have rebooted. */
+  /** The wall time at which the monotonic clock was 0. Each start records it, in case of a reboot. */
   #epochMs = Date.now() - monotonicMs()
 
   constructor(source: NodeTrace) {

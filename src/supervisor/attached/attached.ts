@@ -6,8 +6,8 @@ import type {EngineOptions} from '../../contracts/engine.ts'
 import {DEFAULT_SETTINGS, type NodeConfig} from '../../contracts/node-config.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import {ATTACHED} from '../../engines/index.ts'
-import {unsyncedDirOf} from '../files/node-folder.ts'
 import type {ClusterSpec} from '../files/spec.ts'
+import {unsyncedDirOf} from '../files/spec.ts'
 
 /** The directory for the files that the `fetch` command copies. */
 export const FETCHED = 'fetched'

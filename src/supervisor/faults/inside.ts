@@ -20,8 +20,8 @@ const REFRESH_MS = 100
 type Evidence = {seen: string} | {missing: string}
 
 /**
- * Clock and disk faults of running nodes. They end with the node's process. The embedded broker applies them itself, and
- * measures them through its own interfaces. In another broker, the file operations that a fault affects confirm it.
+ * Clock and disk faults of running nodes. They end with the node's process. The embedded broker applies and measures
+ * them itself. In another broker, the file operations that a fault affects confirm it.
  */
 export class InsideFaults {
   readonly #faults: FaultList

@@ -29,11 +29,6 @@ export function putAside(dir: string, node: NodeId, number: number): string | un
   return aside
 }
 
-/** The directory of a node's undo journal and trace. */
-export function unsyncedDirOf(dir: string, node: NodeId): string {
-  return join(dir, `node${node}.unsynced`)
-}
-
 /** Gives an empty data directory a new directory id, so that the other nodes refuse it. */
 export function nameEmptyDisk(
   {dir, spec: {clusterId}, journal}: {dir: string; spec: ClusterSpec; journal: Journal},

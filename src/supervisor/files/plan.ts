@@ -17,10 +17,9 @@ import {type LayoutRequest, plannedSize} from '../../engines/layout.ts'
 import {attachedSpec} from '../attached/attached.ts'
 import {makeCertificates} from './certificates.ts'
 import {clientHostOf, type HostRequest, requestedHost} from './client-host.ts'
-import {unsyncedDirOf} from './node-folder.ts'
 import {newPorts} from './ports.ts'
 import {clusterOf} from './remove.ts'
-import {type ClusterSpec, readSpecFile, type SpecNode, specPath} from './spec.ts'
+import {type ClusterSpec, readSpecFile, type SpecNode, specPath, unsyncedDirOf} from './spec.ts'
 
 /** The options of `cluster up`: plain data, passed to the supervisor program. */
 export interface SpecRequest extends HostRequest, LayoutRequest {

@@ -113,3 +113,8 @@ function readAt(path: string): ClusterSpec | undefined {
 function refuse(path: string, why: string): ChronikError {
   return new ChronikError('CHRONIK_SPEC', EXIT.labState, `${path} ${why}`)
 }
+
+/** The directory of a node's undo journal and trace. */
+export function unsyncedDirOf(dir: string, node: NodeId): string {
+  return join(dir, `node${node}.unsynced`)
+}

@@ -104,6 +104,13 @@ export interface Image {
   second: number
 }
 
+/** What happened to a file from its first failed fsync on. */
+export type DropEvent =
+  /** The file had `length` bytes, and `syncedLength` on the disk. `images`: those of its dirty pages. */
+  | {what: 'failed'; syncedLength: number; length: number; images: Image[]; second: number}
+  /** `forgotten`: the pages from `at` on were truncated, or can no longer be followed. */
+  | {what: 'synced' | 'rewritten' | 'forgotten'; at: number; length: number}
+
 /** Linux has written a change back after this time, as in native/journal.h. */
 export const WRITEBACK_SECONDS = 30
 
@@ -119,7 +126,7 @@ const SLOTS = 32_768
 const SLOT_BYTES = 512
 const SAMPLES = 28
 const SAMPLE_MS = 2_000
-const IMAGE_KIND = {bytes: 0, zeros: 1, synced: 2, length: 3, resize: 4}
+const IMAGE_KIND = {bytes: 0, zeros: 1, synced: 2, length: 3, resize: 4, failed: 5, rewritten: 6, forgotten: 7}
 const IMAGE_HEAD_BYTES = 48
 const IMAGE_MAGIC = 0x31474d49
 const HEAD = {
@@ -138,7 +145,7 @@ const HEAD = {
   firstBegan: 88,
 }
 /** What the journal consists of. Its directory holds other files, too. */
-const PARTS = ['table', 'images', 'kept', 'names.0', 'names.1', 'outside']
+const PARTS = ['table', 'images', 'dropped', 'kept', 'names.0', 'names.1', 'outside']
 const TROUBLE = [
   '',
   'two processes change its files, and the preloaded library can track only one',
@@ -177,8 +184,7 @@ export function beginIncarnation(side: string, mechanism: Mechanism): void {
 /** `beganMs`: the start time of the next process, or 0 if none is starting. */
 function prepare(side: string, beganMs: number, mechanism: Mechanism): void {
   const oldUntilMs = hasJournal(side) && isOld(firstPage(side)) ? discardOld(side) : undefined
-  mkdirSync(join(side, 'images'), {recursive: true, mode: 0o700})
-  mkdirSync(join(side, 'kept'), {recursive: true, mode: 0o700})
+  for (const name of ['images', 'dropped', 'kept']) mkdirSync(join(side, name), {recursive: true, mode: 0o700})
   if (!hasJournal(side)) {
     const head = Buffer.alloc(PAGE)
     head.write(MAGIC, 0, 'latin1')
@@ -246,7 +252,8 @@ function forgetOld(side: string, nowMs: number): void {
     const path = join(side, 'kept', name)
     if (lstatSync(path).ctimeMs < second * 1_000) rmSync(path, {force: true})
   }
-  for (const name of readdirSync(join(side, 'images'))) cutTornImage(join(side, 'images', name))
+  for (const dir of ['images', 'dropped'])
+    for (const name of readdirSync(join(side, dir))) cutTornImage(join(side, dir, name))
 }
 
 /** Removes an incomplete last record, because the next process appends to the file. */
@@ -384,40 +391,75 @@ export function readOutsideSyncs(side: string): Array<{id: FileId; path: string}
 }
 
 export function readRecords(side: string, id: FileId): FileRecords {
-  const halves = [0, 1].flatMap(which => {
-    const path = join(side, 'images', `${id}.${which}`)
-    if (!existsSync(path)) return []
-    const records = recordsIn(readFileSync(path))
-    if (records.end === 'damaged') throw damaged(`${path} is damaged`)
-    return [records]
-  })
-  return {
-    images: halves.flatMap(half => half.images).sort((a, b) => a.generation - b.generation),
-    lengths: halves.flatMap(half => half.lengths).sort((a, b) => a.generation - b.generation),
+  const records = [0, 1].flatMap(which => readImageFile(join(side, 'images', `${id}.${which}`))).sort(byGeneration)
+  const lengths = records
+    .filter(({kind}) => kind === IMAGE_KIND.length || kind === IMAGE_KIND.resize)
+    .map(({kind, at, length, change, generation, second}) => {
+      const resizedTo = kind === IMAGE_KIND.resize ? length : undefined
+      return {bytes: at, resizedTo, change, generation, second}
+    })
+  return {images: imagesAmong(records), lengths}
+}
+
+/** Empty unless an fsync of the file has failed. */
+export function readDropEvents(side: string, id: FileId): DropEvent[] {
+  const events: DropEvent[] = []
+  const copies: ImageRecord[] = []
+  for (const record of readImageFile(join(side, 'dropped', id))) {
+    const {kind, at, length, generation, second} = record
+    if (kind === IMAGE_KIND.failed) {
+      const isDirty = (image: Image): boolean =>
+        image.generation >= generation && image.second >= second - WRITEBACK_SECONDS
+      const images = imagesAmong(copies.splice(0).sort(byGeneration)).filter(isDirty)
+      events.push({what: 'failed', syncedLength: at, length, images, second})
+    } else if (kind === IMAGE_KIND.rewritten) events.push({what: 'rewritten', at, length})
+    else if (kind === IMAGE_KIND.forgotten) events.push({what: 'forgotten', at, length})
+    // A copied record of this kind has a range.
+    else if (kind === IMAGE_KIND.synced && length === 0) events.push({what: 'synced', at, length})
+    else copies.push(record)
   }
+  return events
+}
+
+/** `struct image`, and the bytes that follow it. */
+interface ImageRecord extends Omit<Image, 'isSync'> {
+  kind: number
+  change: number
+}
+
+function byGeneration(a: ImageRecord, b: ImageRecord): number {
+  return a.generation - b.generation
+}
+
+function imagesAmong(records: readonly ImageRecord[]): Image[] {
+  return records
+    .filter(({kind}) => kind <= IMAGE_KIND.synced)
+    .map(({kind, change: _change, ...image}) => ({...image, isSync: kind === IMAGE_KIND.synced}))
+}
+
+function readImageFile(path: string): ImageRecord[] {
+  if (!existsSync(path)) return []
+  const {records, end} = recordsIn(readFileSync(path))
+  if (end === 'damaged') throw damaged(`${path} is damaged`)
+  return records
 }
 
 /** The complete records of an image file, and the offset at which they end. */
-function recordsIn(file: Buffer): FileRecords & {end: number | 'damaged'} {
-  const records: FileRecords = {images: [], lengths: []}
+function recordsIn(file: Buffer): {records: ImageRecord[]; end: number | 'damaged'} {
+  const records: ImageRecord[] = []
   let from = 0
   while (from + IMAGE_HEAD_BYTES <= file.length) {
     const kind = file.readUInt32LE(from + 4)
     const [at, length, generation, second, change] = [8, 16, 24, 32, 40].map(field => number(file, from + field))
-    if (file.readUInt32LE(from) !== IMAGE_MAGIC || kind > IMAGE_KIND.resize || !Number.isSafeInteger(length))
-      return {...records, end: 'damaged'}
+    if (file.readUInt32LE(from) !== IMAGE_MAGIC || kind > IMAGE_KIND.forgotten || !Number.isSafeInteger(length))
+      return {records, end: 'damaged'}
     const start = from + IMAGE_HEAD_BYTES
     const end = start + (kind === IMAGE_KIND.bytes ? length : 0)
     // The process died while it wrote this record, so the change had not begun.
     if (end > file.length) break
-    if (kind === IMAGE_KIND.length || kind === IMAGE_KIND.resize) {
-      const resizedTo = kind === IMAGE_KIND.resize ? length : undefined
-      records.lengths.push({bytes: at, resizedTo, change, generation, second})
-    } else {
-      const bytes = kind === IMAGE_KIND.bytes ? file.subarray(start, end) : undefined
-      records.images.push({at, length, isSync: kind === IMAGE_KIND.synced, bytes, generation, second})
-    }
+    const bytes = kind === IMAGE_KIND.bytes ? file.subarray(start, end) : undefined
+    records.push({kind, at, length, bytes, generation, second, change})
     from = end
   }
-  return {...records, end: from}
+  return {records, end: from}
 }

@@ -53,13 +53,12 @@ interface Fate {
 export class UnsyncedFile {
   readonly #fd: number
   readonly #history: FileHistory
-  /** The pages as of their last sync. One that is shorter than a page ends with zeros. */
   readonly #images: Map<number, Uint8Array>
 
   constructor(fd: number, history: FileHistory) {
     this.#fd = fd
     this.#history = history
-    this.#images = this.#syncedPages(history.images)
+    this.#images = syncedPages(fd, history.images)
   }
 
   /** How many bytes differ from those of the last sync, in whole sectors. */
@@ -115,7 +114,7 @@ export class UnsyncedFile {
   *#pieces(page: number, end: number, offsets: readonly number[]): Generator<Piece> {
     const start = page * PAGE
     if (start >= end) return
-    const current = this.#readPage(page)
+    const current = readPage(this.#fd, page)
     const image = this.#images.get(page)
     const synced = Buffer.alloc(PAGE)
     synced.set((image ?? current).subarray(0, Math.max(0, this.#history.syncedLength - start)))
@@ -126,32 +125,32 @@ export class UnsyncedFile {
       at = next
     }
   }
-
-  #syncedPages(images: readonly Image[]): Map<number, Uint8Array> {
-    const syncedIn = new Map<number, number>()
-    for (const sync of images.filter(i => i.isSync))
-      for (const page of pagesOf(sync)) syncedIn.set(page, sync.generation)
-    const pages = new Map<number, Uint8Array>()
-    // The newest first, so that older images replace them.
-    for (const image of images.filter(i => !i.isSync).reverse())
-      for (const page of pagesOf(image)) {
-        if (image.generation < (syncedIn.get(page) ?? 0)) continue
-        const from = page * PAGE - image.at
-        // Zeros that begin within a page leave its start as it is.
-        if (from < 0) pages.set(page, (pages.get(page) ?? this.#readPage(page)).subarray(0, -from))
-        else pages.set(page, image.bytes?.subarray(from, from + PAGE) ?? new Uint8Array(0))
-      }
-    return pages
-  }
-
-  #readPage(page: number): Buffer {
-    const bytes = Buffer.alloc(PAGE)
-    readSync(this.#fd, bytes, 0, PAGE, page * PAGE)
-    return bytes
-  }
 }
 
-function* pagesOf({at, length}: Image): Generator<number> {
+/** The pages that these images cover, as of their last sync. One that is shorter than a page ends with zeros. */
+export function syncedPages(fd: number, images: readonly Image[]): Map<number, Uint8Array> {
+  const syncedIn = new Map<number, number>()
+  for (const sync of images.filter(i => i.isSync)) for (const page of pagesOf(sync)) syncedIn.set(page, sync.generation)
+  const pages = new Map<number, Uint8Array>()
+  // The newest first, so that older images replace them.
+  for (const image of images.filter(i => !i.isSync).reverse())
+    for (const page of pagesOf(image)) {
+      if (image.generation < (syncedIn.get(page) ?? 0)) continue
+      const from = page * PAGE - image.at
+      // Zeros that begin within a page leave its start as it is.
+      if (from < 0) pages.set(page, (pages.get(page) ?? readPage(fd, page)).subarray(0, -from))
+      else pages.set(page, image.bytes?.subarray(from, from + PAGE) ?? new Uint8Array(0))
+    }
+  return pages
+}
+
+export function readPage(fd: number, page: number): Buffer {
+  const bytes = Buffer.alloc(PAGE)
+  readSync(fd, bytes, 0, PAGE, page * PAGE)
+  return bytes
+}
+
+export function* pagesOf({at, length}: {at: number; length: number}): Generator<number> {
   for (let page = Math.floor(at / PAGE); page * PAGE < at + Math.max(length, 1); page++) yield page
 }
 

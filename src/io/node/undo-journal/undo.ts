@@ -1,4 +1,5 @@
 // Applies the undo journal of a dead program, as a power loss would.
+
 import {closeSync, constants, openSync, realpathSync} from 'node:fs'
 import {join} from 'node:path'
 import {oneOf, type Random} from '../../../base/random.ts'
@@ -6,10 +7,19 @@ import type {FileSystemModel} from '../../../contracts/power-loss.ts'
 import {drawKept, type Kept} from '../../durable-image.ts'
 import type {PowerLoss} from '../power-loss.ts'
 import {drawAnyNames, drawExt4File, drawLastNames, drawPosixFile} from './draw.ts'
+import {revertDroppedPages} from './dropped-pages.ts'
 import {FileHistory} from './file-history.ts'
 import type {FileId} from './file-id.ts'
-import {filesBelow} from './files-below.ts'
-import {forgetAll, type Journal, type NameChange, readJournal, readRecords, WRITEBACK_SECONDS} from './journal.ts'
+import {type FileBelow, filesBelow} from './files-below.ts'
+import {
+  forgetAll,
+  type Journal,
+  type NameChange,
+  readDropEvents,
+  readJournal,
+  readRecords,
+  WRITEBACK_SECONDS,
+} from './journal.ts'
 import {RemovedFiles} from './removed-files.ts'
 import {type FileOutcome, type FilePlan, fitsExt4, UnsyncedFile} from './undo-data.ts'
 import {type Undone, undoNames, unsyncedByPosix} from './undo-names.ts'
@@ -50,6 +60,7 @@ export function cutPowerOfProgram(root: string, side: string, random: Random, o:
     disk.loseNames((o.fileSystem === 'posix' ? drawAnyNames : drawLastNames)(names, draw(), random))
     disk.loseData(history => drawPosixFile(history, draw(), random))
   }
+  disk.loseDroppedPages()
   forgetAll(side)
   const notOnExt4 = isExt4 ? [] : disk.notOnExt4()
   return {
@@ -114,9 +125,8 @@ class Disk {
   }
 
   loseData(plan: (history: FileHistory) => FilePlan): void {
-    const losses = this.#trackedFiles().flatMap(({path, history}) => {
-      const fd = openSync(join(this.#root, path), constants.O_RDWR | constants.O_NOFOLLOW)
-      try {
+    const losses = this.#trackedFiles().flatMap(({path, history}) =>
+      this.#withFile(path, fd => {
         const file = new UnsyncedFile(fd, history)
         const unsynced = file.unsyncedBytes()
         const {outcome, lost} = file.apply(plan(history))
@@ -124,11 +134,34 @@ class Disk {
         this.unsyncedBytes += Math.max(unsynced, lost?.bytes ?? 0)
         this.#outcomes.push({path, history, outcome})
         return lost ? [{path, ...lost}] : []
-      } finally {
-        closeSync(fd)
-      }
-    })
+      }),
+    )
     this.lost.unshift(...losses)
+  }
+
+  /** No draw applies: these pages are not on the disk, whatever the file system. */
+  loseDroppedPages(): void {
+    for (const {id, path} of this.#files()) {
+      const events = readDropEvents(this.#side, id)
+      if (events.length === 0) continue
+      const lost = this.#withFile(path, fd => revertDroppedPages(fd, events))
+      if (lost) this.lost.unshift({path, ...lost})
+      this.unsyncedBytes += lost?.bytes ?? 0
+    }
+  }
+
+  #withFile<T>(path: string, use: (fd: number) => T): T {
+    const fd = openSync(join(this.#root, path), constants.O_RDWR | constants.O_NOFOLLOW)
+    try {
+      return use(fd)
+    } finally {
+      closeSync(fd)
+    }
+  }
+
+  /** Each file once, however many links it has. */
+  #files(): FileBelow[] {
+    return [...new Map(filesBelow(this.#root).map(file => [file.id, file])).values()]
   }
 
   /** The paths whose state ext4 cannot leave, under the commit of its journal that explains the most. */
@@ -144,12 +177,12 @@ class Disk {
       .reduce((fewest, paths) => (paths.length < fewest.length ? paths : fewest))
   }
 
-  /** The files with unsynced changes, each once, however many links it has. */
+  /** The files with unsynced changes. */
   #trackedFiles(): TrackedFile[] {
     const replacements = new Map<FileId | undefined, number[]>()
     for (const {what, id, replaced, number} of this.#journal.names)
       if (what === 'n' && replaced) replacements.set(id, [...(replacements.get(id) ?? []), number])
-    return [...new Map(filesBelow(this.#root).map(file => [file.id, file])).values()].flatMap(({id, path, size}) => {
+    return this.#files().flatMap(({id, path, size}) => {
       const file = this.#journal.files.get(this.#removed.journalId(id))
       if (!file) return []
       const history = new FileHistory(file, readRecords(this.#side, file.id), {

@@ -101,7 +101,20 @@ describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
     const {signal} = await run(
       `for (const c of 'abcde') for (const name of ['other', '1.log']) fs.appendFileSync(name, c)`,
     )
-    expect([signal, machine.tree['1.log'], control.fired(0)]).toEqual(['SIGKILL', stored, 1])
+    expect([signal, machine.tree['1.log'], control.fired(0), control.kills]).toEqual(['SIGKILL', stored, 1, 1])
+    expect(control.firstHit(0)).toMatchObject({kind: 'write', path: '1.log', at: 2, length: 1})
+  })
+
+  test('limits the growth of matching files, and tells O_TRUNC from other truncations', async () => {
+    const limit = {action: 'limit', kinds: ['write'], pattern: 'a'} as const
+    const {machine, control, run} = traced({b: 'b'}, limit, {action: 'delay', kinds: ['truncate'], byOpen: true})
+    const {printed} = await run(`
+      fs.truncateSync('b')
+      const [a, b] = ['a', 'b'].map(name => fs.openSync(name, 'w'))
+      const write = (...args) => attempt(() => fs.writeSync(...args))
+      print(write(a, 'abcd'), write(a, 'cd'), write(a, 'X', 0), write(b, 'free'))`)
+    expect([printed, machine.tree]).toEqual([[2, 'ENOSPC', 1, 4], {a: 'Xb', b: 'free'}])
+    expect([control.firstHit(0)?.length, control.fired(1)]).toEqual([4, 1])
   })
 
   test('fails a call without making it, once', async () => {
