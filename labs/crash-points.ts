@@ -28,6 +28,7 @@ export default lab(
     proves:
       'A broker that crashes or meets an I/O error at any file operation recovers, and loses no acknowledged write.',
     cluster: {settings: {'segment.bytes': SEGMENT_BYTES, 'snapshot.interval.entries': INTERVAL}},
+    needs: ['acks-all', 'power-loss'],
     damages: true,
   },
   async t => {

@@ -47,6 +47,7 @@ export function impossible(use: Partial<Use>): string | undefined {
   }
   if (engine === 'kafka') {
     if (what === 'durability') return 'it fails with the default settings; test/e2e/findings.test.ts runs it'
+    if (what === 'crash-points') return 'it takes ten minutes, and has a part of its own in the long tier'
     if (what && EMBEDDED_ONLY.has(what)) return 'the suite is about the embedded broker'
     if (nodes === 9) return 'nine Java processes are too many for a small machine'
   }

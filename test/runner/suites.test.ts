@@ -8,12 +8,12 @@ describe('a suite', () => {
     const on = (engine: string) =>
       SUITES.filter(s => !whyNotFor(findLab(s.name), contractOf({engine}))).map(s => s.name)
     expect(on('embedded')).toEqual(SUITES.map(s => s.name))
-    expect(on('embedded').filter(name => !on('kafka').includes(name))).toEqual(['crash-points', 'cut-points', 'trials'])
+    expect(on('embedded').filter(name => !on('kafka').includes(name))).toEqual(['cut-points', 'trials'])
     expect(on('chronik-server')).toEqual(['recovery', 'chaos', 'network', 'upgrade'])
   })
 
   it("of somebody's own is always run, whatever it is called", () => {
-    expect(whyNotFor(findLab('labs/crash-points.ts'), contractOf({engine: 'kafka'}))).toBeUndefined()
+    expect(whyNotFor(findLab('labs/cut-points.ts'), contractOf({engine: 'kafka'}))).toBeUndefined()
   })
 })
 

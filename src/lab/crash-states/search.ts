@@ -129,7 +129,8 @@ export class Search {
     const state = this.#stateOf(attempt)
     if (!state) return []
     if (task) this.sites.set(task.site, true)
-    if (task?.suspicion) this.suspicions.set(keyOf(task.suspicion), task.suspicion)
+    // After a crash, a repair looks like a bug: a torn tail is truncated in place.
+    if (task?.suspicion && !state.timeline.origin) this.suspicions.set(keyOf(task.suspicion), task.suspicion)
     if (this.#resultsOf(state).has(identityOf(state, attempt.writes))) return []
     const {failure, timeline} = await this.#recover(worker, state, attempt.writes)
     if (failure) await this.#investigate(worker, failure, attempt.writes)
