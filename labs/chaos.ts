@@ -30,7 +30,13 @@ export default lab(
      * every partition.
      */
     const within = {withinMs: 2 * cluster.failoverTimeoutMs}
-    await load.start({acks: cluster.acks, producers: 2, rate: 300, background: true})
+    await load.start({
+      acks: cluster.acks,
+      producers: 2,
+      rate: 300,
+      background: true,
+      workloads: cluster.isScratch ? 'all' : [],
+    })
     await load.acknowledged(60, {...within, what: 'before any fault'})
 
     await step('random faults under load', async () => {
@@ -94,6 +100,7 @@ export default lab(
     await step({title: 'every acknowledged write', needsLeader: false}, async () => {
       const history = await load.stop()
       await check(...HISTORY_CHECKS, ...history.backgroundChecks)
+      check.workloads()
       note(history.summary)
     })
   },

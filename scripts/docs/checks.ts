@@ -1,6 +1,8 @@
 import {SIM_CHECKS} from '../../src/embedded/sim/checks.ts'
 import {CHECKS} from '../../src/judge/checks/index.ts'
 import {SUITES} from '../../src/runner/suites.ts'
+import {BUILT_IN_WORKLOADS} from '../../src/workload/built-in.ts'
+import {checkIdOf} from '../../src/workload/calls/workload-check.ts'
 import {code, codeList, prose, table} from './markdown.ts'
 
 const FAMILIES = {D: 'Disks', L: 'Live state', H: 'Client history', P: 'Processes'}
@@ -21,6 +23,11 @@ export function checkReference(): string[] {
     '## Checks',
     "Reports identify a check by its id. [Labs](labs.md) accept its id or name. The ids E and H mark a lab's own assertions and `check.history`.",
     ...Object.entries(FAMILIES).flatMap(([prefix, heading]) => [`### ${heading}`, checkTable(prefix)]),
+    '### Workloads',
+    table(
+      ['Id', 'Title in reports', 'Passes if'],
+      Object.values(BUILT_IN_WORKLOADS).map(one => [checkIdOf(one.name), prose(one.title), one.description]),
+    ),
     '### Simulator only',
     'The simulator also runs [efficiency tests](simulator.md#efficiency-tests) (S3).',
     table(

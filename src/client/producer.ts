@@ -135,7 +135,7 @@ export class Producer {
       if (!one) return {ended: open('a response without the partition'), again: false}
       if (one.errorCode === 0) return {ended: {result: 'ok', offset: one.baseOffset}, again: false}
       const name = nameOf(one.errorCode)
-      const isDefinite = DEFINITE_FAILURES.has(one.errorCode) && before.result !== 'info'
+      const isDefinite = isDefiniteFailure(one.errorCode) && before.result !== 'info'
       const message = one.errorMessage ?? undefined
       return {ended: {result: isDefinite ? 'fail' : 'info', error: name, message}, again: isRetriable(one.errorCode)}
     } catch (error) {
@@ -161,6 +161,10 @@ export class Producer {
     }
     return {result: 'fail', error: 'no producer id'}
   }
+}
+
+export function isDefiniteFailure(code: number): boolean {
+  return DEFINITE_FAILURES.has(code)
 }
 
 function isRetriable(code: number): boolean {

@@ -11,8 +11,8 @@ import {DESCRIBE_CONFIGS, topicConfig} from '../client/admin.ts'
 import {BatchWriter, type Failed} from '../client/batches.ts'
 import {type KafkaCluster, METADATA, type TopicSeen} from '../client/metadata.ts'
 import {INIT_PRODUCER_ID, Producer, type Sent} from '../client/producer.ts'
-import {within} from '../engines/within.ts'
 import {valueBytesMax} from '../formats/record-batch.ts'
+import {within} from '../io/node/within.ts'
 
 const ACKS = {0: 0, 1: 1, all: -1} as const
 const ARRIVED = {

@@ -1,9 +1,10 @@
 import type {Capability, EngineContract, EngineFault} from './engine.ts'
+import type {WorkloadName} from './workload-names.ts'
 
 export type {Capability}
 
-/** What a suite, step or check may need: a capability, or a fault that can be injected. */
-export type Need = Capability | EngineFault
+/** What a suite, step or check may need: a capability, a fault that can be injected, or a workload. */
+export type Need = Capability | EngineFault | WorkloadName
 
 /** The needs that are not met, each with the reason. Query it with `unmetNeed`, which follows prerequisites. */
 export type Lacks = Partial<Record<Need, string>>
@@ -48,6 +49,7 @@ export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly N
   'crash-points': {absent: 'no crash points'},
   plants: {absent: 'no planted bugs'},
   members: {absent: 'no membership changes'},
+  retries: {absent: 'no message ids', requires: ['acks-all']},
 }
 
 export const NEED_NAMES = Object.keys(NEEDS) as readonly Need[]

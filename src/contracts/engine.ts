@@ -1,6 +1,7 @@
 import type {GroupName} from '../base/ids.ts'
 import type {AttachedOptions} from './attached.ts'
 import type {SharedProxies} from './node-config.ts'
+import type {WorkloadName} from './workload-names.ts'
 
 /** The name of a built-in engine or of an engine file. */
 export type EngineName = string
@@ -78,7 +79,7 @@ export interface EngineContract {
   /** The faults that this engine does not support, each with the reason. */
   cannot: Partial<Record<EngineFault, string>>
   /** The capabilities that this engine does not offer, each with a short reason: `no disk reader`. */
-  lacks?: Partial<Record<Capability, string>>
+  lacks?: Partial<Record<Capability | WorkloadName, string>>
   /** Glob patterns, relative to a node's data directory, of the files that may be damaged. */
   damage?: readonly string[]
   /** Broker settings that make rolls, snapshots and other maintenance frequent. */

@@ -43,6 +43,12 @@ export type ReadResult = {records: Array<{offset: number; value: string}>; end: 
  * Opens a client for these addresses; some brokers may be down. chronik opens several clients, and replaces one after a
  * call that did not succeed. The list is rotated each time, so a simple client can always use the first address.
  */
-export type LogClientFactory = (
-  brokers: ReadonlyArray<{id: number; host: string; port: number}>,
-) => LogClient | Promise<LogClient>
+export type ClientFactory<Client> = (brokers: readonly Broker[]) => Client | Promise<Client>
+
+export type LogClientFactory = ClientFactory<LogClient>
+
+export interface Broker {
+  id: number
+  host: string
+  port: number
+}

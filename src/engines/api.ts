@@ -17,10 +17,12 @@ import type {ProcessRole} from '../contracts/layout.ts'
 import type {LogAddress, LogClientFactory} from '../contracts/log-client.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
 import type {GroupState, LoggedState, LogLine, PartitionState, RoleWord} from '../contracts/node-state.ts'
+import type {WorkloadClients} from '../workload/client-interfaces.ts'
 import type {DeprecatedFields} from './deprecated-fields.ts'
 
 export type * from '../contracts/log-client.ts'
 export {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
+export type * from '../workload/client-interfaces.ts'
 export {cacheDir, isOlder} from './releases.ts'
 export type {
   BrokerRules,
@@ -250,6 +252,8 @@ export interface EngineDefinition<Port extends string = never> extends Deprecate
   maintenanceSettings?: Readonly<Record<string, string>>
   /** A client for a protocol other than Kafka's. */
   client?: LogClientFactory
+  /** Clients for further workloads. A broker with Kafka's protocol needs none. */
+  workloads?: WorkloadClients
   /** Features that suites must not use although ApiVersions lists them, each with the reason for the report. */
   unsupported?: Partial<Record<KafkaFeature, string>>
 

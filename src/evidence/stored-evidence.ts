@@ -31,6 +31,7 @@ const KINDS = [
   'topicOrders',
   'windows',
   'replicas',
+  'calls',
 ] as const satisfies ReadonlyArray<Exclude<keyof EvidenceSet, 'history'>>
 type Kind = (typeof KINDS)[number]
 

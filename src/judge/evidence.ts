@@ -205,6 +205,30 @@ export interface Operation {
   unreadable?: string
 }
 
+/** One call of a defined workload's client. As in Jepsen, `fail` has had no effect, and `info` may have one at any time. */
+export interface Call {
+  /** In the order of invocation, from 1. */
+  number: number
+  workload: string
+  process: string
+  /** The method. */
+  f: string
+  request: unknown
+  /** The only broker that its client was given. */
+  node?: NodeId
+  invokedAtMs: number
+  endedAtMs: number
+  result: 'ok' | 'fail' | 'info'
+  value?: unknown
+  error?: string
+  /** It is part of the final read. */
+  final?: true
+  /** The client has no such method. */
+  unsupported?: true
+  /** It is the last of the attempts that failed for this long, in the final read of a healed cluster. */
+  unavailableMs?: number
+}
+
 /** `client`: through the node's client port, where the broker may forward reads to its leader. */
 export type ReplicaSource = 'node' | 'disk' | 'leader' | 'client'
 
@@ -261,6 +285,7 @@ export interface EvidenceSet {
   topicOrders: TopicOrder[]
   windows: WindowRecord[]
   replicas: ReplicaReading[]
+  calls: Call[]
 }
 
 /** What one check is given. */
@@ -297,6 +322,7 @@ export function emptyEvidence(): EvidenceSet {
     topicOrders: [],
     windows: [],
     replicas: [],
+    calls: [],
   }
 }
 

@@ -54,6 +54,8 @@ export interface Verdict {
   errorCode?: string
   /** For a bug that `crash-points` found: its class, the site to blame, and what selects its crash states. */
   crash?: {cause?: string; call?: string; file?: string; isPossibleOnExt4: boolean; selector: object}
+  /** With `E`: what it examined, if chronik collected that. */
+  source?: 'client history'
   /** The command that repeats it. */
   again: string
 }

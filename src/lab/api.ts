@@ -11,14 +11,16 @@ import type {LinkView} from '../contracts/faults.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
 import type {GroupState, NodeLive} from '../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
+import type {WorkloadName} from '../contracts/workload-names.ts'
 import type {DamageableFile, FileRecord, NodeFiles} from '../evidence/node-files-api.ts'
 import type {Action, FaultName as NemesisFault} from '../faults/catalogue.ts'
 import type {RequestFault} from '../faults/kinds/request.ts'
 import type {CheckName, CheckId as ShortId} from '../judge/checks/index.ts'
-import type {DiskReading, Operation, PushedChange} from '../judge/evidence.ts'
+import type {Call, DiskReading, Operation, PushedChange} from '../judge/evidence.ts'
 import type {Verdict} from '../judge/verdict.ts'
 import type {Impact} from '../report/results.ts'
 import {OPERATION_TYPES, type OperationType} from '../workload/background/operation-types.ts'
+import type {AnyWorkload} from '../workload/calls/definition.ts'
 import type {TransactionCall, TransactionHeld} from '../workload/transactions/calls.ts'
 import type {CrashSelector, CrashStates} from './crash-states/api.ts'
 import type {LogExtent, Logs} from './logs-api.ts'
@@ -28,6 +30,7 @@ import type {Writer} from './writer-api.ts'
 export type {
   Action,
   ActionResult,
+  Call,
   CheckName,
   ClusterSnapshot,
   CrashSelector,
@@ -59,6 +62,7 @@ export type {
   TransactionCall,
   TransactionHeld,
   Verdict,
+  WorkloadName,
   Writer,
 }
 
@@ -71,6 +75,17 @@ type Known<T extends string> = string extends T ? string : CheckName | ShortId
 export type {AppConfig} from '../app/config.ts'
 export {APP_STEPS} from '../app/steps.ts'
 export {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../judge/check-groups.ts'
+export {
+  type Anomaly,
+  type CallOf,
+  defineWorkload,
+  type Findings,
+  type Method,
+  type Process,
+  type WorkloadClient,
+  type WorkloadContext,
+  type WorkloadDefinition,
+} from '../workload/calls/definition.ts'
 export {INCIDENTS, type IncidentName} from './incidents.ts'
 export {OPERATION_TYPES}
 
@@ -376,6 +391,8 @@ export interface LoadSpec {
   background?: boolean
   /** @deprecated Use `background`. */
   crowd?: boolean
+  /** Further workloads, each with its own topics and check: built-in ones by name, and those of `defineWorkload`. */
+  workloads?: 'all' | ReadonlyArray<WorkloadName | AnyWorkload>
 }
 
 /** Every client operation, including the final read. */
@@ -440,6 +457,13 @@ export interface Load {
    * has finished. Returns false on timeout, or if the type is not in `operationTypes`.
    */
   after(type: OperationType, run: (by: NodeId) => Promise<unknown>, o: {withinMs: number}): Promise<boolean>
+  /** The names of the workloads of `LoadSpec.workloads` that run. */
+  workloads(): string[]
+  /**
+   * Calls `run` when the next call of a workload (`removal`) or of one of its methods (`removal.purge`) has succeeded.
+   * That client waits until `run` has finished. Returns false on timeout, or if the workload does not run.
+   */
+  afterCall(name: string, run: (call: Call) => Promise<unknown>, o: {withinMs: number}): Promise<boolean>
   /**
    * Starts a new producer with the transactional id of one that is about to commit. Returns the old producer's result,
    * an error or `committed`; undefined on timeout.
@@ -476,6 +500,8 @@ export interface Check {
    * faults may destroy. Undefined if there is nothing to compare.
    */
   replicas(): Promise<Verdict | undefined>
+  /** Runs the checks of `LoadSpec.workloads`, after `load.stop`. Otherwise they run when the lab ends. */
+  workloads(): Verdict[]
   /** Runs all client history checks and combines them into one verdict. */
   history(title: string, h: Omit<History, 'backgroundChecks' | 'crowdChecks' | 'lost' | 'summary'>): Verdict
 }

@@ -2,6 +2,7 @@ import * as z from 'zod'
 import {SELECTOR_ROLES} from '../contracts/action.ts'
 import {NEED_NAMES} from '../contracts/capabilities.ts'
 import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
+import {WORKLOAD_NAMES} from '../contracts/workload-names.ts'
 import {NEMESIS_FAULTS} from '../faults/nemesis.ts'
 import {OPERATION_TYPES} from '../workload/background/operation-types.ts'
 import {TEST_CASES} from '../workload/conformance/test-cases.ts'
@@ -178,6 +179,29 @@ const files: Rules<NodeFiles> = {
   flip: {file: text, at: count},
 }
 
+/** The schema of a user's `WorkloadDefinition`. */
+export const OWN_WORKLOAD = z.object({
+  name: text
+    .regex(/^[a-z][a-z0-9-]{0,39}$/, 'must have at most 40 lower-case letters, digits and hyphens')
+    .refine(name => !WORKLOAD_NAMES.some(builtIn => builtIn === name), 'is the name of a built-in workload'),
+  title: text,
+  client: call,
+  setup: call.optional(),
+  run: call,
+  finalRead: call,
+  check: call,
+})
+const builtInWorkload = z.enum(WORKLOAD_NAMES, `must be one of ${WORKLOAD_NAMES.join(' ')}, or from defineWorkload`)
+// A union would hide which field of a definition is wrong.
+const workloads = z.unknown().superRefine((list, context) => {
+  if (list === 'all' || list === undefined) return
+  if (!Array.isArray(list)) return context.addIssue('must be "all" or an array')
+  for (const [at, one] of list.entries())
+    for (const {message, path} of (typeof one === 'object' ? OWN_WORKLOAD : builtInWorkload).safeParse(one).error
+      ?.issues ?? [])
+      context.addIssue({code: 'custom', message, path: [at, ...path]})
+})
+
 const load: Rules<Load> = {
   group: {partition: count.optional()},
   table: {},
@@ -197,6 +221,7 @@ const load: Rules<Load> = {
         replicas: some.optional(),
         background: flag.optional(),
         crowd: flag.optional(),
+        workloads: workloads.optional(),
       })
       .optional(),
   },
@@ -211,6 +236,8 @@ const load: Rules<Load> = {
     o: within,
   },
   after: {type: z.enum(OPERATION_TYPES, `must be one of ${OPERATION_TYPES.join(' ')}`), run: call, o: within},
+  workloads: {},
+  afterCall: {name: text, run: call, o: within},
   fence: {o: within},
   leaveOpen: {},
   committed: {n: count, o: within},
@@ -334,6 +361,7 @@ export const RULES = {
     equal: {title: text, a: z.unknown(), b: z.unknown()},
     that: {title: text, holds: z.unknown(), o: z.unknown()},
     replicas: {},
+    workloads: {},
     notApplicable: {title: text, because: text},
     history: {
       title: text,

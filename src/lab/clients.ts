@@ -3,7 +3,8 @@ import type {NodeId} from '../base/ids.ts'
 import {KAFKA_FEATURES, unmetNeed} from '../contracts/capabilities.ts'
 import {brokersOf, isBroker} from '../contracts/layout.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
-import {contractOf, logClientOf} from '../engines/index.ts'
+import {WORKLOAD_NAMES} from '../contracts/workload-names.ts'
+import {contractOf, logClientOf, workloadClientsOf} from '../engines/index.ts'
 import {type Access, clientPorts} from '../io/node/client-ports.ts'
 import type {Address} from '../io/ports.ts'
 import type {Operation} from '../judge/evidence.ts'
@@ -19,14 +20,14 @@ import type {Availability} from '../workload/drain.ts'
 import {FULL_SUPPORT, OWN_CLIENT_SUPPORT, type Support} from '../workload/support.ts'
 import type {LabCluster} from './cluster.ts'
 import {MalformedResponses} from './malformed-responses.ts'
+import type {WorkloadAccess} from './workloads.ts'
 
 const CREATE_MS = 10_000
 /** A metadata leader gets this long to apply its log, and to find a topic in it. */
 const MISSING_MS = 10_000
 
 /** How a lab's workloads reach the cluster, and what they can do there. */
-export interface LabClients extends Support {
-  access: Access
+export interface LabClients extends Support, WorkloadAccess {
   /** A new set of clients. It is a `KafkaDriver` if `kafkajs` is true. */
   driver(): LogDriver
   /** Opens the engine's own client. Absent if it has none. */
@@ -69,11 +70,23 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
     return cluster.snapshot().nodes.find(n => n.id === node)?.kafka ?? {host: '127.0.0.1', port: 0}
   }
   const background = support.unsupported.background ?? whyNoBackground(cluster)
+  const ownClients = await workloadClientsOf(snapshot)
+  const workloads = WORKLOAD_NAMES.map(name => [
+    name,
+    cluster.whyNot(name) ?? (ownClients[name] ? undefined : support.unsupported[name]),
+  ])
   return {
+    ownClients,
+    brokers,
     kafkajs: support.kafkajs,
     // An engine that is limited to acks=1 implements too little of the protocol for a second library.
     platformatic: support.kafkajs && support.platformatic && cluster.acks === 'all',
-    unsupported: {...declaredUnsupported(snapshot), ...support.unsupported, ...(background && {background})},
+    unsupported: {
+      ...declaredUnsupported(snapshot),
+      ...support.unsupported,
+      ...(background && {background}),
+      ...Object.fromEntries(workloads),
+    },
     access,
     bootstrap,
     addressOf,

@@ -3,7 +3,7 @@ import {type Need, type UnmetNeed, unmetNeed} from '../contracts/capabilities.ts
 import type {EvidenceBook, Mark} from '../evidence/evidence-book.ts'
 import {LACKS} from '../evidence/lacking.ts'
 import {countsOfKinds, type Judged} from '../evidence/stored-evidence.ts'
-import {runCheck} from '../judge/check.ts'
+import {type Check as CheckDefinition, runCheck} from '../judge/check.ts'
 import {CHECK_IDS, type CheckName, findCheck} from '../judge/checks/index.ts'
 import {changesFiles} from '../judge/damage.ts'
 import type {About, WindowRecord} from '../judge/evidence.ts'
@@ -116,6 +116,7 @@ export class LabRun implements LabContext {
   readonly #beganWallMs = performance.now()
   readonly #writeWaits = new WriteWaits()
   readonly #replicas: Replicas | undefined
+  readonly #workloadChecks: () => readonly CheckDefinition[]
   readonly #emit: (line: HostLine) => void
   readonly #stepOver: ((step: {passed: boolean}) => void) | undefined
   readonly #steps: StepReport[] = []
@@ -157,6 +158,8 @@ export class LabRun implements LabContext {
     /** Says whether a wait of the step timed out on a busy machine. */
     waits?: Pick<WaitLimits, 'busy' | 'stepBegins'>
     replicas?: Replicas
+    /** The checks of the defined workloads that have made their final read. */
+    workloadChecks?: () => readonly CheckDefinition[]
     emit: (line: HostLine) => void
     stepOver?: (step: {passed: boolean}) => void
   }) {
@@ -180,6 +183,7 @@ export class LabRun implements LabContext {
     this.#only = o.only
     this.#waits = o.waits
     this.#replicas = o.replicas
+    this.#workloadChecks = o.workloadChecks ?? (() => [])
     this.#title = o.title
     this.#beganMs = o.book.now()
     this.#emit = o.emit
@@ -386,6 +390,7 @@ export class LabRun implements LabContext {
   close(): void {
     this.#judgeWaits()
     this.#judgeUncheckedLoss()
+    if (!this.signal.aborted) this.#judgeWorkloads()
     if (this.#open) this.#finish(this.#open)
     // A lab that ended early may still be running. Its later checks are ignored.
     this.#over = true
@@ -401,6 +406,15 @@ export class LabRun implements LabContext {
       const verdict = runCheck(check, evidence, about, this.#again)
       if (verdict.loss) this.#judged(this.#add(verdict), about)
     }
+  }
+
+  /** Runs each workload's check once, even if the lab does not ask for it. */
+  #judgeWorkloads(): Verdict[] {
+    const about = this.#about()
+    const evidence = this.#book.since(this.#open?.mark)
+    return this.#workloadChecks()
+      .filter(check => !this.verdicts.some(v => v.check === check.id))
+      .map(check => this.#judged(this.#add(runCheck(check, evidence, about, this.#again)), about))
   }
 
   /** Would this failure need a longer wait than its step was given? */
@@ -456,6 +470,7 @@ export class LabRun implements LabContext {
         })
       },
       replicas: () => this.#compareReplicas(),
+      workloads: () => this.#judgeWorkloads(),
       notApplicable: (title: string, because: string) => this.#add({...this.#own(title), ...notApplicable(because)}),
       history: (title: string, h: Parameters<Check['history']>[1]) => {
         const about = h.singleTopic ? {...this.#about(), topic: h.topic} : this.#about()
@@ -626,6 +641,7 @@ function fromOf(mark: Mark): Judged['from'] {
     metadata,
     replicas,
     topicOrders: 0,
+    calls: 0,
     readings: 0,
     changes: 0,
     events: 0,

@@ -2,12 +2,16 @@ import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
 import type {GroupName, NodeId} from '../base/ids.ts'
 import {SeededRandom} from '../base/random.ts'
 import {lacks} from '../evidence/lacking.ts'
-import type {Operation, WindowRecord} from '../judge/evidence.ts'
+import type {Check} from '../judge/check.ts'
+import type {Call, Operation, WindowRecord} from '../judge/evidence.ts'
 import {readHistory} from '../judge/history.ts'
 import type {LoadReport} from '../report/results.ts'
 import {after} from '../workload/after.ts'
 import {type BackgroundContext, BackgroundWorkload, operationTypesOf} from '../workload/background/background.ts'
 import {type BasicSpec, BasicWorkload} from '../workload/basic.ts'
+import type {CallHistory} from '../workload/calls/call-history.ts'
+import type {DefinedWorkload, WorkloadEnvironment} from '../workload/calls/defined-workload.ts'
+import {checkOf} from '../workload/calls/workload-check.ts'
 import type {LogDriver} from '../workload/clients/driver.ts'
 import {KafkaDriver} from '../workload/clients/kafka-driver.ts'
 import {OneNodeReader} from '../workload/clients/node-reader.ts'
@@ -23,6 +27,7 @@ import {labHistory} from './history-verdict.ts'
 import {isResultDiscarded} from './source-location.ts'
 import {ClusterUnusable, whyNoWrites} from './unusable.ts'
 import type {Limit, WaitLimits} from './wait-limits.ts'
+import {definedWorkloads} from './workloads.ts'
 import type {CountUse} from './write-waits.ts'
 
 /** No client of the load was served, or its topic could not be created. */
@@ -61,6 +66,9 @@ export interface LoadContext {
   waits: WaitLimits
   /** Has the lab injected a fault yet? */
   wasDisturbed(): boolean
+  /** Where the defined workloads record their calls. */
+  calls: CallHistory
+  eachLeader: WorkloadEnvironment['eachLeader']
   /** Copies the disks of the nodes as evidence. */
   search(): void
 }
@@ -100,6 +108,8 @@ export class LabLoad implements Load {
   #transactions: TransactionWorkload | undefined
   #compaction: CompactionWorkload | undefined
   #background: BackgroundWorkload | undefined
+  #defined: DefinedWorkload[] = []
+  #isRead = false
   readonly #nodeReaders: OneNodeReader[] = []
   readonly #waiting = new Set<() => void>()
 
@@ -142,7 +152,11 @@ export class LabLoad implements Load {
       progressed: () => this.#wake(),
     })
     try {
-      await Promise.all([this.#begin(this.#basic, spec), (spec.background ?? spec.crowd) && this.#beginBackground()])
+      await Promise.all([
+        this.#begin(this.#basic, spec),
+        this.#beginDefined(spec),
+        (spec.background ?? spec.crowd) && this.#beginBackground(),
+      ])
     } catch (error) {
       throw error instanceof ChronikError && error.code !== 'CHRONIK_NO_LEADER' ? error : new LoadNotStarted(error)
     }
@@ -182,6 +196,45 @@ export class LabLoad implements Load {
       this.#compaction = new CompactionWorkload({...context, ...table, random: new SeededRandom(`${seed} keys`)})
       await this.#workloads.start(this.#compaction)
     }
+  }
+
+  async #beginDefined({workloads}: LoadSpec): Promise<void> {
+    const {calls, clients} = this.#context
+    this.#defined = definedWorkloads(workloads, clients, {
+      ...this.#context,
+      history: calls,
+      replicas: this.replicas,
+      brokers: () => clients.brokers().map(broker => broker.id),
+      isHealed: () => clients.availability?.isHealed() ?? false,
+    })
+    await Promise.all(this.#defined.map(workload => this.#workloads.start(workload)))
+  }
+
+  workloads(): string[] {
+    return this.#defined.map(({definition}) => definition.name)
+  }
+
+  /** The checks of the defined workloads, once they have made their final read. */
+  workloadChecks(): Check[] {
+    return this.#isRead ? this.#defined.map(({definition}) => checkOf(definition)) : []
+  }
+
+  async afterCall(name: string, run: (call: Call) => Promise<unknown>, o: {withinMs: number}): Promise<boolean> {
+    const [workload, f] = name.split('.')
+    if (!this.workloads().includes(workload)) return false
+    let running: Promise<unknown> | undefined
+    const cancel = this.#context.calls.onNext(
+      call => call.result === 'ok' && call.workload === workload && call.f === (f ?? call.f),
+      call => {
+        running = Promise.resolve(call).then(run)
+        this.#wake()
+        return running.catch(() => undefined)
+      },
+    )
+    await this.#waitFor(() => running !== undefined, {ms: o.withinMs, whyImpossible: () => undefined})
+    cancel()
+    await running
+    return running !== undefined
   }
 
   async #beginBackground(): Promise<void> {
@@ -339,6 +392,7 @@ export class LabLoad implements Load {
       workloads.stop(this.#transactions),
       workloads.stop(this.#compaction, endMs),
       workloads.stop(this.#background, endMs),
+      ...this.#defined.map(workload => workloads.stop(workload, endMs)),
     ])
     await this.stopSteady()
     await Promise.all(this.#groups.map(group => workloads.stop(group)))
@@ -347,6 +401,7 @@ export class LabLoad implements Load {
       const read = workloads.finalRead(withinMs)
       // A request to a stalled cluster may take longer than the whole final read is given.
       await (waits.isStalled ? Promise.race([read, after(withinMs + endMs)]) : read)
+      this.#isRead = true
       const lost = readHistory(history.operations).anomalies.filter(a => a.lost?.acknowledged)
       if (lost.some(a => history.operations[a.operations[0] - 1].acks !== 1)) this.#context.search()
       await this.#closeAll()

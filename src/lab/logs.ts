@@ -6,11 +6,13 @@ import {electPreferredLeader} from '../client/elect-leader.ts'
 import {upgradeFeatures} from '../client/features.ts'
 import {KafkaCluster} from '../client/metadata.ts'
 import {brokersOf} from '../contracts/layout.ts'
+import type {LogAddress} from '../contracts/log-client.ts'
 import {findLeader} from '../faults/leader.ts'
 import {TOPIC} from '../formats/kafka/config-resources.ts'
 import {readNode} from '../inspect/node.ts'
 import {type Access, clientPorts} from '../io/node/client-ports.ts'
 import {nodeFiles} from '../io/node/read-only-files.ts'
+import {replicasOf} from '../judge/replicas.ts'
 import {after} from '../workload/after.ts'
 import type {CheckedClient} from '../workload/clients/checked-client.ts'
 import {CALLS} from '../workload/conformance/calls.ts'
@@ -81,6 +83,17 @@ export class LabLogs implements Logs {
       return undefined
     })
     return leads === true
+  }
+
+  /** Makes each replica the leader in turn, and yields those that become it. */
+  async *eachLeader({topic, partition}: LogAddress, withinMs: number): AsyncGenerator<NodeId> {
+    const {cluster} = this.#context
+    if (!cluster.has('partition-leaders') || !cluster.has('peers')) return
+    const group = `${topic}/${partition}`
+    for (const node of (await cluster.seen(s => replicasOf(s.readings, group), {withinMs})) ?? []) {
+      const isUp = cluster.snapshot().nodes.some(n => n.id === node && n.state === 'up')
+      if (isUp && (await this.transferLeadership(group, node, {withinMs}))) yield node
+    }
   }
 
   /** Asks one leader after the other to step down, until the node leads. */

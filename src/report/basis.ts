@@ -19,13 +19,17 @@ const SOURCES: readonly EvidenceSource[] = ['client history', 'Raft state', 'dis
 export function basisOf(verdicts: readonly Verdict[], ownChecks = "the lab's own checks"): Basis | undefined {
   const decided = verdicts.filter(v => v.result === 'pass' || v.result === 'fail' || v.loss)
   if (decided.length === 0) return undefined
-  const used = new Set(
-    decided.map(({check}) => (check === 'E' ? check : CHECKS.get(check === 'H' ? 'H1' : check)?.source)),
-  )
+  const used = new Set(decided.map(sourceOf))
   const evidence = SOURCES.filter(source => used.has(source))
   const lacks = NEED_NAMES.filter(need => verdicts.some(v => v.lacks === need))
   const last = evidence.at(-1) ?? (used.has('E') ? ownChecks : 'process state')
   const sources = evidence.length > 1 ? `${evidence.slice(0, -1).join(', ')} and ${last}` : `${last} only`
   const absent = [...new Set(lacks.map(need => NEEDS[need].absent))].join(', ')
   return {evidence, lacks, summary: absent ? `${sources}; ${absent}` : sources}
+}
+
+/** `H` combines the history checks, and `W-` begins the check of a workload. */
+function sourceOf({check, source}: Verdict): EvidenceSource | 'E' | undefined {
+  if (check === 'E') return source ?? check
+  return check === 'H' || check.startsWith('W-') ? 'client history' : CHECKS.get(check)?.source
 }

@@ -5,6 +5,9 @@ import {STALLED, type Verdict} from '../judge/verdict.ts'
 import {historyVerdict} from '../lab/history-verdict.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
 import type {NumberedVerdict} from '../report/results.ts'
+import {BUILT_IN_WORKLOADS} from '../workload/built-in.ts'
+import type {AnyWorkload} from '../workload/calls/definition.ts'
+import {checkIdOf, checkOf} from '../workload/calls/workload-check.ts'
 
 /** One verdict of a stored run, judged again. */
 export interface Rechecked {
@@ -18,14 +21,17 @@ export interface Rechecked {
 
 /**
  * Judges every verdict of a report again, on the evidence that the run left behind. Pure checks, so the same evidence
- * gives the same verdict.
+ * gives the same verdict. `own`: the user's workloads. Code is never loaded from a run folder, which may be foreign.
  */
-export function recheck(report: Report, stored: StoredEvidence): Rechecked[] {
+export function recheck(report: Report, stored: StoredEvidence, own: readonly AnyWorkload[] = []): Rechecked[] {
+  const ofWorkloads = [...Object.values(BUILT_IN_WORKLOADS), ...own].map(checkOf)
   return verdictsOf(report).map((was): Rechecked => {
     if (was.check === 'E') return {was, why: 'asserted by the lab', same: true}
     if (was.because === STALLED) return {was, why: 'its wait was shortened', same: true}
     const judged = stored.judged.find(j => j.number === was.number)
-    const check = CHECKS.get(was.check)
+    const check = CHECKS.get(was.check) ?? ofWorkloads.find(({id}) => id === was.check)
+    if (!check && was.check.startsWith(checkIdOf('')))
+      return {was, why: 'its workload needs --workload FILE', same: true}
     if (!judged || (!check && was.check !== 'H')) return {was, why: 'its evidence was not stored', same: true}
     const evidence = asJudged(stored, judged)
     const now =

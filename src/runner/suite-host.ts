@@ -47,6 +47,7 @@ import type {SupervisorClient} from '../supervisor/client.ts'
 import {connect} from '../supervisor/registry.ts'
 import {takeDown} from '../supervisor/take-down.ts'
 import {scratch} from '../supervisor/up.ts'
+import {CallHistory} from '../workload/calls/call-history.ts'
 import {KafkaClients} from '../workload/clients/kafkajs.ts'
 import {HistoryFile} from '../workload/history-file.ts'
 import {withDisks} from './disks.ts'
@@ -162,6 +163,8 @@ async function onCluster(
     waits: labCluster.waits,
     wasDisturbed: () => book.wasDisturbed,
     search: () => labCluster.nodeDisks.search(),
+    calls: new CallHistory(book.evidence.calls, now),
+    eachLeader: log => logs.eachLeader(log, labCluster.failoverTimeoutMs),
   })
   book.evidence.history = history.operations
   const app = new LabApp({
@@ -228,7 +231,7 @@ async function onCluster(
     time: (name, ms) => context.time(name, ms),
     emit,
   })
-  const logs = new LabLogs({...clients, cluster: labCluster, now, signal})
+  const logs: LabLogs = new LabLogs({...clients, cluster: labCluster, now, signal})
   const replicas = new ReplicaComparison({
     cluster: labCluster,
     logs,
@@ -262,6 +265,7 @@ async function onCluster(
     only: run.only,
     waits: labCluster.waits,
     replicas,
+    workloadChecks: () => load.workloadChecks(),
     emit: line => {
       // A step's evidence is on disk before the step is reported.
       if (line.say === 'stepDone') writer.write()

@@ -1,4 +1,7 @@
 import type {Versions} from '../client/versions.ts'
+import {WORKLOAD_NAMES, type WorkloadName} from '../contracts/workload-names.ts'
+import {BUILT_IN_WORKLOADS} from './built-in.ts'
+import type {KafkaApis} from './calls/built-in-workload.ts'
 
 /** A part of the workloads that a broker may not support. */
 export type WorkloadFeature =
@@ -16,6 +19,7 @@ export type WorkloadFeature =
   | 'delete-records'
   | 'leader-transfer'
   | 'background'
+  | WorkloadName
 
 /** The features that cannot be used, each with the reason. */
 export type Unsupported = Readonly<Partial<Record<WorkloadFeature, string>>>
@@ -27,20 +31,17 @@ export interface Support {
   platformatic: boolean
 }
 
-/** For each API: its key, and the first and last version that a client can use. */
-type Needs = Record<string, readonly [key: number, first: number, last: number]>
-
-const KAFKAJS: Needs = {
+const KAFKAJS: KafkaApis = {
   Produce: [0, 0, 7],
   Fetch: [1, 0, 11],
   ListOffsets: [2, 0, 3],
   Metadata: [3, 0, 6],
   CreateTopics: [19, 0, 3],
 }
-const PLATFORMATIC: Needs = {Produce: [0, 7, 11], Metadata: [3, 9, 12], ApiVersions: [18, 3, 3]}
-const RECORD_BATCHES: Needs = {Produce: [0, 3, 7], Fetch: [1, 4, 11]}
-const IDEMPOTENCE: Needs = {...RECORD_BATCHES, InitProducerId: [22, 0, 1]}
-const OFFSETS: Needs = {FindCoordinator: [10, 0, 2], OffsetFetch: [9, 1, 4]}
+const PLATFORMATIC: KafkaApis = {Produce: [0, 7, 11], Metadata: [3, 9, 12], ApiVersions: [18, 3, 3]}
+const RECORD_BATCHES: KafkaApis = {Produce: [0, 3, 7], Fetch: [1, 4, 11]}
+const IDEMPOTENCE: KafkaApis = {...RECORD_BATCHES, InitProducerId: [22, 0, 1]}
+const OFFSETS: KafkaApis = {FindCoordinator: [10, 0, 2], OffsetFetch: [9, 1, 4]}
 
 /** These use kafkajs, too. */
 const WORKLOADS = {
@@ -66,8 +67,12 @@ const WORKLOADS = {
   },
 } as const
 
-const NEEDS: Record<WorkloadFeature, Needs> = {
+const NEEDS: Record<WorkloadFeature, KafkaApis> = {
   ...WORKLOADS,
+  ...(Object.fromEntries(WORKLOAD_NAMES.map(name => [name, BUILT_IN_WORKLOADS[name].kafka.apis])) as Record<
+    WorkloadName,
+    KafkaApis
+  >),
   'kafka-protocol': {},
   'create-topics': {CreateTopics: [19, 0, 7]},
   'delete-topics': {DeleteTopics: [20, 0, 5]},
@@ -104,7 +109,7 @@ function reasons(whyNot: (feature: WorkloadFeature) => string | undefined): Unsu
   return Object.fromEntries(all.filter(([, reason]) => reason !== undefined))
 }
 
-function firstGap(versions: Versions, needs: Needs): string | undefined {
+function firstGap(versions: Versions, needs: KafkaApis): string | undefined {
   for (const [api, [key, first, last]] of Object.entries(needs)) {
     const offered = versions.get(key)
     if (!offered) return `the broker does not support ${api}`

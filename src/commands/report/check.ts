@@ -1,3 +1,5 @@
+import {resolve} from 'node:path'
+import {Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT, type ExitCode, messageOf, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {hanging, wrapText} from '../../base/wrap.ts'
@@ -6,13 +8,17 @@ import {withInvocation} from '../../cli/invocation.ts'
 import {tildePath} from '../../cli/status-table.ts'
 import {painted, terminalColumns} from '../../cli/terminal.ts'
 import {readEvidence, type StoredEvidence} from '../../evidence/stored-evidence.ts'
+import {importUserModule} from '../../io/node/user-module.ts'
 import type {DataLoss, Result} from '../../judge/verdict.ts'
 import {outcomeOf, worstLoss, worstOfRun} from '../../judge/verdict.ts'
+import {whyInvalid} from '../../lab/api-guard.ts'
+import {OWN_WORKLOAD} from '../../lab/argument-schemas.ts'
 import {exitCodeOf} from '../../report/report.ts'
 import {WORD} from '../../report/text.ts'
 import {detailLines} from '../../report/tty.ts'
 import {type Rechecked, recheck} from '../../runner/recheck.ts'
 import {findRun, type RunEntry} from '../../runner/runs.ts'
+import type {AnyWorkload} from '../../workload/calls/definition.ts'
 
 export interface RecheckedRun {
   id: string
@@ -28,11 +34,19 @@ export default class ReportCheck extends BaseCommand {
   static override usage = '[RUN]'
   static override examples = ['chronik report check', 'chronik report check 2026-01-31T12']
   static override strict = false
+  static override flags = {
+    workload: Flags.string({
+      summary: 'A file that default-exports a workload of the run. Its check is run too.',
+      helpValue: 'FILE',
+      multiple: true,
+      multipleNonGreedy: true,
+    }),
+  }
 
-  protected async execute(): Promise<ExitCode> {
+  protected async execute(flags: Interfaces.InferredFlags<typeof ReportCheck.flags>): Promise<ExitCode> {
     if (this.words.length > 1)
       throw new UsageError(`Unexpected argument "${this.words[1]}".`, 'chronik report check -h')
-    const judged = judgeAgain(findRun(this.words[0]))
+    const judged = judgeAgain(findRun(this.words[0]), await Promise.all((flags.workload ?? []).map(loadWorkload)))
     if (this.asJson) this.json(recheckedJson(judged))
     else for (const line of recheckedLines(judged, this.colour)) this.verbatim(line)
     return judged.exitCode
@@ -40,7 +54,7 @@ export default class ReportCheck extends BaseCommand {
 }
 
 /** Evaluates a stored run again. Throws if the run has no evidence. */
-export function judgeAgain(run: RunEntry): RecheckedRun {
+export function judgeAgain(run: RunEntry, own: readonly AnyWorkload[] = []): RecheckedRun {
   const stored = evidenceOf(run.dir)
   if (!run.report || !stored)
     throw new ChronikError(
@@ -48,7 +62,7 @@ export function judgeAgain(run: RunEntry): RecheckedRun {
       EXIT.unknown,
       `${tildePath(run.dir)} has no ${run.report ? 'evidence' : 'report'}: the run was aborted and cannot be rechecked.`,
     )
-  const checks = recheck(run.report, stored)
+  const checks = recheck(run.report, stored, own)
   return {
     id: run.id,
     dir: run.dir,
@@ -112,6 +126,15 @@ function linesOf(r: Rechecked, runPath: string, colour: boolean): string[] {
     ),
     ...(verdict.result === 'fail' ? verdict.lines.flatMap(line => detailLines(line, look)) : []),
   ]
+}
+
+async function loadWorkload(file: string): Promise<AnyWorkload> {
+  const exported = await importUserModule(resolve(file)).catch((error: unknown) => {
+    throw new UsageError(`Cannot load ${file}: ${oneLine(messageOf(error))}`)
+  })
+  const why = whyInvalid({'the default export': OWN_WORKLOAD}, [exported])
+  if (why !== undefined) throw new UsageError(`${file} must default-export the result of defineWorkload: ${why}.`)
+  return exported as AnyWorkload
 }
 
 function reasons(kept: readonly Rechecked[]): string {

@@ -4,6 +4,7 @@ import {
   type EngineContract,
   type EngineRules,
 } from '../../contracts/engine.ts'
+import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
 import type {Durability} from '../api.ts'
 import type {Definition} from './definition.ts'
 import {DATA} from './node.ts'
@@ -69,12 +70,14 @@ function describeDurability({acknowledged, replicas, fsyncSetting: setting}: Dur
 }
 
 function lackedBy(definition: Definition): EngineContract['lacks'] {
-  const {state, partitions, monitor, disk, damage, client, unsupported} = definition
+  const {state, partitions, monitor, disk, damage, client, workloads, unsupported} = definition
+  const withoutClient = client ? WORKLOAD_NAMES.filter(name => !workloads?.[name]) : []
   const noState = state || monitor ? undefined : 'no live Raft state'
   const noDisk = disk ? undefined : 'no disk reader'
   const hardStateOnly = noDisk ?? 'only the HardState is checked on disk'
   const all: EngineContract['lacks'] = {
     ...unsupported,
+    ...Object.fromEntries(withoutClient.map(name => [name, `the engine has no client for the ${name} workload`])),
     'raft-state': noState,
     'partition-raft': noState ?? (partitions ? 'not every partition is a Raft group' : 'no Raft state of partitions'),
     'partition-leaders': client && !partitions ? 'no partition leaders' : undefined,

@@ -5,11 +5,11 @@ import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
 import type {LoggedState, NodeLive} from '../../contracts/node-state.ts'
 import {nodeClock} from '../../io/node/clock.ts'
 import {nodeNetwork} from '../../io/node/network.ts'
+import {within} from '../../io/node/within.ts'
 import type {EngineNode, NodeMonitor, NodeProcess} from '../api.ts'
 import type {Incarnation, IncarnationMonitor} from '../engine.ts'
 import {IncarnationReporter} from '../incarnation-reporter.ts'
 import {LogTail} from '../log-tail.ts'
-import {within} from '../within.ts'
 import {type Monitoring, PollingMonitor, RESPONSE_MS} from './polling-monitor.ts'
 
 /** Connects the monitor of one process to its output and to the supervisor. */

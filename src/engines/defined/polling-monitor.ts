@@ -7,6 +7,7 @@ import {sameJson} from '../../base/same-json.ts'
 import {sharedCall} from '../../base/shared-call.ts'
 import type {PartitionState} from '../../contracts/node-state.ts'
 import {given} from '../../io/node/given-time.ts'
+import {within} from '../../io/node/within.ts'
 import type {
   Address,
   BrokerId,
@@ -19,7 +20,6 @@ import type {
   RaftState,
 } from '../api.ts'
 import type {Incarnation, StateError} from '../engine.ts'
-import {within} from '../within.ts'
 import type {Definition} from './definition.ts'
 import type {LeaderReports} from './leader-reports.ts'
 import {isMistake} from './mistakes.ts'

@@ -6,6 +6,7 @@ import {nearest} from '../../base/nearest.ts'
 import {KAFKA_FEATURES} from '../../contracts/capabilities.ts'
 import type {BrokerRules, EngineRules} from '../../contracts/engine.ts'
 import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
+import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
 import type {BrokerId, DiskLog, DiskState, Durability, EngineDefinition} from '../api.ts'
 import type {Definition} from './definition.ts'
 import {migrated} from './migrate.ts'
@@ -102,6 +103,7 @@ const DEFINITION = object({command: func}, {
   disk: func,
   damage: list(text.check(z.regex(/^(?!\/|.*\.\.)./, 'a pattern inside the data directory'))),
   client: func,
+  workloads: object({}, Object.fromEntries(WORKLOAD_NAMES.map(name => [name, func]))),
   unsupported: object({}, Object.fromEntries(KAFKA_FEATURES.map(feature => [feature, text]))),
   maintenanceSettings: z.record(text, text),
   accepts: list(oneOf('binary', 'kafkaHome', 'properties', 'release')),

@@ -5,10 +5,11 @@ import {
   type JetStreamClient,
   type JetStreamManager,
   jetstreamManager,
+  type StreamConfig,
 } from '@nats-io/jetstream'
 import {connect, type NatsConnection, RequestError} from '@nats-io/transport-node'
 import pMap from 'p-map'
-import type {AppendResult, LogAddress, LogClient, LogClientFactory, ReadResult} from '../api.ts'
+import type {AppendResult, Broker, LogAddress, LogClient, ReadResult} from '../api.ts'
 import {streamOf} from './names.ts'
 import {readStream} from './read.ts'
 
@@ -19,7 +20,7 @@ const CONCURRENT_STREAMS = 8
 const STREAM_NAME_IN_USE = 10_058
 const NO_RESPONDERS = {attempts: 10, pauseMs: 100}
 
-export const connectClient: LogClientFactory = async brokers => {
+export async function connectStreams(brokers: readonly Broker[]): Promise<StreamClient> {
   const connection = await connect({
     name: 'chronik',
     servers: brokers.map(({host, port}) => `${host}:${port}`),
@@ -32,32 +33,37 @@ export const connectClient: LogClientFactory = async brokers => {
   return new StreamClient(connection, await jetstreamManager(connection, {checkAPI: false, timeout: REQUEST_MS}))
 }
 
-class StreamClient implements LogClient {
-  readonly #connection: NatsConnection
-  readonly #streams: JetStreamManager['streams']
-  readonly #publisher: JetStreamClient
+/** The log client. The clients of other workloads build on it. */
+export class StreamClient implements LogClient {
+  readonly connection: NatsConnection
+  readonly manager: JetStreamManager
+  readonly jetstream: JetStreamClient
 
   constructor(connection: NatsConnection, manager: JetStreamManager) {
-    this.#connection = connection
-    this.#streams = manager.streams
-    this.#publisher = manager.jetstream()
+    this.connection = connection
+    this.manager = manager
+    this.jetstream = manager.jetstream()
   }
 
-  create(topic: string, {partitions, replicas}: {partitions: number; replicas: number}): Promise<void> {
+  create(
+    topic: string,
+    {partitions, replicas}: {partitions: number; replicas: number},
+    config: Partial<StreamConfig> = {},
+  ): Promise<void> {
     return eachStream(topic, partitions, STREAM_NAME_IN_USE, name =>
-      this.#streams.add({name, subjects: [name], storage: 'file', num_replicas: replicas}),
+      this.manager.streams.add({name, subjects: [name], storage: 'file', num_replicas: replicas, ...config}),
     )
   }
 
   delete(topic: string, {partitions}: {partitions: number}): Promise<void> {
-    return eachStream(topic, partitions, JetStreamApiCodes.StreamNotFound, name => this.#streams.delete(name))
+    return eachStream(topic, partitions, JetStreamApiCodes.StreamNotFound, name => this.manager.streams.delete(name))
   }
 
   /** "No responders" means that the server did not deliver the message, so it is safe to send it again. */
   async append(log: LogAddress, value: string, {signal}: {signal: AbortSignal}): Promise<AppendResult> {
     for (let attempt = 0; attempt < NO_RESPONDERS.attempts; attempt++) {
       try {
-        return {offset: (await this.#publisher.publish(streamOf(log), value)).seq - 1}
+        return {offset: (await this.jetstream.publish(streamOf(log), value)).seq - 1}
       } catch (error) {
         const {cause} = error as Error
         if (!(cause instanceof RequestError && cause.isNoResponders())) throw error
@@ -69,7 +75,7 @@ class StreamClient implements LogClient {
 
   async read(log: LogAddress, from: number): Promise<ReadResult> {
     try {
-      return await readStream(this.#streams, streamOf(log), from)
+      return await readStream(this.manager.streams, streamOf(log), from)
     } catch (error) {
       if (hasCode(error, JetStreamApiCodes.StreamNotFound)) return {missing: true}
       throw error
@@ -78,13 +84,13 @@ class StreamClient implements LogClient {
 
   async stepDown(log: LogAddress): Promise<void> {
     const subject = `$JS.API.STREAM.LEADER.STEPDOWN.${streamOf(log)}`
-    const response = await this.#connection.request(subject, '', {timeout: REQUEST_MS})
+    const response = await this.connection.request(subject, '', {timeout: REQUEST_MS})
     const {error} = response.json<{error?: {description: string}}>()
     if (error) throw new Error(error.description)
   }
 
   close(): Promise<void> {
-    return this.#connection.close()
+    return this.connection.close()
   }
 }
 

@@ -43,5 +43,8 @@ export const natsDefinition: Definition<'http'> = {
   partitions: (node, {signal}) => streamReplicas(node.listen.http, `${node.id}`, signal),
   disk: readStore,
   damage: ['jetstream/*/streams/*/msgs/*.blk', 'jetstream/*/_js_/*/msgs/*.blk', 'jetstream/*/_js_/*/snapshots/snap.*'],
-  client: async brokers => (await import('./client.ts')).connectClient(brokers),
+  client: async brokers => (await import('./client.ts')).connectStreams(brokers),
+  workloads: {
+    retries: async brokers => (await import('./retries-client.ts')).connectRetries(brokers),
+  },
 }

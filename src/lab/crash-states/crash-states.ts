@@ -5,6 +5,7 @@ import {formatCount} from '../../base/units.ts'
 import {describeCause, keyOf} from '../../crash/causes.ts'
 import {nameOfSite} from '../../crash/power-loss.ts'
 import {cpusAllowed} from '../../io/node/cpus-allowed.ts'
+import {given} from '../../io/node/given-time.ts'
 import type {About} from '../../judge/evidence.ts'
 import {type Judgement, notApplicable, pass, unknown} from '../../judge/verdict.ts'
 import {count, some} from '../../judge/words.ts'
@@ -69,10 +70,10 @@ export class LabCrashStates implements CrashStates {
     const first = await this.#first
     if (!first) return
     const {forMs, emit, jobs} = this.#context
-    const beganMs = performance.now()
+    const [beganMs, beganWallMs] = [this.#now(), performance.now()]
     const search = new Search({...this.#options(), only, occurrences: only ? 8 : 2})
     const afterRestart = await search.tryCleanRestart(first)
-    const stateMs = performance.now() - beganMs
+    const stateMs = this.#now() - beganMs
     const limitMs = forMs ?? Math.min(Math.max(LIMIT.states * stateMs, LIMIT.minMs), LIMIT.maxMs)
     search.endBy(beganMs + limitMs - this.#traceMs)
     emit({say: 'extend', ms: 2 * limitMs})
@@ -84,7 +85,7 @@ export class LabCrashStates implements CrashStates {
     )
     stopReporting()
     if (!this.#context.signal.aborted || search.findings.size > 0)
-      this.#report(search, performance.now() - beganMs, only)
+      this.#report(search, performance.now() - beganWallMs, only)
     for (const one of ended) if (one.status === 'rejected' && !this.#context.signal.aborted) throw one.reason
   }
 
@@ -102,17 +103,20 @@ export class LabCrashStates implements CrashStates {
       : about.engine?.rules.createsBeforeFsync
         ? undefined
         : 'one-node'
-    return {signal, fileSystem, shard, about, fsyncs, powerLoss, replicas: about.replicas}
+    return {signal, fileSystem, shard, about, fsyncs, powerLoss, replicas: about.replicas, now: this.#now}
   }
+
+  /** `--for` is wall-clock time. The default limit excludes CPU starvation, so that a busy machine tries as much. */
+  readonly #now = (): number => (this.#context.forMs === undefined ? given.now() : performance.now())
 
   async #traceFirst(): Promise<Worker | undefined> {
     const {judged, note, emit} = this.#context
     emit({say: 'extend', ms: TRACE_MS})
-    const [beganMs, idleMs] = [performance.now(), idleCpuMs()]
+    const [beganMs, beganWallMs, idleMs] = [this.#now(), performance.now(), idleCpuMs()]
     try {
       const worker = await this.#newWorker()
-      this.#traceMs = performance.now() - beganMs
-      this.#busyCpus = cpus().length - (idleCpuMs() - idleMs) / this.#traceMs
+      this.#traceMs = this.#now() - beganMs
+      this.#busyCpus = cpus().length - (idleCpuMs() - idleMs) / (performance.now() - beganWallMs)
       const {disks, phases} = worker.timeline
       const steps = [...disks.values()].flatMap(disk => disk.steps)
       const used = phases
@@ -211,7 +215,8 @@ export class LabCrashStates implements CrashStates {
     const because = violation ?? (only ? 'no site of the trace matches the selector' : 'there was no time for a crash')
     if (violation || (!isTried && search.findings.size === 0))
       judged(RECOVERS, unknown({expected: 'crash states', seen, because}))
-    else if (search.findings.size === 0) judged(RECOVERS, pass({expected: 'no loss, and every node starts', seen}))
+    else if (search.findings.size === 0)
+      judged(RECOVERS, {...pass({expected: 'no loss, and every node starts', seen}), source: 'client history'})
     if (!only) this.findings.push(...this.#notes(search))
   }
 

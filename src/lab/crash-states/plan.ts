@@ -26,6 +26,8 @@ export interface Task {
   /** The same for equal tasks of different clusters. */
   key: string
   rank: number
+  /** Equal for tasks that try the same fault at the same site. */
+  family: string
   site: string
   selector: Required<CrashSelector>
   suspicion?: Culprit
@@ -39,9 +41,8 @@ export interface PlanOptions extends SessionOptions {
   occurrences: number
 }
 
-/** Lower ranks run first. A site's first context has the rank of its kind of task, and each further one a bit more. */
-const RANK = {suspicious: 0, crash: 1, variant: 2, error: 2.2, allNodes: 2.4, longRecovery: 3, occurrence: 5}
-const RANK_PER_CONTEXT = 0.5
+/** Lower ranks run first. The search raises a rank for each task of the same family that has run. */
+const RANK = {suspicious: 0, crash: 1, error: 1.4, variant: 1.6, allNodes: 1.8, longRecovery: 1.9, occurrence: 4}
 /** With records to lose, a crash can do more harm. */
 const RANK_WITHOUT_RECORDS = 0.6
 const RANK_SECOND_CRASH = 0.1
@@ -51,19 +52,12 @@ const LONG_RECOVERY_WRITES_MAX = 1_000
 
 export function planTasks(timeline: Timeline, script: Script, options: PlanOptions): Task[] {
   const contexts = contextsOf(timeline)
-  const seen = new Map<string, number>()
   const counts = new Map<string, number>()
   for (const {site, occurrences} of contexts) counts.set(site, (counts.get(site) ?? 0) + occurrences.length)
-  const tasks = contexts
-    .map(context => new ContextPlan(timeline, script, context, options))
-    .sort((a, b) => a.penalty - b.penalty)
-    .flatMap(plan => {
-      const {site} = plan.context
-      const nth = seen.get(site) ?? 0
-      seen.set(site, nth + 1)
-      // Rare operations are the less tested ones.
-      return plan.tasks(Math.log2(nth + 1) * RANK_PER_CONTEXT + Math.log10(counts.get(site) ?? 1) / 100)
-    })
+  // Rare operations are the less tested ones.
+  const tasks = contexts.flatMap(context =>
+    new ContextPlan(timeline, script, context, options).tasks(Math.log10(counts.get(context.site) ?? 1) / 100),
+  )
   return [...(timeline.origin ? [] : wholeTraceTasks(timeline, options)), ...tasks]
 }
 
@@ -77,6 +71,7 @@ function wholeTraceTasks(timeline: Timeline, options: PlanOptions): Task[] {
   const task = (key: string, suspicion: Culprit, attempt: Attempt): Task => ({
     key,
     rank: RANK.suspicious,
+    family: suspicion.cause,
     site: nameOfSite(suspicion.step),
     selector: selectorOf(timeline, suspicion.step, attempt.variant ? 'power-loss' : 'kill'),
     suspicion,
@@ -107,8 +102,8 @@ function wholeTraceTasks(timeline: Timeline, options: PlanOptions): Task[] {
 
 /** The tasks for one context of a site. */
 class ContextPlan {
-  readonly context: Context
-  readonly penalty: number
+  readonly #context: Context
+  readonly #penalty: number
   readonly #timeline: Timeline
   readonly #script: Script
   readonly #options: PlanOptions
@@ -117,23 +112,24 @@ class ContextPlan {
   readonly #records: number
 
   constructor(timeline: Timeline, script: Script, context: Context, options: PlanOptions) {
-    this.context = context
+    this.#context = context
     this.#timeline = timeline
     this.#script = script
     this.#options = options
     this.#main = context.occurrences[Math.min(2, context.occurrences.length - 1)]
     this.#records = timeline.acknowledgedBy(this.#main.step.operation.endedMs).length
-    this.penalty = (this.#records === 0 ? RANK_WITHOUT_RECORDS : 0) + (timeline.origin ? RANK_SECOND_CRASH : 0)
+    this.#penalty = (this.#records === 0 ? RANK_WITHOUT_RECORDS : 0) + (timeline.origin ? RANK_SECOND_CRASH : 0)
   }
 
   tasks(extraRank: number): Task[] {
-    const {key, site, suspicion, occurrences} = this.context
+    const {key, site, suspicion, occurrences} = this.#context
     const tasks: Task[] = []
     const add = (name: unknown, rank: number, fault: Task['selector']['fault'], attempts: Task['attempts']): void => {
       const isSuspicious = suspicion !== undefined && rank === RANK.crash
       tasks.push({
         key: JSON.stringify([key, this.#records > 0, name]),
-        rank: (isSuspicious ? RANK.suspicious : rank) + this.penalty + extraRank,
+        rank: (isSuspicious ? RANK.suspicious : rank) + this.#penalty + extraRank,
+        family: JSON.stringify([site, this.#timeline.origin !== undefined, this.#records > 0, isSuspicious, name]),
         site,
         selector: selectorOf(this.#timeline, this.#main.step, fault),
         suspicion,
@@ -169,7 +165,7 @@ class ContextPlan {
     if (!this.#options.powerLoss) return
     if (unsyncedSites.length > 0) yield [RANK.crash, {loses: 'everything'}]
     if (step.operation.kind === 'write') for (const loses of TEARS) yield [RANK.variant, {loses}]
-    if (unsyncedSites.length > 1) yield [this.context.suspicion ? RANK.crash : RANK.variant, {loses: 'data'}]
+    if (unsyncedSites.length > 1) yield [this.#context.suspicion ? RANK.crash : RANK.variant, {loses: 'data'}]
     for (const site of unsyncedSites.slice(0, UNSYNCED_SITES_MAX))
       for (const loses of ['site', 'from-site', 'write'] as const) yield [RANK.variant, {loses, site}]
   }

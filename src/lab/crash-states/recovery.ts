@@ -16,6 +16,7 @@ import type {Script} from './scenario.ts'
 import {Harm, Session, type SessionOptions} from './session.ts'
 import type {CrashState, Timeline} from './timeline.ts'
 import type {TracedCluster} from './traced-cluster.ts'
+import {checkWorkloads} from './workloads.ts'
 
 export interface RecoveryOptions extends SessionOptions {
   about: About
@@ -68,6 +69,8 @@ export async function recover(
     await session.start()
     await checkRecords(session, await session.write(1), mayLose)
     if (!mayLose) await checkReplicas(session, options.about)
+    // After the end of the timeline, because a final read may consume what it reads.
+    if (!mayLose) await checkWorkloads(session, options.about)
     session.requireNoExit()
     return {timeline, startMs}
   } catch (error) {

@@ -9,6 +9,7 @@ import {nameOfSite} from '../../crash/power-loss.ts'
 import {clientPorts} from '../../io/node/client-ports.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {LOG, type Session} from './session.ts'
+import {withWorkloads} from './workloads.ts'
 
 export type Script = (session: Session) => Promise<void>
 
@@ -43,6 +44,7 @@ export function lifeScript(): Script {
     await writeToSlowDisk(session)
     await (session.cluster.hasOwnClient ? deleteTopic(session) : maintainTopics(session))
     if (lab.has('failover')) await catchUp(session)
+    await withWorkloads(session, () => session.interruptible(setTimeout(MAINTENANCE_MS)))
     await session.settle(100, 1_000)
     session.requireNoExit()
   }

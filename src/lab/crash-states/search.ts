@@ -35,10 +35,14 @@ export interface SearchOptions extends PlanOptions, RecoveryOptions {
   fileSystem?: FileSystemModel
   only?: CrashSelector
   shard?: {index: number; count: number}
+  /** The clock of the time limit. */
+  now(): number
 }
 
 const FINDINGS_MAX = 8
 const REPEATS = 2
+/** Added to a task's rank each time that the number of tasks run in its family doubles. */
+const RANK_PER_DOUBLING = 0.7
 /** A bug that is found late gets this share of the time limit for its diagnosis. */
 const DIAGNOSIS_SHARE = 0.1
 
@@ -56,6 +60,8 @@ export class Search {
   left = 0
   readonly #options: SearchOptions
   readonly #claimed = new Set<string>()
+  /** How many tasks of each family have run. */
+  readonly #runs = new Map<string, number>()
   readonly #results = new WeakMap<Timeline, Map<string, Failure | undefined>>()
   #deadlineMs = Infinity
   #overtimeMs = 0
@@ -66,10 +72,10 @@ export class Search {
     this.#options = options
   }
 
-  /** No task begins that would end after this time of `performance.now`. */
+  /** No task begins that would end after this time. */
   endBy(deadlineMs: number): void {
     this.#deadlineMs = deadlineMs
-    this.#overtimeMs = (deadlineMs - performance.now()) * DIAGNOSIS_SHARE
+    this.#overtimeMs = (deadlineMs - this.#options.now()) * DIAGNOSIS_SHARE
   }
 
   stop(): void {
@@ -79,7 +85,7 @@ export class Search {
   get isOver(): boolean {
     const {only, signal} = this.#options
     const hasEnough = this.findings.size >= (only ? 1 : FINDINGS_MAX)
-    return this.#isStopped || hasEnough || signal.aborted || performance.now() + this.#longestMs > this.#deadlineMs
+    return this.#isStopped || hasEnough || signal.aborted || this.#options.now() + this.#longestMs > this.#deadlineMs
   }
 
   /** A restart after the clean stop. If that does harm, so would most crashes, and the search ends. */
@@ -91,24 +97,29 @@ export class Search {
   }
 
   async run(worker: Worker, known: Task[] = []): Promise<void> {
-    const queue: Task[] = []
+    let queue: Task[] = []
     const enqueue = (tasks: Task[]): void => {
       for (const {site} of tasks) this.sites.set(site, this.sites.get(site) ?? false)
-      queue.push(...tasks.filter(task => !this.#claimed.has(task.key)))
-      queue.sort((a, b) => a.rank - b.rank)
+      queue = queue.concat(tasks)
     }
     enqueue([...planTasks(worker.timeline, worker.script, this.#options), ...known].filter(task => this.#selects(task)))
     while (!this.isOver) {
-      const task = queue.shift()
-      if (!task) return
-      if (this.#claimed.has(task.key)) continue
+      queue = queue.filter(task => !this.#claimed.has(task.key))
+      if (queue.length === 0) return
+      const task = queue.reduce((best, other) => (this.#rankOf(other) < this.#rankOf(best) ? other : best))
       this.#claimed.add(task.key)
+      this.#runs.set(task.family, (this.#runs.get(task.family) ?? 0) + 1)
       for (const attempt of await task.attempts(worker.cluster)) {
         if (this.isOver) break
         enqueue((await this.#try(worker, attempt, task)).filter(next => this.#isInShard(next)))
       }
     }
     this.left = Math.max(this.left, new Set(queue.map(task => task.key).filter(key => !this.#claimed.has(key))).size)
+  }
+
+  /** So each fault is tried at each site before one is tried in many contexts. */
+  #rankOf({rank, family}: Task): number {
+    return rank + RANK_PER_DOUBLING * Math.log2(1 + (this.#runs.get(family) ?? 0))
   }
 
   #selects(task: Task): boolean {
@@ -165,11 +176,13 @@ export class Search {
   #knownAs(culprit: Culprit, disk: DiskHistory): Finding | undefined {
     const before = disk.steps.slice(Math.max(0, culprit.step.index - 3), culprit.step.index)
     const related = before.map(step => culpritOfKill(disk, step)).filter(other => other.file === culprit.file)
-    return [culprit, ...related].map(one => this.findings.get(keyOf(one))).find(Boolean)
+    // A record that is acknowledged before its write is also acknowledged before its fsync.
+    const early = culprit.cause === 'not-synced' ? [{...culprit, cause: 'acknowledged-before-write'} as const] : []
+    return [culprit, ...related, ...early].map(one => this.findings.get(keyOf(one))).find(Boolean)
   }
 
   async #recover({cluster}: Worker, state: CrashState, writes?: number) {
-    const beganMs = performance.now()
+    const beganMs = this.#options.now()
     const {harm, timeline, startMs} = await recover(cluster, state, this.#options, writes)
     const failure = harm && {state, harm}
     const [results, identity] = [this.#resultsOf(state), identityOf(state, writes)]
@@ -177,7 +190,7 @@ export class Search {
     results.set(identity, failure)
     if (startMs !== undefined && writes === undefined) {
       this.startsMs.push(startMs)
-      this.#longestMs = performance.now() - beganMs
+      this.#longestMs = this.#options.now() - beganMs
     }
     return {failure, timeline}
   }
@@ -189,7 +202,7 @@ export class Search {
   }
 
   get #hasTime(): boolean {
-    return performance.now() + this.#longestMs < this.#deadlineMs + this.#overtimeMs
+    return this.#options.now() + this.#longestMs < this.#deadlineMs + this.#overtimeMs
   }
 
   async #investigate(worker: Worker, failure: Failure, writes?: number): Promise<void> {

@@ -158,6 +158,15 @@ export class Session {
     while (this.cluster.collect(this.timeline) > 0 && monotonicMs() < untilMs && !this.hasReachedFault())
   }
 
+  /** Waits for work that does not notice an injected fault or an exit by itself. */
+  async interruptible(work: Promise<unknown>): Promise<void> {
+    const done = work.then(() => true)
+    while (!(await Promise.race([done, setTimeout(RETRY_MS, false)]))) {
+      this.#checkpoint()
+      this.requireNoExit()
+    }
+  }
+
   /** Kills all nodes, and completes the timeline. */
   async end(): Promise<Timeline> {
     await this.kill()

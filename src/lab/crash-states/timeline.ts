@@ -4,7 +4,8 @@ import {DiskHistory, isChange, type Step} from '../../crash/disk-history.ts'
 import type {Image} from '../../crash/image.ts'
 import {imageAfter, type Loss, lossOf, type Variant} from '../../crash/power-loss.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
-import type {Operation} from '../../judge/evidence.ts'
+import type {Call, Operation} from '../../judge/evidence.ts'
+import {callsAt} from '../../workload/calls/call-history.ts'
 import {Recorder} from '../../workload/recorder.ts'
 import type {CrashSelector} from './api.ts'
 
@@ -24,6 +25,7 @@ export class Timeline {
   /** For each node, the first step that is not inherited from the origin. */
   readonly firstSteps: ReadonlyMap<NodeId, number>
   readonly history = new Recorder(monotonicMs)
+  readonly calls: Call[] = []
   readonly phases: Array<{name: string; fromMs: number}> = []
   readonly terms: PersistedTerm[] = []
   /** When the creation of the topic was acknowledged. */
@@ -51,6 +53,7 @@ export class Timeline {
       const unknown = {result: 'info', offset: undefined, endedAtMs: atMs} as const
       timeline.history.operations.push({...send, number, ...((send.endedAtMs ?? Infinity) > atMs && unknown)})
     }
+    for (const call of callsAt(parent.calls, atMs)) timeline.calls.push(call)
     timeline.terms.push(...parent.terms.filter(term => term.atMs <= atMs))
     if (parent.topicCreatedAtMs <= atMs) timeline.topicCreatedAtMs = parent.topicCreatedAtMs
     return timeline

@@ -17,7 +17,9 @@ import type {SupervisorClient} from '../../supervisor/client.ts'
 import {takeDown} from '../../supervisor/take-down.ts'
 import {LogClientSource} from '../../workload/clients/checked-client.ts'
 import {kafkaLogClient} from '../../workload/clients/kafka-log-client.ts'
+import {labClients} from '../clients.ts'
 import {LabCluster} from '../cluster.ts'
+import type {WorkloadAccess} from '../workloads.ts'
 import {type CrashState, Timeline} from './timeline.ts'
 
 const CLOSE_MS = 60_000
@@ -46,6 +48,7 @@ export class TracedCluster {
   readonly hasOwnClient: boolean
   readonly #supervisor: SupervisorClient
   readonly #formatted: ReadonlyMap<NodeId, Image>
+  #workloadAccess: Promise<WorkloadAccess> | undefined
 
   private constructor({client, snapshot}: NewCluster, lab: LabCluster, own: Awaited<ReturnType<typeof logClientOf>>) {
     this.#supervisor = client
@@ -67,6 +70,12 @@ export class TracedCluster {
     const lab = new LabCluster({...cluster, ...options})
     await lab.watch()
     return new TracedCluster(cluster, lab, await logClientOf(cluster.snapshot))
+  }
+
+  /** The first call asks the nodes what they support, so they must be running. */
+  workloadAccess(): Promise<WorkloadAccess> {
+    this.#workloadAccess ??= labClients(this.lab)
+    return this.#workloadAccess
   }
 
   /** Replaces the disks with a crash state, or with those of the new cluster. All nodes must be down. */

@@ -165,6 +165,7 @@ class ScheduleRun {
       )
     }
     await check(...new Set(names))
+    check.workloads()
     note(history.summary)
     // Before the last step kills all nodes. After a failed recovery there is no healthy cluster to compare.
     if (this.isHealthy) await check.replicas()

@@ -6,8 +6,8 @@ import {systemCode} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import type {NodeConfig} from '../../contracts/node-config.ts'
 import {probeFrame, probeResponse} from '../../contracts/peer-probe.ts'
-import {within} from '../../engines/within.ts'
 import type {RequestHeader} from '../../formats/kafka/request-header.ts'
+import {within} from '../../io/node/within.ts'
 import type {Relay} from './relay.ts'
 
 const POLL_MS = 5

@@ -1,7 +1,7 @@
 import type {Consumer, Kafka} from 'kafkajs'
 import {GroupOffsets} from '../../client/group-offsets.ts'
 import type {KafkaCluster} from '../../client/metadata.ts'
-import {within} from '../../engines/within.ts'
+import {within} from '../../io/node/within.ts'
 import {after} from '../after.ts'
 
 const LEAVE_WITHIN_MS = 2_000

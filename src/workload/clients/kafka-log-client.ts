@@ -15,7 +15,7 @@ export function kafkaLogClient(access: Access = {foreign: {}}): LogClientFactory
   return brokers => new KafkaLogClient(new KafkaCluster(clientPorts(access), brokers, 'chronik', {asksAll: true}))
 }
 
-class KafkaLogClient implements LogClient {
+export class KafkaLogClient implements LogClient {
   readonly #cluster: KafkaCluster
   readonly #producer: Producer
 

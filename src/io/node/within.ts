@@ -1,4 +1,4 @@
-import {given} from '../io/node/given-time.ts'
+import {given} from './given-time.ts'
 
 /** The result of `work`; undefined when it takes longer than `ms`. */
 export async function within<T>(work: Promise<T>, ms: number): Promise<T | undefined> {

@@ -1,0 +1,56 @@
+// Finds the workloads that `load.start({workloads})` names, and a client for each.
+
+import {ChronikError, EXIT} from '../base/errors.ts'
+import {KafkaCluster} from '../client/metadata.ts'
+import type {Broker, ClientFactory} from '../contracts/log-client.ts'
+import {WORKLOAD_NAMES, type WorkloadName} from '../contracts/workload-names.ts'
+import {type Access, clientPorts} from '../io/node/client-ports.ts'
+import {BUILT_IN_WORKLOADS} from '../workload/built-in.ts'
+import {DefinedWorkload, type WorkloadEnvironment} from '../workload/calls/defined-workload.ts'
+import type {AnyWorkload, WorkloadClient} from '../workload/calls/definition.ts'
+import type {WorkloadClients} from '../workload/client-interfaces.ts'
+import {ClientSource} from '../workload/clients/guarded-client.ts'
+import type {Unsupported} from '../workload/support.ts'
+import type {LoadSpec} from './api.ts'
+
+export interface WorkloadAccess {
+  access: Access
+  /** The clients that the engine supplies. They take precedence over those for Kafka's protocol. */
+  ownClients: WorkloadClients
+  unsupported: Unsupported
+  brokers(): readonly Broker[]
+}
+
+/** Leaves out the built-in workloads that the broker does not support. */
+export function definedWorkloads(
+  asked: LoadSpec['workloads'],
+  clients: WorkloadAccess,
+  environment: WorkloadEnvironment,
+): DefinedWorkload[] {
+  const all = [...new Set(asked === 'all' ? WORKLOAD_NAMES : asked)]
+  const names = all.map(one => (typeof one === 'string' ? one : one.name))
+  const twice = names.find((name, at) => names.indexOf(name) < at)
+  if (twice) throw new ChronikError('CHRONIK_LAB', EXIT.usage, `two workloads have the name ${twice}`)
+  return all.flatMap(one => {
+    if (typeof one === 'string' && clients.unsupported[one] !== undefined) return []
+    const {definition, factory, required} = typeof one === 'string' ? builtIn(one, clients) : own(one)
+    return new DefinedWorkload(definition, new ClientSource(factory, clients.brokers, required), environment)
+  })
+}
+
+interface Resolved {
+  definition: AnyWorkload
+  factory: ClientFactory<WorkloadClient>
+  required: readonly string[]
+}
+
+function builtIn(name: WorkloadName, {access, ownClients}: WorkloadAccess): Resolved {
+  const definition = BUILT_IN_WORKLOADS[name]
+  const kafka: ClientFactory<WorkloadClient> = brokers =>
+    definition.kafka.client(new KafkaCluster(clientPorts(access), brokers, 'chronik', {asksAll: true}))
+  return {definition, factory: ownClients[name] ?? kafka, required: [...definition.required, 'close']}
+}
+
+function own(definition: AnyWorkload): Resolved {
+  return {definition, factory: definition.client as Resolved['factory'], required: ['close']}
+}

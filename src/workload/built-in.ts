@@ -1,0 +1,5 @@
+// The workloads that an engine opts into by supplying their client.
+import type {WorkloadName} from '../contracts/workload-names.ts'
+import {retries} from './retries/index.ts'
+
+export const BUILT_IN_WORKLOADS = {retries} satisfies Record<WorkloadName, {name: WorkloadName}>

@@ -1,0 +1,126 @@
+import {messageOf} from '../../base/errors.ts'
+import type {NodeId} from '../../base/ids.ts'
+import {SeededRandom} from '../../base/random.ts'
+import {within} from '../../io/node/within.ts'
+import type {ClientSource} from '../clients/guarded-client.ts'
+import {rest} from '../rest.ts'
+import type {Workload} from '../workload.ts'
+import type {CallHistory} from './call-history.ts'
+import type {AnyWorkload, WorkloadClient, WorkloadContext} from './definition.ts'
+import {RecordingProcess} from './recording-process.ts'
+
+/** In failover timeouts. The final read may move leaders. */
+const RETRY_FAILOVERS = 2
+const PHASE_FAILOVERS = 6
+/** The call that records an error in the workload's own code, or a final read that did not end. */
+export const WORKLOAD_ERROR = 'workload'
+
+/** The cluster as a workload sees it. */
+export interface WorkloadEnvironment
+  extends Pick<WorkloadContext<WorkloadClient>, 'replicas' | 'failoverTimeoutMs' | 'brokers' | 'eachLeader'> {
+  history: CallHistory
+  /** Unique to the run. */
+  tag: string
+  seed: number
+  /** Aborted when the run is interrupted. */
+  signal: AbortSignal
+  isHealed(): boolean
+}
+
+/** Runs the phases of a definition. */
+export class DefinedWorkload implements Workload {
+  readonly definition: AnyWorkload
+  readonly #source: ClientSource<WorkloadClient>
+  readonly #environment: WorkloadEnvironment
+  readonly #random: SeededRandom
+  readonly #processes = new Map<string, RecordingProcess>()
+
+  constructor(definition: AnyWorkload, source: ClientSource<WorkloadClient>, environment: WorkloadEnvironment) {
+    this.definition = definition
+    this.#source = source
+    this.#environment = environment
+    this.#random = new SeededRandom(`${environment.seed} ${definition.name}`)
+  }
+
+  setup(): Promise<void> {
+    return this.#bounded('setup', PHASE_FAILOVERS * this.#environment.failoverTimeoutMs)
+  }
+
+  run(stop: AbortSignal): Promise<void> {
+    return this.#phase('run', stop)
+  }
+
+  /** Its processes get new clients, and calls of the earlier ones that are still in flight are given up. */
+  async finalRead(withinMs: number): Promise<void> {
+    this.close()
+    await this.#bounded('finalRead', PHASE_FAILOVERS * withinMs)
+    this.close()
+    const {violation} = this.#source
+    if (violation !== undefined) this.#recordError('client', violation)
+  }
+
+  close(): void {
+    for (const process of this.#processes.values()) void process.close()
+    this.#processes.clear()
+    this.#environment.history.giveUp(this.definition.name)
+  }
+
+  async #bounded(phase: 'setup' | 'finalRead', limitMs: number): Promise<void> {
+    const deadline = new AbortController()
+    const ended = this.#phase(phase, deadline.signal).then(() => true)
+    if (!(await within(ended, limitMs))) this.#recordError(phase, `${phase}() did not end within ${limitMs} ms`)
+    deadline.abort()
+  }
+
+  async #phase(phase: 'setup' | 'run' | 'finalRead', stop: AbortSignal): Promise<void> {
+    const signal = AbortSignal.any([stop, this.#environment.signal])
+    try {
+      await this.definition[phase]?.(this.#contextOf(phase, signal))
+    } catch (error) {
+      if (!signal.aborted) this.#recordError(phase, `${phase}() threw: ${messageOf(error)}`)
+    }
+  }
+
+  #contextOf(phase: string, signal: AbortSignal): Parameters<AnyWorkload['run']>[0] {
+    const {definition} = this
+    const {history, tag, replicas, failoverTimeoutMs, brokers, eachLeader, isHealed} = this.#environment
+    const retryMs = RETRY_FAILOVERS * failoverTimeoutMs
+    const shared = {
+      definition,
+      source: this.#source,
+      history,
+      retryMs,
+      isHealed,
+      signal,
+      isFinal: phase === 'finalRead',
+    }
+    const process = (name: string, {node}: {node?: NodeId} = {}): RecordingProcess => {
+      signal.throwIfAborted()
+      const key = `${phase} ${name} ${node}`
+      const known = this.#processes.get(key) ?? new RecordingProcess(shared, name, node)
+      this.#processes.set(key, known)
+      return known
+    }
+    return {
+      prefix: `${definition.name}-${tag}`,
+      replicas,
+      failoverTimeoutMs,
+      signal,
+      random: this.#random,
+      brokers,
+      eachLeader,
+      process: process as never,
+      pause: ms => rest(ms, signal),
+      now: history.now,
+      get calls() {
+        return history.calls.filter(call => call.workload === definition.name && call.f !== WORKLOAD_ERROR) as never
+      },
+    }
+  }
+
+  #recordError(process: string, error: string): void {
+    const {history} = this.#environment
+    const invocation = history.invoke({workload: this.definition.name, process, f: WORKLOAD_ERROR, request: {}})
+    history.complete(invocation, {result: 'info', error})
+  }
+}

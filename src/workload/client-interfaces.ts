@@ -1,0 +1,10 @@
+// The client interfaces of the built-in workloads, for `chronik/engine`.
+import type {ClientFactory} from '../contracts/log-client.ts'
+import type {RetriesClient} from './retries/client.ts'
+
+export type {Method, Rejected, WorkloadClient} from './calls/definition.ts'
+export type * from './retries/client.ts'
+
+export interface WorkloadClients {
+  retries?: ClientFactory<RetriesClient>
+}

@@ -1,0 +1,113 @@
+// Calls a client that a user may have written: with deadlines, and without trusting its results.
+import {inspect} from 'node:util'
+import {messageOf} from '../../base/errors.ts'
+import {oneLine} from '../../base/one-line.ts'
+import type {Broker, ClientFactory} from '../../contracts/log-client.ts'
+import {within} from '../../io/node/within.ts'
+
+const CLOSE_MS = 1_000
+const ERROR_CHARS_MAX = 200
+
+export interface Closeable {
+  close(): void | Promise<void>
+}
+
+class Violation extends Error {}
+
+/** Where clients come from, and whether any of them has broken the contract of its interface. */
+export class ClientSource<Client extends Closeable> {
+  /** The first contract violation. After one, a history proves nothing. */
+  violation: string | undefined
+  readonly #factory: ClientFactory<Client>
+  readonly #brokers: () => readonly Broker[]
+  readonly #required: readonly string[]
+  #opened = 0
+
+  /** `required`: the methods that each client must have. */
+  constructor(factory: ClientFactory<Client>, brokers: () => readonly Broker[], required: readonly string[]) {
+    this.#factory = factory
+    this.#brokers = brokers
+    this.#required = required
+  }
+
+  /** The broker list is rotated for each client and each replacement. `only` restricts it to one broker. */
+  guarded(only?: number, closeMs = CLOSE_MS): GuardedClient<Client> {
+    let turn = this.#opened++
+    const connect = async (): Promise<Client> => {
+      const brokers = this.#brokers().filter(({id}) => only === undefined || id === only)
+      const first = turn++ % brokers.length
+      const client = await this.#factory([...brokers.slice(first), ...brokers.slice(0, first)])
+      const lacking = this.#required.find(name => typeof fieldsOf(client)[name] !== 'function')
+      if (lacking) throw this.violated('client()', client, `an object with a method ${lacking}()`)
+      return client
+    }
+    return new GuardedClient(connect, closeMs)
+  }
+
+  /** Records a violation, and returns the error to throw. */
+  violated(call: string, result: unknown, expected: string): Error {
+    const shown = inspect(result, {depth: 1, maxArrayLength: 2, maxStringLength: 40, breakLength: Infinity})
+    const violation = new Violation(`${call} returned ${brief(shown)}; expected ${expected}`)
+    this.violation ??= violation.message
+    return violation
+  }
+}
+
+/** Connects when it is first used, replaces the client after an error or a timeout, and never throws. */
+export class GuardedClient<Client extends Closeable> {
+  isClosed = false
+  readonly #connect: () => Promise<Client>
+  readonly #closeMs: number
+  #client: Promise<Client> | undefined
+
+  constructor(connect: () => Promise<Client>, closeMs: number) {
+    this.#connect = connect
+    this.#closeMs = closeMs
+  }
+
+  /** `wasSent` is false if the error came before `run`, so that the call has had no effect. */
+  async call<T>(
+    method: string,
+    limitMs: number,
+    run: (client: Client, signal: AbortSignal) => Promise<T>,
+  ): Promise<{value: T} | {error: string; wasSent: boolean}> {
+    if (this.isClosed) return {error: 'the client is closed', wasSent: false}
+    const deadline = new AbortController()
+    let wasSent = false
+    const running = (): string => (wasSent ? `${method}()` : 'client()')
+    const call = async (): Promise<{value: T}> => {
+      this.#client ??= this.#connect()
+      const client = await this.#client
+      deadline.signal.throwIfAborted()
+      wasSent = true
+      return {value: await run(client, deadline.signal)}
+    }
+    const called = await within(call(), limitMs).catch((error: unknown) => ({
+      error: error instanceof Violation ? error.message : `${running()} threw: ${brief(messageOf(error))}`,
+    }))
+    if (called && 'value' in called) return called
+    deadline.abort()
+    void this.discard()
+    return {error: called?.error ?? `${running()} did not return within ${limitMs} ms`, wasSent}
+  }
+
+  /** The next call gets a new client, which begins with another broker. */
+  async discard(): Promise<void> {
+    const closed = this.#client?.then(client => client.close()).catch(() => undefined)
+    this.#client = undefined
+    if (closed) await within(closed, this.#closeMs)
+  }
+
+  async close(): Promise<void> {
+    this.isClosed = true
+    await this.discard()
+  }
+}
+
+export function fieldsOf(value: unknown): Record<string, unknown> {
+  return Object(value) as Record<string, unknown>
+}
+
+export function brief(text: string): string {
+  return oneLine(text.slice(0, ERROR_CHARS_MAX))
+}

@@ -1,0 +1,51 @@
+import {formatCount} from '../../base/units.ts'
+import {count} from '../../judge/words.ts'
+import type {Anomaly, CallOf, Findings} from '../calls/definition.ts'
+import type {RetriesClient} from './client.ts'
+
+type Publish = CallOf<RetriesClient, 'publish'>
+
+export function checkRetries(calls: ReadonlyArray<CallOf<RetriesClient>>): Findings {
+  const attempts = new Map<string, Publish[]>()
+  for (const call of calls)
+    if (call.f === 'publish') attempts.set(call.request.value, [...(attempts.get(call.request.value) ?? []), call])
+  const acknowledged = [...attempts.values()].filter(all => all.some(call => call.result === 'ok'))
+  const resent = acknowledged.filter(all => all.length > 1)
+  const afterError = resent.filter(all => all.some(call => call.result === 'info'))
+  const seen = `${count(acknowledged.length, 'message')}, ${formatCount(resent.length)} sent again, ${formatCount(afterError.length)} of them after an unknown outcome`
+  const stored = storedOffsets(calls)
+  if (!stored) return {anomalies: [], seen, unknown: 'the topic was not read to its end'}
+  const values = new Set([...attempts.keys(), ...stored.keys()])
+  const anomalies = [...values].flatMap(
+    value => anomalyOf(value, attempts.get(value) ?? [], stored.get(value) ?? []) ?? [],
+  )
+  return {anomalies, seen, unknown: acknowledged.length === 0 ? 'no message was acknowledged' : undefined}
+}
+
+/** The offsets of each value in the final read. Undefined: it is incomplete. */
+function storedOffsets(calls: ReadonlyArray<CallOf<RetriesClient>>): Map<string, number[]> | undefined {
+  const reads = calls.filter(call => call.f === 'read')
+  const last = reads.at(-1)?.value
+  if (!last || ('records' in last && last.records.length > 0)) return undefined
+  const records = reads.flatMap(({value}) => (value && 'records' in value && 'records' in last ? value.records : []))
+  const offsets = new Map<string, number[]>()
+  for (const [offset, value] of new Map(records.map(record => [record.offset, record.value])))
+    offsets.set(value, [...(offsets.get(value) ?? []), offset])
+  return offsets
+}
+
+function anomalyOf(value: string, calls: readonly Publish[], offsets: readonly number[]): Anomaly | undefined {
+  const acknowledged = calls.filter(call => call.result === 'ok')
+  const at = `offset ${offsets.join(' and ')}`
+  if (offsets.length === 0)
+    return acknowledged.length > 0
+      ? {kind: 'lost', text: `${value} was acknowledged, and is not stored`, calls}
+      : undefined
+  if (calls.every(call => call.result === 'fail')) {
+    const text = `${value} is stored at ${at}, but was ${calls.length > 0 ? 'rejected' : 'never sent'}`
+    return {kind: 'unexpected', text, calls, isNeverPermitted: true}
+  }
+  if (offsets.length > 1) return {kind: 'duplicate', text: `${value} is stored at ${at}`, calls}
+  const wrong = acknowledged.find(({value}) => (value.offset ?? offsets[0]) !== offsets[0])
+  return wrong && {kind: 'moved', text: `${value} was acknowledged at ${wrong.value.offset}, and is at ${at}`, calls}
+}

@@ -1,0 +1,54 @@
+import {runCheck} from '../../../src/judge/check.ts'
+import type {About, Call} from '../../../src/judge/evidence.ts'
+import {CallHistory} from '../../../src/workload/calls/call-history.ts'
+import {DefinedWorkload} from '../../../src/workload/calls/defined-workload.ts'
+import type {AnyWorkload, WorkloadClient} from '../../../src/workload/calls/definition.ts'
+import {checkOf} from '../../../src/workload/calls/workload-check.ts'
+import {ClientSource} from '../../../src/workload/clients/guarded-client.ts'
+import {evidence, about as usual} from '../../judge/evidence.ts'
+
+/** Runs a workload against a mock client until `until` accepts its calls, then reads and checks. */
+export async function runWorkload(
+  definition: AnyWorkload & {required?: readonly string[]},
+  connect: () => WorkloadClient | Promise<WorkloadClient>,
+  {
+    until = (calls: Call[]) => calls.length >= 40,
+    beforeFinalRead = (): unknown => undefined,
+    failoverTimeoutMs = 200,
+    seed = 1,
+  } = {},
+) {
+  const calls: Call[] = []
+  const history = new CallHistory(calls, () => performance.now())
+  const brokers = [1, 2, 3].map(id => ({id, host: '127.0.0.1', port: 0}))
+  const source = new ClientSource(connect, () => brokers, [...(definition.required ?? []), 'close'])
+  const workload = new DefinedWorkload(definition, source, {
+    history,
+    seed,
+    failoverTimeoutMs,
+    tag: 'test',
+    replicas: 3,
+    signal: new AbortController().signal,
+    brokers: () => [1, 2, 3],
+    isHealed: () => true,
+    async *eachLeader() {},
+  })
+  await workload.setup()
+  const stop = new AbortController()
+  history.onNext(
+    () => until(calls),
+    async () => stop.abort(),
+  )
+  await workload.run(stop.signal)
+  await beforeFinalRead()
+  await workload.finalRead(failoverTimeoutMs)
+  return {calls, verdict: verdictOf(definition, {calls}), findings: () => definition.check(inOrder(calls), usual)}
+}
+
+export function verdictOf(definition: AnyWorkload, parts: object, about: Partial<About> = {}) {
+  return runCheck(checkOf(definition), evidence(parts), {...usual, ...about}, '')
+}
+
+function inOrder(calls: Call[]) {
+  return calls.toSorted((a, b) => a.number - b.number) as never
+}
