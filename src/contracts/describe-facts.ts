@@ -213,7 +213,7 @@ function started(node: NodeId, {upMs, is, recovered, onDisk}: Started): string[]
     if (is.role === undefined && is.caughtUp) return up
     const progress = is.caughtUp
       ? `caught up (0 behind) after ${is.afterMs} ms`
-      : `not caught up yet${is.noQuorum ? ': too few nodes are running for a quorum' : ''}`
+      : `not caught up yet${is.noQuorum ? ': it cannot reach a quorum' : ''}`
     return `${up}, ${is.role ? `${is.role} at term ${is.term ?? '?'}, ` : ''}${progress}`
   }
 }

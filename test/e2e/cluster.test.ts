@@ -81,7 +81,10 @@ describe('a cluster from the command line', {timeout: 60_000}, () => {
     await home.ok('topic', 'create', 'behind', '--partitions', '1')
     await home.ok('partition', away)
     const started = await home.run(['start', away, '--timeout', '4s'])
-    expect([started.code, started.stdout]).toEqual([0, expect.stringContaining(', not caught up yet\n')])
+    expect([started.code, started.stdout]).toEqual([
+      0,
+      expect.stringContaining(', not caught up yet: it cannot reach a quorum\n'),
+    ])
     await home.ok('heal')
     await until(async () => ((await status()).health === 'HEALTHY' ? true : undefined), {
       what: 'all three in one term',
