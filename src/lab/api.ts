@@ -414,7 +414,7 @@ export interface History {
 }
 
 export interface NodeReader {
-  /** Fetches the next records and adds the read to the history. Returns a description of the response. */
+  /** Fetches the next records and adds the read to the history. Returns `high watermark N`, or the error. */
   read(o: {withinMs: number}): Promise<string>
 }
 

@@ -45,7 +45,8 @@ export class OneNodeReader {
     }
     this.#history.read(operation, response.records, response.highWatermark)
     this.#from = (response.records.at(-1)?.offset ?? from - 1) + 1
-    return `end offset ${response.highWatermark}`
+    // Labs recognize a successful read by this text.
+    return `high watermark ${response.highWatermark}`
   }
 
   close(): void {
