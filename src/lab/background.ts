@@ -1,4 +1,5 @@
 // Helpers for labs that test something else, and run the background workload from before the first fault to the end.
+import type {ChronikError} from '../base/errors.ts'
 import {HISTORY_CHECKS} from '../judge/check-groups.ts'
 import type {LabContext, LoadSpec, OperationType} from './api.ts'
 
@@ -21,8 +22,12 @@ export const startWithCrowd = startWithBackground
 export async function judgeClients(context: LabContext): Promise<void> {
   const {cluster, load, check} = context
   await cluster.heal()
-  // Unlike `restoreCluster`, this throws when a node cannot start: the lab then fails with that crash.
-  await cluster.start()
+  await cluster.start().catch(async (error: Partial<ChronikError>) => {
+    if (error.code !== 'CHRONIK_NODE_FAILED') throw error
+    // A node may refuse a disk that the lab has damaged. Any other failure to start ends the lab.
+    const [exits] = await check('nobody-died-alone')
+    if (exits.result !== 'pass') throw error
+  })
   // The faults may have left every earlier topic operation without a response.
   await waitFor(context, 'topic')
   const history = await load.stop()

@@ -48,23 +48,39 @@ describe('a crowd that works on after the steady load', {timeout: 300_000}, () =
   })
 })
 
-const LAB_WITH_A_BROKEN_NODE = `
-import {judgeClients, lab, startWithCrowd} from 'chronik/lab'
-export default lab({name: 'no-start', proves: 'Nothing.', cluster: {nodes: 3}, damages: true}, async trial => {
-  await startWithCrowd(trial)
-  const node = await trial.cluster.follower()
+/** A lab that kills a follower, and runs `corrupt` on its files. */
+const labThatCorrupts = (corrupt: string): string => `
+import {readFileSync, writeFileSync} from 'node:fs'
+import {judgeClients, lab, startWithBackground} from 'chronik/lab'
+export default lab({name: 'no-start', proves: 'Nothing.', cluster: {nodes: 3}, damages: true}, async context => {
+  await startWithBackground(context)
+  const node = await context.cluster.follower()
   await node.kill()
-  await node.files.flip('groups.log', 30)
-  await judgeClients(trial)
+  const file = context.cluster.snapshot().nodes.find(n => n.id === node.id).dataDir + '/groups.log'
+  ${corrupt}
+  await judgeClients(context)
 })
 `
 
-it('judgeClients fails a lab in which a node cannot start again', {timeout: 300_000}, async ({onTestFinished}) => {
+it.for([
+  {
+    title: 'fails a lab in which a node cannot start again',
+    // chronik does not know of this change, so it takes the node for having corrupted its own file.
+    corrupt: "writeFileSync(file, readFileSync(file).fill('#', 30, 31))",
+    output: /^FAIL .*no node exits unexpectedly/m,
+    code: 1,
+  },
+  {
+    title: 'checks the history when a node refuses a disk that the lab has damaged',
+    corrupt: "await node.files.flip('groups.log', 30)",
+    output: /^DATA +\d+ acknowledged: 0 lost/m,
+    // The check of topics needs a response from every node.
+    code: 3,
+  },
+])('judgeClients $title', {timeout: 300_000}, async ({code, corrupt, output}, {onTestFinished}) => {
   const home = new Home()
   onTestFinished(() => home.remove(), 60_000)
   const file = join(home.dir, 'no-start.ts')
-  writeFileSync(file, LAB_WITH_A_BROKEN_NODE)
-  const {code, stdout} = await home.run(['verify', file])
-  expect(stdout).toMatch(/^FAIL .*no node exits unexpectedly/m)
-  expect(code).toBe(1)
+  writeFileSync(file, labThatCorrupts(corrupt))
+  expect(await home.run(['verify', file])).toMatchObject({code, stdout: expect.stringMatching(output)})
 })
