@@ -79,7 +79,9 @@ function notesOf(model: Model, s: ClusterSnapshot): Span[] {
   const {verify} = model
   if (verify?.state === 'running') {
     const at = verify.steps.length
-    notes.push(span(verify.of === undefined ? `verify: step ${at}` : `verify: ${at} of ${verify.of}`, 'warn'))
+    // The comparison of replicas follows the lab's own steps.
+    const progress = verify.of === undefined ? `step ${at}` : `${at} of ${Math.max(at, verify.of)}`
+    notes.push(span(`verify: ${progress}`, 'warn'))
   } else if (s.heldBy && !model.gone) notes.push(span(`locked by ${s.heldBy}`, 'warn'))
   return notes
 }
