@@ -1,4 +1,5 @@
 import {z} from 'zod'
+import {FILE_SYSTEM_MODELS} from '../../src/contracts/power-loss.ts'
 
 // `report.json`, schema 1, field by field. docs/report.schema.json is made from this; strict, so that a field that is
 // not described fails.
@@ -67,6 +68,20 @@ const step = z.strictObject({
   tookMs: ms,
   note: z.string(),
   checks: z.array(check),
+  powerLosses: z
+    .array(
+      z.strictObject({
+        node: count,
+        bytes: count,
+        preallocated: count,
+        changes: count,
+        files: z.array(z.string()),
+        ageMs: ms.optional(),
+        fileSystem: z.enum(FILE_SYSTEM_MODELS).optional(),
+        notOnExt4: z.array(z.string()).optional(),
+      }),
+    )
+    .optional(),
   impact: z
     .strictObject({
       acknowledged: count,
