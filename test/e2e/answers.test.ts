@@ -1,5 +1,4 @@
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import answers from '../../labs/answers.ts'
 import {TEST_CASES} from '../../src/workload/conformance/test-cases.ts'
 import {Home} from '../helpers/chronik.ts'
 
@@ -13,7 +12,8 @@ describe('verify answers', {timeout: 600_000}, () => {
   it('passes a sound broker in every scene', async () => {
     const {stdout} = await home.ok('verify', 'answers')
     for (const {name} of TEST_CASES) expect(stdout).toMatch(new RegExp(`^PASS +\\d+ +${name} .* \\d+ responses`, 'm'))
-    expect(stdout.match(/^PASS /gm)).toHaveLength(answers.about.steps ?? 0)
+    // Three steps follow the test cases, and then the comparison of replicas.
+    expect(stdout.match(/^PASS /gm)).toHaveLength(TEST_CASES.length + 4)
   })
 
   it('fails one that appends a repeated batch again, and says which answer was wrong', async () => {

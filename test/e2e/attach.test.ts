@@ -94,10 +94,13 @@ describe('a cluster that the lab did not start', {timeout: 120_000}, () => {
       'unknown',
       'unknown',
       'pass',
+      'not applicable',
     ])
     for (const v of verdictsOf(report).filter(v => v.result === 'unknown'))
       expect(v.seen).toMatch(/--exec (kill|stop)='CMD'/)
-    expect(report.steps.at(-1)?.checks.at(-1)).toMatchObject({
+    // Without their files, only the replicas that lead can be read.
+    expect(report.steps.at(-1)?.checks).toMatchObject([{check: 'H15', result: 'not applicable'}])
+    expect(report.steps.at(-2)?.checks.at(-1)).toMatchObject({
       result: 'not applicable',
       because: expect.stringContaining('has had no transaction yet'),
     })

@@ -3,7 +3,7 @@ import {join} from 'node:path'
 import {afterAll, afterEach, beforeAll, describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../src/base/random.ts'
 import {readEvidence} from '../../src/evidence/stored-evidence.ts'
-import {Home, outcome} from '../helpers/chronik.ts'
+import {Home, outcome, withoutProgress} from '../helpers/chronik.ts'
 import {until} from '../helpers/nodes.ts'
 import {noneLeft, parentOf, processesOf} from '../helpers/processes.ts'
 
@@ -186,7 +186,8 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
       {what: 'the moment', withinMs: 60_000, everyMs: 2},
     )
     act(child)
-    return ended
+    const done = await ended
+    return {...done, stderr: withoutProgress(done.stderr)}
   }
 
   const report = () => JSON.parse(readFileSync(join(home.runs, 'latest', 'report.json'), 'utf8'))

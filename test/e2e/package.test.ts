@@ -4,6 +4,7 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   renameSync,
   rmSync,
@@ -104,6 +105,7 @@ describe('package', () => {
         'dist/lab.d.ts',
         'dist/lab.mjs',
         'dist/labs/*.mjs',
+        'dist/labs/index.json',
         'dist/node-planted.cjs',
         'dist/node-planted.js',
         'dist/node-planted.mjs',
@@ -129,8 +131,7 @@ describe('package', () => {
         'dist/types/**',
         'native/SHA256SUMS',
         'native/build.sh',
-        ...['calls', 'copy', 'filter', 'journal', 'launch', 'mappings', 'preload', 'tracer'].map(n => `native/${n}.c`),
-        ...['calls', 'copy', 'journal', 'mappings', 'system', 'tracer'].map(n => `native/${n}.h`),
+        ...readdirSync(join(projectRoot, 'native')).flatMap(name => (/\.[ch]$/.test(name) ? `native/${name}` : [])),
         'native/tracer-arm64',
         'native/tracer-x64',
         'native/unsynced-arm64.so',
@@ -219,7 +220,7 @@ describe.each(Object.entries(ways))('installed %s', {timeout: 180_000}, (way, in
     expect(types.stdout).toBe('')
     expect(types.status).toBe(0)
     const verified = chronik('verify', './first.ts')
-    expect(verified.stdout).toContain('2 passed, 0 failed, 0 unknown')
+    expect(verified.stdout).toContain('3 passed, 0 failed, 0 unknown')
     expect(verified.code, verified.stderr).toBe(0)
   })
 

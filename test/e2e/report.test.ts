@@ -57,7 +57,7 @@ describe('report', () => {
   it('check: a stored run is judged again, to the same verdicts', async () => {
     const good = await home.run(['report', 'check', first])
     expect(good.stdout).toMatch(
-      /3 checks re-evaluated, 1 carried over \(asserted by the lab\); 0 differ\n4 passed, 0 failed, 0 unknown/,
+      /4 checks re-evaluated, 1 carried over \(asserted by the lab\); 0 differ\n5 passed, 0 failed, 0 unknown/,
     )
     expect(good.code).toBe(0)
     const bad = await home.run(['report', 'check', second, '--json'])
@@ -71,7 +71,7 @@ describe('report', () => {
     const done = await home.ok('report', 'open', first)
     expect(done.stdout.trim()).toBe(`~/.local/state/chronik/runs/${first}/report.html`)
     const page = readFileSync(join(home.runs, first, 'report.html'), 'utf8')
-    expect(page.includes('4 checks ran, and all passed.')).toBe(true)
+    expect(page.includes('5 checks ran, and all passed.')).toBe(true)
     expect(readFileSync(join(home.runs, second, 'report.html'), 'utf8').includes('Why it failed')).toBe(true)
   })
 

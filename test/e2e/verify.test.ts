@@ -3,7 +3,7 @@ import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import type {Report} from '../../src/report/report.ts'
 import {SUITES} from '../../src/runner/suites.ts'
-import {Home, outcome} from '../helpers/chronik.ts'
+import {Home, outcome, withoutProgress} from '../helpers/chronik.ts'
 
 const SEED = '7f3a91'
 let home: Home
@@ -22,10 +22,9 @@ const failing = (r: Report) => verdicts(r).filter(v => v.result === 'fail')
 describe('verify recovery', () => {
   it('the sound build passes every check, and says so as the README does', async () => {
     const done = await home.run(['verify', 'recovery', '--seed', SEED])
-    expect(`${done.stdout}\n${done.stderr}`).toMatch(/100 passed, 0 failed, 0 unknown/)
+    expect(`${done.stdout}\n${done.stderr}`).toMatch(/101 passed, 0 failed, 0 unknown/)
     expect(done.code).toBe(0)
-    // On a slow machine, a step reports its progress.
-    expect(done.stderr.replace(/^\.\. .*\n/gm, '')).toBe('')
+    expect(withoutProgress(done.stderr)).toBe('')
     const lines = done.stdout.trimEnd().split('\n')
     expect(lines[0]).toBe(`recovery on a temporary cluster: 3 nodes, embedded, seed ${SEED} (default is not touched)`)
     expect(lines[1]).toMatch(/^PASS {2}1 {2}follower killed, rejoins {6}\d+ checks +\d+\.\d s +rejoin \d+\.\d s$/)
@@ -46,16 +45,19 @@ describe('verify recovery', () => {
       expect(line).toMatch(new RegExp(`^PASS {2}${3 + i} {2}${title.padEnd(28)} {2}\\d+ checks +\\d+\\.\\d s`))
       expect(line.replace(/^.* checks +\S+ s */, '')).toMatch(note)
     }
-    expect(lines[10]).toBe('      BEFORE (disk)             AFTER (node)')
+    expect(lines[10]).toMatch(
+      /^PASS {2}10 replicas compared +1 check .* (\d+) of \1 replicas of \d+ partitions compared/,
+    )
+    expect(lines[11]).toBe('      BEFORE (disk)             AFTER (node)')
     for (const n of [1, 2, 3])
-      expect(lines[10 + n]).toMatch(new RegExp(`^n${n} {4}(term \\d+ vote \\d+ commit \\d+) +\\1 +same$`))
-    expect(lines[14]).toBe('report ~/.local/state/chronik/runs/latest/report.html (chronik report open)')
-    expect(lines[15]).toMatch(
-      /^100 passed, 0 failed, 0 unknown {4}\d+\.\d s {4}based on client history, Raft state and disk contents$/,
+      expect(lines[11 + n]).toMatch(new RegExp(`^n${n} {4}(term \\d+ vote \\d+ commit \\d+) +\\1 +same$`))
+    expect(lines[15]).toBe('report ~/.local/state/chronik/runs/latest/report.html (chronik report open)')
+    expect(lines[16]).toMatch(
+      /^101 passed, 0 failed, 0 unknown {4}\d+\.\d s {4}based on client history, Raft state and disk contents$/,
     )
     const r = report()
     expect(r).toMatchObject({result: 'pass', exitCode: 0, seed: SEED, interrupted: false, suite: 'recovery', phase: 4})
-    expect(verdicts(r).map(v => v.check)).toEqual(expect.arrayContaining(['H9', 'H13', 'H14']))
+    expect(verdicts(r).map(v => v.check)).toEqual(expect.arrayContaining(['H9', 'H13', 'H14', 'H15']))
     expect(r.load?.acknowledged).toBeGreaterThan(200)
     expect(Object.keys(r.times).sort()).toEqual([
       'electionMs',
@@ -140,7 +142,7 @@ describe('verify recovery', () => {
     child.kill('SIGINT')
     const done = await ended
     expect(done.code).toBe(130)
-    expect(done.stderr).toMatch(
+    expect(withoutProgress(done.stderr)).toMatch(
       /^Interrupted in step \d\. Temporary cluster removed, \d processes stopped\. Report \(interrupted\): /,
     )
     expect(report()).toMatchObject({interrupted: true, exitCode: 130})

@@ -91,6 +91,11 @@ export class Home {
   }
 }
 
+/** Removes the lines that report the progress of a slow step. */
+export function withoutProgress(stderr: string): string {
+  return stderr.replace(/^\.\. .*\n/gm, '')
+}
+
 export function outcome(child: ChildProcess): Promise<Outcome> {
   return new Promise((resolve, reject) => {
     let stdout = ''
