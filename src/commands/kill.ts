@@ -40,11 +40,10 @@ export default class Kill extends FaultCommand {
       dependsOn: ['power-loss'],
       exclusive: ['seed'],
     }),
-    'file-system': fileSystemFlag({dependsOn: ['power-loss']}),
+    'file-system': fileSystemFlag({dependsOn: ['power-loss'], exclusive: ['strict-names']}),
     'strict-names': Flags.boolean({
       summary: 'the same as --file-system posix',
       dependsOn: ['power-loss'],
-      exclusive: ['file-system'],
     }),
     for: duration({summary: 'restart the nodes after this duration'}),
     at: Flags.string({
