@@ -69,20 +69,29 @@ await build({
   entryPoints: Object.entries(SELDOM).map(([name, out]) => ({in: name, out})),
 })
 
-// The NATS client and its packages, likewise.
-const natsClientApart = {
-  name: 'NATS client apart',
+// The NATS clients and their packages, likewise. They share a chunk, and are loaded only by `import()`.
+const NATS = 'src/engines/nats'
+const natsBundleOf = file => `nats-${basename(file, '.ts')}`
+const natsClientsApart = {
+  name: 'NATS clients apart',
   setup: bundler =>
-    bundler.onResolve({filter: /^\.\/client\.ts$/}, ({resolveDir}) =>
-      resolveDir.endsWith('src/engines/nats') ? {path: './nats-client.mjs', external: true} : undefined,
+    bundler.onResolve({filter: /^\.\/[\w-]*client\.ts$/}, ({path, resolveDir}) =>
+      resolveDir.endsWith(NATS) ? {path: `./${natsBundleOf(path)}.mjs`, external: true} : undefined,
     ),
 }
-await build({...common, entryPoints: {'nats-client': 'src/engines/nats/client.ts'}})
+await build({
+  ...common,
+  splitting: true,
+  chunkNames: 'chunks/nats-[hash]',
+  entryPoints: readdirSync(NATS)
+    .filter(file => file.endsWith('client.ts'))
+    .map(file => ({in: `${NATS}/${file}`, out: natsBundleOf(file)})),
+})
 
 // Each long-running program is one file: it starts by itself, without the rest of the package.
 const alone = programs.filter(name => name !== 'cli' && wanted(name))
 // Under virtual time nothing may wait for a real file.
-const pluginsOf = name => (name === 'sim-worker' ? [] : [seldomApart, natsClientApart])
+const pluginsOf = name => (name === 'sim-worker' ? [] : [seldomApart, natsClientsApart])
 const STARTED_OFTEN = ['node', 'node-planted', 'supervisor', 'suite-host']
 await Promise.all(
   alone.map(name => {
