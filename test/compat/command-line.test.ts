@@ -79,14 +79,15 @@ function refusedNow(then: Commands, now: Commands): string[] {
       broken.push(...narrower(`${name} ${arg.toUpperCase()}`, word, today.args[arg]))
     for (const [arg, word] of Object.entries(today.args))
       if (!old.args[arg] && word.required) broken.push(`${name} requires ${arg.toUpperCase()}`)
-    for (const [flag, was] of Object.entries(old.flags)) broken.push(...flagLost(name, flag, was, today.flags[flag]))
+    for (const flag of Object.keys(old.flags)) broken.push(...flagLost(name, flag, old, today.flags[flag]))
     for (const [flag, is] of Object.entries(today.flags))
       if (!old.flags[flag] && is.required) broken.push(`${name} requires --${flag}`)
   }
   return broken
 }
 
-function flagLost(command: string, flag: string, was: Flag, is: Flag | undefined): string[] {
+function flagLost(command: string, flag: string, old: Command, is: Flag | undefined): string[] {
+  const was = old.flags[flag]
   const name = `${command} --${flag}`
   const broken = narrower(name, was, is)
   if (!is) return broken
@@ -101,7 +102,7 @@ function flagLost(command: string, flag: string, was: Flag, is: Flag | undefined
   if (JSON.stringify(was.default) !== JSON.stringify(is.default) && !named)
     broken.push(`${name} is ${is.default} unless given, was ${was.default}`)
   for (const other of is.exclusive ?? [])
-    if (!was.exclusive?.includes(other)) broken.push(`${name} now excludes --${other}`)
+    if (other in old.flags && !was.exclusive?.includes(other)) broken.push(`${name} now excludes --${other}`)
   for (const other of is.dependsOn ?? [])
     if (!was.dependsOn?.includes(other)) broken.push(`${name} now needs --${other}`)
   return broken
