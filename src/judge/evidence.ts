@@ -205,7 +205,9 @@ export interface Operation {
   unreadable?: string
 }
 
-/** One call of a defined workload's client. As in Jepsen, `fail` has had no effect, and `info` may have one at any time. */
+/**
+ * One call of a defined workload's client. As in Jepsen, `fail` has had no effect, and `info` may have one at any time.
+ */
 export interface Call {
   /** In the order of invocation, from 1. */
   number: number

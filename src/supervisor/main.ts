@@ -51,7 +51,9 @@ export interface SupervisorOptions {
   ownerPid?: number
   /** Where a scratch cluster leaves the nodes' logs if it does not start. Failures name the logs there. */
   logDir?: string
-  /** For a temporary cluster on lossy disks: every engine's file operations are traced, and the nodes are not started. */
+  /**
+   * For a temporary cluster on lossy disks: every engine's file operations are traced, and the nodes are not started.
+   */
   traced?: boolean
 }
 

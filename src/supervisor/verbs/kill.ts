@@ -234,7 +234,10 @@ function startTogether(
 function requirePoint(point: string, cluster: Cluster): void {
   const hasNamedPoints = contractOf(cluster.spec).cannot['crash-points'] === undefined
   if (isFilePoint(point)) parseFilePoint(point)
-  if (isFilePoint(point) !== hasNamedPoints) return cluster.require(['disk'])
+  if (isFilePoint(point) !== hasNamedPoints) {
+    cluster.require(['disk'])
+    return
+  }
   const message = hasNamedPoints
     ? 'Not supported: the embedded broker has named crash points instead of file operations.'
     : 'Not supported: only the embedded broker has named crash points. Use a file operation, such as after:write.'

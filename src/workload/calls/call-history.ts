@@ -47,7 +47,9 @@ export class CallHistory {
       this.complete(invocation, {result: 'info', error: 'no response before the workload stopped'})
   }
 
-  /** Runs `run` once, with the next call that matches, before its process continues. Returns a function that cancels. */
+  /**
+   * Runs `run` once, with the next call that matches, before its process continues. Returns a function that cancels.
+   */
   onNext(matches: Waiter['matches'], run: Waiter['run']): () => void {
     const waiter = {matches, run}
     this.#waiters.add(waiter)

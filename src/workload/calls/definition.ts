@@ -107,7 +107,8 @@ export interface WorkloadDefinition<Client extends WorkloadClient = WorkloadClie
   /** Makes calls until `context.signal` is aborted. */
   run(context: WorkloadContext<Client>): Promise<unknown>
   /**
-   * Reads the final state. It must work from `context.calls` alone: `crash-points` runs it after each recovery, with the
+   * Reads the final state. It must work from `context.calls` alone: `crash-points` runs it after each recovery, with
+   * the
    * calls up to that crash.
    */
   finalRead(context: WorkloadContext<Client>): Promise<unknown>
