@@ -108,8 +108,7 @@ export interface WorkloadDefinition<Client extends WorkloadClient = WorkloadClie
   run(context: WorkloadContext<Client>): Promise<unknown>
   /**
    * Reads the final state. It must work from `context.calls` alone: `crash-points` runs it after each recovery, with
-   * the
-   * calls up to that crash.
+   * the calls up to that crash.
    */
   finalRead(context: WorkloadContext<Client>): Promise<unknown>
   /** A pure function of the calls, in the order of their invocation, so that `report check` can run it again. */
