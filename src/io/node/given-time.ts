@@ -35,6 +35,7 @@ export class GivenTime {
   #pace = 1
   #shown: number
   #withheldMs = 0
+  #ranMs = 0
   /** The number of waits that reached their limit in wall time after significant CPU starvation. */
   #starvedWaits = 0
 
@@ -56,6 +57,11 @@ export class GivenTime {
   /** How long the watched processes have waited for a CPU so far. */
   get withheldMs(): number {
     return this.#withheldMs
+  }
+
+  /** The CPU time that the watched processes have used so far. */
+  get ranMs(): number {
+    return this.#ranMs
   }
 
   /** Also watches this process and its descendants, although it is not a child of ours. */
@@ -153,6 +159,7 @@ export class GivenTime {
     const fits = Math.min(1, passedMs / (ranMs + waitedMs || 1))
     const withheldMs = Math.max(lateMs, waitedMs * fits)
     this.#withheldMs += withheldMs
+    this.#ranMs += ranMs
     this.#pace = 1 - withheldMs / passedMs
     this.#at = {wallMs, ms: this.#at.ms + passedMs - withheldMs}
     this.#idleSamples = this.#waits > 0 ? 0 : this.#idleSamples + 1

@@ -1,5 +1,5 @@
 // `crashStates` of the lab API: traces a cluster, searches its crash states on several clusters, and reports.
-import {cpus, freemem} from 'node:os'
+import {freemem} from 'node:os'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {formatCount} from '../../base/units.ts'
 import {describeCause, keyOf} from '../../crash/causes.ts'
@@ -53,8 +53,6 @@ export class LabCrashStates implements CrashStates {
   readonly #clusters = new Set<TracedCluster>()
   #first: Promise<Worker | undefined> | undefined
   #traceMs = 0
-  /** How many CPUs the machine used while one cluster was traced. */
-  #busyCpus = 1
 
   constructor(context: CrashStatesContext) {
     this.#context = context
@@ -71,13 +69,15 @@ export class LabCrashStates implements CrashStates {
     if (!first) return
     const {forMs, emit, jobs} = this.#context
     const [beganMs, beganWallMs] = [this.#now(), performance.now()]
+    const before = {ms: given.now(), cpuMs: given.ranMs}
     const search = new Search({...this.#options(), only, occurrences: only ? 8 : 2})
     const afterRestart = await search.tryCleanRestart(first)
     const stateMs = this.#now() - beganMs
+    const busyCpus = (given.ranMs - before.cpuMs) / (given.now() - before.ms)
     const limitMs = forMs ?? Math.min(Math.max(LIMIT.states * stateMs, LIMIT.minMs), LIMIT.maxMs)
     search.endBy(beganMs + limitMs - this.#traceMs)
     emit({say: 'extend', ms: 2 * limitMs})
-    const width = jobs ?? (only || limitMs < 4 * this.#traceMs ? 1 : this.#defaultJobs(stateMs))
+    const width = jobs ?? (only || limitMs < 4 * this.#traceMs ? 1 : defaultJobs(stateMs, busyCpus))
     const others = Array.from({length: search.isOver ? 0 : width - 1}, () => this.#help(search))
     const stopReporting = this.#reportProgress(search)
     const ended = await Promise.allSettled(
@@ -112,11 +112,10 @@ export class LabCrashStates implements CrashStates {
   async #traceFirst(): Promise<Worker | undefined> {
     const {judged, note, emit} = this.#context
     emit({say: 'extend', ms: TRACE_MS})
-    const [beganMs, beganWallMs, idleMs] = [this.#now(), performance.now(), idleCpuMs()]
+    const beganMs = this.#now()
     try {
       const worker = await this.#newWorker()
       this.#traceMs = this.#now() - beganMs
-      this.#busyCpus = cpus().length - (idleCpuMs() - idleMs) / (performance.now() - beganWallMs)
       const {disks, phases} = worker.timeline
       const steps = [...disks.values()].flatMap(disk => disk.steps)
       const used = phases
@@ -178,13 +177,6 @@ export class LabCrashStates implements CrashStates {
       error instanceof Untraceable ? undefined : Promise.reject(error),
     )
     if (worker) await search.run(worker)
-  }
-
-  /** A broker that mostly waits for its own timeouts leaves room for more clusters. */
-  #defaultJobs(stateMs: number): number {
-    const allowed = cpusAllowed()
-    const fitting = stateMs < 2_000 ? allowed + 1 : allowed / Math.max(this.#busyCpus, 1 / JOBS_PER_CPU_MAX)
-    return Math.max(1, Math.min(Math.round(fitting), 1 + Math.floor(freemem() / JOB_BYTES)))
   }
 
   #reportProgress(search: Search): () => void {
@@ -251,6 +243,9 @@ function stopWith(search: Search, error: unknown): never {
   throw error
 }
 
-function idleCpuMs(): number {
-  return cpus().reduce((sum, cpu) => sum + cpu.times.idle, 0)
+/** A broker that mostly waits for its own timeouts leaves room for more clusters. `busyCpus`: what one cluster uses. */
+function defaultJobs(stateMs: number, busyCpus: number): number {
+  const allowed = cpusAllowed()
+  const fitting = stateMs < 2_000 ? allowed + 1 : allowed / Math.max(busyCpus, 1 / JOBS_PER_CPU_MAX)
+  return Math.max(1, Math.min(Math.round(fitting), 1 + Math.floor(freemem() / JOB_BYTES)))
 }
