@@ -44,6 +44,10 @@ export const PARTS = {
     about: 'wal verify against Apache Kafka, on damaged data directories',
     files: ['test/kafka-volume/differential.test.ts', 'test/kafka-volume/memory.test.ts'],
   },
+  'crash-points': {
+    about: 'crash states of a store with each of 12 bugs, and of SQLite',
+    files: ['test/e2e/crash-bugs.test.ts'],
+  },
   nats: {about: 'real NATS servers; needs Go', files: ['test/e2e/nats.test.ts']},
   findings: {about: 'the bugs of real brokers in docs/findings.md', shards: 3, files: ['test/e2e/findings.test.ts']},
   ordinary: {about: 'every suite on clusters of many kinds', shards: 8, files: ['test/e2e/ordinary.test.ts']},

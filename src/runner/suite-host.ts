@@ -225,6 +225,7 @@ async function onCluster(
     fileSystem: run.request.fileSystem,
     jobs: run.jobs,
     shard: run.shard,
+    failFast: run.failFast,
     rerun: suite => rerunCommand({...run.request, suite, for: undefined, nodes: undefined}),
     judged: (title, judgement) => context.found(title, judgement),
     note: text => context.note(text),

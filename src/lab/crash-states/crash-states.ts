@@ -10,7 +10,7 @@ import type {About} from '../../judge/evidence.ts'
 import {type Judgement, notApplicable, pass, unknown} from '../../judge/verdict.ts'
 import {count, some} from '../../judge/words.ts'
 import type {HostLine} from '../../report/run-events.ts'
-import type {CrashSelector, CrashStates} from './api.ts'
+import {CRASH_FAULTS, type CrashSelector, type CrashStates} from './api.ts'
 import {saveFinding} from './finding.ts'
 import type {PlanOptions} from './plan.ts'
 import {lifeScript, stopCleanly} from './scenario.ts'
@@ -18,7 +18,7 @@ import {Search, type SearchOptions, type Worker} from './search.ts'
 import {Harm, Session} from './session.ts'
 import {type NewCluster, TracedCluster} from './traced-cluster.ts'
 
-export interface CrashStatesContext extends Pick<SearchOptions, 'signal' | 'fileSystem' | 'shard'> {
+export interface CrashStatesContext extends Pick<SearchOptions, 'signal' | 'fileSystem' | 'shard' | 'failFast'> {
   /** Absent on an existing cluster. */
   newCluster?(): Promise<NewCluster>
   about(): About
@@ -42,6 +42,7 @@ const PROGRESS_MS = {terminal: 1_000, pipe: 30_000}
 const JOB_BYTES = 2 ** 31
 const JOBS_PER_CPU_MAX = 3
 const NOTES_MAX = 5
+const SITES_MAX = 12
 
 /** The scenario or its trace is not good enough to derive crash states from. */
 class Untraceable extends Error {}
@@ -95,7 +96,7 @@ export class LabCrashStates implements CrashStates {
   }
 
   #options(): Omit<SearchOptions, 'occurrences'> {
-    const {signal, fileSystem, shard} = this.#context
+    const {signal, fileSystem, shard, failFast} = this.#context
     const about = this.#context.about()
     const fsyncs = about.promise?.unsynced === undefined
     const powerLoss: PlanOptions['powerLoss'] = fsyncs
@@ -103,7 +104,7 @@ export class LabCrashStates implements CrashStates {
       : about.engine?.rules.createsBeforeFsync
         ? undefined
         : 'one-node'
-    return {signal, fileSystem, shard, about, fsyncs, powerLoss, replicas: about.replicas, now: this.#now}
+    return {signal, fileSystem, shard, failFast, about, fsyncs, powerLoss, replicas: about.replicas, now: this.#now}
   }
 
   /** `--for` is wall-clock time. The default limit excludes CPU starvation, so that a busy machine tries as much. */
@@ -203,7 +204,7 @@ export class LabCrashStates implements CrashStates {
       judged(title, judgement)
     }
     const violation = [...this.#clusters].map(cluster => cluster.clients.violation).find(Boolean)
-    const isTried = [...search.sites.values()].some(Boolean)
+    const isTried = search.untriedSites.length < search.sites.size
     const because = violation ?? (only ? 'no site of the trace matches the selector' : 'there was no time for a crash')
     if (violation || (!isTried && search.findings.size === 0))
       judged(RECOVERS, unknown({expected: 'crash states', seen, because}))
@@ -212,19 +213,19 @@ export class LabCrashStates implements CrashStates {
     if (!only) this.findings.push(...this.#notes(search))
   }
 
-  #notes({findings, suspicions, sites, left, flaky}: Search): string[] {
+  #notes({findings, suspicions, sites, untriedSites: untried, left, flaky}: Search): string[] {
     const {about, powerLoss} = this.#options()
     const blamed = new Set([...findings.values()].map(({culprit}) => culprit?.file))
     const harmless = [...suspicions.values()].filter(one => !findings.has(keyOf(one)) && !blamed.has(one.file))
-    const untried = [...sites].flatMap(([site, isTried]) => (isTried ? [] : site))
     const more = 'Raise --for, or use --shard.'
     const setting = about.promise?.unsynced?.setting
     return [
       harmless.length > 0 &&
         `These patterns did no harm in the states tried: ${some(harmless.map(describeCause), NOTES_MAX)}.`,
       untried.length > 0 &&
-        `${count(untried.length, 'site')} not tried: ${some(untried, 20)}.${left > 0 ? ` ${more}` : ''}`,
+        `${count(untried.length, 'site')} not tried: ${some(untried, SITES_MAX)}.${left > 0 ? ` ${more}` : ''}`,
       left > 0 && untried.length === 0 && `Up to ${count(left, 'further crash', 'further crashes')} not tried. ${more}`,
+      left > 0 && `Sites tried with each fault: ${describeFaults(sites)}.`,
       flaky > 0 && `${count(flaky, 'state')} timed out once, and recovered when repeated.`,
       powerLoss === undefined && `No power loss was tried: without ${setting}, the engine may lose any data in one.`,
       powerLoss === 'one-node' &&
@@ -233,9 +234,17 @@ export class LabCrashStates implements CrashStates {
   }
 }
 
-function describeProgress({states, sites}: Search): string {
-  const tried = [...sites.values()].filter(Boolean).length
+function describeProgress({states, sites, untriedSites}: Search): string {
+  const tried = sites.size - untriedSites.length
   return `${count(states, 'crash state')} at ${formatCount(tried)} of ${count(sites.size, 'site')}`
+}
+
+/** `kill 9 of 9, error 2 of 12` */
+function describeFaults(sites: Search['sites']): string {
+  return CRASH_FAULTS.flatMap(fault => {
+    const planned = [...sites.values()].flatMap(faults => faults.get(fault) ?? [])
+    return planned.length === 0 ? [] : `${fault} ${planned.filter(Boolean).length} of ${planned.length}`
+  }).join(', ')
 }
 
 function stopWith(search: Search, error: unknown): never {

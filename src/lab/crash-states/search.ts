@@ -34,6 +34,8 @@ export interface Finding extends Diagnosis {
 export interface SearchOptions extends PlanOptions, RecoveryOptions {
   fileSystem?: FileSystemModel
   only?: CrashSelector
+  /** The first bug ends the search. */
+  failFast?: boolean
   shard?: {index: number; count: number}
   /** The clock of the time limit. */
   now(): number
@@ -48,8 +50,8 @@ const DIAGNOSIS_SHARE = 0.1
 
 export class Search {
   readonly findings = new Map<string, Finding>()
-  /** Whether a crash at each site was tried. */
-  readonly sites = new Map<string, boolean>()
+  /** For each site, the faults that apply, and whether each was tried. */
+  readonly sites = new Map<string, Map<Task['selector']['fault'], boolean>>()
   /** Patterns that were tried. */
   readonly suspicions = new Map<string, Culprit>()
   readonly startsMs: number[] = []
@@ -78,13 +80,17 @@ export class Search {
     this.#overtimeMs = (deadlineMs - this.#options.now()) * DIAGNOSIS_SHARE
   }
 
+  get untriedSites(): string[] {
+    return [...this.sites].flatMap(([site, faults]) => ([...faults.values()].includes(true) ? [] : site))
+  }
+
   stop(): void {
     this.#isStopped = true
   }
 
   get isOver(): boolean {
-    const {only, signal} = this.#options
-    const hasEnough = this.findings.size >= (only ? 1 : FINDINGS_MAX)
+    const {only, failFast, signal} = this.#options
+    const hasEnough = this.findings.size >= (only || failFast ? 1 : FINDINGS_MAX)
     return this.#isStopped || hasEnough || signal.aborted || this.#options.now() + this.#longestMs > this.#deadlineMs
   }
 
@@ -99,7 +105,10 @@ export class Search {
   async run(worker: Worker, known: Task[] = []): Promise<void> {
     let queue: Task[] = []
     const enqueue = (tasks: Task[]): void => {
-      for (const {site} of tasks) this.sites.set(site, this.sites.get(site) ?? false)
+      for (const {site, selector} of tasks) {
+        const faults = this.sites.get(site) ?? new Map()
+        this.sites.set(site, faults.set(selector.fault, faults.get(selector.fault) ?? false))
+      }
       queue = queue.concat(tasks)
     }
     enqueue([...planTasks(worker.timeline, worker.script, this.#options), ...known].filter(task => this.#selects(task)))
@@ -139,7 +148,7 @@ export class Search {
   async #try(worker: Worker, attempt: Attempt, task?: Task): Promise<Task[]> {
     const state = this.#stateOf(attempt)
     if (!state) return []
-    if (task) this.sites.set(task.site, true)
+    if (task) this.sites.get(task.site)?.set(task.selector.fault, true)
     // After a crash, a repair looks like a bug: a torn tail is truncated in place.
     if (task?.suspicion && !state.timeline.origin) this.suspicions.set(keyOf(task.suspicion), task.suspicion)
     if (this.#resultsOf(state).has(identityOf(state, attempt.writes))) return []

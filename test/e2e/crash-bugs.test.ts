@@ -1,0 +1,47 @@
+import {spawnSync} from 'node:child_process'
+import {afterAll, describe, expect, it} from 'vitest'
+import {Home} from '../helpers/chronik.ts'
+import {SQLITE, STORE, verifyIn} from '../helpers/crash-points.ts'
+
+const home = new Home()
+afterAll(() => home.remove(), 60_000)
+const verify = (...words: string[]) => verifyIn(home, ...words)
+
+describe.runIf(process.platform === 'linux')('crash-points', {timeout: 900_000}, () => {
+  it('passes a correct store', async () => {
+    expect(await verify('crash-points', ...STORE)).toMatchObject({code: 0})
+  })
+
+  it.each([
+    ['recovery-rewrites', 'rewritten-in-place'],
+    ['no-directory-fsync', 'directory-not-synced'],
+    ['fsync-error-ignored', 'fsync-error-ignored'],
+    ['renamed-before-fsync', 'renamed-before-fsync'],
+    ['stale-temporary-file', undefined],
+    ['merge-not-synced', undefined],
+    ['deletes-first', 'deleted-too-early'],
+    ['fails-on-zeros', 'incomplete-write'],
+    ['torn-tail-kept', 'incomplete-write'],
+    ['short-write-ignored', 'error-ignored'],
+    ['no-fsync', 'not-synced'],
+    ['responds-first', 'acknowledged-before-write'],
+  ])('fails a store in mode %s', async (mode, cause) => {
+    const {code, stdout, bugs} = await verify('crash-points', ...STORE, '--set', `mode=${mode}`, '--fail-fast')
+    expect(code, stdout).toBe(1)
+    if (cause) expect(bugs, stdout).toMatchObject([{cause}])
+  })
+
+  it('passes a missing fsync of the directory on ext4', async () => {
+    const words = ['--set', 'mode=no-directory-fsync', '--file-system', 'ext4']
+    expect(await verify('crash-points', ...STORE, ...words)).toMatchObject({code: 0})
+  })
+
+  it.runIf(spawnSync('python3', ['-c', 'import sqlite3']).status === 0).each([
+    ['EXTRA', 0],
+    ['OFF', 1],
+  ])('SQLite with synchronous=%s exits with %i', async (level, code) => {
+    expect(await verify('crash-points', ...SQLITE, '--set', `synchronous=${level}`, '--fail-fast')).toMatchObject({
+      code,
+    })
+  })
+})
