@@ -10,14 +10,19 @@ const SECTOR_BYTES = 512
 export const TEARS = ['prefix', 'zeros', 'hole', 'torn-page'] as const
 
 /** One choice of survivors. It names sites and not steps, so that it applies to every node. */
-export type Variant =
-  /** `nothing`: only the pages of a failed fsync. `data`: every write, while names and truncations survive. */
+export type Variant = {
+  /** The names that ext4 would have committed survive, although no fsync of their directory made them durable. */
+  keepsCommitted?: boolean
+} /** `nothing`: only the pages of a failed fsync. `data`: every write, while names and truncations survive. */ & (
   | {loses: 'everything' | 'data' | 'nothing' | (typeof TEARS)[number]}
   /**
    * `site`: the changes of one site, and those that depend on them. `write`: its first write, while later ones to the
    * file survive. `from-site`: its first change and all later ones, as when a journal is cut off.
    */
   | {loses: 'site' | 'write' | 'from-site'; site: string}
+  /** As `site`, for several. */
+  | {loses: 'sites'; sites: readonly string[]}
+)
 
 /** The part of a change that reaches the disk: the bytes from `from` up to `to`, and possibly the file's new length. */
 export interface Remainder {
@@ -39,6 +44,10 @@ export function isTorn(remainder: Remainder): boolean {
   return remainder !== NOTHING
 }
 
+export function isCommittedName(step: Step, cut: number): boolean {
+  return step.entries.length > 0 && step.committedAt < cut
+}
+
 /** `spares`: steps that survive although the variant covers them. Undefined: the variant does not apply at this cut. */
 export function lossOf(
   history: DiskHistory,
@@ -46,9 +55,10 @@ export function lossOf(
   variant: Variant,
   spares: (step: Step) => boolean = () => false,
 ): Loss | undefined {
-  const unsynced = history.unsyncedAt(cut)
+  const unsynced = history.unsyncedAt(cut).filter(step => !(variant.keepsCommitted && isCommittedName(step, cut)))
   const candidates = unsynced.filter(step => !spares(step))
-  const ofSite = candidates.filter(step => 'site' in variant && nameOfSite(step) === variant.site)
+  const sites = 'site' in variant ? [variant.site] : 'sites' in variant ? variant.sites : []
+  const ofSite = candidates.filter(step => sites.length > 0 && sites.includes(nameOfSite(step)))
   const whole = (steps: Step[]): Loss | undefined =>
     steps.length === 0 || steps.some(spares) ? undefined : new Map(steps.map(step => [step, NOTHING]))
   switch (variant.loses) {
@@ -59,6 +69,7 @@ export function lossOf(
     case 'data':
       return whole(candidates.filter(step => step.operation.kind === 'write'))
     case 'site':
+    case 'sites':
       return whole(withDependants(ofSite, unsynced))
     case 'write':
       return whole(ofSite.slice(0, 1).filter(step => step.operation.kind === 'write'))

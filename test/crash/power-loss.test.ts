@@ -18,6 +18,20 @@ describe('what a power loss leaves', () => {
     ['an append without fsync', [...durable('a', 'old'), 'write a 3 new'], everything, {a: 'old'}, true],
     ['a file whose directory is not synced', ['create a', 'write a 0 x', 'fsync a'], everything, {}, false],
     [
+      'an append to that file, if its committed name is kept',
+      ['create a', 'write a 0 x', 'fsync a', 'write a 1 y'],
+      {...everything, keepsCommitted: true},
+      {a: 'x'},
+      true,
+    ],
+    [
+      'two of three sites',
+      [...durable('a', '1'), ...durable('b', '2'), ...durable('c', '3'), 'write a 0 x', 'write b 0 y', 'write c 0 z'],
+      {loses: 'sites', sites: ['write a', 'write c']},
+      {a: '1', b: 'y', c: '3'},
+      true,
+    ],
+    [
       'a rename without a directory sync',
       [...durable('a', 'old'), ...replace],
       {loses: 'site', site: 'rename a'},

@@ -213,7 +213,7 @@ export class LabCrashStates implements CrashStates {
     if (!only) this.findings.push(...this.#notes(search))
   }
 
-  #notes({findings, suspicions, sites, untriedSites: untried, left, flaky}: Search): string[] {
+  #notes({findings, suspicions, sites, untriedSites: untried, omitsNames, left, flaky}: Search): string[] {
     const {about, powerLoss} = this.#options()
     const blamed = new Set([...findings.values()].map(({culprit}) => culprit?.file))
     const harmless = [...suspicions.values()].filter(one => !findings.has(keyOf(one)) && !blamed.has(one.file))
@@ -226,6 +226,7 @@ export class LabCrashStates implements CrashStates {
         `${count(untried.length, 'site')} not tried: ${some(untried, SITES_MAX)}.${left > 0 ? ` ${more}` : ''}`,
       left > 0 && untried.length === 0 && `Up to ${count(left, 'further crash', 'further crashes')} not tried. ${more}`,
       left > 0 && `Sites tried with each fault: ${describeFaults(sites)}.`,
+      omitsNames && 'Only the first directory without an fsync is reported. Others may follow once it is fixed.',
       flaky > 0 && `${count(flaky, 'state')} timed out once, and recovered when repeated.`,
       powerLoss === undefined && `No power loss was tried: without ${setting}, the engine may lose any data in one.`,
       powerLoss === 'one-node' &&

@@ -2,7 +2,7 @@
 import type {NodeId} from '../../base/ids.ts'
 import {type Culprit, culprit, culpritOfKill, culpritOfLoss} from '../../crash/causes.ts'
 import {isChange, type Step} from '../../crash/disk-history.ts'
-import {isTorn, nameOfSite, type Variant} from '../../crash/power-loss.ts'
+import {isTorn, nameOfSite} from '../../crash/power-loss.ts'
 import {isSync} from '../../crash/sites.ts'
 import {firstWrites, numberOf} from './occurrences.ts'
 import type {Harm} from './session.ts'
@@ -22,7 +22,6 @@ export interface Diagnosis extends Failure {
 export type Probe = (state: CrashState | undefined) => Promise<Failure | undefined>
 
 const STEPS_BACK_MAX = 8
-const SITES_MAX = 8
 
 export async function diagnose(failure: Failure, probe: Probe): Promise<Diagnosis> {
   const early = acknowledgedBeforeWrite(failure)
@@ -83,25 +82,31 @@ function blamedNode({state, harm}: Failure): NodeId {
   return nodes.length === 0 || nodes.includes(state.node) ? state.node : nodes[0]
 }
 
-/** Looks for one site whose loss is enough. */
+/** Looks for one site whose loss is enough, by bisection. */
 async function diagnoseLoss(failure: Failure, probe: Probe): Promise<Diagnosis> {
   const {state} = failure
   const nodes = [...state.losses.keys()]
   const blamed = nodes.includes(blamedNode(failure)) ? blamedNode(failure) : nodes[0]
   const lost = [...(state.losses.get(blamed) ?? [])]
-  const sites = [...new Set(lost.map(([step]) => nameOfSite(step)))]
-  const isSimple = sites.length === 1 && !isTorn(lost[0][1])
-  const variants = sites.slice(-SITES_MAX).map((site): Variant => ({loses: 'site', site}))
-  let simplest = failure
-  for (const variant of isSimple ? [] : variants.reverse()) {
-    const found = await probe(withPowerLoss(state, variant, nodes))
-    if (!found) continue
-    simplest = found
-    break
+  let [simplest, sites] = [failure, [...new Set(lost.map(([step]) => nameOfSite(step)))]]
+  while (sites.length > 1) {
+    const [earlier, later] = [sites.slice(0, sites.length / 2), sites.slice(sites.length / 2)]
+    const ofLater = await probe(withLossOf(later, state))
+    const found = ofLater ?? (await probe(withLossOf(earlier, state)))
+    if (!found) break
+    ;[simplest, sites] = [found, ofLater ? later : earlier]
   }
+  // An incomplete write is not the cause if its absence does the same harm.
+  if (isTorn(lost[0][1])) simplest = (await probe(withLossOf(sites, state))) ?? failure
   const [[step, remainder]] = simplest.state.losses.get(blamed) ?? lost
   const cut = state.cuts.get(blamed) ?? 0
   const found = culpritOfLoss(state.timeline.disk(blamed), cut, step, {isTorn: isTorn(remainder)})
   const last = blamed === state.node ? state.step : state.timeline.disk(blamed).steps[cut - 1]
   return {...simplest, state: {...simplest.state, node: blamed, step: last}, culprit: found}
+}
+
+/** The same crash, in which only the changes of these sites are lost. */
+function withLossOf(sites: readonly string[], state: CrashState): CrashState | undefined {
+  const variant = {loses: 'sites', sites, keepsCommitted: state.variant?.keepsCommitted} as const
+  return withPowerLoss(state, variant, [...state.losses.keys()])
 }

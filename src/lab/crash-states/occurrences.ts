@@ -3,7 +3,7 @@ import type {NodeId} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {type Culprit, culprit, suspicionOf} from '../../crash/causes.ts'
 import {isChange, type Step} from '../../crash/disk-history.ts'
-import {nameOfSite} from '../../crash/power-loss.ts'
+import {isCommittedName, nameOfSite} from '../../crash/power-loss.ts'
 import {PAGE_BYTES} from '../../crash/sparse-file.ts'
 import type {Operation} from '../../judge/evidence.ts'
 import {VALUE_MARK} from './session.ts'
@@ -12,8 +12,10 @@ import type {Timeline} from './timeline.ts'
 export interface Occurrence {
   node: NodeId
   step: Step
-  /** The sites of the changes that are not durable just after it. */
+  /** The sites of the changes that are not durable just after it, the latest first. */
   unsyncedSites: string[]
+  /** The same for names that ext4 has committed. They are not in `unsyncedSites`. */
+  committedSites: string[]
 }
 
 /** The occurrences of a site with the same phase, neighbouring operations and unsynced changes. */
@@ -39,17 +41,29 @@ export function contextsOf(timeline: Timeline): Context[] {
     let unsynced = disk.unsyncedAt(first).slice(-UNSYNCED_MAX)
     for (const [at, step] of own.entries()) {
       unsynced = [...unsynced.slice(-UNSYNCED_MAX), step].filter(other => other.durableAt > step.index)
-      const unsyncedSites = [...new Set(unsynced.toReversed().map(nameOfSite))]
+      const [unsyncedSites, committedSites] = [false, true].map(isCommitted => {
+        const steps = unsynced.filter(other => isCommittedName(other, step.index + 1) === isCommitted)
+        return [...new Set(steps.reverse().map(nameOfSite))]
+      })
       const near = (list: string[]): string => [...new Set(list)].slice(0, NEIGHBOURS).join()
       const before = near(sites.slice(Math.max(0, at - NEIGHBOURHOOD), at).reverse())
       const after = near(sites.slice(at + 1, at + 1 + NEIGHBOURHOOD).slice(0, NEIGHBOURS))
       const {kind, length} = step.operation
       const [site, phase, suspicion] = [sites[at], timeline.phaseOf(step), suspicionOf(disk, step, unsynced)]
       const isLarge = kind === 'write' && length > PAGE_BYTES
-      const key = [phase, site, isLarge, suspicion?.cause, before, after, unsyncedSites.toSorted()].join('|')
+      const key = [
+        phase,
+        site,
+        isLarge,
+        suspicion?.cause,
+        before,
+        after,
+        unsyncedSites.toSorted(),
+        committedSites[0],
+      ].join('|')
       const context = contexts.get(key) ?? {key, site, phase, suspicion, occurrences: []}
       contexts.set(key, context)
-      context.occurrences.push({node, step, unsyncedSites})
+      context.occurrences.push({node, step, unsyncedSites, committedSites})
     }
   }
   return [...contexts.values()]

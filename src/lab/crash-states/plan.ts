@@ -66,7 +66,7 @@ function selectorOf(timeline: Timeline, step: Step, fault: Task['selector']['fau
   return {call, file, during: timeline.phaseOf(step), fault}
 }
 
-/** Crashes at an early acknowledgement, and a power loss after the clean stop. */
+/** Crashes at an early acknowledgement, and power losses after the clean stop. */
 function wholeTraceTasks(timeline: Timeline, options: PlanOptions): Task[] {
   const task = (key: string, suspicion: Culprit, attempt: Attempt): Task => ({
     key,
@@ -77,7 +77,7 @@ function wholeTraceTasks(timeline: Timeline, options: PlanOptions): Task[] {
     suspicion,
     attempts: () => [attempt],
   })
-  const powerLoss = {variant: {loses: 'everything'}, onAllNodes: true} as const
+  const powerLoss = {variant: {loses: 'everything', keepsCommitted: true}, onAllNodes: true} as const
   const early = earlyAcknowledgements(timeline, options.replicas)
   const ofPhases = timeline.phases.flatMap(({name}) =>
     (['acknowledged-before-write', 'not-synced'] as const).flatMap(cause =>
@@ -97,7 +97,17 @@ function wholeTraceTasks(timeline: Timeline, options: PlanOptions): Task[] {
     const attempt = {kill: killAt(timeline, node, timeline.endedAtMs), ...powerLoss}
     return task('exit', culprit('unsynced-at-exit', write), {...attempt, onAllNodes: options.powerLoss === 'all-nodes'})
   })
-  return [...ofPhases, ...atExit]
+  const ofNames = [...timeline.disks].flatMap(([node, {steps}]) => {
+    const name = steps.findLast(step => step.entries.length > 0 && step.durableAt >= steps.length)
+    if (!name || options.powerLoss !== 'all-nodes') return []
+    const kill = killAt(timeline, node, timeline.endedAtMs)
+    return task('names', culprit('directory-not-synced', name), {
+      kill,
+      variant: {loses: 'everything'},
+      onAllNodes: true,
+    })
+  })
+  return [...ofPhases, ...atExit, ...ofNames]
 }
 
 /** The tasks for one context of a site. */
@@ -160,14 +170,18 @@ class ContextPlan {
   }
 
   /** A kill, and each power loss that differs from it. */
-  *#crashes({step, unsyncedSites}: Occurrence): Generator<[rank: number, variant?: Variant]> {
+  *#crashes({step, unsyncedSites, committedSites}: Occurrence): Generator<[rank: number, variant?: Variant]> {
     if (isChange(step)) yield [RANK.crash]
     if (!this.#options.powerLoss) return
-    if (unsyncedSites.length > 0) yield [RANK.crash, {loses: 'everything'}]
-    if (step.operation.kind === 'write') for (const loses of TEARS) yield [RANK.variant, {loses}]
-    if (unsyncedSites.length > 1) yield [this.#context.suspicion ? RANK.crash : RANK.variant, {loses: 'data'}]
+    const keepsCommitted = true
+    if (unsyncedSites.length > 0) yield [RANK.crash, {loses: 'everything', keepsCommitted}]
+    if (step.operation.kind === 'write') for (const loses of TEARS) yield [RANK.variant, {loses, keepsCommitted}]
+    if (unsyncedSites.length > 1)
+      yield [this.#context.suspicion ? RANK.crash : RANK.variant, {loses: 'data', keepsCommitted}]
     for (const site of unsyncedSites.slice(0, UNSYNCED_SITES_MAX))
-      for (const loses of ['site', 'from-site', 'write'] as const) yield [RANK.variant, {loses, site}]
+      for (const loses of ['site', 'from-site', 'write'] as const) yield [RANK.variant, {loses, site, keepsCommitted}]
+    if (committedSites.length > 0) yield [RANK.variant, {loses: 'everything'}]
+    for (const site of committedSites.slice(0, UNSYNCED_SITES_MAX)) yield [RANK.variant, {loses: 'site', site}]
   }
 
   #attempt({node, step}: Pick<Occurrence, 'node' | 'step'>, variant?: Variant): Attempt {
@@ -183,7 +197,8 @@ class ContextPlan {
     if (!timeline) return []
     const steps = stepsAfterError(timeline, node)
     const losesPages = steps.length > 0 && isSync(steps[0].operation) && !steps[0].operation.isDirectory
-    const variant = losesPages && this.#options.powerLoss ? ({loses: 'nothing'} as const) : undefined
+    const variant =
+      losesPages && this.#options.powerLoss ? ({loses: 'nothing', keepsCommitted: true} as const) : undefined
     return steps.map(step => ({kill: killAfter(timeline, node, step), variant}))
   }
 
@@ -191,7 +206,7 @@ class ContextPlan {
     const timeline = await runWithKills(cluster, target, this.#options)
     if (!timeline) return []
     const kill = killAt(timeline, target.node, timeline.endedAtMs)
-    const variants: Variant[] = [{loses: 'everything'}, {loses: 'data'}, {loses: 'prefix'}, {loses: 'zeros'}]
+    const variants = (['everything', 'data', 'prefix', 'zeros'] as const).map(loses => ({loses, keepsCommitted: true}))
     const losses = this.#options.powerLoss === 'all-nodes' ? variants : []
     return [{kill}, ...losses.map(variant => ({kill, variant, onAllNodes: true}))]
   }

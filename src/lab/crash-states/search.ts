@@ -80,6 +80,11 @@ export class Search {
     this.#overtimeMs = (deadlineMs - this.#options.now()) * DIAGNOSIS_SHARE
   }
 
+  /** A program that does not fsync one directory rarely fsyncs the others, and each finding takes long to reduce. */
+  get omitsNames(): boolean {
+    return [...this.findings.values()].some(one => one.culprit?.cause === 'directory-not-synced')
+  }
+
   get untriedSites(): string[] {
     return [...this.sites].flatMap(([site, faults]) => ([...faults.values()].includes(true) ? [] : site))
   }
@@ -163,6 +168,7 @@ export class Search {
     const {timeline, node, step} = kill
     const isKnown = step && !timeline.injected && this.findings.has(keyOf(culpritOfKill(timeline.disk(node), step)))
     if (!variant) return isKnown ? undefined : kill
+    if (!variant.keepsCommitted && this.omitsNames) return undefined
     const nodes = onAllNodes ? [...timeline.disks.keys()] : [node]
     const whole = withPowerLoss(kill, variant, nodes)
     if (!whole) return undefined
@@ -227,8 +233,10 @@ export class Search {
     })
     const {state, culprit} = diagnosis
     const known = culprit ? this.#knownAs(culprit, state.timeline.disk(state.node)) : this.findings.get('')
-    if (known && (known.isPossibleOnExt4 || !isOnExt4(state))) return
-    const finding = {...diagnosis, failed: 1, tried: 1, isPossibleOnExt4: isOnExt4(state), isUnconfirmed: false}
+    const isPossibleOnExt4 = isOnExt4(state) || isOnExt4(failure.state)
+    if (known && (known.isPossibleOnExt4 || !isPossibleOnExt4)) return
+    if (culprit?.cause === 'directory-not-synced' && !isPossibleOnExt4 && this.omitsNames) return
+    const finding = {...diagnosis, failed: 1, tried: 1, isPossibleOnExt4, isUnconfirmed: false}
     const key = known?.culprit ?? culprit
     this.findings.set(key ? keyOf(key) : '', finding)
     for (; finding.tried <= REPEATS && this.#hasTime; finding.tried++) if (await again(state)) finding.failed++
