@@ -32,7 +32,7 @@ const MODULES: Record<string, readonly string[]> = {
   report: list('evidence engines inspect judge contracts io'),
   lab: list('report evidence app workload faults supervisor engines crash inspect judge client contracts io formats'),
   runner: list('lab report evidence app workload faults supervisor engines inspect judge client contracts io formats'),
-  explore: list('runner lab report evidence faults supervisor engines judge contracts io'),
+  explore: list('runner lab report evidence workload faults supervisor engines judge contracts io'),
   library: list('faults supervisor engines client contracts io'),
   tui: list('faults supervisor runner report judge contracts'),
 

@@ -7,8 +7,12 @@ import type {FindingSummary, ReduceOptions} from '../explore/finding.ts'
 import {makeFolder} from '../io/node/make-folder.ts'
 import {duration, integer} from './base.ts'
 
+const SHRINK_MS = 600_000
+
 export const reduceFlags = {
-  'shrink-for': duration({summary: 'time limit for shrinking (default: 10m; 0s: do not shrink)'}),
+  'shrink-for': duration({
+    summary: 'time limit for shrinking (default: 10m, or --for if that is less; 0s: do not shrink)',
+  }),
   replays: integer({max: 1_000, summary: 'number of runs that measure the reproduction rate (default: 5)'}),
   out: Flags.string({helpValue: 'DIR', summary: 'folder for labs and bug reports (default: the current one)'}),
 }
@@ -16,9 +20,10 @@ export const reduceFlags = {
 /** Creates the output folder, so that an unusable one is reported before the first run. */
 export function reduceOptions(flags: {
   'shrink-for'?: number
+  for?: number
   replays?: number
   out?: string
-}): Omit<ReduceOptions, 'progress'> & {outDir: string} {
+}): Omit<ReduceOptions, 'progress' | 'jobs'> & {outDir: string} {
   const outDir = flags.out ?? '.'
   try {
     makeFolder(outDir)
@@ -26,7 +31,11 @@ export function reduceOptions(flags: {
   } catch (error) {
     throw environmentError(error, outDir) ?? error
   }
-  return {shrinkMs: flags['shrink-for'] ?? 600_000, replays: flags.replays ?? 5, outDir}
+  return {
+    shrinkMs: flags['shrink-for'] ?? Math.min(flags.for ?? SHRINK_MS, SHRINK_MS),
+    replays: flags.replays ?? 5,
+    outDir,
+  }
 }
 
 /** The command follows this text. */

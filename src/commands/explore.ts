@@ -10,13 +10,13 @@ import {clearLine, showProgress, showRunEvent} from '../cli/progress.ts'
 import {rateFlag} from '../cli/rate.ts'
 import {seedFlag} from '../cli/seed.ts'
 import {painted} from '../cli/terminal.ts'
-import {contractOf, DEFAULT_ENGINE} from '../engines/index.ts'
+import {DEFAULT_ENGINE} from '../engines/index.ts'
 import {counted} from '../explore/describe.ts'
 import {LabRunner, type Subject} from '../explore/runner.ts'
 import {Search} from '../explore/search.ts'
-import {searchSpace} from '../explore/space.ts'
+import {jobsFor, searchSpace} from '../explore/space.ts'
 import {FAULT_NAMES} from '../faults/catalogue.ts'
-import {defaultJobs, parseShard} from '../runner/batch/schedule.ts'
+import {parseShard} from '../runner/batch/schedule.ts'
 import {plantNamed} from '../runner/plants.ts'
 import {engineOptionsAsTyped} from '../runner/resolved-run.ts'
 import {drawSeed} from '../runner/run.ts'
@@ -69,8 +69,8 @@ export default class Explore extends BaseCommand {
     const subject = await this.#subject(flags)
     const space = searchSpace(subject, flags.faults ?? 'default')
     const shard = parseShard(flags.shard ?? '1/1')
-    const {bundled, lightweight} = contractOf(subject)
-    const jobs = flags.jobs ?? defaultJobs(bundled ? 'bundled' : lightweight ? 'lightweight' : 'other')
+    const jobs = flags.jobs ?? jobsFor(subject)
+    const forMs = flags.for ?? (flags.runs ? Number.POSITIVE_INFINITY : FOR_MS)
     const reduce = reduceOptions(flags)
     const beganMs = performance.now()
     const elapsedMs = (): number => Math.round(performance.now() - beganMs)
@@ -87,7 +87,7 @@ export default class Explore extends BaseCommand {
       seed,
       shard,
       jobs,
-      forMs: flags.for ?? (flags.runs ? Number.POSITIVE_INFINITY : FOR_MS),
+      forMs,
       runsMax: flags.runs ?? Number.POSITIVE_INFINITY,
       failFast: flags['fail-fast'],
       progress: text => {
@@ -112,6 +112,7 @@ export default class Explore extends BaseCommand {
     this.#print(
       `exploring ${oneLine(flags.engine ?? DEFAULT_ENGINE)} with seed ${seed}, ${counted(jobs, 'run')} at a time`,
     )
+    this.#print(durationText(forMs, reduce))
     const status = (): string => `${formatAge(elapsedMs())}  ${totals(search)}${activity}`
     const timer = setInterval(() => {
       if (elapsedMs() >= statusFromMs) showProgress(this.screen, status())
@@ -147,6 +148,12 @@ export default class Explore extends BaseCommand {
     clearLine(this.screen)
     if (!this.asJson) this.out(text, command)
   }
+}
+
+function durationText(forMs: number, {shrinkMs, replays}: {shrinkMs: number; replays: number}): string {
+  const search = Number.isFinite(forMs) ? `for ${formatDuration(forMs)}` : 'until --runs have started'
+  const total = Number.isFinite(forMs) ? `: ${formatDuration(forMs + shrinkMs)} at most` : ''
+  return `searches ${search} and shrinks for up to ${formatDuration(shrinkMs)}${total}, plus the runs then in progress and up to ${2 * replays} replays of each finding`
 }
 
 function totals({coverage, findings}: Search): string {

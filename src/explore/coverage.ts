@@ -1,5 +1,7 @@
+import {WORKLOAD_NAMES} from '../contracts/workload-names.ts'
 import {isFault} from '../lab/schedule/model.ts'
 import {verdictsOf} from '../report/report.ts'
+import {checkIdOf} from '../workload/calls/workload-check.ts'
 import {kindOf} from './fault-kinds.ts'
 import type {RunResult} from './runner.ts'
 import type {TestCase} from './test-case.ts'
@@ -38,6 +40,7 @@ export class Coverage {
       compaction: 'H12',
       transactions: 'H13',
       background: 'L9a',
+      ...Object.fromEntries(WORKLOAD_NAMES.map(name => [name, checkIdOf(name)])),
     }))
       if (verdicts.some(v => v.check === check && !v.lacks)) count(this.workloads, name)
     if (outcome !== 'inconclusive') return

@@ -52,7 +52,8 @@ export function describeSchedule({incidents}: Schedule): string[] {
 }
 
 export function describeStep(step: ScheduleStep, incident: Incident, label: (name: string) => string): string {
-  const event = step.operation ? `when a node acknowledges a "${step.operation}" operation` : step.on && EVENTS[step.on]
+  const operation = step.call ?? step.operation
+  const event = operation ? `when a node acknowledges a "${operation}" operation` : step.on && EVENTS[step.on]
   const delay = step.afterMs && `${formatDuration(step.afterMs)} later`
   const lasts = 'forMs' in step && step.forMs ? ` for ${formatDuration(step.forMs)}` : ''
   return oneLine([event, delay, `${action(step, incident, label)}${lasts}`].filter(Boolean).join(', '))

@@ -1,6 +1,7 @@
 import {existsSync, writeFileSync} from 'node:fs'
 import {basename, isAbsolute, join} from 'node:path'
 import type {Report} from '../report/report.ts'
+import {several} from '../runner/several.ts'
 import {bugReport} from './bug-report.ts'
 import {describeSchedule} from './describe.ts'
 import {labSource} from './lab-source.ts'
@@ -12,6 +13,8 @@ import {faultCount, type TestCase} from './test-case.ts'
 export interface ReduceOptions {
   shrinkMs: number
   replays: number
+  /** How many runs may be in progress. */
+  jobs: number
   progress(text: string): void
 }
 
@@ -81,17 +84,20 @@ export class Finding {
   async reduce(o: ReduceOptions): Promise<void> {
     const untilMs = performance.now() + o.shrinkMs
     let attempts = 0
-    let last: RunResult
+    const failures = new Map<string, RunResult>()
     await shrink(this.#testCase, {
+      jobs: o.jobs,
       isOver: () => this.#runner.isInterrupted || performance.now() >= untilMs,
       fails: async candidate => {
         o.progress(`shrinking: ${this.#originalFaults} faults -> ${faultCount(this.#testCase)}, attempt ${++attempts}`)
-        last = await this.#runner.run(candidate, this.#seed)
-        return this.#symptomIn(last) !== undefined
+        const result = await this.#runner.run(candidate, this.#seed)
+        if (this.#symptomIn(result)) failures.set(JSON.stringify(candidate), result)
+        return this.#symptomIn(result) !== undefined
       },
       improved: testCase => {
-        this.#testCase = asExecuted(testCase, last.steps)
-        this.#evidence = last
+        const result = failures.get(JSON.stringify(testCase)) as RunResult
+        this.#testCase = asExecuted(testCase, result.steps)
+        this.#evidence = result
         this.#write()
       },
     })
@@ -105,20 +111,23 @@ export class Finding {
   }
 
   /** Adopts the test case if it is the current one, or fails more often. */
-  async #replay(testCase: TestCase, {progress, replays}: ReduceOptions): Promise<void> {
-    const keep = (result: RunResult): boolean => this.#runDirs.length < 2 && this.#symptomIn(result) !== undefined
-    for (let failed = 0, total = 1; total <= replays && !this.#runner.isInterrupted; total++) {
-      progress(`replay ${total} of ${replays}`)
+  async #replay(testCase: TestCase, {jobs, progress, replays}: ReduceOptions): Promise<void> {
+    let [failed, total, kept] = [0, 0, this.#runDirs.length]
+    const keep = (result: RunResult): boolean => this.#symptomIn(result) !== undefined && kept++ < 2
+    const replay = async (_: unknown, at: number): Promise<void> => {
+      progress(`replay ${at + 1} of ${replays}`)
       const result = await this.#runner.run(testCase, this.#seed, keep)
       if (result.report.interrupted) return
       if (result.dir) this.#runDirs.push(result.dir)
+      total++
       if (this.#symptomIn(result)) failed++
-      if (testCase !== this.#testCase && failed <= this.#replays.failed) continue
+      if (testCase !== this.#testCase && failed <= this.#replays.failed) return
       if (this.#symptomIn(result)) this.#evidence = result
       this.#testCase = testCase
       this.#replays = {failed, total}
       this.#write()
     }
+    await several(Array.from({length: replays}), jobs, () => this.#runner.isInterrupted, replay)
   }
 
   #symptomIn({symptoms}: {symptoms: readonly Symptom[]}): Symptom | undefined {

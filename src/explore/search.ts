@@ -2,7 +2,6 @@ import {ChronikError, EXIT, type ExitCode} from '../base/errors.ts'
 import {SeededRandom} from '../base/random.ts'
 import {verdictsOf} from '../report/report.ts'
 import type {Shard} from '../runner/batch/schedule.ts'
-import {several} from '../runner/several.ts'
 import {Coverage} from './coverage.ts'
 import {needsLossyDisks} from './fault-kinds.ts'
 import {Finding, type ReduceOptions} from './finding.ts'
@@ -12,6 +11,7 @@ import {asExecuted} from './shrink.ts'
 import type {SearchSpace} from './space.ts'
 import type {Symptom} from './symptoms.ts'
 import {losesPower, type TestCase} from './test-case.ts'
+import {withWorkloads} from './workloads.ts'
 
 export interface SearchOptions extends ReduceOptions {
   space: SearchSpace
@@ -19,7 +19,6 @@ export interface SearchOptions extends ReduceOptions {
   /** No run starts after this time, or after this many runs. */
   forMs: number
   runsMax: number
-  jobs: number
   shard: Shard
   failFast: boolean
   outDir: string
@@ -41,6 +40,9 @@ export class Search {
   readonly #o: SearchOptions
   readonly #deferred: Finding[] = []
   #space: SearchSpace
+  /** Findings are reduced one after another, with all jobs. No run of the search starts meanwhile. */
+  #reducing: Promise<void> = Promise.resolve()
+  #shrinkMsLeft: number
   #started = 0
   #falseStarts = 0
   #keptInconclusive = false
@@ -49,6 +51,7 @@ export class Search {
     this.#runner = runner
     this.#o = options
     this.#space = options.space
+    this.#shrinkMsLeft = options.shrinkMs
   }
 
   async run(): Promise<void> {
@@ -62,21 +65,14 @@ export class Search {
       (failFast && this.findings.length > 0)
     const job = async (): Promise<void> => {
       try {
-        while (!isOver()) await this.#runOne(shard.index + shard.count * this.#started++)
+        for (; !isOver(); await this.#reducing) await this.#runOne(shard.index + shard.count * this.#started++)
       } catch (error) {
         this.error ??= error
       }
     }
     await Promise.all(Array.from({length: jobs}, job))
-    const shrinkMs = this.#o.shrinkMs / Math.ceil(this.#deferred.length / jobs)
-    await several(
-      this.#deferred,
-      jobs,
-      () => false,
-      finding => this.#reduce(finding, shrinkMs),
-    ).catch(error => {
-      this.error ??= error
-    })
+    for (const [at, finding] of this.#deferred.entries()) this.#reduce(finding, 1 / (this.#deferred.length - at))
+    await this.#reducing
   }
 
   /** Without a finding, it passes only if most runs reached a verdict. */
@@ -91,7 +87,7 @@ export class Search {
     const o = this.#o
     const random = new SeededRandom(`${o.seed} run ${number}`)
     const seed = random.u32().toString(16)
-    const testCase = drawTestCase(this.#space, random)
+    const testCase = withWorkloads(drawTestCase(this.#space, random), this.#space, random)
     const first = await this.#runner.run(testCase, seed, result => this.#keeps(result))
     if (first.report.interrupted || this.#withdrawsPowerLoss(testCase, first)) return
     const result = await this.#confirmed(testCase, first)
@@ -114,13 +110,21 @@ export class Search {
     this.findings.push(finding)
     o.found(number, finding)
     // Lesser findings must not use up the time in which a loss could be found.
-    if (symptom.kind === 'loss') await this.#reduce(finding, o.shrinkMs)
+    if (symptom.kind === 'loss') this.#reduce(finding, 1)
     else this.#deferred.push(finding)
   }
 
-  async #reduce(finding: Finding, shrinkMs: number): Promise<void> {
-    await finding.reduce({...this.#o, shrinkMs})
-    this.#o.reduced(finding)
+  /** `share`: of the time for shrinking that is left when its turn comes. */
+  #reduce(finding: Finding, share: number): void {
+    const reduce = async (): Promise<void> => {
+      const beganMs = performance.now()
+      await finding.reduce({...this.#o, shrinkMs: share * this.#shrinkMsLeft})
+      this.#shrinkMsLeft = Math.max(0, this.#shrinkMsLeft - (performance.now() - beganMs))
+      this.#o.reduced(finding)
+    }
+    this.#reducing = this.#reducing.then(reduce).catch(error => {
+      this.error ??= error
+    })
   }
 
   /** A new timeout counts only if a second run has it too. */

@@ -1,6 +1,7 @@
 import {type Lacks, lacksOfEngine, lacksOfSize, type Need, unmetNeed} from '../contracts/capabilities.ts'
 import {contractOf, maxNodesOf} from '../engines/index.ts'
 import type {FaultName} from '../faults/catalogue.ts'
+import {defaultJobs} from '../runner/batch/schedule.ts'
 import {lackedForSync} from '../runner/promise.ts'
 import {chooseFaults} from './fault-kinds.ts'
 import type {Subject} from './runner.ts'
@@ -42,4 +43,10 @@ export function searchSpace(subject: Subject, faults: string): SearchSpace {
     hasControllers: Boolean(subject.options.controllers),
     has: need => unmetNeed(lacks, [need]) === undefined,
   }
+}
+
+/** How many runs of this engine fit on the machine. */
+export function jobsFor(subject: Subject): number {
+  const {bundled, lightweight} = contractOf(subject)
+  return defaultJobs(bundled ? 'bundled' : lightweight ? 'lightweight' : 'other')
 }

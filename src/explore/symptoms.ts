@@ -4,6 +4,7 @@ import {incidentStepId} from '../lab/schedule/model.ts'
 import {failuresIn} from '../report/findings.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
 import type {NumberedVerdict} from '../report/results.ts'
+import {checkIdOf} from '../workload/calls/workload-check.ts'
 import {shortened} from './describe.ts'
 
 /** One way in which a run failed. Runs that share a key have the same finding. */
@@ -19,6 +20,7 @@ export interface Symptom {
 /** By severity. `node`: the state or the files of a node. `timeout`: a slow machine can cause that too. */
 const KINDS = ['loss', 'crash', 'client', 'node', 'timeout'] as const
 
+const WORKLOAD = checkIdOf('')
 const LOSS: ReadonlySet<string> = new Set(['H', 'H1', 'H2', 'H7'])
 /** E: the only assertion of a schedule that can fail is that the cluster recovers. */
 const RECOVERY: ReadonlySet<string> = new Set(['E', 'L8', 'L8r', 'L8w'])
@@ -51,6 +53,7 @@ function symptomOf({check, loss, seen, title}: NumberedVerdict, {records}: Repor
   if (RECOVERY.has(check)) return {key: 'no-recovery', text, kind: 'timeout'}
   if (check === CHECK_IDS['replicas-agree']) return {key: 'replicas-diverge', text, kind: 'loss'}
   if (check === 'P5') return {key: 'node-crash', text: shortened(seen), kind: 'crash'}
+  if (check.startsWith(WORKLOAD)) return {key: `fails-${check.slice(WORKLOAD.length)}`, text, kind: 'client'}
   const [name] = Object.entries(CHECK_IDS).find(([, id]) => id === check) ?? ['history']
   return {
     key: `fails-${name}`,

@@ -19,7 +19,7 @@ describe.runIf(process.platform === 'linux')('crash-points', () => {
     const [disks, lab] = readdirSync(join(out, 'crash-states'))
       .sort()
       .map(name => join(out, 'crash-states', name))
-    expect(existsSync(join(disks, 'n1/manifest'))).toBe(true)
+    expect(existsSync(join(disks, 'n1/data/manifest'))).toBe(true)
     expect(await verify(lab, ...STORE, ...bug)).toMatchObject({code: 1, bugs: [{cause: 'rewritten-in-place'}]})
   })
 })

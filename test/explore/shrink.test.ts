@@ -1,3 +1,4 @@
+import {setImmediate} from 'node:timers/promises'
 import {describe, expect, it} from 'vitest'
 import {asExecuted, shrink} from '../../src/explore/shrink.ts'
 import type {TestCase} from '../../src/explore/test-case.ts'
@@ -34,6 +35,29 @@ function shrunk(fails: (testCase: TestCase) => boolean, isOver = (): boolean => 
 describe('shrinking on real processes', () => {
   it('keeps only the incidents, steps, workloads and settings that the failure needs', async () => {
     expect(await shrunk(hasBug)).toEqual(SMALLEST)
+  })
+
+  it('runs candidates side by side, within its jobs, with the same result', async () => {
+    let [running, most] = [0, 0]
+    const fails = async (testCase: TestCase): Promise<boolean> => {
+      most = Math.max(most, ++running)
+      await setImmediate()
+      running--
+      return hasBug(testCase)
+    }
+    expect(await shrink(ORIGINAL, {fails, jobs: 3, isOver: () => false, improved() {}})).toEqual(SMALLEST)
+    expect([most, running]).toEqual([3, 0])
+  })
+
+  it('removes a workload together with the triggers that wait for it', async () => {
+    const incidents: TestCase['incidents'] = [[{on: 'acknowledged', call: 'retries.publish', do: 'kill', who: 'all'}]]
+    const fails = async (testCase: TestCase): Promise<boolean> => testCase.incidents.length > 0
+    const original: TestCase = {cluster: {}, load: {workloads: 'all'}, incidents}
+    expect(await shrink(original, {fails, isOver: () => false, improved() {}})).toEqual({
+      cluster: {settings: {}},
+      load: {},
+      incidents: [[{on: 'acknowledged', do: 'kill', who: 'all'}]],
+    })
   })
 
   it('retries a candidate that passed by chance', async () => {

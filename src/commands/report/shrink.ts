@@ -11,6 +11,7 @@ import {mergeSettings, storedCall} from '../../cli/verify/stored-requests.ts'
 import {Finding} from '../../explore/finding.ts'
 import {LabRunner, type RunResult, type Subject} from '../../explore/runner.ts'
 import {asExecuted} from '../../explore/shrink.ts'
+import {jobsFor} from '../../explore/space.ts'
 import {storedTestCase} from '../../explore/stored-run.ts'
 import {symptomsOf} from '../../explore/symptoms.ts'
 import type {TestCase} from '../../explore/test-case.ts'
@@ -47,9 +48,8 @@ export default class ReportShrink extends BaseCommand {
     const testCase = storedTestCase(dir)
     if (!testCase) throw refusal('its actions were not recorded, so run it again', oneLine(report.again))
     const options = reduceOptions(flags)
-    const runner = new LabRunner(await this.#subject(report, call.flags, flags.set), line =>
-      showRunEvent(this.screen, line),
-    )
+    const subject = await this.#subject(report, call.flags, flags.set)
+    const runner = new LabRunner(subject, line => showRunEvent(this.screen, line))
     this.onInterrupt(() => runner.interrupt())
     try {
       const run = await this.#reproduce(runner, testCase, report)
@@ -61,7 +61,7 @@ export default class ReportShrink extends BaseCommand {
         options.outDir,
       )
       if (!this.asJson) this.out(`reproduced: ${oneLine(finding.summary.text)}`)
-      await finding.reduce({...options, progress: text => showProgress(this.screen, text)})
+      await finding.reduce({...options, jobs: jobsFor(subject), progress: text => showProgress(this.screen, text)})
       clearLine(this.screen)
       const {summary} = finding
       if (this.asJson) this.json(summary)

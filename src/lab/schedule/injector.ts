@@ -58,14 +58,17 @@ export class Injector {
   async #onTrigger(step: ScheduleStep, later: Incident): Promise<Effect> {
     this.#mayExitAgain = later.some(next => ['kill', 'stop', 'restart'].includes(next.do))
     const {load, now} = this.#context
-    const {on, operation, partition} = step
+    const {on, operation, call, partition} = step
     if (on === undefined) return this.#perform(step, undefined)
-    if (on === 'acknowledged' && operation && load.operationTypes.includes(operation)) {
+    const isCall = call !== undefined && load.workloads().includes(call.split('.')[0])
+    if (on === 'acknowledged' && (isCall || (operation && load.operationTypes.includes(operation)))) {
       let effect: Effect | undefined
-      const perform = async (node: NodeId): Promise<void> => {
+      const perform = async (node: NodeId | undefined): Promise<void> => {
         effect = await this.#perform(step, {node})
       }
-      await load.after(operation, perform, {withinMs: this.#withinMs})
+      const within = {withinMs: this.#withinMs}
+      if (isCall) await load.afterCall(call, ({node}) => perform(node), within)
+      else if (operation) await load.after(operation, perform, within)
       return effect ?? {...(await this.#perform(step, undefined)), timedOutMs: this.#withinMs}
     }
     const condition = triggerCondition({on, partition}, this.#baseline, this.#context, this.#monitor)

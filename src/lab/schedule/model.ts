@@ -52,6 +52,8 @@ export interface StepOptions {
   on?: Trigger
   /** With `on: 'acknowledged'`: an operation of the background workload, instead of a write. */
   operation?: OperationType
+  /** With `on: 'acknowledged'`: a call of one of `load.workloads`, such as `removal.purge`. */
+  call?: string
   /** A delay after the trigger, or after the previous step. */
   afterMs?: number
 }
@@ -105,7 +107,15 @@ export function referenceOf(step: ScheduleStep): string | undefined {
 }
 
 export function actionOf(step: ScheduleStep): StepAction {
-  const {name: _name, partition: _partition, on: _on, operation: _operation, afterMs: _afterMs, ...action} = step
+  const {
+    name: _name,
+    partition: _partition,
+    on: _on,
+    operation: _operation,
+    call: _call,
+    afterMs: _afterMs,
+    ...action
+  } = step
   return action
 }
 

@@ -23,6 +23,7 @@ function stepError(step: ScheduleStep, earlier: Incident, partitions: number): s
     return `who must be {nodes}, {of} or one of ${ROLES.join(' ')}`
   if (on !== undefined && !TRIGGERS.includes(on)) return `on must be one of ${TRIGGERS.join(' ')}`
   if (who === 'observed' && on === undefined) return 'who: "observed" needs a trigger (on)'
+  if (step.call !== undefined && typeof step.call !== 'string') return 'call must be a name, such as removal.purge'
   if (!Number.isFinite(afterMs) || afterMs < 0) return 'afterMs must be a number of milliseconds'
   if (!Number.isInteger(partition) || partition < 0 || partition >= partitions)
     return `partition must be from 0 to ${partitions - 1}`

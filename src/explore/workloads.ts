@@ -1,0 +1,29 @@
+// Adds defined workloads to a test case. They are drawn last, so a seed's faults do not depend on them.
+import {oneOf, type Random} from '../base/random.ts'
+import {WORKLOAD_NAMES} from '../contracts/workload-names.ts'
+import {type Incident, type ScheduleStep, targetOf} from '../lab/schedule/model.ts'
+import {BUILT_IN_WORKLOADS} from '../workload/built-in.ts'
+import type {SearchSpace} from './space.ts'
+import type {TestCase} from './test-case.ts'
+
+/** A long absence, as a share of the failover timeout. By then the broker's own timers have given up on the node. */
+const LONG_ABSENCE_SHARE = 0.5
+
+export function withWorkloads(testCase: TestCase, space: SearchSpace, random: Random): TestCase {
+  const workloads = WORKLOAD_NAMES.filter(name => space.has(name) && random.below(2) === 0)
+  if (workloads.length === 0) return testCase
+  const calls = workloads.flatMap(name => BUILT_IN_WORKLOADS[name].updates?.map(f => `${name}.${f}`) ?? name)
+  const retimed = (incident: Incident): Incident => {
+    const absent = random.below(4) === 0 ? incident.findIndex(step => step.do === 'undo') : -1
+    return incident.map((step, at): ScheduleStep => {
+      if (at === absent) return {...step, afterMs: Math.round(LONG_ABSENCE_SHARE * space.failoverMs)}
+      const awaitsWrites = step.on === 'writes' || (step.on === 'acknowledged' && targetOf(step) !== 'observed')
+      if (!awaitsWrites || random.below(2) === 0) return step
+      return {...step, on: 'acknowledged', operation: undefined, call: oneOf(random, calls)}
+    })
+  }
+  // Repetitions of an incident stay equal, so that they shrink together.
+  const changed = new Map([...new Set(testCase.incidents)].map(incident => [incident, retimed(incident)]))
+  const incidents = testCase.incidents.map(incident => changed.get(incident) ?? incident)
+  return {...testCase, load: {...testCase.load, workloads}, incidents}
+}
