@@ -81,6 +81,7 @@ describe('package', () => {
           .replace(/^dist\/chunks\/.*\.mjs$/, 'dist/chunks/*.mjs')
           .replace(/^dist\/commands\/.*\.mjs$/, 'dist/commands/*.mjs')
           .replace(/^dist\/labs\/.*\.mjs$/, 'dist/labs/*.mjs')
+          .replace(/^dist\/nats-.*client\.mjs$/, 'dist/nats-client.mjs')
           .replace(/^dist\/hooks\/.*\.mjs$/, 'dist/hooks/*.mjs')
           .replace(/^dist\/types\/(.*\.d\.ts|package\.json)$/, 'dist/types/**'),
       ),
