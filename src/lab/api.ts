@@ -79,6 +79,7 @@ export {
   type Anomaly,
   type CallOf,
   defineWorkload,
+  type FaultEffects,
   type Findings,
   type Method,
   type Process,

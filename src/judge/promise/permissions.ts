@@ -229,9 +229,7 @@ export class Permissions {
     const rules = this.#about.engine?.rules
     const [earlier, later = earlier] = operations
     if (kind === 'deleted-read')
-      return rules?.logStartMayFall && this.#crashedBeforeCheckpoint(key, earlier, later)
-        ? DOCUMENTED.logStart
-        : undefined
+      return this.mayForgetLogStart(key, endedAt(earlier), endedAt(later)) ? DOCUMENTED.logStart : undefined
     if (!rules?.highWatermarkMayLag) return undefined
     if (kind === 'stale-high-watermark' && this.#mayLag(key, earlier, later, FIRST_FETCH_MS))
       return this.#about.lacks?.['kafka-protocol'] ? OWN_CLIENT_LAG : DOCUMENTED.highWatermark
@@ -275,14 +273,16 @@ export class Permissions {
     return !next || (next.highWatermark ?? 0) > offset || this.#mayLag(partition, read, next)
   }
 
-  #crashedBeforeCheckpoint(partition: GroupName, deletion: Operation, read: Operation): boolean {
-    const fromMs = endedAt(deletion)
+  /** Did all copies crash between a deletion and a read, and before the new log start offset was checkpointed? */
+  mayForgetLogStart(partition: GroupName, fromMs: number, readAtMs: number): boolean {
+    if (!this.#about.engine?.rules.logStartMayFall) return false
+    if (this.#about.faultsUnrecorded) return true
     const {everyMs, firstAfterMs} = this.#promise.logStartCheckpoint ?? {
       everyMs: LOG_START_CHECKPOINT_MS,
       firstAfterMs: 0,
     }
     const firstMs = this.#timeline(partition).lastStartedBy(fromMs) + firstAfterMs
-    const period = {fromMs, toMs: Math.min(endedAt(read), Math.max(fromMs + everyMs, firstMs))}
+    const period = {fromMs, toMs: Math.min(readAtMs, Math.max(fromMs + everyMs, firstMs))}
     return this.#allCopiesHit(partition, period, f => f.what === 'kill' || f.what === 'power loss')
   }
 

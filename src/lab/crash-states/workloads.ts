@@ -35,7 +35,7 @@ export async function checkWorkloads(session: Session, about: About): Promise<vo
   await Promise.all(begun.map(workload => workload.finalRead(session.limitMs / 2)))
   const evidence = {...emptyEvidence(), calls, history: [...history.operations]}
   for (const {definition} of begun) {
-    const {result, seen, nodes} = runCheck(checkOf(definition), evidence, about, '')
+    const {result, seen, nodes} = runCheck(checkOf(definition), evidence, {...about, faultsUnrecorded: true}, '')
     const kind = calls.some(call => call.unavailableMs !== undefined) ? 'timeout' : 'wrong data'
     if (result === 'fail') throw new Harm(kind, `${definition.name}: ${seen}`, {nodes})
   }

@@ -91,6 +91,14 @@ export interface Findings {
   unknown?: string
 }
 
+/** What the faults of a run permit, apart from the losses that apply to every workload. */
+export interface FaultEffects {
+  /** The wall clock of a node was changed. */
+  hasClockChanged: boolean
+  /** Does the broker permit this read to see records that this call has removed from the start of the log? */
+  mayForgetLogStart(log: LogAddress, deletion: Pick<Call, 'endedAtMs'>, read: Pick<Call, 'endedAtMs'>): boolean
+}
+
 export interface WorkloadDefinition<Client extends WorkloadClient = WorkloadClient> {
   /** Lower-case letters, digits and hyphens. Its check has the same name. */
   name: string
@@ -112,7 +120,11 @@ export interface WorkloadDefinition<Client extends WorkloadClient = WorkloadClie
    */
   finalRead(context: WorkloadContext<Client>): Promise<unknown>
   /** A pure function of the calls, in the order of their invocation, so that `report check` can run it again. */
-  check(calls: ReadonlyArray<CallOf<Client>>, about: Pick<About, 'nodes' | 'replicas' | 'engine'>): Findings
+  check(
+    calls: ReadonlyArray<CallOf<Client>>,
+    about: Pick<About, 'nodes' | 'replicas' | 'engine'>,
+    faults: FaultEffects,
+  ): Findings
 }
 
 /** Declares a workload for `load.start({workloads})`. */

@@ -7,9 +7,10 @@ import type {Check} from '../../judge/check.ts'
 import {isDamage} from '../../judge/damage.ts'
 import type {About, Call, Evidence} from '../../judge/evidence.ts'
 import {permittedLoss} from '../../judge/promise/assess.ts'
+import {Permissions} from '../../judge/promise/permissions.ts'
 import {fail, type Judgement, notApplicable, pass, unknown, type VerdictLine} from '../../judge/verdict.ts'
 import {WORKLOAD_ERROR} from './defined-workload.ts'
-import type {Anomaly, AnyWorkload} from './definition.ts'
+import type {Anomaly, AnyWorkload, FaultEffects} from './definition.ts'
 
 const ANOMALIES_SHOWN = 3
 const CALLS_SHOWN = 6
@@ -43,7 +44,10 @@ function judgeCalls(definition: AnyWorkload, evidence: Evidence, about: About): 
   const whyIncomplete = error ?? (calls.some(call => call.final) ? undefined : 'there was no final read')
   if (whyIncomplete !== undefined && unavailable.length === 0)
     return unknown({expected, seen: whyIncomplete, because: whyIncomplete})
-  const findings = whyIncomplete === undefined ? definition.check(calls as never, about) : {anomalies: [], seen: ''}
+  const findings =
+    whyIncomplete === undefined
+      ? definition.check(calls as never, about, effectsOf(evidence, about))
+      : {anomalies: [], seen: ''}
   const anomalies = [...findings.anomalies, ...unavailable]
   const violations = anomalies.filter(anomaly => whyForgets === undefined || anomaly.isNeverPermitted)
   if (violations.length > 0)
@@ -58,6 +62,15 @@ function judgeCalls(definition: AnyWorkload, evidence: Evidence, about: About): 
     return {...notApplicable(whyForgets), loss: permittedLoss(`in ${name}: ${countKinds(anomalies)}`, whyForgets)}
   const {seen, unknown: because} = findings
   return because === undefined ? pass({expected, seen}) : unknown({expected, seen, because})
+}
+
+export function effectsOf(evidence: Evidence, about: About): FaultEffects {
+  const permissions = new Permissions(evidence, about)
+  return {
+    hasClockChanged: (evidence.runFaults ?? evidence.faults).some(fault => fault.what === 'clock'),
+    mayForgetLogStart: ({topic, partition}, deletion, read) =>
+      permissions.mayForgetLogStart(`${topic}/${partition}`, deletion.endedAtMs, read.endedAtMs),
+  }
 }
 
 /** A fault after which the broker need not remember what it has acknowledged. */

@@ -3,7 +3,7 @@ import type {About, Call} from '../../../src/judge/evidence.ts'
 import {CallHistory} from '../../../src/workload/calls/call-history.ts'
 import {DefinedWorkload} from '../../../src/workload/calls/defined-workload.ts'
 import type {AnyWorkload, WorkloadClient} from '../../../src/workload/calls/definition.ts'
-import {checkOf} from '../../../src/workload/calls/workload-check.ts'
+import {checkOf, effectsOf} from '../../../src/workload/calls/workload-check.ts'
 import {ClientSource} from '../../../src/workload/clients/guarded-client.ts'
 import {evidence, about as usual} from '../../judge/evidence.ts'
 
@@ -42,7 +42,11 @@ export async function runWorkload(
   await workload.run(stop.signal)
   await beforeFinalRead()
   await workload.finalRead(failoverTimeoutMs)
-  return {calls, verdict: verdictOf(definition, {calls}), findings: () => definition.check(inOrder(calls), usual)}
+  return {
+    calls,
+    verdict: verdictOf(definition, {calls}),
+    findings: () => definition.check(inOrder(calls), usual, effectsOf(evidence({}), usual)),
+  }
 }
 
 export function verdictOf(definition: AnyWorkload, parts: object, about: Partial<About> = {}) {
