@@ -50,7 +50,7 @@ export default lab(
     const within = {withinMs: cluster.failoverTimeoutMs}
     const unobserved = {withinMs: UNOBSERVED_CUT * cluster.failoverTimeoutMs}
     const hasRaftState = cluster.has('raft-state')
-    await load.start({acks: cluster.acks, background: true})
+    await load.start({acks: cluster.acks, background: true, workloads: cluster.isScratch ? ['retries'] : []})
     await load.acknowledged(60, {withinMs: 10_000, what: 'before any fault'})
 
     /** Heals the cut: the node that was cut off follows again, and writes continue everywhere. */
@@ -160,9 +160,31 @@ export default lab(
       await check('fault-happened', ...raft, 'writes-go-on', 'same-topics')
     })
 
+    // The steps above isolate the metadata leader, which need not lead any partition.
+    if (load.workloads().includes('retries'))
+      await step(
+        {id: 'retries', title: 'partition leader isolated', needs: ['broker-failover', 'partition-leaders']},
+        async () => {
+          let group = load.group()
+          await load.afterCall(
+            'retries.publish',
+            async ({request}) => {
+              group = `${(request as {topic: string}).topic}/0`
+            },
+            within,
+          )
+          const old = await cluster.leader(group)
+          const cut = await old.isolate()
+          note(`n${old.id} replaced by n${(await cluster.leader(group, [old])).id}`)
+          await healed(cut, [old])
+          await check('fault-happened', 'writes-go-on')
+        },
+      )
+
     await step({title: 'every acknowledged write', needsLeader: false}, async () => {
       const history = await load.stop()
       await check(...HISTORY_CHECKS, ...history.backgroundChecks)
+      check.workloads()
       note(history.summary)
     })
   },

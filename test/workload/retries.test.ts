@@ -5,22 +5,24 @@ import {runWorkload} from './calls/run-workload.ts'
 
 /** Every third request times out, before or after its message is stored. */
 function broker(bug?: string): () => RetriesClient {
-  const [log, ids] = [[] as string[], new Map()]
+  const [logs, ids] = [{} as Record<string, string[]>, new Map()]
   let [sessions, requests] = [0, 0]
   return () => ({
-    create: async () => undefined,
+    async create({topic}) {
+      logs[topic] ??= []
+    },
     openSession: async () => `s${sessions++}`,
-    async publish({value}) {
+    async publish({topic, value}) {
       const turn = ++requests % 6
       if (turn === 0 && bug === 'remembers an id without its message' && !ids.has(value)) ids.set(value, undefined)
       if (turn === 0) throw new Error('timeout')
-      if (!ids.has(value)) ids.set(value, log.push(value) - 1)
+      if (!ids.has(value)) ids.set(value, logs[topic].push(value) - 1)
       if (turn === 3 && bug === 'forgets ids in a failover') ids.clear()
       if (turn === 3) throw new Error('timeout')
       return {offset: bug === 'acknowledges another offset' ? 0 : ids.get(value)}
     },
-    async read({from}) {
-      const all = bug === 'invents a message' ? [...log, 'other'] : log
+    async read({topic, from}) {
+      const all = bug === 'invents a message' ? [...logs[topic], 'other'] : logs[topic]
       return {records: all.map((value, offset) => ({offset, value})).slice(from, from + 7), end: all.length}
     },
     close() {},

@@ -1,5 +1,6 @@
 // Sends each message with the same id until it is acknowledged, and sometimes once more.
 import * as z from 'zod/mini'
+import type {NodeId} from '../../base/ids.ts'
 import type {ReadResult} from '../../contracts/log-client.ts'
 import type {BuiltInWorkload} from '../calls/built-in-workload.ts'
 import type {WorkloadContext} from '../calls/definition.ts'
@@ -9,8 +10,11 @@ import {checkRetries} from './model.ts'
 
 type Context = WorkloadContext<RetriesClient>
 
+/** For each topic. */
 const WRITERS = 3
-const EVERY_MS = 40
+/** With several, a fault on any node is likely to hit a leader. */
+const TOPICS = 3
+const EVERY_MS = 150
 const RETRY_MS = 50
 const RESENDS_EVERY = 5
 /** After so many rejections in a row, the broker may have lost the session. */
@@ -33,21 +37,39 @@ export const retries: BuiltInWorkload<RetriesClient> = {
     publish: z.object({offset: z.optional(offset)}),
     read: z.union([z.object({records, end: offset}), z.object({missing: z.literal(true)})]),
   },
-  setup: ({process, prefix, replicas}) => process('admin').retry('create', {topic: prefix, replicas}),
-  run: context => Promise.all(Array.from({length: WRITERS}, (_, n) => write(context, `writer-${n}`))),
-  finalRead,
+  setup: context => Promise.all(topicsOf(context).map(topic => create(context, topic))),
+  run: context =>
+    Promise.all(topicsOf(context).flatMap(topic => Array.from({length: WRITERS}, (_, n) => write(context, topic, n)))),
+  finalRead: context => Promise.all(topicsOf(context).map(topic => finalRead(context, topic))),
   check: checkRetries,
 }
 
-async function write(context: Context, name: string): Promise<void> {
-  const {prefix: topic, signal, random} = context
-  const writer = context.process(name)
+function topicsOf({prefix}: Context): string[] {
+  return Array.from({length: TOPICS}, (_, n) => `${prefix}-${n}`)
+}
+
+function create({process, replicas}: Context, topic: string): Promise<unknown> {
+  return process(`admin of ${topic}`).retry('create', {topic, replicas})
+}
+
+/**
+ * The writers of a topic begin with different brokers. The first retry goes to the same broker, which may be a leader
+ * that has lost its quorum. Later ones go to any.
+ */
+async function write(context: Context, topic: string, number: number): Promise<void> {
+  const {signal, random} = context
+  const name = `writer ${number} of ${topic}`
+  const brokerFor = (failures: number): NodeId => {
+    const all = context.brokers()
+    return all[failures < 2 ? number % all.length : random.below(all.length)]
+  }
   while (!signal.aborted) {
-    const {value: session} = await writer.retry('openSession', {})
-    let [sequence, rejections] = [0, 0]
+    const {value: session} = await context.process(name).retry('openSession', {})
+    let [sequence, failures, rejections] = [0, 0, 0]
     while (session !== undefined && rejections < REJECTIONS_MAX && !signal.aborted) {
       const message = {topic, session, sequence, value: `${session}.${sequence}`}
-      const {result} = await writer.call('publish', message)
+      const {result} = await context.process(name, {node: brokerFor(failures)}).call('publish', message)
+      failures = result === 'ok' ? 0 : failures + 1
       rejections = result === 'fail' ? rejections + 1 : 0
       await context.pause(result === 'ok' ? EVERY_MS : RETRY_MS)
       // A client that has missed the acknowledgement sends the message again.
@@ -57,10 +79,11 @@ async function write(context: Context, name: string): Promise<void> {
 }
 
 /** A new leader's end of the log may lag, so a read that ends too early is repeated. */
-async function finalRead({process, prefix: topic, replicas, calls}: Context): Promise<void> {
-  const reader = process('final')
-  const last = calls.reduce((max, call) => Math.max(max, call.f === 'publish' ? (call.value?.offset ?? -1) : -1), -1)
-  if (last < 0) await reader.retry('create', {topic, replicas})
+async function finalRead(context: Context, topic: string): Promise<void> {
+  const reader = context.process(`final reader of ${topic}`)
+  const publishes = context.calls.filter(call => call.f === 'publish').filter(call => call.request.topic === topic)
+  const last = publishes.reduce((max, call) => Math.max(max, call.value?.offset ?? -1), -1)
+  if (last < 0) await create(context, topic)
   for (let from: number | undefined = 0; from !== undefined; ) {
     const {value}: {value?: ReadResult} = await reader.retry(
       'read',

@@ -13,8 +13,13 @@ export function checkRetries(calls: ReadonlyArray<CallOf<RetriesClient>>): Findi
   const resent = acknowledged.filter(all => all.length > 1)
   const afterError = resent.filter(all => all.some(call => call.result === 'info'))
   const seen = `${count(acknowledged.length, 'message')}, ${formatCount(resent.length)} sent again, ${formatCount(afterError.length)} of them after an unknown outcome`
-  const stored = storedOffsets(calls)
-  if (!stored) return {anomalies: [], seen, unknown: 'the topic was not read to its end'}
+  const reads = calls.filter(call => call.f === 'read')
+  const stored = new Map<string, number[]>()
+  for (const topic of new Set(calls.flatMap(({request}) => ('topic' in request ? `${request.topic}` : [])))) {
+    const records = recordsIn(reads.filter(read => read.request.topic === topic))
+    if (!records) return {anomalies: [], seen, unknown: `${topic} was not read to its end`}
+    for (const [offset, value] of records) stored.set(value, [...(stored.get(value) ?? []), offset])
+  }
   const values = new Set([...attempts.keys(), ...stored.keys()])
   const anomalies = [...values].flatMap(
     value => anomalyOf(value, attempts.get(value) ?? [], stored.get(value) ?? []) ?? [],
@@ -22,16 +27,12 @@ export function checkRetries(calls: ReadonlyArray<CallOf<RetriesClient>>): Findi
   return {anomalies, seen, unknown: acknowledged.length === 0 ? 'no message was acknowledged' : undefined}
 }
 
-/** The offsets of each value in the final read. Undefined: it is incomplete. */
-function storedOffsets(calls: ReadonlyArray<CallOf<RetriesClient>>): Map<string, number[]> | undefined {
-  const reads = calls.filter(call => call.f === 'read')
+/** The value at each offset in the final read of a topic. Undefined: it is incomplete. */
+function recordsIn(reads: ReadonlyArray<CallOf<RetriesClient, 'read'>>): Map<number, string> | undefined {
   const last = reads.at(-1)?.value
   if (!last || ('records' in last && last.records.length > 0)) return undefined
   const records = reads.flatMap(({value}) => (value && 'records' in value && 'records' in last ? value.records : []))
-  const offsets = new Map<string, number[]>()
-  for (const [offset, value] of new Map(records.map(record => [record.offset, record.value])))
-    offsets.set(value, [...(offsets.get(value) ?? []), offset])
-  return offsets
+  return new Map(records.map(record => [record.offset, record.value]))
 }
 
 function anomalyOf(value: string, calls: readonly Publish[], offsets: readonly number[]): Anomaly | undefined {
