@@ -14,7 +14,7 @@ type Context = WorkloadContext<RetriesClient>
 const WRITERS = 3
 /** With several, a fault on any node is likely to hit a leader. */
 const TOPICS = 3
-const EVERY_MS = 150
+const EVERY_MS = 300
 const RETRY_MS = 50
 const RESENDS_EVERY = 5
 /** After so many rejections in a row, the broker may have lost the session. */
