@@ -130,16 +130,16 @@ export class DiskHistory {
 
   add(operation: FileOperation): void {
     const {kind, file, error} = operation
-    if (kind === 'start') return
-    if (kind === 'power-loss') return this.#syncAll(this.steps.length - 1)
-    if (kind === 'map') return void this.mapped.add(this.#inodeOf(operation))
-    if (kind === 'contents') return this.#addContents(operation)
     const isOnNames = !isSync(operation) && !['write', 'truncate', 'allocate'].includes(kind)
-    if (!isOnNames) return this.#addStep(operation, this.#inodeOf(operation))
-    if (error) return this.#addStep(operation, ROOT)
     // mknod: pipes and devices hold no data.
-    if (kind === 'link' && operation.path !== '' && !this.#inodes.has(file)) return
-    this.#addNameStep(operation)
+    const isSpecialFile = kind === 'link' && !error && operation.path !== '' && !this.#inodes.has(file)
+    if (kind === 'start' || isSpecialFile) return
+    if (kind === 'power-loss') this.#syncAll(this.steps.length - 1)
+    else if (kind === 'map') this.mapped.add(this.#inodeOf(operation))
+    else if (kind === 'contents') this.#addContents(operation)
+    else if (!isOnNames) this.#addStep(operation, this.#inodeOf(operation))
+    else if (error) this.#addStep(operation, ROOT)
+    else this.#addNameStep(operation)
   }
 
   /** Adds what has changed in a mapped file by now. */
@@ -208,20 +208,23 @@ export class DiskHistory {
     const times = {durableAt: index, committedAt: index, failedAt: Infinity}
     const step: Step = {index, operation, inode, entries, sizeBefore, replaces, ...times}
     this.steps.push(step)
-    if (isSync(operation)) return this.#sync(step)
+    if (operation.kind === 'sync' && !operation.error) this.#syncAll(index)
+    else if (operation.kind !== 'sync' && isSync(operation)) this.#sync(step)
     if (!isChange(step)) return
     applyStep(this.#current, step)
-    if (operation.isSynced && grows(step)) this.#commit(index)
-    if (operation.isSynced) return this.#syncLength(step)
-    step.durableAt = step.committedAt = Infinity
-    this.#unsynced.push(step)
-    this.#uncommitted.push(step)
+    if (operation.isSynced) {
+      if (grows(step)) this.#commit(index)
+      this.#syncLength(step)
+    } else {
+      step.durableAt = step.committedAt = Infinity
+      this.#unsynced.push(step)
+      this.#uncommitted.push(step)
+    }
   }
 
   /** A sync covers the changes that had completed when it began. */
   #sync({index, inode, operation}: Step): void {
     const {kind, at, length, beganMs, error, isDirectory} = operation
-    if (kind === 'sync') return error ? undefined : this.#syncAll(index)
     const isInRange = ({operation: write}: Step): boolean =>
       kind !== 'msync' || write.kind !== 'write' || (write.at >= at && write.at + write.length <= at + length)
     const covers = (step: Step): boolean =>
@@ -234,10 +237,12 @@ export class DiskHistory {
       for (const step of covered) if (step.operation.kind === 'write') step.failedAt = Math.min(step.failedAt, index)
       return
     }
-    for (const step of this.#unsynced.toReversed())
-      if (covered.includes(step) || (isDirectory && covered.some(s => s.index > step.index && sharesName(s, step)))) {
+    for (const step of covered) step.durableAt = index
+    // Changes to one name reach the disk in order, even if the earlier one also touched another directory.
+    for (const step of isDirectory ? this.#unsynced.filter(s => s.durableAt > index).reverse() : [])
+      if (covered.some(later => later.index > step.index && sharesName(later, step))) {
         step.durableAt = index
-        if (isDirectory && !covered.includes(step)) covered.push(step)
+        covered.push(step)
       }
     this.#unsynced = this.#unsynced.filter(step => step.durableAt > index)
     // ext4_fsync_journal: a file's sync waits only for the transaction that holds its own metadata.

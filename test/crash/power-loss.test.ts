@@ -3,7 +3,7 @@ import {describe, expect, it} from 'vitest'
 import {imageAfter, isPossibleOnExt4, lossOf, TEARS, type Variant} from '../../src/crash/power-loss.ts'
 import {durable, filesIn, historyOf} from './trace.ts'
 
-function after(commands: string[], variant: Variant) {
+function afterLoss(commands: string[], variant: Variant) {
   const history = historyOf(...commands)
   const cut = history.steps.length
   const loss = lossOf(history, cut, variant)
@@ -139,7 +139,7 @@ describe('what a power loss leaves', () => {
       true,
     ],
   ])('%s', (_, commands, variant, files, ext4) => {
-    expect(after(commands, variant)).toEqual({files, ext4})
+    expect(afterLoss(commands, variant)).toEqual({files, ext4})
   })
 
   it.each<[string, string[]]>([
@@ -151,11 +151,11 @@ describe('what a power loss leaves', () => {
       ['mkdir d', 'fsync .', 'create t', 'write t 0 x', 'fsync t', 'rename t d/a', 'fsync d'],
     ],
   ])('nothing is lost after %s', (_, commands) => {
-    expect(after(commands, everything)).toBeUndefined()
+    expect(afterLoss(commands, everything)).toBeUndefined()
   })
 
   it('a write within one sector is not torn', () => {
-    const variants = TEARS.filter(loses => after([...durable('a', 'old'), 'write a 0 new'], {loses}))
+    const variants = TEARS.filter(loses => afterLoss([...durable('a', 'old'), 'write a 0 new'], {loses}))
     expect(variants).toEqual([])
   })
 

@@ -10,7 +10,7 @@ import {
 } from '../../src/io/node/file-trace/records.ts'
 
 /** A trailing `!` makes a call fail. A text such as `x*5000` is repeated. */
-export function operationsOf(commands: readonly string[]): FileOperation[] {
+function operationsOf(commands: readonly string[]): FileOperation[] {
   const ids = new Map<string, number>([['.', 0]])
   const directories = new Set(['.'])
   return commands.map((command, index) => {

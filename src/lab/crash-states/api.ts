@@ -15,7 +15,7 @@ export interface CrashSelector {
   fault?: (typeof CRASH_FAULTS)[number]
 }
 
-/** Crashes the broker at its file operations. It uses clusters of its own, with the engine and settings of the lab's. */
+/** Crashes the broker at its file operations, on clusters of its own with the same engine and settings. */
 export interface CrashStates {
   /** Traces the broker from its first start to a clean stop. False if its file operations cannot be traced. */
   trace(): Promise<boolean>

@@ -17,7 +17,7 @@ import {type CrashState, Timeline} from './timeline.ts'
 const OPERATIONS_AROUND = 3
 
 /** `kill after rename of manifest, during writes` */
-export function describeState(state: CrashState): string {
+function describeState(state: CrashState): string {
   const {timeline, step, losses} = state
   const fault = losses.size > 0 ? 'power loss' : 'kill'
   const site = (one: {call?: string; file?: string}): string => `${one.call} of ${one.file}`

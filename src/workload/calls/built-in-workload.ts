@@ -11,7 +11,7 @@ export interface BuiltInWorkload<Client extends WorkloadClient> extends Workload
   description: string
   /** The methods that an engine's client must have. */
   required: ReadonlyArray<keyof Client & string>
-  /** The methods that change the broker's state, and that `run` calls every few seconds. `explore` times faults by them. */
+  /** The methods that change the broker's state every few seconds. `explore` injects faults right after them. */
   updates?: ReadonlyArray<keyof Client & string>
   /** Its client for every broker that supports these APIs of Kafka's protocol. */
   kafka: {apis: KafkaApis; client(cluster: KafkaCluster): Client}
