@@ -26,8 +26,8 @@ export interface Task {
   /** The same for equal tasks of different clusters. */
   key: string
   rank: number
-  /** Equal for tasks that try the same fault at the same site. */
-  family: string
+  /** Shared with the tasks that try the same fault at the same site, and at files of that name in any directory. */
+  families: string[]
   site: string
   selector: Required<CrashSelector>
   suspicion?: Culprit
@@ -71,7 +71,7 @@ function wholeTraceTasks(timeline: Timeline, options: PlanOptions): Task[] {
   const task = (key: string, suspicion: Culprit, attempt: Attempt): Task => ({
     key,
     rank: RANK.suspicious,
-    family: suspicion.cause,
+    families: [suspicion.cause],
     site: nameOfSite(suspicion.step),
     selector: selectorOf(timeline, suspicion.step, attempt.variant ? 'power-loss' : 'kill'),
     suspicion,
@@ -139,7 +139,9 @@ class ContextPlan {
       tasks.push({
         key: JSON.stringify([key, this.#records > 0, name]),
         rank: (isSuspicious ? RANK.suspicious : rank) + this.#penalty + extraRank,
-        family: JSON.stringify([site, this.#timeline.origin !== undefined, this.#records > 0, isSuspicious, name]),
+        families: [site, site.replace(/ .*\//, ' ')].map((where, kind) =>
+          JSON.stringify([kind, where, this.#timeline.origin !== undefined, this.#records > 0, isSuspicious, name]),
+        ),
         site,
         selector: selectorOf(this.#timeline, this.#main.step, fault),
         suspicion,

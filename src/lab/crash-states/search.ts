@@ -122,7 +122,7 @@ export class Search {
       if (queue.length === 0) return
       const task = queue.reduce((best, other) => (this.#rankOf(other) < this.#rankOf(best) ? other : best))
       this.#claimed.add(task.key)
-      this.#runs.set(task.family, (this.#runs.get(task.family) ?? 0) + 1)
+      for (const family of task.families) this.#runs.set(family, (this.#runs.get(family) ?? 0) + 1)
       for (const attempt of await task.attempts(worker.cluster)) {
         if (this.isOver) break
         enqueue((await this.#try(worker, attempt, task)).filter(next => this.#isInShard(next)))
@@ -132,8 +132,9 @@ export class Search {
   }
 
   /** So each fault is tried at each site before one is tried in many contexts. */
-  #rankOf({rank, family}: Task): number {
-    return rank + RANK_PER_DOUBLING * Math.log2(1 + (this.#runs.get(family) ?? 0))
+  #rankOf({rank, families}: Task): number {
+    const doublings = families.reduce((sum, family) => sum + Math.log2(1 + (this.#runs.get(family) ?? 0)), 0)
+    return rank + (RANK_PER_DOUBLING * doublings) / families.length
   }
 
   #selects(task: Task): boolean {
