@@ -37,10 +37,11 @@ function isCleanRestart({timeline, atMs, losses}: CrashState): boolean {
 }
 
 /** Selects the tasks that lead to a state. A second crash is reached through the first. */
-function selectorOf(state: CrashState, {culprit}: Partial<Finding>): CrashSelector {
+function selectorOf(state: CrashState, {culprit, selector}: Partial<Finding>): CrashSelector {
   const {timeline, losses} = state
   if (timeline.origin && !isCleanRestart(timeline.origin)) return selectorOf(timeline.origin, {})
   if (timeline.injected) return timeline.injected
+  if (selector && losses.size > 0 && !timeline.origin) return selector
   const isEarly = culprit?.cause === 'acknowledged-before-write'
   const step = isEarly ? culprit.step : state.step
   if (!step) return {}
@@ -64,7 +65,9 @@ export function saveFinding(
 ): SavedFinding {
   const {state, harm, culprit, failed, tried, isPossibleOnExt4} = finding
   const name = `${number}-${culprit?.cause ?? 'crash'}`
-  const title = describeState(state)
+  // A name stays unsynced for ever, so the operation at which the power fails says little.
+  const isOfName = culprit?.cause === 'directory-not-synced' && !state.timeline.origin
+  const title = describeState(isOfName ? {...state, step: culprit.step} : state)
   const dir = join(runDir, CRASH_STATES_DIR, name)
   for (const [node, disk] of Timeline.after(state).disks) {
     mkdirSync(join(dir, `n${node}`), {recursive: true, mode: 0o700})

@@ -29,6 +29,8 @@ export interface Finding extends Diagnosis {
   isPossibleOnExt4: boolean
   /** It may come from changes to mapped files that the trace does not show. */
   isUnconfirmed: boolean
+  /** Of the task that found it. */
+  selector: CrashSelector | undefined
 }
 
 export interface SearchOptions extends PlanOptions, RecoveryOptions {
@@ -159,7 +161,7 @@ export class Search {
     if (task?.suspicion && !state.timeline.origin) this.suspicions.set(keyOf(task.suspicion), task.suspicion)
     if (this.#resultsOf(state).has(identityOf(state, attempt.writes))) return []
     const {failure, timeline} = await this.#recover(worker, state, attempt.writes)
-    if (failure) await this.#investigate(worker, failure, attempt.writes)
+    if (failure) await this.#investigate(worker, failure, attempt.writes, task?.selector)
     if (failure || state.timeline.origin || attempt.writes) return []
     return planTasks(timeline, recoveryScript, {...this.#options, occurrences: 1})
   }
@@ -221,7 +223,7 @@ export class Search {
     return this.#options.now() + this.#longestMs < this.#deadlineMs + this.#overtimeMs
   }
 
-  async #investigate(worker: Worker, failure: Failure, writes?: number): Promise<void> {
+  async #investigate(worker: Worker, failure: Failure, writes?: number, selector?: CrashSelector): Promise<void> {
     const again = async (state: CrashState): Promise<Failure | undefined> =>
       (await this.#recover(worker, state, writes)).failure
     if (failure.harm.kind === 'timeout' && !(await again(failure.state))) return void this.flaky++
@@ -237,7 +239,7 @@ export class Search {
     const isPossibleOnExt4 = isOnExt4(state) || isOnExt4(failure.state)
     if (known && (known.isPossibleOnExt4 || !isPossibleOnExt4)) return
     if (culprit?.cause === 'directory-not-synced' && !isPossibleOnExt4 && this.omitsNames) return
-    const finding = {...diagnosis, failed: 1, tried: 1, isPossibleOnExt4, isUnconfirmed: false}
+    const finding = {...diagnosis, failed: 1, tried: 1, isPossibleOnExt4, isUnconfirmed: false, selector}
     const key = known?.culprit ?? culprit
     this.findings.set(key ? keyOf(key) : '', finding)
     for (; finding.tried <= REPEATS && this.#hasTime; finding.tried++) if (await again(state)) finding.failed++
