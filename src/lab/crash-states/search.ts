@@ -45,6 +45,7 @@ export interface SearchOptions extends PlanOptions, RecoveryOptions {
 
 const FINDINGS_MAX = 8
 const REPEATS = 2
+const RELATED_STEPS = 6
 /** Added to a task's rank each time that the number of tasks run in its family doubles. */
 const RANK_PER_DOUBLING = 0.7
 /** A bug that is found late gets this share of the time limit for its diagnosis. */
@@ -190,10 +191,12 @@ export class Search {
     return this.#options.fileSystem !== 'ext4' || isOnExt4(state)
   }
 
-  /** A file that is written right after the site of a known bug, such as its deletion, belongs to that bug. */
+  /** What follows the site of a known bug belongs to it: a change to the same file, or the rest of an update. */
   #knownAs(culprit: Culprit, disk: DiskHistory): Finding | undefined {
-    const before = disk.steps.slice(Math.max(0, culprit.step.index - 3), culprit.step.index)
-    const related = before.map(step => culpritOfKill(disk, step)).filter(other => other.file === culprit.file)
+    const before = disk.steps.slice(Math.max(0, culprit.step.index - RELATED_STEPS), culprit.step.index)
+    const related = before
+      .map(step => culpritOfKill(disk, step))
+      .filter(other => other.file === culprit.file || culprit.cause === 'not-atomic')
     // A record that is acknowledged before its write is also acknowledged before its fsync.
     const early = culprit.cause === 'not-synced' ? [{...culprit, cause: 'acknowledged-before-write'} as const] : []
     return [culprit, ...related, ...early].map(one => this.findings.get(keyOf(one))).find(Boolean)
