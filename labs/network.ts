@@ -50,7 +50,7 @@ export default lab(
     const within = {withinMs: cluster.failoverTimeoutMs}
     const unobserved = {withinMs: UNOBSERVED_CUT * cluster.failoverTimeoutMs}
     const hasRaftState = cluster.has('raft-state')
-    await load.start({acks: cluster.acks, background: true, workloads: cluster.isScratch ? ['retries'] : []})
+    await load.start({acks: cluster.acks, background: true, workloads: cluster.isScratch ? ['retries', 'queue'] : []})
     await load.acknowledged(60, {withinMs: 10_000, what: 'before any fault'})
 
     /** Heals the cut: the node that was cut off follows again, and writes continue everywhere. */
@@ -123,7 +123,9 @@ export default lab(
     // Raft permits a returning voter to force an election, so that is reported and does not fail.
     await step({title: 'follower isolated, returns', needs: ['failover', 'per-node-state']}, async () => {
       const leader = await cluster.leader()
-      const [away] = cluster.controllers.filter(node => node !== leader)
+      const followers = cluster.controllers.filter(node => node !== leader)
+      // The other steps miss the queues that a follower leads.
+      const away = followers.find(node => load.leaders().includes(node.id)) ?? followers[0]
       const cut = await away.isolate()
       await cluster.seen(s => s.of(away.id)?.role.endsWith('candidate'), unobserved)
       const terms = await cluster.seen(s => [s.of(leader.id)?.term ?? Infinity, s.of(away.id)?.term ?? 0], within)

@@ -13,6 +13,8 @@ import * as deleteRequests from '../formats/kafka/generated/delete-topics-reques
 import * as deleteResponses from '../formats/kafka/generated/delete-topics-response.ts'
 import * as configRequests from '../formats/kafka/generated/describe-configs-request.ts'
 import * as configResponses from '../formats/kafka/generated/describe-configs-response.ts'
+import * as alterRequests from '../formats/kafka/generated/incremental-alter-configs-request.ts'
+import * as alterResponses from '../formats/kafka/generated/incremental-alter-configs-response.ts'
 import {type Call, type KafkaConnection, NoResponse} from './connection.ts'
 import {askLeader} from './leader.ts'
 import type {KafkaCluster} from './metadata.ts'
@@ -72,6 +74,17 @@ export const DESCRIBE_CONFIGS: Call<
   flexible: configRequests.describeConfigsRequestFlexible,
   write: configRequests.writeDescribeConfigsRequest,
   read: configResponses.readDescribeConfigsResponse,
+}
+
+export const INCREMENTAL_ALTER_CONFIGS: Call<
+  alterRequests.IncrementalAlterConfigsRequestInit,
+  alterResponses.IncrementalAlterConfigsResponse
+> = {
+  key: 44,
+  version: 1,
+  flexible: alterRequests.incrementalAlterConfigsRequestFlexible,
+  write: alterRequests.writeIncrementalAlterConfigsRequest,
+  read: alterResponses.readIncrementalAlterConfigsResponse,
 }
 
 export interface NewTopic {

@@ -53,7 +53,7 @@ export async function fetchFrom(
   {withinMs, waitMs}: FetchOptions,
 ): Promise<Fetched | {error: string}> {
   const at = {topic, partition, withinMs}
-  return decodeRecords(await askLeader(cluster, at, leader => fetch(leader, at, offset, waitMs)), offset)
+  return toFetched(await askLeader(cluster, at, leader => fetch(leader, at, offset, waitMs)), offset)
 }
 
 /** Asks the broker of this connection, even if it does not lead the partition. */
@@ -65,7 +65,7 @@ export async function fetchOver(
   {withinMs, waitMs}: FetchOptions,
 ): Promise<Fetched | {error: string}> {
   const at = {topic, partition, withinMs}
-  return decodeRecords(await responseOrError(() => fetch(connection, at, offset, waitMs)), offset)
+  return toFetched(await responseOrError(() => fetch(connection, at, offset, waitMs)), offset)
 }
 
 async function fetch(
@@ -79,13 +79,20 @@ async function fetch(
   return (await connection.ask(FETCH, wanted, withinMs)).responses[0]?.partitions[0]
 }
 
-/** The records from `offset` on; the first batch may begin before it. A batch that cannot be decoded is an error. */
-async function decodeRecords(
+async function toFetched(
   one: responses.PartitionData | {error: string},
   offset: number,
 ): Promise<Fetched | {error: string}> {
   if ('error' in one) return one
-  const {highWatermark, records: bytes} = one
+  const decoded = await decodeRecords(one.records, offset)
+  return 'error' in decoded ? decoded : {...decoded, highWatermark: one.highWatermark}
+}
+
+/** The records from `offset` on; the first batch may begin before it. A batch that cannot be decoded is an error. */
+export async function decodeRecords(
+  bytes: responses.PartitionData['records'],
+  offset: number,
+): Promise<Omit<Fetched, 'highWatermark'> | {error: string}> {
   const records: Fetched['records'] = []
   let next = offset
   for (const data of bytes === null ? [] : bytes instanceof Uint8Array ? [bytes] : bytes)
@@ -105,7 +112,7 @@ async function decodeRecords(
       next = Math.max(next, batch.baseOffset + batch.lastOffsetDelta + 1)
       at += batch.bytes
     }
-  return {records, next, highWatermark}
+  return {records, next}
 }
 
 /** Kafka's values for both ends of a log (ListOffsets). */

@@ -49,6 +49,7 @@ export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly N
   'crash-points': {absent: 'no crash points'},
   plants: {absent: 'no planted bugs'},
   members: {absent: 'no membership changes'},
+  queue: {absent: 'no queues', requires: ['acks-all']},
   retries: {absent: 'no message ids', requires: ['acks-all']},
 }
 

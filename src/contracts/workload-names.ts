@@ -1,3 +1,3 @@
 /** The workloads that an engine opts into by supplying their client. */
-export const WORKLOAD_NAMES = ['retries'] as const
+export const WORKLOAD_NAMES = ['retries', 'queue'] as const
 export type WorkloadName = (typeof WORKLOAD_NAMES)[number]

@@ -37,6 +37,7 @@ export const embedded: Engine = {
       leaderWithinMs: 5_000,
     },
     cannot: {},
+    lacks: {queue: 'the embedded broker has no share groups'},
     bundled: true,
     maxNodes: NODES_MAX,
     damage: ['wal/**/wal_*.log'],

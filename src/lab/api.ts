@@ -460,6 +460,8 @@ export interface Load {
   after(type: OperationType, run: (by: NodeId) => Promise<unknown>, o: {withinMs: number}): Promise<boolean>
   /** The names of the workloads of `LoadSpec.workloads` that run. */
   workloads(): string[]
+  /** The nodes that these workloads last saw as leaders of their queues, to aim faults at. */
+  leaders(): NodeId[]
   /**
    * Calls `run` when the next call of a workload (`removal`) or of one of its methods (`removal.purge`) has succeeded.
    * That client waits until `run` has finished. Returns false on timeout, or if the workload does not run.

@@ -237,6 +237,7 @@ const load: Rules<Load> = {
   },
   after: {type: z.enum(OPERATION_TYPES, `must be one of ${OPERATION_TYPES.join(' ')}`), run: call, o: within},
   workloads: {},
+  leaders: {},
   afterCall: {name: text, run: call, o: within},
   fence: {o: within},
   leaveOpen: {},

@@ -214,6 +214,10 @@ export class LabLoad implements Load {
     return this.#defined.map(({definition}) => definition.name)
   }
 
+  leaders(): NodeId[] {
+    return this.#defined.flatMap(workload => workload.leaders())
+  }
+
   /** The checks of the defined workloads, once they have made their final read. */
   workloadChecks(): Check[] {
     return this.#isRead ? this.#defined.map(({definition}) => checkOf(definition)) : []

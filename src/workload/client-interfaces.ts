@@ -1,10 +1,13 @@
 // The client interfaces of the built-in workloads, for `chronik/engine`.
 import type {ClientFactory} from '../contracts/log-client.ts'
+import type {QueueClient} from './queue/client.ts'
 import type {RetriesClient} from './retries/client.ts'
 
 export type {Method, Rejected, WorkloadClient} from './calls/definition.ts'
+export type * from './queue/client.ts'
 export type * from './retries/client.ts'
 
 export interface WorkloadClients {
+  queue?: ClientFactory<QueueClient>
   retries?: ClientFactory<RetriesClient>
 }

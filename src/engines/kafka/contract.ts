@@ -77,7 +77,7 @@ export const contract: Pick<Definition, 'metadataGroup' | 'durability' | 'rules'
   quirks: {
     rules: {winnerForgetsItsVote: true, logStartMayFall: true},
     // chronik decodes Kafka's files itself, so the engine needs no `disk`.
-    lacks: {'partition-raft': 'partitions are not Raft groups'},
+    lacks: {'partition-raft': 'partitions are not Raft groups', queue: 'share groups are not tested yet'},
     cannot: {
       ...EMBEDDED_ONLY_FAULTS,
       members: "Kafka's own kafka-metadata-quorum.sh adds and removes controllers; chronik does not drive it",

@@ -34,6 +34,15 @@ const SMALL: Record<string, string> = {
   'transaction.state.log.num.partitions': '1',
 }
 
+/** For the queue workload. Each share group sets its own lock duration. */
+const SHARE_GROUPS: Record<string, string> = {
+  'share.coordinator.state.topic.num.partitions': '1',
+  'group.share.min.record.lock.duration.ms': '1000',
+  'group.share.assignment.interval.ms': '0',
+  // After a failed initialization of its state, a group gets no partition for this long.
+  'group.share.initialize.retry.interval.ms': '5000',
+}
+
 /** The broker's names for the defaults of topic settings. */
 const OF_BROKER: Readonly<Record<string, string>> = {
   'flush.messages': 'log.flush.interval.messages',
@@ -103,6 +112,7 @@ export function serverProperties(node: EngineNode, release: string): string {
     'connections.max.reauth.ms': String(settings['connections.max.reauth.ms'] ?? 0),
     ...(settings.timing === 'calm' ? {} : quickTiming(properties)),
     ...SMALL,
+    ...(isOlder(release, '4.2') ? {} : SHARE_GROUPS),
   }
   for (const [name, value] of Object.entries(properties)) all[brokerName(name)] = value
   // Older releases refuse to advertise a controller. They find it through the voters.

@@ -45,6 +45,7 @@ export const natsDefinition: Definition<'http'> = {
   damage: ['jetstream/*/streams/*/msgs/*.blk', 'jetstream/*/_js_/*/msgs/*.blk', 'jetstream/*/_js_/*/snapshots/snap.*'],
   client: async brokers => (await import('./client.ts')).connectStreams(brokers),
   workloads: {
+    queue: async brokers => (await import('./queue-client.ts')).connectQueue(brokers),
     retries: async brokers => (await import('./retries-client.ts')).connectRetries(brokers),
   },
 }

@@ -15,6 +15,8 @@ const PHASE_FAILOVERS = 6
 /** The call that records an error in the workload's own code, or a final read that did not end. */
 export const WORKLOAD_ERROR = 'workload'
 
+type Context = Parameters<AnyWorkload['run']>[0]
+
 /** The cluster as a workload sees it. */
 export interface WorkloadEnvironment
   extends Pick<WorkloadContext<WorkloadClient>, 'replicas' | 'failoverTimeoutMs' | 'brokers' | 'eachLeader'> {
@@ -59,6 +61,10 @@ export class DefinedWorkload implements Workload {
     if (violation !== undefined) this.#recordError('client', violation)
   }
 
+  leaders(): NodeId[] {
+    return this.definition.leaders?.(this.#calls()) ?? []
+  }
+
   close(): void {
     for (const process of this.#processes.values()) void process.close()
     this.#processes.clear()
@@ -81,7 +87,7 @@ export class DefinedWorkload implements Workload {
     }
   }
 
-  #contextOf(phase: string, signal: AbortSignal): Parameters<AnyWorkload['run']>[0] {
+  #contextOf(phase: string, signal: AbortSignal): Context {
     const {definition} = this
     const {history, tag, replicas, failoverTimeoutMs, brokers, eachLeader, isHealed} = this.#environment
     const retryMs = RETRY_FAILOVERS * failoverTimeoutMs
@@ -101,6 +107,7 @@ export class DefinedWorkload implements Workload {
       this.#processes.set(key, known)
       return known
     }
+    const calls = (): Context['calls'] => this.#calls()
     return {
       prefix: `${definition.name}-${tag}`,
       replicas,
@@ -113,9 +120,14 @@ export class DefinedWorkload implements Workload {
       pause: ms => rest(ms, signal),
       now: history.now,
       get calls() {
-        return history.calls.filter(call => call.workload === definition.name && call.f !== WORKLOAD_ERROR) as never
+        return calls()
       },
     }
+  }
+
+  #calls(): Context['calls'] {
+    const {name} = this.definition
+    return this.#environment.history.calls.filter(call => call.workload === name && call.f !== WORKLOAD_ERROR) as never
   }
 
   #recordError(process: string, error: string): void {

@@ -119,6 +119,8 @@ export interface WorkloadDefinition<Client extends WorkloadClient = WorkloadClie
    * the calls up to that crash.
    */
   finalRead(context: WorkloadContext<Client>): Promise<unknown>
+  /** The nodes that lead what the workload uses, where `cluster.leader` cannot see that. One may appear repeatedly. */
+  leaders?(calls: ReadonlyArray<CallOf<Client>>): NodeId[]
   /** A pure function of the calls, in the order of their invocation, so that `report check` can run it again. */
   check(
     calls: ReadonlyArray<CallOf<Client>>,

@@ -1,0 +1,79 @@
+import {formatCount} from '../../base/units.ts'
+import {count} from '../../judge/words.ts'
+import type {Anomaly, Findings} from '../calls/definition.ts'
+import {type Message, QueueHistory} from './queue-history.ts'
+import {type QueueCall, queuesIn} from './queues.ts'
+
+/** A message that the final read acknowledges this often is not leaving its queue. */
+const FINAL_ACKNOWLEDGEMENTS_MAX = 5
+
+export function checkQueues(calls: readonly QueueCall[]): Findings {
+  const histories = queuesIn(calls).map(queue => new QueueHistory(queue, calls))
+  const messages = histories.flatMap(history => history.messages)
+  const howMany = (matches: (message: Message) => unknown): string => formatCount(messages.filter(matches).length)
+  const confirmed = messages.filter(({publishes}) => publishes.some(call => call.result === 'ok'))
+  const seen = [
+    `${count(confirmed.length, 'message')} in ${count(histories.length, 'queue')}`,
+    `${howMany(({receives}) => receives.length > 1)} redelivered`,
+    `${howMany(redeliveryAfterAcknowledgement)} of them after a confirmed acknowledgement`,
+  ].join(', ')
+  const anomalies = histories.flatMap(history => [
+    ...history.messages.flatMap(message => unexpected(message) ?? []),
+    ...(hasFinalRead(history) ? [...history.outstanding().map(missing), ...undrained(history)] : []),
+    ...(history.queue.acknowledgementIsFinal ? history.messages : []).flatMap(
+      message => redeliveryAfterAcknowledgement(message) ?? [],
+    ),
+  ])
+  return {anomalies, seen, unknown: whyUnknown(histories, calls)}
+}
+
+function whyUnknown(histories: readonly QueueHistory[], calls: readonly QueueCall[]): string | undefined {
+  const names = new Set(histories.filter(hasFinalRead).map(({queue}) => queue.name))
+  const unread = calls.filter(call => call.f === 'create').find(call => !names.has(call.request.queue))
+  if (unread) return `${unread.request.queue} was not drained`
+  return calls.some(call => call.f === 'acknowledge' && call.result === 'ok') ? undefined : 'nothing was acknowledged'
+}
+
+/** The final read ends early after a call that does not succeed, other than an acknowledgement. */
+function hasFinalRead({calls}: QueueHistory): boolean {
+  const last = calls.findLast(call => call.final && call.f !== 'acknowledge' && !call.unsupported)
+  return last?.result === 'ok' && (last.f === 'receive' || last.f === 'status')
+}
+
+function unexpected({value, publishes, receives}: Message): Anomaly | undefined {
+  if (receives.length === 0 || publishes.some(call => call.result !== 'fail')) return undefined
+  const text = `${value} was delivered, but ${publishes.length > 0 ? 'its publish was rejected' : 'never published there'}`
+  return {kind: 'unexpected', text, calls: [...publishes, ...receives], isNeverPermitted: true}
+}
+
+function missing({value, publishes, receives, replies}: Message): Anomaly {
+  const calls = [...publishes, ...receives, ...replies]
+  return receives.length === 0
+    ? {kind: 'lost', text: `${value} was confirmed, and never delivered`, calls}
+    : {kind: 'stuck', text: `${value} was not acknowledged, and not delivered again`, calls}
+}
+
+function undrained({calls, messages, queue}: QueueHistory): Anomaly[] {
+  const status = calls.filter(call => call.f === 'status').findLast(call => call.final)
+  if (status?.value?.backlog) {
+    const text = `${queue.name} keeps a backlog of ${count(status.value.backlog, 'message')}`
+    return [{kind: 'undrained', text, calls: [status], nodes: status.value.leader ? [status.value.leader] : []}]
+  }
+  return messages.flatMap(({value, replies}) => {
+    const final = replies.filter(call => call.final && call.result === 'ok')
+    const text = `${value} keeps returning, although it is acknowledged each time`
+    return final.length < FINAL_ACKNOWLEDGEMENTS_MAX ? [] : {kind: 'undrained', text, calls: final}
+  })
+}
+
+/** A receive that overlaps the acknowledgement does not count, nor does a value that may be stored twice. */
+function redeliveryAfterAcknowledgement({value, publishes, receives, replies}: Message): Anomaly | undefined {
+  if (publishes.filter(call => call.result !== 'fail').length > 1) return undefined
+  for (const reply of replies) {
+    const isConfirmed = reply.f === 'acknowledge' && reply.value?.confirmed
+    const again = isConfirmed && receives.find(call => call.invokedAtMs > reply.endedAtMs)
+    const text = `${value} was delivered after its acknowledgement had been confirmed`
+    if (again) return {kind: 'redelivered', text, calls: [...publishes, receives[0], reply, again]}
+  }
+  return undefined
+}

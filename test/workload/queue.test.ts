@@ -1,0 +1,125 @@
+import {describe, expect, it} from 'vitest'
+import type {Call} from '../../src/judge/evidence.ts'
+import type {Delivery, QueueClient, QueueGuarantees} from '../../src/workload/queue/client.ts'
+import {queue} from '../../src/workload/queue/index.ts'
+import {checkQueues} from '../../src/workload/queue/model.ts'
+import {runWorkload, verdictOf} from './calls/run-workload.ts'
+
+/** As in AMQP: a receipt is valid only on its client, and closing the client requeues its deliveries. */
+function broker(bug?: string): () => QueueClient {
+  const ready: string[] = []
+  let [published, acknowledgements] = [0, 0]
+  return () => {
+    const held = new Map<string, string>()
+    let tags = 0
+    const take = (deliveries: Delivery[]) =>
+      deliveries.map(({receipt, value}) => {
+        if (held.get(receipt) !== value) ready.push('a receipt of another client')
+        held.delete(receipt)
+        return value
+      })
+    return {
+      create: async () => ({redeliveryMs: 10, acknowledgementIsFinal: true}),
+      async publish({value}) {
+        if (++published > 1 || bug !== 'drops a message') ready.push(value)
+      },
+      receive: async ({max}) =>
+        ready.splice(0, max).map(value => {
+          held.set(String(++tags), value)
+          return {value, receipt: String(tags)}
+        }),
+      async acknowledge({deliveries}) {
+        if (++acknowledgements === 1) throw new Error('timeout')
+        const values = take(deliveries)
+        if (bug === 'ignores acknowledgements') ready.push(...values)
+        return {confirmed: true}
+      },
+      async reject({deliveries, requeue}) {
+        const values = take(deliveries)
+        if (requeue) ready.push(...values)
+      },
+      close: () => void ready.push(...held.values()),
+    }
+  }
+}
+
+describe.concurrent('against a mock', () => {
+  const until = (calls: Call[]) => calls.filter(call => call.f === 'acknowledge').length >= 3
+
+  it('passes a queue whose receipts end with their client', async () => {
+    expect((await runWorkload(queue, broker(), {until})).verdict.result).toBe('pass')
+  })
+
+  it.each([
+    ['drops a message', 'lost'],
+    ['ignores acknowledgements', 'undrained'],
+  ])('fails a queue that %s', async (bug, kind) => {
+    const {verdict, findings} = await runWorkload(queue, broker(bug), {until, failoverTimeoutMs: 800})
+    expect(verdict.result).toBe('fail')
+    expect(findings().anomalies.map(anomaly => anomaly.kind)).toContain(kind)
+  })
+})
+
+describe('the check', () => {
+  type Step = Partial<Call>
+  const deliveries = (value: string, attempt?: number) => [{value, receipt: '1', attempt}]
+  const publish = (value: string, result: Call['result'] = 'ok'): Step => ({f: 'publish', request: {value}, result})
+  const receive = (value: string, attempt?: number): Step => ({f: 'receive', value: deliveries(value, attempt)})
+  const acknowledge = (value: string, confirmed = true): Step => ({
+    f: 'acknowledge',
+    request: {deliveries: deliveries(value)},
+    value: {confirmed},
+  })
+  const reject = (requeue: boolean): Step => ({f: 'reject', request: {deliveries: deliveries('a'), requeue}})
+  const ending = (step: Step, result: Call['result']): Step => ({...step, result, value: undefined})
+  const empty: Step = {f: 'receive', value: []}
+  const timeout = ending(empty, 'info')
+  const delivered = [publish('a'), receive('a')]
+
+  /** One call every 100 ms, and a final read. */
+  function history(steps: Step[], guarantees: Partial<QueueGuarantees> = {}, last: Step = empty): Call[] {
+    const create = {f: 'create', value: {redeliveryMs: 1, ...guarantees}}
+    const final = [publish('z'), receive('z'), acknowledge('z'), last].map((step): Step => ({...step, final: true}))
+    return [create, ...steps, ...final].map((step: Step, n) => ({
+      number: n + 1,
+      workload: 'queue',
+      process: 'p',
+      invokedAtMs: 100 * n,
+      endedAtMs: 100 * n + 10,
+      result: 'ok',
+      ...step,
+      request: {queue: 'q', ...(step.request as object)},
+    })) as Call[]
+  }
+  const isFinal = {acknowledgementIsFinal: true}
+  const limited = {deliveryLimit: 2}
+
+  it.each<[string, Call[], string?]>([
+    ['a publish with an unknown outcome is not delivered', history([publish('a', 'info')])],
+    ['it is delivered only once', history([publish('a', 'info'), receive('a')]), 'stuck'],
+    ['a rejected publish is delivered', history([publish('a', 'fail'), receive('a')]), 'unexpected'],
+    ['a value is delivered that was not published', history([receive('a')]), 'unexpected'],
+    ['a requeued message does not return', history([...delivered, reject(true)]), 'stuck'],
+    ['a discarded message does not return', history([...delivered, reject(false)])],
+    ['an acknowledgement has an unknown outcome', history([...delivered, ending(acknowledge('a'), 'info')])],
+    ['a rejected acknowledgement takes effect', history([...delivered, ending(acknowledge('a'), 'fail')]), 'stuck'],
+    ['an acknowledged message returns', history([...delivered, acknowledge('a'), receive('a')])],
+    ['the broker rules that out', history([...delivered, acknowledge('a'), receive('a')], isFinal), 'redelivered'],
+    ['it was not confirmed', history([...delivered, acknowledge('a', false), receive('a')], isFinal)],
+    ['the receive overlaps', history([...delivered, {...acknowledge('a'), endedAtMs: 405}, receive('a')], isFinal)],
+    ['it was published twice', history([publish('a', 'info'), ...delivered, acknowledge('a'), receive('a')], isFinal)],
+    ['a message ends below the delivery limit', history(delivered, limited), 'stuck'],
+    ['the broker counts it at the limit', history([publish('a'), receive('a', 2)], limited)],
+    ['lost responses may have used up the limit', history([publish('a'), timeout, timeout], limited)],
+    ['they came after the message had gone', history([publish('a'), empty, timeout, timeout], limited), 'lost'],
+    ['a backlog remains', history([], {}, {f: 'status', value: {backlog: 1}}), 'undrained'],
+  ])('%s', (_, calls, kind) => {
+    const {anomalies} = checkQueues(calls as never)
+    expect(anomalies.map(anomaly => anomaly.kind)).toEqual(kind ? [kind] : [])
+    expect(verdictOf(queue, {calls}).result).toBe(kind ? 'fail' : 'pass')
+  })
+
+  it('is unknown if the final read was cut short', () => {
+    expect(verdictOf(queue, {calls: history([publish('a')], {}, timeout)}).result).toBe('unknown')
+  })
+})
