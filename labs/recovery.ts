@@ -60,8 +60,11 @@ const RECOVERED: CheckName[] = ['hard-state-recovered', 'entries-recovered']
 const LAST_TRY = {withinMs: 2_000}
 
 async function killFollower(run: Run): Promise<void> {
-  const {check, cluster, note, time, within} = run
-  const follower = await cluster.follower()
+  const {check, cluster, load, note, time, within} = run
+  const leader = await cluster.leader()
+  // The other steps may miss the queues that a follower leads.
+  const queueLeader = cluster.brokers.find(node => node !== leader && load.leaders().includes(node.id))
+  const follower = queueLeader ?? (await cluster.follower())
   await follower.kill()
   await writes(run, 'without the follower')
   await follower.disk()
@@ -246,6 +249,7 @@ async function checkHistory(run: Run): Promise<void> {
     await check('nothing-open-is-read', 'transactions-whole', 'no-transaction-hangs')
   else check.notApplicable('transactions are atomic', noTransactions)
   if (history.backgroundChecks.includes('topics-as-ordered')) await check('topics-as-ordered')
+  check.workloads()
   note(history.summary)
 }
 
@@ -268,6 +272,8 @@ async function startLoad(context: LabContext): Promise<Run> {
     // Most kills then find a transaction open.
     transactionOpenMs: 250,
     background: true,
+    // Share groups would make this suite slower on Kafka, where it is bound by CPU.
+    workloads: cluster.isScratch && !cluster.has('kafka-protocol') ? ['queue'] : [],
   })
   // About thirty on each partition, so that a log that loses its end is noticed.
   await Promise.all([load.acknowledged(90, {withinMs: 10_000, what: 'before any fault'}), commitsTransaction(run)])
