@@ -50,6 +50,7 @@ export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly N
   plants: {absent: 'no planted bugs'},
   members: {absent: 'no membership changes'},
   queue: {absent: 'no queues', requires: ['acks-all']},
+  removal: {absent: 'no removal of records', requires: ['acks-all']},
   retries: {absent: 'no message ids', requires: ['acks-all']},
 }
 

@@ -40,6 +40,11 @@ export function scratchRequest(
 
 /** A cluster for `crashStates`: formatted, and not started. */
 export function tracedCluster(run: HostedRun, lab: Lab, signal: AbortSignal): Promise<NewCluster> {
-  const request = scratchRequest(run, lab, true, contractOf(run).maintenanceSettings)
+  const {maintenanceSettings = {}, rules} = contractOf(run)
+  const {name, brokerName = ''} = rules.syncsOnlyWith ?? {}
+  // The user may have given the fsync setting by its other name.
+  const isGiven = (key: string): boolean => key === name && brokerName in (run.engineOptions?.properties ?? {})
+  const defaults = Object.entries(maintenanceSettings).filter(([key]) => !isGiven(key))
+  const request = scratchRequest(run, lab, true, defaults.length > 0 ? Object.fromEntries(defaults) : undefined)
   return scratch({...request, settings: {...TRACED_SETTINGS, ...request.settings}, traced: true, signal}, run.who)
 }

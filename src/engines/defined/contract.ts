@@ -77,6 +77,7 @@ function lackedBy(definition: Definition): EngineContract['lacks'] {
   const hardStateOnly = noDisk ?? 'only the HardState is checked on disk'
   const all: EngineContract['lacks'] = {
     ...unsupported,
+    removal: workloads?.removal ? undefined : unsupported?.['delete-records'],
     ...Object.fromEntries(withoutClient.map(name => [name, `the engine has no client for the ${name} workload`])),
     'raft-state': noState,
     'partition-raft': noState ?? (partitions ? 'not every partition is a Raft group' : 'no Raft state of partitions'),

@@ -1,5 +1,5 @@
 import {UsageError} from '../../base/errors.ts'
-import type {EngineNode} from '../api.ts'
+import {DEFAULT_SETTINGS, type EngineNode} from '../api.ts'
 
 /** Options of the `jetstream` block that may be set without its prefix. */
 const JETSTREAM_OPTION =
@@ -49,6 +49,7 @@ export function serverConfig({
   members,
   number,
   options,
+  settings,
 }: EngineNode<'http'>): string {
   const assigned = {
     server_name: `n${number}`,
@@ -64,7 +65,15 @@ export function serverConfig({
     'cluster.routes': members.map(member => `nats://${member.advertise.peer}`),
   }
   const own = Object.entries(assigned).map(([name, value]): Setting => [name, JSON.stringify(value)])
-  return block([...own, ...settingsOf(options.properties)], '')
+  return block([...own, ...new Map([...maintenanceOf(settings), ...settingsOf(options.properties)])], '')
+}
+
+/**
+ * NATS compacts message blocks when it syncs them (`syncBlocks` in filestore.go). No option makes snapshots more
+ * frequent: `meta_compact` only suppresses them.
+ */
+function maintenanceOf({'log.retention.check.interval.ms': ms}: EngineNode['settings']): Setting[] {
+  return ms < DEFAULT_SETTINGS['log.retention.check.interval.ms'] ? [['jetstream.sync_interval', `"${ms}ms"`]] : []
 }
 
 type Setting = [name: string, value: string]

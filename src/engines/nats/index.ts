@@ -42,10 +42,13 @@ export const natsDefinition: Definition<'http'> = {
   state: (node, {signal}) => metaState(node.listen.http, signal),
   partitions: (node, {signal}) => streamReplicas(node.listen.http, `${node.id}`, signal),
   disk: readStore,
+  // Message blocks are compacted at this interval.
+  maintenanceSettings: {sync_interval: '1s'},
   damage: ['jetstream/*/streams/*/msgs/*.blk', 'jetstream/*/_js_/*/msgs/*.blk', 'jetstream/*/_js_/*/snapshots/snap.*'],
   client: async brokers => (await import('./client.ts')).connectStreams(brokers),
   workloads: {
     queue: async brokers => (await import('./queue-client.ts')).connectQueue(brokers),
+    removal: async brokers => (await import('./removal-client.ts')).connectRemoval(brokers),
     retries: async brokers => (await import('./retries-client.ts')).connectRetries(brokers),
   },
 }

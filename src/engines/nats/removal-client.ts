@@ -1,0 +1,121 @@
+// A key is the last token of a subject.
+import {JetStreamApiError} from '@nats-io/jetstream'
+import {headers, type MsgHdrs, nanos, RequestError} from '@nats-io/transport-node'
+import type {ClientFactory, KeyedRecord, Rejected, RemovalClient, TopicContents} from '../api.ts'
+import {connectStreams} from './client.ts'
+import {streamOf} from './names.ts'
+
+const ANY_SUBJECT = '>'
+const NO_LIMIT = -1
+const NOT_FOUND = 404
+const DIRECT_GET_MS = 1_000
+/** The responses to the deletion of a message that is gone. */
+const NO_SUCH_MESSAGE: ReadonlySet<number> = new Set([10_043, 10_057])
+
+type Query = {last_by_subj: string} | {seq: number; next_by_subj: string}
+type Message = {seq: number; string(): string}
+
+export const connectRemoval: ClientFactory<RemovalClient> = async brokers => {
+  const client = await connectStreams(brokers)
+  const {streams} = client.manager
+
+  async function publish(record: KeyedRecord, extra?: MsgHdrs): Promise<{offset: number} | Rejected> {
+    const {topic, key, value, bytes} = record
+    try {
+      const {seq} = await client.jetstream.publish(subjectOf(topic, key), value?.padEnd(bytes), {headers: extra})
+      return {offset: seq - 1}
+    } catch (error) {
+      const {cause} = error as Error
+      if (cause instanceof RequestError && cause.isNoResponders()) return {rejected: 'no responders'}
+      throw error
+    }
+  }
+
+  /** The replicas that are current form a queue group, and a server prefers its own member. */
+  async function directGet(stream: string, query: Query): Promise<Message | null> {
+    const subject = `$JS.API.DIRECT.GET.${stream}`
+    const response = await client.connection.request(subject, JSON.stringify(query), {timeout: DIRECT_GET_MS})
+    if (response.headers?.code === NOT_FOUND) return null
+    if (response.headers?.hasError) throw new Error(response.headers.status)
+    return {seq: Number(response.headers?.get('Nats-Sequence')), string: () => response.string()}
+  }
+
+  return {
+    async create({topic, replicas, limits}) {
+      await client.create(
+        topic,
+        {partitions: 1, replicas},
+        {
+          subjects: [subjectOf(topic, '*')],
+          max_bytes: limits.maxBytes ?? NO_LIMIT,
+          max_msgs: limits.maxRecords ?? NO_LIMIT,
+          max_msgs_per_subject: limits.maxPerKey ?? NO_LIMIT,
+          max_age: nanos(limits.maxAgeMs ?? 0),
+          allow_rollup_hdrs: true,
+          allow_direct: true,
+        },
+      )
+      return {limits, isExact: true}
+    },
+    append: record => publish(record),
+    rollup({scope, ...record}) {
+      const extra = headers()
+      extra.set('Nats-Rollup', scope === 'key' ? 'sub' : 'all')
+      return publish(record, extra)
+    },
+    async read({topic}) {
+      const {state, cluster} = await streams.info(nameOf(topic))
+      if (cluster && !cluster.leader) return {rejected: 'the stream has no leader'}
+      return scan(state.last_seq, query => streams.getMessage(nameOf(topic), query))
+    },
+    async readReplica({topic}) {
+      const last = await directGet(nameOf(topic), {last_by_subj: ANY_SUBJECT})
+      return scan(last?.seq ?? 0, query => directGet(nameOf(topic), query))
+    },
+    async purge({topic, before}) {
+      await streams.purge(nameOf(topic), before === undefined ? undefined : {seq: before + 1})
+      return {}
+    },
+    async purgeKey({topic, key, before}) {
+      await streams.purge(nameOf(topic), {
+        filter: subjectOf(topic, key),
+        ...(before !== undefined && {seq: before + 1}),
+      })
+    },
+    async keepLast({topic, key, count}) {
+      await streams.purge(nameOf(topic), {keep: count, ...(key !== undefined && {filter: subjectOf(topic, key)})})
+    },
+    async deleteRecord({topic, offset, erase}) {
+      try {
+        await streams.deleteMessage(nameOf(topic), offset + 1, erase)
+        return undefined
+      } catch (error) {
+        const isGone = error instanceof JetStreamApiError && NO_SUCH_MESSAGE.has(error.code)
+        if (isGone && /not found|no message found/.test(error.message)) return {rejected: error.message}
+        throw error
+      }
+    },
+    close: () => client.close(),
+  }
+}
+
+/** Asks for one message after the other, so that a gap is always one server's own response. */
+async function scan(end: number, get: (query: Query) => Promise<Message | null>): Promise<TopicContents> {
+  const records: TopicContents['records'] = []
+  for (let seq = 1; seq <= end; ) {
+    const message = await get({seq, next_by_subj: ANY_SUBJECT})
+    if (!message) break
+    if (!(message.seq >= seq)) throw new Error(`requested sequence ${seq} or later, and received ${message.seq}`)
+    records.push({offset: message.seq - 1, value: message.string().trimEnd()})
+    seq = message.seq + 1
+  }
+  return {records, end}
+}
+
+function nameOf(topic: string): string {
+  return streamOf({topic, partition: 0})
+}
+
+function subjectOf(topic: string, key: string): string {
+  return `${nameOf(topic)}.${key}`
+}

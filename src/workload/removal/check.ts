@@ -1,0 +1,41 @@
+import {formatCount} from '../../base/units.ts'
+import {count} from '../../judge/words.ts'
+import type {Anomaly, FaultEffects, Findings} from '../calls/definition.ts'
+import type {RemovalCall} from './expected-log.ts'
+import {checkersOf, type RemovalAnomaly, type TopicChecker} from './topic-checker.ts'
+
+const REMOVALS: ReadonlySet<string> = new Set(['purge', 'purgeKey', 'keepLast', 'deleteRecord', 'rollup'])
+
+export function checkRemoval(calls: readonly RemovalCall[], _about: unknown, faults: FaultEffects): Findings {
+  const checkers = checkersOf(calls)
+  const anomalies: Anomaly[] = []
+  let permitted = 0
+  let unknown: string | undefined
+  for (const checker of checkers) {
+    const {topic} = checker
+    const violations = [...checker.anomalies.values()].filter(anomaly => !isPermitted(anomaly, checker, faults))
+    permitted += checker.anomalies.size - violations.length
+    anomalies.push(...violations.map(({id, record, ...anomaly}) => anomaly))
+    const last = calls.findLast(call => call.final && call.f === 'read' && call.request.topic === topic)
+    if (last?.f !== 'read' || last.result !== 'ok' || checker.isInDoubt(last)) unknown = `${topic} could not be read`
+    else if (checker.isBehind(last)) {
+      const text = `${topic} ends at offset ${last.value.end}, before its last acknowledged record`
+      anomalies.push({kind: 'truncated', text, calls: [last], nodes: last.node === undefined ? [] : [last.node]})
+    }
+  }
+  const acknowledged = calls.filter(call => call.result === 'ok' && !call.final)
+  const appends = acknowledged.filter(call => call.f === 'append').length
+  const seen = [
+    count(appends, 'record'),
+    count(acknowledged.filter(call => REMOVALS.has(call.f)).length, 'removal'),
+    `${formatCount(checkers.reduce((sum, {removedByLimits}) => sum + removedByLimits.size, 0))} seen removed by limits`,
+    ...(permitted > 0 ? [`${formatCount(permitted)} returned or expired early, as the faults permit`] : []),
+  ].join(', ')
+  return {anomalies, seen, unknown: appends === 0 ? 'no record was acknowledged' : unknown}
+}
+
+function isPermitted({kind, record, calls}: RemovalAnomaly, {topic, log}: TopicChecker, faults: FaultEffects): boolean {
+  if (kind === 'lost') return faults.hasClockChanged && log.retention?.limits.maxAgeMs !== undefined
+  if (kind !== 'returned' || record?.removedBy?.f !== 'purge') return false
+  return faults.mayForgetLogStart({topic, partition: 0}, record.removedBy, calls[calls.length - 1])
+}

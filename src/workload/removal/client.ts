@@ -1,0 +1,57 @@
+import type {Method, WorkloadClient} from '../calls/definition.ts'
+
+/** What a topic retains. The broker removes the oldest records beyond a limit. */
+export interface RetentionLimits {
+  maxBytes?: number
+  maxRecords?: number
+  maxAgeMs?: number
+  /** Counts the records of each key separately. Log compaction has a limit of 1. */
+  maxPerKey?: number
+}
+
+export interface Retention {
+  /** Those that the broker applies. */
+  limits: RetentionLimits
+  /** Every replica enforces the limits on size and count with each append. Otherwise each one does so at some time. */
+  isExact: boolean
+}
+
+export interface KeyedRecord {
+  topic: string
+  /** Letters and digits. */
+  key: string
+  /** `null`: a tombstone, which must be retained like any other record. */
+  value: string | null
+  /** Pad the value with spaces to this length. */
+  bytes: number
+  /** From `Date.now()`. */
+  timestamp: number
+}
+
+export interface TopicContents {
+  /** In order, and without padding. A tombstone has an empty value. */
+  records: Array<{offset: number; value: string}>
+  /** The offset after the last record that was committed, even if that was removed. Determine it before `records`. */
+  end: number
+}
+
+/** A log from which records can be removed. Each method makes one attempt. */
+export interface RemovalClient extends WorkloadClient {
+  /** Creates a topic with one partition, and those of the limits that the broker has. Succeeds if it exists. */
+  create: Method<{topic: string; replicas: number; limits: RetentionLimits}, Retention>
+  append: Method<KeyedRecord, {offset: number}>
+  /** Reads the whole topic from its leader. */
+  read: Method<{topic: string; timestamp: number}, TopicContents>
+  /** Reads from any replica, preferably that of the client's broker. `end` may be too low. */
+  readReplica?: Method<{topic: string; timestamp: number}, TopicContents>
+  /** Removes the records below an offset, or all. Returns the new start of the log if the broker reports it. */
+  purge?: Method<{topic: string; before?: number}, {start?: number}>
+  /** Removes the records of one key: those below an offset, or all. */
+  purgeKey?: Method<{topic: string; key: string; before?: number}>
+  /** Removes all but the newest `count` records of the topic, or of one key. */
+  keepLast?: Method<{topic: string; key?: string; count: number}>
+  /** `erase`: also overwrite it on disk, if the broker can. */
+  deleteRecord?: Method<{topic: string; offset: number; erase: boolean}>
+  /** Appends a record that replaces all earlier ones of its key, or of the topic. */
+  rollup?: Method<KeyedRecord & {scope: 'key' | 'topic'}, {offset: number}>
+}

@@ -1,0 +1,183 @@
+// Which records a topic must have, may have and must not have. Only one process writes to it.
+import type {CallOf} from '../calls/definition.ts'
+import type {RemovalClient, Retention} from './client.ts'
+
+export type RemovalCall = CallOf<RemovalClient>
+export type Append = CallOf<RemovalClient, 'append' | 'rollup'>
+
+/** An upper bound on what a broker adds to the size of a record. */
+const OVERHEAD_BYTES = 256
+/** Allows for the resolution of a broker's clock. */
+const AGE_TOLERANCE_MS = 250
+
+export interface ExpectedRecord {
+  offset: number
+  /** Absent: no append was acknowledged at this offset, so it may hold one whose outcome is unknown. */
+  append?: Append
+  /** It may be absent, whatever else is. */
+  mayBeRemoved?: boolean
+  /** It may be absent if all earlier records are. */
+  mayBePurged?: boolean
+  /** It may be absent if all earlier records of its key are. */
+  mayBePurgedByKey?: boolean
+  /** The call that removed it, or the read that showed that it was removed. */
+  removedBy?: RemovalCall
+  /** The next acknowledged offset after that. A replica that has reached it has applied the removal. */
+  removedAt?: number
+}
+
+/** Removes the oldest records of the topic, or of one key. */
+interface Purge {
+  key?: string
+  before?: number
+}
+
+export class ExpectedLog {
+  retention: Retention | undefined
+  /** The offset after the last record that is known to be committed. */
+  end = 0
+  /** The records that may be present, oldest first. */
+  retained: ExpectedRecord[] = []
+  readonly #byOffset = new Map<number, ExpectedRecord>()
+  /** Appends with an unknown outcome. They may take effect at any time. */
+  readonly #open = {count: 0, bytesMax: 0, keys: new Set<string>()}
+  /** Likewise, purges that are not limited to an offset. */
+  readonly #openPurges: Purge[] = []
+  /** Since the last acknowledged append. */
+  #recentlyRemoved: ExpectedRecord[] = []
+  #recentKeepLast: Purge | undefined
+
+  at(offset: number): ExpectedRecord | undefined {
+    return this.#byOffset.get(offset)
+  }
+
+  /** The records that no call can have removed, although they may have expired. */
+  get certain(): ExpectedRecord[] {
+    return this.retained.filter(record => !record.mayBeRemoved && !record.mayBePurged && !record.mayBePurgedByKey)
+  }
+
+  mayHaveExpired({append}: ExpectedRecord, timestamp: number): boolean {
+    const maxAgeMs = this.retention?.limits.maxAgeMs
+    return maxAgeMs !== undefined && timestamp - (append?.request.timestamp ?? 0) > maxAgeMs - AGE_TOLERANCE_MS
+  }
+
+  apply(call: RemovalCall): void {
+    if (call.result === 'fail') return
+    if (call.f === 'create') this.retention = call.value ?? this.retention
+    if (call.f === 'append' || call.f === 'rollup') this.#append(call)
+    if (call.f === 'purge') this.#purge(call, {before: call.request.before}, call.value?.start)
+    if (call.f === 'purgeKey') this.#purge(call, call.request)
+    if (call.f === 'keepLast') this.#keepLast(call)
+    if (call.f === 'deleteRecord') this.#delete(call)
+  }
+
+  /** Accounts for offsets that were never acknowledged. */
+  extendTo(end: number): void {
+    if (end <= this.end) return
+    const last = Math.min(end, this.end + this.#open.count) - 1
+    for (let offset = this.end; offset <= last; offset++) this.#add({offset, mayBeRemoved: true})
+    this.end = end
+    // These records may have been among those that it kept.
+    if (this.#recentKeepLast) this.#mayPurge(this.#recentKeepLast, this.retained)
+    this.#applyLimits()
+  }
+
+  remove(records: readonly ExpectedRecord[], call: RemovalCall): void {
+    for (const record of records) record.removedBy = call
+    this.#recentlyRemoved.push(...records)
+    this.retained = this.retained.filter(record => !record.removedBy)
+  }
+
+  #append(call: Append): void {
+    const {key, bytes} = call.request
+    if (call.result === 'ok') this.#acknowledge(call, call.value.offset)
+    else {
+      this.#open.count++
+      this.#open.bytesMax = Math.max(this.#open.bytesMax, bytes)
+      this.#open.keys.add(key)
+    }
+    if (call.f === 'rollup')
+      this.#purge(call, {key: call.request.scope === 'key' ? key : undefined, before: call.value?.offset})
+  }
+
+  #acknowledge(append: Append, offset: number): void {
+    if (offset < this.end) this.#truncate(offset)
+    this.extendTo(offset)
+    this.#add({offset, append})
+    this.end = offset + 1
+    for (const record of this.#recentlyRemoved) record.removedAt = offset
+    this.#recentlyRemoved = []
+    this.#recentKeepLast = undefined
+    this.#applyLimits()
+  }
+
+  #add(record: ExpectedRecord): void {
+    this.retained.push(record)
+    this.#byOffset.set(record.offset, record)
+    for (const purge of this.#openPurges) this.#mayPurge(purge, [record])
+  }
+
+  /** Follows a broker that has lost the end of its log. */
+  #truncate(end: number): void {
+    this.retained = this.retained.filter(({offset}) => offset < end)
+    for (const offset of this.#byOffset.keys()) if (offset >= end) this.#byOffset.delete(offset)
+  }
+
+  /** `start`: how far the broker says it has purged. For a whole log, that is a high watermark, which may lag. */
+  #purge(call: RemovalCall, {key, before}: Purge, start?: number): void {
+    this.#mayPurge({key, before}, this.retained)
+    if (call.result === 'ok') this.remove(coveredBy({key, before: before ?? start}, this.retained), call)
+    else if (before === undefined) this.#openPurges.push({key})
+  }
+
+  #keepLast(call: CallOf<RemovalClient, 'keepLast'>): void {
+    const {key, count} = call.request
+    if (call.result !== 'ok') {
+      this.#purge(call, {key})
+      return
+    }
+    const oldestKept = (records: ExpectedRecord[]): number => records.at(-count)?.offset ?? 0
+    // A record that may have expired also counts as present: it expires after all earlier ones.
+    const certainly = oldestKept(coveredBy({key}, this.certain))
+    const possibly = oldestKept(this.retained.filter(record => key === undefined || this.#mayHaveKey(record, key)))
+    this.#mayPurge({key, before: possibly}, this.retained)
+    this.remove(coveredBy({key, before: certainly}, this.retained), call)
+    this.#recentKeepLast = {key}
+  }
+
+  #delete(call: CallOf<RemovalClient, 'deleteRecord'>): void {
+    const record = this.at(call.request.offset)
+    if (!record || record.removedBy) return
+    record.mayBeRemoved = true
+    if (call.result === 'ok') this.remove([record], call)
+  }
+
+  #mayPurge(purge: Purge, records: readonly ExpectedRecord[]): void {
+    for (const record of coveredBy(purge, records))
+      record[purge.key === undefined ? 'mayBePurged' : 'mayBePurgedByKey'] = true
+  }
+
+  #mayHaveKey({append}: ExpectedRecord, key: string): boolean {
+    return append ? append.request.key === key : this.#open.keys.has(key)
+  }
+
+  /** A limit may remove a record if it and the later ones exceed it. */
+  #applyLimits(): void {
+    const {maxBytes = Infinity, maxRecords = Infinity, maxPerKey = Infinity} = this.retention?.limits ?? {}
+    if (Math.min(maxBytes, maxRecords, maxPerKey) === Infinity) return
+    const perKey = new Map<string, number>()
+    let [bytes, count] = [0, 0]
+    for (const record of this.retained.toReversed()) {
+      const own = record.append?.request
+      bytes += (own?.bytes ?? this.#open.bytesMax) + OVERHEAD_BYTES
+      count++
+      for (const key of own ? [own.key] : this.#open.keys) perKey.set(key, (perKey.get(key) ?? 0) + 1)
+      const ofKey = own ? (perKey.get(own.key) ?? 0) : 0
+      if (bytes > maxBytes || count > maxRecords || ofKey > maxPerKey) record.mayBeRemoved = true
+    }
+  }
+}
+
+function coveredBy({key, before = Infinity}: Purge, records: readonly ExpectedRecord[]): ExpectedRecord[] {
+  return records.filter(({offset, append}) => offset < before && (key === undefined || append?.request.key === key))
+}

@@ -1,0 +1,97 @@
+// Retention, log compaction and DeleteRecords.
+import {utf8} from '../../base/bytes.ts'
+import {deleteRecords, makeTopic} from '../../client/admin.ts'
+import {endOf} from '../../client/consumer.ts'
+import type {KafkaCluster} from '../../client/metadata.ts'
+import {nameOf, Producer} from '../../client/producer.ts'
+import {KafkaError} from '../../formats/kafka/errors.ts'
+import type {KafkaApis} from '../calls/built-in-workload.ts'
+import {KafkaLogClient} from '../clients/kafka-log-client.ts'
+import type {RemovalClient, RetentionLimits, TopicContents} from './client.ts'
+
+const REQUEST_MS = 1_500
+const CREATE_MS = 5_000
+/** Only closed segments are deleted or cleaned, and Apache Kafka rejects a segment size below 1 MiB. */
+const SEGMENT_MS = 1_000
+/** In DeleteRecords. */
+const HIGH_WATERMARK = -1
+
+export const KAFKA_APIS: KafkaApis = {
+  Produce: [0, 3, 9],
+  Fetch: [1, 4, 11],
+  ListOffsets: [2, 1, 7],
+  CreateTopics: [19, 0, 7],
+  DeleteRecords: [21, 0, 2],
+}
+
+export class KafkaRemovalClient implements RemovalClient {
+  readonly #cluster: KafkaCluster
+  readonly #log: KafkaLogClient
+  readonly #producer: Producer
+
+  constructor(cluster: KafkaCluster) {
+    this.#cluster = cluster
+    this.#log = new KafkaLogClient(cluster)
+    this.#producer = new Producer(cluster, {acks: -1, idempotent: false, requestMs: REQUEST_MS, deliveryMs: REQUEST_MS})
+  }
+
+  create: RemovalClient['create'] = async ({topic: name, replicas, limits: {maxBytes, maxAgeMs, maxPerKey}}) => {
+    const create = async (limits: RetentionLimits): Promise<number> => {
+      const topic = {name, numPartitions: 1, replicationFactor: replicas, configs: configsOf(limits)}
+      return (await makeTopic(this.#cluster, topic, CREATE_MS)).errorCode
+    }
+    const limits = {maxBytes, maxAgeMs, maxPerKey: maxPerKey && 1}
+    let errorCode = await create(limits)
+    // The broker lacks a setting. Limits that are not exact only permit removals, so they may still be reported.
+    if (errorCode === KafkaError.INVALID_CONFIG) errorCode = await create({})
+    if (errorCode !== 0 && errorCode !== KafkaError.TOPIC_ALREADY_EXISTS) throw new Error(nameOf(errorCode))
+    return {limits, isExact: false}
+  }
+
+  append: RemovalClient['append'] = async ({topic, key, value, bytes, timestamp}) => {
+    const record = {key: utf8(key), value: value === null ? undefined : utf8(value.padEnd(bytes)), timestamp}
+    const sent = await this.#producer.sendAll(topic, 0, [record])
+    if (sent.result === 'ok') return {offset: sent.offset}
+    if (sent.result === 'fail') return {rejected: sent.error}
+    throw new Error(sent.error)
+  }
+
+  read: RemovalClient['read'] = async ({topic}, options) => {
+    const log = {topic, partition: 0}
+    const start = await endOf(this.#cluster, 'earliest', {...log, withinMs: REQUEST_MS})
+    if ('error' in start) throw new Error(start.error)
+    const records: TopicContents['records'] = []
+    let end: number | undefined
+    for (let from = start.offset; from < (end ?? Infinity); ) {
+      const read = await this.#log.read(log, from, options)
+      if ('missing' in read) return {rejected: 'the topic does not exist'}
+      // A new leader's high watermark may lag.
+      end = Math.min(end ?? Infinity, read.end)
+      records.push(...read.records.map(({offset, value}) => ({offset, value: value.trimEnd()})))
+      from = (read.records.at(-1)?.offset ?? Infinity) + 1
+    }
+    return {records, end: end ?? start.offset}
+  }
+
+  purge: RemovalClient['purge'] = async ({topic, before = HIGH_WATERMARK}) => {
+    const deleted = await deleteRecords(this.#cluster, {topic, partition: 0, withinMs: REQUEST_MS}, before)
+    if ('error' in deleted) throw new Error(deleted.error)
+    return {start: Math.max(0, deleted.logStart)}
+  }
+
+  close(): void {
+    this.#log.close()
+  }
+}
+
+/** Tombstones keep their default lifetime: a replica that is down for longer than that never applies them. */
+function configsOf({maxBytes, maxAgeMs, maxPerKey}: RetentionLimits): Array<{name: string; value: string}> {
+  const configs = {
+    'retention.bytes': maxBytes,
+    'retention.ms': maxAgeMs,
+    'segment.ms': (maxBytes ?? maxAgeMs ?? maxPerKey) && SEGMENT_MS,
+    // DeleteRecords needs the policy `delete`.
+    ...(maxPerKey && {'cleanup.policy': 'compact,delete', 'min.cleanable.dirty.ratio': 0.01}),
+  }
+  return Object.entries(configs).flatMap(([name, value]) => (value === undefined ? [] : {name, value: `${value}`}))
+}

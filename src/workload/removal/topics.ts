@@ -1,0 +1,56 @@
+// The topics of the workload: their limits, and how records are removed from each.
+import type {WorkloadContext} from '../calls/definition.ts'
+import type {RemovalClient, RetentionLimits} from './client.ts'
+
+export type Context = WorkloadContext<RemovalClient>
+
+/** What follows a series of appends. */
+export type Removal =
+  | 'none'
+  | 'wait for expiry'
+  | 'purge all'
+  | 'purge to an offset'
+  | 'keep last'
+  | 'roll up the topic'
+  | 'purge a key'
+  | 'keep last of a key'
+  | 'roll up a key'
+  | 'delete a record'
+
+export interface TopicPlan {
+  limits(random: Context['random']): RetentionLimits
+  /** They come once, in this order, before any other. */
+  first?: readonly Removal[]
+  /** Each comes once, in this order. After that they are drawn at random. */
+  removals: readonly Removal[]
+  /** Later removals would hide a mistake, so the topic is also read while the workload runs. */
+  isAudited: boolean
+}
+
+/** It seldom removes a record. A broker may derive the size of its files from it, so that they roll more often. */
+const HIGH_MAX_BYTES = 120_000
+const BY_KEY: readonly Removal[] = ['delete a record', 'purge a key', 'keep last of a key', 'roll up a key']
+
+export const TOPICS: Readonly<Record<string, TopicPlan>> = {
+  purged: {
+    limits: () => ({maxBytes: HIGH_MAX_BYTES}),
+    removals: ['purge to an offset', 'keep last', 'purge all', 'delete a record', 'roll up the topic', 'purge a key'],
+    isAudited: true,
+  },
+  limited: {
+    limits: random => ({
+      maxBytes: 8_000 + random.below(24_000),
+      maxAgeMs: 1_500 + random.below(3_000),
+      maxRecords: random.below(2) === 0 ? 5 + random.below(25) : undefined,
+    }),
+    removals: ['none', 'none', 'none', 'none', 'none', 'purge to an offset', 'none', 'wait for expiry'],
+    isAudited: true,
+  },
+  keyed: {
+    limits: random => ({maxPerKey: random.below(2) === 0 ? 1 : 2 + random.below(3), maxBytes: HIGH_MAX_BYTES}),
+    removals: ['none', ...BY_KEY, 'none', 'purge to an offset'],
+    isAudited: true,
+  },
+  // No removal covers an old one again, so a record that returns stays until the final read.
+  sparse: {limits: () => ({}), first: ['purge to an offset', 'keep last'], removals: BY_KEY, isAudited: false},
+}

@@ -1,0 +1,143 @@
+// Appends to one topic and removes records from it, one call at a time.
+import type {Process} from '../calls/definition.ts'
+import type {KeyedRecord, RemovalClient} from './client.ts'
+import type {RemovalCall} from './expected-log.ts'
+import {readUntilSettled} from './reads.ts'
+import type {TopicChecker} from './topic-checker.ts'
+import type {Context, Removal, TopicPlan} from './topics.ts'
+
+const APPEND_EVERY_MS = 50
+const RETRY_MS = 100
+/** Some faults should find a topic just as a removal has left it. */
+const AFTER_REMOVAL_MS = 120
+const AUDIT_EVERY_MS = 1_000
+/** A topic with more records grows no faster than records are removed. */
+const RETAINED_MAX = 100
+const LARGE_BYTES = 3_000
+const TOMBSTONE_EVERY = 12
+/** So many keys are in use at a time. One of them is replaced after every few removals. */
+const KEYS = 4
+const ROUNDS_PER_KEY = 3
+/** A removal by key or offset picks one of the newest records. */
+const RECENT_RECORDS = 8
+
+export class TopicWriter {
+  readonly #context: Context
+  readonly #checker: TopicChecker
+  readonly #plan: TopicPlan
+  readonly #client: Process<RemovalClient>
+  readonly #unsupported = new Set<Removal>()
+  #readsReplicas = true
+  #round = 0
+  #values = 0
+  #audits = 0
+  #auditedAtMs = -Infinity
+  /** A call has failed since the last audit, so nodes may have restarted. */
+  #wasDisturbed = false
+
+  constructor(context: Context, checker: TopicChecker, plan: TopicPlan) {
+    this.#context = context
+    this.#checker = checker
+    this.#plan = plan
+    this.#client = context.process(`writer of ${checker.topic}`)
+  }
+
+  async run(): Promise<void> {
+    const {random, signal, pause} = this.#context
+    const {first = [], removals, isAudited} = this.#plan
+    const ordered = [...first, ...removals]
+    for (; !signal.aborted; this.#round++) {
+      const appends = this.#checker.log.retained.length > RETAINED_MAX ? 1 : 3 + random.below(4)
+      for (let n = 0; n < appends; n++) await this.#append()
+      if (isAudited && !signal.aborted) await this.#audit()
+      while (!signal.aborted) {
+        const supported = removals.filter(removal => !this.#unsupported.has(removal))
+        const removal = ordered.shift() ?? this.#oneOf(supported) ?? 'none'
+        const call = await this.#remove(removal)
+        if (call) this.#note(call)
+        if (!call?.unsupported) break
+        this.#unsupported.add(removal)
+      }
+      await pause(AFTER_REMOVAL_MS)
+    }
+  }
+
+  /** All attempts have the same key, because the check knows less about the key of an append that may be stored. */
+  async #append(): Promise<void> {
+    const {random, signal, pause} = this.#context
+    const key = `k${Math.floor(this.#round / ROUNDS_PER_KEY) + random.below(KEYS)}`
+    while (!signal.aborted) {
+      const {result} = this.#note(await this.#client.call('append', this.#record(key)))
+      await pause(result === 'ok' ? APPEND_EVERY_MS : RETRY_MS)
+      if (result === 'ok') return
+    }
+  }
+
+  #record(key: string): KeyedRecord {
+    const {random} = this.#context
+    const value = random.below(TOMBSTONE_EVERY) === 0 ? null : `v${++this.#values}`
+    const bytes = value === null ? 0 : value.length + random.below(2) * random.below(LARGE_BYTES)
+    return {topic: this.#checker.topic, key, value, bytes, timestamp: Date.now()}
+  }
+
+  /** Reads one replica now and then, and all of them after a failure. */
+  async #audit(): Promise<void> {
+    const context = this.#context
+    if (!this.#wasDisturbed && context.now() - this.#auditedAtMs < AUDIT_EVERY_MS) return
+    const all = context.brokers()
+    const nodes = this.#wasDisturbed ? all : [all[this.#audits++ % all.length]]
+    const name = `reader of ${this.#checker.topic}`
+    for (const node of nodes) {
+      if (!this.#readsReplicas || context.signal.aborted) break
+      const read = await readUntilSettled(context, this.#checker, context.process(name, {node}), 'readReplica')
+      this.#readsReplicas = !read.unsupported
+    }
+    if (!this.#readsReplicas) await readUntilSettled(context, this.#checker, this.#client, 'read')
+    this.#wasDisturbed = false
+    this.#auditedAtMs = context.now()
+  }
+
+  async #remove(removal: Removal): Promise<RemovalCall | undefined> {
+    const {random, pause} = this.#context
+    const {topic, log} = this.#checker
+    const client = this.#client
+    const acknowledged = log.retained.filter(record => record.append)
+    const recent = this.#oneOf(acknowledged.slice(-RECENT_RECORDS))
+    if (!recent?.append) return undefined
+    const {key} = recent.append.request
+    const count = 1 + random.below(2)
+    switch (removal) {
+      case 'none':
+        return undefined
+      case 'wait for expiry':
+        await pause(log.retention?.limits.maxAgeMs ?? 0)
+        return undefined
+      case 'purge all':
+        return client.call('purge', {topic})
+      case 'purge to an offset':
+        return client.call('purge', {topic, before: (this.#oneOf(acknowledged) ?? recent).offset + 1})
+      case 'keep last':
+        return client.call('keepLast', {topic, count})
+      case 'roll up the topic':
+        return client.call('rollup', {...this.#record(key), scope: 'topic'})
+      case 'purge a key':
+        return client.call('purgeKey', {topic, key, before: random.below(2) === 0 ? recent.offset + 1 : undefined})
+      case 'keep last of a key':
+        return client.call('keepLast', {topic, key, count})
+      case 'roll up a key':
+        return client.call('rollup', {...this.#record(key), scope: 'key'})
+      case 'delete a record':
+        return client.call('deleteRecord', {topic, offset: recent.offset, erase: random.below(2) === 0})
+    }
+  }
+
+  #note(call: RemovalCall): RemovalCall {
+    this.#checker.apply(call)
+    this.#wasDisturbed ||= call.result !== 'ok' && !call.unsupported
+    return call
+  }
+
+  #oneOf<T>(items: readonly T[]): T | undefined {
+    return items.length === 0 ? undefined : items[this.#context.random.below(items.length)]
+  }
+}

@@ -1,0 +1,160 @@
+import {describe, expect, it} from 'vitest'
+import type {Call} from '../../src/judge/evidence.ts'
+import type {KeyedRecord, RemovalClient, RetentionLimits} from '../../src/workload/removal/client.ts'
+import {removal} from '../../src/workload/removal/index.ts'
+import {about} from '../judge/evidence.ts'
+import {runWorkload, verdictOf} from './calls/run-workload.ts'
+
+type Stored = KeyedRecord & {offset: number}
+type Topic = {limits: RetentionLimits; records: Stored[]; end: number}
+
+/** Every seventh change times out. It is applied at once, after the next call, or never. */
+function broker(bug?: string): () => RemovalClient {
+  const topics: Record<string, Topic> = {}
+  let changes = 0
+  let late: (() => unknown) | undefined
+  async function change<T>(apply: () => T): Promise<T> {
+    const turn = ++changes % 21
+    const result = turn === 7 || turn === 14 ? undefined : apply()
+    late?.()
+    late = turn === 7 ? apply : undefined
+    if (turn % 7 === 0) throw new Error('timeout')
+    return result as T
+  }
+  const remove = (name: string, matches: (record: Stored, later: Stored[]) => boolean): undefined => {
+    topics[name].records = topics[name].records.filter((record, at, all) => !matches(record, all.slice(at + 1)))
+  }
+  const ofKey = (key: string | undefined) => (record: Stored) => record.key === (key ?? record.key)
+  function append(record: KeyedRecord): {offset: number} {
+    const topic = topics[record.topic]
+    const {maxBytes = Infinity, maxRecords = Infinity, maxPerKey = Infinity} = topic.limits
+    topic.records.push({...record, offset: topic.end})
+    remove(record.topic, ({key}, later) => later.filter(ofKey(key)).length >= maxPerKey)
+    remove(record.topic, (one, later) => later.reduce((sum, {bytes}) => sum + bytes, one.bytes) > maxBytes)
+    remove(record.topic, (_, later) => later.length >= maxRecords)
+    return {offset: topic.end++}
+  }
+  const read: RemovalClient['read'] = async ({topic}) => ({
+    end: topics[topic].end,
+    records: topics[topic].records.map(({offset, value}) => ({offset, value: value ?? ''})),
+  })
+  return () => ({
+    async create({topic, limits}) {
+      topics[topic] ??= {limits, records: [], end: 0}
+      return {limits, isExact: true}
+    },
+    append: record => change(() => append(record)),
+    rollup: ({scope, ...record}) =>
+      change(() => {
+        remove(record.topic, ofKey(scope === 'key' ? record.key : undefined))
+        return append(record)
+      }),
+    purge: ({topic, before = Infinity}) =>
+      change(() => (bug === 'ignores purges' ? undefined : remove(topic, ({offset}) => offset < before)) ?? {}),
+    purgeKey: ({topic, key, before = Infinity}) =>
+      change(() => remove(topic, record => record.key === key && record.offset < before)),
+    keepLast: ({topic, key, count}) =>
+      change(() => remove(topic, (one, later) => ofKey(key)(one) && later.filter(ofKey(key)).length >= count)),
+    deleteRecord: ({topic, offset}) => change(() => remove(topic, record => record.offset === offset)),
+    read,
+    readReplica: read,
+    close() {},
+  })
+}
+
+describe.concurrent('the generator', () => {
+  const until = (calls: Call[]) => calls.some(call => call.f === 'keepLast' && call.result === 'ok')
+
+  it('passes a correct broker', async () => {
+    const hasAll = (calls: Call[]) => ['deleteRecord', 'purgeKey', 'rollup'].every(f => calls.some(c => c.f === f))
+    const {verdict} = await runWorkload(removal, broker(), {until: hasAll, failoverTimeoutMs: 2_000})
+    expect(verdict.result).toBe('pass')
+  })
+
+  it('fails a broker that ignores purges', async () => {
+    const {verdict, findings} = await runWorkload(removal, broker('ignores purges'), {until, failoverTimeoutMs: 2_000})
+    expect(verdict.result).toBe('fail')
+    expect(findings().anomalies.map(anomaly => anomaly.kind)).toContain('returned')
+  })
+})
+
+type Step = [f: string, request: object, value?: object | 'info', node?: number]
+
+const put = (offset: number, key = 'a', bytes = 2): Step => ['append', {key, value: `v${offset}`, bytes}, {offset}]
+const puts = (...offsets: number[]): Step[] => offsets.map(offset => put(offset))
+const contents = (offsets: number[], end: number) => ({end, records: offsets.map(n => ({offset: n, value: `v${n}`}))})
+const reads = (offsets: number[], end: number, times = 10, timestamp = 0): Step[] =>
+  Array(times).fill(['read', {timestamp}, contents(offsets, end)])
+const replicaReads = (offsets: number[], end: number, times = 10): Step[] =>
+  Array(times).fill(['readReplica', {}, contents(offsets, end), 2])
+
+function callsOf(steps: Step[], limits: RetentionLimits = {}, isExact = true): Call[] {
+  return [['create', {limits}, {limits, isExact}] as Step, ...steps].map(([f, request, value, node], at) => ({
+    workload: 'removal',
+    process: 'p',
+    number: at + 1,
+    f,
+    node,
+    request: {topic: 't', timestamp: 0, ...request},
+    ...(value === 'info' ? {result: 'info'} : {result: 'ok', value}),
+    invokedAtMs: 10 * at,
+    endedAtMs: 10 * at + 1,
+    final: at === steps.length || undefined,
+  }))
+}
+
+describe('the check', () => {
+  const purged: Step[] = [...puts(0, 1), ['purge', {before: 1}, {}], put(2)]
+  const purgeUnknown: Step[] = [put(0), ['purge', {}, 'info'], ...puts(1, 2)]
+  const appendUnknown: Step = ['append', {key: 'a', value: 'v1', bytes: 2}, 'info']
+  const overwritten: Step[] = [...puts(0, 1), ...reads([1], 2, 1), ['deleteRecord', {offset: 1}], put(2, 'b')]
+  const keptLast: Step[] = [put(0), put(1, 'b'), put(2), ['keepLast', {key: 'a', count: 1}], put(3, 'b')]
+
+  it.each<[string, string | undefined, Step[], RetentionLimits?, boolean?]>([
+    ['a purge', undefined, [...purged, ...reads([1, 2], 3)]],
+    ['a purged record', 'returned', [...purged, ...reads([0, 1, 2], 3)]],
+    ['a purged record on one replica', 'returned', [...purged, ...replicaReads([0, 1, 2], 3), ...reads([1, 2], 3)]],
+    ['a replica that lags', undefined, [...purged, ...replicaReads([0, 1], 2), ...reads([1, 2], 3)]],
+    ['an anomaly that does not last', undefined, [...purged, ...replicaReads([0, 2], 3, 9), ...reads([1, 2], 3)]],
+    ['a purge that goes too far', 'lost', [...purged, ...reads([2], 3)]],
+    ['a purge that is repeated', 'lost', [put(0), ['purge', {}, {}], put(1), ...reads([], 2)]],
+    ['a late purge', undefined, [...purgeUnknown, ...reads([2], 3)]],
+    ['a gap after a purge without a response', 'lost', [...purgeUnknown, ...reads([0, 2], 3)]],
+    ['the last of a key', undefined, [...keptLast, ...reads([1, 2, 3], 4)]],
+    ['too many of a key', 'returned', [...keptLast, ...reads([0, 1, 2, 3], 4)]],
+    ['another key', 'lost', [...keptLast, ...reads([2, 3], 4)]],
+    ['an overwritten value', 'returned', [...overwritten, ...reads([0, 2], 3)], {maxPerKey: 1}],
+    ['a replica that is not compacted yet', undefined, [...overwritten, ...reads([0, 2], 3)], {maxPerKey: 1}, false],
+    ['the newest value of a key', 'lost', [put(0), put(1, 'b'), ...reads([1], 2)], {maxPerKey: 1}, false],
+    ['a late overwrite', undefined, [put(0), appendUnknown, put(2, 'b'), ...reads([1, 2], 3)], {maxPerKey: 1}],
+    ['retention by size', undefined, [put(0, 'a', 900), put(1, 'a', 900), ...reads([1], 2)], {maxBytes: 1_500}],
+    ['retention below the size', 'lost', [...puts(0, 1), ...reads([1], 2)], {maxBytes: 1_500}],
+    ['too many records', 'over a limit', [...puts(0, 1), ...reads([0, 1], 2)], {maxRecords: 1}],
+    ['expiry', undefined, [put(0), ...reads([], 1, 10, 2_000)], {maxAgeMs: 2_000}],
+    ['early expiry', 'lost', [put(0), ...reads([], 1, 10, 1_000)], {maxAgeMs: 2_000}],
+    ['offsets that restart', 'reused', [...puts(0, 1), ['purge', {}, {}], put(0), ...reads([0], 1)]],
+    ['a log that ends early', 'truncated', [...puts(0, 1), ...reads([0], 1)]],
+    ['a record that was not sent', 'unexpected', [put(0), ...reads([0, 1], 2)]],
+  ])('%s: %s', (_, kind, steps, limits, isExact) => {
+    const {result, seen} = verdictOf(removal, {calls: callsOf(steps, limits, isExact)})
+    expect([result, kind && seen.includes(`1 ${kind}:`)], seen).toEqual(kind ? ['fail', true] : ['pass', undefined])
+  })
+
+  it.each([
+    [true, [1, 2, 3], 'pass'],
+    [true, [], 'fail'],
+    [false, [1, 2, 3], 'fail'],
+  ])('with logStartMayFall %s and kills of %j, a purged record is a %s', (logStartMayFall, nodes, result) => {
+    const calls = callsOf([...purged, ...reads([0, 1, 2], 3)])
+    const faults = [{what: 'kill', nodes, atMs: 45, landed: true}]
+    const engine = {...about.engine, rules: {logStartMayFall}} as never
+    expect(verdictOf(removal, {calls, faults}, {engine}).result).toBe(result)
+  })
+
+  it('permits early expiry after a clock fault', () => {
+    const calls = callsOf([put(0), ...reads([], 1)], {maxAgeMs: 2_000})
+    expect(verdictOf(removal, {calls, faults: [{what: 'clock', nodes: [1], atMs: 0, landed: true}]}).result).toBe(
+      'pass',
+    )
+  })
+})
