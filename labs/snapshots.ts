@@ -1,6 +1,6 @@
 // Logs are compacted continuously, with restarts from a snapshot, a follower that returns after its next entries were
 // compacted, and crashes during both.
-import {type ClusterState, DISK_CHECKS, HISTORY_CHECKS, lab, type NodeHandle} from 'chronik/lab'
+import {type ClusterState, DISK_CHECKS, HISTORY_CHECKS, lab, type Need, type NodeHandle} from 'chronik/lab'
 
 /** After how many entries the metadata group takes a snapshot. */
 const INTERVAL = 8
@@ -10,12 +10,16 @@ const ENTRIES_SOON = 100
 const SEGMENT_MS = 5_000
 /** How long that may take, in units of `failoverTimeoutMs`. Apache Kafka checks once a minute, and may need two checks. */
 const TRUNCATION_TIMEOUTS = 7
+/** So many purges precede a clean restart. */
+const PURGES = 3
+/** With these, the lab fills the metadata log, and sees it truncated. */
+const TRUNCATION_NEEDS: readonly Need[] = ['disk-entries', 'delete-topics']
 
 export default lab(
   {
     name: 'snapshots',
     phase: 5,
-    needs: ['raft-state', 'disk-entries', 'acks-all', 'delete-topics'],
+    needs: ['raft-state', 'removal'],
     typicalMs: 12_000,
     withinMs: 600_000,
     cluster: {nodesMin: 3, settings: {'snapshot.interval.entries': INTERVAL, 'segment.ms': SEGMENT_MS}},
@@ -26,6 +30,11 @@ export default lab(
     const within = {withinMs: 2 * cluster.failoverTimeoutMs}
     const untilTruncated = {withinMs: TRUNCATION_TIMEOUTS * cluster.failoverTimeoutMs}
     const metadata = cluster.snapshot().group
+    const whyUnobserved = TRUNCATION_NEEDS.map(need => cluster.whyNot(need)).find(why => why !== undefined)
+    if (whyUnobserved !== undefined && !cluster.isScratch) {
+      check.notApplicable('snapshots lose nothing', whyUnobserved)
+      return
+    }
     let made = 0
     /** Writes at least so many entries to the metadata group, by creating and deleting topics. */
     const churn = async (entries: number, nodes: readonly NodeHandle[]): Promise<void> => {
@@ -36,6 +45,14 @@ export default lab(
         await topics.remove(name, through[(n + 1) % through.length])
       }
     }
+    /** Brokers take snapshots when they stop. First, records are removed that any other node has to learn about. */
+    const restartCleanly = async (nodes: readonly NodeHandle[]): Promise<void> => {
+      for (let n = 0; n < PURGES; n++) if (!(await load.afterCall('removal.purge', async () => {}, within))) break
+      await cluster.restart({nodes: nodes.map(node => node.id)})
+      await load.acknowledged(20, {...within, what: 'after the clean restart'})
+    }
+    const causeSnapshots = (entries: number, nodes: readonly NodeHandle[]): Promise<void> =>
+      whyUnobserved === undefined ? churn(entries, nodes) : restartCleanly(nodes)
     const metadataOf = ({readings}: ClusterState, node: number) =>
       readings.find(r => r.node === node)?.live?.groups.find(g => g.group === metadata)
     /** Do the logs of these nodes begin after `index`? A node that does not report that has its disk read. */
@@ -56,11 +73,13 @@ export default lab(
 
     const every = cluster.snapshot().settings['snapshot.interval.entries']
     const rare =
-      every > ENTRIES_SOON
+      whyUnobserved === undefined && every > ENTRIES_SOON
         ? `a snapshot is taken only every ${every} entries; use cluster up --set snapshot.interval.entries=${INTERVAL}`
         : undefined
 
-    await load.start({acks: 'all', background: true})
+    // Where truncation cannot be observed, these show whether snapshots keep removals and message ids.
+    const workloads = whyUnobserved === undefined ? [] : (['removal', 'retries'] as const)
+    await load.start({acks: 'all', background: true, workloads})
     await load.acknowledged(40, {...within, what: 'before any fault'})
 
     await step('snapshots taken under load', async () => {
@@ -68,14 +87,16 @@ export default lab(
         check.notApplicable('every node truncates its metadata log after a snapshot', rare)
         return
       }
-      await churn(2 * INTERVAL, cluster.nodes)
-      const firsts = await cluster.seen(compacted(cluster.nodes, 0), untilTruncated)
-      check.that('every node truncates its metadata log after a snapshot', firsts !== undefined, {
-        expected: 'a first index above 1 on every node',
-        seen: firsts
-          ? `first indexes ${firsts.join(', ')}`
-          : `not on all nodes within ${untilTruncated.withinMs / 1_000} s`,
-      })
+      await causeSnapshots(2 * INTERVAL, cluster.nodes)
+      if (whyUnobserved === undefined) {
+        const firsts = await cluster.seen(compacted(cluster.nodes, 0), untilTruncated)
+        check.that('every node truncates its metadata log after a snapshot', firsts !== undefined, {
+          expected: 'a first index above 1 on every node',
+          seen: firsts
+            ? `first indexes ${firsts.join(', ')}`
+            : `not on all nodes within ${untilTruncated.withinMs / 1_000} s`,
+        })
+      } else check.notApplicable('every node truncates its metadata log after a snapshot', whyUnobserved)
       await look()
       await check('same-state', 'same-topics')
       // Other brokers may report no change until the first election.
@@ -110,16 +131,21 @@ export default lab(
       await away.kill()
       const {groups} = await away.disk()
       const last = groups.find(g => g.group === metadata)?.lastIndex ?? 0
-      await churn(3 * INTERVAL, others(away))
-      const beyond = await cluster.seen(compacted(others(away), last), untilTruncated)
+      const truncated = async (nodes: readonly NodeHandle[], limit: {withinMs: number}) =>
+        whyUnobserved === undefined ? cluster.seen(compacted(nodes, last), limit) : undefined
+      await causeSnapshots(3 * INTERVAL, others(away))
+      const beyond = await truncated(others(away), untilTruncated)
       await away.start()
       await cluster.seen(away.caughtUp, within)
-      const itself = await cluster.seen(compacted([away], last), within)
+      const itself = await truncated([away], within)
       await load.acknowledged(40, {...within, what: 'after the restart'})
-      check.that('the follower installs a snapshot', beyond !== undefined && itself !== undefined, {
-        expected: `all logs start after index ${last}, where the follower’s log ended`,
-        seen: `others ${beyond?.join(', ') ?? 'not truncated'}; follower ${itself?.join() ?? 'not truncated'}`,
-      })
+      if (whyUnobserved === undefined) {
+        check.that('the follower installs a snapshot', beyond !== undefined && itself !== undefined, {
+          expected: `all logs start after index ${last}, where the follower’s log ended`,
+          seen: `others ${beyond?.join(', ') ?? 'not truncated'}; follower ${itself?.join() ?? 'not truncated'}`,
+        })
+        note(`log ended at ${last}, now starts at ${itself?.join() ?? '?'}`)
+      } else check.notApplicable('the follower installs a snapshot', whyUnobserved)
       await look()
       await check(
         'fault-happened',
@@ -130,14 +156,13 @@ export default lab(
         'same-state',
         'same-topics',
       )
-      note(`log ended at ${last}, now starts at ${itself?.join() ?? '?'}`)
     })
 
     await step('nodes killed while snapshots are taken', async () => {
       for (let round = 0; round < 3; round++) {
         const leads = round % 2 === 1 && cluster.has('failover')
         const victim = leads ? await cluster.leader() : await cluster.follower()
-        const churning = churn(2 * INTERVAL, others(victim))
+        const churning = causeSnapshots(2 * INTERVAL, others(victim))
         await cluster.act({do: 'kill', who: {nodes: [victim.id]}, patienceMs: 0})
         await churning
         if (leads) await check('leader-elected')
@@ -176,6 +201,7 @@ export default lab(
     await step('every acknowledged write', async () => {
       const history = await load.stop()
       await check(...HISTORY_CHECKS, ...history.backgroundChecks)
+      check.workloads()
       note(history.summary)
     })
   },
