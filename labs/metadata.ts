@@ -1,5 +1,5 @@
 // Topics are created and deleted through every node: with nodes down, during an election, and before all nodes restart.
-// Every node has to end with the same topics.
+// Every node has to end with the same topics. The administration workload changes settings and consumers, too.
 import {
   type Action,
   type ClusterState,
@@ -8,6 +8,7 @@ import {
   lab,
   type NodeHandle,
   type PushedChange,
+  type WorkloadName,
 } from 'chronik/lab'
 
 /** How many records a topic gets before it is deleted. */
@@ -15,19 +16,33 @@ const RECORDS = 20
 /** The delay of one node's links: long enough to query it meanwhile, but too short for it to miss its leader. */
 const LATE_MS = 60
 const LATE_TRIES = 4
+/** An absence of this share of the failover timeout is shorter than a broker's election and session timeouts. */
+const SHORT_ABSENCE = 0.05
+/** The embedded broker's timers are far shorter than its failover timeout. */
+const EMBEDDED_ABSENCE_MS = 1_000
+const RAFT_CHECKS = ['fault-happened', 'one-leader-a-term', 'term-never-falls', 'commit-never-falls'] as const
 
 export default lab(
   {
     name: 'metadata',
     phase: 6,
-    needs: ['acks-all', 'delete-topics'],
+    needs: ['acks-all', 'topic-deletion'],
     typicalMs: 15_000,
-    withinMs: 600_000,
-    cluster: {nodesMin: 3},
+    withinMs: 1_200_000,
+    cluster: {nodesMin: 3, settings: {'snapshot.interval.entries': 400}},
     proves: 'All nodes agree on the topics after crashes, elections and restarts, and membership changes lose nothing.',
   },
   async ({cluster, load, logs, topics, check, step, note, now, seed}) => {
     const within = {withinMs: cluster.failoverTimeoutMs}
+    const isEmbedded = cluster.has('internals')
+    /** In wall time, as the broker's timers are. */
+    const wait = (ms: number) => {
+      const untilMs = Date.now() + ms
+      return cluster.seen(() => Date.now() >= untilMs, {withinMs: 2 * ms})
+    }
+    const slowly = {withinMs: 2 * cluster.failoverTimeoutMs}
+    /** Where nodes cannot be added and removed, the members of partitions change instead. */
+    const movesReplicas = !cluster.has('members') && cluster.has('membership')
     let made = 0
     const fresh = (): string => `verify-${seed.toString(36)}-${++made}`
     const living = new Set<string>()
@@ -83,10 +98,32 @@ export default lab(
         },
       )
     }
+    const acknowledgement = (method: string, run = async (): Promise<unknown> => undefined): Promise<boolean> =>
+      load.afterCall(`administration.${method}`, run, slowly)
+    const changes = async (...methods: string[]): Promise<void> => {
+      const made = await Promise.all(methods.map(method => acknowledgement(method)))
+      check.that(`changes are acknowledged: ${methods.join(', ')}`, made.every(Boolean) || undefined)
+    }
+    const allCaughtUp = () => Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
+    /** Checks the workloads after the faults, because a later restart might repair what they broke. */
+    const workloadStep = (title: string, workload: WorkloadName, faults: () => Promise<unknown>): Promise<void> =>
+      step({title, needs: [workload, 'failover']}, async () => {
+        if (!cluster.isScratch) {
+          check.notApplicable('changes reach every node', 'this suite runs a workload only on a scratch cluster')
+          return
+        }
+        await faults()
+        await allCaughtUp()
+        // The embedded broker's suites must be quick, so its workloads are checked only at the end.
+        if (!isEmbedded) await load.readWorkloads()
+        check.workloads()
+        await check(...RAFT_CHECKS)
+      })
+    const workloads: WorkloadName[] = movesReplicas ? ['administration', 'membership'] : ['administration']
     // The step that checks the load does not apply to an existing cluster.
-    if (cluster.isScratch) await load.start({acks: cluster.acks, rate: 150, background: true})
+    if (cluster.isScratch) await load.start({acks: cluster.acks, rate: 150, background: true, workloads})
 
-    await step('topics created and deleted through each node', async () => {
+    await step({title: 'topics created and deleted through each node', needs: ['delete-topics']}, async () => {
       const names: string[] = []
       for (const node of cluster.brokers) for (const partitions of [1, 3]) names.push(await create(node, partitions))
       for (const [i, node] of cluster.brokers.entries())
@@ -96,7 +133,7 @@ export default lab(
       note(`${living.size} topics`)
     })
 
-    await step('topics changed while a node is down', async () => {
+    await step({title: 'topics changed while a node is down', needs: ['delete-topics']}, async () => {
       const [kept = await create(cluster.brokers[0])] = living
       const away = await cluster.follower()
       await away.kill()
@@ -118,7 +155,7 @@ export default lab(
       )
     })
 
-    await step({title: 'topic recreated while a node is isolated', needs: ['links']}, async () => {
+    await step({title: 'topic recreated while a node is isolated', needs: ['delete-topics', 'links']}, async () => {
       const [through, ...more] = cluster.brokers
       const name = await create(through)
       const group = `${name}/0`
@@ -160,7 +197,7 @@ export default lab(
       )
     })
 
-    await step({title: 'topics listed by a lagging node', needs: ['links']}, async () => {
+    await step({title: 'topics listed by a lagging node', needs: ['delete-topics', 'links']}, async () => {
       const leader = await cluster.leader()
       const late = await cluster.follower()
       const others = cluster.nodes.filter(n => n.id !== late.id)
@@ -203,7 +240,7 @@ export default lab(
       await check('same-topics', 'topics-as-ordered', 'same-state')
     })
 
-    await step({title: 'topics created during an election', needs: ['failover']}, async () => {
+    await step({title: 'topics created during an election', needs: ['delete-topics', 'failover']}, async () => {
       const old = await cluster.leader()
       const others = cluster.brokers.filter(n => n.id !== old.id)
       // It is killed as soon as it has acknowledged a topic, which the others must then know.
@@ -231,7 +268,7 @@ export default lab(
       )
     })
 
-    await step('all killed, all restarted', async () => {
+    await step({title: 'all killed, all restarted', needs: ['delete-topics']}, async () => {
       const [gone] = living
       await create(cluster.brokers[0], 3)
       await remove(gone, cluster.brokers[1 % cluster.brokers.length])
@@ -262,7 +299,7 @@ export default lab(
       note(`${living.size} topics`)
     })
 
-    await step({title: 'node added, leader removed, node replaced', needs: ['members']}, async () => {
+    const changeNodes = async (): Promise<void> => {
       if (!cluster.isScratch) {
         check.notApplicable('membership changes under load', 'only a scratch cluster has its membership changed')
         return
@@ -296,6 +333,61 @@ export default lab(
         'writes-go-on',
       )
       note(`n${added.did[0].node} added, n${old.id} removed, n${disk.id} replaced`)
+    }
+    const changeReplicas = async (): Promise<void> => {
+      const leader = await cluster.leader()
+      const kill = () => cluster.act({do: 'kill', who: {nodes: [leader.id]}, patienceMs: 0})
+      check.that(
+        'leader killed after a reassignment',
+        (await load.afterCall('membership.assign', kill, slowly)) || undefined,
+      )
+      await cluster.leader(undefined, [leader])
+      await cluster.start()
+    }
+    if (movesReplicas)
+      await workloadStep('replicas added, moved and removed, leader killed', 'membership', changeReplicas)
+    else await step({title: 'node added, leader removed, node replaced', needs: ['members']}, changeNodes)
+
+    await workloadStep('changes during a short and a long absence', 'administration', async () => {
+      const away = await cluster.follower()
+      await acknowledgement('delete', () => away.pause())
+      await wait(SHORT_ABSENCE * cluster.failoverTimeoutMs)
+      await cluster.heal()
+      await cluster.seen(away.caughtUp, within)
+      await acknowledgement('append')
+      await away.kill()
+      const absenceMs = isEmbedded ? EMBEDDED_ABSENCE_MS : cluster.failoverTimeoutMs
+      await Promise.all([changes('configure', 'putConsumer', 'delete'), wait(absenceMs)])
+      await away.start()
+    })
+
+    await workloadStep('metadata snapshots, then all nodes killed', 'administration', async () => {
+      // Other brokers take a snapshot when a node stops, starts or becomes the leader. The second builds on the first.
+      const isForced = cluster.has('kafka-protocol') && cluster.has('disk-entries')
+      if (!isForced) await cluster.restart({role: 'all'})
+      await changes('configure', 'putConsumer')
+      const leader = await cluster.leader()
+      if (isForced)
+        check.that('the leader takes a snapshot', (await logs.forceSnapshot(leader.id, within)) || undefined)
+      else {
+        await leader.kill()
+        await cluster.leader(undefined, [leader])
+      }
+      await changes('configure')
+      await cluster.kill({role: 'all'})
+      await cluster.start({role: 'all'})
+    })
+
+    await workloadStep('leader killed right after a change', 'administration', async () => {
+      for (const method of isEmbedded ? ['configure'] : ['configure', 'putConsumer', 'delete']) {
+        const leader = await cluster.leader()
+        const killed = await acknowledgement(method, () =>
+          cluster.act({do: 'kill', who: {nodes: [leader.id]}, patienceMs: 0}),
+        )
+        check.that(`leader killed after: ${method}`, killed || undefined)
+        await cluster.start()
+        await allCaughtUp()
+      }
     })
 
     await step('every acknowledged write', async () => {
@@ -305,6 +397,7 @@ export default lab(
       }
       const history = await load.stop()
       await check(...HISTORY_CHECKS, ...history.backgroundChecks)
+      check.workloads()
       note(history.summary)
     })
   },

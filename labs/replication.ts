@@ -1,6 +1,13 @@
 // What an acknowledgement promises: acks=all, 1 and 0 side by side, a leader without followers, a follower that was
-// down, and nodes that are killed right after an acknowledgement.
-import {HISTORY_CHECKS, lab} from 'chronik/lab'
+// down, nodes that are killed right after an acknowledgement, and faults while the replicas of a topic change.
+import {type Call, type ClusterState, HISTORY_CHECKS, lab, type Need} from 'chronik/lab'
+
+/** The embedded broker's timers are far shorter than its failover timeout. */
+const EMBEDDED_ABSENCE_MS = 1_000
+/** As a share of the failover timeout: long enough to observe each phase of a copy, and too short for an election. */
+const LATENCY = 0.01
+/** The workload draws its changes at random, so a particular one may be long in coming. */
+const CHANGE_MS = 60_000
 
 export default lab(
   {
@@ -8,17 +15,54 @@ export default lab(
     phase: 3,
     needs: ['acks-all'],
     typicalMs: 15_000,
-    withinMs: 600_000,
+    withinMs: 1_200_000,
     cluster: {nodesMin: 3},
     proves:
       'Acknowledged writes reach a quorum, or the leader if the client asks for no more; a minority acknowledges nothing; followers converge on the leader’s log.',
   },
   async ({cluster, load, check, step, note}) => {
     const within = {withinMs: cluster.failoverTimeoutMs}
+    const isEmbedded = cluster.has('internals')
+    /** In wall time, as the broker's timers are. */
+    const wait = (ms: number) => {
+      const untilMs = Date.now() + ms
+      return cluster.seen(() => Date.now() >= untilMs, {withinMs: 2 * ms})
+    }
     // A separate controller holds no records.
     const isCombined = !cluster.snapshot().controllers
     const leaderOfRecords = () => cluster.leader(isCombined ? undefined : load.group())
     const hasAcks = cluster.has('kafka-protocol')
+    const absence = () => wait(isEmbedded ? EMBEDDED_ABSENCE_MS : cluster.failoverTimeoutMs)
+    /** Calls `run` as soon as the broker reports that a topic has changed to this many complete replicas. */
+    const whenComplete = (replicas: number, run: (group: string) => Promise<unknown>): Promise<boolean> => {
+      const groupOf = (call: Call): string => `${(call.request as {topic: string}).topic}/0`
+      const others = new Set<string>()
+      const when = (call: Call): boolean => {
+        if (completeReplicas(call) === replicas) return others.has(groupOf(call))
+        others.add(groupOf(call))
+        return false
+      }
+      const withinMs = Math.max(CHANGE_MS, 2 * cluster.failoverTimeoutMs)
+      return load.afterCall('membership.describe', call => run(groupOf(call)), {withinMs, when})
+    }
+    const kill = (id: number) => cluster.act({do: 'kill', who: {nodes: [id]}, patienceMs: 0})
+    /** Checks the membership workload after the faults, because a later change might repair what they broke. */
+    const membershipStep = (title: string, needs: Need[], faults: () => Promise<unknown>): Promise<void> =>
+      step({title, needs: ['membership', 'broker-failover', ...needs]}, async () => {
+        if (!cluster.isScratch) {
+          check.notApplicable('changes of replicas lose nothing', 'replicas are changed only on a scratch cluster')
+          return
+        }
+        await load.addWorkloads(['membership'])
+        await faults()
+        await cluster.heal()
+        await cluster.start()
+        await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
+        // The embedded broker's suites must be quick, so its workloads are checked only at the end.
+        if (!isEmbedded) await load.readWorkloads()
+        check.workloads()
+        await check('fault-happened', 'one-leader-a-term', 'term-never-falls', 'commit-never-falls')
+      })
     await load.start({acks: hasAcks ? 'mixed' : 'all', background: true})
 
     await step(`${hasAcks ? 'acks=all, 1 and 0' : 'writes'}, then all nodes killed`, async () => {
@@ -115,9 +159,41 @@ export default lab(
       await check('fault-happened', 'hard-state-recovered', 'entries-recovered', 'one-leader-a-term', 'same-state')
     })
 
+    await membershipStep(
+      'the only complete replica is killed while it is copied',
+      ['links', 'partition-leaders'],
+      async () => {
+        let slowed: {group: string; source: number} | undefined
+        await whenComplete(1, async group => {
+          const {id: source} = await cluster.leader(group)
+          const shape = {latencyMs: LATENCY * cluster.failoverTimeoutMs}
+          for (const {id} of cluster.brokers.filter(n => n.id !== source))
+            await Promise.all([cluster.link(source, id, shape), cluster.link(id, source, shape)])
+          slowed = {group, source}
+        })
+        check.that('a topic has a single replica', slowed && true)
+        if (!slowed) return
+        const {group, source} = slowed
+        if (!(await cluster.seen(s => isCopying(s, group, source), within))) note('no copy was seen in progress')
+        await kill(source)
+        await absence()
+      },
+    )
+
+    await membershipStep(
+      'leader killed when a change completes, more changes without it',
+      ['partition-leaders'],
+      async () => {
+        const killed = await whenComplete(3, async group => kill((await cluster.leader(group)).id))
+        check.that('a topic grows to three replicas', killed || undefined)
+        await absence()
+      },
+    )
+
     await step('every acknowledged write, logs compared', async () => {
       const history = await load.stop()
       await check(...HISTORY_CHECKS, ...history.backgroundChecks)
+      check.workloads()
       await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
       // The hash covers Raft groups only. `logs-match` compares other partitions below.
       if (cluster.has('partition-raft') && cluster.has('disk-records')) {
@@ -144,3 +220,21 @@ export default lab(
     })
   },
 )
+
+/** The number of replicas in a result of `membership.describe`, if all are in sync and no change is in progress. */
+function completeReplicas({value}: Call): number | undefined {
+  const state = value as {replicas: number[]; inSync: number[]; isChanging: boolean} | null
+  return state && !state.isChanging && state.inSync.length === state.replicas.length ? state.replicas.length : undefined
+}
+
+/** Has another node become a replica of the partition, without having all its records yet? */
+function isCopying(state: ClusterState, group: string, source: number): boolean {
+  const reportOf = (id: number) =>
+    state.readings.find(r => r.node === id)?.live?.partitions.find(p => `${p.topic}/${p.partition}` === group)
+  return state.readings.some(({node}) => {
+    const own = reportOf(node)
+    // A member of a Raft group begins to copy once it has learned of a commit.
+    if (node === source || !own?.replicas.includes(node) || state.of(node, group)?.commit === 0) return false
+    return !own.isr.includes(node) || (own.highWatermark === 0 && (reportOf(source)?.highWatermark ?? 0) > 0)
+  })
+}

@@ -129,7 +129,7 @@ export async function addPartitions(
 
 /** Reassigns a partition to these replicas; null cancels a reassignment. Returns the broker's error code. */
 export async function reassign(
-  cluster: KafkaCluster,
+  cluster: Pick<KafkaCluster, 'any'>,
   {partition, replicas, topic}: {topic: string; partition: number; replicas: NodeId[] | null},
   withinMs: number,
 ): Promise<number> {

@@ -4,7 +4,7 @@ import type {WorkloadName} from './workload-names.ts'
 export type {Capability}
 
 /** What a suite, step or check may need: a capability, a fault that can be injected, or a workload. */
-export type Need = Capability | EngineFault | WorkloadName
+export type Need = Capability | EngineFault | WorkloadName | 'topic-deletion'
 
 /** The needs that are not met, each with the reason. Query it with `unmetNeed`, which follows prerequisites. */
 export type Lacks = Partial<Record<Need, string>>
@@ -14,8 +14,8 @@ export interface UnmetNeed {
   reason: string
 }
 
-/** `absent` names the lack in a few words. A need is unmet whenever one that it `requires` is. */
-export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly Need[]}>> = {
+/** `absent` names the lack in a few words. A need is unmet if one that it `requires` is, or all of `anyOf`. */
+export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly Need[]; anyOf?: readonly Need[]}>> = {
   'raft-state': {absent: 'no Raft state'},
   'per-node-state': {absent: 'no per-node Raft state', requires: ['raft-state']},
   'partition-raft': {absent: 'no Raft state of partitions', requires: ['raft-state']},
@@ -34,6 +34,7 @@ export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly N
   compaction: {absent: 'no compaction', requires: ['idempotence']},
   'create-topics': {absent: 'no CreateTopics'},
   'delete-topics': {absent: 'no DeleteTopics', requires: ['kafka-protocol']},
+  'topic-deletion': {absent: 'no topic deletion', anyOf: ['delete-topics', 'administration']},
   'create-partitions': {absent: 'no CreatePartitions', requires: ['kafka-protocol']},
   'delete-records': {absent: 'no DeleteRecords', requires: ['kafka-protocol']},
   internals: {absent: 'no broker internals'},
@@ -51,6 +52,8 @@ export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly N
   members: {absent: 'no membership changes'},
   queue: {absent: 'no queues', requires: ['acks-all']},
   removal: {absent: 'no removal of records', requires: ['acks-all']},
+  administration: {absent: 'no topic administration', requires: ['acks-all']},
+  membership: {absent: 'no reassignment', requires: ['acks-all', 'peers']},
   retries: {absent: 'no message ids', requires: ['acks-all']},
 }
 
@@ -61,6 +64,8 @@ export function unmetNeed(lacks: Lacks | undefined, needs: readonly Need[] = [])
   for (const need of needs) {
     const prerequisite = unmetNeed(lacks, NEEDS[need].requires)
     if (prerequisite) return prerequisite
+    const alternatives = NEEDS[need].anyOf?.map(one => unmetNeed(lacks, [one]))
+    if (alternatives?.every(Boolean)) return alternatives[0]
     const reason = lacks?.[need]
     if (reason !== undefined) return {need, reason}
   }

@@ -75,7 +75,7 @@ export interface MembersInForce {
 /** The current state of one Raft group on one node. */
 export interface GroupState extends MembersInForce {
   group: GroupName
-  /** For partitions: the id of the topic, 32 hex digits. Absent: not reported. */
+  /** For partitions: the id of the topic, 32 hex digits, or the engine's id of the group. Absent: not reported. */
   topicId?: string
   role: RoleWord
   /** 0: not known. */

@@ -112,6 +112,8 @@ export interface PartitionReplica extends LogAddress {
   end?: number
   /** If the partition is a Raft group. The checks of terms, votes and commit indexes then cover it. */
   raft?: RaftState
+  /** Names that group, if a partition can get a new one whose terms start again, as after a deletion of its topic. */
+  raftId?: string
 }
 
 /** A position in a file, whose path is relative to the data directory. */

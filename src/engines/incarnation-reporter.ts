@@ -43,12 +43,13 @@ export class IncarnationReporter {
 
   /** The group changed. `votes`: the voters that elected it leader. */
   changed(state: GroupState, votes?: number[]): void {
-    const {group, role, leader, term, vote, commit, applied, lastIndex, synced, serving} = state
+    const {group, topicId, role, leader, term, vote, commit, applied, lastIndex, synced, serving} = state
     const change: GroupChange = {
       sequence: ++this.#sequence,
       monotonicMs: performance.now() - this.#startedMs,
       wallMs: Date.now(),
       group,
+      topicId,
       role,
       leader,
       term,

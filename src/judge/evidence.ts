@@ -124,6 +124,7 @@ export interface TopicOrder {
   partitions: number
   /** The configuration that it is created with. */
   configs?: Record<string, string>
+  /** 0: no single request. A defined workload may delete the topic or its replicas at any time from `atMs`. */
   through: NodeId
   atMs: number
   endedAtMs: number

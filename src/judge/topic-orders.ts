@@ -23,6 +23,11 @@ export function wasDeleted(group: GroupName, orders: readonly TopicOrder[]): boo
   )
 }
 
+/** Does a defined workload delete this group's topic or its replicas? */
+export function isChangedByWorkload(group: GroupName, orders: readonly TopicOrder[]): boolean {
+  return orders.some(o => o.through === 0 && group.startsWith(`${o.name}/`))
+}
+
 /** From the first request for these responses to the last response. */
 function spanOf(responses: readonly MetadataReading[]): {askedMs: number; answeredMs: number} {
   return {

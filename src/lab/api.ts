@@ -458,15 +458,27 @@ export interface Load {
    * has finished. Returns false on timeout, or if the type is not in `operationTypes`.
    */
   after(type: OperationType, run: (by: NodeId) => Promise<unknown>, o: {withinMs: number}): Promise<boolean>
+  /** Starts further workloads after `start`. Those that already run continue. */
+  addWorkloads(workloads: NonNullable<LoadSpec['workloads']>): Promise<void>
   /** The names of the workloads of `LoadSpec.workloads` that run. */
   workloads(): string[]
   /** The nodes that these workloads last saw as leaders of their queues, to aim faults at. */
   leaders(): NodeId[]
   /**
    * Calls `run` when the next call of a workload (`removal`) or of one of its methods (`removal.purge`) has succeeded.
-   * That client waits until `run` has finished. Returns false on timeout, or if the workload does not run.
+   * That client waits until `run` has finished. Returns false on timeout, or if the workload does not run. `when`
+   * selects among those calls.
    */
-  afterCall(name: string, run: (call: Call) => Promise<unknown>, o: {withinMs: number}): Promise<boolean>
+  afterCall(
+    name: string,
+    run: (call: Call) => Promise<unknown>,
+    o: {withinMs: number; when?(call: Call): boolean},
+  ): Promise<boolean>
+  /**
+   * Interrupts the resumable workloads, such as `administration` and `membership`, for a final read that
+   * `check.workloads` then checks. Call it on a healed cluster, before a later fault can hide what an earlier one did.
+   */
+  readWorkloads(): Promise<void>
   /**
    * Starts a new producer with the transactional id of one that is about to commit. Returns the old producer's result,
    * an error or `committed`; undefined on timeout.
@@ -503,7 +515,7 @@ export interface Check {
    * faults may destroy. Undefined if there is nothing to compare.
    */
   replicas(): Promise<Verdict | undefined>
-  /** Runs the checks of `LoadSpec.workloads`, after `load.stop`. Otherwise they run when the lab ends. */
+  /** Checks `LoadSpec.workloads` after `load.stop` or `load.readWorkloads`. Otherwise the end of the lab does. */
   workloads(): Verdict[]
   /** Runs all client history checks and combines them into one verdict. */
   history(title: string, h: Omit<History, 'backgroundChecks' | 'crowdChecks' | 'lost' | 'summary'>): Verdict

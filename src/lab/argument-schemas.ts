@@ -188,6 +188,7 @@ export const OWN_WORKLOAD = z.object({
   client: call,
   setup: call.optional(),
   run: call,
+  isResumable: flag.optional(),
   finalRead: call,
   check: call,
 })
@@ -238,7 +239,9 @@ const load: Rules<Load> = {
   after: {type: z.enum(OPERATION_TYPES, `must be one of ${OPERATION_TYPES.join(' ')}`), run: call, o: within},
   workloads: {},
   leaders: {},
-  afterCall: {name: text, run: call, o: within},
+  afterCall: {name: text, run: call, o: within.extend({when: call.optional()})},
+  addWorkloads: {workloads},
+  readWorkloads: {},
   fence: {o: within},
   leaveOpen: {},
   committed: {n: count, o: within},

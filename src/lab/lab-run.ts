@@ -158,7 +158,7 @@ export class LabRun implements LabContext {
     /** Says whether a wait of the step timed out on a busy machine. */
     waits?: Pick<WaitLimits, 'busy' | 'stepBegins'>
     replicas?: Replicas
-    /** The checks of the defined workloads that have made their final read. */
+    /** The checks of the defined workloads whose final read has not been checked yet. */
     workloadChecks?: () => readonly CheckDefinition[]
     emit: (line: HostLine) => void
     stepOver?: (step: {passed: boolean}) => void
@@ -412,9 +412,9 @@ export class LabRun implements LabContext {
   #judgeWorkloads(): Verdict[] {
     const about = this.#about()
     const evidence = this.#book.since(this.#open?.mark)
-    return this.#workloadChecks()
-      .filter(check => !this.verdicts.some(v => v.check === check.id))
-      .map(check => this.#judged(this.#add(runCheck(check, evidence, about, this.#again)), about))
+    return this.#workloadChecks().map(check =>
+      this.#judged(this.#add(runCheck(check, evidence, about, this.#again)), about),
+    )
   }
 
   /** Would this failure need a longer wait than its step was given? */

@@ -69,6 +69,7 @@ export interface LoadContext {
   /** Where the defined workloads record their calls. */
   calls: CallHistory
   eachLeader: WorkloadEnvironment['eachLeader']
+  mayDelete: WorkloadEnvironment['mayDelete']
   /** Copies the disks of the nodes as evidence. */
   search(): void
 }
@@ -108,8 +109,9 @@ export class LabLoad implements Load {
   #transactions: TransactionWorkload | undefined
   #compaction: CompactionWorkload | undefined
   #background: BackgroundWorkload | undefined
-  #defined: DefinedWorkload[] = []
-  #isRead = false
+  readonly #defined: DefinedWorkload[] = []
+  /** The defined workloads whose latest final read has not been checked. */
+  #unchecked: DefinedWorkload[] = []
   readonly #nodeReaders: OneNodeReader[] = []
   readonly #waiting = new Set<() => void>()
 
@@ -154,7 +156,7 @@ export class LabLoad implements Load {
     try {
       await Promise.all([
         this.#begin(this.#basic, spec),
-        this.#beginDefined(spec),
+        this.addWorkloads(spec.workloads ?? []),
         (spec.background ?? spec.crowd) && this.#beginBackground(),
       ])
     } catch (error) {
@@ -198,16 +200,19 @@ export class LabLoad implements Load {
     }
   }
 
-  async #beginDefined({workloads}: LoadSpec): Promise<void> {
+  async addWorkloads(workloads: NonNullable<LoadSpec['workloads']>): Promise<void> {
+    if (!this.#basic) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'this call needs load.start()')
     const {calls, clients} = this.#context
-    this.#defined = definedWorkloads(workloads, clients, {
+    const asked = definedWorkloads(workloads, clients, {
       ...this.#context,
       history: calls,
       replicas: this.replicas,
       brokers: () => clients.brokers().map(broker => broker.id),
       isHealed: () => clients.availability?.isHealed() ?? false,
     })
-    await Promise.all(this.#defined.map(workload => this.#workloads.start(workload)))
+    const added = asked.filter(({definition}) => !this.workloads().includes(definition.name))
+    this.#defined.push(...added)
+    await Promise.all(added.map(workload => this.#workloads.start(workload)))
   }
 
   workloads(): string[] {
@@ -218,17 +223,32 @@ export class LabLoad implements Load {
     return this.#defined.flatMap(workload => workload.leaders())
   }
 
-  /** The checks of the defined workloads, once they have made their final read. */
+  /** The checks of the defined workloads that have made a final read since the last call. */
   workloadChecks(): Check[] {
-    return this.#isRead ? this.#defined.map(({definition}) => checkOf(definition)) : []
+    return this.#unchecked.splice(0).map(({definition}) => checkOf(definition))
   }
 
-  async afterCall(name: string, run: (call: Call) => Promise<unknown>, o: {withinMs: number}): Promise<boolean> {
+  async readWorkloads(): Promise<void> {
+    const {failoverTimeoutMs, waits} = this.#context
+    const withinMs = waits.forFinalRead(Math.max(DRAIN_WITHIN_MS, failoverTimeoutMs))
+    const resumable = this.#defined.filter(({definition}) => definition.isResumable)
+    await Promise.all(resumable.map(workload => this.#workloads.stop(workload, waits.forCleanup(withinMs))))
+    await Promise.all(resumable.map(workload => workload.finalRead(withinMs)))
+    this.#unchecked = resumable
+    for (const workload of resumable) this.#workloads.run(workload)
+  }
+
+  async afterCall(
+    name: string,
+    run: (call: Call) => Promise<unknown>,
+    o: Parameters<Load['afterCall']>[2],
+  ): Promise<boolean> {
     const [workload, f] = name.split('.')
     if (!this.workloads().includes(workload)) return false
     let running: Promise<unknown> | undefined
     const cancel = this.#context.calls.onNext(
-      call => call.result === 'ok' && call.workload === workload && call.f === (f ?? call.f),
+      call =>
+        call.result === 'ok' && call.workload === workload && call.f === (f ?? call.f) && (o.when?.(call) ?? true),
       call => {
         running = Promise.resolve(call).then(run)
         this.#wake()
@@ -405,7 +425,7 @@ export class LabLoad implements Load {
       const read = workloads.finalRead(withinMs)
       // A request to a stalled cluster may take longer than the whole final read is given.
       await (waits.isStalled ? Promise.race([read, after(withinMs + endMs)]) : read)
-      this.#isRead = true
+      this.#unchecked = [...this.#defined]
       const lost = readHistory(history.operations).anomalies.filter(a => a.lost?.acknowledged)
       if (lost.some(a => history.operations[a.operations[0] - 1].acks !== 1)) this.#context.search()
       await this.#closeAll()

@@ -133,6 +133,15 @@ export class LabTopics implements Topics {
     return this.#request('delete', name, 0, through, cluster => deleteTopic(cluster, name, RESPONSE_WITHIN_MS))
   }
 
+  /** Records a deletion that stays open, so that no check expects anything of the topic. */
+  leaveToWorkload(name: string): void {
+    if (this.#askedToRemove.has(name)) return
+    this.#askedToRemove.add(name)
+    this.#creates(name)
+    const atMs = this.#now()
+    this.#keep({do: 'delete', name, partitions: 0, through: 0, atMs, endedAtMs: atMs, result: 'open'})
+  }
+
   wasAskedToRemove(name: string): boolean {
     return this.#askedToRemove.has(name)
   }

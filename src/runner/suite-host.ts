@@ -164,6 +164,7 @@ async function onCluster(
     wasDisturbed: () => book.wasDisturbed,
     search: () => labCluster.nodeDisks.search(),
     calls: new CallHistory(book.evidence.calls, now),
+    mayDelete: topic => topics.leaveToWorkload(topic),
     eachLeader: log => logs.eachLeader(log, labCluster.failoverTimeoutMs),
   })
   book.evidence.history = history.operations

@@ -1,7 +1,12 @@
 // The workloads that an engine opts into by supplying their client.
 import type {WorkloadName} from '../contracts/workload-names.ts'
+import {administration} from './administration/index.ts'
+import {membership} from './membership/index.ts'
 import {queue} from './queue/index.ts'
 import {removal} from './removal/index.ts'
 import {retries} from './retries/index.ts'
 
-export const BUILT_IN_WORKLOADS = {queue, removal, retries} satisfies Record<WorkloadName, {name: WorkloadName}>
+export const BUILT_IN_WORKLOADS = {administration, membership, queue, removal, retries} satisfies Record<
+  WorkloadName,
+  {name: WorkloadName}
+>

@@ -78,6 +78,7 @@ function lackedBy(definition: Definition): EngineContract['lacks'] {
   const all: EngineContract['lacks'] = {
     ...unsupported,
     removal: workloads?.removal ? undefined : unsupported?.['delete-records'],
+    administration: client ? undefined : (unsupported?.['delete-topics'] ?? unsupported?.groups),
     ...Object.fromEntries(withoutClient.map(name => [name, `the engine has no client for the ${name} workload`])),
     'raft-state': noState,
     'partition-raft': noState ?? (partitions ? 'not every partition is a Raft group' : 'no Raft state of partitions'),

@@ -184,10 +184,10 @@ export class PollingMonitor implements NodeMonitor {
     const groups: GroupState[] = []
     const partitions = held
       .toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
-      .map(({topic, partition, raft, ...seen}): PartitionState => {
+      .map(({topic, partition, raft, raftId, ...seen}): PartitionState => {
         const replicas = numbers(seen.replicas)
         const state = raft && {...raft, leader: raft.leader === undefined ? seen.leader : raft.leader}
-        if (state) groups.push(this.#observe(groupName(topic, partition), state, replicas))
+        if (state) groups.push(this.#observe(groupName(topic, partition), state, replicas, raftId))
         const [leader, epoch, isr] = [this.#numberOf(seen.leader), raft?.term ?? 0, numbers(seen.inSync)]
         return {topic, partition, leader, epoch, replicas, isr, highWatermark: seen.end}
       })
@@ -195,12 +195,14 @@ export class PollingMonitor implements NodeMonitor {
   }
 
   /** Translates a state, and records it as evidence if it has changed. */
-  #observe(group: GroupName, state: RaftState, voters: NodeId[]): GroupState {
+  #observe(group: GroupName, state: RaftState, voters: NodeId[], topicId?: string): GroupState {
     const {role, term, commit, applied = commit, lastIndex} = state
     const vote = state.vote === undefined ? undefined : this.#numberOf(state.vote)
-    const before = this.#groups.get(group)
+    const last = this.#groups.get(group)
+    const before = last?.topicId === topicId ? last : undefined
     const now: GroupState = {
       group,
+      topicId,
       role,
       leader: this.#leaderIn(group, state),
       term,

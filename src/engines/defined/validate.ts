@@ -195,7 +195,10 @@ function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.Z
     ready: flag,
     state,
     partitions: list(
-      object({...ADDRESS, leader: node, replicas: list(node), inSync: list(node)}, {end: count, raft: state}),
+      object(
+        {...ADDRESS, leader: node, replicas: list(node), inSync: list(node)},
+        {end: count, raft: state, raftId: text},
+      ),
     ),
     disk: object({}, {...log, partitions: list(object(ADDRESS, log))}),
     client: z.object(

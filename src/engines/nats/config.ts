@@ -1,9 +1,13 @@
 import {UsageError} from '../../base/errors.ts'
 import {DEFAULT_SETTINGS, type EngineNode} from '../api.ts'
+import {serverName, tagExcluding} from './names.ts'
 
 /** Options of the `jetstream` block that may be set without its prefix. */
 const JETSTREAM_OPTION =
   /^(sync(_interval)?|max_(mem|mem_store|memory_store|file|file_store|outstanding_catchup|buffered_\w+)|meta_compact\w*|request_queue_limit)$/
+
+/** Covers the nodes that may be added while a server runs. */
+const TAGGED_NODES = 16
 
 const REFUSED: ReadonlyArray<[names: RegExp, why: string]> = [
   [/^(jetstream|cluster)$/, 'set the options of this block one by one, as BLOCK.OPTION=VALUE'],
@@ -52,7 +56,10 @@ export function serverConfig({
   settings,
 }: EngineNode<'http'>): string {
   const assigned = {
-    server_name: `n${number}`,
+    server_name: serverName(number),
+    server_tags: Array.from({length: TAGGED_NODES}, (_, n) => n + 1).flatMap(n =>
+      n === number ? [] : tagExcluding(n),
+    ),
     listen: `${listen.client}`,
     client_advertise: `${advertise.client}`,
     http: `${listen.http}`,
@@ -64,8 +71,11 @@ export function serverConfig({
     // The first election takes the size of the cluster from this list, so it includes the node itself.
     'cluster.routes': members.map(member => `nats://${member.advertise.peer}`),
   }
-  const own = Object.entries(assigned).map(([name, value]): Setting => [name, JSON.stringify(value)])
-  return block([...own, ...new Map([...maintenanceOf(settings), ...settingsOf(options.properties)])], '')
+  const given = new Map([...maintenanceOf(settings), ...settingsOf(options.properties)])
+  const own = Object.entries(assigned)
+    .filter(([name]) => !given.has(name))
+    .map(([name, value]): Setting => [name, JSON.stringify(value)])
+  return block([...own, ...given], '')
 }
 
 /**

@@ -1,9 +1,9 @@
 import type {Definition} from '../defined/definition.ts'
 import {serverConfig, settingsOf} from './config.ts'
 import {readStore} from './disk/index.ts'
-import {META_GROUP, peerId} from './names.ts'
+import {META_GROUP, peerId, serverName} from './names.ts'
 import {findServer, install, LATEST_RELEASE, releaseOfServer} from './program.ts'
-import {metaState, streamReplicas} from './state.ts'
+import {HTTP_OFFSET, metaState, streamReplicas} from './state.ts'
 
 /** NATS JetStream. The metadata is one Raft group, and each replicated stream is another. */
 export const natsDefinition: Definition<'http'> = {
@@ -25,9 +25,9 @@ export const natsDefinition: Definition<'http'> = {
   lightweight: true,
   // A single server runs JetStream without Raft.
   minNodes: 2,
-  nodeId: number => peerId(`n${number}`),
+  nodeId: number => peerId(serverName(number)),
   ports: ['http'],
-  portLayout: {first: 14_222, step: 10, offsets: {peer: 1, http: 2}, listenOffset: 3, direct: ['http']},
+  portLayout: {first: 14_222, step: 10, offsets: {peer: 1, http: HTTP_OFFSET}, listenOffset: 3, direct: ['http']},
   accepts: ['binary', 'properties', 'release'],
   latestRelease: LATEST_RELEASE,
   release: options => releaseOfServer(findServer(options)),
@@ -49,6 +49,8 @@ export const natsDefinition: Definition<'http'> = {
   workloads: {
     queue: async brokers => (await import('./queue-client.ts')).connectQueue(brokers),
     removal: async brokers => (await import('./removal-client.ts')).connectRemoval(brokers),
+    administration: async brokers => (await import('./administration-client.ts')).connectAdministration(brokers),
+    membership: async brokers => (await import('./membership-client.ts')).connectMembership(brokers),
     retries: async brokers => (await import('./retries-client.ts')).connectRetries(brokers),
   },
 }

@@ -8,9 +8,23 @@ export const ACCOUNT = '$G'
 export const PEER_ID_BYTES = 8
 const BASE62 = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz'
 
+export function serverName(node: number): string {
+  return `n${node}`
+}
+
+/** 0: the name is not one of chronik's, as for a peer that the reporting server has not met. */
+export function nodeOf(server: string): number {
+  return Number(/^n(\d+)$/.exec(server)?.[1] ?? 0)
+}
+
+/** Every server but this node has this tag. A placement requires all its tags, so it can select any set of nodes. */
+export function tagExcluding(node: number): string {
+  return `not-${serverName(node)}`
+}
+
 /** The id of a server in Raft groups, which NATS derives from its name. */
-export function peerId(serverName: string): string {
-  const digest = createHash('sha256').update(serverName).digest()
+export function peerId(name: string): string {
+  const digest = createHash('sha256').update(name).digest()
   return Array.from(digest.subarray(0, PEER_ID_BYTES), byte => BASE62[byte % BASE62.length]).join('')
 }
 

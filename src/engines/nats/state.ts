@@ -1,6 +1,8 @@
 // Reads a server's state from its monitoring endpoints.
+
 import {get, type IncomingMessage} from 'node:http'
 import {json} from 'node:stream/consumers'
+import type {ConsumerInfo, StreamConfig} from '@nats-io/jetstream'
 import type {Address, PartitionReplica, RaftState} from '../api.ts'
 import {ACCOUNT, META_GROUP, partitionOf} from './names.ts'
 
@@ -32,10 +34,23 @@ interface Jsz {
 
 interface Stream {
   name: string
-  config: {num_replicas: number}
+  config: StreamConfig
   state: {last_seq: number}
+  /** Absent while the metadata does not assign the stream to this server. */
   stream_raft_group?: string
+  consumer_detail?: ConsumerInfo[]
+  /** Lists the consumers that the metadata assigns to this server. */
+  consumer_raft_groups?: Array<{name: string}>
 }
+
+/** The monitoring port, relative to the client port. */
+export const HTTP_OFFSET = 2
+/**
+ * A stream's metadata key that the membership workload changes with each request. A server that rejoins a group, or a
+ * single replica that moves again, starts from term 0 under the same group name.
+ */
+export const CHANGE_KEY = 'chronik.change'
+const OF_ACCOUNT = `acc=${encodeURIComponent(ACCOUNT)}`
 
 const ROLES = {LEADER: 'leader', FOLLOWER: 'follower', CANDIDATE: 'candidate', CLOSED: 'follower'} as const
 /** Less than 3 s, which is three heartbeats. */
@@ -52,21 +67,40 @@ export async function metaState(http: Address, signal: AbortSignal): Promise<Raf
 
 /** The streams that the server with this id holds. */
 export async function streamReplicas(http: Address, id: string, signal: AbortSignal): Promise<PartitionReplica[]> {
-  const account = `acc=${encodeURIComponent(ACCOUNT)}`
-  const jsz = await query<Jsz>(http, `/jsz?${account}&streams=true&config=true&raft=true`, signal)
-  const streams = jsz.account_details?.[0]?.stream_detail ?? []
+  const streams = await streamsOf(http, signal)
   if (streams.length === 0) return []
-  const groups = (await query<Raftz>(http, `/raftz?${account}`, signal))[ACCOUNT]
+  const groups = (await query<Raftz>(http, `/raftz?${OF_ACCOUNT}`, signal))[ACCOUNT]
   return streams.map(({name, config, state, stream_raft_group: groupName = ''}): PartitionReplica => {
     const local = {...partitionOf(name), end: state.last_seq, replicas: [id]}
     const group = groups?.[groupName]
-    if (config.num_replicas === 1) return {...local, leader: id, inSync: [id]}
+    // A single replica has a group while it moves.
+    if (config.num_replicas === 1 && !group) return {...local, leader: id, inSync: [id]}
     // A restarted server opens its streams before their Raft groups.
     if (!group || group.state === 'CLOSED') return {...local, leader: null, inSync: []}
     const replicas = [id, ...Object.keys(group.peers)]
     const inSync = replicas.filter(replica => (replica === id ? isCurrent(group) : keepsUp(group, replica)))
-    return {...local, leader: group.leader ?? null, replicas, inSync, raft: raftStateOf(group)}
+    const raftId = groupName + (config.metadata?.[CHANGE_KEY] ?? '')
+    // While it is paused, a follower may replay from its snapshot (DrainAndReplaySnapshot in raft.go).
+    const raft = group.paused ? undefined : raftStateOf(group)
+    return {...local, leader: group.leader ?? null, replicas, inSync, raft, raftId}
   })
+}
+
+/** This server's copy of a stream. What the metadata does not assign to it serves no client, and is deleted later. */
+export async function assignedStream(
+  http: Pick<Address, 'host' | 'port'>,
+  name: string,
+  signal: AbortSignal,
+): Promise<{config: StreamConfig; consumers: ConsumerInfo[]} | undefined> {
+  const stream = (await streamsOf(http, signal, '&consumers=true')).find(one => one.name === name)
+  if (!stream?.stream_raft_group) return undefined
+  const {config, consumer_detail: consumers = [], consumer_raft_groups: assigned = []} = stream
+  return {config, consumers: consumers.filter(consumer => assigned.some(group => group.name === consumer.name))}
+}
+
+async function streamsOf(http: Pick<Address, 'host' | 'port'>, signal: AbortSignal, options = ''): Promise<Stream[]> {
+  const jsz = await query<Jsz>(http, `/jsz?${OF_ACCOUNT}&streams=true&config=true&raft=true${options}`, signal)
+  return jsz.account_details?.[0]?.stream_detail ?? []
 }
 
 function isCurrent({state, leader = '', peers, catching_up, paused}: RaftGroup): boolean {
@@ -82,7 +116,7 @@ function raftStateOf({state, term, voted_for, leader, committed, applied, pindex
   return {role: ROLES[state], term, vote: voted_for ?? null, leader, commit: committed, applied, lastIndex: pindex}
 }
 
-async function query<T>({host, port}: Address, path: string, signal: AbortSignal): Promise<T> {
+async function query<T>({host, port}: Pick<Address, 'host' | 'port'>, path: string, signal: AbortSignal): Promise<T> {
   const response = await new Promise<IncomingMessage>((resolve, reject) =>
     get({host, port, path, signal}, resolve).on('error', reject),
   )

@@ -1,6 +1,8 @@
 // The part of D9 for topic partitions that are not Raft groups, as in Apache Kafka.
+
 import type {About, DiskReading, Evidence, GroupReading} from '../evidence.ts'
 import {Permissions} from '../promise/permissions.ts'
+import {isChangedByWorkload} from '../topic-orders.ts'
 import {termAt} from './disk.ts'
 
 /**
@@ -19,7 +21,12 @@ export function committedRecordsGone(
     const {group} = was
     const now = after.groups.find(g => g.group === group)
     const words = now && difference(was, now)
-    if (!words || permissions.withoutCopy(group, between).includes(before.node)) return []
+    if (
+      !words ||
+      isChangedByWorkload(group, e.topicOrders) ||
+      permissions.withoutCopy(group, between).includes(before.node)
+    )
+      return []
     return permissions.whyCopiesAreGone(group, {...between, fromMs: 0}, Infinity) === undefined ? [{group, words}] : []
   })
 }

@@ -55,7 +55,9 @@ export const topicsAsOrdered = defineCheck({
       return unknown({expected, seen: 'no topic request was acknowledged', because: 'there is nothing to compare'})
     const wrong = notCarriedOut(topicOrders, responses)
     if (wrong.length > 0) return failed(wrong, {expected, because: 'the broker acknowledged the request'})
-    const open = eachOnce(topicOrders).filter(o => o.result === 'info' || o.result === 'open').length
+    const open = eachOnce(topicOrders).filter(
+      o => o.through !== 0 && (o.result === 'info' || o.result === 'open'),
+    ).length
     const there = sure.filter(o => o.do !== 'delete').length
     return pass({
       expected,

@@ -27,6 +27,7 @@ export interface WorkloadEnvironment
   /** Aborted when the run is interrupted. */
   signal: AbortSignal
   isHealed(): boolean
+  mayDelete?(topic: string): void
 }
 
 /** Runs the phases of a definition. */
@@ -116,6 +117,8 @@ export class DefinedWorkload implements Workload {
       random: this.#random,
       brokers,
       eachLeader,
+      isHealed,
+      mayDelete: topic => this.#environment.mayDelete?.(topic),
       process: process as never,
       pause: ms => rest(ms, signal),
       now: history.now,

@@ -63,6 +63,10 @@ export interface WorkloadContext<Client> {
   readonly random: {below(n: number): number}
   /** The nodes that serve clients, including those that are down. */
   brokers(): NodeId[]
+  /** All nodes run, and no fault is in force. */
+  isHealed(): boolean
+  /** Declares that the workload deletes this topic or its replicas, so that other checks leave it out. */
+  mayDelete(topic: string): void
   /** The process with this name. With `node`, its client is given only that broker's address. */
   process(name: string, options?: {node?: NodeId}): Process<Client>
   /** Ends early when `signal` is aborted. */
@@ -110,6 +114,8 @@ export interface WorkloadDefinition<Client extends WorkloadClient = WorkloadClie
   deadlinesMs?: Partial<Record<MethodName<Client>, number>>
   /** Schemas of results, such as zod's. A result that does not match makes the run's result unknown. */
   results?: Partial<Record<MethodName<Client>, {safeParse(value: unknown): {success: boolean}}>>
+  /** `run` can continue after a `finalRead`, so `load.readWorkloads` can check it in the middle of a lab. */
+  isResumable?: boolean
   /** Runs once, before the first fault. */
   setup?(context: WorkloadContext<Client>): Promise<unknown>
   /** Makes calls until `context.signal` is aborted. */

@@ -141,6 +141,12 @@ describe('in-sync replicas', () => {
     expect(await replicas(() => '{}')).toMatchObject(Array(3).fill({leader: null, inSync: []}))
   })
 
+  it('have a Raft state with the name of their group, except while they are paused', async () => {
+    expect(await replicas()).toMatchObject(Array(3).fill({raft: {}, raftId: expect.stringMatching(/^S-R3F-/)}))
+    const paused = await replicas(text => text.replaceAll('"state":', '"paused":true,"state":'))
+    expect(paused.map(({raft}) => raft)).toEqual([undefined, undefined, undefined])
+  })
+
   it("come from the leader's report of the same term", () => {
     const reports = new LeaderReports()
     const report = (number: number, epoch: number, isr: number[]) =>

@@ -1,0 +1,104 @@
+// Creates, reconfigures, deletes and recreates topics and their consumers, through every node.
+import * as z from 'zod/mini'
+import type {BuiltInWorkload} from '../calls/built-in-workload.ts'
+import type {WorkloadContext} from '../calls/definition.ts'
+import {READ_RESULT, readEachReplica} from '../calls/whole-reads.ts'
+import type {AdministrationClient, TopicDescription} from './client.ts'
+import {KAFKA_APIS, KafkaAdministrationClient} from './kafka-client.ts'
+import {
+  allAgree,
+  CONSUMERS,
+  changesByTopic,
+  checkAdministration,
+  type Expected,
+  expectedAfter,
+  problemOf,
+} from './model.ts'
+import {Owner, type Profile} from './owner.ts'
+
+type Context = WorkloadContext<AdministrationClient>
+
+const PROFILES: readonly Profile[] = [
+  // A long-lived topic, with one consumer that never changes.
+  {
+    name: 'kept',
+    first: ['putConsumer', 'append', 'putConsumer', 'configure', 'putConsumer'],
+    later: ['configure', 'configure', 'append', 'putConsumer', 'deleteConsumer'],
+    consumers: CONSUMERS.slice(1),
+  },
+  {
+    name: 'mixed',
+    first: ['putConsumer', 'deleteConsumer', 'putConsumer'],
+    later: ['configure', 'append', 'append', 'putConsumer', 'putConsumer', 'deleteConsumer', 'delete'],
+    consumers: CONSUMERS,
+  },
+  {
+    name: 'reused',
+    first: ['append', 'append', 'delete', 'append'],
+    later: ['append', 'append', 'putConsumer', 'delete', 'delete'],
+    consumers: CONSUMERS,
+  },
+]
+/** A new Raft group whose first candidate is down needs an election. */
+const CHANGE_MS = 12_000
+const POLL_MS = 100
+
+export const administration: BuiltInWorkload<AdministrationClient> = {
+  name: 'administration',
+  title: 'every node has the acknowledged topics, consumers and settings',
+  description:
+    'Every node has the acknowledged topics, consumers and settings. All replicas are in sync, and each has the records written since its topic was last created, and no older ones.',
+  required: ['create', 'configure', 'delete', 'putConsumer', 'deleteConsumer', 'append', 'describe', 'read'],
+  kafka: {apis: KAFKA_APIS, client: cluster => new KafkaAdministrationClient(cluster)},
+  deadlinesMs: {create: CHANGE_MS, configure: CHANGE_MS, delete: CHANGE_MS, putConsumer: CHANGE_MS},
+  results: {
+    append: z.object({offset: z.int()}),
+    describe: z.nullable(
+      z.object({
+        settings: z.strictObject({maxAgeMs: z.optional(z.int()), maxBytes: z.optional(z.int())}),
+        consumers: z.record(z.string(), z.int()),
+        replicas: z.int(),
+        outOfSync: z.array(z.string()),
+      }),
+    ),
+    read: READ_RESULT,
+  },
+  isResumable: true,
+  run: context => Promise.all(PROFILES.map(profile => new Owner(context, profile).run())),
+  finalRead,
+  check: checkAdministration,
+}
+
+async function finalRead(context: Context): Promise<void> {
+  const topics = [...changesByTopic(context.calls)]
+  await Promise.all(topics.map(([topic, changes]) => readTopic(context, topic, expectedAfter(changes))))
+}
+
+async function readTopic(context: Context, topic: string, expected: Expected): Promise<void> {
+  if (!(await settledState(context, topic, expected))) return
+  const last = Math.max(-1, ...expected.requiredRecords.map(call => call.value?.offset ?? -1))
+  await readEachReplica(context, topic, read => ('end' in read ? read.end > last : expected.mayBeAbsent))
+}
+
+/** Waits until all nodes agree on a permitted state. Undefined: they do not. */
+async function settledState(
+  context: Context,
+  topic: string,
+  expected: Expected,
+): Promise<TopicDescription | null | undefined> {
+  const isHealed = context.isHealed()
+  const nodes = isHealed ? context.brokers() : [undefined]
+  const accepts = (state: TopicDescription | null | undefined): boolean =>
+    state !== undefined && !problemOf(expected, state, isHealed ? 0 : Infinity)
+  const untilMs = context.now() + 2 * context.failoverTimeoutMs
+  for (; context.now() < untilMs && !context.signal.aborted; await context.pause(POLL_MS)) {
+    const request = {topic, consumers: CONSUMERS}
+    const calls = await Promise.all(
+      nodes.map(node => context.process(topic, {node}).retry('describe', request, accepts)),
+    )
+    if (!calls.every(call => accepts(call.value))) break
+    const states = calls.map(call => call.value ?? null)
+    if (allAgree(states)) return states[0]
+  }
+  return undefined
+}

@@ -1,0 +1,79 @@
+import {count} from '../../judge/words.ts'
+import type {Anomaly, CallOf, Findings} from '../calls/definition.ts'
+import {lastFinalRead, type WholeRead, wholeReads} from '../calls/whole-reads.ts'
+import type {MembershipCalls, ReplicaSet} from './client.ts'
+import {prematureCompletions} from './completion.ts'
+import {type Call, type Change, isChange, isReached} from './target.ts'
+
+type Append = CallOf<MembershipCalls, 'append'>
+
+/** What is wrong with the final replicas of a topic, after these calls for it. */
+export function problemOf(calls: readonly Call[], seen: ReplicaSet | null): Pick<Anomaly, 'kind' | 'text'> | undefined {
+  if (!seen) return {kind: 'missing', text: 'does not exist, but was created'}
+  const has = `has the replicas ${seen.replicas.join(' ')}`
+  if (seen.isChanging) return {kind: 'unfinished', text: `${has}, and its change does not complete`}
+  if (!permittedChanges(calls).some(change => isKept(change, calls, seen)))
+    return {kind: 'misassigned', text: `${has}, which is not what was acknowledged`}
+  const behind = seen.replicas.filter(node => !seen.inSync.includes(node))
+  return behind.length === 0 ? undefined : {kind: 'under-replicated', text: `${has}; not in sync: ${behind.join(' ')}`}
+}
+
+/** The last acknowledged change, and those that may take effect at any later time. `replace` keeps the count. */
+function permittedChanges(calls: readonly Call[]): Change[] {
+  const changes = calls.filter(isChange).filter(call => call.f !== 'replace')
+  const made = changes.filter(call => call.result === 'ok' && call.f !== 'create')
+  const last = made.at(-1) ?? changes.find(call => call.f === 'create')
+  return changes.filter(call => call === last || (call.result === 'info' && call.f !== 'create'))
+}
+
+/** After an assignment has been reached, the replacement of a replica or a node may move it again. */
+function isKept(change: Change, calls: readonly Call[], seen: ReplicaSet): boolean {
+  if (isReached(change, seen)) return true
+  if (change.f !== 'assign' || change.request.nodes.length !== seen.replicas.length) return false
+  return calls.some(call => call.number > change.number && call.f === 'describe' && isReached(change, call.value))
+}
+
+export function checkMembership(calls: readonly Call[]): Findings {
+  const final = lastFinalRead(calls)
+  const history = calls.filter(call => call.number <= final[final.length - 1].number)
+  const anomalies: Anomaly[] = []
+  let unread: string | undefined
+  for (const topic of new Set(history.map(call => call.request.topic))) {
+    const own = history.filter(call => call.request.topic === topic)
+    const appends = own.filter(call => call.f === 'append')
+    const last = final.filter(call => call.f === 'describe').findLast(call => call.request.topic === topic)
+    const problem = last?.result === 'ok' && problemOf(own, last.value)
+    const copies = wholeReads(
+      final.filter(call => call.f === 'read'),
+      topic,
+    )
+    const found = [
+      ...copies.flatMap(read => recordAnomaly(appends, read) ?? []),
+      ...prematureCompletions(own),
+      ...(problem ? [{...problem, calls: [...own.filter(isChange).slice(-3), last]}] : []),
+    ]
+    anomalies.push(...found.map(one => ({...one, text: `${topic} ${one.text}`})))
+    if (copies.length === 0) unread = `${topic} was not read to its end`
+  }
+  const acknowledged = history.filter(call => call.result === 'ok')
+  const changes = acknowledged.filter(call => isChange(call) && call.f !== 'create').length
+  const records = acknowledged.filter(call => call.f === 'append').length
+  const seen = `${count(changes, 'change')} of replicas, ${count(records, 'record')}`
+  return {anomalies, seen, unknown: changes === 0 || records === 0 ? 'too little was acknowledged' : unread}
+}
+
+function recordAnomaly(appends: readonly Append[], {records = [], node, last}: WholeRead): Anomaly | undefined {
+  const where = node === undefined ? '' : `on n${node} `
+  const nodes = node === undefined ? [] : [node]
+  const stored = new Map(records.map(({offset, value}) => [offset, value]))
+  const lost = appends.filter(call => call.result === 'ok' && stored.get(call.value.offset) !== call.request.value)
+  if (lost.length > 0) {
+    const text = `${where}lacks ${count(lost.length, 'acknowledged record')}, the first at offset ${lost[0].value?.offset}`
+    return {kind: 'lost', text, calls: [lost[0], last], nodes}
+  }
+  const unseen = new Set(appends.flatMap(call => (call.result === 'fail' ? [] : call.request.value)))
+  const surplus = records.find(({value}) => !unseen.delete(value))
+  if (!surplus) return undefined
+  const text = `${where}has ${surplus.value} at offset ${surplus.offset}, more often than it was written`
+  return {kind: 'unexpected', text, calls: [last], nodes, isNeverPermitted: true}
+}
