@@ -12,7 +12,7 @@ const LONG_ABSENCE_SHARE = 0.5
 export function withWorkloads(testCase: TestCase, space: SearchSpace, random: Random): TestCase {
   const workloads = WORKLOAD_NAMES.filter(name => space.has(name) && random.below(2) === 0)
   if (workloads.length === 0) return testCase
-  const calls = workloads.flatMap(name => BUILT_IN_WORKLOADS[name].updates?.map(f => `${name}.${f}`) ?? name)
+  const calls = workloads.flatMap(name => BUILT_IN_WORKLOADS[name].updates.map(f => `${name}.${f}`))
   const retimed = (incident: Incident): Incident => {
     const absent = random.below(4) === 0 ? incident.findIndex(step => step.do === 'undo') : -1
     return incident.map((step, at): ScheduleStep => {

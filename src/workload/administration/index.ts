@@ -49,6 +49,7 @@ export const administration: BuiltInWorkload<AdministrationClient> = {
   description:
     'Every node has the acknowledged topics, consumers and settings. All replicas are in sync, and each has the records written since its topic was last created, and no older ones.',
   required: ['create', 'configure', 'delete', 'putConsumer', 'deleteConsumer', 'append', 'describe', 'read'],
+  updates: ['create', 'configure', 'delete'],
   kafka: {apis: KAFKA_APIS, client: cluster => new KafkaAdministrationClient(cluster)},
   deadlinesMs: {create: CHANGE_MS, configure: CHANGE_MS, delete: CHANGE_MS, putConsumer: CHANGE_MS},
   results: {

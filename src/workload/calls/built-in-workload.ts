@@ -12,7 +12,7 @@ export interface BuiltInWorkload<Client extends WorkloadClient> extends Workload
   /** The methods that an engine's client must have. */
   required: ReadonlyArray<keyof Client & string>
   /** The methods that change the broker's state every few seconds. `explore` injects faults right after them. */
-  updates?: ReadonlyArray<keyof Client & string>
+  updates: ReadonlyArray<keyof Client & string>
   /** Its client for every broker that supports these APIs of Kafka's protocol. */
   kafka: {apis: KafkaApis; client(cluster: KafkaCluster): Client}
 }

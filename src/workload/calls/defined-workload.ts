@@ -1,3 +1,4 @@
+import {setMaxListeners} from 'node:events'
 import {messageOf} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {SeededRandom} from '../../base/random.ts'
@@ -81,6 +82,8 @@ export class DefinedWorkload implements Workload {
 
   async #phase(phase: 'setup' | 'run' | 'finalRead', stop: AbortSignal): Promise<void> {
     const signal = AbortSignal.any([stop, this.#environment.signal])
+    // Each pausing process listens to it.
+    setMaxListeners(0, signal)
     try {
       await this.definition[phase]?.(this.#contextOf(phase, signal))
     } catch (error) {

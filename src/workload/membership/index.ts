@@ -27,6 +27,7 @@ export const membership: BuiltInWorkload<MembershipCalls> = {
   description:
     'Each topic ends with the acknowledged replicas, all in sync and with every acknowledged record. No change is reported complete that adds a node that is down, or leaves fewer complete copies by keeping one.',
   required: ['create', 'append', 'assign', 'describe', 'read'],
+  updates: ['assign'],
   kafka: {
     apis: KAFKA_APIS,
     client: cluster => new KafkaMembershipClient(cluster) as MembershipClient as MembershipCalls,

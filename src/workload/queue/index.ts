@@ -18,6 +18,7 @@ export const queue: BuiltInWorkload<QueueClient> = {
   description:
     'Every confirmed message is delivered until it is acknowledged, discarded or at the delivery limit. Nothing else is delivered, and each queue drains. A delivery after a confirmed acknowledgement is counted, and fails if the broker rules it out.',
   required: ['create', 'publish', 'receive', 'acknowledge', 'reject'],
+  updates: ['acknowledge', 'reject'],
   kafka: {apis: KAFKA_APIS, client: cluster => new KafkaQueueClient(cluster)},
   // A receive may have to join a group first.
   deadlinesMs: {create: 15_000, receive: 6_000},

@@ -29,6 +29,7 @@ export const retries: BuiltInWorkload<RetriesClient> = {
   description:
     'A message is stored once if any attempt was acknowledged, at the acknowledged offset, and at most once otherwise.',
   required: ['create', 'openSession', 'publish', 'read'],
+  updates: ['publish'],
   kafka: {apis: KAFKA_APIS, client: cluster => new KafkaRetriesClient(cluster)},
   // A short deadline for a publish makes more retries overlap with their first attempts.
   deadlinesMs: {create: 6_000, publish: 1_000},
