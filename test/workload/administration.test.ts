@@ -43,7 +43,10 @@ function broker(behaviour?: string): () => AdministrationClient {
       deleted.set(name, topic?.records ?? [])
       if (behaviour !== 'ignores a deletion') topics.delete(name)
     }),
-    putConsumer: change(({consumer, setting}, topic) => (topic ? void (topic.consumers[consumer] = setting) : missing)),
+    putConsumer: change(({consumer, setting}, topic) => {
+      if (topic) topic.consumers[consumer] = setting
+      return topic ? undefined : missing
+    }),
     deleteConsumer: change(({consumer}, topic) => void delete topic?.consumers[consumer]),
     append: change(({value}, topic) => (topic ? {offset: topic.records.push(value) - 1} : missing)),
     describe: async ({topic}) => topics.get(topic) ?? null,

@@ -34,7 +34,7 @@ export async function connectStreams(brokers: readonly Broker[]): Promise<Stream
 }
 
 /** The log client. The clients of other workloads build on it. */
-export class StreamClient implements LogClient {
+class StreamClient implements LogClient {
   readonly connection: NatsConnection
   readonly manager: JetStreamManager
   readonly jetstream: JetStreamClient

@@ -68,7 +68,7 @@ export class LabCrashStates implements CrashStates {
     await this.trace()
     const first = await this.#first
     if (!first) return
-    const {forMs, emit, jobs} = this.#context
+    const {forMs, emit, jobs, signal} = this.#context
     const [beganMs, beganWallMs] = [this.#now(), performance.now()]
     const before = {ms: given.now(), cpuMs: given.ranMs}
     const search = new Search({...this.#options(), only, occurrences: only ? 8 : 2})
@@ -81,13 +81,18 @@ export class LabCrashStates implements CrashStates {
     const width = jobs ?? (only || limitMs < 4 * this.#traceMs ? 1 : defaultJobs(stateMs, busyCpus))
     const others = Array.from({length: search.isOver ? 0 : width - 1}, () => this.#help(search))
     const stopReporting = this.#reportProgress(search)
+    const report = (): void => this.#report(search, performance.now() - beganWallMs, only)
+    // An interrupted lab takes no verdict once its abort listeners have run.
+    const onAbort = (): unknown => search.findings.size > 0 && report()
+    signal.addEventListener('abort', onAbort, {once: true})
     const ended = await Promise.allSettled(
       [search.run(first, afterRestart), ...others].map(running => running.catch(error => stopWith(search, error))),
     )
     stopReporting()
-    if (!this.#context.signal.aborted || search.findings.size > 0)
-      this.#report(search, performance.now() - beganWallMs, only)
-    for (const one of ended) if (one.status === 'rejected' && !this.#context.signal.aborted) throw one.reason
+    signal.removeEventListener('abort', onAbort)
+    if (signal.aborted) return
+    report()
+    for (const one of ended) if (one.status === 'rejected') throw one.reason
   }
 
   /** Removes the clusters. */
