@@ -68,6 +68,7 @@ export async function recover(
     await session.end()
     await session.start()
     await checkRecords(session, await session.write(1), mayLose)
+    await session.requireNoRefusal()
     if (!mayLose) await checkReplicas(session, options.about)
     // After the end of the timeline, because a final read may consume what it reads.
     if (!mayLose) await checkWorkloads(session, options.about)

@@ -78,14 +78,25 @@ export class Session {
     try {
       await this.cluster.lab.start(nodes && {nodes})
     } catch (error) {
-      if (error instanceof ChronikError && error.code === 'CHRONIK_NODE_FAILED') this.requireNoExit()
+      if (error instanceof ChronikError && error.code === 'CHRONIK_NODE_FAILED') this.#requireNone(isFailed)
       throw error
     }
   }
 
-  /** Throws if a node has exited by itself, or refuses its disk. */
+  /** Throws if a node has exited by itself. */
   requireNoExit(): void {
-    const failed = this.cluster.lab.snapshot().nodes.filter(n => n.failure || n.state === 'refused')
+    this.#requireNone(node => node.failure !== undefined)
+  }
+
+  /** Only a lasting one counts: a node may refuse the remains of a log until it learns that its topic was deleted. */
+  async requireNoRefusal(): Promise<void> {
+    const isSettled = (): boolean => this.cluster.lab.snapshot().nodes.every(node => node.state !== 'refused')
+    await given.until(isSettled, {withinMs: this.limitMs, everyMs: RETRY_MS})
+    this.#requireNone(isFailed)
+  }
+
+  #requireNone(matches: (node: NodeView) => boolean): void {
+    const failed = this.cluster.lab.snapshot().nodes.filter(matches)
     if (failed.length === 0) return
     const [{id, failure}] = failed
     const details = {nodes: failed.map(node => node.id), output: failure?.output.lines}
@@ -204,7 +215,9 @@ export class Session {
       if (error === undefined) return
       this.#checkpoint()
       this.requireNoExit()
-      if (given.now() > untilMs) throw new Harm('timeout', `${failure} for ${formatDuration(this.limitMs)}: ${error}`)
+      if (given.now() <= untilMs) continue
+      this.#requireNone(isFailed)
+      throw new Harm('timeout', `${failure} for ${formatDuration(this.limitMs)}: ${error}`)
     }
   }
 
@@ -221,6 +234,10 @@ export class Session {
       throw new Harm('loss', `the topic is gone, with ${formatCount(lost.length)} acknowledged records`, {lost})
     }
   }
+}
+
+function isFailed({failure, state}: NodeView): boolean {
+  return failure !== undefined || state === 'refused'
 }
 
 function describeFailure({state, detail, failure}: NodeView): string {
