@@ -28,7 +28,7 @@ describe('an attached cluster', () => {
 
 it('a failover needs three nodes', () => {
   expect([1, 2, 3].map(nodes => unmet(lacksOfSize(nodes)))).toEqual([
-    ['peers', 'broker-failover', 'failover'],
+    ['peers', 'broker-failover', 'failover', 'membership'],
     ['broker-failover', 'failover'],
     [],
   ])

@@ -33,7 +33,7 @@ async function judged({run}: Lab, title: string, {checksQuorum = true} = {}): Pr
       until: seen,
       snapshot: () => state.snapshot,
     },
-    load: {start: order, acknowledged: async () => 60, stop: async () => ({acknowledged: 0, readBack: 0})},
+    load: {start: order, workloads: () => [], acknowledged: async () => 60, stop: async () => ({acknowledged: 0})},
     check: Object.assign(async () => [], {
       that: (what: string, holds: boolean | undefined) => {
         found[what] = holds

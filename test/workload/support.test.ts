@@ -13,7 +13,7 @@ const offering = (keys: number[], last = 12) => new Map(keys.map(key => [key, [0
 
 describe('the workloads that a broker supports', () => {
   it('are all of them if it offers every API', () => {
-    const all = offering(Array.from({length: 60}, (_, key) => key))
+    const all = offering(Array.from({length: 100}, (_, key) => key))
     expect(supportOf(all)).toEqual({unsupported: {}, kafkajs: true, platformatic: true})
     expect(supportOf(all.set(1, [12, 12]))).toMatchObject({
       kafkajs: false,
