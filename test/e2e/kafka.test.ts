@@ -3,6 +3,7 @@ import {readFileSync, rmSync, truncateSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {kafka} from '../../src/engines/built-in.ts'
+import {kafkaDefaults} from '../../src/engines/kafka/find.ts'
 import {cacheDir} from '../../src/engines/releases.ts'
 import type {Report} from '../../src/report/report.ts'
 import {verdictsOf} from '../../src/report/report.ts'
@@ -10,7 +11,7 @@ import {Home, projectRoot} from '../helpers/chronik.ts'
 
 // Three Java processes for some minutes: part of `npm run test:long -- --part kafka`, which sets CHRONIK_KAFKA.
 const asked = process.env.CHRONIK_KAFKA !== undefined
-const there = await kafka.availability({kafkaHome: process.env.KAFKA_HOME})
+const there = await kafka.availability(kafkaDefaults(process.env))
 const why = asked
   ? there.available
     ? ''

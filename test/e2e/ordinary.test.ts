@@ -2,15 +2,15 @@ import {cpSync, existsSync, mkdtempSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {dirname, join} from 'node:path'
 import {afterAll, afterEach, beforeAll, describe, expect, it} from 'vitest'
-import {kafka} from '../../src/engines/built-in.ts'
 import {cacheDir} from '../../src/engines/releases.ts'
 import {Home} from '../helpers/chronik.ts'
+import {installedKafka} from '../helpers/installed-kafka.ts'
 import {ownCluster, tryCommands} from '../ordinary/own-cluster.ts'
 import {everyPair, inWords, settingsFor} from '../ordinary/uses.ts'
 
 // Runs in `npm run test:long -- --part ordinary`.
 const seed = Number(process.env.CHRONIK_ORDINARY_SEED ?? 1)
-const hasKafka = (await kafka.availability({kafkaHome: process.env.KAFKA_HOME})).available
+const hasKafka = installedKafka() !== undefined
 const only = process.env.CHRONIK_ORDINARY_ONLY
 const uses = everyPair(seed).filter(u => only === undefined || inWords(u).includes(only))
 
