@@ -69,11 +69,11 @@ export class LabCrashStates implements CrashStates {
     const first = await this.#first
     if (!first) return
     const {forMs, emit, jobs, signal} = this.#context
-    const [beganMs, beganWallMs] = [this.#now(), performance.now()]
+    const beganMs = performance.now()
     const before = {ms: given.now(), cpuMs: given.ranMs}
     const search = new Search({...this.#options(), only, occurrences: only ? 8 : 2})
     const afterRestart = await search.tryCleanRestart(first)
-    const stateMs = this.#now() - beganMs
+    const stateMs = performance.now() - beganMs
     const busyCpus = (given.ranMs - before.cpuMs) / (given.now() - before.ms)
     const limitMs = forMs ?? Math.min(Math.max(LIMIT.states * stateMs, LIMIT.minMs), LIMIT.maxMs)
     search.endBy(beganMs + limitMs - this.#traceMs)
@@ -81,7 +81,7 @@ export class LabCrashStates implements CrashStates {
     const width = jobs ?? (only || limitMs < 4 * this.#traceMs ? 1 : defaultJobs(stateMs, busyCpus))
     const others = Array.from({length: search.isOver ? 0 : width - 1}, () => this.#help(search))
     const stopReporting = this.#reportProgress(search)
-    const report = (): void => this.#report(search, performance.now() - beganWallMs, only)
+    const report = (): void => this.#report(search, performance.now() - beganMs, only)
     // An interrupted lab takes no verdict once its abort listeners have run.
     const onAbort = (): unknown => search.findings.size > 0 && report()
     signal.addEventListener('abort', onAbort, {once: true})
@@ -109,19 +109,16 @@ export class LabCrashStates implements CrashStates {
       : about.engine?.rules.createsBeforeFsync
         ? undefined
         : 'one-node'
-    return {signal, fileSystem, shard, failFast, about, fsyncs, powerLoss, replicas: about.replicas, now: this.#now}
+    return {signal, fileSystem, shard, failFast, about, fsyncs, powerLoss, replicas: about.replicas}
   }
-
-  /** `--for` is wall-clock time. The default limit excludes CPU starvation, so that a busy machine tries as much. */
-  readonly #now = (): number => (this.#context.forMs === undefined ? given.now() : performance.now())
 
   async #traceFirst(): Promise<Worker | undefined> {
     const {judged, note, emit} = this.#context
     emit({say: 'extend', ms: TRACE_MS})
-    const beganMs = this.#now()
+    const beganMs = performance.now()
     try {
       const worker = await this.#newWorker()
-      this.#traceMs = this.#now() - beganMs
+      this.#traceMs = performance.now() - beganMs
       const {disks, phases} = worker.timeline
       const steps = [...disks.values()].flatMap(disk => disk.steps)
       const used = phases

@@ -39,8 +39,6 @@ export interface SearchOptions extends PlanOptions, RecoveryOptions {
   /** The first bug ends the search. */
   failFast?: boolean
   shard?: {index: number; count: number}
-  /** The clock of the time limit. */
-  now(): number
 }
 
 const FINDINGS_MAX = 8
@@ -80,7 +78,7 @@ export class Search {
   /** No task begins that would end after this time. */
   endBy(deadlineMs: number): void {
     this.#deadlineMs = deadlineMs
-    this.#overtimeMs = (deadlineMs - this.#options.now()) * DIAGNOSIS_SHARE
+    this.#overtimeMs = (deadlineMs - performance.now()) * DIAGNOSIS_SHARE
   }
 
   /** A program that does not fsync one directory rarely fsyncs the others, and each finding takes long to reduce. */
@@ -99,7 +97,7 @@ export class Search {
   get isOver(): boolean {
     const {only, failFast, signal} = this.#options
     const hasEnough = this.findings.size >= (only || failFast ? 1 : FINDINGS_MAX)
-    return this.#isStopped || hasEnough || signal.aborted || this.#options.now() + this.#longestMs > this.#deadlineMs
+    return this.#isStopped || hasEnough || signal.aborted || performance.now() + this.#longestMs > this.#deadlineMs
   }
 
   /** A restart after the clean stop. If that does harm, so would most crashes, and the search ends. */
@@ -203,7 +201,7 @@ export class Search {
   }
 
   async #recover({cluster}: Worker, state: CrashState, writes?: number) {
-    const beganMs = this.#options.now()
+    const beganMs = performance.now()
     const {harm, timeline, startMs} = await recover(cluster, state, this.#options, writes)
     const failure = harm && {state, harm}
     const [results, identity] = [this.#resultsOf(state), identityOf(state, writes)]
@@ -211,7 +209,7 @@ export class Search {
     results.set(identity, failure)
     if (startMs !== undefined && writes === undefined) {
       this.startsMs.push(startMs)
-      this.#longestMs = this.#options.now() - beganMs
+      this.#longestMs = performance.now() - beganMs
     }
     return {failure, timeline}
   }
@@ -223,7 +221,7 @@ export class Search {
   }
 
   get #hasTime(): boolean {
-    return this.#options.now() + this.#longestMs < this.#deadlineMs + this.#overtimeMs
+    return performance.now() + this.#longestMs < this.#deadlineMs + this.#overtimeMs
   }
 
   async #investigate(worker: Worker, failure: Failure, writes?: number, selector?: CrashSelector): Promise<void> {
