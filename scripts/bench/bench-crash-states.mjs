@@ -1,5 +1,5 @@
 // `npm run bench -- crash-states`: crash states checked per minute, beside the limit that the program's own start sets.
-// --seconds N: the length of each search (60 on the store, 300 on NATS and Kafka). Engines that are missing are skipped.
+// --seconds N: the length of each search (100 on the store, 300 on NATS and Kafka). Engines that are missing are skipped.
 import {readFileSync} from 'node:fs'
 import {availableParallelism} from 'node:os'
 import {join} from 'node:path'
@@ -7,7 +7,7 @@ import {chronikPath, ended, inScratch, median, root, row} from './measure.mjs'
 
 const RESTARTS = 3
 const SUBJECTS = [
-  {name: 'the small store', engine: join(root, 'test/engines/store/engine.ts'), nodes: 1, seconds: 60, aim: '300'},
+  {name: 'the small store', engine: join(root, 'test/engines/store/engine.ts'), nodes: 1, seconds: 100, aim: '300'},
   {name: 'NATS', engine: 'nats', nodes: 3, seconds: 300},
   {name: 'Kafka', engine: 'kafka', nodes: 3, seconds: 300},
 ]

@@ -258,6 +258,6 @@ function stopWith(search: Search, error: unknown): never {
 /** A broker that mostly waits for its own timeouts leaves room for more clusters. `busyCpus`: what one cluster uses. */
 function defaultJobs(stateMs: number, busyCpus: number): number {
   const allowed = cpusAllowed()
-  const fitting = stateMs < 2_000 ? allowed + 1 : allowed / Math.max(busyCpus, 1 / JOBS_PER_CPU_MAX)
+  const fitting = stateMs < 2_000 ? 2 * allowed : allowed / Math.max(busyCpus, 1 / JOBS_PER_CPU_MAX)
   return Math.max(1, Math.min(Math.round(fitting), 1 + Math.floor(freemem() / JOB_BYTES)))
 }
