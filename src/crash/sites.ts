@@ -37,6 +37,10 @@ export function shownPath(path: string): string {
   return path.replace(/^data\//, '')
 }
 
+/** Topics named `WORD-traced` or `WORD-traced-REST` share their sites, because the same code writes their files. */
+export const TOPIC_TAG = 'traced'
+const TAGGED_TOPIC = new RegExp(`[a-z]+-${TOPIC_TAG}[a-z\\d-]*`, 'g')
+
 const patterns = new Map<string, string>()
 
 /** `data/orders-0/00000000000000000120.log` gives `orders-*` and `*.log`, joined by a slash. */
@@ -45,6 +49,7 @@ export function filePattern(path: string): string {
   const pattern =
     patterns.get(path) ??
     shownPath(path)
+      .replace(TAGGED_TOPIC, '*')
       .replace(/[^\s/._-]+/g, generalise)
       .replace(/\*(?:[_-]*\*)+/g, '*')
   patterns.set(path, pattern)
@@ -54,8 +59,15 @@ export function filePattern(path: string): string {
 /** Hexadecimal numbers and random identifiers vary as a whole; in other words only the digits do. */
 function generalise(word: string): string {
   const isHex = /^[\da-f]+$/i.test(word) && (/\d/.test(word) || word.length >= 8)
-  const changesOfCase = word.match(/[a-z][A-Z]|[A-Z]{2}[a-z]|\d[A-Za-z]/g)?.length ?? 0
-  return isHex || (word.length >= 6 && changesOfCase >= 2) ? '*' : word.replace(/\d+/g, '*')
+  return isHex || isRandom(word) ? '*' : word.replace(/\d+/g, '*')
+}
+
+/** Mixed case that is not camel case, or letters between digits. */
+function isRandom(word: string): boolean {
+  const isCamelCase = /^[A-Z]?[a-z]{2,}([A-Z][a-z]{2,})*\d*$/.test(word)
+  const isMixedCase = /[a-z]/.test(word) && /[A-Z]/.test(word) && !isCamelCase
+  const lettersAfterDigits = word.match(/\d[A-Za-z]/g)?.length ?? 0
+  return word.length >= 6 && (isMixedCase || lettersAfterDigits >= (word.length >= 8 ? 1 : 2))
 }
 
 /** Matches paths as a `FaultRule` with this pattern does (native/faults.c). */

@@ -10,6 +10,9 @@ it.each([
   ['wal/__meta/wal_3_120.log', 'wal/__meta/wal_*.log'],
   ['data/segment12', 'segment*'],
   ['data/_js_/S-R3F-yLQpoWxb/tav.idx', '_js_/S-R*F-*/tav.idx'],
+  ['data/S-laEqmws3/CQKjRj4x/abc4defg', 'S-*/*/*'],
+  ['data/HardState/raftLog2', 'HardState/raftLog*'],
+  ['data/streams/.queue-traced-limits/o.dat', 'streams/.*/o.dat'],
   ['data/MANIFEST', 'MANIFEST'],
   ['data/leader-epoch-checkpoint.tmp', 'leader-epoch-checkpoint.tmp'],
 ])('%s belongs to %s', (path, pattern) => {

@@ -1,4 +1,5 @@
 // Picks the operations of a timeline that are worth a crash: one for each site and context.
+import {createHash} from 'node:crypto'
 import type {NodeId} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {type Culprit, culprit, suspicionOf} from '../../crash/causes.ts'
@@ -37,13 +38,14 @@ export function contextsOf(timeline: Timeline): Context[] {
   for (const [node, disk] of timeline.disks) {
     const first = timeline.firstSteps.get(node) ?? 0
     const own = disk.steps.slice(first)
-    const sites = own.map(nameOfSite)
+    const names = disk.steps.map(nameOfSite)
+    const sites = names.slice(first)
     let unsynced = disk.unsyncedAt(first).slice(-UNSYNCED_MAX)
     for (const [at, step] of own.entries()) {
       unsynced = [...unsynced.slice(-UNSYNCED_MAX), step].filter(other => other.durableAt > step.index)
       const [unsyncedSites, committedSites] = [false, true].map(isCommitted => {
         const steps = unsynced.filter(other => isCommittedName(other, step.index + 1) === isCommitted)
-        return [...new Set(steps.reverse().map(nameOfSite))]
+        return [...new Set(steps.reverse().map(other => names[other.index]))]
       })
       const near = (list: string[]): string => [...new Set(list)].slice(0, NEIGHBOURS).join()
       const before = near(sites.slice(Math.max(0, at - NEIGHBOURHOOD), at).reverse())
@@ -51,7 +53,7 @@ export function contextsOf(timeline: Timeline): Context[] {
       const {kind, length} = step.operation
       const [site, phase, suspicion] = [sites[at], timeline.phaseOf(step), suspicionOf(disk, step, unsynced)]
       const isLarge = kind === 'write' && length > PAGE_BYTES
-      const key = [
+      const features = [
         phase,
         site,
         isLarge,
@@ -60,7 +62,8 @@ export function contextsOf(timeline: Timeline): Context[] {
         after,
         unsyncedSites.toSorted(),
         committedSites[0],
-      ].join('|')
+      ]
+      const key = createHash('sha1').update(features.join('|')).digest('base64')
       const context = contexts.get(key) ?? {key, site, phase, suspicion, occurrences: []}
       contexts.set(key, context)
       context.occurrences.push({node, step, unsyncedSites, committedSites})

@@ -6,6 +6,7 @@ import {KafkaCluster} from '../../client/metadata.ts'
 import {Producer} from '../../client/producer.ts'
 import {brokersOf} from '../../contracts/layout.ts'
 import {nameOfSite} from '../../crash/power-loss.ts'
+import {TOPIC_TAG} from '../../crash/sites.ts'
 import {clientPorts} from '../../io/node/client-ports.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {LOG, type Session} from './session.ts'
@@ -22,8 +23,8 @@ const MAINTENANCE_MS = 4_000
 const REQUEST_MS = 5_000
 const AT_ONCE = {'segment.ms': '300', 'file.delete.delay.ms': '200'}
 const MAINTAINED_TOPICS = {
-  'crash-states-expiring': {...AT_ONCE, 'retention.ms': '1000'},
-  'crash-states-compacted': {...AT_ONCE, 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01'},
+  [`expiring-${TOPIC_TAG}`]: {...AT_ONCE, 'retention.ms': '1000'},
+  [`compacted-${TOPIC_TAG}`]: {...AT_ONCE, 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01'},
 }
 
 /** Returns a script that writes as many records in each run, so that a replay reaches the same operations. */
@@ -90,7 +91,7 @@ async function writeToSlowDisk(session: Session): Promise<void> {
 }
 
 async function deleteTopic(session: Session): Promise<void> {
-  const log = {...LOG, topic: 'crash-states-deleted'}
+  const log = {...LOG, topic: `deleted-${TOPIC_TAG}`}
   const client = session.client()
   session.phase('topic creation')
   await client.create(log.topic, {partitions: 1, replicas: session.options.replicas}, REQUEST_MS)

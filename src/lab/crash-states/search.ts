@@ -43,6 +43,8 @@ export interface SearchOptions extends PlanOptions, RecoveryOptions {
 
 const FINDINGS_MAX = 8
 const REPEATS = 2
+/** One fault is tried in at most this many contexts of a site. It bounds the memory: a task retains its timeline. */
+const FAMILY_MAX = 32
 const RELATED_STEPS = 6
 /** Added to a task's rank each time that the number of tasks run in its family doubles. */
 const RANK_PER_DOUBLING = 0.7
@@ -110,12 +112,17 @@ export class Search {
 
   async run(worker: Worker, known: Task[] = []): Promise<void> {
     let queue: Task[] = []
+    const keysByFamily = new Map<string, Set<string>>()
     const enqueue = (tasks: Task[]): void => {
-      for (const {site, selector} of tasks) {
+      for (const task of tasks) {
+        const {key, families, site, selector} = task
+        const keys = keysByFamily.get(families[0]) ?? new Set()
+        if (keys.has(key) || keys.size >= FAMILY_MAX) continue
+        keysByFamily.set(families[0], keys.add(key))
         const faults = this.sites.get(site) ?? new Map()
         this.sites.set(site, faults.set(selector.fault, faults.get(selector.fault) ?? false))
+        queue.push(task)
       }
-      queue = queue.concat(tasks)
     }
     enqueue([...planTasks(worker.timeline, worker.script, this.#options), ...known].filter(task => this.#selects(task)))
     while (!this.isOver) {

@@ -1,4 +1,5 @@
 // The built-in workloads, in the traced run and after each recovery.
+import {TOPIC_TAG} from '../../crash/sites.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {runCheck} from '../../judge/check.ts'
 import {type About, emptyEvidence} from '../../judge/evidence.ts'
@@ -46,7 +47,7 @@ async function workloadsOf({cluster, timeline, options, limitMs}: Session): Prom
   return definedWorkloads('all', clients, {
     ...options,
     history: new CallHistory(timeline.calls, monotonicMs),
-    tag: 'traced',
+    tag: TOPIC_TAG,
     seed: 0,
     failoverTimeoutMs: limitMs / 2,
     brokers: () => clients.brokers().map(broker => broker.id),
