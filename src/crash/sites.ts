@@ -64,7 +64,7 @@ function generalise(word: string): string {
 
 /** Mixed case that is not camel case, or letters between digits. */
 function isRandom(word: string): boolean {
-  const isCamelCase = /^[A-Z]?[a-z]{2,}([A-Z][a-z]{2,})*\d*$/.test(word)
+  const isCamelCase = /^[A-Za-z][a-z]{2,}([A-Z][a-z]{2,})*\d*$/.test(word)
   const isMixedCase = /[a-z]/.test(word) && /[A-Z]/.test(word) && !isCamelCase
   const lettersAfterDigits = word.match(/\d[A-Za-z]/g)?.length ?? 0
   return word.length >= 6 && (isMixedCase || lettersAfterDigits >= (word.length >= 8 ? 1 : 2))

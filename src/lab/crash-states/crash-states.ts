@@ -41,6 +41,8 @@ const TRACE_MS = 300_000
 const PROGRESS_MS = {terminal: 1_000, pipe: 30_000}
 const JOB_BYTES = 2 ** 31
 const JOBS_PER_CPU_MAX = 3
+/** The CPU use of an average recovery, relative to the first one, which has the most data. */
+const AVERAGE_LOAD = 0.6
 const NOTES_MAX = 5
 const SITES_MAX = 12
 
@@ -258,6 +260,6 @@ function stopWith(search: Search, error: unknown): never {
 /** A broker that mostly waits for its own timeouts leaves room for more clusters. `busyCpus`: what one cluster uses. */
 function defaultJobs(stateMs: number, busyCpus: number): number {
   const allowed = cpusAllowed()
-  const fitting = stateMs < 2_000 ? 2 * allowed : allowed / Math.max(busyCpus, 1 / JOBS_PER_CPU_MAX)
-  return Math.max(1, Math.min(Math.round(fitting), 1 + Math.floor(freemem() / JOB_BYTES)))
+  const fitting = stateMs < 2_000 ? 2 * allowed : allowed / Math.max(AVERAGE_LOAD * busyCpus, 1 / JOBS_PER_CPU_MAX)
+  return Math.max(1, Math.min(Math.floor(fitting), 1 + Math.floor(freemem() / JOB_BYTES)))
 }
