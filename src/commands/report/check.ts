@@ -19,6 +19,7 @@ import {detailLines} from '../../report/tty.ts'
 import {type Rechecked, recheck} from '../../runner/recheck.ts'
 import {findRun, type RunEntry} from '../../runner/runs.ts'
 import type {AnyWorkload} from '../../workload/calls/definition.ts'
+import {checkIdOf} from '../../workload/calls/workload-check.ts'
 
 export interface RecheckedRun {
   id: string
@@ -63,6 +64,8 @@ export function judgeAgain(run: RunEntry, own: readonly AnyWorkload[] = []): Rec
       `${tildePath(run.dir)} has no ${run.report ? 'evidence' : 'report'}: the run was aborted and cannot be rechecked.`,
     )
   const checks = recheck(run.report, stored, own)
+  const absent = own.find(({name}) => !checks.some(({was}) => was.check === checkIdOf(name)))
+  if (absent) throw new UsageError(`${run.id} has not checked a workload named ${absent.name}.`, 'chronik report ls')
   return {
     id: run.id,
     dir: run.dir,
