@@ -49,6 +49,10 @@ export const CAUSES = {
     text: 'recovery cannot handle an update of FILE that is interrupted here',
     advice: 'prepare all files first, and commit them with one rename or one record',
   },
+  'not-recovered': {
+    text: 'recovery goes wrong after this change to FILE, also long after it is complete',
+    advice: 'compare the state in memory after this change with the state that a restart rebuilds from the files',
+  },
 } as const satisfies Record<string, {text: string; advice: string}>
 export type Cause = keyof typeof CAUSES
 

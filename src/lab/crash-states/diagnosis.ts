@@ -21,7 +21,8 @@ export interface Diagnosis extends Failure {
 /** Recovers from a state. Undefined: it does no harm, or there is no time left. */
 export type Probe = (state: CrashState | undefined) => Promise<Failure | undefined>
 
-const STEPS_BACK_MAX = 8
+/** If a kill still does harm after so many more changes, it has not interrupted an update. */
+const UPDATE_STEPS_MAX = 32
 
 export async function diagnose(failure: Failure, probe: Probe): Promise<Diagnosis> {
   const early = acknowledgedBeforeWrite(failure)
@@ -53,20 +54,22 @@ function injectedStep({timeline, node, cuts}: CrashState, matches = (_: Step) =>
   return steps.find(step => step.operation.isInjected && matches(step))
 }
 
-/** Goes back to the first of the consecutive changes after which a kill does harm. */
+/** Blames the first of the consecutive changes after which a kill does harm. */
 async function diagnoseKill(failure: Failure, probe: Probe): Promise<Diagnosis> {
   const {timeline, cuts} = failure.state
   const node = blamedNode(failure)
   const disk = timeline.disk(node)
   const changes = disk.steps.slice(timeline.firstSteps.get(node), cuts.get(node)).filter(isChange)
-  let [first, step] = [failure, changes.pop()]
-  for (const earlier of changes.slice(-STEPS_BACK_MAX).reverse()) {
-    if (step && culpritOfKill(disk, step).cause === 'rewritten-in-place') break
-    const found = await probe(killAfter(timeline, node, earlier))
-    if (!found) break
-    ;[first, step] = [found, earlier]
-  }
-  const found = step && culpritOfKill(disk, step)
+  let first = failure
+  const at = await firstHarmful(changes.length - 1, async earlier => {
+    const found = await probe(killAfter(timeline, node, changes[earlier]))
+    first = found ?? first
+    return found !== undefined
+  })
+  const step: Step | undefined = changes[at]
+  const ofKill = step && culpritOfKill(disk, step)
+  const isLasting = ofKill?.cause === 'not-atomic' && changes.length - at > UPDATE_STEPS_MAX
+  const found = isLasting ? culprit('not-recovered', step) : ofKill
   const injected = injectedStep(failure.state)
   if (!injected || found?.cause === 'rewritten-in-place' || (step && step.index < injected.index && first !== failure))
     return {...first, state: {...first.state, node, step}, culprit: found}
@@ -74,6 +77,17 @@ async function diagnoseKill(failure: Failure, probe: Probe): Promise<Diagnosis> 
   const isOldLoss = failure.harm.details.lost?.some(send => (send.endedAtMs ?? Infinity) <= failure.state.atMs)
   const isIncomplete = !injected.operation.error && injected.index === step?.index && !isOldLoss
   return {...failure, culprit: culprit(isIncomplete ? 'incomplete-write' : 'error-ignored', injected)}
+}
+
+/** The start of the run of harmful positions that ends at `last`. It tries doubling distances, and then bisects. */
+async function firstHarmful(last: number, isHarmful: (at: number) => Promise<boolean>): Promise<number> {
+  let [harmless, harmful] = [-1, last]
+  for (let distance = 1; harmful - harmless > 1; distance *= 2) {
+    const at = harmless < 0 ? Math.max(0, last - distance) : (harmless + harmful) >> 1
+    if (await isHarmful(at)) harmful = at
+    else harmless = at
+  }
+  return harmful
 }
 
 /** All nodes crash in every state, so the one that suffers need not be the one whose site was tested. */

@@ -15,6 +15,7 @@ import type {Finding} from './search.ts'
 import {type CrashState, Timeline} from './timeline.ts'
 
 const OPERATIONS_AROUND = 3
+const NOT_ISOLATED = 'there was no time to isolate it, and it may lie before this crash; raise --for'
 
 /** `kill after rename of manifest, during writes` */
 function describeState(state: CrashState): string {
@@ -63,8 +64,9 @@ export function saveFinding(
   runDir: string,
   rerun: (lab: string) => string,
 ): SavedFinding {
-  const {state, harm, culprit, failed, tried, isPossibleOnExt4} = finding
-  const name = `${number}-${culprit?.cause ?? 'crash'}`
+  const {state, harm, culprit, failed, tried, isGuess, isPossibleOnExt4} = finding
+  const cause = culprit && (isGuess ? NOT_ISOLATED : describeCause(culprit))
+  const name = `${number}-${culprit && !isGuess ? culprit.cause : 'crash'}`
   // A name stays unsynced for ever, so the operation at which the power fails says little.
   const isOfName = culprit?.cause === 'directory-not-synced' && !state.timeline.origin
   const title = describeState(isOfName ? {...state, step: culprit.step} : state)
@@ -81,21 +83,27 @@ export function saveFinding(
     ...labelled('trace', operationsAround(state, culprit?.step)),
     ...labelled('lost', describeLosses(state)),
     ...labelled('log', harm.details.output ?? []),
-    ...labelled('cause', culprit ? [describeCause(culprit)] : []),
-    ...labelled('fix', culprit ? [CAUSES[culprit.cause].advice] : []),
+    ...labelled('cause', cause ? [cause] : []),
+    ...labelled('fix', culprit && !isGuess ? [CAUSES[culprit.cause].advice] : []),
     {label: 'where', text: isPossibleOnExt4 ? 'possible on ext4' : 'only where nothing beyond POSIX is guaranteed'},
     {label: 'state', text: `fails ${failed} of ${tried}; its disks are beside this lab:`},
     {label: 'see', text: rerun(`${dir}.ts`)},
   ]
   const parts = {expected: 'the cluster recovers', seen: harm.message, nodes: harm.details.nodes, lines}
   const site = culprit && siteOf(culprit.step.operation)
-  const crash = {cause: culprit?.cause, call: site?.call, file: site?.file, isPossibleOnExt4, selector}
+  const crash = {
+    cause: isGuess ? undefined : culprit?.cause,
+    call: site?.call,
+    file: site?.file,
+    isPossibleOnExt4,
+    selector,
+  }
   if (finding.isUnconfirmed) {
     const because = 'a real kill did no harm, and the trace does not show every change to mapped files'
     return {title, judgement: {...unknown({...parts, because}), crash}}
   }
   const loss = harm.kind === 'loss' ? {loss: {permitted: false, summary: harm.message}} : {}
-  return {title, judgement: {...fail({...parts, because: culprit && describeCause(culprit)}), ...loss, crash}}
+  return {title, judgement: {...fail({...parts, because: cause}), ...loss, crash}}
 }
 
 function labelled(label: string, texts: readonly string[]): VerdictLine[] {

@@ -29,6 +29,8 @@ export interface Finding extends Diagnosis {
   isPossibleOnExt4: boolean
   /** It may come from changes to mapped files that the trace does not show. */
   isUnconfirmed: boolean
+  /** Time ran out during its diagnosis, so the cause is a guess. */
+  isGuess: boolean
   /** Of the task that found it. */
   selector: CrashSelector | undefined
 }
@@ -234,20 +236,26 @@ export class Search {
   async #investigate(worker: Worker, failure: Failure, writes?: number, selector?: CrashSelector): Promise<void> {
     const again = async (state: CrashState): Promise<Failure | undefined> =>
       (await this.#recover(worker, state, writes)).failure
+    const similar = (): Finding[] => [...this.findings.values()].filter(one => one.harm.isLike(failure.harm))
+    // Such a bug shows at every later site.
+    if (similar().some(one => one.culprit?.cause === 'not-recovered')) return
     if (failure.harm.kind === 'timeout' && !(await again(failure.state))) return void this.flaky++
+    let isGuess = false
     const diagnosis = await diagnose(failure, async state => {
       if (!state || !this.#isAllowed(state)) return undefined
       const [results, identity] = [this.#resultsOf(state), identityOf(state, writes)]
-      if (!results.has(identity)) return this.#hasTime ? again(state) : undefined
+      isGuess ||= !results.has(identity) && !this.#hasTime
+      if (!results.has(identity)) return isGuess ? undefined : again(state)
       const harm = results.get(identity)?.harm
       return harm && {state, harm}
     })
     const {state, culprit} = diagnosis
+    if ((isGuess || culprit?.cause === 'not-recovered') && similar().length > 0) return
     const known = culprit ? this.#knownAs(culprit, state.timeline.disk(state.node)) : this.findings.get('')
     const isPossibleOnExt4 = isOnExt4(state) || isOnExt4(failure.state)
     if (known && (known.isPossibleOnExt4 || !isPossibleOnExt4)) return
     if (culprit?.cause === 'directory-not-synced' && !isPossibleOnExt4 && this.omitsNames) return
-    const finding = {...diagnosis, failed: 1, tried: 1, isPossibleOnExt4, isUnconfirmed: false, selector}
+    const finding = {...diagnosis, failed: 1, tried: 1, isPossibleOnExt4, isUnconfirmed: false, isGuess, selector}
     const key = known?.culprit ?? culprit
     this.findings.set(key ? keyOf(key) : '', finding)
     for (; finding.tried <= REPEATS && this.#hasTime; finding.tried++) if (await again(state)) finding.failed++

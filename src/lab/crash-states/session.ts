@@ -34,6 +34,12 @@ export class Harm extends Error {
     this.kind = kind
     this.details = details
   }
+
+  /** The same, apart from numbers. */
+  isLike(other: Harm): boolean {
+    const [mine, theirs] = [this, other].map(({message}) => message.replace(/\d[\d,.]*/g, '0'))
+    return mine === theirs
+  }
 }
 
 /** Ends a script early, because the fault that it was run for has been injected. */
