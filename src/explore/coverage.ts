@@ -13,6 +13,8 @@ const REASONS_MAX = 20
 /** What the runs of a search have done and seen. */
 export class Coverage {
   readonly runs = {total: 0, passed: 0, failed: 0, inconclusive: 0, permittedLoss: 0}
+  /** Those that began. */
+  incidents = 0
   readonly states = new Set<string>()
   /** Faults that took effect, triggers that fired, and runs by workload. */
   readonly faults: Counts = {}
@@ -26,6 +28,7 @@ export class Coverage {
     this.runs.total++
     this.runs[outcome]++
     if (report.loss?.permitted) this.runs.permittedLoss++
+    this.incidents += new Set(steps.map(step => step.incident)).size
     for (const {state} of states) this.states.add(state)
     for (const result of steps) {
       const step = incidents[result.incident][result.step]
