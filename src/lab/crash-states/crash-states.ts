@@ -218,7 +218,8 @@ export class LabCrashStates implements CrashStates {
   }
 
   #notes({findings, suspicions, sites, untriedSites: untried, omitsNames, left, flaky}: Search): string[] {
-    const {about, powerLoss} = this.#options()
+    const {about, failFast, powerLoss} = this.#options()
+    if (failFast && findings.size > 0) return []
     const blamed = new Set([...findings.values()].map(({culprit}) => culprit?.file))
     const harmless = [...suspicions.values()].filter(one => !findings.has(keyOf(one)) && !blamed.has(one.file))
     const more = 'Raise --for, or use --shard.'
