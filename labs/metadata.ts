@@ -41,8 +41,8 @@ export default lab(
       return cluster.seen(() => Date.now() >= untilMs, {withinMs: 2 * ms})
     }
     const slowly = {withinMs: 2 * cluster.failoverTimeoutMs}
-    /** Where nodes cannot be added and removed, the members of partitions change instead. */
-    const movesReplicas = !cluster.has('members') && cluster.has('membership')
+    /** On other brokers, the members of partitions change instead of the nodes, which `replication` changes. */
+    const movesReplicas = !(isEmbedded && cluster.has('members')) && cluster.has('membership')
     let made = 0
     const fresh = (): string => `verify-${seed.toString(36)}-${++made}`
     const living = new Set<string>()
@@ -346,7 +346,7 @@ export default lab(
     }
     if (movesReplicas)
       await workloadStep('replicas added, moved and removed, leader killed', 'membership', changeReplicas)
-    else await step({title: 'node added, leader removed, node replaced', needs: ['members']}, changeNodes)
+    else await step({title: 'node added, leader removed, node replaced', needs: ['members', 'internals']}, changeNodes)
 
     await workloadStep('changes during a short and a long absence', 'administration', async () => {
       const away = await cluster.follower()

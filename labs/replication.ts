@@ -1,6 +1,6 @@
 // What an acknowledgement promises: acks=all, 1 and 0 side by side, a leader without followers, a follower that was
-// down, nodes that are killed right after an acknowledgement, and faults while the replicas of a topic change.
-import {type Call, type ClusterState, HISTORY_CHECKS, lab, type Need} from 'chronik/lab'
+// down, nodes that are killed right after an acknowledgement, and faults while nodes and replicas change.
+import {type Action, type Call, type ClusterState, HISTORY_CHECKS, lab, type Need} from 'chronik/lab'
 
 /** The embedded broker's timers are far shorter than its failover timeout. */
 const EMBEDDED_ABSENCE_MS = 1_000
@@ -62,6 +62,53 @@ export default lab(
         if (!isEmbedded) await load.readWorkloads()
         check.workloads()
         await check('fault-happened', 'one-leader-a-term', 'term-never-falls', 'commit-never-falls')
+      })
+    /** Undefined: it did not complete in time. The checks then show whether anything was lost. */
+    const changeNodes = async (action: Action): Promise<number | undefined> => {
+      const done = await cluster.act(action).catch((error: Error & {code?: string}) => {
+        if (error.code !== 'CHRONIK_TIMEOUT') throw error
+        check.that('the membership change completes', undefined, {expected: action.do, seen: error.message})
+      })
+      return done?.did[0].node
+    }
+    /** Kills and restarts the node that `receiver` finds while the change is in progress. */
+    const changeWithCrash = async (action: Action, receiver: (state: ClusterState) => number | undefined) => {
+      let isOver = false
+      const crash = async (): Promise<void> => {
+        const withinMs = CHANGE_MS + 2 * cluster.failoverTimeoutMs
+        const id = await cluster.seen(s => receiver(s) ?? isOver, {withinMs})
+        if (isOver) note('no copy was seen in progress')
+        if (typeof id !== 'number') return
+        await kill(id)
+        await cluster.node(id).start()
+      }
+      const change = changeNodes(action).finally(() => {
+        isOver = true
+      })
+      const [node] = await Promise.all([change, crash()])
+      if (node !== undefined) await cluster.seen(cluster.node(node).caughtUp, within)
+      return node
+    }
+    const nodesStep = (title: string, changes: () => Promise<unknown>): Promise<void> =>
+      step({title, needs: ['members', 'broker-failover']}, async () => {
+        if (!cluster.isScratch) {
+          check.notApplicable('changes of nodes lose nothing', 'nodes are changed only on a scratch cluster')
+          return
+        }
+        await changes()
+        await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
+        await load.acknowledged(40, {...within, what: 'with the changed nodes'})
+        await cluster.topics()
+        await check(
+          'fault-happened',
+          'writes-go-on',
+          'rejoined-and-caught-up',
+          'same-topics',
+          'one-leader-a-term',
+          'term-never-falls',
+          'commit-never-falls',
+          'nobody-died-alone',
+        )
       })
     await load.start({acks: hasAcks ? 'mixed' : 'all', background: true})
 
@@ -159,6 +206,31 @@ export default lab(
       await check('fault-happened', 'hard-state-recovered', 'entries-recovered', 'one-leader-a-term', 'same-state')
     })
 
+    // The metadata suite changes the nodes of the embedded broker.
+    if (!isEmbedded) {
+      await nodesStep('node added and killed while it catches up, another removed', async () => {
+        const old = cluster.nodes.map(n => n.id)
+        const isReceiving = (s: ClusterState) =>
+          s.readings.find(r => !old.includes(r.node) && (holds(r, load.group()) || !cluster.has('partition-leaders')))
+            ?.node
+        const added = await changeWithCrash({do: 'add', rebalance: true}, isReceiving)
+        if (added === undefined) return
+        await load.acknowledged(40, {...within, what: 'with the added node'})
+        // A static quorum gains no voter, and cannot lose one.
+        const isStatic = isCombined && !cluster.controllers.some(n => n.id === added)
+        const leaving = isStatic ? added : (await leaderOfRecords()).id
+        if (await changeNodes({do: 'remove', node: leaving})) note(`n${added} added, n${leaving} removed`)
+      })
+
+      await nodesStep('leader replaced, and killed while it catches up', async () => {
+        const old = await leaderOfRecords()
+        const {incarnation} = await old.state()
+        const isBack = (s: ClusterState) =>
+          s.readings.find(r => r.node === old.id && r.incarnation !== incarnation)?.node
+        if (await changeWithCrash({do: 'replace', node: old.id}, isBack)) note(`n${old.id} replaced`)
+      })
+    }
+
     await membershipStep(
       'the only complete replica is killed while it is copied',
       ['links', 'partition-leaders'],
@@ -225,6 +297,11 @@ export default lab(
 function completeReplicas({value}: Call): number | undefined {
   const state = value as {replicas: number[]; inSync: number[]; isChanging: boolean} | null
   return state && !state.isChanging && state.inSync.length === state.replicas.length ? state.replicas.length : undefined
+}
+
+/** Is the node a replica of any partition of this group's topic? */
+function holds({live, node}: ClusterState['readings'][number], group: string): boolean {
+  return live?.partitions.some(p => group.startsWith(`${p.topic}/`) && p.replicas.includes(node)) ?? false
 }
 
 /** Has another node become a replica of the partition, without having all its records yet? */

@@ -126,7 +126,11 @@ export function listenersJson(
   const roles = rolesOf(s, n.id)
   const address = (role: ProcessRole, {host, port}: NodeView['kafka']): string | null =>
     roles.includes(role) && port !== 0 ? `${host}:${port}` : null
-  return {roles: s.controllers && roles, kafka: address('broker', n.kafka), raft: address('controller', n.raft)}
+  return {
+    roles: (s.controllers ?? s.addedBrokers) && roles,
+    kafka: address('broker', n.kafka),
+    raft: address('controller', n.raft),
+  }
 }
 
 function listenerCells(s: ClusterSnapshot, n: NodeView): string[] {
@@ -134,8 +138,8 @@ function listenerCells(s: ClusterSnapshot, n: NodeView): string[] {
   return [kafka ?? '-', raft ?? '-']
 }
 
-function role(n: NodeView, {controllers}: ClusterSnapshot): string {
-  if (controllers && n.observer) return 'broker'
+function role(n: NodeView, s: ClusterSnapshot): string {
+  if (!rolesOf(s, n.id).includes('controller')) return 'broker'
   if (n.role === undefined) return '-'
   if (n.observer) return 'observer'
   if (n.role === 'pre-candidate') return 'pre-vote'

@@ -15,6 +15,8 @@ import * as configRequests from '../formats/kafka/generated/describe-configs-req
 import * as configResponses from '../formats/kafka/generated/describe-configs-response.ts'
 import * as alterRequests from '../formats/kafka/generated/incremental-alter-configs-request.ts'
 import * as alterResponses from '../formats/kafka/generated/incremental-alter-configs-response.ts'
+import * as listRequests from '../formats/kafka/generated/list-partition-reassignments-request.ts'
+import * as listResponses from '../formats/kafka/generated/list-partition-reassignments-response.ts'
 import {type Call, type KafkaConnection, NoResponse} from './connection.ts'
 import {askLeader} from './leader.ts'
 import type {KafkaCluster} from './metadata.ts'
@@ -55,6 +57,17 @@ export const REASSIGN: Call<
   flexible: reassignRequests.alterPartitionReassignmentsRequestFlexible,
   write: reassignRequests.writeAlterPartitionReassignmentsRequest,
   read: reassignResponses.readAlterPartitionReassignmentsResponse,
+}
+
+export const LIST_REASSIGNMENTS: Call<
+  listRequests.ListPartitionReassignmentsRequestInit,
+  listResponses.ListPartitionReassignmentsResponse
+> = {
+  key: 46,
+  version: 0,
+  flexible: listRequests.listPartitionReassignmentsRequestFlexible,
+  write: listRequests.writeListPartitionReassignmentsRequest,
+  read: listResponses.readListPartitionReassignmentsResponse,
 }
 
 export const DELETE_RECORDS: Call<recordRequests.DeleteRecordsRequestInit, recordResponses.DeleteRecordsResponse> = {

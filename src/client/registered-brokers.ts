@@ -1,5 +1,8 @@
+import {KafkaError} from '../formats/kafka/errors.ts'
 import * as requests from '../formats/kafka/generated/describe-cluster-request.ts'
 import * as responses from '../formats/kafka/generated/describe-cluster-response.ts'
+import * as unregisterRequests from '../formats/kafka/generated/unregister-broker-request.ts'
+import * as unregisterResponses from '../formats/kafka/generated/unregister-broker-response.ts'
 import type {Address} from '../io/ports.ts'
 import type {Call, KafkaConnection} from './connection.ts'
 
@@ -11,6 +14,14 @@ const CALL: Call<requests.DescribeClusterRequestInit, responses.DescribeClusterR
   read: responses.readDescribeClusterResponse,
 }
 
+const UNREGISTER: Call<unregisterRequests.UnregisterBrokerRequestInit, unregisterResponses.UnregisterBrokerResponse> = {
+  key: 64,
+  version: 0,
+  flexible: unregisterRequests.unregisterBrokerRequestFlexible,
+  write: unregisterRequests.writeUnregisterBrokerRequest,
+  read: unregisterResponses.readUnregisterBrokerResponse,
+}
+
 /** All brokers, including those that are down (KIP-1073). Undefined before Kafka 4.0. Rejects with `NoResponse`. */
 export async function registeredBrokers(
   from: KafkaConnection,
@@ -20,4 +31,10 @@ export async function registeredBrokers(
   if (newest < CALL.version) return undefined
   const {errorCode, brokers} = await from.ask(CALL, {includeFencedBrokers: true}, withinMs)
   return errorCode === 0 ? new Map(brokers.map(({brokerId, host, port}) => [brokerId, {host, port}])) : undefined
+}
+
+/** Returns the broker's error code, 0 also if it was not registered. Rejects with `NoResponse`. */
+export async function unregisterBroker(via: KafkaConnection, brokerId: number, withinMs: number): Promise<number> {
+  const {errorCode} = await via.ask(UNREGISTER, {brokerId}, withinMs)
+  return errorCode === KafkaError.BROKER_ID_NOT_REGISTERED ? 0 : errorCode
 }

@@ -44,7 +44,7 @@ export default class Logs extends BaseCommand {
       ? all
       : 'nodes' in who
         ? who.nodes
-        : await this.byRole(who.role, {nodes: all, controllers: place.spec.controllers}, groupOf(flags))
+        : await this.byRole(who.role, {...place.spec, nodes: all}, groupOf(flags))
     const strange = nodes.find(id => !all.includes(id))
     if (strange !== undefined) throw new UsageError(`Unknown node n${strange}: ${place.name} has ${nodeNames(all)}.`)
     const since = flags.since === undefined ? 0 : sinceWallMs(flags.since, place.dir, Date.now())

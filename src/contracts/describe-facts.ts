@@ -122,7 +122,7 @@ function ofMembers(f: MembersFact): string[] {
   const n = `n${f.node}`
   switch (f.fact) {
     case 'member started':
-      return [`${n} started: kafka ${f.kafka}, raft ${f.raft}, pid ${f.pid}`]
+      return [`${n} started: kafka ${f.kafka}${f.raft ? `, raft ${f.raft}` : ''}, pid ${f.pid}`]
     case 'leader leaves':
       return [`${n} leads ${f.group}: a new leader will be elected`]
     case 'hands over':
@@ -131,6 +131,8 @@ function ofMembers(f: MembersFact): string[] {
       return [`${n}: ${f.why}`]
     case 'replicas moved':
       return [`${n}: its replicas of ${someOf(f.groups)} moved to other nodes`]
+    case 'replicas received':
+      return [`${n} has complete replicas of ${someOf(f.groups)}`]
     case 'in no group':
       return [`${n} has left all groups (${someOf(f.groups)})`]
     case 'data put aside':

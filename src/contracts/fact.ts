@@ -73,11 +73,12 @@ export type RepairFact =
   | {fact: 'still rebuilding'; node: NodeId; group: GroupName; afterMs: number}
 
 export type MembersFact =
-  | {fact: 'member started'; node: NodeId; kafka: string; raft: string; pid?: number}
+  | {fact: 'member started'; node: NodeId; kafka: string; raft?: string; pid?: number}
   | {fact: 'leader leaves'; node: NodeId; group: GroupName}
   | {fact: 'hands over'; node: NodeId; groups: GroupName[]}
   | {fact: 'not handed over'; node: NodeId; why: string}
   | {fact: 'replicas moved'; node: NodeId; groups: GroupName[]}
+  | {fact: 'replicas received'; node: NodeId; groups: GroupName[]}
   | {fact: 'in no group'; node: NodeId; groups: GroupName[]}
   | {fact: 'data put aside'; node: NodeId; to: string; replaced: boolean}
   | {fact: 'empty disk'; node: NodeId; directoryId: string}

@@ -4,6 +4,8 @@ import type {NodeId} from '../base/ids.ts'
 export const NODES_MAX = 51
 /** In a new cluster of at most this size, all nodes vote in the metadata group. */
 export const ALL_VOTE_MAX = 9
+/** The highest number of a node that is added to an external broker. Numbers are not reused. */
+export const NODE_NUMBER_MAX = 32
 const VOTERS_OF_MANY = 5
 
 /** The initial configuration of the metadata group. */

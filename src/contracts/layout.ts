@@ -7,6 +7,8 @@ export type ProcessRole = 'broker' | 'controller'
 export interface Layout {
   /** The nodes that are only controllers. All others are then only brokers. Absent: combined mode. */
   controllers?: NodeId[]
+  /** In combined mode: the nodes that were added to a static quorum, and are only brokers. */
+  addedBrokers?: NodeId[]
 }
 
 export function isBroker({controllers}: Layout, node: NodeId): boolean {
@@ -14,7 +16,7 @@ export function isBroker({controllers}: Layout, node: NodeId): boolean {
 }
 
 export function rolesOf(layout: Layout, node: NodeId): ProcessRole[] {
-  if (!layout.controllers) return ['broker', 'controller']
+  if (!layout.controllers) return layout.addedBrokers?.includes(node) ? ['broker'] : ['broker', 'controller']
   return [isBroker(layout, node) ? 'broker' : 'controller']
 }
 

@@ -18,6 +18,8 @@ export interface NodeConfig extends FirstMembers, Layout {
   dataDir: string
   /** The directory id that the supervisor expects; the node itself relies on its `node.json`. */
   directoryId?: string
+  /** Its disk comes from `cluster add` or `replace`. */
+  isAdded?: true
   /** Where the node records what it has not synced, outside of `dataDir` (`--disk lossy`). Absent: a plain disk. */
   unsyncedDir?: string
   /** The address that is advertised to clients. */

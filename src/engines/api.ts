@@ -20,6 +20,7 @@ import type {GroupState, LoggedState, LogLine, PartitionState, RoleWord} from '.
 import type {WorkloadClients} from '../workload/client-interfaces.ts'
 import type {DeprecatedFields} from './deprecated-fields.ts'
 
+export {NODE_NUMBER_MAX} from '../contracts/first-members.ts'
 export type * from '../contracts/log-client.ts'
 export {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
 export type * from '../workload/client-interfaces.ts'
@@ -59,7 +60,7 @@ export interface Member<Port extends string = never> {
   readonly number: number
   /** The same as `number`, unless the engine defines `nodeId`. */
   readonly id: BrokerId
-  /** Both, unless the cluster has separate controllers. */
+  /** Both, unless the cluster has separate controllers, or the node was added to a static quorum. */
   readonly roles: readonly ProcessRole[]
   /** The addresses that clients and other nodes must connect to. chronik's proxies listen there. */
   readonly advertise: Addresses<Port>
@@ -78,6 +79,8 @@ export interface EngineNode<Port extends string = never> extends Member<Port> {
   readonly peers: ReadonlyArray<Member<Port>>
   /** All nodes, including this one, by number. */
   readonly members: ReadonlyArray<Member<Port>>
+  /** Its disk comes from `cluster add` or `replace`, so it joins a cluster that exists. */
+  readonly isAdded: boolean
   /** 32 hex digits each. */
   readonly clusterId: string
   readonly directoryId: string
@@ -192,6 +195,35 @@ export interface Durability {
 
 type Awaitable<T> = T | Promise<T>
 
+/** `via` is a running broker to send the request to: the metadata leader, if that is one. */
+export interface MembershipCall<Port extends string = never> {
+  via: EngineNode<Port>
+  signal: AbortSignal
+}
+
+/**
+ * Requests that change the nodes of a cluster. chronik decides what is safe, starts and stops the nodes, and watches
+ * the replicas. It repeats a request that throws or has no visible effect, so each must be safe to repeat.
+ */
+export interface Membership<Port extends string = never> {
+  /** The voters never change: an added node is only a broker, and a voter cannot be removed. */
+  staticQuorum?: boolean
+  /** The nodes that have joined. Those that are down may be left out, unless there is an `add`. */
+  list(call: MembershipCall<Port>): Awaitable<readonly BrokerId[]>
+  /**
+   * Announces a node before it starts with an empty disk. With it, a node that is replaced is removed and added again.
+   * Leave it out if nodes join by themselves.
+   */
+  add?(node: Member<Port>, call: MembershipCall<Port>): Awaitable<unknown>
+  /** Removes a node that is down and has no replicas. It succeeds if the node has been removed already. */
+  remove(node: Member<Port>, call: MembershipCall<Port>): Awaitable<unknown>
+  /**
+   * Begins to move one replica, and keeps the old copy until the new one is complete. It must change nothing while the
+   * partition is moving, or if `from` has no replica. Leave it out if every node holds all data.
+   */
+  move?(replica: LogAddress & {from: Member<Port>; to: Member<Port>}, call: MembershipCall<Port>): Awaitable<unknown>
+}
+
 export interface EngineDefinition<Port extends string = never> extends DeprecatedFields {
   /**
    * The program and its arguments. It must stay in the foreground. No shell is involved; a word that starts with `./`
@@ -216,6 +248,8 @@ export interface EngineDefinition<Port extends string = never> extends Deprecate
    * its state as a follower without a vote. A controller listens on `peer`.
    */
   separateControllers?: boolean
+  /** Enables `cluster add`, `remove` and `replace`. */
+  membership?: Membership<NoInfer<Port>>
   /** The broker's own id for node 1, 2, …, as it appears in votes and in Kafka's Metadata. */
   nodeId?(number: number): BrokerId
   /** The names of further ports, such as `['http']`. */

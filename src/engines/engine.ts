@@ -1,4 +1,5 @@
 import type {Readable} from 'node:stream'
+import type {GroupName, NodeId} from '../base/ids.ts'
 import type {ExecVerb} from '../contracts/attached.ts'
 import type {EngineContract, EngineName, EngineOptions, EnginePorts} from '../contracts/engine.ts'
 import type {InsideRequest, InsideResponses} from '../contracts/inside.ts'
@@ -30,6 +31,23 @@ export interface Engine {
   launch(node: NodeConfig, cluster: EngineCluster): Promise<NodeLaunch>
   /** Monitors one incarnation of a node until it exits. */
   monitor(node: NodeConfig, incarnation: ProcessIncarnation, cluster: EngineCluster): IncarnationMonitor
+  /** Absent: its nodes cannot be changed, or take such requests through their monitors. */
+  membership?(cluster: EngineCluster): EngineMembership
+}
+
+/** `Membership` of api.ts, with node numbers and time limits. Each request goes to the node `via`. */
+export interface EngineMembership {
+  readonly staticQuorum: boolean
+  list(via: NodeConfig): Promise<NodeId[]>
+  add?(via: NodeConfig, node: NodeId): Promise<unknown>
+  remove(via: NodeConfig, node: NodeId): Promise<unknown>
+  move?(via: NodeConfig, replica: ReplicaMove): Promise<unknown>
+}
+
+export interface ReplicaMove {
+  group: GroupName
+  from: NodeId
+  to: NodeId
 }
 
 /** For nodes that chronik did not start. All actions on them run the user's own commands. */

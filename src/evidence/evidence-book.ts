@@ -5,7 +5,7 @@ import type {ActionResult} from '../contracts/action.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import type {GroupChange, NodeLive} from '../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
-import type {Action} from '../faults/catalogue.ts'
+import {type Action, changesNodes} from '../faults/catalogue.ts'
 import {isDamage, lastingDamage} from '../judge/damage.ts'
 import {
   type DiskReading,
@@ -175,6 +175,11 @@ export class EvidenceBook {
         if (fault.what === 'pause' && fault.nodes.every(n => !this.#stillMs.has(n))) fault.healedAtMs ??= o.doneAtMs
     if (action.do === 'partition' || action.do === 'link') this.#cutOff(action, result, o)
     if (action.do === 'request') this.#armed(result, o.atMs)
+    if (changesNodes(action))
+      for (const {node, event} of result.did) {
+        const {atMs, doneAtMs} = o
+        this.evidence.faults.push({what: action.do, nodes: [node], atMs, landed: true, doneAtMs, event})
+      }
     if (action.do === 'damage')
       for (const {node} of result.did)
         this.damaged(node, {what: 'damage', file: action.path ?? 'a log', at: action.byte})
@@ -216,6 +221,11 @@ export class EvidenceBook {
           asked: true,
           ...(did.event === undefined ? {} : {event: did.event}),
         })
+  }
+
+  /** Records a membership change that did not complete in time. Its replicas may go on moving. */
+  unfinished(action: Action, atMs: number, why: string): void {
+    if (changesNodes(action)) this.evidence.faults.push({what: action.do, nodes: [], atMs, landed: false, why})
   }
 
   #cutOff(

@@ -2,7 +2,7 @@
 import {majorityOf} from '../base/majority.ts'
 import {oneOf, type Random} from '../base/random.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
-import {type FaultName, faultNamed} from '../faults/catalogue.ts'
+import {type FaultName, faultNamed, hasTarget} from '../faults/catalogue.ts'
 import {COMMON_CRASH_POINTS} from '../faults/definition.ts'
 import {CRASH_POINTS} from '../io/crash-points.ts'
 import {type LoadSpec, OPERATION_TYPES} from '../lab/api.ts'
@@ -66,9 +66,7 @@ class IncidentBuilder {
   build(): Incident {
     const {faults, space} = this.#swarm
     const hasOutages = this.#repeatable.length > 0 || this.#destructive !== undefined
-    for (const kind of faults.filter(kind => !isOutage(kind)))
-      if (!hasOutages || this.#oneIn(3))
-        this.#add(this.#fault(kind, this.#pick(['leader', 'follower', 'followers', 'replicas'])), {})
+    for (const kind of faults.filter(kind => !isOutage(kind))) if (!hasOutages || this.#oneIn(3)) this.#degrade(kind)
     const outages: Outage[] = []
     const drawn = this.#oneIn(2) ? space.replicas : 1 + this.#random.below(space.replicas)
     for (let left = this.#repeatable.length > 0 ? drawn : Number(hasOutages); left > 0; ) {
@@ -80,6 +78,13 @@ class IncidentBuilder {
     const timing = this.#timing()
     if (timing.on !== 'recovering' && (timing.on || timing.afterMs)) this.#add({do: 'wait'}, timing)
     return normalized(this.#steps)
+  }
+
+  #degrade(kind: FaultName): void {
+    const roles: Role[] = ['leader', 'follower', 'followers', 'replicas']
+    // The replicas of a removed node need a place.
+    if (kind === 'remove' && this.#swarm.space.faults.includes('add')) this.#add({do: 'add'}, {})
+    this.#add(this.#fault(kind, this.#pick(faultNamed(kind).changesNodes ? roles.slice(0, 2) : roles)), {})
   }
 
   /** Adds an outage of at most `left` replicas. */
@@ -209,7 +214,8 @@ class IncidentBuilder {
     const crashPoints = this.#likelyCrashPoints()
     const context = {random: this.#random, has, crashPoints, allowsExit: true, allowsReboot: fsyncs}
     const {do: action, ...fields} = faultNamed(kind).draw(context)
-    return {do: action, who: replicas > 1 ? role : 'all', ...fields} as StepAction
+    const target = hasTarget({do: action}) && {who: replicas > 1 ? role : 'all'}
+    return {do: action, ...target, ...fields} as StepAction
   }
 
   /** Those that this run's workload and settings reach within seconds. */

@@ -46,6 +46,17 @@ export function definitionOf(action: {do: string}): ActionDefinition<Action> | u
   return ACTIONS.find(definition => definition.name === action.do)
 }
 
+/** Does the action add, remove or replace a node? */
+export function changesNodes(action: {do: string}): boolean {
+  return FAULTS.some(fault => fault.name === action.do && fault.changesNodes)
+}
+
+/** Does a drawn fault need the nodes that it hits? */
+export function hasTarget(drawn: {do: string}): boolean {
+  const definition = definitionOf(drawn)
+  return !definition || 'who' in definition.fields
+}
+
 /** The arguments of `chronik` for an action. */
 export function actionArguments(action: Action): string {
   return (definitionOf(action)?.command(action) ?? [action.do]).filter(Boolean).join(' ')

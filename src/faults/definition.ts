@@ -53,6 +53,8 @@ export interface FaultType<A extends AnyAction = AnyAction, Name extends string 
   effect: 'exit' | 'unavailable' | 'degraded' | 'data-loss'
   /** It is meant for several nodes at once. */
   hitsSeveral?: boolean
+  /** It changes the membership, one node at a time. Such a fault is drawn only on request. */
+  changesNodes?: boolean
   /** The simulator's faults that the name selects in `sim --faults`, unless the simulator has that name itself. */
   simulated?: readonly string[]
   /** Whether `explore` draws it by default, because the engine promises to survive it. Absent: only on request. */

@@ -12,6 +12,7 @@ import {
   FAULTS,
   type FaultName,
   faultNamed,
+  hasTarget,
   parseFaults,
   whyUnsupported,
 } from './catalogue.ts'
@@ -54,7 +55,7 @@ export const CHAOS_FAULTS: readonly FaultName[] = [
   'disk',
 ]
 
-/** All faults that can be healed. */
+/** All faults that lose no data. */
 export const NEMESIS_FAULTS: readonly FaultName[] = FAULTS.flatMap(f => (f.effect === 'data-loss' ? [] : f.name))
 
 /** In thousandths: how often the target is the leader. */
@@ -90,22 +91,26 @@ export function drawNemesis(spec: NemesisSpec, seed: string, nodes: readonly Nod
   const faults = supported.length > 0 ? supported : spec.faults
   const random = new SeededRandom(`${seed} nemesis`)
   const crashPoints = CRASH_POINTS.map(point => point.name).filter(name => COMMON_CRASH_POINTS.test(name))
+  // A node that is drawn now may have been removed by then.
+  const namesNodes = !faults.includes('remove')
   const steps: NemesisStep[] = []
   for (let atMs = Math.round(spec.everyMs / 2); atMs < spec.forMs; atMs += spec.everyMs) {
     const {draw, hitsSeveral, name} = faultNamed(oneOf(random, faults))
     const forMs = Math.max(1, Math.round((spec.everyMs * (LASTS_MIN + random.below(LASTS_MAX - LASTS_MIN))) / 1_000))
     const node = oneOf(random, nodes)
-    const one: Selector = random.below(1_000) < LEADER ? {role: 'leader'} : {nodes: [node]}
+    const one: Selector =
+      random.below(1_000) < LEADER ? {role: 'leader'} : namesNodes ? {nodes: [node]} : {role: 'random'}
     const others = nodes.filter(other => other !== node)
     const drawn = draw({
       random,
       has: need => unmetNeed(lacks, [need]) === undefined,
       crashPoints,
       allowsExit: false,
-      link: () => ({from: node, to: oneOf(random, others)}),
+      link: namesNodes ? () => ({from: node, to: oneOf(random, others)}) : undefined,
     })
     const isTimed = 'forMs' in (definitionOf(drawn)?.fields ?? {})
-    const action = {who: hitsSeveral ? {role: 'majority'} : one, ...drawn, ...(isTimed && {forMs})} as Action
+    const target = hasTarget(drawn) && {who: hitsSeveral ? {role: 'majority'} : one}
+    const action = {...target, ...drawn, ...(isTimed && {forMs})} as Action
     steps.push({atMs, fault: name, action})
   }
   return steps

@@ -1,5 +1,5 @@
 import {type GroupAddress, type GroupName, groupAddress, type Index, type NodeId} from '../base/ids.ts'
-import type {GroupState, MembersInForce, NodeLive} from '../contracts/node-state.ts'
+import type {GroupState, MembersInForce, NodeLive, PartitionState} from '../contracts/node-state.ts'
 
 /** Status responses of nodes. */
 type Responses<K extends keyof NodeLive> = Iterable<{live?: Pick<NodeLive, K>}>
@@ -32,17 +32,18 @@ export function replicasOfEach(responses: Responses<'groups'>): Map<GroupAddress
 
 /**
  * The replicas of one group or partition; undefined when no node reports it. Where partitions are not Raft groups, the
- * metadata says where they are.
+ * metadata says where they are: the last report of the highest leader epoch.
  */
 export function replicasOf(responses: Responses<'groups' | 'partitions'>, name: GroupName): NodeId[] | undefined {
   let newest: {applied: Index; replicas: NodeId[]} | undefined
+  let listed: PartitionState | undefined
   for (const {live} of responses) {
     for (const group of live?.groups ?? [])
       if (group.group === name && group.applied > (newest?.applied ?? -1))
         newest = {applied: group.applied, replicas: membersOf(group)}
     if (newest) continue
     const partition = live?.partitions.find(p => `${p.topic}/${p.partition}` === name)
-    if (partition) newest = {applied: -1, replicas: [...partition.replicas].sort((a, b) => a - b)}
+    if (partition && partition.epoch >= (listed?.epoch ?? 0)) listed = partition
   }
-  return newest?.replicas
+  return newest?.replicas ?? listed?.replicas.toSorted((a, b) => a - b)
 }

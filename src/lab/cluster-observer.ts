@@ -35,6 +35,8 @@ const RESPONSIVE_STATES: ReadonlySet<string> = new Set(['up', 'starting', 'refus
 
 /** Follows the state of a cluster, records it as evidence, and waits for conditions on it. */
 export class ClusterObserver {
+  /** Of every node that has been seen. */
+  readonly logFiles = new Map<NodeId, string>()
   readonly #client: SupervisorClient
   readonly #book: EvidenceBook
   readonly #signal: AbortSignal
@@ -91,6 +93,7 @@ export class ClusterObserver {
 
   #changed(snapshot: ClusterSnapshot): void {
     this.#snapshot = snapshot
+    for (const {id, logFile} of snapshot.nodes) this.logFiles.set(id, logFile)
     this.#book.recordSnapshot(snapshot)
     this.#wake()
   }

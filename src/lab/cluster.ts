@@ -180,6 +180,11 @@ export class LabCluster implements Cluster {
     })
   }
 
+  /** Also those of nodes that have been removed. */
+  get logFiles(): ReadonlyMap<NodeId, string> {
+    return this.#observer.logFiles
+  }
+
   get brokers(): readonly NodeHandle[] {
     return brokersOf(this.#snapshot).map(({id}) => this.node(id))
   }
@@ -372,6 +377,7 @@ export class LabCluster implements Cluster {
     const snapshot = this.#snapshot
     this.#book.beforeAction(action)
     const result = await this.#send(action).catch(async error => {
+      if (error.code === 'CHRONIK_TIMEOUT') this.#book.unfinished(action, atMs, error.message)
       // The recovery of the other nodes is still checked.
       if (action.do === 'start' || action.do === 'restart') await this.#observer.recordPartialStart(before, atMs)
       throw error

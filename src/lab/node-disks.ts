@@ -18,6 +18,7 @@ import {readNode} from '../inspect/node.ts'
 import {nodeFiles} from '../io/node/read-only-files.ts'
 import {changesFiles} from '../judge/damage.ts'
 import type {DiskReading} from '../judge/evidence.ts'
+import {logsKeptSince} from '../judge/node-changes.ts'
 import type {ClusterObserver} from './cluster-observer.ts'
 import {builtInDiskRecords, type DiskRecords, engineDiskRecords} from './replicas/readers.ts'
 
@@ -111,7 +112,12 @@ export class NodeDisks {
     const reading: DiskReading = {node, dir, after, copiedAtMs: this.#book.now(), groups: [], records: [], undecoded}
     const {disks, faults} = this.#book.evidence
     const wasDamaged = faults.some(f => changesFiles(f) && f.nodes.includes(node))
-    const earlier = wasDamaged ? [] : disks.findLast(d => d.node === node)?.groups
+    const earlier = wasDamaged
+      ? []
+      : logsKeptSince(
+          disks.findLast(d => d.node === node),
+          this.#book.evidence,
+        )
     try {
       reading.groups = ownReadings(read(join(this.#runDir, dir)), earlier)
       this.#book.disk(reading)

@@ -200,6 +200,7 @@ async function onCluster(
   const about = (): About => ({
     nodes: labCluster.snapshot().nodes.map(n => n.id),
     controllers: snapshot.controllers,
+    addedBrokers: labCluster.snapshot().addedBrokers,
     quorum: labCluster.snapshot().quorum,
     replicas: load.replicas,
     leaderWithinMs: labCluster.failoverTimeoutMs,
@@ -493,8 +494,8 @@ async function stopTemporaryCluster(
 /** Copies the nodes' output for the reports. For a passed run it is deleted once they are written. */
 async function keepLogs(runDir: string, cluster: LabCluster): Promise<void> {
   mkdirSync(join(runDir, 'nodes'), {recursive: true, mode: 0o700})
-  for (const node of cluster.snapshot().nodes)
-    await copyFile(node.logFile, join(runDir, 'nodes', `n${node.id}.log`)).catch(() => undefined)
+  for (const [id, logFile] of cluster.logFiles)
+    await copyFile(logFile, join(runDir, 'nodes', `n${id}.log`)).catch(() => undefined)
 }
 
 function plan(run: HostedRun, cluster: LabCluster) {

@@ -111,7 +111,7 @@ export function buildSnapshot(
   })
   const up = nodes.filter(n => n.state === 'up' && n.detail !== CUT_OFF)
   const lost = c.losses.forGood
-  const {controllers} = c.spec
+  const {addedBrokers, controllers} = c.spec
   const hasBroker = brokersOf({nodes, controllers}).some(n => n.state === 'up')
   const word = hasBroker ? health(up, quorum, nodes, leader !== undefined || !showsLeader(c.spec)) : 'DOWN'
   return {
@@ -126,6 +126,7 @@ export function buildSnapshot(
     ...(c.spec.security ? {security: c.spec.security.level} : {}),
     ...(voters.length < nodes.length ? {voters: voters.length} : {}),
     ...(controllers && {controllers}),
+    ...(addedBrokers && {addedBrokers}),
     dir: c.dir,
     version: packageVersion(),
     supervisorPid: process.pid,

@@ -12,7 +12,7 @@ import {isObserver} from '../contracts/first-members.ts'
 import type {NodeConfig, ReadyLine} from '../contracts/node-config.ts'
 import type {GroupChange} from '../contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
-import type {AttachedEngine, Engine, EngineCluster} from '../engines/engine.ts'
+import type {AttachedEngine, Engine, EngineCluster, EngineMembership} from '../engines/engine.ts'
 import {contractOf, lossyClusterCommand} from '../engines/index.ts'
 import type {Action} from '../faults/catalogue.ts'
 import {actionArguments, definitionOf} from '../faults/catalogue.ts'
@@ -61,6 +61,9 @@ export class Controller implements Cluster {
   readonly #handle: (config: NodeConfig) => NodeHandle
   /** The faults that the engine cannot inject. */
   readonly #cannot: Lacks
+  readonly membership: EngineMembership | undefined
+  /** The nodes know each other's directory ids, as the embedded broker's do. */
+  readonly #rejectsOtherDisks: boolean
   readonly #waits = new Waits()
   readonly metadataGroup: GroupName
   /** Why the cluster has no relays, if it has none. */
@@ -102,6 +105,8 @@ export class Controller implements Cluster {
     this.brokersStandAlone = contract.rules.brokersStandAlone ?? false
     this.#noLinks = `Not supported: ${cannot.links ?? 'its links are direct (--set links=direct)'}.`
     this.#cannot = withDisksOf({...spec, attached: spec.engineOptions?.attached}, cannot)
+    this.membership = 'launch' in engine.engine ? engine.engine.membership?.(engine.cluster) : undefined
+    this.#rejectsOtherDisks = cannot.members === undefined && !this.membership
     this.#links = links
     this.faults = new FaultList(dir, journal, {expired: fault => this.#expired(fault), changed: () => this.#touch()})
     const processes = new ProcessList(dir)
@@ -224,7 +229,7 @@ export class Controller implements Cluster {
   async startAll(progress: (line: string) => void): Promise<void> {
     await Promise.all(
       this.nodes.map(async n => {
-        if (this.#cannot.members === undefined) nameEmptyDisk(this, n)
+        if (this.#rejectsOtherDisks) nameEmptyDisk(this, n)
         const line = await n.begin()
         if ('failed' in line) throw diedStarting(n, line.failed)
         progress(line.said)
@@ -259,7 +264,7 @@ export class Controller implements Cluster {
       throw new ChronikError('CHRONIK_GIVEN_UP', EXIT.interrupted, message)
     }
     const busy: Fact[] = []
-    const done = accounted(verb.waits?.(action) ? run : () => this.inTurn(run), text => {
+    const done = accounted(verb.waits?.(action, this) ? run : () => this.inTurn(run), text => {
       busy.push({fact: 'busy', words: text})
       report(busy[0])
     })
@@ -359,6 +364,7 @@ export class Controller implements Cluster {
     const view = {
       nodes: this.nodes.map(n => n.config.node),
       controllers: this.spec.controllers,
+      addedBrokers: this.spec.addedBrokers,
       voters:
         group === this.metadataGroup
           ? this.voters.map(n => n.config.node)
@@ -379,7 +385,7 @@ export class Controller implements Cluster {
     const {node} = n.config
     if (this.isOver) throw new ChronikError('CHRONIK_NOT_UP', EXIT.labState, `${this.spec.name} is shutting down.`)
     if (n.running) throw new ChronikError('CHRONIK_RUNNING', EXIT.labState, `n${node} is now ${n.state}.`)
-    if (this.#cannot.members === undefined) nameEmptyDisk(this, n)
+    if (this.#rejectsOtherDisks) nameEmptyDisk(this, n)
     const line = await n.start(how).catch((error: unknown) => {
       // Connections do not wait for a node that has no process.
       if (!n.running) this.#links?.down(node)

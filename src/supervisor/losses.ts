@@ -36,6 +36,12 @@ export class Losses {
     this.#before.set(n.config.node, {term: state.term, vote: state.vote, commit})
   }
 
+  /** A replaced node is expected to start without its state. */
+  replaced(n: Watched): void {
+    this.#before.delete(n.config.node)
+    this.#lacked.delete(n)
+  }
+
   /** What a restarted node has lost. `onDisk`: the group's state on disk before the start, if readable. */
   started(n: Watched, onDisk?: {hardState?: object}): Loss[] {
     const {node} = n.config

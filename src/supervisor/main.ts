@@ -222,10 +222,10 @@ class Supervisor {
     }
     try {
       await controller.act({do: 'add'}, {name: 'cluster up', pid: process.pid}, report)
-      this.#report({note: `Finished adding n${half.id}: it is now a voter.`})
+      this.#report({note: `Finished adding n${half.id}.`})
     } catch (error) {
       this.#report({
-        note: `n${half.id} is only partly added and is not a voter yet: ${messageOf(error)} Run "cluster add" to resume.`,
+        note: `n${half.id} is only partly added: ${messageOf(error)} Run "cluster add" to resume.`,
       })
     }
   }

@@ -9,7 +9,7 @@ import {describeFact} from '../contracts/describe-facts.ts'
 import {LINE_BYTES_MAX, SUPERVISOR_PROTOCOL} from '../contracts/rpc.ts'
 import type {SupervisorReply} from '../contracts/supervisor-protocol.ts'
 import {actionRecord} from '../faults/action-record.ts'
-import type {Action} from '../faults/catalogue.ts'
+import {type Action, changesNodes} from '../faults/catalogue.ts'
 import {nodeClock} from '../io/node/clock.ts'
 import {given} from '../io/node/given-time.ts'
 import {readLines} from '../io/node/read-lines.ts'
@@ -25,6 +25,8 @@ const CLIENTS_MAX = 64
 const OPEN_MAX = 1_000
 /** Longer than the waits of an action: for a leader (30 s), for nodes to catch up (30 s), and a grace period. */
 const REQUEST_MS = 120_000
+/** A membership change has several phases, each with its own limit. */
+const CHANGE_MS = 900_000
 const UNREAD_BYTES_MAX = 64 * 1024 * 1024
 
 export interface ServerEvents {
@@ -236,6 +238,7 @@ export class Server {
 function lastsMs(action: Action, nodes: number): number {
   // One node at a time, each with a grace period and a wait to catch up.
   if (action.do === 'restart' && action.rolling) return nodes * REQUEST_MS
+  if (changesNodes(action)) return CHANGE_MS
   if (action.do !== 'kill') return 0
   return (action.repeat ?? 1) * ((action.forMs ?? 0) + (action.waitMs ?? 0) + (action.repeat ? REQUEST_MS : 0))
 }

@@ -22,7 +22,7 @@ function columnsOf(wide: boolean): Column[] {
       title: 'ROLE',
       gap: 1,
       width: wide ? 9 : 10,
-      text: (n, m) => (m.snapshot?.controllers && n.observer ? 'broker' : roleWord(n)),
+      text: (n, m) => ((m.snapshot?.controllers ?? m.snapshot?.addedBrokers) && n.observer ? 'broker' : roleWord(n)),
     },
     {title: 'TERM', gap: 1, width: 4, right: true, text: n => number(n.term)},
     {title: 'VOTE', gap: 1, width: 4, right: true, text: n => number(n.vote)},

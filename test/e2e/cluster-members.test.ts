@@ -98,7 +98,7 @@ describe('members of a cluster from the command line', {timeout: 90_000}, () => 
     createNodeFolder(folder(), spec.clusterId, node)
     writeSpec(folder(), {...spec, voters: spec.nodes.map(n => n.id), nodes: [...spec.nodes, node], lastNodeId: id})
     const {stderr} = await home.ok('cluster', 'up')
-    expect(stderr).toContain(`Finished adding n${id}: it is now a voter.\n`)
+    expect(stderr).toContain(`Finished adding n${id}.\n`)
     const {nodes} = JSON.parse((await home.ok('cluster', 'status', '--json')).stdout)
     expect(nodes.map((n: {id: number; state: string}) => [n.id, n.state])).toContainEqual([id, 'up'])
     expect(readSpec(folder())?.nodes.at(-1)).not.toHaveProperty('joining')

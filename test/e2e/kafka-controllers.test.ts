@@ -36,6 +36,21 @@ describe.skipIf(skipped)(`Apache Kafka with separate controllers${skipped}`, {ti
     await chronik('cluster down')
   })
 
+  it('adds a broker to combined nodes, and removes no voter', async () => {
+    const cluster = (command: string): Promise<string> => chronik(`${command} -c grown`)
+    await cluster('cluster up -e kafka --new-ports')
+    await cluster('topic create orders --partitions 1')
+    await cluster('cluster add --rebalance')
+    expect(await cluster('topic describe orders')).toContain('n4')
+    expect(JSON.parse(await cluster('status --json')).nodes[3]).toMatchObject({roles: ['broker'], raft: null})
+    expect((await home.run(['cluster', 'remove', '1', '-c', 'grown'])).code).toBe(5)
+    await cluster('cluster replace 1 --yes')
+    expect(await cluster('events')).not.toMatch(/LOST|without the committed/)
+    await cluster('cluster remove 4')
+    expect(await cluster('topic describe orders')).not.toContain('n4')
+    await cluster('cluster down')
+  })
+
   it.each([
     [1, /n\/a +2 +leader failover +a controller failover needs 3 controllers/],
     [3, /PASS +2 +leader failover/],

@@ -51,6 +51,17 @@ it('serves the commands, and no route bypasses the proxies after a failover', {t
   expect(await ok('partition --leader')).toContain('all blocked')
 })
 
+it('adds, removes and replaces servers, and keeps their messages', {timeout: 10 * MINUTES}, async () => {
+  await ok(`cluster up --new-ports --engine ${ENGINE}`)
+  await ok('topic create orders --partitions 1')
+  await ok('topic create single --partitions 3 --replication-factor 1')
+  for (const topic of ['orders', 'single']) await ok(`produce ${topic} --partition 0`, 'a\nb\n')
+  expect((await run('cluster remove 1')).code).toBe(5)
+  for (const command of ['add', 'remove 1', 'down', 'up', 'replace 2 --yes']) await ok(`cluster ${command}`)
+  expect(await ok('topic describe orders')).toMatch(/ n2 n3 n4 +n2 n3 n4$/m)
+  for (const topic of ['orders', 'single']) expect(await ok(`consume ${topic} --from-beginning --max 2`)).toBe('a\nb\n')
+})
+
 it('passes engine check', async () => {
   const {parts} = JSON.parse(await ok(`engine check ${ENGINE} --json`))
   expect(parts).toContainEqual(expect.objectContaining({part: 'partitions', result: 'ok'}))

@@ -3,7 +3,7 @@ import {describe, expect, it} from 'vitest'
 import {ChronikError, EXIT} from '../../src/base/errors.ts'
 import type {NodeOutcome} from '../../src/contracts/action.ts'
 import type {Lacks} from '../../src/contracts/capabilities.ts'
-import {type Action, FAULT_NAMES, type FaultName} from '../../src/faults/catalogue.ts'
+import {type Action, changesNodes, FAULT_NAMES, type FaultName} from '../../src/faults/catalogue.ts'
 import {CHAOS_FAULTS, drawNemesis, nemesis, nemesisFaults} from '../../src/faults/nemesis.ts'
 import {requestOf} from '../../src/supervisor/request.ts'
 
@@ -28,12 +28,15 @@ describe('the schedule', () => {
   it('has only valid actions, each of which ends before the next begins', () => {
     fc.assert(
       fc.property(fc.stringMatching(/^[0-9a-f]{1,16}$/), fc.integer({min: 100, max: 5_000}), (seed, everyMs) => {
-        const steps = drawNemesis({faults: FAULT_NAMES, everyMs, forMs: 60_000}, seed, NODES, {})
+        // With `remove`, no step names a node.
+        const faults = FAULT_NAMES.filter(name => name !== 'remove' || everyMs % 2 === 0)
+        const steps = drawNemesis({faults, everyMs, forMs: 60_000}, seed, NODES, {})
         expect(steps.length).toBe(Math.floor((60_000 - Math.round(everyMs / 2) - 1) / everyMs) + 1)
         for (const {action} of steps) {
           expect(requestOf(JSON.stringify({id: 1, call: 'act', action}))).not.toHaveProperty('wrong')
-          if (action.do !== 'restart') expect((action as {forMs: number}).forMs).toBeLessThan(everyMs)
-          if (action.do === 'link') expect(action.from).not.toBe(action.to)
+          if (action.do !== 'restart' && !changesNodes(action))
+            expect((action as {forMs: number}).forMs).toBeLessThan(everyMs)
+          if (action.do === 'link' && !action.who) expect(action.from).not.toBe(action.to)
         }
       }),
       {numRuns: 25},

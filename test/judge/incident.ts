@@ -60,7 +60,7 @@ export class Incident {
   }
 
   /** A node reports this of t/0, and of the only partition of group offsets. */
-  reports(at: number, node: number, state: {leader?: number; epoch?: number; isr?: number[]}) {
+  reports(at: number, node: number, state: {leader?: number; epoch?: number; isr?: number[]; replicas?: number[]}) {
     const replicas = this.#replicas
     const partition = {partition: 0, leader: replicas[0], epoch: 0, replicas, isr: replicas, ...state}
     const partitions = ['t', '__consumer_offsets'].map(topic => ({topic, ...partition}))

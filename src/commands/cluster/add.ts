@@ -1,14 +1,17 @@
+import {Flags, type Interfaces} from '@oclif/core'
 import {type ExitCode, UsageError} from '../../base/errors.ts'
-import {FaultCommand} from '../../cli/fault.ts'
+import {MembersCommand} from '../../cli/members.ts'
 
-export default class ClusterAdd extends FaultCommand {
-  static override summary =
-    'Add a node to a running cluster. It joins as a learner and becomes a voter once it has caught up.'
-  static override usage = ''
-  static override examples = ['chronik cluster add']
+export default class ClusterAdd extends MembersCommand {
+  static override summary = 'Add a node to a running cluster, and wait until it has the metadata.'
+  static override usage = '[--rebalance]'
+  static override examples = ['chronik cluster add', 'chronik cluster add --rebalance']
+  static override flags = {
+    rebalance: Flags.boolean({summary: 'move its share of the replicas to it (not on the embedded broker)'}),
+  }
 
-  protected async execute(): Promise<ExitCode> {
+  protected async execute({rebalance}: Interfaces.InferredFlags<typeof ClusterAdd.flags>): Promise<ExitCode> {
     if (this.words.length > 0) throw new UsageError('cluster add takes no arguments: the new node gets the next id')
-    return this.perform({do: 'add'})
+    return this.perform({do: 'add', rebalance: rebalance || undefined})
   }
 }

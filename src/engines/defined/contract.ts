@@ -23,6 +23,7 @@ export const DEFAULT_RULES: EngineRules = {
 
 const INTERNAL = 'only the embedded broker has this fault'
 const NOT_TRACKED = 'the file operations of this broker are intercepted only with --disk lossy'
+const NO_MEMBERSHIP = 'chronik cannot change the nodes of this broker, because its engine has no `membership`'
 export const EMBEDDED_ONLY_FAULTS = {disk: NOT_TRACKED, clock: INTERNAL, 'crash-points': INTERNAL, plants: INTERNAL}
 
 /** Derives the contract from the fields that a definition has. */
@@ -31,7 +32,7 @@ export function contractFor(definition: Definition): EngineContract {
   return {
     metadataGroup: definition.metadataGroup ?? DEFAULT_METADATA_GROUP,
     acknowledged: describeDurability(durability),
-    cannot: {...EMBEDDED_ONLY_FAULTS, members: 'chronik cannot change the members of this broker'},
+    cannot: {...EMBEDDED_ONLY_FAULTS, ...(!definition.membership && {members: NO_MEMBERSHIP})},
     lacks: lackedBy(definition),
     damage: damage?.map(pattern => `${DATA}/${pattern.replace(/^\.\//, '')}`),
     maintenanceSettings: definition.maintenanceSettings,

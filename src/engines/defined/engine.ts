@@ -10,6 +10,7 @@ import {withWriteTracking} from '../write-tracking/index.ts'
 import {contractFor} from './contract.ts'
 import type {Definition} from './definition.ts'
 import {LeaderReports} from './leader-reports.ts'
+import {membershipOf} from './membership.ts'
 import {MonitoredProcess} from './monitored-process.ts'
 import {nodeOf, portsOf} from './node.ts'
 
@@ -17,6 +18,7 @@ import {nodeOf, portsOf} from './node.ts'
 export function engineFrom<Port extends string>(name: string, typed: Definition<Port>, file?: string): Engine {
   const definition = typed as Definition
   const contract = contractFor(definition)
+  const {membership} = definition
   const monitoring = {definition, metadataGroup: contract.metadataGroup, leaders: new LeaderReports()}
   return {
     name,
@@ -40,6 +42,7 @@ export function engineFrom<Port extends string>(name: string, typed: Definition<
     },
     monitor: (config, incarnation, cluster) =>
       new MonitoredProcess(monitoring, nodeOf(definition, config, cluster), config, incarnation),
+    membership: membership && (cluster => membershipOf(definition, membership, cluster)),
   }
 }
 

@@ -4,8 +4,8 @@ import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import type {NodeId} from '../../base/ids.ts'
 import type {EnginePorts} from '../../contracts/engine.ts'
-import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
-import {rolesOf} from '../../contracts/layout.ts'
+import {ALL_VOTE_MAX, NODE_NUMBER_MAX} from '../../contracts/first-members.ts'
+import {type Layout, rolesOf} from '../../contracts/layout.ts'
 import {LOOPBACK, type NodeConfig, type NodeIdentity} from '../../contracts/node-config.ts'
 import type {Address, Addresses, BrokerId, EngineNode, Member, PortLayout} from '../api.ts'
 import type {EngineCluster} from '../engine.ts'
@@ -41,16 +41,17 @@ function idOf({nodeId}: Definition, number: NodeId): BrokerId {
 
 /** The number of the node with this id; undefined if no node can have it. */
 export function numberOf(definition: Definition, id: BrokerId): NodeId | undefined {
-  for (let number = 1; number <= (definition.maxNodes ?? ALL_VOTE_MAX); number++)
-    if (String(idOf(definition, number)) === String(id)) return number
+  const last = definition.membership ? NODE_NUMBER_MAX : (definition.maxNodes ?? ALL_VOTE_MAX)
+  for (let number = 1; number <= last; number++) if (String(idOf(definition, number)) === String(id)) return number
   return undefined
 }
 
 type Configured = Pick<
   NodeConfig,
-  'node' | 'kafka' | 'doors' | 'peers' | 'dataDir' | 'clusterId' | 'settings' | 'controllers'
+  'node' | 'kafka' | 'doors' | 'peers' | 'dataDir' | 'clusterId' | 'settings' | 'isAdded' | keyof Layout
 >
 
+/** `peers` and `members` follow the configuration, which changes while a node runs if others are added or removed. */
 export function nodeOf(definition: Definition, config: Configured, {dir, options}: EngineCluster): EngineNode<string> {
   const {offsets, direct = []} = layoutOf(definition)
   const addresses = ({host, port}: NodeConfig['kafka'], above: number): Addresses<string> =>
@@ -67,14 +68,22 @@ export function nodeOf(definition: Definition, config: Configured, {dir, options
     advertise: addresses(kafka, 0),
   })
   const configFile = join(dir, `node${config.node}.conf`)
+  let known: {of: Configured['peers']; members: Array<Member<string>>} | undefined
   return {
     ...member(config),
     listen: addresses({...config.kafka, host: LOOPBACK}, config.doors?.listensAbove ?? 0),
     dir: join(config.dataDir, DATA),
     configFile,
     configDir: `${configFile}.d`,
-    peers: config.peers.map(member),
-    members: [config, ...config.peers].map(member).sort((a, b) => a.number - b.number),
+    get peers() {
+      return config.peers.map(member)
+    },
+    get members() {
+      if (known?.of !== config.peers)
+        known = {of: config.peers, members: [config, ...config.peers].map(member).sort((a, b) => a.number - b.number)}
+      return known.members
+    },
+    isAdded: config.isAdded === true,
     clusterId: config.clusterId,
     directoryId: directoryIdIn(config.dataDir),
     settings: config.settings,

@@ -23,6 +23,7 @@ import type {Incarnation, StateError} from '../engine.ts'
 import type {Definition} from './definition.ts'
 import type {LeaderReports} from './leader-reports.ts'
 import {isMistake} from './mistakes.ts'
+import {numberOf} from './node.ts'
 
 export const RESPONSE_MS = 3_000
 const POLL_MS = 100
@@ -232,7 +233,10 @@ export class PollingMonitor implements NodeMonitor {
   }
 
   #numberOf(id: BrokerId | null | undefined): NodeId {
-    return this.#node.members.find(member => String(member.id) === String(id))?.number ?? 0
+    if (id === null || id === undefined) return 0
+    const member = this.#node.members.find(member => String(member.id) === String(id))
+    // A vote may be for a node that has been removed since.
+    return member?.number ?? (this.#definition.membership && numberOf(this.#definition, id)) ?? 0
   }
 }
 

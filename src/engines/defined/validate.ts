@@ -7,7 +7,7 @@ import {KAFKA_FEATURES} from '../../contracts/capabilities.ts'
 import type {BrokerRules, EngineRules} from '../../contracts/engine.ts'
 import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
 import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
-import type {BrokerId, DiskLog, DiskState, Durability, EngineDefinition} from '../api.ts'
+import type {BrokerId, DiskLog, DiskState, Durability, EngineDefinition, Membership} from '../api.ts'
 import type {Definition} from './definition.ts'
 import {migrated} from './migrate.ts'
 import {mistakeIn, thrownBy} from './mistakes.ts'
@@ -89,6 +89,7 @@ const DEFINITION = object({command: func}, {
   maxNodes: size,
   minNodes: size,
   separateControllers: flag,
+  membership: object({list: func, remove: func}, {staticQuorum: flag, add: func, move: func}),
   nodeId: func,
   ports: list(text.check(z.regex(/^(?!(client|peer)$)./, 'a name other than client and peer'))).check(
     z.maxLength(8, 'at most 8 names'),
@@ -161,6 +162,10 @@ const MAY_BE_ASYNC: ReadonlySet<string> = new Set([
   'locate',
   'release',
   'install',
+  'list',
+  'add',
+  'remove',
+  'move',
 ])
 
 function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.ZodMiniType>> {
@@ -246,6 +251,9 @@ export function validated(exported: unknown, file: string): Definition {
   }
   const {disk} = definition
   if (disk) definition.disk = dir => withCheckedItems(disk(dir), file)
+  if (definition.membership) definition.membership = checkedMembership(definition.membership, file)
+  if (definition.membership?.move && definition.client && !definition.partitions)
+    throw mistakeIn(file, 'membership', 'membership.move needs partitions, to see where the replicas are.')
   if (definition.partitions && (!definition.client || definition.monitor))
     throw mistakeIn(file, 'partitions', 'partitions needs client, and cannot be combined with monitor.')
   checkPorts(definition, file)
@@ -275,6 +283,15 @@ function checked(call: Part, schema: z.ZodMiniType, file: string, part: string):
     result.catch(() => undefined)
     throw mistakeIn(file, part, `${part}() must not be async.`)
   }
+}
+
+function checkedMembership(membership: Membership<string>, file: string): Membership<string> {
+  const results = {list: list(id), add: z.unknown(), remove: z.unknown(), move: z.unknown()}
+  const methods = Object.entries(results).flatMap(([name, schema]) => {
+    const call: Part | undefined = Reflect.get(membership, name)
+    return call ? [[name, checked(call.bind(membership), schema, file, name)]] : []
+  })
+  return {...membership, ...Object.fromEntries(methods)}
 }
 
 function withCheckedItems(disk: DiskState, file: string): DiskState {

@@ -1,5 +1,4 @@
 import type {SafeSetting} from '../api.ts'
-import {EMBEDDED_ONLY_FAULTS} from '../defined/contract.ts'
 import type {Definition} from '../defined/definition.ts'
 
 export const CLUSTER_METADATA = '__cluster_metadata/0'
@@ -78,9 +77,5 @@ export const contract: Pick<Definition, 'metadataGroup' | 'durability' | 'rules'
     rules: {winnerForgetsItsVote: true, logStartMayFall: true},
     // chronik decodes Kafka's files itself, so the engine needs no `disk`.
     lacks: {'partition-raft': 'partitions are not Raft groups', queue: 'share groups are not tested yet'},
-    cannot: {
-      ...EMBEDDED_ONLY_FAULTS,
-      members: "Kafka's own kafka-metadata-quorum.sh adds and removes controllers; chronik does not drive it",
-    },
   },
 }

@@ -5,6 +5,7 @@ import {findKafka, installedReleases, KAFKA_VERSION, kafkaDefaults} from './find
 import {format} from './format.ts'
 import {javaArgs} from './jvm.ts'
 import {LOGGING_FILES} from './logging.ts'
+import {membership} from './membership.ts'
 import {KafkaMonitor} from './monitor.ts'
 import {serverProperties} from './properties.ts'
 
@@ -12,6 +13,7 @@ import {serverProperties} from './properties.ts'
 export const kafkaDefinition: Definition<never> = {
   ...contract,
   separateControllers: true,
+  membership,
   portLayout: {first: 29_092, step: 20, offsets: {peer: 1}, listenOffset: 2, peerProtocol: 'kafka'},
   accepts: ['kafkaHome', 'properties', 'release'],
   configure,

@@ -1,13 +1,13 @@
 import {UsageError} from '../../base/errors.ts'
-import {DEFAULT_SETTINGS, type EngineNode} from '../api.ts'
-import {serverName, tagExcluding} from './names.ts'
+import {DEFAULT_SETTINGS, type EngineNode, NODE_NUMBER_MAX} from '../api.ts'
+import {serverName, systemUser, tagExcluding} from './names.ts'
 
 /** Options of the `jetstream` block that may be set without its prefix. */
 const JETSTREAM_OPTION =
   /^(sync(_interval)?|max_(mem|mem_store|memory_store|file|file_store|outstanding_catchup|buffered_\w+)|meta_compact\w*|request_queue_limit)$/
 
-/** Covers the nodes that may be added while a server runs. */
-const TAGGED_NODES = 16
+/** With one of these settings, the user decides who may connect, and chronik adds no system user. */
+const AUTHENTICATION = /^(accounts|authorization|no_auth_user|operator|system_account)\b/
 
 const REFUSED: ReadonlyArray<[names: RegExp, why: string]> = [
   [/^(jetstream|cluster)$/, 'set the options of this block one by one, as BLOCK.OPTION=VALUE'],
@@ -55,9 +55,12 @@ export function serverConfig({
   options,
   settings,
 }: EngineNode<'http'>): string {
+  const given = new Map([...maintenanceOf(settings), ...settingsOf(options.properties)])
+  const hasOwnUsers = [...given.keys()].some(name => AUTHENTICATION.test(name))
   const assigned = {
     server_name: serverName(number),
-    server_tags: Array.from({length: TAGGED_NODES}, (_, n) => n + 1).flatMap(n =>
+    // These cover the nodes that may be added while the server runs.
+    server_tags: Array.from({length: NODE_NUMBER_MAX}, (_, n) => n + 1).flatMap(n =>
       n === number ? [] : tagExcluding(n),
     ),
     listen: `${listen.client}`,
@@ -70,8 +73,9 @@ export function serverConfig({
     'cluster.advertise': `${advertise.peer}`,
     // The first election takes the size of the cluster from this list, so it includes the node itself.
     'cluster.routes': members.map(member => `nats://${member.advertise.peer}`),
+    // Servers are removed through the system account. Clients without a user still get the default account.
+    ...(!hasOwnUsers && {accounts: {$SYS: {users: [systemUser(clusterId)]}}}),
   }
-  const given = new Map([...maintenanceOf(settings), ...settingsOf(options.properties)])
   const own = Object.entries(assigned)
     .filter(([name]) => !given.has(name))
     .map(([name, value]): Setting => [name, JSON.stringify(value)])

@@ -1,6 +1,7 @@
 import type {Definition} from '../defined/definition.ts'
 import {serverConfig, settingsOf} from './config.ts'
 import {readStore} from './disk/index.ts'
+import {membership} from './membership.ts'
 import {META_GROUP, peerId, serverName} from './names.ts'
 import {findServer, install, LATEST_RELEASE, releaseOfServer} from './program.ts'
 import {HTTP_OFFSET, metaState, streamReplicas} from './state.ts'
@@ -25,6 +26,7 @@ export const natsDefinition: Definition<'http'> = {
   lightweight: true,
   // A single server runs JetStream without Raft.
   minNodes: 2,
+  membership,
   nodeId: number => peerId(serverName(number)),
   ports: ['http'],
   portLayout: {first: 14_222, step: 10, offsets: {peer: 1, http: HTTP_OFFSET}, listenOffset: 3, direct: ['http']},

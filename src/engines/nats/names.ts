@@ -22,6 +22,11 @@ export function tagExcluding(node: number): string {
   return `not-${serverName(node)}`
 }
 
+/** The user of the system account. */
+export function systemUser(clusterId: string): {user: string; password: string} {
+  return {user: 'chronik', password: createHash('sha256').update(`system ${clusterId}`).digest('hex').slice(0, 32)}
+}
+
 /** The id of a server in Raft groups, which NATS derives from its name. */
 export function peerId(name: string): string {
   const digest = createHash('sha256').update(name).digest()

@@ -59,10 +59,19 @@ const RECENTLY = /^([\d.]+[nµm]s|[012](\.\d+)?s)$/
 const LAG_MAX = 100
 
 export async function metaState(http: Address, signal: AbortSignal): Promise<RaftState> {
+  return raftStateOf(await metaGroup(http, signal))
+}
+
+/** The ids of the other servers in the meta group. */
+export async function metaPeers(http: Address, signal: AbortSignal): Promise<string[]> {
+  return Object.keys((await metaGroup(http, signal)).peers)
+}
+
+async function metaGroup(http: Address, signal: AbortSignal): Promise<RaftGroup> {
   const [system] = Object.values(await query<Raftz>(http, `/raftz?group=${META_GROUP}`, signal))
   const group = system?.[META_GROUP]
   if (!group || group.state === 'CLOSED') throw new Error('JetStream is not running')
-  return raftStateOf(group)
+  return group
 }
 
 /** The streams that the server with this id holds. */

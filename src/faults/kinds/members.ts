@@ -1,50 +1,70 @@
+import * as z from 'zod/mini'
 import type {NodeId} from '../../base/ids.ts'
-import type {ActionDefinition} from '../definition.ts'
-import {node} from '../fields.ts'
+import type {Selector} from '../../contracts/action.ts'
+import {selectorFlags} from '../arguments.ts'
+import type {ActionDefinition, FaultType} from '../definition.ts'
+import {maybeFlag, maybeWho, node} from '../fields.ts'
 
-const next = (): string[] => ['chronik status']
+const CHANGE = {
+  needs: ['members'],
+  effect: 'degraded',
+  changesNodes: true,
+  simulated: ['members'],
+  next: (): string[] => ['chronik status'],
+} as const
 
-/** Adds a node. Returns when it is up and a voter of the metadata group. */
-export interface AddAction {
-  do: 'add'
+/** One node, by its id or by a selector. */
+interface OneNode {
+  node?: NodeId
+  who?: Selector
 }
 
-export const add: ActionDefinition<AddAction> = {
+const ONE_NODE = {node: z.optional(node), who: maybeWho}
+
+/** Adds a node. Returns when it is up and has the metadata. */
+export interface AddAction {
+  do: 'add'
+  /** Also moves its share of the replicas to it. Not on the embedded broker. */
+  rebalance?: boolean
+}
+
+export const add: ActionDefinition<AddAction> & FaultType<AddAction, 'add'> = {
+  ...CHANGE,
   name: 'add',
-  needs: ['members'],
-  fields: {},
-  command: () => ['cluster add'],
-  next,
+  summary: 'add a node, and move replicas to it',
+  fields: {rebalance: maybeFlag},
+  command: ({rebalance}) => ['cluster add', rebalance && '--rebalance'],
+  describe: ({rebalance}) => `add a node${rebalance ? ' and move replicas to it' : ''}`,
+  draw: ({has}) => (has('internals') ? {do: 'add'} : {do: 'add', rebalance: true}),
 }
 
 /** Moves the replicas of a node to others, then takes it out of the cluster. Its data is moved aside. */
-export interface RemoveAction {
+export interface RemoveAction extends OneNode {
   do: 'remove'
-  node: NodeId
 }
 
-export const remove: ActionDefinition<RemoveAction> = {
+export const remove: ActionDefinition<RemoveAction> & FaultType<RemoveAction, 'remove'> = {
+  ...CHANGE,
   name: 'remove',
-  needs: ['members'],
-  fields: {node},
-  command: action => [`cluster remove ${action.node}`],
-  next,
+  summary: 'move the replicas off a node, and remove it',
+  fields: ONE_NODE,
+  command: ({node, who}) => ['cluster remove', node?.toString(), selectorFlags(who)],
+  describe: ({node}, nodes) => `remove ${node ? `n${node}` : nodes} from the cluster`,
+  draw: () => ({do: 'remove'}),
 }
 
-/**
- * Gives a node an empty disk. It leaves every group and rejoins with the same id, first as a learner, then as a voter.
- * Its old data is moved aside.
- */
-export interface ReplaceAction {
+/** Gives a node an empty disk, and returns when it has caught up. It keeps its id. Its old data is moved aside. */
+export interface ReplaceAction extends OneNode {
   do: 'replace'
-  node: NodeId
 }
 
-export const replace: ActionDefinition<ReplaceAction> = {
+export const replace: ActionDefinition<ReplaceAction> & FaultType<ReplaceAction, 'replace'> = {
+  ...CHANGE,
   name: 'replace',
-  needs: ['members'],
+  summary: 'give a node an empty disk, once the others have its data',
   changesFiles: true,
-  fields: {node},
-  command: action => [`cluster replace ${action.node}`],
-  next,
+  fields: ONE_NODE,
+  command: ({node, who}) => ['cluster replace', node?.toString(), selectorFlags(who)],
+  describe: ({node}, nodes) => `replace the disk of ${node ? `n${node}` : nodes}`,
+  draw: () => ({do: 'replace'}),
 }

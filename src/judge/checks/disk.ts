@@ -3,6 +3,7 @@ import type {Place} from '../../inspect/reading.ts'
 import {defineCheck} from '../check.ts'
 import {wasDamaged} from '../damage.ts'
 import {type About, type DiskReading, type Evidence, type GroupReading, metadataGroupOf} from '../evidence.ts'
+import {wasReplaced} from '../node-changes.ts'
 import {wasDeleted} from '../topic-orders.ts'
 import {type Cite, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
 import {changeCite, count, hardStateWords, nodeWords, placeCite, placeWords, seeCommand, some} from '../words.ts'
@@ -309,6 +310,7 @@ function votesGiven(
         c.atMs < copiedAtMs &&
         c.atMs >= bornMs &&
         !wasDamaged(faults, node, {fromMs: c.atMs, toMs: copiedAtMs}) &&
+        !wasReplaced(faults, node, {fromMs: c.atMs, toMs: copiedAtMs}) &&
         // Votes from before the first HardState that is left were removed with their segment.
         c.term > (group.votes[0]?.term ?? Number.POSITIVE_INFINITY),
     )

@@ -4,7 +4,16 @@ import {brokersOf, controllersOf} from '../../contracts/layout.ts'
 import {outOfSync} from '../../contracts/node-state.ts'
 import {defineCheck} from '../check.ts'
 import {wasDamaged} from '../damage.ts'
-import {type About, type EvidenceSet, type FaultRecord, metadataGroupOf, type PushedChange} from '../evidence.ts'
+import {
+  type About,
+  type Evidence,
+  type EvidenceSet,
+  type FaultRecord,
+  metadataGroupOf,
+  type PushedChange,
+} from '../evidence.ts'
+import {mayHaveMoved, wasReplaced} from '../node-changes.ts'
+import type {Period} from '../promise/timeline.ts'
 import {fail, type Judgement, notApplicable, pass, STALLED, unknown} from '../verdict.ts'
 import {changeCite, changeWords, count, nodeWords, some} from '../words.ts'
 import {distinct} from './disk.ts'
@@ -83,6 +92,11 @@ function termsSeen(e: Pick<EvidenceSet, 'changes' | 'readings'>) {
   return seen.sort((a, b) => a.atMs - b.atMs)
 }
 
+/** A replica that has moved away and back starts from term 0. The embedded broker keeps the state of a former one. */
+function mayBeNewReplica(group: GroupName, between: Period, e: Evidence, about: About): boolean {
+  return about.lacks?.internals !== undefined && group !== metadataGroupOf(about) && mayHaveMoved(e, between)
+}
+
 export const termNeverFalls = defineCheck({
   id: 'L2',
   name: 'term-never-falls',
@@ -91,7 +105,7 @@ export const termNeverFalls = defineCheck({
   source: 'Raft state',
   needs: ['raft-state', 'per-node-state'],
   evidence: ['changes'],
-  judge: e => {
+  judge: (e, about) => {
     const expected = "each replica's term is monotonic"
     const newest = new Map<string, TermSeen>()
     /**
@@ -113,7 +127,9 @@ export const termNeverFalls = defineCheck({
       // The disk that held the term was replaced or damaged.
       const isNewDisk = was !== undefined && is !== undefined && was !== is
       const hasRestarted = known !== undefined && known.incarnation !== s.incarnation
-      if (isNewDisk || (hasRestarted && wasDamaged(e, s.node, {fromMs: known.atMs, toMs: s.atMs}))) {
+      const between = {fromMs: known?.atMs ?? s.atMs, toMs: s.atMs}
+      const hasLostDisk = hasRestarted && (wasDamaged(e, s.node, between) || wasReplaced(e, s.node, between))
+      if (isNewDisk || hasLostDisk || mayBeNewReplica(s.group, between, e, about)) {
         newest.delete(key)
         kept.delete(key)
       }
@@ -151,7 +167,8 @@ export const commitNeverFalls = defineCheck({
   source: 'Raft state',
   needs: ['raft-state', 'per-node-state'],
   evidence: ['changes'],
-  judge: ({changes, disks}, {engine}) => {
+  judge: (e, about) => {
+    const [{changes, disks}, {engine}] = [e, about]
     const expected = 'the commit index starts at or above its persisted value and is monotonic until the process exits'
     const newest = new Map<string, PushedChange>()
     const falls: PushedChange[] = []
@@ -162,6 +179,7 @@ export const commitNeverFalls = defineCheck({
       const before = newest.get(key)
       newest.set(key, change)
       if (!before || change.commit >= before.commit) continue
+      if (mayBeNewReplica(change.group, {fromMs: before.atMs, toMs: change.atMs}, e, about)) continue
       const inTerm = `${key} ${change.term}`
       const mayFall = engine?.rules.followerCommitMayFall && change.role === 'follower' && !permitted.has(inTerm)
       if (mayFall) permitted.add(inTerm)

@@ -136,7 +136,11 @@ export class Permissions {
     const timeline = this.#timeline(partition)
     const isRemoved = (f: FaultRecord, node: NodeId): boolean =>
       this.#copyAfter(partition, f, node, committedMs) === 'removed'
-    if (!timeline.faultsIn(period).some(f => f.nodes.some(n => timeline.replicas.includes(n) && isRemoved(f, n))))
+    if (
+      !timeline
+        .faultsIn(period)
+        .some(f => f.nodes.some(n => timeline.replicasAt(f.atMs).includes(n) && isRemoved(f, n)))
+    )
       return false
     if (this.#promise.inSyncMin !== undefined) return true
     return this.withoutCopy(partition, period, committedMs).length >= this.requiredCopies(timeline.replicas.length)
@@ -179,12 +183,12 @@ export class Permissions {
     explains: (untilThen: Period) => boolean = () => true,
   ): boolean {
     const timeline = this.#timeline(partition)
-    const {replicas} = timeline
     return timeline
       .faultsIn(period)
       .filter(destroys)
       .some(fault => {
         const untilThen = {fromMs: period.fromMs, toMs: endOf(fault)}
+        const replicas = timeline.replicasAt(untilThen.toMs)
         const hit = timeline.withoutCopy(untilThen, destroys)
         if (hit.length < this.requiredCopies(replicas.length)) return false
         if (this.#promise.survivesOneNode && hit.length < 2) return false

@@ -2,6 +2,7 @@ import type {GroupName, NodeId} from '../../base/ids.ts'
 import {brokersOf} from '../../contracts/layout.ts'
 import type {PartitionState} from '../../contracts/node-state.ts'
 import type {About, Evidence, FaultRecord} from '../evidence.ts'
+import {mayHaveMoved} from '../node-changes.ts'
 import {replicasOf} from '../replicas.ts'
 
 /** Brokers are polled for their metadata, at worst every 2 s. A change may be observed this much after it happened. */
@@ -34,6 +35,10 @@ export class PartitionTimeline {
   readonly #readings: Evidence['readings']
   readonly #catchUpMs: number
   readonly #views: View[] = []
+  /** The leaders' views, if nodes were added or removed. */
+  readonly #placements: readonly View[]
+  /** The nodes that were a replica at any time. */
+  readonly #holders: readonly NodeId[]
   readonly #elections: number[] = []
   readonly #outsideIsr = new Map<NodeId, Period[]>()
 
@@ -41,19 +46,25 @@ export class PartitionTimeline {
     this.#readings = e.readings
     this.#catchUpMs = about.leaderWithinMs
     this.replicas = replicasOf(e.readings, partition) ?? brokersOf(about)
-    this.faults = (e.runFaults ?? e.faults).filter(f => f.landed && f.nodes.some(n => this.replicas.includes(n)))
     const last = new Map<string, PartitionState>()
     for (const {node, live, monotonicMs: atMs} of e.readings) {
       const state = live?.partitions.find(p => `${p.topic}/${p.partition}` === partition)
       if (!live || !state) continue
       const before = last.get(live.incarnation)
-      if (before?.leader === state.leader && before.epoch === state.epoch && `${before.isr}` === `${state.isr}`)
-        continue
+      if (before && summaryOf(before) === summaryOf(state)) continue
       last.set(live.incarnation, state)
       this.#views.push({node, incarnation: live.incarnation, atMs, state, before})
     }
+    const hasMoves = mayHaveMoved(e, {fromMs: -Infinity, toMs: Infinity})
+    this.#placements = hasMoves ? this.#views.filter(v => v.state.leader === v.node) : []
+    this.#holders = [...new Set([...this.replicas, ...this.#placements.flatMap(v => v.state.replicas)])]
+    this.faults = (e.runFaults ?? e.faults).filter(f => f.landed && f.nodes.some(n => this.#holders.includes(n)))
     this.#findElections(partition, e)
-    for (const node of this.replicas) this.#outsideIsr.set(node, this.#absences(node))
+    for (const node of this.#holders) this.#outsideIsr.set(node, this.#absences(node))
+  }
+
+  replicasAt(atMs: number): readonly NodeId[] {
+    return (this.#placements.findLast(v => v.atMs <= atMs) ?? this.#placements.at(0))?.state.replicas ?? this.replicas
   }
 
   /** Was a new leader, or a new leader epoch, observed that may date from this period? */
@@ -80,7 +91,7 @@ export class PartitionTimeline {
   lastStartedBy(atMs: number): number {
     const seen = new Map<string, number>()
     for (const {node, live, monotonicMs} of this.#readings)
-      if (live && monotonicMs <= atMs && this.replicas.includes(node) && !seen.has(live.incarnation))
+      if (live && monotonicMs <= atMs && this.#holders.includes(node) && !seen.has(live.incarnation))
         seen.set(live.incarnation, monotonicMs)
     return seen.size === 0 ? atMs : Math.max(...seen.values())
   }
@@ -108,7 +119,7 @@ export class PartitionTimeline {
 
   /** How many replicas were certainly in the ISR at this time. */
   inSyncAt(atMs: number): number {
-    return this.replicas.filter(node => !this.wasOutsideIsr(node, {fromMs: atMs, toMs: atMs})).length
+    return this.replicasAt(atMs).filter(node => !this.wasOutsideIsr(node, {fromMs: atMs, toMs: atMs})).length
   }
 
   wasOutsideIsr(node: NodeId, {fromMs, toMs}: Period): boolean {
@@ -121,7 +132,7 @@ export class PartitionTimeline {
    */
   withoutCopy({fromMs, toMs}: Period, destroys: (fault: FaultRecord, node: NodeId) => boolean): NodeId[] {
     const faults = this.faultsIn({fromMs, toMs})
-    return this.replicas.filter(node =>
+    return this.replicasAt(toMs).filter(node =>
       faults.some(f => f.nodes.includes(node) && destroys(f, node) && toMs <= this.#rejoinedAt(node, f)),
     )
   }
@@ -176,6 +187,10 @@ export class PartitionTimeline {
     }
     return periods
   }
+}
+
+function summaryOf({leader, epoch, isr, replicas}: PartitionState): string {
+  return `${leader} ${epoch} ${isr} ${replicas}`
 }
 
 /** A command may wait before it acts, so a kill counts until its command has returned. */

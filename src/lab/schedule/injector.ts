@@ -1,7 +1,7 @@
 import type {NodeId} from '../../base/ids.ts'
 import {oneOf, SeededRandom} from '../../base/random.ts'
 import {causesErrors, type DiskFaults} from '../../contracts/inside.ts'
-import type {Action} from '../../faults/catalogue.ts'
+import {type Action, changesNodes} from '../../faults/catalogue.ts'
 import {isDown, nodesWithRole} from '../../faults/roles.ts'
 import {type Driver, type Injection, inject, orRefused, runSteps, sleepUntil} from '../../faults/runner.ts'
 import {after} from '../../workload/after.ts'
@@ -106,7 +106,8 @@ export class Injector {
       // After an error, later steps have nothing to refer to.
       if (effect.outcome !== 'applied' && effect.nodes.length === 0) return {...effect, nodes: nodes ?? []}
       if (step.name !== undefined) this.#named.set(step.name, {nodes: effect.nodes, faults: effect.faults ?? []})
-      if (isDamage(step)) for (const node of effect.nodes) this.damaged.add(node)
+      // A replaced node has caught up when the action returns, so every check applies to it.
+      if (isDamage(step) && !changesNodes(step)) for (const node of effect.nodes) this.damaged.add(node)
       return effect
     } catch (error) {
       if ((error as {code?: string}).code !== 'CHRONIK_PROTOCOL') throw error

@@ -185,13 +185,14 @@ export function nodeConfigs(dir: string, spec: ClusterSpec, socketDir: string): 
   const relayed = spec.settings.links === 'relay' && contract.cannot.links === undefined
   const proxies = relayed ? ports.doors : undefined
   const byAddresses = relayed && !proxies
-  return spec.nodes.map(({id, directoryId, kafkaPort, raftPort}) => ({
+  return spec.nodes.map(({id, directoryId, isAdded, kafkaPort, raftPort}) => ({
     formatVersion: 1,
     clusterId: spec.clusterId,
     clusterName: spec.name,
     node: id,
     dataDir: join(dir, `node${id}`),
     directoryId,
+    isAdded,
     ...(spec.disk === 'lossy' ? {unsyncedDir: unsyncedDirOf(dir, id)} : {}),
     kafka: {host, port: kafkaPort},
     listenHost: spec.clientHost?.listen,
@@ -212,6 +213,7 @@ export function nodeConfigs(dir: string, spec: ClusterSpec, socketDir: string): 
     voters: spec.voters ?? spec.nodes.map(n => n.id),
     observers: spec.observers,
     controllers: spec.controllers,
+    addedBrokers: spec.addedBrokers,
     readyFd: 3,
     exitOnStdinEnd: true,
     settings: spec.settings,

@@ -174,6 +174,7 @@ function listening(port: number): Promise<net.Server | undefined> {
 
 /** Ports for an added node: those after the last node's, or any free ones. */
 export async function portsOfNewNode(spec: ClusterSpec): Promise<{kafkaPort: number; raftPort: number}> {
+  if (enginePorts(spec).step > 1) return blockOfNewNode(spec)
   const kafkaPort = Math.max(...spec.nodes.map(n => n.kafkaPort)) + 1
   const raftPort = Math.max(...spec.nodes.map(n => n.raftPort)) + 1
   const taken = spec.nodes.some(n => [n.kafkaPort, n.raftPort].some(port => port === kafkaPort || port === raftPort))
@@ -181,6 +182,22 @@ export async function portsOfNewNode(spec: ClusterSpec): Promise<{kafkaPort: num
     return {kafkaPort, raftPort}
   const [kafka, raft] = await freePorts(2)
   return {kafkaPort: kafka, raftPort: raft}
+}
+
+/** For ports at fixed offsets from each other. */
+async function blockOfNewNode(spec: ClusterSpec): Promise<{kafkaPort: number; raftPort: number}> {
+  const {more, raftOffset, step} = enginePorts(spec)
+  const offsets = [0, raftOffset, ...more]
+  const own = new Set(portsOf(spec).map(({port}) => port))
+  // Clients may still know the address of a removed node, so its block is skipped.
+  const last = spec.nodes[spec.nodes.length - 1]
+  const next = last.kafkaPort + step * ((spec.lastNodeId ?? last.id) - last.id + 1)
+  for (const base of [next, ...drawnBases(Math.max(...offsets))]) {
+    const ports = offsets.map(offset => base + offset)
+    if (ports.every(port => port <= 65_535 && !own.has(port)) && (await take(ports)))
+      return {kafkaPort: base, raftPort: base + raftOffset}
+  }
+  throw new ChronikError('CHRONIK_PORT', EXIT.environment, 'No block of ports is free.')
 }
 
 /**

@@ -30,6 +30,7 @@ const common = {
   clientHost: z.optional(z.object({listen: text.check(z.refine(isHost)), advertised: text.check(z.refine(isHost))})),
   security: z.optional(security),
   controllers: z.optional(z.array(z.int()).check(z.minLength(1))),
+  addedBrokers: z.optional(z.array(z.int())),
   nodes: nodesWith(port),
 }
 

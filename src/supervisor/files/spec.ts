@@ -19,6 +19,10 @@ export interface SpecNode {
   joining?: true
   /** `cluster replace` is under way: the groups that it had. */
   replacing?: GroupName[]
+  /** `cluster remove` has begun to move its replicas, on an external broker. */
+  leaving?: true
+  /** Its disk comes from `cluster add` or `replace`, on an external broker. */
+  isAdded?: true
 }
 
 /** Where the client ports listen, and the host that clients are given. */

@@ -66,6 +66,8 @@ export class Links {
   readonly #links = new Map<string, Link>()
   /** Relays that no fault affects: a node's connections to itself, and the supervisor's to the node. */
   readonly #free = new Map<NodeId, Relay[]>()
+  /** Creates the relays from one origin to a node's shared proxies. */
+  readonly #relaysTo = new Map<NodeId, (from: Dialler) => Relay[]>()
   readonly #holds = new Map<string, LinkHold>()
   readonly #diallers = new Diallers(connections => this.#whoDialled(connections))
   #processes: () => ReadonlyMap<NodeId, number> = () => new Map()
@@ -105,6 +107,7 @@ export class Links {
       if (isGone(node)) {
         for (const relay of relays) relay.close()
         this.#free.delete(node)
+        this.#relaysTo.delete(node)
       }
   }
 
@@ -123,11 +126,16 @@ export class Links {
     }
   }
 
-  #throughSharedProxies(
-    {node, kafka, listenHost = kafka.host, raft, peers}: NodeConfig,
+  #throughSharedProxies(config: NodeConfig, proxies: SharedProxies): void {
+    const {node, peers} = config
+    const relays = this.#relaysTo.get(node) ?? this.#openSharedProxies(config, proxies)
+    for (const from of ['clients' as const, ...peers.map(p => p.node)]) this.#link(from, node, () => relays(from))
+  }
+
+  #openSharedProxies(
+    {node, kafka, listenHost = kafka.host, raft}: NodeConfig,
     {listensAbove, more}: SharedProxies,
-  ): void {
-    if (this.#free.has(node)) return
+  ): (from: Dialler) => Relay[] {
     const others = more.map(above => ({host: LOOPBACK, port: kafka.port + above}))
     const proxies = [{...kafka, host: listenHost}, raft, ...others].map(at => ({
       door: new SharedProxy(at, from => this.#diallers.of({from, to: at.port})),
@@ -136,7 +144,8 @@ export class Links {
     const relays = (who: Dialler): Relay[] =>
       proxies.map(({door, to}) => new Relay(door.for(who), to, this.#random, {waitsForPeer: true}))
     this.#free.set(node, [...relays(node), ...relays('lab')])
-    for (const from of ['clients' as const, ...peers.map(p => p.node)]) this.#link(from, node, () => relays(from))
+    this.#relaysTo.set(node, relays)
+    return relays
   }
 
   async #whoDialled(connections: readonly Connection[]): Promise<Dialler[]> {

@@ -4,6 +4,7 @@ import type {NodeEffect, Requester, Selector} from '../../contracts/action.ts'
 import type {Need} from '../../contracts/capabilities.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import type {ReadyLine} from '../../contracts/node-config.ts'
+import type {EngineMembership} from '../../engines/engine.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import type {InsideFaults} from '../faults/inside.ts'
 import type {FaultList} from '../faults/list.ts'
@@ -21,7 +22,7 @@ type Of<D extends Action['do']> = Extract<Action, {do: D}>
  */
 export interface Verb<D extends Action['do']> {
   /** True: it waits for a condition, or repeats. It then runs outside the queue, and queues only its single steps. */
-  waits?(action: Of<D>): boolean
+  waits?(action: Of<D>, cluster: Cluster): boolean
   run(action: Of<D>, cluster: Cluster, context: ActionContext): Promise<Outcome>
 }
 
@@ -44,6 +45,8 @@ export interface Cluster {
   readonly faults: FaultList
   readonly network: NetworkFaults
   readonly inside: InsideFaults
+  /** Absent for the embedded broker, and for engines that cannot change their nodes. */
+  readonly membership: EngineMembership | undefined
   /** The group that holds topics and brokers: its leader is the cluster's. */
   readonly metadataGroup: GroupName
   /** The voters of the metadata group, and the size of their quorum. */

@@ -4,6 +4,7 @@ import {
   DELETE_RECORDS,
   DELETE_TOPICS,
   DESCRIBE_CONFIGS,
+  LIST_REASSIGNMENTS,
   REASSIGN,
 } from '../../client/admin.ts'
 import type {Call} from '../../client/connection.ts'
@@ -56,8 +57,6 @@ import * as listConfigResourcesRequest from '../../formats/kafka/generated/list-
 import * as listConfigResourcesResponse from '../../formats/kafka/generated/list-config-resources-response.ts'
 import * as listGroupsRequest from '../../formats/kafka/generated/list-groups-request.ts'
 import * as listGroupsResponse from '../../formats/kafka/generated/list-groups-response.ts'
-import * as listPartitionReassignmentsRequest from '../../formats/kafka/generated/list-partition-reassignments-request.ts'
-import * as listPartitionReassignmentsResponse from '../../formats/kafka/generated/list-partition-reassignments-response.ts'
 import * as listTransactionsRequest from '../../formats/kafka/generated/list-transactions-request.ts'
 import * as listTransactionsResponse from '../../formats/kafka/generated/list-transactions-response.ts'
 import * as offsetDeleteRequest from '../../formats/kafka/generated/offset-delete-request.ts'
@@ -102,13 +101,7 @@ export const CALLS = {
     read: listConfigResourcesResponse.readListConfigResourcesResponse,
   }),
   AlterPartitionReassignments: named('AlterPartitionReassignments', REASSIGN),
-  ListPartitionReassignments: named('ListPartitionReassignments', {
-    key: 46,
-    version: 0,
-    flexible: listPartitionReassignmentsRequest.listPartitionReassignmentsRequestFlexible,
-    write: listPartitionReassignmentsRequest.writeListPartitionReassignmentsRequest,
-    read: listPartitionReassignmentsResponse.readListPartitionReassignmentsResponse,
-  }),
+  ListPartitionReassignments: named('ListPartitionReassignments', LIST_REASSIGNMENTS),
   ElectLeaders: named('ElectLeaders', {
     key: 43,
     version: 2,

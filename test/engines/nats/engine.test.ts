@@ -10,7 +10,7 @@ import {nats} from '../../../src/engines/built-in.ts'
 import {LeaderReports} from '../../../src/engines/defined/leader-reports.ts'
 import {nodeOf} from '../../../src/engines/defined/node.ts'
 import {settingsOf} from '../../../src/engines/nats/config.ts'
-import {partitionOf, peerId, streamOf} from '../../../src/engines/nats/names.ts'
+import {partitionOf, peerId, streamOf, systemUser} from '../../../src/engines/nats/names.ts'
 import {readStream, type StreamReader} from '../../../src/engines/nats/read.ts'
 import {streamReplicas} from '../../../src/engines/nats/state.ts'
 import {projectRoot} from '../../helpers/chronik.ts'
@@ -43,6 +43,7 @@ describe('the configuration', () => {
 listen: "127.0.0.1:103"
 client_advertise: "127.0.0.1:100"
 http: "127.0.0.1:102"
+accounts: {"$SYS":{"users":[{"user":"chronik","password":"${systemUser('c').password}"}]}}
 max_payload: 2MB
 server_tags: "a\nport: 1"
 jetstream {
@@ -57,6 +58,8 @@ cluster {
   pool_size: -1
 }
 `)
+    const ownUsers = {dir: '/', options: {properties: {'authorization.token': 'x'}}}
+    expect(nats.definition!.config!(nodeOf(nats.definition!, config, ownUsers))).not.toContain('$SYS')
   })
 
   it.each<[Record<string, string>, string]>([

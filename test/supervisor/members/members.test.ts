@@ -7,7 +7,7 @@ import type {GroupState} from '../../../src/contracts/node-state.ts'
 import type {NodeReading} from '../../../src/contracts/supervisor-protocol.ts'
 import type {ClusterSpec} from '../../../src/supervisor/files/spec.ts'
 import {Journal} from '../../../src/supervisor/journal.ts'
-import {Members, stillIn} from '../../../src/supervisor/members/members.ts'
+import {EmbeddedMembers, stillIn} from '../../../src/supervisor/members/embedded-members.ts'
 import type {NodeHandle} from '../../../src/supervisor/processes/node-handle.ts'
 
 /** What a node answers that knows the topic `t` of one partition and has these groups open. */
@@ -64,7 +64,7 @@ describe('a disk without room for the specification', () => {
       nodes: [{id: 1, directoryId: 'a', kafkaPort: 23_001, raftPort: 23_101}],
     } as unknown as ClusterSpec
     const order = () =>
-      new Members(
+      new EmbeddedMembers(
         {
           spec,
           dir,
@@ -121,7 +121,7 @@ it('a membership change ends as soon as the quorum is lost', async () => {
     leaderless: () => '',
     report: () => undefined,
   }
-  const members = new Members(context as never, {name: 'the test', pid: 7})
+  const members = new EmbeddedMembers(context as never, {name: 'the test', pid: 7})
   await expect(members.remove(3).finally(() => rmSync(dir, {recursive: true}))).rejects.toMatchObject({
     code: 'CHRONIK_NO_LEADER',
   })

@@ -2,9 +2,8 @@ import {randomBytes} from 'node:crypto'
 import {ChronikError, EXIT, messageOf} from '../../base/errors.ts'
 import {type GroupName, groupName, METADATA_GROUP, type NodeId} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
-import type {NodeEffect, Requester} from '../../contracts/action.ts'
-import {describeFact, someOf} from '../../contracts/describe-facts.ts'
-import type {Fact, MembersFact, Outcome} from '../../contracts/fact.ts'
+import {someOf} from '../../contracts/describe-facts.ts'
+import type {Outcome} from '../../contracts/fact.ts'
 import {type FirstMembers, isObserver} from '../../contracts/first-members.ts'
 import type {MembersRequest} from '../../contracts/node-control.ts'
 import type {GroupState} from '../../contracts/node-state.ts'
@@ -13,105 +12,62 @@ import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import {findLeader} from '../../faults/leader.ts'
 import {given} from '../../io/node/given-time.ts'
 import {withoutDeleted} from '../deleted-topics.ts'
-import {newDisk, putAside} from '../files/node-folder.ts'
-import {createNodeFolder} from '../files/plan.ts'
-import {claimPorts, portsOfNewNode} from '../files/ports.ts'
-import {type ClusterSpec, type SpecNode, writeSpec} from '../files/spec.ts'
-import type {Journal} from '../journal.ts'
+import {newDisk} from '../files/node-folder.ts'
+import {type SpecNode, writeSpec} from '../files/spec.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
+import {MembershipChange} from './change.ts'
 
 const POLL_MS = 40
 
-export interface MembersContext {
-  spec: ClusterSpec
-  dir: string
-  journal: Journal
-  nodes: readonly NodeHandle[]
-  /** The time limit for the groups to change their configurations. */
-  withinMs: number
-  /** Creates and removes node handles after a change of the specification. */
-  changed(): Promise<void>
-  /** Throws if the node does not start. */
-  start(n: NodeHandle): Promise<unknown>
-  stop(n: NodeHandle): Promise<unknown>
-  /** The message `No leader of …`. */
-  leaderless(): string
-  hasLostQuorum(): boolean
-  report(fact: Fact): void
-}
-
-/** Membership changes of a running cluster, one at a time. An interrupted change resumes when it is requested again. */
-export class Members {
-  readonly #context: MembersContext
-  readonly #by: string
-  readonly #facts: Fact[] = []
-  readonly #begunMs = performance.now()
-
-  constructor(context: MembersContext, by: Requester) {
-    this.#context = context
-    this.#by = `by ${by.name} (pid ${by.pid})`
-  }
-
-  async add(): Promise<Outcome> {
-    const {spec, dir, journal} = this.#context
-    await this.#leader()
-    const left = spec.nodes.find(n => n.joining)
-    const node = left ?? (await this.#newNode())
-    const {id} = node
-    if (!left) {
-      journal.add('cluster', `n${id} is added ${this.#by}`, {node: id, data: {directoryId: node.directoryId}})
-      createNodeFolder(dir, spec.clusterId, node)
-      this.#specify([...spec.nodes, node])
-      claimPorts(spec)
-      await this.#context.changed()
+/** For the embedded broker, which moves replicas and changes its Raft configurations by itself. */
+export class EmbeddedMembers extends MembershipChange {
+  async add(rebalance = false): Promise<Outcome> {
+    if (rebalance) {
+      const message = 'Not supported: --rebalance needs an external broker.'
+      throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message, {next: 'chronik cluster add'})
     }
+    await this.#leader()
+    const node = await this.joiningNode()
+    const {id} = node
     await this.#sendPeers()
-    const handle = this.#node(id)
-    if (!handle.running) await this.#context.start(handle)
-    handle.restarts = 0
-    const {kafka, raft} = handle.config
-    this.#report({fact: 'member started', node: id, kafka: at(kafka), raft: at(raft), pid: handle.id?.pid})
+    await this.startJoining(id)
     await this.#submit({call: 'admit', node: id, directoryId: node.directoryId})
     await this.#voterOf(id, [METADATA_GROUP])
-    delete node.joining
-    writeSpec(dir, spec)
-    return this.#done(id, 'added')
+    return this.joined(node)
   }
 
   async remove(id: NodeId): Promise<Outcome> {
-    const {spec, dir, journal} = this.#context
-    const handle = this.#node(id)
+    const {spec, journal} = this.context
+    const handle = this.node(id)
     const {directoryId} = spec.nodes.find(n => n.id === id) as SpecNode
     await this.#leader()
-    this.#requireNoPendingAdd(id)
-    this.#requireQuorumWithout(id, handle.state === 'up')
+    this.requireNoPendingAdd(id)
+    this.requireQuorumWithout(id, handle.state === 'up')
     const readings = await this.#readings()
     const had = replicasOf(id, readings)
     this.#requirePlacesFor(id, had, readings)
     if (handle.state !== 'up') this.#requireGroupQuorumsWithout(id, readings)
-    journal.add('cluster', `n${id} is removed ${this.#by}`, {node: id, data: {groups: had}})
+    journal.add('cluster', `n${id} is removed ${this.by}`, {node: id, data: {groups: had}})
     await this.#handOver(handle)
     await this.#submit({call: 'retire', node: id, returns: false, directoryId})
     await this.#without(id)
-    if (had.length > 0) this.#report({fact: 'replicas moved', node: id, groups: had})
-    if (handle.running) await this.#context.stop(handle)
-    this.#specify(spec.nodes.filter(n => n.id !== id))
-    await this.#context.changed()
+    if (had.length > 0) this.report({fact: 'replicas moved', node: id, groups: had})
+    if (handle.running) await this.context.stop(handle)
+    await this.drop(id)
     await this.#sendPeers()
-    const aside = putAside(dir, id, journal.number + 1)
-    if (aside) this.#report({fact: 'data put aside', node: id, to: aside, replaced: false})
-    return this.#done(id, 'removed')
+    this.putAside(id, {replaced: false})
+    return this.done(id, 'removed')
   }
 
   async replace(id: NodeId): Promise<Outcome> {
-    const {spec, dir, journal} = this.#context
-    const handle = this.#node(id)
+    const {spec, dir, journal} = this.context
+    const handle = this.node(id)
     const node = spec.nodes.find(n => n.id === id) as SpecNode
     await this.#leader(id)
-    this.#requireNoPendingAdd(id)
+    this.requireNoPendingAdd(id)
     // A running node takes part in its own removal; a group of two would have no quorum otherwise.
     const helps = handle.state === 'up'
-    this.#requireQuorumWithout(id, helps)
+    this.requireQuorumWithout(id, helps)
     const readings = await this.#readings()
     if (!helps) this.#requireGroupQuorumsWithout(id, readings)
     // A partition that only this node has moves to another one, and stays there.
@@ -119,149 +75,60 @@ export class Members {
     const had = new Set([METADATA_GROUP, ...shared, ...(node.replacing ?? [])])
     node.replacing = [...had]
     writeSpec(dir, spec)
-    journal.add('cluster', `n${id} is replaced ${this.#by}`, {node: id, data: {groups: node.replacing}})
-    if (handle.running && !helps) await this.#context.stop(handle)
+    journal.add('cluster', `n${id} is replaced ${this.by}`, {node: id, data: {groups: node.replacing}})
+    if (handle.running && !helps) await this.context.stop(handle)
     await this.#handOver(handle)
     await this.#submit({call: 'retire', node: id, returns: true, directoryId: node.directoryId})
     const without = await this.#without(id)
-    if (handle.running) await this.#context.stop(handle)
-    this.#report({fact: 'in no group', node: id, groups: node.replacing})
+    if (handle.running) await this.context.stop(handle)
+    this.report({fact: 'in no group', node: id, groups: node.replacing})
     const rebuilds = node.replacing.flatMap(group => rebuildOf(group, without.get(group)))
-    const aside = putAside(dir, id, journal.number + 1)
-    if (aside) this.#report({fact: 'data put aside', node: id, to: aside, replaced: true})
+    this.putAside(id, {replaced: true})
     node.directoryId = randomBytes(16).toString('hex')
     newDisk(dir, spec.clusterId, node, rebuilds)
     writeSpec(dir, spec)
-    await this.#context.changed()
+    await this.context.changed()
     await this.#sendPeers()
     await this.#submit({call: 'admit', node: id, directoryId: node.directoryId})
-    await this.#context.start(handle)
-    this.#report({fact: 'empty disk', node: id, directoryId: node.directoryId})
+    await this.context.start(handle)
+    this.report({fact: 'empty disk', node: id, directoryId: node.directoryId})
     await this.#voterOf(
       id,
       rebuilds.map(o => o.group),
     )
     delete node.replacing
     writeSpec(dir, spec)
-    return this.#done(id, 'replaced')
-  }
-
-  /** Changes the nodes of the specification on disk first, then in memory. */
-  #specify(nodes: SpecNode[]): void {
-    const {spec, dir} = this.#context
-    const {voters = spec.nodes.map(n => n.id), lastNodeId = 0} = spec
-    const ids = [...spec.nodes, ...nodes].map(n => n.id)
-    const change = {nodes, voters, lastNodeId: Math.max(lastNodeId, ...ids)}
-    writeSpec(dir, {...spec, ...change})
-    Object.assign(spec, change)
-  }
-
-  #report(fact: MembersFact): void {
-    this.#facts.push(fact)
-    this.#context.report(fact)
-  }
-
-  #done(node: NodeId, effect: string): Outcome {
-    const afterMs = Math.round(performance.now() - this.#begunMs)
-    const voters = this.#voters.map(n => n.config.node)
-    const fact: MembersFact = {
-      fact: 'members changed',
-      node,
-      how: effect,
-      group: METADATA_GROUP,
-      voters,
-      afterMs,
-      quorum: majorityOf(voters.length),
-      nodes: voters.length,
-    }
-    this.#report(fact)
-    const event = this.#context.journal.add('cluster', describeFact(fact).join(), {node})
-    const pid = this.#context.nodes.find(n => n.config.node === node)?.id?.pid
-    const did: NodeEffect = {
-      node,
-      outcome: 'applied',
-      effect,
-      afterMs,
-      event: event.number,
-      ...(pid === undefined ? {} : {pid}),
-    }
-    return {did: [did], facts: this.#facts}
-  }
-
-  get #voters(): NodeHandle[] {
-    return this.#context.nodes.filter(n => !isObserver(this.#context.spec, n.config.node))
-  }
-
-  #node(id: NodeId): NodeHandle {
-    const found = this.#context.nodes.find(n => n.config.node === id)
-    if (found) return found
-    const there = this.#context.nodes.map(n => `n${n.config.node}`).join(' ')
-    throw new ChronikError('CHRONIK_NO_NODE', EXIT.usage, `Unknown node n${id}: the cluster has ${there}.`)
-  }
-
-  async #newNode(): Promise<SpecNode> {
-    const {spec} = this.#context
-    const id = Math.max(spec.lastNodeId ?? 0, ...spec.nodes.map(n => n.id)) + 1
-    const ports = await portsOfNewNode(spec)
-    return {id, directoryId: randomBytes(16).toString('hex'), ...ports, joining: true}
+    return this.done(id, 'replaced')
   }
 
   #readings(): Promise<NodeReading[]> {
-    return Promise.all(this.#context.nodes.map(n => n.ask()))
+    return Promise.all(this.context.nodes.map(n => n.ask()))
   }
 
   /** Waits for a leader of the metadata group, and reports if it is the node `than`, which is about to leave. */
   async #leader(than: NodeId = 0): Promise<void> {
     const led = await this.#until(async () =>
-      this.#context.hasLostQuorum() ? undefined : findLeader(await this.#readings(), METADATA_GROUP, 'serving'),
+      this.context.hasLostQuorum() ? undefined : findLeader(await this.#readings(), METADATA_GROUP, 'serving'),
     )
-    if (!led) throw this.#noLeader()
-    if (led === than) this.#report({fact: 'leader leaves', node: than, group: METADATA_GROUP})
-  }
-
-  /** Throws while another node is still being added: it cannot take over replicas yet. */
-  #requireNoPendingAdd(id: NodeId): void {
-    const half = this.#context.spec.nodes.find(n => n.joining && n.id !== id)
-    if (!half) return
-    const message = `n${half.id} is still being added and is not a voter yet.`
-    throw new ChronikError('CHRONIK_BUSY', EXIT.labState, message, {next: 'chronik cluster add'})
-  }
-
-  /** Throws unless both the new and the joint configuration have a quorum. */
-  #requireQuorumWithout(id: NodeId, itHelps: boolean): void {
-    const stay = this.#voters.filter(n => n.config.node !== id)
-    const able = stay.filter(n => n.state === 'up')
-    const needed = majorityOf(stay.length)
-    const both = Math.max(needed, majorityOf(this.#voters.length) - Number(itHelps))
-    if (stay.length > 0 && able.length >= both) return
-    const others = stay.map(n => `n${n.config.node} is ${n.state}`).join(', ')
-    throw new ChronikError(
-      'CHRONIK_NO_QUORUM',
-      EXIT.labState,
-      stay.length === 0
-        ? `n${id} is the only ${this.#context.nodes.length > 1 ? 'voter' : 'node'}.`
-        : `Without n${id} there would be no quorum: ${others}; it needs ${both}.`,
-      {next: stay.length === 0 ? 'chronik cluster add' : 'chronik start'},
-    )
+    if (!led) throw this.noLeader()
+    if (led === than) this.report({fact: 'leader leaves', node: than, group: METADATA_GROUP})
   }
 
   /** Throws unless every group can commit the removal without this node, which is down. */
   #requireGroupQuorumsWithout(id: NodeId, readings: readonly NodeReading[]): void {
-    const up = new Set(
-      this.#context.nodes.filter(n => n.state === 'up' && n.config.node !== id).map(n => n.config.node),
-    )
+    const up = new Set(this.context.nodes.filter(n => n.state === 'up' && n.config.node !== id).map(n => n.config.node))
     const stuck = new Set<GroupName>()
     for (const {live} of readings)
       for (const {group, voters} of live?.groups.filter(g => !g.former) ?? [])
         if (voters.includes(id) && voters.filter(v => up.has(v)).length < majorityOf(voters.length)) stuck.add(group)
     if (stuck.size === 0) return
-    const message = `Without n${id}, which is ${this.#node(id).state}, there is no quorum for ${someOf([...stuck])}: data stored only on its disk would be lost.`
+    const message = `Without n${id}, which is ${this.node(id).state}, there is no quorum for ${someOf([...stuck])}: data stored only on its disk would be lost.`
     throw new ChronikError('CHRONIK_NO_QUORUM', EXIT.labState, message, {next: 'chronik start'})
   }
 
   /** Every replica needs a running node that does not hold its partition yet. */
   #requirePlacesFor(id: NodeId, had: readonly GroupName[], readings: readonly NodeReading[]): void {
-    const others = this.#context.nodes.filter(n => n.config.node !== id)
+    const others = this.context.nodes.filter(n => n.config.node !== id)
     const full = had.filter(group => {
       const replicas = new Set(readings.flatMap(r => replicasIn(r, group)))
       return others.every(n => replicas.has(n.config.node))
@@ -292,25 +159,25 @@ export class Members {
     const {node} = handle.config
     const led = (handle.live?.groups ?? []).filter(g => g.role === 'leader').map(g => g.group)
     if (led.length === 0) return
-    this.#report({fact: 'hands over', node, groups: led})
+    this.report({fact: 'hands over', node, groups: led})
     // The removal works without the transfer.
     await handle
       .members({call: 'hand-over'})
-      .catch(error => this.#report({fact: 'not handed over', node, why: messageOf(error)}))
+      .catch(error => this.report({fact: 'not handed over', node, why: messageOf(error)}))
   }
 
   /** Sends the peer addresses to every running node. */
   async #sendPeers(): Promise<void> {
-    for (const n of this.#context.nodes)
+    for (const n of this.context.nodes)
       if (n.running && !n.paused) await n.members({call: 'peers', peers: n.config.peers})
   }
 
   /** Any node will do: it forwards the command to the leader. */
   async #submit(request: MembersRequest & {node: NodeId}): Promise<void> {
-    const able = this.#context.nodes.filter(n => n.state === 'up' && n.config.node !== request.node)
+    const able = this.context.nodes.filter(n => n.state === 'up' && n.config.node !== request.node)
     const leads = (n: NodeHandle): number => Number(n.group(METADATA_GROUP)?.role === 'leader')
     const [first] = able.sort((a, b) => leads(b) - leads(a))
-    if (!first) throw new ChronikError('CHRONIK_NO_LEADER', EXIT.labState, `${this.#context.leaderless()}.`)
+    if (!first) throw new ChronikError('CHRONIK_NO_LEADER', EXIT.labState, `${this.context.leaderless()}.`)
     await first.members(request)
   }
 
@@ -319,7 +186,7 @@ export class Members {
     let left: string[] = []
     const found = await this.#until(async () => {
       const readings = await this.#readings()
-      left = stillIn(id, readings, this.#context.spec)
+      left = stillIn(id, readings, this.context.spec)
       return left.length > 0 ? undefined : leadersIn(readings)
     })
     if (found) return found
@@ -327,7 +194,7 @@ export class Members {
   }
 
   async #voterOf(id: NodeId, groups: readonly GroupName[]): Promise<void> {
-    const {spec} = this.#context
+    const {spec} = this.context
     let left: GroupName[] = []
     const done = await this.#until(async () => {
       const readings = await this.#readings()
@@ -343,29 +210,23 @@ export class Members {
     if (!done) throw this.#late(`n${id} is not yet a voter of ${someOf(left)}`)
     const observes = isObserver(spec, id)
     const voting = groups.filter(group => !observes || group !== METADATA_GROUP)
-    if (observes) this.#report({fact: 'observer of', node: id, group: METADATA_GROUP})
-    if (voting.length > 0) this.#report({fact: 'voter of', node: id, groups: voting})
+    if (observes) this.report({fact: 'observer of', node: id, group: METADATA_GROUP})
+    if (voting.length > 0) this.report({fact: 'voter of', node: id, groups: voting})
   }
 
   #late(what: string): ChronikError {
-    const message = `${what} after ${this.#context.withinMs / 1_000} s; the change is still in progress.`
+    const message = `${what} after ${this.context.withinMs / 1_000} s; the change is still in progress.`
     return new ChronikError('CHRONIK_TIMEOUT', EXIT.unknown, message, {next: 'chronik status'})
-  }
-
-  #noLeader(): ChronikError {
-    return new ChronikError('CHRONIK_NO_LEADER', EXIT.labState, `${this.#context.leaderless()}.`, {
-      next: 'chronik start',
-    })
   }
 
   /** Undefined on a timeout. Throws once the quorum is lost: no node can be started while this action runs. */
   #until<T>(condition: () => Promise<T | undefined>): Promise<T | undefined> {
     const poll = async (): Promise<T | undefined> => {
       const found = await condition()
-      if (found === undefined && this.#context.hasLostQuorum()) throw this.#noLeader()
+      if (found === undefined && this.context.hasLostQuorum()) throw this.noLeader()
       return found
     }
-    return given.until(poll, {withinMs: this.#context.withinMs, everyMs: POLL_MS})
+    return given.until(poll, {withinMs: this.context.withinMs, everyMs: POLL_MS})
   }
 }
 
@@ -423,5 +284,3 @@ function replicasOf(id: NodeId, readings: readonly NodeReading[]): GroupName[] {
 function rebuildOf(group: GroupName, state: GroupState | undefined): Rebuild[] {
   return state ? [{formatVersion: 1, group, term: state.term, vote: state.leader, until: state.commit}] : []
 }
-
-const at = ({host, port}: {host: string; port: number}): string => `${host}:${port}`

@@ -1,0 +1,39 @@
+import {describe, expect, it} from 'vitest'
+import {runCheck} from '../../src/judge/check.ts'
+import {findCheck} from '../../src/judge/checks/index.ts'
+import {outcomeOf} from '../../src/judge/verdict.ts'
+import {about, change, evidence, fault, METADATA} from './evidence.ts'
+import {Incident} from './incident.ts'
+
+describe.each(['term-never-falls', 'commit-never-falls'])('%s', name => {
+  const EXTERNAL = {...about, lacks: {internals: 'an external broker'}}
+  it.each([
+    ['permits a replica that returns during a removal', 't/0', 1_500, EXTERNAL, 'pass'],
+    ['fails after the removal', 't/0', 950, EXTERNAL, 'fail'],
+    ['fails for the metadata', METADATA, 1_500, EXTERNAL, 'fail'],
+    ['fails on the embedded broker', 't/0', 1_500, about, 'fail'],
+  ])('%s', (_, group, doneAtMs, of, result) => {
+    const changes = [change(2, {group, atMs: 1_000}), change(2, {group, atMs: 2_000, term: 0, commit: 0})]
+    const faults = [fault({what: 'remove', nodes: [4], doneAtMs, ended: undefined})]
+    expect(runCheck(findCheck(name)!, evidence({changes, faults}), of, '').result).toBe(result)
+  })
+})
+
+it.each([
+  [2, 'pass'],
+  [3, 'fail'],
+])('n2 restarts at term 0 while n%i is replaced: %s', (replaced, result) => {
+  const changes = [change(2, {atMs: 1_000, incarnation: 'old2'}), change(2, {atMs: 2_000, term: 0})]
+  const faults = [fault({what: 'replace', nodes: [replaced], doneAtMs: 3_000})]
+  expect(runCheck(findCheck('term-never-falls')!, evidence({changes, faults}), about, '').result).toBe(result)
+})
+
+it.each([
+  [[1, 2, 4], 'lost'],
+  [[1, 2, 3], 'fail'],
+])('after a replica has moved from n3 to n4, a power loss of %j is judged by the new replicas: %s', (nodes, outcome) => {
+  const moved = new Incident()
+    .fault(1, 'add', [4], {doneAtMs: 3_000})
+    .reports(2, 1, {replicas: [1, 2, 4], isr: [1, 2, 4]})
+  expect(outcomeOf(moved.send(10, 'a', 0).fault(20, 'power loss', nodes).final(30, []).check('H1'))).toBe(outcome)
+})
