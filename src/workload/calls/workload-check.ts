@@ -106,7 +106,7 @@ function linesOf(anomaly: Anomaly, calls: readonly Call[]): VerdictLine[] {
 /** `12.345 s  purge { before: 40 } -> ok` */
 function describeCall({invokedAtMs, f, request, node, result, value, error}: Call): string {
   const show = (json: unknown): string =>
-    inspect(json, {depth: 1, maxArrayLength: 2, maxStringLength: 40, breakLength: Infinity})
+    inspect(json, {depth: 1, maxArrayLength: 5, maxStringLength: 40, breakLength: Infinity})
   const detail = error ?? (value === undefined ? '' : show(value))
   const through = node === undefined ? '' : ` on n${node}`
   return oneLine(`${(invokedAtMs / 1_000).toFixed(3)} s  ${f}${through} ${show(request)} -> ${result} ${detail}`.trim())
