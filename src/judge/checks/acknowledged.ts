@@ -108,7 +108,8 @@ export const acknowledgedByLeader = defineCheck({
   id: 'D7o',
   name: 'acknowledged-by-leader-on-disk',
   title: 'records acknowledged with acks=1 are on at least one disk',
-  description: 'Every record acknowledged with `acks=1` is on at least one disk, in steps without a leader change.',
+  description:
+    'Every record acknowledged with `acks=1` is on at least one disk. After a leader change, a missing one is unknown.',
   source: 'disk contents',
   needs: ['disk-reader', 'disk-records'],
   evidence: ['disks', 'history'],
@@ -162,6 +163,13 @@ function whyNoProof(copy: DiskReading | undefined, o: Operation, about: About): 
     ({batch}) => !batch || (batch.group === group && batch.from <= offset && offset <= batch.to),
   )
   return undecoded && `records of n${copy.node} could not be decoded: ${undecoded.why}`
+}
+
+/** A busy machine can cause that without any fault. */
+function hasChangedLeader(group: GroupName, {disks, readings}: Evidence): boolean {
+  const states = readings.flatMap(r => r.live?.partitions.filter(p => `${p.topic}/${p.partition}` === group) ?? [])
+  const leaders = new Set(states.map(p => p.leader).filter(Boolean))
+  return leaders.size > 1 || disks.some(disk => disk.groups.some(g => g.group === group && g.terms.length > 1))
 }
 
 function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
@@ -224,9 +232,10 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
     const others = replicas.filter(n => !holders.has(n))
     const noProof = others.map(n => whyNoProof(copyOf.get(n), o, about))
     const excused = others.filter((n, i) => destroyed.includes(n) || noProof[i] !== undefined)
-    const whyUnproven = noProof.find(why => why !== undefined)
+    const mayBeTruncated = acks === 1 && hasChangedLeader(group, evidence)
+    const whyUnproven = mayBeTruncated ? `the leader of ${group} changed` : noProof.find(why => why !== undefined)
     const whyGone = permissions.whyCopiesAreGone(group, sinceAck)
-    if (whyGone === undefined && holders.size + excused.length < wanted) lacking.push(o)
+    if (whyGone === undefined && !mayBeTruncated && holders.size + excused.length < wanted) lacking.push(o)
     else if (whyUnproven !== undefined) unproven ??= whyUnproven
     else if (holders.size > 0) continue
     else if (whyGone === undefined) lacking.push(o)

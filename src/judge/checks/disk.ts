@@ -4,7 +4,7 @@ import {defineCheck} from '../check.ts'
 import {wasDamaged} from '../damage.ts'
 import {type About, type DiskReading, type Evidence, type GroupReading, metadataGroupOf} from '../evidence.ts'
 import {wasReplaced} from '../node-changes.ts'
-import {wasDeleted} from '../topic-orders.ts'
+import {isChangedByWorkload, wasDeleted} from '../topic-orders.ts'
 import {type Cite, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
 import {changeCite, count, hardStateWords, nodeWords, placeCite, placeWords, seeCommand, some} from '../words.ts'
 
@@ -71,6 +71,12 @@ export function raftLogs(disks: readonly DiskReading[], about: About): DiskReadi
   if (!about.engine?.rules.opaqueTopics || about.lacks?.['disk-entries']) return [...disks]
   const metadata = metadataGroupOf(about)
   return disks.map(d => ({...d, groups: d.groups.filter(g => g.group === metadata)}))
+}
+
+/** Without the logs that a workload recreates: two copies of one name may belong to different Raft groups. */
+export function lastingRaftLogs({disks, topicOrders}: Evidence, about: About): DiskReading[] {
+  const isLasting = ({group}: GroupReading): boolean => !isChangedByWorkload(group, topicOrders)
+  return raftLogs(disks, about).map(disk => ({...disk, groups: disk.groups.filter(isLasting)}))
 }
 
 /** The newest copy of each node. */
@@ -252,7 +258,7 @@ export const oneVoteATerm = defineCheck({
     const elections = e.changes.filter(c => c.votes)
     let given = 0
     return judgeGroups(
-      raftLogs(e.disks, about),
+      lastingRaftLogs(e, about),
       'at most one vote per node and term, across all HardStates and all votes counted by leaders; terms never decrease',
       groups => {
         const records = count(

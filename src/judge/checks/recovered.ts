@@ -9,7 +9,7 @@ import {wasDeleted} from '../topic-orders.ts'
 import {lacksTopicOf, wasSeenDeleted} from '../topics-gone.ts'
 import {type Cite, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
 import {count, hardStateWords, isMetadata, nodeWords, placeCite, placeWords, seeCommand, some} from '../words.ts'
-import {distinct, raftLogs} from './disk.ts'
+import {distinct, lastingRaftLogs} from './disk.ts'
 import {
   entriesCause,
   entriesLines,
@@ -51,21 +51,22 @@ type Needed = Evidence & {about: About}
  * reports its recovery for as long as it runs, and opens topic groups some time after its first response, so any
  * response that has the group is used.
  */
-function pairCopies({disks: all, readings, starts, topicOrders, about, exits, ...faults}: Needed): {
+function pairCopies(evidence: Needed): {
   pairs: Pair[]
   silent: Array<{node: NodeId; why: string}>
   /** How many logs are compared only in a later copy: the node was killed again before it had opened them. */
   postponed: number
 } {
+  const {readings, starts, topicOrders, about, exits} = evidence
   const found: Pair[] = []
   let postponed = 0
   const silent: Array<{node: NodeId; why: string}> = []
-  const disks = raftLogs(all, about)
+  const disks = lastingRaftLogs(evidence, about)
   for (const disk of disks) {
     if (disk.after === '') continue
     const start = starts.find(s => s.node === disk.node && s.previous === disk.after)
     // The node starts from other files than those of the copy.
-    if (wasDamaged(faults, disk.node, {fromMs: disk.copiedAtMs, toMs: start?.orderedAtMs})) continue
+    if (wasDamaged(evidence, disk.node, {fromMs: disk.copiedAtMs, toMs: start?.orderedAtMs})) continue
     if (!start) {
       silent.push({node: disk.node, why: 'it was not restarted after its disk was copied'})
       continue
