@@ -1,11 +1,9 @@
 // A new server joins the meta group by itself, once it has a route. The requests here need the system account.
-import type {Membership, MembershipCall} from '../api.ts'
-import {ACCOUNT, serverName, streamOf, systemUser, tagExcluding} from './names.ts'
+import type {Membership} from '../api.ts'
+import {ACCOUNT, serverName, streamOf, tagExcluding} from './names.ts'
 import {metaPeers} from './state.ts'
+import type {systemRequest} from './system-client.ts'
 
-const CONNECT_MS = 5_000
-/** The meta leader responds at once, and without one nothing does. */
-const REQUEST_MS = 3_000
 const NOT_MEMBER = 10_044
 
 export const membership: Membership<'http'> = {
@@ -18,17 +16,5 @@ export const membership: Membership<'http'> = {
   },
 }
 
-/** `alreadyDone`: the error code that counts as success. */
-async function request({via}: MembershipCall<'http'>, api: string, body: object, alreadyDone?: number): Promise<void> {
-  const {connect} = await import('@nats-io/transport-node')
-  const {user, password: pass} = systemUser(via.clusterId)
-  const servers = `${via.listen.client}`
-  const connection = await connect({name: 'chronik', servers, user, pass, reconnect: false, timeout: CONNECT_MS})
-  try {
-    const response = await connection.request(`$JS.API.${api}`, JSON.stringify(body), {timeout: REQUEST_MS})
-    const {error} = response.json<{error?: {err_code: number; description: string}}>()
-    if (error && error.err_code !== alreadyDone) throw new Error(`${api}: ${error.description} (${error.err_code})`)
-  } finally {
-    await connection.close()
-  }
-}
+/** The client library is loaded only when it is used. */
+const request: typeof systemRequest = async (...args) => (await import('./system-client.ts')).systemRequest(...args)
