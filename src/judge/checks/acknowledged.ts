@@ -130,6 +130,8 @@ function deletedBelow(history: EvidenceSet['history']): Map<string, number> {
 interface Holders {
   wanted: number
   replicas: readonly NodeId[]
+  /** A new leader may have truncated records that only the old one had. */
+  mayBeTruncated: boolean
 }
 
 /**
@@ -213,7 +215,11 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
     if (known) return known
     // If no node reports the partition's replicas, any node may be one.
     const replicas = replicasOf(readings, group)
-    const of = {wanted: quorumOf(replicas?.length ?? about.replicas), replicas: replicas ?? brokersOf(about)}
+    const of = {
+      wanted: quorumOf(replicas?.length ?? about.replicas),
+      replicas: replicas ?? brokersOf(about),
+      mayBeTruncated: acks === 1 && hasChangedLeader(group, evidence),
+    }
     partitions.set(group, of)
     return of
   }
@@ -226,13 +232,12 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
   for (const o of short) {
     const group = `${o.topic}/${o.partition}`
     const holders = holdersOf(o)
-    const {replicas, wanted} = partitionOf(o)
+    const {replicas, wanted, mayBeTruncated} = partitionOf(o)
     const sinceAck = {fromMs: o.endedAtMs ?? 0, toMs: cutMs}
     const destroyed = permissions.withoutCopy(group, sinceAck)
     const others = replicas.filter(n => !holders.has(n))
     const noProof = others.map(n => whyNoProof(copyOf.get(n), o, about))
     const excused = others.filter((n, i) => destroyed.includes(n) || noProof[i] !== undefined)
-    const mayBeTruncated = acks === 1 && hasChangedLeader(group, evidence)
     const whyUnproven = mayBeTruncated ? `the leader of ${group} changed` : noProof.find(why => why !== undefined)
     const whyGone = permissions.whyCopiesAreGone(group, sinceAck)
     if (whyGone === undefined && !mayBeTruncated && holders.size + excused.length < wanted) lacking.push(o)
