@@ -3,35 +3,34 @@ import type {ConsumerInfo, StreamInfo} from '@nats-io/jetstream'
 import {millis, type NatsConnection, nanos} from '@nats-io/transport-node'
 import type {AdministrationClient, Broker, ClientFactory, TopicDescription, TopicSettings} from '../api.ts'
 import {connectStreams} from './client.ts'
-import {serverName, streamOf} from './names.ts'
+import {serverName, streamFor} from './names.ts'
 import {change, lookUp, peersOf} from './requests.ts'
 import {assignedStream, HTTP_OFFSET} from './state.ts'
 
 export const connectAdministration: ClientFactory<AdministrationClient> = async brokers => {
   const streams = await connectStreams(brokers)
   const {connection} = streams
-  const stream = (topic: string): string => streamOf({topic, partition: 0})
   return {
     create: ({topic, replicas, settings}) => {
-      const name = stream(topic)
+      const name = streamFor(topic)
       const config = {name, subjects: [name], storage: 'file', num_replicas: replicas, ...limitsOf(settings)}
       return change(connection, `STREAM.CREATE.${name}`, config)
     },
     async configure({topic, settings}) {
-      const info = await lookUp<StreamInfo>(connection, `STREAM.INFO.${stream(topic)}`).catch(() => null)
+      const info = await lookUp<StreamInfo>(connection, `STREAM.INFO.${streamFor(topic)}`).catch(() => null)
       if (!info) return {rejected: 'the stream is not available'}
-      return change(connection, `STREAM.UPDATE.${stream(topic)}`, {...info.config, ...limitsOf(settings)})
+      return change(connection, `STREAM.UPDATE.${streamFor(topic)}`, {...info.config, ...limitsOf(settings)})
     },
-    delete: ({topic}) => change(connection, `STREAM.DELETE.${stream(topic)}`),
+    delete: ({topic}) => change(connection, `STREAM.DELETE.${streamFor(topic)}`),
     putConsumer: ({topic, consumer, setting}) =>
-      change(connection, `CONSUMER.CREATE.${stream(topic)}.${consumer}`, {
-        stream_name: stream(topic),
+      change(connection, `CONSUMER.CREATE.${streamFor(topic)}.${consumer}`, {
+        stream_name: streamFor(topic),
         config: {durable_name: consumer, ack_policy: 'explicit', max_ack_pending: setting},
       }),
-    deleteConsumer: ({topic, consumer}) => change(connection, `CONSUMER.DELETE.${stream(topic)}.${consumer}`),
+    deleteConsumer: ({topic, consumer}) => change(connection, `CONSUMER.DELETE.${streamFor(topic)}.${consumer}`),
     append: ({topic, value}, options) => streams.append({topic, partition: 0}, value, options),
     read: ({topic, from}) => streams.read({topic, partition: 0}, from),
-    describe: ({topic, consumers}, {signal}) => describe(connection, brokers, stream(topic), consumers, signal),
+    describe: ({topic, consumers}, {signal}) => describe(connection, brokers, streamFor(topic), consumers, signal),
     close: () => streams.close(),
   }
 }

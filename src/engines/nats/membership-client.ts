@@ -3,7 +3,7 @@ import {randomUUID} from 'node:crypto'
 import type {StreamConfig, StreamInfo} from '@nats-io/jetstream'
 import type {ClientFactory, MembershipClient, Rejected} from '../api.ts'
 import {connectStreams} from './client.ts'
-import {nodeOf, serverName, streamOf, tagExcluding} from './names.ts'
+import {nodeOf, serverName, streamFor, tagExcluding} from './names.ts'
 import {change, lookUp, peersOf} from './requests.ts'
 import {CHANGE_KEY} from './state.ts'
 
@@ -13,8 +13,7 @@ type Info = StreamInfo & {cluster?: {desired?: object}}
 export const connectMembership: ClientFactory<MembershipClient> = async brokers => {
   const streams = await connectStreams(brokers)
   const {connection} = streams
-  const stream = (topic: string): string => streamOf({topic, partition: 0})
-  const infoOf = (topic: string): Promise<Info | null> => lookUp(connection, `STREAM.INFO.${stream(topic)}`)
+  const infoOf = (topic: string): Promise<Info | null> => lookUp(connection, `STREAM.INFO.${streamFor(topic)}`)
 
   /** `replicas`: the count that the stream must have now. Without a new placement, the old one is removed. */
   async function update(
@@ -26,7 +25,12 @@ export const connectMembership: ClientFactory<MembershipClient> = async brokers 
     if (!config) return {rejected: 'the stream is not available'}
     if (config.num_replicas !== (replicas ?? config.num_replicas)) return {rejected: 'a move keeps the replica count'}
     const metadata = {...config.metadata, [CHANGE_KEY]: randomUUID().slice(-8)}
-    return change(connection, `STREAM.UPDATE.${stream(topic)}`, {...config, placement: undefined, metadata, ...fields})
+    return change(connection, `STREAM.UPDATE.${streamFor(topic)}`, {
+      ...config,
+      placement: undefined,
+      metadata,
+      ...fields,
+    })
   }
 
   return {
@@ -39,7 +43,8 @@ export const connectMembership: ClientFactory<MembershipClient> = async brokers 
     },
     scale: ({topic, replicas}) => update(topic, {num_replicas: replicas}),
     replace: async ({topic, node}) =>
-      (await update(topic, {})) ?? change(connection, `STREAM.PEER.REMOVE.${stream(topic)}`, {peer: serverName(node)}),
+      (await update(topic, {})) ??
+      change(connection, `STREAM.PEER.REMOVE.${streamFor(topic)}`, {peer: serverName(node)}),
     async describe({topic}) {
       const info = await infoOf(topic)
       if (!info) return null

@@ -38,6 +38,11 @@ export function streamOf({topic, partition}: LogAddress): string {
   return topic.replaceAll('.', '~') + (partition === 0 ? '' : `+${partition}`)
 }
 
+/** The stream of a workload's topic or queue, which has one partition. */
+export function streamFor(topic: string): string {
+  return streamOf({topic, partition: 0})
+}
+
 export function partitionOf(stream: string, account = ACCOUNT): LogAddress {
   const [, name = stream, partition = 0] = /^(.+)\+([1-9]\d{0,8})$/.exec(stream) ?? []
   const topic = name.replaceAll('~', '.')

@@ -3,7 +3,7 @@ import {AckPolicy, RetentionPolicy} from '@nats-io/jetstream'
 import {createInbox, type NatsConnection, nanos} from '@nats-io/transport-node'
 import {type ClientFactory, type Delivery, isOlder, type QueueClient, type Rejected} from '../api.ts'
 import {connectStreams} from './client.ts'
-import {streamOf} from './names.ts'
+import {serverName, streamFor} from './names.ts'
 
 const CONSUMER = 'workers'
 const REQUEST_MS = 1_000
@@ -51,7 +51,7 @@ export const connectQueue: ClientFactory<QueueClient> = async brokers => {
     async status({queue}) {
       const {cluster, num_ack_pending, num_pending} = await manager.consumers.info(streamFor(queue), CONSUMER)
       // A server without a consumer leader responds with default values.
-      const leader = brokers.find(({id}) => `n${id}` === cluster?.leader)?.id
+      const leader = brokers.find(({id}) => serverName(id) === cluster?.leader)?.id
       if (leader === undefined) return {rejected: 'the consumer has no leader'}
       return {backlog: num_pending + num_ack_pending, leader}
     },
@@ -85,10 +85,6 @@ async function pull(connection: NatsConnection, queue: string, batch: number): P
   if (deliveries.length > 0 || status === STATUS.noMessages || status === STATUS.expired) return deliveries
   if (status === STATUS.noResponders) return {rejected: 'no responders'}
   throw new Error(status ? `status ${status}` : 'no response')
-}
-
-function streamFor(queue: string): string {
-  return streamOf({topic: queue, partition: 0})
 }
 
 function consumerApi(operation: string, queue: string): string {

@@ -3,7 +3,7 @@ import {JetStreamApiError} from '@nats-io/jetstream'
 import {headers, type MsgHdrs, nanos, RequestError} from '@nats-io/transport-node'
 import type {ClientFactory, KeyedRecord, Rejected, RemovalClient, TopicContents} from '../api.ts'
 import {connectStreams} from './client.ts'
-import {streamOf} from './names.ts'
+import {streamFor} from './names.ts'
 
 const ANY_SUBJECT = '>'
 const NO_LIMIT = -1
@@ -64,30 +64,30 @@ export const connectRemoval: ClientFactory<RemovalClient> = async brokers => {
       return publish(record, extra)
     },
     async read({topic}) {
-      const {state, cluster} = await streams.info(nameOf(topic))
+      const {state, cluster} = await streams.info(streamFor(topic))
       if (cluster && !cluster.leader) return {rejected: 'the stream has no leader'}
-      return scan(state.last_seq, query => streams.getMessage(nameOf(topic), query))
+      return scan(state.last_seq, query => streams.getMessage(streamFor(topic), query))
     },
     async readReplica({topic}) {
-      const last = await directGet(nameOf(topic), {last_by_subj: ANY_SUBJECT})
-      return scan(last?.seq ?? 0, query => directGet(nameOf(topic), query))
+      const last = await directGet(streamFor(topic), {last_by_subj: ANY_SUBJECT})
+      return scan(last?.seq ?? 0, query => directGet(streamFor(topic), query))
     },
     async purge({topic, before}) {
-      await streams.purge(nameOf(topic), before === undefined ? undefined : {seq: before + 1})
+      await streams.purge(streamFor(topic), before === undefined ? undefined : {seq: before + 1})
       return {}
     },
     async purgeKey({topic, key, before}) {
-      await streams.purge(nameOf(topic), {
+      await streams.purge(streamFor(topic), {
         filter: subjectOf(topic, key),
         ...(before !== undefined && {seq: before + 1}),
       })
     },
     async keepLast({topic, key, count}) {
-      await streams.purge(nameOf(topic), {keep: count, ...(key !== undefined && {filter: subjectOf(topic, key)})})
+      await streams.purge(streamFor(topic), {keep: count, ...(key !== undefined && {filter: subjectOf(topic, key)})})
     },
     async deleteRecord({topic, offset, erase}) {
       try {
-        await streams.deleteMessage(nameOf(topic), offset + 1, erase)
+        await streams.deleteMessage(streamFor(topic), offset + 1, erase)
         return undefined
       } catch (error) {
         const isGone = error instanceof JetStreamApiError && NO_SUCH_MESSAGE.has(error.code)
@@ -112,10 +112,6 @@ async function scan(end: number, get: (query: Query) => Promise<Message | null>)
   return {records, end}
 }
 
-function nameOf(topic: string): string {
-  return streamOf({topic, partition: 0})
-}
-
 function subjectOf(topic: string, key: string): string {
-  return `${nameOf(topic)}.${key}`
+  return `${streamFor(topic)}.${key}`
 }
