@@ -4,6 +4,7 @@ import {
   DELETE_RECORDS,
   DELETE_TOPICS,
   DESCRIBE_CONFIGS,
+  INCREMENTAL_ALTER_CONFIGS,
   LIST_REASSIGNMENTS,
   REASSIGN,
 } from '../../client/admin.ts'
@@ -49,8 +50,6 @@ import * as describeUserScramCredentialsRequest from '../../formats/kafka/genera
 import * as describeUserScramCredentialsResponse from '../../formats/kafka/generated/describe-user-scram-credentials-response.ts'
 import * as electLeadersRequest from '../../formats/kafka/generated/elect-leaders-request.ts'
 import * as electLeadersResponse from '../../formats/kafka/generated/elect-leaders-response.ts'
-import * as incrementalAlterConfigsRequest from '../../formats/kafka/generated/incremental-alter-configs-request.ts'
-import * as incrementalAlterConfigsResponse from '../../formats/kafka/generated/incremental-alter-configs-response.ts'
 import * as joinGroupRequest from '../../formats/kafka/generated/join-group-request.ts'
 import * as joinGroupResponse from '../../formats/kafka/generated/join-group-response.ts'
 import * as listConfigResourcesRequest from '../../formats/kafka/generated/list-config-resources-request.ts'
@@ -86,13 +85,7 @@ export const CALLS = {
     write: alterConfigsRequest.writeAlterConfigsRequest,
     read: alterConfigsResponse.readAlterConfigsResponse,
   }),
-  IncrementalAlterConfigs: named('IncrementalAlterConfigs', {
-    key: 44,
-    version: 1,
-    flexible: incrementalAlterConfigsRequest.incrementalAlterConfigsRequestFlexible,
-    write: incrementalAlterConfigsRequest.writeIncrementalAlterConfigsRequest,
-    read: incrementalAlterConfigsResponse.readIncrementalAlterConfigsResponse,
-  }),
+  IncrementalAlterConfigs: named('IncrementalAlterConfigs', INCREMENTAL_ALTER_CONFIGS),
   ListConfigResources: named('ListConfigResources', {
     key: 74,
     version: 1,
