@@ -1,6 +1,7 @@
 // The client interfaces of the built-in workloads, for `chronik/engine`.
 import type {ClientFactory} from '../contracts/log-client.ts'
 import type {AdministrationClient} from './administration/client.ts'
+import type {KvClient} from './kv/client.ts'
 import type {MembershipClient} from './membership/client.ts'
 import type {QueueClient} from './queue/client.ts'
 import type {RemovalClient} from './removal/client.ts'
@@ -8,6 +9,7 @@ import type {RetriesClient} from './retries/client.ts'
 
 export type * from './administration/client.ts'
 export type {Method, Rejected, WorkloadClient} from './calls/definition.ts'
+export type * from './kv/client.ts'
 export type * from './membership/client.ts'
 export type * from './queue/client.ts'
 export type * from './removal/client.ts'
@@ -15,6 +17,7 @@ export type * from './retries/client.ts'
 
 export interface WorkloadClients {
   administration?: ClientFactory<AdministrationClient>
+  kv?: ClientFactory<KvClient>
   membership?: ClientFactory<MembershipClient>
   queue?: ClientFactory<QueueClient>
   removal?: ClientFactory<RemovalClient>
