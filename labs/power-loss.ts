@@ -3,6 +3,8 @@
 import {type CompletedAction, HISTORY_CHECKS, lab} from 'chronik/lab'
 
 const RECORDS = 2_000
+/** Without a log, each is written and read with a request of its own. */
+const SET_RECORDS = 500
 const SURVIVE = 'acknowledged records survive'
 const SYNCED = {'flush.messages': '1'}
 
@@ -17,14 +19,15 @@ export default lab(
   },
   async ({cluster, load, topics, check, step, note, seed}) => {
     const within = {withinMs: 6 * cluster.failoverTimeoutMs}
+    const records = cluster.has('offsets') ? RECORDS : SET_RECORDS
     // A topic for each step, so that each count belongs to one fault.
     const [killed, one, all, synced] = ['killed', 'one', 'all', 'synced'].map(n => `power-${seed.toString(36)}-${n}`)
 
     /** Writes, injects the fault, and starts the stopped nodes. */
     const writeBefore = async (names: readonly string[], fault: () => Promise<CompletedAction>): Promise<void> => {
       for (const name of names)
-        if ((await topics.write(name, {records: RECORDS, tracked: true, ...within})) === undefined)
-          throw new Error(`${RECORDS} writes to ${name} were not acknowledged in time`)
+        if ((await topics.write(name, {records, tracked: true, ...within})) === undefined)
+          throw new Error(`${records} writes to ${name} were not acknowledged in time`)
       await fault()
       await cluster.start({role: 'all'})
     }
@@ -42,7 +45,7 @@ export default lab(
     const hasSynced =
       cluster.has('kafka-protocol') &&
       ((await topics.create(synced, through, {configs: SYNCED})) || cluster.syncsOnlyWith !== undefined)
-    const hasBackground = load.whyNoBackground === undefined
+    const hasBackground = load.whyNoBackground === undefined || !cluster.has('offsets')
     if (hasBackground) await load.start({acks: 'all', rate: 100, background: true})
 
     await step('all nodes killed', async () => {
@@ -69,6 +72,7 @@ export default lab(
       await load.acknowledged(20, {...within, what: 'after the power loss'})
       const history = await load.stop()
       await check('writes-go-on', ...HISTORY_CHECKS, ...history.backgroundChecks)
+      check.workloads()
     })
   },
 )

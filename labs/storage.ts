@@ -259,6 +259,7 @@ export default lab(
     await step('every acknowledged write', async () => {
       const history = await load.stop()
       await check(...HISTORY_CHECKS, ...history.backgroundChecks)
+      check.workloads()
       note(history.summary)
     })
   },

@@ -129,6 +129,7 @@ export default lab(
         ]),
       )
       await check('one-leader-a-term', 'term-never-falls')
+      check.workloads()
       note(history.summary)
     })
   },

@@ -7,10 +7,11 @@ import type {Failed} from '../client/batches.ts'
 import {KafkaCluster, type TopicSeen} from '../client/metadata.ts'
 import {nameOf} from '../client/producer.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
-import {logClientOf} from '../engines/index.ts'
+import {contractOf} from '../engines/index.ts'
 import {KafkaError} from '../formats/kafka/errors.ts'
 import {clientPorts} from '../io/node/client-ports.ts'
 import {accessTo} from '../supervisor/access.ts'
+import {engineClientsOf} from '../supervisor/engine-clients.ts'
 import {BaseCommand} from './base.ts'
 import {needsKafka, OwnClient} from './own-client.ts'
 
@@ -30,14 +31,15 @@ export abstract class KafkaCommand extends BaseCommand {
   /** The running cluster, for a command that works only with Kafka's protocol. */
   protected async cluster(): Promise<ClusterSnapshot> {
     const snapshot = await this.anyCluster()
-    if (await logClientOf(snapshot)) throw needsKafka('This command')
+    if (contractOf(snapshot).lacks?.['kafka-protocol']) throw needsKafka('This command')
     return snapshot
   }
 
   /** The engine's own client, if it has one. It is closed when the command ends. */
   protected async ownClient(snapshot: ClusterSnapshot): Promise<OwnClient | undefined> {
-    const factory = await logClientOf(snapshot)
-    this.#own = factory && new OwnClient(factory, snapshot, this.timeoutMs)
+    if (!contractOf(snapshot).lacks?.['kafka-protocol']) return undefined
+    const {log} = await engineClientsOf(snapshot)
+    this.#own = log && new OwnClient(log, snapshot, this.timeoutMs)
     return this.#own
   }
 

@@ -23,6 +23,8 @@ export class OwnClient {
   /** Undefined if the engine does not report its partitions. */
   readonly #reported: PartitionState[] | undefined
   readonly #withinMs: number
+  /** False for a queue or a store: only the process that has written a value can read it back. */
+  readonly hasOffsets: boolean
   readonly #opened: CheckedClient[] = []
   /** The last error of `follow`. */
   trouble: string | undefined
@@ -34,7 +36,13 @@ export class OwnClient {
     this.#topicsFile = join(snapshot.dir, TOPICS_FILE)
     this.#nodes = nodes.length
     this.#withinMs = withinMs
+    this.hasOffsets = !contractOf(snapshot).lacks?.offsets
     this.#reported = contractOf(snapshot).lacks?.['partition-leaders'] ? undefined : partitionsOf(snapshot)
+  }
+
+  requireOffsets(): void {
+    if (!this.hasOffsets)
+      throw new UsageError("This command needs a log with offsets. Use the broker's own client, or `chronik load`.")
   }
 
   open(): CheckedClient {

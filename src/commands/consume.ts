@@ -63,6 +63,7 @@ export default class Consume extends KafkaCommand {
     const patienceMs = flags.max === undefined && !this.typed.has('timeout') ? Number.POSITIVE_INFINITY : this.timeoutMs
     const {group, 'from-beginning': fromBeginning} = flags
     const own = await this.ownClient(snapshot)
+    own?.requireOffsets()
     if (own && group !== undefined) throw needsKafka('--group')
     if (own) return this.#consume(this.#throughOwn(own, args.topic, fromBeginning), snapshot, patienceMs)
     return this.withClient(snapshot, async cluster => {

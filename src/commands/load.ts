@@ -64,12 +64,15 @@ export default class Load extends KafkaCommand {
     })
     const acks = this.typed.has('acks') ? flags.acks : contractOf(snapshot).rules.loadAcks
     if (own && acks !== 'all') throw needsKafka(`--acks ${acks}`)
-    const names = Array.from({length: flags.topics}, (_, n) => (n === 0 ? 'load' : `load-${n + 1}`))
+    const tag = `load-${randomBytes(4).toString('hex')}`
+    // Two loads on one queue would consume each other's messages.
+    const name = contractOf(snapshot).lacks?.['repeatable-reads'] ? tag : 'load'
+    const names = Array.from({length: flags.topics}, (_, n) => (n === 0 ? name : `${name}-${n + 1}`))
     const load = new CountedLoad({
       ...(own ? throughOwn(own, names) : this.#throughKafka(snapshot, names, ACKS[acks])),
       rate: flags.rate,
       acks: ACKS[acks],
-      tag: `load-${randomBytes(4).toString('hex')}`,
+      tag,
       now: () => performance.now(),
     })
     const watch = new FaultImpactReporter(load, client)

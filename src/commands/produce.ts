@@ -59,6 +59,7 @@ export default class Produce extends KafkaCommand {
     const {topic} = args
     const snapshot = await this.anyCluster()
     const own = await this.ownClient(snapshot)
+    own?.requireOffsets()
     if (own) return this.#write(topic, flags, await ownSink(own, topic, flags))
     return this.withClient(snapshot, async cluster =>
       this.#write(topic, flags, await this.#kafkaSink(cluster, topic, flags)),

@@ -26,6 +26,8 @@ export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly N
   'disk-entries': {absent: 'no reader for Raft entries', requires: ['disk-reader']},
   'disk-records': {absent: 'no reader for records', requires: ['disk-reader']},
   damage: {absent: 'no file damage'},
+  offsets: {absent: 'no offsets'},
+  'repeatable-reads': {absent: 'reads consume'},
   'kafka-protocol': {absent: 'plain writes only'},
   'acks-all': {absent: 'no acks=all'},
   idempotence: {absent: 'no idempotent producers', requires: ['kafka-protocol', 'acks-all']},

@@ -41,6 +41,10 @@ export type Capability =
   | 'disk-records'
   /** A list of the files that may be damaged. */
   | 'damage'
+  /** The broker keeps records in order, at offsets. A queue or a key-value store does not. */
+  | 'offsets'
+  /** A read leaves the records in the broker. That of a queue consumes them. */
+  | 'repeatable-reads'
   /** Clients speak Kafka's protocol. */
   | 'kafka-protocol'
   /** Writes with acks=all. */

@@ -34,10 +34,10 @@ export type AppendResult = {offset: number} | {rejected: string}
 
 /**
  * `end` is the offset after the last committed record, so it is above every offset in `records`. It may lag around a
- * leader change. `records` may stop before `end`, but is empty only if the broker
- * has no record between `from` and `end`. `missing`: the broker reports that the topic does not exist.
+ * leader change. `records` may stop before `end`, but is empty only if the broker has no record between `from` and
+ * `next`, which defaults to `end`. `missing`: the broker reports that the topic does not exist.
  */
-export type ReadResult = {records: Array<{offset: number; value: string}>; end: number} | {missing: true}
+export type ReadResult = {records: Array<{offset: number; value: string}>; end: number; next?: number} | {missing: true}
 
 /**
  * Opens a client for these addresses; some brokers may be down. chronik opens several clients, and replaces one after a

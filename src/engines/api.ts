@@ -14,7 +14,7 @@ import type {
   SafeSetting,
 } from '../contracts/engine.ts'
 import type {ProcessRole} from '../contracts/layout.ts'
-import type {LogAddress, LogClientFactory} from '../contracts/log-client.ts'
+import type {Broker, LogAddress, LogClient} from '../contracts/log-client.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
 import type {GroupState, LoggedState, LogLine, PartitionState, RoleWord} from '../contracts/node-state.ts'
 import type {WorkloadClients} from '../workload/client-interfaces.ts'
@@ -195,6 +195,14 @@ export interface Durability {
 
 type Awaitable<T> = T | Promise<T>
 
+/** A `ClientFactory` that also gets each broker's further ports, and the options of the cluster. */
+export type EngineClientFactory<Client, Port extends string = never> = (
+  brokers: ReadonlyArray<Broker & {ports: Readonly<Record<Port, number>>}>,
+  cluster: {options: EngineOptions},
+) => Awaitable<Client>
+
+type ClientOf<Name extends keyof WorkloadClients> = Awaited<ReturnType<Required<WorkloadClients>[Name]>>
+
 /** `via` is a running broker to send the request to: the metadata leader, if that is one. */
 export interface MembershipCall<Port extends string = never> {
   via: EngineNode<Port>
@@ -286,10 +294,13 @@ export interface EngineDefinition<Port extends string = never> extends Deprecate
    * `verify crash-points` uses them, unless `--set` gives others.
    */
   maintenanceSettings?: Readonly<Record<string, string>>
-  /** A client for a protocol other than Kafka's. */
-  client?: LogClientFactory
-  /** Clients for further workloads. A broker with Kafka's protocol needs none. */
-  workloads?: WorkloadClients
+  /** A client for a log with a protocol other than Kafka's. */
+  client?: EngineClientFactory<LogClient, NoInfer<Port>>
+  /**
+   * Clients for further workloads. A broker with Kafka's protocol needs none. One without a log has `kv` or `queue` in
+   * place of `client`.
+   */
+  workloads?: {[Name in keyof WorkloadClients]: EngineClientFactory<ClientOf<Name>, NoInfer<Port>>}
   /** Features that suites must not use although ApiVersions lists them, each with the reason for the report. */
   unsupported?: Partial<Record<KafkaFeature, string>>
 

@@ -7,8 +7,6 @@ import {oneLine} from '../base/one-line.ts'
 import {shellWord} from '../base/shell-word.ts'
 import type {EngineContract, EngineFile, EngineName, EngineOptions, EnginePorts} from '../contracts/engine.ts'
 import {ALL_VOTE_MAX} from '../contracts/first-members.ts'
-import type {LogClientFactory} from '../contracts/log-client.ts'
-import type {WorkloadClients} from '../workload/client-interfaces.ts'
 import {attachedContract} from './attached/contract.ts'
 import {ENGINES} from './built-in.ts'
 import {type DiskReader, diskReaderOf, findsLogs} from './disk-reader.ts'
@@ -68,15 +66,6 @@ function load(path: string): Promise<Engine> {
 export async function engineOf(ref: EngineRef): Promise<Engine> {
   const file = fileOf(ref)
   return file ? load(file.path) : builtIn(ref.engine)
-}
-
-/** The engine's own client for a cluster; undefined if its clients speak Kafka's protocol. */
-export async function logClientOf(ref: EngineRef): Promise<LogClientFactory | undefined> {
-  return contractOf(ref).lacks?.['kafka-protocol'] ? (await engineOf(ref)).definition?.client : undefined
-}
-
-export async function workloadClientsOf(ref: EngineRef): Promise<WorkloadClients> {
-  return (ref.engine === ATTACHED ? undefined : (await engineOf(ref)).definition?.workloads) ?? {}
 }
 
 /** The engine's own disk reader; undefined if it has none, or chronik knows its files. */

@@ -542,6 +542,8 @@ export interface Topics {
   remove(name: string, through: NodeHandle): Promise<boolean>
   /** True if the lab or its background workload has requested deletion of this topic, whatever the response. */
   wasAskedToRemove(name: string): boolean
+  /** The values of this topic's tracked records that were acknowledged, oldest first. */
+  acknowledged(name: string): string[]
   /**
    * Writes `records` 1 KiB records (default: 100) to partition 0, then removes them with DeleteRecords. Returns true if
    * that was acknowledged.

@@ -268,6 +268,7 @@ const topics: Rules<Topics> = {
   enlarge: {name: text, through: handle, partitions: some},
   remove: {name: text, through: handle},
   wasAskedToRemove: {name: text},
+  acknowledged: {name: text},
   writeAndTrim: {name: text, o: z.strictObject({records: some.optional()}).optional()},
   shorten: {name: text, o: z.strictObject({records: some.optional()}).optional()},
   write: {name: text, o: within.extend({records: some, tracked: flag.optional()})},

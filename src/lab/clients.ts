@@ -4,12 +4,13 @@ import {KAFKA_FEATURES, unmetNeed} from '../contracts/capabilities.ts'
 import {brokersOf, isBroker} from '../contracts/layout.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {WORKLOAD_NAMES} from '../contracts/workload-names.ts'
-import {contractOf, logClientOf, workloadClientsOf} from '../engines/index.ts'
+import {contractOf} from '../engines/index.ts'
 import {type Access, clientPorts} from '../io/node/client-ports.ts'
 import type {Address} from '../io/ports.ts'
 import type {Operation} from '../judge/evidence.ts'
 import {type Judgement, unknown} from '../judge/verdict.ts'
 import {accessTo} from '../supervisor/access.ts'
+import {engineClientsOf} from '../supervisor/engine-clients.ts'
 import {type CheckedClient, LogClientSource, TOPIC_MISSING} from '../workload/clients/checked-client.ts'
 import type {LogDriver} from '../workload/clients/driver.ts'
 import {KafkaDriver} from '../workload/clients/kafka-driver.ts'
@@ -50,7 +51,7 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
   const snapshot = cluster.snapshot()
   const malformed = new MalformedResponses()
   const access = accessTo(snapshot, {malformed: malformed.add})
-  const own = await logClientOf(snapshot)
+  const {log: own, workloads: ownClients} = await engineClientsOf(snapshot)
   const support = own ? OWN_CLIENT_SUPPORT : await probe(snapshot, access, malformed)
   const brokers = () => brokersOf(cluster.snapshot()).map(({id, kafka}) => ({id, ...kafka}))
   const source = support.kafkajs ? undefined : new LogClientSource(own ?? kafkaLogClient(access), brokers)
@@ -70,7 +71,6 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
     return cluster.snapshot().nodes.find(n => n.id === node)?.kafka ?? {host: '127.0.0.1', port: 0}
   }
   const background = support.unsupported.background ?? whyNoBackground(cluster)
-  const ownClients = await workloadClientsOf(snapshot)
   const workloads = WORKLOAD_NAMES.map(name => [
     name,
     cluster.whyNot(name) ?? (ownClients[name] ? undefined : support.unsupported[name]),
@@ -120,7 +120,7 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
 
 function declaredUnsupported(snapshot: ClusterSnapshot): Support['unsupported'] {
   const {lacks} = contractOf(snapshot)
-  const reasons = KAFKA_FEATURES.map(feature => [feature, unmetNeed(lacks, [feature])?.reason])
+  const reasons = [...KAFKA_FEATURES, 'offsets' as const].map(feature => [feature, unmetNeed(lacks, [feature])?.reason])
   return Object.fromEntries(reasons.filter(([, reason]) => reason !== undefined))
 }
 

@@ -1,6 +1,7 @@
 import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
 import type {GroupName, NodeId} from '../base/ids.ts'
 import {SeededRandom} from '../base/random.ts'
+import {WORKLOAD_NAMES} from '../contracts/workload-names.ts'
 import {lacks} from '../evidence/lacking.ts'
 import type {Check} from '../judge/check.ts'
 import type {Call, Operation, WindowRecord} from '../judge/evidence.ts'
@@ -38,6 +39,10 @@ export class LoadNotStarted extends ChronikError {
 }
 
 const DEFAULT_RATE = 600
+/** Without a log, the final read needs a request for each value. */
+const SET_RATE_MAX = 60
+/** A store or a queue runs its own workload in every lab. */
+const MAIN_WORKLOADS: readonly string[] = ['kv', 'queue']
 const DRAIN_WITHIN_MS = 8_000
 const CLOSE_WITHIN_MS = 2_000
 const STOP_WITHIN_MS = 5_000
@@ -139,6 +144,7 @@ export class LabLoad implements Load {
   async start(spec: LoadSpec = {}): Promise<void> {
     if (this.#basic) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'load.start was called twice')
     const {clients, rate, tag} = this.#context
+    const hasLog = this.#unsupported.offsets === undefined
     this.spec = spec
     this.#topic = spec.topic ?? `verify-${tag}`
     this.#replicas = spec.replicas
@@ -147,7 +153,8 @@ export class LabLoad implements Load {
       // A topic that is created automatically may have only one.
       partitions: this.#unsupported['create-topics'] ? 1 : (spec.partitions ?? 3),
       replicas: this.replicas,
-      rate: rate ?? spec.rate ?? DEFAULT_RATE,
+      rate: rate ?? Math.min(spec.rate ?? DEFAULT_RATE, hasLog ? Infinity : SET_RATE_MAX),
+      readsOnlyAtEnd: !hasLog,
       producers: producersOf(spec, this.#unsupported),
       secondClient: clients.platformatic,
       tag,
@@ -157,6 +164,7 @@ export class LabLoad implements Load {
       await Promise.all([
         this.#begin(this.#basic, spec),
         this.addWorkloads(spec.workloads ?? []),
+        !hasLog && this.addWorkloads(WORKLOAD_NAMES.filter(name => MAIN_WORKLOADS.includes(name))),
         (spec.background ?? spec.crowd) && this.#beginBackground(),
       ])
     } catch (error) {

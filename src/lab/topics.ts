@@ -243,6 +243,11 @@ export class LabTopics implements Topics {
     this.#trackedFrom.set(topic, Math.min(offset, this.#trackedFrom.get(topic) ?? Infinity))
   }
 
+  acknowledged(topic: string): string[] {
+    const sends = this.#reading.history.operations.filter(o => o.do === 'send' && o.topic === topic)
+    return sends.flatMap(send => (send.result === 'ok' ? (send.value ?? []) : []))
+  }
+
   async readBack(topic: string, {withinMs}: {withinMs: number}): Promise<History> {
     const {history} = this.#reading
     const clients = this.#clients.driver()

@@ -25,6 +25,8 @@ export interface BasicSpec {
   producers: ReadonlyArray<{acks: -1 | 0 | 1; idempotent: boolean}>
   /** Half of the non-idempotent producers use the second client library. */
   secondClient: boolean
+  /** No reader follows the partitions while they are written. */
+  readsOnlyAtEnd?: boolean
   /** Part of every value, so that values differ between runs. */
   tag: string
   /** Called when `tried` or `acknowledged` may have changed. */
@@ -77,7 +79,7 @@ export class BasicWorkload implements Workload {
   async run(stop: AbortSignal): Promise<void> {
     await Promise.all([
       ...this.#appenders.map((appender, place) => this.#produce(appender, place, stop)),
-      ...this.#readers.map((reader, partition) => this.#follow(reader, partition, stop)),
+      ...this.#readers.map((reader, partition) => this.spec.readsOnlyAtEnd || this.#follow(reader, partition, stop)),
     ])
   }
 

@@ -7,6 +7,7 @@ import type {KafkaApis} from './calls/built-in-workload.ts'
 export type WorkloadFeature =
   /** Any request in Kafka's protocol. */
   | 'kafka-protocol'
+  | 'offsets'
   /** A choice of acknowledgement levels. */
   | 'acks'
   | 'idempotence'
@@ -74,6 +75,7 @@ const NEEDS: Record<WorkloadFeature, KafkaApis> = {
     KafkaApis
   >),
   'kafka-protocol': {},
+  offsets: {},
   'create-topics': {CreateTopics: [19, 0, 7]},
   'delete-topics': {DeleteTopics: [20, 0, 5]},
   'delete-records': {DeleteRecords: [21, 0, 2]},
@@ -86,7 +88,7 @@ export const FULL_SUPPORT: Support = {unsupported: {}, kafkajs: true, platformat
 /** An engine's own client runs the basic workload only. */
 export const OWN_CLIENT_SUPPORT: Support = {
   unsupported: reasons(feature =>
-    feature === 'create-topics' ? undefined : "the engine's client only appends and reads",
+    feature === 'create-topics' || feature === 'offsets' ? undefined : "the engine's client only writes and reads",
   ),
   kafkajs: false,
   platformatic: false,

@@ -6,7 +6,7 @@ import {
 } from '../../contracts/engine.ts'
 import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
 import type {Durability} from '../api.ts'
-import type {Definition} from './definition.ts'
+import {type Definition, hasOwnClient} from './definition.ts'
 import {DATA} from './node.ts'
 
 /** A broker that chronik does not know gets no exception: acks=all means fsynced on a majority. */
@@ -28,7 +28,7 @@ export const EMBEDDED_ONLY_FAULTS = {disk: NOT_TRACKED, clock: INTERNAL, 'crash-
 
 /** Derives the contract from the fields that a definition has. */
 export function contractFor(definition: Definition): EngineContract {
-  const {durability, client, damage, maxNodes, quirks: {rules: quirkRules, ...quirks} = {}} = definition
+  const {durability, damage, maxNodes, quirks: {rules: quirkRules, ...quirks} = {}} = definition
   return {
     metadataGroup: definition.metadataGroup ?? DEFAULT_METADATA_GROUP,
     acknowledged: describeDurability(durability),
@@ -46,7 +46,7 @@ export function contractFor(definition: Definition): EngineContract {
       // Raft requires neither that an isolated node stops naming old leaders nor that an isolated leader steps down.
       cutOffNodesMislead: true,
       leadsWithoutQuorum: true,
-      catchesUpByIsr: !client || definition.partitions !== undefined,
+      catchesUpByIsr: !hasOwnClient(definition) || definition.partitions !== undefined,
       ...durabilityRules(durability),
       ...quirkRules,
       ...definition.rules,
@@ -72,24 +72,28 @@ function describeDurability({acknowledged, replicas, fsyncSetting: setting}: Dur
 
 function lackedBy(definition: Definition): EngineContract['lacks'] {
   const {state, partitions, monitor, disk, damage, client, workloads, unsupported} = definition
-  const withoutClient = client ? WORKLOAD_NAMES.filter(name => !workloads?.[name]) : []
+  const isOwn = hasOwnClient(definition)
+  const hasLog = !isOwn || client !== undefined
+  const withoutClient = isOwn ? WORKLOAD_NAMES.filter(name => !workloads?.[name]) : []
   const noState = state || monitor ? undefined : 'no live Raft state'
   const noDisk = disk ? undefined : 'no disk reader'
   const hardStateOnly = noDisk ?? 'only the HardState is checked on disk'
   const all: EngineContract['lacks'] = {
     ...unsupported,
     removal: workloads?.removal ? undefined : unsupported?.['delete-records'],
-    administration: client ? undefined : (unsupported?.['delete-topics'] ?? unsupported?.groups),
+    administration: isOwn ? undefined : (unsupported?.['delete-topics'] ?? unsupported?.groups),
     ...Object.fromEntries(withoutClient.map(name => [name, `the engine has no client for the ${name} workload`])),
     'raft-state': noState,
     'partition-raft': noState ?? (partitions ? 'not every partition is a Raft group' : 'no Raft state of partitions'),
-    'partition-leaders': client && !partitions ? 'no partition leaders' : undefined,
+    'partition-leaders': isOwn && !partitions ? 'no partition leaders' : undefined,
     'recovered-state': noState,
     'disk-reader': noDisk,
     'disk-entries': hardStateOnly,
     'disk-records': hardStateOnly,
     damage: damage ? undefined : 'no files to damage',
-    'kafka-protocol': client && "the engine's client only appends and reads",
+    'kafka-protocol': isOwn ? "the engine's client only writes and reads" : undefined,
+    offsets: hasLog ? undefined : 'the broker has no log with offsets',
+    'repeatable-reads': hasLog || workloads?.kv ? undefined : 'a read consumes the messages of a queue',
   }
   return Object.fromEntries(Object.entries(all).filter(([, reason]) => reason !== undefined))
 }

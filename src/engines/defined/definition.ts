@@ -12,3 +12,8 @@ export interface Definition<Port extends string = string> extends Omit<EngineDef
 export interface Quirks extends Partial<Pick<EngineContract, 'acknowledged' | 'cannot' | 'lacks' | 'damage'>> {
   rules?: Partial<QuirkRules>
 }
+
+/** False: its brokers speak Kafka's protocol. */
+export function hasOwnClient({client, workloads}: Definition): boolean {
+  return (client ?? workloads?.kv ?? workloads?.queue) !== undefined
+}

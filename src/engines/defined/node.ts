@@ -9,7 +9,7 @@ import {type Layout, rolesOf} from '../../contracts/layout.ts'
 import {LOOPBACK, type NodeConfig, type NodeIdentity} from '../../contracts/node-config.ts'
 import type {Address, Addresses, BrokerId, EngineNode, Member, PortLayout} from '../api.ts'
 import type {EngineCluster} from '../engine.ts'
-import type {Definition} from './definition.ts'
+import {type Definition, hasOwnClient} from './definition.ts'
 
 /** The broker's own directory, inside the one that chronik keeps for the node. */
 export const DATA = 'data'
@@ -31,8 +31,15 @@ export function portsOf(definition: Definition): EnginePorts {
     raftOffset: peer,
     step,
     more: [...Object.values(further), ...[0, peer, ...proxied].map(offset => offset + listenOffset)],
-    doors: {listensAbove: listenOffset, peerProtocol, opaqueClients: definition.client !== undefined, more: proxied},
+    doors: {listensAbove: listenOffset, peerProtocol, opaqueClients: hasOwnClient(definition), more: proxied},
   }
+}
+
+/** A node's advertised ports by name, from its client port. */
+export function portsFrom(definition: Definition, client: number): Record<string, number> {
+  return Object.fromEntries(
+    Object.entries(layoutOf(definition).offsets).map(([name, offset]) => [name, client + offset]),
+  )
 }
 
 function idOf({nodeId}: Definition, number: NodeId): BrokerId {

@@ -20,7 +20,7 @@ import type {
   RaftState,
 } from '../api.ts'
 import type {Incarnation, StateError} from '../engine.ts'
-import type {Definition} from './definition.ts'
+import {type Definition, hasOwnClient} from './definition.ts'
 import type {LeaderReports} from './leader-reports.ts'
 import {isMistake} from './mistakes.ts'
 import {numberOf} from './node.ts'
@@ -66,7 +66,7 @@ export class PollingMonitor implements NodeMonitor {
     process: NodeProcess,
     incarnation: Incarnation,
   ) {
-    this.source = definition.state || definition.client ? 'control' : 'kafka'
+    this.source = definition.state || hasOwnClient(definition) ? 'control' : 'kafka'
     this.#definition = definition
     this.#node = node
     this.#process = process
@@ -168,11 +168,11 @@ export class PollingMonitor implements NodeMonitor {
   }
 
   async #readTopics(): Promise<void> {
-    const {client, partitions} = this.#definition
+    const {partitions} = this.#definition
     if (partitions) {
       const held = await this.#call('partitions', partitions).catch(error => this.#logMistake(error))
       this.#status.replicas = held ? this.#replicasOf(held) : undefined
-    } else if (!client) {
+    } else if (!hasOwnClient(this.#definition)) {
       const metadata = await this.#process.metadata()
       Object.assign(this.#status, {topics: metadata?.topics, brokers: metadata?.brokers})
     }

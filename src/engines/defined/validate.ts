@@ -8,7 +8,7 @@ import type {BrokerRules, EngineRules} from '../../contracts/engine.ts'
 import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
 import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
 import type {BrokerId, DiskLog, DiskState, Durability, EngineDefinition, Membership} from '../api.ts'
-import type {Definition} from './definition.ts'
+import {type Definition, hasOwnClient} from './definition.ts'
 import {migrated} from './migrate.ts'
 import {mistakeIn, thrownBy} from './mistakes.ts'
 import {numberOf, portsOf} from './node.ts'
@@ -252,9 +252,9 @@ export function validated(exported: unknown, file: string): Definition {
   const {disk} = definition
   if (disk) definition.disk = dir => withCheckedItems(disk(dir), file)
   if (definition.membership) definition.membership = checkedMembership(definition.membership, file)
-  if (definition.membership?.move && definition.client && !definition.partitions)
+  if (definition.membership?.move && hasOwnClient(definition) && !definition.partitions)
     throw mistakeIn(file, 'membership', 'membership.move needs partitions, to see where the replicas are.')
-  if (definition.partitions && (!definition.client || definition.monitor))
+  if (definition.partitions && (!hasOwnClient(definition) || definition.monitor))
     throw mistakeIn(file, 'partitions', 'partitions needs client, and cannot be combined with monitor.')
   checkPorts(definition, file)
   return definition

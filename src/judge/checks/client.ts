@@ -178,6 +178,7 @@ export const offsetsConsistent = rule({
   id: 'H3',
   name: 'one-record-an-offset',
   title: 'no offset is read with two different records',
+  needs: ['offsets'],
   description: 'No offset is observed with two values.',
   expected: 'no offset of a partition is observed with two different values',
   kinds: ['inconsistent-offsets'],
@@ -190,6 +191,7 @@ export const noDuplicate = rule({
   id: 'H4',
   name: 'no-duplicate',
   title: 'no record is duplicated',
+  needs: ['offsets'],
   description: "No value appears at two offsets, and no idempotent producer's next batch is rejected as out of order.",
   expected:
     'each value appears at one offset (for idempotent producers, and others that never retry); retries are deduplicated',
@@ -204,6 +206,7 @@ export const inOrder = rule({
   id: 'H5',
   name: 'order-kept',
   title: 'records are stored and read in the order they were sent',
+  needs: ['offsets'],
   description: "Each client's writes and reads stay in order.",
   expected: "a producer's later sends get higher offsets, and consumers read in offset order",
   kinds: ['nonmonotonic-send', 'nonmonotonic-poll', 'int-nonmonotonic-poll'],
@@ -216,6 +219,7 @@ export const noSkip = rule({
   id: 'H6',
   name: 'nothing-skipped',
   title: 'no consumer skips a record',
+  needs: ['offsets'],
   description: 'No consumer skips a record.',
   expected: 'no record exists between two records that a consumer read consecutively',
   kinds: ['poll-skip', 'int-poll-skip'],
@@ -228,6 +232,7 @@ export const nothingVanished = rule({
   id: 'H7',
   name: 'nothing-vanished',
   title: 'records that were read do not disappear',
+  needs: ['repeatable-reads'],
   description: 'A record that was read does not disappear.',
   expected: 'every record that a consumer read is at the same offset in the final read',
   kinds: ['vanished'],
@@ -253,6 +258,7 @@ export const realTimeOrder = rule({
   id: 'H10',
   name: 'real-time-order',
   title: 'operations respect real-time order',
+  needs: ['offsets'],
   description:
     'A record sent after another was acknowledged follows it. The high watermark never decreases, bounds every response, and finally covers all acknowledged records. Deleted records stay deleted.',
   expected:

@@ -37,7 +37,7 @@ export const replicasAgree = defineCheck({
   description:
     'Every replica has the acknowledged records and the same records as the others, up to the end of the final read.',
   source: 'client history',
-  needs: ['peers'],
+  needs: ['peers', 'repeatable-reads'],
   evidence: ['replicas'],
   judge: (evidence, about) => {
     const {history, replicas} = evidence

@@ -62,7 +62,7 @@ export async function recover(
     await session.start()
     const last = await resume(session, writes)
     const startMs = monotonicMs() - beganMs
-    await checkRecords(session, last, mayLose)
+    if (cluster.lab.has('repeatable-reads')) await checkRecords(session, last, mayLose)
     await session.settle(Math.min(200, startMs / 20), Math.min(1_000, startMs / 4))
     session.requireNoExit()
     await session.end()

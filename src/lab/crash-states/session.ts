@@ -124,7 +124,7 @@ export class Session {
         await this.#retry('no write is acknowledged', async () => {
           const send = await this.append({writer: number})
           if (send.offset !== undefined) last = Math.max(last, send.offset)
-          else await missing()
+          else if (this.cluster.lab.has('offsets')) await missing()
           return send.error
         })
     }

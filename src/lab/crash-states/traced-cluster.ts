@@ -4,7 +4,6 @@ import {brokersOf} from '../../contracts/layout.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import type {Image} from '../../crash/image.ts'
 import {readFile, readImage, writeImage} from '../../crash/image-files.ts'
-import {logClientOf} from '../../engines/index.ts'
 import {EvidenceBook} from '../../evidence/evidence-book.ts'
 import {allCodecs} from '../../formats/kafka/codecs.ts'
 import type {Access} from '../../io/node/client-ports.ts'
@@ -14,6 +13,7 @@ import {whyUntracked, writerHasEnded} from '../../io/node/undo-journal/completen
 import {forgetAll, hasJournal} from '../../io/node/undo-journal/journal.ts'
 import {accessTo} from '../../supervisor/access.ts'
 import type {SupervisorClient} from '../../supervisor/client.ts'
+import {type EngineClients, engineClientsOf} from '../../supervisor/engine-clients.ts'
 import {takeDown} from '../../supervisor/take-down.ts'
 import {LogClientSource} from '../../workload/clients/checked-client.ts'
 import {kafkaLogClient} from '../../workload/clients/kafka-log-client.ts'
@@ -47,10 +47,12 @@ export class TracedCluster {
   readonly clients: LogClientSource
   readonly hasOwnClient: boolean
   readonly #supervisor: SupervisorClient
+  readonly #sets: EngineClients['sets']
   readonly #formatted: ReadonlyMap<NodeId, Image>
   #workloadAccess: Promise<WorkloadAccess> | undefined
 
-  private constructor({client, snapshot}: NewCluster, lab: LabCluster, own: Awaited<ReturnType<typeof logClientOf>>) {
+  private constructor({client, snapshot}: NewCluster, lab: LabCluster, {log: own, sets}: EngineClients) {
+    this.#sets = sets
     this.#supervisor = client
     this.lab = lab
     this.nodes = snapshot.nodes.map(({id, dataDir}) => {
@@ -69,7 +71,7 @@ export class TracedCluster {
     const options = {book, signal, runDir: cluster.dir, seed: 0, isScratch: true, codecs: await allCodecs()}
     const lab = new LabCluster({...cluster, ...options})
     await lab.watch()
-    return new TracedCluster(cluster, lab, await logClientOf(cluster.snapshot))
+    return new TracedCluster(cluster, lab, await engineClientsOf(cluster.snapshot))
   }
 
   /** The first call asks the nodes what they support, so they must be running. */
@@ -81,6 +83,7 @@ export class TracedCluster {
   /** Replaces the disks with a crash state, or with those of the new cluster. All nodes must be down. */
   restore(state: CrashState | undefined): Timeline {
     const timeline = state ? Timeline.after(state) : Timeline.ofNewCluster(this.#formatted)
+    this.#sets?.restore(timeline.history.operations)
     for (const node of this.nodes) {
       const disk = timeline.disk(node.id)
       disk.bind(writeImage(disk.current, node.dataDir))

@@ -52,7 +52,7 @@ export class ReplicaComparison {
   /** The partitions that were read to their end since their replicas were last compared. */
   pending(): FinalLog[] {
     const {history, topicOrders} = this.#context.evidence
-    if (!this.#cluster.has('peers')) return []
+    if (!this.#cluster.has('peers') || !this.#cluster.has('repeatable-reads')) return []
     return finalLogs(history).filter(log => !this.#compared.has(log.operation) && !wasDeleted(log.group, topicOrders))
   }
 

@@ -5,7 +5,7 @@ import type {EngineContract} from '../../contracts/engine.ts'
 import {BYPASSED} from '../../contracts/faults.ts'
 import type {ClusterSnapshot, NodeView} from '../../contracts/supervisor-protocol.ts'
 import {mistakeIn} from '../../engines/defined/mistakes.ts'
-import {contractOf, logClientOf, ownDiskReader} from '../../engines/index.ts'
+import {contractOf, ownDiskReader} from '../../engines/index.ts'
 import {damageableFiles} from '../../evidence/node-files.ts'
 import {readNode} from '../../inspect/node.ts'
 import {clientPorts} from '../../io/node/client-ports.ts'
@@ -16,6 +16,7 @@ import {count, hardStateWords} from '../../judge/words.ts'
 import {MalformedResponses} from '../../lab/malformed-responses.ts'
 import {accessTo} from '../../supervisor/access.ts'
 import type {SupervisorClient} from '../../supervisor/client.ts'
+import {engineClientsOf} from '../../supervisor/engine-clients.ts'
 import {quotedOutput} from '../../supervisor/processes/started.ts'
 import {type CheckedClient, LogClientSource} from '../../workload/clients/checked-client.ts'
 import {kafkaLogClient} from '../../workload/clients/kafka-log-client.ts'
@@ -64,21 +65,15 @@ export class EngineProbes {
 
   async appendAndRead(): Promise<string> {
     const {nodes} = this.#cluster
-    const own = await logClientOf(this.#cluster)
+    const {log: own} = await engineClientsOf(this.#cluster)
     const access = accessTo(this.#cluster, {malformed: this.#malformed.add})
     this.#source = new LogClientSource(own ?? kafkaLogClient(access), () => nodes.map(n => ({id: n.id, ...n.kafka})))
     const client = this.#source.open()
     await this.#retry('create', () => client.create(LOG.topic, {partitions: 1, replicas: Math.min(3, nodes.length)}, 0))
-    await this.#retry('append', async () => {
-      const value = `record-${Date.now()}`
-      const sent = await client.append(LOG, value)
-      if (sent.result !== 'ok') return sent.error
-      this.#written = {client, offset: sent.offset, value}
-      return undefined
-    })
+    await this.#append(client)
     await this.#readBack()
     const findings = this.#malformed.findings.join(' ')
-    return `create, append and read over ${own ? "the engine's client" : "Kafka's protocol"}${findings && `. ${findings}`}`
+    return `create, ${this.#contract.lacks?.offsets ? 'write' : 'append'} and read over ${own ? "the engine's client" : "Kafka's protocol"}${findings && `. ${findings}`}`
   }
 
   async proxies(): Promise<string> {
@@ -222,6 +217,16 @@ export class EngineProbes {
     return leader
   }
 
+  async #append(client: CheckedClient): Promise<void> {
+    await this.#retry('append', async () => {
+      const value = `record-${Date.now()}`
+      const sent = await client.append(LOG, value)
+      if (sent.result !== 'ok') return sent.error
+      this.#written = {client, offset: sent.offset, value}
+      return undefined
+    })
+  }
+
   async #readBack(): Promise<void> {
     if (!this.#written) throw new Error('no record was written')
     const {client, offset, value} = this.#written
@@ -231,6 +236,7 @@ export class EngineProbes {
       const found = read.records.some(record => record.offset === offset && record.value === value)
       return found ? undefined : `the record that was acknowledged at offset ${offset} is not there`
     })
+    if (this.#contract.lacks?.['repeatable-reads']) await this.#append(client)
   }
 
   /** `attempt` returns its error, or undefined on success. */

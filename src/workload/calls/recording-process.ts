@@ -1,6 +1,6 @@
 import type {NodeId} from '../../base/ids.ts'
 import type {Call} from '../../judge/evidence.ts'
-import {brief, type ClientSource, fieldsOf, type GuardedClient} from '../clients/guarded-client.ts'
+import {brief, type ClientSource, fieldsOf, type GuardedClient, InvalidResult} from '../clients/guarded-client.ts'
 import {rest} from '../rest.ts'
 import type {CallHistory, Completion} from './call-history.ts'
 import type {AnyWorkload, WorkloadClient} from './definition.ts'
@@ -74,7 +74,7 @@ export class RecordingProcess {
   }
 
   async #attempt(f: string, request: unknown): Promise<Completion> {
-    const {definition, source} = this.#context
+    const {definition} = this.#context
     const limitMs = definition.deadlinesMs?.[f] ?? DEADLINE_MS
     const called = await this.#client.call(f, limitMs, async (client, signal): Promise<Completion> => {
       const method = fieldsOf(client)[f]
@@ -83,7 +83,7 @@ export class RecordingProcess {
       const {rejected} = fieldsOf(value)
       if (typeof rejected === 'string') return {result: 'fail', error: brief(rejected)}
       if (!isJson(value) || definition.results?.[f]?.safeParse(value).success === false)
-        throw source.violated(`${f}()`, value, `a result that the ${definition.name} workload defines`)
+        throw new InvalidResult(`${f}()`, value, `a result that the ${definition.name} workload defines`)
       return {result: 'ok', value}
     })
     if ('error' in called) return {result: called.wasSent ? 'info' : 'fail', error: called.error}

@@ -2,7 +2,7 @@ import type {Fetched} from '../../client/consumer.ts'
 import type {Sent} from '../../client/producer.ts'
 import type {Broker, LogAddress, LogClient, LogClientFactory, ReadResult} from '../../contracts/log-client.ts'
 import {given} from '../../io/node/given-time.ts'
-import {brief, ClientSource, fieldsOf, type GuardedClient} from './guarded-client.ts'
+import {brief, ClientSource, fieldsOf, type GuardedClient, InvalidResult} from './guarded-client.ts'
 
 const DEADLINES_MS = {create: 6_000, append: 2_000, read: 3_000, close: 1_000}
 const RETRY_MS = 50
@@ -60,7 +60,7 @@ export class CheckedClient {
       const {offset, rejected} = fieldsOf(result)
       if (isOffset(offset) && rejected === undefined) return {result: 'ok', offset}
       if (typeof rejected === 'string' && offset === undefined) return {result: 'fail', error: brief(rejected)}
-      throw this.#source.violated('append()', result, '{offset: integer from 0} or {rejected: string}')
+      throw new InvalidResult('append()', result, '{offset: integer from 0} or {rejected: string}')
     })
     // Another broker may accept the next record.
     if ('value' in called && called.value.result === 'fail') void this.#client.discard()
@@ -104,20 +104,21 @@ export class CheckedClient {
 
   /** Copies the records, because the client may reuse them. Their order and content are left to the history checks. */
   #fetched(result: ReadResult, from: number): Fetched | {error: string} {
-    const {end, missing, records: listed} = fieldsOf(result)
+    const {end, missing, next, records: listed} = fieldsOf(result)
     if (missing === true) return {error: TOPIC_MISSING}
     if (!isOffset(end) || !Array.isArray(listed))
-      throw this.#source.violated('read()', result, '{records: array, end: integer from 0} or {missing: true}')
+      throw new InvalidResult('read()', result, '{records: array, end: integer from 0} or {missing: true}')
     const records = Array.from(listed, (record: unknown) => {
       const {offset, value} = fieldsOf(record)
       if (!isOffset(offset) || typeof value !== 'string')
-        throw this.#source.violated('read()', record, 'records of the form {offset: integer from 0, value: string}')
+        throw new InvalidResult('read()', record, 'records of the form {offset: integer from 0, value: string}')
       if (offset < from || offset >= end)
-        throw this.#source.violated('read()', record, `an offset of at least from (${from}) and below end (${end})`)
+        throw new InvalidResult('read()', record, `an offset of at least from (${from}) and below end (${end})`)
       return {offset, value}
     })
     const last = records.at(-1)
-    return {records, highWatermark: end, next: last ? last.offset + 1 : Math.max(from, end)}
+    const afterGap = isOffset(next) ? Math.min(next, end) : end
+    return {records, highWatermark: end, next: last ? last.offset + 1 : Math.max(from, afterGap)}
   }
 
   async #call<T>(

@@ -12,7 +12,18 @@ export interface Closeable {
   close(): void | Promise<void>
 }
 
-class Violation extends Error {}
+/** A client has broken the contract of its interface. Its source records that. */
+export class InvalidResult extends Error {
+  constructor(call: string, result: unknown, expected: string) {
+    const shown = inspect(result, {depth: 1, maxArrayLength: 2, maxStringLength: 40, breakLength: Infinity})
+    super(`${call} returned ${brief(shown)}; expected ${expected}`)
+  }
+}
+
+export function requireMethods(client: unknown, names: readonly string[]): void {
+  const lacking = names.find(name => typeof fieldsOf(client)[name] !== 'function')
+  if (lacking) throw new InvalidResult('client()', client, `an object with a method ${lacking}()`)
+}
 
 /** Where clients come from, and whether any of them has broken the contract of its interface. */
 export class ClientSource<Client extends Closeable> {
@@ -37,30 +48,23 @@ export class ClientSource<Client extends Closeable> {
       const brokers = this.#brokers().filter(({id}) => only === undefined || id === only)
       const first = turn++ % brokers.length
       const client = await this.#factory([...brokers.slice(first), ...brokers.slice(0, first)])
-      const lacking = this.#required.find(name => typeof fieldsOf(client)[name] !== 'function')
-      if (lacking) throw this.violated('client()', client, `an object with a method ${lacking}()`)
+      requireMethods(client, this.#required)
       return client
     }
-    return new GuardedClient(connect, closeMs)
-  }
-
-  /** Records a violation, and returns the error to throw. */
-  violated(call: string, result: unknown, expected: string): Error {
-    const shown = inspect(result, {depth: 1, maxArrayLength: 2, maxStringLength: 40, breakLength: Infinity})
-    const violation = new Violation(`${call} returned ${brief(shown)}; expected ${expected}`)
-    this.violation ??= violation.message
-    return violation
+    return new GuardedClient(this, connect, closeMs)
   }
 }
 
 /** Connects when it is first used, replaces the client after an error or a timeout, and never throws. */
 export class GuardedClient<Client extends Closeable> {
   isClosed = false
+  readonly #source: ClientSource<Client>
   readonly #connect: () => Promise<Client>
   readonly #closeMs: number
   #client: Promise<Client> | undefined
 
-  constructor(connect: () => Promise<Client>, closeMs: number) {
+  constructor(source: ClientSource<Client>, connect: () => Promise<Client>, closeMs: number) {
+    this.#source = source
     this.#connect = connect
     this.#closeMs = closeMs
   }
@@ -82,9 +86,11 @@ export class GuardedClient<Client extends Closeable> {
       wasSent = true
       return {value: await run(client, deadline.signal)}
     }
-    const called = await within(call(), limitMs).catch((error: unknown) => ({
-      error: error instanceof Violation ? error.message : `${running()} threw: ${brief(messageOf(error))}`,
-    }))
+    const called = await within(call(), limitMs).catch((error: unknown) => {
+      if (!(error instanceof InvalidResult)) return {error: `${running()} threw: ${brief(messageOf(error))}`}
+      this.#source.violation ??= error.message
+      return {error: error.message}
+    })
     if (called && 'value' in called) return called
     deadline.abort()
     void this.discard()

@@ -1,5 +1,4 @@
 // Publishes to queues whose consumers acknowledge, reject or abandon what they receive.
-import * as z from 'zod/mini'
 import type {NodeId} from '../../base/ids.ts'
 import type {BuiltInWorkload} from '../calls/built-in-workload.ts'
 import type {QueueClient} from './client.ts'
@@ -8,9 +7,7 @@ import {generate} from './generator.ts'
 import {KAFKA_APIS, KafkaQueueClient} from './kafka-client.ts'
 import {checkQueues} from './model.ts'
 import {createQueues, type QueueCall, queuesIn} from './queues.ts'
-
-const natural = z.int().check(z.minimum(0))
-const flag = z.optional(z.boolean())
+import {RESULTS} from './results.ts'
 
 export const queue: BuiltInWorkload<QueueClient> = {
   name: 'queue',
@@ -22,18 +19,7 @@ export const queue: BuiltInWorkload<QueueClient> = {
   kafka: {apis: KAFKA_APIS, client: cluster => new KafkaQueueClient(cluster)},
   // A receive may have to join a group first.
   deadlinesMs: {create: 15_000, receive: 6_000},
-  results: {
-    kinds: z.array(z.string()).check(z.minLength(1)),
-    create: z.object({
-      redeliveryMs: natural,
-      acknowledgementIsFinal: flag,
-      receiptsArePortable: flag,
-      deliveryLimit: z.optional(natural),
-    }),
-    receive: z.array(z.object({value: z.string(), receipt: z.string(), attempt: z.optional(natural)})),
-    acknowledge: z.object({confirmed: z.boolean()}),
-    status: z.object({backlog: z.number(), leader: z.optional(natural)}),
-  },
+  results: RESULTS,
   setup: createQueues,
   run: context => Promise.all(queuesIn(context.calls).map(one => generate(context, one))),
   async finalRead(context) {

@@ -10,7 +10,7 @@ export interface Queue extends QueueGuarantees {
 }
 
 /** Shorter than a failover, so that deliveries expire during one. */
-const REDELIVERY_MS = 1_000
+export const REDELIVERY_MS = 1_000
 const UNACKNOWLEDGED_MAX = [20, 1_000]
 
 /** The queues whose creation was acknowledged. */

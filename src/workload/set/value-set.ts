@@ -1,0 +1,118 @@
+// Jepsen's set workload: add unique values, and read them all back. It is the basic workload of an engine without a
+// log. The values are numbered here, and those numbers take the place of offsets in the history.
+import type {AppendResult, LogAddress, ReadResult} from '../../contracts/log-client.ts'
+import {given} from '../../io/node/given-time.ts'
+import type {Operation} from '../../judge/evidence.ts'
+import {rejectionIn} from './results.ts'
+
+/** A read returns what it has after this long, well within its deadline. */
+const PAGE_MS = 300
+
+export interface Element {
+  value: string
+  /** `absent`: a read has passed it unacknowledged. It may still arrive, but later reads leave it out too. */
+  state: 'in flight' | 'acknowledged' | 'unacknowledged' | 'absent'
+  /** A queue has delivered it. */
+  isConsumed?: boolean
+  /** A read has missed it. From this time on, that is a loss. */
+  dueAtMs?: number
+}
+
+/** The values that were sent to one queue or bucket. */
+export class ValueSet {
+  /** The name of that queue or bucket. */
+  readonly name: string
+  /** For how long the broker may hide an acknowledged value, as a queue does until it delivers a message again. */
+  visibleWithinMs = 0
+  readonly #elements: Array<Element | undefined> = []
+  readonly #byValue = new Map<string, Element>()
+
+  constructor(name: string) {
+    this.name = name
+  }
+
+  clear(): void {
+    this.#elements.length = 0
+    this.#byValue.clear()
+  }
+
+  /** Returns its number. */
+  include(element: Element, number = this.#elements.length): number {
+    this.#byValue.set(element.value, element)
+    this.#elements[number] = element
+    return number
+  }
+
+  async add(value: string, signal: AbortSignal, send: () => Promise<unknown>): Promise<AppendResult> {
+    const element: Element = {value, state: 'in flight'}
+    const offset = this.include(element)
+    const settle = (state: Element['state']): void => {
+      if (element.state === 'in flight') element.state = state
+    }
+    signal.addEventListener('abort', () => settle('unacknowledged'), {once: true})
+    try {
+      const rejection = rejectionIn(await send())
+      if (!rejection) settle('acknowledged')
+      return rejection ?? {offset}
+    } finally {
+      settle('unacknowledged')
+    }
+  }
+
+  /** Records a delivery. A value that nobody sent joins the set, so that a read reports it. */
+  consume(value: string): void {
+    const known = this.#byValue.get(value)
+    if (known) known.isConsumed = true
+    else this.include({value, state: 'unacknowledged', isConsumed: true})
+  }
+
+  /** `lookUp` returns what the broker has for an element, or null. The set ends before the first write in flight. */
+  async read(from: number, lookUp: (element: Element) => Promise<string | null>): Promise<ReadResult> {
+    const records: Array<{offset: number; value: string}> = []
+    const missing: Element[] = []
+    let next = from
+    for (const [end, untilMs] = [this.#end(), performance.now() + PAGE_MS]; next < end; next++) {
+      if (next > from && performance.now() > untilMs) break
+      const element = this.#elements[next]
+      if (!element || element.state === 'absent') continue
+      const value = await lookUp(element)
+      if (value !== null) records.push({offset: next, value})
+      else if (element.state === 'acknowledged') missing.push(element)
+      else element.state = 'absent'
+    }
+    this.#requireOverdue(missing)
+    return {records, next, end: this.#end()}
+  }
+
+  #end(): number {
+    const inFlight = this.#elements.findIndex(element => element?.state === 'in flight')
+    return inFlight < 0 ? this.#elements.length : inFlight
+  }
+
+  /** Fails the read, so that it is repeated, while these values may still become visible. */
+  #requireOverdue(missing: readonly Element[]): void {
+    const nowMs = given.now()
+    for (const element of missing) element.dueAtMs ??= nowMs + this.visibleWithinMs
+    if (missing.some(({dueAtMs = 0}) => nowMs < dueAtMs)) throw new Error(`${this.name} lacks acknowledged values`)
+  }
+}
+
+/** One set for each partition of a topic. All clients of a run share them. */
+export class ValueSets {
+  readonly #sets = new Map<string, ValueSet>()
+
+  of({topic, partition}: LogAddress): ValueSet {
+    const name = `${topic}-${partition}`
+    const set = this.#sets.get(name) ?? new ValueSet(name)
+    this.#sets.set(name, set)
+    return set
+  }
+
+  /** Starts again from these writes, for a cluster whose disks were set to an earlier state. */
+  restore(sends: readonly Operation[]): void {
+    for (const set of this.#sets.values()) set.clear()
+    const numberedFirst = sends.toSorted((a, b) => Number(a.offset === undefined) - Number(b.offset === undefined))
+    for (const {value = '', offset, ...log} of numberedFirst)
+      this.of(log).include({value, state: offset === undefined ? 'unacknowledged' : 'acknowledged'}, offset)
+  }
+}
