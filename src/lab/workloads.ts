@@ -1,6 +1,7 @@
 // Finds the workloads that `load.start({workloads})` names, and a client for each.
 
 import {ChronikError, EXIT} from '../base/errors.ts'
+import {invariant} from '../base/invariant.ts'
 import {KafkaCluster} from '../client/metadata.ts'
 import type {Broker, ClientFactory} from '../contracts/log-client.ts'
 import {WORKLOAD_NAMES, type WorkloadName} from '../contracts/workload-names.ts'
@@ -46,8 +47,10 @@ interface Resolved {
 
 function builtIn(name: WorkloadName, {access, ownClients}: WorkloadAccess): Resolved {
   const definition = BUILT_IN_WORKLOADS[name]
-  const kafka: ClientFactory<WorkloadClient> = brokers =>
-    definition.kafka.client(new KafkaCluster(clientPorts(access), brokers, 'chronik', {asksAll: true}))
+  const kafka: ClientFactory<WorkloadClient> = brokers => {
+    invariant(definition.kafka !== undefined, 'a supported workload has a client', {name})
+    return definition.kafka.client(new KafkaCluster(clientPorts(access), brokers, 'chronik', {asksAll: true}))
+  }
   return {definition, factory: ownClients[name] ?? kafka, required: [...definition.required, 'close']}
 }
 

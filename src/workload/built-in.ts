@@ -1,12 +1,13 @@
 // The workloads that an engine opts into by supplying their client.
 import type {WorkloadName} from '../contracts/workload-names.ts'
 import {administration} from './administration/index.ts'
+import {kv} from './kv/index.ts'
 import {membership} from './membership/index.ts'
 import {queue} from './queue/index.ts'
 import {removal} from './removal/index.ts'
 import {retries} from './retries/index.ts'
 
-export const BUILT_IN_WORKLOADS = {administration, membership, queue, removal, retries} satisfies Record<
+export const BUILT_IN_WORKLOADS = {administration, kv, membership, queue, removal, retries} satisfies Record<
   WorkloadName,
   {name: WorkloadName}
 >

@@ -70,7 +70,7 @@ const WORKLOADS = {
 
 const NEEDS: Record<WorkloadFeature, KafkaApis> = {
   ...WORKLOADS,
-  ...(Object.fromEntries(WORKLOAD_NAMES.map(name => [name, BUILT_IN_WORKLOADS[name].kafka.apis])) as Record<
+  ...(Object.fromEntries(WORKLOAD_NAMES.map(name => [name, BUILT_IN_WORKLOADS[name].kafka?.apis ?? {}])) as Record<
     WorkloadName,
     KafkaApis
   >),

@@ -14,5 +14,5 @@ export interface BuiltInWorkload<Client extends WorkloadClient> extends Workload
   /** The methods that change the broker's state every few seconds. `explore` injects faults right after them. */
   updates: ReadonlyArray<keyof Client & string>
   /** Its client for every broker that supports these APIs of Kafka's protocol. */
-  kafka: {apis: KafkaApis; client(cluster: KafkaCluster): Client}
+  kafka?: {apis: KafkaApis; client(cluster: KafkaCluster): Client}
 }

@@ -1,3 +1,4 @@
+import type {ClientFactory} from '../../../src/contracts/log-client.ts'
 import {runCheck} from '../../../src/judge/check.ts'
 import type {About, Call} from '../../../src/judge/evidence.ts'
 import {CallHistory} from '../../../src/workload/calls/call-history.ts'
@@ -10,12 +11,14 @@ import {evidence, about as usual} from '../../judge/evidence.ts'
 /** Runs a workload against a mock client until `until` accepts its calls, then reads and checks. */
 export async function runWorkload(
   definition: AnyWorkload & {required?: readonly string[]},
-  connect: () => WorkloadClient | Promise<WorkloadClient>,
+  connect: ClientFactory<WorkloadClient>,
   {
     until = (calls: Call[]) => calls.length >= 40,
     beforeFinalRead = (): unknown => undefined,
     failoverTimeoutMs = 200,
+    finalReadMs = 0,
     seed = 1,
+    isHealed = true,
   } = {},
 ) {
   const calls: Call[] = []
@@ -30,7 +33,7 @@ export async function runWorkload(
     replicas: 3,
     signal: new AbortController().signal,
     brokers: () => [1, 2, 3],
-    isHealed: () => true,
+    isHealed: () => isHealed,
     async *eachLeader() {},
   })
   await workload.setup()
@@ -41,9 +44,10 @@ export async function runWorkload(
   )
   await workload.run(stop.signal)
   await beforeFinalRead()
-  await workload.finalRead(failoverTimeoutMs)
+  await workload.finalRead(finalReadMs || failoverTimeoutMs)
   return {
     calls,
+    workload,
     verdict: verdictOf(definition, {calls}),
     findings: () => definition.check(inOrder(calls), usual, effectsOf(evidence({}), usual)),
   }

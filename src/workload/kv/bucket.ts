@@ -1,0 +1,39 @@
+// The workload's bucket, and the names of its keys: `BUCKET.PAGE.NUMBER`. One `readReplica` reads one page.
+import type {CallOf, WorkloadContext} from '../calls/definition.ts'
+import type {KvClient} from './client.ts'
+
+export type Context = WorkloadContext<KvClient>
+export type KvCall = CallOf<KvClient>
+
+const KEYS_PER_PAGE = 500
+
+/** Creates it, unless that was acknowledged before. False if it may not exist. */
+export async function ensureBucket({calls, process, prefix: bucket, replicas}: Context): Promise<boolean> {
+  const isCreation = (call: KvCall): boolean => call.f === 'create' && (call.result === 'ok' || !!call.unsupported)
+  return calls.some(isCreation) || isCreation(await process('admin').retry('create', {bucket, replicas}))
+}
+
+export function hasStaleReads(calls: readonly KvCall[]): boolean {
+  return calls.some(call => call.f === 'create' && call.value?.staleReads)
+}
+
+/** False once a call has shown that the client lacks this method. */
+export function supports(calls: readonly KvCall[], method: KvCall['f']): boolean {
+  return !calls.some(call => call.f === method && call.unsupported)
+}
+
+/** Returns a source of keys that no earlier phase has used. */
+export function newKeys({calls, prefix}: Context, series: string): () => string {
+  let next = 0
+  return () => `${prefix}.${series}${calls.length}-${Math.floor(next / KEYS_PER_PAGE)}.${next++}`
+}
+
+/** The prefix that the keys of its page share. */
+export function pageOf(key: string): string {
+  return key.slice(0, key.lastIndexOf('.') + 1)
+}
+
+/** The value of a key that is written once. No other key has it. */
+export function onlyValueOf(key: string): string {
+  return `v${key.slice(key.indexOf('.'))}`
+}

@@ -1,0 +1,112 @@
+import type {NodeId} from '../../base/ids.ts'
+import {formatCount} from '../../base/units.ts'
+import {counterexample, isLinearizable, type SearchBudget} from '../../judge/linearizability.ts'
+import {count, nodeWords} from '../../judge/words.ts'
+import type {Anomaly, Findings} from '../calls/definition.ts'
+import {lastFinalRead} from '../calls/whole-reads.ts'
+import {hasStaleReads, type KvCall} from './bucket.ts'
+import {BucketHistory, type KeyHistory, type KeyOperation, PROBE} from './key-history.ts'
+
+/** For all keys together. This bounds the time, and gives the same verdict on every machine. */
+const BUDGET_STATES = 2_000_000
+
+export function checkKeys(calls: readonly KvCall[]): Findings {
+  const {keys} = new BucketHistory(calls)
+  const budget = {states: BUDGET_STATES}
+  const verdicts = keys.map(key => isLinearizable(key.all, budget))
+  const anomalies = keys.flatMap((key, at) => (verdicts[at] === false || key.nodesDiffer ? anomalyOf(key, budget) : []))
+  const undecided = verdicts.filter(verdict => verdict === undefined).length
+  const unknown = undecided > 0 ? `the search reached its limit on ${count(undecided, 'key')}` : whyUnknown(keys, calls)
+  return {anomalies, seen: summary(keys, calls), unknown}
+}
+
+function whyUnknown(keys: readonly KeyHistory[], calls: readonly KvCall[]): string | undefined {
+  const final = lastFinalRead(calls).filter(call => call.process !== PROBE && !call.unsupported)
+  const lastOfEach = new Map(final.map(call => [`${call.process} ${call.node}`, call]))
+  const failed = [...lastOfEach.values()].find(call => call.result !== 'ok')
+  if (failed) return `the final ${failed.f} failed: ${failed.error}`
+  const unread = keys.filter(key => key.finalReads.length === 0)
+  if (unread.length > 0) return `the final read missed ${count(unread.length, 'key')}`
+  const lacking = ['put', 'get'].find(f => !calls.some(call => call.f === f && call.result === 'ok' && !call.final))
+  return lacking && `no ${lacking} succeeded`
+}
+
+function summary(keys: readonly KeyHistory[], calls: readonly KvCall[]): string {
+  const operations = keys.flatMap(key => key.operations).filter(({call}) => !call.final)
+  const unknown = operations.filter(({call}) => call.result === 'info')
+  const final = new Set(lastFinalRead(calls))
+  const read = keys.filter(key => final.has(key.finalReads[0]?.call))
+  return [
+    `${count(operations.length, 'operation')} on ${count(keys.length, 'key')}`,
+    `${formatCount(unknown.length)} with an unknown outcome`,
+    `${count(read.length, 'key')} read back${on(read.flatMap(key => key.finalReads))}`,
+    ...(hasStaleReads(calls) ? ['stale reads permitted'] : []),
+  ].join(', ')
+}
+
+function anomalyOf(history: KeyHistory, budget: SearchBudget): Anomaly {
+  const operations = history.operations.filter(({call, writes}) => !call.final || writes !== undefined)
+  const failsEarlier = isLinearizable(operations, budget) === false
+  return (
+    unexpected(history) ??
+    (failsEarlier ? nonlinearizable(history.key, operations, budget) : wrongFinalValue(history, operations, budget))
+  )
+}
+
+function unexpected({key, all}: KeyHistory): Anomaly | undefined {
+  const written = new Set([null, undefined, ...all.map(({writes}) => writes)])
+  const reads = all.filter(one => one.writes === undefined && !written.has(one.reads))
+  if (reads.length === 0) return undefined
+  const text = `${key} ${states(reads)}, which no accepted call wrote`
+  return {kind: 'unexpected', text, calls: callsOf(reads), nodes: nodesOf(reads), isNeverPermitted: true}
+}
+
+function nonlinearizable(key: string, operations: readonly KeyOperation[], budget: SearchBudget): Anomaly {
+  const proof = counterexample(operations, budget)
+  const observers = proof.filter(one => one.reads !== undefined || one.differsFrom !== undefined)
+  const last = observers.slice(-1)
+  const text = `no order of the operations on ${key} explains the result of ${last[0].call.f}${on(last)}`
+  return {kind: 'nonlinearizable', text, calls: callsOf(proof), nodes: nodesOf(last)}
+}
+
+/** Names the nodes whose value `operations` rule out, or else those outside the majority. */
+function wrongFinalValue(history: KeyHistory, operations: readonly KeyOperation[], budget: SearchBudget): Anomaly {
+  const {key, finalReads, nodesDiffer} = history
+  const impossible = finalReads.filter(read => isLinearizable([...operations, read], budget) === false)
+  if (impossible.length === 0 && !nodesDiffer) return nonlinearizable(key, history.all, budget)
+  const hasMajority = ({reads}: KeyOperation): boolean =>
+    finalReads.filter(other => other.reads === reads).length > finalReads.length / 2
+  const wrong = impossible.length > 0 ? impossible : finalReads.filter(read => !hasMajority(read))
+  const proof =
+    impossible.length > 0
+      ? counterexample([...operations, wrong[0]], budget)
+      : operations.filter(({writes}) => finalReads.some(({reads}) => reads === writes))
+  const found = `${key} ${states([...wrong, ...finalReads])}`
+  return {
+    kind: nodesDiffer ? 'diverged' : 'lost',
+    text: nodesDiffer ? found : `${found}, so a committed write is lost`,
+    calls: callsOf([...proof, ...wrong]),
+    nodes: nodesOf(wrong),
+  }
+}
+
+/** `is absent on n2 and "v1" on n1 n3` */
+function states(reads: readonly KeyOperation[]): string {
+  const parts = [...new Set(reads.map(read => read.reads))].map(
+    value => (value === null ? 'absent' : JSON.stringify(value)) + on(reads.filter(read => read.reads === value)),
+  )
+  return `is ${parts.join(' and ')}`
+}
+
+function on(operations: readonly KeyOperation[]): string {
+  const nodes = nodesOf(operations)
+  return nodes.length > 0 ? ` on ${nodeWords(nodes)}` : ''
+}
+
+function nodesOf(operations: readonly KeyOperation[]): NodeId[] {
+  return [...new Set(operations.flatMap(({call}) => call.node ?? []))].sort((a, b) => a - b)
+}
+
+function callsOf(operations: readonly KeyOperation[]): KvCall[] {
+  return operations.map(({call}) => call)
+}

@@ -1,0 +1,153 @@
+import {describe, expect, it} from 'vitest'
+import type {Broker} from '../../src/contracts/log-client.ts'
+import type {Call} from '../../src/judge/evidence.ts'
+import type {KvClient} from '../../src/workload/kv/client.ts'
+import {kv} from '../../src/workload/kv/index.ts'
+import {runWorkload} from './calls/run-workload.ts'
+
+/** Three copies, which each write changes at once. */
+class Store {
+  readonly copies = [1, 2, 3].map(() => new Map<string, string>())
+
+  get firstInsert(): string {
+    return [...this.copies[0].keys()].find(key => key.includes('.w')) as string
+  }
+
+  client(node: number): Required<KvClient> {
+    const own = this.copies[node - 1]
+    const put = ({key, value}: {key: string; value: string}) => this.copies.map(copy => copy.set(key, value))
+    return {
+      create: async () => ({}),
+      get: async ({key}) => own.get(key) ?? null,
+      put: async request => void put(request),
+      compareAndSet: async request => (own.get(request.key) ?? null) === request.expected && !!put(request),
+      delete: async ({key}) => void this.copies.map(copy => copy.delete(key)),
+      readReplica: async ({prefix}) => Object.fromEntries([...own].filter(([key]) => key.startsWith(prefix))),
+      close() {},
+    }
+  }
+}
+
+interface Scenario {
+  /** Replaces methods of a node's client. */
+  change?(correct: Required<KvClient>, node: number, isFinal: boolean): Partial<KvClient> | false
+  damage?(store: Store): unknown
+  isHealed?: boolean
+}
+
+const GET_AND_PUT = {create: undefined, compareAndSet: undefined, delete: undefined, readReplica: undefined}
+const withoutPauses: typeof kv = {...kv, run: context => kv.run({...context, pause: () => new Promise(setImmediate)})}
+const refuse = () => Promise.reject(new Error('no response'))
+
+async function run({change, damage, isHealed}: Scenario, methods: Partial<KvClient> = {}) {
+  const store = new Store()
+  let isFinal = false
+  const connect = ([{id}]: readonly Broker[]) => ({
+    ...store.client(id),
+    ...change?.(store.client(id), id, isFinal),
+    ...methods,
+  })
+  const ran = await runWorkload(withoutPauses, connect, {
+    until: (calls: Call[]) => calls.length >= 300,
+    failoverTimeoutMs: 500,
+    finalReadMs: 5_000,
+    isHealed,
+    beforeFinalRead() {
+      isFinal = true
+      damage?.(store)
+    },
+  })
+  const anomalies = ran.verdict.result === 'fail' ? ran.findings().anomalies : []
+  return {...ran, store, kinds: [...new Set(anomalies.map(({kind}) => kind))]}
+}
+
+describe.concurrent.for([
+  ['every method', {}],
+  ['only get and put', GET_AND_PUT],
+] as const)('kv with %s', ([, methods]) => {
+  it('passes a correct store', async () => {
+    expect((await run({}, methods)).verdict.result).toBe('pass')
+  })
+
+  it('passes writes with an unknown outcome, whether or not they took effect', async () => {
+    let writes = 0
+    const change: Scenario['change'] = (correct, node) =>
+      node === 2 && {put: (...args) => (writes++ % 2 ? refuse() : correct.put(...args).then(refuse))}
+    expect((await run({change}, methods)).verdict.result).toBe('pass')
+  })
+
+  it('passes a store whose followers reject requests', async () => {
+    const reject = async () => ({rejected: 'not the leader'})
+    const {verdict} = await run({change: (_, node) => node !== 2 && {get: reject, put: reject}}, methods)
+    expect(verdict.result).toBe('pass')
+  })
+
+  it('names the node that lacks an old key', async () => {
+    const {verdict, kinds} = await run({damage: store => store.copies[2].delete(store.firstInsert)}, methods)
+    expect([verdict.result, kinds, verdict.nodes]).toEqual(['fail', ['diverged'], [3]])
+  })
+
+  it('fails a key that every node has lost', async () => {
+    const damage = ({copies, firstInsert}: Store) => copies.map(copy => copy.delete(firstInsert))
+    expect((await run({damage}, methods)).kinds).toEqual(['lost'])
+  })
+
+  it('fails a value that nobody wrote', async () => {
+    const {verdict, kinds} = await run({damage: store => store.copies[1].set(store.firstInsert, 'x')}, methods)
+    expect([kinds, verdict.nodes]).toEqual([['unexpected'], [2]])
+  })
+
+  it('finds the loss of a key that an earlier final read has seen', async () => {
+    const {workload, store, findings} = await run({}, methods)
+    store.copies[0].delete(store.firstInsert)
+    await workload.finalRead(1_000)
+    expect(findings().anomalies).toMatchObject([{kind: 'diverged', nodes: [1]}])
+  })
+
+  it.for([
+    [true, 'fail'],
+    [false, 'pass'],
+  ] as const)('a node that does not respond, healed %s: %s', async ([isHealed, result]) => {
+    const change: Scenario['change'] = (_, node) => node === 3 && {get: refuse, readReplica: refuse}
+    expect((await run({change, isHealed}, methods)).verdict.result).toBe(result)
+  })
+})
+
+describe.concurrent('kv', () => {
+  const stale: Scenario['change'] = (_, node, isFinal) => node === 2 && !isFinal && {get: async () => null}
+  const declaresStaleReads = {...GET_AND_PUT, create: async () => ({staleReads: true})}
+
+  it('shows a stale read with the write that it missed', async () => {
+    const [first] = (await run({change: stale}, GET_AND_PUT)).findings().anomalies
+    expect(first).toMatchObject({kind: 'nonlinearizable', nodes: [2], calls: [{f: 'put'}, {f: 'get', value: null}]})
+  })
+
+  it('permits declared stale reads, but not a node that stays behind', async () => {
+    expect((await run({change: stale}, declaresStaleReads)).verdict.result).toBe('pass')
+    expect((await run({damage: store => store.copies[1].clear()}, declaresStaleReads)).verdict.nodes).toEqual([2])
+  })
+
+  it('waits for a replica that lags', async () => {
+    const asked = new Set<string>()
+    const change: Scenario['change'] = (correct, node) =>
+      node === 3 && {
+        readReplica: async (request, options) =>
+          asked.size < asked.add(request.prefix).size ? {} : correct.readReplica(request, options),
+      }
+    expect((await run({change})).verdict.result).toBe('pass')
+  })
+
+  it('fails a compare-and-set that does not compare', async () => {
+    const {kinds} = await run({change: ({put}) => ({compareAndSet: (...args) => put(...args).then(() => true)})})
+    expect(kinds).toEqual(['nonlinearizable'])
+  })
+
+  it('fails a deletion that has no effect', async () => {
+    expect((await run({}, {delete: async () => {}})).kinds).toContain('nonlinearizable')
+  })
+
+  it('is unknown if no read succeeds, or a result has the wrong type', async () => {
+    expect((await run({}, {get: refuse})).verdict.result).toBe('unknown')
+    expect((await run({}, {get: async () => undefined as never})).verdict.result).toBe('unknown')
+  })
+})
