@@ -161,12 +161,12 @@ describe('tidy', () => {
   })
 
   it('only src/engines knows a particular engine', () => {
-    const name = `'(embedded|kafka|chronik-server|nats|attached)'`
+    const name = `'(embedded|kafka|chronik-server|nats|etcd|attached)'`
     const engine = '(engine|runs)(\\.name)?'
     const branch = new RegExp(
       `\\b${engine}\\)? ([!=]==|\\?\\?|=) ${name}|\\bengine: ${name}|[!=]== '(embedded|chronik-server)'`,
     )
-    const particular = /^src\/engines\/(embedded\.ts|built-in\.ts|kafka\/|chronik-server\/|nats\/)/
+    const particular = /^src\/engines\/(embedded\.ts|built-in\.ts|kafka\/|chronik-server\/|nats\/|etcd\/)/
     const outside = [...files, ...sourceFiles(join(root, 'labs'))].filter(file => moduleOf(file) !== 'engines')
     expect(outside.filter(file => imports.get(file)?.some(target => particular.test(target)))).toEqual([])
     const code = (file: string) => readFileSync(join(root, file), 'utf8').replace(/^\s*(\/\/|\/?\*).*/gm, '')
@@ -177,10 +177,11 @@ describe('tidy', () => {
     'kafka',
     'chronik-server',
     'nats',
+    'etcd',
   ])('the engine %s reaches the supervisor through chronik/engine alone', name => {
-    // base, client and io are libraries, as a user's engine would have its own. Quirks are not public.
+    // base, client, io and go-program are libraries, as a user's engine would have its own. Quirks are not public.
     const allowed = new RegExp(
-      `^src/(engines/(api\\.ts|defined/(definition|contract)\\.ts|${name}/)|base/|client/|io/)`,
+      `^src/(engines/((api|go-program)\\.ts|defined/(definition|contract)\\.ts|${name}/)|base/|client/|io/)`,
     )
     const used = files.filter(file => file.startsWith(`src/engines/${name}/`)).flatMap(file => imports.get(file) ?? [])
     expect(used).toContain('src/engines/api.ts')

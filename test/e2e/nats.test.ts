@@ -2,14 +2,15 @@
 import {dirname} from 'node:path'
 import {afterEach, beforeAll, beforeEach, expect, it} from 'vitest'
 import {cacheDir} from '../../src/engines/api.ts'
-import {install, LATEST_RELEASE} from '../../src/engines/nats/program.ts'
+import {installProgram} from '../../src/engines/go-program.ts'
+import {NATS_SERVER} from '../../src/engines/nats/program.ts'
 import {Home} from '../helpers/chronik.ts'
 
-const ENGINE = `nats@${LATEST_RELEASE}`
+const ENGINE = `nats@${NATS_SERVER.latest}`
 const MINUTES = 60_000
 
 let home: Home
-beforeAll(async () => void (await install({options: {}, log() {}})), 10 * MINUTES)
+beforeAll(async () => void (await installProgram(NATS_SERVER, {options: {}, log() {}})), 10 * MINUTES)
 beforeEach(() => {
   home = new Home()
 })

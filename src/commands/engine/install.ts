@@ -11,14 +11,14 @@ import {newPorts} from '../../supervisor/files/ports.ts'
 
 export default class EngineInstall extends BaseCommand {
   static override summary =
-    "Run an engine's installer. Kafka is downloaded with Maven (44 MB), and NATS is built with Go."
+    "Run an engine's installer. Kafka is downloaded with Maven (44 MB); NATS and etcd are built with Go."
   static override usage = 'ENGINE[@VERSION] [--kafka-home DIR]'
   static override examples = [
     'chronik engine install kafka',
     'chronik engine install kafka@3.9.1',
     'chronik engine install ./mine.ts',
   ]
-  static override args = {engine: Args.string({required: true, description: 'kafka, nats, or an engine file'})}
+  static override args = {engine: Args.string({required: true, description: 'kafka, nats, etcd, or an engine file'})}
   static override flags = {'kafka-home': engineFlags['kafka-home']}
 
   protected async execute(flags: Interfaces.InferredFlags<typeof EngineInstall.flags>): Promise<ExitCode> {

@@ -1,9 +1,10 @@
 import type {Definition} from '../defined/definition.ts'
+import {describeProgram, findProgram, installProgram, releaseOfProgram} from '../go-program.ts'
 import {serverConfig, settingsOf} from './config.ts'
 import {readStore} from './disk/index.ts'
 import {membership} from './membership.ts'
 import {META_GROUP, peerId, serverName} from './names.ts'
-import {findServer, install, LATEST_RELEASE, releaseOfServer} from './program.ts'
+import {NATS_SERVER} from './program.ts'
 import {HTTP_OFFSET, metaState, streamReplicas} from './state.ts'
 
 /** NATS JetStream. The metadata is one Raft group, and each replicated stream is another. */
@@ -31,16 +32,15 @@ export const natsDefinition: Definition<'http'> = {
   ports: ['http'],
   portLayout: {first: 14_222, step: 10, offsets: {peer: 1, http: HTTP_OFFSET}, listenOffset: 3, direct: ['http']},
   accepts: ['binary', 'properties', 'release'],
-  latestRelease: LATEST_RELEASE,
-  release: options => releaseOfServer(findServer(options)),
+  latestRelease: NATS_SERVER.latest,
+  release: options => releaseOfProgram(NATS_SERVER, options),
   async locate(options) {
     settingsOf(options.properties)
-    const program = findServer(options)
-    return `NATS ${await releaseOfServer(program)}, ${program}`
+    return describeProgram(NATS_SERVER, options)
   },
-  install,
+  install: context => installProgram(NATS_SERVER, context),
   config: serverConfig,
-  command: node => [findServer(node.options), '--config', node.configFile],
+  command: node => [findProgram(NATS_SERVER, node.options), '--config', node.configFile],
   state: (node, {signal}) => metaState(node.listen.http, signal),
   partitions: (node, {signal}) => streamReplicas(node.listen.http, `${node.id}`, signal),
   disk: readStore,

@@ -1,0 +1,53 @@
+import {systemCode} from '../../base/errors.ts'
+import type {Broker, KvClient, Rejected} from '../api.ts'
+import {call} from './http.ts'
+
+interface RangeResponse {
+  kvs?: Array<{key: string; value?: string}>
+}
+
+/** A `serializable` read is served from the node's own copy, without a quorum. */
+export function connectKv([node]: readonly Broker[], serializable: boolean): KvClient {
+  const write = (method: string, body: object, signal: AbortSignal): Promise<Rejected | undefined> =>
+    call(node, method, body, signal).then(() => undefined, rejection)
+  return {
+    async get({key}, {signal}) {
+      const {kvs} = await call<RangeResponse>(node, 'kv/range', {key: encode(key), serializable}, signal)
+      return kvs?.length ? decode(kvs[0].value) : null
+    },
+    put: ({key, value}, {signal}) => write('kv/put', {key: encode(key), value: encode(value)}, signal),
+    delete: ({key}, {signal}) => write('kv/deleterange', {key: encode(key)}, signal),
+    compareAndSet({key, expected, value}, {signal}) {
+      const target = expected === null ? {target: 'VERSION', version: 0} : {target: 'VALUE', value: encode(expected)}
+      const txn = {
+        compare: [{key: encode(key), result: 'EQUAL', ...target}],
+        success: [{request_put: {key: encode(key), value: encode(value)}}],
+      }
+      return call<{succeeded?: boolean}>(node, 'kv/txn', txn, signal).then(
+        ({succeeded = false}) => succeeded,
+        rejection,
+      )
+    },
+    async readReplica({prefix}, {signal}) {
+      // Keys are ASCII, so all that have the prefix sort below this end.
+      const range = {key: encode(prefix), range_end: encode(`${prefix}\x7f`), serializable: true}
+      const {kvs = []} = await call<RangeResponse>(node, 'kv/range', range, signal)
+      return Object.fromEntries(kvs.map(({key, value}) => [decode(key), decode(value)]))
+    },
+    close() {},
+  }
+}
+
+/** Only a request that was never sent is known to have had no effect. */
+function rejection(error: unknown): Rejected {
+  if (systemCode(error) === 'ECONNREFUSED') return {rejected: 'connection refused'}
+  throw error
+}
+
+function encode(text: string): string {
+  return Buffer.from(text).toString('base64')
+}
+
+function decode(base64 = ''): string {
+  return Buffer.from(base64, 'base64').toString()
+}

@@ -1,0 +1,33 @@
+import type {Definition} from '../defined/definition.ts'
+import {describeProgram, findProgram, installProgram, releaseOfProgram} from '../go-program.ts'
+import {checkSettings, flagsOf, hasSerializableReads, snapshotVariables} from './flags.ts'
+import {membership} from './membership.ts'
+import {ETCD} from './program.ts'
+import {raftState} from './state.ts'
+
+/** etcd: a key-value store in one Raft group. */
+export const etcdDefinition: Definition<never> = {
+  durability: {acknowledged: 'fsynced'},
+  rules: {leaderWithinMs: 20_000, leadsWithoutQuorum: false, linearizableReads: true},
+  metadataGroup: 'etcd/0',
+  lightweight: true,
+  membership,
+  nodeId: number => `n${number}`,
+  portLayout: {first: 12_379, step: 10, offsets: {peer: 1}, listenOffset: 2},
+  accepts: ['binary', 'properties', 'release'],
+  latestRelease: ETCD.latest,
+  release: options => releaseOfProgram(ETCD, options),
+  locate(options) {
+    checkSettings(options)
+    return describeProgram(ETCD, options)
+  },
+  install: context => installProgram(ETCD, context),
+  command: node => [findProgram(ETCD, node.options), ...flagsOf(node)],
+  env: snapshotVariables,
+  state: raftState,
+  maintenanceSettings: {'auto-compaction-retention': '1s', 'max-wals': '1'},
+  damage: ['member/wal/*.wal', 'member/snap/*.snap', 'member/snap/db'],
+  workloads: {
+    kv: async (brokers, {options}) => (await import('./client.ts')).connectKv(brokers, hasSerializableReads(options)),
+  },
+}
