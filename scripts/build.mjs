@@ -69,29 +69,31 @@ await build({
   entryPoints: Object.entries(SELDOM).map(([name, out]) => ({in: name, out})),
 })
 
-// The NATS clients and their packages, likewise. They share a chunk, and are loaded only by `import()`.
-const NATS = 'src/engines/nats'
-const natsBundleOf = file => `nats-${basename(file, '.ts')}`
-const natsClientsApart = {
-  name: 'NATS clients apart',
+// The clients of these engines and their packages, likewise. They share chunks, and are loaded only by `import()`.
+const WITH_CLIENTS = ['nats', 'rabbitmq'].map(name => join(root, 'src/engines', name))
+const clientBundleOf = (dir, file) => `${basename(dir)}-${basename(file, '.ts')}`
+const clientsApart = {
+  name: 'clients apart',
   setup: bundler =>
-    bundler.onResolve({filter: /^\.\/[\w-]*client\.ts$/}, ({path, resolveDir}) =>
-      resolveDir.endsWith(NATS) ? {path: `./${natsBundleOf(path)}.mjs`, external: true} : undefined,
+    bundler.onResolve({filter: /^\.\/[\w-]*client\.ts$/}, ({path, resolveDir: dir}) =>
+      WITH_CLIENTS.includes(dir) ? {path: `./${clientBundleOf(dir, path)}.mjs`, external: true} : undefined,
     ),
 }
 await build({
   ...common,
   splitting: true,
-  chunkNames: 'chunks/nats-[hash]',
-  entryPoints: readdirSync(NATS)
-    .filter(file => file.endsWith('client.ts'))
-    .map(file => ({in: `${NATS}/${file}`, out: natsBundleOf(file)})),
+  chunkNames: 'chunks/clients-[hash]',
+  entryPoints: WITH_CLIENTS.flatMap(dir =>
+    readdirSync(dir)
+      .filter(file => file.endsWith('client.ts'))
+      .map(file => ({in: join(dir, file), out: clientBundleOf(dir, file)})),
+  ),
 })
 
 // Each long-running program is one file: it starts by itself, without the rest of the package.
 const alone = programs.filter(name => name !== 'cli' && wanted(name))
 // Under virtual time nothing may wait for a real file.
-const pluginsOf = name => (name === 'sim-worker' ? [] : [seldomApart, natsClientsApart])
+const pluginsOf = name => (name === 'sim-worker' ? [] : [seldomApart, clientsApart])
 const STARTED_OFTEN = ['node', 'node-planted', 'supervisor', 'suite-host']
 await Promise.all(
   alone.map(name => {

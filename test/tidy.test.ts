@@ -161,12 +161,12 @@ describe('tidy', () => {
   })
 
   it('only src/engines knows a particular engine', () => {
-    const name = `'(embedded|kafka|chronik-server|nats|etcd|attached)'`
+    const name = `'(embedded|kafka|chronik-server|nats|etcd|rabbitmq|attached)'`
     const engine = '(engine|runs)(\\.name)?'
     const branch = new RegExp(
       `\\b${engine}\\)? ([!=]==|\\?\\?|=) ${name}|\\bengine: ${name}|[!=]== '(embedded|chronik-server)'`,
     )
-    const particular = /^src\/engines\/(embedded\.ts|built-in\.ts|kafka\/|chronik-server\/|nats\/|etcd\/)/
+    const particular = /^src\/engines\/(embedded\.ts|built-in\.ts|kafka\/|chronik-server\/|nats\/|etcd\/|rabbitmq\/)/
     const outside = [...files, ...sourceFiles(join(root, 'labs'))].filter(file => moduleOf(file) !== 'engines')
     expect(outside.filter(file => imports.get(file)?.some(target => particular.test(target)))).toEqual([])
     const code = (file: string) => readFileSync(join(root, file), 'utf8').replace(/^\s*(\/\/|\/?\*).*/gm, '')
@@ -176,6 +176,7 @@ describe('tidy', () => {
   it.each([
     'kafka',
     'chronik-server',
+    'rabbitmq',
     'nats',
     'etcd',
   ])('the engine %s reaches the supervisor through chronik/engine alone', name => {

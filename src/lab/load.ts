@@ -1,7 +1,6 @@
 import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
 import type {GroupName, NodeId} from '../base/ids.ts'
 import {SeededRandom} from '../base/random.ts'
-import {WORKLOAD_NAMES} from '../contracts/workload-names.ts'
 import {lacks} from '../evidence/lacking.ts'
 import type {Check} from '../judge/check.ts'
 import type {Call, Operation, WindowRecord} from '../judge/evidence.ts'
@@ -41,8 +40,6 @@ export class LoadNotStarted extends ChronikError {
 const DEFAULT_RATE = 600
 /** Without a log, the final read needs a request for each value. */
 const SET_RATE_MAX = 60
-/** A store or a queue runs its own workload in every lab. */
-const MAIN_WORKLOADS: readonly string[] = ['kv', 'queue']
 const DRAIN_WITHIN_MS = 8_000
 const CLOSE_WITHIN_MS = 2_000
 const STOP_WITHIN_MS = 5_000
@@ -164,7 +161,8 @@ export class LabLoad implements Load {
       await Promise.all([
         this.#begin(this.#basic, spec),
         this.addWorkloads(spec.workloads ?? []),
-        !hasLog && this.addWorkloads(WORKLOAD_NAMES.filter(name => MAIN_WORKLOADS.includes(name))),
+        // A store or a queue runs its own workload in every lab.
+        !hasLog && this.addWorkloads(['kv', 'queue']),
         (spec.background ?? spec.crowd) && this.#beginBackground(),
       ])
     } catch (error) {

@@ -5,7 +5,7 @@ import {afterAll, expect, it} from 'vitest'
 import {compareDecoded, DecodedReplica} from '../../../src/cli/wal/engine/compare.ts'
 import {nats} from '../../../src/engines/built-in.ts'
 import {diskReaderOf} from '../../../src/engines/disk-reader.ts'
-import {checksumKey} from '../../../src/engines/nats/disk/files.ts'
+import {checksumKey} from '../../../src/engines/nats/disk/checksum.ts'
 import {highwayHash} from '../../../src/engines/nats/disk/highway-hash.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'chronik-nats-diff-'))

@@ -1,10 +1,10 @@
 // A JetStream store: `jetstream/ACCOUNT/streams/NAME` holds a stream, and `jetstream/$SYS/_js_/NAME` a Raft group.
 import {join, resolve} from 'node:path'
+import {directoriesIn} from '../../../io/node/live-files.ts'
 import type {DiskLog, DiskState, LogAddress} from '../../api.ts'
 import {META_GROUP, partitionOf} from '../names.ts'
 import type {FileFilter} from './blocks.ts'
 import {type Assignment, assignmentsInCommand, assignmentsInSnapshot} from './commands.ts'
-import {directoriesIn} from './files.ts'
 import {entriesOf, snapshotsOf, termAndVote} from './raft-group.ts'
 import {recordsOf} from './stream.ts'
 

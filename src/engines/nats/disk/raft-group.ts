@@ -1,10 +1,11 @@
 // The directory of a Raft group: `tav.idx`, `commit.idx`, the log in `msgs`, and `snapshots`.
 import {basename, join} from 'node:path'
+import {contentOf, filesIn} from '../../../io/node/live-files.ts'
 import type {DiskEntry, DiskLog, DiskProblem} from '../../api.ts'
 import {PEER_ID_BYTES} from '../names.ts'
 import {type FileFilter, type Message, messagesOf} from './blocks.ts'
+import {CHECKSUM_BYTES, checksumKey} from './checksum.ts'
 import {type Command, describeCommand} from './commands.ts'
-import {CHECKSUM_BYTES, checksumKey, contentOf, filesIn} from './files.ts'
 import {highwayHash} from './highway-hash.ts'
 
 const TERM_BYTES = 8

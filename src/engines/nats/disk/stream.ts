@@ -1,9 +1,9 @@
 // The directory of a stream: its configuration in `meta.inf`, and its messages in `msgs`.
 import {join} from 'node:path'
+import {contentOf, filesIn} from '../../../io/node/live-files.ts'
 import type {DiskProblem, DiskRecord} from '../../api.ts'
 import {type FileFilter, type Message, messagesOf} from './blocks.ts'
 import {describeMessage} from './commands.ts'
-import {contentOf, filesIn} from './files.ts'
 
 interface StreamConfig {
   retention?: 'limits' | 'interest' | 'workqueue'

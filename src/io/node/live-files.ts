@@ -1,13 +1,6 @@
 // A running server removes files at any time, so one that has gone is no error.
-import {createHash} from 'node:crypto'
 import {type Dirent, readdirSync, readFileSync} from 'node:fs'
-import {systemCode} from '../../../base/errors.ts'
-
-export const CHECKSUM_BYTES = 8
-
-export function checksumKey(name: string): Buffer {
-  return createHash('sha256').update(name).digest()
-}
+import {systemCode} from '../../base/errors.ts'
 
 export function filesIn(dir: string): string[] {
   return namesIn(dir, entry => entry.isFile())

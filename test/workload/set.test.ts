@@ -1,0 +1,117 @@
+import {describe, expect, it, vi} from 'vitest'
+import {given} from '../../src/io/node/given-time.ts'
+import {readHistory} from '../../src/judge/history.ts'
+import {Appender} from '../../src/workload/appender.ts'
+import {LogClientSource} from '../../src/workload/clients/checked-client.ts'
+import {LogClientDriver} from '../../src/workload/clients/log-client-driver.ts'
+import {drain} from '../../src/workload/drain.ts'
+import {Recorder} from '../../src/workload/recorder.ts'
+import {setsInQueue} from '../../src/workload/set/in-queue.ts'
+import {setsInStore} from '../../src/workload/set/in-store.ts'
+import {ValueSets} from '../../src/workload/set/value-set.ts'
+
+const LOG = {topic: 't', partition: 0}
+
+/** A store and a queue over one list, after a, b and c were written. The value `late` is stored without a response. */
+async function written(kind: string) {
+  const items: Array<{key?: string; value: string}> = []
+  const write = async (item: (typeof items)[number]) => {
+    items.push(item)
+    if (item.value === 'late') throw new Error('no response')
+  }
+  const broker = {
+    create: async () => ({redeliveryMs: 0, staleReads: false}),
+    put: write,
+    get: vi.fn(async ({key}) => items.find(item => item.key === key)?.value ?? null),
+    publish: write,
+    receive: vi.fn(async () => items.splice(0, 2).map(({value}) => ({value, receipt: value}))),
+    acknowledge: async () => ({confirmed: true}),
+    reject: async () => {},
+    status: vi.fn(async () => ({backlog: items.length})),
+    close() {},
+  }
+  const sets = new ValueSets()
+  const open = () => (kind === 'store' ? setsInStore : setsInQueue)(broker, sets)
+  const source = new LogClientSource(open, () => [{id: 1, host: '', port: 0}])
+  const clients = new LogClientDriver(source, 1_000)
+  const now = () => given.now()
+  const history = new Recorder(now)
+  const appender = new Appender(clients, history, {name: 'writer', kind: 'plain', acks: -1, ...LOG})
+  await appender.connect()
+  for (const value of ['a', 'b', 'c']) await appender.append(value)
+  const readBack = async () => {
+    const context = {history, clients, now, signal: new AbortController().signal, isTopicMissing: async () => false}
+    await drain(context, {...LOG, from: 0}, {withinMs: 20_000})
+    const {lost, unread, anomalies} = readHistory([...history.operations])
+    return {lost, unread, kinds: anomalies.map(anomaly => anomaly.kind)}
+  }
+  return {items, broker, sets, source, history, appender, readBack}
+}
+
+const INTACT = {lost: 0, unread: 0, kinds: []}
+
+describe.each(['store', 'queue'])('the set workload in a %s', kind => {
+  it('accepts any order, and a value twice', async () => {
+    const {items, readBack} = await written(kind)
+    items.reverse().push(items[0])
+    expect(await readBack()).toEqual(INTACT)
+  })
+
+  it.each([
+    [0, 1],
+    [2, 1],
+    [0, 3],
+  ])('finds that the values from %i on, %i of them, are lost', async (from, lost) => {
+    const {items, readBack} = await written(kind)
+    items.splice(from, lost)
+    expect(await readBack()).toMatchObject({lost, unread: 0})
+  })
+
+  it('finds a changed value', async () => {
+    const {items, readBack} = await written(kind)
+    items[2].value = 'x'
+    expect(await readBack()).toMatchObject({lost: 1, kinds: expect.arrayContaining(['phantom-read'])})
+  })
+
+  it('accepts an indeterminate write that takes effect after a read', async () => {
+    const {items, appender, readBack} = await written(kind)
+    await appender.append('late')
+    const delayed = items.splice(-1)
+    await appender.append('d')
+    await readBack()
+    items.push(...delayed)
+    expect(await readBack()).toEqual(INTACT)
+  })
+
+  it('asks the broker again after a restore', async () => {
+    const {items, sets, history, readBack} = await written(kind)
+    const sends = [...history.operations]
+    await readBack()
+    items.length = 0
+    sets.restore(sends)
+    expect(await readBack()).toMatchObject({lost: 3})
+  })
+
+  it('waits for a value that may still become visible', async () => {
+    const {items, sets, source, readBack} = await written(kind)
+    sets.of(LOG).visibleWithinMs = 60_000
+    const hidden = items.splice(1, 1)
+    expect(await source.open().read(LOG, 1)).toHaveProperty('error')
+    items.push(...hidden)
+    expect(await readBack()).toEqual(INTACT)
+  })
+
+  it('records a result of the wrong type', async () => {
+    const {broker, source} = await written(kind)
+    for (const method of [broker.get, broker.receive]) method.mockResolvedValue(7 as never)
+    await source.open().read(LOG, 0)
+    expect(source.violation).toContain('7')
+  })
+})
+
+it('does not call a message lost while its queue has a backlog', async () => {
+  const {items, broker, source} = await written('queue')
+  items.pop()
+  broker.status.mockResolvedValue({backlog: 1})
+  expect(await source.open().read(LOG, 2)).toHaveProperty('error')
+})
