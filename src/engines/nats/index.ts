@@ -49,6 +49,7 @@ export const natsDefinition: Definition<'http'> = {
   damage: ['jetstream/*/streams/*/msgs/*.blk', 'jetstream/*/_js_/*/msgs/*.blk', 'jetstream/*/_js_/*/snapshots/snap.*'],
   client: async brokers => (await import('./client.ts')).connectStreams(brokers),
   workloads: {
+    kv: async brokers => (await import('./kv-client.ts')).connectKv(brokers),
     queue: async brokers => (await import('./queue-client.ts')).connectQueue(brokers),
     removal: async brokers => (await import('./removal-client.ts')).connectRemoval(brokers),
     administration: async brokers => (await import('./administration-client.ts')).connectAdministration(brokers),

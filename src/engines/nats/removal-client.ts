@@ -4,16 +4,12 @@ import {headers, type MsgHdrs, nanos, RequestError} from '@nats-io/transport-nod
 import type {ClientFactory, KeyedRecord, Rejected, RemovalClient, TopicContents} from '../api.ts'
 import {connectStreams} from './client.ts'
 import {streamFor} from './names.ts'
+import {directGet, type Message, type Query} from './requests.ts'
 
 const ANY_SUBJECT = '>'
 const NO_LIMIT = -1
-const NOT_FOUND = 404
-const DIRECT_GET_MS = 1_000
 /** The responses to the deletion of a message that is gone. */
 const NO_SUCH_MESSAGE: ReadonlySet<number> = new Set([10_043, 10_057])
-
-type Query = {last_by_subj: string} | {seq: number; next_by_subj: string}
-type Message = {seq: number; string(): string}
 
 export const connectRemoval: ClientFactory<RemovalClient> = async brokers => {
   const client = await connectStreams(brokers)
@@ -29,15 +25,6 @@ export const connectRemoval: ClientFactory<RemovalClient> = async brokers => {
       if (cause instanceof RequestError && cause.isNoResponders()) return {rejected: 'no responders'}
       throw error
     }
-  }
-
-  /** The replicas that are current form a queue group, and a server prefers its own member. */
-  async function directGet(stream: string, query: Query): Promise<Message | null> {
-    const subject = `$JS.API.DIRECT.GET.${stream}`
-    const response = await client.connection.request(subject, JSON.stringify(query), {timeout: DIRECT_GET_MS})
-    if (response.headers?.code === NOT_FOUND) return null
-    if (response.headers?.hasError) throw new Error(response.headers.status)
-    return {seq: Number(response.headers?.get('Nats-Sequence')), string: () => response.string()}
   }
 
   return {
@@ -69,8 +56,8 @@ export const connectRemoval: ClientFactory<RemovalClient> = async brokers => {
       return scan(state.last_seq, query => streams.getMessage(streamFor(topic), query))
     },
     async readReplica({topic}) {
-      const last = await directGet(streamFor(topic), {last_by_subj: ANY_SUBJECT})
-      return scan(last?.seq ?? 0, query => directGet(streamFor(topic), query))
+      const last = await directGet(client.connection, streamFor(topic), {last_by_subj: ANY_SUBJECT})
+      return scan(last?.seq ?? 0, query => directGet(client.connection, streamFor(topic), query))
     },
     async purge({topic, before}) {
       await streams.purge(streamFor(topic), before === undefined ? undefined : {seq: before + 1})

@@ -1,12 +1,17 @@
 // Single requests to the JetStream API. The library's own methods read a configuration before they change it.
 import type {ClusterInfo} from '@nats-io/jetstream'
-import {type NatsConnection, RequestError} from '@nats-io/transport-node'
+import {type MsgHdrs, type NatsConnection, RequestError} from '@nats-io/transport-node'
 import type {Rejected} from '../api.ts'
 
 interface Response {
   error?: {err_code: number; description: string}
 }
 
+export type Query = {last_by_subj: string} | {seq: number; next_by_subj: string}
+export type Message = {seq: number; headers?: MsgHdrs; string(): string}
+
+const NO_MESSAGE = 404
+const DIRECT_GET_MS = 1_000
 const READ_MS = 2_000
 /** An election takes up to 9 s. */
 const CHANGE_MS = 11_000
@@ -26,6 +31,19 @@ export async function lookUp<T>(connection: NatsConnection, subject: string): Pr
   if (!response.error) return response
   if (Object.values(NOT_FOUND).includes(response.error.err_code)) return null
   throw new Error(response.error.description)
+}
+
+/** The replicas that are current form a queue group, and a server prefers its own member. */
+export async function directGet(connection: NatsConnection, stream: string, query: Query): Promise<Message | null> {
+  const subject = `$JS.API.DIRECT.GET.${stream}`
+  const response = await connection.request(subject, JSON.stringify(query), {timeout: DIRECT_GET_MS})
+  if (response.headers?.code === NO_MESSAGE) return null
+  if (response.headers?.hasError) throw new Error(response.headers.status)
+  return {
+    seq: Number(response.headers?.get('Nats-Sequence')),
+    headers: response.headers,
+    string: () => response.string(),
+  }
 }
 
 /** Throws if the outcome is unknown. */
