@@ -1,45 +1,34 @@
+import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {BaseCommand} from '../../cli/base.ts'
+import {ENGINE_KINDS, engineStarter} from '../../cli/engine-starters.ts'
 import {scaffold} from '../../cli/scaffold.ts'
 
 export default class EngineNew extends BaseCommand {
   static override summary = 'Create an engine file, which describes your own broker, in the current directory.'
-  static override usage = 'NAME'
-  static override examples = ['chronik engine new mine', 'chronik engine check ./mine.ts']
+  static override usage = 'NAME [--kind KIND]'
+  static override examples = [
+    'chronik engine new mine',
+    'chronik engine new mine --kind kv',
+    'chronik engine check ./mine.ts',
+  ]
   static override strict = false
+  static override flags = {
+    kind: Flags.option({
+      options: ENGINE_KINDS,
+      helpValue: 'KIND',
+      summary: "kafka for Kafka's protocol (default), or log, queue or kv for a client of your own",
+    })(),
+  }
 
-  protected async execute(): Promise<ExitCode> {
+  protected async execute({kind = 'kafka'}: Interfaces.InferredFlags<typeof EngineNew.flags>): Promise<ExitCode> {
     if (this.words.length !== 1) throw new UsageError('Specify one engine name.', 'chronik engine new mine')
     const [name] = this.words
-    scaffold('engine', name, starter(name), this.screen)
-    this.note(`Put the command that starts your broker into ${name}.ts.`)
+    scaffold('engine', name, engineStarter(name, kind), this.screen)
+    this.note(
+      `Put the command that starts your broker${kind === 'kafka' ? '' : ', and its requests,'} into ${name}.ts.`,
+    )
     this.next(`chronik engine check ./${name}.ts`)
     return EXIT.ok
   }
-}
-
-function starter(name: string): string {
-  return `import {defineEngine} from 'chronik/engine'
-
-// Try it:   chronik engine check ./${name}.ts
-// Test it:  chronik verify recovery --engine ./${name}.ts
-export default defineEngine({
-  // Replace the program and its flags with your broker's. "./" is the directory of this file.
-  // The node binds to node.listen. Clients and other nodes connect to its node.advertise.
-  command: node => [
-    './${name}',
-    '--id', node.id,
-    '--data-dir', node.dir,
-    '--listen', node.listen.client,
-    '--advertise', node.advertise.client,
-    '--raft-listen', node.listen.peer,
-    '--peers', node.peers.map(peer => \`\${peer.id}@\${peer.advertise.peer}\`).join(','),
-  ],
-
-  // Use 'in-page-cache' if the broker acknowledges a record before it calls fsync.
-  durability: {acknowledged: 'fsynced'},
-
-  // Optional: maxNodes, ports, env, config, format, ready, state, disk, damage, client, rules, install.
-})
-`
 }
