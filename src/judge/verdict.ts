@@ -44,6 +44,8 @@ export interface Verdict {
   /** Details for display, in this order: disk, node, cause, see. */
   lines: VerdictLine[]
   cites: Cite[]
+  /** The calls of a workload that show its first anomaly. */
+  calls?: Array<{number: number; text: string}>
   /** Never present with `pass`: a permitted loss has the result `not applicable`, and is shown as LOST. */
   loss?: DataLoss
   /** With `not applicable`: the capability or fault that the cluster does not offer. */

@@ -30,6 +30,7 @@ const MISSING_MS = 10_000
 /** How a lab's workloads reach the cluster, and what they can do there. */
 export interface LabClients extends Support, WorkloadAccess {
   /** A new set of clients. It is a `KafkaDriver` if `kafkajs` is true. */
+  isUp(node: NodeId): boolean
   driver(): LogDriver
   /** Opens the engine's own client. Absent if it has none. */
   openOwn?(): CheckedClient
@@ -90,6 +91,7 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
     access,
     bootstrap,
     addressOf,
+    isUp: node => cluster.snapshot().nodes.some(({id, state}) => id === node && state === 'up'),
     openOwn: own && source && (() => source.open()),
     nodeFetcher: (node, name) => (own && source ? source.open(node) : kafkaNodeFetcher(access, addressOf(node), name)),
     driver: () =>

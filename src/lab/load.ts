@@ -214,6 +214,7 @@ export class LabLoad implements Load {
       history: calls,
       replicas: this.replicas,
       brokers: () => clients.brokers().map(broker => broker.id),
+      isUp: clients.isUp,
       isHealed: () => clients.availability?.isHealed() ?? false,
     })
     const added = asked.filter(({definition}) => !this.workloads().includes(definition.name))

@@ -45,6 +45,7 @@ function hostileRun(): Report {
       check.title = HOSTILE[0]
       check.seen = all
       check.lines = [{label: HOSTILE[1], text: HOSTILE[0]}]
+      check.calls = [{number: 7, text: HOSTILE[1]}]
       check.cites = [
         {kind: 'operation', operation: 1},
         {kind: 'place', node: 2, file: '../../../etc/passwd', at: 0, bytes: 5, note: HOSTILE[1]},
@@ -63,6 +64,8 @@ function hostileRun(): Report {
     text: HOSTILE[1],
   })
   evidence.history = new Book().sent(HOSTILE[1], 0, {process: HOSTILE[0], topic: HOSTILE[0]}).operations
+  const call = {workload: 'kv', process: 'p', f: 'get', request: {}, result: 'ok'} as const
+  evidence.calls.push({...call, number: 7, invokedAtMs: 600, endedAtMs: 650})
   const [op] = evidence.history
   writeFileSync(
     join(dir, 'history.jsonl'),
@@ -183,6 +186,7 @@ describe('report.html', () => {
       for (const [what, there] of [
         [/<svg class="chart"/, true],
         [/First failure/, true],
+        [/<g class="call"><title>[^<]*from 0\.600 s to 0\.650 s/, true],
         [/<tr class="fault"><td>0\.700 s<\/td>/, true],
         [/<img|<svg on/, false],
       ] as const)

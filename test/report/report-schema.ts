@@ -42,6 +42,7 @@ const check = z.strictObject({
   seen: z.string(),
   because: z.string(),
   lines: z.array(z.strictObject({label: z.string(), text: z.string(), context: z.literal(true).optional()})),
+  calls: z.array(z.strictObject({number: count, text: z.string()})).optional(),
   cites: z.array(cite),
   loss,
   lacks: z.string().optional(),

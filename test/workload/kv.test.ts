@@ -118,8 +118,10 @@ describe.concurrent('kv', () => {
   const declaresStaleReads = {...GET_AND_PUT, create: async () => ({staleReads: true})}
 
   it('shows a stale read with the write that it missed', async () => {
-    const [first] = (await run({change: stale}, GET_AND_PUT)).findings().anomalies
-    expect(first).toMatchObject({kind: 'nonlinearizable', nodes: [2], calls: [{f: 'put'}, {f: 'get', value: null}]})
+    const {verdict, kinds, calls} = await run({change: stale}, GET_AND_PUT)
+    const cited = verdict.calls?.map(({number}) => calls.find(call => call.number === number))
+    expect([kinds, verdict.nodes]).toEqual([['nonlinearizable'], [2]])
+    expect(cited).toMatchObject([{f: 'put'}, {f: 'get', node: 2, value: null}])
   })
 
   it('permits declared stale reads, but not a node that stays behind', async () => {

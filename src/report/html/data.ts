@@ -26,5 +26,13 @@ export interface TimelineData {
   /** Acknowledged writes in each interval of `everyMs`. */
   acknowledged: {everyMs: number; counts: number[]}
   /** Checks that did not pass, where they were judged. */
-  marks: Array<{number: string; title: string; result: string; at: number; from: number}>
+  marks: Array<{number: string; title: string; result: string; at: number; from: number; calls: CitedCall[]}>
+}
+
+/** A workload's call that shows why a check failed. */
+export interface CitedCall {
+  from: number
+  to: number
+  node?: number
+  text: string
 }

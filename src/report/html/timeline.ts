@@ -3,12 +3,13 @@ import {join} from 'node:path'
 import {logLines} from '../../engines/log-lines.ts'
 import {wallAt} from '../../evidence/clock-track.ts'
 import type {StoredEvidence} from '../../evidence/stored-evidence.ts'
-import type {EvidenceSet, Operation} from '../../judge/evidence.ts'
+import type {Call, EvidenceSet, Operation} from '../../judge/evidence.ts'
+import type {Verdict} from '../../judge/verdict.ts'
 import {isMetadata} from '../../judge/words.ts'
 import type {Report} from '../report.ts'
 import {cut} from '../text.ts'
 import {appLanes} from './app-lanes.ts'
-import type {TimelineData} from './data.ts'
+import type {CitedCall, TimelineData} from './data.ts'
 
 const LOG_LINES_MAX = 1_500
 const LOG_BYTES_MAX = 4 << 20
@@ -251,9 +252,18 @@ function marksOf(report: Report, stored: StoredEvidence | undefined, time: RunTi
         const from = s.atMs === undefined ? undefined : time(s.atMs)
         const at = judgedAt === undefined ? from && from + s.tookMs : time(judgedAt)
         if (at === undefined) return []
-        return [{number: cut(c.number), title: cut(c.title), result: c.result, at, from: from ?? at}]
+        const calls = citedCalls(c, stored?.evidence.calls ?? [], time)
+        return [{number: cut(c.number), title: cut(c.title), result: c.result, at, from: from ?? at, calls}]
       }),
   )
+}
+
+function citedCalls({calls: cited = []}: Verdict, calls: readonly Call[], time: RunTime): CitedCall[] {
+  return cited.flatMap(({number, text}) => {
+    const call = calls.find(one => one.number === number)
+    if (!call) return []
+    return {from: time(call.invokedAtMs), to: time(call.endedAtMs), node: call.node, text: cut(text)}
+  })
 }
 
 /** The lines of `nodes/nN.log` with their timestamps. A line without one continues the previous line. */

@@ -28,6 +28,7 @@ export interface WorkloadEnvironment
   /** Aborted when the run is interrupted. */
   signal: AbortSignal
   isHealed(): boolean
+  isUp?(node: NodeId): boolean
   mayDelete?(topic: string): void
 }
 
@@ -121,6 +122,7 @@ export class DefinedWorkload implements Workload {
       brokers,
       eachLeader,
       isHealed,
+      isUp: node => this.#environment.isUp?.(node) ?? true,
       mayDelete: topic => this.#environment.mayDelete?.(topic),
       process: process as never,
       pause: ms => rest(ms, signal),

@@ -65,6 +65,8 @@ export interface WorkloadContext<Client> {
   brokers(): NodeId[]
   /** All nodes run, and no fault is in force. */
   isHealed(): boolean
+  /** A cluster also counts as healed while a minority with damaged files refuses to start. Such a node is not up. */
+  isUp(node: NodeId): boolean
   /** Declares that the workload deletes this topic or its replicas, so that other checks leave it out. */
   mayDelete(topic: string): void
   /** The process with this name. With `node`, its client is given only that broker's address. */
@@ -80,8 +82,8 @@ export interface Anomaly {
   /** A name for programs, such as `lost` or `duplicate`. */
   kind: string
   text: string
-  /** The few calls that show it. */
-  calls: ReadonlyArray<Pick<Call, 'number'>>
+  /** The few calls that show it. `text` is shown in place of a call's request and result. */
+  calls: ReadonlyArray<Pick<Call, 'number'> & {text?: string}>
   nodes?: NodeId[]
   /** It fails even after faults that permit the broker to forget acknowledged calls. */
   isNeverPermitted?: boolean

@@ -50,18 +50,23 @@ function judgeCalls(definition: AnyWorkload, evidence: Evidence, about: About): 
       : {anomalies: [], seen: ''}
   const anomalies = [...findings.anomalies, ...unavailable]
   const violations = anomalies.filter(anomaly => whyForgets === undefined || anomaly.isNeverPermitted)
-  if (violations.length > 0)
-    return fail({
-      expected,
-      seen: `${countKinds(violations)}: ${violations[0].text}`,
-      because: violations[0].text,
-      nodes: [...new Set(violations.flatMap(anomaly => anomaly.nodes ?? []))].sort((a, b) => a - b),
-      lines: violations.slice(0, ANOMALIES_SHOWN).flatMap(anomaly => linesOf(anomaly, calls)),
-    })
+  if (violations.length > 0) return failure(expected, violations, calls)
   if (whyForgets !== undefined && anomalies.length > 0)
     return {...notApplicable(whyForgets), loss: permittedLoss(`in ${name}: ${countKinds(anomalies)}`, whyForgets)}
   const {seen, unknown: because} = findings
   return because === undefined ? pass({expected, seen}) : unknown({expected, seen, because})
+}
+
+function failure(expected: string, violations: readonly Anomaly[], calls: readonly Call[]): Judgement {
+  const [first] = violations
+  const failed = fail({
+    expected,
+    seen: `${countKinds(violations)}: ${first.text}`,
+    because: first.text,
+    nodes: [...new Set(violations.flatMap(anomaly => anomaly.nodes ?? []))].sort((a, b) => a - b),
+    lines: violations.slice(0, ANOMALIES_SHOWN).flatMap(anomaly => linesOf(anomaly, calls)),
+  })
+  return {...failed, calls: citedBy(first, calls).map(({number, text}) => ({number, text}))}
 }
 
 export function effectsOf(evidence: Evidence, about: About): FaultEffects {
@@ -98,16 +103,25 @@ function countKinds(anomalies: readonly Anomaly[]): string {
 }
 
 function linesOf(anomaly: Anomaly, calls: readonly Call[]): VerdictLine[] {
-  const numbers = new Set(anomaly.calls.map(call => call.number))
-  const cited = calls.filter(call => numbers.has(call.number)).slice(-CALLS_SHOWN)
-  return [{label: 'client', text: anomaly.text}, ...cited.map(call => ({label: '', text: describeCall(call)}))]
+  const seconds = (ms: number): string => (ms / 1_000).toFixed(3)
+  const cited = citedBy(anomaly, calls).map(({invokedAtMs, endedAtMs, text}) => ({
+    label: '',
+    text: `${seconds(invokedAtMs)} to ${seconds(endedAtMs)} s  ${text}`,
+  }))
+  return [{label: 'client', text: anomaly.text}, ...cited]
 }
 
-/** `12.345 s  purge { before: 40 } -> ok` */
-function describeCall({invokedAtMs, f, request, node, result, value, error}: Call): string {
+function citedBy(anomaly: Anomaly, calls: readonly Call[]): Array<Call & {text: string}> {
+  const texts = new Map(anomaly.calls.map(call => [call.number, call.text]))
+  const cited = calls.filter(call => texts.has(call.number)).slice(-CALLS_SHOWN)
+  return cited.map(call => ({...call, text: oneLine(texts.get(call.number) ?? describeCall(call))}))
+}
+
+/** `purge { before: 40 } -> ok` */
+function describeCall({f, request, node, result, value, error}: Call): string {
   const show = (json: unknown): string =>
     inspect(json, {depth: 1, maxArrayLength: 5, maxStringLength: 40, breakLength: Infinity})
   const detail = error ?? (value === undefined ? '' : show(value))
   const through = node === undefined ? '' : ` on n${node}`
-  return oneLine(`${(invokedAtMs / 1_000).toFixed(3)} s  ${f}${through} ${show(request)} -> ${result} ${detail}`.trim())
+  return `${f}${through} ${show(request)} -> ${result} ${detail}`.trim()
 }

@@ -35,7 +35,7 @@ export async function finalRead(context: Context): Promise<void> {
 
 /** The nodes that must have every key. While a fault is in force, they are those that have the newest. */
 async function sourcesOf(context: Context, newest: string): Promise<Source[]> {
-  const nodes = context.brokers()
+  const nodes = context.brokers().filter(context.isUp)
   const states = await Promise.all(nodes.map(node => probe(context, node, newest)))
   const sources = nodes.filter((_, at) => states[at] === 'current' || (states[at] === 'behind' && context.isHealed()))
   // Only the leader serves reads, and it may change.

@@ -5,11 +5,11 @@ import {oneOf} from '../../base/random.ts'
 import type {Value} from '../../judge/linearizability.ts'
 import {type Context, type KvCall, newKeys, onlyValueOf, supports} from './bucket.ts'
 
-/** Writes per second. Without `readReplica`, the final read needs a call for each key and node. */
-const DEFAULT_RATE = {withReadReplica: 300, without: 50}
-const REGISTER_SHARE = 0.3
-const REGISTER_RATE_MAX = 30
-const INSERTERS = {min: 3, max: 64, rateOfEach: 40}
+/** Per second. Without `readReplica`, the final read needs a call for each key and node. */
+const INSERT_RATE = {withReadReplica: 100, without: 20}
+const INSERTERS = 4
+/** Between two operations of a register's reader or writer. */
+const INTERVAL_MS = 120
 /** A register is replaced after this many operations, or unknown outcomes. The search is exponential in the latter. */
 const OPERATIONS_MAX = 80
 const UNKNOWN_MAX = 4
@@ -25,16 +25,13 @@ interface Register {
 }
 
 export async function generate(context: Context): Promise<void> {
-  const defaultRate = supports(context.calls, 'readReplica') ? DEFAULT_RATE.withReadReplica : DEFAULT_RATE.without
-  const rate = (context as {rate?: number}).rate ?? defaultRate
-  const registerRate = Math.min(REGISTER_SHARE * rate, REGISTER_RATE_MAX)
-  await Promise.all([insertKeys(context, rate - registerRate), contend(context, registerRate)])
+  await Promise.all([insertKeys(context), contend(context)])
 }
 
-async function insertKeys(context: Context, rate: number): Promise<void> {
+async function insertKeys(context: Context): Promise<void> {
   const {now, pause, prefix: bucket, signal} = context
   const nextKey = newKeys(context, 'w')
-  const inserters = Math.min(INSERTERS.max, Math.max(INSERTERS.min, Math.ceil(rate / INSERTERS.rateOfEach)))
+  const rate = supports(context.calls, 'readReplica') ? INSERT_RATE.withReadReplica : INSERT_RATE.without
   // They share one schedule, so the others make up for one that waits for an unreachable node.
   let dueMs = now()
   const awaitTurn = (): Promise<void> => {
@@ -49,13 +46,12 @@ async function insertKeys(context: Context, rate: number): Promise<void> {
       if (result !== 'ok') await pause(BACKOFF_MS)
     }
   }
-  await Promise.all(Array.from({length: inserters}, (_, number) => insert(number)))
+  await Promise.all(Array.from({length: INSERTERS}, (_, number) => insert(number)))
 }
 
 /** Each node has a reader apart from its writer, because a write through an isolated node blocks. */
-async function contend(context: Context, rate: number): Promise<void> {
+async function contend(context: Context): Promise<void> {
   const nodes = context.brokers()
-  const intervalMs = Math.ceil((1_000 * nodes.length) / rate)
   const nextKey = newKeys(context, 'r')
   let register: Register | undefined
   const take = (): Register => {
@@ -64,15 +60,15 @@ async function contend(context: Context, rate: number): Promise<void> {
     register.operations++
     return register
   }
-  await Promise.all(nodes.flatMap(node => [write, read].map(loop => loop(context, node, take, intervalMs))))
+  await Promise.all(nodes.flatMap(node => [write, read].map(loop => loop(context, node, take))))
 }
 
-async function write(context: Context, node: NodeId, take: () => Register, intervalMs: number): Promise<void> {
+async function write(context: Context, node: NodeId, take: () => Register): Promise<void> {
   const {now, pause, prefix: bucket, random, signal} = context
   const writer = context.process(`writer-n${node}`, {node})
   let methods = [...WRITES]
   // All writers start at the same instants, so that they contend.
-  for (let n = 0; !signal.aborted; await pause(intervalMs + 1 - (now() % intervalMs))) {
+  for (let n = 0; !signal.aborted; await pause(INTERVAL_MS + 1 - (now() % INTERVAL_MS))) {
     const register = take()
     const address = {bucket, key: register.key}
     const value = `n${node}-${n++}`
@@ -90,10 +86,10 @@ async function write(context: Context, node: NodeId, take: () => Register, inter
   }
 }
 
-async function read(context: Context, node: NodeId, take: () => Register, intervalMs: number): Promise<void> {
+async function read(context: Context, node: NodeId, take: () => Register): Promise<void> {
   const {pause, prefix: bucket, random, signal} = context
   const reader = context.process(`reader-n${node}`, {node})
-  for (; !signal.aborted; await pause(1 + random.below(2 * intervalMs))) {
+  for (; !signal.aborted; await pause(1 + random.below(2 * INTERVAL_MS))) {
     const register = take()
     const call = await reader.call('get', {bucket, key: register.key})
     if (call.result === 'ok') register.value = call.value

@@ -26,7 +26,7 @@ export const kv: BuiltInWorkload<KvClient> = {
   async setup(context) {
     const {prefix: bucket, process} = context
     await ensureBucket(context)
-    // The default rate depends on whether the client has this method.
+    // The write rate depends on whether the client has this method.
     await process(PROBE, {node: context.brokers()[0]}).call('readReplica', {bucket, prefix: `${bucket}.`})
   },
   run: generate,

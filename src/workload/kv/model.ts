@@ -4,11 +4,12 @@ import {counterexample, isLinearizable, type SearchBudget} from '../../judge/lin
 import {count, nodeWords} from '../../judge/words.ts'
 import type {Anomaly, Findings} from '../calls/definition.ts'
 import {lastFinalRead} from '../calls/whole-reads.ts'
+import {brief} from '../clients/guarded-client.ts'
 import {hasStaleReads, type KvCall} from './bucket.ts'
 import {BucketHistory, type KeyHistory, type KeyOperation, PROBE} from './key-history.ts'
 
 /** For all keys together. This bounds the time, and gives the same verdict on every machine. */
-const BUDGET_STATES = 2_000_000
+const BUDGET_STATES = 1_000_000
 
 export function checkKeys(calls: readonly KvCall[]): Findings {
   const {keys} = new BucketHistory(calls)
@@ -93,7 +94,7 @@ function wrongFinalValue(history: KeyHistory, operations: readonly KeyOperation[
 /** `is absent on n2 and "v1" on n1 n3` */
 function states(reads: readonly KeyOperation[]): string {
   const parts = [...new Set(reads.map(read => read.reads))].map(
-    value => (value === null ? 'absent' : JSON.stringify(value)) + on(reads.filter(read => read.reads === value)),
+    value => show(value) + on(reads.filter(read => read.reads === value)),
   )
   return `is ${parts.join(' and ')}`
 }
@@ -107,6 +108,20 @@ function nodesOf(operations: readonly KeyOperation[]): NodeId[] {
   return [...new Set(operations.flatMap(({call}) => call.node ?? []))].sort((a, b) => a - b)
 }
 
-function callsOf(operations: readonly KeyOperation[]): KvCall[] {
-  return operations.map(({call}) => call)
+function callsOf(operations: readonly KeyOperation[]): Anomaly['calls'] {
+  return operations.map(one => ({number: one.call.number, text: describe(one)}))
+}
+
+/** `put "a" on n1 -> ok`, `get on n2 -> absent` */
+function describe(operation: KeyOperation): string {
+  const {f, request, result, value} = operation.call
+  const where = on([operation])
+  if (f === 'get' || f === 'readReplica') return `${f}${where} -> ${show(operation.reads)}`
+  const outcome = result === 'info' ? 'unknown' : f === 'compareAndSet' ? value : 'ok'
+  const from = 'expected' in request ? ` ${show(request.expected)} to` : ''
+  return `${f}${from}${'value' in request ? ` ${show(request.value)}` : ''}${where} -> ${outcome}`
+}
+
+function show(value: string | null | undefined): string {
+  return typeof value === 'string' ? brief(JSON.stringify(value)) : 'absent'
 }

@@ -1,10 +1,12 @@
-import type {TimelineData} from '../data.ts'
+import type {CitedCall, TimelineData} from '../data.ts'
 import {html, inSeconds, svg} from './dom.ts'
 
 const LEFT = 76
 const RIGHT = 14
 const LANE = 26
 const NODE_LANE = 38
+const CALL_LANE = 22
+const CALL_BAR = 6
 const PLOT = 84
 const GAP = 10
 const SPAN_MIN_MS = 5
@@ -31,10 +33,13 @@ export class Chart {
   #width = 900
   #height = 0
   #drag: {x: number; at: number} | undefined
+  /** The check whose calls have lanes. */
+  #selected: TimelineData['marks'][number] | undefined
 
   constructor(data: TimelineData, onView: (from: number, to: number) => void) {
     this.#data = data
     this.#onView = onView
+    this.#selected = data.marks.find(m => m.calls.length > 0)
     this.#svg = svg('svg', {
       class: 'chart',
       role: 'img',
@@ -69,12 +74,16 @@ export class Chart {
     this.#onView(this.#from, this.#to)
   }
 
-  /** Scrolls to the step of a check. */
+  /** Scrolls to the calls that a check cites, or else to its step. */
   goTo(number: string): void {
     const mark = this.#data.marks.find(m => m.number === number)
     if (!mark) return
-    const span = Math.max(mark.at - mark.from, 200)
-    this.zoomTo(mark.from - span * 0.08, mark.at + span * 0.12)
+    const hasCalls = mark.calls.length > 0
+    if (hasCalls) this.#selected = mark
+    const times = hasCalls ? mark.calls.flatMap(call => [call.from, call.to]) : [mark.from, mark.at]
+    const [from, to] = [Math.min(...times), Math.max(...times)]
+    const span = Math.max(to - from, 200)
+    this.zoomTo(from - span * 0.08, to + span * 0.12)
   }
 
   #tools(): HTMLElement {
@@ -188,6 +197,8 @@ export class Chart {
     this.#faults(shapes, lane('faults', LANE))
     for (const n of d.nodes) this.#node(shapes, n, lane(`n${n}`, NODE_LANE))
     for (const {number, bars} of d.instances ?? []) this.#instance(shapes, bars, lane(`instance ${number}`, LANE))
+    for (const call of this.#selected?.calls ?? [])
+      this.#call(shapes, call, lane(`call, ${this.#selected?.number}`, CALL_LANE))
     if (d.sends.total > 0) {
       this.#rate(shapes, lane(d.instances ? 'outputs/s' : 'acked/s', PLOT))
       this.#latency(shapes, lane('latency', PLOT))
@@ -306,6 +317,15 @@ export class Chart {
   #instance(into: SVGElement[], bars: NonNullable<TimelineData['instances']>[number]['bars'], y: number): void {
     for (const {from, to, role, words} of bars)
       into.push(...this.#bar(y, LANE - 2, from, to, `role ${role}`, words, `${words}, from ${inSeconds(from)}`))
+  }
+
+  /** A call may be very short, so its label is above its bar, and extends towards the middle. */
+  #call(into: SVGElement[], {from, to, text}: CitedCall, y: number): void {
+    const title = `${text}, from ${inSeconds(from)} to ${inSeconds(to)}`
+    const [bar] = this.#bar(y + CALL_LANE - CALL_BAR, CALL_BAR, from, to, 'call', '', title)
+    const isLeft = this.#x(from) < this.#width / 2
+    const x = isLeft ? Math.max(this.#x(from), LEFT) : Math.min(this.#x(to), this.#width - RIGHT)
+    if (bar) into.push(bar, svg('text', {x, y: y + 11, 'text-anchor': isLeft ? 'start' : 'end'}, text))
   }
 
   #rate(into: SVGElement[], y: number): void {

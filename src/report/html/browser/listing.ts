@@ -29,6 +29,9 @@ export class Listing {
         text: `term ${h.term} vote ${h.vote} commit ${h.commit}${h.where ? `   ${h.where}` : ''}`,
       })),
       ...data.logs.flatMap(l => l.lines.map(([at, text]) => ({at, node: l.node, kind: 'log', text}))),
+      ...data.marks.flatMap(m =>
+        m.calls.map(c => ({at: c.from, node: c.node, kind: 'call', text: `${m.number} ${c.text}`})),
+      ),
       ...data.marks.map(m => ({at: m.at, kind: m.result, text: `${m.number} ${m.title}`})),
     ]
     this.#rows = rows.sort((a, b) => a.at - b.at)
