@@ -215,7 +215,9 @@ async function killAllInRecovery(run: Run): Promise<void> {
   // The newest entry of the metadata log is the easiest to lose: no later entry says that it is committed.
   const topic = `newest-${seed.toString(36)}`
   await topics.create(topic, cluster.brokers[0])
-  const isWritten = (await topics.write(topic, {...within, records: 20, tracked: true})) !== undefined
+  // The kill must come before any periodic flush. Without batches, each record delays it.
+  const records = cluster.has('idempotence') ? 20 : 2
+  const isWritten = (await topics.write(topic, {...within, records, tracked: true})) !== undefined
   const started = await killRepeatedly(run).catch(async (error: unknown) => {
     // The last step accounts for these records, too.
     await topics.readBack(topic, LAST_TRY)
@@ -225,7 +227,7 @@ async function killAllInRecovery(run: Run): Promise<void> {
   const history = await topics.readBack(topic, run.hasLeader ? within : LAST_TRY)
   const title = 'a topic created just before the kills keeps its records'
   if (isWritten) check.history(title, history)
-  else check.that(title, undefined, {expected: `20 records in ${topic}`, seen: 'they were not acknowledged'})
+  else check.that(title, undefined, {expected: `${records} records in ${topic}`, seen: 'they were not acknowledged'})
   if (run.hasLeader) await writes(run, 'after the repeated kills')
   await check('fault-happened', 'leader-elected', ...TERMS, 'nobody-died-alone')
   if (run.hasLeader) await check('writes-go-on')

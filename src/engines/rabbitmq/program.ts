@@ -24,7 +24,7 @@ export function findServer({binary}: EngineOptions): Server {
   if (!isProgram(named)) throw unavailable(`${named} is not an executable file.`)
   // Packages put a wrapper on PATH that changes the user or the directory.
   const wrapped = ['bin', 'sbin'].map(dir => join(named, '../../lib/rabbitmq', dir, PROGRAM))
-  const script = realpathSync(wrapped.find(isProgram) ?? named)
+  const script = realpathSync((named.endsWith(PROGRAM) && wrapped.find(isProgram)) || named)
   const release = releaseIn(join(script, '../../plugins'))
   if (!release) throw unavailable(`${named} is not the ${PROGRAM} script of a RabbitMQ installation.`)
   if (isOlder(release, OLDEST_RELEASE)) throw unavailable(`${named} is RabbitMQ ${release}. ${HOW_TO_GET}`)

@@ -33,7 +33,7 @@ function plain(term: unknown): Term {
  */
 export function describeEntry(bytes: Buffer): {summary: string; content: string} {
   const entry = decodeTerm(bytes)
-  if (!Array.isArray(entry)) return {summary: 'not decoded', content: ''}
+  if (!Array.isArray(entry)) return {summary: entry === null ? 'start of the log' : 'not decoded', content: ''}
   const [type, , command] = entry
   const content = JSON.stringify([type, command])
   if (type !== '$usr') return {summary: String(type).replace('$ra_', ''), content}

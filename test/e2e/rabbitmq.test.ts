@@ -1,0 +1,49 @@
+// Real RabbitMQ nodes: the one on PATH, or else conda-forge's, which micromamba installs.
+import {existsSync} from 'node:fs'
+import {join} from 'node:path'
+import {execa} from 'execa'
+import {afterEach, beforeAll, beforeEach, expect, it} from 'vitest'
+import {cacheDir} from '../../src/engines/api.ts'
+import {onPath} from '../../src/io/node/on-path.ts'
+import {Home} from '../helpers/chronik.ts'
+
+const MINUTES = 60_000
+const RELEASE = '4.2.5'
+const prefix = join(cacheDir(), `rabbitmq-${RELEASE}`)
+const binary = onPath('rabbitmq-server') ?? join(prefix, 'bin/rabbitmq-server')
+const ENGINE = ['--engine', 'rabbitmq', '--binary', binary]
+
+let home: Home
+beforeAll(async () => {
+  if (!existsSync(binary)) await execa`micromamba create -y -p ${prefix} -c conda-forge rabbitmq-server=${RELEASE}`
+}, 10 * MINUTES)
+beforeEach(() => {
+  home = new Home()
+})
+afterEach(() => home.remove())
+
+async function ok(command: string, more: string[] = []): Promise<string> {
+  const {code, stdout, stderr} = await home.run([...command.split(' '), ...more])
+  expect(code, `${command}\n${stdout}${stderr}`).toBe(0)
+  return stdout
+}
+
+it('serves the commands, and no link bypasses the proxies after a failover', {timeout: 5 * MINUTES}, async () => {
+  await ok('cluster up --new-ports', ENGINE)
+  expect(JSON.parse(await ok('load --for 8s --json'))).toMatchObject({missing: 0})
+  expect(await ok('kill --leader')).toMatch(/leads term/)
+  await ok('start')
+  expect((await ok('hardstate')).match(/meta\.dets.* same$/gm)).toHaveLength(3)
+  expect(await ok('wal dump 1')).toMatch(/enqueue "load-/)
+  await ok('wal verify')
+  await ok('wal diff')
+  expect(await ok('link ls --json')).not.toContain('bypassed')
+  expect(await ok('partition --leader')).toContain('all blocked')
+})
+
+it('passes network', {timeout: 10 * MINUTES}, () => ok('verify network', ENGINE))
+
+it('loses a queue that was declared just before all nodes are killed', {timeout: 15 * MINUTES}, async () => {
+  const {code, stdout} = await home.run(['verify', 'recovery', ...ENGINE, '--fail-fast'])
+  expect([code, stdout.match(/^FAIL +(\d+) /m)?.[1]]).toEqual([1, '8'])
+})
