@@ -30,6 +30,8 @@ interface Outcome<T> {
 }
 
 export const POLL_MS = 30
+/** An external broker is left alone for several times as long as its last query took, so that a slow one can work. */
+const REST = {queries: 3, msMax: 400}
 const RESPONSE_WITHIN_MS = 1_500
 const RESPONSIVE_STATES: ReadonlySet<string> = new Set(['up', 'starting', 'refused'])
 
@@ -43,6 +45,9 @@ export class ClusterObserver {
   readonly #waits: WaitLimits
   readonly #catchesUpByIsr: boolean
   readonly #waiting = new Set<() => void>()
+  /** The embedded broker pushes its changes. Those of others come from the queries, so they must not cause more. */
+  readonly #isPushed: boolean
+  #queryMs = 0
   #snapshot: ClusterSnapshot
   #lastQuery: Promise<void> = Promise.resolve()
   #nextQuery: Promise<ClusterState> | undefined
@@ -54,12 +59,14 @@ export class ClusterObserver {
     signal: AbortSignal
     waits: WaitLimits
     catchesUpByIsr: boolean
+    isPushed: boolean
   }) {
     this.#client = o.client
     this.#snapshot = o.snapshot
     this.#book = o.book
     this.#signal = o.signal
     this.#waits = o.waits
+    this.#isPushed = o.isPushed
     this.#catchesUpByIsr = o.catchesUpByIsr
   }
 
@@ -81,7 +88,7 @@ export class ClusterObserver {
         changed: s => this.#changed(s),
         group: g => {
           this.#book.change(g)
-          this.#wake()
+          if (this.#isPushed || g.role === 'candidate') this.#wake()
         },
       }),
     )
@@ -95,7 +102,7 @@ export class ClusterObserver {
     this.#snapshot = snapshot
     for (const {id, logFile} of snapshot.nodes) this.logFiles.set(id, logFile)
     this.#book.recordSnapshot(snapshot)
-    this.#wake()
+    if (this.#isPushed) this.#wake()
   }
 
   /** Does a working cluster report this topic as missing, although the lab has not deleted it? */
@@ -204,7 +211,8 @@ export class ClusterObserver {
       const impossible = limit.whyImpossible()
       const left = untilMs - this.#book.now()
       if (left <= 0 || impossible !== undefined || this.#signal.aborted) return {last, impossible}
-      await this.#pause(Math.min(left, POLL_MS))
+      const restMs = this.#isPushed ? 0 : Math.min(REST.queries * this.#queryMs, REST.msMax)
+      await this.#pause(Math.min(left, Math.max(POLL_MS, restMs)))
     }
   }
 
@@ -226,7 +234,9 @@ export class ClusterObserver {
   }
 
   async #queryAll(): Promise<ClusterState> {
+    const beganMs = performance.now()
     const readings = await this.ask(this.#snapshot.nodes.filter(n => RESPONSIVE_STATES.has(n.state)).map(n => n.id))
+    this.#queryMs = performance.now() - beganMs
     const answered = readings.filter(r => r.live)
     return {
       atMs: this.#book.now(),

@@ -131,7 +131,7 @@ export class LabCluster implements Cluster {
     )
     this.acks = rules.loadAcks
     const {catchesUpByIsr = false, opaqueTopics} = rules
-    const observer = new ClusterObserver({...o, waits: this.waits, catchesUpByIsr})
+    const observer = new ClusterObserver({...o, waits: this.waits, catchesUpByIsr, isPushed: Boolean(contract.bundled)})
     this.#observer = observer
     this.#catchUp = new CatchUp({observer, book: o.book, has: need => this.has(need), catchesUpByIsr})
     // No lab damages the files of a named cluster, but a power loss may truncate them.
