@@ -53,7 +53,7 @@ describe('the disk reader', () => {
 describe('the state of a node', () => {
   const call = {signal: new AbortController().signal}
   async function nodeThatReports(member: object, isRunning = false) {
-    const members = [{name: 'rabbitmq_metadata', replicas: ['a', 'b'], ...member}]
+    const members = [{name: 'rabbitmq_metadata', states: [], replicas: ['a', 'b'], ...member}]
     const agent = createServer(socket => socket.end(JSON.stringify({isRunning, members}))).listen(0, '127.0.0.1')
     onTestFinished(() => void agent.close())
     await once(agent, 'listening')
@@ -61,10 +61,10 @@ describe('the state of a node', () => {
   }
 
   it.each([
-    [{state: 'leader', leader: 'a', vote: 'a'}, 'leader'],
-    [{state: 'leader', leader: 'a', vote: null}, 'follower'],
-    [{state: 'pre_vote', leader: null}, 'pre-candidate'],
-    [{state: 'receive_snapshot', leader: 'b'}, 'follower'],
+    [{states: ['leader', 'leader']}, 'leader'],
+    [{states: ['leader', 'follower']}, 'follower'],
+    [{states: ['pre_vote', 'leader']}, 'pre-candidate'],
+    [{states: ['receive_snapshot', 'follower']}, 'follower'],
   ])('%j is a %s', async (member, role) => {
     expect(await metadataState(await nodeThatReports(member), call)).toMatchObject({role})
   })

@@ -39,18 +39,13 @@ report() ->
     rabbit_json:encode(#{isRunning => rabbit:is_running(), members => Members}).
 
 member({Name, _} = Id) ->
-    #{state := State} = ra:key_metrics(Id),
+    #{state := Before} = ra:key_metrics(Id),
     {ok, #{log := Log, cluster := Cluster, machine := Machine} = Member, _} = ra:member_overview(Id, 1000),
-    #{name => Name, state => State, term => map_get(current_term, Member),
-      vote => node_of(voted_for, Member), leader => node_of(leader_id, Member),
+    #{state := After} = ra:key_metrics(Id),
+    #{name => Name, states => [Before, After], term => map_get(current_term, Member),
+      leader => case Member of #{leader_id := {_, Leader}} -> Leader; _ -> null end,
       commit => map_get(commit_index, Member), applied => map_get(last_applied, Member),
       lastIndex => map_get(last_index, Log), replicas => [Node || {_, Node} <- maps:keys(Cluster)],
       connected => [Node || {_, Node} <- maps:keys(Cluster), lists:member(Node, [node() | nodes()])],
       messages => maps:get(num_messages, Machine, 0)}.
-
-node_of(Key, Member) ->
-    case Member of
-        #{Key := {_, Node}} -> Node;
-        _ -> null
-    end.
 `

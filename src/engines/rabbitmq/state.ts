@@ -5,10 +5,10 @@ import type {BrokerId, EngineNode, PartitionReplica, RaftState, Role} from '../a
 import {METADATA_GROUP, partitionOf} from './names.ts'
 
 /** A node's member of one Raft group. */
-export interface RaMember extends Required<Omit<RaftState, 'role' | 'leader'>> {
+export interface RaMember extends Required<Omit<RaftState, 'role' | 'leader' | 'vote'>> {
   name: string
-  /** Read just before the other fields. */
-  state: string
+  /** Read just before and just after the other fields. */
+  states: [string, string]
   leader: string | null
   replicas: string[]
   /** The replicas that this node has a connection to, and itself. */
@@ -38,7 +38,7 @@ export async function isReady(node: Node, call: Call): Promise<boolean> {
 }
 
 export async function metadataState(node: Node, call: Call): Promise<RaftState> {
-  return raftStateOf(node, metadataMember(node, await askAgent(node.listen.agent.port, call)))
+  return raftStateOf(metadataMember(node, await askAgent(node.listen.agent.port, call)))
 }
 
 export async function queueReplicas(node: Node, call: Call): Promise<PartitionReplica[]> {
@@ -51,7 +51,7 @@ export async function queueReplicas(node: Node, call: Call): Promise<PartitionRe
       leader,
       replicas,
       inSync: inSyncWith(node, member),
-      raft: raftStateOf(node, member),
+      raft: raftStateOf(member),
     }
   })
 }
@@ -69,8 +69,8 @@ function metadataMember(node: Node, {members}: AgentReport): RaMember {
   return member
 }
 
-function raftStateOf({id}: Node, {state, term, vote, leader, commit, applied, lastIndex}: RaMember): RaftState {
-  // The vote belongs to the same term, which `state` may not.
-  const role = state === 'leader' && leader === id && vote === id ? 'leader' : (CAMPAIGNING[state] ?? 'follower')
-  return {role, term, vote, leader, commit, applied, lastIndex}
+/** It has no vote: a granted pre-vote replaces the one in memory (process_pre_vote in ra_server.erl). */
+function raftStateOf({states, term, leader, commit, applied, lastIndex}: RaMember): RaftState {
+  const leads = states.every(state => state === 'leader')
+  return {role: leads ? 'leader' : (CAMPAIGNING[states[0]] ?? 'follower'), term, leader, commit, applied, lastIndex}
 }
