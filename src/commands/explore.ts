@@ -10,11 +10,13 @@ import {clearLine, showProgress, showRunEvent} from '../cli/progress.ts'
 import {rateFlag} from '../cli/rate.ts'
 import {seedFlag} from '../cli/seed.ts'
 import {painted} from '../cli/terminal.ts'
+import {WORKLOAD_NAMES} from '../contracts/workload-names.ts'
 import {DEFAULT_ENGINE} from '../engines/index.ts'
 import {counted} from '../explore/describe.ts'
 import {LabRunner, type Subject} from '../explore/runner.ts'
 import {Search} from '../explore/search.ts'
 import {jobsFor, searchSpace} from '../explore/space.ts'
+import {parseWorkloads} from '../explore/workload-choice.ts'
 import {FAULT_NAMES} from '../faults/catalogue.ts'
 import {parseShard} from '../runner/batch/schedule.ts'
 import {plantNamed} from '../runner/plants.ts'
@@ -46,6 +48,10 @@ export default class Explore extends BaseCommand {
       helpValue: 'LIST',
       summary: `any of ${FAULT_NAMES.join(', ')}, and default: those that the engine promises to survive`,
     }),
+    workloads: Flags.string({
+      helpValue: 'LIST',
+      summary: `any of ${WORKLOAD_NAMES.join(', ')}, or none (default: all that the engine supports)`,
+    }),
     'file-system': fileSystemFlag(),
     for: duration({summary: 'start no run after this time (default: 5m, or no limit with --runs)'}),
     runs: integer({min: 1, summary: 'start at most this many runs'}),
@@ -68,6 +74,7 @@ export default class Explore extends BaseCommand {
     if (flags.for === 0) throw new UsageError('--for must be longer than 0s.')
     const subject = await this.#subject(flags)
     const space = searchSpace(subject, flags.faults ?? 'default')
+    const workloads = flags.workloads === undefined ? undefined : parseWorkloads(flags.workloads, space)
     const shard = parseShard(flags.shard ?? '1/1')
     const jobs = flags.jobs ?? jobsFor(subject)
     const forMs = flags.for ?? (flags.runs ? Number.POSITIVE_INFINITY : FOR_MS)
@@ -84,6 +91,7 @@ export default class Explore extends BaseCommand {
     const search = new Search(runner, {
       ...reduce,
       space,
+      workloads,
       seed,
       shard,
       jobs,

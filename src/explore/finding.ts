@@ -39,13 +39,13 @@ export interface FindingSummary {
 export class Finding {
   /** Those of the first run. The first is the one that shrinking preserves. */
   readonly symptoms: readonly Symptom[]
-  runs = 1
   readonly #runner: Runner
   readonly #seed: string
   /** The path of its files, without the extension. */
   readonly #stem: string
   readonly #originalFaults: number
   readonly #runDirs: string[]
+  #runs = 1
   #testCase: TestCase
   #evidence: {report: Report; symptoms: readonly Symptom[]}
   #replays = {failed: 0, total: 0}
@@ -68,7 +68,7 @@ export class Finding {
     return {
       key,
       text,
-      runs: this.runs,
+      runs: this.#runs,
       originalFaults: this.#originalFaults,
       faults: faultCount(this.#testCase),
       steps: describeSchedule(this.#testCase),
@@ -78,6 +78,11 @@ export class Finding {
       command: this.#runner.command(isAbsolute(lab) ? lab : `./${lab}`, this.#seed),
       runDirs: this.#runDirs,
     }
+  }
+
+  /** Another run of the search has it too. */
+  countRun(): void {
+    this.#runs++
   }
 
   /** Shrinks the test case, and then measures how often it fails in runs that took no part in choosing it. */

@@ -1,5 +1,6 @@
 import {ChronikError, EXIT, type ExitCode} from '../base/errors.ts'
 import {SeededRandom} from '../base/random.ts'
+import type {WorkloadName} from '../contracts/workload-names.ts'
 import {verdictsOf} from '../report/report.ts'
 import type {Shard} from '../runner/batch/schedule.ts'
 import {Coverage} from './coverage.ts'
@@ -9,12 +10,15 @@ import {drawTestCase} from './generate.ts'
 import type {Runner, RunResult} from './runner.ts'
 import {asExecuted} from './shrink.ts'
 import type {SearchSpace} from './space.ts'
-import type {Symptom} from './symptoms.ts'
+import {byCause, leading, type Symptom} from './symptoms.ts'
 import {losesPower, type TestCase} from './test-case.ts'
+import {WorkloadChoice} from './workload-choice.ts'
 import {withWorkloads} from './workloads.ts'
 
 export interface SearchOptions extends ReduceOptions {
   space: SearchSpace
+  /** Each run has at least one of these. Default: any that the engine supports, or none. */
+  workloads?: readonly WorkloadName[]
   seed: string
   /** No run starts after this time, or after this many runs. */
   forMs: number
@@ -39,6 +43,7 @@ export class Search {
   readonly #runner: Runner
   readonly #o: SearchOptions
   readonly #deferred: Finding[] = []
+  readonly #workloads: WorkloadChoice
   #space: SearchSpace
   /** Findings are reduced one after another, with all jobs. No run of the search starts meanwhile. */
   #reducing: Promise<void> = Promise.resolve()
@@ -51,6 +56,7 @@ export class Search {
     this.#runner = runner
     this.#o = options
     this.#space = options.space
+    this.#workloads = new WorkloadChoice(options.space, options.workloads)
     this.#shrinkMsLeft = options.shrinkMs
   }
 
@@ -84,22 +90,28 @@ export class Search {
   }
 
   async #runOne(number: number): Promise<void> {
-    const o = this.#o
-    const random = new SeededRandom(`${o.seed} run ${number}`)
+    const random = new SeededRandom(`${this.#o.seed} run ${number}`)
     const seed = random.u32().toString(16)
-    const testCase = withWorkloads(drawTestCase(this.#space, random), this.#space, random)
+    const drawn = drawTestCase(this.#space, random)
+    const testCase = withWorkloads(drawn, this.#workloads.draw(random), this.#space, random)
     const first = await this.#runner.run(testCase, seed, result => this.#keeps(result))
     if (first.report.interrupted || this.#withdrawsPowerLoss(testCase, first)) return
     const result = await this.#confirmed(testCase, first)
     this.coverage.add(testCase, first, result.symptoms.length > 0)
     if (result.symptoms.length === 0) return this.#checkStarted(first)
     this.#falseStarts = 0
-    const symptom = this.#newSymptom(result)
-    if (!symptom) {
-      const known = this.#findingOf(result.symptoms[0])
-      if (known) known.runs++
-      return
+    this.#workloads.noteFailures(result.symptoms)
+    const confirmed = this.#newSymptom(result)
+    for (const symptoms of byCause(result.symptoms)) {
+      const part = {...result, symptoms}
+      const symptom = this.#newSymptom(part)
+      if (symptom === undefined) this.#findingOf(symptoms[0])?.countRun()
+      else if (symptom.kind !== 'timeout' || symptom === confirmed) this.#add(number, testCase, part, symptom)
     }
+  }
+
+  #add(number: number, testCase: TestCase, result: RunResult, symptom: Symptom): void {
+    const o = this.#o
     const symptoms = [symptom, ...result.symptoms.filter(other => other !== symptom)]
     const finding = new Finding(
       asExecuted(testCase, result.steps, symptom.incident),
@@ -127,7 +139,7 @@ export class Search {
     })
   }
 
-  /** A new timeout counts only if a second run has it too. */
+  /** A new timeout counts only if it is the run's only new symptom, and a second run has it too. */
   async #confirmed(testCase: TestCase, first: RunResult): Promise<RunResult> {
     const symptom = this.#newSymptom(first)
     if (symptom?.kind !== 'timeout') return first
@@ -165,11 +177,9 @@ export class Search {
     return true
   }
 
-  /** The first symptom of a kind stands for the others of that kind, and a loss for all others. */
   #newSymptom({symptoms}: RunResult): Symptom | undefined {
-    const leading =
-      symptoms[0]?.kind === 'loss' ? [symptoms[0]] : symptoms.filter((s, at) => s.kind !== symptoms[at - 1]?.kind)
-    return leading.find(symptom => !this.#findingOf(symptom))
+    const candidates = byCause(symptoms).flatMap(leading)
+    return symptoms.find(symptom => candidates.includes(symptom) && !this.#findingOf(symptom))
   }
 
   /** One bug often fails several checks, and not all of them in every run. */

@@ -15,6 +15,8 @@ export interface Symptom {
   kind: (typeof KINDS)[number]
   /** The first incident after which it was seen, from 0. Undefined: only at the end of the run. */
   incident?: number
+  /** The workload whose check found it. */
+  workload?: string
 }
 
 /** By severity. `node`: the state or the files of a node. `timeout`: a slow machine can cause that too. */
@@ -34,9 +36,36 @@ export function symptomsOf(report: Report): Symptom[] {
     .flat()
     .filter(v => !(wasBusy && CONVERGENCE.has(v.check)))
   const all = failures
-    .map(verdict => ({...symptomOf(verdict, report), incident: incidentOf(verdict, report)}))
+    .flatMap(verdict => {
+      const symptoms = verdict.check.startsWith(WORKLOAD) ? workloadSymptoms(verdict) : [symptomOf(verdict, report)]
+      return symptoms.map(symptom => ({...symptom, incident: incidentOf(verdict, report)}))
+    })
     .sort((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind))
   return all.filter((symptom, at) => all.findIndex(other => other.key === symptom.key) === at)
+}
+
+/** Groups the symptoms of a run by their likely cause. Workloads share no data, but a loss or a crash affects all. */
+export function byCause(symptoms: readonly Symptom[]): Symptom[][] {
+  if (symptoms.some(({kind}) => kind === 'loss' || kind === 'crash')) return [[...symptoms]]
+  const workloads = new Set(symptoms.map(symptom => symptom.workload))
+  return [...workloads].map(workload => symptoms.filter(symptom => symptom.workload === workload))
+}
+
+/** Those that may be a finding of their own. A loss stands for all others, and the first check of a kind for the rest. */
+export function leading(symptoms: readonly Symptom[]): Symptom[] {
+  if (symptoms[0].kind === 'loss') return [symptoms[0]]
+  return symptoms.filter(({kind, workload}, at) => workload !== undefined || kind !== symptoms[at - 1]?.kind)
+}
+
+/** One for each kind of anomaly. */
+function workloadSymptoms({anomalies, check, seen, title}: NumberedVerdict): Symptom[] {
+  const workload = check.slice(WORKLOAD.length)
+  return (anomalies ?? [{kind: 'check', text: seen}]).map(({kind, text}) => ({
+    key: `fails-${workload}-${kind.replace(/\W+/g, '-')}`,
+    text: `${title}: ${shortened(text)}`,
+    kind: 'client',
+    workload,
+  }))
 }
 
 function incidentOf(verdict: NumberedVerdict, {steps}: Report): number | undefined {
@@ -53,7 +82,6 @@ function symptomOf({check, loss, seen, title}: NumberedVerdict, {records}: Repor
   if (RECOVERY.has(check)) return {key: 'no-recovery', text, kind: 'timeout'}
   if (check === CHECK_IDS['replicas-agree']) return {key: 'replicas-diverge', text, kind: 'loss'}
   if (check === 'P5') return {key: 'node-crash', text: shortened(seen), kind: 'crash'}
-  if (check.startsWith(WORKLOAD)) return {key: `fails-${check.slice(WORKLOAD.length)}`, text, kind: 'client'}
   const [name] = Object.entries(CHECK_IDS).find(([, id]) => id === check) ?? ['history']
   return {
     key: `fails-${name}`,

@@ -1,6 +1,6 @@
 // Adds defined workloads to a test case. They are drawn last, so a seed's faults do not depend on them.
 import {oneOf, type Random} from '../base/random.ts'
-import {WORKLOAD_NAMES} from '../contracts/workload-names.ts'
+import type {WorkloadName} from '../contracts/workload-names.ts'
 import {changesNodes} from '../faults/catalogue.ts'
 import {type Incident, type ScheduleStep, targetOf} from '../lab/schedule/model.ts'
 import {BUILT_IN_WORKLOADS} from '../workload/built-in.ts'
@@ -10,10 +10,9 @@ import type {TestCase} from './test-case.ts'
 /** A long absence, as a share of the failover timeout. By then the broker's own timers have given up on the node. */
 const LONG_ABSENCE_SHARE = 0.5
 
-export function withWorkloads(testCase: TestCase, space: SearchSpace, random: Random): TestCase {
+export function withWorkloads(testCase: TestCase, drawn: readonly WorkloadName[], space: SearchSpace, random: Random): TestCase {
   // The membership workload expects its replicas to stay where it put them.
   const movesReplicas = testCase.incidents.flat().some(changesNodes)
-  const drawn = WORKLOAD_NAMES.filter(name => space.has(name) && random.below(2) === 0)
   const workloads = drawn.filter(name => name !== 'membership' || !movesReplicas)
   if (workloads.length === 0) return testCase
   const calls = workloads.flatMap(name => BUILT_IN_WORKLOADS[name].updates.map(f => `${name}.${f}`))

@@ -56,6 +56,8 @@ export interface Verdict {
   errorCode?: string
   /** For a bug that `crash-points` found: its class, the site to blame, and what selects its crash states. */
   crash?: {cause?: string; call?: string; file?: string; isPossibleOnExt4: boolean; selector: object}
+  /** For a workload that failed: the first anomaly of each kind. */
+  anomalies?: Array<{kind: string; text: string}>
   /** With `E`: what it examined, if chronik collected that. */
   source?: 'client history'
   /** The command that repeats it. */

@@ -66,7 +66,10 @@ function failure(expected: string, violations: readonly Anomaly[], calls: readon
     nodes: [...new Set(violations.flatMap(anomaly => anomaly.nodes ?? []))].sort((a, b) => a - b),
     lines: violations.slice(0, ANOMALIES_SHOWN).flatMap(anomaly => linesOf(anomaly, calls)),
   })
-  return {...failed, calls: citedBy(first, calls).map(({number, text}) => ({number, text}))}
+  const texts = new Map<string, string>()
+  for (const {kind, text} of violations) if (!texts.has(kind)) texts.set(kind, text)
+  const anomalies = [...texts].map(([kind, text]) => ({kind, text}))
+  return {...failed, anomalies, calls: citedBy(first, calls).map(({number, text}) => ({number, text}))}
 }
 
 export function effectsOf(evidence: Evidence, about: About): FaultEffects {
