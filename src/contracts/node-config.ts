@@ -141,6 +141,8 @@ export interface SharedProxies {
   peerProtocol?: 'kafka' | 'http2'
   /** The client port does not speak Kafka's protocol. */
   opaqueClients?: boolean
+  /** Only clients connect to the client port, so the origin of its connections is not looked up. */
+  exclusiveClientPort?: boolean
   /** Proxied ports other than the client and Raft ports, relative to the client port. */
   more: number[]
 }

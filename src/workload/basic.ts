@@ -9,7 +9,7 @@ import {rest} from './rest.ts'
 import type {Workload} from './workload.ts'
 
 const FETCH_WAIT_MS = 100
-const READ_EVERY_MS = 40
+const READ_EVERY_MS = {min: 40, max: 120}
 const READ_RETRY_MS = 30
 /** Each read of a missing topic may open a connection. */
 const MISSING_RETRY_MS = 250
@@ -120,14 +120,16 @@ export class BasicWorkload implements Workload {
   /** What a reader has seen before a crash must still be there afterwards. */
   async #follow(reader: LogReader, partition: number, stop: AbortSignal): Promise<void> {
     const {history} = this.#context
-    const {topic} = this.spec
+    const {partitions, rate, topic} = this.spec
+    // Reads that are more frequent than writes find nothing new.
+    const everyMs = Math.min(Math.max(READ_EVERY_MS.min, (1_000 * partitions) / rate), READ_EVERY_MS.max)
     for (let from = this.begins[partition]; !stop.aborted; ) {
       const read = history.invoke({process: `reader-${partition}`, do: 'read', topic, partition, from})
       try {
         const {records, highWatermark} = await reader.fetch(topic, partition, from, FETCH_WAIT_MS)
         history.read(read, records, highWatermark)
         if (records.length > 0) from = records[records.length - 1].offset + 1
-        await rest(READ_EVERY_MS)
+        await rest(everyMs)
       } catch (thrown) {
         const {error} = classifyFailure(thrown)
         history.ended(read, 'info', error)

@@ -6,6 +6,10 @@ import type {DeprecatedFields} from '../deprecated-fields.ts'
 export interface Definition<Port extends string = string> extends Omit<EngineDefinition<Port>, keyof DeprecatedFields> {
   durability: Durability
   quirks?: Quirks
+  /** How often `state` and `partitions` are polled while nothing asks for them. Default: 100. */
+  pollMs?: number
+  /** Neither the nodes nor this definition, apart from its clients, connect to an advertised client port. */
+  exclusiveClientPort?: boolean
 }
 
 /** What one broker needs beyond the public fields. Each value replaces the one that chronik derives. */

@@ -31,7 +31,13 @@ export function portsOf(definition: Definition): EnginePorts {
     raftOffset: peer,
     step,
     more: [...Object.values(further), ...[0, peer, ...proxied].map(offset => offset + listenOffset)],
-    doors: {listensAbove: listenOffset, peerProtocol, opaqueClients: hasOwnClient(definition), more: proxied},
+    doors: {
+      listensAbove: listenOffset,
+      peerProtocol,
+      opaqueClients: hasOwnClient(definition),
+      exclusiveClientPort: definition.exclusiveClientPort,
+      more: proxied,
+    },
   }
 }
 

@@ -77,12 +77,14 @@ export class PollingMonitor implements NodeMonitor {
   }
 
   start(): Promise<void> {
-    this.#timer = setInterval(() => void this.refresh(), POLL_MS)
+    this.#timer = setInterval(() => void this.refresh(), this.#definition.pollMs ?? POLL_MS)
     return this.refresh()
   }
 
   async refresh(): Promise<void> {
-    if (this.#timer && !this.#closed) await Promise.all([this.#pollState(), this.#pollTopics()])
+    if (!this.#timer || this.#closed) return
+    this.#timer.refresh()
+    await Promise.all([this.#pollState(), this.#pollTopics()])
   }
 
   status(): NodeStatus | undefined {

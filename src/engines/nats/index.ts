@@ -25,12 +25,15 @@ export const natsDefinition: Definition<'http'> = {
   },
   metadataGroup: `${META_GROUP}/0`,
   lightweight: true,
+  // A poll takes three HTTP requests, and an election takes seconds.
+  pollMs: 500,
   // A single server runs JetStream without Raft.
   minNodes: 2,
   membership,
   nodeId: number => peerId(serverName(number)),
   ports: ['http'],
   portLayout: {first: 14_222, step: 10, offsets: {peer: 1, http: HTTP_OFFSET}, listenOffset: 3, direct: ['http']},
+  exclusiveClientPort: true,
   accepts: ['binary', 'properties', 'release'],
   latestRelease: NATS_SERVER.latest,
   release: options => releaseOfProgram(NATS_SERVER, options),

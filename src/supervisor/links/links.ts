@@ -134,11 +134,13 @@ export class Links {
 
   #openSharedProxies(
     {node, kafka, listenHost = kafka.host, raft}: NodeConfig,
-    {listensAbove, more}: SharedProxies,
+    {exclusiveClientPort, listensAbove, more}: SharedProxies,
   ): (from: Dialler) => Relay[] {
     const others = more.map(above => ({host: LOOPBACK, port: kafka.port + above}))
+    const diallerOf = async (connection: Connection): Promise<Dialler | undefined> =>
+      exclusiveClientPort && connection.to === kafka.port ? 'clients' : this.#diallers.of(connection)
     const proxies = [{...kafka, host: listenHost}, raft, ...others].map(at => ({
-      door: new SharedProxy(at, from => this.#diallers.of({from, to: at.port})),
+      door: new SharedProxy(at, from => diallerOf({from, to: at.port})),
       to: {host: LOOPBACK, port: at.port + listensAbove},
     }))
     const relays = (who: Dialler): Relay[] =>

@@ -40,9 +40,13 @@ export async function whoDialled(
 ): Promise<Array<number | undefined>> {
   if (process.platform !== 'linux') return diallersByLsof(connections, pids)
   const owners = new Map(pids.flatMap(pid => filesOfProcess(pid).map(name => [name, pid] as const)))
-  const owned = tcpSockets().filter(({name}) => owners.has(name))
-  return connections.map(({from, to}) => {
-    const socket = owned.find(({local, remote}) => local === from && remote === to)
+  const isOf = ({from, to}: Connection, {local, remote}: TcpSocket): boolean => local === from && remote === to
+  // The kernel takes milliseconds for a table, even an empty one.
+  const ipv4 = socketsIn('tcp')
+  const isComplete = connections.every(connection => ipv4.some(socket => isOf(connection, socket)))
+  const owned = (isComplete ? ipv4 : [...ipv4, ...socketsIn('tcp6')]).filter(({name}) => owners.has(name))
+  return connections.map(connection => {
+    const socket = owned.find(one => isOf(connection, one))
     return socket && owners.get(socket.name)
   })
 }
@@ -68,8 +72,11 @@ interface TcpSocket {
 }
 
 function tcpSockets(): TcpSocket[] {
-  const tables = kernelText('/proc/net/tcp') + kernelText('/proc/net/tcp6')
-  return Array.from(tables.matchAll(TCP_ROW), ([, local, remote, state, inode]) => ({
+  return [...socketsIn('tcp'), ...socketsIn('tcp6')]
+}
+
+function socketsIn(table: 'tcp' | 'tcp6'): TcpSocket[] {
+  return Array.from(kernelText(`/proc/net/${table}`).matchAll(TCP_ROW), ([, local, remote, state, inode]) => ({
     name: `socket:[${inode}]`,
     local: Number.parseInt(local, 16),
     remote: Number.parseInt(remote, 16),

@@ -1,9 +1,11 @@
 // Calls a client that a user may have written: with deadlines, and without trusting its results.
+import {setTimeout as sleep} from 'node:timers/promises'
 import {inspect} from 'node:util'
 import {messageOf} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import type {Broker, ClientFactory} from '../../contracts/log-client.ts'
 import {within} from '../../io/node/within.ts'
+import {ReconnectBackoff} from './reconnect-backoff.ts'
 
 const CLOSE_MS = 1_000
 const ERROR_CHARS_MAX = 200
@@ -61,6 +63,7 @@ export class GuardedClient<Client extends Closeable> {
   readonly #source: ClientSource<Client>
   readonly #connect: () => Promise<Client>
   readonly #closeMs: number
+  readonly #backoff = new ReconnectBackoff()
   #client: Promise<Client> | undefined
 
   constructor(source: ClientSource<Client>, connect: () => Promise<Client>, closeMs: number) {
@@ -75,6 +78,10 @@ export class GuardedClient<Client extends Closeable> {
     limitMs: number,
     run: (client: Client, signal: AbortSignal) => Promise<T>,
   ): Promise<{value: T} | {error: string; wasSent: boolean}> {
+    // A client is kept only after a call that succeeded.
+    if (this.#client) this.#backoff.reset()
+    const delayMs = this.#client ? 0 : this.#backoff.delayMs(performance.now())
+    if (delayMs > 0) await sleep(delayMs)
     if (this.isClosed) return {error: 'the client is closed', wasSent: false}
     const deadline = new AbortController()
     let wasSent = false
