@@ -1,13 +1,13 @@
 // `npm run bench -- explore`: how much `explore` tries per minute on the embedded broker and on NATS.
 // CHRONIK_BENCH_AGAINST names a built checkout of another version, which then searches with the same seed.
-// --seconds N: the length of each search (180). An engine that is missing is skipped.
+// --seconds N: the length of each search (300). An engine that is missing is skipped.
 import {join} from 'node:path'
 import {execa} from 'execa'
 import {inScratch, root, row} from './measure.mjs'
 
 const ENGINES = ['embedded', 'nats']
 
-export default async function explore({seconds = 180} = {}) {
+export default async function explore({seconds = 300} = {}) {
   const other = process.env.CHRONIK_BENCH_AGAINST
   for (const engine of ENGINES) {
     const ours = await search(root, engine, seconds)
@@ -31,7 +31,7 @@ export default async function explore({seconds = 180} = {}) {
 
 /** The `--json` summary. Its time includes the runs that end after the limit. */
 function search(checkout, engine, seconds) {
-  const flags = ['--engine', engine, '--for', `${seconds}s`, '--seed', 'be', '--shrink-for', '0s', '--replays', '1']
+  const flags = ['--engine', engine, '--for', `${seconds}s`, '--seed', 'be', '--shrink-for', '0s', '--replays', '0']
   return inScratch(async dir => {
     const options = {cwd: dir, env: {XDG_STATE_HOME: dir}, reject: false}
     const {stdout} = await execa(

@@ -53,17 +53,17 @@ export default class Explore extends BaseCommand {
       summary: `any of ${WORKLOAD_NAMES.join(', ')}, or none (default: all that the engine supports)`,
     }),
     'file-system': fileSystemFlag(),
-    for: duration({summary: 'start no run after this time (default: 5m, or no limit with --runs)'}),
+    for: duration({summary: 'start no incident after this time (default: 5m, or no limit with --runs)'}),
     runs: integer({min: 1, summary: 'start at most this many runs'}),
     seed: seedFlag(),
     jobs: integer({
       char: 'j',
       min: 1,
       max: 256,
-      summary: 'number of parallel runs (default: based on CPUs and memory)',
+      summary: 'number of parallel runs (default: based on CPU load and memory)',
     }),
     shard: Flags.string({helpValue: 'I/N', summary: 'run only every Nth schedule of the seed, starting with number I'}),
-    rate: rateFlag({helpValue: 'R/s', max: 100_000, summary: 'writes per second (default: 100/s)'}),
+    rate: rateFlag({helpValue: 'R/s', max: 100_000, summary: 'writes per second (default: 25/s or 100/s)'}),
     'fail-fast': Flags.boolean({summary: 'stop searching at the first finding'}),
     ...reduceFlags,
   }
@@ -76,7 +76,7 @@ export default class Explore extends BaseCommand {
     const space = searchSpace(subject, flags.faults ?? 'default')
     const workloads = flags.workloads === undefined ? undefined : parseWorkloads(flags.workloads, space)
     const shard = parseShard(flags.shard ?? '1/1')
-    const jobs = flags.jobs ?? jobsFor(subject)
+    const jobs = flags.jobs ? {min: flags.jobs, max: flags.jobs} : jobsFor(subject)
     const forMs = flags.for ?? (flags.runs ? Number.POSITIVE_INFINITY : FOR_MS)
     const reduce = reduceOptions(flags)
     const beganMs = performance.now()
@@ -118,7 +118,7 @@ export default class Explore extends BaseCommand {
     })
     this.onInterrupt(() => runner.interrupt())
     this.#print(
-      `exploring ${oneLine(flags.engine ?? DEFAULT_ENGINE)} with seed ${seed}, ${counted(jobs, 'run')} at a time`,
+      `exploring ${oneLine(flags.engine ?? DEFAULT_ENGINE)} with seed ${seed}, ${jobs.min < jobs.max ? `${jobs.min} to ` : ''}${counted(jobs.max, 'run')} at a time`,
     )
     this.#print(durationText(forMs, reduce))
     const status = (): string => `${formatAge(elapsedMs())}  ${totals(search)}${activity}`
@@ -161,11 +161,11 @@ export default class Explore extends BaseCommand {
 function durationText(forMs: number, {shrinkMs, replays}: {shrinkMs: number; replays: number}): string {
   const search = Number.isFinite(forMs) ? `for ${formatDuration(forMs)}` : 'until --runs have started'
   const total = Number.isFinite(forMs) ? `: ${formatDuration(forMs + shrinkMs)} at most` : ''
-  return `searches ${search} and shrinks for up to ${formatDuration(shrinkMs)}${total}, plus the runs then in progress and up to ${2 * replays} replays of each finding`
+  return `searches ${search} and shrinks for up to ${formatDuration(shrinkMs)}${total}, plus the end of the runs in progress and up to ${2 * replays} replays of each finding`
 }
 
 function totals({coverage, findings}: Search): string {
-  return `${counted(coverage.runs.total, 'run')}, ${counted(coverage.states.size, 'state')}, ${counted(findings.length, 'finding')}`
+  return `${counted(coverage.runs.total, 'run')}, ${counted(coverage.incidents, 'incident')}, ${counted(coverage.states.size, 'state')}, ${counted(findings.length, 'finding')}`
 }
 
 function coverageText({coverage, findings}: Search, enabled: readonly string[]): string {

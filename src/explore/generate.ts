@@ -8,12 +8,12 @@ import {drawIncident, isOutage, type Swarm} from './incident.ts'
 import type {SearchSpace} from './space.ts'
 import {faultCount, type TestCase} from './test-case.ts'
 
-/** A run has about this many faults, so that starting its cluster is a small part of its cost. */
-const FAULTS_PER_RUN = 10
+const FAULTS_PER_ROUND = 10
 /** Only these test what a node has persisted, so they are omitted less often. */
 const CRASHES: readonly FaultName[] = ['kill', 'power-loss', 'power-loss-many']
 
-export function drawTestCase(space: SearchSpace, random: Random): TestCase {
+/** Each round has about ten faults. More rounds add incidents, and change nothing else. */
+export function drawTestCase(space: SearchSpace, random: Random, rounds = 1): TestCase {
   const faults = drawFaults(space, random)
   const load = drawLoad(space, faults, random)
   const settings = drawSettings(space, load, random)
@@ -27,19 +27,26 @@ export function drawTestCase(space: SearchSpace, random: Random): TestCase {
     settings,
     faults: faults.filter(kind => !damage.some(d => d === kind)),
   }
+  const first = drawRound(swarm, random)
+  // A damaged node may never return, so that incident is the last.
+  const last = damage.length > 0 ? [drawIncident(swarm, random, oneOf(random, damage))] : []
+  const further = Array.from({length: rounds - 1}, () => drawRound(swarm, random))
+  const incidents = [first, ...further, last].flat()
+  const isIntercepted = !space.has('disk') && faults.some(kind => faultNamed(kind).needs?.includes('disk'))
+  return {cluster: {controllers, settings, disk: isIntercepted ? 'lossy' : undefined}, load, incidents}
+}
+
+function drawRound(swarm: Swarm, random: Random): Incident[] {
   const incidents: Incident[] = []
-  while (swarm.faults.length > 0 && faultCount({incidents}) < FAULTS_PER_RUN) {
+  while (swarm.faults.length > 0 && faultCount({incidents}) < FAULTS_PER_ROUND) {
     const incident = drawIncident(swarm, random)
     // Some bugs are in the recovery from what an earlier recovery wrote.
     const isShortCrash = faultCount({incidents: [incident]}) <= 2 && incident.some(step => step.do === 'kill')
     const times =
-      isShortCrash && random.below(3) === 0 ? Math.ceil(FAULTS_PER_RUN / 2 / faultCount({incidents: [incident]})) : 1
+      isShortCrash && random.below(3) === 0 ? Math.ceil(FAULTS_PER_ROUND / 2 / faultCount({incidents: [incident]})) : 1
     incidents.push(...Array.from({length: times}, () => incident))
   }
-  // A damaged node may never return, so that incident is the last.
-  if (damage.length > 0) incidents.push(drawIncident(swarm, random, oneOf(random, damage)))
-  const isIntercepted = !space.has('disk') && faults.some(kind => faultNamed(kind).needs?.includes('disk'))
-  return {cluster: {controllers, settings, disk: isIntercepted ? 'lossy' : undefined}, load, incidents}
+  return incidents
 }
 
 function drawFaults({faults, isSlow}: SearchSpace, random: Random): FaultName[] {

@@ -15,7 +15,7 @@ import {startTimeOf} from '../supervisor/processes/process-id.ts'
 import {runsRoot} from '../supervisor/registry.ts'
 import {labOptions, labSource} from './lab-source.ts'
 import {type Symptom, symptomsOf} from './symptoms.ts'
-import type {TestCase} from './test-case.ts'
+import {type TestCase, untilLastStep} from './test-case.ts'
 
 /** The engine and configuration under test. */
 export type Subject = Omit<ResolvedRun, 'lab' | 'request'> & {options: RunOptions}
@@ -31,8 +31,8 @@ export interface RunResult {
 
 export interface Runner {
   readonly isInterrupted: boolean
-  /** The run folder is deleted unless `keep` returns true. */
-  run(testCase: TestCase, seed: string, keep?: (result: RunResult) => boolean): Promise<RunResult>
+  /** The run folder is deleted unless `keep` returns true. Once `finish` is aborted, no further incident begins. */
+  run(testCase: TestCase, seed: string, keep?: (result: RunResult) => boolean, finish?: AbortSignal): Promise<RunResult>
   /** The command that runs a lab file against the same subject. */
   command(file: string, seed: string): string
 }
@@ -58,12 +58,21 @@ export class LabRunner implements Runner {
     }
   }
 
-  async run(testCase: TestCase, seed: string, keep?: (result: RunResult) => boolean): Promise<RunResult> {
+  async run(
+    testCase: TestCase,
+    seed: string,
+    keep?: (result: RunResult) => boolean,
+    finish?: AbortSignal,
+  ): Promise<RunResult> {
     const id = `${stampOf(Date.now())}-explore-${randomBytes(3).toString('hex')}`
-    const [out, module, trace] = ['', '.mjs', '.jsonl'].map(extension => join(this.#workDir, `${id}${extension}`))
+    const [out, module, trace, permit] = ['', '.mjs', '.jsonl', '.continue'].map(extension =>
+      join(this.#workDir, `${id}${extension}`),
+    )
     const dir = join(runsRoot(), id)
-    writeFileSync(module, tracedLab(testCase, trace))
-    writeFileSync(trace, '')
+    writeFileSync(module, tracedLab(testCase, trace, permit))
+    for (const file of [trace, permit]) writeFileSync(file, '')
+    const onFinish = (): void => remove(permit)
+    finish?.addEventListener('abort', onFinish)
     const lab = {name: 'explore', path: module, typed: join(dir, SCHEDULE_LAB)}
     const {options, ...subject} = this.#subject
     const suite = startSuite({...subject, request: {suite: lab.typed, ...options, seed}, lab, out}, line => {
@@ -82,14 +91,16 @@ export class LabRunner implements Runner {
         states: events.filter(event => 'state' in event),
       }
       if (!keep?.(result)) return result
-      writeFileSync(join(out, SCHEDULE_LAB), labSource('explore', testCase, []))
-      writeFileSync(join(out, SCHEDULE_FILE), JSON.stringify(testCase))
+      const begun = untilLastStep(testCase, result.steps)
+      writeFileSync(join(out, SCHEDULE_LAB), labSource('explore', begun, []))
+      writeFileSync(join(out, SCHEDULE_FILE), JSON.stringify(begun))
       renameSync(out, dir)
       pointLatest(dir)
       return {...result, dir}
     } finally {
       this.#running.delete(suite)
-      for (const path of [out, module, trace]) remove(path)
+      finish?.removeEventListener('abort', onFinish)
+      for (const path of [out, module, trace, permit]) remove(path)
     }
   }
 
@@ -112,13 +123,16 @@ function remove(path: string): void {
   rmSync(path, {recursive: true, force: true})
 }
 
-/** The lab of `labSource`, with a listener. It is plain JavaScript, which saves starting a compiler in every run. */
-function tracedLab(testCase: TestCase, trace: string): string {
+/**
+ * The lab of `labSource`, with a listener. It begins further incidents while the file `permit` exists. It is plain
+ * JavaScript, which saves starting a compiler in every run.
+ */
+function tracedLab(testCase: TestCase, trace: string, permit: string): string {
   const json = JSON.stringify
-  return `import {appendFileSync} from 'node:fs'
+  return `import {appendFileSync, existsSync} from 'node:fs'
 import {lab, runSchedule} from ${json(pathToFileURL(join(packageRoot(), 'dist', 'lab.mjs')))}
 const write = event => appendFileSync(${json(trace)}, JSON.stringify(event) + '\\n')
-const listener = {step: write, state: state => write({state})}
+const listener = {step: write, state: state => write({state}), isOver: () => !existsSync(${json(permit)})}
 export default lab(${json(labOptions('explore', testCase))}, context => runSchedule(context, ${json(testCase)}, listener))
 `
 }

@@ -7,20 +7,22 @@ import {Coverage} from './coverage.ts'
 import {needsLossyDisks} from './fault-kinds.ts'
 import {Finding, type ReduceOptions} from './finding.ts'
 import {drawTestCase} from './generate.ts'
+import {ADJUST_EVERY_MS, JobLimit, type Jobs, loadMeter} from './job-limit.ts'
 import type {Runner, RunResult} from './runner.ts'
 import {asExecuted} from './shrink.ts'
 import type {SearchSpace} from './space.ts'
 import {byCause, leading, type Symptom} from './symptoms.ts'
-import {losesPower, type TestCase} from './test-case.ts'
+import {losesPower, type TestCase, untilLastStep} from './test-case.ts'
 import {WorkloadChoice} from './workload-choice.ts'
-import {withWorkloads} from './workloads.ts'
+import {withRate, withWorkloads} from './workloads.ts'
 
-export interface SearchOptions extends ReduceOptions {
+export interface SearchOptions extends Omit<ReduceOptions, 'jobs'> {
+  jobs: Jobs
   space: SearchSpace
   /** Each run has at least one of these. Default: any that the engine supports, or none. */
   workloads?: readonly WorkloadName[]
   seed: string
-  /** No run starts after this time, or after this many runs. */
+  /** No incident starts after this time. */
   forMs: number
   runsMax: number
   shard: Shard
@@ -33,6 +35,8 @@ export interface SearchOptions extends ReduceOptions {
 
 /** After this many runs in a row that did not get to their first step, the cause is not chance. */
 const FALSE_STARTS_MAX = 3
+/** The first runs are short, to report frequent bugs early. Longer ones spend less on their start and final checks. */
+const ROUNDS_MAX = 4
 
 /** Runs random test cases, groups their failures into findings, and reduces each new finding. */
 export class Search {
@@ -44,6 +48,9 @@ export class Search {
   readonly #o: SearchOptions
   readonly #deferred: Finding[] = []
   readonly #workloads: WorkloadChoice
+  readonly #limit: JobLimit
+  /** The runs of the search that are in progress, and what ends each after its current incident. */
+  readonly #running = new Set<AbortController>()
   #space: SearchSpace
   /** Findings are reduced one after another, with all jobs. No run of the search starts meanwhile. */
   #reducing: Promise<void> = Promise.resolve()
@@ -56,27 +63,13 @@ export class Search {
     this.#runner = runner
     this.#o = options
     this.#space = options.space
+    this.#limit = new JobLimit(options.jobs)
     this.#workloads = new WorkloadChoice(options.space, options.workloads)
     this.#shrinkMsLeft = options.shrinkMs
   }
 
   async run(): Promise<void> {
-    const {failFast, forMs, jobs, runsMax, shard} = this.#o
-    const untilMs = performance.now() + forMs
-    const isOver = (): boolean =>
-      this.#runner.isInterrupted ||
-      this.error !== undefined ||
-      performance.now() >= untilMs ||
-      this.#started >= runsMax ||
-      (failFast && this.findings.length > 0)
-    const job = async (): Promise<void> => {
-      try {
-        for (; !isOver(); await this.#reducing) await this.#runOne(shard.index + shard.count * this.#started++)
-      } catch (error) {
-        this.error ??= error
-      }
-    }
-    await Promise.all(Array.from({length: jobs}, job))
+    await this.#search()
     for (const [at, finding] of this.#deferred.entries()) this.#reduce(finding, 1 / (this.#deferred.length - at))
     await this.#reducing
   }
@@ -89,12 +82,54 @@ export class Search {
     return passed > inconclusive ? EXIT.ok : EXIT.unknown
   }
 
-  async #runOne(number: number): Promise<void> {
+  async #search(): Promise<void> {
+    const {failFast, forMs, jobs, runsMax} = this.#o
+    const untilMs = performance.now() + forMs
+    const isOver = (): boolean =>
+      this.#runner.isInterrupted ||
+      this.error !== undefined ||
+      performance.now() >= untilMs ||
+      (failFast && this.findings.length > 0)
+    const load = loadMeter()
+    let wake = (): void => undefined
+    const timer = setInterval(() => {
+      if (jobs.min < jobs.max) this.#limit.adjust(this.#running.size, load())
+      wake()
+    }, ADJUST_EVERY_MS)
+    for (; ; await this.#reducing) {
+      if (isOver()) this.#finishRuns()
+      else
+        while (this.#running.size < this.#limit.current && this.#started < runsMax)
+          void this.#runNext().then(() => wake())
+      if (this.#running.size === 0) break
+      await new Promise<void>(resolve => {
+        wake = resolve
+      })
+    }
+    clearInterval(timer)
+  }
+
+  #finishRuns(): void {
+    for (const finish of this.#running) finish.abort()
+  }
+
+  async #runNext(): Promise<void> {
+    const {count, index} = this.#o.shard
+    const finish = new AbortController()
+    this.#running.add(finish)
+    await this.#runOne(index + count * this.#started++, finish.signal).catch(error => {
+      this.error ??= error
+    })
+    this.#running.delete(finish)
+  }
+
+  async #runOne(number: number, finish: AbortSignal): Promise<void> {
     const random = new SeededRandom(`${this.#o.seed} run ${number}`)
     const seed = random.u32().toString(16)
-    const drawn = drawTestCase(this.#space, random)
-    const testCase = withWorkloads(drawn, this.#workloads.draw(random), this.#space, random)
-    const first = await this.#runner.run(testCase, seed, result => this.#keeps(result))
+    const drawn = drawTestCase(this.#space, random, Math.min(number, ROUNDS_MAX))
+    const paced = withRate(drawn, this.#space, random)
+    const testCase = withWorkloads(paced, this.#workloads.draw(random), this.#space, random)
+    const first = await this.#runner.run(testCase, seed, result => this.#keeps(result), finish)
     if (first.report.interrupted || this.#withdrawsPowerLoss(testCase, first)) return
     const result = await this.#confirmed(testCase, first)
     this.coverage.add(testCase, first, result.symptoms.length > 0)
@@ -130,10 +165,11 @@ export class Search {
   #reduce(finding: Finding, share: number): void {
     const reduce = async (): Promise<void> => {
       const beganMs = performance.now()
-      await finding.reduce({...this.#o, shrinkMs: share * this.#shrinkMsLeft})
+      await finding.reduce({...this.#o, jobs: this.#limit.fitting, shrinkMs: share * this.#shrinkMsLeft})
       this.#shrinkMsLeft = Math.max(0, this.#shrinkMsLeft - (performance.now() - beganMs))
       this.#o.reduced(finding)
     }
+    this.#finishRuns()
     this.#reducing = this.#reducing.then(reduce).catch(error => {
       this.error ??= error
     })
@@ -149,7 +185,7 @@ export class Search {
     }
     const second = this.#runner.isInterrupted
       ? undefined
-      : await this.#runner.run(testCase, first.report.seed, confirms)
+      : await this.#runner.run(untilLastStep(testCase, first.steps), first.report.seed, confirms)
     return second && confirms(second) ? second : {...first, symptoms: first.symptoms.filter(s => s.kind !== 'timeout')}
   }
 

@@ -1,9 +1,11 @@
 import {type Lacks, lacksOfEngine, lacksOfSize, type Need, unmetNeed} from '../contracts/capabilities.ts'
 import {contractOf, maxNodesOf} from '../engines/index.ts'
 import type {FaultName} from '../faults/catalogue.ts'
+import {cpusAllowed} from '../io/node/cpus-allowed.ts'
 import {defaultJobs} from '../runner/batch/schedule.ts'
 import {lackedForSync} from '../runner/promise.ts'
 import {chooseFaults} from './fault-kinds.ts'
+import type {Jobs} from './job-limit.ts'
 import type {Subject} from './runner.ts'
 
 /** What a search may draw from. It follows from the engine's contract and the user's flags. */
@@ -20,6 +22,8 @@ export interface SearchSpace {
   hasControllers: boolean
   /** An external broker: network faults take seconds to confirm, and every further workload slows its restarts. */
   isSlow: boolean
+  /** Its runs mostly wait for the broker's timeouts. */
+  isLightweight: boolean
   has(need: Need): boolean
 }
 
@@ -40,13 +44,18 @@ export function searchSpace(subject: Subject, faults: string): SearchSpace {
     mayAddController:
       contract.separateControllers === true && subject.options.controllers === undefined && nodes < maxNodesOf(subject),
     isSlow: !contract.bundled,
+    isLightweight: contract.lightweight === true,
     hasControllers: Boolean(subject.options.controllers),
     has: need => unmetNeed(lacks, [need]) === undefined,
   }
 }
 
+/** How many times the usual number of runs may share the CPUs, if they leave them idle. */
+const OVERCOMMIT = {bundled: 3, lightweight: 6, other: 1}
+
 /** How many runs of this engine fit on the machine. */
-export function jobsFor(subject: Subject): number {
+export function jobsFor(subject: Subject): Jobs {
   const {bundled, lightweight} = contractOf(subject)
-  return defaultJobs(bundled ? 'bundled' : lightweight ? 'lightweight' : 'other')
+  const kind = bundled ? 'bundled' : lightweight ? 'lightweight' : 'other'
+  return {min: defaultJobs(kind), max: defaultJobs(kind, OVERCOMMIT[kind] * cpusAllowed())}
 }

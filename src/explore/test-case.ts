@@ -1,5 +1,12 @@
 import type {LabOptions} from '../lab/api.ts'
-import {type Incident, isFault, referenceOf, type Schedule, type ScheduleStep} from '../lab/schedule/model.ts'
+import {
+  type Incident,
+  isFault,
+  referenceOf,
+  type Schedule,
+  type ScheduleStep,
+  type StepResult,
+} from '../lab/schedule/model.ts'
 
 /** A schedule and the cluster that it runs on: the contents of a generated lab. */
 export interface TestCase extends Schedule {
@@ -13,6 +20,11 @@ export function faultCount({incidents}: Schedule): number {
 
 export function losesPower({incidents}: Schedule): boolean {
   return incidents.flat().some(step => step.do === 'kill' && step.powerLoss)
+}
+
+/** Without the incidents after the one in which a run ended. */
+export function untilLastStep(testCase: TestCase, steps: readonly StepResult[]): TestCase {
+  return {...testCase, incidents: testCase.incidents.slice(0, (steps.at(-1)?.incident ?? 0) + 1)}
 }
 
 /** Removes steps that refer to a missing step, and names that no step refers to. */

@@ -1,4 +1,4 @@
-// Adds defined workloads to a test case. They are drawn last, so a seed's faults do not depend on them.
+// Adds a write rate and defined workloads to a test case. They are drawn last, so a seed's faults do not depend on them.
 import {oneOf, type Random} from '../base/random.ts'
 import type {WorkloadName} from '../contracts/workload-names.ts'
 import {changesNodes} from '../faults/catalogue.ts'
@@ -10,7 +10,20 @@ import type {TestCase} from './test-case.ts'
 /** A long absence, as a share of the failover timeout. By then the broker's own timers have given up on the node. */
 const LONG_ABSENCE_SHARE = 0.5
 
-export function withWorkloads(testCase: TestCase, drawn: readonly WorkloadName[], space: SearchSpace, random: Random): TestCase {
+/** Writes per second. */
+const LOW_RATE = 25
+
+/** The incidents of a broker that mostly waits are long. They see enough writes at a low rate, and more runs fit. */
+export function withRate(testCase: TestCase, {isLightweight}: SearchSpace, random: Random): TestCase {
+  return isLightweight && random.below(4) > 0 ? {...testCase, load: {...testCase.load, rate: LOW_RATE}} : testCase
+}
+
+export function withWorkloads(
+  testCase: TestCase,
+  drawn: readonly WorkloadName[],
+  space: SearchSpace,
+  random: Random,
+): TestCase {
   // The membership workload expects its replicas to stay where it put them.
   const movesReplicas = testCase.incidents.flat().some(changesNodes)
   const workloads = drawn.filter(name => name !== 'membership' || !movesReplicas)

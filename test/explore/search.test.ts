@@ -1,11 +1,15 @@
+import {once} from 'node:events'
 import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import type {Runner} from '../../src/explore/runner.ts'
 import {Search, type SearchOptions} from '../../src/explore/search.ts'
 import {searchSpace} from '../../src/explore/space.ts'
 import {symptomsOf} from '../../src/explore/symptoms.ts'
 import {losesPower, type TestCase} from '../../src/explore/test-case.ts'
+import {parseWorkloads} from '../../src/explore/workload-choice.ts'
+import type {NumberedVerdict} from '../../src/report/results.ts'
 import {FakeRunner, LOST, reportWith, WHO} from './fakes.ts'
 
 let outDir: string
@@ -14,7 +18,7 @@ beforeEach(() => {
 })
 afterEach(() => rmSync(outDir, {recursive: true}))
 
-async function searched(runner: FakeRunner, options: Partial<SearchOptions> = {}): Promise<Search> {
+async function searched(runner: Runner, options: Partial<SearchOptions> = {}): Promise<Search> {
   const search = new Search(runner, {
     space: searchSpace({who: WHO, options: {}}, 'default'),
     seed: '1',
@@ -22,7 +26,7 @@ async function searched(runner: FakeRunner, options: Partial<SearchOptions> = {}
     shrinkMs: Number.POSITIVE_INFINITY,
     runsMax: 30,
     replays: 5,
-    jobs: 1,
+    jobs: {min: 1, max: 1},
     shard: {index: 1, count: 1},
     failFast: false,
     outDir,
@@ -42,7 +46,7 @@ describe('search', () => {
   it('groups equal failures, shrinks the first, keeps two runs and overwrites no file', async () => {
     writeFileSync(join(outDir, 'lost-records.ts'), 'mine')
     const runner = new FakeRunner(testCase => reportWith(pauses(testCase) > 0 ? [{check: 'H3'}, LOST] : []))
-    const {coverage, exitCode, findings} = await searched(runner, {jobs: 3})
+    const {coverage, exitCode, findings} = await searched(runner, {jobs: {min: 3, max: 3}})
     expect(exitCode).toBe(1)
     expect(coverage.runs.failed).toBeGreaterThan(1)
     expect(findings.map(f => f.summary)).toMatchObject([
@@ -139,6 +143,17 @@ describe('search', () => {
     expect(readdirSync(outDir).sort()).toEqual(['lost-records.md', 'lost-records.ts'])
   })
 
+  it('--fail-fast ends the other runs after their current incident', async () => {
+    const fake = new FakeRunner((_, run) => reportWith(run === 1 ? [{check: 'P5'}] : []))
+    const run: Runner['run'] = async (testCase, seed, keep, finish) => {
+      if (finish && fake.ran.length > 0) await once(finish, 'abort')
+      return fake.run(testCase, seed, keep)
+    }
+    const runner = {isInterrupted: false, command: fake.command, run}
+    const {coverage} = await searched(runner, {failFast: true, jobs: {min: 3, max: 3}})
+    expect(coverage.runs).toMatchObject({failed: 1, passed: 2})
+  })
+
   it('shards divide the schedules of a seed', async () => {
     const ran = async (index: number, count: number): Promise<TestCase[]> => {
       const runner = new FakeRunner(() => reportWith([]))
@@ -148,5 +163,50 @@ describe('search', () => {
     const [a, b, c, d] = await ran(1, 1)
     expect(a).not.toEqual(b)
     expect([...(await ran(1, 2)), ...(await ran(2, 2))]).toEqual([a, c, b, d])
+  })
+})
+
+describe('workloads of a search', () => {
+  const UNREDUCED = {shrinkMs: 0, replays: 0}
+  const failed = (workload: string, ...kinds: string[]): Partial<NumberedVerdict> => ({
+    check: `W-${workload}`,
+    anomalies: kinds.map(kind => ({kind, text: kind})),
+  })
+  const RETURNED = failed('removal', 'returned')
+
+  it.each([
+    {
+      title: 'another anomaly',
+      runs: [[RETURNED], [failed('removal', 'returned', 'over a limit')]],
+      more: ['fails-removal-over-a-limit'],
+    },
+    {title: 'another workload', runs: [[RETURNED, failed('retries', 'lost')]], more: ['fails-retries-lost']},
+    {title: 'an unconfirmed timeout', runs: [[RETURNED, {check: 'E'}]], more: []},
+  ])('findings beside a failed workload: $title', async ({more, runs}) => {
+    const {findings} = await searched(new FakeRunner((_, run) => reportWith(runs[run - 1] ?? [])), UNREDUCED)
+    expect(findings.map(f => f.summary.key)).toEqual(['fails-removal-returned', ...more])
+  })
+
+  it('one that keeps failing becomes rare', async () => {
+    const has = ({load}: TestCase, name: 'removal' | 'retries'): boolean => load?.workloads?.includes(name) ?? false
+    const runner = new FakeRunner(testCase => reportWith(has(testCase, 'removal') ? [RETURNED] : []))
+    const {coverage} = await searched(runner, {...UNREDUCED, runsMax: 60})
+    expect(coverage.runs.failed).toBeLessThan(10)
+    expect(runner.ran.filter(testCase => has(testCase, 'retries')).length).toBeGreaterThan(20)
+  })
+
+  it.each([
+    {list: 'removal', drawn: ['removal']},
+    {list: 'none', drawn: undefined},
+  ])('--workloads $list holds for every run', async ({drawn, list}) => {
+    const workloads = parseWorkloads(list, searchSpace({who: WHO, options: {}}, 'default'))
+    const runner = new FakeRunner(() => reportWith([RETURNED]))
+    await searched(runner, {...UNREDUCED, workloads})
+    for (const {load} of runner.ran) expect(load?.workloads).toEqual(drawn)
+  })
+
+  it.each(['', 'removal,none', 'purge', 'queue'])('--workloads "%s" is refused on the embedded broker', list => {
+    const space = searchSpace({who: WHO, options: {}}, 'default')
+    expect(() => parseWorkloads(list, space)).toThrow(expect.objectContaining({exitCode: 2}))
   })
 })

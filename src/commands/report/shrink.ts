@@ -61,7 +61,7 @@ export default class ReportShrink extends BaseCommand {
         options.outDir,
       )
       if (!this.asJson) this.out(`reproduced: ${oneLine(finding.summary.text)}`)
-      await finding.reduce({...options, jobs: jobsFor(subject), progress: text => showProgress(this.screen, text)})
+      await finding.reduce({...options, jobs: jobsFor(subject).min, progress: text => showProgress(this.screen, text)})
       clearLine(this.screen)
       const {summary} = finding
       if (this.asJson) this.json(summary)

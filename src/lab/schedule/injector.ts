@@ -8,7 +8,7 @@ import {after} from '../../workload/after.ts'
 import type {LabContext} from '../api.ts'
 import {actionOf, type Incident, isDamage, type ScheduleStep, type StepResult, type Target, targetOf} from './model.ts'
 import type {ScheduleMonitor} from './monitor.ts'
-import {type Baseline, type Fired, isImpossible, triggerCondition} from './triggers.ts'
+import {type Baseline, dependsOnQueries, type Fired, isImpossible, triggerCondition} from './triggers.ts'
 
 /** A trigger is awaited for this share of the engine's failover timeout, but no less than the minimum. */
 const TRIGGER_SHARE = 0.25
@@ -75,7 +75,10 @@ export class Injector {
     const isHopeless = (): boolean =>
       isImpossible(on, this.#monitor.snapshot(), this.#monitor.group(partition), this.#baseline.started)
     const beganMs = now()
-    const end = await this.#monitor.until(() => condition() || (isHopeless() && 'impossible'), this.#withinMs)
+    const end = await this.#monitor.until(() => {
+      if (dependsOnQueries(on)) this.#monitor.querySoon()
+      return condition() || (isHopeless() && 'impossible')
+    }, this.#withinMs)
     if (typeof end === 'object') return this.#perform(step, end)
     const timedOutMs = end ? Math.round(now() - beganMs) : this.#withinMs
     return {...(await this.#perform(step, undefined)), timedOutMs}

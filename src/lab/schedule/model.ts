@@ -84,6 +84,8 @@ export interface ScheduleListener {
   step?(result: StepResult): void
   /** Called once for each abstract state that the run reaches. */
   state?(state: string): void
+  /** Asked between incidents. If it is true, the remaining ones are skipped, and the final checks follow. */
+  isOver?(): boolean
 }
 
 export function isFault(step: Pick<ScheduleStep, 'do'>): boolean {

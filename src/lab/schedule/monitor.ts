@@ -3,7 +3,8 @@ import type {GroupName} from '../../base/ids.ts'
 import {abstractState, type GroupView, groupView} from '../../faults/roles.ts'
 import type {ClusterSnapshot, ClusterState, LabContext} from '../api.ts'
 
-const QUERY_EVERY_MS = 200
+/** The supervisor pushes changes in any case, so queries are frequent only while a wait depends on them. */
+const QUERY_EVERY_MS = {awaited: 100, otherwise: 1_000}
 const POLL_MS = 10
 
 /** Queries the nodes in the background, so that a node that does not respond delays no trigger. */
@@ -15,6 +16,7 @@ export class ScheduleMonitor {
   readonly #states = new Set<string>()
   readonly #querying: Promise<void>
   #isStopped = false
+  #isAwaited = false
 
   constructor(context: LabContext, onState: (state: string) => void) {
     this.#context = context
@@ -26,11 +28,19 @@ export class ScheduleMonitor {
 
   async #query(): Promise<void> {
     const {cluster, signal} = this.#context
-    while (!this.#isStopped && !signal.aborted) {
-      this.latest = await cluster.seen(state => state, {withinMs: 0})
+    for (let dueMs = 0; !this.#isStopped && !signal.aborted; await sleep(QUERY_EVERY_MS.awaited)) {
+      if (this.#isAwaited || performance.now() >= dueMs) {
+        this.#isAwaited = false
+        this.latest = await cluster.seen(state => state, {withinMs: 0})
+        dueMs = performance.now() + QUERY_EVERY_MS.otherwise
+      }
       this.recordStates()
-      await sleep(QUERY_EVERY_MS)
     }
+  }
+
+  /** Brings the next query forward. A wait for a state of the nodes calls this whenever it looks. */
+  querySoon(): void {
+    this.#isAwaited = true
   }
 
   stop(): Promise<void> {

@@ -44,7 +44,7 @@ export async function runSchedule(
   const run = new ScheduleRun(context, listener)
   try {
     for (const [at, incident] of schedule.incidents.entries())
-      if (run.isHealthy)
+      if (run.isHealthy && (at === 0 || !listener.isOver?.()))
         await step({id: incidentStepId(at), title: `incident ${at + 1}`}, () => run.incident(incident, at))
   } finally {
     await run.monitor.stop()
@@ -111,6 +111,7 @@ class ScheduleRun {
     const idle = (): number[] => load.progress().flatMap((n, p) => (n < began.progress[p] + WRITES ? p : []))
     let listedAtMs = began.ms
     const outcome = await this.monitor.until(() => {
+      if (idle().length === 0) this.monitor.querySoon()
       const state = this.monitor.latest
       if (!state || state.atMs < began.ms) return undefined
       if (state.snapshot.nodes.some(n => isDown(n) && !this.damaged.has(n.id))) return 'a node exited'

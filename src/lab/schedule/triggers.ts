@@ -20,6 +20,11 @@ export interface Fired {
   node: NodeId | undefined
 }
 
+/** Is the event seen in the state that the nodes report? */
+export function dependsOnQueries(on: Trigger): boolean {
+  return ['election', 'leader-changed', 'isr-changed', 'caught-up'].includes(on)
+}
+
 /** Can the event not occur until a later step changes the cluster? A fault that ends by itself may still allow it. */
 export function isImpossible(
   on: Trigger,
