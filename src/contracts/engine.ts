@@ -116,6 +116,8 @@ export interface BrokerRules {
    * only grows, so a follower's may then fall once in each term.
    */
   followerCommitMayFall?: boolean
+  /** A node that begins a pre-vote stores a vote for itself in its current term, in which it then does not campaign. */
+  preVoteStoresOwnVote?: boolean
   /**
    * After an election, clients may get a lower high watermark than before, and an older committed offset of a consumer
    * group. `judge/promise/permissions.ts` has the limits and sources of this exception.

@@ -2,10 +2,11 @@ import {describe, expect, it} from 'vitest'
 import type {ClusterSnapshot, NodeView} from '../../src/contracts/supervisor-protocol.ts'
 import {DEFAULT_RULES} from '../../src/engines/defined/contract.ts'
 import {unrequestedExit} from '../../src/evidence/unrequested-exit.ts'
+import {oneVoteATerm} from '../../src/judge/checks/disk.ts'
 import {commitNeverFalls} from '../../src/judge/checks/live.ts'
 import {nobodyDiedAlone} from '../../src/judge/checks/process.ts'
 import type {PushedChange} from '../../src/judge/evidence.ts'
-import {about, change, evidence, exit, METADATA} from './evidence.ts'
+import {about, change, disk, evidence, exit, METADATA, onDisk} from './evidence.ts'
 
 describe('followerCommitMayFall', () => {
   it.each<[string, boolean, Array<Partial<PushedChange>>, string]>([
@@ -18,6 +19,20 @@ describe('followerCommitMayFall', () => {
     const changes = [{commit: 9, term: 2}, ...later].map(own => change(1, {role: 'follower', term: 3, ...own}))
     const engine = {metadataGroup: METADATA, rules: {...DEFAULT_RULES, followerCommitMayFall}}
     expect(commitNeverFalls.judge(evidence({changes}), {...about, engine}).result).toBe(result)
+  })
+})
+
+describe('preVoteStoresOwnVote', () => {
+  it.each([
+    ['for itself', true, 1, 'follower', 'pass'],
+    ['for itself, with which it then leads', true, 1, 'leader', 'fail'],
+    ['for a third node', true, 3, 'follower', 'fail'],
+    ['for itself, without the rule', false, 1, 'follower', 'fail'],
+  ] as const)('a second vote %s', (_, preVoteStoresOwnVote, second, role, result) => {
+    const votes = [2, second].map(vote => ({term: 3, vote, commit: 0, file: 'meta.dets', at: 0, bytes: 1}))
+    const seen = evidence({disks: [disk(1, {groups: [onDisk({votes})]})], changes: [change(1, {role, term: 3})]})
+    const engine = {metadataGroup: METADATA, rules: {...DEFAULT_RULES, preVoteStoresOwnVote}}
+    expect(oneVoteATerm.judge(seen, {...about, engine}).result).toBe(result)
   })
 })
 

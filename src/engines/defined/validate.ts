@@ -57,6 +57,7 @@ const RULES = {
   cutsAndFetchesAgain: flag,
   describesConfigs: flag,
   followerCommitMayFall: flag,
+  preVoteStoresOwnVote: flag,
   highWatermarkMayLag: flag,
   leaderWithinMs: count,
   leadsWithoutQuorum: flag,

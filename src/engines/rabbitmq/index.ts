@@ -12,6 +12,8 @@ export const rabbitmqDefinition: Definition<'agent'> = {
   rules: {
     // A follower takes the commit index of each AppendEntries request as it is (handle_follower in ra_server.erl).
     followerCommitMayFall: true,
+    // See call_for_election in ra_server.erl.
+    preVoteStoresOwnVote: true,
   },
   metadataGroup: `${METADATA_GROUP}/0`,
   nodeId: nodeName,

@@ -271,20 +271,28 @@ export const oneVoteATerm = defineCheck({
       (disk, group) => {
         const counted = votesGiven({...e, changes: elections}, disk, group)
         given += counted.length
-        return [...votesKept(disk, group), ...counted.flatMap(c => (c.kept ? [] : [c.found]))]
+        const isPreVote = ({term, vote}: {term: Term; vote: NodeId}): boolean =>
+          about.engine?.rules.preVoteStoresOwnVote === true &&
+          vote === disk.node &&
+          !e.changes.some(c => c.node === vote && c.group === group.group && c.term === term && c.role === 'leader')
+        return [...votesKept(disk, group, isPreVote), ...counted.flatMap(c => (c.kept ? [] : [c.found]))]
       },
     )
   },
 })
 
-function votesKept({node, dir}: DiskReading, group: GroupReading): Found[] {
+function votesKept(
+  {node, dir}: DiskReading,
+  group: GroupReading,
+  isPreVote: (state: GroupReading['votes'][number]) => boolean,
+): Found[] {
   const found: Found[] = []
   const voted = new Map<Term, NodeId>()
   let term: Term = 0
   for (const v of group.votes) {
     const at = {node, group: group.group, dir, place: v as Place}
     const before = voted.get(v.term)
-    if (v.vote !== 0 && before !== undefined && before !== v.vote)
+    if (v.vote !== 0 && before !== undefined && before !== v.vote && !isPreVote(v))
       found.push({...at, words: `voted for ${before} and for ${v.vote} in term ${v.term}`})
     if (v.vote === 0 && before !== undefined && v.term === term)
       found.push({...at, words: `lost its vote for ${before} in term ${v.term}`})
