@@ -24,7 +24,7 @@ const MODULES: Record<string, readonly string[]> = {
   crash: list('io contracts'),
   judge: list('inspect contracts'),
   workload: list('client judge contracts formats io'),
-  engines: list('workload client contracts io'),
+  engines: list('workload client contracts io formats'),
   faults: list('crash contracts formats io'),
   supervisor: list('faults engines crash inspect contracts io formats'),
   app: list('faults workload judge client io formats'),
@@ -180,9 +180,9 @@ describe('tidy', () => {
     'nats',
     'etcd',
   ])('the engine %s reaches the supervisor through chronik/engine alone', name => {
-    // base, client, io and go-program are libraries, as a user's engine would have its own. Quirks are not public.
+    // The others are libraries, as a user's engine would have its own. Quirks are not public.
     const allowed = new RegExp(
-      `^src/(engines/((api|go-program)\\.ts|defined/(definition|contract)\\.ts|${name}/)|base/|client/|io/)`,
+      `^src/(engines/((api|go-program)\\.ts|defined/(definition|contract)\\.ts|${name}/)|base/|client/|formats/|io/)`,
     )
     const used = files.filter(file => file.startsWith(`src/engines/${name}/`)).flatMap(file => imports.get(file) ?? [])
     expect(used).toContain('src/engines/api.ts')

@@ -50,6 +50,10 @@ export const PARTS = {
   },
   nats: {about: 'real NATS servers; needs Go', files: ['test/e2e/nats.test.ts']},
   rabbitmq: {about: 'real RabbitMQ; needs it on PATH, or micromamba', files: ['test/e2e/rabbitmq.test.ts']},
+  etcd: {
+    about: 'real etcd clusters, and wal verify against etcd on damaged directories; needs Go',
+    files: ['test/e2e/etcd.test.ts', 'test/e2e/etcd-damage.test.ts'],
+  },
   findings: {about: 'the bugs of real brokers in docs/findings.md', shards: 3, files: ['test/e2e/findings.test.ts']},
   ordinary: {about: 'every suite on clusters of many kinds', shards: 8, files: ['test/e2e/ordinary.test.ts']},
   busy: {about: 'starts and verdicts on a starved machine'},

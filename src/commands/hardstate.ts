@@ -1,6 +1,6 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import type {ExitCode} from '../base/errors.ts'
-import {hardState} from '../cli/wal/hardstate.ts'
+import {hardState, printHistory} from '../cli/wal/hardstate.ts'
 import {InspectCommand, logFlags, readerFlag} from '../cli/wal/inspect-command.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import {readCluster} from '../supervisor/registry.ts'
@@ -18,7 +18,7 @@ export default class HardState extends InspectCommand {
 
   protected async execute(flags: Interfaces.InferredFlags<typeof HardState.flags>): Promise<ExitCode> {
     const [inspector, inspection] = await this.inspect(flags)
-    if (flags.history && inspector.printHistory) return inspector.printHistory(inspection)
+    if (flags.history && inspector.stateHistory) return printHistory(inspector.stateHistory(inspection), inspection)
     let connection: Promise<SupervisorClient | undefined> | undefined
     try {
       return await hardState(inspector, inspection, async (node, group) => {

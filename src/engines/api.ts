@@ -139,6 +139,22 @@ export interface DiskEntry extends DiskItem {
   term: number
   /** An index up to which the log is known to be committed, if `hardState` does not have it. */
   commit?: number
+  /** It is still in the file, but a later entry or snapshot has replaced it. `wal diff` skips it. */
+  overwritten?: boolean
+}
+
+/** A record that a log holds beside its entries. With `HardState` markers, `hardstate --history` works. */
+export type DiskMarker = FilePosition &
+  (
+    | {marker: 'HardState'; term: number; vote: BrokerId | null; commit?: number}
+    | {marker: 'SnapshotMarker'; index: number; term: number; summary?: string}
+    | {marker: 'Metadata'; summary: string}
+  )
+
+/** What the broker will do at its next start. `text` is a sentence for `wal verify`. */
+export interface NextStart {
+  action: 'refuses-to-start' | 'truncates' | 'repairs' | 'none'
+  text: string
 }
 
 /** A client's record, where the broker stores records apart from its Raft log. */
@@ -157,24 +173,32 @@ export interface DiskRecord extends DiskItem {
   retention?: {key?: string; perKey?: number; expires?: boolean}
 }
 
-/** Bytes that are no valid item. `torn`: an incomplete last write. `undecoded`: the reader cannot tell. */
+/**
+ * Bytes that are no valid item. `torn`: an incomplete last write. `undecoded`: the reader cannot tell. `warning`:
+ * suspicious, but the files do not prove a fault.
+ */
 export interface DiskProblem extends FilePosition {
-  problem: 'corrupt' | 'torn' | 'undecoded'
+  problem: 'corrupt' | 'torn' | 'undecoded' | 'warning'
   why: string
+  nextStart?: NextStart
 }
 
 /** The lists are in file order. Each is iterated at most once, so they can be generators. */
 export interface DiskLog {
   /** Absent: none has been written yet. */
   hardState?: FilePosition & {term: number; vote: BrokerId | null; commit?: number}
-  snapshots?: Iterable<DiskEntry | DiskProblem>
-  entries?: Iterable<DiskEntry | DiskProblem>
+  /** Damage because of which `hardState` may not be the last one written. */
+  hardStateProblem?: DiskProblem
+  snapshots?: Iterable<DiskEntry | DiskMarker | DiskProblem>
+  entries?: Iterable<DiskEntry | DiskMarker | DiskProblem>
   records?: Iterable<DiskRecord | DiskProblem>
 }
 
 /** What a data directory holds: the log of the cluster's metadata, and those of partitions. */
 export interface DiskState extends DiskLog {
   partitions?: ReadonlyArray<LogAddress & DiskLog>
+  /** With all problems taken together. */
+  nextStart?: NextStart
 }
 
 export type KafkaFeature = (typeof KAFKA_FEATURES)[number]

@@ -2,21 +2,41 @@ import {existsSync} from 'node:fs'
 import {join, relative, resolve} from 'node:path'
 import {systemCode} from '../base/errors.ts'
 import {type GroupName, groupName, type NodeId} from '../base/ids.ts'
-import type {BrokerId, DiskEntry, DiskLog, DiskProblem, DiskRecord, FilePosition} from './api.ts'
+import type {
+  BrokerId,
+  DiskEntry,
+  DiskMarker,
+  DiskProblem,
+  DiskRecord,
+  DiskState,
+  FilePosition,
+  NextStart,
+} from './api.ts'
 import type {Definition} from './defined/definition.ts'
 import {DATA, numberOf} from './defined/node.ts'
 import type {Engine} from './engine.ts'
 
 type Position = Required<FilePosition>
+type Place = (position: FilePosition) => Position
+
+/** `vote` is a node number, and 0 for none. `voteId` replaces it for a node that chronik did not name. */
+export type DecodedHardState = Position & {term: number; vote: NodeId; voteId?: BrokerId; commit?: number}
 
 export type DecodedItem = Position &
-  (({kind: 'Entry' | 'Snapshot'} & DiskEntry) | ({kind: 'Record'} & DiskRecord) | ({kind: 'Problem'} & DiskProblem))
+  (
+    | ({kind: 'Entry' | 'Snapshot' | 'SnapshotMarker'} & DiskEntry)
+    | ({kind: 'Record'} & DiskRecord)
+    | ({kind: 'Problem'} & DiskProblem)
+    | ({kind: 'HardState'} & DecodedHardState)
+    | {kind: 'Metadata'; summary: string}
+  )
 
-/** Files are relative to the path that was read. */
+/** Files are relative to the path that was read. A reader may decode them only when a field is used. */
 export interface DecodedLog {
   group: GroupName
-  /** `vote` is a node number, and 0 for none. `voteId` replaces it for a node that chronik did not name. */
-  hardState?: Position & {term: number; vote: NodeId; voteId?: BrokerId; commit?: number}
+  hardState?: DecodedHardState
+  hardStateProblem?: Position & DiskProblem
+  nextStart?: NextStart
   /** Snapshots, entries and records, in this order. It can be iterated once. */
   items: Iterable<DecodedItem>
 }
@@ -39,15 +59,23 @@ export function diskReaderOf({definition, contract}: Engine): DiskReader | undef
       files.set(file, shown)
       return {file: shown, at, bytes}
     }
-    const decoded = (group: GroupName, {hardState: state, ...log}: DiskLog): DecodedLog => ({
+    const decoded = (group: GroupName, log: DiskState): DecodedLog => ({
       group,
-      hardState: state && {term: state.term, ...voteOf(definition, state.vote), commit: state.commit, ...place(state)},
-      items: itemsOf(log, place),
+      get hardState() {
+        return log.hardState && hardStateOf(definition, log.hardState, place)
+      },
+      get hardStateProblem() {
+        return log.hardStateProblem && {...log.hardStateProblem, ...place(log.hardStateProblem)}
+      },
+      get nextStart() {
+        return log.nextStart
+      },
+      items: itemsOf(definition, log, place),
     })
-    const {partitions = [], ...metadata} = disk(dir)
+    const state = disk(dir)
     return [
-      decoded(contract.metadataGroup, metadata),
-      ...partitions.map(p => decoded(groupName(p.topic, p.partition), p)),
+      decoded(contract.metadataGroup, state),
+      ...(state.partitions ?? []).map(p => decoded(groupName(p.topic, p.partition), p)),
     ]
   }
 }
@@ -68,27 +96,37 @@ export function findsLogs({definition}: Engine, path: string): boolean {
   }
 }
 
+function hardStateOf(definition: Definition, state: Required<DiskState>['hardState'], place: Place): DecodedHardState {
+  return {term: state.term, ...voteOf(definition, state.vote), commit: state.commit, ...place(state)}
+}
+
 function voteOf(definition: Definition, id: BrokerId | null): {vote: NodeId; voteId?: BrokerId} {
   if (id === null) return {vote: 0}
   const vote = numberOf(definition, id)
   return vote === undefined ? {vote: 0, voteId: id} : {vote}
 }
 
-function* itemsOf(log: DiskLog, place: (position: FilePosition) => Position): Generator<DecodedItem> {
+function* itemsOf(definition: Definition, log: DiskState, place: Place): Generator<DecodedItem> {
   for (const [kind, items = []] of [
     ['Snapshot', log.snapshots],
     ['Entry', log.entries],
     ['Record', log.records],
   ] as const)
-    for (const item of items) {
-      if ('problem' in item) {
-        yield {kind: 'Problem', problem: item.problem, why: item.why, ...place(item)}
-        continue
-      }
-      const {index, term, commit, offset, value, deleted, deletedFrom, retention, summary, content} =
-        item as DiskEntry & DiskRecord
-      if (kind === 'Record')
+    for (const item of items)
+      if ('problem' in item)
+        yield {kind: 'Problem', problem: item.problem, why: item.why, nextStart: item.nextStart, ...place(item)}
+      else if ('marker' in item) yield markerOf(definition, item, place)
+      else if (kind === 'Record') {
+        const {offset, value, deleted, deletedFrom, retention, summary, content} = item as DiskRecord
         yield {kind, offset, value, deleted, deletedFrom, retention, summary, content, ...place(item)}
-      else yield {kind, index, term, commit, summary, content, ...place(item)}
-    }
+      } else {
+        const {index, term, commit, overwritten, summary, content} = item as DiskEntry
+        yield {kind, index, term, commit, overwritten, summary, content, ...place(item)}
+      }
+}
+
+function markerOf(definition: Definition, item: DiskMarker, place: Place): DecodedItem {
+  if (item.marker === 'HardState') return {kind: item.marker, ...hardStateOf(definition, item, place)}
+  if (item.marker === 'Metadata') return {kind: item.marker, summary: item.summary, ...place(item)}
+  return {kind: item.marker, index: item.index, term: item.term, summary: item.summary, ...place(item)}
 }

@@ -8,7 +8,12 @@ const PATHS_MAX = 2_000
 /** The name of each format, the position of its magic bytes, and those bytes in Latin-1. */
 const SIGNATURES: ReadonlyArray<readonly [format: string, at: number, ...magics: string[]]> = [
   // After its 8-byte length, the first record of a segment has the type CRC.
-  ['etcd WAL', 1, '\0\0\0\0\0\0\0\x08\x04\x10', ...[...'\x81\x82\x83\x84\x85\x86\x87'].map(padded)],
+  [
+    'etcd WAL; name its data directory',
+    1,
+    '\0\0\0\0\0\0\0\x08\x04\x10',
+    ...[...'\x81\x82\x83\x84\x85\x86\x87'].map(padded),
+  ],
   ['bolt database', 16, '\xed\xda\x0c\xed'],
   ['RabbitMQ quorum queue', 0, 'RAWA', 'RASG', 'RASN'],
   ['RabbitMQ stream', 0, 'OSIL', 'OSII'],

@@ -4,7 +4,7 @@ import type {PushedChange} from './evidence.ts'
 import type {Cite} from './verdict.ts'
 
 /** `term 3 vote 1 commit 31`, without what is not known. */
-export function hardStateWords(h: {term: Term; vote?: NodeId; commit?: Index}): string {
+export function hardStateWords(h: {term: Term; vote?: NodeId | string; commit?: Index}): string {
   const vote = h.vote === undefined ? '' : ` vote ${h.vote}`
   return `term ${h.term}${vote}${h.commit === undefined ? '' : ` commit ${h.commit}`}`
 }

@@ -78,12 +78,17 @@ interface ReportedState {
   commit?: number
 }
 
-/** Whether both agree on every field that both have; undefined if one is empty. */
-export function sameState(before: ReportedState | undefined, after: ReportedState | undefined): boolean | undefined {
-  if (!before || !after) return undefined
-  return (['term', 'vote', 'commit'] as const).every(
+/** Compares the fields that both have. `later`: the node was polled, and an election had begun by then. */
+export function compareStates(
+  before?: ReportedState,
+  after?: ReportedState,
+): 'same' | 'later' | 'DIFFERS' | 'not seen' {
+  if (!before || !after) return 'not seen'
+  if (after.commit === undefined && after.term > before.term) return 'later'
+  const isSame = (['term', 'vote', 'commit'] as const).every(
     field => before[field] === undefined || after[field] === undefined || before[field] === after[field],
   )
+  return isSame ? 'same' : 'DIFFERS'
 }
 
 /** `kafka 4.3.1` */

@@ -12,7 +12,7 @@ import {causeOf, type Finding, failuresIn, notOfferedIn, unknownsIn} from './fin
 import {type Report, verdictsOf} from './report.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from './results.ts'
 import {topicsOfService} from './service-name.ts'
-import {atRun, engineWords, resultLine, sameState, seconds, whereWords} from './text.ts'
+import {atRun, compareStates, engineWords, resultLine, seconds, whereWords} from './text.ts'
 
 /** The characters of detail that are shown for each failure after the first. */
 const SHORT = 100
@@ -220,8 +220,9 @@ function tableLines(table: readonly BeforeAfter[], look: Look): string[] {
   return [
     `      ${'BEFORE (disk)'.padEnd(26)}AFTER (node)`,
     ...table.map(({node, before, after}) => {
-      const same = sameState(before, after)
-      const word = same === undefined ? look.paint('not seen', 'warn') : same ? 'same' : look.paint('DIFFERS', 'bad')
+      const result = compareStates(before, after)
+      const word =
+        result === 'same' || result === 'later' ? result : look.paint(result, result === 'DIFFERS' ? 'bad' : 'warn')
       return `${`n${node}`.padEnd(6)}${cell(before, 'none')}${cell(after, 'not queried')}${word}`
     }),
   ]

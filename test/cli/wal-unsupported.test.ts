@@ -28,7 +28,7 @@ function file(name: string, bytes: Uint8Array | string): string {
 }
 
 it.each<[string, Uint8Array | string, string | undefined]>([
-  ['0000000000000000-0000000000000000.wal', etcd, 'etcd WAL'],
+  ['0000000000000000-0000000000000000.wal', etcd, 'etcd WAL; name its data directory'],
   ['db', withMagic('\xed\xda\x0c\xed', 16), 'bolt database'],
   ['00000001.wal', withMagic('RAWA\x01'), 'RabbitMQ quorum queue'],
   [`${ZERO}.index`, withMagic('OSII'), 'RabbitMQ stream'],
@@ -60,7 +60,7 @@ it.each<[string, Uint8Array, string]>([
 })
 
 it.each(['wal ls', 'wal verify', 'wal dump', 'wal diff', 'hardstate'])('%s refuses an unsupported file', async name => {
-  const paths = [file('wal_0_0.log', wal), file('0.wal', etcd)]
+  const paths = [file('wal_0_0.log', wal), file('0.wal', withMagic('RAWA\x01'))]
   const {code, stdout, stderr} = await home.run([...name.split(' '), ...paths, '--json'])
   expect([code, stdout + stderr]).toEqual([2, expect.stringContaining('"reason":"unsupported-format"')])
 })

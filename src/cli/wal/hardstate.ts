@@ -3,9 +3,10 @@ import {EXIT, type ExitCode} from '../../base/errors.ts'
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import {readSettled} from '../../inspect/reread.ts'
 import {hardStateWords} from '../../judge/words.ts'
+import {Printer} from '../render/printer.ts'
 import {sanitise} from '../render/sanitise.ts'
 import {columns} from '../terminal.ts'
-import type {Inspection, Inspector, LiveState, Source, StoredState} from './inspector.ts'
+import type {Inspection, Inspector, LiveState, Source, StateRecord, StoredState} from './inspector.ts'
 import {position} from './text.ts'
 import {exitOfVerdicts, type StateVerdict, stateVerdict} from './verdicts.ts'
 
@@ -27,6 +28,20 @@ export async function hardState(inspector: Inspector, inspection: Inspection, li
   else inspection.out(columns([['NODE', 'ON DISK', 'WHERE', 'LIVE', ''], ...rows.map(cellsOf)]))
   const problems = rows.flatMap(row => row.problem?.verdict ?? [])
   return rows.some(row => row.verdict === 'DIFFERS') ? EXIT.failed : exitOfVerdicts(problems, false)
+}
+
+export async function printHistory(records: Iterable<StateRecord>, {asJson}: Inspection): Promise<ExitCode> {
+  const printer = new Printer()
+  if (!asJson) await printer.line('NODE  TERM  VOTE  COMMIT  WHERE')
+  for (const record of records) await printer.line(asJson ? JSON.stringify(record) : historyLine(record))
+  await printer.flush()
+  return EXIT.ok
+}
+
+function historyLine(record: StateRecord): string {
+  const {node, term, vote, voteId = vote, commit} = record
+  const numbers = [term, voteId, commit ?? '-'].map((n, i) => String(n).padStart([4, 4, 6][i]))
+  return sanitise([(node === undefined ? '-' : `n${node}`).padEnd(4), ...numbers, position(record)].join('  '))
 }
 
 async function rowOf(stored: StoredState, readLive: ReadLiveState): Promise<Row> {

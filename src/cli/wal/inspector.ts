@@ -14,7 +14,7 @@ export interface Inspector {
   replicaSets(inspection: Inspection): Promise<Array<Source<Comparison[]>>>
   storedStates(inspection: Inspection): Array<Source<StoredState>>
   /** `hardstate --history`. Without it, the current state is shown. */
-  printHistory?(inspection: Inspection): Promise<ExitCode>
+  stateHistory?(inspection: Inspection): Iterable<StateRecord>
   dump(inspection: Inspection, options: DumpOptions): Promise<ExitCode>
 }
 
@@ -86,8 +86,8 @@ export interface CheckedFile {
   findings: Finding[]
   /** `wal verify` only counts the file if it is OK. */
   isAuxiliary?: boolean
-  /** A sentence for the summary of its node, if the file stops that node. The lowest rank is shown. */
-  fatal?: {rank: number; text: string}
+  /** A sentence for the summary of its node, about its next start. The lowest rank is shown. */
+  nextStart?: {rank: number; text: string}
   json: object
 }
 
@@ -130,6 +130,19 @@ export interface Side {
   /** What this replica has at the first difference, and where. */
   differing?: string
   json: object
+}
+
+/** One HardState record of a log. */
+export interface StateRecord {
+  node?: NodeId
+  group?: GroupName
+  term: Term
+  vote: NodeId
+  /** In place of `vote`, for a node that chronik did not name. */
+  voteId?: string | number
+  commit?: Index
+  file: string
+  at: number
 }
 
 /** The term, vote and commit index on one disk. */

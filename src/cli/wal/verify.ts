@@ -59,6 +59,6 @@ function summaryOf(files: readonly CheckedFile[]): string {
     const n = files.filter(file => file.verdict === verdict).length
     return n > 0 ? `${formatCount(n)} ${verdict}` : []
   })
-  const [fatal] = files.flatMap(file => file.fatal ?? []).sort((a, b) => a.rank - b.rank)
-  return `${count(files.length, 'file')}: ${counts.join(', ')}${fatal ? `. ${fatal.text}` : ''}`
+  const [next] = files.flatMap(file => file.nextStart ?? []).sort((a, b) => a.rank - b.rank)
+  return `${count(files.length, 'file')}: ${counts.join(', ')}${next ? `. ${next.text}` : ''}`
 }

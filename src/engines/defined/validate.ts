@@ -138,7 +138,25 @@ const DEFINITION = object({command: func}, {
 const POSITION = {file: text, at: z.optional(count), bytes: z.optional(count)}
 const content = z.union([text, z.instanceof(Uint8Array)], 'a string or bytes')
 const ITEM = {...POSITION, summary: z.optional(text), content: z.optional(content)}
-const ENTRY = z.object({...ITEM, index: count, term: count, commit: z.optional(count)}, 'an object')
+const ENTRY = z.object(
+  {...ITEM, index: count, term: count, commit: z.optional(count), overwritten: z.optional(flag)},
+  'an object',
+)
+const MARKER = z.discriminatedUnion(
+  'marker',
+  [
+    z.object({
+      ...POSITION,
+      marker: z.literal('HardState'),
+      term: count,
+      vote: z.nullable(id),
+      commit: z.optional(count),
+    }),
+    z.object({...ITEM, marker: z.literal('SnapshotMarker'), index: count, term: count}),
+    z.object({...POSITION, marker: z.literal('Metadata'), summary: text}),
+  ],
+  "'HardState', 'SnapshotMarker' or 'Metadata'",
+)
 const RETENTION = z.object({key: z.optional(text), perKey: z.optional(count), expires: z.optional(flag)}, 'an object')
 const RECORD = z.object(
   {
@@ -151,7 +169,13 @@ const RECORD = z.object(
   },
   'an object',
 )
-const PROBLEM = z.object({...POSITION, problem: oneOf('corrupt', 'torn', 'undecoded'), why: text})
+const NEXT_START = object({action: oneOf('refuses-to-start', 'truncates', 'repairs', 'none'), text}, {})
+const PROBLEM = z.object({
+  ...POSITION,
+  problem: oneOf('corrupt', 'torn', 'undecoded', 'warning'),
+  why: text,
+  nextStart: z.optional(NEXT_START),
+})
 const ADDRESS = {topic: text, partition: count}
 const MAY_BE_ASYNC: ReadonlySet<string> = new Set([
   'command',
@@ -189,7 +213,7 @@ function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.Z
   )
   const items = z.custom(value => Symbol.iterator in Object(value), 'an array or another iterable')
   const hardState = z.object({...POSITION, term: count, vote: node, commit: z.optional(count)}, 'an object')
-  const log = {hardState, snapshots: items, entries: items, records: items}
+  const log = {hardState, hardStateProblem: PROBLEM, snapshots: items, entries: items, records: items}
   const fileName = text.check(z.regex(/^(?!\.\.?$)[^/]+$/))
   return {
     command: list(word).check(z.minLength(1, 'a program and its arguments')),
@@ -206,7 +230,7 @@ function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.Z
         {end: count, raft: state, raftId: text},
       ),
     ),
-    disk: object({}, {...log, partitions: list(object(ADDRESS, log))}),
+    disk: object({}, {...log, nextStart: NEXT_START, partitions: list(object(ADDRESS, log))}),
     client: z.object(
       {create: func, append: func, read: func, close: func, delete: z.optional(func), stepDown: z.optional(func)},
       'an object',
@@ -300,7 +324,8 @@ function withCheckedItems(disk: DiskState, file: string): DiskState {
     let problem: ReturnType<typeof problemOf>
     try {
       for (const item of all) {
-        problem = problemOf('problem' in Object(item) ? PROBLEM : schema, item, `disk().${name}[]`)
+        const expected = 'problem' in Object(item) ? PROBLEM : 'marker' in Object(item) ? MARKER : schema
+        problem = problemOf(expected, item, `disk().${name}[]`)
         if (problem) break
         yield item
       }

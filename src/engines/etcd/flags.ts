@@ -1,5 +1,6 @@
 import {UsageError} from '../../base/errors.ts'
 import {DEFAULT_SETTINGS, type EngineNode, type EngineOptions} from '../api.ts'
+import {SEGMENT_BYTES_VARIABLE} from './program.ts'
 
 /** The one setting that is for chronik's client, named after etcdctl's flag. */
 const CONSISTENCY = 'consistency'
@@ -55,8 +56,17 @@ function timersOf({settings}: EngineNode): Record<string, number> {
   return {'election-timeout': electionMs, 'heartbeat-interval': electionMs / 10}
 }
 
-/** Applies `snapshot.interval.entries`. A release that lacks one of these flags only warns about its variable. */
-export function snapshotVariables({settings, options}: EngineNode): Record<string, number> {
+/** Applies chronik's `segment.bytes` and `snapshot.interval.entries`, if they are set. */
+export function variablesOf(node: EngineNode): Record<string, number> {
+  const bytes = node.settings['segment.bytes']
+  return {
+    ...(bytes !== DEFAULT_SETTINGS['segment.bytes'] && {[SEGMENT_BYTES_VARIABLE]: bytes}),
+    ...snapshotVariables(node),
+  }
+}
+
+/** A release that lacks one of these flags only warns about its variable. */
+function snapshotVariables({settings, options}: EngineNode): Record<string, number> {
   const entries = settings['snapshot.interval.entries']
   if (entries === DEFAULT_SETTINGS['snapshot.interval.entries']) return {}
   const given = Object.keys(options.properties ?? {})

@@ -1,15 +1,25 @@
+import http, {type IncomingMessage} from 'node:http'
+import {text} from 'node:stream/consumers'
 import type {Address} from '../api.ts'
 
 type Endpoint = Pick<Address, 'host' | 'port'>
 
-/** Returns the body of a successful response. */
-export async function request({host, port}: Endpoint, path: string, init: RequestInit): Promise<string> {
-  const response = await fetch(`http://${host}:${port}${path}`, {...init, redirect: 'error'}).catch(error => {
-    throw error.cause ?? error
-  })
-  const text = await response.text()
-  if (!response.ok) throw new Error(/"message": ?"(.*?)"/.exec(text)?.[1] ?? `${path}: HTTP ${response.status}`)
-  return text
+/** Sends GET, or POST if there is a body. Returns the body of a successful response. */
+export async function request(
+  {host, port}: Endpoint,
+  path: string,
+  signal: AbortSignal,
+  body?: string,
+): Promise<string> {
+  const response = await new Promise<IncomingMessage>((resolve, reject) =>
+    http
+      .request({host, port, path, signal, method: body ? 'POST' : 'GET'}, resolve)
+      .on('error', reject)
+      .end(body),
+  )
+  const received = await text(response)
+  if (response.statusCode === 200) return received
+  throw new Error(/"message": *"(.*?)"/.exec(received)?.[1] ?? `${path}: HTTP ${response.statusCode}`)
 }
 
 /** Calls a gRPC method through etcd's JSON gateway, which omits fields that have their default value. */
@@ -19,5 +29,5 @@ export async function call<Response>(
   body: object,
   signal: AbortSignal,
 ): Promise<Response> {
-  return JSON.parse(await request(at, `/v3/${method}`, {method: 'POST', body: JSON.stringify(body), signal}))
+  return JSON.parse(await request(at, `/v3/${method}`, signal, JSON.stringify(body)))
 }

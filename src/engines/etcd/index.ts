@@ -1,6 +1,7 @@
 import type {Definition} from '../defined/definition.ts'
 import {describeProgram, findProgram, installProgram, releaseOfProgram} from '../go-program.ts'
-import {checkSettings, flagsOf, hasSerializableReads, snapshotVariables} from './flags.ts'
+import {readDataDirectory} from './disk/index.ts'
+import {checkSettings, flagsOf, hasSerializableReads, variablesOf} from './flags.ts'
 import {membership} from './membership.ts'
 import {ETCD} from './program.ts'
 import {raftState} from './state.ts'
@@ -8,7 +9,7 @@ import {raftState} from './state.ts'
 /** etcd: a key-value store in one Raft group. */
 export const etcdDefinition: Definition<never> = {
   durability: {acknowledged: 'fsynced'},
-  rules: {leaderWithinMs: 20_000, leadsWithoutQuorum: false, linearizableReads: true},
+  rules: {leaderWithinMs: 20_000, leadsWithoutQuorum: false, linearizableReads: true, localReads: true},
   metadataGroup: 'etcd/0',
   lightweight: true,
   membership,
@@ -23,8 +24,9 @@ export const etcdDefinition: Definition<never> = {
   },
   install: context => installProgram(ETCD, context),
   command: node => [findProgram(ETCD, node.options), ...flagsOf(node)],
-  env: snapshotVariables,
+  env: variablesOf,
   state: raftState,
+  disk: readDataDirectory,
   maintenanceSettings: {'auto-compaction-retention': '1s', 'max-wals': '1'},
   damage: ['member/wal/*.wal', 'member/snap/*.snap', 'member/snap/db'],
   workloads: {

@@ -21,18 +21,22 @@ const ROLES: Record<string, Role> = {
   StateFollower: 'follower',
 }
 
+/** The members of every cluster so far, by id. Ids are hashes, and are never used again. */
+const names = new Map<string, BrokerId | null>([['0', null]])
+
 /** The Status RPC will not do: it has the term of the last applied entry, so a new leader reports the old term. */
 export async function raftState(node: EngineNode, {signal}: {signal: AbortSignal}): Promise<RaftState> {
-  const names = await memberNames(node, signal)
-  const status: RaftStatus = JSON.parse(await request(node.listen.client, '/debug/vars', {signal}))['raft.status']
+  const status: RaftStatus = JSON.parse(await request(node.listen.client, '/debug/vars', signal))['raft.status']
   if (status.id === '0') throw new Error('the Raft node has stopped')
-  const nameOf = (hex: string): BrokerId | null | undefined => (hex === '0' ? null : names.get(BigInt(`0x${hex}`)))
+  if (!names.has(status.vote) || !names.has(status.lead))
+    for (const [id, name] of await memberNames(node, signal)) names.set(id, name)
   const {term, commit, applied} = status
   return {
     role: ROLES[status.raftState],
     term,
-    vote: nameOf(status.vote),
-    leader: nameOf(status.lead),
+    // During an election, a vote may be neither fsynced nor sent yet.
+    vote: status.lead === '0' ? undefined : names.get(status.vote),
+    leader: names.get(status.lead),
     commit,
     applied,
     lastIndex: Math.max(commit, status.progress[status.id]?.match ?? 0),

@@ -12,12 +12,12 @@ import {verdictsOf} from '../report.ts'
 import type {NumberedVerdict, StepReport} from '../results.ts'
 import {subjectOf} from '../service-name.ts'
 import {
+  compareStates,
   countsLine,
   engineWords,
   machineWords,
   resultLine,
   runOutcome,
-  sameState,
   seconds,
   TIME_WORDS,
   WORD,
@@ -210,9 +210,9 @@ ${list ? `<h4>Actions and events</h4><ol class="done">${list}</ol>` : ''}
 function beforeAfter(report: Report): string {
   if (report.table.length === 0) return ''
   const rows = report.table.map(({node, before, after}) => {
-    const same = sameState(before, after)
-    const word = same === undefined ? ['unknown', 'not seen'] : same ? ['pass', 'same'] : ['fail', 'DIFFERS']
-    return `<tr><th scope="row">n${text(node)}</th><td>${before ? text(hardStateWords(before)) : 'none'}</td><td>${after ? text(hardStateWords(after)) : 'not queried'}</td><td><span class="badge ${word[0]}">${word[1]}</span></td><td>${before ? `<code>${text(before.file)}@${text(before.at)}</code>` : ''}</td></tr>`
+    const word = compareStates(before, after)
+    const style = {same: 'pass', later: 'pass', 'not seen': 'unknown', DIFFERS: 'fail'}[word]
+    return `<tr><th scope="row">n${text(node)}</th><td>${before ? text(hardStateWords(before)) : 'none'}</td><td>${after ? text(hardStateWords(after)) : 'not queried'}</td><td><span class="badge ${style}">${word}</span></td><td>${before ? `<code>${text(before.file)}@${text(before.at)}</code>` : ''}</td></tr>`
   })
   return `<section id="table" aria-labelledby="table-h"><h2 id="table-h">Before and after</h2>
 <p class="hint">HardState of the metadata group: on disk while the node was down, and as the node reported it after recovery (in its log file, with --from).</p>

@@ -2,22 +2,19 @@
 import {createHash} from 'node:crypto'
 import type {DecodedItem, DecodedLog} from '../../../engines/disk-reader.ts'
 import type {Comparison} from '../inspector.ts'
+import {EntryTable, type Fingerprint} from './entry-table.ts'
 
 export const LISTS = ['entries', 'records'] as const
 export type List = (typeof LISTS)[number]
 
-interface Item {
-  term?: number
-  digest: string
-  file: string
-  at: number
+interface Item extends Fingerprint {
   key?: string
   expires?: boolean
 }
 
 /** The items of one replica, by index and by offset. */
 export class DecodedReplica {
-  readonly entries = new Map<number, Item | null>()
+  readonly entries = new EntryTable()
   /** A deleted record is null. */
   readonly records = new Map<number, Item | null>()
   /** The last offset of each range of deleted records, by its first offset. */
@@ -37,12 +34,13 @@ export class DecodedReplica {
     this.compactable = hardState?.commit ?? 0
     this.commit = this.compactable
     for (const item of items)
-      if (item.kind === 'Problem') this.problem ??= item.problem === 'torn' ? undefined : item
+      if (item.kind === 'Problem')
+        this.problem ??= item.problem === 'torn' || item.problem === 'warning' ? undefined : item
       else if (item.kind === 'Record') this.#addRecord(item)
-      else if (item.kind === 'Entry') {
+      else if (item.kind === 'Entry' && !item.overwritten) {
         this.entries.set(item.index, {term: item.term, ...itemOf(item)})
         this.commit = Math.max(this.commit, item.commit ?? 0)
-      } else this.compactable = Math.max(this.compactable, item.index)
+      } else if (item.kind === 'Snapshot') this.compactable = Math.max(this.compactable, item.index)
     this.commit = Math.max(this.commit, this.compactable)
   }
 
@@ -60,14 +58,20 @@ export class DecodedReplica {
 
   range(list: List): {first: number; last: number} {
     let [first, last] = [Infinity, -1]
-    for (const [at, item] of this[list]) if (item) [first, last] = [Math.min(first, at), Math.max(last, at)]
+    for (const at of this[list].keys())
+      if (this[list].get(at)) [first, last] = [Math.min(first, at), Math.max(last, at)]
     return {first, last}
   }
 }
 
-function itemOf({file, at, content, summary}: DecodedItem & {kind: 'Entry' | 'Snapshot' | 'Record'}): Item {
+function itemOf({
+  file,
+  at,
+  content,
+  summary,
+}: DecodedItem & {content?: Uint8Array | string; summary?: string}): Fingerprint {
   const hash = createHash('sha1').update(content ?? summary ?? '')
-  return {file, at, digest: hash.digest('base64')}
+  return {file, at, digest: hash.digest().readUIntBE(0, 6)}
 }
 
 /** `unmatched`: the first record that only one replica has, and that may have expired on the other. */
@@ -75,9 +79,7 @@ type Result = Pick<Comparison, 'verdict' | 'same' | 'at'> & {unmatched?: number}
 
 export function compareDecoded(list: List, a: DecodedReplica, b: DecodedReplica): Result {
   const [left, right] = [a.range(list), b.range(list)]
-  const shared = [...new Set([...a[list].keys(), ...b[list].keys()])]
-    .filter(at => at >= Math.max(left.first, right.first) && at <= Math.min(left.last, right.last))
-    .sort((x, y) => x - y)
+  const shared = sortedKeys(list, [a, b], Math.max(left.first, right.first), Math.min(left.last, right.last))
   const result: Result = {verdict: left.last === right.last ? 'same' : 'behind'}
   const isDeletedOn = new Map([a, b].map(replica => [replica, deletionCursor(replica)]))
   for (const at of shared) {
@@ -99,6 +101,15 @@ export function compareDecoded(list: List, a: DecodedReplica, b: DecodedReplica)
     result.unmatched ??= at
   }
   return result.same ? result : {...result, verdict: 'apart'}
+}
+
+/** The indexes or offsets in a range that either replica has. */
+function* sortedKeys(list: List, [a, b]: DecodedReplica[], from: number, to: number): Generator<number> {
+  const all = new Float64Array(a[list].size + b[list].size)
+  let count = 0
+  for (const replica of [a, b]) for (const at of replica[list].keys()) if (at >= from && at <= to) all[count++] = at
+  all.subarray(0, count).sort()
+  for (let i = 0; i < count; i++) if (all[i] !== all[i - 1]) yield all[i]
 }
 
 /** Returns whether an offset is in a deleted range. Offsets must be passed in ascending order. */

@@ -7,10 +7,15 @@ import {LastItems} from '../last-items.ts'
 import type {Selection} from '../selection.ts'
 import {type Disk, holding, notAvailable, storedText} from './sources.ts'
 
-type Row = DecodedItem | ({kind: 'HardState'} & NonNullable<DecodedLog['hardState']>)
-
 /** The value of `--kind` that selects each row. */
-const KINDS = {Entry: 'Entry', Snapshot: 'SnapshotMarker', Record: 'Opaque', HardState: 'HardState'} as const
+const KINDS = {
+  Entry: 'Entry',
+  Snapshot: 'SnapshotMarker',
+  SnapshotMarker: 'SnapshotMarker',
+  Record: 'Opaque',
+  Metadata: 'Opaque',
+  HardState: 'HardState',
+} as const
 
 export async function dump(
   disks: readonly Disk[],
@@ -41,24 +46,38 @@ export async function dump(
   return EXIT.ok
 }
 
-function* rowsOf({items, hardState}: DecodedLog, {selection, at}: DumpOptions): Generator<Row> {
-  const isAt = (row: Row): boolean => at === undefined || (at >= row.at && at < row.at + Math.max(1, row.bytes))
-  const state: Row[] = hardState ? [{kind: 'HardState', ...hardState}] : []
-  for (const rows of [items, state]) for (const row of rows) if (isAt(row) && isSelected(row, selection)) yield row
+function* rowsOf(log: DecodedLog, {selection, at}: DumpOptions): Generator<DecodedItem> {
+  const isAt = (row: DecodedItem): boolean => at === undefined || (at >= row.at && at < row.at + Math.max(1, row.bytes))
+  for (const row of withHardState(log)) if (isAt(row) && isSelected(row, selection)) yield row
+}
+
+/** A HardState that is stored outside the log comes last. */
+function* withHardState({items, hardState}: DecodedLog): Generator<DecodedItem> {
+  let isInLog = false
+  for (const item of items) {
+    isInLog ||= item.kind === 'HardState'
+    yield item
+  }
+  if (hardState && !isInLog) yield {kind: 'HardState', ...hardState}
 }
 
 /** Damage is always shown. */
-function isSelected(row: Row, {kinds, index}: Selection): boolean {
+function isSelected(row: DecodedItem, {kinds, index}: Selection): boolean {
   if (row.kind === 'Problem') return true
-  const number = row.kind === 'HardState' ? -1 : row.kind === 'Record' ? row.offset : row.index
+  const number = 'index' in row ? row.index : 'offset' in row ? row.offset : -1
   return kinds.has(KINDS[row.kind]) && (!index || (number >= index.from && number <= index.to))
 }
 
-function textOf(row: Row): string {
-  if (row.kind === 'Problem') return `${row.problem.toUpperCase()}  ${row.bytes} bytes: ${row.why}`
+function textOf(row: DecodedItem): string {
+  if (row.kind === 'Problem') {
+    const next = row.nextStart ? `. ${row.nextStart.text}` : ''
+    return `${row.problem.toUpperCase()}  ${row.bytes} bytes: ${row.why}${next}`
+  }
   if (row.kind === 'HardState') return `HardState  ${storedText(row)}`
-  const position = row.kind === 'Record' ? `offset ${row.offset}` : `index ${row.index} term ${row.term}`
-  return `${row.kind}  ${position}  ${row.summary ?? ''}`
+  if (row.kind === 'Metadata') return `Metadata  ${row.summary}`
+  if (row.kind === 'Record') return `Record  offset ${row.offset}  ${row.summary ?? ''}`
+  const mark = row.overwritten ? '  OVERWRITTEN' : ''
+  return `${row.kind}  index ${row.index} term ${row.term}${mark}  ${row.summary ?? ''}`
 }
 
 function last<T>(all: Iterable<T>, count: number): T[] {

@@ -4,8 +4,8 @@ import type {Inspector} from '../inspector.ts'
 import type {Target} from '../targets.ts'
 import {replicaSets} from './diff.ts'
 import {dump} from './dump.ts'
-import {storedStates} from './hardstate.ts'
-import {Disk, notAvailable} from './sources.ts'
+import {stateHistory, storedStates} from './hardstate.ts'
+import {Disk} from './sources.ts'
 import {checkFiles} from './verify.ts'
 
 export function engineInspector(reader: DiskReader, targets: readonly Target[]): Inspector {
@@ -14,7 +14,7 @@ export function engineInspector(reader: DiskReader, targets: readonly Target[]):
     checkFiles: ({group}) => checkFiles(disks, group),
     replicaSets: async ({group}) => replicaSets(disks, group),
     storedStates: ({group}) => storedStates(disks, group),
-    printHistory: () => Promise.reject(notAvailable('history')),
+    stateHistory: ({group}) => stateHistory(disks, group),
     dump: (inspection, options) => dump(disks, inspection, options),
   }
 }

@@ -1,7 +1,7 @@
 import {basename, join} from 'node:path'
 import {UsageError} from '../../../base/errors.ts'
 import type {GroupName, NodeId} from '../../../base/ids.ts'
-import {type DecodedLog, type DiskReader, folderIn} from '../../../engines/disk-reader.ts'
+import {type DecodedHardState, type DecodedLog, type DiskReader, folderIn} from '../../../engines/disk-reader.ts'
 import {hardStateWords} from '../../../judge/words.ts'
 import {noLog, type Target} from '../targets.ts'
 
@@ -47,8 +47,8 @@ export function holding(disks: readonly Disk[], group: GroupName | undefined): r
   return found
 }
 
-export function storedText(state: NonNullable<DecodedLog['hardState']>): string {
-  return state.voteId === undefined ? hardStateWords(state) : `term ${state.term} vote ${state.voteId}`
+export function storedText(state: DecodedHardState): string {
+  return hardStateWords({...state, vote: state.voteId ?? state.vote})
 }
 
 export function notAvailable(flag: string): UsageError {

@@ -1,5 +1,5 @@
 import type {GroupName} from '../../../base/ids.ts'
-import type {DiskProblem} from '../../../engines/api.ts'
+import type {DiskProblem, NextStart} from '../../../engines/api.ts'
 import type {DecodedLog} from '../../../engines/disk-reader.ts'
 import {readSettled} from '../../../inspect/reread.ts'
 import type {CheckedFile, Verdict} from '../inspector.ts'
@@ -8,7 +8,7 @@ import {count, span} from '../text.ts'
 import {bySeverity} from '../verdicts.ts'
 import {type Disk, holding} from './sources.ts'
 
-const VERDICT_OF = {torn: 'TORN', undecoded: 'UNKNOWN', corrupt: 'CORRUPT'} as const
+const VERDICT_OF = {warning: 'WARNING', torn: 'TORN', undecoded: 'UNKNOWN', corrupt: 'CORRUPT'} as const
 const NOUNS = {Entry: ['entry', 'entries'], Record: ['record', 'records'], Snapshot: ['snapshot', 'snapshots']} as const
 
 interface FileTotals {
@@ -23,6 +23,8 @@ interface FileTotals {
   last?: number
   verdict: Verdict
   problems: Array<Omit<DiskProblem, 'file'>>
+  /** Of the whole node. */
+  nextStart?: NextStart
 }
 
 /** A running node may be in the middle of a write, so a log with a problem is read again. */
@@ -41,21 +43,23 @@ export async function checkFiles(all: readonly Disk[], only: GroupName | undefin
 }
 
 /** Adds one check to those of the reader: after the newest snapshot, no entry is missing. */
-function checkLog(disk: Disk, {group, items}: DecodedLog): FileTotals[] {
+function checkLog(disk: Disk, {group, items, nextStart}: DecodedLog): FileTotals[] {
   const files = new Map<string, FileTotals>()
   let snapshot: number | undefined
   /** Undefined at the start of a log without a snapshot, and after bytes that were not decoded. */
   let previous: number | undefined
   for (const item of items) {
     const {file, at, bytes} = item
-    const checked = files.get(file) ?? {disk, group, file, bytes: 0, records: 0, verdict: 'OK', problems: []}
+    const checked = files.get(file) ?? {disk, group, file, bytes: 0, records: 0, verdict: 'OK', problems: [], nextStart}
     files.set(file, checked)
     checked.bytes = Math.max(checked.bytes, at + bytes)
     if (item.kind === 'Problem') {
-      addProblem(checked, {at, bytes, problem: item.problem, why: item.why})
+      addProblem(checked, {at, bytes, problem: item.problem, why: item.why, nextStart: item.nextStart})
       previous = undefined
       continue
     }
+    if (item.kind === 'SnapshotMarker' && previous !== undefined) previous = Math.max(previous, item.index)
+    if (item.kind === 'SnapshotMarker' || item.kind === 'HardState' || item.kind === 'Metadata') continue
     if (item.kind === 'Record' && item.deleted) continue
     checked.kind = item.kind
     checked.records++
@@ -82,16 +86,21 @@ function addProblem(checked: FileTotals, problem: FileTotals['problems'][number]
 }
 
 function fileOf({disk, ...totals}: FileTotals): CheckedFile {
-  const {group, file, kind = 'Record', bytes, records, verdict, problems} = totals
+  const {group, file, kind, bytes, records, verdict, problems, nextStart} = totals
   return {
     label: disk.name,
     log: group,
     name: disk.nameOf(file).split('/').slice(-3).join('/'),
     bytes,
-    content: [count(records, NOUNS[kind][0], NOUNS[kind][1])],
+    content: kind ? [count(records, NOUNS[kind][0], NOUNS[kind][1])] : [],
     range: totals,
     verdict,
-    findings: problems.map(problem => ({...problem, torn: problem.problem === 'torn'})),
+    findings: problems.map(problem => ({
+      ...problem,
+      torn: problem.problem === 'torn',
+      notes: problem.nextStart && [problem.nextStart.text],
+    })),
+    nextStart: nextStart && {rank: 0, text: nextStart.text},
     json: {node: disk.node, ...totals, file: disk.pathOf(file)},
   }
 }

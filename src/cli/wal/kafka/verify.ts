@@ -39,7 +39,7 @@ function fileOf({label, folder, node, broker}: KafkaSource, check: FileCheck): C
       notes: kafka && kafka !== findings[i - 1]?.kafka ? [sentence(kafka)] : [],
     })),
     isAuxiliary: !hasBatches && folder.kind !== 'files',
-    fatal,
+    nextStart: fatal,
     json: {node, broker, file: entry.path, kind: entry.kind, bytes: entry.bytes, verdict, batches, records, faulty},
   }
 }

@@ -1,11 +1,8 @@
-import {EXIT, type ExitCode} from '../../../base/errors.ts'
 import {FileWindow} from '../../../inspect/file-window.ts'
 import {readGroup} from '../../../inspect/group.ts'
 import {walk} from '../../../inspect/walk.ts'
 import {nodeFiles} from '../../../io/node/read-only-files.ts'
-import {Printer} from '../../render/printer.ts'
-import {sanitise} from '../../render/sanitise.ts'
-import type {Inspection, Source, StoredState} from '../inspector.ts'
+import type {Inspection, Source, StateRecord, StoredState} from '../inspector.ts'
 import {position} from '../text.ts'
 import {labelOf, reloadGroup, segmentSources, versionOf, type WalSource} from './sources.ts'
 import {checkGroups} from './verify.ts'
@@ -39,20 +36,12 @@ async function readState(source: WalSource): Promise<StoredState> {
   return single?.verdict === 'UNKNOWN' ? {...stored, problem: JUST_CREATED} : stored
 }
 
-export async function printHistory(inspection: Inspection): Promise<ExitCode> {
-  const sources = segmentSources(inspection, false)
-  const printer = new Printer()
-  if (!inspection.asJson) await printer.line('NODE  TERM  VOTE  COMMIT  WHERE')
-  for (const {node, place} of sources)
+export function* stateHistory(inspection: Inspection): Generator<StateRecord> {
+  for (const {node, place} of segmentSources(inspection, false))
     for (const {path, bytes} of place.segments)
       for (const seen of walk(new FileWindow(nodeFiles, path, bytes))) {
         if (seen.seen !== 'record' || seen.content.kind !== 'HardState') continue
         const {term, vote, commit} = seen.content
-        const row = {node, group: place.group, term, vote, commit, file: path, at: seen.at}
-        const numbers = [term, vote, commit].map((n, i) => String(n).padStart([4, 4, 6][i]))
-        const cells = [(node === undefined ? '-' : `n${node}`).padEnd(4), ...numbers, sanitise(position(row))]
-        await printer.line(inspection.asJson ? JSON.stringify(row) : cells.join('  '))
+        yield {node, group: place.group, term, vote, commit, file: path, at: seen.at}
       }
-  await printer.flush()
-  return EXIT.ok
 }

@@ -2,7 +2,7 @@
 import type {Inspector} from '../inspector.ts'
 import {replicaSets} from './diff.ts'
 import {dump} from './dump.ts'
-import {printHistory, storedStates} from './hardstate.ts'
+import {stateHistory, storedStates} from './hardstate.ts'
 import {checkFiles} from './verify.ts'
 
-export const raftInspector: Inspector = {checkFiles, replicaSets, storedStates, printHistory, dump}
+export const raftInspector: Inspector = {checkFiles, replicaSets, storedStates, stateHistory, dump}

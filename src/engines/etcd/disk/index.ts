@@ -1,0 +1,123 @@
+import type {DiskEntry, DiskMarker, DiskProblem, DiskState} from '../../api.ts'
+import {readDatabase} from './database.ts'
+import {layoutOf} from './layout.ts'
+import {type Member, readMember} from './member.ts'
+import {nextStartOf} from './next-start.ts'
+import type {WalState} from './records.ts'
+import {describeEntry} from './requests.ts'
+import {type Scanned, scanSegments} from './segments.ts'
+import {databaseAhead, databaseProblem, snapshotProblems} from './snap-problems.ts'
+import {damageProblem, firstDamage, missingFromWal} from './wal-problems.ts'
+
+type Item = DiskEntry | DiskMarker | DiskProblem
+
+/** Reads only the names of files until a field is used. */
+export function readDataDirectory(path: string): DiskState {
+  const layout = layoutOf(path)
+  if (!layout) return {}
+  const member = once(() => readMember(layout))
+  const inSnapDir = once(() => snapDirProblems(member()))
+  return {
+    get hardState() {
+      const {state} = member().wal
+      return state && hardStateOf(member(), state)
+    },
+    get hardStateProblem() {
+      return walProblems(member()).find(({problem}) => problem === 'corrupt' || problem === 'undecoded')
+    },
+    get nextStart() {
+      return nextStartOf(member(), [...walProblems(member()), ...inSnapDir()])
+    },
+    snapshots: {[Symbol.iterator]: () => [...snapDirItems(member()), ...inSnapDir()].values()},
+    entries: {[Symbol.iterator]: () => walItems(member())},
+  }
+}
+
+function walProblems(member: Member): DiskProblem[] {
+  if (member.segments.length === 0) {
+    const why = 'there is no WAL: it has been lost, or is in the directory of --wal-dir'
+    return [{file: `${member.snapDir}/../wal`, problem: 'undecoded', why}]
+  }
+  const damage = firstDamage(member)
+  const isReadToItsEnd = member.isWholeWal && (!damage || damage.nextStart?.action === 'truncates')
+  const missing = isReadToItsEnd ? (missingFromWal(member) ?? databaseAhead(member)) : undefined
+  return [damage, missing].filter(problem => problem !== undefined)
+}
+
+function snapDirProblems(member: Member): DiskProblem[] {
+  // The database is read again, because a running member may have made a snapshot since.
+  const problem = member.database && databaseProblem(member, readDatabase(member.database.file, 'all'))
+  return [...snapshotProblems(member), ...(problem ? [problem] : [])]
+}
+
+function* snapDirItems(member: Member): Generator<Item> {
+  for (const {damage, voters, ...snapshot} of member.snapshotFiles) {
+    if (damage) continue
+    if (snapshot.index <= (member.wal.state?.content.commit ?? 0))
+      yield {...snapshot, summary: votersText(member, voters)}
+    else yield {...snapshot, marker: 'Metadata', summary: `snapshot at index ${snapshot.index}, above the commit index`}
+  }
+  if (!member.database?.bytes || member.database.damage) return
+  const {file, bytes, consistentIndex, clusterVersion = 'unknown'} = member.database
+  yield {
+    file,
+    bytes,
+    marker: 'Metadata',
+    summary: `consistent index ${consistentIndex}, cluster version ${clusterVersion}`,
+  }
+}
+
+function* walItems(member: Member): Generator<Item> {
+  const pending = new Set(walProblems(member))
+  for (const scanned of scanSegments(member.segments)) {
+    const before = pending.size
+    for (const problem of pending)
+      if (problem.file === scanned.file && (problem.at ?? 0) === scanned.at) {
+        pending.delete(problem)
+        yield problem
+      }
+    const isReported = scanned.content.kind === 'damage' && pending.size < before
+    if (!isReported) yield itemOf(member, scanned)
+  }
+  yield* pending
+}
+
+function itemOf(member: Member, scanned: Scanned): Item {
+  const {file, at, bytes, content} = scanned
+  switch (content.kind) {
+    case 'entry': {
+      const {index, term, data} = content
+      const overwritten = member.wal.truncations.replaces(index, scanned) || undefined
+      return {file, at, bytes, index, term, overwritten, summary: describeEntry(content), content: data}
+    }
+    case 'state':
+      return hardStateOf(member, {file, at, bytes, content})
+    case 'snapshot': {
+      const {index, term, voters} = content
+      return {file, at, bytes, marker: 'SnapshotMarker', index, term, summary: votersText(member, voters)}
+    }
+    case 'metadata':
+      return {file, at, bytes, marker: 'Metadata', summary: `member ${content.member} of cluster ${content.cluster}`}
+    case 'crc':
+      return {file, at, bytes, marker: 'Metadata', summary: `previous CRC ${content.crc.toString(16).padStart(8, '0')}`}
+    case 'damage':
+      return damageProblem(member, {file, at, bytes, content})
+  }
+}
+
+function hardStateOf(
+  {nameOf}: Member,
+  {file, at, bytes, content}: Scanned<WalState>,
+): DiskMarker & {marker: 'HardState'} {
+  const {term, vote, commit} = content
+  return {file, at, bytes, marker: 'HardState', term, vote: vote === '0' ? null : nameOf(vote), commit}
+}
+
+function votersText({nameOf}: Member, voters: readonly string[]): string | undefined {
+  return voters.length > 0 ? `voters ${voters.map(nameOf).sort().join(' ')}` : undefined
+}
+
+function once<T>(compute: () => T): () => T {
+  let value: T | undefined
+  return () => (value ??= compute())
+}
