@@ -23,6 +23,7 @@ const RESPONSE_WITHIN_MS = 5_000
 const RETRY_MS = 20
 const WRITER_RATE = 100
 const RECORDS = 100
+const WRITERS = 8
 const RECORD_BYTES = 1_024
 const BATCH_VALUE_BYTES = 100
 
@@ -162,6 +163,7 @@ export class LabTopics implements Topics {
   }
 
   async write(name: string, {records, tracked, withinMs}: Parameters<Topics['write']>[1]): Promise<number | undefined> {
+    if (this.#clients.unsupported.offsets) return this.#writeUnordered(name, {records, tracked, withinMs})
     if (this.#clients.unsupported.idempotence) return this.#writeSingly(name, {records, tracked, withinMs})
     // The limit excludes the time spent waiting for a CPU.
     const clock: Clock = {...nodeClock, monotonicMs: this.#now}
@@ -191,10 +193,20 @@ export class LabTopics implements Topics {
     }
   }
 
+  /** A broker without a log keeps no order, so writes may overlap. */
+  async #writeUnordered(topic: string, o: Parameters<Topics['write']>[1]): Promise<number | undefined> {
+    const firsts = await Promise.all(
+      Array.from({length: Math.min(WRITERS, o.records)}, (_, i) =>
+        this.#writeSingly(topic, {...o, records: Math.ceil((o.records - i) / WRITERS)}, `writer-${i + 1}`),
+      ),
+    )
+    return firsts.every(first => first !== undefined) ? Math.min(...firsts) : undefined
+  }
+
   /** Without idempotence a write cannot be retried, so a record that is not acknowledged is followed by a new one. */
-  async #writeSingly(topic: string, o: Parameters<Topics['write']>[1]): Promise<number | undefined> {
+  async #writeSingly(topic: string, o: Parameters<Topics['write']>[1], writer = 'writer'): Promise<number | undefined> {
     const {clients, history, signal} = this.#reading
-    const spec = {name: `writer-of-${topic}`, kind: 'plain', topic, partition: 0, acks: -1} as const
+    const spec = {name: `${writer}-of-${topic}`, kind: 'plain', topic, partition: 0, acks: -1} as const
     const appender = new Appender(clients, o.tracked ? history : new Recorder(this.#now), spec)
     let first: number | undefined
     let left = o.records
