@@ -88,6 +88,11 @@ describe('Apache Kafka', () => {
     await passes('upgrade -e kafka@4.1.1 --to kafka@4.2.1')
   })
 
+  it('a truncation that is not fsynced', async () => {
+    await shows('examples/lost-truncation.ts -e kafka@4.4.0', 1, /^FAIL +\d+ +replicas compared/m)
+    await passes('examples/lost-truncation.ts -e kafka@4.4.0 --file-system ext4')
+  })
+
   it('a damaged old segment', async () => {
     await shows('storage -e kafka@4.3.1', 1, /^FAIL +\d+ +.*(truncated|deleted|missing)/m)
   })

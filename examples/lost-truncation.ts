@@ -1,0 +1,39 @@
+// A former leader truncates its uncommitted records, catches up, and loses power. If the truncation was not durable,
+// those records return, and the replica must truncate them again. Apache Kafka keeps them: see docs/findings.md.
+import {HISTORY_CHECKS, lab} from 'chronik/lab'
+
+export default lab(
+  {
+    name: 'lost-truncation',
+    needs: ['broker-failover', 'links', 'partition-leaders', 'acks-all'],
+    // The followers stay in the ISR, and the leader can reach the controller to hand over its partition.
+    cluster: {nodes: 3, controllers: 1, disk: 'lossy', settings: {'replica.lag.time.max.ms': 30_000}},
+    proves: 'Records that a replica has truncated do not return after a power loss.',
+  },
+  async ({cluster, load, check, step}) => {
+    const within = {withinMs: 3 * cluster.failoverTimeoutMs}
+    await load.start({acks: 'all', partitions: 1, rate: 50})
+    await load.acknowledged(20, {...within, what: 'before any fault'})
+    const old = await cluster.leader(load.group())
+
+    await step('leader stops while ahead', async () => {
+      for (const follower of cluster.brokers.filter(node => node !== old))
+        await cluster.link(old.id, follower.id, {latencyMs: 60_000})
+      // A clean stop fsyncs the uncommitted records.
+      await old.stop()
+      await cluster.heal()
+      await load.acknowledged(20, {...within, what: 'under the new leader'})
+      await check('fault-happened')
+    })
+
+    await step('it truncates and loses power', async () => {
+      await old.start()
+      await cluster.until(old.caughtUp, within)
+      await cluster.kill({nodes: [old.id]}, {losesAll: true})
+      await old.start()
+      await cluster.until(old.caughtUp, within)
+      await load.stop()
+      await check('fault-happened', ...HISTORY_CHECKS)
+    })
+  },
+)
