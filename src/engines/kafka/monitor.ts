@@ -1,8 +1,10 @@
+import {setTimeout as pause} from 'node:timers/promises'
 import {sharedCall} from '../../base/shared-call.ts'
 import {KafkaConnection} from '../../client/connection.ts'
 import {describeQuorum, type Quorum, replicaOf} from '../../client/quorum.ts'
 import {nodeClock} from '../../io/node/clock.ts'
 import {nodeNetwork} from '../../io/node/network.ts'
+import type {Address} from '../../io/ports.ts'
 import type {
   EngineNode,
   GroupState,
@@ -87,13 +89,13 @@ export class KafkaMonitor implements NodeMonitor {
   async start(): Promise<void> {
     this.#polling = setInterval(() => void this.#poll(), POLL_MS)
     const begun = performance.now()
+    await this.#poll()
     for (;;) {
-      await this.#poll()
       const forMs = performance.now() - begun
       if (this.#started || this.#closed || forMs > STARTED_MS) break
       // After a restart it claims to follow the former leader, even if that is dead.
       if (forMs > LEADERLESS_MS && this.#quorum === undefined) break
-      await new Promise(resolve => setTimeout(resolve, 50))
+      await pause(20)
     }
     await this.#poll()
   }
@@ -131,8 +133,7 @@ export class KafkaMonitor implements NodeMonitor {
   }
 
   async #pollQuorum(): Promise<void> {
-    const leader = this.#state?.leader ?? 0
-    const at = this.#node.members.find(m => m.number === leader)?.advertise.peer
+    const at = this.#leaderAddress()
     if (!at) return
     const key = `${at.host}:${at.port}`
     let connection = this.#connections.get(key)
@@ -156,6 +157,13 @@ export class KafkaMonitor implements NodeMonitor {
     } catch {
       connection.close()
     }
+  }
+
+  /** The port behind the leader's proxy, which would read the socket table for each connection. */
+  #leaderAddress(): Address | undefined {
+    const {advertise, listen, members} = this.#node
+    const proxy = members.find(m => m.number === this.#state?.leader)?.advertise.peer
+    return proxy && {host: proxy.host, port: proxy.port + listen.peer.port - advertise.peer.port}
   }
 
   async #pollTopics(): Promise<void> {

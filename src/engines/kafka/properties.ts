@@ -22,6 +22,8 @@ const QUICK: Record<string, string> = {
   'broker.heartbeat.interval.ms': '300',
   'broker.session.timeout.ms': '2000',
   'replica.fetch.wait.max.ms': '100',
+  // After an election, a follower often fetches before the new leader knows its role, and by default then waits 1 s.
+  'replica.fetch.backoff.ms': '200',
 }
 
 const SMALL: Record<string, string> = {
