@@ -199,6 +199,15 @@ export class KafkaCluster {
     return this.knownLeader(topic, partition)
   }
 
+  /** The newest leader that a majority of the brokers know of now. Undefined without a leader, or without a majority. */
+  async currentLeader(topic: string, partition: number, withinMs: number): Promise<NodeId | undefined> {
+    const replies = await this.#queryAll([topic], withinMs).catch(() => [])
+    if (replies.length * 2 <= Math.min(this.#bootstrap().length, QUERIED_MAX)) return undefined
+    this.forget(topic, partition)
+    this.#update(replies, agreedTopics(replies.map(topicsOf)))
+    return this.knownLeader(topic, partition)
+  }
+
   knownLeader(topic: string, partition: number): NodeId | undefined {
     return this.#leaders.get(`${topic}/${partition}`)
   }

@@ -94,10 +94,13 @@ export class ShareConsumer {
 
   /** After an error that it returns, no record has been acquired. */
   async fetch(maxRecords: number): Promise<AcquiredRecord[] | {error: string}> {
-    const leader = await this.#cluster.leader(this.#topic, 0, REQUEST_MS)
+    // Acquiring a record needs no write, so a deposed leader delivers records that were acknowledged to its successor.
+    const node = await this.#cluster.currentLeader(this.#topic, 0, REQUEST_MS)
+    const leader = node === undefined ? undefined : this.#cluster.broker(node)
     if (!leader || !this.#topicId) return {error: 'no leader is known'}
     this.#session ??= {leader, topicId: this.#topicId, epoch: 0}
     const session = this.#session
+    if (session.leader !== leader) return {error: 'the share session has ended'}
     const request = {
       ...this.#member,
       shareSessionEpoch: session.epoch++,

@@ -76,6 +76,6 @@ export const contract: Pick<Definition, 'metadataGroup' | 'durability' | 'rules'
   quirks: {
     rules: {winnerForgetsItsVote: true, logStartMayFall: true},
     // chronik decodes Kafka's files itself, so the engine needs no `disk`.
-    lacks: {'partition-raft': 'partitions are not Raft groups', queue: 'share groups are not tested yet'},
+    lacks: {'partition-raft': 'partitions are not Raft groups'},
   },
 }

@@ -36,10 +36,12 @@ const SMALL: Record<string, string> = {
   'transaction.state.log.num.partitions': '1',
 }
 
-/** For the queue workload. Each share group sets its own lock duration. */
+/** For the queue workload. Each share group sets its own lock duration and session timers. */
 const SHARE_GROUPS: Record<string, string> = {
   'share.coordinator.state.topic.num.partitions': '1',
   'group.share.min.record.lock.duration.ms': '1000',
+  'group.share.min.heartbeat.interval.ms': '1000',
+  'group.share.min.session.timeout.ms': '6000',
   'group.share.assignment.interval.ms': '0',
   // After a failed initialization of its state, a group gets no partition for this long.
   'group.share.initialize.retry.interval.ms': '5000',

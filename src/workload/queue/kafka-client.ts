@@ -19,6 +19,8 @@ const FIRST_JOIN_MS = 8_000
 const LEAVE_MS = 500
 const LOCK_DURATION = 'share.record.lock.duration.ms'
 const DELIVERY_LIMIT = 'share.delivery.count.limit'
+/** A replaced client may fail to leave, and a full group admits no member until such sessions expire. */
+const SESSION_TIMERS = {'share.heartbeat.interval.ms': '2000', 'share.session.timeout.ms': '8000'}
 /** After any other error, the share coordinator may have stored the acknowledgement. */
 const DEFINITE_FAILURES: ReadonlySet<number> = new Set([
   KafkaError.INVALID_RECORD_STATE,
@@ -49,7 +51,8 @@ export class KafkaQueueClient implements QueueClient {
   create: QueueClient['create'] = async ({queue, replicas, redeliveryMs}, {signal}) => {
     // Before the topic, so that every broker that knows the topic knows this. By default, a group starts at the end.
     if (!(await this.#configure(queue, 'share.auto.offset.reset', 'earliest'))) return {rejected: 'INVALID_CONFIG'}
-    // The broker's minimum may be higher.
+    // The broker's minimums may be higher.
+    for (const [name, value] of Object.entries(SESSION_TIMERS)) await this.#configure(queue, name, value)
     const hasOwnLock = await this.#configure(queue, LOCK_DURATION, String(redeliveryMs))
     await this.#log.create(queue, {partitions: 1, replicas, signal})
     const error = await this.#consumer(queue).ensureAssigned(FIRST_JOIN_MS)
