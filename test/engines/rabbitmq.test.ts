@@ -31,6 +31,19 @@ describe('the disk reader', () => {
     expect([...(big.snapshots ?? [])]).toMatchObject([{index: 0x138c, term: 1}])
   })
 
+  function changed(name: string, change: (bytes: Buffer) => Buffer) {
+    const dir = newDir()
+    cpSync(FIXTURE, dir, {recursive: true})
+    const file = join(dir, 'quorum/n1@localhost', name)
+    writeFileSync(file, change(readFileSync(file)))
+    return readDataDirectory(dir).partitions?.flatMap(log => [...(log.snapshots ?? []), ...(log.entries ?? [])]) ?? []
+  }
+
+  it('marks the entries that a repeated index replaces', () => {
+    const items = changed(WAL, bytes => Buffer.concat([bytes, bytes.subarray(606, 848)]))
+    expect(items.filter(item => 'overwritten' in item && item.overwritten)).toMatchObject([{at: 606}, {index: 12}])
+  })
+
   it.each([
     ['zeros after the WAL', WAL, (bytes: Buffer) => Buffer.concat([bytes, Buffer.alloc(99)]), []],
     ['an incomplete last record', WAL, cut(900), ['torn']],
@@ -41,12 +54,8 @@ describe('the disk reader', () => {
     ['a truncated segment', SEGMENT, cut(9_000), ['torn']],
     ['a flipped bit in a snapshot', SNAPSHOT, flip(300), ['corrupt']],
   ])('classifies %s', (_, name, damage, problems) => {
-    const dir = newDir()
-    cpSync(FIXTURE, dir, {recursive: true})
-    const file = join(dir, 'quorum/n1@localhost', name)
-    writeFileSync(file, damage(readFileSync(file)))
-    const items = readDataDirectory(dir).partitions?.flatMap(log => [...(log.snapshots ?? []), ...(log.entries ?? [])])
-    expect([...new Set(items?.flatMap(item => ('problem' in item ? item.problem : [])))]).toEqual(problems)
+    const items = changed(name, damage)
+    expect([...new Set(items.flatMap(item => ('problem' in item ? item.problem : [])))]).toEqual(problems)
   })
 })
 

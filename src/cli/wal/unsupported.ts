@@ -6,7 +6,8 @@ import {sanitise} from '../render/sanitise.ts'
 import type {Target} from './targets.ts'
 
 const SUPPORTED =
-  'chronik reads the logs of Apache Kafka, NATS JetStream, etcd, its embedded broker and chronik-server. ' +
+  'chronik reads the logs of Apache Kafka, NATS JetStream, etcd, RabbitMQ data directories, ' +
+  'its embedded broker and chronik-server. ' +
   'For other formats, pass an engine file with a `disk` function to --engine.'
 
 /** The error for a path that has no file in a supported format. It makes no statement about the health of the files. */

@@ -13,6 +13,8 @@ const HARD_STATES = 'meta.dets'
 const ON_THE_WAY = /^(mnesia|coordination|quorum|.+@.+)$/
 const GROUP_IN_CONFIG = /\bcluster_name =>\s*(?:'((?:[^'\\]|\\.)*)'|(\w+))/
 
+type Stored = StoredEntry | DiskProblem
+
 /** `path`: a Ra system, or any directory above it up to RabbitMQ's base directory. */
 export function readDataDirectory(path: string): DiskState {
   const groups = systemsIn(resolve(path)).flatMap(groupsOf)
@@ -33,18 +35,36 @@ function groupsOf(system: string): Array<{name: string; log: DiskLog}> {
   const states = hardStates(statesFile, contentOf(statesFile) ?? Buffer.alloc(0))
   let wal: WalItem[] | undefined
   /** The WAL is read first, because a running node moves entries from there to segments. */
-  function* entriesOf(uid: string): Generator<DiskEntry | DiskProblem> {
+  function* storedFor(uid: string): Generator<Stored> {
     wal ??= [...itemsIn(system, '.wal', walItems)]
-    const described = (item: StoredEntry | DiskProblem): DiskEntry | DiskProblem =>
-      'data' in item ? {...item, ...describeEntry(item.data), commit: states.get(uid)?.applied} : item
-    for (const item of itemsIn(join(system, uid), '.segment', segmentItems)) yield described(item)
-    for (const item of wal) if ('problem' in item || item.uid === uid) yield described(item)
+    yield* itemsIn(join(system, uid), '.segment', segmentItems)
+    for (const item of wal) if ('problem' in item || item.uid === uid) yield item
   }
   return directoriesIn(system).map(uid => {
     const [, quoted, bare] = GROUP_IN_CONFIG.exec(`${contentOf(join(system, uid, 'config'))}`) ?? []
     const snapshots = snapshotsIn(join(system, uid, 'snapshots'))
-    return {name: quoted ?? bare ?? uid, log: {hardState: states.get(uid), snapshots, entries: entriesOf(uid)}}
+    const entries = entriesOf(() => storedFor(uid), states.get(uid)?.applied)
+    return {name: quoted ?? bare ?? uid, log: {hardState: states.get(uid), snapshots, entries}}
   })
+}
+
+/** Ra truncates a log by appending an index again. A first pass finds where it has done that. */
+function* entriesOf(stored: () => Iterable<Stored>, commit: number | undefined): Generator<DiskEntry | DiskProblem> {
+  const truncations = new Map<string, number>()
+  let last = -1
+  for (const item of stored()) {
+    if ('problem' in item) continue
+    if (item.index <= last) truncations.set(`${item.file}@${item.at}`, item.index)
+    last = item.index
+  }
+  for (const item of stored()) {
+    truncations.delete(`${item.file}@${item.at}`)
+    if ('problem' in item) yield item
+    else {
+      const overwritten = item.index >= Math.min(...truncations.values()) || undefined
+      yield {...item, ...describeEntry(item.data), commit, overwritten}
+    }
+  }
 }
 
 function* snapshotsIn(dir: string): Generator<DiskEntry | DiskProblem> {
