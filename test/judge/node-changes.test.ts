@@ -29,6 +29,20 @@ it.each([
 })
 
 it.each([
+  ['its topic was deleted', {}, 'pass'],
+  ['an earlier topic of that name was deleted', {invokedAtMs: 900}, 'fail'],
+  ['its topic is deleted later', {endedAtMs: 2_100}, 'fail'],
+  ['the deletion was rejected', {result: 'fail'}, 'fail'],
+  ['another topic was deleted', {request: {topic: 'u'}}, 'fail'],
+] as const)('a replica restarts at term 0, and %s', (_, difference, result) => {
+  const group = 't/0'
+  const changes = [change(2, {group, atMs: 1_000, incarnation: 'old2'}), change(2, {group, atMs: 2_000, term: 0})]
+  const deletion = {number: 1, workload: 'administration', process: 't', f: 'delete', request: {topic: 't'}}
+  const calls = [{...deletion, invokedAtMs: 1_100, endedAtMs: 1_200, result: 'ok' as const, ...difference}]
+  expect(runCheck(findCheck('term-never-falls')!, evidence({changes, calls}), about, '').result).toBe(result)
+})
+
+it.each([
   [[1, 2, 4], 'lost'],
   [[1, 2, 3], 'fail'],
 ])('after a replica has moved from n3 to n4, a power loss of %j is judged by the new replicas: %s', (nodes, outcome) => {

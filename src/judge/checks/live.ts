@@ -97,6 +97,17 @@ function mayBeNewReplica(group: GroupName, between: Period, e: Evidence, about: 
   return about.lacks?.internals !== undefined && group !== metadataGroupOf(about) && mayHaveMoved(e, between)
 }
 
+/**
+ * Did a workload delete the group's topic in this period? A restarted node may create a deleted group again, from term
+ * 0, until its replay of the metadata reaches the deletion (applyMetaEntries in NATS's jetstream_cluster.go).
+ */
+function wasDeletedIn(group: GroupName, {fromMs, toMs}: Period, {calls}: Evidence): boolean {
+  return calls
+    .filter(({workload, f, result}) => workload === 'administration' && f === 'delete' && result === 'ok')
+    .filter(({invokedAtMs, endedAtMs}) => fromMs <= invokedAtMs && endedAtMs <= toMs)
+    .some(({request}) => group.startsWith(`${(request as {topic: string}).topic}/`))
+}
+
 export const termNeverFalls = defineCheck({
   id: 'L2',
   name: 'term-never-falls',
@@ -116,8 +127,11 @@ export const termNeverFalls = defineCheck({
     const falls: Array<{node: NodeId; text: string}> = []
     const incarnations = new Map<NodeId, string[]>()
     const disks = new Map(e.readings.map(r => [r.incarnation, r.live?.directoryId]))
+    const firstSeenMs = new Map<GroupName, number>()
     for (const s of termsSeen(e)) {
       const key = `${s.node} ${s.group}`
+      const lifetime = {fromMs: firstSeenMs.get(s.group) ?? s.atMs, toMs: s.atMs}
+      firstSeenMs.set(s.group, lifetime.fromMs)
       const own = incarnations.get(s.node) ?? []
       // A report of one incarnation may arrive after a report of the next.
       if (own.includes(s.incarnation) && own.at(-1) !== s.incarnation) continue
@@ -129,7 +143,8 @@ export const termNeverFalls = defineCheck({
       const hasRestarted = known !== undefined && known.incarnation !== s.incarnation
       const between = {fromMs: known?.atMs ?? s.atMs, toMs: s.atMs}
       const hasLostDisk = hasRestarted && (wasDamaged(e, s.node, between) || wasReplaced(e, s.node, between))
-      if (isNewDisk || hasLostDisk || mayBeNewReplica(s.group, between, e, about)) {
+      const isDeleted = hasRestarted && wasDeletedIn(s.group, lifetime, e)
+      if (isNewDisk || hasLostDisk || isDeleted || mayBeNewReplica(s.group, between, e, about)) {
         newest.delete(key)
         kept.delete(key)
       }
