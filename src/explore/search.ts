@@ -90,6 +90,7 @@ export class Search {
       this.error !== undefined ||
       performance.now() >= untilMs ||
       (failFast && this.findings.length > 0)
+    const hasRoom = (): boolean => this.#running.size < this.#limit.current && this.#started < runsMax
     const load = loadMeter()
     let wake = (): void => undefined
     const timer = setInterval(() => {
@@ -98,9 +99,7 @@ export class Search {
     }, ADJUST_EVERY_MS)
     for (; ; await this.#reducing) {
       if (isOver()) this.#finishRuns()
-      else
-        while (this.#running.size < this.#limit.current && this.#started < runsMax)
-          void this.#runNext().then(() => wake())
+      else while (hasRoom()) void this.#runNext().then(() => wake())
       if (this.#running.size === 0) break
       await new Promise<void>(resolve => {
         wake = resolve
@@ -136,6 +135,11 @@ export class Search {
     if (result.symptoms.length === 0) return this.#checkStarted(first)
     this.#falseStarts = 0
     this.#workloads.noteFailures(result.symptoms)
+    this.#record(number, testCase, result)
+  }
+
+  /** Counts a failed run for the findings that it repeats, and adds those that are new. */
+  #record(number: number, testCase: TestCase, result: RunResult): void {
     const confirmed = this.#newSymptom(result)
     for (const symptoms of byCause(result.symptoms)) {
       const part = {...result, symptoms}

@@ -29,6 +29,17 @@ function evaluated(source: string): Schedule {
   return new Function('lab', 'runSchedule', body)(lab, (_: unknown, schedule: Schedule) => schedule)
 }
 
+it('further rounds add incidents between the first round and the damage, and change nothing else', () => {
+  const space = searchSpace({who: WHO, options: {}}, 'kill,wipe')
+  for (let seed = 0; seed < 20; seed++) {
+    const [short, long] = [1, 3].map(rounds => drawTestCase(space, new SeededRandom(`${seed}`), rounds))
+    const first = short.incidents.filter(steps => steps.every(step => step.do !== 'wipe')).length
+    const added = long.incidents.length - short.incidents.length
+    expect(added > 0).toBe(first > 0)
+    expect({...long, incidents: long.incidents.toSpliced(first, added)}).toEqual(short)
+  }
+})
+
 describe('generated schedules', () => {
   it.each([1, 2, 3, 5])('are valid on %i nodes, and their lab files hold the same schedule', nodes => {
     for (const testCase of drawn({nodes}, 'default', 50)) {
