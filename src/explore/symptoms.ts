@@ -51,7 +51,7 @@ export function byCause(symptoms: readonly Symptom[]): Symptom[][] {
   return [...workloads].map(workload => symptoms.filter(symptom => symptom.workload === workload))
 }
 
-/** Those that may be a finding of their own. A loss stands for all others, and the first check of a kind for the rest. */
+/** Those that may become findings. A loss stands for all others, and the first check of a kind for the rest. */
 export function leading(symptoms: readonly Symptom[]): Symptom[] {
   if (symptoms[0].kind === 'loss') return [symptoms[0]]
   return symptoms.filter(({kind, workload}, at) => workload !== undefined || kind !== symptoms[at - 1]?.kind)

@@ -1,4 +1,4 @@
-// Adds a write rate and defined workloads to a test case. They are drawn last, so a seed's faults do not depend on them.
+// Adds a write rate and workloads to a test case. They are drawn last, so a seed's faults do not depend on them.
 import {oneOf, type Random} from '../base/random.ts'
 import type {WorkloadName} from '../contracts/workload-names.ts'
 import {changesNodes} from '../faults/catalogue.ts'

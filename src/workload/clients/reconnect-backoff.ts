@@ -1,7 +1,7 @@
 const OUTAGE_SHARE = 0.2
 const INTERVAL_MS_MAX = 500
 
-/** Spaces the connections of a client that keeps failing. The interval grows with the outage, so a short one stays short. */
+/** Spaces the connections of a client that keeps failing. The interval is a share of the outage so far. */
 export class ReconnectBackoff {
   #attempts: {firstMs: number; lastMs: number} | undefined
 
