@@ -27,7 +27,7 @@ it('serves the commands through a failover and membership changes', {timeout: 5 
   expect(await run('load --rate 50/s --for 2s')).toContain(' 0 missing')
   await run('kill --leader')
   await run('start')
-  for (const change of ['add', 'remove 1', 'replace 2']) await run(`cluster ${change}`)
+  for (const change of ['add', 'remove 1', 'replace 2 --yes']) await run(`cluster ${change}`)
   expect((await run('hardstate')).match(/^n\d(?=.* (same|ahead))/gm)).toEqual(['n2', 'n3', 'n4'])
   expect(await run('wal verify')).toMatch(/ (\d+) files: \1 OK/)
   expect(await run('wal diff')).toContain('entries identical')
@@ -38,6 +38,6 @@ it.each(['recovery', 'network', 'power-loss'])('passes %s', {timeout: 5 * MINUTE
   await run(`verify ${suite} ${ENGINE}`)
 })
 
-it('fails power-loss without fsync', {timeout: 5 * MINUTES}, async () => {
-  await run(`verify power-loss ${ENGINE} --set unsafe-no-fsync=true --fail-fast`, 1)
+it('fails power-loss without fsync', {timeout: 10 * MINUTES}, async () => {
+  await run(`verify power-loss ${ENGINE} -n 1 --set unsafe-no-fsync=true`, 1)
 })

@@ -1,4 +1,4 @@
-import {cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs'
+import {cpSync, mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {crc32c} from '../../../src/base/crc32c.ts'
@@ -71,6 +71,14 @@ describe('the files of a real member', () => {
     const dir = damaged(DAMAGE.find(([name]) => name === 'fsynced sector zeroed')![3])
     expect(entriesOf(dir)).toHaveLength(39)
     expect((await storedStates([diskOf(dir)], undefined)[0].read()).problem?.verdict).toBe('CORRUPT')
+  })
+
+  it('get a warning if the WAL ends before its first entry', () => {
+    const dir = damaged(({segments: [first, ...later]}) => {
+      for (const path of later) rmSync(path)
+      truncateSync(first, entriesOf(first)[0].at)
+    })
+    expect(problemsOf(join(dir, 'member/wal'))).toMatchObject([{problem: 'warning'}])
   })
 
   it('give no prediction without the WAL, or without the database', () => {

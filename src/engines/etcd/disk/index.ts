@@ -7,7 +7,7 @@ import type {WalState} from './records.ts'
 import {describeEntry} from './requests.ts'
 import {type Scanned, scanSegments} from './segments.ts'
 import {databaseAhead, databaseProblem, snapshotProblems} from './snap-problems.ts'
-import {damageProblem, firstDamage, missingFromWal} from './wal-problems.ts'
+import {damageProblem, emptyWal, firstDamage, missingFromWal} from './wal-problems.ts'
 
 type Item = DiskEntry | DiskMarker | DiskProblem
 
@@ -40,7 +40,7 @@ function walProblems(member: Member): DiskProblem[] {
   }
   const damage = firstDamage(member)
   const isReadToItsEnd = member.isWholeWal && (!damage || damage.nextStart?.action === 'truncates')
-  const missing = isReadToItsEnd ? (missingFromWal(member) ?? databaseAhead(member)) : undefined
+  const missing = isReadToItsEnd ? (missingFromWal(member) ?? databaseAhead(member) ?? emptyWal(member)) : undefined
   return [damage, missing].filter(problem => problem !== undefined)
 }
 

@@ -43,3 +43,10 @@ export function missingFromWal({segments, wal, startIndex, lastIndex}: Member): 
     return fatal(wal.state, `commit index ${wal.state.content.commit} is beyond the last entry, ${lastIndex}`)
   return undefined
 }
+
+/** This is normal for a member that has just been added. */
+export function emptyWal({tail = '', lastIndex}: Member): DiskProblem | undefined {
+  if (lastIndex > 0) return undefined
+  const nextStart = etcdWill('none', 'serve nothing until a leader contacts it')
+  return {file: tail, problem: 'warning', why: 'the WAL has no entries, and so no members', nextStart}
+}
