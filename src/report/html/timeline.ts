@@ -30,6 +30,7 @@ export function timelineOf(report: Report, dir: string, stored: StoredEvidence |
   const logs = logsOf(dir, startWallMs)
   const nodes = nodesOf(report, evidence)
   const toMs = Math.max(report.tookMs, 1)
+  const metadataGroup = stored?.judged[0]?.about.engine?.metadataGroup
   const app = appLanes(dir, at, toMs)
   return {
     nodes,
@@ -48,7 +49,7 @@ export function timelineOf(report: Report, dir: string, stored: StoredEvidence |
             },
           ],
     ),
-    roles: evidence ? nodes.flatMap(n => rolesOf(n, evidence, {time: at, startWallMs, toMs})) : [],
+    roles: evidence ? nodes.flatMap(n => rolesOf(n, evidence, {time: at, startWallMs, toMs, metadataGroup})) : [],
     faults: [...(evidence ? faultsOf(evidence, at, toMs) : []), ...(app?.faults ?? [])],
     hardStates: hardStatesOf(nodes, logs, evidence, startWallMs),
     events: (evidence?.events ?? []).slice(0, EVENTS_MAX).map(e => ({
@@ -88,14 +89,15 @@ function nodesOf(report: Report, evidence: EvidenceSet | undefined): number[] {
 function rolesOf(
   node: number,
   e: EvidenceSet,
-  o: {time: RunTime; startWallMs: number; toMs: number},
+  o: {time: RunTime; startWallMs: number; toMs: number; metadataGroup?: string},
 ): TimelineData['roles'] {
+  const isShown = (group: string): boolean => group === o.metadataGroup || isMetadata(group)
   const points: Array<{at: number; role: string; term?: number}> = []
   for (const c of e.changes)
-    if (c.node === node && isMetadata(c.group)) points.push({at: c.wallMs - o.startWallMs, role: c.role, term: c.term})
+    if (c.node === node && isShown(c.group)) points.push({at: c.wallMs - o.startWallMs, role: c.role, term: c.term})
   // The initial role of each incarnation, from its first response.
   for (const r of e.readings) {
-    const group = r.live?.groups.find(g => isMetadata(g.group))
+    const group = r.live?.groups.find(g => isShown(g.group))
     if (r.node === node && group) points.push({at: o.time(r.monotonicMs), role: group.role, term: group.term})
   }
   for (const f of e.faults) {
