@@ -4,6 +4,7 @@ import {afterEach, beforeAll, beforeEach, expect, it} from 'vitest'
 import {cacheDir} from '../../src/engines/api.ts'
 import {ETCD} from '../../src/engines/etcd/program.ts'
 import {installProgram} from '../../src/engines/go-program.ts'
+import type {Report} from '../../src/report/report.ts'
 import {Home} from '../helpers/chronik.ts'
 
 const ENGINE = `--engine etcd@${ETCD.latest}`
@@ -40,4 +41,10 @@ it.each(['recovery', 'network', 'power-loss'])('passes %s', {timeout: 5 * MINUTE
 
 it('fails power-loss without fsync', {timeout: 10 * MINUTES}, async () => {
   await run(`verify power-loss ${ENGINE} -n 1 --set unsafe-no-fsync=true`, 1)
+})
+
+it('fails network with serializable reads', {timeout: 5 * MINUTES}, async () => {
+  const report = await run(`verify network ${ENGINE} --set consistency=serializable --json`, 1)
+  const checks = (JSON.parse(report) as Report).steps.flatMap(step => step.checks)
+  expect(checks).toContainEqual(expect.objectContaining({check: 'W-kv', result: 'fail'}))
 })

@@ -1,5 +1,5 @@
 // server.mjs PORT DIR MODE: a single node with keys and queues, for the requests that `engine new` writes.
-// In mode `stale`, every tenth get of a key that was overwritten returns the previous value.
+// In mode `stale`, a get of a key that was overwritten returns the previous value.
 import {fsyncSync, openSync, readFileSync, writeSync} from 'node:fs'
 import {createServer} from 'node:http'
 import {join} from 'node:path'
@@ -11,7 +11,6 @@ fsyncSync(openSync(dir, 'r'))
 const versions = new Map()
 /** For each queue, the time at which each value is available. */
 const queues = new Map()
-let gets = 0
 
 const writes = {
   put: ({key, value}) => versions.set(key, [value, versions.get(key)?.[0]]),
@@ -24,7 +23,7 @@ const writes = {
 const reads = {
   get({key}) {
     const [value, previous] = versions.get(key) ?? []
-    return {value: mode === 'stale' && previous && ++gets % 10 === 0 ? previous : value}
+    return {value: mode === 'stale' && previous ? previous : value}
   },
   receive({queue, max}) {
     const available = [...queues.get(queue)].filter(([, atMs]) => atMs <= Date.now()).slice(0, max)
