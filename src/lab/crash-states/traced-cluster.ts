@@ -13,12 +13,12 @@ import {whyUntracked, writerHasEnded} from '../../io/node/undo-journal/completen
 import {forgetAll, hasJournal} from '../../io/node/undo-journal/journal.ts'
 import {accessTo} from '../../supervisor/access.ts'
 import type {SupervisorClient} from '../../supervisor/client.ts'
-import {type EngineClients, engineClientsOf} from '../../supervisor/engine-clients.ts'
 import {takeDown} from '../../supervisor/take-down.ts'
 import {LogClientSource} from '../../workload/clients/checked-client.ts'
 import {kafkaLogClient} from '../../workload/clients/kafka-log-client.ts'
 import {labClients} from '../clients.ts'
 import {LabCluster} from '../cluster.ts'
+import {type EngineClients, engineClientsOf} from '../engine-clients.ts'
 import type {WorkloadAccess} from '../workloads.ts'
 import {type CrashState, Timeline} from './timeline.ts'
 

@@ -1,7 +1,7 @@
 // Erlang's external term format, in which Ra stores commands and metadata.
 import {Erlang} from 'erlang_js'
 
-/** Atoms and binaries are strings, and tuples and lists are arrays. The atom `undefined`, pids and functions are null. */
+/** Atoms and binaries are strings; tuples and lists are arrays; `undefined`, pids and functions are null. */
 export type Term = string | number | boolean | null | Term[] | {[key: string]: Term}
 
 const COMPRESSED = 80

@@ -4,9 +4,9 @@ import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import type {EngineClientFactory} from '../engines/api.ts'
 import {portsFrom} from '../engines/defined/node.ts'
 import {ATTACHED, engineOf} from '../engines/index.ts'
+import {readSpec} from '../supervisor/files/spec.ts'
 import type {WorkloadClients} from '../workload/client-interfaces.ts'
 import {ValueSets} from '../workload/set/value-set.ts'
-import {readSpec} from './files/spec.ts'
 
 export interface EngineClients {
   /** For the basic workload. Absent: the brokers speak Kafka's protocol. */
