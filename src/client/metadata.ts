@@ -199,7 +199,7 @@ export class KafkaCluster {
     return this.knownLeader(topic, partition)
   }
 
-  /** The newest leader that a majority of the brokers know of now. Undefined without a leader, or without a majority. */
+  /** The newest leader that any broker reports now. Undefined if there is none, or no majority responds. */
   async currentLeader(topic: string, partition: number, withinMs: number): Promise<NodeId | undefined> {
     const replies = await this.#queryAll([topic], withinMs).catch(() => [])
     if (replies.length * 2 <= Math.min(this.#bootstrap().length, QUERIED_MAX)) return undefined
