@@ -216,7 +216,7 @@ export function detailLines({label, text}: NumberedVerdict['lines'][number], loo
 function tableLines(table: readonly BeforeAfter[], look: Look): string[] {
   if (table.length === 0) return []
   const cell = (h: {term: number; vote?: number; commit?: number} | undefined, none: string): string =>
-    (h ? hardStateWords(h) : none).padEnd(26)
+    `${h ? hardStateWords(h) : none} `.padEnd(26)
   return [
     `      ${'BEFORE (disk)'.padEnd(26)}AFTER (node)`,
     ...table.map(({node, before, after}) => {
