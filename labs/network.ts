@@ -1,6 +1,7 @@
 // The network between nodes is cut, in one direction or both, under a steady load. A majority must know the leader, and
 // nothing may be lost.
 import {
+  type Call,
   type ClusterState,
   type CompletedAction,
   electedAfter,
@@ -16,6 +17,7 @@ const NO_LEADER = 'no node leads without a quorum'
 
 /** Where elections cannot be observed, a partition lasts this share of the time that one may take. */
 const UNOBSERVED_CUT = 0.5
+const MAJORITY_PUTS = 5
 
 /** Does this node report that it no longer leads? It may have been so before it was cut off. */
 function steppedDown(node: number) {
@@ -71,6 +73,15 @@ export default lab(
       })
     }
 
+    /** A stale read or a split brain shows only once the majority has moved on. A timeout is no failure. */
+    const majorityWrites = async (old: NodeHandle): Promise<void> => {
+      const before = load.progress()
+      await cluster.seen(() => load.progress().every((writes, at) => writes > before[at]), unobserved)
+      let puts = 0
+      const when = ({node = old.id}: Call): boolean => node !== old.id && ++puts >= MAJORITY_PUTS
+      await load.afterCall('kv.put', async () => {}, {...unobserved, when})
+    }
+
     /**
      * Cuts off the leader in one of several ways: it must step down, and another node must lead, although the old
      * leader is alive.
@@ -91,6 +102,7 @@ export default lab(
       } else if (cluster.checksQuorum) await checkStepsDown(old, cut)
       else check.notApplicable(STEPS_DOWN, LEADS_ON)
       if (writes) await load.acknowledged(60, {...within, what: `without n${old.id}`})
+      else if (!cluster.has('offsets')) await majorityWrites(old)
       await check('leader-elected')
       if (elected) note(`new leader after ${Math.round(elected.atMs - cut.atMs)} ms`)
       time(`${name}Ms`, elected && elected.atMs - cut.atMs)

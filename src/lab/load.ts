@@ -150,7 +150,7 @@ export class LabLoad implements Load {
       // A topic that is created automatically may have only one.
       partitions: this.#unsupported['create-topics'] ? 1 : (spec.partitions ?? 3),
       replicas: this.replicas,
-      rate: rate ?? Math.min(spec.rate ?? DEFAULT_RATE, hasLog ? Infinity : SET_RATE_MAX),
+      rate: Math.min(rate ?? spec.rate ?? DEFAULT_RATE, hasLog ? Infinity : SET_RATE_MAX),
       readsOnlyAtEnd: !hasLog,
       producers: producersOf(spec, this.#unsupported),
       secondClient: clients.platformatic,
@@ -212,6 +212,7 @@ export class LabLoad implements Load {
     const asked = definedWorkloads(workloads, clients, {
       ...this.#context,
       history: calls,
+      rate: this.#unsupported.offsets ? (this.#context.rate ?? this.spec?.rate) : undefined,
       replicas: this.replicas,
       brokers: () => clients.brokers().map(broker => broker.id),
       isUp: clients.isUp,

@@ -20,7 +20,7 @@ type Context = Parameters<AnyWorkload['run']>[0]
 
 /** The cluster as a workload sees it. */
 export interface WorkloadEnvironment
-  extends Pick<WorkloadContext<WorkloadClient>, 'replicas' | 'failoverTimeoutMs' | 'brokers' | 'eachLeader'> {
+  extends Pick<WorkloadContext<WorkloadClient>, 'replicas' | 'rate' | 'failoverTimeoutMs' | 'brokers' | 'eachLeader'> {
   history: CallHistory
   /** Unique to the run. */
   tag: string
@@ -116,6 +116,7 @@ export class DefinedWorkload implements Workload {
     return {
       prefix: `${definition.name}-${tag}`,
       replicas,
+      rate: this.#environment.rate,
       failoverTimeoutMs,
       signal,
       random: this.#random,

@@ -55,6 +55,8 @@ export interface WorkloadContext<Client> {
   /** The replication factor of new topics. */
   readonly replicas: number
   readonly failoverTimeoutMs: number
+  /** The writes per second that the lab or `--rate` asks of a broker without a log. */
+  readonly rate?: number
   /** The calls that have completed. In `finalRead`, that is all of them. */
   readonly calls: ReadonlyArray<CallOf<Client>>
   /** Aborted when the current phase has to end. */

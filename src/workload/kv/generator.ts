@@ -4,7 +4,8 @@ import {Registers} from './registers.ts'
 
 const ROUND_MS = 120
 /** Without `readReplica`, the final read needs a call for each key and node. */
-const INSERTERS = {withReadReplica: 12, without: 3}
+const RATE = {withReadReplica: 100, without: 25}
+const INSERTERS_MAX = 128
 
 export async function generate(context: Context): Promise<void> {
   let round: Promise<void> | undefined
@@ -27,6 +28,8 @@ async function insertKeys(context: Context, nextRound: () => Promise<void>): Pro
       await process(`inserter-${number}`).call('put', {bucket, key, value: onlyValueOf(key)})
     }
   }
-  const length = supports(calls, 'readReplica') ? INSERTERS.withReadReplica : INSERTERS.without
+  const {rate = RATE.withReadReplica} = context
+  const perSecond = supports(calls, 'readReplica') ? rate : Math.min(rate, RATE.without)
+  const length = Math.min(INSERTERS_MAX, Math.ceil((perSecond * ROUND_MS) / 1_000))
   await Promise.all(Array.from({length}, (_, number) => insert(number)))
 }
