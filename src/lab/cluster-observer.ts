@@ -135,8 +135,11 @@ export class ClusterObserver {
       for (const node of open) {
         const reading = readings.find(r => r.node === node)
         const written = reading?.told ? reading.incarnation : undefined
-        const incarnation =
+        const reported =
           reading?.live?.incarnation ?? written ?? this.#book.incarnationAfter(node, before.get(node) ?? '')
+        // Some brokers respond only once they have a quorum.
+        const silent = this.#snapshot.nodes.find(v => v.id === node && v.state === 'up' && v.stateError)
+        const incarnation = reported ?? silent?.incarnation
         if (incarnation !== undefined && incarnation !== before.get(node))
           this.#book.started({
             node,

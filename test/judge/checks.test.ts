@@ -1819,3 +1819,13 @@ it.each(['D8', 'D8e'])('%s says how many logs a node had not opened when it was 
   expect(runCheck(check, evidence(bounced()), about, '').seen).toMatch(/; 1 log not opened before the next kill$/)
   expect(runCheck(check, evidence(restarted()), about, '').seen).not.toContain('not opened')
 })
+
+it.each([
+  ['the same HardState', onDisk(), 'pass'],
+  ['another HardState', onDisk({hardState: {term: 1, vote: 0, commit: 1_000, ...place(1)}}), 'unknown'],
+])('D8, for a node that was killed again before any response, and left %s', (_, left, result) => {
+  const {term, vote, commit} = {...report(), ...left.hardState}
+  const {readings = [], ...rest} = bounced({...report(), term, vote, commit}, [left])
+  const silent = evidence({...rest, readings: readings.slice(1)})
+  expect(CHECKS.get('D8')?.judge(silent, about).result).toBe(result)
+})

@@ -73,12 +73,16 @@ function pairCopies(evidence: Needed): {
     }
     const incarnation = readings.filter(r => r.node === disk.node && incarnationOf(r) === start.incarnation)
     if (incarnation.length === 0 && exits.some(e => e.incarnation === start.incarnation && e.afterDamage)) continue
+    const next = disks.find(d => d.node === disk.node && d.after === start.incarnation)
+    if (incarnation.length === 0 && next && disk.groups.every(onDisk => keepsHardState(next, onDisk))) {
+      postponed += disk.groups.length
+      continue
+    }
     if (incarnation.length === 0) {
       const why = readings.find(r => r.incarnation === start.incarnation && r.source === 'log')?.why
       silent.push({node: disk.node, why: why ?? 'it never responded after the restart'})
       continue
     }
-    const next = disks.find(d => d.node === disk.node && d.after === start.incarnation)
     for (const onDisk of metadataFirst(disk.groups, about)) {
       const speaks =
         // A node that was queried during its start had not logged its recovery yet.
@@ -131,6 +135,12 @@ function pairCopies(evidence: Needed): {
 /** Does a later copy have this log, with at least as much committed? */
 function keepsCommitted(later: DiskReading, {group, hardState}: GroupReading): boolean {
   return later.groups.some(g => g.group === group && (g.hardState?.commit ?? 0) >= (hardState?.commit ?? 0))
+}
+
+/** Does a later copy also have the same term and vote? Then what the node recovers from that says as much. */
+function keepsHardState(later: DiskReading, log: GroupReading): boolean {
+  const kept = later.groups.find(g => g.group === log.group)?.hardState
+  return keepsCommitted(later, log) && kept?.term === log.hardState?.term && kept?.vote === log.hardState?.vote
 }
 
 function isOnOtherNodes(readings: readonly NodeReading[], group: GroupName, node: NodeId): boolean {
