@@ -129,6 +129,8 @@ export class DamageTest {
       await read()
       for (const other of cluster.brokers)
         if (other.id !== node.id && !(await refusal())) await without(this.#context, other, read)
+      // A store serves reads on every node, so those above may all have missed the damaged one.
+      if (!cluster.has('offsets') && !(await refusal())) await check.replicas()
       return refusal()
     }
     if (await whileLeader(this.#context, node, `${topic}/0`, read)) {
