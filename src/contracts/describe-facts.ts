@@ -122,7 +122,7 @@ function ofMembers(f: MembersFact): string[] {
   const n = `n${f.node}`
   switch (f.fact) {
     case 'member started':
-      return [`${n} started: kafka ${f.kafka}${f.raft ? `, raft ${f.raft}` : ''}, pid ${f.pid}`]
+      return [`${n} started: clients ${f.kafka}${f.raft ? `, raft ${f.raft}` : ''}, pid ${f.pid}`]
     case 'leader leaves':
       return [`${n} leads ${f.group}: a new leader will be elected`]
     case 'hands over':

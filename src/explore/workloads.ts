@@ -13,15 +13,18 @@ const LONG_ABSENCE_SHARE = 0.5
 /** Writes per second. */
 const LOW_RATE = 25
 const HIGH_RATE = 1_000
+const COMPACTION_MS = 100
 
-/**
- * The incidents of a broker that mostly waits are long. They see enough writes at a low rate, and more runs fit. A
- * store is saturated in every other run, because its background commits then race with the writes.
- */
+/** The incidents of a broker that mostly waits are long. They see enough writes at a low rate, and more runs fit. */
 export function withRate(testCase: TestCase, {has, isLightweight}: SearchSpace, random: Random): TestCase {
-  const at = (rate: number): TestCase => ({...testCase, load: {...testCase.load, rate}})
-  if (!has('offsets') && has('kv') && random.below(2) === 0) return at(HIGH_RATE)
-  return isLightweight && random.below(4) > 0 ? at(LOW_RATE) : testCase
+  if (!has('offsets') && has('kv') && random.below(2) === 0) return saturated(testCase)
+  return isLightweight && random.below(4) > 0 ? {...testCase, load: {...testCase.load, rate: LOW_RATE}} : testCase
+}
+
+/** Makes a store's background work race with its writes. */
+function saturated({cluster, load, ...rest}: TestCase): TestCase {
+  const settings = {...cluster.settings, 'log.retention.check.interval.ms': COMPACTION_MS}
+  return {...rest, cluster: {...cluster, settings}, load: {...load, rate: HIGH_RATE}}
 }
 
 export function withWorkloads(

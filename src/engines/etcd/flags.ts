@@ -6,6 +6,8 @@ import {SEGMENT_BYTES_VARIABLE} from './program.ts'
 const CONSISTENCY = 'consistency'
 /** Half of etcd's default. */
 const ELECTION_MS = 500
+/** Goroutines then interleave as on a server, even on a machine with two cores. */
+const THREADS = 8
 
 const REFUSED: ReadonlyArray<[names: RegExp, why: string]> = [
   [/^(listen-|(initial-)?advertise-|discovery|proxy)|distributed-tracing/, 'chronik assigns the addresses'],
@@ -46,6 +48,7 @@ export function flagsOf(node: EngineNode): string[] {
     'initial-cluster-token': node.clusterId,
     // etcd checks the ratio of the two timers, so both keep its defaults if the user sets one.
     ...('election-timeout' in given || 'heartbeat-interval' in given ? {} : timersOf(node)),
+    ...('auto-compaction-mode' in given ? {} : compactionOf(node)),
     ...given,
   }
   return Object.entries(flags).map(([name, value]) => `--${name}=${value}`)
@@ -56,10 +59,16 @@ function timersOf({settings}: EngineNode): Record<string, number> {
   return {'election-timeout': electionMs, 'heartbeat-interval': electionMs / 10}
 }
 
+function compactionOf({settings}: EngineNode): Record<string, string> {
+  const ms = settings['log.retention.check.interval.ms']
+  return ms === DEFAULT_SETTINGS['log.retention.check.interval.ms'] ? {} : {'auto-compaction-retention': `${ms}ms`}
+}
+
 /** Applies chronik's `segment.bytes` and `snapshot.interval.entries`, if they are set. */
 export function variablesOf(node: EngineNode): Record<string, number> {
   const bytes = node.settings['segment.bytes']
   return {
+    GOMAXPROCS: THREADS,
     ...(bytes !== DEFAULT_SETTINGS['segment.bytes'] && {[SEGMENT_BYTES_VARIABLE]: bytes}),
     ...snapshotVariables(node),
   }
