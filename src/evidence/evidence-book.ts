@@ -146,6 +146,7 @@ export class EvidenceBook {
   }
 
   started(s: StartRecord): void {
+    this.#live(s.node, s.incarnation)
     this.evidence.starts.push(s)
   }
 

@@ -129,8 +129,9 @@ export class ClusterObserver {
   ): Promise<void> {
     let open = nodes.filter(n => this.#snapshot.nodes.some(v => v.id === n && v.state !== 'stopped'))
     const untilMs = this.#book.now() + RESPONSE_WITHIN_MS
-    while (open.length > 0 && this.#book.now() < untilMs && !this.#signal.aborted) {
+    for (let isLast = false; open.length > 0 && !isLast && !this.#signal.aborted; ) {
       const readings = await this.ask(open)
+      isLast = this.#book.now() >= untilMs
       const left: NodeId[] = []
       for (const node of open) {
         const reading = readings.find(r => r.node === node)
@@ -138,7 +139,7 @@ export class ClusterObserver {
         const reported =
           reading?.live?.incarnation ?? written ?? this.#book.incarnationAfter(node, before.get(node) ?? '')
         // Some brokers respond only once they have a quorum.
-        const silent = this.#snapshot.nodes.find(v => v.id === node && v.state === 'up' && v.stateError)
+        const silent = isLast ? this.#snapshot.nodes.find(v => v.id === node && v.state === 'up') : undefined
         const incarnation = reported ?? silent?.incarnation
         if (incarnation !== undefined && incarnation !== before.get(node))
           this.#book.started({

@@ -27,6 +27,8 @@ import {numberOf} from './node.ts'
 
 export const RESPONSE_MS = 3_000
 const POLL_MS = 100
+/** A query waits only this long for a node that has not responded to the last one. */
+const SILENT_MS = 300
 const READY_POLL_MS = 25
 const READY_MS = 60_000
 /** A broker that is starting may briefly return a response that the engine file does not expect. */
@@ -84,7 +86,8 @@ export class PollingMonitor implements NodeMonitor {
   async refresh(): Promise<void> {
     if (!this.#timer || this.#closed) return
     this.#timer.refresh()
-    await Promise.all([this.#pollState(), this.#pollTopics()])
+    const state = this.#responds ? this.#pollState() : within(this.#pollState(), SILENT_MS)
+    await Promise.all([state, this.#pollTopics()])
   }
 
   status(): NodeStatus | undefined {
