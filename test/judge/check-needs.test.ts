@@ -37,9 +37,11 @@ describe('a check', () => {
     expect(judged('H11', {groups: 'none'}).result).toBe('not applicable')
   })
 
-  it('of the client history applies to an engine that offers nothing', () => {
+  it('of the client history applies to any log, and one of lost or unsent values to any engine', () => {
     const everything = Object.fromEntries(NEED_NAMES.map(need => [need, 'none']))
-    expect(HISTORY_CHECKS.filter(name => unmetNeed(everything, findCheck(name)?.needs))).toEqual([])
+    const applying = (lacks: object) => HISTORY_CHECKS.filter(name => !unmetNeed(lacks, findCheck(name)?.needs))
+    expect(applying({...everything, offsets: undefined, 'repeatable-reads': undefined})).toEqual(HISTORY_CHECKS)
+    expect(applying(everything)).toEqual(['no-lost-write', 'all-read-back', 'nothing-refused-is-read'])
   })
 })
 

@@ -55,7 +55,11 @@ describe('the byte to damage', () => {
 type Behaviour = 'repairs' | 'exits' | 'never starts' | 'serves its file' | 'returns nothing' | 'is never elected'
 
 /** Three nodes, of which the lowest running one leads. n2 keeps its records in a file. Returns the lab's verdicts. */
-async function verdicts(n2: Behaviour, how: Damage['how'], {showsLeader = true, patterns = ['log']} = {}) {
+async function verdicts(
+  n2: Behaviour,
+  how: Damage['how'],
+  {showsLeader = true, patterns = ['log'], offsets = true} = {},
+) {
   const {dir, files} = directory({log: ''}, patterns)
   const path = join(dir, 'log')
   const stored = (): string => (existsSync(path) ? readFileSync(path, 'utf8') : '')
@@ -97,6 +101,7 @@ async function verdicts(n2: Behaviour, how: Damage['how'], {showsLeader = true, 
       if (up.has(2)) appendFileSync(path, value)
       return values.push(value)
     },
+    acknowledged: () => [...values],
     readBack: async () => {
       const empty = {do: 'read', result: 'ok', from: 2, highWatermark: values.length, records: []}
       if (leader() === 2 && n2 === 'returns nothing') return {operations: Array(20).fill(empty), lost: 0}
@@ -114,7 +119,7 @@ async function verdicts(n2: Behaviour, how: Damage['how'], {showsLeader = true, 
       nodes,
       brokers: nodes,
       failoverTimeoutMs: 1,
-      has: (need: string) => need === 'peers' || showsLeader,
+      has: (need: string) => (need === 'offsets' ? offsets : need === 'peers' || showsLeader),
       node: (id: number) => nodes[id - 1],
       act: async ({who}: {who: {nodes: number[]}}) => up.delete(who.nodes[0]),
       seen: async <T>(condition: Condition<T>) => condition(state() as ClusterState) || undefined,
@@ -122,6 +127,7 @@ async function verdicts(n2: Behaviour, how: Damage['how'], {showsLeader = true, 
     check: Object.assign(async () => [], {
       that: (_: string, holds: unknown) => results.push(holds),
       history: (_: string, {lost}: History) => results.push(lost === 0),
+      replicas: async () => results.push('replicas'),
       notApplicable: () => results.push('n/a'),
     }),
   }
@@ -143,6 +149,10 @@ describe.each(['flip', 'truncate', 'delete'] as const)('DamageTest: %s', how => 
 
   it('reads with each other node down if leaders are not reported', async () => {
     expect(await verdicts('serves its file', how, {showsLeader: false})).toEqual(['n/a', true, false, true])
+  })
+
+  it('also compares the replicas of a store, because any node may have served the reads', async () => {
+    expect(await verdicts('repairs', how, {showsLeader: false, offsets: false})).toContain('replicas')
   })
 
   it('does not pass if the patterns match no file', async () => {

@@ -29,7 +29,14 @@ it("passes the user's flags in place of its own, but not the client's setting", 
   const given = {'heartbeat-interval': '200', 'snapshot-count': '5', consistency: 'serializable'}
   const n1 = node(given, {'snapshot.interval.entries': 20})
   expect(flagsOf(n1).filter(flag => /heartbeat|election|consistency/.test(flag))).toEqual(['--heartbeat-interval=200'])
-  expect(variablesOf(n1)).toEqual({ETCD_SNAPSHOT_CATCHUP_ENTRIES: 20})
+  expect(variablesOf(n1)).toEqual({GOMAXPROCS: 8, ETCD_SNAPSHOT_CATCHUP_ENTRIES: 20})
+})
+
+it("compacts at chronik's retention interval, unless the user has chosen a mode", () => {
+  const retention = (given: Record<string, string>) =>
+    flagsOf(node(given, {'log.retention.check.interval.ms': 100})).filter(flag => flag.includes('retention'))
+  expect(retention({})).toEqual(['--auto-compaction-retention=100ms'])
+  expect(retention({'auto-compaction-mode': 'revision'})).toEqual([])
 })
 
 it('finds the node of a 64-bit member id, and leaves a vote for an unknown member open', async () => {
