@@ -118,6 +118,7 @@ describe('package', () => {
         'dist/nats-client.mjs',
         'dist/avro.mjs',
         'dist/protobuf.mjs',
+        'dist/rabbitmq-client.mjs',
         'dist/engine.d.ts',
         'dist/engine.mjs',
         'dist/report/page.css',
