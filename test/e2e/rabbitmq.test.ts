@@ -31,10 +31,11 @@ async function ok(command: string, more: string[] = []): Promise<string> {
 it('serves the commands, and no link bypasses the proxies after a failover', {timeout: 5 * MINUTES}, async () => {
   await ok('cluster up --new-ports', ENGINE)
   expect(JSON.parse(await ok('load --for 8s --json'))).toMatchObject({missing: 0})
+  const topic = /^load-\w+/m.exec(await ok('topic ls'))
+  expect(await ok(`wal dump 1 -t ${topic}`)).toMatch(/enqueue "load-/)
   expect(await ok('kill --leader')).toMatch(/leads term/)
   await ok('start')
   expect((await ok('hardstate')).match(/meta\.dets.* same$/gm)).toHaveLength(3)
-  expect(await ok('wal dump 1')).toMatch(/enqueue "load-/)
   await ok('wal verify')
   await ok('wal diff')
   expect(await ok('link ls --json')).not.toContain('bypassed')
