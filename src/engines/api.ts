@@ -191,6 +191,11 @@ export interface DiskLog {
   hardStateProblem?: DiskProblem
   snapshots?: Iterable<DiskEntry | DiskMarker | DiskProblem>
   entries?: Iterable<DiskEntry | DiskMarker | DiskProblem>
+  /**
+   * Lets the dashboard follow a long log without reading it again. Like `entries`, but from the position of an earlier
+   * entry on, if one is given. It need not set `overwritten`, and gives snapshots as `SnapshotMarker`s.
+   */
+  entriesFrom?(position?: {file: string; at: number}): Iterable<DiskEntry | DiskMarker | DiskProblem>
   records?: Iterable<DiskRecord | DiskProblem>
 }
 

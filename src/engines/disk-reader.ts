@@ -39,6 +39,8 @@ export interface DecodedLog {
   nextStart?: NextStart
   /** Snapshots, entries and records, in this order. It can be iterated once. */
   items: Iterable<DecodedItem>
+  /** See `DiskLog.entriesFrom`. */
+  entriesFrom?(position?: {file: string; at: number}): Iterable<DecodedItem>
 }
 
 /**
@@ -71,6 +73,12 @@ export function diskReaderOf({definition, contract}: Engine): DiskReader | undef
         return log.nextStart
       },
       items: itemsOf(definition, log, place),
+      entriesFrom:
+        log.entriesFrom &&
+        (from => {
+          const entries = log.entriesFrom?.(from && {file: resolve(nodeDir, from.file), at: from.at})
+          return itemsOf(definition, {entries}, place)
+        }),
     })
     const state = disk(dir)
     return [

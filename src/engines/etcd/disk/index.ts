@@ -1,11 +1,11 @@
-import type {DiskEntry, DiskMarker, DiskProblem, DiskState} from '../../api.ts'
+import type {DiskEntry, DiskMarker, DiskProblem, DiskState, FilePosition} from '../../api.ts'
 import {readDatabase} from './database.ts'
 import {layoutOf} from './layout.ts'
 import {type Member, readMember} from './member.ts'
 import {nextStartOf} from './next-start.ts'
 import type {WalState} from './records.ts'
 import {describeEntry} from './requests.ts'
-import {type Scanned, scanSegments} from './segments.ts'
+import {framesFrom, type Scanned, scanSegments} from './segments.ts'
 import {databaseAhead, databaseProblem, snapshotProblems} from './snap-problems.ts'
 import {damageProblem, emptyWal, firstDamage, missingFromWal} from './wal-problems.ts'
 
@@ -16,6 +16,7 @@ export function readDataDirectory(path: string): DiskState {
   const layout = layoutOf(path)
   if (!layout) return {}
   const member = once(() => readMember(layout))
+  const inWal = once(() => walProblems(member()))
   const inSnapDir = once(() => snapDirProblems(member()))
   return {
     get hardState() {
@@ -23,13 +24,14 @@ export function readDataDirectory(path: string): DiskState {
       return state && hardStateOf(member(), state)
     },
     get hardStateProblem() {
-      return walProblems(member()).find(({problem}) => problem === 'corrupt' || problem === 'undecoded')
+      return inWal().find(({problem}) => problem === 'corrupt' || problem === 'undecoded')
     },
     get nextStart() {
-      return nextStartOf(member(), [...walProblems(member()), ...inSnapDir()])
+      return nextStartOf(member(), [...inWal(), ...inSnapDir()])
     },
     snapshots: {[Symbol.iterator]: () => [...snapDirItems(member()), ...inSnapDir()].values()},
-    entries: {[Symbol.iterator]: () => walItems(member())},
+    entries: {[Symbol.iterator]: () => walItems(member(), inWal())},
+    entriesFrom: position => walItemsFrom(layout.segments, position),
   }
 }
 
@@ -67,8 +69,8 @@ function* snapDirItems(member: Member): Generator<Item> {
   }
 }
 
-function* walItems(member: Member): Generator<Item> {
-  const pending = new Set(walProblems(member))
+function* walItems(member: Member, problems: readonly DiskProblem[]): Generator<Item> {
+  const pending = new Set(problems)
   for (const scanned of scanSegments(member.segments)) {
     const before = pending.size
     for (const problem of pending)
@@ -80,6 +82,18 @@ function* walItems(member: Member): Generator<Item> {
     if (!isReported) yield itemOf(member, scanned)
   }
   yield* pending
+}
+
+/** Votes are member ids here, because the names are known only from the whole log. */
+function* walItemsFrom(segments: readonly string[], from: FilePosition | undefined): Generator<Item> {
+  for (const {content, ...position} of framesFrom(segments, from))
+    if (content.kind === 'entry')
+      yield {...position, index: content.index, term: content.term, summary: describeEntry(content)}
+    else if (content.kind === 'state') yield hardStateOf({nameOf: id => id}, {...position, content})
+    else if (content.kind === 'snapshot')
+      yield {...position, marker: 'SnapshotMarker', index: content.index, term: content.term}
+    else if (content.kind === 'damage' && content.seenAs !== 'end')
+      yield {...position, problem: content.seenAs === 'torn' ? 'torn' : 'corrupt', why: content.why}
 }
 
 function itemOf(member: Member, scanned: Scanned): Item {
@@ -106,7 +120,7 @@ function itemOf(member: Member, scanned: Scanned): Item {
 }
 
 function hardStateOf(
-  {nameOf}: Member,
+  {nameOf}: Pick<Member, 'nameOf'>,
   {file, at, bytes, content}: Scanned<WalState>,
 ): DiskMarker & {marker: 'HardState'} {
   const {term, vote, commit} = content

@@ -43,6 +43,23 @@ export function* scanSegments(paths: readonly string[]): Generator<Scanned> {
   }
 }
 
+/** The frames of each segment up to its first invalid one. The CRC of the frame at `from` is not checked again. */
+export function* framesFrom(paths: readonly string[], from?: FilePosition): Generator<Scanned> {
+  for (const path of paths.filter(path => !from || path >= from.file)) {
+    const file = FileReader.open(path, WINDOW)
+    if (!file) continue
+    try {
+      let [at, crc]: [number, number | undefined] = [path === from?.file ? (from.at ?? 0) : 0, undefined]
+      for (let frame: Frame | undefined; frame?.content.kind !== 'damage'; at += frame.bytes, crc = frame.crc) {
+        frame = frameAt(file, at, crc)
+        yield {file: path, at, bytes: frame.bytes, content: frame.content}
+      }
+    } finally {
+      file.close()
+    }
+  }
+}
+
 export function startsLikeSegment(path: string): boolean {
   const starts = (file: FileReader): boolean =>
     file.read(1, 6).every(byte => byte === 0) && frameAt(file, 0, 0).content.kind === 'crc'
@@ -75,7 +92,7 @@ function* scanSegment(file: FileReader, path: string, previous: number): Generat
   }
 }
 
-function frameAt(file: FileReader, at: number, previous: number): Frame {
+function frameAt(file: FileReader, at: number, previous: number | undefined): Frame {
   const head = file.read(at, WORD)
   if (head.length === 0) return {bytes: 0, content: damage('end', 'the file is empty')}
   if (head.length < WORD) return {bytes: 0, content: damage('torn', 'the file ends inside a length field')}
@@ -90,10 +107,11 @@ function frameAt(file: FileReader, at: number, previous: number): Frame {
   return {bytes, crc: envelope?.crc, content: isTorn ? damage('torn', 'a sector of the record is zero') : content}
 }
 
-function validated(envelope: Envelope | undefined, previous: number): WalRecord | Damage {
+function validated(envelope: Envelope | undefined, previous: number | undefined): WalRecord | Damage {
   if (!envelope) return damage('error', 'not a record')
   const {crc, data, record} = envelope
-  const expected = record?.kind === 'crc' && data.length === 0 ? crc : crc32c(data, 0, data.length, previous)
+  const startsChain = previous === undefined || (record?.kind === 'crc' && data.length === 0)
+  const expected = startsChain ? crc : crc32c(data, 0, data.length, previous)
   if (crc !== expected) return damage('error', `CRC-32C ${hex(crc)} should be ${hex(expected)}`)
   return record ?? damage('error', 'the record has a wrong type')
 }

@@ -1,6 +1,6 @@
 // A `.snap` file holds a CRC-32C and a Raft snapshot with the members. The keys are in the database.
 import {crc32c} from '../../../base/crc32c.ts'
-import {withFile} from './file.ts'
+import {contentOf} from '../../../io/node/live-files.ts'
 import {numberedFiles, numbersOf} from './layout.ts'
 import {Message, unlessMalformed} from './message.ts'
 
@@ -16,7 +16,7 @@ export interface SnapshotFile {
 
 export function readSnapshotFiles(dir: string): SnapshotFile[] {
   return numberedFiles(dir, 'snap').flatMap(file => {
-    const bytes = withFile(file, reader => reader.read(0, reader.size))
+    const bytes = contentOf(file)
     if (!bytes) return []
     const [term, index] = numbersOf(file)
     const decoded = unlessMalformed(() => decode(new Message(bytes))) ?? {damage: 'not a complete snapshot'}

@@ -32,17 +32,25 @@ export interface Message {
 export type FileFilter = (file: string) => boolean
 
 /** The store's directory must have its original name, from which the checksum keys are derived. */
-export function* messagesOf(store: string, isWanted: FileFilter): Generator<Message | DiskProblem> {
+export function* messagesOf(
+  store: string,
+  isWanted: FileFilter,
+  from?: FilePosition,
+): Generator<Message | DiskProblem> {
   const names = new Set(filesIn(join(store, 'msgs')))
   const numbers = [...names].flatMap(name => /^(\d+)\.blk$/.exec(name)?.[1] ?? [])
-  for (const number of numbers) {
+  const first = from ? Number.parseInt(basename(from.file), 10) : 0
+  for (const number of numbers.filter(number => Number(number) >= first)) {
     const file = join(store, 'msgs', `${number}.blk`)
     const block = isWanted(file) ? contentOf(file) : undefined
     if (!block) continue
     const whole = {file, at: 0, bytes: block.length, problem: 'undecoded'} as const
     if (names.has(`${number}.key`)) yield {...whole, why: 'the block is encrypted'}
     else if (block.subarray(0, COMPRESSED.length).equals(COMPRESSED)) yield {...whole, why: 'the block is compressed'}
-    else yield* new Block(file, block, checksumKey(`${basename(store)}-${number}`)).read(number === numbers.at(-1))
+    else {
+      const key = checksumKey(`${basename(store)}-${number}`)
+      yield* new Block(file, block, key).read(number === numbers.at(-1), file === from?.file ? from.at : 0)
+    }
   }
 }
 
@@ -58,9 +66,9 @@ class Block {
     this.#key = key
   }
 
-  *read(isNewest: boolean): Generator<Message | DiskProblem> {
+  *read(isNewest: boolean, from = 0): Generator<Message | DiskProblem> {
     const size = this.#bytes.length
-    for (let at = 0; at < size; ) {
+    for (let at = from; at < size; ) {
       const length = this.#lengthAt(at)
       const message = this.#messageAt(at, length)
       const next = message ? at + length : this.#nextValid(at)

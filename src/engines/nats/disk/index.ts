@@ -5,7 +5,7 @@ import type {DiskLog, DiskState, LogAddress} from '../../api.ts'
 import {META_GROUP, partitionOf} from '../names.ts'
 import type {FileFilter} from './blocks.ts'
 import {type Assignment, assignmentsInCommand, assignmentsInSnapshot} from './commands.ts'
-import {entriesOf, snapshotsOf, termAndVote} from './raft-group.ts'
+import {entriesAndMarkers, entriesOf, snapshotsOf, termAndVote} from './raft-group.ts'
 import {recordsOf} from './stream.ts'
 
 const INSIDE_STORE = /^(.*)\/[^/]+\/(?:streams|_js_)(?:\/[^/]+(?:\/tav\.idx|\/(?:msgs|snapshots)(?:\/[^/]+)?)?)?$/
@@ -20,6 +20,7 @@ export function readStore(path: string): DiskState {
   const raftLog = (dir: string): DiskLog => ({
     hardState: termAndVote(dir, isWanted),
     entries: entriesOf(dir, isWanted),
+    entriesFrom: position => entriesAndMarkers(dir, isWanted, position),
     snapshots: snapshotsOf(dir, isWanted),
   })
   const groups = storesIn(root, '_js_')

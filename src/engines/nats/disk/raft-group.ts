@@ -1,7 +1,7 @@
 // The directory of a Raft group: `tav.idx`, `commit.idx`, the log in `msgs`, and `snapshots`.
 import {basename, join} from 'node:path'
 import {contentOf, filesIn} from '../../../io/node/live-files.ts'
-import type {DiskEntry, DiskLog, DiskProblem} from '../../api.ts'
+import type {DiskEntry, DiskLog, DiskMarker, DiskProblem, FilePosition} from '../../api.ts'
 import {PEER_ID_BYTES} from '../names.ts'
 import {type FileFilter, type Message, messagesOf} from './blocks.ts'
 import {CHECKSUM_BYTES, checksumKey} from './checksum.ts'
@@ -39,11 +39,21 @@ function storedCommit(group: string): number {
 type Entry = DiskEntry & {commands: Command[]}
 
 /** Each entry is a whole AppendEntries request, which may hold several commands. */
-export function* entriesOf(group: string, isWanted: FileFilter): Generator<Entry | DiskProblem> {
+export function* entriesOf(group: string, isWanted: FileFilter, from?: FilePosition): Generator<Entry | DiskProblem> {
   const commit = storedCommit(group)
-  for (const message of messagesOf(group, isWanted))
+  for (const message of messagesOf(group, isWanted, from))
     if ('problem' in message) yield message
     else if (!message.deleted) yield entryOf(message, commit)
+}
+
+export function* entriesAndMarkers(
+  group: string,
+  isWanted: FileFilter,
+  from?: FilePosition,
+): Generator<Entry | DiskMarker | DiskProblem> {
+  yield* entriesOf(group, isWanted, from)
+  for (const snapshot of snapshotsOf(group, isWanted))
+    yield 'problem' in snapshot ? snapshot : {...snapshot, marker: 'SnapshotMarker'}
 }
 
 function entryOf({position, sequence: index, payload}: Message, groupCommit: number): Entry | DiskProblem {
