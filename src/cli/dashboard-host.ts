@@ -1,6 +1,7 @@
 import {statSync} from 'node:fs'
-import {basename, join} from 'node:path'
+import {join} from 'node:path'
 import {createInterface} from 'node:readline'
+import type {Command} from '@oclif/core'
 import {execa} from 'execa'
 import type {NodeId} from '../base/ids.ts'
 import {nodeNames} from '../base/node-names.ts'
@@ -18,27 +19,30 @@ import {logFileOf} from '../supervisor/attached/attached.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import {type ClusterPlace, connect, readCluster, runsRoot} from '../supervisor/registry.ts'
 import {takeDown} from '../supervisor/take-down.ts'
-import type {Feed, Host, Running, RunningVerify} from '../tui/host.ts'
+import type {Feed, Host, MenuContext, Running, RunningVerify} from '../tui/host.ts'
+import type {MenuItem, MenuName} from '../tui/menu.ts'
+import {faultMenu} from './dashboard/fault-menu.ts'
+import {lacksOfCluster} from './dashboard/lacks.ts'
+import {suiteMenu} from './dashboard/suite-menu.ts'
+import {walFeed} from './dashboard/wal-feed.ts'
 import {withInvocation} from './invocation.ts'
-import {walLine} from './render/wal-row.ts'
+import {recordedLab, verifyCommand} from './recorded-lab.ts'
+import {scaffold} from './scaffold.ts'
 import {tildePath} from './status-table.ts'
 import {Tail} from './tail.ts'
-import {type WalSource, walSources} from './wal/raft/sources.ts'
-import {WalTail} from './wal/raft/wal-tail.ts'
-import {kindsOf} from './wal/selection.ts'
 
 const TAIL_BYTES = 65_536
-const FIRST_ROWS = 200
-/** The data directories are rescanned once in this many calls. */
-const RESCAN_EVERY_CALLS = 8
 const DOWN_MS = 30_000
 
 /** Gives the dashboard its cluster, files and child processes. */
 export class ClusterHost implements Host {
   readonly #place: ClusterPlace
   readonly #requester: Requester
+  readonly #commands: readonly Command.Cached[]
+  readonly #savedLabs: MenuItem[] = []
 
-  constructor(place: ClusterPlace, requester: Requester) {
+  constructor(place: ClusterPlace, requester: Requester, commands: readonly Command.Cached[]) {
+    this.#commands = commands
     this.#place = place
     this.#requester = requester
   }
@@ -52,42 +56,7 @@ export class ClusterHost implements Host {
   }
 
   walFeed(group: string): Feed {
-    let known: string | undefined
-    let tail: WalTail | undefined
-    let calls = 0
-    return () => {
-      let first = false
-      // Replicas appear with the first write to a topic, and nodes with the cluster.
-      if (calls++ % RESCAN_EVERY_CALLS === 0) {
-        const sources = this.#sources(group)
-        const now = sources.map(s => s.place.dir).join(' ')
-        first = known !== now
-        if (first) {
-          known = now
-          tail = new WalTail(sources, {kinds: kindsOf(undefined, false)})
-          tail.skipTo(TAIL_BYTES)
-        }
-      }
-      const rows = [...(tail?.pass() ?? [])].map(({seen, file, source}) => ({
-        text: ` ${walLine(seen, `n${source.node}`, basename(file))}`,
-        stored:
-          seen.seen === 'record' && seen.content.kind === 'HardState' && source.node !== undefined
-            ? {node: source.node, term: seen.content.term, vote: seen.content.vote}
-            : undefined,
-        ...(seen.seen === 'invalid' ? {tone: 'bad' as const} : {}),
-      }))
-      return first ? rows.slice(-FIRST_ROWS) : rows
-    }
-  }
-
-  #sources(group: string): WalSource[] {
-    const {name, dir} = this.#place
-    try {
-      return walSources([], {cluster: name, dir, group})
-    } catch {
-      // No node exists yet, or none has a replica of the group.
-      return []
-    }
+    return walFeed(this.#place, group)
   }
 
   logFeed(node: NodeId): Feed {
@@ -115,17 +84,34 @@ export class ClusterHost implements Host {
     return child(['load', '--quiet', '--with-creator', ...this.#clusterArgs()], {cluster: this.#place.name, held: true})
   }
 
-  verify(report: (line: HostLine) => void): RunningVerify {
+  verify(suite: string, report: (line: HostLine) => void): RunningVerify {
     const place = this.#place
     // The journal distinguishes the run's actions from those of the user.
     const who = {...this.#requester, name: 'chronik verify'}
-    const request = {suite: 'recovery', ...placeOptions(place), seed: drawSeed()}
-    const running = startSuite({request, lab: findLab('recovery'), cluster: place, who}, report)
+    const request = {suite, ...placeOptions(place), seed: drawSeed()}
+    const running = startSuite({request, lab: findLab(suite), cluster: place, who}, report)
     return {
       runPath: tildePath(running.dir),
       done: running.done.then(report => ({end: endOf(report), tone: toneOf(report)})),
       interrupt: () => running.interrupt(),
     }
+  }
+
+  menu(name: MenuName, context: MenuContext): MenuItem[] {
+    const {snapshot} = context
+    if (name === 'Faults') return faultMenu(this.#commands, lacksOfCluster(snapshot), context)
+    const {spec} = readCluster(this.#place)
+    return spec ? [...this.#savedLabs, ...suiteMenu(snapshot, suite => verifyCommand(suite, this.#place, spec))] : []
+  }
+
+  saveLab(name: string): string {
+    const {spec} = readCluster(this.#place)
+    if (!spec) throw new Error(`Cluster ${this.#place.name} does not exist.`)
+    const {command, source} = recordedLab(name, this.#place, spec)
+    scaffold('lab', name, source)
+    const summary = `Replays the saved faults on ${spec.engineOptions?.attached ? 'this' : 'a temporary'} cluster.`
+    this.#savedLabs.unshift({kind: 'command', name, summary, command, fields: []})
+    return command
   }
 
   async down(client: SupervisorClient): Promise<string> {

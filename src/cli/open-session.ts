@@ -1,3 +1,4 @@
+import type {Command} from '@oclif/core'
 import type {Requester} from '../contracts/action.ts'
 import type {ClusterPlace} from '../supervisor/registry.ts'
 import type {Session} from '../tui/session.ts'
@@ -11,7 +12,14 @@ import {hasUnicode} from './terminal.ts'
  */
 export async function openSession(
   place: ClusterPlace,
-  o: {clusterFlag: string; requester: Requester; colour: boolean; fromStart?: boolean; task?: number},
+  o: {
+    commands: readonly Command.Cached[]
+    clusterFlag: string
+    requester: Requester
+    colour: boolean
+    fromStart?: boolean
+    task?: number
+  },
 ): Promise<Session> {
   const {requester, colour, fromStart = false, clusterFlag, task} = o
   // Imported lazily, because it loads ink and react.
@@ -23,7 +31,7 @@ export async function openSession(
   const dir = tildePath(place.dir)
   const model = initialModel({name: place.name, clusterFlag, dir, asksOnLeave: fromStart, nowMs: Date.now()})
   const session = new Session({
-    host: new ClusterHost(place, requester),
+    host: new ClusterHost(place, requester, o.commands),
     model: task === undefined ? model : {...model, tour: tourFrom(task)},
     stdin: process.stdin,
     stdout: process.stdout,

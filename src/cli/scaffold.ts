@@ -10,7 +10,7 @@ import type {Screen} from './live-run.ts'
 const ENTRY_POINTS = ['lab', 'engine'] as const
 
 /** Writes NAME.ts into the current directory, and a tsconfig.json if there is none. Overwrites nothing. */
-export function scaffold(kind: (typeof ENTRY_POINTS)[number], name: string, text: string, screen: Screen): void {
+export function scaffold(kind: (typeof ENTRY_POINTS)[number], name: string, text: string, screen?: Screen): void {
   if (!/^[a-z0-9][a-z0-9-]{0,62}$/.test(name))
     throw new UsageError(
       `Invalid ${kind} name "${oneLine(name.slice(0, 80))}": use 1 to 63 lowercase letters, digits or hyphens; do not start with a hyphen.`,
@@ -21,8 +21,8 @@ export function scaffold(kind: (typeof ENTRY_POINTS)[number], name: string, text
   const config = resolve('tsconfig.json')
   const fresh = !existsSync(config)
   if (fresh) writeFileSync(config, `${JSON.stringify(tsconfig(), null, 2)}\n`, {flag: 'wx'})
-  if (screen.asJson) screen.json({file, tsconfig: fresh ? config : null})
-  else screen.out(`${name}.ts\ntsconfig.json${fresh ? '' : ' already exists and was not changed'}`)
+  if (screen?.asJson) screen.json({file, tsconfig: fresh ? config : null})
+  else screen?.out(`${name}.ts\ntsconfig.json${fresh ? '' : ' already exists and was not changed'}`)
 }
 
 function tsconfig(): object {

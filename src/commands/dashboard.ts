@@ -30,7 +30,13 @@ export default class Dashboard extends BaseCommand {
     // Fail before the alternate screen opens if the cluster is not running.
     ;(await this.supervisor()).close()
     const {requester, colour, clusterFlag} = this
-    const session = await openSession(place, {clusterFlag, requester, colour, fromStart: flags['from-start']})
+    const session = await openSession(place, {
+      commands: this.config.commands,
+      clusterFlag,
+      requester,
+      colour,
+      fromStart: flags['from-start'],
+    })
     const stillRunning = `Cluster ${place.name} is still running. To stop it:`
     this.onInterrupt(() => {
       session.close()

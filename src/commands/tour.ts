@@ -33,7 +33,7 @@ export default class Tour extends BaseCommand {
     const clusterFlag = ` --dir ${shellWord(dir)}`
     const session = await openSession(
       {name: 'tour', dir, here: clusterFlag},
-      {clusterFlag, requester, colour, task: flags.from - 1},
+      {commands: this.config.commands, clusterFlag, requester, colour, task: flags.from - 1},
     )
     const signalled = new Promise<undefined>(resolve => this.onInterrupt(() => resolve(undefined)))
     const left = await Promise.race([session.show(), signalled])

@@ -1,9 +1,10 @@
 // What follows from the definitions in kinds/: the Action type, validation, command lines and the names of `--faults`.
 import {UsageError} from '../base/errors.ts'
+import type {NodeId} from '../base/ids.ts'
 import {nearest} from '../base/nearest.ts'
 import {oneLine} from '../base/one-line.ts'
 import {type Lacks, unmetNeed} from '../contracts/capabilities.ts'
-import type {ActionDefinition, FaultType} from './definition.ts'
+import type {ActionDefinition, FaultType, Preset} from './definition.ts'
 import * as kinds from './kinds/index.ts'
 
 type Entry = (typeof kinds)[keyof typeof kinds]
@@ -31,7 +32,7 @@ const DRAW_ORDER: readonly FaultName[] = [
   'wipe',
   'corrupt',
 ]
-const rank = ({name}: Fault): number => (DRAW_ORDER.includes(name) ? DRAW_ORDER.indexOf(name) : DRAW_ORDER.length)
+const rank = ({name}: {name: string}): number => [...DRAW_ORDER, name].indexOf(name)
 
 const ENTRIES: readonly Entry[] = Object.values(kinds).sort((a, b) => (a.name < b.name ? -1 : 1))
 
@@ -86,4 +87,20 @@ export function parseFaults(list: string, defaults: readonly FaultName[]): Fault
 /** Why a cluster does not support a fault type; undefined if it does. */
 export function whyUnsupported(name: FaultName, lacks: Lacks): string | undefined {
   return unmetNeed(lacks, faultNamed(name).needs)?.reason
+}
+
+/** The presets of every fault, each with all that it needs. Their actions select no node yet. */
+export function presetsFor(lacks: Lacks): Array<Preset<Action>> {
+  const faults = ACTIONS.filter(definition => !definition.isRecovery).sort((a, b) => rank(a) - rank(b))
+  return faults.flatMap(({name, needs = [], presets}) => {
+    const bare = {do: name} as Action
+    const all: Array<Preset<object>> = presets?.(need => !unmetNeed(lacks, [need])) ?? [
+      {name: actionArguments(bare), action: bare},
+    ]
+    return all.map(preset => ({
+      ...preset,
+      action: {...preset.action, who: {nodes: [] as NodeId[]}} as Action,
+      needs: [...needs, ...(preset.needs ?? [])],
+    }))
+  })
 }

@@ -35,8 +35,20 @@ export interface ActionDefinition<A extends AnyAction> {
   command(action: A): Array<string | false | undefined>
   /** A phrase for schedules and bug reports, where `nodes` describes the target. Default: the command. */
   describe?(action: Untargeted<A>, nodes: string): string
+  /** Its entries in the dashboard's fault menu. Default: the action without parameters, unless it is a recovery. */
+  presets?(has: (need: Need) => boolean): Array<Preset<Untargeted<A>>>
   /** Commands to suggest afterwards. */
   next?(action: A, facts: readonly Fact[]): string[]
+}
+
+/** A typical use of an action. The user chooses the target, and may change every flag of its command. */
+export interface Preset<A> {
+  name: string
+  action: A
+  /** In addition to those of the action. */
+  needs?: readonly Need[]
+  /** The first target to offer: one directed link, or all nodes. Default: the selected node. */
+  target?: 'link' | 'all'
 }
 
 /** A name in `--faults`: a fault that `nemesis`, `verify chaos`, `verify app` and `explore` can draw. */

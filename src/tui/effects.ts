@@ -1,4 +1,7 @@
+import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {type Action, actionToCommand} from '../faults/catalogue.ts'
+import {focused} from './focused.ts'
+import type {MenuName} from './menu.ts'
 import type {Command, Model} from './model.ts'
 
 /** An effect that a key press requests. */
@@ -9,7 +12,10 @@ export type Effect =
   | {effect: 'up'; id: number}
   | {effect: 'down'; id: number}
   | {effect: 'load'; on: boolean}
-  | {effect: 'verify'}
+  | {effect: 'verify'; suite: string}
+  | {effect: 'menu'; name: MenuName}
+  | {effect: 'inject'; id: number; words: string[]}
+  | {effect: 'saveLab'; id: number; name: string}
   | {effect: 'leave'; stop: boolean}
 
 export interface Pressed {
@@ -37,4 +43,11 @@ export function begun(model: Model, line: string): {model: Model; id: number} {
 export function act(model: Model, action: Action): Pressed {
   const started = begun(model, actionToCommand(action) + model.clusterFlag)
   return only(started.model, {effect: 'act', id: started.id, action})
+}
+
+/** Calls `then` only if the supervisor is running. */
+export function alive(model: Model, key: Key, then: (shown: ClusterSnapshot) => Pressed): Pressed {
+  const shown = focused(model)
+  if (model.gone) return withMessage(model, `${key}: ${model.name} is ${model.gone.word}; u starts it`)
+  return shown ? then(shown) : withMessage(model, `${key}: no status for ${model.name} yet`)
 }

@@ -3,10 +3,12 @@ import {formatAge} from '../base/units.ts'
 import {describeGroup, describeQuorum} from '../contracts/describe-quorum.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {focused} from './focused.ts'
-import {commandRows, type Format, helpOf, keyRows} from './footer.ts'
+import {type Format, footer} from './footer.ts'
 import {header} from './header.ts'
+import {helpRows} from './key-help.ts'
 import {clock} from './labels.ts'
 import {fitted, type Line, rule, type Size, type Span, span} from './lines.ts'
+import {menuRows} from './menu-pane.ts'
 import type {Model} from './model.ts'
 import {nodeTable} from './node-table.ts'
 import {EMPTY_WORDS, followLabel, paneRows, paneTitle} from './panes.ts'
@@ -23,6 +25,8 @@ const FULL: Size = {columns: 112, rows: 36}
 /** The full layout always has space for this many nodes. More get at most a third of the rows. */
 const NODE_ROWS_FULL = 9
 const EVENT_ROWS_LEAST = 6
+/** A menu that would get fewer rows also takes those of the node table. */
+const MENU_ROWS_LEAST = 11
 const EVENT_ROWS_GUIDED = 3
 /** The number of events shown below the checks of `verify`. */
 const EVENTS_BESIDE = 3
@@ -56,23 +60,27 @@ function formatOf(size: Size): Format {
   return size.rows < 20 ? 'compact' : 'usual'
 }
 
+export function showsWal(model: Model, size: Size): boolean {
+  return model.focus === 'wal' || (formatOf(size) === 'full' && !model.zoomed)
+}
+
 function drawn(model: Model, size: Size, rows: number): Line[] {
   const width = size.columns
   const format = formatOf(size)
   const shown = focused(model)
   const top: Line[] = [header(model, width)]
   if (format !== 'compact') top.push([span(rule(width))])
-  // The key list needs every row.
-  if (!model.help) top.push(...guideRows(model, width))
-  const foot: Line[] = [
-    ...(format === 'compact' ? [] : [[span(rule(width))]]),
-    ...commandRows(model, width, format),
-    ...keyRows(model, width, format),
-  ]
+  if (model.help) return [...top, ...helpRows(model, width, rows - top.length)]
+  top.push(...guideRows(model, width))
+  const foot: Line[] = [...(format === 'compact' ? [] : [[span(rule(width))]]), ...footer(model, width, format)]
   const available = rows - top.length - foot.length
   if (!shown) return [...top, ...pane(model, width, available, format), ...foot]
-  if (model.zoomed || (model.help && format !== 'full'))
-    return [...top, ...pane(model, width, available, format), ...foot]
+  if (model.menu) {
+    const nodes = shown.nodes.length
+    const table = available - nodes > MENU_ROWS_LEAST ? nodeTable(model, shown, width, nodes) : []
+    return [...top, ...table, ...menuRows(model, model.menu, width, available - table.length), ...foot]
+  }
+  if (model.zoomed) return [...top, ...pane(model, width, available, format), ...foot]
   if (format === 'full') return [...top, ...full(model, shown, width, available), ...foot]
   const least = format === 'compact' ? 2 : model.tour ? EVENT_ROWS_GUIDED : EVENT_ROWS_LEAST
   const nodes = Math.max(1, Math.min(shown.nodes.length, available - 3 - least))
@@ -121,14 +129,13 @@ function pane(model: Model, width: number, height: number, format: Format): Line
   return [[span(text)], ...paneRows(shown, width, height - 1, EMPTY_WORDS[name])]
 }
 
-/** The key list, the last command's full result, or the checks of `verify`. `beside` also shows the latest events. */
+/** The last command's full result, or the checks of `verify`. `beside` also shows the latest events. */
 function overlay(model: Model, width: number, height: number, beside: boolean): Line[] | undefined {
   const body = (title: string, right: string, lines: Line[], rows = height): Line[] => {
     const taken: Line[] = lines.slice(0, rows - 1).map(line => fitted(line, width))
     while (taken.length < rows - 1) taken.push([])
     return [[span(rule(width, title, right))], ...taken]
   }
-  if (model.help) return body('Keys', 'press any key to return', helpRows(model, width, height - 1))
   if (model.typing?.what === 'command' && model.command.line !== '') {
     const {line, result, full = [result]} = model.command
     const text = [...wrapped(`$ ${line}`, width - 4), ...full.flatMap(row => wrapped(row, width - 4))]
@@ -148,16 +155,6 @@ function overlay(model: Model, width: number, height: number, beside: boolean): 
     return [...upper, [title], ...paneRows(model.panes.events, width, EVENTS_BESIDE, EMPTY_WORDS.events)]
   }
   return undefined
-}
-
-/** Uses two columns if one is too short. */
-function helpRows(model: Model, width: number, height: number): Line[] {
-  const row = ([keys, what]: readonly [string, string]): string => ` ${keys.padEnd(16)} ${what}`
-  const rows = helpOf(model).map(row)
-  if (rows.length <= height || width < 110) return rows.map(text => [span(text)])
-  const half = Math.ceil(rows.length / 2)
-  const column = Math.floor(width / 2)
-  return rows.slice(0, half).map((text, i) => [span(text.padEnd(column).slice(0, column)), span(rows[half + i] ?? '')])
 }
 
 /**

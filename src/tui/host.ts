@@ -1,11 +1,13 @@
-import type {NodeId} from '../base/ids.ts'
+import type {GroupName, NodeId} from '../base/ids.ts'
+import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import type {HostLine} from '../report/run-events.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import type {Tone} from './lines.ts'
+import type {MenuItem, MenuName} from './menu.ts'
 import type {RowContent} from './model.ts'
 
-/** Returns the rows that were added since the last call. */
-export type Feed = () => RowContent[]
+/** Returns the rows that were added since the last call. A costly feed reads nothing while its pane is hidden. */
+export type Feed = (isShown: boolean) => RowContent[]
 
 /** A child process of the dashboard. */
 export interface Running {
@@ -17,6 +19,13 @@ export interface RunningVerify {
   runPath: string
   done: Promise<{end: string; tone: Tone}>
   interrupt(): void
+}
+
+/** What the dashboard shows when a menu opens. */
+export interface MenuContext {
+  snapshot: ClusterSnapshot
+  group: GroupName
+  selected: NodeId
 }
 
 /** The dashboard's I/O other than the terminal. `cli/dashboard-host.ts` implements it. */
@@ -31,8 +40,11 @@ export interface Host {
   run(words: readonly string[], onLine: (text: string) => void): Running
   /** `chronik load` as a child that ends with this process. */
   load(): Running & {pid: number | undefined}
-  /** `chronik verify recovery` on this cluster. */
-  verify(report: (line: HostLine) => void): RunningVerify
+  /** `chronik verify` on this cluster. */
+  verify(suite: string, report: (line: HostLine) => void): RunningVerify
+  menu(name: MenuName, context: MenuContext): MenuItem[]
+  /** `chronik lab new NAME --from-events`. Returns the command that runs the lab. */
+  saveLab(name: string): string
   /** Stops the cluster and keeps its data. */
   down(client: SupervisorClient): Promise<string>
 }

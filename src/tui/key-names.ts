@@ -4,6 +4,8 @@ import type {Key} from './effects.ts'
 export interface InkKey {
   upArrow?: boolean
   downArrow?: boolean
+  leftArrow?: boolean
+  rightArrow?: boolean
   pageUp?: boolean
   pageDown?: boolean
   return?: boolean
@@ -18,6 +20,8 @@ export interface InkKey {
 export function keyNames(input: string, key: InkKey): Key[] {
   if (key.upArrow) return ['up']
   if (key.downArrow) return ['down']
+  if (key.leftArrow) return ['left']
+  if (key.rightArrow) return ['right']
   if (key.pageUp) return ['pageup']
   if (key.pageDown) return ['pagedown']
   if (key.return) return ['enter']

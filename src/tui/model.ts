@@ -3,6 +3,7 @@ import type {JournalEvent} from '../contracts/journal.ts'
 import type {ClusterHealth, ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import type {NumberedVerdict} from '../report/results.ts'
 import type {Tone} from './lines.ts'
+import type {Menu, MenuItem} from './menu.ts'
 
 export type PaneName = 'events' | 'wal' | 'log' | 'output' | 'verify'
 
@@ -145,6 +146,11 @@ export interface Model {
   focus: PaneName
   zoomed: boolean
   help: boolean
+  /** Counts the presses of PgDn. The first page follows the last. */
+  helpPage: number
+  menu?: Menu
+  /** The last fault from the menu, with the user's values. */
+  lastFault?: MenuItem
   loads: readonly LoadFigure[]
   /** Acknowledged writes in each second. */
   rates: readonly number[]
@@ -185,6 +191,7 @@ export function initialModel(o: {
     focus: 'events',
     zoomed: false,
     help: false,
+    helpPage: 0,
     loads: [],
     rates: [],
     command: {id: 0, line: '', result: '', state: 'message'},

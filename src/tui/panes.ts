@@ -1,6 +1,6 @@
-import {lastUpTo, shownRows} from './keys.ts'
 import {cells, fitted, type Line, span} from './lines.ts'
 import type {Model, Pane} from './model.ts'
+import {lastUpTo, shownRows} from './pane-state.ts'
 import {wrapped} from './verify-pane.ts'
 
 /** The column at which an event's text begins. Wrapped lines are indented to it. */

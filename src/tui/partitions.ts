@@ -31,3 +31,14 @@ export function unwritable(shown: ClusterSnapshot): string[] {
     .filter(p => !up.has(p.leader) || p.isr.length < Math.min(least, p.replicas.length))
     .map(nameOf)
 }
+
+/** Unwritable partitions, then those with a replica that is out of sync or not up, then the others. */
+export function troubledFirst(shown: ClusterSnapshot): PartitionState[] {
+  const refusing = new Set(unwritable(shown))
+  const up = new Set(shown.nodes.filter(n => n.state === 'up').map(n => n.id))
+  const rank = (p: PartitionState): number => {
+    if (refusing.has(nameOf(p))) return 0
+    return p.replicas.every(node => up.has(node) && p.isr.includes(node)) ? 2 : 1
+  }
+  return partitionsOf(shown).sort((a, b) => rank(a) - rank(b))
+}

@@ -5,6 +5,7 @@ import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.t
 import type {HostLine} from '../report/run-events.ts'
 import {focused} from './focused.ts'
 import type {Tone} from './lines.ts'
+import {type MenuItem, type MenuName, openMenu} from './menu.ts'
 import {
   emptied,
   type Gone,
@@ -29,6 +30,7 @@ export type Input =
   | {what: 'rows'; pane: 'wal' | 'log' | 'output'; rows: readonly RowContent[]; anew?: boolean}
   | {what: 'gone'; gone: Gone}
   | {what: 'back'}
+  | {what: 'menu'; name: MenuName; items: readonly MenuItem[]}
   | {what: 'progress'; id: number; text: string}
   | {what: 'result'; id: number; text: string; full?: readonly string[]; ok: boolean}
   | {what: 'ownLoad'; pid: number | undefined}
@@ -36,6 +38,8 @@ export type Input =
   | {what: 'verifyStarted'; runPath: string; of?: number}
   | {what: 'runEvent'; line: HostLine}
   | {what: 'verifyDone'; end: string; tone: Tone}
+
+export type Dispatch = (input: Input) => void
 
 const ROWS_KEPT = 2_000
 /** A `load` process that reports nothing for this long is presumed dead. */
@@ -58,9 +62,17 @@ export function reduce(model: Model, h: Input): Model {
       return {...model, panes: {...model.panes, [h.pane]: appended(before, h.rows)}}
     }
     case 'gone':
-      return {...model, gone: h.gone, loads: [], question: model.question === 'leave' ? 'leave' : undefined}
+      return {
+        ...model,
+        gone: h.gone,
+        loads: [],
+        menu: undefined,
+        question: model.question === 'leave' ? 'leave' : undefined,
+      }
     case 'back':
       return {...model, gone: undefined, endedBy: undefined}
+    case 'menu':
+      return {...model, menu: openMenu(h.name, h.items, model.lastFault)}
     case 'progress':
       if (h.id !== model.command.id || model.command.state !== 'running') return model
       return {...model, command: {...model.command, result: joined(model.command.result, h.text)}}

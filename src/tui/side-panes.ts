@@ -3,7 +3,7 @@ import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {clock} from './labels.ts'
 import {cells, cut, fitted, type Line, padded, type Span, span} from './lines.ts'
 import type {LoadFigure, Model} from './model.ts'
-import {nameOf, partitionsOf} from './partitions.ts'
+import {nameOf, troubledFirst} from './partitions.ts'
 
 /** The totals of all running loads. */
 function sums(loads: readonly LoadFigure[]) {
@@ -60,7 +60,7 @@ function loadPane(model: Model): Line[] {
 const LEFT_CELLS = 59
 
 function partitionPane(model: Model, shown: ClusterSnapshot, rows: number): Span[] {
-  const all = partitionsOf(shown)
+  const all = troubledFirst(shown)
   const position = shown.hasOwnClient ? ' TERM      END OFFSET' : 'EPOCH  HIGH WATERMARK'
   const lines = [span(`   PARTITION   LEADER  ${position}  IN SYNC`, 'dim')]
   const available = all.length > rows - 1 ? rows - 2 : rows - 1

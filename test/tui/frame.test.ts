@@ -71,6 +71,38 @@ describe('frame', () => {
     )
   })
 
+  it('lists unwritable partitions first, then under-replicated ones', () => {
+    const isrs = [[1, 2, 3], [1, 2, 3], [1, 2, 3], [1, 2], [1]]
+    const partitions = isrs.map((isr, partition) => ({
+      topic: 't',
+      partition,
+      leader: isr.length > 1 ? 1 : 0,
+      epoch: 1,
+      replicas: [1, 2, 3],
+      isr,
+    }))
+    const nodes = [1, 2, 3].map(id => upNode(id)).map(n => ({...n, live: n.live && {...n.live, partitions}}))
+    const model = told(empty(), {what: 'snapshot', snapshot: snapshot({nodes}), nowMs: NOW})
+    expect(drawn(model, LARGE).match(/(?<=^ {3})t\/\d/gm)).toEqual(['t/4', 't/3'])
+  })
+
+  it('shows every word of the key help at any size', () => {
+    const helpWords = (size: Size): string => {
+      const pages = [0, 1, 2, 3].map(n => drawn(keys(killedLeader(), '?', ...Array(n).fill('pagedown')), size))
+      return [...new Set(pages)]
+        .map(page => page.split(/── Keys.*/)[1])
+        .join('')
+        .replace(/\s+/g, ' ')
+    }
+    const all = helpWords({columns: 200, rows: 60})
+    for (const columns of [60, 79, 112, 140])
+      for (const rows of [12, 24, 36]) {
+        expect(helpWords({columns, rows})).toBe(all)
+        expect(drawn(killedLeader(), {columns, rows})).toMatch(/\? keys\s+q quit/)
+        expect(drawn(keys(killedLeader(), 'v'), {columns, rows})).toContain('Enter confirm · Esc back')
+      }
+  })
+
   it('planted and verified: the header says so', () => {
     const planted = told(killedLeader(), {
       what: 'snapshot',

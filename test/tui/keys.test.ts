@@ -1,8 +1,10 @@
 import {describe, expect, it} from 'vitest'
 import type {Action} from '../../src/faults/catalogue.ts'
 import type {Effect} from '../../src/tui/effects.ts'
-import {pressed, shownRows, splitArguments} from '../../src/tui/keys.ts'
+import {pressed} from '../../src/tui/keys.ts'
 import type {Model} from '../../src/tui/model.ts'
+import {shownRows} from '../../src/tui/pane-state.ts'
+import {splitArguments} from '../../src/tui/split-arguments.ts'
 import {drawn, empty, figure, killedLeader, NOW, snapshot, told, upNode} from './sample.ts'
 
 function press(model: Model, ...keys: string[]): {model: Model; effects: Effect[]} {
@@ -140,7 +142,7 @@ describe('keys', () => {
     const verify = press(killedLeader(), 'v')
     expect([verify.model.question, verify.effects]).toEqual(['verify', []])
     expect(press(verify.model, 'n').effects).toEqual([])
-    expect(press(verify.model, 'enter').effects).toEqual([{effect: 'verify'}])
+    expect(press(verify.model, 'enter').effects).toEqual([{effect: 'verify', suite: 'recovery'}])
   })
 
   it('q and Ctrl-C leave; where the dashboard came with the cluster they ask first', () => {

@@ -1,15 +1,8 @@
 import {Flags, type Interfaces} from '@oclif/core'
-import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
+import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {BaseCommand} from '../../cli/base.ts'
-import {JournalFile, sinceWallMs} from '../../cli/journal-file.ts'
+import {recordedLab} from '../../cli/recorded-lab.ts'
 import {scaffold} from '../../cli/scaffold.ts'
-import {isClusterStart} from '../../contracts/journal.ts'
-import {DEFAULT_ENGINE} from '../../engines/index.ts'
-import {labSource} from '../../explore/lab-source.ts'
-import {sessionTestCase} from '../../explore/session.ts'
-import {rerunCommand} from '../../report/request.ts'
-import {engineOptionsAsTyped, placeOptions} from '../../runner/resolved-run.ts'
-import {drawSeed} from '../../runner/run.ts'
 
 export default class LabNew extends BaseCommand {
   static override summary =
@@ -34,39 +27,12 @@ export default class LabNew extends BaseCommand {
     if (flags.since !== undefined && !flags['from-events']) throw new UsageError('--since requires --from-events.')
     const [name] = this.words
     const {command, source} = flags['from-events']
-      ? this.#recorded(name, flags.since)
+      ? recordedLab(name, this.place(), this.existing().spec, flags.since)
       : {command: `chronik verify ./${name}.ts`, source: starter(name)}
     scaffold('lab', name, source, this.screen)
     this.next(command)
     return EXIT.ok
   }
-
-  #recorded(name: string, since: string | undefined): {command: string; source: string} {
-    const {dir, name: cluster, spec} = this.existing()
-    const testCase = sessionTestCase(
-      dir,
-      spec,
-      since === undefined ? lastStartMs(dir) : sinceWallMs(since, dir, Date.now()),
-    )
-    if (testCase.incidents.length === 0) {
-      const message = `No fault was recorded on ${cluster} ${since === undefined ? 'since it was started' : 'in that time'}.`
-      throw new ChronikError('CHRONIK_NO_FAULT', EXIT.labState, message, {next: 'chronik events'})
-    }
-    const {engine, engineOptions, plant} = spec
-    const set = Object.entries(engineOptions?.properties ?? {}).map(pair => pair.join('='))
-    const where = engineOptions?.attached
-      ? placeOptions(this.place())
-      : {...engineOptionsAsTyped({engine: engine === DEFAULT_ENGINE ? undefined : engine, engineOptions}, {set}), plant}
-    const file = `./${name}.ts`
-    const command = rerunCommand({suite: file, ...where, seed: drawSeed()})
-    return {command, source: labSource(name, testCase, [`Recorded on the cluster ${cluster}.`, `Run it: ${command}`])}
-  }
-}
-
-function lastStartMs(dir: string): number {
-  let wallMs = 0
-  for (const event of new JournalFile(dir).events()) if (isClusterStart(event)) wallMs = event.wallMs
-  return wallMs
 }
 
 function starter(name: string): string {

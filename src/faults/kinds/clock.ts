@@ -22,6 +22,7 @@ export const clock: ActionDefinition<ClockAction> & FaultType<ClockAction, 'cloc
   isPromised: () => true,
   fields: {who, byMs: integer(-MS_MAX, MS_MAX), forMs: maybeMs},
   command: ({who, byMs, forMs}) => ['clock', selectorFlags(who), `--by=${duration(byMs)}`, durationFlag('for', forMs)],
+  presets: () => [{name: 'clock jump', action: {do: 'clock', byMs: 60_000}}],
   next: () => ['chronik fault ls', 'chronik heal'],
   draw: ({random}) => ({do: 'clock', byMs: random.below(2 * SHIFT_MS_MAX) - SHIFT_MS_MAX}),
 }

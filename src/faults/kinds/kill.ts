@@ -77,6 +77,15 @@ export const kill: ActionDefinition<KillAction> & FaultType<KillAction, 'kill'> 
       return `cut the power of ${nodes}${at ? ` at ${at}` : ''}, losing ${losesAll ? 'all' : 'some'} unsynced data`
     return at ? `crash ${nodes} at ${at}` : `kill ${nodes} (${signal})`
   },
+  presets: has => [
+    {name: 'kill', action: {do: 'kill'}},
+    {name: 'power loss', needs: powerLoss.needs, action: {do: 'kill', powerLoss: true}},
+    {
+      name: 'crash point',
+      needs: crashPoint.needs,
+      action: {do: 'kill', at: has('crash-points') ? 'partition-wal.sync.before' : 'after:write'},
+    },
+  ],
   next: ({repeat = 1}) => (repeat > 1 ? ['chronik status'] : ['chronik hardstate', 'chronik start']),
   draw: () => ({do: 'kill'}),
 }

@@ -47,6 +47,11 @@ export const link: ActionDefinition<LinkAction> & FaultType<LinkAction, 'link'> 
     shape.bytesPerSecond !== undefined && `--bandwidth ${shape.bytesPerSecond}B/s`,
     durationFlag('for', forMs),
   ],
+  presets: () => [
+    {name: 'slow links', action: {do: 'link', shape: {latencyMs: 200}}},
+    {name: 'slow link, one-way', target: 'link', action: {do: 'link', shape: {latencyMs: 200}}},
+    {name: 'packet loss', action: {do: 'link', shape: {lossPercent: 10}}},
+  ],
   next: () => ['chronik link ls', 'chronik heal'],
   draw: ({link, random}) => ({
     do: 'link',

@@ -45,6 +45,10 @@ export const partition: ActionDefinition<PartitionAction> & FaultType<PartitionA
     const what = groups ? `split the network into ${groups.map(nodeNames).join(' | ')}` : `isolate ${nodes}`
     return `${what}${oneWay ? `, ${oneWay}bound only` : ''}${clients ? ', from clients too' : ''}`
   },
+  presets: () => [
+    {name: 'partition', action: {do: 'partition'}},
+    {name: 'partition, one-way', action: {do: 'partition', oneWay: 'in'}},
+  ],
   next: () => ['chronik link ls', 'chronik heal'],
   draw: ({has, random}) => ({
     do: 'partition',

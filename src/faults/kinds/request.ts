@@ -31,6 +31,8 @@ export interface RequestAction extends RequestFault {
   do: 'request'
 }
 
+const PRESETS = [{how: 'hold'}, {how: 'delay', byMs: 5_000}, {how: 'duplicate'}, {how: 'drop'}] as const
+
 export const request: ActionDefinition<RequestAction> = {
   name: 'request',
   needs: ['links'],
@@ -57,4 +59,11 @@ export const request: ActionDefinition<RequestAction> = {
     durationFlag('for', action.forMs),
   ],
   next: () => ['chronik fault ls', 'chronik heal'],
+  presets: () =>
+    PRESETS.map(fault => ({
+      name: `request ${fault.how}`,
+      needs: ['kafka-protocol'],
+      target: 'all',
+      action: {do: 'request', api: 'Produce', ...fault},
+    })),
 }

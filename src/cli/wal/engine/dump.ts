@@ -68,7 +68,7 @@ function isSelected(row: DecodedItem, {kinds, index}: Selection): boolean {
   return kinds.has(KINDS[row.kind]) && (!index || (number >= index.from && number <= index.to))
 }
 
-function textOf(row: DecodedItem): string {
+export function textOf(row: DecodedItem): string {
   if (row.kind === 'Problem') {
     const next = row.nextStart ? `. ${row.nextStart.text}` : ''
     return `${row.problem.toUpperCase()}  ${row.bytes} bytes: ${row.why}${next}`

@@ -10,9 +10,12 @@ const DATA_SHOWN_MAX = 200
 const FIELDS_SHOWN_MAX = 1_000
 
 export function batchRow(seen: KafkaSeen, why: string | undefined): string {
-  const place = `${String(seen.at).padStart(6)}  ${String(seen.bytes).padStart(6)}`
+  return `${String(seen.at).padStart(6)}  ${String(seen.bytes).padStart(6)}  ${batchText(seen, why)}`
+}
+
+export function batchText(seen: KafkaSeen, why?: string): string {
   if (seen.seen === 'invalid')
-    return `${place}  ${seen.header ? 'BAD' : '-  '}  ${sanitise(seen.why)}${seen.end ? ' (to the end of the file)' : ''}`
+    return `${seen.header ? 'BAD' : '-  '}  ${sanitise(seen.why)}${seen.end ? ' (to the end of the file)' : ''}`
   const h = seen.header
   const cells = [
     `offset ${h.baseOffset}${h.lastOffsetDelta > 0 ? `-${h.baseOffset + h.lastOffsetDelta}` : ''}`,
@@ -24,7 +27,7 @@ export function batchRow(seen: KafkaSeen, why: string | undefined): string {
     h.producerId >= 0 ? `producer ${h.producerId} epoch ${h.producerEpoch} sequence ${h.baseSequence}` : '',
     why === undefined ? '' : `CANNOT BE READ: ${sanitise(why)}`,
   ]
-  return `${place}  ok   ${cells.filter(Boolean).join('  ')}`
+  return `ok   ${cells.filter(Boolean).join('  ')}`
 }
 
 export function batchJson(seen: KafkaSeen, file: string, why: string | undefined): Record<string, unknown> {

@@ -1,0 +1,106 @@
+// The fault menu. The catalogue supplies the entries, and the flags of their commands supply the fields.
+import type {Command} from '@oclif/core'
+import {invariant} from '../../base/invariant.ts'
+import {SELECTOR_ROLES} from '../../contracts/action.ts'
+import {type Lacks, unmetNeed} from '../../contracts/capabilities.ts'
+import {selectorFlags} from '../../faults/arguments.ts'
+import {type Action, actionArguments, definitionOf, hasTarget, presetsFor} from '../../faults/catalogue.ts'
+import type {Preset} from '../../faults/definition.ts'
+import type {MenuContext} from '../../tui/host.ts'
+import type {Field, MenuItem} from '../../tui/menu.ts'
+import {splitArguments} from '../../tui/split-arguments.ts'
+import {BaseCommand} from '../base.ts'
+import {nodeFlags} from '../nodes.ts'
+
+/** The value of a switch that is set. */
+const ON = 'on'
+
+export function faultMenu(commands: readonly Command.Cached[], lacks: Lacks, context: MenuContext): MenuItem[] {
+  return presetsFor(lacks).map(preset => {
+    const line = actionArguments(preset.action)
+    const command = commands.find(one => `${line} `.startsWith(`${nameOf(one)} `))
+    invariant(command !== undefined, 'every fault has a command', {line})
+    const {positional, given} = parse(line.slice(nameOf(command).length), command)
+    return {
+      kind: 'fault',
+      name: preset.name,
+      summary: command.summary ?? '',
+      command: `chronik ${nameOf(command)}`,
+      fields: [
+        ...argumentFields(command, positional),
+        ...(hasTarget(preset.action) ? [targetField(preset, command, context)] : []),
+        ...flagFields(command, given),
+      ],
+      whyNot: unmetNeed(lacks, preset.needs)?.reason,
+    }
+  })
+}
+
+function nameOf({id}: Command.Cached): string {
+  return id.replaceAll(':', ' ')
+}
+
+/** Unlike oclif's parser, this keeps each value as text. */
+function parse(text: string, {flags, usage}: Command.Cached): {positional: string[]; given: Map<string, string>} {
+  const words = splitArguments(text) ?? []
+  const positional: string[] = []
+  // The command has no terminal to ask on. Submitting the form confirms it.
+  const given = new Map<string, string>(String(usage).includes('--yes') ? [['yes', ON]] : [])
+  for (let i = 0; i < words.length; i++) {
+    const [, name, value] = /^--([^=]+)(?:=(.*))?$/.exec(words[i]) ?? []
+    if (name === undefined) positional.push(words[i])
+    else given.set(name, flags[name].type === 'boolean' ? ON : (value ?? words[++i]))
+  }
+  return {positional, given}
+}
+
+/** The arguments before the nodes, named as in the usage line. */
+function argumentFields({usage}: Command.Cached, values: readonly string[]): Field[] {
+  const names = String(usage).split(' ')
+  return values.map((value, i) => ({kind: 'arguments', name: names[i], summary: '', value, choices: []}))
+}
+
+function targetField(
+  {action, target}: Preset<Action>,
+  {flags}: Command.Cached,
+  {group, selected, snapshot}: MenuContext,
+): Field {
+  const field = {kind: 'arguments', name: 'target'} as const
+  const ids = snapshot.nodes.map(node => node.id)
+  if (target === 'link') {
+    const choices = ids.filter(id => id !== selected).flatMap(id => [`${selected}:${id}`, `${id}:${selected}`])
+    return {...field, summary: 'A:B is the link from node A to node B', value: choices[0] ?? '', choices}
+  }
+  // With a node id, the group only selects files.
+  const ofFiles = definitionOf(action)?.changesFiles ? group : undefined
+  const selectors = [
+    ...ids.map(id => ({nodes: [id], group: ofFiles})),
+    ...SELECTOR_ROLES.filter(role => role in flags).map(role => ({
+      role,
+      group: isSelector(flags.topic) ? group : undefined,
+    })),
+  ]
+  const choices = selectors.flatMap(who => selectorFlags(who) ?? [])
+  const value = target === 'all' ? '--all' : choices[ids.indexOf(selected)]
+  return {...field, summary: 'node ids, or a role such as --leader', value, choices}
+}
+
+/** The flags of the preset, then the command's other flags that can be combined with them. */
+function flagFields({flags}: Command.Cached, given: ReadonlyMap<string, string>): Field[] {
+  const isGiven = (name: string): boolean => given.has(name)
+  const others = Object.values(flags)
+    .filter(({name, hidden}) => !(hidden || isGiven(name) || isSelector(flags[name]) || name in BaseCommand.baseFlags))
+    .filter(({dependsOn = []}) => dependsOn.every(isGiven))
+  const preset = [...given.keys()].map(name => flags[name])
+  const excluded = preset.flatMap(flag => flag.exclusive ?? [])
+  return [...preset, ...others.filter(({name}) => !excluded.includes(name))].map(flag => {
+    const field = {name: `--${flag.name}`, summary: flag.summary ?? '', value: given.get(flag.name) ?? ''}
+    if (flag.type === 'boolean') return {...field, kind: 'switch', choices: ['', ON]}
+    return {...field, kind: 'option', choices: flag.options ? ['', ...flag.options] : []}
+  })
+}
+
+/** A command may give a flag such as `--topic` a meaning of its own. */
+function isSelector(flag: Command.Flag.Cached | undefined): boolean {
+  return Object.entries(nodeFlags).some(([name, {summary}]) => flag?.name === name && flag.summary === summary)
+}

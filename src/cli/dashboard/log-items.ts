@@ -1,0 +1,50 @@
+// Reads one node's log for `rereadFeed`. Without a partition, that is the metadata log.
+import {join} from 'node:path'
+import type {GroupName} from '../../base/ids.ts'
+import type {DecodedItem, DiskReader} from '../../engines/disk-reader.ts'
+import {FileWindow} from '../../inspect/file-window.ts'
+import {METADATA_LOG} from '../../inspect/kafka/names.ts'
+import {logDirOf} from '../../inspect/kafka/node.ts'
+import {type KafkaSeen, walkKafka} from '../../inspect/kafka/segment.ts'
+import {findFolders, segmentsOf} from '../../inspect/kafka/volume.ts'
+import {nodeFiles} from '../../io/node/read-only-files.ts'
+import {textOf} from '../wal/engine/dump.ts'
+import {batchText} from '../wal/kafka/rows.ts'
+import type {LogItem} from './reread-feed.ts'
+
+const TAIL_BYTES = 65_536
+/** Twice Kafka's default limit for a batch. */
+const TAIL_BYTES_MAX = 2 << 20
+
+/** The Raft log or, for a partition that has none, the records. */
+export function* decodedItems(read: DiskReader, dir: string, partition: GroupName | undefined): Generator<LogItem> {
+  const log = read(dir).find(({group}) => partition === undefined || group === partition)
+  if (!log) return
+  const kinds = new Set<DecodedItem['kind']>()
+  for (const item of log.items) {
+    if (item.kind === 'Record' && (kinds.has('Entry') || kinds.has('Snapshot'))) break
+    kinds.add(item.kind)
+    yield itemOf(item)
+  }
+  if (!kinds.has('HardState') && log.hardState) yield itemOf({kind: 'HardState', ...log.hardState})
+}
+
+function itemOf(item: DecodedItem): LogItem {
+  return {file: item.file, at: item.at, text: textOf(item).trimEnd(), isDamage: item.kind === 'Problem'}
+}
+
+/** The last batches of the two newest segments, so that a roll hides none. */
+export function* kafkaBatches(dir: string, partition: GroupName | undefined): Generator<LogItem> {
+  const logDir = join(logDirOf(nodeFiles, dir) ?? dir, partition?.replace(/\/(\d+)$/, '-$1') ?? METADATA_LOG)
+  const folders = nodeFiles.stat(logDir) ? findFolders(nodeFiles, logDir) : []
+  for (const {path, bytes} of folders.flatMap(folder => segmentsOf(nodeFiles, folder)).slice(-2))
+    for (const seen of lastBatches(new FileWindow(nodeFiles, path, bytes), TAIL_BYTES))
+      yield {file: path, at: seen.at, text: batchText(seen), isDamage: seen.seen === 'invalid'}
+}
+
+function lastBatches(window: FileWindow, bytes: number): KafkaSeen[] {
+  const from = Math.max(0, window.size - bytes)
+  // Reading may begin inside a batch.
+  const found = [...walkKafka(window, from)].filter(seen => from === 0 || seen.at > from)
+  return found.length > 0 || from === 0 || bytes >= TAIL_BYTES_MAX ? found : lastBatches(window, 2 * bytes)
+}
