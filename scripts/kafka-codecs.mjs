@@ -252,3 +252,27 @@ ${coordinatorTable(true)}
 ])
 `,
 )
+
+// Every API by its key.
+const requests = schemas.filter(schema => schema.type === 'request').sort((a, b) => a.apiKey - b.apiKey)
+const messages = schemas.filter(schema => schema.type === 'request' || schema.type === 'response')
+const codecOf = name => `{read: read${name}, write: write${name}}`
+const apiRow = ({apiKey, name, validVersions, flexibleVersions}) => {
+  const [first, last] = range(validVersions)
+  const versions = `first: ${first}, last: ${last}, flexible: ${range(flexibleVersions)?.[0] ?? LAST}`
+  return `  [${apiKey}, {${versions}, request: ${codecOf(name)}, response: ${codecOf(name.replace(/Request$/, 'Response'))}}],`
+}
+writeFileSync(
+  join(folder, 'generated', 'apis.ts'),
+  `// Made by scripts/kafka-codecs.mjs from the schemas of type "request" and "response".
+import type {WireReader, WireWriter} from '../wire.ts'
+${messages.map(m => `import {read${m.name}, write${m.name}} from './${kebab(m.name)}.ts'`).join('\n')}
+
+type Codec = {read(r: WireReader, v: number): object; write(w: WireWriter, m: object, v: number): void}
+type Api = {first: number; last: number; flexible: number; request: Codec; response: Codec}
+
+export const API_CODECS: ReadonlyMap<number, Api> = new Map<number, Api>([
+${requests.map(apiRow).join('\n')}
+])
+`,
+)

@@ -1,6 +1,5 @@
 import {viewOf} from '../base/bytes.ts'
 import {KafkaError} from '../formats/kafka/errors.ts'
-import {writeProduceRequest} from '../formats/kafka/generated/produce-request.ts'
 import {readRequestHeader} from '../formats/kafka/request-header.ts'
 import {WireReader, WireWriter} from '../formats/kafka/wire.ts'
 import type {Address} from '../io/ports.ts'
@@ -12,15 +11,12 @@ export interface Listener {
   onRequest<K extends ApiKey>(key: K, request: RequestOf<K>): ((response: ResponseOf<K>) => void) | undefined
   /** The proxy address that replaces a broker's advertised address. */
   addressFor(node: number): Address | undefined
-  /** Whether writes are rejected with NOT_ENOUGH_REPLICAS. */
-  readonly refusesWrites: boolean
 }
 
 interface PendingRequest {
   key: ApiKey
   version: number
   onResponse: ((response: never) => void) | undefined
-  isRefused: boolean
 }
 
 /** The APIs whose responses contain broker addresses or supported versions. */
@@ -46,12 +42,10 @@ export class ConnectionDecoder {
     const {key, version, correlation} = readRequestHeader(r)
     if (!isDecoded(key) || version > APIS[key].last) return frame
     if (version >= APIS[key].flexible) r.tagged()
-    const bodyAt = r.at
     const request = APIS[key].request(r, version)
     const onResponse = this.#listener.onRequest(key, request as never)
-    const isRefused = key === 0 && this.#listener.refusesWrites && (request as RequestOf<0>).acks !== 0
-    if (onResponse || CHANGED.has(key)) this.#waiting.set(correlation, {key, version, onResponse, isRefused})
-    return isRefused ? withoutRecords(frame, bodyAt, request as RequestOf<0>, version) : frame
+    if (onResponse || CHANGED.has(key)) this.#waiting.set(correlation, {key, version, onResponse})
+    return frame
   }
 
   /** Takes a response frame without its length prefix, and returns the frame to forward. */
@@ -68,9 +62,8 @@ export class ConnectionDecoder {
     const refused = key === API_VERSIONS && viewOf(frame).getInt16(4) === KafkaError.UNSUPPORTED_VERSION
     const version = refused ? 0 : waiting.version
     const message = APIS[key].response(r, version)
-    if (waiting.isRefused) refuse(message as ResponseOf<0>)
     answered?.(message as never)
-    if (!this.#changes(key, version, message) && !waiting.isRefused) return frame
+    if (!this.#changes(key, version, message)) return frame
     const w = new WireWriter(frame.length + 64)
     w.int32(correlation)
     if (tagged) w.tagged()
@@ -106,26 +99,4 @@ function capVersions(response: ResponseOf<18>): boolean {
     changed = true
   }
   return changed
-}
-
-/**
- * Removes the records of a write that is to be rejected. The request is still forwarded, to keep the responses in
- * order, and the broker's response is replaced.
- */
-function withoutRecords(frame: Uint8Array, bodyAt: number, request: RequestOf<0>, version: number): Uint8Array {
-  const topicData = request.topicData.map(topic => ({
-    ...topic,
-    // Empty, not null: Apache Kafka never responds to a request with null records.
-    partitionData: topic.partitionData.map(({index}) => ({index, records: new Uint8Array(0)})),
-  }))
-  const w = new WireWriter(256)
-  w.raw(frame.subarray(0, bodyAt))
-  writeProduceRequest(w, {...request, topicData}, version)
-  return w.written()
-}
-
-function refuse({responses}: ResponseOf<0>): void {
-  for (const {partitionResponses} of responses)
-    for (const partition of partitionResponses)
-      Object.assign(partition, {errorCode: KafkaError.NOT_ENOUGH_REPLICAS, baseOffset: -1, errorMessage: null})
 }

@@ -118,7 +118,7 @@ export async function cut(session: Session, forMs: number): Promise<void> {
 /** An instance that meanwhile commits an input whose output was refused is killed, to see whether that loses it. */
 export async function refuseWrites(session: Session, forMs: number): Promise<void> {
   const {progress, service} = session
-  for (const proxy of service.proxies) proxy.refusesWrites = true
+  for (const proxy of service.proxies) proxy.fail({api: 'Produce', error: 'NOT_ENOUGH_REPLICAS'})
   const blockedAtMs = given.now()
   session.recordFault('writes refused')
   const {writes} = session.seen

@@ -1,5 +1,7 @@
 import net from 'node:net'
 import {FrameSplitter, LENGTH_BYTES} from '../base/frame-splitter.ts'
+import {errorRule, type RequestFailure} from '../faults/errors/error-rule.ts'
+import {type TopicNames, topicNamesRule} from '../faults/errors/topic-names.ts'
 import {type Flow, type Held, Interceptor, type Rule} from '../faults/interceptor.ts'
 import type {Address} from '../io/ports.ts'
 import {BrokerPort, listenOnLocalhost} from './broker-port.ts'
@@ -20,7 +22,10 @@ export class InstanceProxy implements Listener {
   readonly #ports: Array<{close(): unknown}> = []
   readonly #sockets = new Set<net.Socket>()
   readonly #held = new Set<Held>()
-  readonly #rules: ReadonlySet<Rule> = new Set<Rule>([
+  readonly #topicNames: TopicNames = new Map()
+  readonly #errorRules: Rule[] = []
+  readonly #rules = new Set<Rule>([
+    topicNamesRule(this.#topicNames),
     {
       side: 'request',
       matches: ({key}) => key === PRODUCE && this.holdsWrites,
@@ -40,8 +45,6 @@ export class InstanceProxy implements Listener {
   readonly onRequest: Listener['onRequest']
   #isCut = false
   #delayMs = 0
-  /** Produce requests get NOT_ENOUGH_REPLICAS. */
-  refusesWrites = false
   /** A connection holds its next produce request and all that follow it, until `releaseWrites`. */
   holdsWrites = false
   /** The next produce response is dropped and its connection closed; then this is called, once. */
@@ -92,6 +95,13 @@ export class InstanceProxy implements Listener {
     this.#delayMs = delayMs
   }
 
+  /** Answers matching requests with an error, until `heal`. */
+  fail(failure: RequestFailure): void {
+    const rule = errorRule(failure, this.#topicNames)
+    this.#errorRules.push(rule)
+    this.#rules.add(rule)
+  }
+
   get hasHeldWrites(): boolean {
     return this.#held.size > 0
   }
@@ -108,7 +118,7 @@ export class InstanceProxy implements Listener {
     this.releaseWrites()
     this.#isCut = false
     this.#delayMs = 0
-    this.refusesWrites = false
+    for (const rule of this.#errorRules.splice(0)) this.#rules.delete(rule)
     this.holdsWrites = false
     this.onResponseLost = undefined
   }

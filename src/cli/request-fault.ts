@@ -20,20 +20,26 @@ export abstract class RequestCommand extends FaultCommand {
 
   protected abstract readonly how: RequestFault['how']
 
-  protected async execute(
-    flags: Interfaces.InferredFlags<typeof RequestCommand.flags> & {by?: number},
-  ): Promise<ExitCode> {
+  protected get example(): string {
+    return String(this.ctor.examples[0])
+  }
+
+  /** The fields that only this command has. */
+  protected details(_flags: object): Partial<RequestFault> {
+    return {}
+  }
+
+  protected async execute(flags: Interfaces.InferredFlags<typeof RequestCommand.flags>): Promise<ExitCode> {
     const {how} = this
     const command = `request ${how}`
-    const example = `chronik ${command} Produce${how === 'delay' ? ' --by 5s' : ''}`
     const [api, ...nodes] = this.words
-    const {by, from, response, skip} = flags
-    if (api === undefined) throw new UsageError('Specify a Kafka API.', example)
+    const {from, response, skip} = flags
+    if (api === undefined) throw new UsageError('Specify a Kafka API.', this.example)
     // Reports a misspelled name even if no cluster runs.
     kafkaApi(api)
-    if (how === 'delay' && by === undefined) throw new UsageError('Specify the delay with --by.', example)
+    const details = this.details(flags)
     const who = selectorOf(nodes, flags, command)
-    if (flags.topic !== undefined && !(who && 'role' in who))
+    if (flags.topic !== details.topic && !(who && 'role' in who))
       throw new UsageError(
         '--topic selects a node together with a role, such as --leader. It does not filter requests.',
       )
@@ -46,7 +52,7 @@ export abstract class RequestCommand extends FaultCommand {
       response,
       clientId: flags['client-id'],
       skip,
-      byMs: by === undefined ? undefined : Math.round(by),
+      ...details,
       forMs: flags.for,
     })
   }

@@ -263,7 +263,8 @@ export class EvidenceBook {
     if (data?.fault === undefined) return
     const fault = this.evidence.faults.findLast(f => f.what === 'request' && `f${f.event}` === data.fault)
     if (!fault) return
-    if (kind === 'proven') Object.assign(fault, {nodes: [node], landed: true, landedAtMs: this.now(), why: undefined})
+    const nodes = node === undefined ? fault.nodes : [node]
+    if (kind === 'proven') Object.assign(fault, {nodes, landed: true, landedAtMs: this.now(), why: undefined})
     if (kind === 'healed') fault.healedAtMs ??= this.now()
   }
 

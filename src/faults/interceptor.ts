@@ -23,6 +23,7 @@ export interface Held {
 /** A request or response that a rule has matched. It is forwarded unchanged unless the rule calls a method at once. */
 export interface Message {
   readonly header: RequestHeader
+  readonly frame: Buffer
   /**
    * Later messages in the same direction wait behind it, because TCP does not reorder. No rule applies to them until
    * the hold has ended: by default when a released request has its response.
@@ -31,7 +32,11 @@ export interface Message {
   duplicate(): void
   /** Also closes the connection, because TCP leaves no gaps. */
   drop(): void
+  /** Forwards another frame, which later rules get too. A request's response then passes through `editResponse`. */
+  replace(frame: Buffer, editResponse?: Edit): void
 }
+
+type Edit = (frame: Buffer) => Buffer
 
 export interface Rule {
   readonly side: 'request' | 'response'
@@ -73,6 +78,8 @@ export class Interceptor {
   readonly #watched = new Map<number, RequestHeader>()
   /** The correlation ids of duplicates, whose responses the client does not expect. */
   readonly #copies = new Set<number>()
+  /** By correlation id: the edits for the responses to replaced requests, in the order to apply them. */
+  readonly #edits = new Map<number, Edit[]>()
   #heldCorrelation: number | undefined
   #isClosed = false
 
@@ -93,7 +100,7 @@ export class Interceptor {
 
   fromNode(chunk: Buffer): void {
     if (this.#watched.size > 0 && this.#rules.size === 0) this.#watched.clear()
-    const collects = this.#watched.size > 0 || this.#copies.size > 0 || this.#request.hold !== undefined
+    const collects = this.#watched.size + this.#copies.size + this.#edits.size > 0 || this.#request.hold !== undefined
     this.#response.splitter.push(chunk, collects)
   }
 
@@ -123,7 +130,9 @@ export class Interceptor {
   #onResponse(frame: Buffer): void {
     const correlation = frame.length >= LENGTH_BYTES + 4 ? frame.readInt32BE(LENGTH_BYTES) : Number.NaN
     if (this.#copies.delete(correlation)) return
-    this.#offer('response', frame, this.#watched.get(correlation))
+    const edited = (this.#edits.get(correlation) ?? []).reduce((response, edit) => edit(response), frame)
+    this.#edits.delete(correlation)
+    this.#offer('response', edited, this.#watched.get(correlation))
     this.#watched.delete(correlation)
     const {hold} = this.#request
     if (hold?.isReleased && correlation === this.#heldCorrelation) hold.settle('answered')
@@ -133,20 +142,28 @@ export class Interceptor {
     return [...this.#rules].filter(rule => rule.side === side && rule.matches(header))
   }
 
-  /** The oldest rule that acts on the message gets it. */
-  #offer(side: Rule['side'], frame: Buffer, header: RequestHeader | undefined): void {
+  /** Rules get the message from the oldest on, until one holds, duplicates or drops it. */
+  #offer(side: Rule['side'], received: Buffer, header: RequestHeader | undefined): void {
     const direction = side === 'request' ? this.#request : this.#response
+    let frame = received
     let copy: Buffer | undefined
     if (header && !direction.flow.isCut())
       for (const rule of this.#matching(side, header)) {
         if (copy || direction.hold || this.#isClosed) break
+        // An earlier rule may have replaced the request with one of another API.
+        if (side === 'request' && headerOf(frame)?.key !== header.key) break
         rule.apply({
           header,
+          frame,
           hold: (until = 'response') => this.#hold(direction, header, until),
           duplicate: () => {
             copy = side === 'request' ? this.#copyOf(frame, header) : frame
           },
           drop: this.#close,
+          replace: (other, edit) => {
+            frame = other
+            if (edit) this.#edits.set(header.correlation, [edit, ...(this.#edits.get(header.correlation) ?? [])])
+          },
         })
       }
     this.#forward(direction, frame)

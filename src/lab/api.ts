@@ -324,7 +324,7 @@ export interface Cluster {
   partition(who: Selector | readonly NodeId[][], how?: PartitionOptions): Promise<Undoable>
   /** Adds latency, loss or a bandwidth limit to one direction of a link. */
   link(from: NodeId, to: NodeId, shape: LinkShape): Promise<Undoable>
-  /** Arms a fault that holds, delays, duplicates or drops the next matching Kafka request or response. */
+  /** Arms a fault that holds, delays, duplicates, drops or fails matching Kafka requests or responses. */
   request(fault: RequestFault): Promise<ArmedFault>
   /** Measures every node-to-node and client-to-node link. */
   links(): Promise<LinkView[]>

@@ -123,13 +123,21 @@ const cluster: Rules<Cluster> = {
   },
   request: {
     fault: z.strictObject({
-      how: z.enum(['hold', 'delay', 'duplicate', 'drop'], 'must be "hold", "delay", "duplicate" or "drop"'),
+      how: z.enum(
+        ['hold', 'delay', 'duplicate', 'drop', 'fail'],
+        'must be "hold", "delay", "duplicate", "drop" or "fail"',
+      ),
       api: text,
       who: who.optional(),
       from: z.union([z.enum(['clients', 'nodes']), nodeId], 'must be "clients", "nodes" or a node id').optional(),
       response: flag.optional(),
       clientId: text.optional(),
       skip: count.optional(),
+      error: text.optional(),
+      topic: text.optional(),
+      partition: count.optional(),
+      count: count.min(1, 'must be at least 1').optional(),
+      probability: z.number('must be a number').gt(0, 'must be above 0').max(1, 'must be at most 1').optional(),
       byMs: ms.optional(),
       forMs: ms.optional(),
     }),

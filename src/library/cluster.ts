@@ -7,6 +7,7 @@ import {brokersOf} from '../contracts/layout.ts'
 import type {GroupState} from '../contracts/node-state.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import type {Action} from '../faults/catalogue.ts'
+import type {RequestFault} from '../faults/kinds/request.ts'
 import {findLeader} from '../faults/leader.ts'
 import {clientPorts} from '../io/node/client-ports.ts'
 import {given} from '../io/node/given-time.ts'
@@ -128,6 +129,11 @@ export class Cluster implements AsyncDisposable {
   /** Adds latency, packet loss or a bandwidth limit to every link of these nodes. */
   link(nodes: NodeSelector, shape: LinkShape, options?: SelectorOptions): Promise<Undoable> {
     return this.#undoable({do: 'link', who: selector(nodes, options), shape})
+  }
+
+  /** Holds, delays, duplicates, drops or fails matching Kafka requests. */
+  request(fault: RequestFault): Promise<Undoable> {
+    return this.#undoable({do: 'request', ...fault})
   }
 
   /** Removes all faults. Nodes that are down stay down. */

@@ -8,6 +8,7 @@ import {type ClusterOptions, parseOptions} from './options.ts'
 
 export type {ActionResult, LinkShape, NodeEffect} from '../contracts/action.ts'
 export type {JournalEvent} from '../contracts/journal.ts'
+export type {RequestFault} from '../faults/kinds/request.ts'
 export type {Cluster, ClusterState, How, NodeSelector, SelectorOptions, Undoable, Who} from './cluster.ts'
 export type {ClusterOptions} from './options.ts'
 export type {TopicOptions} from './topics.ts'

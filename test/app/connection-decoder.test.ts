@@ -1,9 +1,8 @@
 import {describe, expect, it} from 'vitest'
 import {ConnectionDecoder, type Listener} from '../../src/app/connection-decoder.ts'
-import {APIS, type ApiKey, type RequestOf, type ResponseOf} from '../../src/app/protocol.ts'
+import {APIS, type ApiKey, type ResponseOf} from '../../src/app/protocol.ts'
 import {writeApiVersionsRequest} from '../../src/formats/kafka/generated/api-versions-request.ts'
 import {writeMetadataRequest} from '../../src/formats/kafka/generated/metadata-request.ts'
-import {writeProduceRequest} from '../../src/formats/kafka/generated/produce-request.ts'
 import {WireReader, WireWriter} from '../../src/formats/kafka/wire.ts'
 
 const CORRELATION = 7
@@ -36,7 +35,6 @@ function bodyOf<K extends ApiKey>(key: K, version: number, frame: Uint8Array): R
 const listener = (more: Partial<Listener> = {}): Listener => ({
   onRequest: () => undefined,
   addressFor: node => ({host: '127.0.0.1', port: 5_000 + node}),
-  refusesWrites: false,
   ...more,
 })
 
@@ -62,27 +60,5 @@ describe('a conversation between a program and a broker', () => {
     const given = response(0, w => APIS[18].write(w, {apiKeys} as never, 3), 3)
     const told = bodyOf(18, 3, conversation.translateResponse(given)).apiKeys
     expect(told.map(k => k.maxVersion)).toEqual([APIS[1].last, 99])
-  })
-
-  it('a write that is refused reaches the broker without its records, and its answer says why', () => {
-    const heard: string[] = []
-    const asked = (_: ApiKey, q: unknown): ((p: unknown) => void) => {
-      heard.push(`asked ${(q as RequestOf<0>).topicData[0].partitionData[0].records?.length}`)
-      return p => heard.push(`answered ${(p as ResponseOf<0>).responses[0].partitionResponses[0].errorCode}`)
-    }
-    const conversation = new ConnectionDecoder(
-      listener({onRequest: asked as Listener['onRequest'], refusesWrites: true}),
-    )
-    const topicData = [{name: 'invoices', partitionData: [{index: 1, records: new Uint8Array(50)}]}]
-    const sent = conversation.request(request(0, 9, w => writeProduceRequest(w, {acks: -1, topicData}, 9)))
-    const r = new WireReader(sent, 8)
-    expect(r.nullableString(false)).toBe('a client')
-    r.tagged()
-    expect(APIS[0].request(r, 9).topicData[0].partitionData.map(p => [p.index, p.records?.length])).toEqual([[1, 0]])
-    const responses = [{name: 'invoices', partitionResponses: [{index: 1, errorCode: 2, baseOffset: 0}]}]
-    const given = response(9, w => APIS[0].write(w, {responses} as never, 9), 9)
-    const [{partitionResponses}] = bodyOf(0, 9, conversation.translateResponse(given)).responses
-    expect(partitionResponses[0]).toMatchObject({index: 1, errorCode: 19, baseOffset: -1})
-    expect(heard).toEqual(['asked 50', 'answered 19'])
   })
 })

@@ -55,6 +55,26 @@ describe('startCluster', () => {
     expect(topics.filter(name => !name.startsWith('__'))).toEqual(['orders'])
   })
 
+  it('fails the write to one partition once, and stores the others', async () => {
+    const fault = await cluster.request({
+      how: 'fail',
+      api: 'Produce',
+      error: 'MESSAGE_TOO_LARGE',
+      topic: 'orders',
+      partition: 1,
+      count: 1,
+    })
+    const [producer, admin] = [client(cluster.brokers).producer(), client(cluster.brokers).admin()]
+    await Promise.all([producer.connect(), admin.connect()])
+    const send = () => producer.send({topic: 'orders', messages: [0, 1, 2].map(partition => ({partition, value: 'a'}))})
+    await expect(send()).rejects.toMatchObject({code: 10})
+    await send()
+    await fault.undo()
+    const offsets = await admin.fetchTopicOffsets('orders')
+    await Promise.all([producer.disconnect(), admin.disconnect()])
+    expect(Object.fromEntries(offsets.map(o => [o.partition, o.high]))).toEqual({0: '2', 1: '1', 2: '2'})
+  })
+
   it('ends once, however often it is told to', async () => {
     await Promise.all([cluster.end(), cluster.end()])
     await cluster.end()

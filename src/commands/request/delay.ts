@@ -1,5 +1,7 @@
+import {UsageError} from '../../base/errors.ts'
 import {duration} from '../../cli/base.ts'
 import {RequestCommand} from '../../cli/request-fault.ts'
+import type {RequestFault} from '../../faults/kinds/request.ts'
 
 export default class RequestDelay extends RequestCommand {
   static override summary = 'Deliver the next Kafka request or response of an API late.'
@@ -7,4 +9,9 @@ export default class RequestDelay extends RequestCommand {
   static override usage = `${RequestCommand.usage} --by DUR`
   static override flags = {...RequestCommand.flags, by: duration({summary: 'how long the message is held'})}
   protected override readonly how = 'delay'
+
+  protected override details({by}: {by?: number}): Partial<RequestFault> {
+    if (by === undefined) throw new UsageError('Specify the delay with --by.', this.example)
+    return {byMs: Math.round(by)}
+  }
 }

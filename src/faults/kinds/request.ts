@@ -6,10 +6,10 @@ import {durationFlag, selectorFlags} from '../arguments.ts'
 import type {ActionDefinition} from '../definition.ts'
 import {integer, maybeFlag, maybeMs, maybeText, maybeWho, node, text} from '../fields.ts'
 
-/** A fault on one Kafka request or response: the next one that matches. */
+/** A fault on the next Kafka request or response that matches; with `fail`, on all of them. */
 export interface RequestFault {
   /** `hold` lasts until the fault is healed, and `delay` for `byMs`. `drop` also closes the connection. */
-  how: 'hold' | 'delay' | 'duplicate' | 'drop'
+  how: 'hold' | 'delay' | 'duplicate' | 'drop' | 'fail'
   /** A name such as `EndTxn`, or an API key. */
   api: string
   /** The nodes that the request may be sent to. Default: all. */
@@ -22,6 +22,15 @@ export interface RequestFault {
   /** How many matching messages pass first. */
   skip?: number
   byMs?: number
+  /** For `fail`: a name such as `MESSAGE_TOO_LARGE`, or an error code. */
+  error?: string
+  /** For `fail`: the rest of the request is executed. */
+  topic?: string
+  partition?: number
+  /** For `fail`: the fault ends after this many failed requests. */
+  count?: number
+  /** For `fail`: the chance that a matching request fails. Default: 1. */
+  probability?: number
   /** The fault heals itself this long after it was armed. */
   forMs?: number
 }
@@ -37,7 +46,10 @@ export const request: ActionDefinition<RequestAction> = {
   name: 'request',
   needs: ['links'],
   fields: {
-    how: z.enum(['hold', 'delay', 'duplicate', 'drop'], 'must be "hold", "delay", "duplicate" or "drop"'),
+    how: z.enum(
+      ['hold', 'delay', 'duplicate', 'drop', 'fail'],
+      'must be "hold", "delay", "duplicate", "drop" or "fail"',
+    ),
     api: text,
     who: maybeWho,
     from: z.optional(z.union([z.enum(['clients', 'nodes']), node], 'must be "clients", "nodes" or a node id')),
@@ -45,12 +57,24 @@ export const request: ActionDefinition<RequestAction> = {
     clientId: maybeText,
     skip: z.optional(integer(0)),
     byMs: maybeMs,
+    error: maybeText,
+    topic: maybeText,
+    partition: z.optional(integer(0)),
+    count: z.optional(integer(1)),
+    probability: z.optional(
+      z.number('must be a number').check(z.gt(0, 'must be above 0'), z.lte(1, 'must be at most 1')),
+    ),
     forMs: maybeMs,
   },
   command: action => [
     `request ${action.how}`,
     shellWord(action.api),
-    selectorFlags(action.who),
+    selectorFlags(action.who && action.topic !== undefined ? {...action.who, group: undefined} : action.who),
+    action.error !== undefined && `--error=${shellWord(action.error)}`,
+    action.topic !== undefined && `--topic=${shellWord(action.topic)}`,
+    action.partition !== undefined && `--partition ${action.partition}`,
+    action.count !== undefined && `--count ${action.count}`,
+    action.probability !== undefined && `--probability ${action.probability}`,
     action.response && '--response',
     action.from !== undefined && `--from ${action.from}`,
     action.clientId !== undefined && `--client-id=${shellWord(action.clientId)}`,

@@ -54,9 +54,11 @@ export function probeKafka(relay: Relay, withinMs: number, ca?: string): Promise
   })
 }
 
-/** Is this the request of `probeKafka`? */
+export const PROBE_CLIENT_ID = 'chronik-probe'
+
+/** Is this a request of the supervisor, such as that of `probeKafka`? */
 export function isProbe({key, version, clientId}: RequestHeader): boolean {
-  return key === 18 && version === 0 && clientId === null
+  return clientId === PROBE_CLIENT_ID || (key === 18 && version === 0 && clientId === null)
 }
 
 /** Sends the HTTP/2 preface (RFC 9113, 3.4) with empty settings, which a server must acknowledge. */

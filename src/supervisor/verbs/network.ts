@@ -1,3 +1,4 @@
+import {lookUpTopic} from '../faults/topic-ids.ts'
 import type {Verb} from './verb.ts'
 
 /** Cuts nodes off from others, or from clients. */
@@ -24,7 +25,7 @@ export const link: Verb<'link'> = {
   },
 }
 
-/** Arms a fault on the next Kafka request or response that matches. */
+/** Arms a fault on matching Kafka requests or responses. */
 export const request: Verb<'request'> = {
   async run(action, cluster, {by}) {
     // Throws for an unknown node.
@@ -33,7 +34,7 @@ export const request: Verb<'request'> = {
     return cluster.network.requests.arm(
       action,
       who.map(n => n.config.node),
-      by,
+      {by, random: cluster.random, lookUp: topic => lookUpTopic(cluster.snapshot(), topic)},
     )
   },
 }

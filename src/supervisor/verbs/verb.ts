@@ -4,6 +4,7 @@ import type {NodeEffect, Requester, Selector} from '../../contracts/action.ts'
 import type {Need} from '../../contracts/capabilities.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
 import type {ReadyLine} from '../../contracts/node-config.ts'
+import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import type {EngineMembership} from '../../engines/engine.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import type {InsideFaults} from '../faults/inside.ts'
@@ -56,6 +57,7 @@ export interface Cluster {
   readonly isOver: boolean
   /** Throws unless the cluster supports these faults. */
   require(needs: readonly Need[]): void
+  snapshot(): ClusterSnapshot
   node(id: NodeId): NodeHandle
   /** Resolves a selector. One that refers to the leader waits for a running election. */
   chosen(who: Selector): Promise<NodeHandle[]>

@@ -73,15 +73,19 @@ function client(id = 'a') {
   return {socket, responses, send, ask}
 }
 
-function arm(how: RequestFault['how'], more: Partial<RequestFault> = {}): Fault {
-  requests.arm({how, api: 'produce', ...more}, [1], {name: 'test', pid: 1})
+async function arm(how: RequestFault['how'], more: Partial<RequestFault> = {}): Promise<Fault> {
+  await requests.arm({how, api: 'produce', ...more}, [1], {
+    by: {name: 'test', pid: 1},
+    random: new SeededRandom(1),
+    lookUp: async () => new Map(),
+  })
   return faults.all().at(-1) as Fault
 }
 
 it('holds a request on an open connection while its retry passes, and delivers it after its client has left', async () => {
   const first = client()
   await first.ask(1)
-  const fault = arm('hold')
+  const fault = await arm('hold')
   first.send(2)
   first.send(3, METADATA)
   await soon(() => fault.state === 'in force')
@@ -94,7 +98,7 @@ it('holds a request on an open connection while its retry passes, and delivers i
 })
 
 it('holds a response, and those behind it', async () => {
-  const fault = arm('hold', {response: true})
+  const fault = await arm('hold', {response: true})
   const {send, responses} = client()
   send(1, METADATA)
   send(2)
@@ -108,7 +112,7 @@ it('holds a response, and those behind it', async () => {
 })
 
 it('releases a delayed request by itself', async () => {
-  const fault = arm('delay', {byMs: 20})
+  const fault = await arm('delay', {byMs: 20})
   await client().ask(1)
   expect([fault.state, faults.all()]).toEqual(['in force', []])
 })
@@ -117,7 +121,7 @@ it.each([
   [false, [1, 1, 2], [1, 2]],
   [true, [1, 2], [1, 1, 2]],
 ])('duplicates one message (response: %s)', async (response, atNode, atClient) => {
-  arm('duplicate', {response})
+  await arm('duplicate', {response})
   const {ask, responses} = client()
   await ask(1)
   await ask(2)
@@ -128,7 +132,7 @@ it.each([
   [false, [2]],
   [true, [1, 2]],
 ])('drops one message with its connection (response: %s)', async (response, atNode) => {
-  arm('drop', {response})
+  await arm('drop', {response})
   const {send, socket, responses} = client()
   send(1)
   await soon(() => socket.destroyed)
@@ -137,7 +141,7 @@ it.each([
 })
 
 it('selects by API and client id, after skipping some', async () => {
-  arm('duplicate', {clientId: 'b', skip: 1})
+  await arm('duplicate', {clientId: 'b', skip: 1})
   await client().ask(1)
   const {ask} = client('b')
   await ask(2, METADATA)
@@ -146,7 +150,7 @@ it('selects by API and client id, after skipping some', async () => {
 })
 
 it('ignores link probes, and matches nothing once it is healed', async () => {
-  const fault = arm('drop', {api: '18'})
+  const fault = await arm('drop', {api: '18'})
   expect((await probeKafka(relay, 10_000)).seen).toBe('response')
   expect(await requests.heal(fault)).toMatchObject({how: 'no request matched'})
   await client().ask(1, 18)
@@ -156,7 +160,7 @@ it.each([
   ['its node exits', () => relay.down()],
   ['its link is cut', () => Object.assign(relay.forth, {cut: true})],
 ])('reports that a held request was not delivered when %s', async (_, harm) => {
-  const fault = arm('hold')
+  const fault = await arm('hold')
   client().send(1)
   await soon(() => fault.state === 'in force')
   harm()
@@ -169,7 +173,7 @@ it.each<[Partial<RequestFault>, string]>([
   [{from: 1}, 'no link to itself'],
   [{from: 'nodes'}, "no link between these nodes carries Kafka's protocol"],
   [{how: 'delay'}, 'byMs is required'],
-])('refuses %j', (more, message) => {
-  expect(() => arm('hold', more)).toThrow(message)
+])('refuses %j', async (more, message) => {
+  await expect(arm('hold', more)).rejects.toThrow(message)
   expect(faults.all()).toEqual([])
 })
