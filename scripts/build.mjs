@@ -54,7 +54,13 @@ const programs = (existsSync('src/programs') ? readdirSync('src/programs') : [])
   .map(f => f.slice(0, -3))
 
 // Large packages that few starts need are files of their own: inside of a program, every start would parse them.
-const SELDOM = {re2js: 'patterns', '@peculiar/x509': 'certificates', avsc: 'avro', protobufjs: 'protobuf'}
+const SELDOM = {
+  re2js: 'patterns',
+  '@peculiar/x509': 'certificates',
+  avsc: 'avro',
+  protobufjs: 'protobuf',
+  'protobufjs/ext/protojson.js': 'protojson',
+}
 const seldomApart = {
   name: 'seldom apart',
   setup: bundler =>
@@ -66,6 +72,8 @@ const seldomApart = {
 await build({
   ...common,
   mainFields: ['module', 'main'],
+  splitting: true,
+  chunkNames: 'chunks/packages-[hash]',
   entryPoints: Object.entries(SELDOM).map(([name, out]) => ({in: name, out})),
 })
 

@@ -4,10 +4,10 @@ export function isUrl(text: string): boolean {
   return /^https?:\/\//i.test(text)
 }
 
-/** Sends a POST request without following redirects. Credentials in the URL become basic authentication. */
-export async function post(
+/** A POST, or without a body a GET. It follows no redirects. Credentials in the URL become basic authentication. */
+export async function httpRequest(
   to: string,
-  body: string,
+  body: string | undefined,
   more: Record<string, string>,
   signal: AbortSignal,
 ): Promise<{status: number; text: string}> {
@@ -21,7 +21,13 @@ export async function post(
   Object.assign(url, {username: '', password: ''})
   for (const [name, value] of Object.entries(more)) headers.set(name, value)
   try {
-    const response = await fetch(url, {method: 'POST', body, headers, signal, redirect: 'manual'})
+    const response = await fetch(url, {
+      method: body === undefined ? 'GET' : 'POST',
+      body,
+      headers,
+      signal,
+      redirect: 'manual',
+    })
     return {status: response.status, text: await response.text()}
   } catch (error) {
     const cause = (error as Error).cause ?? error

@@ -1,4 +1,4 @@
-import {type Input, partitionName} from '../judge/app/evidence.ts'
+import type {Input} from '../judge/app/evidence.ts'
 import {IDS_MAX} from './ids.ts'
 import type {Progress} from './progress.ts'
 import type {Prepared, Sender} from './senders.ts'
@@ -24,10 +24,10 @@ export interface InputsOptions {
   onError(error: unknown): void
 }
 
-/** Generates inputs at a steady rate, and delivers those of each partition in the order of their numbers. */
+/** Generates inputs at a steady rate, and delivers those of each queue in the order of their numbers. */
 export class Inputs {
   readonly #o: InputsOptions
-  /** By partition name. A queue exists while it is being sent. */
+  /** A queue exists while it is being sent. */
   readonly #queues = new Map<string, Prepared[]>()
   #timer: NodeJS.Timeout | undefined
   #due = 0
@@ -110,7 +110,7 @@ export class Inputs {
   }
 
   #enqueue(prepared: Prepared): void {
-    const name = partitionName(prepared.input)
+    const name = this.#o.sender.queueOf(prepared.input)
     const queue = this.#queues.get(name) ?? []
     queue.push(prepared)
     if (this.#queues.has(name)) return

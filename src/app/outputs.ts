@@ -38,6 +38,10 @@ export class Outputs {
     this.#o = options
   }
 
+  prepare(topic: string, records: Iterable<Content>): Promise<void> {
+    return this.#o.serde.prepare(topic, records)
+  }
+
   /** The numbers of the inputs that a record in a produce request was made from. */
   identify(topic: string, partition: number, record: Content): number[] {
     try {

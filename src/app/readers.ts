@@ -30,6 +30,7 @@ export class Readers {
       partitions: [partition],
       fromBeginning: true,
       withinMs: REQUEST_MS,
+      prepare: records => this.#outputs.prepare(topic, records),
       record: (_, record) => {
         try {
           this.#outputs.record(topic, partition, record)

@@ -47,6 +47,8 @@ export interface TopicReaderOptions {
   fromBeginning: boolean
   /** The timeout for each response. */
   withinMs: number
+  /** Awaited before the records of a batch are passed to `record`. */
+  prepare?(records: Iterable<KafkaRecord>): Promise<void>
   record(partition: number, record: KafkaRecord): void
   /** Decodes a message in the format before Kafka 0.11, which old topics still have. A string is an error. */
   oldMessage(message: Uint8Array): Promise<KafkaRecord[] | string>
@@ -195,7 +197,10 @@ export class TopicReader {
       header.control || skipped
         ? []
         : await decompressRecords(header.compression, compressed).then(
-            plain => recordsIn(plain, header),
+            async plain => {
+              await this.#o.prepare?.(recordsIn(plain, header))
+              return recordsIn(plain, header)
+            },
             (error: Error) => error.message,
           )
     this.#deliver(partition, records, {firstOffset: header.baseOffset, lastOffset: next - 1})

@@ -46,7 +46,17 @@ describe('options of verify app', () => {
     expect(specOf({values: [file('v', '\ufeffa\r\n  \nb\rc')]}).kinds.map(k => k.value)).toEqual(['a', 'b', 'c'])
   })
 
+  it.each([
+    ['{\n  "id": "{id} ]",\n  "n": {int}\n}\n{"a": 1.0}', ['{"id":"{id} ]","n":{int}}', '{"a":1.0}']],
+    ['[\n{"n": 9007199254740993},\n[1, 2], "a \\"{id}"\n]', ['{"n":9007199254740993}', '[1,2]', 'a "{id}']],
+    ['[1, {int}]', ['[1, {int}]']],
+    ['{"cut": \n{"id": "{id}"}', ['{"cut": ', '{"id": "{id}"}']],
+  ])('reads --values %j', (content, templates) => {
+    expect(specOf({values: [file('v', content)]}).kinds.map(k => k.value)).toEqual(templates)
+  })
+
   it.each<[string, Partial<AppOptions>]>([
+    ['indented JSON', {values: [file('comma', '{\n  "a": 1,\n}')]}],
     ['not valid UTF-8', {values: [file('latin', Buffer.from('Zoë {id}', 'latin1'))]}],
     ['both --input and --output', {output: ['in']}],
     ['not from both', {feed: 'true'}],
@@ -107,7 +117,7 @@ describe('--schema', () => {
   const proto = file(
     'o.proto',
     `syntax = "proto3"; package shop; import "options.proto"; import "google/protobuf/timestamp.proto";
-    message A { string the_id = 1; google.protobuf.Timestamp at = 2; } enum E { X = 0; } message B { message C { int32 n = 1; } }`,
+    message A { string the_id = 1; google.protobuf.Timestamp at = 2; } enum E { X = 0; } message B { message C { int32 n = 1; E e = 2; int64 big = 3; A a = 4; } }`,
   )
   async function roundTrip(options: Partial<AppOptions>, value: string, functions: AppFunctions = {}) {
     const serde = await Serde.load(specOf(options), functions)
@@ -132,6 +142,68 @@ describe('--schema', () => {
     expect((await roundTrip({schema: [avro]}, '{"id":"a","n":{"int":3}}'))[0]).toBe('02610206')
     for (const schema of [avro, proto])
       await expect(roundTrip({schema: [schema]}, '{"id":1}')).rejects.toMatchObject({exitCode: 2})
+  })
+
+  it.each(['{"n":3000000000}', '{"e":"Y"}', '{"a":{"typo":1}}'])('refuses the Protobuf template %s', async value => {
+    await expect(roundTrip({schema: [`${proto}#C`]}, value)).rejects.toMatchObject({exitCode: 2})
+  })
+
+  it.each(['"1970-01-01T00:00:05Z"', '{"seconds":5}'])('takes ProtoJSON, with the time %s', async at => {
+    const [, decoded] = await roundTrip(
+      {schema: [`${proto}#C`]},
+      `{"big":9007199254740993,"a":{"theId":"a","at":${at}}}`,
+    )
+    expect(JSON.parse(decoded ?? '')).toMatchObject({big: '9007199254740993', a: {the_id: 'a', at: {seconds: '5'}}})
+  })
+
+  it.each([
+    ['{"type":"long","logicalType":"timestamp-nanos"}', '9007199254740993', '8280808080808020', '9007199254740993'],
+    ['["null","int","long"]', '-9007199254740993', '048180808080808020', '-9007199254740993'],
+    ['["long","string"]', '"1"', '020231', '1'],
+    ['"bytes"', '"ab"', '6162', 'ab'],
+  ])('encodes the Avro type %s', async (type, value, bytes, decoded) => {
+    const options = {schema: [file('t.avsc', type)], 'schema-id': ['1']}
+    expect(await roundTrip(options, value)).toEqual([`0000000001${bytes}`, decoded])
+  })
+
+  it('takes Avro bytes as text next to a bare union value, and refuses a misspelled field', async () => {
+    const schema = [
+      file('b.avsc', JSON.stringify({type: 'record', name: 'B', fields: [...fields, {name: 'b', type: 'bytes'}]})),
+    ]
+    expect((await roundTrip({schema}, '{"id":"a","n":3,"b":"b"}'))[0]).toBe('026102060262')
+    await expect(roundTrip({schema: [avro]}, '{"id":"a","m":3}')).rejects.toMatchObject({exitCode: 2})
+  })
+
+  async function decoded(options: Partial<AppOptions>, ...values: string[]) {
+    const serde = await Serde.load(specOf({'schema-id': ['1'], ...options}), {})
+    const records = values.map(hex => ({key: undefined, value: Buffer.from(`00000000${hex}`, 'hex'), headers: []}))
+    await serde.prepare('in', records)
+    return records.map(record => JSON.parse(serde.decode('in', record).value ?? ''))
+  }
+
+  it('keeps what a Protobuf writer has added', async () => {
+    expect(await decoded({schema: [proto]}, '010402000803', '010012024061', '0102104061', '0200')).toEqual([
+      {'@type': 'shop.B.C', n: 3},
+      {at: {'@unknown': '@a'}},
+      {'@type': '8', '@unknown': '@a'},
+      {'@schemaId': 2},
+    ])
+  })
+
+  it('decodes a newer Avro schema, by name if the registry has it', async () => {
+    const schema = JSON.stringify({type: 'record', name: 'Order', fields: [...fields, {name: 'more', type: 'int'}]})
+    const registry = `http://127.0.0.1:${await serve(url => (url === '/schemas/ids/2' ? [200, {schema}] : [404, {}]))}`
+    expect(await decoded({schema: [avro], registry}, '0202610040', '0302610040')).toEqual([
+      {id: 'a', n: null, more: 32},
+      {id: 'a', n: null, '@unknown': '@', '@schemaId': 3},
+    ])
+  })
+
+  it('compares JSON numbers without rounding them', async () => {
+    const serde = await Serde.load(specOf({}), {})
+    expect(serde.comparable('{"b": 1.0, "a": [9007199254740993, 0.10000000000000000001]}')).toBe(
+      '{"a":[9007199254740993,0.10000000000000000001],"b":1}',
+    )
   })
 
   it('registers a schema only under a subject that does not exist', async () => {
@@ -175,6 +247,15 @@ describe("the user's commands", () => {
       expect(await feed(command, '$(good)', port)).toEqual({result: 'ok'})
       expect(await feed(command, 'bad', port)).toMatchObject({result: 'info'})
     }
+  })
+
+  it('--feed has one queue for each key of a URL, and at most 24', () => {
+    const queues = (keyOf: (n: number) => string): number => {
+      const spec = specOf({input: [], feed: 'http://127.0.0.1:{port}'})
+      const sender = feedSender({spec, functions: {}, service: serviceAt(0), signal})
+      return new Set(Array.from({length: 100}, (_, n) => sender.queueOf({...anInput(n), key: keyOf(n)}))).size
+    }
+    expect([queues(n => `k${n % 5}`), queues(String), queues(() => '')]).toEqual([5, 24, 24])
   })
 
   it('--done runs per instance with {dir}, and its failure is a usage error with its stderr', async () => {

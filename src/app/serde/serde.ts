@@ -1,18 +1,11 @@
 import {isUtf8} from 'node:buffer'
-import {readFileSync} from 'node:fs'
 import {utf8} from '../../base/bytes.ts'
 import {EXIT, messageOf} from '../../base/errors.ts'
-import {savedText} from '../../base/saved-text.ts'
 import type {KafkaRecord} from '../../formats/record-batch.ts'
 import type {AppFunctions, AppInput} from '../config.ts'
 import {type AppSpec, cannotTest} from '../spec.ts'
-import {avroSchema} from './avro.ts'
-import {protobufSchema} from './protobuf.ts'
-import {registeredId} from './registry.ts'
-import type {Schema} from './schema.ts'
-
-/** Confluent's header: a zero byte, then the schema id as a big-endian int32. */
-const HEADER_BYTES = 5
+import {canonicalJson} from './json.ts'
+import {TopicSchema} from './topic-schema.ts'
 
 export type Content = Pick<KafkaRecord, 'key' | 'value' | 'headers'>
 
@@ -28,7 +21,7 @@ type SerdeSpec = Pick<AppSpec, 'schemas' | 'registry' | 'inputs' | 'ignore'>
 
 /** Serializes inputs and deserializes outputs: with the user's functions, with a schema, or as UTF-8. */
 export class Serde {
-  readonly #schemas = new Map<string, {schema: Schema; header: Buffer}>()
+  readonly #schemas = new Map<string, TopicSchema>()
   readonly #functions: AppFunctions
   readonly #ignored: ReadonlySet<string>
 
@@ -39,18 +32,11 @@ export class Serde {
 
   static async load({schemas, registry, inputs, ignore}: SerdeSpec, functions: AppFunctions): Promise<Serde> {
     const serde = new Serde(functions, ignore)
-    for (const {topic, file, message, id} of schemas)
+    for (const one of schemas)
       try {
-        const text = savedText(readFileSync(file))
-        const isFramed = id !== undefined || registry !== undefined
-        const schema = await (file.endsWith('.proto') ? protobufSchema(file, message, isFramed) : avroSchema(text))
-        const header = Buffer.alloc(isFramed ? HEADER_BYTES : 0)
-        if (id !== undefined) header.writeInt32BE(id, 1)
-        else if (registry !== undefined && inputs.includes(topic))
-          header.writeInt32BE(await registeredId(registry, topic, schema.type, text), 1)
-        serde.#schemas.set(topic, {schema, header})
+        serde.#schemas.set(one.topic, await TopicSchema.load(one, registry, inputs.includes(one.topic)))
       } catch (error) {
-        throw cannotTest(`--schema ${file}: ${messageOf(error)}`, EXIT.usage)
+        throw cannotTest(`--schema ${one.file}: ${messageOf(error)}`, EXIT.usage)
       }
     return serde
   }
@@ -58,9 +44,7 @@ export class Serde {
   encode({topic, key, value, headers}: AppInput): Content {
     try {
       const own = synchronous(this.#functions.encode?.({topic, key, value, headers}))
-      const known = this.#schemas.get(topic)
-      const usual = (): Uint8Array | string =>
-        known ? Buffer.concat([known.header, known.schema.encode(JSON.parse(value))]) : value
+      const usual = (): Uint8Array | string => this.#schemas.get(topic)?.encode(value) ?? value
       return {
         key: bytesOf(own?.key === undefined ? key || null : own.key),
         value: bytesOf(own?.value === undefined ? usual() : own.value),
@@ -69,6 +53,12 @@ export class Serde {
     } catch (error) {
       throw cannotTest(`the input "${value}" cannot be encoded: ${messageOf(error)}`, EXIT.usage)
     }
+  }
+
+  /** Fetches the schemas that `decode` needs for these records. */
+  async prepare(topic: string, records: Iterable<Content>): Promise<void> {
+    const known = this.#schemas.get(topic)
+    if (known) for (const {value} of records) if (value) await known.fetchWriter(value)
   }
 
   decode(topic: string, record: Content): Decoded {
@@ -90,11 +80,7 @@ export class Serde {
   comparable(text: string): string {
     if (!/^\s*[[{]/.test(text)) return text
     try {
-      return JSON.stringify(JSON.parse(text), (_, part: unknown) => {
-        if (typeof part !== 'object' || part === null || Array.isArray(part)) return part
-        const kept = Object.entries(part).filter(([name]) => !this.#ignored.has(name))
-        return Object.fromEntries(kept.sort(([a], [b]) => (a < b ? -1 : 1)))
-      })
+      return canonicalJson(text, this.#ignored)
     } catch {
       return text
     }
@@ -102,9 +88,7 @@ export class Serde {
 
   #bySchema(topic: string, value: Buffer): unknown {
     const known = this.#schemas.get(topic)
-    if (!known) return value
-    if (known.header.length > 0 && value[0] !== 0) throw new Error("it does not start with Confluent's magic byte")
-    return known.schema.decode(value.subarray(known.header.length))
+    return known ? known.decode(value) : value
   }
 }
 

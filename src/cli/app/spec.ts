@@ -10,6 +10,7 @@ import {topicProblem} from '../kafka.ts'
 import {readUserText} from '../user-file.ts'
 import type {AppOptions} from './config-file.ts'
 import {INSTANCES, RATE} from './flags.ts'
+import {templatesIn} from './values-file.ts'
 
 const FEED_RATE = 50
 /** Clients back off for up to half of this time before they retry. */
@@ -97,16 +98,6 @@ function forTopic(topic: string, topics: readonly string[], values: readonly str
   const named = (value: string): string | undefined => topics.find(one => value.startsWith(`${one}=`))
   const own = values.filter(value => named(value) === topic).map(value => value.slice(topic.length + 1))
   return own.length > 0 ? own : values.filter(value => named(value) === undefined)
-}
-
-function templatesIn(file: string): string[] {
-  const lines = readUserText(file).split(/\r\n|[\r\n]/)
-  const invalid = lines.findIndex(line => line.includes('\ufffd'))
-  if (invalid >= 0)
-    throw new UsageError(`Line ${invalid + 1} of ${oneLine(file)} is not valid UTF-8. Save the file as UTF-8.`)
-  const templates = lines.filter(line => line.trim() !== '')
-  if (templates.length === 0) throw new UsageError(`${oneLine(file)} is empty`)
-  return templates
 }
 
 /** A schema without a topic is that of the inputs. */
