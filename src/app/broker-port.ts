@@ -65,7 +65,7 @@ export class BrokerPort {
 /** Listens on a fixed port at both addresses of `localhost`, so that the service cannot reach another broker there. */
 export async function listenOnLocalhost(port: number, accept: (socket: net.Socket) => void): Promise<net.Server[]> {
   const servers: net.Server[] = []
-  for (const host of [HOST, '::1']) {
+  for (const host of port === 0 ? [HOST] : [HOST, '::1']) {
     const server = net.createServer({noDelay: true}, accept).listen(port, host)
     try {
       await once(server, 'listening')

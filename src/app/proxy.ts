@@ -54,17 +54,15 @@ export class InstanceProxy implements Listener {
     this.onRequest = asked
   }
 
-  /** `fixedPort` is one more bootstrap address, which leads to any running broker. */
-  async open(brokers: Brokers, fixedPort?: number): Promise<void> {
-    if (fixedPort !== undefined) {
-      let turn = 0
-      const servers = await listenOnLocalhost(fixedPort, client => {
-        const up = brokers.nodes.filter(node => brokers.isUp(node))
-        if (up.length === 0) client.destroy()
-        else this.#connect(client, brokers.addressOf(up[turn++ % up.length]))
-      })
-      this.#ports.push(...servers)
-    }
+  /** Returns one more bootstrap port, `fixedPort` if given, which leads to any running broker. */
+  async open(brokers: Brokers, fixedPort = 0): Promise<number> {
+    let turn = 0
+    const servers = await listenOnLocalhost(fixedPort, client => {
+      const up = brokers.nodes.filter(node => brokers.isUp(node))
+      if (up.length === 0) client.destroy()
+      else this.#connect(client, brokers.addressOf(up[turn++ % up.length]))
+    })
+    this.#ports.push(...servers)
     for (const node of brokers.nodes) {
       const port: BrokerPort = new BrokerPort(
         () => brokers.addressOf(node),
@@ -73,6 +71,7 @@ export class InstanceProxy implements Listener {
       this.#ports.push(port)
       this.#addresses.set(node, await port.open())
     }
+    return (servers[0].address() as net.AddressInfo).port
   }
 
   addressFor(node: number): Address | undefined {

@@ -3,9 +3,9 @@ import net from 'node:net'
 import {partitionName} from '../judge/app/evidence.ts'
 import {isUrl} from './http.ts'
 import {fill} from './placeholders.ts'
-import {ADDRESS_NAMES} from './service.ts'
 import type {Session} from './session.ts'
 import {PARTITIONS} from './spec.ts'
+import {ADDRESS_HINT} from './start-hints.ts'
 
 /** Large services take long to start. */
 const START_MS = 90_000
@@ -44,8 +44,7 @@ async function whyNotStarted(session: Session): Promise<string | undefined> {
   const late = service.instances[up.indexOf(false)]
   if (seen.source === 'feed')
     return late === undefined ? undefined : `nothing listens at the --feed URL of instance ${late}`
-  if (!clients.some(c => c.isConnected))
-    return `it never connected to the brokers. Their address is in ${ADDRESS_NAMES.join(', ')}, and replaces {bootstrap} in arguments and --env. For a hard-coded address, use --port`
+  if (!clients.some(c => c.isConnected)) return `it never connected to the brokers. ${ADDRESS_HINT}`
   if (seen.source === 'none' && progress.processed === 0) return `it writes nothing to ${spec.outputs.join(', ')}`
   const unread = spec.inputs
     .flatMap(topic => PARTITIONS.map(partition => partitionName({topic, partition})))

@@ -1,25 +1,14 @@
-import {closeSync, fstatSync, mkdirSync, openSync, readSync} from 'node:fs'
+import {mkdirSync} from 'node:fs'
 import {join} from 'node:path'
-import {oneLine} from '../base/one-line.ts'
 import {given} from '../io/node/given-time.ts'
 import type {Incarnation} from '../judge/app/evidence.ts'
 import {Instance} from './instance.ts'
 import {fill} from './placeholders.ts'
 import {type Brokers, InstanceProxy} from './proxy.ts'
+import {excerptOf, logSize} from './service-log.ts'
 import type {AppSpec} from './spec.ts'
+import {ADDRESS_NAMES} from './start-hints.ts'
 import type {TrafficObserver} from './traffic-observer.ts'
-
-/** The variables in which services commonly look for their brokers. */
-export const ADDRESS_NAMES = [
-  'KAFKA_BROKERS',
-  'BOOTSTRAP_SERVERS',
-  'KAFKA_BOOTSTRAP_SERVERS',
-  'SPRING_KAFKA_BOOTSTRAP_SERVERS',
-] as const
-const LAST_LINES = 3
-const TAIL_BYTES = 64 << 10
-/** The parts of a stack trace around its message. */
-const AROUND_A_MESSAGE = /^\s+at |^\s*\.\.\. \d+ more$|^[\s^~]*$|^Node\.js v/
 
 /** The placeholders of an instance. They stay the same when it is restarted. */
 export type InstanceValues = {instance: number; port: number; dir: string; log: string}
@@ -74,14 +63,15 @@ export class Service {
     if (this.#running.has(instance)) return
     const own = this.values.get(instance) ?? (await this.#allocate(instance))
     const proxy = new InstanceProxy(observer.of(instance))
-    await proxy.open(brokers, spec.port)
+    const brokerPort = await proxy.open(brokers, spec.port)
     if (this.#isOver) return proxy.close()
     const {log, ...named} = own
-    const values = {...named, bootstrap: proxy.bootstrap}
+    const values = {...named, bootstrap: proxy.bootstrap, broker: `127.0.0.1:${brokerPort}`, brokerPort}
     const env = {...spec.env}
     for (const name of ADDRESS_NAMES) env[name] = proxy.bootstrap
     for (const [name, text] of Object.entries(spec.extraEnv)) env[name] = fill(text, values)
     const command = spec.command.map(word => fill(word, values))
+    const logStart = logSize(log)
     const running: Running = {process: new Instance({command, cwd: spec.cwd, env, log}), proxy, isStopping: false}
     const incarnation: Incarnation = {instance, beganAtMs: given.now()}
     lives.push(incarnation)
@@ -91,7 +81,7 @@ export class Service {
       proxy.close()
       this.#running.delete(instance)
       if (running.isStopping) return
-      incarnation.alone = {how, lastLines: lastLinesOf(log)}
+      incarnation.alone = {how, lastLines: excerptOf(log, logStart)}
       onExit(instance)
     })
   }
@@ -114,9 +104,9 @@ export class Service {
     )
   }
 
-  /** The end of the first log that is not empty. */
+  /** An excerpt of the first log that is not empty. */
   lastLines(): string[] {
-    return [...this.values.values()].map(({log}) => lastLinesOf(log)).find(lines => lines.length > 0) ?? []
+    return [...this.values.values()].map(({log}) => excerptOf(log)).find(lines => lines.length > 0) ?? []
   }
 
   async #allocate(instance: number): Promise<InstanceValues> {
@@ -129,21 +119,5 @@ export class Service {
     const values = {instance, port, dir, log: join(logs, `${name}.log`)}
     this.values.set(instance, values)
     return values
-  }
-}
-
-function lastLinesOf(log: string): string[] {
-  try {
-    const fd = openSync(log, 'r')
-    const tail = Buffer.alloc(TAIL_BYTES)
-    const length = readSync(fd, tail, 0, TAIL_BYTES, Math.max(0, fstatSync(fd).size - TAIL_BYTES))
-    closeSync(fd)
-    const lines = tail
-      .toString('utf8', 0, length)
-      .split('\n')
-      .filter(line => !AROUND_A_MESSAGE.test(line))
-    return lines.slice(-LAST_LINES).map(line => oneLine(line).slice(0, 200))
-  } catch {
-    return []
   }
 }

@@ -17,6 +17,7 @@ import {feedSender, topicSender} from './senders.ts'
 import type {Serde} from './serde/serde.ts'
 import {Service} from './service.ts'
 import {type AppSpec, cannotTest, PARTITIONS, POLL_MS} from './spec.ts'
+import {exitHint} from './start-hints.ts'
 import type {Templates} from './templates.ts'
 import {TrafficObserver} from './traffic-observer.ts'
 
@@ -148,11 +149,14 @@ export class Session {
 
   /** An error for a service that gets no verdict, with its exit or the end of its log. */
   untestable(why: string): ChronikError {
-    const {instance, alone} = this.seen.lives.find(incarnation => incarnation.alone) ?? {}
+    const {instance = 1, alone} = this.seen.lives.find(incarnation => incarnation.alone) ?? {}
     const lines = (alone?.lastLines ?? this.service.lastLines()).join(' | ')
-    if (!alone) return cannotTest(`${why}. ${lines ? `Its last log lines: ${lines}` : 'It logged nothing.'}`)
-    const hint = this.spec.instances > 1 ? '. If its instances collide, use {port}, {dir} or --instances 1' : ''
-    return cannotTest(`instance ${instance} ended with ${alone.how}: ${lines || 'it logged nothing'}${hint}`)
+    const log = lines && `Log: ${this.service.values.get(instance)?.log}`
+    const hint = alone && exitHint(this.spec, lines, this.observer.clients.get(instance)?.isConnected === true)
+    const reason = alone
+      ? `instance ${instance} ended with ${alone.how}: ${lines || 'it logged nothing'}`
+      : `${why}. ${lines ? `It logged: ${lines}` : 'It logged nothing.'}`
+    return cannotTest([reason, hint, log].filter(Boolean).join('. '))
   }
 
   /** `wipes`: also deletes its topics and groups, for the session that follows. */

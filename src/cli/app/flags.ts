@@ -26,7 +26,7 @@ export const appFlags = {
   sent: text('CMD', 'for a service without inputs: command that prints the values it meant to send'),
   reset: text('CMD', 'command that clears external state before the service starts from scratch'),
   value: repeatable('TEXT', 'template of an input, with {id}, {uuid} or {int}'),
-  values: repeatable('FILE', 'file with one such template per line'),
+  values: repeatable('FILE', 'file with one such template per line, or indented JSON'),
   key: repeatable('TEXT', 'template of the key (default: key-{key})'),
   header: repeatable('NAME=TEXT', 'template of a header'),
   ignore: repeatable('FIELD', 'JSON field to leave out when outputs are compared'),
@@ -34,7 +34,7 @@ export const appFlags = {
   schema: repeatable('[TOPIC=]FILE', 'Avro or Protobuf schema of the values'),
   'schema-id': repeatable('[TOPIC=]N', "schema id for Confluent's framing"),
   registry: text('URL', 'schema registry that assigns the schema ids'),
-  env: repeatable('NAME=TEXT', 'variable for the service, with {bootstrap}, {instance}, {port} or {dir}'),
+  env: repeatable('NAME=TEXT', 'variable for the service, with {bootstrap}, {broker}, {instance}, {port} or {dir}'),
   port: integer({min: 1, max: 65_535, summary: 'also serve the brokers at localhost:N, for a hard-coded address'}),
   instances: integer({min: 1, max: 9, default: INSTANCES, summary: 'number of instances (default: 2; 1 with --port)'}),
   rate: rateFlag({
