@@ -21,6 +21,25 @@ const ca = new X509Certificate(readFileSync(storePath('ca.pem')))
 const inline = (name: string): string => readFileSync(storePath(name), 'utf8').trim().replace(/\r?\n/g, '\\\n  ')
 
 describe('--command-config', () => {
+  it("takes librdkafka's values literally", () => {
+    const {login} = read(SASL, 'sasl.password=pä\\ss\\', 'sasl.username=a\\b').credentials
+    expect(login).toMatchObject({username: 'a\\b', password: 'pä\\ss\\'})
+  })
+
+  it("reads a key in OpenSSL's traditional encrypted format", () => {
+    const {cert = '', key = ''} =
+      read(SSL, store('keystore', 'client.pem'), 'ssl.key.password=key-secret').credentials.tls ?? {}
+    const plain = createPrivateKey(key)
+    const type = plain.asymmetricKeyType === 'rsa' ? 'pkcs1' : 'sec1'
+    writeFileSync(
+      join(dir, 'old.key'),
+      plain.export({type, format: 'pem', cipher: 'des-ede3-cbc', passphrase: 'se\\cret'}),
+    )
+    writeFileSync(join(dir, 'old.crt'), cert)
+    const files = 'ssl.key.location=old.key\nssl.certificate.location=old.crt'
+    expect(read(SSL, files, 'ssl.key.password=se\\cret').credentials.tls).toEqual({cert, key})
+  })
+
   it.each([
     ...['ca.pem', 'trust.p12', 'trust-legacy.p12', 'trust.jks'].map(name => [name, store('truststore', name)]),
     ['JKS without its password', `ssl.truststore.location=${storePath('trust.jks')}`],

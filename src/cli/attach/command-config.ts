@@ -5,6 +5,7 @@ import {type ClientTls, type Credentials, SASL_MECHANISMS, type SaslLogin} from 
 import {messageOf, UsageError} from '../../base/errors.ts'
 import {parseProperties} from '../../base/java-properties.ts'
 import {oneLine} from '../../base/one-line.ts'
+import {savedText} from '../../base/saved-text.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import {clientTlsOptions} from '../../io/node/tls.ts'
 import {jaasOptions} from './jaas.ts'
@@ -25,6 +26,9 @@ const STORES = {
   ],
 }
 
+/** Keys that Java's clients do not have. */
+const OF_LIBRDKAFKA = /^(sasl\.(mechanisms|username|password)|ssl\.(ca|key|certificate)\.location)$/
+
 export interface CommandConfig {
   credentials: Credentials
   bootstrap: string | undefined
@@ -41,6 +45,18 @@ export function readCommandConfig(path: string): CommandConfig {
   }
 }
 
+/** A file for librdkafka is read as kcat reads it: UTF-8, without escapes or continued lines. */
+function parseClientFile(bytes: Uint8Array): Map<string, string> {
+  const java = parseProperties(bytes)
+  const lines = savedText(bytes)
+    .split(/[\r\n]/)
+    .filter(line => !/^\s*(#|$)/.test(line))
+  const pairs = lines.map(line => /^\s*([\w.]+)\s*=(.*)/.exec(line)).filter(pair => pair !== null)
+  const isLiteral = pairs.length === lines.length && !java.has('sasl.jaas.config')
+  if (!isLiteral || !pairs.some(([, key]) => OF_LIBRDKAFKA.test(key))) return java
+  return new Map(pairs.map(([, key, value]) => [key, value]))
+}
+
 class ClientProperties {
   readonly #dir: string
   readonly #values: Map<string, string>
@@ -48,7 +64,7 @@ class ClientProperties {
 
   constructor(path: string) {
     this.#dir = dirname(path)
-    this.#values = parseProperties(readFileSync(path))
+    this.#values = parseClientFile(readFileSync(path))
   }
 
   read(): CommandConfig {

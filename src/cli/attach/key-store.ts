@@ -5,7 +5,8 @@ import {JKS_MAGIC, type KeyStore, readJks} from './jks.ts'
 
 /** The tag of an ASN.1 SEQUENCE. */
 const PKCS12_START = 0x30
-const PEM_BLOCK = /-----BEGIN ([A-Z ]+)-----([^-]*)-----END \1-----/g
+/** A key in OpenSSL's traditional format names its cipher and IV in headers. */
+const PEM_BLOCK = /-----BEGIN ([A-Z ]+)-----(?:\s*Proc-Type: 4,ENCRYPTED\s+DEK-Info: (\S+)\s)?([^-]*)-----END \1-----/g
 
 export class UnknownStoreFormat extends Error {}
 
@@ -21,9 +22,10 @@ function readPem(text: string): KeyStore {
   const blocks = (kind: string): string[] =>
     [...text.matchAll(PEM_BLOCK)]
       .filter(([, label]) => label.endsWith(kind))
-      .map(([, label, body]) => {
+      .map(([, label, cipher, body]) => {
+        const headers = cipher ? ['Proc-Type: 4,ENCRYPTED', `DEK-Info: ${cipher}`, ''] : []
         const lines = body.replace(/\s/g, '').match(/.{1,64}/g) ?? []
-        return [`-----BEGIN ${label}-----`, ...lines, `-----END ${label}-----`].join('\n')
+        return [`-----BEGIN ${label}-----`, ...headers, ...lines, `-----END ${label}-----`].join('\n')
       })
   const decrypt = (key: string, passphrase: string): KeyObject => {
     try {
