@@ -77,6 +77,22 @@ await build({
   entryPoints: Object.entries(SELDOM).map(([name, out]) => ({in: name, out})),
 })
 
+// One copy of the YAML parser serves the command line and the CommonJS library.
+await build({
+  ...common,
+  stdin: {contents: "export {parseAllDocuments} from 'yaml'", resolveDir: root},
+  format: 'cjs',
+  outdir: undefined,
+  outfile: 'dist/yaml.cjs',
+  banner: {},
+  minify: true,
+  sourcemap: false,
+})
+const yamlIn = dir => ({
+  name: 'yaml apart',
+  setup: bundler => bundler.onResolve({filter: /^yaml$/}, () => ({path: `${dir}/yaml.cjs`, external: true})),
+})
+
 // The clients of these engines and their packages, likewise. They share chunks, and are loaded only by `import()`.
 const WITH_CLIENTS = ['nats', 'rabbitmq'].map(name => join(root, 'src/engines', name))
 const clientBundleOf = (dir, file) => `${basename(dir)}-${basename(file, '.ts')}`
@@ -130,6 +146,7 @@ if (only.length === 0 || only.includes('cli')) {
     minifyIdentifiers: true,
     splitting: true,
     chunkNames: 'chunks/[name]-[hash]',
+    plugins: [yamlIn('..')],
     entryPoints: {
       ...(programs.includes('cli') ? {cli: 'src/programs/cli.ts'} : {}),
       ...(existsSync('src/lab/entry.ts') ? {lab: 'src/lab/entry.ts'} : {}),
@@ -188,6 +205,7 @@ async function buildCommonJsLibrary() {
     ...common,
     format: 'cjs',
     entryPoints: {index: 'src/library/index.ts'},
+    plugins: [yamlIn('.')],
     outExtension: {'.js': '.cjs'},
     supported: {'dynamic-import': false},
     define: {...common.define, 'import.meta.url': '__url'},

@@ -177,6 +177,11 @@ export abstract class BaseCommand extends Command {
     this.err(text, command)
   }
 
+  /** Like `note`, but also in a pipe. */
+  protected inform(lines: Iterable<string>): void {
+    for (const line of lines) if (!this.quiet && !this.asJson) this.err(line)
+  }
+
   /** Like `note`, but a pipe gets the latest text too, after ten seconds and then every minute. */
   protected progress(text: string): void {
     if (process.stderr.isTTY) this.note(text)

@@ -30,7 +30,10 @@ export const settingFlags = {
     multipleNonGreedy: true,
     summary: 'broker setting or topic default, such as min.insync.replicas=1 or timing=calm',
   }),
-  config: Flags.string({helpValue: 'FILE', summary: "Kafka's server.properties; --set overrides it"}),
+  config: Flags.string({
+    helpValue: 'FILE',
+    summary: 'server.properties, Compose, env, Strimzi or Helm values file, or nats-server.conf; flags override it',
+  }),
 } as const
 
 interface EngineFlags extends TypedSettings {

@@ -12,6 +12,7 @@ import {seedFlag} from '../cli/seed.ts'
 import {painted} from '../cli/terminal.ts'
 import {WORKLOAD_NAMES} from '../contracts/workload-names.ts'
 import {DEFAULT_ENGINE} from '../engines/index.ts'
+import {fileSummary} from '../engines/settings.ts'
 import {counted} from '../explore/describe.ts'
 import {LabRunner, type Subject} from '../explore/runner.ts'
 import {Search} from '../explore/search.ts'
@@ -145,10 +146,19 @@ export default class Explore extends BaseCommand {
     if (this.placeTyped) throw new UsageError('explore starts a temporary cluster for each run: omit -c and --dir.')
     const [engine, ...more] = await chosenEngines(flags)
     if (more.length > 0) throw new UsageError('explore takes one engine.')
+    this.inform(fileSummary(engine))
     const {controllers, nodes, rate, 'file-system': fileSystem} = flags
     const plant = flags.plant === undefined ? undefined : await plantNamed(flags.plant)
     const withinMs = this.typed.has('timeout') ? this.timeoutMs : undefined
-    const options = {nodes, controllers, ...engineOptionsAsTyped(engine, flags), plant, rate, fileSystem}
+    const options = {
+      nodes,
+      controllers,
+      ...engine.layout,
+      ...engineOptionsAsTyped(engine, flags),
+      plant,
+      rate,
+      fileSystem,
+    }
     return {...engine, options, withinMs, who: this.requester}
   }
 

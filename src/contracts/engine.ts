@@ -218,12 +218,24 @@ export interface EngineOptions extends KafkaOptions {
   /** The broker's own settings, from `--set` and `--config`. */
   properties?: Record<string, string>
   /** The names given with `--set`, the path given with `--config`, and the engine's notes on them. */
-  origin?: {set: string[]; file?: string; notes: string[]}
+  origin?: {set: string[]; file?: string; notes: string[]} & Partial<FileOrigin>
   /** From `verify upgrade --to`: what an upgraded node runs instead. */
   upgrade?: Pick<EngineOptions, 'release' | 'binary' | 'kafkaHome'>
   /** attached: where its nodes are, and what may be done to them. */
   attached?: AttachedOptions
   file?: EngineFile
+}
+
+/** What chronik understood of the file of `--config`. */
+export interface FileOrigin {
+  /** Printed before the cluster starts. */
+  summary: string[]
+  /** Why the result may not hold in production. */
+  warnings: string[]
+  /** Where the user changes settings, such as `under spec.kafka.config in kafka.yaml`. */
+  place: string
+  /** For each NAME=VALUE that chronik may advise, the same in the syntax of the file. */
+  spelled: Record<string, string>
 }
 
 /** What is stored of an engine file, so that only the commands that call its functions have to load it. */

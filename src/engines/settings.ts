@@ -1,11 +1,14 @@
-import {UsageError} from '../base/errors.ts'
+import {ChronikError, UsageError} from '../base/errors.ts'
 import {nearest} from '../base/nearest.ts'
+import {oneLine} from '../base/one-line.ts'
 import {wholeNumber} from '../base/units.ts'
 import type {EngineName, EngineOptions} from '../contracts/engine.ts'
 import {DEFAULT_SETTINGS, type NodeSettings} from '../contracts/node-config.ts'
 import {readUserBytes} from '../io/node/user-bytes.ts'
 import type {Configuration} from './api.ts'
-import {accepts, chooseEngine, resolveEngine, type UserOptions} from './index.ts'
+import type {FileConfiguration, FileRequest} from './deployment/index.ts'
+import type {Layout} from './deployment/reader.ts'
+import {accepts, chooseEngine, resolveEngine, type UserOptions, withRelease} from './index.ts'
 
 const CONFIG_MEGABYTES_MAX = 1
 
@@ -27,10 +30,12 @@ export interface EngineChoice {
   engine?: EngineName
   engineOptions?: EngineOptions
   settings: Partial<NodeSettings>
+  /** With a configuration file: the size from the flags, or else from the file. */
+  layout?: Layout
 }
 
-/** `--set` and `--config`, as they were typed. */
-export interface TypedSettings {
+/** `--set`, `--config` and the size, as they were typed. */
+export interface TypedSettings extends Layout {
   set?: readonly string[]
   config?: string
 }
@@ -42,31 +47,63 @@ export interface TypedSettings {
 export async function configuredEngine(
   word: string | undefined,
   options: UserOptions,
-  {set: pairs = [], config}: TypedSettings,
+  {set: pairs = [], config, nodes, controllers}: TypedSettings,
   label = '--set',
 ): Promise<EngineChoice> {
-  const {engine} = await resolveEngine(word, options)
-  const configure = engine.definition?.configure
-  if (config !== undefined && !configure)
-    throw new UsageError(`The engine ${engine.name} reads no configuration file. Use --engine kafka, or --set.`)
+  const resolved = await resolveEngine(word, options)
+  const {engine} = resolved
+  const {configure, readsDeployments} = engine.definition ?? {}
+  if (config !== undefined && !configure && !readsDeployments)
+    throw new UsageError(`The engine ${engine.name} reads no configuration file. Use --engine kafka or nats, or --set.`)
   const set = parsePairs(pairs, label)
   const file = config === undefined ? undefined : {path: config, bytes: readUserBytes(config, CONFIG_MEGABYTES_MAX)}
+  const read = file && readsDeployments ? await readFile(resolved, options, {file, set, nodes, controllers}) : undefined
+  const all = {...read?.settings, ...set}
   const {
     properties,
     settings: own = {},
     notes = [],
-  } = configure?.({set, file}) ?? split(set, accepts(engine, 'properties'))
+  } = configure?.({set: all, file}) ?? split(all, accepts(engine, 'properties'))
   const settings: Partial<NodeSettings> = Object.fromEntries(
     Object.entries(own).map(([name, value]) => [name, typed(name, value, name in set ? label : `${config}:`)]),
   )
   if (word === undefined) return {settings}
-  const chosen = await chooseEngine(word, {
+  const chosen = await chooseEngine(withRelease(word, read?.release), {
     ...options,
     properties: Object.keys(properties).length > 0 ? properties : undefined,
+  }).catch((error: unknown) => {
+    if (!read?.release || !(error instanceof ChronikError)) throw error
+    const cause = `The release is from ${config} (${read.format}); --engine ${word}@VERSION tests its settings on another.`
+    throw error.reworded({message: `${error.message} ${oneLine(cause)}`})
   })
-  if (chosen.engineOptions && configure && (file || pairs.length > 0))
-    chosen.engineOptions.origin = {set: Object.keys(set), file: config, notes}
-  return {...chosen, settings}
+  const origin = {set: Object.keys(set), file: config, notes: [...(read?.notes ?? []), ...notes], ...read?.origin}
+  if (chosen.engineOptions && (file || (configure && pairs.length > 0))) chosen.engineOptions.origin = origin
+  return {...chosen, settings, layout: read?.layout}
+}
+
+async function readFile(
+  {engine, options}: Awaited<ReturnType<typeof resolveEngine>>,
+  {binary, kafkaHome}: UserOptions,
+  request: Pick<FileRequest, 'file' | 'set' | keyof Layout>,
+): Promise<FileConfiguration> {
+  const {readDeployment} = await import('./deployment/index.ts')
+  const {available} = await engine.availability(options)
+  // A location that has no broker is reported as such, whatever the file says.
+  if (!available && (binary ?? kafkaHome)) await chooseEngine(engine.name, {binary, kafkaHome})
+  const installed = available ? await engine.definition?.release?.(options) : undefined
+  return readDeployment({
+    ...request,
+    engine: engine.name,
+    rules: engine.contract.rules,
+    env: process.env,
+    release: (binary ?? kafkaHome) ? installed : options.release,
+    defaultRelease: installed,
+  })
+}
+
+/** What chronik understood of the configuration file, a line each. */
+export function fileSummary({engineOptions}: Pick<EngineChoice, 'engineOptions'>): string[] {
+  return engineOptions?.origin?.summary ?? []
 }
 
 function parsePairs(pairs: readonly string[], label: string): Record<string, string> {

@@ -19,7 +19,8 @@ export type {TopicOptions} from './topics.ts'
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   const {topics, set, config, engine, ...rest} = parseOptions(options)
-  const request = {...rest, ...(await configuredEngine(engine, {}, {set, config}, 'setting')), wait: true}
+  const {layout, ...choice} = await configuredEngine(engine, {}, {...rest, set, config}, 'setting')
+  const request = {...rest, ...choice, ...layout, wait: true}
   const {client, snapshot, notes} = await scratch(request, {name: 'chronik library', pid: process.pid})
   if (config) for (const note of notes) process.emitWarning(note, {code: 'CHRONIK_CONFIG'})
   const warning = exposureWarning(snapshot)

@@ -23,7 +23,7 @@ export interface ClusterOptions {
   advertisedHost?: string
   /** Broker settings, as for `chronik cluster up --set`. */
   settings?: Partial<NodeSettings> | Record<string, string | number | boolean>
-  /** The path of a Kafka `server.properties`. `settings` override it. */
+  /** The path of a file that `chronik cluster up --config` reads. The other options override it. */
   config?: string
 }
 

@@ -15,13 +15,19 @@ export function incidentRows(steps: readonly StepReport[]): string[][] {
   })
 }
 
+/** How to apply the advice in the table, a sentence each. */
+export function adviceInstructions(steps: readonly StepReport[]): string[] {
+  const useful = steps.filter(({advice}) => advice?.result !== 'not prevented')
+  return [...new Set(useful.flatMap(({advice}) => advice?.instructions ?? []))]
+}
+
 export function lossWords({acknowledged, lost, offsetLost}: Impact): string {
   return `${lost === undefined ? '?' : formatCount(lost)} of ${formatCount(acknowledged)}${offsetLost ? ', 1 offset' : ''}`
 }
 
 function adviceWords({advice, loss, result}: StepReport): string {
   if (!advice) return loss || result === 'fail' ? 'no known setting' : ''
-  const changes = advice.changes.join(', ')
+  const changes = (advice.edits ?? advice.changes).join(', ')
   if (advice.result === 'not prevented') return `no known setting (rerun with ${changes}: ${advice.detail})`
   return `${changes} (${advice.result === 'untested' ? 'untested' : 'rerun'}: ${advice.detail})`
 }

@@ -3,7 +3,7 @@ import {describeRemoved} from '../contracts/power-loss.ts'
 import {recordCountsLine} from '../judge/record-counts.ts'
 import {outcomeOf} from '../judge/verdict.ts'
 import {hardStateWords} from '../judge/words.ts'
-import {INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
+import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {codeBlock, codeCell, codeSpan, labelledCommand, text} from './markdown-text.ts'
 import type {Report, SummaryReport} from './report.ts'
 import {verdictsOf} from './report.ts'
@@ -43,13 +43,14 @@ export function markdownReport(report: Report): string {
     report.startedAt,
   ]
   out.push(facts.join(' · '), '')
-  for (const warning of cluster?.warnings ?? []) out.push(`**Unsafe setting:** ${text(warning)}`, '')
+  for (const warning of cluster?.warnings ?? []) out.push(`**Warning:** ${text(warning)}`, '')
   for (const finding of report.findings ?? []) out.push(text(finding), '')
   if (report.error) out.push(`The run ended early: ${text(report.error.message)}`, '')
 
   const incidents = incidentRows(report.steps).map(row => `| ${row.map(text).join(' | ')} |`)
   if (incidents.length > 0)
     out.push(`| ${INCIDENT_COLUMNS.join(' | ')} |`, `|${'---|'.repeat(INCIDENT_COLUMNS.length)}`, ...incidents, '')
+  for (const instruction of adviceInstructions(report.steps)) out.push(text(instruction), '')
 
   const bad = notPassed(verdictsOf(report))
   for (const v of bad) {

@@ -79,6 +79,10 @@ export interface Impact {
 /** Changes that may prevent a loss, and what happened when the incident was run with them. */
 export interface Advice {
   changes: string[]
+  /** The same changes in the syntax of the file of `--config`. */
+  edits?: string[]
+  /** Where to make them, and what else an existing cluster needs. */
+  instructions?: string[]
   result: 'prevented' | 'not prevented' | 'untested'
   /** `0 of 212 lost`, or why it is untested. */
   detail: string

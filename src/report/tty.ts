@@ -7,7 +7,7 @@ import {CHECK_IDS} from '../judge/checks/index.ts'
 import {recordCountsLine} from '../judge/record-counts.ts'
 import {type Outcome, outcomeOf} from '../judge/verdict.ts'
 import {count, hardStateWords} from '../judge/words.ts'
-import {INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
+import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {causeOf, type Finding, failuresIn, notOfferedIn, unknownsIn} from './findings.ts'
 import {type Report, verdictsOf} from './report.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from './results.ts'
@@ -244,16 +244,15 @@ function incidentLines({steps}: Report, look: Look): string[] {
 
 /** What follows the last step. */
 export function afterSteps(report: Report, look: Look): string[] {
-  const findings = (report.findings ?? []).flatMap(text =>
-    hanging(`${look.paint('NOTE', 'warn')}  `, oneLine(text), look.columns),
-  )
+  const note = (text: string): string[] => hanging(`${look.paint('NOTE', 'warn')}  `, oneLine(text), look.columns)
   return [
     ...tableLines(report.table, look),
     ...notOfferedLines(report, look),
     ...recordLines(report, look),
-    ...findings,
+    ...(report.findings ?? []).flatMap(note),
     ...findingLines(report, look),
     ...incidentLines(report, look),
+    ...adviceInstructions(report.steps).flatMap(note),
   ]
 }
 

@@ -23,7 +23,7 @@ import {readSpecFile, specPath} from '../supervisor/files/spec.ts'
 import {runsRoot} from '../supervisor/registry.ts'
 import {awaitRelease, type ClusterRelease} from './cluster-release.ts'
 import {addAdvice} from './durability/advice.ts'
-import {newerRelease, withChanges} from './durability/changed-run.ts'
+import {engineRemedies, withChanges} from './durability/changed-run.ts'
 import {RunRedactor} from './redaction.ts'
 import type {HostedRun, ResolvedRun} from './resolved-run.ts'
 import {RunLimit} from './run-limit.ts'
@@ -160,9 +160,9 @@ async function advise(
   start: (changed: ResolvedRun, progress: string) => Promise<Report> | undefined,
 ): Promise<void> {
   if (!end?.remedies || !steps.some(step => step.impact)) return
-  const release = await newerRelease(run, cluster?.cluster.release)
+  const ofEngine = await engineRemedies(run, cluster?.cluster.release)
   let runs = 0
-  await addAdvice(steps, {...end.remedies, release, weakAcks: run.request.acks === '1'}, async (attempt, only) => {
+  await addAdvice(steps, {...end.remedies, ...ofEngine, weakAcks: run.request.acks === '1'}, async (attempt, only) => {
     if (run.request.noRerun || run.cluster) return run.cluster ? 'not a temporary cluster' : '--no-rerun'
     const changed = await withChanges(run, attempt).catch(error => messageOf(error).replace(/\.$/, ''))
     if (typeof changed === 'string') return changed

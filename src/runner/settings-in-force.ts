@@ -2,7 +2,7 @@ import {majorityOf} from '../base/majority.ts'
 import {REDACTED, redacted} from '../base/secrets.ts'
 import type {BrokerConfig} from '../client/broker-configs.ts'
 import type {Lacks} from '../contracts/capabilities.ts'
-import type {EngineRules, SafeSetting} from '../contracts/engine.ts'
+import type {EngineRules, FileOrigin, SafeSetting} from '../contracts/engine.ts'
 import {brokersOf} from '../contracts/layout.ts'
 import {DEFAULT_SETTINGS, type NodeSettings} from '../contracts/node-config.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
@@ -33,6 +33,7 @@ export interface SettingsInForce {
   inSyncMin: number
   unsafe: UnsafeSetting[]
   notes: string[]
+  origin?: Partial<FileOrigin>
 }
 
 export async function settingsInForce(snapshot: ClusterSnapshot, rules: EngineRules): Promise<SettingsInForce> {
@@ -61,6 +62,7 @@ export async function settingsInForce(snapshot: ClusterSnapshot, rules: EngineRu
     inSyncMin: Number(values['min.insync.replicas'] ?? snapshot.settings['min.insync.replicas']),
     unsafe: unsafeSettings(known, values, brokers),
     notes: [...settingNotes(configs, spec?.engineOptions), ...unread],
+    origin: spec?.engineOptions?.origin,
   }
 }
 
@@ -92,8 +94,12 @@ function changed(settings: NodeSettings): Record<string, string> {
   return Object.fromEntries(entries.map(([name, value]) => [name, String(value)]))
 }
 
-export function settingsReport({values, release, unsafe, notes}: SettingsInForce): Partial<ClusterReport> {
-  const warnings = unsafe.map(({name, value, risk}) => `${name}=${value}: ${risk}.`)
+export function settingsReport({values, release, unsafe, notes, origin}: SettingsInForce): Partial<ClusterReport> {
+  const risks = unsafe.map(({name, value, risk, safe}) => {
+    const edit = origin?.spelled?.[`${name}=${safe}`]
+    return `${name}=${value}: ${risk}.${edit ? ` Set ${edit}` : ''}`
+  })
+  const warnings = [...(origin?.warnings ?? []), ...risks]
   return {
     release,
     settings: Object.keys(values).length > 0 ? values : undefined,

@@ -210,7 +210,7 @@ class Supervisor {
     const canRead = this.#options.wait && contractOf(controller.spec).rules.describesConfigs
     const configs = canRead ? await readBrokerSettings(snapshot, accessTo(snapshot)) : undefined
     requireKnown(configs ?? [], options)
-    for (const note of settingNotes(configs, options)) this.#report({note})
+    for (const note of [...settingNotes(configs, options), ...(options.origin.warnings ?? [])]) this.#report({note})
   }
 
   /** Completes a `cluster add` that the exit of the previous supervisor interrupted. */

@@ -89,6 +89,7 @@ export async function dryRun(r: UpRequest): Promise<string[]> {
       ([k, v]) => `set ${k}=${redacted(k, String(v))}`,
     ),
     ...(plan.engineOptions?.origin?.notes ?? []),
+    ...(plan.engineOptions?.origin?.warnings ?? []),
   ]
 }
 

@@ -8,9 +8,7 @@ import {configuredEngine} from '../../src/engines/settings.ts'
 import {lacksOfSettings, unsafeSettings} from '../../src/runner/settings-in-force.ts'
 import type {ClusterSpec} from '../../src/supervisor/files/spec.ts'
 import {otherOption} from '../../src/supervisor/files/stored-options.ts'
-
-const withFile = (text: string | Buffer, set = {}) =>
-  configure({set, file: {path: 'server.properties', bytes: Buffer.from(text)}})
+import {read} from './deployment/read.ts'
 
 describe('NAME@VERSION', () => {
   it('selects a release', async () => {
@@ -30,7 +28,7 @@ describe('NAME@VERSION', () => {
 
 describe('server.properties', () => {
   const TEXT =
-    'min.insync.replicas : 3 \n# a.b=1 \\\n! c.d=2\nlog.cleanup.\\\n  policy compact,\\\n   delete\nbroker.rack=a\nbroker.rack=\\u00fc'
+    'min.insync.replicas : 3 \n# a.b=1 \\\n! c.d=2\nlog.cleanup.\\\n  policy compact,\\\n   delete\nplugin.name=a\nplugin.name=\\u00fc'
 
   it.each([
     ['LF', Buffer.from(TEXT)],
@@ -38,17 +36,18 @@ describe('server.properties', () => {
     ['UTF-16', Buffer.from(`\ufeff${TEXT}`, 'utf16le')],
     ['Latin-1', Buffer.from(TEXT.replace('\\u00fc', 'ü'), 'latin1')],
   ])('is read with %s', (_, bytes) => {
-    expect(withFile(bytes).properties).toEqual({
+    expect(read(bytes).settings).toEqual({
       'min.insync.replicas': '3',
       'log.cleanup.policy': 'compact,delete',
-      'broker.rack': 'ü',
+      'plugin.name': 'ü',
       'replica.lag.time.max.ms': '30000',
       'num.partitions': '1',
+      'default.replication.factor': '3',
     })
   })
 
   it("gets Kafka's min.insync.replicas if it has none", () => {
-    expect(withFile('num.io.threads=4').settings).toMatchObject({'min.insync.replicas': '1'})
+    expect(read('num.io.threads=4').settings).toMatchObject({'min.insync.replicas': '1'})
   })
 
   it.each([
@@ -65,32 +64,22 @@ describe('server.properties', () => {
     'authorizer.class.name',
     'rsm.config.bucket',
   ])('%s is named and never used', key => {
-    const {properties, notes} = withFile(`${key}=production\nnum.recovery.threads.per.data.dir=2`)
-    expect(JSON.stringify({properties, notes})).not.toContain('production')
+    const {settings, notes} = read(`${key}=production\nnum.recovery.threads.per.data.dir=2`)
+    expect(JSON.stringify({settings, notes})).not.toContain('production')
     expect(notes?.[0]).toMatch(new RegExp(`: ${key}.$`))
   })
 
   it('a topic setting in it has no effect, as on a real broker', () => {
-    const {properties, notes} = withFile('flush.messages=1')
-    expect(Object.keys(properties).join()).not.toContain('flush')
-    expect(notes?.[0]).toContain('log.flush.interval.messages')
+    const {settings, warnings} = read('flush.messages=1')
+    expect(Object.keys(settings).join()).not.toContain('flush')
+    expect(warnings).toContain('log.flush.interval.messages')
   })
 
   it('--set overrides it under either name', () => {
-    const {properties} = withFile('log.retention.ms=1\nmin.insync.replicas={{ n }}', {
-      'retention.ms': '2',
-      'min.insync.replicas': '2',
-    })
-    expect(properties).toMatchObject({'retention.ms': '2', 'min.insync.replicas': '2'})
-    expect(properties['log.retention.ms']).toBeUndefined()
+    const set = {'retention.ms': '2', 'min.insync.replicas': '2'}
+    const {settings} = read('log.retention.ms=1\nmin.insync.replicas={{ n }}', {set})
+    expect(Object.keys(settings).join()).not.toMatch(/retention|insync/)
   })
-
-  it.each([
-    ['', 'has no broker properties'],
-    ['KAFKA_MIN_INSYNC_REPLICAS=2', 'has no broker properties'],
-    ['{"min.insync.replicas": 2}', 'not a properties file'],
-    ['min.insync.replicas={{ n }}', 'has a placeholder'],
-  ])('refuses %j', (text, message) => expect(() => withFile(text)).toThrow(message))
 
   it('is refused by an engine that would ignore it', async () => {
     await expect(configuredEngine(undefined, {}, {config: 'x'})).rejects.toThrow('reads no configuration file')

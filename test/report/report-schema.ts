@@ -95,6 +95,8 @@ const step = z.strictObject({
   advice: z
     .strictObject({
       changes: z.array(z.string()),
+      edits: z.array(z.string()).optional(),
+      instructions: z.array(z.string()).optional(),
       result: z.enum(['prevented', 'not prevented', 'untested']),
       detail: z.string(),
       run: z.string().optional(),

@@ -1,10 +1,11 @@
 import {expect, it} from 'vitest'
 import {kafka} from '../../src/engines/built-in.ts'
 import {INCIDENTS, type IncidentName} from '../../src/lab/incidents.ts'
-import {incidentRows} from '../../src/report/durability-table.ts'
+import {adviceInstructions, incidentRows} from '../../src/report/durability-table.ts'
 import type {StepReport} from '../../src/report/results.ts'
 import {afterSteps} from '../../src/report/tty.ts'
 import {addAdvice} from '../../src/runner/durability/advice.ts'
+import {engineRemedies} from '../../src/runner/durability/changed-run.ts'
 import {sample} from '../report/sample-report.ts'
 
 const step = (name: IncidentName, lost: number | undefined): StepReport => ({
@@ -57,4 +58,21 @@ it('the table fits 80 columns', async () => {
   const lines = afterSteps({...sample('pass'), steps}, {paint: text => text, runPath: '.', columns: 80})
   expect(lines.filter(line => line.length > 80)).toEqual([])
   expect(lines.join('\n')).toContain('\n  prevented by acks=all, offsets.topic.replication.factor=3')
+})
+
+it.each([
+  ['4.0.0', true],
+  ['4.1.0', false],
+])("advice for %s is in the file's syntax, and names the feature that an upgrade lacks: %s", async (tested, lacks) => {
+  const origin = {set: [], notes: [], place: 'in kafka.env', spelled: {'min.insync.replicas=2': 'MIN_ISR=2'}}
+  const ofEngine = await engineRemedies({engine: 'kafka', engineOptions: {origin}}, tested)
+  const steps = [step('last-power', 5)]
+  await addAdvice(steps, {unsafe, ...ofEngine}, async ({release}) => ({
+    run: 'r',
+    steps: [step('last-power', release ? 0 : 3)],
+  }))
+  expect(advice(steps)[0]).toContain(`MIN_ISR=2, ${ofEngine.release}`)
+  const instructions = adviceInstructions(steps).join()
+  expect(instructions).toContain('kafka.env')
+  expect(instructions.includes('eligible.leader.replicas.version=1')).toBe(lacks)
 })

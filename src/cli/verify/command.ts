@@ -1,6 +1,7 @@
 import {join} from 'node:path'
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {contractOf, DEFAULT_ENGINE} from '../../engines/index.ts'
+import {fileSummary} from '../../engines/settings.ts'
 import {writeSummary} from '../../report/json.ts'
 import {writeManifest} from '../../runner/batch/manifest.ts'
 import {assignShards, defaultJobs, longestFirst, parseShard} from '../../runner/batch/schedule.ts'
@@ -39,6 +40,7 @@ export abstract class VerifyCommand extends BaseCommand {
     )
     if (this.placeTyped) refuseTemporaryFlags(flags)
     const planned = await planRuns(calls)
+    this.inform(new Set(planned.flatMap(fileSummary)))
     const cluster = await this.#confirmedCluster()
     if (isOfEngine(flags.promise) && !(cluster && readCluster(cluster).spec?.engineOptions?.attached))
       throw new UsageError(

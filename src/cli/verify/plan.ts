@@ -89,16 +89,17 @@ export async function planRuns(calls: readonly SuiteCall[]): Promise<PlannedRun[
   const runs: PlannedRun[] = []
   for (const call of calls) {
     const flags = flagsForSuite(call.flags, call.suite)
-    const key = JSON.stringify([flags.engine, flags.binary, flags['kafka-home'], flags.config, flags.set])
+    const size = {nodes: flags.nodes, controllers: flags.controllers}
+    const key = JSON.stringify([flags.engine, flags.binary, flags['kafka-home'], flags.config, flags.set, size])
     const choices = engines.get(key) ?? (await chosenEngines(flags))
     engines.set(key, choices)
     if (flags.plant !== undefined && !plants.has(flags.plant)) plants.set(flags.plant, await plantNamed(flags.plant))
     for (const choice of choices) {
-      if (flags.controllers) plannedSize({...choice, nodes: flags.nodes, controllers: flags.controllers})
+      if (flags.controllers) plannedSize({...choice, ...size, ...choice.layout})
       const upgrade = call.suite === UPGRADE ? await upgradeOf(choice, flags.to) : undefined
       const engineOptions = choice.engineOptions && {...choice.engineOptions, upgrade}
       const to = upgrade && engineWord({...choice, engineOptions: {...upgrade, file: engineOptions?.file}})
-      const resolved = {...engineOptionsAsTyped(choice, flags), to, plant: plants.get(flags.plant)}
+      const resolved = {...engineOptionsAsTyped(choice, flags), ...choice.layout, to, plant: plants.get(flags.plant)}
       runs.push({
         ...choice,
         engineOptions,

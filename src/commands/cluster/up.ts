@@ -14,6 +14,7 @@ import {NODES_MAX} from '../../contracts/first-members.ts'
 import {SECURITY_LEVELS} from '../../contracts/security.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import {contractOf, engineWord} from '../../engines/index.ts'
+import {fileSummary} from '../../engines/settings.ts'
 import {plantNamed} from '../../runner/plants.ts'
 import {exposureWarning} from '../../supervisor/files/client-host.ts'
 import {readCluster} from '../../supervisor/registry.ts'
@@ -69,7 +70,8 @@ export default class ClusterUp extends BaseCommand {
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof ClusterUp.flags>): Promise<ExitCode> {
-    const {engine, engineOptions, settings} = await chosenEngine({...this.#storedEngine(flags), ...flags})
+    const {engine, engineOptions, settings, layout} = await chosenEngine({...this.#storedEngine(flags), ...flags})
+    this.inform(fileSummary({engineOptions}))
     if (flags.security !== undefined && !contractOf({engine, engineOptions}).bundled)
       throw new UsageError('--security is for --engine embedded')
     if (flags['no-tls'] && flags.security !== 'sasl' && flags.security !== 'acl')
@@ -90,6 +92,7 @@ export default class ClusterUp extends BaseCommand {
       place: this.place(),
       nodes: flags.nodes,
       controllers: flags.controllers,
+      ...layout,
       engine,
       engineOptions,
       plant,
@@ -127,7 +130,7 @@ export default class ClusterUp extends BaseCommand {
         throw error
       })
       progress.end(result.alreadyUp ? undefined : formatDuration(result.tookMs))
-      for (const line of result.notes) if (!this.quiet && !this.asJson) this.err(line)
+      this.inform(result.notes)
       warnIfExposed(result.snapshot)
       if (this.asJson) this.json(inJson(result))
       else this.#print(result.snapshot)
@@ -161,7 +164,7 @@ export default class ClusterUp extends BaseCommand {
     if (this.placeTyped) throw new UsageError('--scratch creates a temporary cluster and does not accept -c or --dir')
     const caller = new ParentProcess()
     const up = await progress.during(scratch(request, this.requester)).finally(() => progress.end())
-    for (const line of up.notes) if (!this.quiet && !this.asJson) this.err(line)
+    this.inform(up.notes)
     warnIfExposed(up.snapshot)
     if (this.asJson) this.json(inJson({...up, created: true, alreadyUp: false}))
     else this.#print(up.snapshot)

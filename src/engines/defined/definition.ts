@@ -10,6 +10,17 @@ export interface Definition<Port extends string = string> extends Omit<EngineDef
   pollMs?: number
   /** Neither the nodes nor this definition, apart from its clients, connect to an advertised client port. */
   exclusiveClientPort?: boolean
+  /** `engines/deployment` reads the file of `--config`, so `configure` gets its settings as part of `set`. */
+  readsDeployments?: boolean
+  /** What else an existing cluster needs for a change to take effect, a sentence each. */
+  furtherSteps?(change: Change): string[]
+}
+
+/** The names of changed settings, and the releases before and after an upgrade. */
+export interface Change {
+  names: string[]
+  from?: string
+  to?: string
 }
 
 /** What one broker needs beyond the public fields. Each value replaces the one that chronik derives. */

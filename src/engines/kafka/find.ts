@@ -36,6 +36,18 @@ export function installedReleases(): string[] {
   return names.flatMap(name => /^kafka-(\d+\.\d+\.\d+)$/.exec(name)?.[1] ?? [])
 }
 
+/** Recent patch releases, for series of which none is installed. */
+const PATCH_RELEASES = ['3.5.2', '3.6.2', '3.7.2', '3.8.1', '3.9.1', '4.0.1', '4.1.1', FORMER_DEFAULT, KAFKA_VERSION]
+
+/** Completes `3` or `3.9` to a release, preferably an installed one. */
+export function releaseInSeries(series: string): string {
+  const newest = (releases: string[], prefix: string): string | undefined =>
+    releases.filter(one => one.startsWith(`${prefix}.`)).sort((a, b) => (isOlder(a, b) ? 1 : -1))[0]
+  if (series.split('.').length > 2) return series
+  const known = newest(PATCH_RELEASES, series) ?? `${series}.0`
+  return newest(installedReleases(), known.replace(/\.\d+$/, '')) ?? known
+}
+
 export function checkSupported(release: string): void {
   const hint = {next: `chronik engine install kafka@${KAFKA_VERSION}`}
   const refuse = (why: string): Error =>

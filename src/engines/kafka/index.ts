@@ -1,4 +1,5 @@
 import type {Definition} from '../defined/definition.ts'
+import {furtherSteps} from './advice.ts'
 import {configure} from './configure.ts'
 import {contract} from './contract.ts'
 import {findKafka, installedReleases, KAFKA_VERSION, kafkaDefaults} from './find.ts'
@@ -17,6 +18,8 @@ export const kafkaDefinition: Definition<never> = {
   portLayout: {first: 29_092, step: 20, offsets: {peer: 1}, listenOffset: 2, peerProtocol: 'kafka'},
   accepts: ['kafkaHome', 'properties', 'release'],
   configure,
+  readsDeployments: true,
+  furtherSteps,
   latestRelease: KAFKA_VERSION,
   release: options => findKafka(options).version,
   defaults: kafkaDefaults,

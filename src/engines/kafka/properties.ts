@@ -63,6 +63,10 @@ export function brokerName(name: string): string {
   return Object.hasOwn(OF_BROKER, name) ? OF_BROKER[name] : name
 }
 
+export function topicName(name: string): string {
+  return Object.keys(OF_BROKER).find(ofTopic => OF_BROKER[ofTopic] === name) ?? name
+}
+
 /** A short session would expire between the user's heartbeats. */
 function quickTiming(properties: Record<string, string>): Record<string, string> {
   const {'broker.session.timeout.ms': _, ...withoutSession} = QUICK

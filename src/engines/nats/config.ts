@@ -23,11 +23,15 @@ const REFUSED: ReadonlyArray<[names: RegExp, why: string]> = [
 /** Numbers, sizes, booleans, lists and blocks. A duration must be quoted: a bare `2m` is two million. */
 const LITERAL = /^(-?\d+(\.\d+)?|\d+([KMGT]|[kmgtKMGT]i?[bB])|true|false|\[.*\]|\{.*\})$/
 
+export function fullName(name: string): string {
+  return JETSTREAM_OPTION.test(name) ? `jetstream.${name}` : name
+}
+
 /** The user's settings by their full names, with values in the syntax of NATS. Throws for one that cannot be used. */
 export function settingsOf(properties: Readonly<Record<string, string>> = {}): Map<string, string> {
   const settings = new Map<string, string>()
   for (const [given, value] of Object.entries(properties)) {
-    const name = JETSTREAM_OPTION.test(given) ? `jetstream.${given}` : given
+    const name = fullName(given)
     const why = whyRefused(name, value, [...settings.keys()])
     if (why !== undefined) throw new UsageError(`Cannot set ${given} for NATS: ${why}.`)
     settings.set(name, LITERAL.test(value) ? value : JSON.stringify(value))

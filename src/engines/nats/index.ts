@@ -35,6 +35,7 @@ export const natsDefinition: Definition<'http'> = {
   portLayout: {first: 14_222, step: 10, offsets: {peer: 1, http: HTTP_OFFSET}, listenOffset: 3, direct: ['http']},
   exclusiveClientPort: true,
   accepts: ['binary', 'properties', 'release'],
+  readsDeployments: true,
   latestRelease: NATS_SERVER.latest,
   release: options => releaseOfProgram(NATS_SERVER, options),
   async locate(options) {

@@ -6,7 +6,7 @@ import {describeRemoved} from '../../contracts/power-loss.ts'
 import {recordCountsLine} from '../../judge/record-counts.ts'
 import {type Outcome, outcomeOf} from '../../judge/verdict.ts'
 import {count, hardStateWords} from '../../judge/words.ts'
-import {INCIDENT_COLUMNS, incidentRows} from '../durability-table.ts'
+import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from '../durability-table.ts'
 import type {Report, SideBySide, SummaryReport} from '../report.ts'
 import {verdictsOf} from '../report.ts'
 import type {NumberedVerdict, StepReport} from '../results.ts'
@@ -158,8 +158,7 @@ function why(report: Report, facts: PageFacts): string {
   const failed = of('fail')
   const unknown = of('unknown')
   const out: string[] = []
-  for (const warning of report.cluster?.warnings ?? [])
-    out.push(`<p><strong>Unsafe setting:</strong> ${text(warning)}</p>`)
+  for (const warning of report.cluster?.warnings ?? []) out.push(`<p><strong>Warning:</strong> ${text(warning)}</p>`)
   for (const finding of report.findings ?? []) out.push(`<p class="hint">${text(finding)}</p>`)
   if (report.error) out.push(`<p class="error">The run ended early: ${text(report.error.message)}</p>`)
   if (failed.length > 0) {
@@ -226,8 +225,9 @@ function incidents({steps}: Report): string {
   const links = [...reruns].map(
     ([run, changes]) => `<a href="./${text(encodeURI(run))}/report.html">${text(changes)}</a>`,
   )
+  const instructions = adviceInstructions(steps).map(instruction => `<p>${text(instruction)}</p>`)
   return `<section id="incidents" aria-labelledby="incidents-h"><h2 id="incidents-h">Incidents</h2>
-${beside({columns: INCIDENT_COLUMNS.slice(1), rows})}
+${beside({columns: INCIDENT_COLUMNS.slice(1), rows})}${instructions.join('')}
 <p class="hint">Unavailable is the longest time without an acknowledged write, including the time for which the incident keeps nodes down.${links.length > 0 ? ` Reruns: ${links.join('; ')}.` : ''}</p></section>
 `
 }

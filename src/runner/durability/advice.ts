@@ -1,5 +1,5 @@
 // Finds what prevents each loss of a durability run, by repeating the incident with other settings or another release.
-import type {SafeSetting} from '../../contracts/engine.ts'
+import type {FileOrigin, SafeSetting} from '../../contracts/engine.ts'
 import {INCIDENTS, isIncident, type Remedy} from '../../lab/incidents.ts'
 import {lossWords} from '../../report/durability-table.ts'
 import type {Advice, StepReport} from '../../report/results.ts'
@@ -13,6 +13,9 @@ export interface Options {
   release?: string
   /** The producer did not use acks=all. */
   weakAcks?: boolean
+  file?: Partial<FileOrigin>
+  /** What else an existing cluster needs. */
+  furtherSteps?(attempt: Attempt): string[]
 }
 
 export interface Attempt {
@@ -39,6 +42,17 @@ function changesOf({set, release}: Attempt, {weakAcks}: Options): string[] {
   return [...(weakAcks ? ['acks=all'] : []), ...set, ...(release ? [release] : [])]
 }
 
+function described(attempt: Attempt, options: Options): Pick<Advice, 'changes' | 'edits' | 'instructions'> {
+  const changes = changesOf(attempt, options)
+  const {spelled = {}, place} = options.file ?? {}
+  const isInFile = changes.some(change => change in spelled)
+  return {
+    changes,
+    edits: isInFile ? changes.map(change => spelled[change] ?? change) : undefined,
+    instructions: [...(isInFile ? [`Change the settings ${place}.`] : []), ...(options.furtherSteps?.(attempt) ?? [])],
+  }
+}
+
 function wentWrong({impact, loss, result}: StepReport): boolean {
   return impact !== undefined && (result === 'fail' || loss !== undefined)
 }
@@ -59,7 +73,7 @@ export async function addAdvice(steps: readonly StepReport[], options: Options, 
     )
     for (const one of batch) {
       const found = outcome(done, one.id)
-      one.step.advice = {changes: changesOf(attempt, options), ...found}
+      one.step.advice = {...described(attempt, options), ...found}
       one.attempts = found.result === 'not prevented' ? one.attempts.slice(1) : []
     }
   }

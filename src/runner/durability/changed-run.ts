@@ -3,13 +3,26 @@ import {chooseEngine, type EngineRef, engineOf, engineWord} from '../../engines/
 import {isOlder} from '../../engines/releases.ts'
 import {configuredEngine} from '../../engines/settings.ts'
 import {engineOptionsAsTyped, type ResolvedRun} from '../resolved-run.ts'
-import type {Attempt} from './advice.ts'
+import type {Attempt, Options} from './advice.ts'
 
-/** The engine's latest release, as `--engine` takes it, if the tested one is older. */
-export async function newerRelease(ref: EngineRef, tested: string | undefined): Promise<string | undefined> {
-  const release = tested && ref.engineOptions && (await engineOf(ref)).definition?.latestRelease
-  if (!tested || !release || !isOlder(tested, release)) return undefined
-  return engineWord({engine: ref.engine, engineOptions: {...ref.engineOptions, release}})
+/** The advice that depends on the engine and on the release that was tested. */
+export async function engineRemedies(
+  ref: EngineRef,
+  tested: string | undefined,
+): Promise<Pick<Options, 'release' | 'file' | 'furtherSteps'>> {
+  const {engine, engineOptions} = ref
+  const {latestRelease: latest, furtherSteps} = (engineOptions && (await engineOf(ref)).definition) ?? {}
+  const isOutdated = tested && latest && isOlder(tested, latest)
+  return {
+    release: isOutdated ? engineWord({engine, engineOptions: {...engineOptions, release: latest}}) : undefined,
+    file: engineOptions?.origin,
+    furtherSteps: ({set, release}) =>
+      furtherSteps?.({names: set.map(nameOf), from: tested, to: release && latest}) ?? [],
+  }
+}
+
+function nameOf(pair: string): string {
+  return pair.split('=', 1)[0]
 }
 
 /** Throws if the release is not installed. A configuration file is not read again: it may have been a pipe. */
@@ -18,10 +31,11 @@ export async function withChanges(run: ResolvedRun, attempt: Attempt): Promise<R
   const location = {binary: old?.binary, kafkaHome: old?.kafkaHome}
   const changed = await configuredEngine(old && engineWord(run), location, {set: attempt.set})
   const released = attempt.release === undefined ? undefined : (await chooseEngine(attempt.release)).engineOptions
-  const nameOf = (pair: string): string => pair.split('=', 1)[0]
   const kept = request.set?.filter(pair => !attempt.set.map(nameOf).includes(nameOf(pair))) ?? []
   const properties = {...old?.properties, ...changed.engineOptions?.properties}
-  const choice = {engine: run.engine, engineOptions: old && {...old, ...released, properties}}
+  // The warnings describe the unchanged settings.
+  const origin = old?.origin && {...old.origin, warnings: []}
+  const choice = {engine: run.engine, engineOptions: old && {...old, ...released, properties, origin}}
   return {
     ...run,
     ...choice,

@@ -1,0 +1,99 @@
+// Reads the file of `--config` for a built-in engine.
+import {UsageError} from '../../base/errors.ts'
+import {oneLine} from '../../base/one-line.ts'
+import type {EngineRules, FileOrigin} from '../../contracts/engine.ts'
+import {describeSize} from '../../contracts/layout.ts'
+import {releaseInSeries} from '../kafka/find.ts'
+import {planKafka} from './kafka.ts'
+import {REPLICAS} from './kafka-names.ts'
+import {planNats} from './nats.ts'
+import {FileProblem} from './problem.ts'
+import type {Layout, Overrides, Reader, Settings, Syntax} from './reader.ts'
+import {readerOf} from './readers/index.ts'
+import {Source, type Variables} from './source.ts'
+import {unreadSettings} from './unread.ts'
+
+const PLANNERS = {kafka: planKafka, nats: planNats}
+
+export interface FileRequest extends Overrides {
+  engine: string
+  rules: EngineRules
+  file: {path: string; bytes: Uint8Array}
+  env: Variables
+  /** What runs if neither the flags nor the file name a release. */
+  defaultRelease?: string
+}
+
+export interface FileConfiguration {
+  format: string
+  settings: Settings
+  layout: Layout
+  /** The file's, unless the flags name one. */
+  release?: string
+  notes: string[]
+  origin: FileOrigin
+}
+
+/** Throws a `UsageError` that names the cause if the file cannot be tested. */
+export function readDeployment(request: FileRequest): FileConfiguration {
+  const source = new Source(request.file, request.env)
+  let reader: Reader | undefined
+  try {
+    reader = readerOf(source)
+    if (reader.engine !== request.engine) throw new FileProblem(`it needs --engine ${reader.engine}.`)
+    return configurationOf(reader, source, request)
+  } catch (error) {
+    if (!(error instanceof FileProblem)) throw error
+    throw new UsageError(oneLine(`${source.path}${reader ? ` (${reader.format})` : ''}: ${error.message}`))
+  }
+}
+
+function configurationOf(reader: Reader, source: Source, request: FileRequest): FileConfiguration {
+  const deployment = reader.read(source)
+  const {release: stated, releaseProblem, syntax, warnings = []} = deployment
+  if (releaseProblem && !request.release)
+    throw new FileProblem(`${releaseProblem}. Name the release with --engine ${request.engine}@VERSION.`)
+  const release = stated && !request.release ? releaseInSeries(stated) : undefined
+  const tested = request.release ?? release ?? request.defaultRelease
+  const plan = PLANNERS[reader.engine](deployment, {...request, release: tested})
+  const omitted = `chronik overrides or omits these keys of ${source.path}: ${plan.omitted.join(', ')}.`
+  const lines = (texts: string[]): string[] => [...new Set(texts)].map(text => oneLine(text))
+  return {
+    format: reader.format,
+    settings: plan.settings,
+    layout: plan.layout,
+    release,
+    notes: lines([...(plan.omitted.length > 0 ? [omitted] : []), ...plan.notes]),
+    origin: {
+      summary: lines([
+        `Read ${source.path} as ${reader.format}.`,
+        `Release: ${describeRelease(tested, stated, request)}`,
+        `Cluster: ${describeLayout(plan.layout)}`,
+        `Settings: ${plan.decisive.join(', ')}`,
+      ]),
+      warnings: lines([...warnings, ...unreadSettings(source.text, deployment), ...plan.warnings]),
+      place: syntax.place,
+      spelled: spelledAdvice(syntax, request),
+    },
+  }
+}
+
+function describeRelease(tested = 'the default', stated: string | undefined, {engine, release}: FileRequest): string {
+  if (stated) return stated === tested ? tested : `${tested} (the file has ${stated})`
+  return release ? tested : `${tested} (not in the file; name yours with --engine ${engine}@VERSION)`
+}
+
+function describeLayout({nodes, controllers}: Layout): string {
+  if (nodes !== undefined) return describeSize(nodes + (controllers ?? 0), controllers)
+  return `the default number of brokers (not in the file; set it with -n)${controllers ? `, controllers: ${controllers}` : ''}`
+}
+
+/** Every change that chronik may advise, in the syntax of the file. */
+function spelledAdvice({spell}: Syntax, {rules, set}: FileRequest): Settings {
+  const {safeSettings = [], syncsOnlyWith: sync} = rules
+  const changes = safeSettings.map(({name, safe}) => [name, String(safe)])
+  if (rules.describesConfigs) changes.push([REPLICAS, '3'])
+  if (sync) changes.push([sync.brokerName ?? sync.name, sync.value])
+  const inFile = changes.filter(([name]) => !(name in set))
+  return Object.fromEntries(inFile.map(([name, value]) => [`${name}=${value}`, spell(name, value)]))
+}

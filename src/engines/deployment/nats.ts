@@ -1,0 +1,65 @@
+// Derives the options that all tested servers get from the configuration of one NATS server.
+import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
+import {fullName} from '../nats/config.ts'
+import {FileProblem, requireValues} from './problem.ts'
+import type {Deployment, Overrides, Settings, TestPlan} from './reader.ts'
+
+const SYNC = 'jetstream.sync_interval'
+const REPLICAS = 'default.replication.factor'
+const USUAL_SIZE = 3
+
+/** Options for storage, limits and timeouts. The others name hosts, files, users or keys. */
+const APPLIED = [
+  /^jetstream\.(sync_interval|strict|max_\w+|meta_compact\w*|\w+_queue_limit|limits\.\w+)$/,
+  /^(cluster\.)?(ping_(interval|max)|write_(deadline|timeout))$/,
+  /^cluster\.(pool_size|connect_(retries|backoff)|compression(\.mode)?)$/,
+  /^(max_(payload|pending|control_line)|lame_duck_\w+|no_fast_producer_stall|feature_flags\.\w+)$/,
+]
+
+export function planNats({groups: [server]}: Deployment, overrides: Overrides): TestPlan {
+  const set = Object.fromEntries(Object.entries(overrides.set).map(([name, value]) => [fullName(name), value]))
+  const names = Object.keys(server.settings).filter(name => !(name in set))
+  const applied = names.filter(name => APPLIED.some(pattern => pattern.test(name)))
+  const others = names.filter(name => !applied.includes(name))
+  const settings = Object.fromEntries(applied.map(name => [name, server.settings[name]]))
+  requireValues(settings)
+  const warnings = jetStreamWarnings(server.settings)
+  const nodes = overrides.nodes ?? sizeOf(server.settings)
+  if (!(REPLICAS in set))
+    warnings.push(
+      `Each stream sets its own number of replicas, 1 by default. ${Math.min(USUAL_SIZE, nodes ?? USUAL_SIZE)} are tested; for another number, add --set ${REPLICAS}=N.`,
+    )
+  return {
+    settings,
+    decisive: [`sync_interval=${set[SYNC] ?? settings[SYNC] ?? '2m'}`],
+    layout: {nodes, controllers: overrides.controllers},
+    // Deeper names may be those of users and keys.
+    omitted: [...new Set(others.map(name => name.split('.', /^(jetstream|cluster)\./.test(name) ? 2 : 1).join('.')))],
+    notes: [],
+    warnings,
+  }
+}
+
+function jetStreamWarnings(settings: Settings): string[] {
+  const names = Object.keys(settings)
+  if (names.some(name => /^jetstream(\.enabled?)?$/.test(name) && /^(false|off|no|disabled?)$/i.test(settings[name])))
+    throw new FileProblem('it disables JetStream, so no message is stored. Pass the file of a JetStream server.')
+  // Beside the right option, such a name is a variable.
+  const misplaced = !(SYNC in settings) && names.find(name => /(^|\.)sync(_?interval|_always)?$/.test(name))
+  if (misplaced) throw new FileProblem(`NATS has no option ${misplaced}. Write jetstream { sync_interval: … }.`)
+  if (!names.some(name => /^jetstream\b/.test(name)))
+    return ['The file does not enable JetStream. The result applies only if the server is started with --jetstream.']
+  if (!names.some(name => /^(jetstream\.)?store(_?dir)?$/.test(name)))
+    return ['store_dir is not set. Without --store_dir, the data is in a temporary directory that a reboot may empty.']
+  return []
+}
+
+/** The routes may omit the server itself or name only a seed, so the size is taken to be odd. */
+function sizeOf(settings: Settings): number | undefined {
+  if (!Object.keys(settings).some(name => /^cluster\b/.test(name)))
+    throw new FileProblem(
+      'it has no cluster block, and chronik does not test a single NATS server. Add -n 3 to test its settings on a cluster.',
+    )
+  const routes = settings['cluster.routes']?.split(',').length ?? 0
+  return routes < 2 ? undefined : Math.min(ALL_VOTE_MAX, routes % 2 === 0 ? routes + 1 : routes)
+}

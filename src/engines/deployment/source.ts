@@ -1,0 +1,57 @@
+import {existsSync, statSync} from 'node:fs'
+import {dirname, isAbsolute, join} from 'node:path'
+import {savedText} from '../../base/saved-text.ts'
+import {readUserBytes} from '../../io/node/user-bytes.ts'
+import {FileProblem} from './problem.ts'
+import {looksLikeYaml, parseYaml, type YamlValue} from './yaml.ts'
+
+const MEGABYTES_MAX = 1
+/** Also ends a cycle of includes. */
+const REFERENCES_MAX = 100
+
+export type Variables = Readonly<Record<string, string | undefined>>
+
+/** A configuration file, with access to the files and variables that it may refer to. */
+export class Source {
+  readonly path: string
+  readonly bytes: Uint8Array
+  /** Lines end with LF. */
+  readonly text: string
+  readonly env: Variables
+  #root: Source = this
+  #references = 0
+  #documents: YamlValue[] | undefined
+
+  constructor({path, bytes}: {path: string; bytes: Uint8Array}, env: Variables) {
+    this.path = path
+    this.bytes = bytes
+    this.text = savedText(bytes).replace(/\r\n?/g, '\n')
+    this.env = env
+  }
+
+  /** Empty unless the file is YAML or JSON. */
+  get documents(): YamlValue[] {
+    this.#documents ??= looksLikeYaml(this.text) ? parseYaml(this.text) : []
+    return this.#documents
+  }
+
+  /** Is there a regular file at this path, relative to this file? */
+  has(path: string): boolean {
+    return existsSync(this.#resolve(path)) && statSync(this.#resolve(path)).isFile()
+  }
+
+  open(path: string): Source {
+    const resolved = this.#resolve(path)
+    if (!this.has(path))
+      throw new FileProblem(`it takes settings from ${resolved}, which is missing. Put that file there.`)
+    if (++this.#root.#references > REFERENCES_MAX)
+      throw new FileProblem(`it refers to more than ${REFERENCES_MAX} files. Check whether ${path} includes itself.`)
+    const source = new Source({path: resolved, bytes: readUserBytes(resolved, MEGABYTES_MAX)}, this.env)
+    source.#root = this.#root
+    return source
+  }
+
+  #resolve(path: string): string {
+    return isAbsolute(path) ? path : join(dirname(this.path), path)
+  }
+}

@@ -1,0 +1,134 @@
+import {describe, expect, it} from 'vitest'
+import {read, sample} from './read.ts'
+
+const ISR = 'min.insync.replicas'
+const REPLICAS = 'default.replication.factor'
+
+it.each([
+  ['compose.yml', '3.9.1', {nodes: 3, controllers: 0}, 'KAFKA_MIN_INSYNC_REPLICAS: "2"'],
+  ['kafka.env', undefined, {}, 'KAFKA_CFG_MIN_INSYNC_REPLICAS=2'],
+  ['strimzi.yml', '4.3.1', {nodes: 4, controllers: 3}, `${ISR}: 2`],
+  ['values.yml', '4.0.0', {nodes: 3, controllers: 0}, `${ISR}: 2`],
+  ['describe.txt', undefined, {}, `${ISR}=2`],
+  ['server.properties', undefined, {controllers: 3}, `${ISR}=2`],
+])('%s gives the same settings, and no host', (name, release, layout, advice) => {
+  const onWindows = Buffer.from(`\ufeff${sample(name).replaceAll('\n', '\r\n')}`, 'utf16le')
+  for (const found of [read(sample(name)), read(onWindows)]) {
+    expect(found.settings).toMatchObject({[ISR]: '2', [REPLICAS]: '3', 'offsets.topic.replication.factor': '1'})
+    expect([found.release, found.layout, found.warnings]).toEqual([release, layout, ''])
+    expect(found.origin.spelled[`${ISR}=2`]).toBe(advice)
+    expect(JSON.stringify(found)).not.toMatch(/invalid|null|discovery/)
+  }
+})
+
+it.each([
+  ['', 'no broker settings'],
+  ['spring.kafka.producer.acks=all', 'no broker settings'],
+  [`bootstrap.servers=a:1\n${ISR}=2`, 'a client'],
+  ['KAFKA_BOOTSTRAP_SERVERS=a:1', 'none of its variables'],
+  [`KAFKA_NODE_ID=1\n${ISR}=2`, 'mixes'],
+  ['KAFKA_NODE_ID=1\ndocker run kafka', 'line 2'],
+  ['KAFKA_MIN_INSYNC_REPLICAS=', `--set ${ISR}=VALUE`],
+  [`${ISR}={{ n }}`, `--set ${ISR}=VALUE`],
+  [`{"${ISR}": 2}`, 'JSON'],
+  [`overrides:\n  ${ISR}: 2`, 'YAML'],
+  ['apiVersion: apps/v1\nkind: StatefulSet', 'StatefulSet'],
+  ['services:\n  a: [', 'invalid YAML'],
+  ['apiVersion: kafka.strimzi.io/v1\nkind: KafkaNodePool', 'no Kafka resource'],
+  ['existingConfigmap: mine\ncontroller: {replicaCount: 3}', 'existingConfigmap'],
+  ['Dynamic configs for broker 1 are:', '--all'],
+  ['process.roles=controller', 'broker role'],
+  ['jetstream {}', '--engine nats'],
+])('refuses %j', (text, cause) => expect(() => read(text)).toThrow(cause))
+
+it.each(['[ALIASES]', '{<<: [ALIASES]}'])('limits the expansion of %s', shape => {
+  const level = (n: number) => `a${n + 1}: &a${n + 1} ${shape.replace('ALIASES', Array(9).fill(`*a${n}`).join())}`
+  expect(() => read(['a0: &a0\n  x: y', ...[0, 1, 2, 3, 4].map(level)].join('\n'))).toThrow('alias')
+})
+
+it('flags override the file', () => {
+  const found = read(sample('strimzi.yml'), {nodes: 3, controllers: 0, release: '3.9.1', set: {[ISR]: '1'}})
+  expect([found.layout, found.release, found.settings[ISR]]).toEqual([{nodes: 3, controllers: 0}, undefined, undefined])
+})
+
+it.each([
+  ['node.id=1', '1'],
+  [`${ISR}=2`, '3'],
+  ['provisioning:\n  enabled: true\n  topics: [{name: a, replicationFactor: 2}]', '2'],
+])('without a replication factor, %j is tested with %s and a warning', (text, replicas) => {
+  expect(read(text)).toMatchObject({settings: {[REPLICAS]: replicas}, warnings: expect.stringContaining(REPLICAS)})
+})
+
+it('kafka-configs: the settings of a topic become the defaults', () => {
+  const found = read('Dynamic configs for topic t are:\n  flush.messages=5 sensitive=false synonyms={}')
+  expect(found.settings['log.flush.interval.messages']).toBe('5')
+  expect(found.origin.spelled['log.flush.interval.messages=1']).toBe('flush.messages=1')
+  expect(found.warnings).toContain('--all')
+})
+
+describe('Strimzi', () => {
+  const text = sample('strimzi.yml')
+
+  it('a large cluster is reduced', () => {
+    expect(read(text.replace('replicas: 4', 'replicas: 30')).layout).toEqual({nodes: 6, controllers: 3})
+  })
+
+  it('warns of ephemeral storage and of a topic with other settings', () => {
+    const topic = '---\napiVersion: kafka.strimzi.io/v1\nkind: KafkaTopic\nspec: {replicas: 1}'
+    const {warnings} = read(text.replace('replicas: 4', 'replicas: 4, storage: {type: ephemeral}') + topic)
+    expect(warnings).toMatch(/ephemeral.*--set default.replication.factor=1/s)
+  })
+})
+
+describe("Bitnami's chart", () => {
+  const variable = 'extraEnvVars:\n  - name: KAFKA_CFG_MIN_INSYNC_REPLICAS\n    value: "2"\n'
+
+  it('23 has its own defaults, and reads variables', () => {
+    const {settings, origin} = read(`${variable}replicaCount: 3\ndefaultReplicationFactor: 2`)
+    expect(settings).toMatchObject({[ISR]: '2', [REPLICAS]: '2', 'offsets.topic.replication.factor': '1'})
+    expect(origin.spelled[`${REPLICAS}=3`]).toBe('defaultReplicationFactor: "3"')
+  })
+
+  it('24 ignores variables, which gets a warning', () => {
+    const {settings, warnings} = read(`${variable}extraConfig: |\n  ${REPLICAS}=2`)
+    expect(settings).toMatchObject({[ISR]: '1', [REPLICAS]: '2'})
+    expect(warnings).toContain(ISR)
+  })
+
+  it('may be part of another chart', () => {
+    const text = 'kafka:\n  controller: {controllerOnly: true, replicaCount: 1}\n  broker: {replicaCount: 4}'
+    expect(read(text).layout).toEqual({nodes: 4, controllers: 1})
+  })
+})
+
+describe('nats-server.conf', () => {
+  const engine = 'nats'
+
+  it('gives the options for storage, and no host or key', () => {
+    const found = read(sample('nats-server.conf'), {engine})
+    expect(found.settings).toEqual({'jetstream.max_file': '1073741824', 'jetstream.sync_interval': '30s'})
+    expect(found.layout).toEqual({nodes: 3})
+    expect(found.origin.spelled).toEqual({'jetstream.sync_interval=always': 'sync_interval: always'})
+    expect(JSON.stringify(found)).not.toContain('invalid')
+  })
+
+  it.each([
+    ['include ./js.conf', 'always'],
+    ['{"jetstream": {"sync_interval": $FROM_ENV}}', '5s'],
+    ['jetstream:\n{\n  sync_interval: 2m\n}', '2000000'],
+  ])('%j syncs at %s', (text, interval) => {
+    const beside = {'js.conf': 'JetStream {sync_interval = Always}'}
+    const {settings} = read(text, {engine, nodes: 3, beside, env: {FROM_ENV: '5s'}})
+    expect(settings).toEqual({'jetstream.sync_interval': interval})
+  })
+
+  it.each([
+    ['jetstream {', 'line 1'],
+    ['jetstream: disabled', 'disables'],
+    ['jetstream {}', '-n 3'],
+    ['jetstream {}\nsync_interval: always', 'no option sync_interval'],
+    ['jetstream {sync: $S}', '--set jetstream.sync_interval'],
+    ['include absent', 'missing'],
+    ['include loop', 'includes'],
+  ])('refuses %j', (text, cause) => expect(() => read(text, {engine, beside: {loop: 'include loop'}})).toThrow(cause))
+})
