@@ -6,6 +6,7 @@ import {type AppFlags, appFlags, STEP_NAMES, withoutDefaults} from '../../cli/ap
 import {appSpecOf, EXAMPLE} from '../../cli/app/spec.ts'
 import {chosenEngines, engineFlags, settingFlags} from '../../cli/engine-choice.ts'
 import {VerifyCommand} from '../../cli/verify/command.ts'
+import {fileSummary} from '../../engines/settings.ts'
 import {nemesisFaults} from '../../faults/nemesis.ts'
 import type {NemesisSpec} from '../../lab/api.ts'
 import type {RunRequest} from '../../report/request.ts'
@@ -36,11 +37,13 @@ export default class VerifyApp extends VerifyCommand {
     const only = stepsOf(flags)
     const [engine, second] = await chosenEngines(flags)
     if (second) throw new UsageError('verify app takes one engine')
+    this.inform(fileSummary(engine))
     const lab = appLab()
     const request: RunRequest = {
       suite: lab.typed,
       nodes: flags.nodes,
       controllers: flags.controllers,
+      ...engine.layout,
       ...engineOptionsAsTyped(engine, flags),
       seed,
       app: {flags: ownFlags(given), command: app.command},
