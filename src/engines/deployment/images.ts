@@ -63,7 +63,8 @@ const CONFLUENT_LOCAL: Image = {
 /** libkafka.sh: the variables edit Kafka's sample file, and a mounted file replaces both. */
 export const BITNAMI: Image = {
   repository: /(^|\/)bitnami\w*\/kafka$/,
-  release: leadingVersion,
+  // The public image was discontinued at Kafka 4.0.
+  release: tag => leadingVersion(tag) ?? '4.0',
   configDirs: ['/bitnami/kafka/config', '/opt/bitnami/kafka/config'],
   settings: (variables, mounted) => mounted ?? {...SAMPLE_FILE, ...bitnamiSettings(variables)},
   variable(name, variables) {

@@ -4,11 +4,13 @@ import {oneLine} from '../../base/one-line.ts'
 import type {EngineRules, FileOrigin} from '../../contracts/engine.ts'
 import {describeSize} from '../../contracts/layout.ts'
 import {releaseInSeries} from '../kafka/find.ts'
+import {isOlder} from '../releases.ts'
 import {planKafka} from './kafka.ts'
+import {usesZooKeeper} from './kafka-layout.ts'
 import {REPLICAS} from './kafka-names.ts'
 import {planNats} from './nats.ts'
 import {FileProblem} from './problem.ts'
-import type {Layout, Overrides, Reader, Settings, Syntax} from './reader.ts'
+import type {Deployment, Layout, Overrides, Reader, Settings, Syntax} from './reader.ts'
 import {readerOf} from './readers/index.ts'
 import {Source, type Variables} from './source.ts'
 import {unreadSettings} from './unread.ts'
@@ -50,11 +52,14 @@ export function readDeployment(request: FileRequest): FileConfiguration {
 
 function configurationOf(reader: Reader, source: Source, request: FileRequest): FileConfiguration {
   const deployment = reader.read(source)
-  const {release: stated, releaseProblem, syntax, warnings = []} = deployment
+  const {releaseProblem, syntax, warnings = []} = deployment
+  const stated = statedRelease(deployment)
   if (releaseProblem && !request.release)
     throw new FileProblem(`${releaseProblem}. Name the release with --engine ${request.engine}@VERSION.`)
   const release = stated && !request.release ? releaseInSeries(stated) : undefined
   const tested = request.release ?? release ?? request.defaultRelease
+  if (!stated && !request.release)
+    warnings.push(`The file names no release, and results differ by release. Add --engine ${request.engine}@VERSION.`)
   const plan = PLANNERS[reader.engine](deployment, {...request, release: tested})
   const omitted = `chronik overrides or omits these keys of ${source.path}: ${plan.omitted.join(', ')}.`
   const lines = (texts: string[]): string[] => [...new Set(texts)].map(text => oneLine(text))
@@ -67,7 +72,7 @@ function configurationOf(reader: Reader, source: Source, request: FileRequest): 
     origin: {
       summary: lines([
         `Read ${source.path} as ${reader.format}.`,
-        `Release: ${describeRelease(tested, stated, request)}`,
+        `Release: ${describeRelease(tested, stated)}`,
         `Cluster: ${describeLayout(plan.layout)}`,
         `Settings: ${plan.decisive.join(', ')}`,
       ]),
@@ -78,9 +83,14 @@ function configurationOf(reader: Reader, source: Source, request: FileRequest): 
   }
 }
 
-function describeRelease(tested = 'the default', stated: string | undefined, {engine, release}: FileRequest): string {
-  if (stated) return stated === tested ? tested : `${tested} (the file has ${stated})`
-  return release ? tested : `${tested} (not in the file; name yours with --engine ${engine}@VERSION)`
+function statedRelease({release, groups}: Deployment): string | undefined {
+  // Kafka 4 has no ZooKeeper mode.
+  return usesZooKeeper(groups) && !(release && isOlder(release, '4')) ? '3' : release
+}
+
+function describeRelease(tested = 'the default', stated?: string): string {
+  if (stated === undefined || stated === tested) return tested
+  return `${tested} (the file implies ${stated}${stated.split('.').length < 3 ? '.x' : ''})`
 }
 
 function describeLayout({nodes, controllers}: Layout): string {

@@ -10,12 +10,15 @@ export function hasRole({settings}: NodeGroup, role: ProcessRole): boolean {
   return roles.includes(role)
 }
 
+export function usesZooKeeper(groups: NodeGroup[]): boolean {
+  return groups.some(({settings}) => settings['zookeeper.connect'] && !settings['process.roles'])
+}
+
 /** The layout closest to the file's that chronik can run. `replicas` is the largest replication factor. */
 export function kafkaLayout(groups: NodeGroup[], replicas: number, flags: Layout): Pick<TestPlan, 'layout' | 'notes'> {
   const {brokers, voters, combined} = groups[0].count === undefined ? inferred(groups[0], replicas) : counted(groups)
   const isCombined = combined > 0 && combined === brokers && combined === voters
-  const usesZooKeeper = groups.some(({settings}) => settings['zookeeper.connect'])
-  const separate = isCombined ? 0 : voters || (usesZooKeeper ? 1 : undefined)
+  const separate = isCombined ? 0 : voters || (usesZooKeeper(groups) ? 1 : undefined)
   const isTooLarge = (flags.nodes ?? brokers ?? USUAL_SIZE) + (flags.controllers ?? separate ?? 1) > ALL_VOTE_MAX
   const controllers = flags.controllers ?? (separate && isTooLarge ? Math.min(separate, USUAL_SIZE) : separate)
   const nodes = flags.nodes ?? (brokers && Math.min(brokers, ALL_VOTE_MAX - (controllers ?? 1)))

@@ -1,7 +1,7 @@
 // Derives the one set of properties that all tested nodes get from a deployment of Kafka.
 import {enablesElr} from '../kafka/advice.ts'
 import {brokerName} from '../kafka/properties.ts'
-import {hasRole, kafkaLayout} from './kafka-layout.ts'
+import {hasRole, kafkaLayout, usesZooKeeper} from './kafka-layout.ts'
 import {DECISIVE, isLocal, MIN_ISR, OFFSETS_REPLICAS, REPLICAS, UNCLEAN} from './kafka-names.ts'
 import {FileProblem, requireValues} from './problem.ts'
 import type {Deployment, NodeGroup, Overrides, Settings, TestPlan} from './reader.ts'
@@ -163,7 +163,7 @@ class KafkaPlanner {
   #describeDifferences(names: string[]): void {
     for (const name of names.filter(one => brokerName(one) !== one))
       this.#warnings.push(`${name} has no effect on a broker: its name there is ${brokerName(name)}.`)
-    if (names.includes('zookeeper.connect'))
+    if (usesZooKeeper(this.#deployment.groups))
       this.#warnings.push('The cluster uses ZooKeeper, but is tested in KRaft mode, whose elections differ.')
     if (enablesElr(this.#overrides.release))
       this.#notes.push(

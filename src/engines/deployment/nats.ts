@@ -27,7 +27,7 @@ export function planNats({groups: [server]}: Deployment, overrides: Overrides): 
   const nodes = overrides.nodes ?? sizeOf(server.settings)
   if (!(REPLICAS in set))
     warnings.push(
-      `Each stream sets its own number of replicas, 1 by default. ${Math.min(USUAL_SIZE, nodes ?? USUAL_SIZE)} are tested; for another number, add --set ${REPLICAS}=N.`,
+      `Each stream sets its own number of replicas, 1 by default. ${Math.min(USUAL_SIZE, nodes)} are tested; for another number, add --set ${REPLICAS}=N.`,
     )
   return {
     settings,
@@ -35,7 +35,7 @@ export function planNats({groups: [server]}: Deployment, overrides: Overrides): 
     layout: {nodes, controllers: overrides.controllers},
     // Deeper names may be those of users and keys.
     omitted: [...new Set(others.map(name => name.split('.', /^(jetstream|cluster)\./.test(name) ? 2 : 1).join('.')))],
-    notes: [],
+    notes: overrides.nodes ? [] : ['The number of servers is inferred from the routes. -n sets it.'],
     warnings,
   }
 }
@@ -54,12 +54,21 @@ function jetStreamWarnings(settings: Settings): string[] {
   return []
 }
 
-/** The routes may omit the server itself or name only a seed, so the size is taken to be odd. */
-function sizeOf(settings: Settings): number | undefined {
+/** The routes may omit the server itself, or name only a seed. Unless they include it, the size is taken to be odd. */
+function sizeOf(settings: Settings): number {
   if (!Object.keys(settings).some(name => /^cluster\b/.test(name)))
     throw new FileProblem(
       'it has no cluster block, and chronik does not test a single NATS server. Add -n 3 to test its settings on a cluster.',
     )
-  const routes = settings['cluster.routes']?.split(',').length ?? 0
-  return routes < 2 ? undefined : Math.min(ALL_VOTE_MAX, routes % 2 === 0 ? routes + 1 : routes)
+  const routes = settings['cluster.routes']?.split(',') ?? []
+  if (routes.length < 2) return USUAL_SIZE
+  const isComplete = routes.length % 2 === 1 || routes.some(route => isOwnRoute(route, settings))
+  return Math.min(ALL_VOTE_MAX, isComplete ? routes.length : routes.length + 1)
+}
+
+function isOwnRoute(route: string, settings: Settings): boolean {
+  const [host, port] = route.replace(/.*[/@]/, '').split(':')
+  const listen = (settings['cluster.listen'] ?? `${settings['cluster.host']}:${settings['cluster.port']}`).split(':')
+  const isOwnHost = ['localhost', '127.0.0.1', listen[0]].includes(host) || host.split('.')[0] === settings.server_name
+  return isOwnHost && port === listen.at(-1)
 }

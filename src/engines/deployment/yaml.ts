@@ -2,7 +2,8 @@ import {parseAllDocuments} from 'yaml'
 import {messageOf} from '../../base/errors.ts'
 import {FileProblem} from './problem.ts'
 
-const ALIASES_MAX = 1_000
+/** The parser multiplies the uses of nested aliases, so a Compose file with many services needs thousands. */
+const ALIASES_MAX = 100_000
 
 /** Lines that neither a properties file nor a NATS configuration has. */
 const YAML_LINES = [

@@ -15,7 +15,8 @@ it.each([
   const onWindows = Buffer.from(`\ufeff${sample(name).replaceAll('\n', '\r\n')}`, 'utf16le')
   for (const found of [read(sample(name)), read(onWindows)]) {
     expect(found.settings).toMatchObject({[ISR]: '2', [REPLICAS]: '3', 'offsets.topic.replication.factor': '1'})
-    expect([found.release, found.layout, found.warnings]).toEqual([release, layout, ''])
+    expect([found.release, found.layout]).toEqual([release, layout])
+    expect(found.origin.warnings).toEqual(release ? [] : [expect.stringContaining('kafka@VERSION')])
     expect(found.origin.spelled[`${ISR}=2`]).toBe(advice)
     expect(JSON.stringify(found)).not.toMatch(/invalid|null|discovery/)
   }
@@ -43,8 +44,24 @@ it.each([
 
 it.each(['[ALIASES]', '{<<: [ALIASES]}'])('limits the expansion of %s', shape => {
   const level = (n: number) => `a${n + 1}: &a${n + 1} ${shape.replace('ALIASES', Array(9).fill(`*a${n}`).join())}`
-  expect(() => read(['a0: &a0\n  x: y', ...[0, 1, 2, 3, 4].map(level)].join('\n'))).toThrow('alias')
+  expect(() => read(['a0: &a0\n  x: y', ...[0, 1, 2, 3, 4, 5, 6, 7, 8].map(level)].join('\n'))).toThrow('alias')
 })
+
+it('accepts nested aliases that many services share', () => {
+  const services = Array.from({length: 80}, (_, n) => `  s${n}: {<<: *b}\n`).join('')
+  const anchors = 'x-a: &a {restart: always}\nx-b: &b {<<: *a, labels: *a}\n'
+  const nested = `x-c: [${Array(40).fill('*a').join()}]\n`
+  expect(read(anchors + nested + sample('compose.yml') + services).layout.nodes).toBe(3)
+})
+
+it.each([
+  ['zookeeper.connect=a:1', '3.9.'],
+  ['controller:\n  replicaCount: 3', '4.0.'],
+  [
+    `${sample('describe.txt')}a.b=1 sensitive=false synonyms={DEFAULT_CONFIG:inter.broker.protocol.version=3.6-IV2}`,
+    '3.6.',
+  ],
+])('infers the release (%#)', (text, series) => expect(read(text).release).toContain(series))
 
 it('flags override the file', () => {
   const found = read(sample('strimzi.yml'), {nodes: 3, controllers: 0, release: '3.9.1', set: {[ISR]: '1'}})
@@ -95,6 +112,10 @@ describe("Bitnami's chart", () => {
     expect(warnings).toContain(ISR)
   })
 
+  it('warns of the values of chart 23 among later ones', () => {
+    expect(read('replicaCount: 1\ncontroller: {replicaCount: 3}').warnings).toContain('replicaCount')
+  })
+
   it('may be part of another chart', () => {
     const text = 'kafka:\n  controller: {controllerOnly: true, replicaCount: 1}\n  broker: {replicaCount: 4}'
     expect(read(text).layout).toEqual({nodes: 4, controllers: 1})
@@ -110,6 +131,11 @@ describe('nats-server.conf', () => {
     expect(found.layout).toEqual({nodes: 3})
     expect(found.origin.spelled).toEqual({'jetstream.sync_interval=always': 'sync_interval: always'})
     expect(JSON.stringify(found)).not.toContain('invalid')
+  })
+
+  it('counts a route to the server itself once', () => {
+    const text = 'cluster {port: 1, routes: [nats://localhost:1, nats://localhost:2]}'
+    expect(read(text, {engine}).layout.nodes).toBe(2)
   })
 
   it.each([

@@ -33,6 +33,9 @@ const NEW_KEYS = ['controller', 'broker']
 const COMMON_KEYS = ['kraft.enabled', 'externalZookeeper', 'provisioning.topics', 'auth.clientProtocol']
 const ELSEWHERE = ['existingConfigmap', 'existingSecretConfig']
 
+/** The last chart of each kind of values, and the Kafka that it installs. */
+const CHART_RELEASES = {23: '3.5', 31: '3.9', 32: '4.0'}
+
 type Nodes = Pick<Deployment, 'groups' | 'syntax' | 'warnings'>
 
 export const bitnamiChart: Reader = {
@@ -42,7 +45,8 @@ export const bitnamiChart: Reader = {
   read(source) {
     const [values, second] = valuesIn(source)
     if (second) throw new FileProblem('it has several sets of values. Pass the output of helm get values --all.')
-    const isOld = !hasAny(values, NEW_KEYS) && hasAny(values, [...OLD_KEYS, 'replicaCount'])
+    const chart = chartOf(values)
+    const isOld = chart === 23
     const {groups, syntax, warnings = []} = isOld ? oldNodes(values) : newNodes(values)
     const scopes = isOld ? [values] : groups.filter(({count}) => count).map(({name}) => values.at(name))
     if (scopes.some(scope => scope.at('persistence', 'enabled').flag === false))
@@ -50,9 +54,7 @@ export const bitnamiChart: Reader = {
     return {
       groups,
       topics: topicsOf(values.at('provisioning')),
-      // Chart 32 is the first with Kafka 4, and chart 23 has Kafka 3.5.
-      release:
-        leadingVersion(values.at('image', 'tag').text ?? '') ?? (isOld ? '3.5' : isBefore32(values) ? '3' : undefined),
+      release: leadingVersion(values.at('image', 'tag').text ?? '') ?? CHART_RELEASES[chart],
       syntax: {...syntax, place: `${syntax.place} in ${source.path}`},
       warnings,
     }
@@ -78,8 +80,26 @@ function hasAny(values: YamlValue, paths: readonly string[]): boolean {
   return paths.some(path => path.split('.').reduce((value, key) => value.at(key), values).isSet)
 }
 
+function chartOf(values: YamlValue): keyof typeof CHART_RELEASES {
+  if (!hasAny(values, NEW_KEYS) && hasAny(values, [...OLD_KEYS, 'replicaCount'])) return 23
+  return isBefore32(values) ? 31 : 32
+}
+
+/** Helm accepts values that the chart does not use. */
+function ignoredValues(values: YamlValue): string[] {
+  const outdated = [...OLD_KEYS, 'replicaCount', 'persistence'].filter(key => values.at(key).isSet)
+  return [
+    ...(outdated.length > 0 ? [`From chart 24, these values have no effect: ${outdated.join(', ')}.`] : []),
+    ...(hasExtraConfig(values) ? ['extraConfig is tested, but has no effect from chart 32.'] : []),
+  ]
+}
+
+function hasExtraConfig(values: YamlValue): boolean {
+  return scopesOf(values).some(scope => hasAny(scope, ['extraConfig', 'extraConfigYaml']))
+}
+
 function isBefore32(values: YamlValue): boolean {
-  return scopesOf(values).some(scope => hasAny(scope, ['extraConfig', 'extraConfigYaml'])) || usesZooKeeper(values)
+  return hasExtraConfig(values) || usesZooKeeper(values)
 }
 
 function scopesOf(values: YamlValue): YamlValue[] {
@@ -121,11 +141,11 @@ function newNodes(values: YamlValue): Nodes {
   const controllerRoles = values.at('controller', 'controllerOnly').flag ? 'controller' : 'controller,broker'
   const groups = [group('controller', usesZooKeeper(values) ? 0 : 3, controllerRoles), group('broker', 0, 'broker')]
   const last = layersOf(values.at(groups[1].count ? 'broker' : 'controller')).at(-1)
-  const place = last ? `under ${last.path}` : 'under overrideConfiguration (extraConfigYaml before chart 32)'
+  const place = last ? `under ${last.path}` : `under ${isOlder ? 'extraConfigYaml' : 'overrideConfiguration'}`
   return {
     groups,
     syntax: last?.text ? propertiesSyntax(place) : {place, spell: (name, value) => `${name}: ${value}`},
-    warnings: isOlder ? ['The values are read as those of charts 24 to 31. Later charts ignore extraConfig.'] : [],
+    warnings: ignoredValues(values),
   }
 }
 
