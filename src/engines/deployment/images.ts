@@ -92,7 +92,9 @@ export function imageNamed(reference: string): {image: Image; tag: string} | und
 
 /** The image whose convention these variables follow. */
 export function imageUsing(variables: Settings): Image {
-  return Object.keys(variables).some(name => name.startsWith('KAFKA_CFG_')) ? BITNAMI : CONFLUENT
+  return Object.keys(variables).some(name => /^(KAFKA_CFG_|BITNAMI_|ALLOW_PLAINTEXT_LISTENER$)/.test(name))
+    ? BITNAMI
+    : CONFLUENT
 }
 
 export function bitnamiSettings(variables: Settings): Settings {
@@ -110,7 +112,7 @@ function withPrefix(prefix: string, variables: Settings): Settings {
   return Object.fromEntries(
     own.map(([variable, value]) => {
       const name = variable.slice(prefix.length).replace(/_{1,3}/g, run => '._-'[run.length - 1])
-      return [name.toLowerCase(), value.trim() || placeholder(variable)]
+      return [name.trim().toLowerCase(), value.trim() || placeholder(variable)]
     }),
   )
 }

@@ -36,8 +36,8 @@ const LOCAL = [
   /\.(class|class\.name|classes|reporters)$/,
   // A static KRaft quorum has no use for these.
   /^(inter\.broker\.protocol\.version|log\.message\.format\.version|controller\.quorum\.auto\.join\.enable)$/,
-  // Every other setting of Kafka has a dot.
-  /^[^.]*$/,
+  // Kafka has no such names.
+  /^[^.]*$|[^\w.-]/,
 ]
 
 /** How the names begin that brokers have, and clients do not. */

@@ -72,6 +72,7 @@ class KafkaPlanner {
       .map(([name, value]) => [name, value.trim().replace(/^(true|false)$/i, word => word.toLowerCase())])
     const usable = Object.fromEntries(entries)
     requireValues(usable)
+    requireTypes(usable)
     return usable
   }
 
@@ -171,5 +172,13 @@ class KafkaPlanner {
       )
     if (this.#set.timing !== 'calm')
       this.#notes.push("Session and election timeouts that are not set are shortened; --set timing=calm keeps Kafka's.")
+  }
+}
+
+function requireTypes(settings: Settings): void {
+  for (const [name, usual] of Object.entries(DECISIVE)) {
+    const [form, expected] = /^\d/.test(usual) ? [/^\d+$/, 'a whole number'] : [/^(true|false)$/, 'true or false']
+    if (name in settings && !form.test(settings[name]))
+      throw new FileProblem(`${name} is ${settings[name] || 'empty'}, but Kafka expects ${expected}. Correct it.`)
   }
 }

@@ -23,6 +23,9 @@ export function planNats({groups: [server]}: Deployment, overrides: Overrides): 
   const others = names.filter(name => !applied.includes(name))
   const settings = Object.fromEntries(applied.map(name => [name, server.settings[name]]))
   requireValues(settings)
+  // Other text could add options to the generated file.
+  const invalid = applied.find(name => !/^[\w.µ-]+$/.test(settings[name]))
+  if (invalid) throw new FileProblem(`${invalid} must be a number, a duration or a word. Correct it.`)
   const warnings = jetStreamWarnings(server.settings)
   const nodes = overrides.nodes ?? sizeOf(server.settings)
   if (!(REPLICAS in set))

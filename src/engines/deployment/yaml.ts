@@ -78,14 +78,14 @@ export class YamlValue {
     return Number(this.text)
   }
 
-  /** A mapping of names to values. Lists are joined with commas, and nulls are left out. */
+  /** A mapping of names to values. Lists are joined with commas, and null is empty. */
   get settings(): Record<string, string> {
     if (this.items.length > 0) throw new FileProblem(`${this.path} must be a mapping of names to values.`)
     return Object.fromEntries(
-      this.keys.flatMap(key => {
+      this.keys.map(key => {
         const {keys, items, path} = this.at(key)
         if (keys.length > 0) throw new FileProblem(`${path} must be a plain value. If it is a template, render it.`)
-        return items.length > 0 ? [[key, items.map(item => item.text).join(',')]] : []
+        return [key, items.map(item => item.text).join(',')]
       }),
     )
   }

@@ -39,6 +39,8 @@ it.each([
   ['existingConfigmap: mine\ncontroller: {replicaCount: 3}', 'existingConfigmap'],
   ['Dynamic configs for broker 1 are:', '--all'],
   ['process.roles=controller', 'broker role'],
+  [`${ISR}="2"`, 'whole number'],
+  [`overrideConfiguration:\n  ${ISR}:`, 'empty'],
   ['jetstream {}', '--engine nats'],
 ])('refuses %j', (text, cause) => expect(() => read(text)).toThrow(cause))
 
@@ -62,6 +64,11 @@ it.each([
     '3.6.',
   ],
 ])('infers the release (%#)', (text, series) => expect(read(text).release).toContain(series))
+
+it('a key cannot add lines to the generated file', () => {
+  const {settings} = read('overrideConfiguration:\n  "a.b=1\\nlog.dirs=elsewhere\\nc.d": 1')
+  expect(JSON.stringify(settings)).not.toContain('elsewhere')
+})
 
 it('flags override the file', () => {
   const found = read(sample('strimzi.yml'), {nodes: 3, controllers: 0, release: '3.9.1', set: {[ISR]: '1'}})
@@ -154,6 +161,7 @@ describe('nats-server.conf', () => {
     ['jetstream {}', '-n 3'],
     ['jetstream {}\nsync_interval: always', 'no option sync_interval'],
     ['jetstream {sync: $S}', '--set jetstream.sync_interval'],
+    ['jetstream {max_file: "{}, tpm {}"}', 'max_file'],
     ['include absent', 'missing'],
     ['include loop', 'includes'],
   ])('refuses %j', (text, cause) => expect(() => read(text, {engine, beside: {loop: 'include loop'}})).toThrow(cause))

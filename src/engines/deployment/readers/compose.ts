@@ -1,6 +1,6 @@
 // Finds the Kafka nodes among the services of a Compose file.
 import {basename, posix} from 'node:path'
-import {type Image, imageNamed, imageUsing} from '../images.ts'
+import {BITNAMI, type Image, imageNamed, imageUsing} from '../images.ts'
 import {topicSettings} from '../kafka-names.ts'
 import {DESCRIBE_INSTEAD, FileProblem} from '../problem.ts'
 import type {Deployment, NodeGroup, Reader, Settings, Syntax} from '../reader.ts'
@@ -77,7 +77,11 @@ function kafkaService(service: Service, path: string): KafkaService {
     count,
     settings: started ? {...mounted, ...optionsIn(command, 'override')} : image.settings(variables, mounted),
     release: known?.image.release(known.tag),
-    syntax: file ? propertiesSyntax(`in ${file.path}`) : environmentSyntax(service, image, path),
+    // The other images let variables override a mounted file.
+    syntax:
+      file && (started || image === BITNAMI)
+        ? propertiesSyntax(`in ${file.path}`)
+        : environmentSyntax(service, image, path),
     warnings,
   }
 }

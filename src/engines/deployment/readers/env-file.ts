@@ -1,8 +1,10 @@
-import {imageUsing, leadingVersion} from '../images.ts'
+import {BITNAMI, imageUsing, leadingVersion} from '../images.ts'
 import {isOfBroker} from '../kafka-names.ts'
 import {FileProblem} from '../problem.ts'
 import type {Reader} from '../reader.ts'
 import {parseEnvFile} from '../variables.ts'
+
+const NOT_BITNAMI = "The variables are read as Apache's and Confluent's images read them. Bitnami's needs KAFKA_CFG_."
 
 export const envFile: Reader = {
   engine: 'kafka',
@@ -21,6 +23,7 @@ export const envFile: Reader = {
       groups: [{name: source.path, settings}],
       // Higher numbers are those of Confluent Platform.
       release: version && /^[0-4]\b/.test(version) ? version : undefined,
+      warnings: image === BITNAMI ? [] : [NOT_BITNAMI],
       syntax: {place: `in ${source.path}`, spell: (name, value) => `${image.variable(name, variables)}=${value}`},
     }
   },
