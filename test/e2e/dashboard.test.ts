@@ -104,6 +104,23 @@ describe('dashboard', {timeout: 120_000}, () => {
     await home.ok('start')
   })
 
+  it('F injects a fault, and S saves it with the role that the node had before', async ({skip}) => {
+    skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal')
+    const terminal = dashboard()
+    await shows(terminal, 'HEALTHY')
+    terminal.type('Fpause\r--leader\r')
+    await shows(terminal, /n\d[^\n]* paused/)
+    await home.ok('resume')
+    terminal.type('S')
+    await shows(terminal, /session-\d+\.ts/)
+    const [file] = /session-\d+\.ts/.exec(terminal.output) ?? ['']
+    const source = readFileSync(join(home.dir, file), 'utf8')
+    expect(source).toContain("'pause', who: 'leader'")
+    expect(source).not.toContain("who: 'follower'")
+    terminal.type('q')
+    await left(terminal)
+  })
+
   it('Ctrl-C, SIGTERM and SIGHUP leave it as q does', async ({skip}) => {
     skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal')
     for (const how of ['ctrl-c', 'SIGTERM', 'SIGHUP'] as const) {
