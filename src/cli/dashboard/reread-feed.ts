@@ -41,6 +41,7 @@ export function rereadFeed(
   const readings = new Map<NodeId, Reading>()
   const rows: RowContent[] = []
   function* readNodes(): Generator<void> {
+    const added: RowContent[][] = []
     for (const [node, dir] of dirs()) {
       const before = readings.get(node)
       const version = versionOf(dir)
@@ -51,8 +52,10 @@ export function rereadFeed(
         all.some(item => item.isDamage) && versionOf(dir) !== version ? all.filter(item => !item.isDamage) : all
       if (items.length === 0 && all.length > 0) continue
       readings.set(node, {version, texts: new Set(items.map(item => item.text))})
-      for (const item of items.slice(-ROWS_MAX)) if (!before?.texts.has(item.text)) rows.push(rowOf(node, item))
+      const fresh = items.slice(-ROWS_MAX).filter(item => !before?.texts.has(item.text))
+      added.push(fresh.map(item => rowOf(node, item)))
     }
+    rows.push(...interleaved(added))
   }
   const advance = throttled(readNodes, now)
   return isShown => {
@@ -100,6 +103,12 @@ function versionOf(dir: string): string | undefined {
   } catch {
     return undefined
   }
+}
+
+/** Aligns the lists at their ends, so that the last rows of the pane show every node. */
+function interleaved(lists: readonly RowContent[][]): RowContent[] {
+  const length = Math.max(0, ...lists.map(list => list.length))
+  return Array.from({length}, (_, i) => lists.flatMap(list => list.at(i - length) ?? [])).flat()
 }
 
 function rowOf(node: NodeId, {file, at, text, isDamage}: LogItem): RowContent {
