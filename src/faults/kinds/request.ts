@@ -40,7 +40,13 @@ export interface RequestAction extends RequestFault {
   do: 'request'
 }
 
-const PRESETS = [{how: 'hold'}, {how: 'delay', byMs: 5_000}, {how: 'duplicate'}, {how: 'drop'}] as const
+const PRESETS = [
+  {how: 'hold'},
+  {how: 'delay', byMs: 5_000},
+  {how: 'duplicate'},
+  {how: 'drop'},
+  {how: 'fail', error: 'NOT_ENOUGH_REPLICAS', count: 1},
+] as const
 
 export const request: ActionDefinition<RequestAction> = {
   name: 'request',
