@@ -21,11 +21,7 @@ function node(itemMs = 0) {
       yield {file: 'log', at: 0, text, isDamage: text === 'TORN'}
     }
   })
-  const feed = rereadFeed(
-    () => new Map([[1, dir]]),
-    read,
-    () => clock.ms,
-  )
+  const feed = rereadFeed(() => new Map([[1, dir]]), read, {now: () => clock.ms, cpu: () => clock.ms})
   const write = (...texts: string[]): void => {
     log = texts
     appendFileSync(join(dir, 'log'), 'x')
@@ -73,9 +69,14 @@ describe('WAL pane of an external engine', () => {
     expect(rows()).toEqual(['EACCES'])
   })
 
-  it('reads the files of NATS', async () => {
+  it('reads the files of NATS, and resumes at an entry that is still there', async () => {
     const read = await ownDiskReader({engine: 'nats'})
-    const items = [...decodedItems(dir => read?.(dir, 'store') ?? [], join(FIXTURES, 'nats'), undefined)]
+    const itemsFrom = (from?: LogItem): LogItem[] => [
+      ...decodedItems(dir => read?.(dir, 'store') ?? [], join(FIXTURES, 'nats'), undefined, from),
+    ]
+    const items = itemsFrom()
+    expect(itemsFrom(items[1])).toEqual(items.slice(1))
+    expect(itemsFrom({...items[1], text: 'replaced'})).toEqual(items)
     expect(items.map(item => item.text.split(' ')[0])).toEqual(expect.arrayContaining(['Entry', 'HardState']))
   })
 

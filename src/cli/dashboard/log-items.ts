@@ -1,7 +1,7 @@
 // Reads one node's log for `rereadFeed`. Without a partition, that is the metadata log.
 import {join} from 'node:path'
 import type {GroupName} from '../../base/ids.ts'
-import type {DecodedItem, DiskReader} from '../../engines/disk-reader.ts'
+import type {DecodedItem, DecodedLog, DiskReader} from '../../engines/disk-reader.ts'
 import {FileWindow} from '../../inspect/file-window.ts'
 import {METADATA_LOG} from '../../inspect/kafka/names.ts'
 import {logDirOf} from '../../inspect/kafka/node.ts'
@@ -17,11 +17,16 @@ const TAIL_BYTES = 65_536
 const TAIL_BYTES_MAX = 2 << 20
 
 /** The Raft log or, for a partition that has none, the records. */
-export function* decodedItems(read: DiskReader, dir: string, partition: GroupName | undefined): Generator<LogItem> {
+export function* decodedItems(
+  read: DiskReader,
+  dir: string,
+  partition: GroupName | undefined,
+  from?: LogItem,
+): Generator<LogItem> {
   const log = read(dir).find(({group}) => partition === undefined || group === partition)
   if (!log) return
   const kinds = new Set<DecodedItem['kind']>()
-  for (const item of log.items) {
+  for (const item of resumed(log, from)) {
     if (item.kind === 'Record' && (kinds.has('Entry') || kinds.has('Snapshot'))) break
     kinds.add(item.kind)
     yield itemOf(item)
@@ -29,8 +34,21 @@ export function* decodedItems(read: DiskReader, dir: string, partition: GroupNam
   if (!kinds.has('HardState') && log.hardState) yield itemOf({kind: 'HardState', ...log.hardState})
 }
 
+/** Starts at `from` if the reader can, and that entry has been neither truncated nor compacted. */
+function resumed(log: DecodedLog, from: LogItem | undefined): Iterable<DecodedItem> {
+  if (!log.entriesFrom) return log.items
+  const [first] = from ? log.entriesFrom(from) : []
+  return log.entriesFrom(first && itemOf(first).text === from?.text ? from : undefined)
+}
+
 function itemOf(item: DecodedItem): LogItem {
-  return {file: item.file, at: item.at, text: textOf(item).trimEnd(), isDamage: item.kind === 'Problem'}
+  return {
+    file: item.file,
+    at: item.at,
+    text: textOf(item).trimEnd(),
+    isDamage: item.kind === 'Problem',
+    isEntry: item.kind === 'Entry',
+  }
 }
 
 /** The last batches of the two newest segments, so that a roll hides none. */

@@ -30,7 +30,7 @@ async function open(place: ClusterPlace, group: GroupName): Promise<Feed> {
   const dirs = (): ReturnType<typeof nodeDirs> => nodeDirs(place.dir)
   const partition = group === METADATA_GROUP ? undefined : group
   const reader = await ownDiskReader(spec)
-  if (reader) return rereadFeed(dirs, dir => decodedItems(reader, dir, partition))
+  if (reader) return rereadFeed(dirs, (dir, from) => decodedItems(reader, dir, partition, from))
   // The format is known once a node has files.
   let feed: Feed | undefined
   return isShown => {
