@@ -85,7 +85,11 @@ export class AppWorkload implements Workload {
     // Each instance that is fed must recover, not only one of them.
     const targets = new Set(seen.inputs.filter(input => input.result === 'ok').map(input => input.instance))
     const isAccepting = (): boolean => new Set(acknowledged().map(input => input.instance)).size >= targets.size
-    await session.whileWorking(() => acknowledged().length >= this.few && isAccepting(), spec.standsMs)
+    await session.waits.whileWorking(
+      'inputs to be accepted',
+      () => acknowledged().length >= this.few && isAccepting(),
+      spec.standsMs,
+    )
     inputs.hold()
     const isRejected = !isAccepting() && service.instances.length > 0
     this.#end = {rejected: isRejected ? (inputs.lastError ?? 'no response') : undefined}
@@ -95,7 +99,7 @@ export class AppWorkload implements Workload {
   processed(more: number, withinMs: number): Promise<boolean> {
     const {progress, seen} = this.session
     const goal = progress.processed + (seen.source === 'none' ? Math.min(more, FEW_WRITES) : more)
-    return this.session.whileWorking(() => progress.processed >= goal, withinMs)
+    return this.session.waits.whileWorking('more results', () => progress.processed >= goal, withinMs)
   }
 
   /** Waits for the outputs of the step, for as long as the service makes progress. */
@@ -170,7 +174,7 @@ export class AppWorkload implements Workload {
     const earlier = (await session.done?.once().catch(() => undefined)) ?? []
     if (!templates.avoid(earlier.join('\n'))) throw cannotTest('--done prints too many nine-digit numbers for {int}')
     inputs.flow(Math.max(2 * this.few, REPEATS * templates.cycle))
-    await session.whileWorking(() => inputs.areSettled)
+    await session.waits.phase('the first inputs', () => inputs.areSettled || session.isStalled)
     if (inputs.lastError !== undefined && !seen.inputs.some(input => input.result === 'ok'))
       throw session.untestable(`no input was acknowledged: ${inputs.lastError}`)
     const isFinished = await quiesce(session)
@@ -179,7 +183,8 @@ export class AppWorkload implements Workload {
     const learn = (): Baseline | string =>
       learnBaseline({seen, kinds: spec.kinds.length, aggregates: outputs.aggregates, discovered: session.discovered})
     // Outputs may follow their commit by a while.
-    if (seen.outputs.length > 0) await session.until(() => typeof learn() !== 'string', spec.graceMs)
+    if (seen.outputs.length > 0)
+      await session.waits.until('a repeatable baseline', () => typeof learn() !== 'string', spec.graceMs)
     const baseline = learn()
     if (typeof baseline === 'string') throw session.untestable(baseline)
     this.#fromMs = given.now()

@@ -46,18 +46,19 @@ export async function crash(session: Session, instance: number, moment: CommitMo
     running.process.freeze()
     isFrozen = true
   }
+  const awaited = `instance ${instance} to commit`
   const isDue = (): boolean => isFrozen || (moment === 'after' && progress.isExposed(instance, heldSinceMs))
-  await session.whileWorking(() => isDue() || hasRead() || hasWritten(), TAKEOVER_MS)
+  await session.waits.whileWorking(awaited, () => isDue() || hasRead() || hasWritten(), TAKEOVER_MS)
   const waitMs = commitLagMs === undefined ? MOMENT_MS : commitWaitMs(session, commitLagMs)
-  if (moment === 'before' && commitLagMs !== undefined) await session.whileWorking(isDue, spec.standsMs)
-  else await session.until(isDue, waitMs)
+  if (moment === 'before' && commitLagMs !== undefined) await session.waits.whileWorking(awaited, isDue, spec.standsMs)
+  else await session.waits.until(awaited, isDue, waitMs)
   if (running.proxy.hasHeldWrites) {
     // It is waiting for one of its writes, but may not wait for all. Repeated releases let it reach its commit.
     const moreMs = accountsOf(seen).some(isCommittedEarly) ? TAKEOVER_MS : 0
     for (const endMs = given.now() + waitMs + moreMs; !isDue() && given.now() < endMs; ) {
       heldSinceMs = given.now()
       running.proxy.releaseWrites()
-      await session.until(isDue, HOLD_MS)
+      await session.waits.until(awaited, isDue, HOLD_MS)
     }
   }
   observer.onCommit = undefined
@@ -94,7 +95,11 @@ export async function pause(session: Session, instance: number): Promise<() => P
   const known = seen.assignments.length
   await session.expel(instance)
   if (hadPartitions && service.instances.length > 1)
-    await session.until(() => seen.assignments.slice(known).some(a => a.instance !== instance), TAKEOVER_MS)
+    await session.waits.until(
+      'the group to rebalance',
+      () => seen.assignments.slice(known).some(a => a.instance !== instance),
+      TAKEOVER_MS,
+    )
   return async () => {
     running?.process.thaw()
     session.recordFault(`instance ${instance} resumed`, {instance, isPause: true, isEnd: true})
@@ -105,7 +110,7 @@ export async function pause(session: Session, instance: number): Promise<() => P
 /** Waits by the wall clock, as the timeouts of the service's clients do, however busy the machine is. */
 async function outage(session: Session, forMs: number): Promise<void> {
   const endMs = performance.now() + forMs
-  await session.until(() => performance.now() >= endMs)
+  await session.waits.until('the outage to end', () => performance.now() >= endMs, forMs)
 }
 
 export async function cut(session: Session, forMs: number): Promise<void> {
@@ -124,7 +129,7 @@ export async function refuseWrites(session: Session, forMs: number): Promise<voi
   const {writes} = session.seen
   const known = writes.length
   // The outage starts with the first write, which a service that buffers may send much later.
-  await session.whileWorking(() => writes.length > known, session.spec.standsMs)
+  await session.waits.whileWorking('a write', () => writes.length > known, session.spec.standsMs)
   await outage(session, forMs)
   const exposed = service.instances.find(instance => progress.isExposed(instance, blockedAtMs))
   if (exposed !== undefined) await kill(session, exposed)
@@ -140,7 +145,7 @@ export async function loseResponse(session: Session): Promise<boolean> {
       isLost = true
       session.recordFault('network lost a produce response')
     }
-  await session.whileWorking(() => isLost, session.spec.standsMs)
+  await session.waits.whileWorking('a write', () => isLost, session.spec.standsMs)
   heal(session, 'network restored')
   return isLost
 }

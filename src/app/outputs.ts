@@ -31,8 +31,10 @@ export class Outputs {
   /** Topics with at least one record that has an id, and with one that has none. */
   readonly #withIds = new Set<string>()
   readonly withoutIds = new Set<string>()
-  /** When the last output with an id arrived, or a final value changed. Undefined: never. */
-  changedAtMs: number | undefined
+  /** The inputs whose own record has been read from an input topic that the service also writes to. */
+  readonly #originals = new Set<number>()
+  /** By topic: when its last output with an id arrived, or a final value changed. */
+  readonly changedAtMs = new Map<string, number>()
 
   constructor(options: OutputsOptions) {
     this.#o = options
@@ -65,7 +67,9 @@ export class Outputs {
       return
     }
     const digest = crc32c(utf8(`${key}\0${value}`))
-    for (const number of numbers) this.#add({number, topic, key, digest, partition, offset: record.offset, atMs: now()})
+    for (const number of numbers)
+      if (!this.#takeOriginal(number, topic, partition))
+        this.#add({number, topic, key, digest, partition, offset: record.offset, atMs: now()})
   }
 
   /** Takes all rows that `--done` prints now, as a multiset from which rows may also disappear. */
@@ -109,8 +113,16 @@ export class Outputs {
 
   #add(output: Output): void {
     this.#withIds.add(output.topic)
-    this.changedAtMs = output.atMs
-    this.#o.progress.output(output)
+    if (this.#o.progress.output(output)) this.changedAtMs.set(output.topic, output.atMs)
+  }
+
+  /** In the partition of an input, the first record with its id is the input itself. */
+  #takeOriginal(number: number, topic: string, partition: number): boolean {
+    const {inputs, source} = this.#o.progress.seen
+    const isThere = source === 'topics' && inputs[number].topic === topic && inputs[number].partition === partition
+    if (!isThere || this.#originals.has(number)) return false
+    this.#originals.add(number)
+    return true
   }
 
   /** A tombstone removes its key. */
@@ -119,7 +131,7 @@ export class Outputs {
     if (this.#withIds.has(topic)) return
     const values = this.#finals.get(topic) ?? new Map<string, string>()
     this.#finals.set(topic, values)
-    if (values.get(key) !== value) this.changedAtMs = this.#o.now()
+    if (values.get(key) !== value) this.changedAtMs.set(topic, this.#o.now())
     if (value === undefined) values.delete(key)
     else values.set(key, value)
   }

@@ -1,4 +1,4 @@
-import {type Account, expectedOf, lacksWrites, missingOn, needsCommit} from '../judge/app/account.ts'
+import {type Account, expectedOf, isRecurring, lacksWrites, missingOn, needsCommit} from '../judge/app/account.ts'
 import {
   type AppEvidence,
   type Assignment,
@@ -10,22 +10,31 @@ import {
   type Read,
   type Write,
 } from '../judge/app/evidence.ts'
+import {isInternal, isReadBack, READ_BACK_MAX} from '../judge/app/topics.ts'
 import type {TopicPartition} from './members.ts'
+import {Offsets} from './offsets.ts'
 
-/** Collects the evidence, and keeps the indexes that tell how far the service has got. It gives no verdicts. */
+/** More records for one input than any fan-out explains. */
+const RECORDS_PER_INPUT_MAX = 20_000
+
+/**
+ * Collects the evidence, and keeps the indexes that tell how far the service has got. It gives no verdicts. Only work
+ * on the inputs counts as progress, so that a service cannot prolong a wait with its own traffic.
+ */
 export class Progress {
   readonly seen: AppEvidence
   readonly #now: () => number
   readonly #accounts: Account[] = []
   /** Inputs that are in flight, or acknowledged and not processed. */
   readonly #open = new Set<Account>()
-  /** These four are by partition name. The last commit of each group. */
-  readonly #commits = new Map<string, Map<string, Commit>>()
+  readonly #offsets = new Offsets()
+  /** These two are by partition name. */
   readonly #readTo = new Map<string, number>()
-  readonly #ends = new Map<string, number>()
   readonly #newestDone = new Map<string, number>()
-  /** The topics that the service's groups were assigned. */
-  readonly subscribed = new Set<string>()
+  /** The topics to which the service has written the id of an input. */
+  readonly topicsWithIds = new Set<string>()
+  /** A topic on which it writes records for the same input without end. */
+  flooded: string | undefined
   /** The last write to each partition, by partition name. */
   readonly written = new Map<string, Write>()
   processed = 0
@@ -46,7 +55,7 @@ export class Progress {
 
   settled(input: Input, result: NonNullable<Input['result']>, offset?: number): void {
     Object.assign(input, {result, offset})
-    if (offset !== undefined) raise(this.#ends, partitionName(input), offset + 1)
+    if (offset !== undefined) this.#offsets.expect(input, offset + 1)
     this.#review(this.#accounts[input.number])
   }
 
@@ -59,21 +68,28 @@ export class Progress {
   wrote(write: Write): void {
     this.seen.writes.push(write)
     this.written.set(partitionName(write), write)
-    for (const number of write.numbers) this.#accounts[number]?.writes.push(write)
+    for (const {writes} of this.#accountsIn(write)) {
+      writes.push(write)
+      this.topicsWithIds.add(write.topic)
+      if (writes.length > RECORDS_PER_INPUT_MAX && this.seen.source !== 'none') this.flooded = write.topic
+    }
   }
 
   /** The write is visible to consumers. */
   appended(write: Write): void {
-    if (write.end !== undefined) raise(this.#ends, partitionName(write), write.end)
+    if (write.end !== undefined && this.#carriesInputs(write)) this.#offsets.expect(write, write.end)
   }
 
-  output(output: Output): void {
+  /** False: the output is not recorded. */
+  output(output: Output): boolean {
     const account = this.#accounts[output.number]
-    if (!account) return
-    if (account.outputs.length === 0) this.touch()
+    if (!account || this.#isCircling(account, output.topic)) return false
+    if (!account.outputs.some(o => o.topic === output.topic)) this.touch()
+    else if (this.seen.source === 'none' && isRecurring(account, this.seen)) this.#countProcessed()
     this.seen.outputs.push(output)
     account.outputs.push(output)
     this.#review(account)
+    return true
   }
 
   /** Rows that `--done` no longer prints. Their inputs are pending again. */
@@ -89,20 +105,22 @@ export class Progress {
   }
 
   assigned(to: Omit<Assignment, 'partitions'>, assigned: readonly TopicPartition[]): void {
-    for (const {topic} of assigned) this.subscribed.add(topic)
+    for (const {topic} of assigned) this.#consumes(topic)
     const own = assigned.filter(a => this.seen.inputTopics.includes(a.topic)).map(a => a.partition)
     this.seen.assignments.push({...to, partitions: [...new Set(own)].sort((a, b) => a - b)})
   }
 
   advances(commit: Commit): boolean {
-    return commit.offset > (this.#commits.get(partitionName(commit))?.get(commit.group)?.offset ?? 0)
+    return this.#offsets.advances(commit)
   }
 
   committed(commit: Commit): void {
-    const name = partitionName(commit)
+    // While an input is stuck, records without ids stay due, although they may be only heartbeats.
+    const isWork = this.seen.inputTopics.includes(commit.topic) || this.areInputsCommitted
+    if (isWork && this.#offsets.isDue(commit)) this.touch()
     this.seen.commits.push(commit)
-    this.#commits.set(name, (this.#commits.get(name) ?? new Map()).set(commit.group, commit))
-    this.touch()
+    this.#offsets.commit(commit)
+    this.#consumes(commit.topic)
   }
 
   learned(baseline: Baseline): void {
@@ -138,13 +156,13 @@ export class Progress {
     return this.open.filter(a => isAhead(a) && !this.committedBy(a.input)).length
   }
 
-  /** Every input is committed, and so is every record on topics that the service both writes and reads. */
+  get areInputsCommitted(): boolean {
+    return this.#offsets.areCommitted(this.seen.inputTopics)
+  }
+
+  /** Every input is committed, and so are the records made from them on topics that the service reads. */
   get isAllCommitted(): boolean {
-    return [...this.#ends].every(([name, end]) => {
-      const topic = name.slice(0, name.lastIndexOf('/'))
-      const isRead = this.seen.inputTopics.includes(topic) || this.subscribed.has(topic)
-      return !isRead || (this.#slowest(name)?.offset ?? 0) >= end
-    })
+    return this.#offsets.areCommitted(this.seen.consumedTopics)
   }
 
   get isFinished(): boolean {
@@ -165,12 +183,35 @@ export class Progress {
 
   /** The last commit of the slowest group, if it covers the input. */
   committedBy(input: Input): Commit | undefined {
-    const commit = this.#slowest(partitionName(input))
+    const commit = this.#offsets.slowest(input)
     return commit && input.offset !== undefined && input.offset < commit.offset ? commit : undefined
   }
 
-  #slowest(name: string): Commit | undefined {
-    return [...(this.#commits.get(name)?.values() ?? [])].sort((a, b) => a.offset - b.offset)[0]
+  #consumes(topic: string): void {
+    if (!this.seen.consumedTopics.includes(topic)) this.seen.consumedTopics.push(topic)
+  }
+
+  #accountsIn({numbers}: Write): Account[] {
+    return numbers.flatMap(number => this.#accounts[number] ?? [])
+  }
+
+  /** A record without an id may stem from an input only while something upstream is still uncommitted. */
+  #carriesInputs(write: Write): boolean {
+    const {topic, numbers} = write
+    const {consumedTopics, inputTopics} = this.seen
+    if (isInternal(topic)) return true
+    if (numbers.length > 0) return this.#accountsIn(write).some(account => !this.#isCircling(account, topic))
+    const upstream = this.#offsets.upstreamOf(topic).filter(other => consumedTopics.includes(other))
+    return !inputTopics.includes(topic) && !this.#offsets.areCommitted(upstream)
+  }
+
+  #isCircling({outputs}: Account, topic: string): boolean {
+    return isReadBack(topic, this.seen) && outputs.filter(o => o.topic === topic).length >= READ_BACK_MAX
+  }
+
+  #countProcessed(): void {
+    this.processed++
+    this.touch()
   }
 
   /** An input is processed when it has its outputs or, if none is expected, when it has been read. */
@@ -181,8 +222,7 @@ export class Progress {
       const isRead = (input.offset ?? -1) < (this.#readTo.get(partitionName(input)) ?? 0)
       if (expected.length > 0 ? missingOn(account) !== undefined : !isRead) return
       if (expected.length > 0) raise(this.#newestDone, partitionName(input), input.number)
-      this.processed++
-      this.touch()
+      this.#countProcessed()
     }
     this.#open.delete(account)
   }

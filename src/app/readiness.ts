@@ -17,14 +17,20 @@ export async function started(session: Session): Promise<void> {
   const {service, spec} = session
   const hasExited = (): boolean => service.instances.length < spec.instances
   let why: string | undefined
-  await session.until(
+  await session.waits.until(
+    'the service to start',
     async () => {
       why = await whyNotStarted(session)
       return why === undefined || hasExited()
     },
     Math.max(START_MS, spec.standsMs),
   )
-  if (why === undefined) await session.until(() => service.instances.every(n => hasWork(session, n)), BALANCE_MS)
+  if (why === undefined)
+    await session.waits.until(
+      'every instance to get partitions',
+      () => service.instances.every(n => hasWork(session, n)),
+      BALANCE_MS,
+    )
   if (why !== undefined || hasExited()) throw session.untestable(why ?? 'an instance has exited')
   session.progress.touch()
 }
@@ -32,8 +38,16 @@ export async function started(session: Session): Promise<void> {
 /** Waits until an instance that was started or resumed takes part in the work. The checks judge one that never does. */
 export async function joined(session: Session, instance: number): Promise<void> {
   const isGone = (): boolean => !session.service.of(instance)
-  await session.until(async () => isGone() || (await isUp(session, instance)), START_MS)
-  await session.until(() => isGone() || hasWork(session, instance), BALANCE_MS)
+  await session.waits.until(
+    `instance ${instance} to connect`,
+    async () => isGone() || (await isUp(session, instance)),
+    START_MS,
+  )
+  await session.waits.until(
+    `instance ${instance} to get partitions`,
+    () => isGone() || hasWork(session, instance),
+    BALANCE_MS,
+  )
   session.progress.touch()
 }
 

@@ -5,6 +5,8 @@ import {nodeClock} from '../io/node/clock.ts'
 import {given} from '../io/node/given-time.ts'
 import {nodeNetwork} from '../io/node/network.ts'
 import {type AppEvidence, type AppFault, DONE_ROWS, emptyAppEvidence} from '../judge/app/evidence.ts'
+import {isInternal} from '../judge/app/topics.ts'
+import {count} from '../judge/words.ts'
 import {createTopics, removeMembers, wipe} from './admin.ts'
 import type {AppFunctions} from './config.ts'
 import {Inputs} from './inputs.ts'
@@ -16,15 +18,15 @@ import {Readers} from './readers.ts'
 import {feedSender, topicSender} from './senders.ts'
 import type {Serde} from './serde/serde.ts'
 import {Service} from './service.ts'
-import {type AppSpec, cannotTest, PARTITIONS, POLL_MS} from './spec.ts'
+import {type AppSpec, cannotTest, PARTITIONS} from './spec.ts'
 import {exitHint} from './start-hints.ts'
 import type {Templates} from './templates.ts'
 import {TrafficObserver} from './traffic-observer.ts'
+import {Waits} from './waits.ts'
 
 /** Longer than the default `transaction.timeout.ms`: a killed instance may leave a transaction open. */
 const READ_TO_END_MS = 120_000
-/** The state topics of Kafka Streams and similar libraries. */
-const INTERNAL = /^__|-(changelog|repartition)$|^(changelog|repartition)__/
+const IDLE_SHOWN_MS = 5_000
 
 export interface SessionOptions {
   spec: AppSpec
@@ -36,6 +38,7 @@ export interface SessionOptions {
   brokers: Brokers
   freePort(): Promise<number>
   partitionOf(key: Uint8Array): number
+  onWaiting(text: string): void
 }
 
 /** One execution of the service, from empty topics and empty state directories. */
@@ -47,6 +50,7 @@ export class Session {
   readonly service: Service
   readonly inputs: Inputs
   readonly outputs: Outputs
+  readonly waits: Waits
   readonly done: Query | undefined
   readonly sent: Query | undefined
   readonly #brokers: Brokers
@@ -85,6 +89,13 @@ export class Session {
     this.service = service
     this.inputs = new Inputs({...o, sender, progress, rate: spec.rate, now, onError})
     this.#readers = new Readers(() => this.#connect(), outputs, onError)
+    this.waits = new Waits({
+      standsMs: spec.standsMs,
+      onPoll: () => this.#poll(),
+      isStalled: () => this.isStalled,
+      status: () => this.#status(),
+      onWaiting: o.onWaiting,
+    })
     const query = {spec, service, signal}
     if (spec.done !== undefined)
       this.done = new Query({...query, flag: '--done', command: spec.done, onRows: rows => outputs.rows(rows)})
@@ -99,28 +110,13 @@ export class Session {
     for (let instance = 1; instance <= instances; instance++) await this.service.start(instance)
   }
 
-  /** Topics that the service writes and does not read, and that the user did not name. */
+  /** Topics that the service writes, and that the user did not name as outputs. An input topic must carry ids. */
   get discovered(): string[] {
-    const {written, subscribed} = this.progress
-    const named = [...this.spec.inputs, ...this.spec.outputs, ...this.spec.ignoredTopics]
-    const topics = new Set([...written.values()].map(w => w.topic))
-    return [...topics].filter(topic => !named.includes(topic) && !subscribed.has(topic) && !INTERNAL.test(topic))
-  }
-
-  /** Waits for a condition. False: the time ran out. */
-  async until(holds: () => boolean | Promise<boolean>, withinMs = Number.POSITIVE_INFINITY): Promise<boolean> {
-    const look = (): boolean | Promise<boolean> => {
-      this.#running.signal.throwIfAborted()
-      this.#followWritten()
-      return holds()
-    }
-    return (await given.until(look, {withinMs, everyMs: POLL_MS})) === true
-  }
-
-  /** Like `until`, but gives up when no instance runs or the service has stalled. */
-  async whileWorking(holds: () => boolean, withinMs?: number): Promise<boolean> {
-    await this.until(() => holds() || this.isStalled, withinMs)
-    return holds()
+    const {written, topicsWithIds} = this.progress
+    const named = [...this.spec.outputs, ...this.spec.ignoredTopics]
+    return [...new Set([...written.values()].map(w => w.topic))]
+      .filter(topic => !named.includes(topic) && !isInternal(topic))
+      .filter(topic => topicsWithIds.has(topic) || !this.spec.inputs.includes(topic))
   }
 
   get isStalled(): boolean {
@@ -130,10 +126,14 @@ export class Session {
   /** Reads every output to its current end, so that nothing counts as missing because it was not read yet. */
   async readToEnd(): Promise<void> {
     let isRead: (() => boolean) | undefined
-    const reached = await this.until(async () => {
-      isRead ??= await this.#readers.mark()
-      return isRead?.() ?? false
-    }, READ_TO_END_MS + this.spec.standsMs)
+    const reached = await this.waits.until(
+      'the end of the output topics',
+      async () => {
+        isRead ??= await this.#readers.mark()
+        return isRead?.() ?? false
+      },
+      READ_TO_END_MS + this.spec.standsMs,
+    )
     if (!reached) throw cannotTest('an output cannot be read to its end: it has no leader, or a transaction stays open')
     await this.done?.read()
     this.#running.signal.throwIfAborted()
@@ -172,6 +172,20 @@ export class Session {
     } finally {
       for (const client of this.#clients) client.close()
     }
+  }
+
+  #poll(): void {
+    this.#running.signal.throwIfAborted()
+    const {flooded} = this.progress
+    if (flooded !== undefined) throw cannotTest(`it writes records for the same input to ${flooded} without end`)
+    this.#followWritten()
+  }
+
+  #status(): string {
+    const {open, stalledMs} = this.progress
+    const pending = open.length > 0 ? [`${count(open.length, 'input')} pending`] : []
+    const idle = stalledMs >= IDLE_SHOWN_MS ? [`idle for ${Math.round(stalledMs / 1_000)} s`] : []
+    return [...pending, ...idle].join(', ')
   }
 
   #followWritten(): void {

@@ -44,6 +44,8 @@ export interface LabAppContext {
   faults(): readonly FaultRecord[]
   judged(title: string, judgement: Judgement): void
   note(text: string): void
+  /** Reports a long wait. The text follows the words "waiting for". */
+  onWaiting(text: string): void
   time(name: string, ms: number | undefined): void
 }
 
@@ -133,7 +135,7 @@ export class LabApp implements App {
 
   async start(): Promise<void> {
     const spec = this.#spec
-    const {contract, runDir, snapshot, sinceRunBegan, note} = this.#context
+    const {contract, runDir, snapshot, sinceRunBegan, note, onWaiting} = this.#context
     const lacking = contract.lacks?.['kafka-protocol']
     if (lacking !== undefined) throw cannotTest(`it needs an engine with Kafka's protocol (${lacking})`, EXIT.usage)
     const functions = await loadFunctions(spec)
@@ -142,6 +144,7 @@ export class LabApp implements App {
       spec,
       functions,
       runDir,
+      onWaiting,
       templates: new Templates(spec),
       serde: await Serde.load(spec, functions),
       codecs: await allCodecs(),

@@ -7,12 +7,7 @@ const condition = ([given]: readonly unknown[]): string => (given as ConditionIn
 
 /** By method. Any other call is shown by its name. */
 const AWAITED: Readonly<Record<string, string | ((args: readonly unknown[]) => string)>> = {
-  'app.add': ([instance]) => `instance ${instance} to join`,
   'app.compareFinalValues': 'the fault-free replay',
-  'app.done': 'the service to process more inputs',
-  'app.judge': 'the service to process the inputs of this step',
-  'app.kill': ([instance]) => `instance ${instance} to commit`,
-  'app.pause': 'the group to rebalance',
   'app.start': 'the service to start and process its first inputs',
   'check.replicas': 'the replicas to be read',
   'cluster.act': ([action]) => `the action ${(action as {do: string}).do} to complete`,
@@ -43,6 +38,8 @@ const ENCLOSING: ReadonlySet<string> = new Set(['step'])
 /** What a call waits for, to follow the words "waiting for". */
 export function awaitedBy(method: string, args: readonly unknown[]): string | undefined {
   if (ENCLOSING.has(method)) return undefined
+  // The service's faults and steps report their own waits, with its progress.
+  if (method.startsWith('app.') && !(method in AWAITED)) return undefined
   const awaited = AWAITED[method] ?? method
   return typeof awaited === 'string' ? awaited : awaited(args)
 }

@@ -178,6 +178,7 @@ async function onCluster(
     judged: (title, judgement) => context.found(title, judgement),
     note: text => context.note(text),
     time: (name, ms) => context.time(name, ms),
+    onWaiting: text => emit({say: 'waiting', text}),
   })
   const conformance = new LabConformanceClient({
     cluster: labCluster,

@@ -9,6 +9,7 @@ import {
   type Write,
   type Yield,
 } from './evidence.ts'
+import {isReadBack} from './topics.ts'
 
 /** The outcome of one input. */
 export interface Account {
@@ -55,8 +56,22 @@ export function missingOn({expected, outputs}: Account): string | undefined {
 
 /** Were fewer of its records acknowledged by that time than it should produce? Writes to any topic count. */
 export function lacksWrites({expected, writes}: Account, atMs = Number.POSITIVE_INFINITY): boolean {
-  const due = expected.reduce((sum, y) => sum + (y.topic === DONE_ROWS ? 0 : y.count), 0)
-  return writes.filter(w => isAcknowledged(w) && (w.answeredAtMs ?? 0) <= atMs).length < due
+  const acknowledged = writes.filter(w => isAcknowledged(w) && (w.answeredAtMs ?? 0) <= atMs)
+  if (acknowledged.some(w => expected.some(y => y.isReadBack && y.topic === w.topic))) return false
+  return acknowledged.length < expected.reduce((sum, y) => sum + (y.topic === DONE_ROWS ? 0 : y.count), 0)
+}
+
+/** Is it in a retry topic, at an offset that the service has not committed yet? */
+export function awaitsRetry({outputs}: Account, seen: AppEvidence): boolean {
+  const isCommitted = ({topic, partition, offset}: Output): boolean =>
+    offset < (seen.commits.findLast(c => c.topic === topic && c.partition === partition)?.offset ?? 0)
+  return outputs.some(o => isReadBack(o.topic, seen) && !isCommitted(o))
+}
+
+/** For a service without inputs: has it written this record more often than its restarts explain? */
+export function isRecurring({writes}: Account, {lives}: AppEvidence): boolean {
+  let times = 0
+  return writes.some(w => (w.acks === 0 || isAcknowledged(w)) && ++times > lives.length)
 }
 
 /** Returns a test for whether a later input with the same key and output topics has all its outputs. */

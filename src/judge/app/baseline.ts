@@ -1,6 +1,7 @@
 import {count} from '../words.ts'
 import {type Account, accountsOf, readsOf, yieldOn} from './account.ts'
 import {type AppEvidence, type Baseline, DONE_ROWS, type Yield} from './evidence.ts'
+import {isReadBack, READ_BACK_MAX} from './topics.ts'
 
 export interface BaselineRun {
   seen: AppEvidence
@@ -8,7 +9,7 @@ export interface BaselineRun {
   kinds: number
   /** Named outputs that have records, and none that is tracked by id. */
   aggregates: string[]
-  /** Topics that the service wrote to and does not read, and that the user did not name. */
+  /** Topics that the service wrote to, and that the user did not name. */
   discovered: string[]
 }
 
@@ -39,12 +40,18 @@ function commonYield(topic: string, accounts: readonly Account[], seen: AppEvide
   const [least] = all
   // A rebalance at start-up may deliver some inputs twice.
   const other = all.find(a => a.count > least.count && (least.count === 0 || readsOf(a.input, seen).length < 2))
+  const distinct = Math.min(...all.map(a => a.distinct))
+  if (least.count > 0 && isReadBack(topic, seen)) {
+    // The number of retries may depend on time.
+    const varies = other !== undefined || least.count >= READ_BACK_MAX
+    return {topic, count: varies ? 1 : least.count, distinct: varies ? 1 : distinct, isReadBack: true}
+  }
   if (other)
     return `the baseline is not repeatable: without faults, "${least.input.text}" produced ${yieldWords(least)} and "${other.input.text}" produced ${other.count}. If outputs depend on earlier inputs, use --aggregate, or --key {id} for unique keys`
   const readers = (a: Account): number => new Set(readsOf(a.input, seen).map(r => r.instance)).size
   if (least.count > least.distinct && all.every(a => readers(a) > 1))
     return 'every instance processes every input, so they do not share a consumer group. Use --instances 1'
-  return {topic, count: least.count, distinct: Math.min(...all.map(a => a.distinct))}
+  return {topic, count: least.count, distinct}
 }
 
 function whyEmpty(baseline: Baseline, {inputs, outputTopics}: AppEvidence, discovered: string[]): string | undefined {
@@ -81,7 +88,8 @@ export function describeBaseline({aggregates, yields}: Baseline, topics: readonl
 
 const LISTED_MAX = 6
 
-function yieldWords({topic, count: n, distinct}: Yield): string {
+function yieldWords({topic, count: n, distinct, isReadBack}: Yield): string {
+  if (isReadBack) return `at least ${count(n, 'record')} on ${topic} (read back)`
   const same = n > 1 && distinct === 1 ? 'identical ' : ''
   return topic === DONE_ROWS ? `${count(n, `${same}row`)} of --done` : `${count(n, `${same}record`)} on ${topic}`
 }

@@ -1,11 +1,12 @@
 import {formatCount} from '../../base/units.ts'
 import {fail, type Judgement, notApplicable, pass, unknown} from '../verdict.ts'
-import {type Account, lacksWrites, missingOn, needsCommit, overtakenAmong, readsOf} from './account.ts'
+import {type Account, awaitsRetry, lacksWrites, missingOn, needsCommit, overtakenAmong, readsOf} from './account.ts'
 import {type AppCase, type AppCheck, type AppChecks, accountsOfStep} from './app-case.ts'
 import {cause, causesOf, whyMissing, whyRepeated} from './causes.ts'
 import {type AppEvidence, partitionName, timeIn} from './evidence.ts'
 import {historiesOf, SHOWN_MAX} from './input-history.ts'
 import {inOrderForEachKey} from './order.ts'
+import {isReadBack} from './topics.ts'
 
 const NO_IDS = 'no observed output carries an id'
 export const ALL_ENDED = 'every instance has exited'
@@ -14,7 +15,8 @@ export const ALL_ENDED = 'every instance has exited'
 function missingIn({seen, accounts, reported}: AppCase): {lost: Account[]; pending: Account[]} {
   const isOvertaken = overtakenAmong(accounts)
   const isLost = (a: Account): boolean =>
-    a.doneBy !== undefined || (seen.commits.length === 0 && isOvertaken(a)) || seen.source === 'feed'
+    (a.doneBy !== undefined || (seen.commits.length === 0 && isOvertaken(a)) || seen.source === 'feed') &&
+    !awaitsRetry(a, seen)
   const missing = accounts.filter(a => missingOn(a) !== undefined && !reported?.has(a.input.number))
   return {lost: missing.filter(isLost), pending: missing.filter(a => !isLost(a))}
 }
@@ -48,9 +50,11 @@ const everyInputIsRead: AppCheck = about => {
   return fail({expected, seen: `${share(skipped, about)} never read`, lines})
 }
 
-/** Inputs that, in this step, got more outputs than in the baseline. */
+/** Inputs that, in this step, got more outputs than in the baseline. A fault may cause any number of retries. */
 function surplusIn({seen, accounts, fromMs}: AppCase): Account[] {
-  const topics = [...new Set([...seen.outputTopics, ...(seen.baseline?.yields.flat().map(y => y.topic) ?? [])])]
+  const topics = [...new Set([...seen.outputTopics, ...(seen.baseline?.yields.flat().map(y => y.topic) ?? [])])].filter(
+    topic => !isReadBack(topic, seen),
+  )
   return accounts.filter(account =>
     topics.some(topic => {
       const due = account.expected.find(y => y.topic === topic)?.count ?? 0

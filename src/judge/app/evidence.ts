@@ -14,6 +14,8 @@ export interface AppEvidence {
   inputTopics: string[]
   /** The outputs that the user named, including DONE_ROWS. */
   outputTopics: string[]
+  /** The input topics, and all others that its consumer groups read. */
+  consumedTopics: string[]
   baseline?: Baseline
   /** Indexed by number. */
   inputs: Input[]
@@ -44,6 +46,8 @@ export interface Yield {
   count: number
   /** How many of these records differ from each other. */
   distinct: number
+  /** The service reads these records again, so the input's other outputs may come after its commit. */
+  isReadBack?: true
 }
 
 export interface Input {
@@ -160,6 +164,7 @@ export function emptyAppEvidence(
 ): AppEvidence {
   return {
     ...about,
+    consumedTopics: [...about.inputTopics],
     inputs: [],
     outputs: [],
     reads: [],

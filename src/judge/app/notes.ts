@@ -1,5 +1,5 @@
 import {formatCount} from '../../base/units.ts'
-import {type Account, accountsOf, lacksWrites, missingOn} from './account.ts'
+import {type Account, accountsOf, isRecurring, lacksWrites, missingOn} from './account.ts'
 import {judgedTopics} from './baseline.ts'
 import {isCommittedEarly} from './checks.ts'
 import {type AppEvidence, type AppFault, DONE_ROWS, type Write} from './evidence.ts'
@@ -45,6 +45,8 @@ export function blindSpotsOf(
   const spots = (o.ignored ?? []).map(topic => `${topic} (--ignore-topic)`)
   if (source === 'none' && !o.hasSent)
     spots.push('records that the service dropped before they reached a broker (use --sent or --feed)')
+  if (source === 'none' && accountsOf(seen).some(a => isRecurring(a, seen)))
+    spots.push('the loss of a record that equals an earlier one')
   if (baseline) {
     const judged = judgedTopics(baseline)
     if (outputTopics.length === 0)

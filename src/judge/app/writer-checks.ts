@@ -1,7 +1,7 @@
 // Checks for a service without inputs. Each distinct record that it tried to write counts as an input.
 import {formatCount} from '../../base/units.ts'
 import {fail, pass, unknown} from '../verdict.ts'
-import {type Account, isAcknowledged} from './account.ts'
+import {type Account, isAcknowledged, isRecurring} from './account.ts'
 import {type AppCase, type AppCheck, type AppChecks, accountsOfStep} from './app-case.ts'
 import {cause, causesOf, whyMissing, whyRepeated} from './causes.ts'
 import {ALL_ENDED, allEnded, staysUp} from './checks.ts'
@@ -28,8 +28,18 @@ const everyRecordArrives: AppCheck = about => {
     if (!isOnWire) lines.push(cause('the service gave up on the record before it reached a broker'))
     return fail({expected, seen: `${formatCount(unsent.length)} missing`, lines})
   }
+  if (mostlyRecurs(about)) {
+    const because = 'a lost record cannot be told from the next equal one. Give each a unique field, or use --feed'
+    return unknown({expected, seen: 'the same records again and again', because})
+  }
   if (accounts.length === 0) return unknown({expected, seen: 'no record', because: 'the service wrote nothing'})
   return pass({expected, seen: sent})
+}
+
+function mostlyRecurs({accounts, fromMs, seen}: AppCase): boolean {
+  const arrivals = (some: readonly Account[]): number =>
+    some.flatMap(a => a.outputs).filter(o => o.atMs >= fromMs).length
+  return arrivals(accounts.filter(a => isRecurring(a, seen))) > arrivals(accounts) / 2
 }
 
 function sentByThen(about: AppCase): Account[] {
