@@ -127,6 +127,12 @@ export default lab(
 
     await judged('scale', () => app.add(count + 1), count === 1 && 'the service runs as one instance')
 
+    await judged(
+      'first',
+      () => app.crashBeforeFirstCommit(),
+      app.cannot.crashBeforeFirstCommit,
+    )
+
     if (nemesis) await judged('random', () => cluster.nemesis(nemesis))
 
     await judged('again', () => app.done(QUIET, WITHIN))

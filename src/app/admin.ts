@@ -1,4 +1,4 @@
-import {makeTopic, removeTopic} from '../client/admin.ts'
+import {deleteRecords, makeTopic, OFFSET_DELETE, removeTopic} from '../client/admin.ts'
 import type {Call} from '../client/connection.ts'
 import {endOf} from '../client/consumer.ts'
 import {GroupOffsets} from '../client/group-offsets.ts'
@@ -11,9 +11,11 @@ import * as deleteRequests from '../formats/kafka/generated/delete-groups-reques
 import * as deleteResponses from '../formats/kafka/generated/delete-groups-response.ts'
 import {given} from '../io/node/given-time.ts'
 import type {Member} from './members.ts'
-import {cannotTest, PARTITIONS, REQUEST_MS} from './spec.ts'
+import {cannotTest, PARTITIONS, partitionsOf, REQUEST_MS} from './spec.ts'
 
 const ADMIN_WAIT = {withinMs: 60_000, everyMs: 100}
+/** In DeleteRecords. */
+const HIGH_WATERMARK = -1
 const LEAVE_EPOCH = -1
 const GONE = new Set([KafkaError.UNKNOWN_MEMBER_ID, KafkaError.GROUP_ID_NOT_FOUND].map(nameOf))
 
@@ -61,6 +63,29 @@ export async function removeMembers(cluster: KafkaCluster, members: readonly Mem
         : group.ask(async to => outcome(await to.ask(HEARTBEAT, request, REQUEST_MS))),
     )
   }
+}
+
+/** Deletes the records of these topics, and the offsets that these groups have there. Returns what failed. */
+export async function expire(
+  cluster: KafkaCluster,
+  names: readonly string[],
+  groups: ReadonlySet<string>,
+): Promise<string | undefined> {
+  for (const at of partitionsOf(names))
+    if (!(await untilGone(() => deleteRecords(cluster, {...at, withinMs: REQUEST_MS}, HIGH_WATERMARK))))
+      return `the records of ${at.topic} could not be deleted`
+  const topics = names.map(name => ({name, partitions: PARTITIONS.map(partitionIndex => ({partitionIndex}))}))
+  for (const groupId of groups) {
+    const group = new GroupOffsets(cluster, groupId, REQUEST_MS)
+    const isGone = await untilGone(() =>
+      group.ask(async to => {
+        const response = await to.ask(OFFSET_DELETE, {groupId, topics}, REQUEST_MS)
+        return outcome(response.topics.flatMap(t => t.partitions).find(p => p.errorCode !== 0) ?? response)
+      }),
+    )
+    if (!isGone) return `the offsets of group ${groupId} could not be deleted`
+  }
+  return undefined
 }
 
 /** Deletes these groups and every topic of the scratch cluster, so that the service can start from nothing. */

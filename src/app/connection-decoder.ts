@@ -8,7 +8,11 @@ import {API_VERSIONS, APIS, type ApiKey, isDecoded, type RequestOf, type Respons
 /** Observes the requests of one instance, and their responses. */
 export interface Listener {
   /** Called before a request is forwarded. The returned function is called before its response is forwarded. */
-  onRequest<K extends ApiKey>(key: K, request: RequestOf<K>): ((response: ResponseOf<K>) => void) | undefined
+  onRequest<K extends ApiKey>(
+    key: K,
+    request: RequestOf<K>,
+    clientId?: string | null,
+  ): ((response: ResponseOf<K>) => void) | undefined
   /** The proxy address that replaces a broker's advertised address. */
   addressFor(node: number): Address | undefined
 }
@@ -39,11 +43,11 @@ export class ConnectionDecoder {
   /** Takes a request frame without its length prefix, and returns the frame to forward. */
   request(frame: Uint8Array): Uint8Array {
     const r = new WireReader(frame)
-    const {key, version, correlation} = readRequestHeader(r)
+    const {key, version, correlation, clientId} = readRequestHeader(r)
     if (!isDecoded(key) || version > APIS[key].last) return frame
     if (version >= APIS[key].flexible) r.tagged()
     const request = APIS[key].request(r, version)
-    const onResponse = this.#listener.onRequest(key, request as never)
+    const onResponse = this.#listener.onRequest(key, request as never, clientId)
     if (onResponse || CHANGED.has(key)) this.#waiting.set(correlation, {key, version, onResponse})
     return frame
   }

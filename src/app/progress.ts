@@ -1,4 +1,12 @@
-import {type Account, expectedOf, isRecurring, lacksWrites, missingOn, needsCommit} from '../judge/app/account.ts'
+import {
+  type Account,
+  expectedOf,
+  isAcknowledged,
+  isRecurring,
+  lacksWrites,
+  missingOn,
+  needsCommit,
+} from '../judge/app/account.ts'
 import {
   type AppEvidence,
   type Assignment,
@@ -200,7 +208,9 @@ export class Progress {
     const {topic, numbers} = write
     const {consumedTopics, inputTopics} = this.seen
     if (isInternal(topic)) return true
-    if (numbers.length > 0) return this.#accountsIn(write).some(account => !this.#isCircling(account, topic))
+    const rounds = ({writes}: Account): number =>
+      new Set(writes.filter(w => w.topic === topic && isAcknowledged(w))).size
+    if (numbers.length > 0) return this.#accountsIn(write).some(account => rounds(account) <= READ_BACK_MAX)
     const upstream = this.#offsets.upstreamOf(topic).filter(other => consumedTopics.includes(other))
     return !inputTopics.includes(topic) && !this.#offsets.areCommitted(upstream)
   }

@@ -12,6 +12,8 @@ import * as findRequests from '../formats/kafka/generated/find-coordinator-reque
 import * as findResponses from '../formats/kafka/generated/find-coordinator-response.ts'
 import * as joinRequests from '../formats/kafka/generated/join-group-request.ts'
 import * as joinResponses from '../formats/kafka/generated/join-group-response.ts'
+import * as offsetRequests from '../formats/kafka/generated/list-offsets-request.ts'
+import * as offsetResponses from '../formats/kafka/generated/list-offsets-response.ts'
 import * as metadataRequests from '../formats/kafka/generated/metadata-request.ts'
 import * as metadataResponses from '../formats/kafka/generated/metadata-response.ts'
 import * as commitRequests from '../formats/kafka/generated/offset-commit-request.ts'
@@ -51,6 +53,13 @@ export const APIS = {
     request: fetchRequests.readFetchRequest,
     response: fetchResponses.readFetchResponse,
     write: fetchResponses.writeFetchResponse,
+  }),
+  2: understood({
+    flexible: offsetRequests.listOffsetsRequestFlexible,
+    last: offsetRequests.listOffsetsRequestVersions.last,
+    request: offsetRequests.readListOffsetsRequest,
+    response: offsetResponses.readListOffsetsResponse,
+    write: offsetResponses.writeListOffsetsResponse,
   }),
   3: understood({
     flexible: metadataRequests.metadataRequestFlexible,

@@ -4,11 +4,11 @@ import {partitionName} from '../judge/app/evidence.ts'
 import {isUrl} from './http.ts'
 import {fill} from './placeholders.ts'
 import type {Session} from './session.ts'
-import {PARTITIONS} from './spec.ts'
+import {PARTITIONS, partitionsOf} from './spec.ts'
 import {ADDRESS_HINT} from './start-hints.ts'
 
 /** Large services take long to start. */
-const START_MS = 90_000
+export const START_MS = 90_000
 /** Incremental rebalancing gives a new member its partitions after up to two heartbeats of 5 s. */
 const BALANCE_MS = 12_000
 
@@ -60,8 +60,8 @@ async function whyNotStarted(session: Session): Promise<string | undefined> {
     return late === undefined ? undefined : `nothing listens at the --feed URL of instance ${late}`
   if (!clients.some(c => c.isConnected)) return `it never connected to the brokers. ${ADDRESS_HINT}`
   if (seen.source === 'none' && progress.processed === 0) return `it writes nothing to ${spec.outputs.join(', ')}`
-  const unread = spec.inputs
-    .flatMap(topic => PARTITIONS.map(partition => partitionName({topic, partition})))
+  const unread = partitionsOf(spec.inputs)
+    .map(partitionName)
     .filter(name => !clients.some(c => c.positions.has(name)))
   if (unread.length > 0) return `it is connected, but does not read ${unread.join(', ')}`
   return late === undefined ? undefined : `instance ${late} has not connected or has not joined its group`

@@ -7,7 +7,7 @@ import {nodeNetwork} from '../io/node/network.ts'
 import {type AppEvidence, type AppFault, DONE_ROWS, emptyAppEvidence} from '../judge/app/evidence.ts'
 import {isInternal} from '../judge/app/topics.ts'
 import {count} from '../judge/words.ts'
-import {createTopics, removeMembers, wipe} from './admin.ts'
+import {createTopics, expire, removeMembers, wipe} from './admin.ts'
 import type {AppFunctions} from './config.ts'
 import {Inputs} from './inputs.ts'
 import {Outputs} from './outputs.ts'
@@ -145,6 +145,11 @@ export class Session {
 
   expel(instance: number): Promise<void> {
     return removeMembers(this.#admin, this.observer.clients.get(instance)?.members.takeAll() ?? [])
+  }
+
+  /** Deletes the records and committed offsets of these topics, while no instance runs. Returns what failed. */
+  expire(topics: readonly string[]): Promise<string | undefined> {
+    return expire(this.#admin, topics, new Set(this.seen.commits.map(c => c.group)))
   }
 
   /** An error for a service that gets no verdict, with its exit or the end of its log. */

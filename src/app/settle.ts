@@ -48,6 +48,15 @@ function settle(session: Session, awaited: string, isOver: () => boolean): Promi
   })
 }
 
+/** Waits until every input has its outputs and, if the service commits them all, its commit. False: it has stalled. */
+export async function catchUp(session: Session): Promise<boolean> {
+  const {inputs, progress, seen} = session
+  const isDone = (): boolean => inputs.areSettled && progress.isFinished
+  const isCommitted = (): boolean => progress.areInputsCommitted || !seen.baseline?.commitsAll
+  await settle(session, 'the earlier inputs', () => (isDone() && isCommitted()) || session.isStalled)
+  return isDone()
+}
+
 /** Waits for the outputs of all inputs. If it gives up, it returns how long the service had made no progress. */
 export async function drain(session: Session): Promise<number | undefined> {
   const {inputs, progress, seen, spec} = session

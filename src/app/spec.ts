@@ -61,6 +61,10 @@ export interface AppSpec {
   graceMs: number
 }
 
+export function partitionsOf(topics: readonly string[]): Array<{topic: string; partition: number}> {
+  return topics.flatMap(topic => PARTITIONS.map(partition => ({topic, partition})))
+}
+
 /** Ends the run without a verdict on the service. */
 export function cannotTest(why: string, exitCode: ExitCode = EXIT.unknown): ChronikError {
   return new ChronikError('CHRONIK_APP_NOT_READY', exitCode, `The service cannot be tested: ${why}`)

@@ -13,6 +13,8 @@ export const APP_STEPS = {
   crash: 'an instance is killed',
   sleep: 'an instance is paused',
   scale: 'an instance is added',
+  first: 'a crash before any commit',
+  reject: 'writes fail for good',
   random: 'random faults',
   again: 'no faults again',
   final: 'final values are compared',

@@ -3,6 +3,7 @@ import type {Codecs} from '../formats/kafka/codecs.ts'
 import {KafkaError} from '../formats/kafka/errors.ts'
 import {BATCH_HEADER_BYTES, readBatchHeader, recordsIn} from '../formats/record-batch.ts'
 import {type Commit, partitionName, type Write} from '../judge/app/evidence.ts'
+import {ClientSettings} from './client-settings.ts'
 import type {Listener} from './connection-decoder.ts'
 import {Members} from './members.ts'
 import {OpenTransactions} from './open-transactions.ts'
@@ -35,12 +36,14 @@ export interface TrafficObserverOptions {
 export class TrafficObserver {
   readonly #o: TrafficObserverOptions
   readonly #topicNames = new Map<string, string>()
+  readonly #settings: ClientSettings
   readonly clients = new Map<number, Clients>()
   /** Called for each commit that advances an offset. */
   onCommit: ((instance: number, moment: CommitMoment) => void) | undefined
 
   constructor(options: TrafficObserverOptions) {
     this.#o = options
+    this.#settings = new ClientSettings(options.progress.seen)
   }
 
   /** The listener for a new process of that instance. */
@@ -64,15 +67,18 @@ export class TrafficObserver {
     const handlers: Record<number, ((request: never) => unknown) | undefined> = {
       0: request => this.#produce(own, request),
       1: request => this.#fetch(own, request),
+      2: request => this.#settings.listOffsets(request),
       3: () => (response: ResponseOf<3>) => this.#metadata(response),
       8: request => this.#offsetCommit(own, request),
-      11: request => members.joinGroup(request),
+      11: request => this.#joinGroup(own, request),
       14: request => members.syncGroup(request),
+      18: (request: RequestOf<18>) => this.#settings.named(request.clientSoftwareName),
       26: request => this.#endTransaction(own, request),
       28: request => this.#transactionOffsetCommit(own, request),
       68: request => members.heartbeat(request),
     }
-    return (key, request) => {
+    return (key, request, clientId) => {
+      if (clientId) this.#settings.named(clientId)
       own.isConnected = true
       return handlers[key]?.(request as never) as ReturnType<Listener['onRequest']>
     }
@@ -85,6 +91,11 @@ export class TrafficObserver {
 
   #metadata({topics}: ResponseOf<3>): void {
     for (const {name, topicId} of topics) if (name !== null) this.nameTopic(topicId, name)
+  }
+
+  #joinGroup({members}: Clients, request: RequestOf<11>): (response: ResponseOf<11>) => void {
+    for (const {name} of request.protocols) this.#settings.named(name)
+    return members.joinGroup(request)
   }
 
   #topicOf({name, topic, topicId = ''}: {name?: string; topic?: string; topicId?: string}): string {
@@ -144,8 +155,11 @@ export class TrafficObserver {
   #fetch({instance, positions}: Clients, {topics}: RequestOf<1>): (response: ResponseOf<1>) => void {
     const {progress, now} = this.#o
     for (const wanted of topics)
-      for (const {partition, fetchOffset} of wanted.partitions)
-        positions.set(partitionName({topic: this.#topicOf(wanted), partition}), fetchOffset)
+      for (const {partition, fetchOffset} of wanted.partitions) {
+        const at = {topic: this.#topicOf(wanted), partition}
+        positions.set(partitionName(at), fetchOffset)
+        this.#settings.fetch(at)
+      }
     // Another consumer of the instance may fetch from another offset before the response comes.
     const before = new Map(positions)
     return ({responses}) => {

@@ -17,6 +17,8 @@ import * as alterRequests from '../formats/kafka/generated/incremental-alter-con
 import * as alterResponses from '../formats/kafka/generated/incremental-alter-configs-response.ts'
 import * as listRequests from '../formats/kafka/generated/list-partition-reassignments-request.ts'
 import * as listResponses from '../formats/kafka/generated/list-partition-reassignments-response.ts'
+import * as offsetRequests from '../formats/kafka/generated/offset-delete-request.ts'
+import * as offsetResponses from '../formats/kafka/generated/offset-delete-response.ts'
 import {type Call, type KafkaConnection, NoResponse} from './connection.ts'
 import {askLeader} from './leader.ts'
 import type {KafkaCluster} from './metadata.ts'
@@ -76,6 +78,14 @@ export const DELETE_RECORDS: Call<recordRequests.DeleteRecordsRequestInit, recor
   flexible: recordRequests.deleteRecordsRequestFlexible,
   write: recordRequests.writeDeleteRecordsRequest,
   read: recordResponses.readDeleteRecordsResponse,
+}
+
+export const OFFSET_DELETE: Call<offsetRequests.OffsetDeleteRequestInit, offsetResponses.OffsetDeleteResponse> = {
+  key: 47,
+  version: 0,
+  flexible: offsetRequests.offsetDeleteRequestFlexible,
+  write: offsetRequests.writeOffsetDeleteRequest,
+  read: offsetResponses.readOffsetDeleteResponse,
 }
 
 export const DESCRIBE_CONFIGS: Call<

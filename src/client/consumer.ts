@@ -116,7 +116,7 @@ export async function decodeRecords(
 }
 
 /** Kafka's values for both ends of a log (ListOffsets). */
-const TIMESTAMPS = {latest: -1, earliest: -2}
+export const TIMESTAMPS = {latest: -1, earliest: -2}
 
 /** `latest`: the high watermark. `committed`: the last stable offset. `earliest`: the log start offset. */
 export async function endOf(

@@ -601,6 +601,8 @@ export interface App {
   readonly instances: readonly number[]
   /** The running instance that worked most recently. */
   readonly active: number
+  /** Why a fault does not apply to this service; undefined if it does. */
+  readonly cannot: {crashBeforeFirstCommit?: string; rejectWrites?: string}
   /** Creates the topics, starts every instance, and learns the baseline. */
   start(): Promise<void>
   /** Sends inputs before, during and after `run`, waits for the service to finish, and runs every check. */
@@ -611,6 +613,8 @@ export interface App {
   done(inputs: number, o: {withinMs: number}): Promise<boolean>
   /** Sends SIGKILL to an instance and its children, just before or (by default) just after it commits offsets. */
   kill(instance: number, o?: {commit: 'before' | 'after'}): Promise<void>
+  /** Deletes the processed inputs and their offsets, restarts the service, and kills it at its first commit. */
+  crashBeforeFirstCommit(): Promise<void>
   /** Sends SIGSTOP to an instance, and waits until its group has rebalanced without it. */
   pause(instance: number): Promise<{undo(): Promise<void>}>
   /** Starts a new instance or restarts one, and waits until it takes part in the work. */

@@ -2,6 +2,7 @@ import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {AppWorkload} from '../app/app-workload.ts'
 import * as faults from '../app/faults.ts'
+import {crashBeforeFirstCommit, whyNoFirstCommit} from '../app/first-commit.ts'
 import {loadFunctions} from '../app/load-config.ts'
 import {Serde} from '../app/serde/serde.ts'
 import type {Session} from '../app/session.ts'
@@ -108,6 +109,10 @@ export class LabApp implements App {
     return this.#spec.outageMs
   }
 
+  get cannot(): App['cannot'] {
+    return {crashBeforeFirstCommit: this.#context.contract.lacks?.['delete-records'] ?? whyNoFirstCommit(this.#session)}
+  }
+
   /** For the report: the baseline, the risks, and what was not checked. */
   get findings(): string[] {
     if (!this.#started?.isSetUp) return []
@@ -198,6 +203,11 @@ export class LabApp implements App {
     return faults.crash(this.#session, instance, o?.commit ?? 'after')
   }
 
+  async crashBeforeFirstCommit(): Promise<void> {
+    const whyNot = await crashBeforeFirstCommit(this.#session)
+    if (whyNot !== undefined) this.#notInjected('a start without committed offsets', whyNot)
+  }
+
   async pause(instance: number): Promise<{undo(): Promise<void>}> {
     return {undo: await faults.pause(this.#session, instance)}
   }
@@ -215,9 +225,8 @@ export class LabApp implements App {
   }
 
   async loseResponse(): Promise<void> {
-    if (await faults.loseResponse(this.#session)) return
-    const found = {expected: 'a produce response to drop', seen: 'none', because: 'the service wrote nothing'}
-    this.#context.judged('the fault is injected', unknown(found))
+    if (!(await faults.loseResponse(this.#session)))
+      this.#notInjected('a produce response to drop', 'the service wrote nothing')
   }
 
   async slow({byMs}: {byMs: number}): Promise<{undo(): Promise<void>}> {
@@ -230,6 +239,10 @@ export class LabApp implements App {
     if (!this.#started) return
     await this.#started.stop()
     writeFileSync(join(this.#context.runDir, 'app.json'), `${JSON.stringify(this.#session.seen)}\n`, {mode: 0o600})
+  }
+
+  #notInjected(expected: string, because: string): void {
+    this.#context.judged('the fault is injected', unknown({expected, seen: 'none', because}))
   }
 
   #copyBrokerFaults(): void {

@@ -301,6 +301,7 @@ const app: Rules<App> = {
   done: {inputs: some, o: within},
   compareFinalValues: {},
   loseResponse: {},
+  crashBeforeFirstCommit: {},
   kill: {instance: some, o: z.strictObject({commit: z.enum(['before', 'after'])}).optional()},
   pause: {instance: some},
   add: {instance: some},

@@ -3,43 +3,61 @@ import type {VerdictLine} from '../verdict.ts'
 import {type Account, isAcknowledged, isUndone, missingOn, readsOf, yieldOn} from './account.ts'
 import {type AppEvidence, DONE_ROWS} from './evidence.ts'
 import {SHOWN_MAX} from './input-history.ts'
+import {adviceOn, type Remedy} from './libraries.ts'
 
-/** The distinct causes for the inputs that a verdict lists. */
-export function causesOf(accounts: readonly Account[], why: (account: Account) => string | undefined): VerdictLine[] {
-  return [...new Set(accounts.slice(0, SHOWN_MAX).map(why))].flatMap(text => (text ? [cause(text)] : []))
+interface Cause {
+  text: string
+  remedy?: Remedy
+}
+
+type Why = (account: Account, seen: AppEvidence) => Cause | undefined
+
+/** The distinct causes for the inputs that a verdict lists, each with the change that removes it. */
+export function causesOf(accounts: readonly Account[], seen: AppEvidence, why: Why): VerdictLine[] {
+  const causes = accounts.slice(0, SHOWN_MAX).flatMap(account => why(account, seen) ?? [])
+  return [...new Map(causes.map(c => [c.text, c.remedy]))].flatMap(([text, remedy]) => {
+    const advice = remedy && adviceOn(remedy, seen)
+    return advice ? [cause(text), {label: 'fix', text: advice}] : [cause(text)]
+  })
 }
 
 export function cause(text: string): VerdictLine {
   return {label: 'cause', text}
 }
 
-export function whyMissing(account: Account, seen: AppEvidence): string | undefined {
+export function whyMissing(account: Account, seen: AppEvidence): Cause | undefined {
   const {input, expected, outputs, doneBy} = account
   const topic = missingOn(account) ?? ''
   const instead = outputs.find(o => !expected.some(y => y.topic === o.topic) && !isUsual(o.topic, account, seen))
-  if (instead) return `the service wrote it to ${instead.topic} instead of ${topic}`
+  if (instead) return {text: `the service wrote it to ${instead.topic} instead of ${topic}`}
   const writes = account.writes.filter(w => w.topic === topic)
   const acknowledged = writes.filter(isAcknowledged)
   if (acknowledged.length > yieldOn(topic, outputs).count)
     return acknowledged.some(w => w.acks === 1)
-      ? 'the output is written with acks=1: only the leader had it when it was acknowledged'
-      : 'the brokers lost an acknowledged write: this is not the fault of the service'
+      ? {text: 'the output is written with acks=1: only the leader had it when it was acknowledged', remedy: 'acks'}
+      : {text: 'the brokers lost an acknowledged write: this is not the fault of the service'}
   if (writes.some(w => w.error === undefined && isUndone(w)))
-    return 'its output was written in a transaction that was not committed, and not written again'
-  if (writes.some(w => w.acks === 0)) return 'the output is written with acks=0, so a failed write goes unnoticed'
-  if (seen.source === 'none') return 'a failed write is not retried until it succeeds'
+    return {text: 'its output was written in a transaction that was not committed, and not written again'}
+  if (writes.some(w => w.acks === 0))
+    return {text: 'the output is written with acks=0, so a failed write goes unnoticed', remedy: 'acks'}
+  if (seen.source === 'none') return {text: 'a failed write is not retried until it succeeds'}
   const failed = writes.find(w => !isAcknowledged(w))
   if (seen.source === 'feed')
-    return topic === DONE_ROWS ? undefined : 'the input is acknowledged before the brokers acknowledge its output'
+    return topic === DONE_ROWS
+      ? undefined
+      : {text: 'the input is acknowledged before the brokers acknowledge its output'}
   const read = readsOf(input, seen).at(-1)
-  if (!read) return 'the consumer skipped it; check auto.offset.reset and calls to seek'
+  if (!read) return {text: 'the consumer skipped it; check auto.offset.reset and calls to seek', remedy: 'earliest'}
   if (seen.commits.length === 0 && wasInterrupted(account, read.instance, read.atMs, seen))
-    return 'the consumer commits no offsets, and did not resume where it had stopped'
+    return {text: 'the consumer commits no offsets, and did not resume where it had stopped'}
   if (!doneBy) return undefined
   if (failed?.error !== undefined && (failed.answeredAtMs ?? 0) <= doneBy.askedAtMs)
-    return 'the offset is committed although the write has failed'
+    return {text: 'the offset is committed although the write has failed', remedy: 'errors'}
   if (!failed && !wasInterrupted(account, doneBy.instance, doneBy.askedAtMs, seen)) return undefined
-  return `offsets are committed before the ${topic === DONE_ROWS ? 'work is stored' : 'output is acknowledged'}`
+  return {
+    text: `offsets are committed before the ${topic === DONE_ROWS ? 'work is stored' : 'output is acknowledged'}`,
+    remedy: 'commit',
+  }
 }
 
 /** Did the first input of this kind, which met no fault, also have a record on that topic? */
@@ -62,7 +80,7 @@ function wasInterrupted(
   return !writes.some(w => w.askedAtMs < endedAtMs && isAcknowledged(w) && w.numbers.some(isLater))
 }
 
-export function whyRepeated({input, writes}: Account, seen: AppEvidence): string | undefined {
+export function whyRepeated({input, writes}: Account, seen: AppEvidence): Cause | undefined {
   const reads = readsOf(input, seen)
   // A retry comes from the same instance, before the input is read again. A refused write left no record.
   const retried = writes.find(write => {
@@ -71,7 +89,7 @@ export function whyRepeated({input, writes}: Account, seen: AppEvidence): string
     return writes.some(w => w.instance === write.instance && w.askedAtMs > write.askedAtMs && w.askedAtMs < rereadMs)
   })
   if (retried && !retried.idempotent)
-    return 'an unacknowledged write was retried without idempotence; set enable.idempotence=true'
-  if (reads.length > 1) return 'the input was delivered again, and processed again (at least once)'
-  return retried && 'an unacknowledged write was sent again as a new record, which idempotence does not cover'
+    return {text: 'an unacknowledged write was retried without idempotence', remedy: 'idempotence'}
+  if (reads.length > 1) return {text: 'the input was delivered again, and processed again (at least once)'}
+  return retried && {text: 'an unacknowledged write was sent again as a new record, which idempotence does not cover'}
 }

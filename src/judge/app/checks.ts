@@ -28,7 +28,7 @@ const everyInputHasItsOutput: AppCheck = about => {
   const expected = `the outputs of the baseline for each of ${formatCount(accounts.length)} inputs`
   const {lost, pending} = missingIn(about)
   if (lost.length > 0) {
-    const lines = [...historiesOf(lost, seen), ...causesOf(lost, a => whyMissing(a, seen))]
+    const lines = [...historiesOf(lost, seen), ...causesOf(lost, seen, whyMissing)]
     return fail({expected, seen: `${share(lost, about)} missing`, lines})
   }
   if (pending.length > 0)
@@ -46,7 +46,7 @@ const everyInputIsRead: AppCheck = about => {
   const expected = 'every input is read before its offset is committed'
   if (accounts.length === 0) return unknown({expected, seen: 'no commit', because: 'the service committed no offset'})
   if (skipped.length === 0) return pass({expected, seen: `${formatCount(accounts.length)} read and committed`})
-  const lines = [...historiesOf(skipped, seen), ...causesOf(skipped, a => whyMissing(a, seen))]
+  const lines = [...historiesOf(skipped, seen), ...causesOf(skipped, seen, whyMissing)]
   return fail({expected, seen: `${share(skipped, about)} never read`, lines})
 }
 
@@ -78,7 +78,7 @@ const noneTwice: AppCheck = about => {
   return fail({
     expected,
     seen: words,
-    lines: [...historiesOf(twice, seen), ...causesOf(twice, a => whyRepeated(a, seen)), see],
+    lines: [...historiesOf(twice, seen), ...causesOf(twice, seen, whyRepeated), see],
   })
 }
 

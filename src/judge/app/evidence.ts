@@ -16,6 +16,10 @@ export interface AppEvidence {
   outputTopics: string[]
   /** The input topics, and all others that its consumer groups read. */
   consumedTopics: string[]
+  /** The client libraries that its requests show. */
+  libraries: string[]
+  /** Topics on which it starts at the end while it has no committed offset. */
+  startsAtEnd: string[]
   baseline?: Baseline
   /** Indexed by number. */
   inputs: Input[]
@@ -165,6 +169,8 @@ export function emptyAppEvidence(
   return {
     ...about,
     consumedTopics: [...about.inputTopics],
+    libraries: [],
+    startsAtEnd: [],
     inputs: [],
     outputs: [],
     reads: [],

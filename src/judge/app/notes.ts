@@ -3,31 +3,50 @@ import {type Account, accountsOf, isRecurring, lacksWrites, missingOn} from './a
 import {judgedTopics} from './baseline.ts'
 import {isCommittedEarly} from './checks.ts'
 import {type AppEvidence, type AppFault, DONE_ROWS, type Write} from './evidence.ts'
+import {adviceOn, type Remedy} from './libraries.ts'
 
 /** Risks that the service's requests show, whether or not a fault turned them into harm. */
 export function risksOf(seen: AppEvidence): string[] {
-  const risks: string[] = []
-  const report = (isRisky: (write: Write) => boolean, text: string): void => {
+  const written = (isRisky: (write: Write) => boolean, how: string): string | undefined => {
     const topics = new Set(seen.writes.filter(isRisky).map(w => w.topic))
-    if (topics.size > 0) risks.push(`Risk: the service writes to ${[...topics].join(', ')} ${text}.`)
+    return topics.size > 0 ? `the service writes to ${[...topics].join(', ')} ${how}` : undefined
   }
-  report(w => w.acks === 0, 'with acks=0, so it cannot notice a failed write')
-  report(w => w.acks === 1, 'with acks=1, so a leader change can lose acknowledged records (step isolate)')
-  report(w => w.acks !== 0 && !w.idempotent, 'without idempotence, so a retry can duplicate records (step retry)')
+  const risks: Array<[Remedy, string | undefined]> = [
+    ['acks', written(w => w.acks === 0, 'with acks=0, so it cannot notice a failed write')],
+    [
+      'acks',
+      written(w => w.acks === 1, 'with acks=1, so a leader change can lose acknowledged records (step isolate)'),
+    ],
+    [
+      'idempotence',
+      written(w => w.acks !== 0 && !w.idempotent, 'without idempotence, so a retry can duplicate records (step retry)'),
+    ],
+    ['earliest', startAtEnd(seen)],
+    ['commit', earlyCommits(seen)],
+  ]
+  return risks.flatMap(([remedy, text]) => {
+    const advice = adviceOn(remedy, seen)
+    return text === undefined ? [] : `Risk: ${text}.${advice ? ` Fix: ${advice}.` : ''}`
+  })
+}
+
+function startAtEnd({consumedTopics, startsAtEnd}: AppEvidence): string | undefined {
+  const topics = startsAtEnd.filter(topic => consumedTopics.includes(topic))
+  if (topics.length === 0) return undefined
+  return `the service reads ${topics.join(', ')} with auto.offset.reset=latest, so it skips records on a partition without a committed offset (step first)`
+}
+
+function earlyCommits(seen: AppEvidence): string | undefined {
   const early = accountsOf(seen).filter(isCommittedEarly)
-  if (early.length > 0 && early.every(a => missingOn(a) === undefined)) {
-    const kills = seen.faults.filter(f => f.isKill)
-    const outcome =
-      kills.length === 0
-        ? 'The step crash tests whether that loses them'
-        : kills.some(kill => early.some(account => isBeforeOutput(kill, account)))
-          ? 'Killing an instance at that moment lost none of them'
-          : 'No kill hit that moment, so a crash may still lose them'
-    risks.push(
-      `Risk: ${formatCount(early.length)} inputs were committed before their outputs were acknowledged. ${outcome}.`,
-    )
-  }
-  return risks
+  if (early.length === 0 || early.some(a => missingOn(a) !== undefined)) return undefined
+  const kills = seen.faults.filter(f => f.isKill)
+  const outcome =
+    kills.length === 0
+      ? 'The step crash tests whether that loses them'
+      : kills.some(kill => early.some(account => isBeforeOutput(kill, account)))
+        ? 'Killing an instance at that moment lost none of them'
+        : 'No kill hit that moment, so a crash may still lose them'
+  return `${formatCount(early.length)} inputs were committed before their outputs were acknowledged. ${outcome}`
 }
 
 /** Was the instance killed between its commit of this input and the acknowledgement of the output? */

@@ -19,7 +19,7 @@ const everyRecordArrives: AppCheck = about => {
   const missing = accounts.filter(a => a.outputs.length === 0 && !diedWithIt(a, seen))
   const sent = `${formatCount(accounts.length)} sent`
   if (missing.length > 0) {
-    const lines = [...historiesOf(missing, seen), ...causesOf(missing, a => whyMissing(a, seen))]
+    const lines = [...historiesOf(missing, seen), ...causesOf(missing, seen, whyMissing)]
     return fail({expected, seen: `${formatCount(missing.length)} of ${sent} missing`, lines})
   }
   if (unsent.length > 0) {
@@ -69,7 +69,7 @@ const noRecordArrivesTwice: AppCheck = about => {
   return fail({
     expected,
     seen: words,
-    lines: [...historiesOf(twice, seen), ...causesOf(twice, a => whyRepeated(a, seen))],
+    lines: [...historiesOf(twice, seen), ...causesOf(twice, seen, whyRepeated)],
   })
 }
 

@@ -6,6 +6,7 @@ import {
   DESCRIBE_CONFIGS,
   INCREMENTAL_ALTER_CONFIGS,
   LIST_REASSIGNMENTS,
+  OFFSET_DELETE,
   REASSIGN,
 } from '../../client/admin.ts'
 import type {Call} from '../../client/connection.ts'
@@ -58,8 +59,6 @@ import * as listGroupsRequest from '../../formats/kafka/generated/list-groups-re
 import * as listGroupsResponse from '../../formats/kafka/generated/list-groups-response.ts'
 import * as listTransactionsRequest from '../../formats/kafka/generated/list-transactions-request.ts'
 import * as listTransactionsResponse from '../../formats/kafka/generated/list-transactions-response.ts'
-import * as offsetDeleteRequest from '../../formats/kafka/generated/offset-delete-request.ts'
-import * as offsetDeleteResponse from '../../formats/kafka/generated/offset-delete-response.ts'
 import * as offsetForLeaderEpochRequest from '../../formats/kafka/generated/offset-for-leader-epoch-request.ts'
 import * as offsetForLeaderEpochResponse from '../../formats/kafka/generated/offset-for-leader-epoch-response.ts'
 
@@ -140,13 +139,7 @@ export const CALLS = {
   LeaveGroup: named('LeaveGroup', LEAVE_GROUP),
   OffsetCommit: named('OffsetCommit', OFFSET_COMMIT),
   OffsetFetch: named('OffsetFetch', OFFSET_FETCH),
-  OffsetDelete: named('OffsetDelete', {
-    key: 47,
-    version: 0,
-    flexible: offsetDeleteRequest.offsetDeleteRequestFlexible,
-    write: offsetDeleteRequest.writeOffsetDeleteRequest,
-    read: offsetDeleteResponse.readOffsetDeleteResponse,
-  }),
+  OffsetDelete: named('OffsetDelete', OFFSET_DELETE),
   ListGroups: named('ListGroups', {
     key: 16,
     version: 5,
