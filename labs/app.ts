@@ -10,6 +10,8 @@ const BRIEFLY = {withinMs: 10_000}
 /** Longer than a client's retry backoff, and shorter than its timeouts. */
 const CUT_MS = 3_000
 const REFUSED_MS = 2_000
+/** Long enough for a service to use up a few retries of its own. */
+const REJECTED_MS = 10_000
 const SLOW_MS = 25
 const ACKS_ALL = -1
 
@@ -127,11 +129,9 @@ export default lab(
 
     await judged('scale', () => app.add(count + 1), count === 1 && 'the service runs as one instance')
 
-    await judged(
-      'first',
-      () => app.crashBeforeFirstCommit(),
-      app.cannot.crashBeforeFirstCommit,
-    )
+    await judged('first', () => app.crashBeforeFirstCommit(), app.cannot.crashBeforeFirstCommit)
+
+    await judged('reject', () => app.rejectWrites({forMs: outageMs ?? REJECTED_MS}), app.cannot.rejectWrites)
 
     if (nemesis) await judged('random', () => cluster.nemesis(nemesis))
 

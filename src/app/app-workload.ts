@@ -111,7 +111,7 @@ export class AppWorkload implements Workload {
 
   /** Returns the finished step for the checks. Whatever happens from now on belongs to the next one. */
   takeCase(): AppCase {
-    const {seen, spec} = this.session
+    const {progress, seen, spec} = this.session
     const end = this.#end
     const accounts = accountsOf(seen)
     const {duplicatesAllowed, anyOrder} = spec
@@ -123,8 +123,10 @@ export class AppWorkload implements Workload {
       reported: new Set(this.#reported),
       duplicatesAllowed,
       anyOrder,
+      hadRejection: progress.acceptsDeadLetters,
       ...end,
     }
+    progress.acceptsDeadLetters = false
     for (const account of accounts) if (missingOn(account) !== undefined) this.#reported.add(account.input.number)
     this.#fromMs = given.now()
     this.#first = seen.inputs.findLastIndex(input => input.sentAtMs <= (end.untilMs ?? this.#fromMs)) + 1

@@ -15,6 +15,7 @@ const TAKEOVER_MS = 15_000
 const HOLD_MS = 100
 
 export async function add(session: Session, instance: number): Promise<void> {
+  if (session.service.of(instance)) return
   await session.service.start(instance)
   session.recordFault(`instance ${instance} started`, {instance, isEnd: true})
   await joined(session, instance)
@@ -49,7 +50,7 @@ export async function crash(session: Session, instance: number, moment: CommitMo
   const awaited = `instance ${instance} to commit`
   const isDue = (): boolean => isFrozen || (moment === 'after' && progress.isExposed(instance, heldSinceMs))
   await session.waits.whileWorking(awaited, () => isDue() || hasRead() || hasWritten(), TAKEOVER_MS)
-  const waitMs = commitLagMs === undefined ? MOMENT_MS : commitWaitMs(session, commitLagMs)
+  const waitMs = commitWaitMs(session)
   if (moment === 'before' && commitLagMs !== undefined) await session.waits.whileWorking(awaited, isDue, spec.standsMs)
   else await session.waits.until(awaited, isDue, waitMs)
   if (running.proxy.hasHeldWrites) {
@@ -66,7 +67,9 @@ export async function crash(session: Session, instance: number, moment: CommitMo
 }
 
 /** How long it may take until the next commit. A service that commits rarely does so on a timer. */
-function commitWaitMs({seen}: Session, lagMs: number): number {
+export function commitWaitMs({seen}: Session): number {
+  const lagMs = seen.baseline?.commitLagMs
+  if (lagMs === undefined) return MOMENT_MS
   const last = seen.commits.at(-1)
   const times = seen.commits
     .filter(c => c.topic === last?.topic && c.partition === last.partition)
@@ -110,7 +113,11 @@ export async function pause(session: Session, instance: number): Promise<() => P
 /** Waits by the wall clock, as the timeouts of the service's clients do, however busy the machine is. */
 async function outage(session: Session, forMs: number): Promise<void> {
   const endMs = performance.now() + forMs
-  await session.waits.until('the outage to end', () => performance.now() >= endMs, forMs)
+  await session.waits.until(
+    'the outage to end',
+    () => performance.now() >= endMs || session.service.instances.length === 0,
+    forMs,
+  )
 }
 
 export async function cut(session: Session, forMs: number): Promise<void> {
@@ -121,15 +128,18 @@ export async function cut(session: Session, forMs: number): Promise<void> {
 }
 
 /** An instance that meanwhile commits an input whose output was refused is killed, to see whether that loses it. */
-export async function refuseWrites(session: Session, forMs: number): Promise<void> {
-  const {progress, service} = session
-  for (const proxy of service.proxies) proxy.fail({api: 'Produce', error: 'NOT_ENOUGH_REPLICAS'})
+export async function failWrites(
+  session: Session,
+  {error, topic, forMs}: {error: string; topic?: string; forMs: number},
+): Promise<void> {
+  const {progress, seen, service, spec, waits} = session
+  for (const proxy of service.proxies) proxy.fail({api: 'Produce', error, topic})
   const blockedAtMs = given.now()
-  session.recordFault('writes refused')
-  const {writes} = session.seen
-  const known = writes.length
+  session.recordFault(topic === undefined ? 'writes refused' : `writes to ${topic} refused`)
+  const known = seen.writes.length
+  const hasWritten = (): boolean => seen.writes.slice(known).some(w => topic === undefined || w.topic === topic)
   // The outage starts with the first write, which a service that buffers may send much later.
-  await session.waits.whileWorking('a write', () => writes.length > known, session.spec.standsMs)
+  await waits.whileWorking('a write', hasWritten, spec.standsMs)
   await outage(session, forMs)
   const exposed = service.instances.find(instance => progress.isExposed(instance, blockedAtMs))
   if (exposed !== undefined) await kill(session, exposed)

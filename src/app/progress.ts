@@ -7,6 +7,7 @@ import {
   missingOn,
   needsCommit,
 } from '../judge/app/account.ts'
+import {deadLetterKind} from '../judge/app/dead-letters.ts'
 import {
   type AppEvidence,
   type Assignment,
@@ -45,6 +46,8 @@ export class Progress {
   flooded: string | undefined
   /** The last write to each partition, by partition name. */
   readonly written = new Map<string, Write>()
+  /** Set during a step in which writes fail for good. */
+  acceptsDeadLetters = false
   processed = 0
   #movedAtMs: number
 
@@ -88,12 +91,23 @@ export class Progress {
     if (write.end !== undefined && this.#carriesInputs(write)) this.#offsets.expect(write, write.end)
   }
 
+  /** An input that the service took back from a retry topic is pending again. */
+  failed(write: Write): void {
+    for (const account of this.#accountsIn(write))
+      if (account.outputs.some(o => o.deadLetter) && missingOn(account) !== undefined) this.#open.add(account)
+  }
+
   /** False: the output is not recorded. */
   output(output: Output): boolean {
     const account = this.#accounts[output.number]
-    if (!account || this.#isCircling(account, output.topic)) return false
+    if (!account) return false
+    if (this.#isCircling(account, output.topic)) {
+      this.#review(account)
+      return false
+    }
     if (!account.outputs.some(o => o.topic === output.topic)) this.touch()
     else if (this.seen.source === 'none' && isRecurring(account, this.seen)) this.#countProcessed()
+    if (this.acceptsDeadLetters) output.deadLetter = deadLetterKind(output.topic, account, this.seen)
     this.seen.outputs.push(output)
     account.outputs.push(output)
     this.#review(account)

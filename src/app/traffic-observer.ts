@@ -128,7 +128,8 @@ export class TrafficObserver {
           write.answeredAtMs = now()
           if (!isWritten(errorCode)) write.error = nameOf(errorCode)
           else if (baseOffset >= 0) write.end = baseOffset + records
-          if (!write.transaction) progress.appended(write)
+          if (write.error !== undefined) progress.failed(write)
+          else if (!write.transaction) progress.appended(write)
         }
     }
   }

@@ -623,6 +623,11 @@ export interface App {
   cut(o: {forMs: number}): Promise<void>
   /** Refuses its writes with NOT_ENOUGH_REPLICAS. An instance that commits their inputs anyway is killed. */
   refuseWrites(o: {forMs: number}): Promise<void>
+  /**
+   * Fails its writes to each topic in turn, with an error that clients do not retry. In this step it may write dead
+   * letters or stop. Instances that have stopped are restarted.
+   */
+  rejectWrites(o: {forMs: number}): Promise<void>
   /** Drops the response to a produce request that the broker has handled. */
   loseResponse(): Promise<void>
   /** Delays each request and each response. */

@@ -4,6 +4,7 @@ import {AppWorkload} from '../app/app-workload.ts'
 import * as faults from '../app/faults.ts'
 import {crashBeforeFirstCommit, whyNoFirstCommit} from '../app/first-commit.ts'
 import {loadFunctions} from '../app/load-config.ts'
+import {rejectWrites, whyNoRejection} from '../app/rejection.ts'
 import {Serde} from '../app/serde/serde.ts'
 import type {Session} from '../app/session.ts'
 import {type AppSpec, cannotTest, PARTITIONS} from '../app/spec.ts'
@@ -24,6 +25,7 @@ import {blindSpotsOf, risksOf} from '../judge/app/notes.ts'
 import {WRITER_CHECKS} from '../judge/app/writer-checks.ts'
 import type {FaultRecord} from '../judge/evidence.ts'
 import {type Judgement, unknown} from '../judge/verdict.ts'
+import {count} from '../judge/words.ts'
 import {freePorts} from '../supervisor/files/ports.ts'
 import {partitionOfKey} from '../workload/clients/kafka-tools.ts'
 import type {App, NemesisSpec} from './api.ts'
@@ -110,7 +112,10 @@ export class LabApp implements App {
   }
 
   get cannot(): App['cannot'] {
-    return {crashBeforeFirstCommit: this.#context.contract.lacks?.['delete-records'] ?? whyNoFirstCommit(this.#session)}
+    return {
+      crashBeforeFirstCommit: this.#context.contract.lacks?.['delete-records'] ?? whyNoFirstCommit(this.#session),
+      rejectWrites: whyNoRejection(this.#session),
+    }
   }
 
   /** For the report: the baseline, the risks, and what was not checked. */
@@ -174,7 +179,7 @@ export class LabApp implements App {
     const workload = this.#workload
     const {seen, spec} = this.#session
     // Instances that exited in the step before have been reported there.
-    for (let n = 1; n <= spec.instances; n++) if (!this.instances.includes(n)) await this.add(n)
+    for (let n = 1; n <= spec.instances; n++) await this.add(n)
     const stop = new AbortController()
     const running = workload.run(stop.signal)
     await workload.processed(workload.few, spec.standsMs)
@@ -221,7 +226,12 @@ export class LabApp implements App {
   }
 
   refuseWrites({forMs}: {forMs: number}): Promise<void> {
-    return faults.refuseWrites(this.#session, forMs)
+    return faults.failWrites(this.#session, {error: 'NOT_ENOUGH_REPLICAS', forMs})
+  }
+
+  async rejectWrites({forMs}: {forMs: number}): Promise<void> {
+    const untried = await rejectWrites(this.#session, forMs)
+    if (untried.length > 0) this.#notInjected('a write to reject', `the service wrote nothing to ${untried.join(', ')}`)
   }
 
   async loseResponse(): Promise<void> {
@@ -264,6 +274,8 @@ export class LabApp implements App {
     if (this.aggregates.length > 0) note('values are compared at the end')
     if (outputs.length === 0) return
     note(`${formatCount(outputs.length)} out`)
+    const deadLetters = outputs.filter(o => o.deadLetter).length
+    if (deadLetters > 0) note(count(deadLetters, 'dead letter'))
     if (seen.faults.some(f => f.atMs >= faultMs)) {
       const pauseMs = Math.round(longestPauseMs([faultMs, ...outputs.map(o => o.atMs).filter(ms => ms > faultMs)]))
       note(`longest pause ${pauseMs} ms`)

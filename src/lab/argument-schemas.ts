@@ -306,6 +306,7 @@ const app: Rules<App> = {
   pause: {instance: some},
   add: {instance: some},
   cut: {o: z.strictObject({forMs: ms}, 'must be {forMs: MS}')},
+  rejectWrites: {o: z.strictObject({forMs: ms}, 'must be {forMs: MS}')},
   refuseWrites: {o: z.strictObject({forMs: ms}, 'must be {forMs: MS}')},
   slow: {o: z.strictObject({byMs: ms}, 'must be {byMs: MS}')},
 }

@@ -1,3 +1,4 @@
+import {isDeadLettered} from './dead-letters.ts'
 import {
   type AppEvidence,
   type Commit,
@@ -47,17 +48,23 @@ export function yieldOn(topic: string, outputs: readonly Output[]): Yield {
 }
 
 /** A topic that has fewer outputs than expected. A duplicate of one record does not make up for another record. */
-export function missingOn({expected, outputs}: Account): string | undefined {
+export function missingOn(account: Account): string | undefined {
+  const {expected, outputs} = account
+  if (isDeadLettered(account)) return undefined
   return expected.find(({topic, count, distinct}) => {
     const found = yieldOn(topic, outputs)
     return found.count < count || found.distinct < distinct
   })?.topic
 }
 
-/** Were fewer of its records acknowledged by that time than it should produce? Writes to any topic count. */
-export function lacksWrites({expected, writes}: Account, atMs = Number.POSITIVE_INFINITY): boolean {
+/**
+ * Were fewer of its records acknowledged by that time than it should produce? Writes to any topic count, and one retry
+ * record or dead letter is enough.
+ */
+export function lacksWrites({expected, outputs, writes}: Account, atMs = Number.POSITIVE_INFINITY): boolean {
   const acknowledged = writes.filter(w => isAcknowledged(w) && (w.answeredAtMs ?? 0) <= atMs)
-  if (acknowledged.some(w => expected.some(y => y.isReadBack && y.topic === w.topic))) return false
+  const sufficient = [...expected.filter(y => y.isReadBack), ...outputs.filter(o => o.deadLetter)].map(o => o.topic)
+  if (acknowledged.some(w => sufficient.includes(w.topic))) return false
   return acknowledged.length < expected.reduce((sum, y) => sum + (y.topic === DONE_ROWS ? 0 : y.count), 0)
 }
 

@@ -23,6 +23,8 @@ export interface AppCase {
   untilMs?: number
   duplicatesAllowed: boolean
   anyOrder?: boolean
+  /** Writes failed for good, so the service may stop, or set inputs aside. */
+  hadRejection?: boolean
   /** How long the service made no progress before the wait was given up. Undefined: it finished. */
   stoodMs?: number
   /** Instances whose work the others took over, and that did not rejoin in this time. */

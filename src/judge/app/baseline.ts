@@ -22,16 +22,17 @@ export function learnBaseline({seen, kinds, aggregates, discovered}: BaselineRun
   if (refused) return `no input like "${refused.text}" was acknowledged`
 
   const yields = byKind.map((): Yield[] => [])
+  const irregular: string[] = []
   for (const topic of [...seen.outputTopics, ...discovered]) {
     const found = byKind.map(own => commonYield(topic, own, seen))
     const problem = found.find(one => typeof one === 'string')
     if (problem !== undefined && seen.outputTopics.includes(topic)) return problem
-    if (problem !== undefined) continue
-    for (const [kind, one] of found.entries()) if (typeof one !== 'string' && one.count > 0) yields[kind].push(one)
+    if (problem !== undefined) irregular.push(topic)
+    else for (const [kind, one] of found.entries()) if (typeof one !== 'string' && one.count > 0) yields[kind].push(one)
   }
   const lags = accounts.flatMap(({commit, input}) => (commit ? [commit.askedAtMs - input.sentAtMs] : []))
   const commitLagMs = lags.length > 0 ? lags.reduce((a, b) => Math.max(a, b)) : undefined
-  const baseline = {yields, aggregates, commitLagMs, commitsAll: lags.length === accounts.length}
+  const baseline = {yields, aggregates, irregular, commitLagMs, commitsAll: lags.length === accounts.length}
   return whyEmpty(baseline, seen, discovered) ?? baseline
 }
 

@@ -4,6 +4,7 @@ import {type Account, isAcknowledged, isUndone, missingOn, readsOf, yieldOn} fro
 import {type AppEvidence, DONE_ROWS} from './evidence.ts'
 import {SHOWN_MAX} from './input-history.ts'
 import {adviceOn, type Remedy} from './libraries.ts'
+import {isReadBack} from './topics.ts'
 
 interface Cause {
   text: string
@@ -28,7 +29,9 @@ export function cause(text: string): VerdictLine {
 export function whyMissing(account: Account, seen: AppEvidence): Cause | undefined {
   const {input, expected, outputs, doneBy} = account
   const topic = missingOn(account) ?? ''
-  const instead = outputs.find(o => !expected.some(y => y.topic === o.topic) && !isUsual(o.topic, account, seen))
+  const instead = outputs.find(
+    o => !o.deadLetter && !expected.some(y => y.topic === o.topic) && !isUsual(o.topic, account, seen),
+  )
   if (instead) return {text: `the service wrote it to ${instead.topic} instead of ${topic}`}
   const writes = account.writes.filter(w => w.topic === topic)
   const acknowledged = writes.filter(isAcknowledged)
@@ -42,6 +45,11 @@ export function whyMissing(account: Account, seen: AppEvidence): Cause | undefin
     return {text: 'the output is written with acks=0, so a failed write goes unnoticed', remedy: 'acks'}
   if (seen.source === 'none') return {text: 'a failed write is not retried until it succeeds'}
   const failed = writes.find(w => !isAcknowledged(w))
+  if (failed?.error !== undefined && outputs.some(o => isReadBack(o.topic, seen)))
+    return {
+      text: 'the offset of the input or of its retry is committed although the write has failed',
+      remedy: 'errors',
+    }
   if (seen.source === 'feed')
     return topic === DONE_ROWS
       ? undefined

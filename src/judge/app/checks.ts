@@ -3,6 +3,7 @@ import {fail, type Judgement, notApplicable, pass, unknown} from '../verdict.ts'
 import {type Account, awaitsRetry, lacksWrites, missingOn, needsCommit, overtakenAmong, readsOf} from './account.ts'
 import {type AppCase, type AppCheck, type AppChecks, accountsOfStep} from './app-case.ts'
 import {cause, causesOf, whyMissing, whyRepeated} from './causes.ts'
+import {opaqueDeadLetterTopic} from './dead-letters.ts'
 import {type AppEvidence, partitionName, timeIn} from './evidence.ts'
 import {historiesOf, SHOWN_MAX} from './input-history.ts'
 import {inOrderForEachKey} from './order.ts'
@@ -21,12 +22,19 @@ function missingIn({seen, accounts, reported}: AppCase): {lost: Account[]; pendi
   return {lost: missing.filter(isLost), pending: missing.filter(a => !isLost(a))}
 }
 
+function doubtAboutLoss({hadRejection, seen}: AppCase): string | undefined {
+  const topic = hadRejection ? opaqueDeadLetterTopic(seen) : undefined
+  return topic && `${topic} may hold their dead letters, but its records show no id. Use --key {id}, or decode them`
+}
+
 const everyInputHasItsOutput: AppCheck = about => {
   const {seen} = about
   if (!tracksIds(seen)) return notApplicable(NO_IDS)
   const accounts = accountsOfStep(about)
   const expected = `the outputs of the baseline for each of ${formatCount(accounts.length)} inputs`
   const {lost, pending} = missingIn(about)
+  const doubt = doubtAboutLoss(about)
+  if (lost.length > 0 && doubt) return unknown({expected, seen: `${share(lost, about)} missing`, because: doubt})
   if (lost.length > 0) {
     const lines = [...historiesOf(lost, seen), ...causesOf(lost, seen, whyMissing)]
     return fail({expected, seen: `${share(lost, about)} missing`, lines})
@@ -60,7 +68,7 @@ function surplusIn({seen, accounts, fromMs}: AppCase): Account[] {
       const due = account.expected.find(y => y.topic === topic)?.count ?? 0
       // An input that went to another topic instead is reported as missing.
       if (due === 0 && missingOn(account) !== undefined) return false
-      const own = account.outputs.filter(o => o.topic === topic)
+      const own = account.outputs.filter(o => o.topic === topic && !o.deadLetter)
       return own.length > due && own.some(o => o.atMs >= fromMs)
     }),
   )
@@ -104,6 +112,8 @@ const committedAfterDone: AppCheck = about => {
   const lost = early.filter(a => missingOn(a) !== undefined)
   const words = `${share(early, about)} committed early`
   if (lost.length === 0) return notApplicable(`${words}, and none of them was lost`)
+  const doubt = doubtAboutLoss(about)
+  if (doubt) return unknown({expected, seen: words, because: doubt})
   return fail({expected, seen: `${words}, ${formatCount(lost.length)} lost`, lines: historiesOf(lost, about.seen)})
 }
 
@@ -169,7 +179,8 @@ export function allEnded({lives}: AppEvidence): boolean {
   return lives.every(l => l.endedAtMs !== undefined)
 }
 
-export const staysUp: AppCheck = ({seen, fromMs}) => {
+export const staysUp: AppCheck = ({seen, fromMs, hadRejection}) => {
+  if (hadRejection) return notApplicable('an instance may stop when a write fails for good')
   const expected = 'no instance ends by itself'
   const ended = seen.lives.filter(l => l.alone && (l.endedAtMs ?? 0) >= fromMs)
   if (ended.length === 0) return pass({expected, seen: 'none did'})

@@ -38,6 +38,8 @@ export interface Baseline {
   yields: Yield[][]
   /** Outputs that are judged by their final value per key. */
   aggregates: string[]
+  /** Topics that only some inputs of a kind reach, and that are therefore not judged. */
+  irregular?: string[]
   /** The longest time from an input to the commit of its offset. Undefined: no commit was seen. */
   commitLagMs?: number
   /** It committed every input. A service that commits every Nth record leaves the last ones uncommitted. */
@@ -84,6 +86,8 @@ export interface Output {
   partition: number
   offset: number
   atMs: number
+  /** It was written in place of a rejected output. `read back`: to a topic that the service reads. */
+  deadLetter?: 'final' | 'read back'
 }
 
 /** A fetch response with records of an input topic. */

@@ -39,11 +39,7 @@ export function finalValuesMatch({seen, initial, actual, references}: FinalValue
     return unknown({expected, seen: `${total} constant values`, because})
   }
   const words = `${formatCount(keys.length)} of ${total} keys differ`
-  const uncertain = seen.inputs.filter(input => input.result !== 'ok' && input.result !== 'fail').length
-  const because =
-    uncertain > 0
-      ? `${formatCount(uncertain)} inputs may or may not have been delivered`
-      : whyNotRepeatable(reference, second)
+  const because = whyOtherInputs(seen) ?? whyNotRepeatable(reference, second)
   if (because !== undefined) return unknown({expected, seen: words, because})
   const lines: VerdictLine[] = keys
     .slice(0, SHOWN_MAX)
@@ -58,6 +54,13 @@ export function finalValuesMatch({seen, initial, actual, references}: FinalValue
   if (again && areHigher && seen.writes.some(w => isAcknowledged(w) && !w.transaction))
     lines.push(cause('results are written outside a transaction, so redelivered inputs count twice (at least once)'))
   return fail({expected, seen: words, lines})
+}
+
+/** Why the fault-free run may have processed other inputs than the run with faults. */
+function whyOtherInputs({inputs, outputs}: AppEvidence): string | undefined {
+  const uncertain = inputs.filter(input => input.result !== 'ok' && input.result !== 'fail').length
+  if (uncertain > 0) return `${formatCount(uncertain)} inputs may or may not have been delivered`
+  return outputs.some(o => o.deadLetter) ? 'inputs became dead letters; run without the step reject' : undefined
 }
 
 /** The first fetch that returned records which had been fetched before. */

@@ -1,7 +1,8 @@
 import {formatCount} from '../../base/units.ts'
-import {type Account, accountsOf, isRecurring, lacksWrites, missingOn} from './account.ts'
+import {type Account, accountsOf, isAcknowledged, isRecurring, lacksWrites, missingOn} from './account.ts'
 import {judgedTopics} from './baseline.ts'
 import {isCommittedEarly} from './checks.ts'
+import {isRejected} from './dead-letters.ts'
 import {type AppEvidence, type AppFault, DONE_ROWS, type Write} from './evidence.ts'
 import {adviceOn, type Remedy} from './libraries.ts'
 
@@ -78,5 +79,23 @@ export function blindSpotsOf(
       else if (!judged.has(topic)) spots.push(`${topic}, which got no repeatable output with an id in the baseline`)
       else if (topic !== DONE_ROWS && o.withoutIds.includes(topic)) spots.push(`records without an id on ${topic}`)
   }
+  spots.push(...untriedFailures(seen))
   return spots.length > 0 ? [`Not checked: ${spots.join('; ')}.`] : []
+}
+
+/** A write that is retried until it succeeds does not show what the service does when it gives up. */
+function untriedFailures(seen: AppEvidence): string[] {
+  if (!seen.writes.some(isRejected))
+    return seen.writes.some(w => w.error === 'NOT_ENOUGH_REPLICAS')
+      ? ['writes that fail for good (step reject, or a longer --outage)']
+      : []
+  const wasRetried = ({writes}: Account): boolean => {
+    const failed = writes.find(isRejected)
+    const retry =
+      failed && writes.find(w => w.topic === failed.topic && w.askedAtMs > failed.askedAtMs && isAcknowledged(w))
+    return !!retry && !seen.lives.some(({endedAtMs = 0}) => endedAtMs > failed.askedAtMs && endedAtMs < retry.askedAtMs)
+  }
+  return accountsOf(seen).some(wasRetried)
+    ? ["writes that fail for longer than the service's retries (raise --outage)"]
+    : []
 }

@@ -12,6 +12,7 @@ const expected = 'outputs of one key in one partition, in the order of their inp
 export const inOrderForEachKey: AppCheck = about => {
   const {seen, anyOrder} = about
   if (anyOrder) return notApplicable('any order is allowed')
+  if (about.hadRejection) return notApplicable('later inputs may overtake one whose write failed for good')
   const accounts = accountsOfStep(about)
   const spread = spreadKeys(accounts.flatMap(a => a.outputs).filter(o => seen.outputTopics.includes(o.topic)))
   if (spread) return spread
