@@ -1,12 +1,4 @@
-import {
-  type Account,
-  expectedOf,
-  isAcknowledged,
-  isRecurring,
-  lacksWrites,
-  missingOn,
-  needsCommit,
-} from '../judge/app/account.ts'
+import {type Account, expectedOf, isRecurring, lacksWrites, missingOn, needsCommit} from '../judge/app/account.ts'
 import {deadLetterKind} from '../judge/app/dead-letters.ts'
 import {
   type AppEvidence,
@@ -40,6 +32,9 @@ export class Progress {
   /** These two are by partition name. */
   readonly #readTo = new Map<string, number>()
   readonly #newestDone = new Map<string, number>()
+  /** These two are by topic and input: how many acknowledged writes and how many outputs it has there. */
+  readonly #rounds = new Map<string, number>()
+  readonly #arrivals = new Map<string, number>()
   /** The topics to which the service has written the id of an input. */
   readonly topicsWithIds = new Set<string>()
   /** A topic on which it writes records for the same input without end. */
@@ -88,7 +83,8 @@ export class Progress {
 
   /** The write is visible to consumers. */
   appended(write: Write): void {
-    if (write.end !== undefined && this.#carriesInputs(write)) this.#offsets.expect(write, write.end)
+    const rounds = [...new Set(write.numbers)].map(number => increment(this.#rounds, `${write.topic} ${number}`))
+    if (write.end !== undefined && this.#carriesInputs(write, rounds)) this.#offsets.expect(write, write.end)
   }
 
   /** An input that the service took back from a retry topic is pending again. */
@@ -101,13 +97,14 @@ export class Progress {
   output(output: Output): boolean {
     const account = this.#accounts[output.number]
     if (!account) return false
-    if (this.#isCircling(account, output.topic)) {
+    const arrivals = increment(this.#arrivals, `${output.topic} ${output.number}`)
+    if (arrivals > READ_BACK_MAX && isReadBack(output.topic, this.seen)) {
       this.#review(account)
       return false
     }
-    if (!account.outputs.some(o => o.topic === output.topic)) this.touch()
+    if (arrivals === 1) this.touch()
     else if (this.seen.source === 'none' && isRecurring(account, this.seen)) this.#countProcessed()
-    if (this.acceptsDeadLetters) output.deadLetter = deadLetterKind(output.topic, account, this.seen)
+    if (this.acceptsDeadLetters) output.deadLetter = deadLetterKind(output.topic, account.expected, this.seen)
     this.seen.outputs.push(output)
     account.outputs.push(output)
     this.#review(account)
@@ -218,19 +215,12 @@ export class Progress {
   }
 
   /** A record without an id may stem from an input only while something upstream is still uncommitted. */
-  #carriesInputs(write: Write): boolean {
-    const {topic, numbers} = write
+  #carriesInputs({topic, numbers}: Write, rounds: readonly number[]): boolean {
     const {consumedTopics, inputTopics} = this.seen
     if (isInternal(topic)) return true
-    const rounds = ({writes}: Account): number =>
-      new Set(writes.filter(w => w.topic === topic && isAcknowledged(w))).size
-    if (numbers.length > 0) return this.#accountsIn(write).some(account => rounds(account) <= READ_BACK_MAX)
+    if (numbers.length > 0) return rounds.some(round => round <= READ_BACK_MAX)
     const upstream = this.#offsets.upstreamOf(topic).filter(other => consumedTopics.includes(other))
     return !inputTopics.includes(topic) && !this.#offsets.areCommitted(upstream)
-  }
-
-  #isCircling({outputs}: Account, topic: string): boolean {
-    return isReadBack(topic, this.seen) && outputs.filter(o => o.topic === topic).length >= READ_BACK_MAX
   }
 
   #countProcessed(): void {
@@ -254,4 +244,10 @@ export class Progress {
 
 function raise(map: Map<string, number>, key: string, value: number): void {
   map.set(key, Math.max(map.get(key) ?? 0, value))
+}
+
+function increment(map: Map<string, number>, key: string): number {
+  const value = (map.get(key) ?? 0) + 1
+  map.set(key, value)
+  return value
 }

@@ -5,6 +5,7 @@ import {isRejected, REJECTION} from '../judge/app/dead-letters.ts'
 import type {Write} from '../judge/app/evidence.ts'
 import {add, commitWaitMs, failWrites, kill} from './faults.ts'
 import type {Session} from './session.ts'
+import {KEYS} from './templates.ts'
 
 /** Why the step does not apply to this service. */
 export function whyNoRejection(session: Session): string | undefined {
@@ -39,22 +40,30 @@ function rejectableTopics({progress, seen}: Session): string[] {
  * an earlier restart would deliver a skipped input again, and hide its loss.
  */
 async function restartStopped(session: Session, instances: readonly number[], rejected: Write[]): Promise<void> {
-  const {progress, spec, waits} = session
+  const {progress, service, spec, waits} = session
   const healedAtMs = given.now()
   const startAll = (): Promise<unknown> => Promise.all(instances.map(instance => add(session, instance)))
   const stopped = (): number[] => stoppedInstances(session, rejected, healedAtMs)
   await startAll()
-  await waits.until('the service to resume', () => stopped().length === 0, spec.graceMs + commitWaitMs(session))
+  // An idempotent producer may fail only at its next write to each partition.
+  const goal = progress.processed + KEYS
+  const hasResumed = (): boolean => progress.processed >= goal && stopped().length === 0
+  await waits.until(
+    'the service to resume',
+    () => hasResumed() || service.instances.length === 0,
+    spec.graceMs + commitWaitMs(session),
+  )
   await Promise.all(stopped().map(instance => kill(session, instance)))
   await startAll()
   progress.touch()
 }
 
-/** The running instances that have not written since their rejection, or have left a rejected input pending. */
+/** The running instances that have not written to the topic again, or have left a rejected input pending. */
 function stoppedInstances({progress, seen}: Session, rejected: readonly Write[], healedAtMs: number): number[] {
   const isPending = (account: Account): boolean => !progress.committedBy(account.input) || awaitsRetry(account, seen)
   const pending = new Set(progress.open.filter(isPending).map(account => account.input.number))
-  const resumed = new Set(seen.writes.filter(w => w.askedAtMs > healedAtMs && isAcknowledged(w)).map(w => w.instance))
+  const later = seen.writes.filter(w => w.askedAtMs > healedAtMs && w.topic === rejected[0]?.topic)
+  const resumed = new Set(later.filter(isAcknowledged).map(w => w.instance))
   const unresolved = rejected.filter(w => !resumed.has(w.instance) || w.numbers.some(number => pending.has(number)))
   return seen.lives
     .filter(

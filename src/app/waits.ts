@@ -30,11 +30,11 @@ export class Waits {
 
   /** False: the time ran out. */
   async until(awaited: string, holds: Condition, withinMs: number): Promise<boolean> {
-    let reportAtMs = given.now() + REPORT_FIRST_MS
+    let reportAtMs = performance.now() + REPORT_FIRST_MS
     const poll: Condition = () => {
       this.#o.onPoll()
-      if (given.now() >= reportAtMs && withinMs > REPORT_FIRST_MS) {
-        reportAtMs = given.now() + REPORT_EVERY_MS
+      if (performance.now() >= reportAtMs && withinMs > REPORT_FIRST_MS) {
+        reportAtMs = performance.now() + REPORT_EVERY_MS
         this.#o.onWaiting(this.#describe(awaited))
       }
       return holds()

@@ -25,7 +25,6 @@ import {blindSpotsOf, risksOf} from '../judge/app/notes.ts'
 import {WRITER_CHECKS} from '../judge/app/writer-checks.ts'
 import type {FaultRecord} from '../judge/evidence.ts'
 import {type Judgement, unknown} from '../judge/verdict.ts'
-import {count} from '../judge/words.ts'
 import {freePorts} from '../supervisor/files/ports.ts'
 import {partitionOfKey} from '../workload/clients/kafka-tools.ts'
 import type {App, NemesisSpec} from './api.ts'
@@ -274,8 +273,8 @@ export class LabApp implements App {
     if (this.aggregates.length > 0) note('values are compared at the end')
     if (outputs.length === 0) return
     note(`${formatCount(outputs.length)} out`)
-    const deadLetters = outputs.filter(o => o.deadLetter).length
-    if (deadLetters > 0) note(count(deadLetters, 'dead letter'))
+    const deadLetters = new Set(outputs.filter(o => o.deadLetter).map(o => o.number)).size
+    if (deadLetters > 0) note(`${formatCount(deadLetters)} dead-lettered`)
     if (seen.faults.some(f => f.atMs >= faultMs)) {
       const pauseMs = Math.round(longestPauseMs([faultMs, ...outputs.map(o => o.atMs).filter(ms => ms > faultMs)]))
       note(`longest pause ${pauseMs} ms`)

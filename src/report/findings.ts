@@ -17,7 +17,7 @@ export function failuresIn(verdicts: readonly NumberedVerdict[]): Finding[] {
     (check === 'E' ? `${title} ${seen.replace(/\d+/g, '#')}` : `${check} ${title}`)
   const rank = ([{check, loss}]: Finding): number => (loss ? 0 : DATA_IS_GONE.has(check) ? 1 : 2)
   const failed = verdicts.filter(v => v.result === 'fail')
-  return grouped(failed, keyOf).sort((a, b) => rank(a) - rank(b))
+  return grouped(failed, v => `${keyOf(v)} ${fixOf(v)}`).sort((a, b) => rank(a) - rank(b))
 }
 
 /** The unknown verdicts, by their cause. */
@@ -30,6 +30,11 @@ export function unknownsIn(verdicts: readonly NumberedVerdict[]): Finding[] {
 export function notOfferedIn(verdicts: readonly NumberedVerdict[]): Finding[] {
   const checks = verdicts.filter(v => v.lacks && v.check !== 'E')
   return grouped(checks, v => v.because)
+}
+
+/** The change that a verdict advises; empty if it advises none. */
+export function fixOf({lines}: NumberedVerdict): string {
+  return lines.find(line => line.label === 'fix')?.text ?? ''
 }
 
 export function causeOf({because, cause}: NumberedVerdict): string {

@@ -8,7 +8,7 @@ import {recordCountsLine} from '../judge/record-counts.ts'
 import {type Outcome, outcomeOf} from '../judge/verdict.ts'
 import {count, hardStateWords} from '../judge/words.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
-import {causeOf, type Finding, failuresIn, notOfferedIn, unknownsIn} from './findings.ts'
+import {causeOf, type Finding, failuresIn, fixOf, notOfferedIn, unknownsIn} from './findings.ts'
 import {type Report, verdictsOf} from './report.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from './results.ts'
 import {topicsOfService} from './service-name.ts'
@@ -94,8 +94,8 @@ export function stepLines(step: StepReport, look: Look): string[] {
 }
 
 /**
- * Each distinct finding once. Lost records, diverged replicas and the first failure of the run come with their
- * evidence. A crash does not say why it happened, so the other failures of its step do, too.
+ * Each distinct finding once. Lost records, diverged replicas, failures with a known fix and the first failure of the
+ * run come with their evidence. A crash does not say why it happened, so the other failures of its step do, too.
  */
 function findingLines(report: Report, look: Look): string[] {
   const verdicts = verdictsOf(report)
@@ -107,7 +107,7 @@ function findingLines(report: Report, look: Look): string[] {
     // Several checks report the same loss.
     const times = finding.filter(other => other.check === v.check).length
     const title = `${v.title}${v.loss && !v.crash ? `: ${v.loss.summary}` : ''}${times > 1 ? ` (${times} times)` : ''}`
-    if (v.loss || v.crash || inFull.includes(v) || v.check === CHECK_IDS['replicas-agree'])
+    if (v.loss || v.crash || inFull.includes(v) || fixOf(v) || v.check === CHECK_IDS['replicas-agree'])
       return verdictLines({...v, title}, look)
     const damage = v.lines.filter(line => line.label === 'damage').flatMap(line => detailLines(line, look))
     return [...verdictLine({...v, title}, look, true), ...damage]

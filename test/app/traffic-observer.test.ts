@@ -135,7 +135,7 @@ describe('a program that writes its outputs and commits its offsets in transacti
   it('knows every member of an instance, in both group protocols', () => {
     const {say, seen, witness} = program()
     witness.nameTopic('t1', 'orders')
-    say(11, {groupId: 'old', memberId: ''}, {errorCode: 0, memberId: 'm1'})
+    say(11, {groupId: 'old', memberId: '', protocols: []}, {errorCode: 0, memberId: 'm1'})
     const assignment = {topicPartitions: [{topicId: 't1', partitions: [2, 0]}]}
     say(68, {groupId: 'new', memberId: '', memberEpoch: 0}, {errorCode: 0, memberId: 'm2', assignment})
     say(68, {groupId: 'new', memberId: 'm2', memberEpoch: 1}, {errorCode: 0, memberId: 'm2', assignment: null})

@@ -31,9 +31,15 @@ describe('programs on trial', {timeout: 400_000}, () => {
     expect(done.code).toBe(0)
   })
 
+  it('a sound one passes without committed offsets, and when its writes fail for good', {tags: 'long'}, async () => {
+    const done = await trial(['node', 'examples/sound.js'], '--duplicates', 'allowed', '--steps', 'first,reject,again')
+    expect(done.stdout.match(/^PASS/gm)).toHaveLength(3)
+  })
+
   it.each([
     ['commits-first', 'crash', 'every input has its output'],
     ['swallows-errors', 'refuse', 'every input has its output'],
+    ['swallows-errors', 'reject', 'every input has its output'],
     ['hangs', 'crash', 'the program goes on'],
     ['reorders', 'leaders', 'outputs in order for each key'],
   ])('%s is caught when the step is %s: %s', {tags: 'long'}, async (name, steps, title) => {

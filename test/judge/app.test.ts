@@ -41,11 +41,24 @@ describe('checks of a service with inputs', () => {
   it('what the brokers lost is not put on the program', () => {
     const seen = faultFree()
     seen.outputs.splice(1, 1)
-    const why = (): string | undefined => judged(seen)['every input has its output'].lines.at(-1)?.text
+    const why = (): string | undefined => causeIn(judged(seen)['every input has its output'])
     expect(why()).toMatch(/not the fault of the service/)
     // Whether the leader died, or was cut off and deposed, is not known.
     seen.writes[1].acks = 1
     expect(why()).toBe('the output is written with acks=1: only the leader had it when it was acknowledged')
+  })
+
+  it('an input that a killed instance had fetched, and its successor did not, was skipped', () => {
+    const seen = faultFree()
+    seen.outputs.pop()
+    seen.writes.pop()
+    seen.libraries.push('kafkajs')
+    seen.lives = [
+      {instance: 1, beganAtMs: 0, endedAtMs: 132},
+      {instance: 1, beganAtMs: 133},
+    ]
+    expect(results(seen)).toBe('+-++++')
+    expect(judged(seen)['every input has its output'].lines.at(-1)?.text).toContain('fromBeginning')
   })
 
   it('an input that nobody acknowledged may be missing', () => {

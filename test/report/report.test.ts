@@ -82,6 +82,13 @@ describe('terminal', () => {
     ])
   })
 
+  it('failures of one check that need different fixes are shown separately', () => {
+    const report = sample('fail')
+    const {checks} = report.steps[1]
+    checks.push(...['one', 'two', 'two'].map(text => ({...checks[1], lines: [{label: 'fix', text}]})))
+    expect(reportLines(report, look).flatMap(line => /^ +fix +(.*)/.exec(line)?.[1] ?? [])).toEqual(['one', 'two'])
+  })
+
   it('on a narrow terminal what was found goes on below in whole words; commands stay on one line', () => {
     const wide = reportLines(sample('fail'), look)
     const narrow = reportLines(sample('fail'), {...look, columns: 60})

@@ -48,9 +48,8 @@ export function yieldOn(topic: string, outputs: readonly Output[]): Yield {
 }
 
 /** A topic that has fewer outputs than expected. A duplicate of one record does not make up for another record. */
-export function missingOn(account: Account): string | undefined {
-  const {expected, outputs} = account
-  if (isDeadLettered(account)) return undefined
+export function missingOn({expected, outputs, writes}: Account): string | undefined {
+  if (isDeadLettered(outputs, writes)) return undefined
   return expected.find(({topic, count, distinct}) => {
     const found = yieldOn(topic, outputs)
     return found.count < count || found.distinct < distinct
@@ -92,6 +91,14 @@ export function overtakenAmong(accounts: readonly Account[]): (account: Account)
 
 export function readsOf({topic, partition, offset = -1}: Input, {reads}: AppEvidence): Read[] {
   return reads.filter(r => r.partition === partition && r.from <= offset && offset < r.to && r.topic === topic)
+}
+
+/** Was it committed by a process that had not fetched it? */
+export function wasSkipped({input, doneBy}: Account, seen: AppEvidence): boolean {
+  const owner = doneBy && seen.lives.findLast(l => l.instance === doneBy.instance && l.beganAtMs <= doneBy.askedAtMs)
+  return (
+    owner !== undefined && !readsOf(input, seen).some(r => r.instance === owner.instance && r.atMs >= owner.beganAtMs)
+  )
 }
 
 /** Without a named output that carries ids, or with an aggregate, only the commit shows that an input is finished. */

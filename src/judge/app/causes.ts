@@ -1,6 +1,6 @@
 // Each function names a cause only if the evidence shows it, and otherwise returns undefined.
 import type {VerdictLine} from '../verdict.ts'
-import {type Account, isAcknowledged, isUndone, missingOn, readsOf, yieldOn} from './account.ts'
+import {type Account, isAcknowledged, isUndone, missingOn, readsOf, wasSkipped, yieldOn} from './account.ts'
 import {type AppEvidence, DONE_ROWS} from './evidence.ts'
 import {SHOWN_MAX} from './input-history.ts'
 import {adviceOn, type Remedy} from './libraries.ts'
@@ -55,7 +55,8 @@ export function whyMissing(account: Account, seen: AppEvidence): Cause | undefin
       ? undefined
       : {text: 'the input is acknowledged before the brokers acknowledge its output'}
   const read = readsOf(input, seen).at(-1)
-  if (!read) return {text: 'the consumer skipped it; check auto.offset.reset and calls to seek', remedy: 'earliest'}
+  if (!read || wasSkipped(account, seen))
+    return {text: 'the consumer skipped it; check auto.offset.reset and calls to seek', remedy: 'earliest'}
   if (seen.commits.length === 0 && wasInterrupted(account, read.instance, read.atMs, seen))
     return {text: 'the consumer commits no offsets, and did not resume where it had stopped'}
   if (!doneBy) return undefined

@@ -1,6 +1,15 @@
 import {formatCount} from '../../base/units.ts'
 import {fail, type Judgement, notApplicable, pass, unknown} from '../verdict.ts'
-import {type Account, awaitsRetry, lacksWrites, missingOn, needsCommit, overtakenAmong, readsOf} from './account.ts'
+import {
+  type Account,
+  awaitsRetry,
+  lacksWrites,
+  missingOn,
+  needsCommit,
+  overtakenAmong,
+  readsOf,
+  wasSkipped,
+} from './account.ts'
 import {type AppCase, type AppCheck, type AppChecks, accountsOfStep} from './app-case.ts'
 import {cause, causesOf, whyMissing, whyRepeated} from './causes.ts'
 import {opaqueDeadLetterTopic} from './dead-letters.ts'
@@ -107,7 +116,7 @@ const committedAfterDone: AppCheck = about => {
   const expected = 'outputs are acknowledged before the offset of their input is committed'
   const accounts = accountsOfStep(about).filter(a => a.doneBy && lacksWrites(a, Number.NEGATIVE_INFINITY))
   if (accounts.length === 0) return notApplicable('no offset of an input with an output record was committed')
-  const early = accounts.filter(isCommittedEarly)
+  const early = accounts.filter(a => isCommittedEarly(a) && !wasSkipped(a, about.seen))
   if (early.length === 0) return pass({expected, seen: `${formatCount(accounts.length)} committed after their outputs`})
   const lost = early.filter(a => missingOn(a) !== undefined)
   const words = `${share(early, about)} committed early`

@@ -1,6 +1,5 @@
 // When a write fails for good, a record with the input's id on another topic replaces the input's outputs.
-import type {Account} from './account.ts'
-import type {AppEvidence, Output, Write} from './evidence.ts'
+import type {AppEvidence, Output, Write, Yield} from './evidence.ts'
 import {isInternal, isReadBack} from './topics.ts'
 
 /** Clients do not retry it. Unlike MESSAGE_TOO_LARGE, it gives no reason to discard the record. */
@@ -11,14 +10,14 @@ export function isRejected(write: Write): boolean {
 }
 
 /** A topic that also gets such inputs without faults, such as an access log, holds no dead letters. */
-export function deadLetterKind(topic: string, {expected}: Account, seen: AppEvidence): Output['deadLetter'] {
+export function deadLetterKind(topic: string, expected: readonly Yield[], seen: AppEvidence): Output['deadLetter'] {
   if (expected.some(y => y.topic === topic)) return undefined
   if (isReadBack(topic, seen)) return 'read back'
   return seen.baseline?.irregular?.includes(topic) ? undefined : 'final'
 }
 
 /** An input that is read back and then rejected again needs another dead letter. */
-export function isDeadLettered({outputs, writes}: Account): boolean {
+export function isDeadLettered(outputs: readonly Output[], writes: readonly Write[]): boolean {
   return outputs.some(({deadLetter, topic}) => {
     if (deadLetter !== 'read back') return deadLetter === 'final'
     return writes.findLastIndex(w => w.topic === topic && w.error === undefined) > writes.findLastIndex(isRejected)

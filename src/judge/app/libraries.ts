@@ -107,7 +107,7 @@ export function libraryNamed(name: string): string | undefined {
   return Object.keys(LIBRARIES).find(library => LIBRARIES[library].signature.test(name))
 }
 
-/** `with kafkajs, pass acks: -1 to send()`, for each library of the service. For an unknown one, Kafka's own setting. */
+/** `with kafkajs, pass acks: -1 to send()`, for each library of the service. Without one, Kafka's own setting. */
 export function adviceOn(remedy: Remedy, {libraries}: AppEvidence): string | undefined {
   const generic: Partial<Library['remedies']> = PROPERTIES
   return (
