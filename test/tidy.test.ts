@@ -7,7 +7,7 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)))
 
 const list = (names: string) => names.split(' ')
 const COMMAND_LINE = list(
-  'formats io contracts client inspect crash judge engines faults supervisor app workload evidence report lab runner explore tui',
+  'formats io contracts client inspect crash judge engines faults supervisor replica-logs app workload evidence report lab runner explore tui',
 )
 
 /**
@@ -27,14 +27,15 @@ const MODULES: Record<string, readonly string[]> = {
   engines: list('workload client contracts io formats'),
   faults: list('crash contracts formats io'),
   supervisor: list('faults engines crash inspect client contracts io formats'),
+  'replica-logs': list('supervisor engines inspect contracts io'),
   app: list('faults workload judge client io formats'),
-  evidence: list('faults supervisor engines inspect judge contracts io formats'),
-  report: list('evidence engines inspect judge contracts io'),
+  evidence: list('replica-logs faults supervisor engines inspect judge contracts io formats'),
+  report: list('evidence replica-logs engines inspect judge contracts io'),
   lab: list('report evidence app workload faults supervisor engines crash inspect judge client contracts io formats'),
   runner: list('lab report evidence app workload faults supervisor engines inspect judge client contracts io formats'),
   explore: list('runner lab report evidence workload faults supervisor engines judge contracts io'),
   library: list('faults supervisor engines client contracts io'),
-  tui: list('faults supervisor runner report judge contracts'),
+  tui: list('replica-logs faults supervisor runner report judge contracts'),
 
   'embedded/formats': list('formats'),
   'embedded/io': list('io'),

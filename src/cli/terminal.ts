@@ -1,4 +1,5 @@
 import {wrapText} from '../base/wrap.ts'
+import type {TermColour} from '../replica-logs/diagram.ts'
 import {type Row, table} from './render/table.ts'
 
 /** Whether to use colour. `--no-color`, NO_COLOR, FORCE_COLOR and TERM=dumb decide, in this order. */
@@ -14,9 +15,20 @@ export function hasUnicode(env: NodeJS.ProcessEnv): boolean {
   return locale === '' || /utf-?8/i.test(locale)
 }
 
-type Tone = 'good' | 'bad' | 'warn' | 'dim' | 'strong'
+type Tone = 'good' | 'bad' | 'warn' | 'dim' | 'strong' | TermColour
 
-const CODES: Record<Tone, string> = {good: '32', bad: '31', warn: '33', dim: '2', strong: '1'}
+const CODES: Record<Tone, string> = {
+  good: '32',
+  bad: '31',
+  warn: '33',
+  dim: '2',
+  strong: '1',
+  blue: '94',
+  cyan: '36',
+  yellow: '33',
+  magenta: '35',
+  green: '32',
+}
 
 export function painted(text: string, tone: Tone, colour: boolean): string {
   return colour && text !== '' ? `\u001b[${CODES[tone]}m${text}\u001b[0m` : text

@@ -1,5 +1,6 @@
 import {equalBytes} from '../base/bytes.ts'
 import type {Index, Term} from '../base/ids.ts'
+import {appendRun, type TermRun} from '../base/term-runs.ts'
 import type {ReadOnlyFiles} from '../io/ports.ts'
 import type {EntryFound} from './batches.ts'
 import {FileWindow, WINDOW_BYTES} from './file-window.ts'
@@ -43,6 +44,7 @@ export interface LogDiff {
 /** The live entries of a log in plain number arrays: about 50 bytes per entry. */
 class EntryTable implements FoldListener {
   first: Index = 0
+  readonly runs: TermRun[] = []
   readonly #files: string[] = []
   readonly #terms: number[] = []
   readonly #types: number[] = []
@@ -60,6 +62,7 @@ class EntryTable implements FoldListener {
     if (this.#terms.length === 0) this.first = entry.index
     this.#keep(Math.max(0, entry.index - this.first))
     if (this.#files[this.#files.length - 1] !== file) this.#files.push(file)
+    appendRun(this.runs, {from: entry.index, to: entry.index, term: entry.term})
     this.#terms.push(entry.term)
     this.#types.push(entry.type)
     this.#tags.push(entry.tag)
@@ -76,6 +79,7 @@ class EntryTable implements FoldListener {
   }
 
   #keep(n: number): void {
+    if (n === 0) this.runs.length = 0
     for (const list of [this.#terms, this.#types, this.#tags, this.#file, this.#at, this.#dataAt, this.#dataBytes])
       if (list.length > n) list.length = n
   }
@@ -113,6 +117,10 @@ export class ComparedLog {
 
   get last(): Index {
     return Math.max(this.#table.last, this.reading.lastIndex)
+  }
+
+  get runs(): TermRun[] {
+    return this.#table.runs
   }
 
   get commit(): Index {

@@ -119,10 +119,15 @@ function placesBy(files: ReadOnlyFiles, root: string, listing: Listing | undefin
     // Its topic was deleted, and the line of groups.log that recorded this was damaged.
     if (aside?.has(toHex(logId))) continue
     const {topic, partition} = splitGroupName(group)
-    const dir = `${begin}/${topic === METADATA_TOPIC ? '__meta/' : ''}${group}`
+    const dir = groupDirIn(begin, group)
     places.push({...where(topic, partition, dir, files), segments: [], listing: {listed: logId}})
   }
   return places
+}
+
+/** Where a node keeps the segments of a group. */
+export function groupDirIn(walDir: string, group: GroupName): string {
+  return `${walDir}/${splitGroupName(group).topic === METADATA_TOPIC ? '__meta/' : ''}${group}`
 }
 
 /** The ids of the logs in the folders that deleted topics were moved to. */

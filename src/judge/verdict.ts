@@ -31,6 +31,15 @@ export interface DataLoss {
   summary: string
 }
 
+/** A replica that a failure concerns, with the Raft `indexes` or the record's `offset` if the check knows them. */
+export interface FaultyEntries {
+  group: string
+  node: number
+  indexes?: {from: number; to: number}
+  offset?: number
+  note?: string
+}
+
 export interface Verdict {
   /** The check's id. `E`: a comparison that the lab made itself; `H`: all checks of the client history in one. */
   check: string
@@ -44,6 +53,8 @@ export interface Verdict {
   /** Details for display, in this order: disk, node, cause, see. */
   lines: VerdictLine[]
   cites: Cite[]
+  /** What the report's diagram shows. */
+  entries?: FaultyEntries[]
   /** The calls of a workload that show its first anomaly. */
   calls?: Array<{number: number; text: string}>
   /** Never present with `pass`: a permitted loss has the result `not applicable`, and is shown as LOST. */
@@ -122,6 +133,7 @@ interface Parts {
   nodes?: number[]
   lines?: VerdictLine[]
   cites?: Cite[]
+  entries?: FaultyEntries[]
 }
 
 export function pass(parts: Parts): Judgement {
@@ -153,5 +165,6 @@ function judgement(result: Result, p: Parts): Judgement {
     because: p.because ?? '',
     lines: p.lines ?? [],
     cites: p.cites ?? [],
+    ...(p.entries && {entries: p.entries}),
   }
 }

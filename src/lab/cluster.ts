@@ -20,6 +20,7 @@ import type {ClusterSnapshot, NodeReading, NodeView} from '../contracts/supervis
 import {contractOf} from '../engines/index.ts'
 import type {EvidenceBook} from '../evidence/evidence-book.ts'
 import {lacks, lacksOfAttached} from '../evidence/lacking.ts'
+import {LogRecorder} from '../evidence/log-captures/recorder.ts'
 import {DeadNodeFiles} from '../evidence/node-files.ts'
 import {type ActionRecord, actionRecord} from '../faults/action-record.ts'
 import type {Action} from '../faults/catalogue.ts'
@@ -71,6 +72,7 @@ export class LabCluster implements Cluster {
   readonly crashPoints: readonly CrashPoint[]
   readonly waits: WaitLimits
   readonly nodeDisks: NodeDisks
+  readonly logRecorder: LogRecorder
   /** For `report shrink`. */
   readonly actions: ActionRecord[] = []
   readonly #observer: ClusterObserver
@@ -136,6 +138,7 @@ export class LabCluster implements Cluster {
     this.#catchUp = new CatchUp({observer, book: o.book, has: need => this.has(need), catchesUpByIsr})
     // No lab damages the files of a named cluster, but a power loss may truncate them.
     const linksSealed = !o.isScratch && !this.#brokerLacks.internals && o.snapshot.disk !== 'lossy'
+    this.logRecorder = new LogRecorder({...o, snapshot: () => this.#snapshot})
     this.nodeDisks = new NodeDisks({...o, observer, opaqueTopics, linksSealed, whyNot: need => this.whyNot(need)})
   }
 
@@ -372,14 +375,17 @@ export class LabCluster implements Cluster {
   async act(requested: Action): Promise<CompletedAction> {
     const action = this.#withFileSystem(this.has('raft-state') ? requested : await this.#withLeaderNamed(requested))
     this.nodeDisks.resetHashes()
+    const starts = action.do === 'start' || action.do === 'restart'
+    const recordRestart = starts ? this.logRecorder.beforeRestart() : undefined
     const before = new Map(this.#snapshot.nodes.map(n => [n.id, n.incarnation ?? n.live?.incarnation ?? '']))
     const atMs = this.#book.now()
     const snapshot = this.#snapshot
     this.#book.beforeAction(action)
     const result = await this.#send(action).catch(async error => {
       if (error.code === 'CHRONIK_TIMEOUT') this.#book.unfinished(action, atMs, error.message)
+      recordRestart?.(snapshot.nodes.filter(n => n.pid === undefined).map(n => n.id))
       // The recovery of the other nodes is still checked.
-      if (action.do === 'start' || action.do === 'restart') await this.#observer.recordPartialStart(before, atMs)
+      if (starts) await this.#observer.recordPartialStart(before, atMs)
       throw error
     })
     await this.#observer.refresh()
@@ -388,7 +394,8 @@ export class LabCluster implements Cluster {
     if (record) this.actions.push(record)
     const nodes = result.did.filter(hadEffect).map(d => d.node)
     this.#book.acted(action, result, {atMs, doneAtMs, before, snapshot: this.#snapshot})
-    if (action.do === 'start' || action.do === 'restart') await this.#observer.recordStarts(nodes, before, atMs)
+    recordRestart?.([...new Set(nodes)])
+    if (starts) await this.#observer.recordStarts(nodes, before, atMs)
     if (action.do === 'start' && nodes.length === this.nodes.length) this.waits.restartedAll()
     return {...result, atMs, doneAtMs}
   }

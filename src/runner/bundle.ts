@@ -8,6 +8,7 @@ import tar from 'tar-stream'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {decompressedMembers, gzipMember} from '../evidence/gzip-members.ts'
+import {LOG_CAPTURES_FILE} from '../evidence/log-captures/file.ts'
 import {EVIDENCE_FILE} from '../evidence/stored-evidence.ts'
 import {piecesOf, wholeLines} from '../evidence/text-files.ts'
 import {CRASH_STATES_DIR} from '../lab/crash-states/api.ts'
@@ -24,6 +25,7 @@ const TAKEN = new Set([
   'report.html',
   'history.jsonl',
   'events.jsonl',
+  LOG_CAPTURES_FILE,
   EVIDENCE_FILE,
   'plan.json',
   'schedule.json',

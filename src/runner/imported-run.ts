@@ -10,6 +10,7 @@ import {engineOfFiles, type RecordedEngine} from '../engines/recorded.ts'
 import {collectDisk} from '../evidence/collect.ts'
 import {Copies} from '../evidence/copies.ts'
 import {EvidenceBook} from '../evidence/evidence-book.ts'
+import {captureCopies} from '../evidence/log-captures/copies.ts'
 import {countsOfKinds, EvidenceWriter, type Judged} from '../evidence/stored-evidence.ts'
 import {isKafkaNode} from '../inspect/kafka/node.ts'
 import {nodeFiles} from '../io/node/read-only-files.ts'
@@ -149,6 +150,8 @@ class DirectoryRun {
     step('the disks after it', {disks: first}, ['D1', 'D2', 'D3', 'D4', 'D5', ...replicas], '')
     step('before and after', {}, ['D9', 'L8o'], '')
     const report = this.#report(dir, cluster, {nodes, metadata, again})
+    const failure = report.steps.flatMap(({checks}) => checks).find(({result}) => result === 'fail')
+    captureCopies(dir, evidence, {metadata, failure})
     new EvidenceWriter(dir, {evidence, judged: this.#judged, clock: [[0, performance.timeOrigin]]}).add()
     const plan = {suite: 'recovery', engine: cluster.engine, ...cluster.directories, logs: [...o.logs.values()]}
     writeFileSync(join(dir, 'plan.json'), `${JSON.stringify(plan, null, 2)}\n`, {mode: 0o600})

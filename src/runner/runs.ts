@@ -13,6 +13,7 @@ import {
 import {basename, join, resolve} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {savedText} from '../base/saved-text.ts'
+import {LOG_CAPTURES_FILE} from '../evidence/log-captures/file.ts'
 import {makeFolder} from '../io/node/make-folder.ts'
 import {CRASH_STATES_DIR} from '../lab/crash-states/api.ts'
 import type {Report, SummaryReport} from '../report/report.ts'
@@ -36,6 +37,7 @@ const RUN_FILES = new Set([
   'report.html',
   'history.jsonl',
   'events.jsonl',
+  LOG_CAPTURES_FILE,
   'evidence.jsonl.gz',
   'plan.json',
   'app.json',

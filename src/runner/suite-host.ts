@@ -272,7 +272,10 @@ async function onCluster(
     workloadChecks: () => load.workloadChecks(),
     emit: line => {
       // A step's evidence is on disk before the step is reported.
-      if (line.say === 'stepDone') writer.write()
+      if (line.say === 'stepDone') {
+        labCluster.logRecorder.stepEnded(line.step.checks)
+        writer.write()
+      }
       emit(line)
     },
     stepOver: step => {
@@ -297,6 +300,8 @@ async function onCluster(
   try {
     writePlan()
     await labCluster.watch()
+    // A service's failures are not in the broker's logs.
+    if (!run.app) await labCluster.logRecorder.start()
     const {
       cluster: scratchy,
       name,

@@ -3,11 +3,13 @@ import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {formatCount} from '../../base/units.ts'
 import {readSettled} from '../../inspect/reread.ts'
 import {sanitise} from '../render/sanitise.ts'
+import {DiffDiagrams} from './diff-diagram.ts'
 import type {Comparison, Inspection, Inspector, Side, Source} from './inspector.ts'
 import {exitOfComparisons} from './verdicts.ts'
 
 export async function diff(inspector: Inspector, inspection: Inspection): Promise<ExitCode> {
   const all: Comparison[] = []
+  const diagrams = new DiffDiagrams(inspection.colour ?? false)
   for (const replicas of await inspector.replicaSets(inspection)) {
     const [comparisons] = await readSettled<Source<Comparison[]>, Comparison[]>([replicas], {
       read: source => source.read(),
@@ -15,10 +17,11 @@ export async function diff(inspector: Inspector, inspection: Inspection): Promis
       version: source => source.version(),
     })
     if (inspection.asJson) for (const comparison of comparisons) inspection.json(jsonOf(comparison))
-    else for (const line of linesOf(comparisons)) inspection.out(sanitise(line))
+    else for (const line of linesOf(comparisons, diagrams)) inspection.out(line)
     all.push(...comparisons)
   }
   if (all.length === 0) throw new UsageError('Nothing to compare: no log has two replicas in these nodes or paths.')
+  for (const line of diagrams.legend()) inspection.out(line)
   return exitOfComparisons(all)
 }
 
@@ -34,10 +37,11 @@ export function replicasByLog<T>(replicas: readonly T[], logOf: (replica: T) => 
   return [...byLog.values()].filter(set => set.length > 1)
 }
 
-function linesOf(comparisons: readonly Comparison[]): string[] {
+function linesOf(comparisons: readonly Comparison[], diagrams: DiffDiagrams): string[] {
   if (comparisons.length === 0) return []
   const replicas = new Set(comparisons.flatMap(({unit, sides}) => sides.map(side => replicaLine(unit, side))))
-  return [comparisons[0].log, ...replicas, ...comparisons.flatMap(pairLines)]
+  const results = [...replicas, ...comparisons.flatMap(pairLines)].map(line => sanitise(line))
+  return [sanitise(comparisons[0].log), ...diagrams.draw(comparisons), ...results]
 }
 
 function replicaLine(unit: string, {label, first, last, commit, damage}: Side): string {

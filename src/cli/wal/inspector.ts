@@ -1,5 +1,6 @@
 import type {ExitCode} from '../../base/errors.ts'
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
+import type {TermRun} from '../../base/term-runs.ts'
 import type {DiffVerdict} from '../../inspect/diff.ts'
 import type {Selection} from './selection.ts'
 
@@ -27,6 +28,7 @@ export interface Inspection {
   /** From `--topic` and `--partition`. */
   group: GroupName | undefined
   asJson: boolean
+  colour?: boolean
   out(text: string): void
   json(value: unknown): void
 }
@@ -125,6 +127,9 @@ export interface Side {
   last: number
   /** The last index or offset that is known to be committed. */
   commit?: number
+  /** For the diagram. Absent for records without terms. */
+  runs?: TermRun[]
+  snapshot?: number
   /** The first place that could not be read. */
   damage?: string
   /** What this replica has at the first difference, and where. */

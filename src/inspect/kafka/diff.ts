@@ -1,6 +1,7 @@
 import {join} from 'node:path'
 import {equalBytes} from '../../base/bytes.ts'
 import {messageOf} from '../../base/errors.ts'
+import {appendRun, type TermRun} from '../../base/term-runs.ts'
 import type {KafkaRecord} from '../../formats/record-batch.ts'
 import type {ReadOnlyFiles} from '../../io/ports.ts'
 import type {EntryPlace, LogDiff} from '../diff.ts'
@@ -19,6 +20,8 @@ export interface Replica {
   /** Offsets below this are committed: the checkpointed high watermark, or the end of the metadata snapshot. */
   committedBelow?: number
   isCompacted: boolean
+  /** The offsets of each leader epoch, including those that compaction has removed. */
+  runs: TermRun[]
   /** The first place that could not be read. */
   damage?: string
 }
@@ -92,6 +95,7 @@ function replicaOf(files: ReadOnlyFiles, folder: Folder, logDir: LogDir): Replic
     topicId: ifValid(() => readPartitionMetadata(files, join(folder.path, 'partition.metadata')))?.topicId,
     startOffset: 0,
     endOffset: 0,
+    runs: [],
     committedBelow: isMetadataLog(folder)
       ? offsetInName(latestSnapshot(folder)?.name ?? '')
       : logDir.highWatermarks.get(folder.name),
@@ -119,6 +123,9 @@ function* batchesOf(files: ReadOnlyFiles, replica: Replica): Generator<Located, 
         if (first < replica.endOffset) replica.damage ??= `${segment.name}@${batch.at}: offset ${first} is out of order`
         if (segment.role === 'copy' && replica.endOffset === 0) replica.startOffset = first
         replica.isCompacted ||= header.magic === 2 && header.recordCount <= header.lastOffsetDelta
+        const [previous, term] = [replica.runs.at(-1), Math.max(0, header.leaderEpoch)]
+        const from = replica.isCompacted && previous?.term === term ? previous.to + 1 : Number(first)
+        appendRun(replica.runs, {from, to: lastOffsetOf(header), term})
         replica.endOffset = lastOffsetOf(header) + 1
         yield {log, batch, first, last: lastOffsetOf(header)}
       }

@@ -22,7 +22,7 @@ export class LogFile {
   readonly #files: ReadOnlyFiles
   readonly #codecs: Codecs = plainCodecs()
 
-  constructor(files: ReadOnlyFiles, {path, bytes, error}: Entry) {
+  constructor(files: ReadOnlyFiles, {path, bytes, error}: Pick<Entry, 'path' | 'bytes' | 'error'>) {
     if (error) throw new Error(error)
     this.#files = files
     // The file may have grown since it was listed.

@@ -68,6 +68,7 @@ function committedShort(evidence: Evidence, about: About): Judgement | undefined
     seen: some(short.map(words)),
     because: 'committed entries can be lost',
     nodes: distinct(short.map(s => s.change.node)),
+    entries: short.slice(0, 1).map(({change: {group, node}}) => ({group, node})),
     lines: short.slice(0, 3).map(s => ({label: 'disk', text: words(s)})),
     cites: short
       .slice(0, 3)

@@ -8,7 +8,7 @@ import {defineCheck} from '../check.ts'
 import type {DiskReading, GroupReading, Operation, PushedChange} from '../evidence.ts'
 import {Permissions} from '../promise/permissions.ts'
 import {replicasOf} from '../replicas.ts'
-import {type Cite, fail, pass, unknown} from '../verdict.ts'
+import {type Cite, type FaultyEntries, fail, pass, unknown} from '../verdict.ts'
 import {changeCite, count, nodeWords, placeCite, some} from '../words.ts'
 import {distinct, newestCopies, termAt} from './disk.ts'
 import {deathsOf, withoutQuorum} from './downtime.ts'
@@ -139,11 +139,18 @@ export const logsMatch = defineCheck({
       })
     const words = ({a, b, at}: (typeof wrong)[number]): string =>
       `${a.reading.group} index ${at}: n${a.node} term ${termAt(a.reading, at)}, n${b.node} term ${termAt(b.reading, at)}${termAt(a.reading, at) === termAt(b.reading, at) ? ', different contents' : ''}`
+    const [{a, b, at}] = wrong
     return fail({
       expected,
       seen: some(wrong.map(words)),
       because: 'two logs have diverged in a way that Raft cannot detect',
       nodes: distinct(wrong.flatMap(w => [w.a.node, w.b.node])),
+      entries: [a, b].map(({node}) => ({
+        group: a.reading.group,
+        node,
+        indexes: {from: at, to: at},
+        note: `differs at ${at}`,
+      })),
       lines: wrong.slice(0, 5).map(w => ({label: 'disk', text: words(w)})),
       cites: wrong
         .slice(0, 5)
@@ -220,11 +227,16 @@ export const leaderComplete = defineCheck({
       seen: some(lacking.map(lackingInWords)),
       because: "committed entries are missing from the leader's log",
       nodes: distinct(lacking.map(s => s.leader.node)),
+      entries: lacking.slice(0, 1).map(lackedEntries),
       lines: lacking.slice(0, 3).map(s => ({label: 'node', text: lackingInWords(s)})),
       cites: lacking.slice(0, 3).flatMap(s => [changeCite(s.leader), changeCite(s.committed)]),
     })
   },
 })
+
+function lackedEntries({leader: {group, node}, end, committed: {commit}}: Lacking): FaultyEntries {
+  return {group, node, indexes: {from: Math.min(end.index + 1, commit), to: commit}, note: 'lacked when elected'}
+}
 
 function lackingInWords({committed, end, leader}: Lacking): string {
   const leads = `n${leader.node} leads ${leader.group} at term ${leader.term}`

@@ -7,7 +7,7 @@ import {type About, type DiskReading, type Evidence, type GroupReading, metadata
 import {replicasOf} from '../replicas.ts'
 import {wasDeleted} from '../topic-orders.ts'
 import {lacksTopicOf, wasSeenDeleted} from '../topics-gone.ts'
-import {type Cite, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
+import {type Cite, type FaultyEntries, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
 import {count, hardStateWords, isMetadata, nodeWords, placeCite, placeWords, seeCommand, some} from '../words.ts'
 import {distinct, lastingRaftLogs} from './disk.ts'
 import {
@@ -194,6 +194,7 @@ function verdict(
     const seen = some(
       differences.map(d => `n${d.pair.disk.node} ${d.pair.onDisk.group}: disk ${d.disk}, node ${d.node}`),
     )
+    const entries = differences.filter(d => d.pair.onDisk.group === first.pair.onDisk.group).map(unrecovered)
     const wrong = differences.map(d => d.pair).filter(isSaid)
     if (wrong.length === differences.length)
       return fail({
@@ -201,6 +202,7 @@ function verdict(
         seen,
         because: ofLogs.cause(wrong) ?? "the node's log output contradicts its disk",
         nodes: distinct(wrong.map(p => p.disk.node)),
+        entries,
         lines: ofLogs.lines(wrong),
         cites: wrong.flatMap(ofLogs.cites),
       })
@@ -209,6 +211,7 @@ function verdict(
       seen,
       because: first.cause ?? "the node's reported state differs from its disk",
       nodes: distinct(differences.map(d => d.pair.disk.node)),
+      entries,
       lines: [...linesOf(first, differences), ...differences.slice(1, 6).map(otherLine)],
       cites: differences.flatMap((d): Cite[] => [
         ...(d.place ? [placeCite(d.pair.disk.node, d.pair.disk.dir, d.place)] : []),
@@ -231,6 +234,11 @@ function verdict(
     nodes: distinct(all.map(p => p.disk.node)),
     cites: distinct(all.map(p => p.reading)).map(readingCite),
   })
+}
+
+function unrecovered({pair: {disk, onDisk, report}}: Difference): FaultyEntries {
+  const indexes = {from: (report?.lastIndex ?? onDisk.lastIndex) + 1, to: onDisk.lastIndex}
+  return {group: onDisk.group, node: disk.node, ...(indexes.from <= indexes.to && {indexes, note: 'not recovered'})}
 }
 
 function linesOf(d: Difference, all: readonly Difference[]): VerdictLine[] {

@@ -126,6 +126,12 @@ function diverged(divergences: readonly Divergence[]): Judgement {
     seen: some(divergences.map(d => `n${d.reading.node} differs first at ${place(d)}`)),
     because: 'a replica has diverged, and clients get its records if it serves reads or becomes the leader',
     nodes: distinct(divergences.map(d => d.reading.node)),
+    entries: divergences.map(({reading: {group, node}, offset}) => ({
+      group,
+      node,
+      offset,
+      note: `offset ${offset} differs`,
+    })),
     lines: divergences.slice(0, 6).map(d => ({label: `n${d.reading.node}`, text: details(d)})),
     cites: divergences.flatMap(({send}) => (send ? {kind: 'operation' as const, operation: send.number} : [])),
   })

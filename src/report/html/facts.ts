@@ -1,5 +1,6 @@
 import {existsSync} from 'node:fs'
 import {join} from 'node:path'
+import {type LogCapture, readCaptures} from '../../evidence/log-captures/file.ts'
 import {readEvidence, type StoredEvidence} from '../../evidence/stored-evidence.ts'
 import type {Operation} from '../../judge/evidence.ts'
 import type {Report} from '../report.ts'
@@ -19,12 +20,14 @@ export class PageFacts {
   readonly dir: string
   readonly stored: StoredEvidence | undefined
   readonly logs: ReadonlyMap<number, LogLine[]>
+  readonly captures: LogCapture[]
   readonly #startWallMs: number
 
   constructor(report: Report, dir: string) {
     this.dir = dir
     this.#startWallMs = Date.parse(report.startedAt)
     this.stored = readable(dir)
+    this.captures = readCaptures(dir)
     this.logs = logsOf(dir, this.#startWallMs)
   }
 

@@ -3,28 +3,17 @@ import {join} from 'node:path'
 import {packageRoot} from '../../base/package-root.ts'
 import {describeSize} from '../../contracts/layout.ts'
 import {describeRemoved} from '../../contracts/power-loss.ts'
-import {recordCountsLine} from '../../judge/record-counts.ts'
 import {type Outcome, outcomeOf} from '../../judge/verdict.ts'
-import {count, hardStateWords} from '../../judge/words.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from '../durability-table.ts'
+import {count} from '../../judge/words.ts'
 import type {Report, SideBySide, SummaryReport} from '../report.ts'
-import {verdictsOf} from '../report.ts'
-import type {NumberedVerdict, StepReport} from '../results.ts'
+import type {StepReport} from '../results.ts'
 import {subjectOf} from '../service-name.ts'
-import {
-  compareStates,
-  countsLine,
-  engineWords,
-  machineWords,
-  resultLine,
-  runOutcome,
-  seconds,
-  TIME_WORDS,
-  WORD,
-  whereWords,
-} from '../text.ts'
+import {engineWords, machineWords, resultLine, runOutcome, seconds, TIME_WORDS, WORD, whereWords} from '../text.ts'
 import {cspHash, jsonScript, text} from './escape.ts'
 import {PageFacts} from './facts.ts'
+import {overview} from './overview.ts'
+import {beforeAndAfter} from './restarts.ts'
 import {timelineOf} from './timeline.ts'
 import {badge, CLASS, inSeconds, verdictArticle} from './verdict.ts'
 
@@ -34,17 +23,17 @@ const part = (name: string): string => readFileSync(join(packageRoot(), 'dist', 
 export function htmlReport(report: Report, dir: string): string {
   const facts = new PageFacts(report, dir)
   const timeline = timelineOf(report, dir, facts.stored)
+  const restarts = beforeAndAfter(report, facts)
   const result = runOutcome(report)
   const body = `
 <header>
 <p class="eyebrow">chronik verify · ${text(report.run)}</p>
 <h1><span class="badge big ${report.interrupted ? 'unknown' : CLASS[outcomeOf(report)]}">${text(result.toUpperCase())}</span> ${text(subjectOf(report))}${report.plant ? ` <small>with the planted bug <code>${text(report.plant)}</code></small>` : ''}</h1>
-<p class="lead">${report.loss ? `<strong>${text(report.loss.summary)}.</strong> ` : ''}${summary(report)}</p>${recordsOf(report)}
-<p><strong>Claim tested:</strong> ${text(report.proves)}</p>${report.basis ? `\n<p><strong>Based on:</strong> ${text(report.basis.summary)}.</p>` : ''}
+${overview(report, facts)}
 <ul class="facts">${factsOf(report)
     .map(f => `<li>${f}</li>`)
     .join('')}</ul>
-<nav aria-label="Parts of this page"><a href="#why">${report.result === 'pass' && !report.interrupted ? 'Verdict' : 'Why'}</a><a href="#timeline">Timeline</a><a href="#steps">Step by step</a>${report.table.length > 0 ? '<a href="#table">Before and after</a>' : ''}<a href="#figures">Figures</a><a href="#again">Run it again</a></nav>
+<nav aria-label="Parts of this page"><a href="#why">${report.result === 'pass' && !report.interrupted ? 'Verdict' : 'Why'}</a><a href="#timeline">Timeline</a><a href="#steps">Step by step</a>${restarts ? '<a href="#table">Before and after</a>' : ''}<a href="#figures">Figures</a><a href="#again">Run it again</a></nav>
 </header>
 <main>
 ${incidents(report)}${why(report, facts)}
@@ -52,7 +41,7 @@ ${incidents(report)}${why(report, facts)}
 ${timeline.roles.length + timeline.events.length + timeline.sends.total === 0 ? '<p>This run has no timeline data.</p>' : '<p class="hint">Seconds since the run started. Drag to zoom in and double-click to zoom out, or use the arrow keys, + and -. The list below shows the events in view.</p><div id="chart"><noscript>The timeline requires JavaScript. The rest of the report does not.</noscript></div>'}
 </section>
 <section id="steps" aria-labelledby="steps-h"><h2 id="steps-h">Step by step</h2>${report.steps.map(s => stepSection(s, facts)).join('')}${report.steps.length === 0 ? '<p>No step was started.</p>' : ''}</section>
-${beforeAfter(report)}
+${restarts}
 ${figures(report)}${settings(report)}
 <section id="again" aria-labelledby="again-h"><h2 id="again-h">Run it again</h2>
 <p><code>${text(report.again)}</code></p><p>Recheck the stored evidence: <code>chronik report check ${text(report.run)}</code></p></section>
@@ -108,35 +97,6 @@ function page(title: string, body: string, o: {data?: unknown} = {}): string {
 <body>${body}
 ${run}</body></html>
 `
-}
-
-/** The whole run in a sentence or two. */
-function summary(report: Report): string {
-  const verdicts = verdictsOf(report)
-  const first = verdicts.find(v => v.result === 'fail')
-  const judged = `${verdicts.length} ${verdicts.length === 1 ? 'check' : 'checks'}`
-  if (report.interrupted)
-    return `Interrupted${report.interruptedIn === undefined ? ' before the first step' : ` in step ${text(report.interruptedIn)}`}: ${text(judged)} completed (${text(countsLine(report.counts))}). The remaining checks did not run.`
-  if (first)
-    return `${text(report.counts.failed)} of ${text(judged)} failed. The first, <a href="#check-${text(first.number)}">${text(first.number)} ${text(first.title)}</a>: ${text(firstWords(first))}.${report.counts.failed > 1 ? ' Later failures may be consequences of it.' : ''}`
-  if (report.error && report.result !== 'pass') return `The run ended early: ${text(report.error.message)}`
-  if (outcomeOf(report) === 'lost') return 'No check failed: the broker does not promise to survive these faults.'
-  if (report.result === 'pass' && report.counts.notApplicable > 0)
-    return `${text(report.counts.passed)} of ${text(judged)} passed; the others do not apply.`
-  if (report.result === 'pass') return `${text(judged)} ran, and all passed.`
-  return `Nothing failed, but ${text(report.counts.unknown || 'no check')} of ${text(judged)} had an unknown result, so the run did not pass.`
-}
-
-function recordsOf({records}: Report): string {
-  if (!records) return ''
-  const examples = records.examples.map(example => `<li>${text(example)}</li>`).join('')
-  return `\n<p><strong>Records:</strong> ${text(recordCountsLine(records))}</p>${examples && `<ul>${examples}</ul>`}`
-}
-
-/** The cause if the check found one, otherwise what was observed. */
-function firstWords(v: NumberedVerdict): string {
-  const words = v.lines.find(l => l.label === 'cause')?.text ?? v.seen
-  return words.length > 200 ? `${words.slice(0, 200)}…` : words
 }
 
 function factsOf(report: Report): string[] {
@@ -204,18 +164,6 @@ function stepSection(step: StepReport, facts: PageFacts): string {
   return `<article class="step"><h3>${badge(step)} Step ${text(step.number)}: ${text(step.title)} <small>${seconds(step.tookMs)}${noteOf(step, ' · ')}</small></h3>
 ${list ? `<h4>Actions and events</h4><ol class="done">${list}</ol>` : ''}
 <details${bad ? ' open' : ''}><summary>${step.checks.length} ${step.checks.length === 1 ? 'check' : 'checks'}</summary><div class="scroll"><table class="checks"><thead><tr><th>result</th><th>no.</th><th>check</th><th>expected</th><th>seen</th></tr></thead><tbody>${rows}</tbody></table></div></details></article>`
-}
-
-function beforeAfter(report: Report): string {
-  if (report.table.length === 0) return ''
-  const rows = report.table.map(({node, before, after}) => {
-    const word = compareStates(before, after)
-    const style = {same: 'pass', later: 'pass', 'not seen': 'unknown', DIFFERS: 'fail'}[word]
-    return `<tr><th scope="row">n${text(node)}</th><td>${before ? text(hardStateWords(before)) : 'none'}</td><td>${after ? text(hardStateWords(after)) : 'not queried'}</td><td><span class="badge ${style}">${word}</span></td><td>${before ? `<code>${text(before.file)}@${text(before.at)}</code>` : ''}</td></tr>`
-  })
-  return `<section id="table" aria-labelledby="table-h"><h2 id="table-h">Before and after</h2>
-<p class="hint">HardState of the metadata group: on disk while the node was down, and as the node reported it after recovery (in its log file, with --from).</p>
-<div class="scroll"><table><thead><tr><th>node</th><th>before (disk)</th><th>after (node)</th><th></th><th>where</th></tr></thead><tbody>${rows.join('')}</tbody></table></div></section>`
 }
 
 function incidents({steps}: Report): string {

@@ -1,5 +1,6 @@
 // Compares two replicas of a log that an engine's `disk` function has decoded.
 import {createHash} from 'node:crypto'
+import {appendRun, type TermRun} from '../../../base/term-runs.ts'
 import type {DecodedItem, DecodedLog} from '../../../engines/disk-reader.ts'
 import type {Comparison} from '../inspector.ts'
 import {EntryTable, type Fingerprint} from './entry-table.ts'
@@ -15,6 +16,9 @@ interface Item extends Fingerprint {
 /** The items of one replica, by index and by offset. */
 export class DecodedReplica {
   readonly entries = new EntryTable()
+  readonly runs: TermRun[] = []
+  /** The index of the newest snapshot, or 0. */
+  snapshot = 0
   /** A deleted record is null. */
   readonly records = new Map<number, Item | null>()
   /** The last offset of each range of deleted records, by its first offset. */
@@ -31,16 +35,17 @@ export class DecodedReplica {
   readonly #retained = new Map<string, number[]>()
 
   constructor({hardState, items}: DecodedLog) {
-    this.compactable = hardState?.commit ?? 0
-    this.commit = this.compactable
+    this.commit = hardState?.commit ?? 0
     for (const item of items)
       if (item.kind === 'Problem')
         this.problem ??= item.problem === 'torn' || item.problem === 'warning' ? undefined : item
       else if (item.kind === 'Record') this.#addRecord(item)
       else if (item.kind === 'Entry' && !item.overwritten) {
         this.entries.set(item.index, {term: item.term, ...itemOf(item)})
+        appendRun(this.runs, {from: item.index, to: item.index, term: item.term})
         this.commit = Math.max(this.commit, item.commit ?? 0)
-      } else if (item.kind === 'Snapshot') this.compactable = Math.max(this.compactable, item.index)
+      } else if (item.kind === 'Snapshot') this.snapshot = Math.max(this.snapshot, item.index)
+    this.compactable = Math.max(hardState?.commit ?? 0, this.snapshot)
     this.commit = Math.max(this.commit, this.compactable)
   }
 

@@ -46,6 +46,7 @@ function sideOf({disk, log}: Replica, list: List, at: number | undefined): Side 
     first,
     last,
     commit: list === 'entries' && log.commit > 0 ? log.commit : undefined,
+    ...(list === 'entries' && {runs: log.runs, snapshot: log.snapshot || undefined}),
     damage: problem && `${position({...problem, file: disk.nameOf(problem.file)})}: ${problem.why}`,
     differing: item ? `${disk.nameOf(item.file)}@${item.at}` : undefined,
     json: {node: disk.node, dir: disk.pathOf('.'), ...(last >= 0 && {first, last})},

@@ -68,6 +68,8 @@ function sideOf({label, node, broker, folder}: KafkaSource, replica: Replica, ba
     first,
     last,
     commit,
+    runs: replica.runs,
+    snapshot: first > 0 ? first - 1 : undefined,
     damage,
     differing: batch && `epoch ${batch.term}  ${position(batch)}`,
     json: {node, broker, dir: folder.path, topicId, firstIndex: first, lastIndex: last, commit: commit ?? null},

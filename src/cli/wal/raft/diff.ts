@@ -47,6 +47,8 @@ function sideOf({source, log}: Replica, entry: EntryPlace | undefined, byte: num
     first: first || last + 1,
     last,
     commit,
+    runs: log.runs,
+    snapshot: log.reading.snapshot.index || undefined,
     damage: damage && `${position(damage)}: ${damage.why}`,
     differing:
       entry && `term ${entry.term}  ${entry.type}, ${count(entry.dataBytes, 'byte')}  ${position(entry)}${firstByte}`,

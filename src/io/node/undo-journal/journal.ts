@@ -15,6 +15,7 @@ import {
 } from 'node:fs'
 import {join} from 'node:path'
 import {ChronikError, EXIT} from '../../../base/errors.ts'
+import {nodeFiles} from '../read-only-files.ts'
 import {type FileId, idOf} from './file-id.ts'
 import type {Mechanism} from './mechanism.ts'
 
@@ -268,6 +269,21 @@ export function readJournal(side: string): Journal {
   if (table.length !== PAGE + SLOTS * SLOT_BYTES) throw damaged(`${tablePath(side)} is damaged`)
   if (isOld(table)) return {...readHeader(side), files: new Map(), names: [], syncedDirs: []}
   return {...readHeader(side), files: new Map(slots(table).map(file => [file.id, file])), ...readNames(side)}
+}
+
+/** Looks one file up without reading the whole table, as `find_slot` in native/journal.c does. */
+export function readChangedFile(side: string, path: string): ChangedFile | undefined {
+  const stat = lstatSync(path, {bigint: true, throwIfNoEntry: false})
+  if (!stat) return undefined
+  const first = Number(BigInt.asUintN(64, stat.ino * 0x9e3779b97f4a7c15n) >> 49n)
+  const table = Buffer.concat([firstPage(side)], PAGE + SLOT_BYTES)
+  for (let i = 0; i < SLOTS; i++) {
+    nodeFiles.readAt(tablePath(side), PAGE + ((first + i) % SLOTS) * SLOT_BYTES, table.subarray(PAGE))
+    if (table.readBigUInt64LE(PAGE) === 0n) break
+    const [file] = slots(table)
+    if (file?.id === idOf(stat)) return file
+  }
+  return undefined
 }
 
 export function readHeader(side: string): Header {

@@ -1,0 +1,86 @@
+import {type GroupName, groupName, type NodeId} from '../../base/ids.ts'
+import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
+import {ownDiskReader} from '../../engines/index.ts'
+import type {Verdict} from '../../judge/verdict.ts'
+import {ClusterLogs, whyNoLogs} from '../../replica-logs/read/cluster-logs.ts'
+import type {EvidenceBook} from '../evidence-book.ts'
+import {appendCapture, type LogCapture} from './file.ts'
+import {groupOf, withMarksOf} from './subject.ts'
+
+const RESTARTS_MAX = 100
+const PARTITIONS_MAX = 8
+const RECENT_OPERATIONS = 2_000
+/** Reading blocks the workload, so it is limited. */
+const READ_MS = {usual: 100, failure: 3_000}
+
+/**
+ * Captures the replicas' logs for the report: before nodes are started, and at the end of that step. It never reads
+ * just before a kill, where the pause would let writes reach the disk and so hide a loss.
+ */
+export class LogRecorder {
+  readonly #runDir: string
+  readonly #book: EvidenceBook
+  readonly #snapshot: () => ClusterSnapshot
+  #logs: ClusterLogs | undefined
+  #restarts = 0
+  /** The groups of the last capture before a restart, until one after it has been taken. */
+  #awaited: GroupName[] = []
+
+  constructor(o: {runDir: string; book: EvidenceBook; snapshot(): ClusterSnapshot}) {
+    this.#runDir = o.runDir
+    this.#book = o.book
+    this.#snapshot = o.snapshot
+  }
+
+  /** Nothing is captured before this. */
+  async start(): Promise<void> {
+    const whyNot = whyNoLogs(this.#snapshot())
+    if (whyNot) this.#append({groups: [], whyNot})
+    else this.#logs = new ClusterLogs(await ownDiskReader(this.#snapshot()))
+  }
+
+  /** Returns a function to call with the nodes that were then started. */
+  beforeRestart(): ((nodes: NodeId[]) => void) | undefined {
+    if (!this.#logs || this.#restarts >= RESTARTS_MAX) return undefined
+    const [atMs, current] = [this.#book.now(), this.#currentGroups()]
+    const groups = this.#read(current, READ_MS.usual)
+    return restarts => {
+      if (restarts.length === 0) return
+      const isLast = ++this.#restarts === RESTARTS_MAX
+      const whyNot = isLast ? `only the first ${RESTARTS_MAX} restarts are recorded` : undefined
+      this.#append({atMs, restarts, groups, whyNot})
+      this.#awaited = current
+    }
+  }
+
+  stepEnded(checks: ReadonlyArray<Verdict & {number: string}>): void {
+    const verdict = checks.find(({result}) => result === 'fail') ?? checks.find(({loss}) => loss)
+    if (verdict) this.#captureFailure(verdict)
+    else if (this.#awaited.length > 0) this.#append({groups: this.#read([], READ_MS.usual)})
+    this.#awaited = []
+  }
+
+  #captureFailure(verdict: Verdict & {number: string}): void {
+    const {evidence} = this.#book
+    const [subject, ...others] = this.#read([groupOf(verdict, evidence) ?? this.#snapshot().group], READ_MS.failure)
+    if (subject) this.#append({check: verdict.number, groups: [withMarksOf(verdict, subject, evidence), ...others]})
+  }
+
+  /** The metadata, and the partitions that were written last. */
+  #currentGroups(): GroupName[] {
+    const sends = this.#book.evidence.history.slice(-RECENT_OPERATIONS).filter(operation => operation.do === 'send')
+    const written = new Set(sends.reverse().map(({topic, partition}) => groupName(topic, partition)))
+    return [this.#snapshot().group, ...[...written].slice(0, PARTITIONS_MAX).sort()]
+  }
+
+  /** A store keeps everything in its metadata group, so that is always read. */
+  #read(groups: readonly GroupName[], withinMs: number): LogCapture['groups'] {
+    const snapshot = this.#snapshot()
+    const found = this.#logs?.read(snapshot, [...new Set([...groups, snapshot.group, ...this.#awaited])], withinMs)
+    return found?.filter(({replicas}) => replicas.length > 0) ?? []
+  }
+
+  #append(capture: LogCapture): void {
+    appendCapture(this.#runDir, {atMs: this.#book.now(), ...capture})
+  }
+}

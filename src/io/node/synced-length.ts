@@ -1,0 +1,27 @@
+import {relative} from 'node:path'
+import {FileHistory} from './undo-journal/file-history.ts'
+import {hasJournal, readChangedFile, readHeader, readRecords, WRITEBACK_SECONDS} from './undo-journal/journal.ts'
+import {readSideLog} from './unsynced.ts'
+
+/** The length up to which a power loss would leave a file intact. Infinity: all of it. */
+export type SyncedLength = (file: string) => number
+
+/** For a lossy disk, whose unsynced writes are tracked in `side`. Undefined if that record is incomplete. */
+export function syncedLengths(dataDir: string, side: string): SyncedLength | undefined {
+  if (hasJournal(side)) return readHeader(side).trouble ? undefined : file => fromJournal(side, file)
+  const unsynced = readSideLog(side)
+  return file => {
+    const events = unsynced.at(relative(dataDir, file))?.events ?? []
+    return events.reduce((length, event) => ('append' in event ? Math.min(length, event.at) : length), Infinity)
+  }
+}
+
+function fromJournal(side: string, path: string): number {
+  const file = readChangedFile(side, path)
+  if (!file) return Infinity
+  const writtenBack = Math.floor(Date.now() / 1_000) - WRITEBACK_SECONDS
+  const options = {size: Infinity, writtenBack, replacements: [], lastChange: 0}
+  const {syncedLength, images} = new FileHistory(file, readRecords(side, file.id), options)
+  // A preallocated file is overwritten, not extended.
+  return images.reduce((length, image) => (image.isSync ? length : Math.min(length, image.at)), syncedLength)
+}

@@ -1,0 +1,46 @@
+// Adds what a node reports to what its files hold.
+import {type GroupName, groupName} from '../base/ids.ts'
+import {formatCount} from '../base/units.ts'
+import type {GroupState, PartitionState} from '../contracts/node-state.ts'
+import type {NodeView} from '../contracts/supervisor-protocol.ts'
+import {lastIndexOf, type ReplicaLog, type StoredLog} from './model.ts'
+
+const DOWN: ReadonlySet<NodeView['state']> = new Set(['killed', 'stopped', 'CRASHED'])
+const STATUS = {leader: 'LEADER', follower: 'follower', candidate: 'candidate', 'pre-candidate': 'pre-vote'}
+
+export function holdsReplica(view: NodeView, group: GroupName): boolean {
+  return raftState(view, group) !== undefined || partitionState(view, group)?.replicas.includes(view.id) === true
+}
+
+export function withNodeState(log: StoredLog, view: NodeView, group: GroupName): ReplicaLog {
+  const replica = {...log, name: `n${view.id}`}
+  const raft = raftState(view, group)
+  if (view.state !== 'up')
+    return {...replica, status: view.state, ...(raft && DOWN.has(view.state) && lastReport(log, raft))}
+  if (raft) {
+    const commit = Math.min(lastIndexOf(log), Math.max(raft.commit, log.commit ?? 0))
+    const leaderTerm = raft.role === 'leader' ? raft.term : undefined
+    return {...replica, status: STATUS[raft.role], leaderTerm, commit, isCommitCurrent: true}
+  }
+  const partition = partitionState(view, group)
+  if (!partition) return {...replica, status: view.state}
+  if (partition.leader !== view.id) return {...replica, status: STATUS.follower}
+  return {...replica, status: STATUS.leader, leaderTerm: partition.epoch}
+}
+
+/** The commit index that a dead node reported last, and the entries of that report that its files lack. */
+function lastReport(log: StoredLog, {commit, lastIndex}: GroupState): Partial<ReplicaLog> {
+  const stored = lastIndexOf(log)
+  // A disk reader need not decode entries.
+  if (stored < 0 || log.problem !== undefined) return {}
+  const lost = {from: stored + 1, to: lastIndex, note: `${formatCount(lastIndex - stored)} lost in crash`}
+  return {commit: Math.max(Math.min(commit, lastIndex), log.commit ?? 0), marks: stored < lastIndex ? [lost] : []}
+}
+
+function raftState({live}: NodeView, group: GroupName): GroupState | undefined {
+  return live?.groups.find(state => state.group === group && !state.former)
+}
+
+function partitionState({live}: NodeView, group: GroupName): PartitionState | undefined {
+  return live?.partitions.find(({topic, partition}) => groupName(topic, partition) === group)
+}

@@ -1,0 +1,73 @@
+// The top of the page: one sentence, the logs that the first failure concerns, and a table.
+import {recordCountsLine} from '../../judge/record-counts.ts'
+import {outcomeOf} from '../../judge/verdict.ts'
+import {count} from '../../judge/words.ts'
+import {type Report, verdictsOf} from '../report.ts'
+import type {NumberedVerdict} from '../results.ts'
+import {countsLine} from '../text.ts'
+import {text} from './escape.ts'
+import type {PageFacts} from './facts.ts'
+import {changeOfFailure} from './log-changes.ts'
+import {logFigures} from './log-figure.ts'
+import {figuresOf} from './restarts.ts'
+
+/** The rest is in the verdict's own section. */
+const LINES_MAX = 3
+const CELL_MAX = 240
+
+/** The second item is HTML. */
+type Row = [label: string, content: string | undefined]
+
+export function overview(report: Report, facts: PageFacts): string {
+  const verdicts = verdictsOf(report)
+  const first = verdicts.find(v => v.result === 'fail') ?? verdicts.find(v => v.loss)
+  const change = first && changeOfFailure(facts.captures, first.number)
+  const rows: Row[] = [
+    ['data loss', report.loss && `<strong>${text(report.loss.summary)}</strong>`],
+    ...(first?.result === 'fail' ? failureRows(first) : []),
+    ['records', recordsOf(report)],
+    ['claim tested', text(report.proves)],
+    ['based on', report.basis && text(report.basis.summary)],
+  ]
+  const table = rows.map(([label, content]) =>
+    content ? `<tr><th scope="row">${text(label)}</th><td>${content}</td></tr>` : '',
+  )
+  return `<p class="lead">${summary(report)}</p>
+${change ? logFigures(figuresOf(change, facts)) : ''}
+<table class="overview"><tbody>${table.join('')}</tbody></table>`
+}
+
+function failureRows({expected, seen, because, lines}: NumberedVerdict): Row[] {
+  const details = lines.filter(({label, context}) => !context && label !== 'cause' && label !== 'see')
+  const found = details.length > 0 ? details.slice(0, LINES_MAX) : [{label: 'seen', text: seen}]
+  const cause = lines.find(({label}) => label === 'cause')?.text ?? because
+  return [
+    ['expected', text(expected, CELL_MAX)],
+    ...found.map((line): Row => [line.label, `<code>${text(line.text, CELL_MAX)}</code>`]),
+    ['cause', text(cause, CELL_MAX)],
+  ]
+}
+
+function recordsOf({records}: Report): string | undefined {
+  if (!records) return undefined
+  const counts = text(recordCountsLine(records))
+  const examples = records.examples.map(example => `<li>${text(example)}</li>`).join('')
+  return examples ? `<details><summary>${counts}</summary><ul>${examples}</ul></details>` : counts
+}
+
+/** The whole run in a sentence or two. */
+function summary(report: Report): string {
+  const verdicts = verdictsOf(report)
+  const first = verdicts.find(v => v.result === 'fail')
+  const judged = count(verdicts.length, 'check')
+  if (report.interrupted)
+    return `Interrupted${report.interruptedIn === undefined ? ' before the first step' : ` in step ${text(report.interruptedIn)}`}: ${text(judged)} completed (${text(countsLine(report.counts))}). The remaining checks did not run.`
+  if (first)
+    return `${text(report.counts.failed)} of ${text(judged)} failed. The first: <a href="#check-${text(first.number)}">${text(first.number)} ${text(first.title)}</a>.${report.counts.failed > 1 ? ' Later failures may be consequences of it.' : ''}`
+  if (report.error && report.result !== 'pass') return `The run ended early: ${text(report.error.message)}`
+  if (outcomeOf(report) === 'lost') return 'No check failed: the broker does not promise to survive these faults.'
+  if (report.result === 'pass' && report.counts.notApplicable > 0)
+    return `${text(report.counts.passed)} of ${text(judged)} passed; the others do not apply.`
+  if (report.result === 'pass') return `${text(judged)} ran, and all passed.`
+  return `Nothing failed, but ${text(report.counts.unknown || 'no check')} of ${text(judged)} had an unknown result, so the run did not pass.`
+}
