@@ -19,10 +19,11 @@ import {logFileOf} from '../supervisor/attached/attached.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import {type ClusterPlace, connect, readCluster, runsRoot} from '../supervisor/registry.ts'
 import {takeDown} from '../supervisor/take-down.ts'
-import type {Feed, Host, MenuContext, Running, RunningVerify} from '../tui/host.ts'
+import type {Feed, Host, MenuContext, ReplicaFeed, Running, RunningVerify} from '../tui/host.ts'
 import type {MenuItem, MenuName} from '../tui/menu.ts'
 import {faultMenu} from './dashboard/fault-menu.ts'
 import {lacksOfCluster} from './dashboard/lacks.ts'
+import {ClusterReplicaFeed} from './dashboard/replica-feed.ts'
 import {suiteMenu} from './dashboard/suite-menu.ts'
 import {walFeed} from './dashboard/wal-feed.ts'
 import {withInvocation} from './invocation.ts'
@@ -57,6 +58,10 @@ export class ClusterHost implements Host {
 
   walFeed(group: string): Feed {
     return walFeed(this.#place, group)
+  }
+
+  replicaFeed(group: string): ReplicaFeed {
+    return new ClusterReplicaFeed(group)
   }
 
   logFeed(node: NodeId): Feed {

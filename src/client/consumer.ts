@@ -68,13 +68,24 @@ export async function fetchOver(
   return toFetched(await responseOrError(() => fetch(connection, at, offset, waitMs)), offset)
 }
 
+/** The high watermark of this broker's own replica, from a fetch of at most one batch. */
+export async function highWatermarkOf(
+  connection: KafkaConnection,
+  at: {topic: string; partition: number; withinMs: number},
+  offset: number,
+): Promise<number | undefined> {
+  const response = await responseOrError(() => fetch(connection, at, offset, 0, 1))
+  return 'error' in response ? undefined : response.highWatermark
+}
+
 async function fetch(
   connection: KafkaConnection,
   {topic, partition, withinMs}: {topic: string; partition: number; withinMs: number},
   offset: number,
   waitMs: number,
+  partitionMaxBytes = BYTES_MAX,
 ): Promise<responses.PartitionData | undefined> {
-  const topics = [{topic, partitions: [{partition, fetchOffset: offset, partitionMaxBytes: BYTES_MAX}]}]
+  const topics = [{topic, partitions: [{partition, fetchOffset: offset, partitionMaxBytes}]}]
   const wanted = {maxWaitMs: waitMs, minBytes: waitMs > 0 ? 1 : 0, maxBytes: BYTES_MAX, sessionEpoch: -1, topics}
   return (await connection.ask(FETCH, wanted, withinMs)).responses[0]?.partitions[0]
 }

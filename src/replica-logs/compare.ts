@@ -54,6 +54,7 @@ export function compareReplicas(logs: GroupLogs): ComparedReplica[] {
     const notes = [
       ...(replica.problem === undefined ? [] : ['DAMAGED']),
       ...new Set(marks.map(mark => mark.note)),
+      ...(replica.notes ?? []),
       ...counts.filter(([count]) => count > 0).map(([count, what]) => `${formatCount(count)} ${what}`),
     ]
     return {...replica, marks, notes}

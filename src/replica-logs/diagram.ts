@@ -109,7 +109,7 @@ export function legendOf(diagrams: readonly Diagram[]): Array<[symbol: string, m
   const symbols: Array<[string, string, (cell: Cell) => boolean]> = [
     ['4×9', `${words.term} 4, 9 times`, cell => cell.content !== 'none'],
     ['│', words.commit, cell => cell.isCommit],
-    ['!', 'differs', cell => cell.isMarked],
+    ['!', 'differs or lost', cell => cell.isMarked],
     ['*', 'not fsynced', cell => cell.isUnsynced],
     ['S', words.snapshot, cell => cell.content === 'snapshot'],
     ['-', 'no entry', cell => cell.content === 'gap'],

@@ -1,4 +1,4 @@
-import type {GroupName, Index} from '../base/ids.ts'
+import type {GroupName, Index, Term} from '../base/ids.ts'
 import type {IndexRange, TermRun} from '../base/term-runs.ts'
 
 /** What the files of one replica hold. Its size depends on the number of terms, not of entries. */
@@ -25,10 +25,11 @@ export interface ReplicaLog extends StoredLog {
   /** Its role, or the state of its process. */
   status?: string
   /** The term in which it claims to lead. */
-  leaderTerm?: number
+  leaderTerm?: Term
   /** The node reported `commit`. A stored commit index may be far older. */
   isCommitCurrent?: boolean
   marks?: Mark[]
+  notes?: string[]
 }
 
 /** `raft`: indexes and terms. `kafka`: offsets and leader epochs. */
@@ -39,6 +40,15 @@ export interface GroupLogs {
   group: GroupName
   kind: LogKind
   replicas: ReplicaLog[]
+}
+
+/** `file` is relative to the node's data directory, and `at` is the byte that `wal dump` shows. */
+export interface DecodedEntry {
+  term: Term
+  file: string
+  at: number
+  bytes: number
+  description: string
 }
 
 export const VOCABULARY = {

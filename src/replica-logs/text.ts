@@ -41,7 +41,8 @@ export function drawLogs(logs: GroupLogs, {width, cursor}: TextOptions): {diagra
       tone: replica.problem !== undefined || replica.marks.length > 0 ? 'bad' : undefined,
     },
   ])
-  const axis = columns.length === 0 ? '(no entries)' : axisOf(columns, cursor?.index, available)
+  const axis =
+    columns.length === 0 ? '(the disk reader finds no log entries)' : axisOf(columns, cursor?.index, available)
   return {diagram, lines: [[{text: `${title.padStart(labelWidth)}  ${axis}`, tone: 'dim'}], ...rows.map(joined)]}
 }
 

@@ -11,6 +11,11 @@ const LOOKS: Record<Tone, Look> = {
   warn: {color: 'yellow'},
   dim: {dimColor: true},
   strong: {bold: true},
+  blue: {color: 'blueBright'},
+  cyan: {color: 'cyan'},
+  yellow: {color: 'yellow'},
+  magenta: {color: 'magenta'},
+  green: {color: 'green'},
 }
 
 /** Renders finished rows, and forwards key presses. */

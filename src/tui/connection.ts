@@ -58,13 +58,20 @@ export class Connection {
     if (this.#isPolling) return
     this.#isPolling = true
     try {
-      if (this.client) this.#received(await this.client.snapshot())
+      if (this.client) await this.snapshot()
       else if (this.#host.clusterState() === 'up') await this.connect()
     } catch {
       // `closed` reports the end of a connection, and the next poll tries again.
     } finally {
       this.#isPolling = false
     }
+  }
+
+  /** Asks the nodes now. */
+  async snapshot(): Promise<ClusterSnapshot | undefined> {
+    const snapshot = await this.client?.snapshot().catch(() => undefined)
+    if (snapshot) this.#received(snapshot)
+    return snapshot
   }
 
   /** The newest snapshot since the last call. Snapshots can arrive faster than frames are drawn. */

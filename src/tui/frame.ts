@@ -11,8 +11,10 @@ import {fitted, type Line, rule, type Size, type Span, span} from './lines.ts'
 import {menuRows} from './menu-pane.ts'
 import type {Model} from './model.ts'
 import {nodeTable} from './node-table.ts'
+import {rowPaneName} from './pane-state.ts'
 import {EMPTY_WORDS, followLabel, paneRows, paneTitle} from './panes.ts'
 import {partitionsOf} from './partitions.ts'
+import {replicaPane, replicaPaneHeight} from './replica-logs/pane.ts'
 import {loadSummary, sidePanes, underSides} from './side-panes.ts'
 import {guideRows} from './tour/guide-pane.ts'
 import {verifyRows, verifyTitle, wrapped} from './verify-pane.ts'
@@ -24,11 +26,13 @@ const LEAST_GUIDED: Size = {columns: 76, rows: 21}
 const FULL: Size = {columns: 112, rows: 36}
 /** The full layout always has space for this many nodes. More get at most a third of the rows. */
 const NODE_ROWS_FULL = 9
+/** The rows that the full layout needs below the replica logs. */
+const PANE_ROWS_FULL = 20
 const EVENT_ROWS_LEAST = 6
 /** A menu that would get fewer rows also takes those of the node table. */
 const MENU_ROWS_LEAST = 11
 const EVENT_ROWS_GUIDED = 3
-/** The number of events shown below the checks of `verify`. */
+/** The number of events shown below the checks of `verify`, and the least below the replica logs. */
 const EVENTS_BESIDE = 3
 /** The number of unwritable partitions that are listed by name. */
 const NAMED_MAX = 2
@@ -82,6 +86,9 @@ function drawn(model: Model, size: Size, rows: number): Line[] {
   }
   if (model.zoomed) return [...top, ...pane(model, width, available, format), ...foot]
   if (format === 'full') return [...top, ...full(model, shown, width, available), ...foot]
+  // The replica logs also show the roles, so they replace the table where both do not fit.
+  if (model.focus === 'replicas' && available < shown.nodes.length + 2 + replicaPaneHeight(model))
+    return [...top, groupRow(model, shown, width, format), ...pane(model, width, available - 1, format), ...foot]
   const least = format === 'compact' ? 2 : model.tour ? EVENT_ROWS_GUIDED : EVENT_ROWS_LEAST
   const nodes = Math.max(1, Math.min(shown.nodes.length, available - 3 - least))
   const table = nodeTable(model, shown, width, nodes)
@@ -119,7 +126,15 @@ function pane(model: Model, width: number, height: number, format: Format): Line
   if (height <= 0) return []
   const over = overlay(model, width, height, format !== 'full')
   if (over) return over
-  const name = model.focus === 'verify' ? 'events' : model.focus
+  const wanted = replicaPaneHeight(model)
+  const fitsBesideEvents = wanted > 0 && !model.zoomed && format !== 'full' && height - wanted > EVENTS_BESIDE
+  if (fitsBesideEvents && rowPaneName(model) === 'events')
+    return [...replicaPane(model, width, wanted), ...rowPane(model, width, height - wanted, format)]
+  return model.focus === 'replicas' ? replicaPane(model, width, height) : rowPane(model, width, height, format)
+}
+
+function rowPane(model: Model, width: number, height: number, format: Format): Line[] {
+  const name = rowPaneName(model)
   const shown = model.panes[name]
   const right = followLabel(shown)
   const title = paneTitle(model, name)
@@ -158,11 +173,16 @@ function overlay(model: Model, width: number, height: number, beside: boolean): 
 }
 
 /**
- * The full layout: nodes, partitions beside load, events, WAL and log. Spare rows go to the panes that need them most.
+ * The full layout: nodes, replica logs, partitions beside load, events, WAL and log. Spare rows go to the panes that
+ * need them most.
  */
 function full(model: Model, shown: ClusterSnapshot, width: number, available: number): Line[] {
   const nodes = Math.min(shown.nodes.length, Math.max(NODE_ROWS_FULL, Math.floor(available / 3)))
   const table = [...nodeTable(model, shown, width, nodes), groupRow(model, shown, width, 'full')]
+  const wanted = replicaPaneHeight(model)
+  const hasSpace = available - table.length - wanted >= PANE_ROWS_FULL
+  if (hasSpace && ['events', 'replicas'].includes(model.focus)) table.push(...replicaPane(model, width, wanted))
+  else if (model.focus === 'replicas') return [...table, ...pane(model, width, available - table.length, 'usual')]
   // Four titles, and four rows of partitions.
   const over = available - table.length - 4 - 4
   const more = Math.max(0, Math.min(Math.floor((over - 20) / 4), 8, partitionsOf(shown).length - 3))

@@ -1,5 +1,6 @@
-import type {GroupName, NodeId} from '../base/ids.ts'
-import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
+import type {GroupName, Index, NodeId} from '../base/ids.ts'
+import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
+import type {DecodedEntry, GroupLogs} from '../replica-logs/model.ts'
 import type {HostLine} from '../report/run-events.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import type {Tone} from './lines.ts'
@@ -8,6 +9,16 @@ import type {RowContent} from './model.ts'
 
 /** Returns the rows that were added since the last call. A costly feed reads nothing while its pane is hidden. */
 export type Feed = (isShown: boolean) => RowContent[]
+
+/** The logs of one group's replicas. */
+export interface ReplicaFeed {
+  /** A costly log is read less often. */
+  isDue(): boolean
+  /** Undefined while a long log is being read. Throws if the engine's logs cannot be read. */
+  read(snapshot: ClusterSnapshot): Promise<GroupLogs | undefined>
+  entry(node: NodeView, index: Index): Promise<DecodedEntry | undefined>
+  close(): void
+}
 
 /** A child process of the dashboard. */
 export interface Running {
@@ -35,6 +46,7 @@ export interface Host {
   /** `LOST`: the supervisor died. `none`: the cluster does not exist. */
   clusterState(): 'starting' | 'up' | 'stopped' | 'LOST' | 'none'
   walFeed(group: string): Feed
+  replicaFeed(group: GroupName): ReplicaFeed
   logFeed(node: NodeId): Feed
   /** Runs a chronik command on this cluster. */
   run(words: readonly string[], onLine: (text: string) => void): Running

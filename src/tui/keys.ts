@@ -6,8 +6,9 @@ import {cutOffOrHeal, onNode, select, step} from './keys/nodes.ts'
 import {answered, typed} from './keys/prompt.ts'
 import {unlocked, verifyKey} from './keys/verify.ts'
 import {clock} from './labels.ts'
-import type {Model} from './model.ts'
+import {type Model, withGroup} from './model.ts'
 import {paneOf, scrolled, withPane} from './pane-state.ts'
+import {replicaKey} from './replica-logs/keys.ts'
 import {tourKey} from './tour/guide.ts'
 
 export function pressed(model: Model, key: Key, page: number): Pressed {
@@ -17,7 +18,7 @@ export function pressed(model: Model, key: Key, page: number): Pressed {
   if (model.help) return helpKey(model, key)
   if (model.menu) return menuKey(model, model.menu, key, page)
   const own = model.focus === 'verify' ? verifyKey(model, key, page) : undefined
-  return tourKey(model, key) ?? own ?? command(model, key, page)
+  return tourKey(model, key) ?? own ?? replicaKey(model, key) ?? command(model, key, page)
 }
 
 function leave(model: Model, byCtrlC = false): Pressed {
@@ -66,13 +67,14 @@ function command(model: Model, key: Key, page: number): Pressed {
     case ':':
       return only({...model, typing: {what: 'command', text: ''}})
     case '/':
-      return model.focus === 'verify'
+      return model.focus === 'verify' || model.focus === 'replicas'
         ? withMessage(model, '/: filters events, WAL and logs')
         : only({...model, typing: {what: 'filter', text: paneOf(model).filter}})
     case 'm':
       return alive(model, key, () => only({...model, typing: {what: 'mark', text: ''}}))
     case 'g':
-      return group(model)
+    case 'G':
+      return group(model, key)
     case 'u':
       return up(model)
     case 'v':
@@ -112,12 +114,12 @@ function inGroup(model: Model): {group?: string} {
   return model.group === METADATA_GROUP ? {} : {group: model.group}
 }
 
-function group(model: Model): Pressed {
-  return alive(model, 'g', () => {
+function group(model: Model, key: 'g' | 'G'): Pressed {
+  return alive(model, key, () => {
     const groups = model.snapshot ? groupsOf(model.snapshot) : []
     if (groups.length < 2) return withMessage(model, `g: ${model.group} is the only group; topics add more`)
-    const next = groups[(groups.indexOf(model.group) + 1) % groups.length]
-    return only({...model, group: next, history: {}})
+    const next = groups[(groups.indexOf(model.group) + (key === 'g' ? 1 : groups.length - 1)) % groups.length]
+    return only(withGroup(model, next))
   })
 }
 

@@ -1,9 +1,10 @@
 import cliTruncate from 'cli-truncate'
 import stringWidth from 'string-width'
 import {oneLine} from '../base/one-line.ts'
+import type {TermColour} from '../replica-logs/diagram.ts'
 
 /** The style of a text. Colour only reinforces what the text says. */
-export type Tone = 'good' | 'bad' | 'warn' | 'dim' | 'strong'
+export type Tone = 'good' | 'bad' | 'warn' | 'dim' | 'strong' | TermColour
 
 export interface Span {
   text: string
@@ -29,7 +30,7 @@ export function plainText(line: Line): string {
 }
 
 /** ASCII and box drawing, which most rows consist of. string-width is slow for anything but ASCII. */
-const ONE_COLUMN_EACH = /^[ -~·…─-▟]*$/
+const ONE_COLUMN_EACH = /^[ -~·×…←-↓─-▟]*$/
 
 /** The display width of a text, in terminal columns. */
 export function cells(text: string): number {
@@ -94,6 +95,7 @@ const ASCII: Record<string, string> = {
   '┬': '+',
   '┴': '+',
   '·': '-',
+  '×': 'x',
   '…': '~',
   '↑': '^',
   '↓': 'v',

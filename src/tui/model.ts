@@ -4,8 +4,9 @@ import type {ClusterHealth, ClusterSnapshot} from '../contracts/supervisor-proto
 import type {NumberedVerdict} from '../report/results.ts'
 import type {Tone} from './lines.ts'
 import type {Menu, MenuItem} from './menu.ts'
+import {EMPTY_VIEW, type ReplicaView} from './replica-logs/view.ts'
 
-export type PaneName = 'events' | 'wal' | 'log' | 'output' | 'verify'
+export type PaneName = 'events' | 'wal' | 'log' | 'output' | 'verify' | 'replicas'
 
 export interface StoredVote {
   node: NodeId
@@ -143,6 +144,7 @@ export interface Model {
   history: Readonly<Record<NodeId, string>>
   slot: number
   panes: Readonly<Record<'events' | 'wal' | 'log' | 'output', Pane>>
+  replicas: ReplicaView
   focus: PaneName
   zoomed: boolean
   help: boolean
@@ -188,6 +190,7 @@ export function initialModel(o: {
     history: {},
     slot: Math.floor(o.nowMs / SLOT_MS),
     panes: {events: EMPTY_PANE, wal: EMPTY_PANE, log: EMPTY_PANE, output: EMPTY_PANE},
+    replicas: EMPTY_VIEW,
     focus: 'events',
     zoomed: false,
     help: false,
@@ -196,6 +199,10 @@ export function initialModel(o: {
     rates: [],
     command: {id: 0, line: '', result: '', state: 'message'},
   }
+}
+
+export function withGroup(model: Model, group: GroupName): Model {
+  return group === model.group ? model : {...model, group, history: {}, replicas: EMPTY_VIEW}
 }
 
 export function emptied(pane: Pane): Pane {

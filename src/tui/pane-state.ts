@@ -1,11 +1,16 @@
-import type {Model, Pane, PaneName} from './model.ts'
+import type {Model, Pane} from './model.ts'
+
+/** The focused pane of rows, or the events, which are shown beside the other kinds of pane. */
+export function rowPaneName({focus}: Model): keyof Model['panes'] {
+  return focus === 'verify' || focus === 'replicas' ? 'events' : focus
+}
 
 export function paneOf(model: Model): Pane {
-  return model.panes[model.focus === 'verify' ? 'events' : model.focus]
+  return model.panes[rowPaneName(model)]
 }
 
 export function withPane(model: Model, change: (pane: Pane) => Pane): Model {
-  const name: Exclude<PaneName, 'verify'> = model.focus === 'verify' ? 'events' : model.focus
+  const name = rowPaneName(model)
   return {...model, panes: {...model.panes, [name]: change(model.panes[name])}}
 }
 

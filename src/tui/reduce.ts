@@ -19,6 +19,7 @@ import {
   SLOT_MS,
 } from './model.ts'
 import {unwritable} from './partitions.ts'
+import {EMPTY_VIEW, type ReplicaInput, withInput} from './replica-logs/view.ts'
 import {verifyStarted, withRunEvent} from './verify-model.ts'
 
 /** Every input of the dashboard other than a key press. */
@@ -28,6 +29,7 @@ export type Input =
   | {what: 'event'; event: JournalEvent}
   | {what: 'group'; change: GroupChange & {node: NodeId}}
   | {what: 'rows'; pane: 'wal' | 'log' | 'output'; rows: readonly RowContent[]; anew?: boolean}
+  | ReplicaInput
   | {what: 'gone'; gone: Gone}
   | {what: 'back'}
   | {what: 'menu'; name: MenuName; items: readonly MenuItem[]}
@@ -61,6 +63,8 @@ export function reduce(model: Model, h: Input): Model {
       const before = h.anew ? emptied(model.panes[h.pane]) : model.panes[h.pane]
       return {...model, panes: {...model.panes, [h.pane]: appended(before, h.rows)}}
     }
+    case 'replicas':
+      return h.group === model.group ? {...model, replicas: withInput(model.replicas, h, model.nowMs)} : model
     case 'gone':
       return {
         ...model,
@@ -120,6 +124,7 @@ function withSnapshot(model: Model, snapshot: ClusterSnapshot, nowMs: number): M
         history: {},
         loads: [],
         rates: [],
+        replicas: EMPTY_VIEW,
         stood: undefined,
         panes: {...model.panes, events: emptied(model.panes.events)},
       }

@@ -11,6 +11,7 @@ import {pressed} from './keys.ts'
 import {asciiOnly, type Size} from './lines.ts'
 import type {Model, Tour} from './model.ts'
 import {type Input, reduce} from './reduce.ts'
+import {ReplicaReader} from './replica-logs/reader.ts'
 import {Screen} from './screen.ts'
 import {guided} from './tour/guide.ts'
 
@@ -43,6 +44,7 @@ export class Session {
   readonly #connection: Connection
   readonly #jobs: Jobs
   readonly #feeds: Feeds
+  readonly #replicas: ReplicaReader
   readonly screen: Screen
   #model: Model
   #ink: Instance | undefined
@@ -58,6 +60,11 @@ export class Session {
     this.#connection = new Connection(o.host, {dispatch, model: () => this.#model, changed: () => this.#paintSoon()})
     this.#jobs = new Jobs(o.host, this.#connection, dispatch)
     this.#feeds = new Feeds(o.host, dispatch)
+    this.#replicas = new ReplicaReader(o.host, {
+      dispatch,
+      model: () => this.#model,
+      snapshot: () => this.#connection.snapshot(),
+    })
     this.#model = o.model
     this.screen = new Screen(o.stdout, () => this.#resized())
   }
@@ -102,6 +109,7 @@ export class Session {
     } finally {
       this.screen.leave()
     }
+    this.#replicas.close()
     this.#jobs.endCommands()
     this.#connection.client?.close()
   }
@@ -176,6 +184,8 @@ export class Session {
     this.#model = blind ? {...model, question: undefined} : model
     for (const effect of blind ? [{effect: 'leave', stop: false} as const] : effects) this.#perform(effect)
     if (model.group !== before.group || model.selected !== before.selected) this.#readFiles()
+    if (model.replicas.cursor !== before.replicas.cursor || model.selected !== before.selected)
+      void this.#replicas.readEntry()
     if (!this.#over) this.#paint()
   }
 
@@ -194,6 +204,7 @@ export class Session {
 
   #readFiles(): void {
     this.#feeds.read(this.#model, showsWal(this.#model, sizeOf(this.screen)))
+    void this.#replicas.readLogs()
   }
 }
 

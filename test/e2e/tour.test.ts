@@ -56,7 +56,8 @@ describe('tour', {timeout: 120_000}, () => {
     // Five tasks on: the dead node has to be started first, which the guide does.
     terminal.type('nnnnn')
     await shows('type  :kill --all --power-loss')
-    terminal.type(':kill --all --power-loss\r')
+    await shows(/\d\*/)
+    terminal.type(':kill --all --power-loss --lose-all\r')
     await shows('All nodes are off.')
     terminal.type('\u0003')
     await terminal.ended

@@ -2,6 +2,7 @@ import {readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {fileURLToPath} from 'node:url'
 import {describe, expect, it} from 'vitest'
+import type {FaultView} from '../../src/contracts/faults.ts'
 import type {ClusterSnapshot, NodeView} from '../../src/contracts/supervisor-protocol.ts'
 import type {Action} from '../../src/faults/catalogue.ts'
 import type {Effect} from '../../src/tui/effects.ts'
@@ -12,6 +13,7 @@ import {type Input, reduce} from '../../src/tui/reduce.ts'
 import {guided, tourFrom} from '../../src/tui/tour/guide.ts'
 import {guideRows} from '../../src/tui/tour/guide-pane.ts'
 import {TASKS} from '../../src/tui/tour/tasks.ts'
+import {logsOf} from '../replica-logs/sample.ts'
 import {drawn, empty, event, figure, NOW, snapshot, upNode} from './sample.ts'
 
 /** Somebody on a tour: what happens and what is typed, and what the guide has ordered. */
@@ -22,6 +24,7 @@ class Guest {
   constructor(title: string, shown: ClusterSnapshot) {
     const at = TASKS.findIndex(task => task.title === title)
     this.model = {...empty({name: 'tour'}), tour: tourFrom(at)}
+    if (TASKS[at].showsLogs) this.model = reduce(this.model, figure(100))
     this.sees(shown)
   }
 
@@ -64,6 +67,8 @@ function cluster(leader: number, term: number, changes: Record<number, Partial<N
   const nodes = [1, 2, 3].map(id =>
     upNode(id, {role: id === leader ? 'leader' : 'follower', term, vote: leader, ...changes[id]}),
   )
+  for (const {live, role, term = 0} of nodes)
+    for (const group of live?.groups ?? []) Object.assign(group, {role, term, leader})
   const up = nodes.filter(n => n.pid !== undefined && !n.faults.includes('cut off')).length
   const health = up === 3 ? 'HEALTHY' : up === 2 ? 'DEGRADED' : up === 1 ? 'NO QUORUM' : 'DOWN'
   return snapshot({leader, leaderTerm: term, health, up, nodes})
@@ -154,6 +159,31 @@ describe('tour', () => {
     expect(guest.reads).toContain('Done. n1 did: a node becomes a follower when it sees a higher term, here 6')
   })
 
+  it('healing is complete once the pane has seen the tail replaced, and names its index', () => {
+    const guest = new Guest('Heal the network', cluster(2, 6, {1: {...CUT, role: 'leader', term: 5}}))
+    const logs = (own: string): Input => ({
+      what: 'replicas',
+      group: 'load/0',
+      logs: logsOf(own, '5x40 6x9', '5x40 6x9'),
+    })
+    expect(guest.model).toMatchObject({group: 'load/0', focus: 'replicas'})
+    guest.happens(logs('5x42'))
+    guest.sees(cluster(2, 6))
+    expect(guest.model.tour?.state).toBe('asked')
+    guest.happens(logs('5x40 6x9'))
+    expect(guest.reads).toContain('index 41')
+  })
+
+  it('a task on the replica logs starts the load once, and waits for its first write', () => {
+    const guest = new Guest('Restart the killed node', cluster(1, 5, {2: DEAD}))
+    guest.sees(cluster(1, 5))
+    guest.types('n')
+    expect(guest.effects).toEqual([{effect: 'load', on: true}])
+    expect(guest.model.tour?.state).toBe('preparing')
+    guest.happens(figure(3))
+    expect(guest.model.tour?.state).toBe('asked')
+  })
+
   it('the majority is lost with the second node', () => {
     const guest = new Guest('Lose the majority', cluster(2, 6))
     guest.sees(cluster(2, 6, {1: DEAD}))
@@ -165,6 +195,8 @@ describe('tour', () => {
   it('the power is cut when the journal says so of every node; a mere kill is told apart', () => {
     const all = cluster(0, 6, {1: DEAD, 2: DEAD, 3: DEAD})
     const guest = new Guest('Cut the power', cluster(2, 6))
+    expect(guest.ordered).toMatchObject([{do: 'disk', who: {nodes: [1, 3]}}])
+    guest.sees({...cluster(2, 6), faults: [{kind: 'disk'} as FaultView]})
     guest.sees(all)
     expect(guest.reads).toContain('stopped without a power loss')
     guest.happens(powerLoss(1), powerLoss(2))

@@ -1,6 +1,6 @@
 import {relative} from 'node:path'
 import {messageOf} from '../../base/errors.ts'
-import {type GroupName, type Index, splitGroupName, type Term} from '../../base/ids.ts'
+import {type GroupName, type Index, splitGroupName} from '../../base/ids.ts'
 import type {ClusterSnapshot, NodeView} from '../../contracts/supervisor-protocol.ts'
 import type {DiskReader} from '../../engines/disk-reader.ts'
 import {contractOf} from '../../engines/index.ts'
@@ -9,22 +9,13 @@ import {groupDirIn} from '../../inspect/node.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
 import {syncedLengths} from '../../io/node/synced-length.ts'
 import {unsyncedDirOf} from '../../supervisor/files/spec.ts'
-import type {GroupLogs, LogKind, ReplicaLog, StoredLog} from '../model.ts'
+import type {DecodedEntry, GroupLogs, LogKind, ReplicaLog, StoredLog} from '../model.ts'
 import {holdsReplica, withNodeState} from '../node-state.ts'
 import {engineSource} from './engine-source.ts'
 import {kafkaSource} from './kafka-source.ts'
 import {LogIndex} from './log-index.ts'
 import type {LogSource} from './source.ts'
 import {walSource} from './wal-source.ts'
-
-/** `file` is relative to the node's data directory, and `at` is the byte that `wal dump` shows. */
-export interface DecodedEntry {
-  term: Term
-  file: string
-  at: number
-  bytes: number
-  description: string
-}
 
 type SourceOf = (group: GroupName) => LogSource | undefined
 

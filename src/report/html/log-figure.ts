@@ -23,7 +23,7 @@ export function logFigures(figures: readonly LogFigure[]): string {
 }
 
 function tableOf({kind, columns, rows, omits}: Diagram): string {
-  if (columns.length === 0) return '<p class="hint">No replica has an entry.</p>'
+  if (columns.length === 0) return '<p class="hint">The disk reader found no log entries.</p>'
   const [earlier, later] = [omits.earlier, omits.later].map(isOmitted => `<td>${isOmitted ? '…' : ''}</td>`)
   const head = `<tr><th>${VOCABULARY[kind].index}</th><td></td>${axisOf(columns)}<td></td></tr>`
   const body = rows.map(({replica: {name, status = '', notes, marks}, cells}) => {

@@ -1,8 +1,11 @@
+import {groupName, METADATA_GROUP} from '../../base/ids.ts'
 import {act, type Key, only, type Pressed, withMessage} from '../effects.ts'
-import {isRunning} from '../focused.ts'
-import type {Model, Tour} from '../model.ts'
+import {focused, isRunning} from '../focused.ts'
+import {type Model, type Tour, withGroup} from '../model.ts'
 import {seenIn} from './seen.ts'
 import {TASKS} from './tasks.ts'
+
+const LOAD_PARTITION = groupName('load', 0)
 
 export function tourFrom(at: number): Tour {
   return {at, state: 'new', events: [], explanation: '', done: []}
@@ -21,7 +24,12 @@ export function guided(model: Model): Pressed {
       explanation ? {...model, tour: {...tour, state: 'done', explanation, done: [...tour.done, tour.at]}} : model,
     )
   }
-  const needed = task.needs(snapshot)
+  const isIdle = task.showsLogs && !model.loads.some(({acked}) => acked > 0)
+  if (isIdle && model.loads.length === 0 && model.ownLoad === undefined && tour.state === 'new')
+    return only({...model, ownLoad: 'starting', tour: {...tour, state: 'preparing'}}, {effect: 'load', on: true})
+  if (isIdle && snapshot.health === 'HEALTHY') return only(model)
+  if (task.showsLogs && model.group !== LOAD_PARTITION) return guided(withGroup(model, LOAD_PARTITION))
+  const needed = task.needs(focused(model) ?? snapshot)
   if (!needed) return only(asked(model, tour))
   // Send one action at a time, and never twice: the snapshot may be older than the action's result.
   if (tour.requested === needed.do || (tour.state === 'preparing' && model.command.state === 'running'))
@@ -35,12 +43,18 @@ function asked(model: Model, tour: Tour): Model {
   const {snapshot} = model
   const other = snapshot?.nodes.find(n => n.id !== snapshot.leader && isRunning(n))
   const from = tour.at === 0 && other ? {...model, selected: other.id} : model
-  return {...from, tour: {...tour, state: 'asked', events: [], before: {...from, tour: undefined}}}
+  const focus = TASKS[tour.at].showsLogs ? 'replicas' : model.focus
+  return {...from, focus, tour: {...tour, state: 'asked', events: [], before: {...from, tour: undefined}}}
 }
 
 function begun(model: Model, tour: Tour, at: number): Pressed {
   const fresh: Tour = {...tourFrom(at), done: tour.done}
-  return guided({...model, focus: 'events', zoomed: false, tour: fresh})
+  return guided({
+    ...withGroup(model, TASKS[at].showsLogs ? LOAD_PARTITION : METADATA_GROUP),
+    focus: 'events',
+    zoomed: false,
+    tour: fresh,
+  })
 }
 
 /** Handles the tour's own keys. Undefined for any other key. */

@@ -2,6 +2,7 @@ import {METADATA_GROUP} from '../../base/ids.ts'
 import {formatCount} from '../../base/units.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import type {Action} from '../../faults/catalogue.ts'
+import {compareReplicas} from '../../replica-logs/compare.ts'
 import {isRunning} from '../focused.ts'
 import type {Model, StoredVote} from '../model.ts'
 import {checksOf} from '../verify-model.ts'
@@ -19,12 +20,17 @@ export interface Task {
   done(seen: Seen): string | undefined
   /** The task needs a leader in the selected group. If there was none, it restarts when one is elected. */
   ofLeader?: true
+  /** The task is shown on the replica logs of a partition that the load writes to. */
+  showsLogs?: true
   /** A hint for a user who did something else. */
   instead?(seen: Seen): string | undefined
 }
 
 const HEAL: Action = {do: 'heal', start: true}
-const healthy = (now: ClusterSnapshot): Action | undefined => (now.health === 'HEALTHY' ? undefined : HEAL)
+const healthy = (now: ClusterSnapshot): Action | undefined =>
+  now.health === 'HEALTHY' && !now.faults?.length ? undefined : HEAL
+/** Long enough that a write is nearly always waiting for its fsync. */
+const FSYNC_DELAY_MS = 2_000
 
 const findLeader: Task = {
   title: 'Find the leader',
@@ -117,14 +123,15 @@ const bringBack: Task = {
 const cutOff: Task = {
   title: 'Isolate the leader',
   ofLeader: true,
-  ask: 'This time the leader keeps running but loses its network. Select it and partition it from the others. Does the cluster now have two leaders?',
+  showsLogs: true,
+  ask: "Each row below is one node's log, and each number the term of an entry. Select the leader and partition it from the others. What happens to the end of its log?",
   type: was => `${was.leader || 1}  P  and Enter`,
   needs: healthy,
   done: ({now, was}) => {
     const old = nodeIn(now, was.leader)
     if (!old || !isRunning(old) || now.leader === old.id || now.leader === 0) return undefined
     if (now.leaderTerm <= was.leaderTerm || (!isCutOff(old) && old.state !== 'paused')) return undefined
-    return `The majority elected n${now.leader} in term ${now.leaderTerm}. n${old.id} may briefly act as the leader of term ${was.leaderTerm}, but it cannot commit without a majority. Only one leader can acknowledge writes.`
+    return `The majority elected n${now.leader} in term ${now.leaderTerm}. n${old.id} may briefly act as the leader of term ${was.leaderTerm}, but it cannot commit without a majority. What it appended alone is marked "!": the others have term ${now.leaderTerm} there.`
   },
   instead: ({now, was}) => {
     const old = nodeIn(now, was.leader)
@@ -138,19 +145,26 @@ const cutOff: Task = {
 
 const heal: Task = {
   title: 'Heal the network',
-  ask: 'When the partition heals, the old leader finds a new leader in a higher term. Which of the two steps down?',
+  showsLogs: true,
+  ask: 'When the partition heals, the old leader finds a new leader in a higher term. Which of the two steps down, and what becomes of the entries marked "!"?',
   type: () => 'H',
   needs: now => {
     const apart = now.nodes.filter(n => isCutOff(n) || n.state === 'paused')
     if (apart.length === 0 && healthy(now)) return HEAL
     const replaced = now.leader !== 0 && apart.length > 0 && apart.every(n => n.id !== now.leader)
-    return replaced ? undefined : {do: 'partition', who: {role: 'leader'}}
+    return replaced ? undefined : {do: 'partition', who: {role: 'leader', group: now.group}}
   },
-  done: ({now, was}) => {
+  done: ({model, now, was}) => {
     const apart = was.nodes.filter(n => isCutOff(n) || n.state === 'paused')
     const together = now.nodes.every(n => !isRunning(n) || (n.state === 'up' && n.term === now.leaderTerm))
-    if (now.health !== 'HEALTHY' || !together) return undefined
-    return `${named(apart)} did: a node becomes a follower when it sees a higher term, here ${now.leaderTerm}. Any writes it accepted while isolated are overwritten by the log of n${now.leader}. They were never committed or acknowledged.`
+    const {logs, truncations} = model.replicas
+    const differ = logs && compareReplicas(logs).some(({marks}) => marks.length > 0)
+    if (now.health !== 'HEALTHY' || !together || differ) return undefined
+    const tail = truncations[`n${apart[0]?.id}`]
+    const overwritten = tail
+      ? `The log of n${now.leader} has overwritten its log from index ${tail.from}. That part was never committed or acknowledged.`
+      : 'It had appended nothing while isolated, so nothing was overwritten.'
+    return `${named(apart)} did: a node becomes a follower when it sees a higher term, here ${now.leaderTerm}. ${overwritten}`
   },
 }
 
@@ -177,14 +191,23 @@ const powerLost = (seen: Seen) => seen.events.filter(e => e.data?.powerLoss === 
 
 const cutPower: Task = {
   title: 'Cut the power',
-  ask: "A killed process's writes survive in the page cache. A power loss clears that too, and only fsynced data is safe. Cut the power to all nodes at once.",
-  type: () => ':kill --all --power-loss  and Enter',
-  needs: healthy,
+  showsLogs: true,
+  ask: 'The followers now have slow disks, and "*" marks an entry that is not yet fsynced. It would survive a kill, in the page cache, but not a power loss. Cut the power to all nodes.',
+  type: () => ':kill --all --power-loss --lose-all  and Enter',
+  needs: now => {
+    if (now.health !== 'HEALTHY') return HEAL
+    if (now.faults?.some(({kind}) => kind === 'disk')) return undefined
+    const nodes = now.nodes.filter(({id}) => id !== now.leader).map(({id}) => id)
+    return {do: 'disk', who: {nodes}, trouble: {syncDelayMs: FSYNC_DELAY_MS}}
+  },
   done: seen => {
     const lost = new Set(powerLost(seen).map(e => e.node))
     if (!seen.now.nodes.every(n => !isRunning(n) && lost.has(n.id))) return undefined
     const bytes = powerLost(seen).reduce((sum, e) => sum + Number(e.data?.unsyncedBytes ?? 0), 0)
-    const gone = bytes > 0 ? `${formatCount(bytes)} bytes were not yet fsynced` : 'All writes were fsynced'
+    const gone =
+      bytes > 0
+        ? `${formatCount(bytes)} bytes were not yet fsynced, and "-!" marks a lost entry`
+        : 'All writes were fsynced'
     return `All nodes are off. ${gone}. A node must fsync its term, vote and log (Raft's persistent state) before it responds. If it does, no acknowledged write is lost. The next task checks that.`
   },
   instead: seen => {
@@ -203,7 +226,7 @@ const startAll: Task = {
   type: () => ':start  and Enter',
   needs: now => {
     if (now.health === 'DOWN') return undefined
-    return healthy(now) ?? {do: 'kill', who: {role: 'all'}, powerLoss: true}
+    return now.health !== 'HEALTHY' ? HEAL : {do: 'kill', who: {role: 'all'}, powerLoss: true}
   },
   done: ({model, now, events}) => {
     if (now.leader === 0 || down(now).length > 0) return undefined
