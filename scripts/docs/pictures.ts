@@ -1,23 +1,20 @@
-// `npm run docs:pictures`: takes the README's screenshots from real runs. Needs `chromium` on PATH, or CHROMIUM.
+// `npm run docs:pictures`: makes the README's pictures from real runs. Needs `chromium` on PATH, or CHROMIUM.
 import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {setTimeout as delay} from 'node:timers/promises'
 import {pathToFileURL} from 'node:url'
-import serialize from '@xterm/addon-serialize'
-import xterm from '@xterm/headless'
 import {execa} from 'execa'
 import {EXIT} from '../../src/base/errors.ts'
 import {Home, projectRoot} from '../../test/helpers/chronik.ts'
+import {until} from '../../test/helpers/nodes.ts'
 import {PseudoTerminal} from '../../test/helpers/pseudo-terminal.ts'
+import {Recording} from './recording.ts'
 
 const CHROMIUM = process.env.CHROMIUM ?? 'chromium'
-const COLUMNS = 100
-const ROWS = 24
-const TERMINAL_STYLE = `
-  body { margin: 12px; background: #16181d }
-  pre { margin: 0 }
-  span[style*="#cc0000"] { color: #ff7b72 !important } /* xterm's red is too dark here. */
-  pre > div { color: #dcdfe4 !important; background: none !important; font: 15px/18px "DejaVu Sans Mono", monospace !important }`
+const SIZE = {columns: 90, rows: 24}
+const FRAME_MS = 250
+/** How long each state stays in the recording. */
+const HOLD_FRAMES = 12
 
 if ((await execa(CHROMIUM, ['--version'], {reject: false})).failed) {
   console.error(`Cannot run "${CHROMIUM}". Install Chromium, or set CHROMIUM to its path.`)
@@ -26,47 +23,50 @@ if ((await execa(CHROMIUM, ['--version'], {reject: false})).failed) {
 
 const home = new Home()
 try {
-  await screenshot(await dashboardPage(), 'docs/dashboard.png', {width: 928, height: 456})
+  await recordFailover('docs/dashboard.svg')
   await home.ok('cluster', 'down')
   await screenshot(await failingReport(), 'docs/report.png', {width: 1100, height: 742})
 } finally {
   await home.remove()
 }
 
-/** Kills the leader under load, and saves the resulting screen as HTML. */
-async function dashboardPage(): Promise<string> {
+/** Isolates a partition's leader under a load with acks=1, and heals the network. */
+async function recordFailover(target: string): Promise<void> {
   await home.ok('cluster', 'up', '--new-ports')
-  const env = {...home.env, NO_COLOR: undefined, LANG: 'C.UTF-8'}
-  const terminal = new PseudoTerminal(['chronik', 'dashboard'], {columns: COLUMNS, rows: ROWS, env, cwd: home.dir})
-  try {
-    await screenShowing(terminal, /HEALTHY/)
-    terminal.type('b')
-    await screenShowing(terminal, /acked \d{3}/)
-    terminal.type('L')
-    const screen = await screenShowing(terminal, /DEGRADED.*KILLED.*blocked/s)
-    const page = join(home.dir, 'dashboard.html')
-    writeFileSync(page, `<!doctype html><meta charset="utf-8"><style>${TERMINAL_STYLE}</style>${screen}`)
-    return page
-  } finally {
-    terminal.kill()
-    await terminal.ended
+  const options = {...SIZE, env: {...home.env, NO_COLOR: undefined, LANG: 'C.UTF-8'}, cwd: home.dir}
+  const load = new PseudoTerminal(['chronik', 'load', '--acks', '1', '--rate', '15/s'], options)
+  const dashboard = new PseudoTerminal(['chronik', 'dashboard'], options)
+  const recording = new Recording(SIZE)
+  const screen = (): Promise<string> => recording.update(dashboard.output)
+  const shown = (pattern: RegExp): Promise<RegExpExecArray> =>
+    until(async () => pattern.exec(await screen()) ?? undefined, {
+      what: `the screen shows ${pattern}`,
+      withinMs: 60_000,
+    })
+  const recordUntil = async (pattern: RegExp): Promise<void> => {
+    for (let frames = 0, held = 0; held < HOLD_FRAMES; frames++) {
+      const text = await screen()
+      if (frames > 10 * HOLD_FRAMES) throw new Error(`The dashboard did not show ${pattern}:\n${text}`)
+      if (pattern.test(text)) held++
+      recording.addFrame()
+      await delay(FRAME_MS)
+    }
   }
-}
-
-/** Waits until the screen matches `pattern`, and returns it as HTML. */
-async function screenShowing(terminal: PseudoTerminal, pattern: RegExp): Promise<string> {
-  const deadline = Date.now() + 60_000
-  for (;;) {
-    const screen = new xterm.Terminal({cols: COLUMNS, rows: ROWS, allowProposedApi: true})
-    const serializer = new serialize.SerializeAddon()
-    screen.loadAddon(serializer)
-    await new Promise<void>(resolve => screen.write(terminal.output, resolve))
-    const text = Array.from({length: ROWS}, (_, row) => screen.buffer.active.getLine(row)?.translateToString()).join(
-      '\n',
-    )
-    if (pattern.test(text)) return serializer.serializeAsHTML()
-    if (Date.now() > deadline) throw new Error(`The dashboard did not show ${pattern}:\n${text}`)
-    await delay(100)
+  try {
+    await shown(/acked [1-9]/)
+    dashboard.type('g')
+    const [, leader] = await shown(/── load\/0.* n(\d) LEADER +1/s)
+    dashboard.type(leader)
+    await recordUntil(/HEALTHY/)
+    dashboard.type('P\r')
+    await recordUntil(/diverges at/)
+    dashboard.type('H')
+    await recordUntil(/replaced at/)
+    writeFileSync(join(projectRoot, target), recording.toSvg(FRAME_MS))
+    console.log(target)
+  } finally {
+    for (const terminal of [load, dashboard]) terminal.kill()
+    await Promise.all([load.ended, dashboard.ended])
   }
 }
 

@@ -12,7 +12,7 @@ export interface ComparedReplica extends ReplicaLog {
 }
 
 /** The first index at which both logs have an entry, with different terms. */
-export function firstConflict(a: StoredLog, b: StoredLog): Index | undefined {
+function firstConflict(a: StoredLog, b: StoredLog): Index | undefined {
   const starts = [...a.runs, ...b.runs].map(run => run.from).sort((x, y) => x - y)
   return starts.find(index => {
     const [own, other] = [termAt(a.runs, index), termAt(b.runs, index)]
@@ -35,12 +35,22 @@ export function referenceOf(replicas: readonly ReplicaLog[]): ReplicaLog {
   return replicas.toSorted((a, b) => term(b) - term(a) || leads(b) - leads(a) || lastIndexOf(b) - lastIndexOf(a))[0]
 }
 
+function follows(replica: StoredLog, reference: ReplicaLog): boolean {
+  const term = reference.runs.at(-1)?.term ?? reference.leaderTerm
+  return replica.runs.at(-1)?.term === term && firstConflict(replica, reference) === undefined
+}
+
 export function compareReplicas(logs: GroupLogs): ComparedReplica[] {
   const reference = referenceOf(logs.replicas)
+  // The reference may have compacted the entries that a follower with the same log still has.
+  const upToDate = logs.replicas.filter(replica => replica === reference || follows(replica, reference))
   const beforeFirst = firstIndexOf(logs) - 1
   return logs.replicas.map(replica => {
     const last = Math.max(beforeFirst, lastIndexOf(replica))
-    const conflict = firstConflict(replica, reference)
+    const conflict = upToDate
+      .flatMap(other => firstConflict(replica, other) ?? [])
+      .sort((a, b) => a - b)
+      .at(0)
     const marks = [...(replica.marks ?? [])]
     if (conflict !== undefined) marks.push({from: conflict, to: last, note: `diverges at ${conflict}`})
     const matched = conflict === undefined ? last : conflict - 1

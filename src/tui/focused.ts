@@ -28,6 +28,10 @@ export function isRunning(node: NodeView): boolean {
   return node.pid !== undefined
 }
 
+export function isCutOff(node: NodeView): boolean {
+  return isRunning(node) && node.faults.includes('cut off')
+}
+
 /** The metadata group, then the partitions by name, with those of internal topics last. */
 export function groupsOf(snapshot: ClusterSnapshot): GroupName[] {
   const names = new Set<GroupName>()

@@ -1,15 +1,17 @@
 import type {PartitionState} from '../contracts/node-state.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
-import {isRunning} from './focused.ts'
+import {isCutOff, isRunning} from './focused.ts'
 
 /** The partitions that running nodes report. The leader's view takes precedence. */
 export function partitionsOf(shown: ClusterSnapshot): PartitionState[] {
   const found = new Map<string, PartitionState>()
-  for (const node of shown.nodes) {
-    if (!isRunning(node)) continue
+  const running = shown.nodes.filter(isRunning)
+  // Without a pre-vote, an isolated node raises its term and knows no leader.
+  for (const node of [...running.filter(n => !isCutOff(n)), ...running.filter(isCutOff)]) {
     for (const p of node.live?.partitions ?? []) {
       const key = `${p.topic}/${p.partition}`
       const before = found.get(key)
+      if (before && p.leader === 0 && isCutOff(node)) continue
       const better = !before || p.epoch > before.epoch || (p.epoch === before.epoch && p.leader === node.id)
       if (better) found.set(key, p)
     }

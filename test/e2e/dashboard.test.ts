@@ -121,6 +121,42 @@ describe('dashboard', {timeout: 120_000}, () => {
     await left(terminal)
   })
 
+  it("an isolated leader's tail is marked where wal diff finds it, and replaced after healing", async ({skip}) => {
+    skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal')
+    const terminal = dashboard()
+    await shows(terminal, 'HEALTHY')
+    terminal.type('b')
+    await shows(terminal, /acked [1-9]/)
+    terminal.type('gd')
+    await shows(terminal, 'Replica logs ── load/0')
+    // On a busy machine, the leader may step down before a write reaches it.
+    const at = await until(
+      async () => {
+        await home.ok('heal')
+        await home.ok('partition', '--leader', '-t', 'load')
+        const pairs = await until(
+          async () => {
+            const {stdout} = await home.run(['wal', 'diff', '-t', 'load', '--json'])
+            const found = stdout
+              .trim()
+              .split('\n')
+              .map(line => JSON.parse(line))
+            return found.some(({left, right}) => Math.abs(left.lastIndex - right.lastIndex) > 10) ? found : undefined
+          },
+          {what: 'the majority continues', withinMs: 30_000},
+        )
+        return pairs.find(({verdict}) => verdict === 'tail')?.at
+      },
+      {what: 'a diverged tail', withinMs: 90_000},
+    )
+    await shows(terminal, `diverges at ${at}`)
+    expect((await home.ok('wal', 'diff', '-t', 'load')).stdout).toMatch(new RegExp(`\\d!.* at ${at}`))
+    terminal.type('H')
+    await shows(terminal, `replaced at ${at}`)
+    terminal.type('q')
+    await left(terminal)
+  })
+
   it('Ctrl-C, SIGTERM and SIGHUP leave it as q does', async ({skip}) => {
     skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal')
     for (const how of ['ctrl-c', 'SIGTERM', 'SIGHUP'] as const) {

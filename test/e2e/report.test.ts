@@ -1,6 +1,7 @@
 import {appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {type LogCapture, readCaptures} from '../../src/evidence/log-captures/file.ts'
 import {Home} from '../helpers/chronik.ts'
 import {reportSchema} from '../report/report-schema.ts'
 
@@ -72,6 +73,10 @@ describe('report', () => {
     expect(done.stdout.trim()).toBe(`~/.local/state/chronik/runs/${first}/report.html`)
     const page = readFileSync(join(home.runs, first, 'report.html'), 'utf8')
     expect(page.includes('5 checks ran, and all passed.')).toBe(true)
+    const [before, after] = readCaptures(join(home.runs, first))
+    const statusOf = ({groups}: LogCapture) => groups[1].replicas.find(r => r.name === `n${before.restarts}`)?.status
+    expect([statusOf(before), statusOf(after)]).toEqual(['killed', expect.stringMatching(/follower|LEADER/)])
+    expect(page.match(/<details class="restart"/g)).toHaveLength(1)
     expect(readFileSync(join(home.runs, second, 'report.html'), 'utf8').includes('Why it failed')).toBe(true)
   })
 

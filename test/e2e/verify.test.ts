@@ -73,6 +73,7 @@ describe('verify recovery', () => {
       'evidence.jsonl.gz',
       'history.jsonl',
       'plan.json',
+      'replica-logs.jsonl',
       'report.html',
       'report.json',
       'report.md',

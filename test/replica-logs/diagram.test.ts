@@ -17,6 +17,14 @@ describe('comparing replica logs', () => {
     expect(current.marks).toEqual([])
   })
 
+  it('finds the divergence through a follower if the leader has compacted it', () => {
+    expect(notesOf('LEADER S35 2x9 |', '1x34 2x10 |', '1x34 | 1')).toEqual([
+      [],
+      [],
+      ['diverges at 35', '1 uncommitted'],
+    ])
+  })
+
   it('does not call entries uncommitted that the leader has committed', () => {
     expect(notesOf('LEADER 1x9 | 1', '1x5 | 1x2 ~ 1')).toEqual([['1 uncommitted'], ['1 not fsynced', '2 behind']])
   })

@@ -42,6 +42,17 @@ const check = z.strictObject({
   seen: z.string(),
   because: z.string(),
   lines: z.array(z.strictObject({label: z.string(), text: z.string(), context: z.literal(true).optional()})),
+  entries: z
+    .array(
+      z.strictObject({
+        group: z.string(),
+        node: count,
+        indexes: z.strictObject({from: count, to: count}).optional(),
+        offset: count.optional(),
+        note: z.string().optional(),
+      }),
+    )
+    .optional(),
   calls: z.array(z.strictObject({number: count, text: z.string()})).optional(),
   cites: z.array(cite),
   loss,

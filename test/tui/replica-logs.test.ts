@@ -5,6 +5,7 @@ import {frame} from '../../src/tui/frame.ts'
 import {pressed} from '../../src/tui/keys.ts'
 import {asciiOnly, cells, plainText} from '../../src/tui/lines.ts'
 import type {Model} from '../../src/tui/model.ts'
+import {unwritable} from '../../src/tui/partitions.ts'
 import {logsOf} from '../replica-logs/sample.ts'
 import {drawn, killedLeader, NOW, snapshot, told, upNode} from './sample.ts'
 
@@ -60,6 +61,23 @@ describe('the replica logs pane', () => {
     [['left', 'g'], undefined],
   ])('%j puts the cursor on %s', (typed, cursor) => {
     expect(keys(showing(ISOLATED), '1', ...typed).replicas.cursor).toBe(cursor)
+  })
+
+  it.each([
+    ['P', 'events'],
+    ['d:kill 2', 'replicas'],
+    ['d:link ls', 'output'],
+    ['d:status', 'output'],
+  ])('after %s and Enter, the focus is on %s', (typed, focus) => {
+    expect(keys(showing(ISOLATED), ...typed, 'enter').focus).toBe(focus)
+  })
+
+  it('does not take an isolated candidate as a sign that its partitions have no leader', () => {
+    const candidate = upNode(3)
+    for (const partition of candidate.live?.partitions ?? []) Object.assign(partition, {leader: 0, epoch: 9})
+    const count = (faults: string[]) =>
+      unwritable(snapshot({nodes: [{...candidate, faults}, upNode(1), upNode(2)]})).length
+    expect([count(['cut off']), count([])]).toEqual([0, 3])
   })
 
   it('ignores a late result for another group', () => {

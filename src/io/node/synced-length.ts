@@ -1,6 +1,15 @@
 import {relative} from 'node:path'
+import {nodeFiles} from './read-only-files.ts'
+import {PAGE} from './undo-journal/contents.ts'
 import {FileHistory} from './undo-journal/file-history.ts'
-import {hasJournal, readChangedFile, readHeader, readRecords, WRITEBACK_SECONDS} from './undo-journal/journal.ts'
+import {
+  hasJournal,
+  type Image,
+  readChangedFile,
+  readHeader,
+  readRecords,
+  WRITEBACK_SECONDS,
+} from './undo-journal/journal.ts'
 import {readSideLog} from './unsynced.ts'
 
 /** The length up to which a power loss would leave a file intact. Infinity: all of it. */
@@ -23,5 +32,14 @@ function fromJournal(side: string, path: string): number {
   const options = {size: Infinity, writtenBack, replacements: [], lastChange: 0}
   const {syncedLength, images} = new FileHistory(file, readRecords(side, file.id), options)
   // A preallocated file is overwritten, not extended.
-  return images.reduce((length, image) => (image.isSync ? length : Math.min(length, image.at)), syncedLength)
+  const [first] = images.filter(image => !image.isSync).sort((a, b) => a.at - b.at)
+  return first ? Math.min(syncedLength, firstChange(path, first)) : syncedLength
+}
+
+/** An image covers whole pages, and the start of the first one may not have changed. */
+function firstChange(path: string, {at, length, bytes}: Image): number {
+  const current = new Uint8Array(Math.min(length, PAGE))
+  nodeFiles.readAt(path, at, current)
+  const changed = current.findIndex((byte, i) => byte !== (bytes?.[i] ?? 0))
+  return at + (changed < 0 ? current.length : changed)
 }

@@ -1,4 +1,5 @@
 // The keys while the user types a line or answers a question.
+import {definitionOf} from '../../faults/catalogue.ts'
 import {act, alive, begun, type Key, only, type Pressed, withMessage} from '../effects.ts'
 import {emptied, type Model} from '../model.ts'
 import {withPane} from '../pane-state.ts'
@@ -37,9 +38,16 @@ export function runLine(model: Model, text: string): Pressed {
   if (words.length === 0) return only(model)
   if (words[0] === 'dashboard' || words[0] === 'dash') return withMessage(model, ': the dashboard is already open')
   const started = begun(model, `chronik ${text.trim().replace(/^chronik\s+/, '')}`)
+  if (keepsPane(model, words)) return only(started.model, {effect: 'inject', id: started.id, words})
   const panes = {...model.panes, output: emptied(model.panes.output)}
   const command = {...started.model.command, args: words}
   return only({...started.model, command, panes, focus: 'output'}, {effect: 'run', id: started.id, words})
+}
+
+/** A fault's output must not replace the replica logs, which show its effect. `P` types `partition` or `heal`. */
+function keepsPane({focus}: Model, [verb, ...rest]: readonly string[]): boolean {
+  if (rest.some(word => ['ls', '-h', '--help', '--json'].includes(word))) return false
+  return focus === 'replicas' ? definitionOf({do: verb}) !== undefined : verb === 'partition' || verb === 'heal'
 }
 
 export function answered(model: Model, key: Key): Pressed {

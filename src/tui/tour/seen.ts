@@ -28,10 +28,6 @@ export function nodeIn(shown: ClusterSnapshot, id: NodeId): NodeView | undefined
   return shown.nodes.find(n => n.id === id)
 }
 
-export function isCutOff(node: NodeView): boolean {
-  return isRunning(node) && node.faults.includes('cut off')
-}
-
 export function down(shown: ClusterSnapshot): NodeView[] {
   return shown.nodes.filter(n => !isRunning(n))
 }

@@ -3,10 +3,10 @@ import {formatCount} from '../../base/units.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import {compareReplicas} from '../../replica-logs/compare.ts'
-import {isRunning} from '../focused.ts'
+import {isCutOff, isRunning} from '../focused.ts'
 import type {Model, StoredVote} from '../model.ts'
 import {checksOf} from '../verify-model.ts'
-import {down, isCutOff, named, nodeIn, records, type Seen} from './seen.ts'
+import {down, named, nodeIn, records, type Seen} from './seen.ts'
 
 /** One task of the tour: its instructions, its test for completion, and its explanation. */
 export interface Task {
