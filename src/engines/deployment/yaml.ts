@@ -22,16 +22,23 @@ export function parseYaml(text: string): YamlValue[] {
   const options = {schema: 'failsafe', merge: true, uniqueKeys: false, logLevel: 'error'} as const
   return parseAllDocuments(text, {...options, customTags: ['null']}).map(document => {
     const [error] = document.errors
-    if (error && /\{\{|\{%/.test(text))
-      throw new FileProblem('it is a template of a YAML file. Render it first, for example with helm template.')
-    // The other lines of the message quote the file.
-    if (error) throw new FileProblem(`invalid YAML: ${error.message.split('\n')[0].replace(/:$/, '')}.`)
+    if (error) throw syntaxProblem(error, text)
     try {
       return new YamlValue(document.toJS({maxAliasCount: ALIASES_MAX}))
     } catch (thrown) {
       throw new FileProblem(`invalid YAML: ${messageOf(thrown)}.`)
     }
   })
+}
+
+function syntaxProblem({message}: Error, text: string): FileProblem {
+  // The other lines of the message quote the file.
+  const cause = message.split('\n')[0].replace(/:$/, '')
+  const template = /\{\{|\{%/.test(text) ? ' If it is a template, render it first.' : ''
+  // Go's parser accepts some files that the specification forbids.
+  return new FileProblem(
+    `invalid YAML: ${cause}.${template} If Compose accepts it, pass the output of docker compose config.`,
+  )
 }
 
 /** A part of a document, which may be absent. */
