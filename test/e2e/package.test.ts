@@ -131,6 +131,7 @@ describe('package', () => {
         'dist/supervisor.js',
         'dist/supervisor.cjs',
         'dist/types/**',
+        'dist/yaml.cjs',
         'native/SHA256SUMS',
         'native/build.sh',
         ...readdirSync(join(projectRoot, 'native')).flatMap(name => (/\.[ch]$/.test(name) ? `native/${name}` : [])),
