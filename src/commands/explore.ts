@@ -64,7 +64,7 @@ export default class Explore extends BaseCommand {
       summary: 'number of parallel runs (default: based on CPU load and memory)',
     }),
     shard: Flags.string({helpValue: 'I/N', summary: 'run only every Nth schedule of the seed, starting with number I'}),
-    rate: rateFlag({helpValue: 'R/s', max: 100_000, summary: 'writes per second (default: 25/s or 100/s)'}),
+    rate: rateFlag({helpValue: 'R/s', max: 100_000, summary: 'writes per second (default: 25/s, 100/s or 1000/s)'}),
     'fail-fast': Flags.boolean({summary: 'stop searching at the first finding'}),
     ...reduceFlags,
   }

@@ -29,8 +29,8 @@ const MISSING_MS = 10_000
 
 /** How a lab's workloads reach the cluster, and what they can do there. */
 export interface LabClients extends Support, WorkloadAccess {
-  /** A new set of clients. It is a `KafkaDriver` if `kafkajs` is true. */
   isUp(node: NodeId): boolean
+  /** A new set of clients. It is a `KafkaDriver` if `kafkajs` is true. */
   driver(): LogDriver
   /** Opens the engine's own client. Absent if it has none. */
   openOwn?(): CheckedClient

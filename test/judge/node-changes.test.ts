@@ -43,6 +43,21 @@ it.each([
 })
 
 it.each([
+  ['deleted', 'pass'],
+  ['recreated', 'fail'],
+])('a topic was deleted and recreated, and the %s one restarts at term 0', (topicId, result) => {
+  const old = {group: 't/0', incarnation: 'old2'}
+  const changes = [
+    change(2, {...old, topicId: 'deleted', atMs: 1_000}),
+    change(2, {...old, topicId: 'recreated', atMs: 1_500}),
+    change(2, {group: 't/0', topicId, atMs: 2_000, term: 0}),
+  ]
+  const deletion = {number: 1, workload: 'administration', process: 't', f: 'delete', request: {topic: 't'}}
+  const calls = [{...deletion, invokedAtMs: 1_100, endedAtMs: 1_200, result: 'ok' as const}]
+  expect(runCheck(findCheck('term-never-falls')!, evidence({changes, calls}), about, '').result).toBe(result)
+})
+
+it.each([
   [[1, 2, 4], 'lost'],
   [[1, 2, 3], 'fail'],
 ])('after a replica has moved from n3 to n4, a power loss of %j is judged by the new replicas: %s', (nodes, outcome) => {
