@@ -1,23 +1,19 @@
-import {EventEmitter} from 'node:events'
 import {writeSync} from 'node:fs'
 
 const ENTER = '\u001b[?1049h\u001b[H\u001b[2J\u001b[?25l'
 const LEAVE = '\u001b[0m\u001b[?25h\u001b[?1049l'
 
 /**
- * The terminal's alternate screen, as a stream to which ink writes whole frames (its `debug` option). Only changed
- * rows reach the terminal. On its own, ink 6 either clears the scrollback when a frame is as high as the screen, or
- * draws one row too low (`incrementalRendering`).
+ * The terminal's alternate screen, on which only changed rows are drawn. ink 6 would either clear the scrollback when a
+ * frame is as high as the screen, or draw one row too low (`incrementalRendering`).
  */
-export class Screen extends EventEmitter {
-  readonly isTTY = true
+export class Screen {
   readonly #stream: NodeJS.WriteStream
   readonly #resized: () => void
   #inside = false
   #shown: string[] = []
 
   constructor(stream: NodeJS.WriteStream, onResize: () => void) {
-    super()
     this.#stream = stream
     this.#resized = onResize
   }
@@ -30,16 +26,14 @@ export class Screen extends EventEmitter {
     return this.#stream.rows || 24
   }
 
-  /** Draws a frame. ink's cursor codes are ignored, because this class writes its own. */
-  write(text: string, done?: unknown): boolean {
-    if (typeof done === 'function') done()
-    if (!this.#inside || text === '' || text.startsWith('\u001b[?')) return true
-    const rows = text.split('\n').slice(0, this.rows)
+  draw(frame: readonly string[]): void {
+    if (!this.#inside) return
+    const rows = frame.slice(0, this.rows)
     let changes = ''
     for (let i = 0; i < Math.max(rows.length, this.#shown.length); i++)
       if (rows[i] !== this.#shown[i]) changes += `\u001b[${i + 1};1H\u001b[0m\u001b[2K${rows[i] ?? ''}`
     this.#shown = rows
-    return changes === '' ? true : this.#stream.write(changes)
+    if (changes !== '') this.#stream.write(changes)
   }
 
   enter(): void {

@@ -1,6 +1,3 @@
-import {type Instance, render} from 'ink'
-import {createElement} from 'react'
-import {App} from './App.tsx'
 import {Connection} from './connection.ts'
 import type {Effect} from './effects.ts'
 import {Feeds} from './feeds.ts'
@@ -11,11 +8,13 @@ import {pressed} from './keys.ts'
 import {asciiOnly, type Size} from './lines.ts'
 import type {Model, Tour} from './model.ts'
 import {type Input, reduce} from './reduce.ts'
+import {Renderer} from './renderer.ts'
 import {ReplicaReader} from './replica-logs/reader.ts'
 import {Screen} from './screen.ts'
 import {guided} from './tour/guide.ts'
 
-const PAINT_MS = 60
+/** Changes are collected for this long. A key is painted at once. */
+const PAINT_MS = 200
 const FEED_MS = 250
 const POLL_MS = 1_000
 
@@ -47,7 +46,7 @@ export class Session {
   readonly #replicas: ReplicaReader
   readonly screen: Screen
   #model: Model
-  #ink: Instance | undefined
+  #renderer: Renderer | undefined
   #painting: NodeJS.Timeout | undefined
   #timers: NodeJS.Timeout[] = []
   #leave: (left: SessionEnd) => void = () => undefined
@@ -74,15 +73,9 @@ export class Session {
     await this.#connection.connect()
     try {
       this.screen.enter()
-      this.#ink = render(this.#element(), {
-        stdout: this.screen as unknown as NodeJS.WriteStream,
-        stdin: this.#o.stdin,
-        stderr: this.screen as unknown as NodeJS.WriteStream,
-        exitOnCtrlC: false,
-        patchConsole: false,
-        // Whole frames, which the screen compares row by row.
-        debug: true,
-      })
+      const {stdin, colour} = this.#o
+      this.#renderer = new Renderer({stdin, colour, onKey: key => this.#guarded(() => this.#key(key))})
+      this.#paint()
       if (this.#o.load) this.#perform({effect: 'load', on: true})
       return await new Promise<SessionEnd>((resolve, reject) => {
         this.#leave = resolve
@@ -91,7 +84,7 @@ export class Session {
           setInterval(() => this.#guarded(() => this.#readFiles()), FEED_MS),
           setInterval(() => void this.#connection.poll(), POLL_MS),
         )
-        this.#ink?.waitUntilExit().catch(reject)
+        this.#renderer?.exited.catch(reject)
       })
     } finally {
       this.close()
@@ -105,7 +98,7 @@ export class Session {
     for (const timer of this.#timers) clearInterval(timer)
     clearTimeout(this.#painting)
     try {
-      this.#ink?.unmount()
+      this.#renderer?.close()
     } finally {
       this.screen.leave()
     }
@@ -144,23 +137,15 @@ export class Session {
     for (const effect of effects) this.#perform(effect)
   }
 
-  #element() {
-    const size = sizeOf(this.screen)
-    const lines = frame(this.#model, size)
-    return createElement(App, {
-      lines: this.#o.unicode ? lines : lines.map(asciiOnly),
-      colour: this.#o.colour,
-      onKey: (key: string) => this.#guarded(() => this.#key(key)),
-    })
-  }
-
   #paint(): void {
     clearTimeout(this.#painting)
     this.#painting = undefined
     if (this.#over) return
     const latest = this.#connection.takeSnapshot()
     if (latest) this.#take({what: 'snapshot', snapshot: latest, nowMs: Date.now()})
-    this.#ink?.rerender(this.#element())
+    const size = sizeOf(this.screen)
+    const lines = frame(this.#model, size)
+    this.screen.draw(this.#renderer?.render(this.#o.unicode ? lines : lines.map(asciiOnly), size.columns) ?? [])
   }
 
   #paintSoon(): void {
