@@ -17,6 +17,8 @@ import {Offsets} from './offsets.ts'
 
 /** More records for one input than any fan-out explains. */
 const RECORDS_PER_INPUT_MAX = 20_000
+/** An input that returns to its own topic this often, each time with another output, will not stop. */
+const FEEDBACK_ROUNDS_MAX = 50
 
 /**
  * Collects the evidence, and keeps the indexes that tell how far the service has got. It gives no verdicts. Only work
@@ -85,6 +87,7 @@ export class Progress {
   appended(write: Write): void {
     const rounds = [...new Set(write.numbers)].map(number => increment(this.#rounds, `${write.topic} ${number}`))
     if (write.end !== undefined && this.#carriesInputs(write, rounds)) this.#offsets.expect(write, write.end)
+    if (write.numbers.some(number => this.#isFeedback(number, write.topic))) this.flooded = write.topic
   }
 
   /** An input that the service took back from a retry topic is pending again. */
@@ -221,6 +224,11 @@ export class Progress {
     if (numbers.length > 0) return rounds.some(round => round <= READ_BACK_MAX)
     const upstream = this.#offsets.upstreamOf(topic).filter(other => consumedTopics.includes(other))
     return !inputTopics.includes(topic) && !this.#offsets.areCommitted(upstream)
+  }
+
+  #isFeedback(number: number, topic: string): boolean {
+    const repeatsOn = (name: string): boolean => (this.#rounds.get(`${name} ${number}`) ?? 0) > FEEDBACK_ROUNDS_MAX
+    return this.seen.inputTopics.includes(topic) && repeatsOn(topic) && this.seen.outputTopics.some(repeatsOn)
   }
 
   #countProcessed(): void {

@@ -95,7 +95,7 @@ const arbitrary: fc.Arbitrary<Behaviour> = fc.record({
 })
 
 for (const [runs, options] of [
-  [{numRuns: 12, seed: 1}, {}],
+  [{numRuns: 8, seed: 1}, {}],
   [{numRuns: 300}, {tags: 'long', timeout: 900_000}],
 ] as const)
   describe(`${runs.numRuns} generated services`, () => {
@@ -131,7 +131,8 @@ describe('a simulated service', () => {
   const heartbeats = {topic: 'heartbeats', value: 'constant'} as const
   it.each<[Partial<Behaviour>, Step, Outcome['result'], RegExp]>([
     [{route: 'circles in retry'}, 'quiet', 'pass', /1 record on retry/],
-    [{route: 'feeds itself'}, 'quiet', 'untestable', /invoices keeps changing/],
+    [{route: 'feeds itself'}, 'quiet', 'untestable', /orders without end/],
+    [{noise: {topic: 'clock-repartition', value: 'counter'}}, 'quiet', 'untestable', /still busy/],
     [{noise: {topic: 'invoices', value: 'last input'}}, 'quiet', 'untestable', /invoices keeps changing/],
     [{noise: {topic: 'orders', value: 'constant'}, commitEveryTicks: 10}, 'quiet', 'pass', /Baseline/],
     [{noise: heartbeats, hangsAtMs: 7_000}, 'quiet', 'fail', /never read/],

@@ -33,6 +33,7 @@ export interface Behaviour {
   hangsAtMs?: number
 }
 
+const RETRY_EVERY_TICKS = 5
 const NOISE_KEY = utf8('noise')
 
 class Process {
@@ -50,7 +51,7 @@ class Process {
     this.#behaviour = behaviour
     this.#listener = listener
     this.#exit = exit
-    this.#positions = partitionsOf(['orders', 'retry', 'heartbeats']).map(at => ({
+    this.#positions = partitionsOf(['orders', 'retry', 'heartbeats', 'clock-repartition']).map(at => ({
       ...at,
       offset: logOf(at).committed ?? this.#reset(at),
     }))
@@ -73,6 +74,7 @@ class Process {
     this.#ticks++
     for (const at of this.#positions) {
       if (at.topic === 'orders' && given.now() >= hangsAtMs) continue
+      if (at.topic === 'retry' && this.#ticks % RETRY_EVERY_TICKS !== 0) continue
       const records = this.#fetch(at)
       if (
         this.#process(
