@@ -38,6 +38,8 @@ export interface EngineChoice {
 export interface TypedSettings extends Layout {
   set?: readonly string[]
   config?: string
+  /** The options of the cluster, if it exists. */
+  stored?: EngineOptions
 }
 
 /**
@@ -47,7 +49,7 @@ export interface TypedSettings extends Layout {
 export async function configuredEngine(
   word: string | undefined,
   options: UserOptions,
-  {set: pairs = [], config, nodes, controllers}: TypedSettings,
+  {set: pairs = [], config, nodes, controllers, stored}: TypedSettings,
   label = '--set',
 ): Promise<EngineChoice> {
   const resolved = await resolveEngine(word, options)
@@ -57,7 +59,8 @@ export async function configuredEngine(
     throw new UsageError(`The engine ${engine.name} reads no configuration file. Use --engine kafka or nats, or --set.`)
   const set = parsePairs(pairs, label)
   const file = config === undefined ? undefined : {path: config, bytes: readUserBytes(config, CONFIG_MEGABYTES_MAX)}
-  const read = file && readsDeployments ? await readFile(resolved, options, {file, set, nodes, controllers}) : undefined
+  const read =
+    file && readsDeployments ? await readFile(resolved, options, {file, set, nodes, controllers, stored}) : undefined
   const all = {...read?.settings, ...set}
   const {
     properties,
@@ -84,7 +87,7 @@ export async function configuredEngine(
 async function readFile(
   {engine, options}: Awaited<ReturnType<typeof resolveEngine>>,
   {binary, kafkaHome}: UserOptions,
-  request: Pick<FileRequest, 'file' | 'set' | keyof Layout>,
+  request: Pick<FileRequest, 'file' | 'set' | 'stored' | keyof Layout>,
 ): Promise<FileConfiguration> {
   const {readDeployment} = await import('./deployment/index.ts')
   const {available} = await engine.availability(options)

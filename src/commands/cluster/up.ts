@@ -70,7 +70,12 @@ export default class ClusterUp extends BaseCommand {
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof ClusterUp.flags>): Promise<ExitCode> {
-    const {engine, engineOptions, settings, layout} = await chosenEngine({...this.#storedEngine(flags), ...flags})
+    const stored = flags.config && !flags.scratch ? readCluster(this.place()).spec?.engineOptions : undefined
+    const {engine, engineOptions, settings, layout} = await chosenEngine({
+      ...this.#storedEngine(flags),
+      ...flags,
+      stored,
+    })
     this.inform(fileSummary({engineOptions}))
     if (flags.security !== undefined && !contractOf({engine, engineOptions}).bundled)
       throw new UsageError('--security is for --engine embedded')

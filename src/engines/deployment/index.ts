@@ -1,7 +1,8 @@
 // Reads the file of `--config` for a built-in engine.
 import {UsageError} from '../../base/errors.ts'
+import {parseProperties} from '../../base/java-properties.ts'
 import {oneLine} from '../../base/one-line.ts'
-import type {EngineRules, FileOrigin} from '../../contracts/engine.ts'
+import type {EngineOptions, EngineRules, FileOrigin} from '../../contracts/engine.ts'
 import {describeSize} from '../../contracts/layout.ts'
 import {releaseInSeries} from '../kafka/find.ts'
 import {isOlder} from '../releases.ts'
@@ -24,6 +25,8 @@ export interface FileRequest extends Overrides {
   env: Variables
   /** What runs if neither the flags nor the file name a release. */
   defaultRelease?: string
+  /** Those of an existing cluster that is started again. */
+  stored?: EngineOptions
 }
 
 export interface FileConfiguration {
@@ -43,7 +46,9 @@ export function readDeployment(request: FileRequest): FileConfiguration {
   try {
     reader = readerOf(source)
     if (reader.engine !== request.engine) throw new FileProblem(`it needs --engine ${reader.engine}.`)
-    return configurationOf(reader, source, request)
+    const configuration = configurationOf(reader, source, request)
+    const {origin, properties = {}} = request.stored ?? {}
+    return origin?.file && !origin.summary ? asCreated(configuration, properties, source) : configuration
   } catch (error) {
     if (!(error instanceof FileProblem)) throw error
     throw new UsageError(oneLine(`${source.path}${reader ? ` (${reader.format})` : ''}: ${error.message}`))
@@ -81,6 +86,16 @@ function configurationOf(reader: Reader, source: Source, request: FileRequest): 
       spelled: spelledAdvice(syntax, request),
     },
   }
+}
+
+/** Earlier versions of chronik inferred no release, size or replication factor from a file. Their clusters keep that. */
+function asCreated(read: FileConfiguration, stored: Settings, {bytes}: Source): FileConfiguration {
+  const stated = parseProperties(bytes)
+  const settings = Object.fromEntries([
+    ...Object.entries(stored).filter(([name]) => stated.has(name)),
+    ...Object.entries(read.settings).filter(([name]) => name !== REPLICAS || stated.has(name)),
+  ])
+  return {...read, settings, layout: {}, release: undefined, origin: {...read.origin, summary: [], warnings: []}}
 }
 
 function statedRelease({release, groups}: Deployment): string | undefined {
