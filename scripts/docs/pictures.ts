@@ -32,7 +32,7 @@ try {
 
 /** Isolates a partition's leader under a load with acks=1, and heals the network. */
 async function recordFailover(target: string): Promise<void> {
-  await home.ok('cluster', 'up', '--new-ports')
+  await home.ok('cluster', 'up', '--new-ports', '--set', 'timing=calm')
   const options = {...SIZE, env: {...home.env, NO_COLOR: undefined, LANG: 'C.UTF-8'}, cwd: home.dir}
   const load = new PseudoTerminal(['chronik', 'load', '--acks', '1', '--rate', '15/s'], options)
   const dashboard = new PseudoTerminal(['chronik', 'dashboard'], options)
