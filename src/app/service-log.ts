@@ -26,6 +26,12 @@ export function excerptOf(log: string, from = 0): string[] {
   return lines.filter((_, at) => errors.includes(at) || at >= lines.length - last).map(shown)
 }
 
+/** The last error after byte `from`. */
+export function lastErrorIn(log: string, from: number): string | undefined {
+  const line = messagesIn(log, from).findLast(one => THROWN.test(one) || LOGGED_ERROR.test(one))
+  return line && shown(line)
+}
+
 function messagesIn(log: string, from: number): string[] {
   return stripVTControlCharacters(tailOf(log, from))
     .split(/[\r\n]+/)

@@ -5,7 +5,7 @@ import type {Incarnation} from '../judge/app/evidence.ts'
 import {Instance} from './instance.ts'
 import {fill} from './placeholders.ts'
 import {type Brokers, InstanceProxy} from './proxy.ts'
-import {excerptOf, logSize} from './service-log.ts'
+import {excerptOf, lastErrorIn, logSize} from './service-log.ts'
 import type {AppSpec} from './spec.ts'
 import {ADDRESS_NAMES} from './start-hints.ts'
 import type {TrafficObserver} from './traffic-observer.ts'
@@ -107,6 +107,16 @@ export class Service {
   /** An excerpt of the first log that is not empty. */
   lastLines(): string[] {
     return [...this.values.values()].map(({log}) => excerptOf(log)).find(lines => lines.length > 0) ?? []
+  }
+
+  /** Returns a function that lists the last error that each instance has logged from now on. */
+  watchErrors(): () => Array<{instance: number; text: string}> {
+    const starts = new Map([...this.values.values()].map(({log}) => [log, logSize(log)]))
+    return () =>
+      [...this.values.values()].flatMap(({instance, log}) => {
+        const text = lastErrorIn(log, starts.get(log) ?? 0)
+        return text ? [{instance, text}] : []
+      })
   }
 
   async #allocate(instance: number): Promise<InstanceValues> {

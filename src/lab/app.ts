@@ -20,6 +20,7 @@ import type {AppCase} from '../judge/app/app-case.ts'
 import {describeBaseline} from '../judge/app/baseline.ts'
 import {appChecks} from '../judge/app/checks.ts'
 import {finalValuesMatch} from '../judge/app/final-values.ts'
+import {withLoggedErrors} from '../judge/app/logged-errors.ts'
 import {longestPauseMs} from '../judge/app/longest-pause.ts'
 import {blindSpotsOf, risksOf} from '../judge/app/notes.ts'
 import {WRITER_CHECKS} from '../judge/app/writer-checks.ts'
@@ -179,6 +180,7 @@ export class LabApp implements App {
     const {seen, spec} = this.#session
     // Instances that exited in the step before have been reported there.
     for (let n = 1; n <= spec.instances; n++) await this.add(n)
+    const errors = this.#session.service.watchErrors()
     const stop = new AbortController()
     const running = workload.run(stop.signal)
     await workload.processed(workload.few, spec.standsMs)
@@ -189,8 +191,10 @@ export class LabApp implements App {
     await workload.finalRead()
     this.#copyBrokerFaults()
     const about = workload.takeCase()
-    for (const {title, check} of seen.source === 'none' ? WRITER_CHECKS : appChecks(seen))
-      this.#context.judged(title, check(about))
+    const checks = seen.source === 'none' ? WRITER_CHECKS : appChecks(seen)
+    const judgements = checks.map(({check}) => check(about))
+    for (const [at, one] of withLoggedErrors(judgements, errors()).entries())
+      this.#context.judged(checks[at].title, one)
     this.#summarize(about, faultMs)
     // The next step restarts them, so that each hang is reported once.
     for (const instance of new Set(about.dropouts?.instances.map(d => d.instance)))

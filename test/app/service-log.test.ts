@@ -4,6 +4,8 @@ import {join} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
 import {excerptOf} from '../../src/app/service-log.ts'
 import {exitHint} from '../../src/app/start-hints.ts'
+import {withLoggedErrors} from '../../src/judge/app/logged-errors.ts'
+import {fail, pass} from '../../src/judge/verdict.ts'
 
 const dir = mkdtempSync(join(tmpdir(), 'chronik-log-'))
 afterAll(() => rmSync(dir, {recursive: true}))
@@ -47,4 +49,10 @@ it('gives a hint only if something points to it', () => {
   expect(hint('listen EADDRINUSE')).toContain('{port}')
   expect(hint('bad port', '{bootstrap}')).toContain('{broker}')
   expect([hint('no list'), hint('no list', '{bootstrap}', true)]).toEqual([undefined, undefined])
+})
+
+it('adds logged errors to the first failure only, and none twice', () => {
+  const found = {expected: '', seen: '', lines: [{label: '', text: 'a'}]}
+  const errors = ['a', 'b'].map(text => ({instance: 1, text}))
+  expect(withLoggedErrors([pass(found), fail(found), fail(found)], errors).map(j => j.lines?.length)).toEqual([1, 2, 1])
 })
