@@ -43,7 +43,7 @@ describe('docs', () => {
   })
 
   it('the architecture page describes every module', () => {
-    const described = [...read('docs/architecture.md').matchAll(/^\| `([a-z]+)` \|/gm)].map(([, name]) => name)
+    const described = [...read('docs/architecture.md').matchAll(/^\| `([a-z-]+)` \|/gm)].map(([, name]) => name)
     expect(described.sort()).toEqual(readdirSync(join(projectRoot, 'src')).sort())
   })
 

@@ -1,5 +1,5 @@
 // Adds what a node reports to what its files hold.
-import {type GroupName, groupName} from '../base/ids.ts'
+import {type GroupName, groupName, type Index} from '../base/ids.ts'
 import {formatCount} from '../base/units.ts'
 import type {GroupState, PartitionState} from '../contracts/node-state.ts'
 import type {NodeView} from '../contracts/supervisor-protocol.ts'
@@ -12,6 +12,16 @@ export function holdsReplica(view: NodeView, group: GroupName): boolean {
   return raftState(view, group) !== undefined || partitionState(view, group)?.replicas.includes(view.id) === true
 }
 
+/** Only the embedded broker reports what it has fsynced. Undefined if the files are newer than the report. */
+export function reportedSync(log: StoredLog, view: NodeView, group: GroupName): Index | undefined {
+  const raft = raftState(view, group)
+  return raft && isCurrent(raft, log) ? raft.synced : undefined
+}
+
+function isCurrent({lastIndex, commit}: GroupState, log: StoredLog): boolean {
+  return lastIndexOf(log) <= lastIndex && (log.commit ?? 0) <= commit
+}
+
 export function withNodeState(log: StoredLog, view: NodeView, group: GroupName): ReplicaLog {
   const replica = {...log, name: `n${view.id}`}
   const raft = raftState(view, group)
@@ -20,7 +30,7 @@ export function withNodeState(log: StoredLog, view: NodeView, group: GroupName):
   if (raft) {
     const commit = Math.min(lastIndexOf(log), Math.max(raft.commit, log.commit ?? 0))
     const leaderTerm = raft.role === 'leader' ? raft.term : undefined
-    return {...replica, status: STATUS[raft.role], leaderTerm, commit, isCommitCurrent: true}
+    return {...replica, status: STATUS[raft.role], leaderTerm, commit, isCommitCurrent: isCurrent(raft, log)}
   }
   const partition = partitionState(view, group)
   if (!partition) return {...replica, status: view.state}

@@ -66,11 +66,15 @@ export class LogRecorder {
     if (subject) this.#append({check: verdict.number, groups: [withMarksOf(verdict, subject, evidence), ...others]})
   }
 
-  /** The metadata, and the partitions that were written last. */
+  /** The metadata, and the busiest and the newest partitions. */
   #currentGroups(): GroupName[] {
     const sends = this.#book.evidence.history.slice(-RECENT_OPERATIONS).filter(operation => operation.do === 'send')
-    const written = new Set(sends.reverse().map(({topic, partition}) => groupName(topic, partition)))
-    return [this.#snapshot().group, ...[...written].slice(0, PARTITIONS_MAX).sort()]
+    const writes = new Map<GroupName, number>()
+    for (const group of sends.map(send => groupName(send.topic, send.partition)))
+      writes.set(group, (writes.get(group) ?? 0) + 1)
+    const newest = [...writes].slice(-PARTITIONS_MAX / 2)
+    const busiest = [...writes].sort((a, b) => b[1] - a[1]).slice(0, PARTITIONS_MAX / 2)
+    return [this.#snapshot().group, ...[...busiest, ...newest].map(([group]) => group)]
   }
 
   /** A store keeps everything in its metadata group, so that is always read. */

@@ -10,7 +10,7 @@ import {nodeFiles} from '../../io/node/read-only-files.ts'
 import {syncedLengths} from '../../io/node/synced-length.ts'
 import {unsyncedDirOf} from '../../supervisor/files/spec.ts'
 import type {DecodedEntry, GroupLogs, LogKind, ReplicaLog, StoredLog} from '../model.ts'
-import {holdsReplica, withNodeState} from '../node-state.ts'
+import {holdsReplica, reportedSync, withNodeState} from '../node-state.ts'
 import {engineSource} from './engine-source.ts'
 import {kafkaSource} from './kafka-source.ts'
 import {LogIndex} from './log-index.ts'
@@ -81,11 +81,10 @@ export class ClusterLogs {
     const index = this.#indexOf(view, group)
     const isRunning = view.state === 'up' || view.pid !== undefined
     if (!index.update(source, {isRunning, untilMs})) return undefined
-    // Only the embedded broker reports what it has fsynced.
-    if (isRunning && contractOf(snapshot).bundled)
-      return {...index.log(), synced: view.live?.groups.find(state => state.group === group)?.synced}
+    const log = index.log()
+    if (isRunning && contractOf(snapshot).bundled) return {...log, synced: reportedSync(log, view, group)}
     const lengths = snapshot.disk && syncedLengths(view.dataDir, unsyncedDirOf(snapshot.dir, view.id))
-    return {...index.log(), synced: lengths && index.syncedIndex(source, lengths)}
+    return {...log, synced: lengths && index.syncedIndex(source, lengths)}
   }
 
   #indexOf({id}: NodeView, group: GroupName): LogIndex {

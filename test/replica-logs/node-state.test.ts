@@ -1,0 +1,23 @@
+import {expect, it} from 'vitest'
+import {reportedSync, withNodeState} from '../../src/replica-logs/node-state.ts'
+import {killedNode, upNode} from '../tui/sample.ts'
+import {replicaOf} from './sample.ts'
+
+// These nodes have reported 59 entries as committed and fsynced.
+const GROUP = 'load/0'
+
+it.each([
+  ['1x50 | 1x9', {commit: 59, isCommitCurrent: true}, 59],
+  ['1x62 | 1', {commit: 62, isCommitCurrent: false}, undefined],
+])('a report counts only if the files are not newer: %s', (log, commit, synced) => {
+  expect(withNodeState(replicaOf(log), upNode(1), GROUP)).toMatchObject(commit)
+  expect(reportedSync(replicaOf(log), upNode(1), GROUP)).toBe(synced)
+})
+
+it.each([
+  ['1x56', [{from: 57, to: 59}]],
+  ['1x60', []],
+  ['S59', []],
+])('a dead node has lost what it reported and its files lack: %s', (log, marks) => {
+  expect(withNodeState(replicaOf(log), killedNode(1), GROUP).marks).toMatchObject(marks)
+})
