@@ -117,4 +117,6 @@ describe('NATS JetStream', () => {
 it('chronik-server 2.5.0, from its recorded files', async () => {
   const dir = 'test/fixtures/chronik-server'
   await shows(`from ${dir}/before ${dir}/after --node-log 2=${dir}/after/node2/recovery.log`, 1, /^FAIL .*HardState/m)
+  const deprecated = await verify(`recovery --from ${dir}/before ${dir}/after --log 2=${dir}/after/node2/recovery.log`)
+  expect(deprecated).toMatchObject({code: 1, stdout: expect.stringMatching(/^FAIL .*HardState/m)})
 })
