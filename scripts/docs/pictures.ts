@@ -71,7 +71,7 @@ async function recordFailover(target: string): Promise<void> {
 }
 
 async function failingReport(): Promise<string> {
-  const {code, stdout, stderr} = await home.run(['verify', 'recovery', '--plant', 'ignore-hardstate', '--fail-fast'])
+  const {code, stdout, stderr} = await home.run(['verify', 'recovery', '--plant', 'drop-newest-entries', '--fail-fast'])
   if (code !== EXIT.failed) throw new Error(`Expected a failing run, but it exited ${code}:\n${stdout}${stderr}`)
   return join(home.runs, 'latest', 'report.html')
 }

@@ -25,7 +25,7 @@ export function isToBeRebuilt(files: ReadOnlyFiles, {dir}: GroupPlace): boolean 
 }
 
 /** The id of a group's topic, from its `topic.json`. */
-export function topicIdOf(files: ReadOnlyFiles, place: GroupPlace): string | undefined {
+export function topicIdOf(files: ReadOnlyFiles, place: Pick<GroupPlace, 'dir' | 'topic'>): string | undefined {
   const path = pathOf(place)
   const stat = files.stat(path)
   if (stat?.kind !== 'file') return undefined
@@ -42,6 +42,6 @@ export function topicIdOf(files: ReadOnlyFiles, place: GroupPlace): string | und
   return undefined
 }
 
-function pathOf({dir}: GroupPlace): string {
+function pathOf({dir}: Pick<GroupPlace, 'dir'>): string {
   return `${dir.slice(0, dir.lastIndexOf('/'))}/topic.json`
 }

@@ -3,6 +3,7 @@ import type {IndexRange, TermRun} from '../base/term-runs.ts'
 
 /** What the files of one replica hold. Its size depends on the number of terms, not of entries. */
 export interface StoredLog {
+  topicId?: string
   /** Sorted by index. */
   runs: TermRun[]
   /** The last index that a snapshot covers, or that retention has deleted. */

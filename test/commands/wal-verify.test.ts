@@ -204,6 +204,23 @@ describe('wal diff', () => {
     expect(stdout).toMatch(/DAMAGED wal_0_0\.log@512/)
   })
 
+  it.each([
+    ['same', 1],
+    ['other', 3],
+  ])('different entries under the %s topic ID give exit %i', async (secondId, exit) => {
+    const dirs = ['same', secondId].map((id, i) => {
+      const dir = file(
+        `${secondId}-topic-${i}/0`,
+        valid()
+          .entry(2, {data: Uint8Array.of(i)})
+          .bytes(),
+      )
+      writeFileSync(join(dir, '../topic.json'), JSON.stringify({topic: '__raft_metadata', id}))
+      return dir
+    })
+    expect((await home.run(['wal', 'diff', ...dirs])).code).toBe(exit)
+  })
+
   it('finds a difference beyond the end of the first replica', async () => {
     const logs = [valid(), valid().entry(2), valid().entry(2, {data: new Uint8Array(1)})]
     expect((await home.run(['wal', 'diff', ...logs.map((log, i) => file(`three-${i}`, log.bytes()))])).code).toBe(1)

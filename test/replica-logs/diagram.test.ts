@@ -33,6 +33,23 @@ describe('comparing replica logs', () => {
     expect(notesOf('1x9', '1x9', '')).toEqual([[], [], ['9 behind']])
   })
 
+  it('sets the log of a deleted topic apart, although its term is higher', () => {
+    const logs = logsOf('7x9', '1x2', '1')
+    for (const [i, topicId] of ['old', 'new', 'new'].entries()) logs.replicas[i].topicId = topicId
+    expect(compareReplicas(logs).map(({notes}) => notes)).toEqual([['another topic ID'], [], ['1 behind']])
+  })
+
+  it('counts missing entries, and only existing ones as not fsynced', () => {
+    const replicas = [
+      {name: 'a', runs: [{from: 5, to: 6, term: 1}], synced: 0},
+      {name: 'b', runs: [], synced: -1},
+    ]
+    expect(compareReplicas({...logsOf(), replicas}).map(({notes}) => notes)).toEqual([
+      ['4 missing', '2 not fsynced'],
+      ['6 behind'],
+    ])
+  })
+
   it('prefers a later term to a longer log when there is no leader', () => {
     expect(referenceOf(logsOf('1x99', '1 2', '1 2x2').replicas).name).toBe('n3')
   })

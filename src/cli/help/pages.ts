@@ -72,6 +72,7 @@ After ten seconds, a command says on stderr what it is waiting for.
     node1/wal/TOPIC/PARTITION/wal_PARTITION_SEGMENT.log
   RUNS     $XDG_STATE_HOME/chronik/runs/TIME-SUITE: one run
     report.json .xml .md  the verdicts, with their evidence
+    report.html           the same as a page, with the replicas' logs
     history.jsonl         every client operation
     events.jsonl          the cluster's journal
     nodes/                WAL copies and logs, kept after a failure

@@ -39,8 +39,9 @@ function logsOf(all: readonly Comparison[]): GroupLogs | undefined {
   const comparisons = all.filter(({sides}) => sides.every(side => side.runs))
   if (comparisons.length === 0) return undefined
   const sides = new Map(comparisons.flatMap(({sides}) => sides.map(side => [side.label, side])))
-  const replicas = [...sides.values()].map(({label, runs = [], snapshot, commit, damage}) => ({
+  const replicas = [...sides.values()].map(({label, runs = [], snapshot, commit, damage, topicId}) => ({
     name: sanitise(label),
+    topicId,
     runs,
     snapshot,
     commit,

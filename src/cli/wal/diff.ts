@@ -30,6 +30,11 @@ export function pairsOf<T>(replicas: readonly T[]): Array<[T, T]> {
   return replicas.flatMap((a, i) => replicas.slice(i + 1).map((b): [T, T] => [a, b]))
 }
 
+/** A node that was down while a topic was deleted and recreated still has the old one. */
+export function differentTopics(a: string | undefined, b: string | undefined): string | undefined {
+  return a && b && a !== b ? `different topics, with IDs ${a} and ${b}` : undefined
+}
+
 /** The replicas of each log that has at least two. */
 export function replicasByLog<T>(replicas: readonly T[], logOf: (replica: T) => string): T[][] {
   const byLog = new Map<string, T[]>()

@@ -130,6 +130,7 @@ export interface Side {
   /** For the diagram. Absent for records without terms. */
   runs?: TermRun[]
   snapshot?: number
+  topicId?: string
   /** The first place that could not be read. */
   damage?: string
   /** What this replica has at the first difference, and where. */

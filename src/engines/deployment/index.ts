@@ -88,7 +88,7 @@ function configurationOf(reader: Reader, source: Source, request: FileRequest): 
   }
 }
 
-/** Earlier versions of chronik inferred no release, size or replication factor from a file. Their clusters keep that. */
+/** Earlier versions inferred no release, size or replication factor from a file. Their clusters keep that. */
 function asCreated(read: FileConfiguration, stored: Settings, {bytes}: Source): FileConfiguration {
   const stated = parseProperties(bytes)
   const settings = Object.fromEntries([

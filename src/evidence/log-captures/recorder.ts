@@ -54,7 +54,8 @@ export class LogRecorder {
   }
 
   stepEnded(checks: ReadonlyArray<Verdict & {number: string}>): void {
-    const verdict = checks.find(({result}) => result === 'fail') ?? checks.find(({loss}) => loss)
+    const failed = [...checks.filter(({result}) => result === 'fail'), ...checks.filter(({loss}) => loss)]
+    const verdict = failed.find(one => groupOf(one, this.#book.evidence)) ?? failed.at(0)
     if (verdict) this.#captureFailure(verdict)
     else if (this.#awaited.length > 0) this.#append({groups: this.#read([], READ_MS.usual)})
     this.#awaited = []

@@ -104,7 +104,7 @@ export class ClusterLogs {
       }
       const logDir = logDirOf(nodeFiles, dataDir)
       if (logDir) return kafkaSource(logDir, group)
-      return walSource({dir: groupDirIn(`${dataDir}/wal`, group), partition: splitGroupName(group).partition})
+      return walSource({dir: groupDirIn(`${dataDir}/wal`, group), ...splitGroupName(group)})
     }
   }
 }

@@ -1,6 +1,6 @@
 import {join} from 'node:path'
 import {type GroupName, splitGroupName} from '../../base/ids.ts'
-import {readOffsetCheckpoint} from '../../inspect/kafka/files.ts'
+import {readOffsetCheckpoint, readPartitionMetadata} from '../../inspect/kafka/files.ts'
 import {ifValid} from '../../inspect/kafka/log-dir.ts'
 import {LogFile, lastOffsetOf} from '../../inspect/kafka/log-file.ts'
 import {offsetInName} from '../../inspect/kafka/names.ts'
@@ -22,6 +22,7 @@ export function kafkaSource(logDir: string, group: GroupName): LogSource | undef
     kind: 'kafka',
     canResume: true,
     stored: {
+      topicId: ifValid(() => readPartitionMetadata(nodeFiles, join(folder.path, 'partition.metadata')))?.topicId,
       snapshot: start > 0 ? start - 1 : undefined,
       commit: highWatermark === undefined ? undefined : highWatermark - 1,
     },

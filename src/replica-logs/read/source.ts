@@ -31,7 +31,7 @@ export interface LogSource {
   /** In file order, from the position of an earlier entry on. */
   items(from?: Position): Iterable<LogItem>
   /** What files beside the log say. */
-  stored?: Pick<StoredLog, 'snapshot' | 'commit'>
+  stored?: Pick<StoredLog, 'snapshot' | 'commit' | 'topicId'>
   /** The decoded entry, on one line. It is not sanitised. */
   describe(item: EntryItem, index: Index): Promise<string>
 }

@@ -1,17 +1,24 @@
 // The WAL of the embedded broker and of chronik-server.
+
 import {FileWindow} from '../../inspect/file-window.ts'
 import type {GroupPlace} from '../../inspect/group.ts'
 import {segmentFiles} from '../../inspect/segments.ts'
+import {topicIdOf} from '../../inspect/topic-file.ts'
 import {type Seen, walk} from '../../inspect/walk.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
 import {type LogItem, type LogSource, type Position, startsIn} from './source.ts'
 
-export function walSource({dir, partition}: Pick<GroupPlace, 'dir' | 'partition'>): LogSource | undefined {
+export function walSource({
+  dir,
+  topic,
+  partition,
+}: Pick<GroupPlace, 'dir' | 'topic' | 'partition'>): LogSource | undefined {
   const files = segmentFiles(nodeFiles, dir, partition).map(segment => segment.path)
   if (files.length === 0) return undefined
   return {
     kind: 'raft',
     canResume: true,
+    stored: {topicId: topicIdOf(nodeFiles, {dir, topic})},
     *items(from) {
       for (const start of startsIn(files, from))
         for (const seen of recordsFrom(start)) {

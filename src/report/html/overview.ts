@@ -20,11 +20,13 @@ type Row = [label: string, content: string | undefined]
 
 export function overview(report: Report, facts: PageFacts): string {
   const verdicts = verdictsOf(report)
-  const first = verdicts.find(v => v.result === 'fail') ?? verdicts.find(v => v.loss)
-  const change = first && changeOfFailure(facts.captures, first.number)
+  const first = verdicts.find(v => v.result === 'fail')
+  const failed = [...verdicts.filter(v => v.result === 'fail'), ...verdicts.filter(v => v.loss)]
+  const captured = failed.find(v => facts.captures.some(({check}) => check === v.number))
+  const change = captured && changeOfFailure(facts.captures, captured.number)
   const rows: Row[] = [
     ['data loss', report.loss && `<strong>${text(report.loss.summary)}</strong>`],
-    ...(first?.result === 'fail' ? failureRows(first) : []),
+    ...(first ? failureRows(first) : []),
     ['records', recordsOf(report)],
     ['claim tested', text(report.proves)],
     ['based on', report.basis && text(report.basis.summary)],

@@ -30,7 +30,13 @@ export function figuresOf({before, after}: LogChange, facts: PageFacts): LogFigu
     const what = restarts ? `before the restart of ${nodeNames(restarts)}` : 'earlier'
     figures.push({logs: before.logs, caption: `${what}, ${time(before.capture)}`})
   }
-  if (after) figures.push({logs: after.logs, caption: `${before ? 'afterwards, ' : ''}${time(after.capture)}`})
+  if (after) {
+    const {check} = after.capture
+    figures.push({
+      logs: after.logs,
+      caption: `${check ? `after check ${check}` : 'afterwards'}, ${time(after.capture)}`,
+    })
+  }
   return figures
 }
 

@@ -58,7 +58,8 @@ function withTruncations(logs: GroupLogs, {truncations}: ReplicaView): GroupLogs
     const removed = truncations[replica.name]
     // A mark already explains what a crash has removed.
     if (!removed || replica.marks?.length) return replica
-    const verb = termAt(replica.runs, removed.from) === undefined ? 'removed' : 'replaced'
+    const term = termAt(replica.runs, removed.from)
+    const verb = term === undefined ? 'removed' : term === removed.term ? 'restored' : 'replaced'
     return {...replica, notes: [`${formatCount(lengthOf(removed))} ${verb} at ${removed.from}`]}
   })
   return {...logs, replicas}

@@ -1,6 +1,6 @@
 // The state of the pane that shows the replicas' logs.
-import type {GroupName, Index, NodeId} from '../../base/ids.ts'
-import type {IndexRange} from '../../base/term-runs.ts'
+import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
+import {type IndexRange, termAt} from '../../base/term-runs.ts'
 import {removedTail} from '../../replica-logs/compare.ts'
 import type {DecodedEntry, GroupLogs} from '../../replica-logs/model.ts'
 
@@ -8,6 +8,8 @@ import type {DecodedEntry, GroupLogs} from '../../replica-logs/model.ts'
 const TRUNCATION_SHOWN_MS = 30_000
 
 export interface Truncation extends IndexRange {
+  /** Of the first entry that was removed. */
+  term?: Term
   atMs: number
 }
 
@@ -38,7 +40,7 @@ export function withInput(
   for (const replica of logs?.replicas ?? []) {
     const before = view.logs?.replicas.find(({name}) => name === replica.name)
     const removed = before && replica.problem === undefined && removedTail(before, replica)
-    if (removed) truncations.push([replica.name, {...removed, atMs: nowMs}])
+    if (removed) truncations.push([replica.name, {...removed, term: termAt(before.runs, removed.from), atMs: nowMs}])
   }
   return {...view, logs, whyNot, entry, truncations: Object.fromEntries(truncations)}
 }

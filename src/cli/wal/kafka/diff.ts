@@ -4,7 +4,7 @@ import {type LogDir, logDirPath, readLogDirs} from '../../../inspect/kafka/log-d
 import {currentFiles, relist} from '../../../inspect/kafka/volume.ts'
 import {sizesOf} from '../../../inspect/reread.ts'
 import {nodeFiles} from '../../../io/node/read-only-files.ts'
-import {pairsOf, replicasByLog} from '../diff.ts'
+import {differentTopics, pairsOf, replicasByLog} from '../diff.ts'
 import type {Comparison, Inspection, Side, Source} from '../inspector.ts'
 import {distinctNames, position} from '../text.ts'
 import {type KafkaSource, kafkaSources} from './sources.ts'
@@ -53,10 +53,8 @@ function comparisonOf([a, b]: KafkaSource[], diff: ReplicaDiff): Comparison {
 }
 
 function caveatOf({left, right, unmatched}: ReplicaDiff): string | undefined {
-  if (left.topicId && right.topicId && left.topicId !== right.topicId)
-    return `different topics, with IDs ${left.topicId} and ${right.topicId}`
   if (unmatched !== undefined) return `only one has offset ${unmatched}, and the topic is not known to be compacted`
-  return undefined
+  return differentTopics(left.topicId, right.topicId)
 }
 
 /** `--json` has the fields of the WAL's diff, with offsets as indexes and leader epochs as terms. */
@@ -68,6 +66,7 @@ function sideOf({label, node, broker, folder}: KafkaSource, replica: Replica, ba
     first,
     last,
     commit,
+    topicId,
     runs: replica.runs,
     snapshot: first > 0 ? first - 1 : undefined,
     damage,

@@ -1,7 +1,8 @@
 import {UsageError} from '../../../base/errors.ts'
-import {ComparedLog, diffLogs, type EntryPlace} from '../../../inspect/diff.ts'
+import {ComparedLog, diffLogs, type EntryPlace, type LogDiff} from '../../../inspect/diff.ts'
+import {topicIdOf} from '../../../inspect/topic-file.ts'
 import {nodeFiles} from '../../../io/node/read-only-files.ts'
-import {pairsOf, replicasByLog} from '../diff.ts'
+import {differentTopics, pairsOf, replicasByLog} from '../diff.ts'
 import type {Comparison, Inspection, Side, Source} from '../inspector.ts'
 import {count, position} from '../text.ts'
 import {labelOf, reloadGroup, segmentSources, versionOf, type WalSource} from './sources.ts'
@@ -9,6 +10,7 @@ import {labelOf, reloadGroup, segmentSources, versionOf, type WalSource} from '.
 interface Replica {
   source: WalSource
   log: ComparedLog
+  topicId?: string
 }
 
 export async function replicaSets(inspection: Inspection): Promise<Array<Source<Comparison[]>>> {
@@ -21,11 +23,13 @@ export async function replicaSets(inspection: Inspection): Promise<Array<Source<
 }
 
 function replicaOf(source: WalSource): Replica {
-  return {source, log: new ComparedLog(nodeFiles, reloadGroup(source).place)}
+  const {place} = reloadGroup(source)
+  return {source, log: new ComparedLog(nodeFiles, place), topicId: topicIdOf(nodeFiles, place)}
 }
 
 function compare([left, right]: [Replica, Replica]): Comparison {
-  const {verdict, same, at, a, b, byteA, byteB} = diffLogs(left.log, right.log)
+  const caveat = differentTopics(left.topicId, right.topicId)
+  const {verdict, same, at, a, b, byteA, byteB}: LogDiff = caveat ? {verdict: 'apart'} : diffLogs(left.log, right.log)
   return {
     log: left.source.place.group,
     unit: 'entries',
@@ -33,11 +37,12 @@ function compare([left, right]: [Replica, Replica]): Comparison {
     verdict,
     same,
     at,
+    caveat,
     json: {leftEntry: a ?? null, rightEntry: b ?? null, leftByte: byteA, rightByte: byteB},
   }
 }
 
-function sideOf({source, log}: Replica, entry: EntryPlace | undefined, byte: number | undefined): Side {
+function sideOf({source, log, topicId}: Replica, entry: EntryPlace | undefined, byte: number | undefined): Side {
   const {first, last, commit} = log
   const [damage] = log.reading.damage
   const firstByte = byte === undefined ? '' : `  first different byte @${byte}`
@@ -47,6 +52,7 @@ function sideOf({source, log}: Replica, entry: EntryPlace | undefined, byte: num
     first: first || last + 1,
     last,
     commit,
+    topicId,
     runs: log.runs,
     snapshot: log.reading.snapshot.index || undefined,
     damage: damage && `${position(damage)}: ${damage.why}`,
