@@ -11,6 +11,8 @@ const MOMENT_MS = 1_500
 /** The default `auto.commit.interval.ms`, with a margin. */
 const AUTO_COMMIT_MS = 6_000
 const TAKEOVER_MS = 15_000
+/** The length of a pause if no other instance can take over. */
+const PAUSE_MS = 3_000
 /** For how long writes are held between two releases. A commit that does not wait for them comes sooner. */
 const HOLD_MS = 100
 
@@ -103,6 +105,7 @@ export async function pause(session: Session, instance: number): Promise<() => P
       () => seen.assignments.slice(known).some(a => a.instance !== instance),
       TAKEOVER_MS,
     )
+  else await outage(session, PAUSE_MS)
   return async () => {
     running?.process.thaw()
     session.recordFault(`instance ${instance} resumed`, {instance, isPause: true, isEnd: true})

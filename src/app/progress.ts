@@ -79,7 +79,6 @@ export class Progress {
     for (const {writes} of this.#accountsIn(write)) {
       writes.push(write)
       this.topicsWithIds.add(write.topic)
-      if (writes.length > RECORDS_PER_INPUT_MAX && this.seen.source !== 'none') this.flooded = write.topic
     }
   }
 
@@ -101,7 +100,9 @@ export class Progress {
     const account = this.#accounts[output.number]
     if (!account) return false
     const arrivals = increment(this.#arrivals, `${output.topic} ${output.number}`)
+    if (arrivals > RECORDS_PER_INPUT_MAX && this.seen.source !== 'none') this.flooded = output.topic
     if (arrivals > READ_BACK_MAX && isReadBack(output.topic, this.seen)) {
+      // It may be a dead letter again.
       this.#review(account)
       return false
     }

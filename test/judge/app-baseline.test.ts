@@ -108,3 +108,15 @@ describe('final values', () => {
     expect(causeIn(compare(3, [4, 4], seen))).toBeUndefined()
   })
 })
+
+describe('an aggregate that writes records of its own to its input', () => {
+  it.each([
+    ['totals "started"', 'unknown'],
+    ['totals "a"', 'fail'],
+  ])('a difference in %s: %s', (key, result) => {
+    const seen = faultFree()
+    seen.writes.push({...seen.writes[0], topic: 'orders', numbers: []})
+    const [initial, actual, reference] = ['1', '3', '2'].map(value => new Map([[key, value]]))
+    expect(finalValuesMatch({seen, initial, actual, references: [reference]}).result).toBe(result)
+  })
+})

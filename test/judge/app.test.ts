@@ -173,7 +173,7 @@ describe('checks of a service with inputs', () => {
     const seen = {...faultFree(), commits: []}
     for (const list of [seen.outputs, seen.writes, seen.reads]) list.splice(1, 1)
     expect(results(seen, {stoodMs: 10_000})).toBe('+-++/+')
-    expect(causeIn(judged(seen)[MISSING])).toContain('auto.offset.reset')
+    expect(causeIn(judged(seen)[MISSING])).toContain('commits no offsets')
     seen.reads = faultFree().reads
     seen.lives[0].endedAtMs = 112
     expect(causeIn(judged(seen)[MISSING])).toContain('commits no offsets')

@@ -55,10 +55,10 @@ export function whyMissing(account: Account, seen: AppEvidence): Cause | undefin
       ? undefined
       : {text: 'the input is acknowledged before the brokers acknowledge its output'}
   const read = readsOf(input, seen).at(-1)
+  if (seen.commits.length === 0 && (!read || wasInterrupted(account, read.instance, read.atMs, seen)))
+    return {text: 'the consumer commits no offsets, and did not resume where it had stopped'}
   if (!read || wasSkipped(account, seen))
     return {text: 'the consumer skipped it; check auto.offset.reset and calls to seek', remedy: 'earliest'}
-  if (seen.commits.length === 0 && wasInterrupted(account, read.instance, read.atMs, seen))
-    return {text: 'the consumer commits no offsets, and did not resume where it had stopped'}
   if (!doneBy) return undefined
   if (failed?.error !== undefined && (failed.answeredAtMs ?? 0) <= doneBy.askedAtMs)
     return {text: 'the offset is committed although the write has failed', remedy: 'errors'}

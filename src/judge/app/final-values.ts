@@ -39,7 +39,7 @@ export function finalValuesMatch({seen, initial, actual, references}: FinalValue
     return unknown({expected, seen: `${total} constant values`, because})
   }
   const words = `${formatCount(keys.length)} of ${total} keys differ`
-  const because = whyOtherInputs(seen) ?? whyNotRepeatable(reference, second)
+  const because = whyOtherInputs(seen, keys) ?? whyNotRepeatable(reference, second)
   if (because !== undefined) return unknown({expected, seen: words, because})
   const lines: VerdictLine[] = keys
     .slice(0, SHOWN_MAX)
@@ -57,9 +57,16 @@ export function finalValuesMatch({seen, initial, actual, references}: FinalValue
 }
 
 /** Why the fault-free run may have processed other inputs than the run with faults. */
-function whyOtherInputs({inputs, outputs}: AppEvidence): string | undefined {
+function whyOtherInputs(
+  {inputs, inputTopics, outputs, writes}: AppEvidence,
+  differing: readonly string[],
+): string | undefined {
   const uncertain = inputs.filter(input => input.result !== 'ok' && input.result !== 'fail').length
   if (uncertain > 0) return `${formatCount(uncertain)} inputs may or may not have been delivered`
+  const own = writes.find(w => inputTopics.includes(w.topic) && w.numbers.length === 0)
+  const inputKeys = new Set(inputs.map(input => JSON.stringify(input.key)))
+  if (own && !differing.some(name => inputKeys.has(name.slice(name.indexOf('"')))))
+    return `no input has these keys, and the service writes records of its own to ${own.topic}`
   return outputs.some(o => o.deadLetter) ? 'inputs became dead letters; run without the step reject' : undefined
 }
 

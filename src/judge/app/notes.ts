@@ -31,10 +31,13 @@ export function risksOf(seen: AppEvidence): string[] {
   })
 }
 
-function startAtEnd({consumedTopics, startsAtEnd}: AppEvidence): string | undefined {
+function startAtEnd({commits, consumedTopics, startsAtEnd}: AppEvidence): string | undefined {
   const topics = startsAtEnd.filter(topic => consumedTopics.includes(topic))
   if (topics.length === 0) return undefined
-  return `the service reads ${topics.join(', ')} with auto.offset.reset=latest, so it skips records on a partition without a committed offset (step first)`
+  const reads = `the service reads ${topics.join(', ')} with auto.offset.reset=latest`
+  return commits.length > 0
+    ? `${reads}, so it skips records on a partition without a committed offset (step first)`
+    : `${reads} and commits no offsets, so every restart skips records (step crash). It also needs a consumer group that commits`
 }
 
 function earlyCommits(seen: AppEvidence): string | undefined {

@@ -199,6 +199,10 @@ export class Service {
     return this.kill()
   }
 
+  watchErrors(): () => never[] {
+    return () => []
+  }
+
   lastLines(): string[] {
     return []
   }
