@@ -161,7 +161,7 @@ export class Session {
     const reason = alone
       ? `instance ${instance} ended with ${alone.how}: ${lines || 'it logged nothing'}`
       : `${why}. ${lines ? `It logged: ${lines}` : 'It logged nothing.'}`
-    return cannotTest([reason, hint, log].filter(Boolean).join('. '))
+    return cannotTest([reason.replace(/\.$/, ''), hint, log].filter(Boolean).join('. '))
   }
 
   /** `wipes`: also deletes its topics and groups, for the session that follows. */
