@@ -132,6 +132,7 @@ describe('package', () => {
         'dist/supervisor.cjs',
         'dist/types/**',
         'dist/yaml.cjs',
+        'dist/protojson.mjs',
         'native/SHA256SUMS',
         'native/build.sh',
         ...readdirSync(join(projectRoot, 'native')).flatMap(name => (/\.[ch]$/.test(name) ? `native/${name}` : [])),

@@ -9,7 +9,14 @@ export const LOST: Partial<NumberedVerdict> = {check: 'H1', loss: {permitted: fa
 
 /** A report with these checks, which fail unless they say otherwise. */
 export function reportWith(checks: ReadonlyArray<Partial<NumberedVerdict>>, withheldMs = 0): Report {
-  const verdicts = checks.map(check => ({result: 'fail', title: 'title', expected: 'a', seen: 'b', ...check}))
+  const verdicts = checks.map(check => ({
+    result: 'fail',
+    title: 'title',
+    expected: 'a',
+    seen: 'b',
+    lines: [],
+    ...check,
+  }))
   return {
     seed: '1',
     tookMs: 1_000,
