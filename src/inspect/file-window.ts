@@ -10,8 +10,9 @@ export class FileWindow {
   /** The size when the file was opened, or less if it has shrunk. Later appends are not seen. */
   size: number
   readonly #files: ReadOnlyFiles
-  readonly #buffer: Uint8Array
-  readonly #numbers: DataView
+  /** It grows as needed, so that following the end of a long file allocates little. */
+  #buffer = new Uint8Array(0)
+  #numbers = viewOf(this.#buffer)
   #from = 0
   #held = 0
   /** Caches the last decoded string, because nearly all strings in a file are the same topic name. */
@@ -22,8 +23,6 @@ export class FileWindow {
     this.#files = files
     this.path = path
     this.size = size
-    this.#buffer = new Uint8Array(Math.min(WINDOW_BYTES, size))
-    this.#numbers = viewOf(this.#buffer)
   }
 
   /**
@@ -87,7 +86,12 @@ export class FileWindow {
 
   #slide(to: number): void {
     this.#from = to
-    const target = this.#buffer.subarray(0, Math.min(this.#buffer.length, this.size - to))
+    const bytes = Math.max(0, Math.min(WINDOW_BYTES, this.size - to))
+    if (bytes > this.#buffer.length) {
+      this.#buffer = new Uint8Array(bytes)
+      this.#numbers = viewOf(this.#buffer)
+    }
+    const target = this.#buffer.subarray(0, bytes)
     this.#held = this.#files.readAt(this.path, to, target)
     if (this.#held < target.length) this.size = to + this.#held
   }

@@ -1,3 +1,4 @@
+import {isLoadStats} from '../contracts/journal.ts'
 import {Connection} from './connection.ts'
 import type {Effect} from './effects.ts'
 import {Feeds} from './feeds.ts'
@@ -13,8 +14,8 @@ import {ReplicaReader} from './replica-logs/reader.ts'
 import {Screen} from './screen.ts'
 import {guided} from './tour/guide.ts'
 
-/** Changes are collected for this long. A key is painted at once. */
-const PAINT_MS = 200
+/** How long changes are collected. A key is painted at once, and counters usually together with the replica logs. */
+const PAINT_MS = {news: 60, counters: 600}
 const FEED_MS = 250
 const POLL_MS = 1_000
 
@@ -48,6 +49,7 @@ export class Session {
   #model: Model
   #renderer: Renderer | undefined
   #painting: NodeJS.Timeout | undefined
+  #paintAtMs = Infinity
   #timers: NodeJS.Timeout[] = []
   #leave: (left: SessionEnd) => void = () => undefined
   #fail: (error: unknown) => void = () => undefined
@@ -56,7 +58,11 @@ export class Session {
   constructor(o: SessionOptions) {
     this.#o = o
     const dispatch = (input: Input): void => this.#dispatch(input)
-    this.#connection = new Connection(o.host, {dispatch, model: () => this.#model, changed: () => this.#paintSoon()})
+    this.#connection = new Connection(o.host, {
+      dispatch,
+      model: () => this.#model,
+      changed: () => this.#paintWithin(PAINT_MS.counters),
+    })
     this.#jobs = new Jobs(o.host, this.#connection, dispatch)
     this.#feeds = new Feeds(o.host, dispatch)
     this.#replicas = new ReplicaReader(o.host, {
@@ -124,7 +130,7 @@ export class Session {
     if (this.#over) return
     this.#guarded(() => {
       this.#take(h)
-      this.#paintSoon()
+      this.#paintWithin(isRoutine(h) ? PAINT_MS.counters : PAINT_MS.news)
     })
   }
 
@@ -139,7 +145,7 @@ export class Session {
 
   #paint(): void {
     clearTimeout(this.#painting)
-    this.#painting = undefined
+    this.#paintAtMs = Infinity
     if (this.#over) return
     const latest = this.#connection.takeSnapshot()
     if (latest) this.#take({what: 'snapshot', snapshot: latest, nowMs: Date.now()})
@@ -148,8 +154,11 @@ export class Session {
     this.screen.draw(this.#renderer?.render(this.#o.unicode ? lines : lines.map(asciiOnly), size.columns) ?? [])
   }
 
-  #paintSoon(): void {
-    this.#painting ??= setTimeout(() => this.#guarded(() => this.#paint()), PAINT_MS)
+  #paintWithin(ms: number): void {
+    if (this.#paintAtMs <= performance.now() + ms) return
+    this.#paintAtMs = performance.now() + ms
+    clearTimeout(this.#painting)
+    this.#painting = setTimeout(() => this.#guarded(() => this.#paint()), ms)
   }
 
   #resized(): void {
@@ -191,6 +200,12 @@ export class Session {
     this.#feeds.read(this.#model, showsWal(this.#model, sizeOf(this.screen)))
     void this.#replicas.readLogs()
   }
+}
+
+/** These inputs arrive all the time on a healthy cluster. */
+function isRoutine(input: Input): boolean {
+  if (input.what === 'event') return isLoadStats(input.event)
+  return input.what === 'tick' || input.what === 'group' || (input.what === 'rows' && input.pane !== 'output')
 }
 
 function sizeOf({columns, rows}: Size): Size {

@@ -121,14 +121,22 @@ export class LogIndex {
     if (!this.#stats.has(item.file)) this.#stats.set(item.file, statOf(item.file))
     const last = this.#parts.at(-1)
     if (item.kind !== 'entries') this.#parts.push(item)
-    else if (last?.kind === 'entries' && continues(last, item))
-      Object.assign(last, {to: item.to, items: last.items + 1, last: item, commit: item.commit ?? last.commit})
-    else this.#parts.push({...item, items: 1, last: item})
+    else if (last?.kind === 'entries' && continues(last, item)) {
+      last.to = item.to
+      last.items++
+      last.last = item
+      last.commit = item.commit ?? last.commit
+    } else this.#parts.push(extentOf(item))
   }
 }
 
 function statOf(file: string): Stats | undefined {
   return statSync(file, {throwIfNoEntry: false})
+}
+
+function extentOf(last: EntryItem): Extent {
+  const {kind, file, at, from, to, term, commit} = last
+  return {kind, file, at, from, to, term, commit, items: 1, last}
 }
 
 function continues({file, term, to, items}: Extent, item: EntryItem): boolean {
