@@ -27,6 +27,8 @@ export function withNodeState(log: StoredLog, view: NodeView, group: GroupName):
   const raft = raftState(view, group)
   if (view.state !== 'up')
     return {...replica, status: view.state, ...(raft && DOWN.has(view.state) && lastReport(log, raft))}
+  // A role from before the term of its last entry no longer applies.
+  if (raft && raft.term < (log.runs.at(-1)?.term ?? 0)) return {...replica, status: view.state}
   if (raft) {
     const commit = Math.min(lastIndexOf(log), Math.max(raft.commit, log.commit ?? 0))
     const leaderTerm = raft.role === 'leader' ? raft.term : undefined

@@ -21,3 +21,10 @@ it.each([
 ])('a dead node has lost what it reported and its files lack: %s', (log, marks) => {
   expect(withNodeState(replicaOf(log), killedNode(1), GROUP).marks).toMatchObject(marks)
 })
+
+it('a role that is older than the last entry is not shown', () => {
+  expect(['2x59', '2x59 3'].map(log => withNodeState(replicaOf(log), upNode(1), GROUP).status)).toEqual([
+    'LEADER',
+    'up',
+  ])
+})

@@ -56,7 +56,7 @@ export const appFlags = {
     summary: 'any: outputs need not be ordered per key (default: key)',
   }),
   steps: text('LIST', `comma-separated steps to run: ${STEP_NAMES.join(', ')}`),
-  outage: duration({summary: 'length of the outage in the steps all, cut and refuse'}),
+  outage: duration({summary: 'length of the outage in the steps all, cut, refuse and reject'}),
   within: duration({summary: 'how long the service may make no progress while inputs are pending (default: 1m)'}),
   faults: text('LIST', `comma-separated fault types, as for nemesis (default: ${CHAOS_FAULTS.join(', ')})`),
   for: duration({summary: 'how long to inject random faults (default: 30s)'}),

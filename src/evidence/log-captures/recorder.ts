@@ -14,8 +14,8 @@ const RECENT_OPERATIONS = 2_000
 const READ_MS = {usual: 100, failure: 3_000}
 
 /**
- * Captures the replicas' logs for the report: before nodes are started, and at the end of that step. It never reads
- * just before a kill, where the pause would let writes reach the disk and so hide a loss.
+ * Captures the replicas' logs for the report: before nodes are started, and at the end of that step. A kill triggers
+ * no capture, because the pause would let writes reach the disk and so hide a loss.
  */
 export class LogRecorder {
   readonly #runDir: string
