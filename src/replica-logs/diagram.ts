@@ -38,7 +38,6 @@ export interface DiagramOptions {
   cursor?: Index
 }
 
-const COMPACT = new Intl.NumberFormat('en', {notation: 'compact'})
 const EXACT_COUNT_MAX = 9_999
 
 /** Without a cursor, it shows the first marked entry, or else the end of the logs. */
@@ -99,7 +98,7 @@ function contentAt(replica: ComparedReplica, index: Index, hasEntry: boolean, is
 
 function repeats(count: number): string {
   if (count === 1) return ''
-  return `×${count <= EXACT_COUNT_MAX ? count : COMPACT.format(count)}`
+  return `×${count <= EXACT_COUNT_MAX ? count : count.toLocaleString('en', {notation: 'compact'})}`
 }
 
 /** The symbols that these diagrams use, each with its meaning. */
