@@ -93,6 +93,10 @@ export interface NodeView {
   stateError?: string
 }
 
+export function isDown({state}: Pick<NodeView, 'state'>): boolean {
+  return state === 'killed' || state === 'stopped' || state === 'CRASHED'
+}
+
 export interface OutputExcerpt {
   /** The lines hold an error. Otherwise they are the last ones. */
   isError: boolean

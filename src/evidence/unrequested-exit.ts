@@ -1,5 +1,4 @@
-import {type ClusterSnapshot, type NodeView, PORT_TAKEN} from '../contracts/supervisor-protocol.ts'
-import {isDown} from '../faults/roles.ts'
+import {type ClusterSnapshot, isDown, type NodeView, PORT_TAKEN} from '../contracts/supervisor-protocol.ts'
 import type {ExitRecord} from '../judge/evidence.ts'
 
 /** The evidence of a node that crashed, did not start or stopped responding. Undefined for any other node. */

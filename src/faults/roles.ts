@@ -4,7 +4,7 @@ import type {GroupName, NodeId} from '../base/ids.ts'
 import {majorityOf} from '../base/majority.ts'
 import type {Random} from '../base/random.ts'
 import type {GroupState} from '../contracts/node-state.ts'
-import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
+import {type ClusterSnapshot, isDown, type NodeView} from '../contracts/supervisor-protocol.ts'
 import {findLeader} from './leader.ts'
 
 type ReplicaRole = 'leader' | 'follower' | 'followers' | 'stalest' | 'minority' | 'majority' | 'replicas'
@@ -25,10 +25,6 @@ export interface GroupView {
 
 /** Under load, replicas always differ by a few entries. */
 const IN_FLIGHT = 8
-
-export function isDown({state}: Pick<NodeView, 'state'>): boolean {
-  return state === 'killed' || state === 'stopped' || state === 'CRASHED'
-}
 
 /** A partition that no node reports is represented by the metadata group. */
 export function groupView(snapshot: ClusterSnapshot, group: GroupName): GroupView {

@@ -2,7 +2,7 @@ import {join} from 'node:path'
 import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
 import type {Need} from '../contracts/capabilities.ts'
-import type {NodeView} from '../contracts/supervisor-protocol.ts'
+import {isDown, type NodeView} from '../contracts/supervisor-protocol.ts'
 import type {DiskReader} from '../engines/disk-reader.ts'
 import {ownDiskReader} from '../engines/index.ts'
 import {collectDisk} from '../evidence/collect.ts'
@@ -21,8 +21,6 @@ import type {DiskReading} from '../judge/evidence.ts'
 import {logsKeptSince} from '../judge/node-changes.ts'
 import type {ClusterObserver} from './cluster-observer.ts'
 import {builtInDiskRecords, type DiskRecords, engineDiskRecords} from './replicas/readers.ts'
-
-const DEAD: ReadonlySet<string> = new Set(['killed', 'stopped', 'CRASHED'])
 
 /** Copies the data directories of a cluster into the run folder, and records what they hold as evidence. */
 export class NodeDisks {
@@ -95,7 +93,7 @@ export class NodeDisks {
     if (this.#ownReader) return
     for (const view of this.#observer.snapshot.nodes) {
       if (this.#whyUnreadable(view) !== undefined) continue
-      const after = DEAD.has(view.state) ? (view.incarnation ?? '') : ''
+      const after = isDown(view) ? (view.incarnation ?? '') : ''
       this.#copy(view, after)
     }
   }
@@ -161,7 +159,7 @@ export class NodeDisks {
 
   dead(id: NodeId): NodeView {
     const view = this.#observer.view(id)
-    if (DEAD.has(view.state)) return view
+    if (isDown(view)) return view
     throw new ChronikError(
       'CHRONIK_LAB',
       EXIT.usage,

@@ -2,10 +2,9 @@
 import {type GroupName, groupName, type Index} from '../base/ids.ts'
 import {formatCount} from '../base/units.ts'
 import type {GroupState, PartitionState} from '../contracts/node-state.ts'
-import type {NodeView} from '../contracts/supervisor-protocol.ts'
+import {isDown, type NodeView} from '../contracts/supervisor-protocol.ts'
 import {lastIndexOf, type ReplicaLog, type StoredLog} from './model.ts'
 
-const DOWN: ReadonlySet<NodeView['state']> = new Set(['killed', 'stopped', 'CRASHED'])
 const STATUS = {leader: 'LEADER', follower: 'follower', candidate: 'candidate', 'pre-candidate': 'pre-vote'}
 
 export function holdsReplica(view: NodeView, group: GroupName): boolean {
@@ -25,8 +24,7 @@ function isCurrent({lastIndex, commit}: GroupState, log: StoredLog): boolean {
 export function withNodeState(log: StoredLog, view: NodeView, group: GroupName): ReplicaLog {
   const replica = {...log, name: `n${view.id}`}
   const raft = raftState(view, group)
-  if (view.state !== 'up')
-    return {...replica, status: view.state, ...(raft && DOWN.has(view.state) && lastReport(log, raft))}
+  if (view.state !== 'up') return {...replica, status: view.state, ...(raft && isDown(view) && lastReport(log, raft))}
   // A role from before the term of its last entry no longer applies.
   if (raft && raft.term < (log.runs.at(-1)?.term ?? 0)) return {...replica, status: view.state}
   if (raft) {

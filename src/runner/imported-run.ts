@@ -19,7 +19,7 @@ import {CHECKS} from '../judge/checks/index.ts'
 import {type About, type EvidenceSet, emptyEvidence} from '../judge/evidence.ts'
 import {worst} from '../judge/verdict.ts'
 import {writeReports} from '../report/json.ts'
-import {countsOf, exitCodeOf, type Report} from '../report/report.ts'
+import {countsOf, exitCodeOf, type Report, verdictsOf} from '../report/report.ts'
 import {shellArgument} from '../report/request.ts'
 import type {ClusterReport, NumberedVerdict, StepReport} from '../report/results.ts'
 import type {HostLine} from '../report/run-events.ts'
@@ -150,7 +150,7 @@ class DirectoryRun {
     step('the disks after it', {disks: first}, ['D1', 'D2', 'D3', 'D4', 'D5', ...replicas], '')
     step('before and after', {}, ['D9', 'L8o'], '')
     const report = this.#report(dir, cluster, {nodes, metadata, again})
-    const failure = report.steps.flatMap(({checks}) => checks).find(({result}) => result === 'fail')
+    const failure = verdictsOf(report).find(({result}) => result === 'fail')
     captureCopies(dir, evidence, {metadata, failure})
     new EvidenceWriter(dir, {evidence, judged: this.#judged, clock: [[0, performance.timeOrigin]]}).add()
     const plan = {suite: 'recovery', engine: cluster.engine, ...cluster.directories, logs: [...o.logs.values()]}

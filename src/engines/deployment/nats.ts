@@ -1,11 +1,11 @@
 // Derives the options that all tested servers get from the configuration of one NATS server.
 import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
 import {fullName} from '../nats/config.ts'
+import {REPLICAS} from './kafka-names.ts'
 import {FileProblem, requireValues} from './problem.ts'
 import type {Deployment, Overrides, Settings, TestPlan} from './reader.ts'
 
 const SYNC = 'jetstream.sync_interval'
-const REPLICAS = 'default.replication.factor'
 const USUAL_SIZE = 3
 
 /** Options for storage, limits and timeouts. The others name hosts, files, users or keys. */

@@ -1,7 +1,7 @@
 import type {NodeId} from '../../base/ids.ts'
 import {nodeNames} from '../../base/node-names.ts'
 import {describeCpuShare} from '../../base/units.ts'
-import {isDown} from '../../faults/roles.ts'
+import {isDown} from '../../contracts/supervisor-protocol.ts'
 import {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../judge/check-groups.ts'
 import type {CheckName} from '../../judge/checks/index.ts'
 import type {ClusterState, LabContext, LoadSpec, Verdict} from '../api.ts'

@@ -1,6 +1,7 @@
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
-import {type GroupView, groupView, isDown} from '../../faults/roles.ts'
+import {isDown} from '../../contracts/supervisor-protocol.ts'
+import {type GroupView, groupView} from '../../faults/roles.ts'
 import type {ClusterSnapshot, LabContext} from '../api.ts'
 import type {Trigger} from './model.ts'
 import type {ScheduleMonitor} from './monitor.ts'
