@@ -2,7 +2,7 @@
 import {UsageError} from '../base/errors.ts'
 import {nearest} from '../base/nearest.ts'
 import {oneLine} from '../base/one-line.ts'
-import type {Site} from '../crash/sites.ts'
+import type {Site} from '../crash/trace/sites.ts'
 import {type FaultRule, PATTERN_BYTES_MAX} from '../io/node/file-trace/control.ts'
 import type {OperationKind} from '../io/node/file-trace/records.ts'
 

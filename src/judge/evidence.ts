@@ -56,6 +56,11 @@ export interface FaultRecord {
   ended?: string[]
   /** Of a power loss. Absent in runs of releases that did not record it. */
   removed?: Removed[]
+  /**
+   * Of the power loss of a crash state, for every node, also those that were only killed: the trace proves that its
+   * disk still holds everything that was acknowledged up to this time.
+   */
+  kept?: Array<{node: NodeId; untilMs: number}>
   /** Nodes that it cut off from the others, which therefore cannot lead afterwards. */
   cutOff?: NodeId[]
   /** When it was observed to be over. */

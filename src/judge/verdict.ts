@@ -1,4 +1,5 @@
 import type {Need, UnmetNeed} from '../contracts/capabilities.ts'
+import type {CrashFinding} from '../contracts/crash-search.ts'
 import type {EventNumber} from './evidence.ts'
 
 /** The result of a check. `unknown`: the required events did not happen, or were not recorded. */
@@ -66,7 +67,9 @@ export interface Verdict {
   /** The code of the error that ended the step, if this verdict reports one. */
   errorCode?: string
   /** For a bug that `crash-points` found: its class, the site to blame, and what selects its crash states. */
-  crash?: {cause?: string; call?: string; file?: string; isPossibleOnExt4: boolean; selector: object}
+  crash?: CrashFinding
+  /** With `not applicable`: it would be a failure on another file system than the run's, and is shown as WARN. */
+  warning?: true
   /** For a workload that failed: the first anomaly of each kind. */
   anomalies?: Array<{kind: string; text: string}>
   /** With `E`: what it examined, if chronik collected that. */

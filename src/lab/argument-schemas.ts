@@ -1,6 +1,7 @@
 import * as z from 'zod'
 import {SELECTOR_ROLES} from '../contracts/action.ts'
 import {NEED_NAMES} from '../contracts/capabilities.ts'
+import {CRASH_FAULTS} from '../contracts/crash-search.ts'
 import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
 import {WORKLOAD_NAMES} from '../contracts/workload-names.ts'
 import {NEMESIS_FAULTS} from '../faults/nemesis.ts'
@@ -23,7 +24,7 @@ import type {
   TransactionCall,
   Writer,
 } from './api.ts'
-import {CRASH_FAULTS, type CrashStates} from './crash-states/api.ts'
+import type {CrashStates} from './crash-states/api.ts'
 
 /** The arguments of a `chronik/lab` method, by name and in order. */
 export type Arguments = Readonly<Record<string, z.ZodType>>

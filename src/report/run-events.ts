@@ -1,6 +1,7 @@
+import type {CrashCoverage} from '../contracts/crash-search.ts'
 import type {SafeSetting} from '../contracts/engine.ts'
 import type {RecordCounts} from '../judge/record-counts.ts'
-import type {DataLoss} from '../judge/verdict.ts'
+import type {DataLoss, Judgement} from '../judge/verdict.ts'
 import type {BeforeAfter, ClusterReport, LoadReport, NumberedVerdict, StepReport} from './results.ts'
 
 /** The events of the suite host: one JSON line each, on file descriptor 3. */
@@ -14,6 +15,8 @@ export type HostLine =
   /** The lab has ended, and the run needs up to this long for its own checks. */
   | {say: 'extend'; ms: number}
   | {say: 'verdict'; step: number; verdict: NumberedVerdict}
+  /** Replaces the last such line. `pending`: findings that are no verdicts yet, to report if the host dies. */
+  | {say: 'search'; coverage: CrashCoverage; pending: Array<{title: string; judgement: Judgement}>}
   | {say: 'stepDone'; step: StepReport}
   /** For how long processes of the run had to wait for a CPU so far. */
   | {say: 'withheld'; ms: number}

@@ -40,6 +40,7 @@ export function withRunEvent(view: VerifyView, line: HostLine): VerifyView {
     case 'progress':
       return {...view, progress: oneLine(line.text)}
     case 'extend':
+    case 'search':
     case 'withheld':
       return view
     case 'verdict':

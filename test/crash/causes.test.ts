@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
-import {culpritOfKill, culpritOfLoss, keyOf, suspicionOf} from '../../src/crash/causes.ts'
-import {filePattern} from '../../src/crash/sites.ts'
+import {culpritOfKill, culpritOfLoss, keyOf, suspicionOf} from '../../src/crash/diagnosis/causes.ts'
+import {filePattern} from '../../src/crash/trace/sites.ts'
 import {durable, historyOf} from './trace.ts'
 
 it.each([

@@ -1,7 +1,7 @@
 // Builds the history of a disk from short commands, such as `write a 0 hello`.
-import {DiskHistory} from '../../src/crash/disk-history.ts'
-import {Image} from '../../src/crash/image.ts'
-import {SparseFile} from '../../src/crash/sparse-file.ts'
+import {DiskHistory} from '../../src/crash/model/disk-history.ts'
+import {Image} from '../../src/crash/model/image.ts'
+import {SparseFile} from '../../src/crash/model/sparse-file.ts'
 import {
   type FileOperation,
   markerRecord,

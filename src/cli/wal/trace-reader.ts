@@ -1,8 +1,8 @@
 // Reads the trace of one node, and works out what has made each change durable.
 
 import type {NodeId} from '../../base/ids.ts'
-import {DiskHistory, isChange, type Step} from '../../crash/disk-history.ts'
-import {PAGE_BYTES} from '../../crash/sparse-file.ts'
+import {DiskHistory, isChange, type Step} from '../../crash/model/disk-history.ts'
+import {PAGE_BYTES} from '../../crash/model/sparse-file.ts'
 import {type FileOperation, monotonicMs} from '../../io/node/file-trace/records.ts'
 import type {NodeTrace} from './node-traces.ts'
 

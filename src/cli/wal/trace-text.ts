@@ -1,7 +1,7 @@
 // The output of `wal trace`.
 import {clockTime} from '../../base/units.ts'
 import {hanging} from '../../base/wrap.ts'
-import {describeOperation, errorName, shownPath, siteOf} from '../../crash/sites.ts'
+import {describeOperation, errorName, shownPath, siteOf} from '../../crash/trace/sites.ts'
 import type {FileOperation} from '../../io/node/file-trace/records.ts'
 import {sanitise} from '../render/sanitise.ts'
 import {painted} from '../terminal.ts'

@@ -7,7 +7,7 @@ import {nodeTraces} from '../../cli/wal/node-traces.ts'
 import {count} from '../../cli/wal/text.ts'
 import {isNotDurable, TraceReader, type TraceRow} from '../../cli/wal/trace-reader.ts'
 import {type TraceLayout, traceHeading, traceJson, traceLine} from '../../cli/wal/trace-text.ts'
-import {pathMatcher} from '../../crash/sites.ts'
+import {pathMatcher} from '../../crash/trace/sites.ts'
 import {parseFilePattern} from '../../faults/file-point.ts'
 
 /** Leaves space for the numbers that `--follow` reaches. */

@@ -1,8 +1,7 @@
+import type {CrashFault} from '../../contracts/crash-search.ts'
+
 /** In a run folder: the labs and disks of its findings. */
 export const CRASH_STATES_DIR = 'crash-states'
-
-/** How a crash state comes about. `all-nodes`: every node is killed when it reaches the site. */
-export const CRASH_FAULTS = ['kill', 'power-loss', 'error', 'all-nodes'] as const
 
 /** Selects crash states. An absent field matches all. */
 export interface CrashSelector {
@@ -12,7 +11,7 @@ export interface CrashSelector {
   file?: string
   /** The phase of the trace, such as `writes` or `recovery`. */
   during?: string
-  fault?: (typeof CRASH_FAULTS)[number]
+  fault?: CrashFault
 }
 
 /** Crashes the broker at its file operations, on clusters of its own with the same engine and settings. */

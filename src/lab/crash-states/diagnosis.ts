@@ -1,9 +1,9 @@
 // Reduces a crash state that does harm to the one operation or loss that causes it.
 import type {NodeId} from '../../base/ids.ts'
-import {type Culprit, culprit, culpritOfKill, culpritOfLoss} from '../../crash/causes.ts'
-import {isChange, type Step} from '../../crash/disk-history.ts'
-import {isTorn, nameOfSite} from '../../crash/power-loss.ts'
-import {isSync} from '../../crash/sites.ts'
+import {type Culprit, culprit, culpritOfKill, culpritOfLoss} from '../../crash/diagnosis/causes.ts'
+import {isChange, type Step} from '../../crash/model/disk-history.ts'
+import {isTorn, nameOfSite} from '../../crash/model/power-loss.ts'
+import {isSync} from '../../crash/trace/sites.ts'
 import {firstWrites, numberOf} from './occurrences.ts'
 import type {Harm} from './session.ts'
 import {type CrashState, killAfter, withPowerLoss} from './timeline.ts'

@@ -1,8 +1,8 @@
 // Crash states that no trace contains: the script is run again, with a fault at one site.
 import {constants} from 'node:os'
 import type {NodeId} from '../../base/ids.ts'
-import {grows, isChange, type Step} from '../../crash/disk-history.ts'
-import {isSync, pathMatcher, siteOf} from '../../crash/sites.ts'
+import {grows, isChange, type Step} from '../../crash/model/disk-history.ts'
+import {isSync, pathMatcher, siteOf} from '../../crash/trace/sites.ts'
 import type {FaultRule} from '../../io/node/file-trace/control.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {CrashSelector} from './api.ts'

@@ -1,9 +1,9 @@
 // Turns a timeline into tasks, the most promising first.
 import type {NodeId} from '../../base/ids.ts'
-import {type Culprit, culprit} from '../../crash/causes.ts'
-import {isChange, type Step} from '../../crash/disk-history.ts'
-import {nameOfSite, TEARS, type Variant} from '../../crash/power-loss.ts'
-import {isSync, siteOf} from '../../crash/sites.ts'
+import {type Culprit, culprit} from '../../crash/diagnosis/causes.ts'
+import {isChange, type Step} from '../../crash/model/disk-history.ts'
+import {nameOfSite, TEARS, type Variant} from '../../crash/model/power-loss.ts'
+import {isSync, siteOf} from '../../crash/trace/sites.ts'
 import type {CrashSelector} from './api.ts'
 import {errorsFor, runWithError, runWithKills, stepsAfterError, type Target} from './experiments.ts'
 import {type Context, contextsOf, earlyAcknowledgements, type Occurrence} from './occurrences.ts'

@@ -1,8 +1,8 @@
 // A traced execution of a cluster, and the crash states that it allows.
 import type {NodeId} from '../../base/ids.ts'
-import {DiskHistory, isChange, type Step} from '../../crash/disk-history.ts'
-import type {Image} from '../../crash/image.ts'
-import {imageAfter, type Loss, lossOf, type Variant} from '../../crash/power-loss.ts'
+import {DiskHistory, isChange, type Step} from '../../crash/model/disk-history.ts'
+import type {Image} from '../../crash/model/image.ts'
+import {imageAfter, type Loss, lossOf, type Variant} from '../../crash/model/power-loss.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import type {Call, Operation} from '../../judge/evidence.ts'
 import {callsAt} from '../../workload/calls/call-history.ts'

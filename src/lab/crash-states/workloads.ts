@@ -1,5 +1,5 @@
 // The built-in workloads, in the traced run and after each recovery.
-import {TOPIC_TAG} from '../../crash/sites.ts'
+import {TOPIC_TAG} from '../../crash/trace/sites.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {runCheck} from '../../judge/check.ts'
 import {type About, emptyEvidence} from '../../judge/evidence.ts'

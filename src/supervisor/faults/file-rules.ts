@@ -2,7 +2,7 @@
 import {constants} from 'node:os'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {causesErrors, type DiskFaults} from '../../contracts/inside.ts'
-import {describeOperation} from '../../crash/sites.ts'
+import {describeOperation} from '../../crash/trace/sites.ts'
 import {type FilePoint, parseFilePattern} from '../../faults/file-point.ts'
 import {type FaultRule, RULES_MAX, TraceControl} from '../../io/node/file-trace/control.ts'
 import {type FileOperation, monotonicMs} from '../../io/node/file-trace/records.ts'

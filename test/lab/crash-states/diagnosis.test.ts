@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
-import {keyOf} from '../../../src/crash/causes.ts'
-import {DiskHistory} from '../../../src/crash/disk-history.ts'
+import {keyOf} from '../../../src/crash/diagnosis/causes.ts'
+import {DiskHistory} from '../../../src/crash/model/disk-history.ts'
 import {diagnose} from '../../../src/lab/crash-states/diagnosis.ts'
 import {Harm} from '../../../src/lab/crash-states/session.ts'
 import {type CrashState, killAfter, Timeline} from '../../../src/lab/crash-states/timeline.ts'

@@ -14,7 +14,7 @@ import {
   writevSync,
 } from 'node:fs'
 import {join} from 'node:path'
-import {type FileId, idOf} from '../io/node/undo-journal/file-id.ts'
+import {type FileId, idOf} from '../../io/node/undo-journal/file-id.ts'
 import {Image, type Inode, ROOT} from './image.ts'
 import {SparseFile} from './sparse-file.ts'
 

@@ -1,7 +1,8 @@
 // What a power loss can leave of the changes that are not durable.
+
+import {siteName, siteOf} from '../trace/sites.ts'
 import {applyStep, changesData, type DiskHistory, grows, type Step, sharesName} from './disk-history.ts'
 import type {Image} from './image.ts'
-import {siteName, siteOf} from './sites.ts'
 import {PAGE_BYTES} from './sparse-file.ts'
 
 const SECTOR_BYTES = 512

@@ -1,8 +1,8 @@
 // The changes to one node's directory, and when each became durable.
-import {type FileOperation, markerRecord, parseRecords} from '../io/node/file-trace/records.ts'
+import {type FileOperation, markerRecord, parseRecords} from '../../io/node/file-trace/records.ts'
+import {isSync} from '../trace/sites.ts'
 import {type Content, Image, type Inode, ROOT} from './image.ts'
 import type {InodeMap} from './image-files.ts'
-import {isSync} from './sites.ts'
 import {PAGE_BYTES, SparseFile} from './sparse-file.ts'
 
 /** A name in a directory, and what a step makes of it. Undefined: it is removed. */

@@ -1,7 +1,7 @@
 // The usual mistakes in crash recovery, and how a trace shows them.
 import {dirname} from 'node:path'
-import {changesData, type DiskHistory, type Step} from './disk-history.ts'
-import {filePattern, isSync, siteOf} from './sites.ts'
+import {changesData, type DiskHistory, type Step} from '../model/disk-history.ts'
+import {filePattern, isSync, siteOf} from '../trace/sites.ts'
 
 /** `FILE` stands for the file's pattern. */
 export const CAUSES = {
