@@ -1,4 +1,4 @@
-import {describe, expect, it, vi} from 'vitest'
+import {describe, expect, it, onTestFinished, vi} from 'vitest'
 import {given} from '../../src/io/node/given-time.ts'
 import {readHistory} from '../../src/judge/history.ts'
 import {Appender} from '../../src/workload/appender.ts'
@@ -101,6 +101,12 @@ describe.each(['store', 'queue'])('the set workload in a %s', kind => {
     expect(await readBack()).toEqual(INTACT)
   })
 
+  it('names only methods that the client has', async () => {
+    const {broker, source} = await written(kind)
+    for (const method of [broker.get, broker.receive]) method.mockRejectedValue(new Error('reset'))
+    expect(await source.open().read(LOG, 0)).toEqual({error: expect.stringMatching(/^(get|receive)\(\)/)})
+  })
+
   it('records a result of the wrong type', async () => {
     const {broker, source} = await written(kind)
     for (const method of [broker.get, broker.receive]) method.mockResolvedValue(7 as never)
@@ -114,4 +120,28 @@ it('does not call a message lost while its queue has a backlog', async () => {
   items.pop()
   broker.status.mockResolvedValue({backlog: 1})
   expect(await source.open().read(LOG, 2)).toHaveProperty('error')
+})
+
+it('gives all pages of a read one grace period, and the next read another', async () => {
+  const set = (await written('store')).sets.of(LOG)
+  set.visibleWithinMs = 3_000
+  let nowMs = 0
+  for (const clock of [given, performance]) {
+    const spy = vi.spyOn(clock, 'now').mockImplementation(() => nowMs)
+    onTestFinished(() => spy.mockRestore())
+  }
+  /** Each look-up takes so long that it fills a page. */
+  const page = (from: number, value: string | null) =>
+    set.read(from, async () => {
+      nowMs += 5_000
+      return value
+    })
+  await expect(page(0, null)).rejects.toThrow()
+  expect([await page(0, null), await page(1, 'b'), await page(2, null)]).toMatchObject([
+    {next: 1},
+    {next: 2},
+    {next: 3},
+  ])
+  await page(0, null)
+  await expect(page(1, null)).rejects.toThrow()
 })

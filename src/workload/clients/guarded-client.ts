@@ -10,7 +10,7 @@ import {ReconnectBackoff} from './reconnect-backoff.ts'
 const CLOSE_MS = 1_000
 const ERROR_CHARS_MAX = 200
 
-export interface Closeable {
+export interface Closeable extends Adapter {
   close(): void | Promise<void>
 }
 
@@ -20,6 +20,16 @@ export class InvalidResult extends Error {
     const shown = inspect(result, {depth: 1, maxArrayLength: 2, maxStringLength: 40, breakLength: Infinity})
     super(`${call} returned ${brief(shown)}; expected ${expected}`)
   }
+}
+
+/** An adapter fails a call so that it is repeated. The user's client has not thrown. */
+export class IncompleteResult extends Error {}
+
+/** The methods of the user's client that an adapter calls for each of its own. Errors name those. */
+export const ADAPTED_METHODS = Symbol('adapted methods')
+
+export interface Adapter {
+  [ADAPTED_METHODS]?: Readonly<Record<string, readonly string[]>>
 }
 
 export function requireMethods(client: unknown, names: readonly string[]): void {
@@ -85,15 +95,18 @@ export class GuardedClient<Client extends Closeable> {
     if (this.isClosed) return {error: 'the client is closed', wasSent: false}
     const deadline = new AbortController()
     let wasSent = false
-    const running = (): string => (wasSent ? `${method}()` : 'client()')
+    let methods: readonly string[] = ['client']
+    const running = (): string => methods.map(name => `${name}()`).join(' or ')
     const call = async (): Promise<{value: T}> => {
       this.#client ??= this.#connect()
       const client = await this.#client
       deadline.signal.throwIfAborted()
       wasSent = true
+      methods = client[ADAPTED_METHODS]?.[method] ?? [method]
       return {value: await run(client, deadline.signal)}
     }
     const called = await within(call(), limitMs).catch((error: unknown) => {
+      if (error instanceof IncompleteResult) return {error: error.message}
       if (!(error instanceof InvalidResult)) return {error: `${running()} threw: ${brief(messageOf(error))}`}
       this.#source.violation ??= error.message
       return {error: error.message}

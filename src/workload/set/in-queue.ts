@@ -1,5 +1,11 @@
 import type {LogClient} from '../../contracts/log-client.ts'
-import {InvalidResult, requireMethods} from '../clients/guarded-client.ts'
+import {
+  ADAPTED_METHODS,
+  type Adapter,
+  IncompleteResult,
+  InvalidResult,
+  requireMethods,
+} from '../clients/guarded-client.ts'
 import type {QueueClient} from '../queue/client.ts'
 import {REDELIVERY_MS} from '../queue/queues.ts'
 import {RESULTS} from '../queue/results.ts'
@@ -9,7 +15,7 @@ import type {ValueSet, ValueSets} from './value-set.ts'
 const BATCH = 100
 
 /** Keeps the values in a queue. A read consumes them, so each is read from the broker only once. */
-export function setsInQueue(client: QueueClient, sets: ValueSets): LogClient {
+export function setsInQueue(client: QueueClient, sets: ValueSets): LogClient & Adapter {
   requireMethods(client, ['create', 'publish', 'receive', 'acknowledge', 'close'])
   /** False: the queue has delivered nothing. */
   const consume = async (set: ValueSet, signal: AbortSignal): Promise<boolean> => {
@@ -22,9 +28,10 @@ export function setsInQueue(client: QueueClient, sets: ValueSets): LogClient {
   }
   const requireNoBacklog = async (queue: string, signal: AbortSignal): Promise<void> => {
     const backlog = accepted(await client.status?.({queue}, {signal}))?.backlog
-    if (backlog) throw new Error(`${queue} delivers nothing of its backlog of ${backlog}`)
+    if (backlog) throw new IncompleteResult(`${queue} delivers nothing of its backlog of ${backlog}`)
   }
   return {
+    [ADAPTED_METHODS]: {append: ['publish'], read: ['receive', 'acknowledge', ...(client.status ? ['status'] : [])]},
     async create(topic, {partitions, replicas, signal}) {
       const [kind] = accepted(await client.kinds?.({}, {signal})) ?? []
       const spec = {replicas, kind, redeliveryMs: REDELIVERY_MS, unacknowledgedMax: 10 * BATCH}

@@ -1,6 +1,6 @@
 import {createHash} from 'node:crypto'
 import type {LogClient} from '../../contracts/log-client.ts'
-import {InvalidResult, requireMethods} from '../clients/guarded-client.ts'
+import {ADAPTED_METHODS, type Adapter, InvalidResult, requireMethods} from '../clients/guarded-client.ts'
 import type {KvAddress, KvClient} from '../kv/client.ts'
 import {accepted} from './results.ts'
 import type {ValueSet, ValueSets} from './value-set.ts'
@@ -9,9 +9,10 @@ import type {ValueSet, ValueSets} from './value-set.ts'
 const STALE_MS = 3_000
 
 /** Keeps each value under a key of its own. */
-export function setsInStore(store: KvClient, sets: ValueSets): LogClient {
+export function setsInStore(store: KvClient, sets: ValueSets): LogClient & Adapter {
   requireMethods(store, ['get', 'put', 'close'])
   return {
+    [ADAPTED_METHODS]: {append: ['put'], read: ['get']},
     async create(topic, {partitions, replicas, signal}) {
       for (let partition = 0; partition < partitions; partition++) {
         const set = sets.of({topic, partition})

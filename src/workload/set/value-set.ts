@@ -3,6 +3,7 @@
 import type {AppendResult, LogAddress, ReadResult} from '../../contracts/log-client.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {Operation} from '../../judge/evidence.ts'
+import {IncompleteResult} from '../clients/guarded-client.ts'
 import {rejectionIn} from './results.ts'
 
 /** A read returns what it has after this long, well within its deadline. */
@@ -14,8 +15,16 @@ export interface Element {
   state: 'in flight' | 'acknowledged' | 'unacknowledged' | 'absent'
   /** A queue has delivered it. */
   isConsumed?: boolean
-  /** A read has missed it. From this time on, that is a loss. */
-  dueAtMs?: number
+  /** Reads miss it, and wait for it until this is over. */
+  grace?: GracePeriod
+  /** A read has returned without it. */
+  isLost?: boolean
+}
+
+/** The values below `end` have until `dueAtMs` to become visible. */
+interface GracePeriod {
+  dueAtMs: number
+  end: number
 }
 
 /** The values that were sent to one queue or bucket. */
@@ -26,6 +35,8 @@ export class ValueSet {
   visibleWithinMs = 0
   readonly #elements: Array<Element | undefined> = []
   readonly #byValue = new Map<string, Element>()
+  /** The grace period that a read has already waited for, by the start of its next page. */
+  readonly #waited = new Map<number, GracePeriod>()
 
   constructor(name: string) {
     this.name = name
@@ -34,6 +45,7 @@ export class ValueSet {
   clear(): void {
     this.#elements.length = 0
     this.#byValue.clear()
+    this.#waited.clear()
   }
 
   /** Returns its number. */
@@ -69,18 +81,20 @@ export class ValueSet {
   /** `lookUp` returns what the broker has for an element, or null. The set ends before the first write in flight. */
   async read(from: number, lookUp: (element: Element) => Promise<string | null>): Promise<ReadResult> {
     const records: Array<{offset: number; value: string}> = []
-    const missing: Element[] = []
+    const missing = new Map<number, Element>()
     let next = from
     for (const [end, untilMs] = [this.#end(), performance.now() + PAGE_MS]; next < end; next++) {
       if (next > from && performance.now() > untilMs) break
       const element = this.#elements[next]
       if (!element || element.state === 'absent') continue
       const value = await lookUp(element)
-      if (value !== null) records.push({offset: next, value})
-      else if (element.state === 'acknowledged') missing.push(element)
+      if (value !== null) {
+        records.push({offset: next, value})
+        element.grace = undefined
+      } else if (element.state === 'acknowledged') missing.set(next, element)
       else element.state = 'absent'
     }
-    this.#requireOverdue(missing)
+    this.#requireOverdue(missing, from, next)
     return {records, next, end: this.#end()}
   }
 
@@ -89,11 +103,20 @@ export class ValueSet {
     return inFlight < 0 ? this.#elements.length : inFlight
   }
 
-  /** Fails the read, so that it is repeated, while these values may still become visible. */
-  #requireOverdue(missing: readonly Element[]): void {
+  /** Fails a page, so that it is repeated, while its values may still become visible. A read waits only once. */
+  #requireOverdue(missing: ReadonlyMap<number, Element>, from: number, next: number): void {
     const nowMs = given.now()
-    for (const element of missing) element.dueAtMs ??= nowMs + this.visibleWithinMs
-    if (missing.some(({dueAtMs = 0}) => nowMs < dueAtMs)) throw new Error(`${this.name} lacks acknowledged values`)
+    const fresh: GracePeriod = {dueAtMs: nowMs + this.visibleWithinMs, end: this.#end()}
+    const waited = this.#waited.get(from)
+    for (const [number, element] of missing) element.grace ??= waited && number < waited.end ? waited : fresh
+    const elements = [...missing.values()]
+    if (elements.some(({grace = fresh}) => nowMs < grace.dueAtMs))
+      throw new IncompleteResult(`${this.name} lacks acknowledged values`)
+    // A period that an earlier read waited for says nothing about the lag after a later fault.
+    const over = elements.findLast(element => !element.isLost)?.grace ?? waited
+    for (const element of elements) element.isLost = true
+    this.#waited.delete(from)
+    if (over && next < over.end) this.#waited.set(next, over)
   }
 }
 
