@@ -8,6 +8,7 @@ import {groupOffsets} from './history/groups.ts'
 import {type Found, lostWrites, vanished} from './history/losses.ts'
 import {pollOrder, refusedRetries, sendOrder} from './history/order.ts'
 import {type Lag, realTime} from './history/real-time.ts'
+import {valueWords} from './words.ts'
 
 export type {Anomaly, AnomalyKind, Lag}
 
@@ -160,7 +161,7 @@ function inconsistentOffsets(p: PartitionColumns, c: Columns, anomalies: Anomali
       offset: p.offsetOf(slot),
       text: `${p.key} offset ${p.offsetOf(slot)} was observed as ${[p.valueAt[slot], ...more.keys()]
         .slice(0, 3)
-        .map(id => c.values[id])
+        .map(id => valueWords(c.values[id]))
         .join(' and as ')}`,
       operations: [p.shownBy[slot], ...[...more.values()].slice(0, 7)].map(at => c.history[at].number),
     }))
@@ -222,7 +223,7 @@ class Places {
         anomalies.add('duplicate', () => ({
           key,
           value,
-          text: `${value} appears at ${this.#where(id, send).join(' and ')}`,
+          text: `${valueWords(value)} appears at ${this.#where(id, send).join(' and ')}`,
           inFinalLog: finalCopies[id] > 1,
           operations: [
             ...(send ? [send.number] : []),
@@ -243,7 +244,7 @@ class Places {
           key,
           value,
           offset,
-          text: `${value.slice(0, 60)} at ${key} offset ${offset} was never sent`,
+          text: `${valueWords(value)} at ${key} offset ${offset} was never sent`,
           operations: [history[by].number],
         }))
     }

@@ -1,5 +1,6 @@
 import type {Offset} from '../base/ids.ts'
 import type {Operation} from './evidence.ts'
+import {valueWords} from './words.ts'
 
 /** One write of a client to a compacted topic. */
 export interface Put {
@@ -48,7 +49,7 @@ export function lostValues({read, written}: SeenTables): string[] {
     const neverWritten = !found && puts.every(put => put.result !== 'ok')
     if (neverWritten || newest.some(put => put.value === found?.value)) return []
     const wanted = newest.map(put => put.value ?? 'nothing').join(' or ')
-    return [`${name} was read as ${found?.value ?? 'nothing'}; its latest value is ${wanted}`]
+    return [`${name} was read as ${found ? valueWords(found.value) : 'nothing'}; its latest value is ${wanted}`]
   })
 }
 

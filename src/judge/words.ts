@@ -56,3 +56,21 @@ export function some(items: readonly string[], most = 3): string {
 export function isMetadata(group: string): boolean {
   return /^__(raft|cluster)_metadata\//.test(group)
 }
+
+const VALUE_CHARS_MAX = 60
+
+/** A value that a broker returned, which may be any bytes: `v12`, `60 zero bytes`, `v1<58 zero bytes>`. */
+export function valueWords(value: string): string {
+  if (value === '') return 'an empty value'
+  const describe = (run: string): string => count(run.length, /^\0+$/.test(run) ? 'zero byte' : 'unprintable byte')
+  // Printable text has the even indexes. Invalid UTF-8 was decoded as U+FFFD.
+  const parts = value.split(/([\p{Cc}\p{Bidi_Control}\ufffd]+)/u)
+  if (parts[1] === value) return describe(value)
+  let shown = ''
+  for (const [at, part] of parts.entries()) {
+    const room = Math.max(0, VALUE_CHARS_MAX - shown.length)
+    if (at % 2 === 0 && part.length > room) return `${shown}${part.slice(0, room)}…`
+    shown += at % 2 === 0 ? part : `<${describe(part)}>`
+  }
+  return shown
+}

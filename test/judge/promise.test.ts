@@ -2,6 +2,7 @@ import {describe, expect, it} from 'vitest'
 import {describeRemoved, removedBy} from '../../src/contracts/power-loss.ts'
 import {attachedContract} from '../../src/engines/attached/contract.ts'
 import {nats} from '../../src/engines/built-in.ts'
+import {readHistory} from '../../src/judge/history.ts'
 import {coordinatorPartition} from '../../src/judge/promise/coordinator-partition.ts'
 import {recordCounts, recordCountsLine} from '../../src/judge/record-counts.ts'
 import {outcomeOf} from '../../src/judge/verdict.ts'
@@ -431,4 +432,52 @@ describe('NATS', () => {
     const incident = written().read(11, ['a']).fault(12, 'kill', [node]).read(13, []).final(30, ['a'])
     expect(incident.check('H10', of()).result).toBe(result)
   })
+})
+
+describe('a crash state', () => {
+  const RAFT = {...KAFKA, promise: {unsynced: KAFKA.promise?.unsynced}}
+  /** All nodes stop. `untilMs`: what each has kept; the record was acknowledged at 10,001 ms. */
+  function crash(incident: Incident, at: number, nodes: number[], untilMs: number[]) {
+    const removed = nodes.map(node => removedBy(node, [{path: 'log', what: 'bytes', bytes: 9}]))
+    const kept = ALL.map(node => ({node, untilMs: untilMs[node - 1]}))
+    incident.evidence.readings = []
+    return incident
+      .fault(
+        at,
+        'kill',
+        ALL.filter(node => !nodes.includes(node)),
+      )
+      .fault(at, POWER, nodes, {removed, kept})
+  }
+  const [HAS, LACKS] = [10_001, 10_000]
+
+  it.each([
+    [ALL, [HAS, HAS, HAS], 'fail', 'fail'],
+    [ALL, [LACKS, HAS, HAS], 'fail', 'lost'],
+    [ALL, [LACKS, LACKS, HAS], 'lost', 'lost'],
+    [[1], [LACKS, HAS, HAS], 'fail', 'lost'],
+    [[1], [LACKS, LACKS, HAS], 'lost', 'lost'],
+    [[1], [HAS, LACKS, LACKS], 'fail', 'fail'],
+  ])('with a power loss on %j that keeps %j: %s with Raft, %s with an ISR', (nodes, kept, raft, isr) => {
+    const outcomes = [RAFT, KAFKA, about].map(of => lost(crash(written(), 11, nodes, kept), of))
+    expect(outcomes).toEqual([raft, isr, 'fail'])
+  })
+
+  it('is decided for each of two crashes', () => {
+    const twice = (first: number, kept: number[]) =>
+      crash(crash(written(), first, ALL, kept), 12, [2], [HAS, LACKS, HAS])
+    expect(lost(twice(11, [LACKS, HAS, HAS]), RAFT)).toBe('fail')
+    expect(lost(twice(9, [0, 0, 0]), RAFT)).toBe('fail')
+    expect(lost(twice(11, [0, 0, 0]), RAFT)).toBe('lost')
+  })
+})
+
+it.each([
+  ['\0'.repeat(100), '100 zero bytes'],
+  ['v1\0\0', 'v1<2 zero bytes>'],
+  ['a\x1b\ufffdb', 'a<2 unprintable bytes>b'],
+  ['x'.repeat(99), `${'x'.repeat(60)}…`],
+])('a value that nobody sent is shown readably: %#', (value, shown) => {
+  const {anomalies} = readHistory(written().final(20, ['a', value]).evidence.history)
+  expect(anomalies[0].text.slice(0, shown.length)).toBe(shown)
 })

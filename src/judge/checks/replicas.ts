@@ -6,7 +6,7 @@ import {promised} from '../history/columns.ts'
 import {permittedLoss} from '../promise/assess.ts'
 import {Permissions} from '../promise/permissions.ts'
 import {fail, type Judgement, notApplicable, pass, unknown} from '../verdict.ts'
-import {count, nodeWords, some} from '../words.ts'
+import {count, nodeWords, some, valueWords} from '../words.ts'
 import {distinct} from './disk.ts'
 
 const EXPECTED = 'every replica has the acknowledged records, and the same records as the other replicas'
@@ -113,7 +113,7 @@ function firstSeenMs(history: readonly Operation[], group: GroupName, offset: Of
 }
 
 function diverged(divergences: readonly Divergence[]): Judgement {
-  const record = (value: string | undefined): string => value?.slice(0, 60) ?? 'no record'
+  const record = (value: string | undefined): string => (value === undefined ? 'no record' : valueWords(value))
   const place = ({reading, offset}: Divergence): string => `${reading.group} offset ${offset}`
   const details = (d: Divergence): string =>
     [

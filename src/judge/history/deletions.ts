@@ -1,5 +1,6 @@
 import type {Offset} from '../../base/ids.ts'
 import type {Operation} from '../evidence.ts'
+import {valueWords} from '../words.ts'
 import type {Anomalies} from './anomaly.ts'
 import type {Columns, PartitionColumns} from './columns.ts'
 import {firstWhere} from './first-where.ts'
@@ -49,7 +50,7 @@ export function deletions(p: PartitionColumns, c: Columns, anomalies: Anomalies)
         key: p.key,
         value: first.value,
         offset: first.offset,
-        text: `${first.value} was read at ${p.key} offset ${first.offset}, after everything below ${before.offset} had been deleted`,
+        text: `${valueWords(first.value)} was read at ${p.key} offset ${first.offset}, after everything below ${before.offset} had been deleted`,
         operations: [before.number, o.number],
       }))
   }

@@ -1,6 +1,7 @@
 // Measures which records are lost. Nothing here depends on the engine, the faults or the `acks` of a write.
 import type {Offset} from '../../base/ids.ts'
 import type {Operation} from '../evidence.ts'
+import {valueWords} from '../words.ts'
 import type {Anomalies} from './anomaly.ts'
 import {type Columns, eachShown, isAcknowledged, type PartitionColumns} from './columns.ts'
 import {type Drain, isLate} from './drain.ts'
@@ -84,7 +85,7 @@ export function vanished(p: PartitionColumns, c: Columns, drain: Drain, found: F
         key: p.key,
         value,
         offset,
-        text: `${value} was read at ${p.key} offset ${offset}, where the final read has ${there >= 0 ? c.values[there] : 'nothing'}`,
+        text: `${valueWords(value)} was read at ${p.key} offset ${offset}, where the final read has ${there >= 0 ? valueWords(c.values[there]) : 'nothing'}`,
         operations: [...(acknowledged ? [send.number] : []), o.number, c.history[drain.first].number],
         lost: found.byFinalRead(id)
           ? undefined

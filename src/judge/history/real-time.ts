@@ -1,5 +1,6 @@
 import type {Offset} from '../../base/ids.ts'
 import type {Operation} from '../evidence.ts'
+import {valueWords} from '../words.ts'
 import type {Anomalies} from './anomaly.ts'
 import {type Columns, type PartitionColumns, promised} from './columns.ts'
 import {type Drain, survived} from './drain.ts'
@@ -78,7 +79,7 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
         key: p.key,
         value: above.value,
         offset: above.offset,
-        text: `${o.process} received ${above.value} at ${p.key} offset ${above.offset} in a response with high watermark ${high}`,
+        text: `${o.process} received ${valueWords(above.value)} at ${p.key} offset ${above.offset} in a response with high watermark ${high}`,
         operations: [o.number],
       }))
     const earlier = reported.before(o.invokedAtMs)

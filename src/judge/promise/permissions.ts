@@ -111,8 +111,31 @@ export class Permissions {
     if (this.#onlyCopyWasDamaged(partition, period)) return 'its only copy was damaged'
     if (this.#allCopiesHit(partition, period, isWipe)) return 'the disks with its copies were wiped'
     const wasRemoved = (untilThen: Period): boolean => this.#couldRemoveCopies(partition, untilThen, committedMs)
-    if (!this.#allCopiesHit(partition, period, f => this.#destroys(partition, f), wasRemoved)) return undefined
-    return `no fsync before the ack; ${this.#promise.unsynced?.setting} prevents it`
+    const isGone =
+      this.#timeline(partition)
+        .faultsIn(period)
+        .some(f => this.#crashStateLoses(partition, f, committedMs)) ||
+      this.#allCopiesHit(partition, period, f => !f.kept && this.#destroys(partition, f), wasRemoved)
+    return isGone ? `no fsync before the ack; ${this.#promise.unsynced?.setting} prevents it` : undefined
+  }
+
+  /**
+   * In a crash state all nodes stop at once, and the trace tells what each disk holds. Raft loses a record only if a
+   * majority lacks it. Kafka removes each broker that shut down uncleanly from the ISR and the eligible replicas
+   * (KIP-966; ReplicationControlManager.handleBrokerShutdown). It then elects the last leader, which any replica may
+   * have become, without comparing logs (PartitionChangeBuilder.canElectLastKnownLeader).
+   */
+  #crashStateLoses(partition: GroupName, fault: FaultRecord, committedMs: number): boolean {
+    if (!fault.kept || !this.#destroys(partition, fault)) return false
+    const {replicas} = this.#timeline(partition)
+    const lacking = fault.kept.filter(
+      ({node, untilMs}) => replicas.includes(node) && untilMs < Math.min(committedMs, fault.atMs),
+    )
+    const removed = lacking.filter(({node}) => fault.removed?.some(r => r.node === node && removedAnything(r)))
+    if (removed.length < (this.#promise.survivesOneNode ? 2 : 1)) return false
+    if (this.#promise.inSyncMin !== undefined) return true
+    const majority = majorityOf(Math.min(replicas.length, this.#about.replicas))
+    return lacking.length >= majority
   }
 
   #onlyCopyWasDamaged(partition: GroupName, period: Period): boolean {

@@ -1,7 +1,7 @@
 // Each property of a topic is a register. It holds the last acknowledged value, or that of any call with an unknown
 // outcome, because such a call may take effect at any later time.
 import {isDeepStrictEqual} from 'node:util'
-import {count} from '../../judge/words.ts'
+import {count, valueWords} from '../../judge/words.ts'
 import type {Anomaly, CallOf, Findings} from '../calls/definition.ts'
 import {lastFinalRead, type WholeRead, wholeReads} from '../calls/whole-reads.ts'
 import type {AdministrationClient, TopicDescription, TopicSettings} from './client.ts'
@@ -142,7 +142,7 @@ function recordAnomaly(expected: Expected, {records, node, last}: WholeRead): An
     return expected.mayBeAbsent ? undefined : {kind: 'missing', text: `${where}cannot be found`, calls: [last], nodes}
   const stale = records.find(({value}) => !expected.permittedValues.has(value))
   if (stale) {
-    const text = `${where}has the record ${stale.value}, which was not written since the topic was created`
+    const text = `${where}has the record ${valueWords(stale.value)}, which was not written since the topic was created`
     return {kind: 'resurrected', text, calls: [last], nodes}
   }
   const lost = expected.requiredRecords.find(call => !records.some(({value}) => value === call.request.value))

@@ -1,10 +1,9 @@
 import type {NodeId} from '../../base/ids.ts'
 import {formatCount} from '../../base/units.ts'
 import {counterexample, isLinearizable, type SearchBudget} from '../../judge/linearizability.ts'
-import {count, nodeWords} from '../../judge/words.ts'
+import {count, nodeWords, valueWords} from '../../judge/words.ts'
 import type {Anomaly, Findings} from '../calls/definition.ts'
 import {lastFinalRead} from '../calls/whole-reads.ts'
-import {brief} from '../clients/guarded-client.ts'
 import {hasStaleReads, type KvCall} from './bucket.ts'
 import {BucketHistory, type KeyHistory, type KeyOperation, PROBE} from './key-history.ts'
 
@@ -123,5 +122,7 @@ function describe(operation: KeyOperation): string {
 }
 
 function show(value: string | null | undefined): string {
-  return typeof value === 'string' ? brief(JSON.stringify(value)) : 'absent'
+  if (typeof value !== 'string') return 'absent'
+  const words = valueWords(value)
+  return words === value ? JSON.stringify(value) : words
 }

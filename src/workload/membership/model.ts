@@ -1,4 +1,4 @@
-import {count} from '../../judge/words.ts'
+import {count, valueWords} from '../../judge/words.ts'
 import type {Anomaly, CallOf, Findings} from '../calls/definition.ts'
 import {lastFinalRead, type WholeRead, wholeReads} from '../calls/whole-reads.ts'
 import type {MembershipCalls, ReplicaSet} from './client.ts'
@@ -74,6 +74,6 @@ function recordAnomaly(appends: readonly Append[], {records = [], node, last}: W
   const unseen = new Set(appends.flatMap(call => (call.result === 'fail' ? [] : call.request.value)))
   const surplus = records.find(({value}) => !unseen.delete(value))
   if (!surplus) return undefined
-  const text = `${where}has ${surplus.value} at offset ${surplus.offset}, more often than it was written`
+  const text = `${where}has ${valueWords(surplus.value)} at offset ${surplus.offset}, more often than it was written`
   return {kind: 'unexpected', text, calls: [last], nodes, isNeverPermitted: true}
 }

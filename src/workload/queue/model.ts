@@ -1,5 +1,5 @@
 import {formatCount} from '../../base/units.ts'
-import {count} from '../../judge/words.ts'
+import {count, valueWords} from '../../judge/words.ts'
 import type {Anomaly, Findings} from '../calls/definition.ts'
 import {type Message, QueueHistory} from './queue-history.ts'
 import {type QueueCall, queuesIn} from './queues.ts'
@@ -42,7 +42,7 @@ function hasFinalRead({calls}: QueueHistory): boolean {
 
 function unexpected({value, publishes, receives}: Message): Anomaly | undefined {
   if (receives.length === 0 || publishes.some(call => call.result !== 'fail')) return undefined
-  const text = `${value} was delivered, but ${publishes.length > 0 ? 'its publish was rejected' : 'never published there'}`
+  const text = `${valueWords(value)} was delivered, but ${publishes.length > 0 ? 'its publish was rejected' : 'never published there'}`
   return {kind: 'unexpected', text, calls: [...publishes, ...receives], isNeverPermitted: true}
 }
 
@@ -61,7 +61,7 @@ function undrained({calls, messages, queue}: QueueHistory): Anomaly[] {
   }
   return messages.flatMap(({value, replies}) => {
     const final = replies.filter(call => call.final && call.result === 'ok')
-    const text = `${value} keeps returning, although it is acknowledged each time`
+    const text = `${valueWords(value)} keeps returning, although it is acknowledged each time`
     return final.length < FINAL_ACKNOWLEDGEMENTS_MAX ? [] : {kind: 'undrained', text, calls: final}
   })
 }

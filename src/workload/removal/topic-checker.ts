@@ -1,4 +1,6 @@
 // Compares the reads of one topic with its expected log. The generator uses it too, to decide when to read again.
+
+import {valueWords} from '../../judge/words.ts'
 import type {Anomaly, CallOf} from '../calls/definition.ts'
 import type {RemovalClient} from './client.ts'
 import {type Append, ExpectedLog, type ExpectedRecord, type RemovalCall} from './expected-log.ts'
@@ -78,7 +80,7 @@ export class TopicChecker {
     return records.flatMap(({offset, value}) => {
       const record = this.log.at(offset)
       if (!this.#sent.ok.has(value) && !this.#sent.info.has(value)) {
-        const text = `holds ${value.slice(0, 40)}, which was ${this.#sent.fail.has(value) ? 'rejected' : 'never sent'}`
+        const text = `holds ${valueWords(value)}, which was ${this.#sent.fail.has(value) ? 'rejected' : 'never sent'}`
         return {...this.#anomaly('unexpected', offset, text, read), isNeverPermitted: true}
       }
       if (record?.append ? value !== (record.append.request.value ?? '') : !this.#sent.info.has(value))

@@ -1,5 +1,5 @@
 import {formatCount} from '../../base/units.ts'
-import {count} from '../../judge/words.ts'
+import {count, valueWords} from '../../judge/words.ts'
 import type {Anomaly, CallOf, Findings} from '../calls/definition.ts'
 import type {RetriesClient} from './client.ts'
 
@@ -43,7 +43,7 @@ function anomalyOf(value: string, calls: readonly Publish[], offsets: readonly n
       ? {kind: 'lost', text: `${value} was acknowledged, and is not stored`, calls}
       : undefined
   if (calls.every(call => call.result === 'fail')) {
-    const text = `${value} is stored at ${at}, but was ${calls.length > 0 ? 'rejected' : 'never sent'}`
+    const text = `${valueWords(value)} is stored at ${at}, but was ${calls.length > 0 ? 'rejected' : 'never sent'}`
     return {kind: 'unexpected', text, calls, isNeverPermitted: true}
   }
   if (offsets.length > 1) return {kind: 'duplicate', text: `${value} is stored at ${at}`, calls}
