@@ -76,7 +76,7 @@ export class LiveRun {
     if (report.error && !report.interrupted) process.stderr.write(`${errorLine(report.error, onStderr)}\n`)
     if (!report.interrupted) this.#print([reportWords(look)])
     if (report.interrupted) process.stderr.write(`${interruptedLine(report, onStderr)}\n`)
-    else this.#print([lastLine(report, look)])
+    if (!report.interrupted || report.coverage) this.#print([lastLine(report, look)])
   }
 
   get #look(): Look {

@@ -85,11 +85,25 @@ export type Judgement = Omit<Verdict, 'check' | 'title' | 'again'>
 export const STALLED = 'the cluster stalled after an earlier failure, and was not waited for again'
 
 /** A result as it is displayed. */
-export type Outcome = Result | 'lost'
+export type Outcome = Result | 'lost' | 'warning'
 
-/** A verdict, step or run with a permitted loss is shown as LOST, never as PASS. */
-export function outcomeOf({result, loss}: {result: Result; loss?: DataLoss}): Outcome {
+/** A verdict, a step or a run. */
+export type WithResult = Pick<Verdict, 'result' | 'loss' | 'warning'> & {checks?: readonly WithResult[]}
+
+/** A permitted loss is shown as LOST, never as PASS. A step that has nothing but warnings is shown as WARN. */
+export function outcomeOf({result, loss, warning, checks}: WithResult): Outcome {
+  if (result === 'not applicable' && (warning || (!loss && checks?.some(c => c.warning)))) return 'warning'
   return loss && (result === 'pass' || result === 'not applicable') ? 'lost' : result
+}
+
+/** A failure or a warning: both are shown with all of their evidence. */
+export function isViolation(verdict: WithResult): boolean {
+  return verdict.result === 'fail' || outcomeOf(verdict) === 'warning'
+}
+
+/** What a warning lost would be lost only on another file system, so it is no loss of the run. */
+function lossOf({loss, warning}: Pick<Verdict, 'loss' | 'warning'>): DataLoss | undefined {
+  return warning ? undefined : loss
 }
 
 const RANK: Record<Result, number> = {fail: 3, unknown: 2, pass: 1, 'not applicable': 0}
@@ -101,31 +115,36 @@ export function worst(results: readonly Result[]): Result {
   return found === 'not applicable' ? 'unknown' : found
 }
 
-type Counted = Pick<Verdict, 'result' | 'loss' | 'lacks'> & Partial<Pick<Verdict, 'check'>>
+type Counted = Pick<Verdict, 'result' | 'loss' | 'lacks' | 'warning'> & Partial<Pick<Verdict, 'check'>>
 
 /** An injected fault (P0) is not a pass if every check of its effect needs something that the cluster lacks. */
 function nothingApplies(checks: readonly Counted[]): boolean {
   const isVoid = (c: Counted): boolean => c.result === 'not applicable' || (c.check === 'P0' && c.result === 'pass')
-  return checks.some(c => c.lacks) && checks.every(c => isVoid(c) && !c.loss)
+  return checks.some(c => c.lacks) && checks.every(c => isVoid(c) && !lossOf(c))
 }
 
+/** `endedEarly`: the checks that were not reached might have failed, so the result is at best unknown. */
+type Ending = {endedEarly?: boolean}
+
 /** The worst result of a step's checks. It is "not applicable" when all are, or when a loss was permitted. */
-export function worstOfStep(checks: readonly Counted[]): Result {
+export function worstOfStep(checks: readonly Counted[], {endedEarly}: Ending = {}): Result {
+  if (endedEarly) return worst([worstOfStep(checks), 'unknown'])
   if (checks.length > 0 && checks.every(c => c.result === 'not applicable')) return 'not applicable'
   if (nothingApplies(checks)) return 'not applicable'
   const result = worst(checks.map(c => c.result))
-  return result === 'pass' && checks.some(c => c.loss) ? 'not applicable' : result
+  return result === 'pass' && checks.some(lossOf) ? 'not applicable' : result
 }
 
 /** The result of a run. A permitted loss is a verdict, and keeps the promise: the run exits 0. */
-export function worstOfRun(checks: readonly Counted[]): Result {
+export function worstOfRun(checks: readonly Counted[], {endedEarly}: Ending = {}): Result {
+  if (endedEarly) return worst([worstOfRun(checks), 'unknown'])
   if (nothingApplies(checks)) return 'unknown'
-  return worst(checks.map(c => (c.result === 'not applicable' && c.loss ? 'pass' : c.result)))
+  return worst(checks.map(c => (c.result === 'not applicable' && lossOf(c) ? 'pass' : c.result)))
 }
 
 /** The loss to show for several verdicts, steps or runs: the first that is not permitted, or else the first. */
-export function worstLoss(all: ReadonlyArray<{loss?: DataLoss}>): DataLoss | undefined {
-  const losses = all.flatMap(one => one.loss ?? [])
+export function worstLoss(all: ReadonlyArray<Pick<Verdict, 'loss' | 'warning'>>): DataLoss | undefined {
+  const losses = all.flatMap(one => lossOf(one) ?? [])
   return losses.find(loss => !loss.permitted) ?? losses[0]
 }
 

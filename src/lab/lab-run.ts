@@ -612,13 +612,11 @@ export class LabRun implements LabContext {
     const report: StepReport = {...rest, atMs: Math.round(beganMs), tookMs: Math.round(performance.now() - beganWallMs)}
     // A step may only prepare the next one.
     const isUnchecked = report.checks.length === 0 && !this.signal.aborted
-    report.result = isUnchecked ? 'not applicable' : worstOfStep(report.checks)
+    report.result = isUnchecked ? 'not applicable' : worstOfStep(report.checks, {endedEarly: this.signal.aborted})
     if (isUnchecked) report.note = [report.note, 'no checks in this step'].filter(Boolean).join(', ')
     report.loss = worstLoss(report.checks)
     const powerLosses = this.#book.evidence.faults.slice(step.mark.faults).flatMap(f => f.removed ?? [])
     if (powerLosses.length > 0) report.powerLosses = powerLosses
-    // The checks that it did not reach might have failed.
-    if (report.result === 'pass' && this.signal.aborted) report.result = 'unknown'
     this.#steps.push(report)
     this.#emit({say: 'stepDone', step: report})
     this.#stepOver?.({passed: report.result === 'pass'})

@@ -1,4 +1,5 @@
 import {describeSize} from '../contracts/layout.ts'
+import {type Result, worstOfStep} from '../judge/verdict.ts'
 import {type Report, verdictsOf} from './report.ts'
 
 export interface Comparison {
@@ -52,12 +53,14 @@ function checksOf(a: Report, b: Report): Comparison['checks'] {
 }
 
 function keyed(report: Report) {
-  const found = new Map<string, {check: string; title: string; step: string; result: string; seen: string}>()
+  const found = new Map<string, {check: string; title: string; step: string; result: Result; seen: string}>()
   for (const step of report.steps)
     for (const v of step.checks) {
       // Built-in checks are identified by id, because their titles can change between releases.
       const key = `${step.title}\0${v.check}\0${v.check === 'E' || v.check === 'H' ? v.title : ''}`
-      // If a check runs twice in a step, the last verdict counts.
+      // If a check runs twice in a step, the worse verdict counts.
+      const earlier = found.get(key)
+      if (earlier && worstOfStep([earlier, {result: v.result}]) !== v.result) continue
       found.set(key, {check: v.check, title: v.title, step: step.title, result: v.result, seen: v.seen || v.because})
     }
   return found

@@ -1,5 +1,6 @@
 // Groups the verdicts of a run into distinct findings, for the terminal. The report keeps every verdict.
 
+import {isViolation} from '../judge/verdict.ts'
 import type {NumberedVerdict} from './results.ts'
 
 /** Verdicts that say the same, in the order of the run. */
@@ -8,16 +9,16 @@ export type Finding = [NumberedVerdict, ...NumberedVerdict[]]
 /** Checks that fail when acknowledged or committed data is gone, although they count no lost records. */
 const DATA_IS_GONE: ReadonlySet<string> = new Set(['D7', 'D7o', 'D9', 'H1', 'H11', 'H12'])
 
-/** The distinct failures: data loss first, then in the order of the run. */
+/** The distinct failures: data loss first, then in the order of the run. Warnings come last. */
 export function failuresIn(verdicts: readonly NumberedVerdict[]): Finding[] {
   // A lab may use one title for different things, so its own checks differ by what was seen, numbers aside.
   const keyOf = ({check, crash, loss, number, seen, title}: NumberedVerdict): string =>
     (crash && number) ??
     loss?.summary ??
     (check === 'E' ? `${title} ${seen.replace(/\d+/g, '#')}` : `${check} ${title}`)
-  const rank = ([{check, loss}]: Finding): number => (loss ? 0 : DATA_IS_GONE.has(check) ? 1 : 2)
-  const failed = verdicts.filter(v => v.result === 'fail')
-  return grouped(failed, v => `${keyOf(v)} ${fixOf(v)}`).sort((a, b) => rank(a) - rank(b))
+  const rank = ([{check, loss, warning}]: Finding): number => (warning ? 3 : loss ? 0 : DATA_IS_GONE.has(check) ? 1 : 2)
+  const failed = verdicts.filter(isViolation)
+  return grouped(failed, v => `${v.result} ${keyOf(v)} ${fixOf(v)}`).sort((a, b) => rank(a) - rank(b))
 }
 
 /** The unknown verdicts, by their cause. */

@@ -1,20 +1,24 @@
 import {recordCountsLine} from '../judge/record-counts.ts'
+import {outcomeOf} from '../judge/verdict.ts'
+import {coverageWords} from './coverage.ts'
 import type {Report} from './report.ts'
 import type {NumberedVerdict} from './results.ts'
 
 /** `report.xml`: a step is a test suite, and a check is a test case. An unknown result is an error, never a pass. */
 export function junitReport(report: Report): string {
   const {counts} = report
-  const total = counts.passed + counts.failed + counts.unknown + counts.notApplicable
+  const skipped = counts.notApplicable + (counts.warnings ?? 0)
+  const total = counts.passed + counts.failed + counts.unknown + skipped
   const lines = [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="${attribute(`chronik ${report.suite}`)}" tests="${total}" failures="${counts.failed}" errors="${counts.unknown}" skipped="${counts.notApplicable}" time="${inSeconds(report.tookMs)}">`,
+    `<testsuites name="${attribute(`chronik ${report.suite}`)}" tests="${total}" failures="${counts.failed}" errors="${counts.unknown}" skipped="${skipped}" time="${inSeconds(report.tookMs)}">`,
   ]
   for (const step of report.steps) {
     const of = (result: NumberedVerdict['result']): number => step.checks.filter(c => c.result === result).length
     lines.push(
       `  <testsuite name="${attribute(`${step.number} ${step.title}${step.loss ? `: ${step.loss.summary}` : ''}`)}" tests="${step.checks.length}" failures="${of('fail')}" errors="${of('unknown')}" skipped="${of('not applicable')}" time="${inSeconds(step.tookMs)}" timestamp="${report.startedAt.slice(0, 19)}">`,
     )
+    if (step === report.steps.at(-1)) lines.push(...coverageProperties(report))
     for (const v of step.checks) lines.push(...testCase(report, v))
     if (step === report.steps.at(-1)) lines.push(...recordsOutput(report))
     lines.push('  </testsuite>')
@@ -24,15 +28,30 @@ export function junitReport(report: Report): string {
 }
 
 /** JUnit has no place for output of the whole run, so it goes with the last step. */
-function recordsOutput({loss, records}: Report): string[] {
-  const text = [...(records ? [recordCountsLine(records), ...records.examples] : []), ...(loss ? [loss.summary] : [])]
+function recordsOutput({coverage, loss, records}: Report): string[] {
+  const text = [
+    ...(records ? [recordCountsLine(records), ...records.examples] : []),
+    ...(loss ? [loss.summary] : []),
+    ...(coverage ? [coverageWords(coverage)] : []),
+  ]
   return text.length === 0 ? [] : [`    <system-out>${content(text.join('\n'))}</system-out>`]
+}
+
+function coverageProperties({coverage}: Report): string[] {
+  if (!coverage) return []
+  const values = {states: coverage.states, sites: coverage.sites.length, covered: coverage.covered}
+  const properties = Object.entries(values).map(
+    ([name, value]) => `      <property name="coverage.${name}" value="${attribute(String(value))}"/>`,
+  )
+  return ['    <properties>', ...properties, '    </properties>']
 }
 
 function testCase(report: Report, v: NumberedVerdict): string[] {
   const open = `    <testcase classname="${attribute(`chronik.${report.suite}`)}" name="${attribute(`${v.number} ${v.title}`)}"`
   if (v.result === 'pass') return [`${open}/>`]
-  if (v.result === 'not applicable') return [`${open}><skipped message="${attribute(v.because)}"/></testcase>`]
+  const isWarning = outcomeOf(v) === 'warning'
+  if (v.result === 'not applicable' && !isWarning)
+    return [`${open}><skipped message="${attribute(v.because)}"/></testcase>`]
   const element = v.result === 'fail' ? 'failure' : 'error'
   const body = [
     `expected: ${v.expected}`,
@@ -41,6 +60,13 @@ function testCase(report: Report, v: NumberedVerdict): string[] {
     ...v.lines.map(l => `${l.label}: ${l.text}`),
     `rerun: ${v.again || report.again}`,
   ].join('\n')
+  if (isWarning)
+    return [
+      `${open}>`,
+      `      <skipped message="${attribute(`WARN: ${v.seen}`)}"/>`,
+      `      <system-out>${content(body)}</system-out>`,
+      '    </testcase>',
+    ]
   return [
     `${open}>`,
     `      <${element} message="${attribute(v.seen)}" type="${attribute(v.check)}">${content(body)}</${element}>`,

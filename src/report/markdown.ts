@@ -3,6 +3,7 @@ import {describeRemoved} from '../contracts/power-loss.ts'
 import {recordCountsLine} from '../judge/record-counts.ts'
 import {outcomeOf} from '../judge/verdict.ts'
 import {hardStateWords} from '../judge/words.ts'
+import {coverageWords} from './coverage.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {codeBlock, codeCell, codeSpan, labelledCommand, text} from './markdown-text.ts'
 import type {Report, SummaryReport} from './report.ts'
@@ -21,7 +22,7 @@ import {
   whereWords,
 } from './text.ts'
 
-const IN_TABLE = {...WORD, fail: '**FAIL**', lost: '**LOST**'} as const
+const IN_TABLE = {...WORD, fail: '**FAIL**', lost: '**LOST**', warning: '**WARN**'} as const
 
 /** `report.md`: for people, and for the summary of a CI job. */
 export function markdownReport(report: Report): string {
@@ -30,6 +31,7 @@ export function markdownReport(report: Report): string {
   out.push(`# ${text(subjectOf(report))}: ${runOutcome(report)}`, '')
   out.push(`${text(resultLine(report))} in ${seconds(report.tookMs)}.`, '', `Claim tested: ${text(report.proves)}`, '')
   if (report.basis) out.push(`Based on ${text(report.basis.summary)}.`, '')
+  if (report.coverage) out.push(`Coverage: ${text(coverageWords(report.coverage))}.`, '')
   const {records} = report
   if (records) out.push(`${recordCountsLine(records)}.`, '', ...records.examples.flatMap(e => [`- ${text(e)}`, '']))
   const facts = [

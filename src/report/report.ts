@@ -1,7 +1,8 @@
 import {EXIT, type ExitCode} from '../base/errors.ts'
+import type {CrashCoverage} from '../contracts/crash-search.ts'
 import type {PromiseName} from '../judge/promise/names.ts'
 import type {RecordCounts} from '../judge/record-counts.ts'
-import {type DataLoss, type Result, worstOfRun} from '../judge/verdict.ts'
+import {type DataLoss, outcomeOf, type Result, type Verdict, type WithResult, worstOfRun} from '../judge/verdict.ts'
 import type {Basis} from './basis.ts'
 import type {RunRequest} from './request.ts'
 import type {BeforeAfter, ClusterReport, LoadReport, NumberedVerdict, StepReport} from './results.ts'
@@ -28,7 +29,10 @@ export interface Report {
   records?: RecordCounts
   /** From `--promise`; absent: the engine's own. */
   promise?: PromiseName
-  counts: {passed: number; failed: number; unknown: number; notApplicable: number}
+  /** Each check is counted once. `warnings` is absent if there are none. */
+  counts: {passed: number; failed: number; unknown: number; notApplicable: number; warnings?: number}
+  /** What the run's last crash search tried. */
+  coverage?: CrashCoverage
   /** What the result rests on. Absent if no check reached a verdict. */
   basis?: Basis
   interrupted: boolean
@@ -82,6 +86,7 @@ export interface SummaryReport {
     exitCode: ExitCode
     loss?: DataLoss
     counts: Report['counts']
+    coverage?: CrashCoverage
     tookMs: number
     engine?: string
   }>
@@ -95,9 +100,16 @@ export function verdictsOf(report: Pick<Report, 'steps'>): NumberedVerdict[] {
   return report.steps.flatMap(s => s.checks)
 }
 
-export function countsOf(verdicts: readonly NumberedVerdict[]): Report['counts'] {
+export function countsOf(verdicts: readonly WithResult[]): Report['counts'] {
   const of = (result: Result): number => verdicts.filter(v => v.result === result).length
-  return {passed: of('pass'), failed: of('fail'), unknown: of('unknown'), notApplicable: of('not applicable')}
+  const warnings = verdicts.filter(v => outcomeOf(v) === 'warning').length
+  return {
+    passed: of('pass'),
+    failed: of('fail'),
+    unknown: of('unknown'),
+    notApplicable: of('not applicable') - warnings,
+    ...(warnings > 0 && {warnings}),
+  }
 }
 
 /**
@@ -105,7 +117,7 @@ export function countsOf(verdicts: readonly NumberedVerdict[]): Report['counts']
  * verdict.
  */
 export function exitCodeOf(o: {
-  verdicts: readonly NumberedVerdict[]
+  verdicts: readonly Verdict[]
   interrupted: boolean
   error?: {exitCode: number}
 }): ExitCode {

@@ -1,6 +1,7 @@
 import {DEFAULT_ENGINE, withRelease} from '../engines/index.ts'
-import {outcomeOf, worst} from '../judge/verdict.ts'
+import {isViolation, outcomeOf, type WithResult, worstLoss, worstOfStep} from '../judge/verdict.ts'
 import {hardStateWords} from '../judge/words.ts'
+import {sitesWords} from './coverage.ts'
 import type {Report, SideBySide} from './report.ts'
 import type {NumberedVerdict} from './results.ts'
 import {seconds, TIME_WORDS} from './text.ts'
@@ -19,8 +20,10 @@ export function sideBySide(reports: readonly Report[]): SideBySide {
     row('checks failed', r => String(r.counts.failed))
     row('checks unknown', r => String(r.counts.unknown))
   }
+  if (reports.some(r => r.counts.warnings)) row('warnings', r => String(r.counts.warnings ?? 0))
+  if (reports.some(r => r.coverage)) row('covered', r => (r.coverage ? sitesWords([r.coverage]) : NOT_MEASURED))
   for (const title of new Set(reports.flatMap(r => r.steps.map(s => s.title))))
-    row(title, r => r.steps.filter(s => s.title === title).map(outcomeOf)[0] ?? NOT_MEASURED)
+    row(title, r => merged(r.steps.filter(s => s.title === title)))
   for (const name of Object.keys(TIME_WORDS))
     if (reports.some(r => r.times[name] !== undefined))
       row(TIME_WORDS[name], r => (r.times[name] === undefined ? NOT_MEASURED : timeWords(r.times[name])))
@@ -32,7 +35,7 @@ export function sideBySide(reports: readonly Report[]): SideBySide {
     row(`n${node} before (disk)`, r => stateWords(of(r)?.before))
     row(`n${node} after (node)`, r => stateWords(of(r)?.after))
   }
-  for (const [key, name] of notPassed(reports)) row(name, r => resultOf(r, key))
+  for (const [key, name] of notPassed(reports)) row(name, r => merged(checksOf(r).filter(c => c.key === key)))
   return {columns: reports.map(engineOf), rows}
 }
 
@@ -58,11 +61,12 @@ function checksOf(report: Report): Array<NumberedVerdict & {key: string}> {
 
 /** Checks that did not pass somewhere, as `3.2 title`. */
 function notPassed(reports: readonly Report[]): Map<string, string> {
-  const found = reports.flatMap(checksOf).filter(c => c.result === 'fail' || c.result === 'unknown')
+  const found = reports.flatMap(checksOf).filter(c => isViolation(c) || c.result === 'unknown')
   return new Map(found.map(c => [c.key, `${c.number} ${c.title}`]))
 }
 
-function resultOf(report: Report, key: string): string {
-  const results = checksOf(report).flatMap(c => (c.key === key ? c.result : []))
-  return results.length > 1 ? worst(results) : (results[0] ?? NOT_MEASURED)
+/** Several steps or checks may have the same title. */
+function merged(checks: readonly WithResult[]): string {
+  if (checks.length === 0) return NOT_MEASURED
+  return outcomeOf(checks.length === 1 ? checks[0] : {result: worstOfStep(checks), loss: worstLoss(checks), checks})
 }

@@ -1,9 +1,18 @@
 import {oneLine} from '../base/one-line.ts'
 import {type Outcome, outcomeOf} from '../judge/verdict.ts'
+import {count} from '../judge/words.ts'
+import {sitesWords} from './coverage.ts'
 import type {Report} from './report.ts'
 import type {ClusterReport, NumberedVerdict} from './results.ts'
 
-export const WORD = {pass: 'PASS', fail: 'FAIL', lost: 'LOST', unknown: '????', 'not applicable': 'n/a'} as const
+export const WORD = {
+  pass: 'PASS',
+  fail: 'FAIL',
+  lost: 'LOST',
+  warning: 'WARN',
+  unknown: '????',
+  'not applicable': 'n/a',
+} as const
 
 /** The outcome of a run, as it is displayed. */
 export function runOutcome(report: Report): Outcome | 'interrupted' {
@@ -20,9 +29,9 @@ export function seeCommandOf(text: string): string {
   return atRun(text, '.')
 }
 
-/** Failures first, then permitted losses, then unknown results; each in the order of the run. */
+/** Failures first, then permitted losses, unknown results and warnings; each in the order of the run. */
 export function notPassed(verdicts: readonly NumberedVerdict[]): NumberedVerdict[] {
-  return ['fail', 'lost', 'unknown'].flatMap(outcome => verdicts.filter(v => outcomeOf(v) === outcome))
+  return ['fail', 'lost', 'unknown', 'warning'].flatMap(outcome => verdicts.filter(v => outcomeOf(v) === outcome))
 }
 
 /** The labels of a report's timings. */
@@ -43,12 +52,13 @@ export function seconds(ms: number): string {
 
 export function countsLine(counts: Report['counts']): string {
   const applicable = counts.notApplicable > 0 ? `, ${counts.notApplicable} n/a` : ''
-  return `${counts.passed} passed, ${counts.failed} failed, ${counts.unknown} unknown${applicable}`
+  const warnings = counts.warnings ? `, ${count(counts.warnings, 'warning')}` : ''
+  return `${counts.passed} passed, ${counts.failed} failed, ${counts.unknown} unknown${warnings}${applicable}`
 }
 
-/** The counts of a run, after what it lost. */
-export function resultLine({counts, loss}: Pick<Report, 'counts' | 'loss'>): string {
-  return loss ? `${oneLine(loss.summary)}; ${countsLine(counts)}` : countsLine(counts)
+/** What a run lost, its counts, and what its crash search covered. */
+export function resultLine({counts, coverage, loss}: Pick<Report, 'counts' | 'coverage' | 'loss'>): string {
+  return `${loss ? `${oneLine(loss.summary)}; ` : ''}${countsLine(counts)}${coverage ? `, ${sitesWords([coverage])}` : ''}`
 }
 
 const TEXT_MAX = 300

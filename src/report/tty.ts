@@ -5,11 +5,12 @@ import {describeSize} from '../contracts/layout.ts'
 import {describeRemoved} from '../contracts/power-loss.ts'
 import {CHECK_IDS} from '../judge/checks/index.ts'
 import {recordCountsLine} from '../judge/record-counts.ts'
-import {type Outcome, outcomeOf} from '../judge/verdict.ts'
+import {isViolation, type Outcome, outcomeOf} from '../judge/verdict.ts'
 import {count, hardStateWords} from '../judge/words.ts'
+import {sitesWords} from './coverage.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {causeOf, type Finding, failuresIn, fixOf, notOfferedIn, unknownsIn} from './findings.ts'
-import {type Report, verdictsOf} from './report.ts'
+import {countsOf, type Report, verdictsOf} from './report.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from './results.ts'
 import {topicsOfService} from './service-name.ts'
 import {atRun, compareStates, engineWords, resultLine, seconds, whereWords} from './text.ts'
@@ -36,6 +37,7 @@ const WORD: Record<Outcome, [string, Tone]> = {
   pass: ['PASS', 'good'],
   fail: ['FAIL', 'bad'],
   lost: ['LOST', 'warn'],
+  warning: ['WARN', 'warn'],
   unknown: ['????', 'warn'],
   'not applicable': ['n/a ', 'dim'],
 }
@@ -78,11 +80,9 @@ export function stepLines(step: StepReport, look: Look): string[] {
   const head = `${look.paint(word, tone)}  ${String(step.number).padEnd(2)} ${oneLine(step.title).padEnd(28)}  `
   if (outcome === 'not applicable')
     return besideOrBelow(head, oneLine(step.checks.find(v => v.result === outcome)?.because ?? step.note), look)
-  const of = (result: Outcome, name: string): string[] => {
-    const n = step.checks.filter(v => v.result === result).length
-    return n > 0 ? [`${n} ${name}`] : []
-  }
-  const note = [...of('fail', 'failed'), ...of('unknown', 'unknown')].join(', ') || oneLine(step.note)
+  const {failed, unknown, warnings} = countsOf(step.checks)
+  const notPassed = [failed && `${failed} failed`, unknown && `${unknown} unknown`].filter(Boolean).join(', ')
+  const note = [notPassed || oneLine(step.note), warnings && count(warnings, 'warning')].filter(Boolean).join(', ')
   const totals = `${count(step.checks.filter(v => !v.lacks).length, 'check').padEnd(12)}${seconds(step.tookMs).padEnd(8)}`
   const loss = outcome === 'lost' && step.loss ? hanging(INDENT, oneLine(step.loss.summary), look.columns) : []
   const rest = loss.length > 0 ? '' : note
@@ -107,7 +107,7 @@ function findingLines(report: Report, look: Look): string[] {
     // Several checks report the same loss.
     const times = finding.filter(other => other.check === v.check).length
     const title = `${v.title}${v.loss && !v.crash ? `: ${v.loss.summary}` : ''}${times > 1 ? ` (${times} times)` : ''}`
-    if (v.loss || v.crash || inFull.includes(v) || fixOf(v) || v.check === CHECK_IDS['replicas-agree'])
+    if (v.loss || v.crash || v.warning || inFull.includes(v) || fixOf(v) || v.check === CHECK_IDS['replicas-agree'])
       return verdictLines({...v, title}, look)
     const damage = v.lines.filter(line => line.label === 'damage').flatMap(line => detailLines(line, look))
     return [...verdictLine({...v, title}, look, true), ...damage]
@@ -156,10 +156,12 @@ function spelled(command: string, {spell}: Pick<Look, 'spell'>): string {
   return spell?.(command) ?? command
 }
 
-function foundWords({because, check, expected, result, seen}: NumberedVerdict): string {
+function foundWords({because, check, expected, result, seen, warning}: NumberedVerdict): string {
   if (result === 'unknown') return `${seen}: ${because}`
   // A lab's own assertion has no description elsewhere.
-  return check === 'E' && result === 'fail' && expected !== '' ? `${seen}, expected ${expected}` : seen || because
+  return check === 'E' && (result === 'fail' || warning) && expected !== ''
+    ? `${seen}, expected ${expected}`
+    : seen || because
 }
 
 function verdictLines(v: NumberedVerdict, look: Look): string[] {
@@ -173,7 +175,7 @@ function hasDetails({lines}: NumberedVerdict): boolean {
 
 /** `isShort`: something failed before, so that this one is only named. */
 function verdictLine(v: NumberedVerdict, look: Look, isShort: boolean): string[] {
-  if (v.result === 'fail' && hasDetails(v)) return headed(v, titleAndNodes(v), look)
+  if (isViolation(v) && hasDetails(v)) return headed(v, titleAndNodes(v), look)
   const found = isShort ? shortened(foundWords(v)) : oneLine(foundWords(v))
   const title = oneLine(v.title)
   const beside = `${title.padEnd(44)} ${found}`
@@ -189,7 +191,7 @@ function shortened(text: string): string {
 }
 
 function headed(v: NumberedVerdict, text: string, look: Look): string[] {
-  const [word, tone] = WORD[v.result]
+  const [word, tone] = WORD[outcomeOf(v)]
   return hanging(`${look.paint(word, tone)}  ${v.number}  `, text, look.columns)
 }
 
@@ -273,15 +275,25 @@ export function errorLine({message, next}: NonNullable<Report['error']>, look: L
 
 /** The counts, and what a pass rests on or how to repeat any other result. */
 export function lastLine(report: Report, look: Look): string {
-  const counts = resultLine(report)
-  if (report.result === 'pass') {
-    const totals = `${look.paint(counts, report.loss ? 'warn' : 'good')}    ${seconds(report.tookMs)}`
-    const parts = report.basis ? [totals, `based on ${oneLine(report.basis.summary)}`] : [totals]
-    const line = parts.join('    ')
-    return fits(line, look) ? line : parts.map(part => wrapText(part, look.columns)).join('\n')
-  }
-  const totals = look.paint(counts, report.result === 'fail' ? 'bad' : 'warn')
-  return withCommand(`${totals}    rerun:`, spelled(oneLine(report.again), look), look.columns)
+  const {basis, coverage, loss, result} = report
+  const isPass = result === 'pass'
+  const paint = (text: string): string =>
+    look.paint(text, result === 'fail' ? 'bad' : isPass && !loss ? 'good' : 'warn')
+  const took = isPass ? `    ${seconds(report.tookMs)}` : ''
+  const totals = paint(resultLine(report)) + took
+  const based = basis ? [`based on ${oneLine(basis.summary)}`] : []
+  const again = spelled(oneLine(report.again), look)
+  const line = [totals, ...(isPass ? based : [`rerun: ${again}`])].join('    ')
+  if (fits(line, look)) return line
+  const wrapped = (text: string): string => wrapText(text, look.columns)
+  if (!coverage)
+    return isPass ? [totals, ...based].map(wrapped).join('\n') : withCommand(`${totals}    rerun:`, again, look.columns)
+  // The coverage must be in the very last line, and unbroken.
+  const counts = paint(`${resultLine({counts: report.counts, loss})},`)
+  return [
+    ...(isPass ? based.map(wrapped) : [withCommand('rerun:', again, look.columns)]),
+    withCommand(counts, paint(sitesWords([coverage])) + took, look.columns),
+  ].join('\n')
 }
 
 /** `Interrupted in step 3. Temporary cluster removed, 3 processes stopped. Report (interrupted): …` */

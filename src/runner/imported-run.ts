@@ -17,7 +17,7 @@ import {nodeFiles} from '../io/node/read-only-files.ts'
 import {runCheck} from '../judge/check.ts'
 import {CHECKS} from '../judge/checks/index.ts'
 import {type About, type EvidenceSet, emptyEvidence} from '../judge/evidence.ts'
-import {worst} from '../judge/verdict.ts'
+import {worstOfRun, worstOfStep} from '../judge/verdict.ts'
 import {writeReports} from '../report/json.ts'
 import {countsOf, exitCodeOf, type Report, verdictsOf} from '../report/report.ts'
 import {shellArgument} from '../report/request.ts'
@@ -215,7 +215,7 @@ class DirectoryRun {
     const step: StepReport = {
       number,
       title: o.title,
-      result: worst(checks.map(c => c.result)),
+      result: worstOfStep(checks),
       atMs: Math.round(beganMs),
       tookMs: Math.round(this.#book.now() - beganMs),
       note: o.note,
@@ -243,7 +243,7 @@ class DirectoryRun {
       proves: 'The restarted nodes recovered the state on these disks, and nothing was lost.',
       startedAt: new Date(this.#startedWallMs).toISOString(),
       tookMs,
-      result: worst(verdicts.map(v => v.result)),
+      result: worstOfRun(verdicts),
       exitCode: exitCodeOf({verdicts, interrupted: false}),
       counts: countsOf(verdicts),
       interrupted: false,

@@ -17,13 +17,14 @@ import {basisOf} from '../report/basis.ts'
 import {writeReports} from '../report/json.ts'
 import {countsOf, exitCodeOf, type Report} from '../report/report.ts'
 import {redactRequest, rerunCommand} from '../report/request.ts'
-import type {NumberedVerdict, StepReport} from '../report/results.ts'
+import type {NumberedVerdict} from '../report/results.ts'
 import type {HostLine} from '../report/run-events.ts'
 import {readSpecFile, specPath} from '../supervisor/files/spec.ts'
 import {runsRoot} from '../supervisor/registry.ts'
 import {awaitRelease, type ClusterRelease} from './cluster-release.ts'
 import {addAdvice} from './durability/advice.ts'
 import {engineRemedies, withChanges} from './durability/changed-run.ts'
+import {HostEvents} from './host-events.ts'
 import {RunRedactor} from './redaction.ts'
 import type {HostedRun, ResolvedRun} from './resolved-run.ts'
 import {RunLimit} from './run-limit.ts'
@@ -107,6 +108,7 @@ export function startSuite(run: ResolvedRun, emit: (line: HostLine) => void): Ru
       wild === undefined ? undefined : {code: 'CHRONIK_LAB_WILD', message: oneLine(wild), exitCode: EXIT.unknown}
     const late = limit.why
     const tooLate = late === undefined ? undefined : {code: 'CHRONIK_LAB_LATE', message: late, exitCode: EXIT.unknown}
+    for (const line of events.close(ran ?? tooLate ?? (interrupted ? undefined : broken))) emit(line)
     await advise(run, events, dir, (changed, text) => {
       if (interrupted) return undefined
       emit({say: 'progress', text})
@@ -236,40 +238,6 @@ export function reportWriteError(dir: string, error: unknown): unknown {
   )
 }
 
-/** Collects the host's events. A step that never ended keeps the verdicts that it has. */
-export class HostEvents {
-  lab: Extract<HostLine, {say: 'lab'}> | undefined
-  cluster: Extract<HostLine, {say: 'cluster'}> | undefined
-  end: Extract<HostLine, {say: 'end'}> | undefined
-  withheldMs: number | undefined
-  readonly steps: StepReport[] = []
-  #openedMs = 0
-  #open: StepReport | undefined
-
-  /** The step in progress. */
-  get open(): StepReport | undefined {
-    return this.#open && {...this.#open, tookMs: Math.round(performance.now() - this.#openedMs)}
-  }
-
-  take(line: HostLine): void {
-    if (line.say === 'lab') this.lab = line
-    else if (line.say === 'cluster') this.cluster = line
-    else if (line.say === 'withheld') this.withheldMs = line.ms
-    else if (line.say === 'end') {
-      this.end = line
-      this.withheldMs = line.withheldMs
-    } else if (line.say === 'step') {
-      const {number, title, atMs} = line
-      this.#openedMs = performance.now()
-      this.#open = {number, title, result: 'unknown', atMs, tookMs: 0, note: '', checks: []}
-    } else if (line.say === 'verdict') this.#open?.checks.push(line.verdict)
-    else if (line.say === 'stepDone') {
-      this.steps.push(line.step)
-      this.#open = undefined
-    }
-  }
-}
-
 /** Builds the report of a run from its host's events. */
 export function assemble(
   run: ResolvedRun,
@@ -277,12 +245,11 @@ export function assemble(
   o: {dir: string; startedWallMs: number; tookMs: number; interrupted: boolean; error?: Report['error']},
 ): Report {
   const again = rerunCommand(run.request)
-  const steps = [...events.steps, ...(events.open ? [events.open] : [])].map(s => ({
+  const steps = events.steps.map(s => ({
     ...s,
     checks: s.checks.map((c): NumberedVerdict => ({...c, again: c.again || again})),
   }))
   const verdicts = steps.flatMap(s => s.checks)
-  const result = worstOfRun(verdicts)
   const exitCode = exitCodeOf({verdicts, interrupted: o.interrupted, error: o.error})
   return {
     schema: 1,
@@ -293,10 +260,11 @@ export function assemble(
     proves: events.lab?.proves ?? '',
     startedAt: new Date(o.startedWallMs).toISOString(),
     tookMs: o.tookMs,
-    result: result === 'pass' && (o.error || o.interrupted) ? 'unknown' : result,
+    result: worstOfRun(verdicts, {endedEarly: o.interrupted || o.error !== undefined}),
     exitCode,
     loss: worstLoss([events.end ?? {}, ...verdicts]),
     counts: countsOf(verdicts),
+    coverage: events.search?.coverage,
     basis: basisOf(verdicts, run.app && "the program's input and output"),
     records: events.end?.records,
     promise: run.request.promise,

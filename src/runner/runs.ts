@@ -137,12 +137,14 @@ export function removeRun(dir: string, root = runsRoot()): void {
   else rmSync(join(root, 'latest'), {force: true})
 }
 
-/** The newest 20 passed runs stay, and all that did not pass or lost data; a summary goes with its last run. */
+/** The newest 20 passed runs stay, and all with a loss, a warning or another result; a summary goes with its last run. */
 export function prune(root = runsRoot()): void {
   const runs = listRuns(root)
   // With parallel jobs, the run that finished last may have started first.
   const latest = latestName(root)
-  for (const run of runs.filter(r => r.report?.result === 'pass' && !r.report.loss).slice(KEPT_PASSED))
+  for (const run of runs
+    .filter(r => r.report?.result === 'pass' && !r.report.loss && !r.report.counts?.warnings)
+    .slice(KEPT_PASSED))
     if (run.id !== latest) rmSync(run.dir, {recursive: true, force: true})
   for (const {dir, report} of runs) {
     const summed = report ? undefined : readSummary(dir)

@@ -22,7 +22,7 @@ import type {Address} from '../io/ports.ts'
 import type {About} from '../judge/evidence.ts'
 import {lostRecords} from '../judge/promise/assess.ts'
 import {recordCounts} from '../judge/record-counts.ts'
-import {type Judgement, notApplicable, notOffered, unknown, worst} from '../judge/verdict.ts'
+import {type Judgement, notApplicable, notOffered, unknown, worstLoss, worstOfRun} from '../judge/verdict.ts'
 import type {Lab} from '../lab/api.ts'
 import {ApiGuard, whyInvalid} from '../lab/api-guard.ts'
 import {LabApp} from '../lab/app.ts'
@@ -355,13 +355,17 @@ async function onCluster(
   const loss = lostRecords(book.evidence, about())
   await load.abandon().catch(() => undefined)
   await app.end().catch(() => undefined)
-  const result = worst(context.verdicts.map(v => v.result))
+  const result = worstOfRun(context.verdicts)
   const left = run.cluster
     ? // After a failure the topics stay for inspection, until the next run on this cluster.
       await releaseCluster(client, result === 'fail' ? undefined : createdTopics)
     : {
         stopped: await stopTemporaryCluster(run, client, labCluster, {
-          keep: result !== 'pass' || loss !== undefined || run.keepAlways === true || signal.aborted,
+          keep:
+            result !== 'pass' ||
+            worstLoss([{loss}, ...context.verdicts]) !== undefined ||
+            run.keepAlways === true ||
+            signal.aborted,
         }),
       }
   history.close()

@@ -1,4 +1,5 @@
 import {oneLine} from '../base/one-line.ts'
+import {outcomeOf} from '../judge/verdict.ts'
 import type {NumberedVerdict} from '../report/results.ts'
 import type {HostLine} from '../report/run-events.ts'
 import type {VerifyStep, VerifyView} from './model.ts'
@@ -61,13 +62,13 @@ function changed(view: VerifyView, number: number, change: (step: VerifyStep) =>
   return {...view, steps: view.steps.map(step => (step.number === number ? change(step) : step))}
 }
 
-const ORDER = {fail: 0, unknown: 1, pass: 2, 'not applicable': 3} as const
+const ORDER = {fail: 0, unknown: 1, warning: 2, pass: 3, lost: 4, 'not applicable': 4} as const
 
-/** All checks so far: failed ones first, then unknown ones. */
+/** All checks so far: failed ones first, then unknown ones and warnings. */
 export function checksOf(view: VerifyView): NumberedVerdict[] {
   const all = view.steps.flatMap(s => s.checks)
   return all
     .map((check, i) => ({check, i}))
-    .sort((a, b) => ORDER[a.check.result] - ORDER[b.check.result] || a.i - b.i)
+    .sort((a, b) => ORDER[outcomeOf(a.check)] - ORDER[outcomeOf(b.check)] || a.i - b.i)
     .map(({check}) => check)
 }

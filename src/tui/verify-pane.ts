@@ -1,6 +1,8 @@
 import {oneLine} from '../base/one-line.ts'
-import {type Outcome, outcomeOf} from '../judge/verdict.ts'
+import {isViolation, type Outcome, outcomeOf} from '../judge/verdict.ts'
+import {countsOf} from '../report/report.ts'
 import type {NumberedVerdict} from '../report/results.ts'
+import {countsLine} from '../report/text.ts'
 import {cells, fitted, type Line, span, type Tone} from './lines.ts'
 import type {VerifyView} from './model.ts'
 import {checksOf} from './verify-model.ts'
@@ -9,6 +11,7 @@ const WORDS: Record<Outcome, [string, Tone | undefined]> = {
   pass: ['PASS', 'good'],
   fail: ['FAIL', 'bad'],
   lost: ['LOST', 'warn'],
+  warning: ['WARN', 'warn'],
   unknown: ['????', 'warn'],
   'not applicable': ['n/a', 'dim'],
 }
@@ -20,8 +23,7 @@ function atRun(text: string, runPath: string): string {
 
 export function verifyTitle(view: VerifyView): {left: string; right: string} {
   const checks = checksOf(view)
-  const of = (result: NumberedVerdict['result']): number => checks.filter(c => c.result === result).length
-  const counts = `${of('pass')} passed, ${of('fail')} failed, ${of('unknown')} unknown`
+  const counts = countsLine({...countsOf(checks), notApplicable: 0})
   return {
     left: `Verify ── ${view.head}`,
     right: view.open ? 'Esc back' : checks.length > 0 ? `${counts}, Enter opens` : 'Esc back',
@@ -56,15 +58,14 @@ function list(view: VerifyView, height: number): Line[] {
     if (chosen) chosenAt = lines.length
     const [word, tone] = WORDS[outcomeOf(check)]
     const nodes = check.nodes.length > 0 ? `   ${check.nodes.map(n => `n${n}`).join(' ')}` : ''
-    const why = check.result === 'pass' ? '' : `   ${oneLine(check.result === 'fail' ? check.seen : check.because)}`
+    const why = check.result === 'pass' ? '' : `   ${oneLine(isViolation(check) ? check.seen : check.because)}`
     lines.push([
       span(` ${chosen ? '>' : ' '} `),
       span(word.padEnd(9), tone),
       span(`${check.number.padEnd(5)} ${oneLine(check.title)}${nodes}${why}`),
     ])
     const see = check.lines.find(l => l.label === 'see')
-    if (check.result === 'fail' && see)
-      lines.push([span(`            see   ${oneLine(atRun(see.text, view.runPath))}`)])
+    if (isViolation(check) && see) lines.push([span(`            see   ${oneLine(atRun(see.text, view.runPath))}`)])
   }
   const from = Math.max(0, Math.min(chosenAt - Math.floor(height / 2), lines.length - height))
   return lines.slice(from)

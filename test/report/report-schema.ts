@@ -1,4 +1,5 @@
 import {z} from 'zod'
+import {CRASH_FAULTS} from '../../src/contracts/crash-search.ts'
 import {FILE_SYSTEM_MODELS} from '../../src/contracts/power-loss.ts'
 
 // `report.json`, schema 1, field by field. docs/report.schema.json is made from this; strict, so that a field that is
@@ -31,6 +32,29 @@ const cite = z.discriminatedUnion('kind', [
     note: z.string().optional(),
   }),
 ])
+
+const operationAtCrash = z.strictObject({
+  index: count,
+  call: z.string(),
+  path: z.string(),
+  text: z.string(),
+  outcome: z.enum(['durable', 'kept', 'discarded', 'torn', 'failed', 'later']),
+  isCause: z.literal(true).optional(),
+})
+
+const coverage = z.strictObject({
+  states: count,
+  sites: z.array(
+    z.strictObject({
+      call: z.string(),
+      file: z.string(),
+      faults: z.partialRecord(z.enum(CRASH_FAULTS), z.enum(['passed', 'failed', 'unknown', 'not tried'])),
+    }),
+  ),
+  covered: count,
+  neededMs: ms.optional(),
+  shard: z.strictObject({index: count, count}).optional(),
+})
 
 const check = z.strictObject({
   number: z.string().regex(/^\d+\.\d+$/),
@@ -66,9 +90,17 @@ const check = z.strictObject({
       call: z.string().optional(),
       file: z.string().optional(),
       isPossibleOnExt4: z.boolean(),
-      selector: z.record(z.string(), z.string()),
+      selector: z.record(z.string(), z.unknown()),
+      fileSystems: z.array(z.enum(FILE_SYSTEM_MODELS)).optional(),
+      repeats: z.strictObject({tried: count, failed: count}).optional(),
+      known: z.string().optional(),
+      dir: z.string().optional(),
+      node: count.optional(),
+      operations: z.array(operationAtCrash).optional(),
     })
     .optional(),
+  warning: z.literal(true).optional(),
+  source: z.literal('client history').optional(),
   again: z.string(),
 })
 
@@ -140,7 +172,14 @@ export const reportSchema = z.strictObject({
     })
     .optional(),
   promise: z.enum(['synced', 'kafka']).optional(),
-  counts: z.strictObject({passed: count, failed: count, unknown: count, notApplicable: count}),
+  counts: z.strictObject({
+    passed: count,
+    failed: count,
+    unknown: count,
+    notApplicable: count,
+    warnings: count.optional(),
+  }),
+  coverage: coverage.optional(),
   interrupted: z.boolean(),
   interruptedIn: count.optional(),
   basis: z.strictObject({evidence: z.array(z.string()), lacks: z.array(z.string()), summary: z.string()}).optional(),

@@ -19,7 +19,7 @@ import {LiveRun} from '../live-run.ts'
 import {clearLine, showRunEvent} from '../progress.ts'
 import {interruptedText, selfTestText} from '../render/self-test.ts'
 import {tildePath} from '../status-table.ts'
-import {columns} from '../terminal.ts'
+import {columns, terminalColumns} from '../terminal.ts'
 import {requireSuitesFor, runOptionsOf, type VerifyFlags} from './flags.ts'
 import {type PlannedRun, planRuns} from './plan.ts'
 import type {SuiteCall} from './stored-requests.ts'
@@ -92,7 +92,7 @@ export abstract class VerifyCommand extends BaseCommand {
     if (this.asJson) return summary.exitCode
     for (const table of beside) this.out(`\n${columns([['', ...table.columns], ...table.rows])}`)
     if (summed && beside.length > 0) this.out(`report ${tildePath(summed)}/report.html`)
-    if (many) this.out(totalsLine(summary, planned.length - applicable.length))
+    if (many) this.out(totalsLine(summary, planned.length - applicable.length, terminalColumns()))
     return summary.exitCode
   }
 

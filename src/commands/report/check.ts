@@ -7,14 +7,15 @@ import {BaseCommand} from '../../cli/base.ts'
 import {withInvocation} from '../../cli/invocation.ts'
 import {tildePath} from '../../cli/status-table.ts'
 import {painted, terminalColumns} from '../../cli/terminal.ts'
+import type {CrashCoverage} from '../../contracts/crash-search.ts'
 import {readEvidence, type StoredEvidence} from '../../evidence/stored-evidence.ts'
 import {importUserModule} from '../../io/node/user-module.ts'
 import type {DataLoss, Result} from '../../judge/verdict.ts'
-import {outcomeOf, worstLoss, worstOfRun} from '../../judge/verdict.ts'
+import {isViolation, outcomeOf, worstLoss, worstOfRun} from '../../judge/verdict.ts'
 import {whyInvalid} from '../../lab/api-guard.ts'
 import {OWN_WORKLOAD} from '../../lab/argument-schemas.ts'
-import {exitCodeOf} from '../../report/report.ts'
-import {WORD} from '../../report/text.ts'
+import {countsOf, exitCodeOf} from '../../report/report.ts'
+import {resultLine, WORD} from '../../report/text.ts'
 import {detailLines} from '../../report/tty.ts'
 import {type Rechecked, recheck} from '../../runner/recheck.ts'
 import {findRun, type RunEntry} from '../../runner/runs.ts'
@@ -27,6 +28,9 @@ export interface RecheckedRun {
   checks: Rechecked[]
   result: Result
   loss?: DataLoss
+  coverage?: CrashCoverage
+  /** The run did not reach all of its checks. */
+  endedEarly: boolean
   exitCode: ExitCode
 }
 
@@ -66,13 +70,17 @@ export function judgeAgain(run: RunEntry, own: readonly AnyWorkload[] = []): Rec
   const checks = recheck(run.report, stored, own)
   const absent = own.find(({name}) => !checks.some(({was}) => was.check === checkIdOf(name)))
   if (absent) throw new UsageError(`${run.id} has not checked a workload named ${absent.name}.`, 'chronik report ls')
+  const verdicts = checks.map(r => r.now ?? r.was)
+  const endedEarly = run.report.interrupted || run.report.error !== undefined
   return {
     id: run.id,
     dir: run.dir,
     checks,
-    result: worstOfRun(checks.map(r => r.now ?? r.was)),
-    loss: worstLoss(checks.map(r => r.now ?? r.was)),
-    exitCode: exitCodeOf({verdicts: checks.map(r => ({...r.was, ...r.now})), interrupted: false}),
+    result: worstOfRun(verdicts, {endedEarly}),
+    loss: worstLoss(verdicts),
+    coverage: run.report.coverage,
+    endedEarly,
+    exitCode: exitCodeOf({verdicts, interrupted: false, error: endedEarly ? {exitCode: EXIT.unknown} : undefined}),
   }
 }
 
@@ -81,6 +89,7 @@ export function recheckedJson(judged: RecheckedRun) {
     run: judged.id,
     result: judged.result,
     loss: judged.loss,
+    coverage: judged.coverage,
     exitCode: judged.exitCode,
     checks: judged.checks.map(r => ({
       number: r.was.number,
@@ -95,11 +104,10 @@ export function recheckedJson(judged: RecheckedRun) {
 }
 
 /** The checks that did not pass or whose result changed, and the totals. */
-export function recheckedLines({id, dir, checks, loss}: RecheckedRun, colour: boolean): string[] {
-  const results = checks.map(r => r.now?.result ?? r.was.result)
+export function recheckedLines({id, dir, checks, coverage, endedEarly, loss}: RecheckedRun, colour: boolean): string[] {
+  const counts = {...countsOf(checks.map(r => r.now ?? r.was)), notApplicable: 0}
   const differ = checks.filter(r => !r.same).length
   const kept = checks.filter(r => !r.now)
-  const of = (result: Result): number => results.filter(r => r === result).length
   const taken = kept.length > 0 ? `, ${kept.length} carried over (${oneLine(reasons(kept))})` : ''
   return [
     ...checks
@@ -109,10 +117,7 @@ export function recheckedLines({id, dir, checks, loss}: RecheckedRun, colour: bo
       `${id}: ${checks.length - kept.length} checks re-evaluated${taken}; ${differ} differ${differ === 1 ? 's' : ''}`,
       terminalColumns(),
     ),
-    wrapText(
-      `${loss ? `${oneLine(loss.summary)}; ` : ''}${of('pass')} passed, ${of('fail')} failed, ${of('unknown')} unknown`,
-      terminalColumns(),
-    ),
+    wrapText(`${endedEarly ? 'the run ended early; ' : ''}${resultLine({counts, coverage, loss})}`, terminalColumns()),
   ]
 }
 
@@ -127,7 +132,7 @@ function linesOf(r: Rechecked, runPath: string, colour: boolean): string[] {
       `${oneLine(verdict.title)}   ${oneLine(verdict.seen || verdict.because)}${was}`,
       look.columns,
     ),
-    ...(verdict.result === 'fail' ? verdict.lines.flatMap(line => detailLines(line, look)) : []),
+    ...(isViolation(verdict) ? verdict.lines.flatMap(line => detailLines(line, look)) : []),
   ]
 }
 

@@ -3,7 +3,7 @@ import {oneLine} from '../../base/one-line.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {columns} from '../../cli/terminal.ts'
 import {outcomeOf} from '../../judge/verdict.ts'
-import {countsLine, runOutcome, seconds} from '../../report/text.ts'
+import {resultLine, runOutcome, seconds} from '../../report/text.ts'
 import {listRuns, readSummary} from '../../runner/runs.ts'
 
 export default class ReportLs extends BaseCommand {
@@ -36,7 +36,7 @@ export default class ReportLs extends BaseCommand {
               id,
               report.suite,
               runOutcome(report),
-              countsLine(report.counts),
+              resultLine({counts: report.counts, coverage: report.coverage}),
               seconds(report.tookMs),
               report.seed,
               report.plant ?? '',

@@ -4,7 +4,7 @@ import {type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {tildePath} from '../../cli/status-table.ts'
-import {columns} from '../../cli/terminal.ts'
+import {columns, terminalColumns} from '../../cli/terminal.ts'
 import {outcomeOf} from '../../judge/verdict.ts'
 import {resultLine} from '../../report/text.ts'
 import {mergeShards} from '../../runner/batch/merge.ts'
@@ -32,7 +32,7 @@ export default class ReportMerge extends BaseCommand {
       ]
       this.out(columns([['RESULT', 'RUN', 'CHECKS'], ...rows]))
       this.out(`report ${tildePath(join(out, 'report.html'))}`)
-      this.out(totalsLine(summary))
+      this.out(totalsLine(summary, 0, terminalColumns()))
     }
     return summary.exitCode
   }

@@ -1,7 +1,9 @@
 // The top of the page: one sentence, the logs that the first failure concerns, and a table.
+
 import {recordCountsLine} from '../../judge/record-counts.ts'
 import {outcomeOf} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
+import {coverageWords} from '../coverage.ts'
 import {type Report, verdictsOf} from '../report.ts'
 import type {NumberedVerdict} from '../results.ts'
 import {countsLine} from '../text.ts'
@@ -27,6 +29,7 @@ export function overview(report: Report, facts: PageFacts): string {
   const rows: Row[] = [
     ['data loss', report.loss && `<strong>${text(report.loss.summary)}</strong>`],
     ...(first ? failureRows(first) : []),
+    ['coverage', report.coverage && text(coverageWords(report.coverage))],
     ['records', recordsOf(report)],
     ['claim tested', text(report.proves)],
     ['based on', report.basis && text(report.basis.summary)],
@@ -68,6 +71,9 @@ function summary(report: Report): string {
     return `${text(report.counts.failed)} of ${text(judged)} failed. The first: <a href="#check-${text(first.number)}">${text(first.number)} ${text(first.title)}</a>.${report.counts.failed > 1 ? ' Later failures may be consequences of it.' : ''}`
   if (report.error && report.result !== 'pass') return `The run ended early: ${text(report.error.message)}`
   if (outcomeOf(report) === 'lost') return 'No check failed: the broker does not promise to survive these faults.'
+  const warning = verdicts.find(v => v.warning)
+  if (report.result === 'pass' && warning)
+    return `${text(countsLine(report.counts))}. The first warning: <a href="#check-${text(warning.number)}">${text(warning.number)} ${text(warning.title)}</a>.`
   if (report.result === 'pass' && report.counts.notApplicable > 0)
     return `${text(report.counts.passed)} of ${text(judged)} passed; the others do not apply.`
   if (report.result === 'pass') return `${text(judged)} ran, and all passed.`

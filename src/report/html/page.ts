@@ -3,7 +3,7 @@ import {join} from 'node:path'
 import {packageRoot} from '../../base/package-root.ts'
 import {describeSize} from '../../contracts/layout.ts'
 import {describeRemoved} from '../../contracts/power-loss.ts'
-import {type Outcome, outcomeOf} from '../../judge/verdict.ts'
+import {isViolation, type Outcome, outcomeOf} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from '../durability-table.ts'
 import type {Report, SideBySide, SummaryReport} from '../report.ts'
@@ -138,6 +138,12 @@ function why(report: Report, facts: PageFacts): string {
   const lost = of('lost')
   if (lost.length > 0)
     out.push('<h2>What was lost</h2>', ...lost.map(({v, step}, n) => verdictArticle(v, step, facts, n === 0)))
+  const warnings = of('warning')
+  if (warnings.length > 0)
+    out.push(
+      '<h2>Warnings</h2><p class="hint">These crash states are possible only on another file system, so they do not fail the run.</p>',
+      ...warnings.map(({v, step}, n) => verdictArticle(v, step, facts, n === 0 && failed.length === 0)),
+    )
   return `<section id="why" aria-labelledby="why-h">${out.join('\n')}</section>`
 }
 
@@ -157,7 +163,7 @@ function stepSection(step: StepReport, facts: PageFacts): string {
   const rows = step.checks
     .map(
       v =>
-        `<tr><td>${badge(v)}</td><td>${v.result === 'fail' || v.result === 'unknown' ? `<a href="#check-${text(v.number)}">${text(v.number)}</a>` : text(v.number)}</td><td>${text(v.title)}</td><td>${text(v.expected)}</td><td>${text(v.seen || v.because)}</td></tr>`,
+        `<tr><td>${badge(v)}</td><td>${isViolation(v) || v.result === 'unknown' ? `<a href="#check-${text(v.number)}">${text(v.number)}</a>` : text(v.number)}</td><td>${text(v.title)}</td><td>${text(v.expected)}</td><td>${text(v.seen || v.because)}</td></tr>`,
     )
     .join('')
   const bad = step.result === 'fail' || step.result === 'unknown'

@@ -1,5 +1,5 @@
 import type {Operation} from '../../judge/evidence.ts'
-import {type Cite, outcomeOf} from '../../judge/verdict.ts'
+import {type Cite, outcomeOf, type WithResult} from '../../judge/verdict.ts'
 import type {NumberedVerdict, StepReport} from '../results.ts'
 import {seeCommandOf, WORD} from '../text.ts'
 import {bytesAt, type ShownBytes} from './bytes.ts'
@@ -7,14 +7,21 @@ import {text} from './escape.ts'
 import type {PageFacts} from './facts.ts'
 import type {LogLine} from './timeline.ts'
 
-export const CLASS = {pass: 'pass', fail: 'fail', lost: 'unknown', unknown: 'unknown', 'not applicable': 'na'} as const
+export const CLASS = {
+  pass: 'pass',
+  fail: 'fail',
+  lost: 'unknown',
+  warning: 'unknown',
+  unknown: 'unknown',
+  'not applicable': 'na',
+} as const
 
 const PLACES_MAX = 4
 const OPERATIONS_MAX = 12
 const LOG_BEFORE = 4
 const LOG_AFTER = 14
 
-export function badge(of: Pick<NumberedVerdict, 'result' | 'loss'>): string {
+export function badge(of: WithResult): string {
   const result = outcomeOf(of)
   return `<span class="badge ${CLASS[result]}">${WORD[result]}</span>`
 }

@@ -1,8 +1,10 @@
 import {relative} from 'node:path'
 import {EXIT} from '../../base/errors.ts'
 import {packageVersion} from '../../base/package-root.ts'
+import {withCommand} from '../../base/wrap.ts'
 import {type Outcome, outcomeOf, worst, worstLoss} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
+import {sitesWords} from '../../report/coverage.ts'
 import {type Report, type SideBySide, type SummaryReport, worstExit} from '../../report/report.ts'
 import {sideBySide} from '../../report/side-by-side.ts'
 
@@ -13,7 +15,9 @@ export interface FinishedRun {
 
 /** No step of the suite applied to its cluster. A permitted loss has the same result, but is an outcome. */
 export function wasSkipped({steps, error, interrupted, loss}: Report): boolean {
-  return !error && !interrupted && !loss && steps.length > 0 && steps.every(step => step.result === 'not applicable')
+  return (
+    !error && !interrupted && !loss && steps.length > 0 && steps.every(step => outcomeOf(step) === 'not applicable')
+  )
 }
 
 /** The summary for the folder `top`. `missing` names planned runs without a report; each counts as unknown. */
@@ -33,6 +37,7 @@ export function summaryOf(top: string, runs: readonly FinishedRun[], missing: st
       exitCode: report.exitCode,
       loss: report.loss,
       counts: report.counts,
+      coverage: report.coverage,
       tookMs: report.tookMs,
       engine: report.cluster?.engine,
     })),
@@ -48,11 +53,14 @@ export function engineTables(runs: readonly FinishedRun[]): SideBySide[] {
 }
 
 /** `36 runs: 35 passed, 1 failed, 0 unknown`. `ruledOut`: suites that were known not to apply. */
-export function totalsLine({runs, missing}: SummaryReport, ruledOut = 0): string {
+export function totalsLine({runs, missing}: SummaryReport, ruledOut = 0, columns?: number): string {
   const of = (outcome: Outcome): number => runs.filter(run => outcomeOf(run) === outcome).length
   const lost = of('lost') > 0 ? `${of('lost')} LOST data (permitted), ` : ''
   const skipped = of('not applicable') > 0 ? `, ${of('not applicable')} n/a` : ''
   const totals = `${count(runs.length, 'run')}: ${lost}${of('pass')} passed, ${of('fail')} failed, ${of('unknown')} unknown${skipped}`
   const more = [missing && `${missing.length} more without a report`, ruledOut > 0 && `${ruledOut} more n/a`]
-  return [totals, ...more].filter(Boolean).join('; ')
+  const warnings = runs.reduce((sum, run) => sum + (run.counts.warnings ?? 0), 0)
+  const line = [totals, ...more, warnings && count(warnings, 'warning')].filter(Boolean).join('; ')
+  const searches = runs.flatMap(run => run.coverage ?? [])
+  return searches.length === 0 ? line : withCommand(`${line};`, sitesWords(searches), columns)
 }
