@@ -2,13 +2,15 @@ import type {NodeId} from '../base/ids.ts'
 import {oneLine} from '../base/one-line.ts'
 import {formatCount} from '../base/units.ts'
 
-export const FILE_SYSTEM_MODELS = ['posix', 'ext4'] as const
+export const FILE_SYSTEM_MODELS = ['posix', 'ext4', 'xfs'] as const
 
 /**
- * Which crash states a power loss can leave. `posix`: any that POSIX permits. `ext4`: those of ext4 with its default
- * options (data=ordered, auto_da_alloc), a subset.
+ * Which crash states a power loss can leave. `posix`: any that POSIX permits. `ext4` and `xfs`: those of that file system
+ * with its default options, a subset.
  */
 export type FileSystemModel = (typeof FILE_SYSTEM_MODELS)[number]
+
+export const DEFAULT_FILE_SYSTEM: FileSystemModel = 'ext4'
 
 /** Where the result of a power loss is possible. The embedded broker does not report it. */
 export interface Possibility {

@@ -1,16 +1,19 @@
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
-import {imageAfter, isPossibleOnExt4, lossOf, TEARS, type Variant} from '../../src/crash/model/power-loss.ts'
+import {fileSystemsOf, imageAfter, lossOf, TEARS, type Variant} from '../../src/crash/model/power-loss.ts'
 import {durable, filesIn, historyOf} from './trace.ts'
 
 function afterLoss(commands: string[], variant: Variant) {
   const history = historyOf(...commands)
   const cut = history.steps.length
   const loss = lossOf(history, cut, variant)
-  return loss && {files: filesIn(imageAfter(history, cut, loss)), ext4: isPossibleOnExt4(history, cut, loss)}
+  return (
+    loss && {files: filesIn(imageAfter(history, cut, loss)), ext4: fileSystemsOf(history, cut, loss).includes('ext4')}
+  )
 }
 
-const everything = {loses: 'everything'} as const
+const posix = {fileSystem: 'posix'} as const
+const everything = {loses: 'everything', ...posix} as const
 const replace = ['create t', 'write t 0 new', 'fsync t', 'rename t a']
 
 describe('what a power loss leaves', () => {
@@ -20,21 +23,21 @@ describe('what a power loss leaves', () => {
     [
       'an append to that file, if its committed name is kept',
       ['create a', 'write a 0 x', 'fsync a', 'write a 1 y'],
-      {...everything, keepsCommitted: true},
+      {...everything, fileSystem: 'ext4'},
       {a: 'x'},
       true,
     ],
     [
       'two of three sites',
       [...durable('a', '1'), ...durable('b', '2'), ...durable('c', '3'), 'write a 0 x', 'write b 0 y', 'write c 0 z'],
-      {loses: 'sites', sites: ['write a', 'write c']},
+      {loses: 'sites', sites: ['write a', 'write c'], ...posix},
       {a: '1', b: 'y', c: '3'},
       true,
     ],
     [
       'a rename without a directory sync',
       [...durable('a', 'old'), ...replace],
-      {loses: 'site', site: 'rename a'},
+      {loses: 'site', site: 'rename a', ...posix},
       {a: 'old', t: 'new'},
       true,
     ],
@@ -48,93 +51,105 @@ describe('what a power loss leaves', () => {
     [
       'that rename after an unrelated overwrite',
       [...durable('a', 'old'), ...durable('b', 'x'), ...replace, 'write b 0 y', 'fdatasync b'],
-      {loses: 'site', site: 'rename a'},
+      {loses: 'site', site: 'rename a', ...posix},
       {a: 'old', b: 'y', t: 'new'},
       true,
     ],
     [
       'a replacement before its fsync',
       [...durable('a', 'old'), 'create t', 'write t 0 new', 'rename t a'],
-      {loses: 'data'},
+      {loses: 'data', ...posix},
       {a: ''},
       false,
     ],
-    ['a new name before its fsync', ['create t', 'write t 0 new', 'rename t a'], {loses: 'data'}, {a: ''}, true],
-    ['a rewrite in place', [...durable('a', 'old'), 'open-trunc a 0', 'write a 0 new'], {loses: 'data'}, {a: ''}, true],
+    [
+      'a new name before its fsync',
+      ['create t', 'write t 0 new', 'rename t a'],
+      {loses: 'data', ...posix},
+      {a: ''},
+      true,
+    ],
+    [
+      'a rewrite in place',
+      [...durable('a', 'old'), 'open-trunc a 0', 'write a 0 new'],
+      {loses: 'data', ...posix},
+      {a: ''},
+      true,
+    ],
     [
       'an unlink that overtakes a rename',
       [...durable('a', 'old'), ...durable('b', 'x'), ...replace, 'unlink b'],
-      {loses: 'site', site: 'rename a'},
+      {loses: 'site', site: 'rename a', ...posix},
       {a: 'old', t: 'new'},
       false,
     ],
     [
       'a journal that ends before both',
       [...durable('a', 'old'), ...durable('b', 'x'), ...replace, 'unlink b'],
-      {loses: 'from-site', site: 'rename a'},
+      {loses: 'from-site', site: 'rename a', ...posix},
       {a: 'old', b: 'x', t: 'new'},
       true,
     ],
     [
       'a name that is used again',
       [...durable('a', 'old'), 'rename a b', 'create a'],
-      {loses: 'site', site: 'rename b'},
+      {loses: 'site', site: 'rename b', ...posix},
       {a: 'old'},
       true,
     ],
     [
       'overwrites out of order',
       [...durable('a', 'o*1024'), 'write a 0 x', 'write a 512 y'],
-      {loses: 'write', site: 'write a'},
+      {loses: 'write', site: 'write a', ...posix},
       {a: '(o*512)y(o*511)'},
       true,
     ],
     [
       'overwrites of one sector',
       [...durable('a', 'o*1024'), 'write a 0 x', 'write a 1 y'],
-      {loses: 'write', site: 'write a'},
+      {loses: 'write', site: 'write a', ...posix},
       {a: 'xy(o*1022)'},
       true,
     ],
     [
       'the prefix of an append',
       [...durable('a', 'o*100'), 'write a 100 x*9000'],
-      {loses: 'prefix'},
+      {loses: 'prefix', ...posix},
       {a: '(o*100)(x*3996)'},
       true,
     ],
     [
       'a zero-filled tail',
       [...durable('a', 'o*100'), 'write a 100 x*9000'],
-      {loses: 'zeros'},
+      {loses: 'zeros', ...posix},
       {a: '(o*100)(0*9000)'},
-      false,
+      true,
     ],
     [
       'a hole',
       [...durable('a', 'o*100'), 'write a 100 x*9000'],
-      {loses: 'hole'},
+      {loses: 'hole', ...posix},
       {a: '(o*100)(0*3996)(x*5004)'},
-      false,
+      true,
     ],
     [
       'a torn page',
       [...durable('a', 'o*4096'), 'write a 0 x*4096'],
-      {loses: 'torn-page'},
+      {loses: 'torn-page', ...posix},
       {a: '(x*2048)(o*2048)'},
       true,
     ],
     [
       'a failed fsync, although the next succeeds',
       [...durable('a', 'o*4096'), 'write a 4096 x*5000', 'fsync a!', 'write a 9096 y*20', 'fsync a'],
-      {loses: 'nothing'},
+      {loses: 'nothing', ...posix},
       {a: '(o*4096)(0*4096)(x*904)(y*20)'},
       true,
     ],
     [
       'a failed fsync at the end',
       [...durable('a', 'old'), 'write a 3 new', 'fsync a!'],
-      {loses: 'nothing'},
+      {loses: 'nothing', ...posix},
       {a: 'old'},
       true,
     ],
@@ -155,7 +170,7 @@ describe('what a power loss leaves', () => {
   })
 
   it('a write within one sector is not torn', () => {
-    const variants = TEARS.filter(loses => afterLoss([...durable('a', 'old'), 'write a 0 new'], {loses}))
+    const variants = TEARS.filter(loses => afterLoss([...durable('a', 'old'), 'write a 0 new'], {loses, ...posix}))
     expect(variants).toEqual([])
   })
 
@@ -187,8 +202,8 @@ describe('what a power loss leaves', () => {
           const history = historyOf(...commands)
           const sites = ['create t', 'write t', 'rename a', 'rename b']
           const variants: Variant[] = [
-            ...[...TEARS, 'everything' as const, 'data' as const].map(loses => ({loses})),
-            ...sites.flatMap(site => (['site', 'write', 'from-site'] as const).map(loses => ({loses, site}))),
+            ...[...TEARS, 'everything' as const, 'data' as const].map(loses => ({loses, ...posix})),
+            ...sites.flatMap(site => (['site', 'write', 'from-site'] as const).map(loses => ({loses, site, ...posix}))),
           ]
           const textAt = (done: number, name: string) => updates.slice(0, done).findLast(([one]) => one === name)?.[1]
           for (let cut = 0; cut <= commands.length; cut++)

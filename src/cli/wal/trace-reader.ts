@@ -114,7 +114,8 @@ function pageOf(at: number): number {
 }
 
 function durabilityOf(step: Step, {history, powerLoss, rows}: Period): Durability {
-  const {committedAt, entries, failedAt} = step
+  const {entries, failedAt} = step
+  const committedAt = step.committedAt.ext4 ?? Infinity
   const isDropped = failedAt < step.durableAt
   const durableAt = isDropped ? rewrittenAt(step, history.steps) : step.durableAt
   if (isDropped && durableAt === Infinity) return {state: 'dropped', by: rows[failedAt]}

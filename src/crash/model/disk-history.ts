@@ -1,73 +1,18 @@
 // The changes to one node's directory, and when each became durable.
+import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import {type FileOperation, markerRecord, parseRecords} from '../../io/node/file-trace/records.ts'
 import {isSync} from '../trace/sites.ts'
+import {Durability} from './durability.ts'
 import {type Content, Image, type Inode, ROOT} from './image.ts'
 import type {InodeMap} from './image-files.ts'
 import {PAGE_BYTES, SparseFile} from './sparse-file.ts'
+import {applyStep, changesData, type Entry, partitionPoint, type Step} from './step.ts'
 
-/** A name in a directory, and what a step makes of it. Undefined: it is removed. */
-export interface Entry {
-  directory: Inode
-  name: string
-  inode: Inode | undefined
-}
+export {changesData, grows, isChange, type Step} from './step.ts'
 
-/** One operation, with its paths resolved. A *cut* is a number of steps: those before a crash. */
-export interface Step {
-  index: number
-  operation: FileOperation
-  /** The file or directory that it writes, syncs or names. */
-  inode: Inode
-  /** The names that it changes, atomically. */
-  entries: Entry[]
-  /** The length of its file before it. */
-  sizeBefore: number
-  /** A rename that replaced another file. */
-  replaces: boolean
-  /** The step that made it durable by POSIX's rules. Infinity: none has. */
-  durableAt: number
-  /** The step that committed it to ext4's journal. */
-  committedAt: number
-  /** A write whose pages a failed fsync has marked as clean, at that step. */
-  failedAt: number
-}
-
-export function changesData({operation: {kind, error}}: Step): boolean {
-  return !error && (kind === 'write' || kind === 'truncate' || kind === 'allocate')
-}
-
-/** False for a sync, and for a call that failed. */
-export function isChange(step: Step): boolean {
-  return step.entries.length > 0 || changesData(step)
-}
-
-export function grows(step: Step): boolean {
-  return step.operation.kind === 'write' && step.operation.at + step.operation.length > step.sizeBefore
-}
-
-/** Does it change names, lengths or allocations? */
-function changesMetadata(step: Step): boolean {
-  return step.operation.kind !== 'write' || grows(step)
-}
-
-/** Do two steps change the same name? Such steps reach the disk in order. */
-export function sharesName(a: Step, b: Step): boolean {
-  return a.entries.some(one => b.entries.some(other => one.directory === other.directory && one.name === other.name))
-}
-
-/** Applies a whole step to an image. */
-export function applyStep(image: Image, step: Step): void {
-  const {kind, at, length, data, keepsSize, zeroes} = step.operation
-  for (const {directory, name, inode} of step.entries)
-    if (inode === undefined) image.directory(directory).delete(name)
-    else image.directory(directory).set(name, inode)
-  if (!changesData(step)) return
-  const file = image.file(step.inode)
-  if (kind === 'truncate') file.truncate(at)
-  else if (!keepsSize) file.extend(at + length)
-  if (zeroes) file.zero(at, at + length)
-  if (data) file.write(at, data)
-}
+/** Shared by most steps, of which there can be hundreds of thousands. */
+const NONE: readonly never[] = []
+const UNCOMMITTED: Step['committedAt'] = {}
 
 export class DiskHistory {
   readonly steps: Step[] = []
@@ -77,14 +22,14 @@ export class DiskHistory {
   readonly #base: Image
   #current: Image
   #inodes: InodeMap = new Map()
-  #unsynced: Step[] = []
-  #uncommitted: Step[] = []
+  readonly #durability: Durability
   #nextInode: Inode
 
   constructor(base = new Image()) {
     this.#base = base
+    this.#durability = new Durability(this.steps, base)
     this.#current = base.copy()
-    this.#nextInode = [...base.walk()].reduce((last, {inode}) => Math.max(last, inode), ROOT) + 1
+    this.#nextInode = base.lastInode() + 1
   }
 
   /** The disk as its program sees it. */
@@ -104,27 +49,31 @@ export class DiskHistory {
 
   /** The number of steps that had completed at this time. */
   cutAt(atMs: number): number {
-    return this.steps.findLastIndex(step => step.operation.endedMs <= atMs) + 1
+    return partitionPoint(this.steps, step => step.operation.endedMs <= atMs)
   }
 
+  /** The last step that is certainly in the file system's journal on the disk at the cut, or -1. */
+  committedUpTo(cut: number, fileSystem: FileSystemModel): number {
+    return this.#durability.committedUpTo(cut, fileSystem)
+  }
+
+  /** `apply` gets the changes of names first, and then those of the files that have a path. */
   imageAt(cut: number, apply = applyStep): Image {
     const image = this.#base.copy()
-    for (const step of this.steps.slice(0, cut)) apply(image, step)
+    const steps = this.steps.slice(0, cut)
+    for (const step of steps) if (step.entries.length > 0) apply(image, step)
+    image.prune()
+    for (const step of steps) if (changesData(step) && image.get(step.inode)) apply(image, step)
     return image
   }
 
   /** The history of a process that was killed at the cut. What it had not synced stays unsynced. */
   killedAt(cut: number): DiskHistory {
     const fork = new DiskHistory(this.#base.copy())
-    const before = (index: number): number => (index < cut ? index : Infinity)
-    for (const step of this.steps.slice(0, cut)) {
-      const [durableAt, committedAt, failedAt] = [step.durableAt, step.committedAt, step.failedAt].map(before)
-      fork.steps.push({...step, durableAt, committedAt, failedAt})
-    }
+    for (const step of this.steps.slice(0, cut)) fork.steps.push(step.durableAt < cut ? step : unsyncedCopy(step, cut))
     fork.#current = this.imageAt(cut)
     fork.#nextInode = this.#nextInode
-    fork.#unsynced = fork.unsyncedAt(cut)
-    fork.#uncommitted = fork.steps.filter(step => step.committedAt >= cut)
+    fork.#durability.resume(this.#durability)
     return fork
   }
 
@@ -134,7 +83,7 @@ export class DiskHistory {
     // mknod: pipes and devices hold no data.
     const isSpecialFile = kind === 'link' && !error && operation.path !== '' && !this.#inodes.has(file)
     if (kind === 'start' || isSpecialFile) return
-    if (kind === 'power-loss') this.#syncAll(this.steps.length - 1)
+    if (kind === 'power-loss') this.#durability.syncAll(this.steps.length)
     else if (kind === 'map') this.mapped.add(this.#inodeOf(operation))
     else if (kind === 'contents') this.#addContents(operation)
     else if (!isOnNames) this.#addStep(operation, this.#inodeOf(operation))
@@ -201,69 +150,29 @@ export class DiskHistory {
     return inode
   }
 
-  #addStep(operation: FileOperation, inode: Inode, entries: Entry[] = [], replaces = false): void {
+  #addStep(operation: FileOperation, inode: Inode, entries: readonly Entry[] = NONE, replaces = false): void {
     const content = this.#current.get(inode)
     const index = this.steps.length
     const sizeBefore = content instanceof SparseFile ? content.size : 0
-    const times = {durableAt: index, committedAt: index, failedAt: Infinity}
-    const step: Step = {index, operation, inode, entries, sizeBefore, replaces, ...times}
+    const step: Step = {
+      index,
+      operation,
+      inode,
+      entries,
+      sizeBefore,
+      replaces,
+      follows: NONE,
+      journalPosition: -1,
+      newBlocksFrom: Infinity,
+      durableAt: index,
+      committedAt: UNCOMMITTED,
+      flushedAt: Infinity,
+      failedAt: Infinity,
+    }
     this.steps.push(step)
-    if (operation.kind === 'sync' && !operation.error) this.#syncAll(index)
-    else if (operation.kind !== 'sync' && isSync(operation)) this.#sync(step)
-    if (!isChange(step)) return
+    this.#durability.add(step)
     applyStep(this.#current, step)
-    if (operation.isSynced) {
-      if (grows(step)) this.#commit(index)
-      this.#syncLength(step)
-    } else {
-      step.durableAt = step.committedAt = Infinity
-      this.#unsynced.push(step)
-      this.#uncommitted.push(step)
-    }
-  }
-
-  /** A sync covers the changes that had completed when it began. */
-  #sync({index, inode, operation}: Step): void {
-    const {kind, at, length, beganMs, error, isDirectory} = operation
-    const isInRange = ({operation: write}: Step): boolean =>
-      kind !== 'msync' || write.kind !== 'write' || (write.at >= at && write.at + write.length <= at + length)
-    const covers = (step: Step): boolean =>
-      step.operation.endedMs <= beganMs &&
-      (isDirectory
-        ? step.entries.some(entry => entry.directory === inode)
-        : step.inode === inode && changesData(step) && isInRange(step))
-    const covered = this.#unsynced.filter(covers)
-    if (error) {
-      for (const step of covered) if (step.operation.kind === 'write') step.failedAt = Math.min(step.failedAt, index)
-      return
-    }
-    for (const step of covered) step.durableAt = index
-    // Changes to one name reach the disk in order, even if the earlier one also touched another directory.
-    for (const step of isDirectory ? this.#unsynced.filter(s => s.durableAt > index).reverse() : [])
-      if (covered.some(later => later.index > step.index && sharesName(later, step))) {
-        step.durableAt = index
-        covered.push(step)
-      }
-    this.#unsynced = this.#unsynced.filter(step => step.durableAt > index)
-    // ext4_fsync_journal: a file's sync waits only for the transaction that holds its own metadata.
-    const isInJournal = (step: Step): boolean => step.inode === inode && (kind === 'fsync' || changesMetadata(step))
-    if (isDirectory || covered.some(grows) || this.#uncommitted.some(isInJournal)) this.#commit(index)
-  }
-
-  /** A synchronous write also makes the length that it depends on durable. */
-  #syncLength({index, inode}: Step): void {
-    for (const step of this.#unsynced)
-      if (step.inode === inode && changesData(step) && step.operation.kind !== 'write') step.durableAt = index
-    this.#unsynced = this.#unsynced.filter(step => step.durableAt > index)
-  }
-
-  #syncAll(index: number): void {
-    for (const step of this.#unsynced.splice(0)) step.durableAt = index
-    this.#commit(index)
-  }
-
-  #commit(index: number): void {
-    for (const step of this.#uncommitted.splice(0)) step.committedAt = index
+    if (operation.mode) for (const image of [this.#base, this.#current]) image.modes.set(inode, operation.mode)
   }
 
   /** A trace that does not begin with an image names files that the history has not seen. */
@@ -277,7 +186,8 @@ export class DiskHistory {
   #newInode(content: Content, existsAt?: string): Inode {
     const inode = this.#nextInode++
     const entry = existsAt === undefined ? undefined : this.#locate(existsAt)
-    this.#base.set(inode, content)
+    // An image creates an empty file when it is first used.
+    if (!(content instanceof SparseFile) || content.size > 0) this.#base.set(inode, content)
     this.#current.set(
       inode,
       content instanceof Map ? new Map() : typeof content === 'string' ? content : content.copy(),
@@ -297,4 +207,14 @@ export class DiskHistory {
     const parent = slash < 0 ? '.' : path.slice(0, slash)
     return {directory: this.#lookUp(parent) ?? this.#newInode(new Map(), parent), name: path.slice(slash + 1)}
   }
+}
+
+/** A step as it was at a cut before it became durable. */
+function unsyncedCopy(step: Step, cut: number): Step {
+  const before = (index: number): number => (index < cut ? index : Infinity)
+  const committedAt =
+    step.committedAt === UNCOMMITTED
+      ? UNCOMMITTED
+      : Object.fromEntries(Object.entries(step.committedAt).filter(([, index]) => index < cut))
+  return {...step, durableAt: Infinity, committedAt, flushedAt: before(step.flushedAt), failedAt: before(step.failedAt)}
 }

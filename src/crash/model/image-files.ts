@@ -1,5 +1,6 @@
 // Copies an image to and from a real directory.
 import {
+  chmodSync,
   closeSync,
   ftruncateSync,
   linkSync,
@@ -39,6 +40,7 @@ export function readImage(root: string): Image {
       inodes.set(idAt(path), inode)
       image.directory(parent).set(entry.name, inode)
       image.set(inode, entry.isDirectory() ? new Map() : entry.isFile() ? readFile(path) : readlinkSync(path))
+      image.modes.set(inode, lstatSync(path).mode & 0o777)
       if (entry.isDirectory()) read(path, inode)
     }
   }
@@ -70,6 +72,9 @@ export function writeImage(image: Image, root: string): InodeMap {
     else if (typeof content === 'string') symlinkSync(content, path)
     else if (first) linkSync(first, path)
     else writeFile(path, content)
+    const mode = image.modes.get(inode)
+    // The owner keeps access, because chmod is not traced and the mode may be that of a later time.
+    if (mode && typeof content !== 'string') chmodSync(path, mode | (content instanceof Map ? 0o700 : 0o600))
     written.set(inode, path)
     inodes.set(idAt(path), inode)
   }

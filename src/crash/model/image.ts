@@ -11,6 +11,8 @@ export type Content = Directory | SparseFile | string
 /** A directory tree in memory. */
 export class Image {
   readonly #inodes = new Map<Inode, Content>([[ROOT, new Map()]])
+  /** Permission bits, where they are known. */
+  readonly modes = new Map<Inode, number>()
 
   copy(): Image {
     const copy = new Image()
@@ -19,7 +21,20 @@ export class Image {
         inode,
         typeof content === 'string' ? content : content instanceof Map ? new Map(content) : content.copy(),
       )
+    for (const [inode, mode] of this.modes) copy.modes.set(inode, mode)
     return copy
+  }
+
+  /** Removes the inodes that have no path. */
+  prune(): void {
+    const reachable = new Set([ROOT])
+    for (const {inode} of this.walk()) reachable.add(inode)
+    for (const map of [this.#inodes, this.modes])
+      for (const inode of map.keys()) if (!reachable.has(inode)) map.delete(inode)
+  }
+
+  lastInode(): Inode {
+    return [...this.#inodes.keys()].reduce((last, inode) => Math.max(last, inode))
   }
 
   get(inode: Inode): Content | undefined {

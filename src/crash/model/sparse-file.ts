@@ -1,5 +1,12 @@
 export const PAGE_BYTES = 4_096
+export const SECTOR_BYTES = 512
 const ZEROS = Buffer.alloc(PAGE_BYTES)
+
+/** The keys from `first` up to `end`. It visits the range or the map, whichever is smaller. */
+export function pagesWithin(pages: ReadonlyMap<number, unknown>, first: number, end: number): number[] {
+  if (end - first > pages.size) return [...pages.keys()].filter(page => page >= first && page < end)
+  return Array.from({length: end - first}, (_, i) => first + i).filter(page => pages.has(page))
+}
 
 /** The contents of a file in memory. Pages of zeros take no space, and a copy shares its pages until it writes. */
 export class SparseFile {
@@ -36,7 +43,7 @@ export class SparseFile {
   }
 
   zero(from: number, to: number): void {
-    for (const page of [...this.#pages.keys()]) {
+    for (const page of pagesWithin(this.#pages, Math.floor(from / PAGE_BYTES), Math.ceil(to / PAGE_BYTES))) {
       const [start, end] = [Math.max(0, from - page * PAGE_BYTES), Math.min(PAGE_BYTES, to - page * PAGE_BYTES)]
       if (end - start === PAGE_BYTES) {
         this.#pages.delete(page)
@@ -48,6 +55,10 @@ export class SparseFile {
   /** The bytes of a page that are within the file. */
   page(page: number): Buffer {
     return (this.#pages.get(page) ?? ZEROS).subarray(0, Math.max(0, this.size - page * PAGE_BYTES))
+  }
+
+  storedPages(): Iterable<number> {
+    return this.#pages.keys()
   }
 
   /** The runs of pages that are stored, in order. */

@@ -121,6 +121,6 @@ async function diagnoseLoss(failure: Failure, probe: Probe): Promise<Diagnosis> 
 
 /** The same crash, in which only the changes of these sites are lost. */
 function withLossOf(sites: readonly string[], state: CrashState): CrashState | undefined {
-  const variant = {loses: 'sites', sites, keepsCommitted: state.variant?.keepsCommitted} as const
+  const variant = {loses: 'sites', sites, fileSystem: state.variant?.fileSystem ?? 'posix'} as const
   return withPowerLoss(state, variant, [...state.losses.keys()])
 }

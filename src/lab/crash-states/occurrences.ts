@@ -4,7 +4,7 @@ import type {NodeId} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {type Culprit, culprit, suspicionOf} from '../../crash/diagnosis/causes.ts'
 import {isChange, type Step} from '../../crash/model/disk-history.ts'
-import {isCommittedName, nameOfSite} from '../../crash/model/power-loss.ts'
+import {nameOfSite, persistedAt} from '../../crash/model/power-loss.ts'
 import {PAGE_BYTES} from '../../crash/model/sparse-file.ts'
 import type {Operation} from '../../judge/evidence.ts'
 import {VALUE_MARK} from './session.ts'
@@ -44,7 +44,7 @@ export function contextsOf(timeline: Timeline): Context[] {
     for (const [at, step] of own.entries()) {
       unsynced = [...unsynced.slice(-UNSYNCED_MAX), step].filter(other => other.durableAt > step.index)
       const [unsyncedSites, committedSites] = [false, true].map(isCommitted => {
-        const steps = unsynced.filter(other => isCommittedName(other, step.index + 1) === isCommitted)
+        const steps = unsynced.filter(other => persistedAt(other, 'ext4') <= step.index === isCommitted)
         return [...new Set(steps.reverse().map(other => names[other.index]))]
       })
       const near = (list: string[]): string => [...new Set(list)].slice(0, NEIGHBOURS).join()

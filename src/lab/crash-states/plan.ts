@@ -77,7 +77,7 @@ function wholeTraceTasks(timeline: Timeline, options: PlanOptions): Task[] {
     suspicion,
     attempts: () => [attempt],
   })
-  const powerLoss = {variant: {loses: 'everything', keepsCommitted: true}, onAllNodes: true} as const
+  const powerLoss = {variant: {loses: 'everything', fileSystem: 'ext4' as const}, onAllNodes: true} as const
   const early = earlyAcknowledgements(timeline, options.replicas)
   const ofPhases = timeline.phases.flatMap(({name}) =>
     (['acknowledged-before-write', 'not-synced'] as const).flatMap(cause =>
@@ -103,7 +103,7 @@ function wholeTraceTasks(timeline: Timeline, options: PlanOptions): Task[] {
     const kill = killAt(timeline, node, timeline.endedAtMs)
     return task('names', culprit('directory-not-synced', name), {
       kill,
-      variant: {loses: 'everything'},
+      variant: {loses: 'everything', fileSystem: 'posix'},
       onAllNodes: true,
     })
   })
@@ -175,15 +175,16 @@ class ContextPlan {
   *#crashes({step, unsyncedSites, committedSites}: Occurrence): Generator<[rank: number, variant?: Variant]> {
     if (isChange(step)) yield [RANK.crash]
     if (!this.#options.powerLoss) return
-    const keepsCommitted = true
-    if (unsyncedSites.length > 0) yield [RANK.crash, {loses: 'everything', keepsCommitted}]
-    if (step.operation.kind === 'write') for (const loses of TEARS) yield [RANK.variant, {loses, keepsCommitted}]
+    const fileSystem = 'ext4'
+    if (unsyncedSites.length > 0) yield [RANK.crash, {loses: 'everything', fileSystem}]
+    if (step.operation.kind === 'write') for (const loses of TEARS) yield [RANK.variant, {loses, fileSystem}]
     if (unsyncedSites.length > 1)
-      yield [this.#context.suspicion ? RANK.crash : RANK.variant, {loses: 'data', keepsCommitted}]
+      yield [this.#context.suspicion ? RANK.crash : RANK.variant, {loses: 'data', fileSystem}]
     for (const site of unsyncedSites.slice(0, UNSYNCED_SITES_MAX))
-      for (const loses of ['site', 'from-site', 'write'] as const) yield [RANK.variant, {loses, site, keepsCommitted}]
-    if (committedSites.length > 0) yield [RANK.variant, {loses: 'everything'}]
-    for (const site of committedSites.slice(0, UNSYNCED_SITES_MAX)) yield [RANK.variant, {loses: 'site', site}]
+      for (const loses of ['site', 'from-site', 'write'] as const) yield [RANK.variant, {loses, site, fileSystem}]
+    if (committedSites.length > 0) yield [RANK.variant, {loses: 'everything', fileSystem: 'posix'}]
+    for (const site of committedSites.slice(0, UNSYNCED_SITES_MAX))
+      yield [RANK.variant, {loses: 'site', site, fileSystem: 'posix'}]
   }
 
   #attempt({node, step}: Pick<Occurrence, 'node' | 'step'>, variant?: Variant): Attempt {
@@ -200,7 +201,7 @@ class ContextPlan {
     const steps = stepsAfterError(timeline, node)
     const losesPages = steps.length > 0 && isSync(steps[0].operation) && !steps[0].operation.isDirectory
     const variant =
-      losesPages && this.#options.powerLoss ? ({loses: 'nothing', keepsCommitted: true} as const) : undefined
+      losesPages && this.#options.powerLoss ? ({loses: 'nothing', fileSystem: 'ext4' as const} as const) : undefined
     return steps.map(step => ({kill: killAfter(timeline, node, step), variant}))
   }
 
@@ -208,7 +209,10 @@ class ContextPlan {
     const timeline = await runWithKills(cluster, target, this.#options)
     if (!timeline) return []
     const kill = killAt(timeline, target.node, timeline.endedAtMs)
-    const variants = (['everything', 'data', 'prefix', 'zeros'] as const).map(loses => ({loses, keepsCommitted: true}))
+    const variants = (['everything', 'data', 'prefix', 'zeros'] as const).map(loses => ({
+      loses,
+      fileSystem: 'ext4' as const,
+    }))
     const losses = this.#options.powerLoss === 'all-nodes' ? variants : []
     return [{kill}, ...losses.map(variant => ({kill, variant, onAllNodes: true}))]
   }

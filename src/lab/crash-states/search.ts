@@ -5,7 +5,7 @@ import {crc32} from '../../base/crc32.ts'
 import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import {type Culprit, culpritOfKill, culpritOfLoss, keyOf} from '../../crash/diagnosis/causes.ts'
 import type {DiskHistory, Step} from '../../crash/model/disk-history.ts'
-import {isPossibleOnExt4, TEARS} from '../../crash/model/power-loss.ts'
+import {fileSystemsOf, TEARS} from '../../crash/model/power-loss.ts'
 import type {CrashSelector} from './api.ts'
 import {type Diagnosis, diagnose, type Failure} from './diagnosis.ts'
 import {runWithKills} from './experiments.ts'
@@ -179,7 +179,7 @@ export class Search {
     const {timeline, node, step} = kill
     const isKnown = step && !timeline.injected && this.findings.has(keyOf(culpritOfKill(timeline.disk(node), step)))
     if (!variant) return isKnown ? undefined : kill
-    if (!variant.keepsCommitted && this.omitsNames) return undefined
+    if (variant.fileSystem === 'posix' && this.omitsNames) return undefined
     const nodes = onAllNodes ? [...timeline.disks.keys()] : [node]
     const whole = withPowerLoss(kill, variant, nodes)
     if (!whole) return undefined
@@ -278,7 +278,9 @@ export class Search {
 function isOnExt4(state: CrashState | undefined): boolean {
   if (!state) return true
   const {timeline, losses, cuts} = state
-  const own = [...losses].every(([node, loss]) => isPossibleOnExt4(timeline.disk(node), cuts.get(node) ?? 0, loss))
+  const own = [...losses].every(([node, loss]) =>
+    fileSystemsOf(timeline.disk(node), cuts.get(node) ?? 0, loss).includes('ext4'),
+  )
   return own && isOnExt4(timeline.origin)
 }
 

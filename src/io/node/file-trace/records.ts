@@ -46,6 +46,10 @@ export interface FileOperation {
   isDirectory: boolean
   /** A write with O_DSYNC or the like. */
   isSynced: boolean
+  /** A write with O_SYNC, which syncs as fsync does. */
+  syncsInode?: boolean
+  /** The permission bits of the file. 0 or absent: not known. */
+  mode?: number
   /** A truncation by O_TRUNC. */
   byOpen: boolean
   /** An allocation that does not extend the file. */
@@ -97,6 +101,8 @@ function parseRecord(record: Buffer): FileOperation {
     error: record.readUInt16LE(6),
     isDirectory: flag(1),
     isSynced: flag(2),
+    syncsInode: flag(128),
+    mode: record.readUInt32LE(12),
     byOpen: flag(4),
     keepsSize: flag(8),
     zeroes: flag(16),

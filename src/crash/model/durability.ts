@@ -1,0 +1,194 @@
+// Follows the steps of a history, and records in each what it depends on and which sync makes it durable.
+import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../contracts/power-loss.ts'
+import {committedBy, type SyncedPositions} from '../../io/file-system-rules.ts'
+import {isSync} from '../trace/sites.ts'
+import {Blocks} from './blocks.ts'
+import type {Image, Inode} from './image.ts'
+import {SparseFile} from './sparse-file.ts'
+import {changesData, type Entry, grows, isChange, isWrite, partitionPoint, type Step} from './step.ts'
+
+/** The changes of one file or directory. Every list is in the order of the steps. */
+class InodeChanges {
+  /** Its creation, and changes of its length by truncation or allocation, or of its entries. */
+  readonly metadata: Step[] = []
+  /** Renames, links and unlinks of it. */
+  readonly names: Step[] = []
+  readonly writes: Step[] = []
+  readonly unsyncedMetadata = new Set<Step>()
+  readonly unsyncedWrites = new Set<Step>()
+  /** The number of writes that came before the last flush. */
+  flushed = 0
+  blocks?: Blocks
+}
+
+/** The step `at` committed a journal up to the step `upTo`. */
+interface Commit {
+  at: number
+  upTo: number
+}
+
+export class Durability {
+  readonly #steps: readonly Step[]
+  readonly #base: Image
+  readonly #inodes = new Map<Inode, InodeChanges>()
+  readonly #lastChangeOfName = new Map<string, number>()
+  readonly #commits: Record<FileSystemModel, Commit[]> = {posix: [], ext4: [], xfs: []}
+  /** All steps before this one are durable. */
+  #syncedCut = 0
+
+  /** The history appends to `steps`. */
+  constructor(steps: readonly Step[], base: Image) {
+    this.#steps = steps
+    this.#base = base
+  }
+
+  /** Continues from a cut of another history. `steps` already has the steps before the cut. */
+  resume(other: Durability): void {
+    for (const step of this.#steps) if (isChange(step)) this.#track(step)
+    for (const fileSystem of FILE_SYSTEM_MODELS)
+      this.#commits[fileSystem] = other.#commits[fileSystem].filter(({at}) => at < this.#steps.length)
+  }
+
+  /** The last step that is certainly in the journal on the disk at the cut, or -1. */
+  committedUpTo(cut: number, fileSystem: FileSystemModel): number {
+    const commits = this.#commits[fileSystem]
+    return commits[partitionPoint(commits, ({at}) => at < cut) - 1]?.upTo ?? -1
+  }
+
+  /** Takes the step that was appended last. */
+  add(step: Step): void {
+    const {operation} = step
+    if (isChange(step)) this.#addChange(step)
+    else if (operation.kind === 'sync' && !operation.error) this.syncAll(this.#completedBefore(step))
+    else if (operation.kind !== 'sync' && isSync(operation)) this.#sync(step)
+  }
+
+  /** The last step makes all steps before the cut durable. */
+  syncAll(cut: number): void {
+    this.#commit({inode: cut - 1, name: -1, beforeDirectorySync: -1})
+    this.#makeDurable(this.#steps.slice(this.#syncedCut, cut))
+    this.#syncedCut = Math.max(this.#syncedCut, cut)
+  }
+
+  /** auto_da_alloc starts to write the file before the step with this index. */
+  flush(inode: Inode, index: number): void {
+    const changes = this.#changesOf(inode)
+    for (const write of changes.writes.slice(changes.flushed))
+      if (write.durableAt === Infinity && grows(write)) write.flushedAt = Math.min(write.flushedAt, index)
+    changes.flushed = changes.writes.length
+  }
+
+  #addChange(step: Step): void {
+    const {index, inode, entries, operation} = step
+    step.durableAt = Infinity
+    step.journalPosition = index
+    if (isWrite(step))
+      Object.assign(
+        step,
+        this.#blocksOf(inode).needsOf(step, other => this.#steps[other].durableAt < index),
+      )
+    const resize = lastBefore(this.#changesOf(inode).metadata, step.journalPosition + 1)
+    if (entries.length > 0) step.follows = entries.flatMap(entry => this.#lastChangeOfName.get(keyOf(entry)) ?? [])
+    else if (resize >= 0 && changesData(this.#steps[resize])) step.follows = [resize]
+    this.#track(step)
+    if (step.replaces && operation.kind === 'rename') this.flush(inode, index)
+    if (operation.isSynced) this.#syncInode(step, index + 1, [step])
+  }
+
+  #track(step: Step): void {
+    const {index, inode, entries, operation} = step
+    const own = this.#changesOf(inode)
+    if (changesData(step)) this.#blocksOf(inode).apply(step)
+    if (isWrite(step)) own.writes.push(step)
+    else if (changesData(step) || operation.kind === 'create' || operation.kind === 'mkdir') own.metadata.push(step)
+    else own.names.push(step)
+    for (const entry of entries) {
+      this.#lastChangeOfName.set(keyOf(entry), index)
+      this.#changesOf(entry.directory).metadata.push(step)
+      if (entry.inode !== undefined && entry.inode !== inode) this.#changesOf(entry.inode).names.push(step)
+    }
+    if (step.durableAt === Infinity) for (const unsynced of this.#unsyncedSetsOf(step)) unsynced.add(step)
+  }
+
+  #sync(sync: Step): void {
+    const {kind, at, length, error} = sync.operation
+    const cut = this.#completedBefore(sync)
+    const covers = ({index, operation: write}: Step): boolean =>
+      index < cut && (kind !== 'msync' || (write.at >= at && write.at + write.length <= at + length))
+    const writes = [...this.#changesOf(sync.inode).unsyncedWrites].filter(covers)
+    if (error) for (const write of writes) write.failedAt = Math.min(write.failedAt, sync.index)
+    else this.#syncInode(sync, cut, writes)
+  }
+
+  /** Makes these writes durable, and the inode's length or entries as they were at the cut. */
+  #syncInode({index, inode, operation}: Step, cut: number, writes: readonly Step[]): void {
+    const changes = this.#changesOf(inode)
+    const name = lastBefore(changes.names, cut)
+    const ofData = writes.reduce((last, w) => Math.max(last, w.journalPosition), lastBefore(changes.metadata, cut))
+    // Every write changes the modification time.
+    const ofInode = Math.max(ofData, name, lastBefore(changes.writes, cut))
+    // The position of the sync itself includes a flush just before it.
+    const all = cut === index ? index : cut - 1
+    this.#commit({
+      inode: operation.kind === 'fsync' || operation.syncsInode ? ofInode : ofData,
+      name,
+      beforeDirectorySync: operation.isDirectory ? all : -1,
+    })
+    this.#makeDurable([...writes, ...changes.unsyncedMetadata].filter(step => step.index < cut))
+  }
+
+  /** Also the steps that they follow. Empties `pending`. */
+  #makeDurable(pending: Step[]): void {
+    for (let step = pending.pop(); step; step = pending.pop()) {
+      if (step.durableAt < Infinity) continue
+      step.durableAt = this.#steps.length - 1
+      for (const unsynced of this.#unsyncedSetsOf(step)) unsynced.delete(step)
+      for (const index of step.follows) pending.push(this.#steps[index])
+    }
+  }
+
+  #commit(synced: SyncedPositions): void {
+    const at = this.#steps.length - 1
+    for (const fileSystem of FILE_SYSTEM_MODELS) {
+      const [before, upTo] = [this.committedUpTo(Infinity, fileSystem), committedBy(synced, fileSystem)]
+      if (upTo <= before) continue
+      this.#commits[fileSystem].push({at, upTo})
+      for (const step of this.#steps.slice(before + 1, upTo + 1))
+        if (step.durableAt === Infinity && !isWrite(step)) step.committedAt = {...step.committedAt, [fileSystem]: at}
+    }
+  }
+
+  /** A sync covers the steps that had completed when it began. */
+  #completedBefore({index, operation}: Step): number {
+    return partitionPoint(this.#steps, step => step.index < index && step.operation.endedMs <= operation.beganMs)
+  }
+
+  #unsyncedSetsOf(step: Step): Array<Set<Step>> {
+    if (isWrite(step)) return [this.#changesOf(step.inode).unsyncedWrites]
+    const inodes = changesData(step) ? [step.inode] : step.entries.map(entry => entry.directory)
+    return inodes.map(inode => this.#changesOf(inode).unsyncedMetadata)
+  }
+
+  #changesOf(inode: Inode): InodeChanges {
+    const known = this.#inodes.get(inode)
+    if (known) return known
+    const changes = new InodeChanges()
+    this.#inodes.set(inode, changes)
+    return changes
+  }
+
+  #blocksOf(inode: Inode): Blocks {
+    const [changes, initial] = [this.#changesOf(inode), this.#base.get(inode)]
+    changes.blocks ??= new Blocks(initial instanceof SparseFile ? initial : undefined)
+    return changes.blocks
+  }
+}
+
+function keyOf({directory, name}: Entry): string {
+  return `${directory}/${name}`
+}
+
+/** The index of the last of these steps before the cut, or -1. */
+function lastBefore(steps: readonly Step[], cut: number): number {
+  return steps[partitionPoint(steps, step => step.index < cut) - 1]?.index ?? -1
+}
