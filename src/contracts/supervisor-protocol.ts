@@ -110,6 +110,8 @@ export interface NodeFailure {
   notStarted?: string
   /** The injected disk error that it received shortly before. A broker may exit on one. */
   diskError?: string
+  /** It ended with a segmentation fault or a runtime error, not deliberately. No disk error permits that. */
+  crashed?: true
   output: OutputExcerpt
   /** A log that outlasts the cluster. Absent: there is none. */
   log?: string

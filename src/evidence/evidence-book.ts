@@ -86,11 +86,18 @@ export class EvidenceBook {
       const key = `${node.id} ${node.sinceWallMs}`
       if (!exit || this.#crashes.has(key)) continue
       this.#crashes.add(key)
-      const asked =
+      const afterDiskError =
         node.failure?.diskError !== undefined || (this.#disksFail && node.detail === `exit ${EXIT.diskFailed}`)
       const incarnation = node.incarnation ?? this.lastIncarnation(node.id)
       const afterDamage = lastingDamage(this.evidence, node.id).length > 0 || undefined
-      this.evidence.exits.push({node: node.id, incarnation, asked, ...exit, ...(afterDamage && {afterDamage})})
+      this.evidence.exits.push({
+        node: node.id,
+        incarnation,
+        asked: false,
+        ...exit,
+        ...(afterDiskError && {afterDiskError}),
+        ...(afterDamage && {afterDamage}),
+      })
     }
   }
 

@@ -11,6 +11,7 @@ export function unrequestedExit(
   if (state !== 'CRASHED' && !failure?.notStarted) return undefined
   const common = {
     ...(detail === PORT_TAKEN && {portTaken: true as const}),
+    ...(failure?.crashed && {crashed: failure.crashed}),
     ...(failure?.output.isError && {error: failure.output.lines}),
     // The logs of a temporary cluster are copied into the run's folder.
     ...(failure && {log: `${failure.log === logFile ? logFile : `RUN/nodes/n${id}.log`}@${failure.output.at}`}),

@@ -85,6 +85,10 @@ export interface ExitRecord {
   silent?: true
   /** The lab had wiped or damaged its disk, so exiting is safe behaviour. */
   afterDamage?: true
+  /** It had received an injected disk error, on which it may exit deliberately. */
+  afterDiskError?: true
+  /** It ended with a segmentation fault or a runtime error. */
+  crashed?: true
   /** It could not start, because another program had one of its ports. */
   portTaken?: true
   /** chronik killed it because it did not become ready. `hadQuorum`: enough nodes were running, with no other fault. */

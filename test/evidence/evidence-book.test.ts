@@ -78,12 +78,12 @@ describe('the evidence of a node that ends itself', () => {
     expect(judged()).toBe('fail')
   })
 
-  it('an external broker may exit in any way after an injected error', () => {
+  it('an external broker may exit with any code after an injected error', () => {
     const book = new EvidenceBook(() => 0)
     const snapshot = crashed('exit 1', 1)
     snapshot.nodes[0].failure = {diskError: 'fsync log fails with EIO', output: {lines: [], at: 0, isError: false}}
     book.recordSnapshot(snapshot)
-    expect(book.evidence.exits).toMatchObject([{asked: true}])
+    expect(book.evidence.exits).toMatchObject([{asked: false, afterDiskError: true}])
   })
 
   it('nobody made its disk fail: it died by itself', () => {

@@ -63,6 +63,14 @@ describe('a process that has ended', () => {
     expect(JSON.stringify(verdict)).not.toContain('CRASHED')
   })
 
+  it.each([
+    [undefined, 'pass'],
+    [true, 'fail'],
+  ] as const)('after an injected disk error, with crashed: %s', (crashed, result) => {
+    const exits = [exit(1, {asked: false, afterDiskError: true, crashed})]
+    expect(nobodyDiedAlone.judge(evidence({exits}), about).result).toBe(result)
+  })
+
   it('on request passes', () => {
     expect(judged({state: 'killed'}, 'up').result).toBe('pass')
   })

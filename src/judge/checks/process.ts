@@ -45,10 +45,8 @@ export const nobodyDiedAlone = defineCheck({
   evidence: ['exits'],
   judge: ({exits}) => {
     const expected = 'every process exit was requested'
-    const alone = exits.filter(e => !e.asked && !e.afterDamage)
-    const refusing = distinct(exits.flatMap(e => (!e.asked && e.afterDamage ? e.node : [])))
-    const except = refusing.length > 0 ? ` except that of ${nodeWords(refusing)} on a damaged disk` : ''
-    if (alone.length === 0) return pass({expected, seen: `${count(exits.length, 'exit')}, all requested${except}`})
+    const alone = exits.filter(e => permittedAs(e) === undefined)
+    if (alone.length === 0) return pass({expected, seen: describePermitted(exits)})
     const seen = some(alone.map(e => `n${e.node} ${e.how}${e.error ? `: ${e.error.at(-1)}` : ''}`))
     const found = {expected, seen, nodes: distinct(alone.map(e => e.node))}
     const failures = alone.filter(e => whyInconclusive(e) === undefined)
@@ -58,12 +56,28 @@ export const nobodyDiedAlone = defineCheck({
       ...found,
       because: failures.every(e => e.notStarted)
         ? 'a node did not become ready although a quorum was running, so chronik killed it'
-        : 'a process exited unexpectedly',
+        : failures.every(e => e.afterDiskError)
+          ? 'a node may exit on a disk error, but not with a segmentation fault or a runtime error'
+          : 'a process exited unexpectedly',
       lines: exitLines(failures),
       cites: alone.flatMap(e => (e.event === undefined ? [] : [{kind: 'event' as const, event: e.event}])),
     })
   },
 })
+
+/** Why an exit is no failure; undefined if it is unexpected. */
+function permittedAs({asked, afterDamage, afterDiskError, crashed}: ExitRecord): string | undefined {
+  if (asked) return 'was requested to exit'
+  if (afterDamage) return `${crashed ? 'crashed' : 'exited'} on a damaged disk`
+  return afterDiskError && !crashed ? 'exited after an injected error' : undefined
+}
+
+function describePermitted(exits: readonly ExitRecord[]): string {
+  const unrequested = exits.filter(e => !e.asked).map(e => `n${e.node} ${permittedAs(e)}`)
+  const all = count(exits.length, 'exit')
+  if (unrequested.length === 0) return `${all}, all requested`
+  return `${all}, ${exits.length - unrequested.length} requested; ${some(distinct(unrequested))}`
+}
 
 function whyInconclusive({portTaken, silent, notStarted}: ExitRecord): string | undefined {
   if (portTaken) return "another process is using one of the node's ports"

@@ -89,6 +89,10 @@ function errorIn(all: Line[]): Line[] | undefined {
   return undefined
 }
 
+export function outputLines(logFile: string, from: number): string[] {
+  return linesOf(logFile, from, READ_BYTES).map(({text}) => text)
+}
+
 export function lastLine(logFile: string, from: number): string | undefined {
   return linesOf(logFile, from, 16_384).at(-1)?.text
 }

@@ -17,8 +17,9 @@ import {GUARD_DISMISSED, guarded} from '../../io/node/guarded.ts'
 import {signalTree} from '../../io/node/signal-tree.ts'
 import {within} from '../../io/node/within.ts'
 import {type ArmedRules, FileRules} from '../faults/file-rules.ts'
+import {isCrash, isCrashSignal} from './crash.ts'
 import {type NodeEvents, NodeHandle, notRunning} from './node-handle.ts'
-import {errorExcerpt, keptLog} from './node-output.ts'
+import {errorExcerpt, keptLog, outputLines} from './node-output.ts'
 import {isAlive, isStopped, type ProcessId, signalProcess, startTimeOf} from './process-id.ts'
 import type {ProcessList} from './process-list.ts'
 
@@ -79,6 +80,8 @@ export class ProcessHandle extends NodeHandle {
   #expectedState: NodeStateWord = 'killed'
   /** The kind of exit that is expected; undefined: any. */
   #expectedHow: string | undefined
+  /** It was sent a signal such as SIGSEGV on request. */
+  #isCrashRequested = false
   #guarded = false
   /** Its process may have started the broker as a child. It leads a process group, which ends with it. */
   #launcher = false
@@ -163,6 +166,7 @@ export class ProcessHandle extends NodeHandle {
     closeSync(log)
     this.#child = child
     this.#portTaken = false
+    this.#isCrashRequested = false
     this.#notStarted = undefined
     this.failure = undefined
     this.diedAt = undefined
@@ -299,10 +303,12 @@ export class ProcessHandle extends NodeHandle {
     guard?.on('error', () => undefined)
     if (this.#guarded && !this.#launcher) guard?.write(GUARD_DISMISSED)
     guard?.destroy()
-    const asked = this.#expectedHow === undefined || this.#expectedHow === how ? expected : undefined
+    const isInjected = this.diedAt !== undefined || (expected !== undefined && this.#isCrashRequested)
+    const crashed = !isInjected && isCrash(how, () => outputLines(this.logFile, this.logFrom))
+    const asked = !crashed && (this.#expectedHow ?? how) === how ? expected : undefined
     const isForced = this.#graceIsOver && how === 'SIGKILL'
     this.#graceIsOver = false
-    if (asked === undefined) this.failure = this.#failure(undefined)
+    if (asked === undefined) this.failure = {...this.#failure(undefined), ...(crashed && {crashed})}
     else if (this.#notStarted) this.failure = this.#failure(this.#notStarted)
     if (asked !== undefined && isForced)
       this.become('killed', `${asked}: SIGTERM was not enough for ${this.#graceMs / 1_000} s`)
@@ -328,6 +334,7 @@ export class ProcessHandle extends NodeHandle {
     this.#expected = by
     this.#expectedState = becomes
     this.#expectedHow = undefined
+    this.#isCrashRequested = isCrashSignal(signal)
     return this.#send(this.id, signal)
   }
 

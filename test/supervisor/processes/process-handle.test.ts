@@ -116,6 +116,13 @@ describe("a node's process", () => {
     expect(diedStarting(node).message).not.toContain('CRASHED')
   })
 
+  it('a runtime error during a graceful stop is a crash', async () => {
+    const node = running(`process.on('SIGTERM', () => null.close()); ${READY}`)
+    await node.start()
+    await node.stop('by the test')
+    expect([node.state, node.failure?.crashed]).toEqual(['CRASHED', true])
+  })
+
   it('one that cannot be started is a failed start', async () => {
     const launch = async () => ({command: join(dir, 'nothing'), args: [], guarded: false})
     expect(await running('', {launch}).start()).toMatchObject({failed: {message: expect.stringContaining('ENOENT')}})
