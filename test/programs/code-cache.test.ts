@@ -1,4 +1,4 @@
-import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
+import {mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
@@ -25,6 +25,13 @@ describe('the bytecode that a program keeps for its next start', () => {
   it('is not used for another program of the same length', () => {
     start('1 + 1')
     expect(start('1 + 2')).toEqual({value: 3, cached: false})
+  })
+
+  it('is not used after a move, because it holds the old path', () => {
+    start('new Error().stack')
+    renameSync(dir, `${dir}-moved`)
+    dir = `${dir}-moved`
+    expect(start('new Error().stack')).toEqual({value: expect.stringContaining(dir), cached: false})
   })
 
   it.each([

@@ -8,8 +8,9 @@ import {crc32} from 'node:zlib'
 import {isTuned} from './switch.ts'
 
 /**
- * A cache file begins with a CRC-32 of the source and the bytecode together. V8 compares only the length of the source,
- * and would run damaged bytecode. Four zeros follow, because V8 copies bytecode that is not aligned to 8 bytes.
+ * A cache file begins with a CRC-32 of the script's path, its source and the bytecode. V8 compares only the length of
+ * the source: it would run damaged bytecode, and show the old path of a moved script in stack traces. Four zeros follow,
+ * because V8 copies bytecode that is not aligned to 8 bytes.
  */
 const HEADER_BYTES = 8
 
@@ -18,7 +19,7 @@ export function compileCached(filename: string): Script {
   const bytes = readFileSync(filename)
   const source = bytes.toString()
   if (!isTuned()) return new Script(source, {filename})
-  const sourceCrc = crc32(bytes)
+  const sourceCrc = crc32(bytes, crc32(filename))
   const file = join(dirname(filename), 'cache', `${basename(filename)}-${process.version}-${process.arch}`)
   const cachedData = readCache(file, sourceCrc)
   const cached = cachedData && new Script(source, {filename, cachedData})
