@@ -1,8 +1,11 @@
-// `npm run docs`: rewrites the generated reference pages.
-import {writeFileSync} from 'node:fs'
+// `npm run docs [-- DIR]`: rewrites the generated reference pages, or writes them below DIR.
+import {mkdirSync, writeFileSync} from 'node:fs'
+import {dirname, join} from 'node:path'
 import {GENERATED_PAGES} from './pages.ts'
 
+const [root = join(import.meta.dirname, '../..')] = process.argv.slice(2)
 for (const [path, render] of Object.entries(GENERATED_PAGES)) {
-  writeFileSync(new URL(`../../${path}`, import.meta.url), render())
+  mkdirSync(dirname(join(root, path)), {recursive: true})
+  writeFileSync(join(root, path), render())
   console.log(path)
 }
