@@ -8,7 +8,7 @@ import {Home, projectRoot} from '../helpers/chronik.ts'
 import {moveToFreePorts, released, unpack} from '../helpers/released.ts'
 
 /** How many checks passed in the bundled run of each version. */
-const CHECKS_PASSED: Record<string, number> = {'0e96de8': 86, '87b1907f': 91, '455a41d8': 100}
+const CHECKS_PASSED: Record<string, number> = {'0e96de8': 86, '87b1907f': 91, '455a41d8': 100, '1fc9a1e1': 11}
 
 describe.each(readdirSync(released))('what users of %s have', version => {
   const given = join(released, version)
@@ -45,6 +45,14 @@ describe.each(readdirSync(released))('what users of %s have', version => {
     it('an engine file passes recovery', {timeout: 200_000}, async () => {
       for (const name of ['user-engine.ts', 'user-server.mjs']) copyFileSync(inGiven(name), join(home.dir, name))
       const {stdout, code} = await home.run(['verify', 'recovery', '--engine', './user-engine.ts', '--json'])
+      expect([code, JSON.parse(stdout).result]).toEqual([0, 'pass'])
+    })
+
+  for (const lab of ['user-engine-lab.ts', 'user-crash-lab.ts'].filter(name => existsSync(inGiven(name))))
+    it(`${lab} passes on the engine file`, {timeout: 200_000}, async ({skip}) => {
+      skip(lab === 'user-crash-lab.ts' && process.platform !== 'linux', 'writes are tracked only on Linux')
+      for (const name of [lab, 'user-engine.ts', 'user-server.mjs']) copyFileSync(inGiven(name), join(home.dir, name))
+      const {stdout, code} = await home.run(['verify', `./${lab}`, '--engine', './user-engine.ts', '--json'])
       expect([code, JSON.parse(stdout).result]).toEqual([0, 'pass'])
     })
 
