@@ -14,7 +14,7 @@ const REMOVALS = ['purge', 'purgeKey', 'keepLast', 'deleteRecord', 'rollup']
 export default lab(
   {
     name: 'compaction',
-    needs: ['acks-all'],
+    needs: ['acks-all', 'record-removal'],
     withinMs: 600_000,
     cluster: {nodesMin: 3, settings: {'log.retention.check.interval.ms': CLEANER_INTERVAL_MS}},
     proves:

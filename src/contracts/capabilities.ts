@@ -4,7 +4,7 @@ import type {WorkloadName} from './workload-names.ts'
 export type {Capability}
 
 /** What a suite, step or check may need: a capability, a fault that can be injected, or a workload. */
-export type Need = Capability | EngineFault | WorkloadName | 'topic-deletion'
+export type Need = Capability | EngineFault | WorkloadName | 'topic-deletion' | 'record-removal'
 
 /** The needs that are not met, each with the reason. Query it with `unmetNeed`, which follows prerequisites. */
 export type Lacks = Partial<Record<Need, string>>
@@ -54,6 +54,7 @@ export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly N
   members: {absent: 'no membership changes'},
   queue: {absent: 'no queues', requires: ['acks-all']},
   removal: {absent: 'no removal of records', requires: ['acks-all']},
+  'record-removal': {absent: 'no compaction or removal of records', anyOf: ['removal', 'compaction']},
   administration: {absent: 'no topic administration', requires: ['acks-all']},
   membership: {absent: 'no reassignment', requires: ['acks-all', 'peers']},
   kv: {absent: 'no key-value store'},

@@ -9,6 +9,8 @@ describe('a suite', () => {
       SUITES.filter(s => !whyNotFor(findLab(s.name), contractOf({engine}))).map(s => s.name)
     expect(on('embedded')).toEqual(SUITES.map(s => s.name))
     expect(on('embedded').filter(name => !on('kafka').includes(name))).toEqual(['cut-points', 'trials'])
+    expect(on('etcd')).not.toContain('compaction')
+    expect(on('nats')).toContain('compaction')
     expect(on('chronik-server')).toEqual(['recovery', 'chaos', 'network', 'upgrade'])
   })
 
