@@ -437,7 +437,7 @@ export interface Load {
   /**
    * Waits for `n` more acknowledged writes, at least one on each partition, and returns how many arrived in time. If
    * there are too few, the result is unknown, or a failure if the lab has left no majority running. That does not apply
-   * if the step runs check L8w, asserts on the returned number, or passes `mayTimeOut`.
+   * if the step runs check L8w, or with `mayTimeOut`.
    */
   acknowledged(n: number, o: {withinMs: number; what?: string; mayTimeOut?: boolean}): Promise<number>
   /** The number of acknowledged writes so far, by partition. */

@@ -44,7 +44,7 @@ import {inPlace, labLine, messageInPlace} from './source-location.ts'
 import {ClusterUnusable} from './unusable.ts'
 import {compared, notAValue, shown} from './values.ts'
 import type {WaitLimits} from './wait-limits.ts'
-import {type CountUse, WriteWaits} from './write-waits.ts'
+import {judgeTimeout, WriteWaits} from './write-waits.ts'
 
 type Replicas = Pick<ReplicaComparison, 'pending' | 'read'>
 type StepName = Pick<StepReport, 'id' | 'title'>
@@ -444,7 +444,7 @@ export class LabRun implements LabContext {
     }
     return Object.assign(byIds, {
       equal: (title: string, a: unknown, b: unknown) => {
-        this.#writeWaits.asserted(n => n === a || n === b)
+        this.#writeWaits.asserted([a, b])
         const found = compared(a, b)
         const because = found.because && `${found.because}${inPlace()}`
         const isMistake = (notAValue(a) ?? notAValue(b)) !== undefined
@@ -453,8 +453,7 @@ export class LabRun implements LabContext {
       that: (title: string, holds: boolean | undefined, o?: {expected?: string; seen?: string}) => {
         const expected = shown(o?.expected ?? 'true')
         const seen = shown(o?.seen ?? holds)
-        // Match a whole number: the 0 in "0.4 s" is not a count of 0 writes.
-        this.#writeWaits.asserted(n => new RegExp(`(?<!\\w|\\d[.,])${n}(?!\\w|[.,]\\d)`).test(seen))
+        this.#writeWaits.asserted()
         const unfit = Array.isArray(holds) ? 'was given an array: pass a boolean condition' : notAValue(holds)
         const because = unfit ? `${unfit}${inPlace()}` : holds === undefined ? 'it could not be seen' : ''
         const result = because !== '' ? 'unknown' : holds ? 'pass' : 'fail'
@@ -510,29 +509,20 @@ export class LabRun implements LabContext {
   }
 
   /** A wait for acknowledged writes has ended. */
-  waited(window: WindowRecord, use: CountUse): void {
+  waited(window: WindowRecord, mayTimeOut: boolean): void {
     this.#book.window(window)
-    this.#writeWaits.ended(window, use)
+    if (!mayTimeOut) this.#writeWaits.ended(window)
   }
 
-  /** A wait for writes that ended without them is not a pass: L8w judges it, or the lab itself; else it is unknown. */
+  /** A wait for writes that ended without them is not a pass. It gets a verdict here, unless L8w has judged it. */
   #judgeWaits(): void {
     const waits = this.#writeWaits.take()
     if (this.signal.aborted || this.#open?.checks.some(c => c.check === 'L8w')) return
-    for (const wait of waits) {
-      const noMajority = this.#book.whyNoMajority(wait)
-      const got = `${wait.acknowledged} of ${wait.wanted} in ${Math.round(wait.toMs - wait.fromMs)} ms`
-      this.#add({
-        ...this.#own(`writes are acknowledged ${wait.what}`),
-        ...(noMajority === undefined
-          ? unknown({
-              expected: `${wait.wanted} acknowledged`,
-              seen: got,
-              because: 'load.acknowledged timed out, and the lab ignored the result',
-            })
-          : fail({expected: `${wait.wanted}`, seen: `${got} (${noMajority})`, because: noMajority})),
-      })
-    }
+    for (const wait of waits)
+      this.found(
+        `writes are acknowledged ${wait.window.what}`,
+        judgeTimeout(wait, this.#book.whyNoMajority(wait.window)),
+      )
   }
 
   /** Records which evidence a verdict used, so that `report check` can repeat it. */

@@ -24,11 +24,9 @@ import {Workloads} from '../workload/workload.ts'
 import type {History, Load, LoadSpec, NodeHandle, OperationType, TransactionCall, TransactionHeld} from './api.ts'
 import type {LabClients} from './clients.ts'
 import {labHistory} from './history-verdict.ts'
-import {isResultDiscarded} from './source-location.ts'
 import {ClusterUnusable, whyNoWrites} from './unusable.ts'
 import type {Limit, WaitLimits} from './wait-limits.ts'
 import {definedWorkloads} from './workloads.ts'
-import type {CountUse} from './write-waits.ts'
 
 /** No client of the load was served, or its topic could not be created. */
 export class LoadNotStarted extends ChronikError {
@@ -64,7 +62,7 @@ export interface LoadContext {
   creates(topic: string): void
   signal: AbortSignal
   background: Pick<BackgroundContext, 'topics' | 'addresses' | 'askTopics'>
-  window(w: WindowRecord, use: CountUse): void
+  window(w: WindowRecord, mayTimeOut: boolean): void
   waits: WaitLimits
   /** Has the lab injected a fault yet? */
   wasDisturbed(): boolean
@@ -333,7 +331,6 @@ export class LabLoad implements Load {
   }
 
   async acknowledged(n: number, o: Parameters<Load['acknowledged']>[1]): Promise<number> {
-    const call = new Error()
     const fromMs = this.#context.now()
     const before = [...this.#acknowledgedOn]
     const seen = (): number => this.#acknowledgedOn.reduce((sum, have, p) => sum + have - before[p], 0)
@@ -356,8 +353,7 @@ export class LabLoad implements Load {
       wanted: n,
     }
     if (limitMs < o.withinMs) window.shortened = true
-    const use = o.mayTimeOut ? 'judged' : acknowledged < n && !isResultDiscarded(call) ? 'kept' : 'ignored'
-    this.#context.window(acknowledged < seen() ? {...window, idle} : window, use)
+    this.#context.window(acknowledged < seen() ? {...window, idle} : window, o.mayTimeOut === true)
     return acknowledged
   }
 

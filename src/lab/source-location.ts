@@ -1,4 +1,3 @@
-import {readFileSync} from 'node:fs'
 import {basename, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
 import {messageOf} from '../base/errors.ts'
@@ -43,29 +42,6 @@ function callOfLab({stack}: Error): {file: string; line: number} | undefined {
 
 function pathOf(name: string): string {
   return name.startsWith('file:') ? fileURLToPath(name) : name
-}
-
-/** A statement that only awaits a call, alone or among others: what comes before the method's name. */
-const ONLY_AWAITS = /^\s*(?:(?:if|for|while) ?\(.*\)|else)?\s*(?:await|void)?\s*(?:Promise\.\w+\(\s*\[.*)?[\w.]*$/s
-/** A line that the next one continues. */
-const CONTINUED = /[=(,[?:+&|>]\s*$/
-
-/**
- * Does the lab's source discard the result of `load.acknowledged`, in the call that made this error? A number cannot
- * show where it came from. True if the source cannot be read.
- */
-export function isResultDiscarded(call: Error): boolean {
-  const place = callOfLab(call)
-  try {
-    if (!place) return true
-    const lines = readFileSync(place.file, 'utf8').split('\n').slice(0, place.line)
-    const code = lines.map(line => line.replace(/(^|\s)\/\/.*/, ''))
-    let statement = (code.pop() ?? '').split('acknowledged(')[0]
-    while (CONTINUED.test(code.at(-1) ?? '')) statement = `${code.pop()}\n${statement}`
-    return ONLY_AWAITS.test(statement.replace(/^.*(?:;|(?:=>|\)|else|try) ?\{)/s, ''))
-  } catch {
-    return true
-  }
 }
 
 export function messageInPlace(error: unknown): string {

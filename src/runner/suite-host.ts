@@ -159,7 +159,7 @@ async function onCluster(
       addresses,
       askTopics: () => labCluster.topics(),
     },
-    window: (window, use) => context.waited(window, use),
+    window: (window, mayTimeOut) => context.waited(window, mayTimeOut),
     waits: labCluster.waits,
     wasDisturbed: () => book.wasDisturbed,
     search: () => labCluster.nodeDisks.search(),

@@ -5,7 +5,6 @@ import type {App, Cluster, ConformanceClient, LabContext, Load, NodeHandle, Topi
 import {ApiGuard} from '../../src/lab/api-guard.ts'
 import {LabRun} from '../../src/lab/lab-run.ts'
 import {LoadNotStarted} from '../../src/lab/load.ts'
-import {isResultDiscarded} from '../../src/lab/source-location.ts'
 import type {NumberedVerdict} from '../../src/report/results.ts'
 import {about} from '../judge/evidence.ts'
 
@@ -32,12 +31,8 @@ async function judged(
   const load = {
     start: async () => undefined,
     stop: async () => ({operations: []}),
-    acknowledged: async (wanted: number, {what = 'in the window'}) => {
-      const call = new Error()
-      // This file is the lab, too, so the mock's own frame has to go.
-      call.stack = call.stack?.replace(/\n.*/, '')
-      const use = isResultDiscarded(call) ? 'ignored' : 'kept'
-      context.waited({what, fromMs: book.now(), toMs: book.now() + 5_000, acknowledged: 7, wanted}, use)
+    acknowledged: async (wanted: number, {what = 'in the window', mayTimeOut = false}) => {
+      context.waited({what, fromMs: book.now(), toMs: book.now() + 5_000, acknowledged: 7, wanted}, mayTimeOut)
       return 7
     },
   }
@@ -254,29 +249,23 @@ describe('the border between a lab and chronik', () => {
       ])
     })
 
-    it('is not excused by a part of another number', async () => {
-      const verdicts = await judged(async ({load, check}) => {
-        await load.acknowledged(50, {withinMs: 5_000})
-        check.that('it is back', true, {seen: 'after 0.7 s, or 7.5, or 1,007'})
-      })
-      expect(verdicts.map(v => v.result)).toEqual(['pass', 'unknown'])
-    })
-
-    it('is not excused by an equal number if the lab discards the result', async () => {
-      const verdicts = await judged(async ({load, check}) => {
-        await load.acknowledged(50, {withinMs: 5_000})
-        check.equal('errors', 7, 7)
-      })
-      expect(verdicts.map(v => v.result)).toEqual(['pass', 'unknown'])
-    })
-
-    it('is the business of a lab that compares the number itself', async () => {
-      const verdicts = await judged(async ({load, check}) => {
-        check.equal('as many as there can be', await load.acknowledged(50, {withinMs: 5_000}), 7)
+    it.each(['up', 'killed'] as const)('is unknown after an assertion on its number, with n2 %s', async state => {
+      const verdicts = await judged(async ({load, check}, book) => {
+        book.beforeAction({do: 'kill', who: {nodes: [1]}})
+        book.recordSnapshot(states('killed', state, 'up'))
         const got = await load.acknowledged(50, {withinMs: 5_000})
-        check.that('and again', got === 7, {seen: `acknowledged: ${got}, of 50.`})
+        check.equal('errors', 7, 7)
+        return got
       })
-      expect(verdicts.map(v => v.result)).toEqual(['pass', 'pass'])
+      expect(verdicts.map(v => v.result)).toEqual(['pass', 'unknown'])
+      expect(verdicts[1].because).toContain('mayTimeOut')
+    })
+
+    it('is left to a lab that passes mayTimeOut', async () => {
+      const verdicts = await judged(async ({load, check}) => {
+        check.equal('as many as there can be', await load.acknowledged(50, {withinMs: 5_000, mayTimeOut: true}), 7)
+      })
+      expect(verdicts.map(v => v.result)).toEqual(['pass'])
     })
   })
 })

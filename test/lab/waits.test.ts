@@ -1,10 +1,6 @@
-import {mkdtempSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
-import {afterEach, describe, expect, it, onTestFinished, vi} from 'vitest'
+import {afterEach, describe, expect, it, vi} from 'vitest'
 import {given} from '../../src/io/node/given-time.ts'
 import {awaitedBy, SlowCalls} from '../../src/lab/slow-calls.ts'
-import {isResultDiscarded} from '../../src/lab/source-location.ts'
 import {WaitLimits} from '../../src/lab/wait-limits.ts'
 
 afterEach(() => {
@@ -61,23 +57,4 @@ describe('a wait', () => {
     vi.advanceTimersByTime(10_000)
     expect(announced).toEqual(['slow'])
   })
-})
-
-it.each([
-  ['await load.acknowledged(5)', true],
-  ['const x = 1\n// n =\nif (x > 0) await context.load.acknowledged(5)', true],
-  ["await step('a', async () => { await load.acknowledged(5)", true],
-  ['await Promise.all([\n  other(1),\n  load.acknowledged(5),', true],
-  ['const n = await load.acknowledged(5)', false],
-  ['const n =\n  await load.acknowledged(5)', false],
-  ["check.equal(\n  'writes',\n  await load.acknowledged(5),", false],
-  ['const [n] = await Promise.all([load.acknowledged(5)])', false],
-  ['const wait = () => load.acknowledged(5)', false],
-  ['return load.acknowledged(5)', false],
-])('the result of %j is discarded: %s', (source, isDiscarded) => {
-  const dir = mkdtempSync(join(tmpdir(), 'chronik-source-'))
-  onTestFinished(() => rmSync(dir, {recursive: true}))
-  writeFileSync(join(dir, 'lab.ts'), source)
-  const stack = `Error\n    at run (${dir}/lab.ts:${source.split('\n').length}:1)`
-  expect(isResultDiscarded(Object.assign(new Error(), {stack}))).toBe(isDiscarded)
 })
