@@ -47,6 +47,11 @@ export function groupAddress(group: GroupName, topicId: string): GroupAddress {
   return topicId === '' ? group : `${group}@${topicId.slice(0, 16)}`
 }
 
+/** Identifies a group in evidence. It has the whole id, because an engine's ids may differ only at the end. */
+export function groupKey(group: GroupName, topicId: string): string {
+  return topicId === '' ? group : `${group}@${topicId}`
+}
+
 export function splitGroupName(group: GroupName): {topic: string; partition: number} {
   const slash = group.lastIndexOf('/')
   return {topic: group.slice(0, slash), partition: Number(group.slice(slash + 1))}

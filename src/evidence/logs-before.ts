@@ -1,4 +1,4 @@
-import {type GroupAddress, type GroupName, groupAddress, type Index} from '../base/ids.ts'
+import {type GroupName, groupKey, type Index} from '../base/ids.ts'
 import type {NodeReading} from '../contracts/supervisor-protocol.ts'
 
 /**
@@ -6,7 +6,7 @@ import type {NodeReading} from '../contracts/supervisor-protocol.ts'
  * not depend on their number.
  */
 export class LogsBefore {
-  readonly #commits = new Map<GroupAddress, Index>()
+  readonly #commits = new Map<string, Index>()
   /** Topics whose logs the nodes do not report. */
   readonly #topics = new Set<string>()
 
@@ -14,7 +14,7 @@ export class LogsBefore {
   constructor(readings: readonly NodeReading[], opaqueTopics: boolean) {
     for (const {live} of readings) {
       for (const {group, topicId = '', commit} of live?.groups ?? []) {
-        const address = groupAddress(group, topicId)
+        const address = groupKey(group, topicId)
         this.#commits.set(address, Math.max(this.#commits.get(address) ?? 0, commit))
       }
       if (opaqueTopics) for (const {name} of live?.topics ?? []) this.#topics.add(name)
@@ -25,6 +25,6 @@ export class LogsBefore {
   lastOf(group: GroupName, topicId = '', written: ReadonlySet<string> = new Set()): Index {
     const topic = group.slice(0, group.lastIndexOf('/'))
     if (this.#topics.has(topic) && !written.has(topic)) return Number.POSITIVE_INFINITY
-    return this.#commits.get(groupAddress(group, topicId)) ?? 0
+    return this.#commits.get(groupKey(group, topicId)) ?? 0
   }
 }

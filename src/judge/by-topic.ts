@@ -1,4 +1,4 @@
-import {type GroupName, groupAddress} from '../base/ids.ts'
+import {type GroupName, groupKey} from '../base/ids.ts'
 import type {Evidence} from './evidence.ts'
 
 /** Evidence about a group that includes its topic's id. */
@@ -37,7 +37,7 @@ function renamed(evidence: Evidence): Evidence {
   const newest = new Map<GroupName, string>()
   for (const [group, of] of ids) newest.set(group, [...of].sort(([, a], [, b]) => b - a)[0][0])
   const named = <T extends OfTopic>(g: T): T =>
-    g.topicId === undefined || newest.get(g.group) === g.topicId ? g : {...g, group: groupAddress(g.group, g.topicId)}
+    g.topicId === undefined || newest.get(g.group) === g.topicId ? g : {...g, group: groupKey(g.group, g.topicId)}
   return {
     ...evidence,
     readings: evidence.readings.map(r => (r.live ? {...r, live: {...r.live, groups: r.live.groups.map(named)}} : r)),

@@ -1,12 +1,12 @@
-import {type GroupAddress, type GroupName, groupAddress, type Index, type NodeId} from '../base/ids.ts'
+import {type GroupName, groupKey, type Index, type NodeId} from '../base/ids.ts'
 import type {GroupState, MembersInForce, NodeLive, PartitionState} from '../contracts/node-state.ts'
 
 /** Status responses of nodes. */
 type Responses<K extends keyof NodeLive> = Iterable<{live?: Pick<NodeLive, K>}>
 
 /** A group's name together with its topic's id, because another topic may have had the name before. */
-export function addressOf({group, topicId = ''}: Pick<GroupState, 'group' | 'topicId'>): GroupAddress {
-  return groupAddress(group, topicId)
+export function addressOf({group, topicId = ''}: Pick<GroupState, 'group' | 'topicId'>): string {
+  return groupKey(group, topicId)
 }
 
 /** All nodes that receive a group's log: voters, outgoing voters during a change, and learners. */
@@ -19,8 +19,8 @@ function membersOf({voters, votersOutgoing = [], learners = []}: MembersInForce)
  * nodes" does not describe a group. Each node reports the members that it has applied, so the node that has applied
  * most knows the newest ones.
  */
-export function replicasOfEach(responses: Responses<'groups'>): Map<GroupAddress, NodeId[]> {
-  const newest = new Map<GroupAddress, GroupState>()
+export function replicasOfEach(responses: Responses<'groups'>): Map<string, NodeId[]> {
+  const newest = new Map<string, GroupState>()
   for (const {live} of responses)
     for (const group of live?.groups ?? []) {
       const address = addressOf(group)

@@ -1,5 +1,5 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
-import type {GroupAddress, GroupName, Index, NodeId} from '../base/ids.ts'
+import type {GroupName, Index, NodeId} from '../base/ids.ts'
 import type {Need} from '../contracts/capabilities.ts'
 import {type GroupState, isInSync, type NodeLive} from '../contracts/node-state.ts'
 import type {NodeReading} from '../contracts/supervisor-protocol.ts'
@@ -40,7 +40,7 @@ export class CatchUp {
       }
     // After a full restart no node has opened a topic yet, so also require the groups that were on its own disk.
     const held = this.#copied(id)?.filter(g => g.entries > 0) ?? []
-    let target: Map<GroupAddress, Index> | undefined
+    let target: Map<string, Index> | undefined
     return state => {
       if (!target) {
         if (leaderOf(state.readings, state.snapshot.group) === undefined) return undefined
@@ -94,7 +94,7 @@ export class CatchUp {
 function reportsOn(
   live: NodeLive,
   groups: readonly GroupReading[],
-  replicas: ReadonlyMap<GroupAddress, readonly NodeId[]>,
+  replicas: ReadonlyMap<string, readonly NodeId[]>,
 ): boolean {
   const told = new Set([...live.groups, ...live.refused].map(g => g.group))
   return groups.every(g => told.has(g.group) || replicas.get(addressOf(g))?.includes(live.node) === false)
@@ -107,8 +107,8 @@ function stillThere(held: readonly GroupReading[], {readings, snapshot}: Cluster
   return live ? held.filter(g => !lacksTopicOf(live, g)) : held
 }
 
-function commits(readings: readonly NodeReading[]): Map<GroupAddress, Index> {
-  const found = new Map<GroupAddress, Index>()
+function commits(readings: readonly NodeReading[]): Map<string, Index> {
+  const found = new Map<string, Index>()
   for (const r of readings)
     for (const g of r.live?.groups ?? []) found.set(addressOf(g), Math.max(found.get(addressOf(g)) ?? 0, g.commit))
   return found

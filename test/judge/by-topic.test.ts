@@ -17,11 +17,16 @@ describe('evidence by topic', () => {
 
   it('the group of the topic that was made last keeps the name, also when a node lags behind', () => {
     expect(names(of([change(1, 1, OLD), change(3, 1, OLD), change(1, 5, NEW), change(3, 9, OLD)]))).toEqual([
-      `orders/0@${OLD.slice(0, 16)}`,
-      `orders/0@${OLD.slice(0, 16)}`,
+      `orders/0@${OLD}`,
+      `orders/0@${OLD}`,
       'orders/0',
-      `orders/0@${OLD.slice(0, 16)}`,
+      `orders/0@${OLD}`,
     ])
+  })
+
+  it('ids that differ only at the end belong to different groups', () => {
+    const changes = [`${OLD}a`, `${OLD}b`, NEW].map((id, atMs) => change(1, atMs, id))
+    expect(new Set(names(of(changes))).size).toBe(3)
   })
 
   it('copies of disks and answers of nodes are told apart in the same way', () => {
@@ -29,8 +34,8 @@ describe('evidence by topic', () => {
     evidence.disks = [{copiedAtMs: 2, groups: [{group: 'orders/0', topicId: OLD}]}] as never
     evidence.readings = [{monotonicMs: 1, live: {groups: [{group: 'orders/0', topicId: OLD}]}}] as never
     const told = byTopic(evidence)
-    expect(told.disks[0].groups[0].group).toBe(`orders/0@${OLD.slice(0, 16)}`)
-    expect(told.readings[0].live?.groups[0].group).toBe(`orders/0@${OLD.slice(0, 16)}`)
+    expect(told.disks[0].groups[0].group).toBe(`orders/0@${OLD}`)
+    expect(told.readings[0].live?.groups[0].group).toBe(`orders/0@${OLD}`)
     expect(told.changes[0].group).toBe('orders/0')
   })
 })
