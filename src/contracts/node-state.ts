@@ -96,6 +96,11 @@ export interface GroupState extends MembersInForce {
    * lose it. Absent: not reported.
    */
   syncedTerm?: Term
+  /**
+   * For a node that may report a term before it is stored: the highest term that this process is known to have acted
+   * on, or 0. Only that term, and its vote in it, must survive a crash.
+   */
+  actedTerm?: Term
   /** Leaders only: the last index that each follower acknowledged. */
   match?: Record<number, Index>
   /**
@@ -208,6 +213,7 @@ export interface GroupChange {
   lastTerm?: Term
   synced: Index
   syncedTerm?: Term
+  actedTerm?: Term
   serving: boolean
   /** The voters that elected it, when it has just become leader. */
   votes?: NodeId[]

@@ -93,7 +93,7 @@ export interface EngineNode<Port extends string = never> extends Member<Port> {
 /** A node's state in a Raft group. */
 export interface RaftState {
   role: Role
-  /** Raft's `currentTerm`, not the term of the last entry. A term that is lower after a restart fails a check. */
+  /** Raft's `currentTerm`, not the term of the last entry. Once the node has acted on it, it must survive a restart. */
   term: number
   commit: number
   /** Default: `commit`. */

@@ -53,6 +53,7 @@ export class IncarnationReporter {
       role,
       leader,
       term,
+      actedTerm: state.actedTerm,
       vote,
       commit,
       applied,

@@ -3,6 +3,8 @@ import type {EngineNode, NodeProcess, RaftState} from '../../src/engines/api.ts'
 import {LeaderReports} from '../../src/engines/defined/leader-reports.ts'
 import {PollingMonitor} from '../../src/engines/defined/polling-monitor.ts'
 import type {Incarnation} from '../../src/engines/engine.ts'
+import {termNeverFalls} from '../../src/judge/checks/live.ts'
+import {about, change, evidence} from '../judge/evidence.ts'
 
 const members = [1, 2, 3].map(number => ({number, id: number, roles: ['broker', 'controller']}))
 const monitors: PollingMonitor[] = []
@@ -53,4 +55,21 @@ it.each<[Partial<RaftState>, number]>([
   const {monitor} = monitored(2, () => ({...state, role: 'follower', ...own}), leaders)
   await monitor.start()
   expect(monitor.status()?.group).toMatchObject({leader, applied: 5, vote: undefined})
+})
+
+it.each<[string, Array<Partial<RaftState>>, string]>([
+  ['only heard of it', [{}], 'pass'],
+  ['received one append', [{}, {commit: 6}], 'pass'],
+  ['applied only older entries', [{applied: 1}, {applied: 2, commit: 6}, {applied: 3, commit: 7}], 'pass'],
+  ['replicated in it', [{}, {commit: 6}, {commit: 7}], 'fail'],
+  ['led it', [{role: 'leader'}], 'fail'],
+  ['led it, and then heard of term 5', [{role: 'leader'}, {term: 5}], 'fail'],
+])('a node restarts below term 4 after it has %s', async (_, [first, ...later], result) => {
+  let now = first
+  const {monitor, process} = monitored(1, () => ({role: 'follower', term: 4, commit: 5, lastIndex: 9, ...now}))
+  await monitor.start()
+  for (now of later) await monitor.refresh()
+  const before = process.changed.mock.calls.map(([state], atMs) => change(1, {...state, incarnation: 'old1', atMs}))
+  const changes = [...before, change(1, {group: 'g/0', term: 3})]
+  expect(termNeverFalls.judge(evidence({changes}), about).result).toBe(result)
 })

@@ -20,6 +20,7 @@ import type {
   RaftState,
 } from '../api.ts'
 import type {Incarnation, StateError} from '../engine.ts'
+import {ActedTerm} from './acted-term.ts'
 import {type Definition, hasOwnClient} from './definition.ts'
 import type {LeaderReports} from './leader-reports.ts'
 import {isMistake} from './mistakes.ts'
@@ -55,6 +56,7 @@ export class PollingMonitor implements NodeMonitor {
   readonly #leaders: LeaderReports
   /** The last state of each group in this process. */
   readonly #groups = new Map<GroupName, GroupState>()
+  readonly #actedTerms = new Map<GroupName, ActedTerm>()
   #timer: NodeJS.Timeout | undefined
   #responds = false
   #stateError: StateError | undefined
@@ -206,12 +208,14 @@ export class PollingMonitor implements NodeMonitor {
     const vote = state.vote === undefined ? undefined : this.#numberOf(state.vote)
     const last = this.#groups.get(group)
     const before = last?.topicId === topicId ? last : undefined
+    if (!before) this.#actedTerms.set(group, new ActedTerm())
     const now: GroupState = {
       group,
       topicId,
       role,
       leader: this.#leaderIn(group, state),
       term,
+      actedTerm: this.#actedTerms.get(group)?.after(state, voters.length),
       vote,
       commit,
       applied,
@@ -223,7 +227,7 @@ export class PollingMonitor implements NodeMonitor {
       firstObserved: before?.firstObserved ?? {term, vote},
     }
     this.#groups.set(group, now)
-    const keys = ['role', 'term', 'vote', 'leader', 'commit'] as const
+    const keys = ['role', 'term', 'actedTerm', 'vote', 'leader', 'commit'] as const
     if (keys.some(key => before?.[key] !== now[key])) this.#process.changed(now)
     return now
   }

@@ -64,7 +64,7 @@ interface TermSeen {
    * term.
    */
   stands: boolean
-  /** The term on its disk at that time, if the node reports it. */
+  /** The term that must be on its disk at that time: the one that it reports as synced, or has acted on. */
   synced?: Term
 }
 
@@ -75,8 +75,17 @@ function standsIn(role: string): boolean {
 /** The terms of each group on each node in the order of observation, from pushed changes and polled responses. */
 function termsSeen(e: Pick<EvidenceSet, 'changes' | 'readings'>) {
   const seen: Array<TermSeen> = []
-  for (const {node, group, term, atMs, incarnation, role, syncedTerm: synced} of e.changes)
-    seen.push({node, group, term, atMs, incarnation, inOrder: true, stands: standsIn(role), synced})
+  for (const {node, group, term, atMs, incarnation, role, syncedTerm, actedTerm} of e.changes)
+    seen.push({
+      node,
+      group,
+      term,
+      atMs,
+      incarnation,
+      inOrder: true,
+      stands: standsIn(role),
+      synced: syncedTerm ?? actedTerm,
+    })
   for (const r of e.readings)
     for (const g of r.live?.groups ?? [])
       seen.push({
@@ -87,7 +96,7 @@ function termsSeen(e: Pick<EvidenceSet, 'changes' | 'readings'>) {
         incarnation: r.incarnation,
         inOrder: false,
         stands: standsIn(g.role),
-        synced: g.syncedTerm,
+        synced: g.syncedTerm ?? g.actedTerm,
       })
   return seen.sort((a, b) => a.atMs - b.atMs)
 }
