@@ -2,7 +2,7 @@ import {EXIT, type ExitCode} from '../base/errors.ts'
 import {type Action, actionToCommand} from '../faults/catalogue.ts'
 import {BaseCommand} from './base.ts'
 import {clearLine, showWaiting} from './progress.ts'
-import {refusals} from './refusals.ts'
+import {failedStarts} from './refusals.ts'
 
 /** The time allowed for the supervisor to report that it has given up. */
 const RESPONSE_TIMEOUT_MS = 1_000
@@ -45,12 +45,12 @@ export abstract class FaultCommand extends BaseCommand {
       else if (rest.length > 0) this.out(rest.join('\n'))
       this.next(...done.next)
       if (action.do !== 'start' && action.do !== 'restart') return EXIT.ok
-      const refused = refusals(
+      const failed = failedStarts(
         await client.snapshot(),
         done.did.map(d => d.node),
       )
-      if (!this.asJson) for (const {text, next} of refused) this.err(`${text} Try:`, next)
-      return refused.length > 0 ? EXIT.environment : EXIT.ok
+      if (!this.asJson) for (const {text, next} of failed) this.err(`${text} Try:`, next)
+      return failed.length > 0 ? EXIT.environment : EXIT.ok
     } finally {
       client.close()
     }

@@ -8,6 +8,15 @@ interface Refusal {
   next: string
 }
 
+/** Why nodes that were just started do not serve: they have crashed, or refuse their data. */
+export function failedStarts(s: ClusterSnapshot, nodes: readonly number[]): Refusal[] {
+  const crashed = s.nodes.filter(n => n.state === 'CRASHED' && nodes.includes(n.id))
+  return [
+    ...crashed.map(({id}) => ({text: `n${id} crashed after its start.`, next: `chronik logs ${id}`})),
+    ...refusals(s, nodes),
+  ]
+}
+
 /** Why nodes (all, or only `nodes`) are in the state `refused`. */
 export function refusals(s: ClusterSnapshot, nodes?: readonly number[]): Refusal[] {
   const serving = s.leader === 0 ? 0 : s.nodes.filter(n => n.state === 'up').length

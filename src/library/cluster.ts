@@ -97,14 +97,14 @@ export class Cluster implements AsyncDisposable {
     return this.act({do: 'stop', who: selector(nodes, options)})
   }
 
-  /** Starts the selected nodes that are down, and waits until they have caught up. */
+  /** Starts the selected nodes that are down, and waits until they have caught up. Rejects if one crashes. */
   start(nodes: NodeSelector = 'all'): Promise<ActionResult> {
-    return this.act({do: 'start', who: selector(nodes)})
+    return this.#started({do: 'start', who: selector(nodes)})
   }
 
   /** Restarts nodes; with `rolling`, one at a time. */
   restart(nodes: NodeSelector, options: SelectorOptions & {rolling?: boolean} = {}): Promise<ActionResult> {
-    return this.act({do: 'restart', who: selector(nodes, options), ...(options.rolling ? {rolling: true} : {})})
+    return this.#started({do: 'restart', who: selector(nodes, options), ...(options.rolling ? {rolling: true} : {})})
   }
 
   /** Suspends nodes with SIGSTOP. */
@@ -144,6 +144,14 @@ export class Cluster implements AsyncDisposable {
   /** Runs any fault command, in the format of `chronik/lab`. */
   act(action: Action): Promise<ActionResult> {
     return this.#client.act(action)
+  }
+
+  async #started(action: Action): Promise<ActionResult> {
+    const done = await this.act(action)
+    const {nodes} = await this.#client.snapshot()
+    if (nodes.some(({id, state}) => state === 'CRASHED' && done.did.some(({node}) => node === id)))
+      throw new ChronikError('CHRONIK_NODE_FAILED', EXIT.environment, done.lines.join('\n'))
+    return done
   }
 
   async #undoable(action: Action): Promise<Undoable> {

@@ -1,0 +1,9 @@
+import {expect, it} from 'vitest'
+import {failedStarts} from '../../src/cli/refusals.ts'
+import type {ClusterSnapshot} from '../../src/contracts/supervisor-protocol.ts'
+
+it('a start has failed if one of the started nodes has crashed', () => {
+  const snapshot = {nodes: ['CRASHED', 'up'].map((state, at) => ({id: at + 1, state}))} as ClusterSnapshot
+  expect(failedStarts(snapshot, [1, 2])).toMatchObject([{next: 'chronik logs 1'}])
+  expect(failedStarts(snapshot, [2])).toEqual([])
+})
