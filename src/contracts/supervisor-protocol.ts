@@ -160,7 +160,7 @@ export interface ClusterSnapshot extends Layout {
   health: ClusterHealth
   /** Committed metadata that the cluster has lost since it started. */
   lost?: Loss[]
-  /** Nodes that run and are not cut off from the quorum. */
+  /** Nodes that run, have no `stateError`, and are not cut off from the quorum. */
   up: number
   /** The group that role, term, … in `nodes` are about. */
   group: GroupName

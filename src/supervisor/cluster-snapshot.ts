@@ -1,5 +1,6 @@
 import type {NodeId} from '../base/ids.ts'
 import {majorityOf} from '../base/majority.ts'
+import {oneLine} from '../base/one-line.ts'
 import {packageVersion} from '../base/package-root.ts'
 import type {Loss} from '../contracts/fact.ts'
 import type {FaultKind} from '../contracts/faults.ts'
@@ -31,7 +32,7 @@ const FAULT_LABELS: Record<FaultKind, string> = {
 function health(up: readonly NodeView[], quorum: number, nodes: readonly NodeView[], leader: boolean): ClusterHealth {
   if (up.filter(n => !n.observer).length < quorum) return 'NO QUORUM'
   if (!leader) return 'NO LEADER'
-  return up.length < nodes.length ? 'DEGRADED' : 'HEALTHY'
+  return up.length < nodes.length || up.some(n => n.stateError) ? 'DEGRADED' : 'HEALTHY'
 }
 
 /** Do network partitions keep this node from reaching a quorum? */
@@ -51,7 +52,9 @@ function view(
   faults: readonly Fault[],
   cutOff: boolean,
 ): NodeView {
-  const detail = n.detail ?? (cutOff && n.state === 'up' ? CUT_OFF : undefined)
+  const unreadable =
+    n.state === 'up' && n.stateError ? `but reports no state: ${oneLine(n.stateError.message)}` : undefined
+  const detail = n.detail ?? (cutOff && n.state === 'up' ? CUT_OFF : unreadable)
   const state = n.group(group)
   const shown = n.running ? state : undefined
   const lag = leaderLast !== undefined && state ? Math.max(0, leaderLast - state.synced) : undefined
@@ -133,7 +136,7 @@ export function buildSnapshot(
     startedWallMs: c.startedWallMs,
     health: word === 'HEALTHY' && lost.length > 0 ? 'DEGRADED' : word,
     ...(lost.length > 0 ? {lost} : {}),
-    up: up.length,
+    up: up.filter(n => !n.stateError).length,
     group,
     leader: leader?.node.config.node ?? 0,
     leaderTerm: leader?.term ?? 0,

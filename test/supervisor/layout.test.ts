@@ -19,11 +19,12 @@ afterAll(() => rmSync(dir, {recursive: true}))
 const {spec} = await newSpec({name: 'x', engine: 'kafka', nodes: 2, controllers: 3, newPorts: true})
 const configs = nodeConfigs(dir, spec, dir)
 
-function status(down: number[]) {
+function status(down: number[], first: Partial<NodeHandle> = {}) {
   const nodes = configs.map(
     config =>
       ({config, state: down.includes(config.node) ? 'killed' : 'up', group: () => undefined}) as unknown as NodeHandle,
   )
+  Object.assign(nodes[0], first)
   const cluster = {spec, dir, nodes, voters: nodes.slice(2), journal: {}, losses: {forGood: []}}
   return statusJson(buildSnapshot(cluster as never, 'meta/0', {node: nodes[4], term: 1}, []))
 }
@@ -90,4 +91,12 @@ it.each([
 ])('%i brokers with %i separate controllers offer %j', (brokers, controllers, offered) => {
   const needs = ['broker-failover', 'failover'] as const
   expect(needs.filter(need => !unmetNeed(lacksOfSize(brokers, controllers), [need]))).toEqual(offered)
+})
+
+it('a running node that reports no state degrades the cluster', () => {
+  const shown = status([], {stateError: {message: 'storage is off', isMistake: false}})
+  expect(shown).toMatchObject({
+    health: 'DEGRADED',
+    nodes: [{detail: expect.stringContaining('storage is off')}, {}, {}, {}, {}],
+  })
 })
