@@ -66,6 +66,8 @@ export interface NodeEffect {
   /** What its power loss removed. */
   removed?: Removed
   note?: string
+  /** What was observed instead of the effect of an unconfirmed fault. */
+  why?: string
   event?: number
 }
 

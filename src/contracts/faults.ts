@@ -20,6 +20,8 @@ export interface FaultView {
   state: 'asked' | 'in force' | 'not seen'
   /** The evidence that it works. */
   proof?: string
+  /** It has no effect, because a connection bypasses the proxy. */
+  bypassed?: true
   /** The number of file operations that a disk fault of an external broker has failed, shortened, delayed or held. */
   fired?: number
 }

@@ -243,7 +243,7 @@ export class EvidenceBook {
   ): void {
     const nodes = result.did.map(d => d.node)
     const event = result.did[0]?.event
-    const landed = nodes.length > 0 && result.did.every(d => d.note === undefined)
+    const landed = nodes.length > 0 && result.did.every(d => d.outcome !== 'unconfirmed')
     this.evidence.faults.push({
       what: action.do,
       nodes,
@@ -253,7 +253,7 @@ export class EvidenceBook {
       forMs: action.forMs,
       ...(action.do === 'partition' && action.who ? {cutOff: nodes} : {}),
       ...(event === undefined ? {} : {event}),
-      ...(landed ? {} : {why: result.lines.at(-1) ?? 'not seen in force'}),
+      ...(landed ? {} : {why: result.did[0]?.why ?? 'not seen in force'}),
     })
   }
 

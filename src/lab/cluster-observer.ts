@@ -197,13 +197,22 @@ export class ClusterObserver {
     return this.#book.readings(readings)
   }
 
-  #watchFor<T>(condition: Condition<T> & ConditionInfo, withinMs: number): Promise<Outcome<T>> {
-    return this.#waits.wait(
+  /** Throws if a fault without effect may be why the condition is not met, which is no failure of the broker. */
+  async #watchFor<T>(condition: Condition<T> & ConditionInfo, withinMs: number): Promise<Outcome<T>> {
+    const outcome = await this.#waits.wait(
       withinMs,
       limit => this.#poll(condition, limit),
       ({found}) => found !== undefined,
-      condition.whyImpossible,
+      () => this.#whyNoEffect() ?? condition.whyImpossible?.(),
     )
+    const why = outcome.found === undefined && withinMs > 0 && this.#whyNoEffect()
+    if (why) throw new ChronikError('CHRONIK_NO_EFFECT', EXIT.unknown, why)
+    return outcome
+  }
+
+  #whyNoEffect(): string | undefined {
+    const fault = this.#snapshot.faults?.find(f => f.bypassed)
+    return fault && `the ${fault.kind} fault had no effect: ${fault.proof}`
   }
 
   async #poll<T>(condition: Condition<T>, limit: Limit): Promise<Outcome<T>> {

@@ -269,3 +269,11 @@ describe('an engine with its own protocol, no Raft state and no disk reader', ()
     expect(await cluster.isTopicMissing('t')).toBe(false)
   })
 })
+
+it('a wait for the effect of a bypassed partition is unknown, not a timeout', async () => {
+  const {cluster} = opensOneByOne()
+  cluster.snapshot().faults = [{kind: 'partition', bypassed: true}] as never
+  expect(await cluster.seen(() => true, {withinMs: 1})).toBe(true)
+  expect(await cluster.seen(() => false, {withinMs: 0})).toBeUndefined()
+  await expect(cluster.seen(() => false, {withinMs: 3_600_000})).rejects.toMatchObject({code: 'CHRONIK_NO_EFFECT'})
+})

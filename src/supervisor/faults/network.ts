@@ -12,6 +12,9 @@ import {isTooSlow, type LinkHold, type Links} from '../links/links.ts'
 import type {Fault, FaultList} from './list.ts'
 import {RequestFaults} from './requests.ts'
 
+/** The proof of a fault, or why there is none. */
+type Observation = {seen: string} | {missing: string; bypassed?: true}
+
 const PROVE_MS = 4_000
 const HEAL_MS = 5_000
 const AGAIN_MS = 15
@@ -105,13 +108,10 @@ export class NetworkFaults {
     return {fact: 'released', name: fault.name, how: left}
   }
 
-  async #inForce(
-    fault: Fault,
-    forMs: number | undefined,
-    look: () => Promise<{seen: string} | {missing: string}>,
-  ): Promise<Outcome> {
+  async #inForce(fault: Fault, forMs: number | undefined, look: () => Promise<Observation>): Promise<Outcome> {
     const seen = await look()
     const proof = 'seen' in seen ? seen.seen : undefined
+    if ('missing' in seen && seen.bypassed) fault.bypassed = true
     this.#context.faults.proven(fault, proof, 'missing' in seen ? seen.missing : '')
     return {
       did: fault.nodes.map(node => ({
@@ -119,7 +119,7 @@ export class NetworkFaults {
         outcome: proof === undefined ? 'unconfirmed' : 'applied',
         effect: fault.kind === 'partition' ? 'cut off' : 'link shaped',
         event: fault.event,
-        ...(proof === undefined ? {note: 'not confirmed'} : {}),
+        ...(proof === undefined ? {note: 'not confirmed', why: fault.proof} : {}),
       })),
       facts: [
         {fact: 'fault', name: fault.name, kind: fault.kind, what: fault.what, forMs},
@@ -129,23 +129,24 @@ export class NetworkFaults {
   }
 
   /** Confirms that probes on every cut link are dropped, and that no node still receives messages over one. */
-  async #seenCut(fault: Fault, sinceMs: number): Promise<{seen: string} | {missing: string}> {
+  async #seenCut(fault: Fault, sinceMs: number): Promise<Observation> {
     const hold = holdOf(fault)
     let missing = ''
+    let bypassing: LinkView[] = []
     const seen = await given.until(
       async () => {
         const views = await this.#links().probe(hold)
+        bypassing = views.filter(v => v.bypassed)
         const open = views.filter(v => v.seen === 'passes' || (v.seen !== 'cut' && this.#able(v)))
         const heard = open.length > 0 ? [] : await this.#heardSince(hold, sinceMs)
         missing =
-          open.length > 0
-            ? `${list(open)}: ${open[0].bypassed ? BYPASSED : open[0].seen}`
-            : `${heard.join(', ')} although the link is blocked`
+          open.length > 0 ? `${list(open)}: ${open[0].seen}` : `${heard.join(', ')} although the link is blocked`
         if (open.length > 0 || heard.length > 0) return undefined
         return `${views.length} ${views.length === 1 ? 'link' : 'links'} probed, all blocked, including open connections`
       },
       {withinMs: this.#context.proveMs ?? PROVE_MS, everyMs: AGAIN_MS},
     )
+    if (bypassing.length > 0) return {missing: `${list(bypassing)}: ${BYPASSED}`, bypassed: true}
     return seen === undefined ? {missing} : {seen}
   }
 
@@ -164,7 +165,7 @@ export class NetworkFaults {
     })
   }
 
-  async #seenShaped(fault: Fault, shape: LinkShape): Promise<{seen: string} | {missing: string}> {
+  async #seenShaped(fault: Fault, shape: LinkShape): Promise<Observation> {
     const views = await this.#links().probe(holdOf(fault))
     const looks = views.map(view => this.#shapedAs(view, shape))
     const missing = looks.find(look => 'missing' in look)
@@ -174,8 +175,8 @@ export class NetworkFaults {
     return {seen: `${views.length} links probed${took}`}
   }
 
-  #shapedAs(view: LinkView, shape: LinkShape): {seen: string} | {missing: string} {
-    if (view.bypassed) return {missing: `${list([view])}: ${BYPASSED}`}
+  #shapedAs(view: LinkView, shape: LinkShape): Observation {
+    if (view.bypassed) return {missing: `${list([view])}: ${BYPASSED}`, bypassed: true}
     if (view.seen === 'passes' && view.ms !== undefined) {
       if (view.ms + 1 >= (shape.latencyMs ?? 0)) return {seen: `a round trip took ${text(view.ms)}`}
       return {missing: `a round trip took only ${text(view.ms)}`}

@@ -152,7 +152,7 @@ describe('partitions, on links that are really probed', () => {
     const done = await partition({}, [1])
     expect(describeFact(done.facts[1])[0]).toBe('NOT confirmed: n2 receives from n1 although the link is blocked')
     expect(faults.all()[0].state).toBe('not seen')
-    expect(done.did[0].note).toBe('not confirmed')
+    expect(done.did[0]).toMatchObject({note: 'not confirmed', why: faults.all()[0].proof})
   })
 
   it('a node that is dead is cut off all the same, and found so when it comes back', async () => {
