@@ -39,6 +39,8 @@ export function scripted(
     dir?: string
     /** It is an external broker on a lossy disk. */
     isTracked?: boolean
+    /** It belongs to a cluster of the crash search. */
+    isTraced?: boolean
     launch?: Engine['launch']
     flooded?(bytes: number): void
   } = {},
@@ -56,7 +58,7 @@ export function scripted(
           o.launch ??
           (async (node, at) => ({...(await embedded.launch(node, at)), args: [file, join(at.dir, 'node1.conf')]})),
       },
-      cluster: {dir: o.dir ?? dir, options: {}},
+      cluster: {dir: o.dir ?? dir, options: {}, ...(o.isTraced && {temporary: {traced: true}})},
     },
     new ProcessList(dir),
     {

@@ -27,6 +27,7 @@ export class FileRules {
   readonly #control: TraceControl
   readonly #armed = new Map<number, ArmedRules>()
   #hasInjectedErrors = false
+  #killsBefore = 0
 
   /** `side`: the directory of the node's undo journal. */
   constructor(side: string) {
@@ -38,6 +39,7 @@ export class FileRules {
     this.disarmAll()
     for (const slot of SLOTS) this.#control.setRule(slot, undefined)
     this.#hasInjectedErrors = false
+    this.#killsBefore = this.#control.kills
   }
 
   disarmAll(): void {
@@ -49,16 +51,26 @@ export class FileRules {
     return this.#arm(diskRules(faults))
   }
 
-  /** The rule kills only the calling process. `killed` is called then, to end the others. */
+  /** `killed`: as for `onKill`. */
   armPoint({when, nth, ...match}: FilePoint, killed: () => void): ArmedRules {
-    const {kills} = this.#control
-    const armed = this.#arm([{...match, action: `kill-${when}`, skip: nth - 1, times: 1}], () => clearInterval(polling))
+    const armed = this.#arm([{...match, action: `kill-${when}`, skip: nth - 1, times: 1}], () => cancel())
+    const cancel = this.onKill(killed)
+    return armed
+  }
+
+  /** Whether a rule in any slot has killed a process of the current incarnation. */
+  get hasKilled(): boolean {
+    return this.#control.kills > this.#killsBefore
+  }
+
+  /** A rule kills only the calling process. `killed` is called then, to end the others. The result cancels that. */
+  onKill(killed: () => void): () => void {
     const polling = setInterval(() => {
-      if (this.#control.kills === kills) return
+      if (!this.hasKilled) return
       clearInterval(polling)
       killed()
     }, KILL_POLL_MS).unref()
-    return armed
+    return () => clearInterval(polling)
   }
 
   markPowerLoss(): void {

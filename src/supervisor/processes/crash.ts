@@ -1,5 +1,5 @@
-// Distinguishes a crash from a deliberate exit. An abort, a failed assertion, a panic with the program's own message and
-// an uncaught I/O exception are all common ways to exit on an error, so none of them is a crash.
+// Distinguishes a crash from a deliberate exit. An abort, a failed assertion, a panic with the program's own message
+// and an uncaught I/O exception are all common ways to exit on an error, so none of them is a crash.
 import {constants} from 'node:os'
 
 const CRASH_SIGNALS = ['SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE'] as const
@@ -36,7 +36,7 @@ export function isCrashSignal(how: string): boolean {
   return CRASH_SIGNALS.some(name => how === name || how === `exit ${SHELL_SIGNAL_BASE + constants.signals[name]}`)
 }
 
-/** Whether a process ended with a segmentation fault or a runtime error. `output` returns its lines without stack frames. */
+/** Whether a process ended with a segmentation fault or a runtime error. `output` omits stack frames. */
 export function isCrash(how: string, output: () => string[]): boolean {
   if (isCrashSignal(how)) return true
   if (how === 'exit 0' || how === 'SIGKILL' || how === 'SIGTERM') return false

@@ -14,14 +14,16 @@ import {parseFilePoint} from '../../faults/file-point.ts'
 import {type ChildLog, openChildLog} from '../../io/node/child-log.ts'
 import {given} from '../../io/node/given-time.ts'
 import {GUARD_DISMISSED, guarded} from '../../io/node/guarded.ts'
-import {signalTree} from '../../io/node/signal-tree.ts'
+import {newMark} from '../../io/node/process-mark.ts'
 import {within} from '../../io/node/within.ts'
 import {type ArmedRules, FileRules} from '../faults/file-rules.ts'
 import {isCrash, isCrashSignal} from './crash.ts'
 import {type NodeEvents, NodeHandle, notRunning} from './node-handle.ts'
 import {errorExcerpt, keptLog, outputLines} from './node-output.ts'
-import {isAlive, isStopped, type ProcessId, signalProcess, startTimeOf} from './process-id.ts'
+import {NodeProcesses} from './node-processes.ts'
+import {isStopped, type ProcessId, signalProcess, startTimeOf} from './process-id.ts'
 import type {ProcessList} from './process-list.ts'
+import {SharedMemory} from './shared-memory.ts'
 
 /** A larger log is rotated at the next start of its node. While the node runs, it is truncated, with an event. */
 const LOG_BYTES_MAX = 256 * 1024 * 1024
@@ -83,10 +85,10 @@ export class ProcessHandle extends NodeHandle {
   /** It was sent a signal such as SIGSEGV on request. */
   #isCrashRequested = false
   #guarded = false
-  /** Its process may have started the broker as a child. It leads a process group, which ends with it. */
-  #launcher = false
-  /** Signals to a process tree are sent one after the other. */
-  #signalled: Promise<void> = Promise.resolve()
+  /** Undefined for the embedded broker, which is one process. */
+  #tree: NodeProcesses | undefined
+  readonly #sharedMemory = new SharedMemory()
+  #isInGracePeriod = false
   /** It did not exit within the grace period. */
   #graceIsOver = false
   /** It has reported that one of its ports is in use. */
@@ -152,9 +154,10 @@ export class ProcessHandle extends NodeHandle {
     if (o && this.fileRules) this.#armFilePoint(this.fileRules, o.dieAt, o.by)
     this.command = launch.shown
     this.#guarded = launch.guarded
-    this.#launcher = launch.launcher === true
+    const isLauncher = launch.launcher === true
+    const mark = launch.guarded ? newMark() : undefined
     const [command, args] = launch.guarded
-      ? guarded(launch, {withGroup: this.#launcher})
+      ? guarded(launch, {withGroup: isLauncher, mark})
       : [launch.command, launch.args]
     const log = this.#openLog()
     const env = {
@@ -162,7 +165,7 @@ export class ProcessHandle extends NodeHandle {
       ...launch.env,
     }
     this.#processes.intend(this.config.node)
-    const child = started(command, args, {log, env, cwd: this.#dir, detached: this.#launcher})
+    const child = started(command, args, {log, env, cwd: this.#dir, detached: isLauncher})
     closeSync(log)
     this.#child = child
     this.#portTaken = false
@@ -177,8 +180,13 @@ export class ProcessHandle extends NodeHandle {
     if (child.pid !== undefined) {
       this.id = {pid: child.pid, startTime: startTimeOf(child.pid) ?? ''}
       this.#processes.started(this.config.node, this.id)
+      if (launch.guarded || isLauncher)
+        this.#tree = new NodeProcesses(this.id, {mark, isLauncher, sharedMemory: this.#sharedMemory})
     }
     const looking = setInterval(() => this.#limitLogSize(), LOG_POLL_MS)
+    // The crash search sets its rules without the supervisor.
+    const unwatch =
+      isLauncher && this.#created.temporary?.traced ? this.fileRules?.onKill(() => this.#kill()) : undefined
     this.become('starting')
     child.stdin.on('error', () => undefined)
     const exit = new Promise<string>(resolve => {
@@ -186,8 +194,11 @@ export class ProcessHandle extends NodeHandle {
       // A process that could not be spawned emits no exit event.
       void child.then(({originalMessage}) => resolve(originalMessage ?? 'it did not start'))
     })
-    this.#exited = exit.then(how => {
+    this.#exited = exit.then(async how => {
+      // SIGTERM ends a launcher script at once, while its program is still shutting down.
+      await this.#tree?.end(() => how === 'SIGTERM' && this.#isInGracePeriod)
       clearInterval(looking)
+      unwatch?.()
       this.#ended(how)
     })
     const monitor = this.#engine.monitor(
@@ -233,7 +244,7 @@ export class ProcessHandle extends NodeHandle {
     const silent = failure('CHRONIK_NODE_SILENT', 'it did not report being ready')
     this.#notStarted = silent.failed.message.replace(/\.$/, '')
     this.expectKilled(this.#portTaken ? PORT_TAKEN : 'by chronik: it did not start')
-    this.#send(this.id, 'SIGKILL')
+    this.#kill()
     await this.#exited
     return silent
   }
@@ -290,6 +301,7 @@ export class ProcessHandle extends NodeHandle {
     const expected = this.#expected
     const child = this.#child
     this.#child = undefined
+    this.#tree = undefined
     this.id = undefined
     this.paused = false
     this.endedAfterMs = performance.now() - this.startedMs
@@ -301,12 +313,12 @@ export class ProcessHandle extends NodeHandle {
     this.stateError = undefined
     const guard = child?.stdio[3] as Duplex | undefined
     guard?.on('error', () => undefined)
-    if (this.#guarded && !this.#launcher) guard?.write(GUARD_DISMISSED)
+    if (this.#guarded) guard?.write(GUARD_DISMISSED)
     guard?.destroy()
-    const isInjected = this.diedAt !== undefined || (expected !== undefined && this.#isCrashRequested)
+    const isInjected = this.fileRules?.hasKilled || (expected !== undefined && this.#isCrashRequested)
     const crashed = !isInjected && isCrash(how, () => outputLines(this.logFile, this.logFrom))
     const asked = !crashed && (this.#expectedHow ?? how) === how ? expected : undefined
-    const isForced = this.#graceIsOver && how === 'SIGKILL'
+    const isForced = this.#graceIsOver && (how === 'SIGKILL' || how === 'SIGTERM')
     this.#graceIsOver = false
     if (asked === undefined) this.failure = {...this.#failure(undefined), ...(crashed && {crashed})}
     else if (this.#notStarted) this.failure = this.#failure(this.#notStarted)
@@ -330,36 +342,34 @@ export class ProcessHandle extends NodeHandle {
   }
 
   signal(signal: NodeJS.Signals, becomes: NodeStateWord, by: string): boolean {
-    if (!this.id) return false
+    if (signal === 'SIGKILL') this.#isInGracePeriod = false
+    if (!this.id || !this.#send(this.id, signal)) return false
     this.#expected = by
     this.#expectedState = becomes
     this.#expectedHow = undefined
     this.#isCrashRequested = isCrashSignal(signal)
-    return this.#send(this.id, signal)
+    return true
   }
 
-  /** One direct signal to one process; a launcher script is signalled with the program that it may have started. */
   #send(id: ProcessId, signal: NodeJS.Signals): boolean {
-    if (!this.#launcher) return signalProcess(id, signal)
-    if (!isAlive(id)) return false
-    if (signal === 'SIGKILL') process.kill(-id.pid, signal)
-    else this.#signalled = this.#signalled.then(() => (isAlive(id) ? signalTree(id.pid, signal) : undefined))
-    return true
+    return this.#tree ? this.#tree.signal(signal) : signalProcess(id, signal)
+  }
+
+  #kill(): void {
+    if (this.id) this.#send(this.id, 'SIGKILL')
   }
 
   async stop(by: string): Promise<{forced: boolean}> {
     if (this.paused) await this.resume()
-    this.#expected = by
-    this.#expectedState = 'stopped'
-    this.#expectedHow = undefined
-    const {id} = this
-    if (id) this.#send(id, 'SIGTERM')
+    this.#isInGracePeriod = this.signal('SIGTERM', 'stopped', by)
     const forget = given.after(this.#graceMs, () => {
+      this.#isInGracePeriod = false
       this.#graceIsOver = true
-      if (id) this.#send(id, 'SIGKILL')
+      this.#kill()
     })
     await this.#exited
     forget()
+    this.#isInGracePeriod = false
     return {forced: this.state === 'killed'}
   }
 
@@ -383,8 +393,7 @@ export class ProcessHandle extends NodeHandle {
     if (this.#filePoint)
       throw new ChronikError('CHRONIK_BUSY', EXIT.labState, `n${this.config.node} already has an armed crash point.`)
     const point = parseFilePoint(text)
-    const killOthers = (): unknown => this.id && this.#send(this.id, 'SIGKILL')
-    this.#filePoint = {rules: rules.armPoint(point, killOthers), when: point.when, by}
+    this.#filePoint = {rules: rules.armPoint(point, () => this.#kill()), when: point.when, by}
   }
 
   async disarmPoint(): Promise<void> {
@@ -395,7 +404,10 @@ export class ProcessHandle extends NodeHandle {
     this.#filePoint?.rules.disarm()
     if (!this.#filePoint?.rules.status().fired) this.#filePoint = undefined
     // The operation has begun, so the kill can no longer be cancelled.
-    else if (this.id && this.#send(this.id, 'SIGKILL')) await this.#exited
+    else {
+      this.#kill()
+      await this.#exited
+    }
   }
 
   async inject<O extends InsideRequest>(request: O): Promise<InsideResponses[O['call']]> {
@@ -418,10 +430,11 @@ export class ProcessHandle extends NodeHandle {
   }
 
   async confirmPaused(): Promise<string | undefined> {
-    await this.#signalled
     const {id} = this
-    if (id) await given.until(() => isStopped(id), {withinMs: STOPPED_MS, everyMs: 2})
-    return id && isStopped(id) ? `pid ${id.pid} is in the stopped state` : undefined
+    if (!id) return undefined
+    const areAllStopped = (): boolean => this.paused && (this.#tree?.confirmStopped() ?? isStopped(id))
+    const isConfirmed = await given.until(areAllStopped, {withinMs: STOPPED_MS, everyMs: 2})
+    return isConfirmed ? `pid ${id.pid} is in the stopped state` : undefined
   }
 
   async resume(): Promise<boolean> {
@@ -432,7 +445,12 @@ export class ProcessHandle extends NodeHandle {
   }
 
   async end(mode: 'stop' | 'kill', by: string): Promise<{stopped: boolean; note?: string}> {
-    if (!this.running) return {stopped: false}
+    const ended = this.running ? await this.#endProcesses(mode, by) : {stopped: false}
+    await this.#sharedMemory.remove()
+    return ended
+  }
+
+  async #endProcesses(mode: 'stop' | 'kill', by: string): Promise<{stopped: boolean; note?: string}> {
     if (mode === 'stop') {
       const {forced} = await this.stop(by)
       return {stopped: true, ...(forced ? {note: `n${this.config.node} needed SIGKILL`} : {})}

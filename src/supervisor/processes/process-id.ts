@@ -35,7 +35,7 @@ function startTimeByPs(pid: number, env: NodeJS.ProcessEnv): string | undefined 
 }
 
 /** Is this process stopped by SIGSTOP? */
-export function isStopped({pid}: ProcessId): boolean {
+export function isStopped({pid}: Pick<ProcessId, 'pid'>): boolean {
   try {
     if (process.platform === 'linux') {
       // A traced thread shows `t` instead of `T`, but also while the tracer looks at one of its system calls.
@@ -69,15 +69,16 @@ function matches({pid, startTime}: ProcessId): boolean | undefined {
 
 /** In doubt, a pid that exists counts as alive: callers take over the locks and delete the data of dead processes. */
 export function isAlive(id: ProcessId): boolean {
-  return matches(id) ?? (id.pid > 0 && send(id.pid, 0))
+  return matches(id) ?? (id.pid > 0 && signalPid(id.pid, 0))
 }
 
 /** Sends a signal only if the pid still belongs to this process. False: it has exited. */
 export function signalProcess(id: ProcessId, signal: NodeJS.Signals): boolean {
-  return matches(id) === true && send(id.pid, signal)
+  return matches(id) === true && signalPid(id.pid, signal)
 }
 
-function send(pid: number, signal: NodeJS.Signals | 0): boolean {
+/** The caller must know that the pid has not been reused. */
+export function signalPid(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
     process.kill(pid, signal)
     return true

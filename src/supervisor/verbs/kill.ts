@@ -125,8 +125,11 @@ async function killOne(
   const data = {action: 'kill', signal, ...pid, was, incarnation: n.incarnation}
   const event = cluster.journal.add('fault', text, {node, data})
   const begunMs = performance.now()
-  if (!n.signal(signal as NodeJS.Signals, 'killed', shortName(order.by)))
+  if (!n.signal(signal as NodeJS.Signals, 'killed', shortName(order.by))) {
+    // Its other processes may still be running.
+    await n.exited
     return {node, outcome: 'unchanged', effect: 'was gone already', ...pid, was, event: event.number}
+  }
   const dies = n.exited.then(() => true)
   if (!(await cluster.waitingFor(`n${node} to exit`, signal === 'SIGKILL' ? dies : within(dies, waitMs)))) {
     n.expectKilled(undefined)

@@ -3,6 +3,7 @@ import {once} from 'node:events'
 import type {Writable} from 'node:stream'
 import {afterEach, describe, expect, it} from 'vitest'
 import {GUARD_DISMISSED, guarded} from '../../../src/io/node/guarded.ts'
+import {newMark} from '../../../src/io/node/process-mark.ts'
 
 let child: ChildProcess | undefined
 
@@ -31,6 +32,16 @@ describe('the guard of a program that does not notice the end of who started it'
     node.kill('SIGSTOP')
     line.destroy()
     expect(await once(node, 'exit')).toEqual([null, 'SIGKILL'])
+  })
+
+  it('also ends a marked process in another session', async ({skip}) => {
+    skip(process.platform !== 'linux', 'needs /proc')
+    const program = {command: 'sh', args: ['-c', `(setsid sh -c 'echo; exec sleep 600' &); exec sleep 600`]}
+    child = spawn(...guarded(program, {mark: newMark()}), {stdio: ['ignore', 'pipe', 'ignore', 'pipe']})
+    await once(child.stdout as NodeJS.ReadableStream, 'data')
+    child.stdio[3]?.destroy()
+    // The output closes when the last process has exited.
+    expect(await once(child, 'close')).toEqual([null, 'SIGKILL'])
   })
 
   it('leaves it alone once it is dismissed', async () => {

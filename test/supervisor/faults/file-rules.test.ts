@@ -5,6 +5,7 @@ import {describe, expect, it, onTestFinished, vi} from 'vitest'
 import type {Fact} from '../../../src/contracts/fact.ts'
 import type {DiskFaults} from '../../../src/contracts/inside.ts'
 import {withWriteTracking} from '../../../src/engines/write-tracking/index.ts'
+import {RULES_MAX, TraceControl} from '../../../src/io/node/file-trace/control.ts'
 import {WRITE_TRACKING} from '../../../src/io/node/undo-journal/mechanism.ts'
 import {InsideFaults} from '../../../src/supervisor/faults/inside.ts'
 import {FaultList} from '../../../src/supervisor/faults/list.ts'
@@ -24,7 +25,7 @@ describe.for(['preload', 'ptrace'] as const)('an external broker under %s', mech
   const test = it.skipIf(UNAVAILABLE[mechanism])
 
   /** `script` runs the program as "$@". */
-  function broker(script = 'exec "$@"') {
+  function broker(script = 'exec "$@"', isTraced = false) {
     const dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-file-rules-')))
     mkdirSync(join(dir, 'node1'))
     writeFileSync(join(dir, 'node1/manifest'), 'old')
@@ -32,6 +33,7 @@ describe.for(['preload', 'ptrace'] as const)('an external broker under %s', mech
     const args = ['-c', script, 'sh', process.execPath, join(dir, 'program.mjs')]
     const node = scripted(dir, PROGRAM, {
       isTracked: true,
+      isTraced,
       launch: config => withWriteTracking(config, {command: '/bin/sh', args, env: {}, guarded: false, launcher: true}),
     })
     const journal = new Journal(dir)
@@ -57,6 +59,14 @@ describe.for(['preload', 'ptrace'] as const)('an external broker under %s', mech
     const disk = (trouble: DiskFaults) => inside.begin([node], {do: 'disk', who: {nodes: [1]}, trouble}, by)
     return {node, list, inside, kill, disk, read: (name: string) => readFileSync(join(dir, 'node1', name), 'utf8')}
   }
+
+  test('ends as a whole when a rule of the crash search kills one of its processes', async () => {
+    const {node} = broker('"$@"; sleep 600', true)
+    await node.start()
+    new TraceControl(node.config.unsyncedDir as string).setRule(RULES_MAX - 1, {action: 'kill-after', kinds: ['write']})
+    await node.exited
+    expect([node.detail, node.failure?.crashed]).toEqual(['SIGKILL', undefined])
+  })
 
   test.for(['"$@"; exit 3', '"$@"; sleep 600'])('crashes in its recovery under the wrapper %s', async script => {
     const {node, kill, read} = broker(script)

@@ -60,7 +60,7 @@ for _ in range(3): threading.Thread(target=work).start()`
         await signalTree(pid, 'SIGCONT')
         await expect.poll(size, SOON).toBeGreaterThan(before + 100)
         await signalTree(pid, 'SIGSTOP')
-        await expect.poll(() => isStopped({pid, startTime: ''}), SOON).toBe(true)
+        await expect.poll(() => isStopped({pid}), SOON).toBe(true)
         // The main thread also looks stopped while the tracer has yet to deliver the signal.
         await expect.poll(growthDuringCheck, SOON).toBe(0)
         const paused = size()

@@ -1,0 +1,44 @@
+import {readdirSync} from 'node:fs'
+import {basename} from 'node:path'
+import {execaSync} from 'execa'
+import {kernelText} from '../../io/node/kernel-text.ts'
+
+export interface ProcessRow {
+  pid: number
+  parent: number
+  name: string
+  /** The start time; on Linux, in clock ticks since boot. */
+  started: number
+}
+
+/** Every process that has not exited. */
+export function processTable(): ProcessRow[] {
+  if (process.platform !== 'linux') return tableByPs()
+  return readdirSync('/proc').map(Number).filter(Number.isInteger).flatMap(rowByProc)
+}
+
+function rowByProc(pid: number): ProcessRow[] {
+  const stat = kernelText(`/proc/${pid}/stat`)
+  const nameEnd = stat.lastIndexOf(')')
+  const {0: state, 1: parent, 17: threads, 19: started} = stat.slice(nameEnd + 2).split(' ', 20)
+  // The main thread may be a zombie while other threads still write, or hold locks and ports.
+  if (stat === '' || ('ZX'.includes(state) && Number(threads) <= 1)) return []
+  const name = stat.slice(stat.indexOf('(') + 1, nameEnd)
+  return [{pid, parent: Number(parent), name, started: Number(started)}]
+}
+
+function tableByPs(): ProcessRow[] {
+  const fields = ['pid', 'ppid', 'stat', 'lstart', 'comm'].flatMap(field => ['-o', `${field}=`])
+  const {stdout} = execaSync('ps', ['-A', ...fields], {env: {LC_ALL: 'C'}, reject: false})
+  return (stdout ?? '').split('\n').flatMap(line => {
+    const [pid, parent, state, ...rest] = line.trim().split(/\s+/)
+    if (!state || state.startsWith('Z')) return []
+    const [started, name] = [Date.parse(rest.slice(0, 5).join(' ')), basename(rest.slice(5).join(' '))]
+    return [{pid: Number(pid), parent: Number(parent), name, started}]
+  })
+}
+
+/** The children of a process's main thread, without reading the whole table. Empty if the kernel does not list them. */
+export function childrenOfMainThread(pid: number): number[] {
+  return kernelText(`/proc/${pid}/task/${pid}/children`).split(' ').map(Number).filter(Boolean)
+}
