@@ -57,6 +57,8 @@ export class Search {
   #shrinkMsLeft: number
   #started = 0
   #falseStarts = 0
+  /** A run has failed, perhaps because the machine was busy, and no repeat has passed. */
+  #hasOpenFailure = false
   #keptInconclusive = false
 
   constructor(runner: Runner, options: SearchOptions) {
@@ -74,12 +76,12 @@ export class Search {
     await this.#reducing
   }
 
-  /** Without a finding, it passes only if most runs reached a verdict. */
+  /** Without a finding, it passes only if most runs reached a verdict, and each that failed passed its repeat. */
   get exitCode(): ExitCode {
     const {inconclusive, passed} = this.coverage.runs
     if (this.findings.length > 0) return EXIT.failed
     if (this.#runner.isInterrupted) return EXIT.interrupted
-    return passed > inconclusive ? EXIT.ok : EXIT.unknown
+    return passed > inconclusive && !this.#hasOpenFailure ? EXIT.ok : EXIT.unknown
   }
 
   async #search(): Promise<void> {
@@ -182,6 +184,7 @@ export class Search {
   /** A new timeout counts only if it is the run's only new symptom, and a second run has it too. */
   async #confirmed(testCase: TestCase, first: RunResult): Promise<RunResult> {
     const symptom = this.#newSymptom(first)
+    if (first.report.result === 'fail' && first.symptoms.length === 0) this.#hasOpenFailure = true
     if (symptom?.kind !== 'timeout') return first
     const confirms = (run: RunResult): boolean => {
       const again = this.#newSymptom(run)
@@ -190,6 +193,7 @@ export class Search {
     const second = this.#runner.isInterrupted
       ? undefined
       : await this.#runner.run(untilLastStep(testCase, first.steps), first.report.seed, confirms)
+    if (second?.report.result !== 'pass') this.#hasOpenFailure = true
     return second && confirms(second) ? second : {...first, symptoms: first.symptoms.filter(s => s.kind !== 'timeout')}
   }
 

@@ -106,6 +106,11 @@ describe('search', () => {
     expect(keys(600)).toEqual(['lost-records'])
   })
 
+  it('a timeout whose repeat is inconclusive is no pass', async () => {
+    const reports = [reportWith([{check: 'E'}]), {...reportWith([]), result: 'unknown' as const}]
+    expect((await searched(new FakeRunner(() => reports.shift() ?? reportWith([])))).exitCode).toBe(3)
+  })
+
   it('inconclusive runs are no pass, and only one is kept', async () => {
     const runner = new FakeRunner(() => reportWith([{check: 'H2', result: 'unknown'}]))
     expect([(await searched(runner)).exitCode, runner.kept]).toEqual([3, 1])
