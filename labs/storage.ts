@@ -172,7 +172,7 @@ export default lab(
       // A node with a damaged list of groups does not start, and says why.
       const unstarted = await node.start().then(
         () => undefined,
-        (error: Error) => error.message,
+        (error: Error & {next?: string}) => error,
       )
       const harmless = found.length === 0
       let hasOpened = false
@@ -188,7 +188,8 @@ export default lab(
       const refused = live?.refused ?? []
       const where = [
         ...refused.map(r => `${r.file.slice(r.file.lastIndexOf('/') + 1)}@${r.at}`),
-        ...(/refuses (\S+@\d+)/.exec(unstarted ?? '')?.slice(1) ?? []),
+        // A node that crashed instead cannot be repaired.
+        ...(unstarted?.next === `chronik repair ${node.id}` ? ['its start'] : []),
       ]
       const told = unstarted !== undefined || live !== undefined
       const what = `${kind}: ${how} ${file.slice(file.lastIndexOf('/') + 1)}@${at}`
@@ -205,7 +206,7 @@ export default lab(
         seen:
           where.length > 0
             ? `refused at ${where.join(', ')}`
-            : (unstarted ?? (live ? 'nothing was refused' : 'no response')),
+            : (unstarted?.message ?? (live ? 'nothing was refused' : 'no response')),
       })
       const outcome = harmless ? 'harmless' : await repair(node, kind, found)
       await cluster.until(node.caughtUp, within)

@@ -31,7 +31,7 @@ function isAfter(later: Put, put: Pick<Put, 'endedAtMs' | 'offset' | 'result'>):
 }
 
 /** Describes the keys whose final value cannot be their newest write. */
-export function lostValues({read, written}: SeenTables): string[] {
+export function lostValues({read, written}: SeenTables): Array<{at: string; key: string; text: string}> {
   const byKey = new Map<string, Put[]>()
   for (const put of written) {
     if (put.result === 'fail') continue
@@ -49,7 +49,13 @@ export function lostValues({read, written}: SeenTables): string[] {
     const neverWritten = !found && puts.every(put => put.result !== 'ok')
     if (neverWritten || newest.some(put => put.value === found?.value)) return []
     const wanted = newest.map(put => put.value ?? 'nothing').join(' or ')
-    return [`${name} was read as ${found ? valueWords(found.value) : 'nothing'}; its latest value is ${wanted}`]
+    return [
+      {
+        at,
+        key,
+        text: `${name} was read as ${found ? valueWords(found.value) : 'nothing'}; its latest value is ${wanted}`,
+      },
+    ]
   })
 }
 

@@ -300,7 +300,7 @@ class Run {
       this.#judgeEnd([...AFTER_CRASH, 'D7'])
       return
     }
-    for (const lost of lostValues(this.#clients.tables)) this.#verdicts.violate('H12', lost)
+    for (const lost of lostValues(this.#clients.tables)) this.#verdicts.violate('H12', lost.text)
     const {written} = this.#clients.transactions
     for (const read of this.#clients.followed.values())
       for (const {text} of tornTransactions({written, read})) this.#verdicts.violate('H13', text)

@@ -31,14 +31,14 @@ export const newestValueStays = defineCheck({
     const lost = lostValues(tables)
     if (lost.length === 0)
       return pass({expected, seen: `${count(keys.size, 'key')} as last written, of ${tables.written.length} writes`})
-    const operations = history.filter(
-      o => o.key !== undefined && lost.some(text => text.startsWith(`${o.topic}/${o.partition} ${o.key} `)),
+    const operations = history.filter(o =>
+      lost.some(({at, key}) => key === o.key && at === `${o.topic}/${o.partition}`),
     )
     return fail({
       expected,
-      seen: `${count(lost.length, 'key')}: ${some(lost)}`,
+      seen: `${count(lost.length, 'key')}: ${some(lost.map(({text}) => text))}`,
       because: 'a new consumer would see an outdated value',
-      lines: [{label: 'client', text: lost[0]}],
+      lines: [{label: 'client', text: lost[0].text}],
       cites: operations
         .slice(-CITES_MAX)
         .map(o => ({kind: 'operation', operation: o.number, note: `${o.key} ${o.value ?? 'removed'}`})),

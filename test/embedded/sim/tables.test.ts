@@ -11,7 +11,9 @@ function put(value: string | undefined, offset?: number, more: Partial<Put> = {}
 }
 
 const saw = (written: Put[], value?: string, offset = 0): string[] =>
-  lostValues({written, read: new Map([['t/0', new Map(value === undefined ? [] : [['k', {value, offset}]])]])})
+  lostValues({written, read: new Map([['t/0', new Map(value === undefined ? [] : [['k', {value, offset}]])]])}).map(
+    ({text}) => text,
+  )
 
 describe('a compacted topic', () => {
   it('sim: the newest value of a key, or one that may be it, is right', () => {
