@@ -1,4 +1,5 @@
 import {formatCount} from '../base/units.ts'
+import type {Lacks} from '../contracts/capabilities.ts'
 import type {Operation} from './evidence.ts'
 import {type AnomalyKind, readHistory} from './history.ts'
 
@@ -11,6 +12,8 @@ export interface RecordCounts {
   unread: number
   duplicated: number
   reordered: number
+  /** The engine has no log, so `duplicated` and `reordered` were not measured. */
+  unordered?: true
   /** Reads that missed a record acknowledged before they began. Absent: none. */
   staleReads?: number
   /** The first few lost, duplicated and reordered records. */
@@ -22,7 +25,7 @@ const LOST: readonly AnomalyKind[] = ['lost-write', 'unseen']
 const DUPLICATED: readonly AnomalyKind[] = ['duplicate']
 const REORDERED: readonly AnomalyKind[] = ['nonmonotonic-send', 'nonmonotonic-poll', 'int-nonmonotonic-poll']
 
-export function recordCounts(history: readonly Operation[]): RecordCounts {
+export function recordCounts(history: readonly Operation[], lacks?: Lacks): RecordCounts {
   const {acknowledged, anomalies, counts, lost, unread} = readHistory(history)
   const total = (kinds: readonly AnomalyKind[]): number => kinds.reduce((sum, kind) => sum + (counts[kind] ?? 0), 0)
   const examples = [LOST, DUPLICATED, REORDERED]
@@ -30,13 +33,14 @@ export function recordCounts(history: readonly Operation[]): RecordCounts {
     .map(a => a.text)
   const staleReads = counts['stale-read']
   const totals = {duplicated: total(DUPLICATED), reordered: total(REORDERED), ...(staleReads && {staleReads})}
-  return {acknowledged, lost, unread, ...totals, examples}
+  return {acknowledged, lost, unread, ...totals, ...(lacks?.offsets !== undefined && {unordered: true}), examples}
 }
 
 /** `948 acknowledged: 0 lost, 0 duplicated, 0 reordered`. A zero is only claimed when everything was read back. */
 export function recordCountsLine(counts: RecordCounts): string {
   const {acknowledged, lost, unread, duplicated, reordered, staleReads = 0} = counts
-  const known = Object.entries({lost, duplicated, reordered}).filter(([, n]) => n > 0 || unread === 0)
+  const isMeasured = (name: string): boolean => unread === 0 && (name === 'lost' || !counts.unordered)
+  const known = Object.entries({lost, duplicated, reordered}).filter(([name, n]) => n > 0 || isMeasured(name))
   const parts = known.map(([name, n]) => `${formatCount(n)} ${name}`)
   if (unread > 0) parts.push(`${formatCount(unread)} not read back`)
   if (staleReads > 0) parts.push(`${formatCount(staleReads)} stale read${staleReads === 1 ? '' : 's'}`)

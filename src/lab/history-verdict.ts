@@ -1,3 +1,4 @@
+import type {Lacks} from '../contracts/capabilities.ts'
 import {runCheck} from '../judge/check.ts'
 import {HISTORY_CHECKS} from '../judge/check-groups.ts'
 import {type CheckName, findCheck} from '../judge/checks/index.ts'
@@ -24,9 +25,10 @@ export function historyVerdict(title: string, all: Evidence, about: About, again
 export function labHistory(
   topic: string,
   operations: readonly Operation[],
+  lacks: Lacks,
   backgroundChecks: readonly CheckName[] = [],
 ): History {
   const {acknowledged, lost, readBack} = readHistory(operations)
-  const summary = recordCountsLine(recordCounts(operations))
+  const summary = recordCountsLine(recordCounts(operations, lacks))
   return {topic, operations, acknowledged, lost, readBack, summary, backgroundChecks, crowdChecks: backgroundChecks}
 }

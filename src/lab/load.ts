@@ -434,7 +434,7 @@ export class LabLoad implements Load {
       if (lost.some(a => history.operations[a.operations[0] - 1].acks !== 1)) this.#context.search()
       await this.#closeAll()
     }
-    return labHistory(this.#topic, history.operations, this.#background?.checks)
+    return labHistory(this.#topic, history.operations, this.#unsupported, this.#background?.checks)
   }
 
   /** Closes the clients without a final read, because the run is over. */

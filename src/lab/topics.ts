@@ -270,6 +270,7 @@ export class LabTopics implements Topics {
       ...labHistory(
         topic,
         history.operations.filter(o => o.topic === topic),
+        this.#clients.unsupported,
       ),
       singleTopic: true,
     }

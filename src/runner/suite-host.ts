@@ -351,7 +351,7 @@ async function onCluster(
   if (seen)
     context.found("the engine's disk reader decodes every disk", unknown({expected: 'no error', seen, because: seen}))
   context.close()
-  const records = history.operations.length > 0 ? recordCounts(history.operations) : undefined
+  const records = history.operations.length > 0 ? recordCounts(history.operations, labCluster.lacks) : undefined
   const loss = lostRecords(book.evidence, about())
   await load.abandon().catch(() => undefined)
   await app.end().catch(() => undefined)

@@ -79,7 +79,7 @@ async function reportOf(evidence: Incident['evidence'], {labChecks, promise}: Ru
     title: 'lab',
     emit: heard.take.bind(heard),
   } as never)
-  const history = labHistory('t', evidence.history)
+  const history = labHistory('t', evidence.history, {})
   await trial.step('read back', async () => {
     if (labChecks === 'something else') return trial.check.that('it ran', true)
     trial.note(history.summary)

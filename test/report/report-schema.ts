@@ -167,6 +167,7 @@ export const reportSchema = z.strictObject({
       unread: count,
       duplicated: count,
       reordered: count,
+      unordered: z.literal(true).optional(),
       staleReads: count.optional(),
       examples: z.array(z.string()),
     })
