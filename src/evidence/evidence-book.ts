@@ -298,10 +298,10 @@ export class EvidenceBook {
     const {faults} = this.evidence
     const since = faults.length
     return {
-      restored(file) {
+      restored: file => {
         for (const fault of faults.slice(since))
           if (isDamage(fault) && fault.nodes.includes(node) && fault.file === (file ?? fault.file))
-            fault.restored = true
+            Object.assign(fault, {restored: true, restoredAtMs: fault.restoredAtMs ?? this.now()})
       },
     }
   }
@@ -334,6 +334,7 @@ export class EvidenceBook {
     return {
       ...this.evidence,
       runFaults: faults,
+      runStarts: starts,
       disks: disks.slice(mark.disks),
       faults: faults.slice(mark.faults),
       starts: starts.slice(mark.starts),

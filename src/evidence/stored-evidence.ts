@@ -237,7 +237,11 @@ function readEvents(dir: string): EvidenceSet['events'] {
 
 /** The evidence as it stood when this verdict was judged. */
 export function asJudged({evidence}: StoredEvidence, judged: Judged): Evidence {
-  const then: Evidence = {...emptyEvidence(), runFaults: evidence.faults.slice(0, judged.to.faults)}
+  const then: Evidence = {
+    ...emptyEvidence(),
+    runFaults: evidence.faults.slice(0, judged.to.faults),
+    runStarts: evidence.starts.slice(0, judged.to.starts),
+  }
   for (const kind of KINDS) {
     const elements = evidence[kind].slice(judged.from[kind], judged.to[kind])
     Object.assign(then, {[kind]: elements})

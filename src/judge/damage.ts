@@ -33,11 +33,23 @@ export function sinceLastDamage(evidence: Evidence): DiskReading[] {
 }
 
 /**
- * The damage that may still affect a node. It ends when the lab restores the files. A wipe also ends when the node has
- * caught up; other damage may stay in a file unnoticed.
+ * The damage that may affect a node at this time. It ends when the lab restores the files, or when the node has caught
+ * up after a wipe. Other damage may stay in a file unnoticed.
  */
-export function lastingDamage({faults, starts}: Pick<Evidence, 'faults' | 'starts'>, node: NodeId): FaultRecord[] {
-  const caughtUpMs = starts.findLast(s => s.node === node && s.caughtUpAtMs !== undefined)?.orderedAtMs ?? -Infinity
-  const isOver = (f: FaultRecord): boolean => f.restored === true || (f.what === 'wipe' && caughtUpMs > f.atMs)
-  return faults.filter(f => isDamage(f) && f.nodes.includes(node) && !isOver(f))
+export function lastingDamage(
+  {
+    faults,
+    starts,
+    runFaults = faults,
+    runStarts = starts,
+  }: Pick<Evidence, 'faults' | 'starts' | 'runFaults' | 'runStarts'>,
+  node: NodeId,
+  atMs = Infinity,
+): FaultRecord[] {
+  const isRestored = (f: FaultRecord): boolean => f.restored === true && (f.restoredAtMs ?? f.atMs) <= atMs
+  const damage = runFaults.filter(
+    f => isDamage(f) && f.landed && f.nodes.includes(node) && f.atMs <= atMs && !isRestored(f),
+  )
+  const caughtUp = runStarts.findLast(s => s.node === node && s.caughtUpAtMs !== undefined && s.caughtUpAtMs <= atMs)
+  return damage.slice(damage.findLastIndex(f => f.what === 'wipe' && caughtUp && caughtUp.orderedAtMs > f.atMs) + 1)
 }

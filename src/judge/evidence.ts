@@ -70,6 +70,7 @@ export interface FaultRecord {
   /** For damage: the file, and whether the lab has restored it since. */
   file?: string
   restored?: true
+  restoredAtMs?: number
   event?: EventNumber
   why?: string
 }
@@ -228,6 +229,8 @@ export interface Call {
   request: unknown
   /** The only broker that its client was given. */
   node?: NodeId
+  /** The node that was made the leader for it. */
+  leader?: NodeId
   invokedAtMs: number
   endedAtMs: number
   result: 'ok' | 'fail' | 'info'
@@ -263,6 +266,8 @@ export interface ReplicaReading {
   unread?: string
   /** It led the partition, and responded to reads with errors. */
   failedAsLeader?: true
+  /** It lacks only records at its end. */
+  isBehind?: boolean
   /** The first of `differing` differences. */
   differences: ReplicaDifference[]
   differing: number
@@ -304,6 +309,8 @@ export interface EvidenceSet {
 export interface Evidence extends EvidenceSet {
   /** The faults of the whole run, where `faults` has only those of the check's step. */
   runFaults?: FaultRecord[]
+  /** Likewise for `starts`. */
+  runStarts?: StartRecord[]
 }
 
 /** What an acknowledgement promises. With no field set: acks=all means fsynced on a majority of the replicas. */

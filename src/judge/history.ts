@@ -81,7 +81,7 @@ function readAnew(history: readonly Operation[], anomalies = new Anomalies()): H
     drains.push(drain)
     if (drain.complete) ends.set(p.key, endOf(p, c, drain))
     if (p.sends.length > 0 && !drain.complete) undrained.push(p.key)
-    refusedRetries(p, c, anomalies)
+    refusedRetries(p, c, drain, anomalies)
     sendOrder(p, c, drain, anomalies)
     pollOrder(p, c, anomalies)
     realTime(p, c, drain, anomalies, lag)
@@ -90,7 +90,11 @@ function readAnew(history: readonly Operation[], anomalies = new Anomalies()): H
   // A value may be read at another place than where it was sent, so what is missing is only known at the end.
   const finalCopies = new Uint8ClampedArray(c.values.length)
   for (const {valueAt} of drains) for (const id of valueAt) if (id >= 0) finalCopies[id]++
-  const found: Found = {byAnyRead: id => places.wasRead(id), byFinalRead: id => finalCopies[id] > 0}
+  const found: Found = {
+    byAnyRead: id => places.wasRead(id),
+    byFinalRead: id => finalCopies[id] > 0,
+    lastSeenMs: id => places.lastSeenMs[id],
+  }
   let unread = 0
   for (const [n, p] of c.partitions.entries()) {
     const uncovered = lostWrites(p, c, drains[n], found, anomalies)
@@ -169,6 +173,8 @@ function inconsistentOffsets(p: PartitionColumns, c: Columns, anomalies: Anomali
 
 /** Where each value was read: the first place, and any others. */
 class Places {
+  /** When the latest read of each value began. */
+  readonly lastSeenMs: Float64Array
   readonly #c: Columns
   readonly #partition: Int32Array
   readonly #offset: Float64Array
@@ -177,6 +183,7 @@ class Places {
 
   constructor(c: Columns) {
     this.#c = c
+    this.lastSeenMs = new Float64Array(c.values.length).fill(-Infinity)
     this.#partition = new Int32Array(c.values.length)
     this.#offset = new Float64Array(c.values.length)
     this.#by = new Int32Array(c.values.length).fill(-1)
@@ -188,6 +195,7 @@ class Places {
     for (const at of p.reads)
       for (const {offset, value} of history[at].records ?? []) {
         const id = ids.get(value) as number
+        this.lastSeenMs[id] = Math.max(this.lastSeenMs[id], history[at].invokedAtMs)
         if (this.#by[id] < 0) {
           this.#partition[id] = partition
           this.#offset[id] = offset
@@ -225,6 +233,8 @@ class Places {
           value,
           text: `${valueWords(value)} appears at ${this.#where(id, send).join(' and ')}`,
           inFinalLog: finalCopies[id] > 1,
+          // Only an idempotent producer sends a lost record again.
+          isWithoutLoss: finalCopies[id] > (send?.idempotent || send?.transaction ? 1 : 0),
           operations: [
             ...(send ? [send.number] : []),
             history[by].number,

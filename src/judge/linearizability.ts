@@ -12,6 +12,8 @@ export interface RegisterOperation {
   writes?: Value
   /** For a compare-and-set that failed: the value that the register did not have. */
   differsFrom?: Value
+  /** For a fault that may lose writes: it leaves the value as it is, or sets one of these. */
+  restores?: readonly Value[]
 }
 
 /** Searches take the states that they visit from it. */
@@ -55,9 +57,12 @@ function successors(operations: readonly RegisterOperation[], {done, value}: Sta
   const enabled = pending.filter(at => operations[at].startMs <= firstEndMs && accepts(operations[at], value))
   const mark = (bits: bigint, at: number): bigint => bits | (1n << BigInt(at))
   // A read changes nothing, so it never helps to postpone it.
-  const reads = enabled.filter(at => operations[at].writes === undefined)
+  const reads = enabled.filter(at => operations[at].writes === undefined && !operations[at].restores)
   if (reads.length > 0) return [{done: reads.reduce(mark, done), value}]
-  return enabled.reverse().map(at => ({done: mark(done, at), value: operations[at].writes as Value}))
+  return enabled.reverse().flatMap(at => {
+    const {restores, writes} = operations[at]
+    return (restores ? [...restores, value] : [writes as Value]).map(next => ({done: mark(done, at), value: next}))
+  })
 }
 
 function accepts({reads, differsFrom}: RegisterOperation, value: Value): boolean {

@@ -75,6 +75,7 @@ type Known<T extends string> = string extends T ? string : CheckName | ShortId
 export type {AppConfig} from '../app/config.ts'
 export {APP_STEPS} from '../app/steps.ts'
 export {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../judge/check-groups.ts'
+export type {LostWrite} from '../judge/promise/lost-write.ts'
 export {
   type Anomaly,
   type CallOf,

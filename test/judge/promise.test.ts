@@ -54,6 +54,11 @@ describe('what happened', () => {
     expect(counts.examples).toHaveLength(3)
   })
 
+  it('no zero is claimed for the order and duplicates of an engine without a log', () => {
+    const {history} = written().final(11, ['a']).evidence
+    expect(recordCountsLine(recordCounts(history, {offsets: 'no log'}))).toBe('1 acknowledged: 0 lost')
+  })
+
   it('no zero is claimed without a final read', () => {
     const {evidence} = written().read(11, ['a'])
     expect(recordCountsLine(recordCounts(evidence.history))).toBe('1 acknowledged: 1 not read back')
@@ -144,6 +149,24 @@ describe('the loss of an acks=all record on an engine that does not fsync', () =
         .final(50, ['b'])
         .check(id).result
     expect([5, 20, 40].map(result)).toEqual(['fail', 'not applicable', 'fail'])
+  })
+
+  const struck = () => written().fault(20, POWER, ALL)
+  it.each([
+    ['the loss of a record that was read afterwards', 'H1', struck().read(25, ['a']).final(30, [])],
+    ['a partition that stays unreadable', 'H1', struck().final(30, [], {unreadable: 'for 60 s'})],
+    ['a record at another offset', 'H4', struck().send(25, 'b', 0).final(30, ['b', 'a'])],
+    ['a reused offset without a loss', 'H5', struck().send(25, 'b', 0, {process: 'p1'}).final(30, ['a'])],
+    ['a stale end without a loss', 'H10', struck().did(90, {do: 'list', highWatermark: 0}).final(99, ['a'])],
+  ])('does not permit %s', (_, id, incident) => expect(incident.check(id).result).toBe('fail'))
+
+  it.each([
+    [[1], 'unknown'],
+    [ALL, 'lost'],
+  ])('of a single replica on an unknown node, after a power loss on %j: %s', (nodes, outcome) => {
+    const incident = written().fault(20, POWER, nodes)
+    incident.evidence.readings = []
+    expect(lost(incident, {...KAFKA, replicas: 1})).toBe(outcome)
   })
 
   it('does not permit a duplicate in the final log', () => {

@@ -11,7 +11,15 @@ const written = (final: Record<number, string> = LOG) =>
 /** Three nodes with these copies. `reads` says what a follower does with a read. */
 async function compare(
   copies: Array<Record<number, string>>,
-  {book = written(), reads = 'serves', hasDisks = false, faults = [] as object[], down = 0, promise = {}} = {},
+  {
+    book = written(),
+    reads = 'serves',
+    hasDisks = false,
+    faults = [] as object[],
+    starts = [] as object[],
+    down = 0,
+    promise = {},
+  } = {},
 ) {
   let leader = 1
   let ms = 1_000
@@ -39,7 +47,7 @@ async function compare(
       leader = (leader % 3) + 1
     },
   }
-  const all = evidence({history: book.operations, faults: faults as never})
+  const all = evidence({history: book.operations, faults: faults as never, starts: starts as never})
   const comparison = new ReplicaComparison({
     cluster: cluster as never,
     logs: {transferLeadership: async () => false} as never,
@@ -131,6 +139,22 @@ describe('H15', () => {
     const faults = [fault({what: 'wipe', nodes: [3]})]
     expect(await compare([LOG, LOG, {0: 'a'}], {faults})).toMatchObject({result: 'pass', nodes: [1, 2]})
     expect(await compare([LOG, LOG, {2: 'c'}], {faults})).toMatchObject({result: 'fail', nodes: [3]})
+  })
+
+  it.each([
+    ['its file was restored', {what: 'flip', restored: true as const}, []],
+    ['it caught up after a wipe', {what: 'wipe'}, [{node: 3, orderedAtMs: 200, caughtUpAtMs: 300}]],
+    ['it is damaged only later', {what: 'wipe', atMs: 9_000}, []],
+    ['another node is damaged', {what: 'flip', nodes: [2]}, []],
+  ])('fails an empty replica if %s', async (_, damage, starts) => {
+    const faults = [fault({nodes: [3], atMs: 100, ...damage})]
+    expect(await compare([LOG, LOG, {}], {faults, starts})).toMatchObject({result: 'fail', nodes: [3]})
+  })
+
+  it('fails replicas that differ after a power loss without fsync', async () => {
+    const faults = [fault({what: 'power loss', nodes: [1, 2, 3]})]
+    const promise = {unsynced: {setting: '', exceptTopics: []}}
+    expect((await compare([LOG, LOG, {...LOG, 1: 'x'}], {faults, promise})).result).toBe('fail')
   })
 
   it('judges a node whose file the lab has damaged by what it serves, not by its disk', async () => {

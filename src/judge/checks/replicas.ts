@@ -40,7 +40,9 @@ export const replicasAgree = defineCheck({
   needs: ['peers', 'repeatable-reads'],
   evidence: ['replicas'],
   judge: (evidence, about) => {
-    const {history, replicas} = evidence
+    const {history} = evidence
+    const permissions = new Permissions(evidence, about)
+    const replicas = evidence.replicas.map(reading => withoutPermittedLag(reading, permissions))
     const read = replicas.filter(r => r.source !== undefined)
     const divergences = distinct(read.filter(r => r.differences.length > 0).map(r => r.group)).flatMap(group =>
       divergencesOf(
@@ -48,14 +50,13 @@ export const replicasAgree = defineCheck({
         sendsByOffset(history, group),
       ),
     )
-    const permissions = new Permissions(evidence, about)
-    const excuses = divergences.map(({reading, offset}) =>
-      permissions.whyCopiesAreGone(reading.group, {
+    const decisions = divergences.map(({reading, offset}) =>
+      permissions.decideDivergence(reading.group, {
         fromMs: firstSeenMs(history, reading.group, offset) ?? reading.atMs,
         toMs: reading.atMs,
       }),
     )
-    const violations = divergences.filter((_, at) => excuses[at] === undefined)
+    const violations = divergences.filter((_, at) => decisions[at].is === 'violation')
     if (violations.length > 0) return diverged(violations)
     const stuck = replicas.filter(r => r.failedAsLeader)
     if (stuck.length > 0)
@@ -66,8 +67,11 @@ export const replicasAgree = defineCheck({
         nodes: distinct(stuck.map(r => r.node)),
       })
     if (divergences.length > 0) {
+      const why = distinct(decisions.flatMap(decision => ('why' in decision ? decision.why : []))).join('; ')
+      if (decisions.some(({is}) => is === 'undecided'))
+        return {...diverged(divergences), result: 'unknown', because: why}
       const nodes = nodeWords(distinct(divergences.map(d => d.reading.node)))
-      const loss = permittedLoss(`records on ${nodes}, so the replicas differ`, distinct(excuses).join('; '))
+      const loss = permittedLoss(`records on ${nodes}, so the replicas differ`, why)
       return {...diverged(divergences), result: 'not applicable', because: loss.summary, loss}
     }
     const seen = coverage(replicas)
@@ -75,6 +79,14 @@ export const replicasAgree = defineCheck({
     return isCompared ? pass({expected: EXPECTED, seen, nodes: distinct(read.map(r => r.node))}) : notApplicable(seen)
   },
 })
+
+/** A replica that may stay behind, and does, counts as unread. A leader may refuse reads but not omit records. */
+function withoutPermittedLag(reading: ReplicaReading, permissions: Permissions): ReplicaReading {
+  const {source, failedAsLeader, isBehind, ...rest} = reading
+  const lags = failedAsLeader || (isBehind && source !== 'leader')
+  if (!lags || !permissions.mayStayBehind(reading.node, reading.atMs)) return reading
+  return {...rest, differences: [], differing: 0, unread: 'was damaged by the lab'}
+}
 
 /** The final read may itself come from the wrong replica, so an acknowledgement decides, and then the majority. */
 function divergencesOf(readings: readonly ReplicaReading[], sends: ReadonlyMap<Offset, Operation>): Divergence[] {

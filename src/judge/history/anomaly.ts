@@ -60,9 +60,18 @@ export interface Anomaly {
   text: string
   operations: number[]
   /** The record is nowhere in the final read. `goneAtMs`: when that was first evident. */
-  lost?: {acknowledged: boolean; wasRead: boolean; topicMissing?: true; goneAtMs: number}
-  /** The final read itself shows it, so it does not come from offsets that were used again after a loss. */
+  lost?: {
+    acknowledged: boolean
+    wasRead: boolean
+    topicMissing?: true
+    isUnreadable?: boolean
+    lastSeenMs?: number
+    goneAtMs: number
+  }
+  /** The final read itself shows this duplicate or order. */
   inFinalLog?: boolean
+  /** The final read still has the record whose loss could explain it. */
+  isWithoutLoss?: boolean
 }
 
 /** The number of each kind that is kept with a description. All are counted. */

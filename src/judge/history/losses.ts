@@ -11,6 +11,7 @@ import {passedIn} from './passed.ts'
 export interface Found {
   byAnyRead(id: number): boolean
   byFinalRead(id: number): boolean
+  lastSeenMs(id: number): number
 }
 
 /**
@@ -41,6 +42,7 @@ export function lostWrites(p: PartitionColumns, c: Columns, drain: Drain, found:
     const isBelowRead = offset !== undefined && offset <= highest
     const final: Operation | undefined = c.history[drain.last]
     const topicMissing = final?.topicMissing
+    const isUnreadable = final?.unreadable !== undefined
     const fate =
       fateOfPartition(final) ??
       (wasRead
@@ -54,7 +56,14 @@ export function lostWrites(p: PartitionColumns, c: Columns, drain: Drain, found:
       offset,
       text: `${value} was acknowledged at ${p.key} offset ${offset ?? '?'} and ${fate}`,
       operations: [o.number],
-      lost: {acknowledged: true, wasRead, topicMissing, goneAtMs: goneAt(o, offset, value, drain)},
+      lost: {
+        acknowledged: true,
+        wasRead,
+        topicMissing,
+        isUnreadable,
+        lastSeenMs: found.lastSeenMs(id),
+        goneAtMs: goneAt(o, offset, value, drain),
+      },
     }))
   }
   return unread
@@ -80,7 +89,8 @@ export function vanished(p: PartitionColumns, c: Columns, drain: Drain, found: F
       reported.add(id)
       const send: Operation | undefined = c.history[c.sentBy[id]]
       const acknowledged = send !== undefined && isAcknowledged(send)
-      const {topicMissing} = c.history[drain.last]
+      const {topicMissing, unreadable} = c.history[drain.last]
+      const isUnreadable = unreadable !== undefined
       anomalies.add('vanished', () => ({
         key: p.key,
         value,
@@ -89,7 +99,14 @@ export function vanished(p: PartitionColumns, c: Columns, drain: Drain, found: F
         operations: [...(acknowledged ? [send.number] : []), o.number, c.history[drain.first].number],
         lost: found.byFinalRead(id)
           ? undefined
-          : {acknowledged, wasRead: true, topicMissing, goneAtMs: goneAt(o, offset, value, drain)},
+          : {
+              acknowledged,
+              wasRead: true,
+              topicMissing,
+              isUnreadable,
+              lastSeenMs: found.lastSeenMs(id),
+              goneAtMs: goneAt(o, offset, value, drain),
+            },
       }))
     }
   }

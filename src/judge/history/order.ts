@@ -9,7 +9,7 @@ const OUT_OF_ORDER = 'OUT_OF_ORDER_SEQUENCE_NUMBER'
  * An idempotent producer numbers its batches and waits for each. So a batch that it sends is always a known one or the
  * next one (KIP-98).
  */
-export function refusedRetries(p: PartitionColumns, c: Columns, anomalies: Anomalies): void {
+export function refusedRetries(p: PartitionColumns, c: Columns, drain: Drain, anomalies: Anomalies): void {
   /**
    * The last acknowledged send of each process. A broker that rejects the next batch has lost its state for this one.
    */
@@ -17,14 +17,15 @@ export function refusedRetries(p: PartitionColumns, c: Columns, anomalies: Anoma
   for (const at of p.sends) {
     const {acks, error, idempotent, number, process, result, value} = c.history[at]
     if (!idempotent || acks !== -1) continue
-    if (result === 'ok') acknowledged.set(process, number)
+    if (result === 'ok') acknowledged.set(process, at)
     if (error !== OUT_OF_ORDER) continue
     const before = acknowledged.get(process)
     anomalies.add('retry-refused', () => ({
       key: p.key,
       value,
       text: `${process} sent ${value} to ${p.key} and received an out-of-order sequence error`,
-      operations: before === undefined ? [number] : [before, number],
+      operations: before === undefined ? [number] : [c.history[before].number, number],
+      isWithoutLoss: before !== undefined && survived(c.history[before], p, c, drain),
     }))
   }
 }
@@ -48,6 +49,7 @@ export function sendOrder(p: PartitionColumns, c: Columns, drain: Drain, anomali
         text: `${o.process} sent ${before.value} (offset ${before.offset}), then ${o.value}, which got offset ${o.offset}`,
         operations: [before.number, o.number],
         inFinalLog: survived(before, p, c, drain) && survived(o, p, c, drain),
+        isWithoutLoss: survived(before, p, c, drain),
       }))
     last.set(o.process, at)
   }

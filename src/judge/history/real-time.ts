@@ -63,7 +63,7 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
         offset: o.offset,
         text: `${earlier.value} was acknowledged at ${p.key} offset ${earlier.offset} before ${o.value} was sent, which got offset ${o.offset}`,
         operations: [earlier.number, o.number],
-        inFinalLog: survived(earlier, p, c, drain) && survived(o, p, c, drain),
+        isWithoutLoss: survived(earlier, p, c, drain),
       }))
     }
   }
@@ -82,6 +82,8 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
         text: `${o.process} received ${valueWords(above.value)} at ${p.key} offset ${above.offset} in a response with high watermark ${high}`,
         operations: [o.number],
       }))
+    const acked = sent.before(o.invokedAtMs)
+    const isKept = acked !== undefined && survived(c.history[acked.place], p, c, drain)
     const earlier = reported.before(o.invokedAtMs)
     if (earlier && earlier.height > high)
       anomalies.add('stale-high-watermark', () => ({
@@ -89,20 +91,21 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
         offset: high,
         text: `${o.process} saw ${p.key} end at ${high}, after ${c.history[earlier.place].process} had seen ${earlier.height}`,
         operations: [c.history[earlier.place].number, o.number],
+        isWithoutLoss: isKept && acked.height >= high,
       }))
-    const acked = sent.before(o.invokedAtMs)
     if (!acked || acked.height < high) continue
     lag.answers++
     lag.records = Math.max(lag.records, acked.height + 1 - high)
     lag.ms = Math.max(lag.ms, o.invokedAtMs - (sent.reached(high) ?? o.invokedAtMs))
     // A record that is lost is not stale.
-    if (o.do === 'read' && drain.complete && !survived(c.history[acked.place], p, c, drain)) continue
+    if (o.do === 'read' && drain.complete && !isKept) continue
     const request = o.do === 'list' ? 'requested the end offset of' : 'read'
     anomalies.add(o.do === 'list' ? 'stale-end' : 'stale-read', () => ({
       key: p.key,
       offset: high,
       text: `${o.process} ${request} ${p.key} and received ${o.do === 'list' ? '' : 'the end offset '}${high}, after offset ${acked.height} had been acknowledged`,
       operations: [c.history[acked.place].number, o.number],
+      isWithoutLoss: isKept,
     }))
   }
   if (!drain.complete) return

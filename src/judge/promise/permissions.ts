@@ -2,12 +2,20 @@
 // and what happened to the replicas of the affected partition at that time.
 
 import {type GroupName, type NodeId, OFFSETS_TOPIC} from '../../base/ids.ts'
-import {majorityOf} from '../../base/majority.ts'
-import {removedAnything} from '../../contracts/power-loss.ts'
-import {isDamage} from '../damage.ts'
-import type {About, DurabilityPromise, Evidence, FaultRecord, Operation} from '../evidence.ts'
+import {brokersOf} from '../../contracts/layout.ts'
+import {lastingDamage} from '../damage.ts'
+import {
+  type About,
+  type DurabilityPromise,
+  type Evidence,
+  type FaultRecord,
+  metadataGroupOf,
+  type Operation,
+} from '../evidence.ts'
 import type {Anomaly, AnomalyKind} from '../history.ts'
 import {coordinatorPartition} from './coordinator-partition.ts'
+import {Copies, type LossCause, requiredCopies} from './copies.ts'
+import type {LostWrite, Placement} from './lost-write.ts'
 import {endOf, OBSERVATION_LAG_MS, PartitionTimeline, type Period} from './timeline.ts'
 
 export type Decision =
@@ -19,7 +27,14 @@ export type Decision =
   /** The evidence neither explains it nor shows a broken promise. */
   | {is: 'undecided'; why: string}
 
+interface Cause extends LossCause {
+  /** The nodes that it hit may not have had the replicas. */
+  isUncertain?: boolean
+}
+
 const VIOLATION: Decision = {is: 'violation'}
+/** No node reports its replicas. */
+const UNKNOWN_PARTITION: GroupName = ''
 
 /** What clients see when the end of a log is lost and its offsets are used again. */
 const FOLLOWS_LOSS: ReadonlySet<AnomalyKind> = new Set([
@@ -32,11 +47,10 @@ const FOLLOWS_LOSS: ReadonlySet<AnomalyKind> = new Set([
   'stale-high-watermark',
   'stale-end',
   'high-watermark-regress',
+  // A client chose that offset, and the broker has to keep it.
   'offset-beyond-log',
 ])
 
-/** A replica may apply or write a committed record this much later than the client learns of the commit. */
-const WRITE_LAG_MS = 3_000
 /** For runs that did not record `log.flush.start.offset.checkpoint.interval.ms`: its default. */
 const LOG_START_CHECKPOINT_MS = 60_000
 /**
@@ -59,7 +73,7 @@ export class Permissions {
   readonly #evidence: Evidence
   readonly #about: About
   readonly #promise: DurabilityPromise
-  readonly #timelines = new Map<GroupName, PartitionTimeline>()
+  readonly #timelines = new Map<string, PartitionTimeline>()
   #byNumber: Map<number, Operation> | undefined
   #offsetsPartitions: number | undefined
 
@@ -75,162 +89,161 @@ export class Permissions {
     if (operations.length === 0) return VIOLATION
     if (anomaly.lost) return this.#lostRecord(anomaly.key, anomaly.lost, operations)
     const loss = this.#followsLoss(anomaly, operations)
-    if (loss !== undefined) return {is: 'permitted loss', why: loss}
+    if (loss.is === 'permitted loss') return loss
     const documented = this.#documented(anomaly, operations)
-    return documented === undefined ? VIOLATION : {is: 'documented', why: documented}
+    return documented === undefined ? loss : {is: 'documented', why: documented}
+  }
+
+  /** Decides an anomaly of a workload that the loss of all these writes would explain. */
+  decideLostWrites(writes: readonly LostWrite[]): Decision {
+    let decision = VIOLATION
+    for (const write of writes) {
+      const own = this.#decideBy(this.causesOf(write))
+      if (own.is === 'violation') return own
+      if (decision.is !== 'undecided') decision = own
+    }
+    return decision
+  }
+
+  /**
+   * A healed cluster does not serve what a workload created with this write. A broker has to recover from a power
+   * loss, but one that does not fsync its metadata may have lost the topic, which its client reports as an error.
+   */
+  decideUnavailable(creation: LostWrite): Decision {
+    const destroyed = [...this.causesOf(creation)].filter(cause => cause.by !== 'power loss')
+    if (destroyed.length > 0) return this.#decideBy(destroyed)
+    const [cause] = this.causesOf({...creation, of: 'metadata'})
+    return cause ? {is: 'undecided', why: `its topic may have been lost (${this.#explain(cause)})`} : VIOLATION
+  }
+
+  /**
+   * Replicas differ on a record that existed at `fromMs`. They have to agree again after a power loss, whatever it has
+   * removed. No protocol can ensure that once the disks of a quorum were wiped, along with its terms.
+   */
+  decideDivergence(partition: GroupName, period: Period): Decision {
+    return this.#decideBy([...this.#causes(partition, period, period.fromMs)].filter(cause => cause.by === 'wipe'))
+  }
+
+  /** A node whose files are damaged at this time may stay behind or refuse requests. It must not serve wrong data. */
+  mayStayBehind(node: NodeId, atMs: number): boolean {
+    return lastingDamage(this.#evidence, node, atMs).length > 0
+  }
+
+  /** Was the wall clock of a replica changed by this time? */
+  mayExpireEarly(partition: GroupName, atMs: number): boolean {
+    return this.#timeline(partition).faults.some(fault => fault.what === 'clock' && fault.atMs <= atMs)
+  }
+
+  /** The faults that permit the loss of a workload's write. */
+  causesOf(lost: LostWrite): Iterable<Cause> {
+    return notSurvived(this.#causesSinceWrite(lost), lost.lastSeenBy?.invokedAtMs)
+  }
+
+  *#causesSinceWrite(lost: LostWrite): Iterable<Cause> {
+    const {write, missedBy, topic, partition = 0, of, placements} = lost
+    const period = {fromMs: write.endedAtMs, toMs: missedBy.endedAtMs}
+    // A consumer's state need not be on the replicas of its topic.
+    const group = topic === undefined || of === 'consumer' ? UNKNOWN_PARTITION : `${topic}/${partition}`
+    if (of === 'metadata') {
+      const {unsynced, survivesOneNode} = this.#promise
+      const promise = {survivesOneNode, unsynced: this.#about.engine?.rules.createsBeforeFsync ? unsynced : undefined}
+      yield* this.#copies(metadataGroupOf(this.#about), promise).lossCauses(period, write.endedAtMs)
+    } else if (placements) for (const one of placements) yield* this.#causesDuring(one, group, period, write.endedAtMs)
+    else yield* this.#causes(group, period, write.endedAtMs)
+  }
+
+  #causesDuring(placement: Placement, partition: GroupName, period: Period, writtenMs: number): Iterable<Cause> {
+    const {nodes, copiedByMs, fromMs, toMs} = placement
+    const both = {fromMs: Math.max(period.fromMs, fromMs), toMs: Math.min(period.toMs, toMs)}
+    if (both.fromMs > both.toMs) return []
+    const {inSyncMin, unsynced} = this.#promise
+    const promise = {unsynced, inSyncMin: inSyncMin === undefined ? undefined : 1}
+    const committedMs = Math.max(writtenMs, copiedByMs)
+    // A broker that has replaced another may have an id that is not its node's.
+    return nodes.every(node => this.#about.nodes.includes(node))
+      ? this.#copies(partition, promise, nodes).lossCauses(both, committedMs)
+      : this.#causesOnAny(nodes.length, on => this.#copies(partition, promise, on).lossCauses(both, committedMs))
+  }
+
+  #causes(partition: GroupName, period: Period, committedMs: number): Iterable<Cause> {
+    const {isReported, replicas} = this.#timeline(partition)
+    const causesOn = (nodes?: NodeId[]): Iterable<Cause> =>
+      this.#copies(partition, this.#promise, nodes).lossCauses(period, committedMs)
+    const isKnown = isReported || this.#about.replicas >= replicas.length
+    return isKnown ? causesOn() : this.#causesOnAny(this.#about.replicas, causesOn)
+  }
+
+  /** For replicas of which only the number is known. A loss is permitted if it would be wherever they are. */
+  #causesOnAny(replicas: number, causesOn: (nodes: NodeId[]) => Iterable<Cause>): Cause[] {
+    const each = subsetsOf(brokersOf(this.#about), replicas).map(nodes => [...causesOn(nodes)])
+    const isUncertain = each.some(causes => causes.length === 0)
+    return each.flat().map(cause => ({...cause, isUncertain}))
+  }
+
+  #decideBy(causes: Iterable<Cause>): Decision {
+    let decision = VIOLATION
+    for (const cause of causes) {
+      if (!cause.isUncertain) return {is: 'permitted loss', why: this.#explain(cause)}
+      decision = {
+        is: 'undecided',
+        why: 'faults destroyed data on some nodes, and it is not known which had the replicas',
+      }
+    }
+    return decision
+  }
+
+  #explain({by}: Cause): string {
+    if (by === 'power loss') return `no fsync before the ack; ${this.#promise.unsynced?.setting} prevents it`
+    return by === 'wipe' ? 'the disks with its copies were wiped' : 'its only copy was damaged'
   }
 
   /** Two operations contradict each other, and between them the partition was permitted to lose its end. */
-  #followsLoss(anomaly: Anomaly, operations: readonly Operation[]): string | undefined {
+  #followsLoss(anomaly: Anomaly, operations: readonly Operation[]): Decision {
     const isGroupOffset = anomaly.kind === 'group-offset-regress' || anomaly.kind === 'stale-group-offset'
-    if ((!isGroupOffset && !FOLLOWS_LOSS.has(anomaly.kind)) || anomaly.inFinalLog) return undefined
-    if (operations.length < 2) return undefined
+    if ((!isGroupOffset && !FOLLOWS_LOSS.has(anomaly.kind)) || anomaly.isWithoutLoss) return VIOLATION
+    if (operations.length < 2) return VIOLATION
     const partition = isGroupOffset ? this.#offsetsPartition(operations[0]) : anomaly.key
     const period = {fromMs: Math.min(...operations.map(writtenAt)), toMs: Math.max(...operations.map(endedAt))}
-    return this.whyCopiesAreGone(
-      partition,
-      period,
-      operations
-        .map(confirmedAt)
-        .sort((a, b) => a - b)
-        .at(-2),
-    )
+    const confirmations = operations.map(confirmedAt).sort((a, b) => a - b)
+    return this.#decideBy(this.#causes(partition, period, confirmations[operations.length - 2]))
   }
 
   /** How many replicas must hold a record before it is acknowledged with acks=all. */
   requiredCopies(replicas: number): number {
-    return Math.min(replicas, this.#promise.inSyncMin ?? majorityOf(replicas))
+    return requiredCopies(this.#promise, replicas)
   }
 
   /**
    * Why data committed at `fromMs` may be gone at `toMs`: at one moment in between, faults had destroyed every copy
-   * that the promise requires. Undefined: some copy must have survived. `committedMs`: the latest time at which it
+   * that the promise requires. Undefined: some copy may have survived. `committedMs`: the latest time at which it
    * was committed, if that is not `fromMs`.
    */
   whyCopiesAreGone(partition: GroupName, period: Period, committedMs = period.fromMs): string | undefined {
-    if (this.#onlyCopyWasDamaged(partition, period)) return 'its only copy was damaged'
-    if (this.#allCopiesHit(partition, period, isWipe)) return 'the disks with its copies were wiped'
-    const wasRemoved = (untilThen: Period): boolean => this.#couldRemoveCopies(partition, untilThen, committedMs)
-    const isGone =
-      this.#timeline(partition)
-        .faultsIn(period)
-        .some(f => this.#crashStateLoses(partition, f, committedMs)) ||
-      this.#allCopiesHit(partition, period, f => !f.kept && this.#destroys(partition, f), wasRemoved)
-    return isGone ? `no fsync before the ack; ${this.#promise.unsynced?.setting} prevents it` : undefined
-  }
-
-  /**
-   * In a crash state all nodes stop at once, and the trace tells what each disk holds. Raft loses a record only if a
-   * majority lacks it. Kafka removes each broker that shut down uncleanly from the ISR and the eligible replicas
-   * (KIP-966; ReplicationControlManager.handleBrokerShutdown). It then elects the last leader, which any replica may
-   * have become, without comparing logs (PartitionChangeBuilder.canElectLastKnownLeader).
-   */
-  #crashStateLoses(partition: GroupName, fault: FaultRecord, committedMs: number): boolean {
-    if (!fault.kept || !this.#destroys(partition, fault)) return false
-    const {replicas} = this.#timeline(partition)
-    const lacking = fault.kept.filter(
-      ({node, untilMs}) => replicas.includes(node) && untilMs < Math.min(committedMs, fault.atMs),
-    )
-    const removed = lacking.filter(({node}) => fault.removed?.some(r => r.node === node && removedAnything(r)))
-    if (removed.length < (this.#promise.survivesOneNode ? 2 : 1)) return false
-    if (this.#promise.inSyncMin !== undefined) return true
-    const majority = majorityOf(Math.min(replicas.length, this.#about.replicas))
-    return lacking.length >= majority
-  }
-
-  #onlyCopyWasDamaged(partition: GroupName, period: Period): boolean {
-    const timeline = this.#timeline(partition)
-    return timeline.replicas.length === 1 && timeline.faultsIn(period).some(f => isLastingDamage(f) && !isWipe(f))
+    const decision = this.#decideBy(this.#causes(partition, period, committedMs))
+    return decision.is === 'permitted loss' ? decision.why : undefined
   }
 
   /** The replicas that may lack at `toMs` what was committed at `fromMs`. */
-  withoutCopy(partition: GroupName, period: Period, committedMs = period.fromMs): NodeId[] {
-    return this.#timeline(partition).withoutCopy(
-      period,
-      (fault, node) => isLastingDamage(fault) || this.#copyAfter(partition, fault, node, committedMs) !== 'kept',
-    )
-  }
-
-  /**
-   * Did the faults remove enough to explain a loss? With an ISR, the one replica that is elected decides what the log
-   * holds. With Raft, a replica that has the record does not vote for one that lacks it.
-   */
-  #couldRemoveCopies(partition: GroupName, period: Period, committedMs: number): boolean {
-    const timeline = this.#timeline(partition)
-    const isRemoved = (f: FaultRecord, node: NodeId): boolean =>
-      this.#copyAfter(partition, f, node, committedMs) === 'removed'
-    if (
-      !timeline
-        .faultsIn(period)
-        .some(f => f.nodes.some(n => timeline.replicasAt(f.atMs).includes(n) && isRemoved(f, n)))
-    )
-      return false
-    if (this.#promise.inSyncMin !== undefined) return true
-    return this.withoutCopy(partition, period, committedMs).length >= this.requiredCopies(timeline.replicas.length)
-  }
-
-  /** What a fault may have done to a node's copy of something that was committed by this time. */
-  #copyAfter(
-    partition: GroupName,
-    fault: FaultRecord,
-    node: NodeId,
-    committedMs: number,
-  ): 'removed' | 'not written yet' | 'kept' {
-    if (!this.#destroys(partition, fault)) return 'kept'
-    // A wipe, or a power loss in a run from before removals were recorded.
-    if (!fault.removed) return 'removed'
-    const writtenMs =
-      this.#timeline(partition).wroteCopyBy(
-        node,
-        committedMs,
-        fault,
-        f => isDamage(f) || this.#destroys(partition, f),
-      ) + WRITE_LAG_MS
-    const reaches = fault.removed.some(
-      r => r.node === node && removedAnything(r) && writtenMs >= fault.atMs - (r.ageMs ?? Infinity),
-    )
-    if (reaches) return 'removed'
-    return writtenMs >= fault.atMs ? 'not written yet' : 'kept'
-  }
-
-  #destroys(partition: GroupName, fault: FaultRecord): boolean {
-    const {unsynced} = this.#promise
-    const isUnsynced = unsynced !== undefined && !unsynced.exceptTopics.some(t => partition.startsWith(`${t}/`))
-    return isWipe(fault) || (isUnsynced && fault.what === 'power loss')
-  }
-
-  #allCopiesHit(
-    partition: GroupName,
-    period: Period,
-    destroys: (fault: FaultRecord) => boolean,
-    explains: (untilThen: Period) => boolean = () => true,
-  ): boolean {
-    const timeline = this.#timeline(partition)
-    return timeline
-      .faultsIn(period)
-      .filter(destroys)
-      .some(fault => {
-        const untilThen = {fromMs: period.fromMs, toMs: endOf(fault)}
-        const replicas = timeline.replicasAt(untilThen.toMs)
-        const hit = timeline.withoutCopy(untilThen, destroys)
-        if (hit.length < this.requiredCopies(replicas.length)) return false
-        if (this.#promise.survivesOneNode && hit.length < 2) return false
-        if (!explains(untilThen)) return false
-        // With an ISR, the acknowledgement promises a copy on each of its members, not only on the minimum.
-        const hasIsr = this.#promise.inSyncMin !== undefined
-        return !hasIsr || replicas.every(node => hit.includes(node) || timeline.wasOutsideIsr(node, untilThen))
-      })
+  withoutCopy(partition: GroupName, period: Period): NodeId[] {
+    return this.#copies(partition).withoutCopy(period, period.fromMs)
   }
 
   #lostRecord(partition: GroupName, lost: NonNullable<Anomaly['lost']>, operations: readonly Operation[]): Decision {
     const period = {fromMs: Math.min(...operations.map(writtenAt)), toMs: lost.goneAtMs}
-    const mayLoseTopic = this.#about.engine?.rules.createsBeforeFsync || this.#onlyCopyWasDamaged(partition, period)
-    if (lost.topicMissing && !mayLoseTopic) return VIOLATION
-    const why = this.whyCopiesAreGone(partition, period, Math.min(...operations.map(confirmedAt)))
-    if (why !== undefined) return {is: 'permitted loss', why}
+    const causes = notSurvived(
+      this.#causes(partition, period, Math.min(...operations.map(confirmedAt))),
+      lost.lastSeenMs,
+    )
+    if (lost.topicMissing && !this.#about.engine?.rules.createsBeforeFsync)
+      return this.#decideBy([...causes].filter(cause => cause.by === 'damage'))
+    // A broker has to recover from a power loss, whatever that has removed.
+    if (lost.isUnreadable) return this.#decideBy([...causes].filter(cause => cause.by !== 'power loss'))
+    const decision = this.#decideBy(causes)
     const [send] = operations
     // A record that a consumer saw was committed, whatever its producer had asked for.
-    return send.acks === 1 && !lost.wasRead ? this.#lostByLeader(partition, send) : VIOLATION
+    return decision.is === 'violation' && send.acks === 1 && !lost.wasRead
+      ? this.#lostByLeader(partition, send)
+      : decision
   }
 
   /** acks=1 promises the leader's copy only, which is dropped when another replica leads before it has fetched it. */
@@ -310,7 +323,9 @@ export class Permissions {
     }
     const firstMs = this.#timeline(partition).lastStartedBy(fromMs) + firstAfterMs
     const period = {fromMs, toMs: Math.min(readAtMs, Math.max(fromMs + everyMs, firstMs))}
-    return this.#allCopiesHit(partition, period, f => f.what === 'kill' || f.what === 'power loss')
+    const isCrash = (f: FaultRecord): boolean => f.what === 'kill' || f.what === 'power loss'
+    const faults = this.#timeline(partition).faultsIn(period)
+    return faults.some(fault => this.#copies(partition).hitsLastCopy(fault, fromMs, isCrash))
   }
 
   /** The partition that stores the offsets of this operation's consumer group. */
@@ -322,19 +337,26 @@ export class Permissions {
     return `${OFFSETS_TOPIC}/${coordinatorPartition(group, this.#offsetsPartitions)}`
   }
 
-  #timeline(partition: GroupName): PartitionTimeline {
-    const timeline = this.#timelines.get(partition) ?? new PartitionTimeline(partition, this.#evidence, this.#about)
-    this.#timelines.set(partition, timeline)
+  #timeline(partition: GroupName, replicas?: readonly NodeId[]): PartitionTimeline {
+    const key = `${partition} ${replicas}`
+    const timeline = this.#timelines.get(key) ?? new PartitionTimeline(partition, this.#evidence, this.#about, replicas)
+    this.#timelines.set(key, timeline)
     return timeline
+  }
+
+  #copies(partition: GroupName, promise = this.#promise, replicas?: readonly NodeId[]): Copies {
+    const isSynced = promise.unsynced?.exceptTopics.some(topic => partition.startsWith(`${topic}/`))
+    return new Copies(this.#timeline(partition, replicas), isSynced ? {...promise, unsynced: undefined} : promise)
   }
 }
 
-function isWipe(fault: FaultRecord): boolean {
-  return fault.what === 'wipe'
+function* notSurvived(causes: Iterable<Cause>, lastSeenMs = -Infinity): Iterable<Cause> {
+  for (const cause of causes) if (!cause.stoppedAll || cause.toMs >= lastSeenMs) yield cause
 }
 
-function isLastingDamage(fault: FaultRecord): boolean {
-  return isDamage(fault) && !fault.restored
+function subsetsOf(nodes: readonly NodeId[], size: number): NodeId[][] {
+  if (size === 0) return [[]]
+  return nodes.flatMap((node, at) => subsetsOf(nodes.slice(at + 1), size - 1).map(others => [node, ...others]))
 }
 
 function endedAt(o: Operation): number {

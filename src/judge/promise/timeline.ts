@@ -30,9 +30,12 @@ const LASTING: ReadonlySet<string> = new Set(['pause', 'partition', 'link', 'req
 /** What happened to the replicas of one partition: injected faults, and observed changes of leader and ISR. */
 export class PartitionTimeline {
   readonly replicas: readonly NodeId[]
+  /** False: no node reports the replicas, so all brokers stand for them. */
+  readonly isReported: boolean
   /** The faults of the whole run that hit a replica. */
   readonly faults: readonly FaultRecord[]
   readonly #readings: Evidence['readings']
+  readonly #starts: Evidence['starts']
   readonly #catchUpMs: number
   readonly #views: View[] = []
   /** The leaders' views, if nodes were added or removed. */
@@ -42,10 +45,14 @@ export class PartitionTimeline {
   readonly #elections: number[] = []
   readonly #outsideIsr = new Map<NodeId, Period[]>()
 
-  constructor(partition: GroupName, e: Evidence, about: About) {
+  /** `replicas` replaces those that the nodes report. */
+  constructor(partition: GroupName, e: Evidence, about: About, replicas?: readonly NodeId[]) {
+    this.#starts = e.runStarts ?? e.starts
     this.#readings = e.readings
     this.#catchUpMs = about.leaderWithinMs
-    this.replicas = replicasOf(e.readings, partition) ?? brokersOf(about)
+    const reported = replicas ?? replicasOf(e.readings, partition)
+    this.isReported = reported !== undefined
+    this.replicas = reported ?? brokersOf(about)
     const last = new Map<string, PartitionState>()
     for (const {node, live, monotonicMs: atMs} of e.readings) {
       const state = live?.partitions.find(p => `${p.topic}/${p.partition}` === partition)
@@ -55,7 +62,7 @@ export class PartitionTimeline {
       last.set(live.incarnation, state)
       this.#views.push({node, incarnation: live.incarnation, atMs, state, before})
     }
-    const hasMoves = mayHaveMoved(e, {fromMs: -Infinity, toMs: Infinity})
+    const hasMoves = !replicas && mayHaveMoved(e, {fromMs: -Infinity, toMs: Infinity})
     this.#placements = hasMoves ? this.#views.filter(v => v.state.leader === v.node) : []
     this.#holders = [...new Set([...this.replicas, ...this.#placements.flatMap(v => v.state.replicas)])]
     this.faults = (e.runFaults ?? e.faults).filter(f => f.landed && f.nodes.some(n => this.#holders.includes(n)))
@@ -139,10 +146,14 @@ export class PartitionTimeline {
 
   /**
    * When the node was back in the ISR, by its own report: other brokers list a dead node until its session expires.
-   * Without any report about the partition there is no evidence that a copy stayed missing until another fault.
+   * Without any report about the partition, a copy is only known to be missing until the node starts again.
    */
   #rejoinedAt(node: NodeId, fault: FaultRecord): number {
-    if (this.#views.length === 0) return this.faults.find(f => f.atMs > endOf(fault)) ? endOf(fault) : Infinity
+    if (this.#views.length === 0) {
+      if (!this.faults.some(f => f.atMs > endOf(fault))) return Infinity
+      const start = this.#starts.find(s => s.node === node && s.orderedAtMs >= fault.atMs)
+      return Math.max(endOf(fault), start?.readyAtMs ?? start?.orderedAtMs ?? -Infinity)
+    }
     const isBack = (v: View): boolean =>
       v.node === node && v.atMs > endOf(fault) && !fault.ended?.includes(v.incarnation) && v.state.isr.includes(node)
     return this.#views.find(isBack)?.atMs ?? Infinity

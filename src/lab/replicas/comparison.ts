@@ -1,7 +1,7 @@
 // Reads every replica of every partition that has a final read. judge/checks/replicas.ts decides on the results.
 
 import type {GroupName, NodeId} from '../../base/ids.ts'
-import {isDamage, lastingDamage} from '../../judge/damage.ts'
+import {lastingDamage} from '../../judge/damage.ts'
 import type {EvidenceSet, ReplicaReading, ReplicaSource} from '../../judge/evidence.ts'
 import {differencesFrom, type FinalLog, finalLogs, isBehind} from '../../judge/history/final-log.ts'
 import {replicasOf} from '../../judge/replicas.ts'
@@ -34,8 +34,6 @@ interface Replica {
   log: FinalLog
   node: NodeId
   reading: ReplicaReading
-  /** It lacks only records at its end. */
-  isBehind: boolean
 }
 
 export class ReplicaComparison {
@@ -73,9 +71,10 @@ export class ReplicaComparison {
         replicas.filter(r => isUnconfirmed(r) && r.log.kind !== 'compacted'),
         diskRecords,
       )
-    for (const replica of replicas) this.#excuseDamage(replica)
-    if (this.#cluster.isScratch && !replicas.some(r => r.reading.differing > 0)) await this.#fromLeaders(replicas)
-    for (const replica of replicas) this.#excuseDamage(replica)
+    for (const replica of replicas) this.#discardInterrupted(replica)
+    if (this.#cluster.isScratch && !replicas.some(r => r.reading.differing > 0 && !this.#needsToLead(r)))
+      await this.#fromLeaders(replicas)
+    for (const replica of replicas) this.#discardInterrupted(replica)
     return replicas.map(r => r.reading)
   }
 
@@ -96,14 +95,14 @@ export class ReplicaComparison {
       cluster.has('partition-leaders') && (await cluster.seen(s => replicasOf(s.readings, log.group), this.#within))
     return (reported || cluster.brokers.map(n => n.id)).map(node => {
       const unread = this.#isUp(node) ? 'serves no reads of its own' : 'is down'
-      return {log, node, isBehind: false, reading: {...this.#emptyReading(log, node), unread}}
+      return {log, node, reading: {...this.#emptyReading(log, node), unread}}
     })
   }
 
   #fromNodes(replicas: readonly Replica[], source: ReplicaSource): Promise<void> {
     return this.#retry(replicas, async open => {
       await Promise.all(open.map(async r => this.#record(r, source, await this.#fetch(r))))
-      return open.filter(r => r.isBehind)
+      return open.filter(r => r.reading.isBehind)
     })
   }
 
@@ -126,7 +125,8 @@ export class ReplicaComparison {
   /** Transfers leadership where the brokers can do that. Otherwise it kills leaders, and starts them again. */
   async #fromLeaders(all: readonly Replica[]): Promise<void> {
     const cluster = this.#cluster
-    const open = (): Replica[] => all.filter(r => isUnconfirmed(r) && !r.reading.failedAsLeader && this.#isUp(r.node))
+    const open = (): Replica[] =>
+      all.filter(r => this.#needsToLead(r) && !r.reading.failedAsLeader && this.#isUp(r.node))
     const {logs} = this.#context
     await this.#readLeaders(open())
     if (!logs) return
@@ -157,7 +157,7 @@ export class ReplicaComparison {
         if ((await this.#leader(replica.log)) !== replica.node) return []
         this.#record(replica, 'leader', content)
         if ('error' in content) error = content.error
-        return error !== undefined || replica.isBehind ? [replica] : []
+        return error !== undefined || replica.reading.isBehind ? [replica] : []
       })
       if (error !== undefined && this.#isUp(replica.node))
         Object.assign(replica.reading, {failedAsLeader: true, source: undefined, unread: `responds with ${error}`})
@@ -206,35 +206,36 @@ export class ReplicaComparison {
   #record(replica: Replica, source: ReplicaSource, content: ReplicaContent): void {
     if ('error' in content || (content.records.size === 0 && this.#mayHaveNoReplica)) return
     const differences = differencesFrom(replica.log, content.records)
-    replica.isBehind = isBehind(differences, content.records)
+    // The disk shows the damage itself. What counts is whether the node serves it.
+    if (source === 'disk' && differences.length > 0 && this.#hasDamagedFiles(replica.node)) return
     replica.reading = {
       ...this.#emptyReading(replica.log, replica.node),
       source,
+      isBehind: isBehind(differences, content.records),
       differences: differences.slice(0, DIFFERENCES_KEPT),
       differing: differences.length,
     }
   }
 
-  /** A damaged node need not catch up, and its disk may show the damage itself. It must not serve wrong records. */
-  #excuseDamage(replica: Replica): void {
+  /** A node that went down while it was awaited has not had its time to catch up. */
+  #discardInterrupted(replica: Replica): void {
     const {log, node, reading} = replica
-    const isDown = !this.#isUp(node)
-    const isExcused =
-      (replica.isBehind && (isDown || this.#damageOf(node).length > 0)) ||
-      (reading.source === 'disk' && reading.differing > 0 && (isDown || this.#hasDamagedFiles(node))) ||
-      (reading.failedAsLeader && this.#damageOf(node).length > 0)
-    if (!isExcused) return
-    replica.isBehind = false
-    replica.reading = {...this.#emptyReading(log, node), unread: isDown ? 'is down' : 'was damaged by the lab'}
-  }
-
-  #damageOf(node: NodeId): string[] {
-    return this.#context.evidence.faults.flatMap(f => (isDamage(f) && f.nodes.includes(node) ? f.what : []))
+    const wasAwaited = reading.isBehind || (reading.source === 'disk' && reading.differing > 0)
+    if (wasAwaited && !this.#isUp(node)) replica.reading = {...this.#emptyReading(log, node), unread: 'is down'}
   }
 
   /** A wipe leaves no damaged file behind. */
   #hasDamagedFiles(node: NodeId): boolean {
-    return this.#damageOf(node).some(what => what !== 'wipe')
+    return lastingDamage(this.#context.evidence, node).some(f => f.what !== 'wipe')
+  }
+
+  /** Only as the leader does a damaged replica that is behind show whether it would serve its incomplete log. */
+  #needsToLead(replica: Replica): boolean {
+    const {isBehind, node, source} = replica.reading
+    return (
+      isUnconfirmed(replica) ||
+      (isBehind === true && source !== 'leader' && lastingDamage(this.#context.evidence, node).length > 0)
+    )
   }
 
   #emptyReading({group, from, end}: FinalLog, node: NodeId): ReplicaReading {

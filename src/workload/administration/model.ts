@@ -1,9 +1,11 @@
 // Each property of a topic is a register. It holds the last acknowledged value, or that of any call with an unknown
 // outcome, because such a call may take effect at any later time.
 import {isDeepStrictEqual} from 'node:util'
+import type {About} from '../../judge/evidence.ts'
+import type {LostWrite} from '../../judge/promise/lost-write.ts'
 import {count, valueWords} from '../../judge/words.ts'
-import type {Anomaly, CallOf, Findings} from '../calls/definition.ts'
-import {lastFinalRead, type WholeRead, wholeReads} from '../calls/whole-reads.ts'
+import type {Anomaly, CallOf, FaultEffects, Findings} from '../calls/definition.ts'
+import {isInNone, lastFinalRead, type WholeRead, wholeReads} from '../calls/whole-reads.ts'
 import type {AdministrationClient, TopicDescription, TopicSettings} from './client.ts'
 
 type Call = CallOf<AdministrationClient>
@@ -95,21 +97,22 @@ export function allAgree(descriptions: ReadonlyArray<TopicDescription | null>): 
   return states.every(state => isDeepStrictEqual(state, states[0]))
 }
 
-export function checkAdministration(calls: readonly Call[]): Findings {
+export function checkAdministration(
+  calls: readonly Call[],
+  {nodes}: Pick<About, 'nodes'>,
+  faults: FaultEffects,
+): Findings {
   const final = lastFinalRead(calls)
   const topics = changesByTopic(calls.filter(call => call.number < final[0].number))
   const reads = final.filter(call => call.f === 'read')
   const anomalies: Anomaly[] = []
   let unread: string | undefined
   for (const [topic, changes] of topics) {
-    const expected = expectedAfter(changes)
     const attempts = final.filter(call => call.f === 'describe').filter(call => call.request.topic === topic)
     const describes = [...new Map(attempts.map(call => [call.node, call])).values()]
     const copies = wholeReads(reads, topic)
-    const found = [
-      ...describeAnomalies(expected, describes),
-      ...copies.flatMap(read => recordAnomaly(expected, read) ?? []),
-    ]
+    const damaged = nodes.filter(node => faults.mayStayBehind(node, final[0]))
+    const found = topicAnomalies(changes, {describes, copies, absentNodes: damaged.length}, faults)
     const cited = changes.filter(call => call.f !== 'append').slice(-4)
     anomalies.push(...found.map(one => ({...one, text: `${topic} ${one.text}`, calls: [...cited, ...one.calls]})))
     const isRead = describes.every(({value}) => value === null || (value && copies.length > 0))
@@ -121,12 +124,45 @@ export function checkAdministration(calls: readonly Call[]): Findings {
   return {anomalies, seen, unknown: acknowledged.length === 0 ? 'no change was acknowledged' : unread}
 }
 
+/** What the final read found of one topic. */
+interface FinalState {
+  describes: readonly Describe[]
+  copies: readonly WholeRead[]
+  /** So many replicas may be out of sync. */
+  absentNodes: number
+}
+
+/** A loss explains the anomalies if none is left once the changes that may be lost count as indeterminate. */
+function topicAnomalies(changes: readonly Change[], state: FinalState, faults: FaultEffects): Anomaly[] {
+  const {copies, describes} = state
+  const anomaliesAfter = (these: readonly Change[]): Anomaly[] => {
+    const expected = expectedAfter(these)
+    return [...describeAnomalies(expected, state), ...copies.flatMap(read => recordAnomaly(expected, read) ?? [])]
+  }
+  const anomalies = anomaliesAfter(changes)
+  if (anomalies.length === 0) return []
+  const lost: LostWrite[] = []
+  const weakened = changes.map((write): Change => {
+    if (write.result !== 'ok' || (write.f === 'append' && !isInNone(copies, write.request.value))) return write
+    const of = write.f === 'append' ? undefined : 'consumer' in write.request ? 'consumer' : 'metadata'
+    const loss: LostWrite = {topic: write.request.topic, of, write, missedBy: describes[0] ?? copies[0].last}
+    // An append to the topic shows that its creation has survived until then.
+    const append =
+      write.f === 'create' ? changes.findLast(({f, result}) => f === 'append' && result === 'ok') : undefined
+    if (faults.lossPeriods(loss).every(({toMs}) => append && toMs < append.invokedAtMs)) return write
+    lost.push(loss)
+    return {...write, result: 'info', value: undefined, error: ''}
+  })
+  const unexplained = anomaliesAfter(weakened)
+  return unexplained.length > 0 ? unexplained : anomalies.map(anomaly => ({...anomaly, lost}))
+}
+
 /** A call without a node was made while the cluster was not healed, so replicas may be out of sync. */
-function describeAnomalies(expected: Expected, describes: readonly Describe[]): Anomaly[] {
+function describeAnomalies(expected: Expected, {describes, absentNodes}: FinalState): Anomaly[] {
   const responses = describes.filter(call => call.result === 'ok')
   const wrong = responses.flatMap((call): Anomaly[] => {
     const {node, value} = call
-    const problem = problemOf(expected, value, node === undefined ? Infinity : 0)
+    const problem = problemOf(expected, value, node === undefined ? Infinity : absentNodes)
     if (!problem) return []
     if (node === undefined) return [{...problem, calls: [call]}]
     return [{...problem, text: `on n${node} ${problem.text}`, calls: [call], nodes: [node]}]

@@ -1,6 +1,6 @@
 import type {Call} from '../../judge/evidence.ts'
 
-export type Invocation = Pick<Call, 'workload' | 'process' | 'f' | 'request' | 'node' | 'final'> & {
+export type Invocation = Pick<Call, 'workload' | 'process' | 'f' | 'request' | 'node' | 'leader' | 'final'> & {
   number: number
   invokedAtMs: number
 }

@@ -3,6 +3,7 @@ import {messageOf} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {SeededRandom} from '../../base/random.ts'
 import {within} from '../../io/node/within.ts'
+import type {Call} from '../../judge/evidence.ts'
 import type {ClientSource} from '../clients/guarded-client.ts'
 import {rest} from '../rest.ts'
 import type {Workload} from '../workload.ts'
@@ -105,10 +106,10 @@ export class DefinedWorkload implements Workload {
       signal,
       isFinal: phase === 'finalRead',
     }
-    const process = (name: string, {node}: {node?: NodeId} = {}): RecordingProcess => {
+    const process = (name: string, {node, leader}: Pick<Call, 'node' | 'leader'> = {}): RecordingProcess => {
       signal.throwIfAborted()
-      const key = `${phase} ${name} ${node}`
-      const known = this.#processes.get(key) ?? new RecordingProcess(shared, name, node)
+      const key = `${phase} ${name} ${node} ${leader}`
+      const known = this.#processes.get(key) ?? new RecordingProcess(shared, name, {node, leader})
       this.#processes.set(key, known)
       return known
     }

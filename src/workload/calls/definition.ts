@@ -2,6 +2,8 @@
 import type {NodeId} from '../../base/ids.ts'
 import type {ClientFactory, LogAddress} from '../../contracts/log-client.ts'
 import type {About, Call} from '../../judge/evidence.ts'
+import type {LostWrite} from '../../judge/promise/lost-write.ts'
+import type {Period} from '../../judge/promise/timeline.ts'
 
 /** The broker's reason for refusing a call that has certainly had no effect. */
 export interface Rejected {
@@ -71,8 +73,8 @@ export interface WorkloadContext<Client> {
   isUp(node: NodeId): boolean
   /** Declares that the workload deletes this topic or its replicas, so that other checks leave it out. */
   mayDelete(topic: string): void
-  /** The process with this name. With `node`, its client is given only that broker's address. */
-  process(name: string, options?: {node?: NodeId}): Process<Client>
+  /** The process with this name. With `node`, its client gets only that broker's address. `leader` is recorded. */
+  process(name: string, options?: Pick<Call, 'node' | 'leader'>): Process<Client>
   /** Ends early when `signal` is aborted. */
   pause(ms: number): Promise<void>
   now(): number
@@ -87,6 +89,11 @@ export interface Anomaly {
   /** The few calls that show it. `text` is shown in place of a call's request and result. */
   calls: ReadonlyArray<Pick<Call, 'number'> & {text?: string}>
   nodes?: NodeId[]
+  /**
+   * The writes whose loss explains it. It is LOST instead of FAIL if the faults permit the loss of each. Without this,
+   * faults that permit the loss of any earlier call make the kind `lost` LOST, and other kinds unknown.
+   */
+  lost?: readonly LostWrite[]
   /** It fails even after faults that permit the broker to forget acknowledged calls. */
   isNeverPermitted?: boolean
 }
@@ -99,10 +106,16 @@ export interface Findings {
   unknown?: string
 }
 
-/** What the faults of a run permit, apart from the losses that apply to every workload. */
+/** What the faults of a run permit. */
 export interface FaultEffects {
   /** The wall clock of a node was changed. */
   hasClockChanged: boolean
+  /** Can a changed clock have made a record expire early, by the end of this read? */
+  mayExpireEarly(log: LogAddress, read: Pick<Call, 'endedAtMs'>): boolean
+  /** The times of the faults that can have destroyed this write. Empty: the broker has to keep it. */
+  lossPeriods(write: LostWrite): Period[]
+  /** Were the node's files damaged at the time of this call, so that it need not catch up? */
+  mayStayBehind(node: NodeId, call: Pick<Call, 'endedAtMs'>): boolean
   /** Does the broker permit this read to see records that this call has removed from the start of the log? */
   mayForgetLogStart(log: LogAddress, deletion: Pick<Call, 'endedAtMs'>, read: Pick<Call, 'endedAtMs'>): boolean
 }

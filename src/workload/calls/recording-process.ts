@@ -1,4 +1,3 @@
-import type {NodeId} from '../../base/ids.ts'
 import type {Call} from '../../judge/evidence.ts'
 import {brief, type ClientSource, fieldsOf, type GuardedClient, InvalidResult} from '../clients/guarded-client.ts'
 import {rest} from '../rest.ts'
@@ -25,14 +24,14 @@ export interface ProcessContext {
 export class RecordingProcess {
   readonly #context: ProcessContext
   readonly #name: string
-  readonly #node: NodeId | undefined
+  readonly #target: Pick<Call, 'node' | 'leader'>
   readonly #client: GuardedClient<WorkloadClient>
 
-  constructor(context: ProcessContext, name: string, node?: NodeId) {
+  constructor(context: ProcessContext, name: string, target: Pick<Call, 'node' | 'leader'>) {
     this.#context = context
     this.#name = name
-    this.#node = node
-    this.#client = context.source.guarded(node)
+    this.#target = target
+    this.#client = context.source.guarded(target.node)
   }
 
   call(f: string, request: unknown): Promise<Call> {
@@ -66,7 +65,7 @@ export class RecordingProcess {
     // This ends a generator that ignores its signal.
     if (this.#client.isClosed) signal.throwIfAborted()
     const final = this.#context.isFinal || undefined
-    const what = {workload: definition.name, process: this.#name, f, request, node: this.#node, final}
+    const what = {workload: definition.name, process: this.#name, f, request, ...this.#target, final}
     const invocation = history.invoke(what)
     const call = history.complete(invocation, amend(await this.#attempt(f, request)))
     await history.notify(call)

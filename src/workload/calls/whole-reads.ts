@@ -36,7 +36,7 @@ export async function readEachReplica(
 ): Promise<void> {
   if (!(await readWhole(context.process(topic), topic, accepts))) return
   for await (const node of context.eachLeader({topic, partition: 0}))
-    if (!(await readWhole(context.process(`${topic} n${node}`), topic, accepts))) return
+    if (!(await readWhole(context.process(`${topic} n${node}`, {leader: node}), topic, accepts))) return
 }
 
 async function readWhole(
@@ -60,14 +60,18 @@ export function wholeReads(reads: readonly Read[], topic: string): WholeRead[] {
     const earlier = read.request.from === 0 ? undefined : pages.get(read.process)
     pages.set(read.process, (earlier ?? new Map<number, Read>()).set(read.request.from, read))
   }
-  return [...pages].flatMap(([process, byOffset]): WholeRead[] => {
+  return [...pages.values()].flatMap((byOffset): WholeRead[] => {
     const all = [...byOffset.values()]
     const last = all[all.length - 1]
     if (!last.value || ('records' in last.value && last.value.records.length > 0)) return []
     const records = all.flatMap(({value}) => (value && 'records' in value ? value.records : []))
-    const node = Number(/ n(\d+)$/.exec(process)?.[1]) || undefined
-    return [{records: 'missing' in last.value ? undefined : records, node, last}]
+    return [{records: 'missing' in last.value ? undefined : records, node: last.leader, last}]
   })
+}
+
+/** Has none of the replicas this value? Otherwise they differ, which no loss explains. */
+export function isInNone(reads: readonly WholeRead[], value: string): boolean {
+  return !reads.some(({records}) => records?.some(record => record.value === value))
 }
 
 /** The calls of the latest final read. A resumable workload may have had earlier ones. */

@@ -2,18 +2,20 @@
 import {inspect} from 'node:util'
 import {oneLine} from '../../base/one-line.ts'
 import {formatCount, formatDuration} from '../../base/units.ts'
-import {removedAnything} from '../../contracts/power-loss.ts'
 import type {Check} from '../../judge/check.ts'
-import {isDamage} from '../../judge/damage.ts'
 import type {About, Call, Evidence} from '../../judge/evidence.ts'
 import {permittedLoss} from '../../judge/promise/assess.ts'
-import {Permissions} from '../../judge/promise/permissions.ts'
+import {type Decision, Permissions} from '../../judge/promise/permissions.ts'
 import {fail, type Judgement, notApplicable, pass, unknown, type VerdictLine} from '../../judge/verdict.ts'
 import {WORKLOAD_ERROR} from './defined-workload.ts'
-import type {Anomaly, AnyWorkload, FaultEffects} from './definition.ts'
+import type {Anomaly, AnyWorkload, FaultEffects, Findings} from './definition.ts'
 
 const ANOMALIES_SHOWN = 3
 const CALLS_SHOWN = 6
+
+interface Decided extends Anomaly {
+  decision: Decision
+}
 
 export function checkIdOf(workload: string): string {
   return `W-${workload}`
@@ -36,25 +38,52 @@ export function checkOf(definition: AnyWorkload & {description?: string}): Check
 
 function judgeCalls(definition: AnyWorkload, evidence: Evidence, about: About): Judgement {
   const {name, title: expected} = definition
+  const permissions = new Permissions(evidence, about)
   const calls = evidence.calls.filter(call => call.workload === name).sort((a, b) => a.number - b.number)
   const error = calls.find(call => call.f === WORKLOAD_ERROR)?.error
-  const whyForgets = whyMayForget(evidence, about)
-  const unavailable = unavailableIn(calls, evidence)
   // Without a complete final read, everything would seem lost.
   const whyIncomplete = error ?? (calls.some(call => call.final) ? undefined : 'there was no final read')
-  if (whyIncomplete !== undefined && unavailable.length === 0)
-    return unknown({expected, seen: whyIncomplete, because: whyIncomplete})
-  const findings =
+  const findings: Findings =
     whyIncomplete === undefined
       ? definition.check(calls as never, about, effectsOf(evidence, about))
-      : {anomalies: [], seen: ''}
-  const anomalies = [...findings.anomalies, ...unavailable]
-  const violations = anomalies.filter(anomaly => whyForgets === undefined || anomaly.isNeverPermitted)
+      : {anomalies: [], seen: whyIncomplete, unknown: whyIncomplete}
+  const isBuiltIn = 'required' in definition
+  const decided: Decided[] = [
+    ...findings.anomalies.map(anomaly => ({...anomaly, decision: decide(anomaly, calls, permissions, isBuiltIn)})),
+    ...unavailableIn(calls, evidence, permissions),
+  ]
+  const having = (is: Decision['is']): Decided[] => decided.filter(({decision}) => decision.is === is)
+  const [violations, undecided, permitted] = [having('violation'), having('undecided'), having('permitted loss')]
   if (violations.length > 0) return failure(expected, violations, calls)
-  if (whyForgets !== undefined && anomalies.length > 0)
-    return {...notApplicable(whyForgets), loss: permittedLoss(`in ${name}: ${countKinds(anomalies)}`, whyForgets)}
+  const why = reasonsOf(permitted)
+  const loss = permitted.length > 0 ? permittedLoss(`in ${name}: ${countKinds(permitted)}`, why) : undefined
+  if (undecided.length > 0)
+    return {...failure(expected, undecided, calls), result: 'unknown', because: reasonsOf(undecided), loss}
   const {seen, unknown: because} = findings
-  return because === undefined ? pass({expected, seen}) : unknown({expected, seen, because})
+  if (because !== undefined) return {...unknown({expected, seen, because}), loss}
+  return loss ? {...notApplicable(why), loss} : pass({expected, seen})
+}
+
+/** A built-in workload names the lost writes wherever a loss can explain an anomaly. A user's need not. */
+function decide(anomaly: Anomaly, calls: readonly Call[], permissions: Permissions, isBuiltIn: boolean): Decision {
+  if (anomaly.isNeverPermitted) return {is: 'violation'}
+  if (anomaly.lost || isBuiltIn) return permissions.decideLostWrites(anomaly.lost ?? [])
+  const numbers = new Set(anomaly.calls.map(call => call.number))
+  const acknowledged = calls.filter(call => call.result === 'ok')
+  const cited = acknowledged.filter(call => numbers.has(call.number))
+  const missedBy = cited.at(-1) ?? calls[calls.length - 1]
+  const earlier = cited.filter(call => call !== missedBy && !call.final)
+  for (const write of earlier.length > 0 ? earlier : acknowledged.filter(call => call.number < missedBy.number)) {
+    const decision = permissions.decideLostWrites([{write, missedBy}])
+    if (decision.is === 'violation') continue
+    const why = 'the faults permit a loss, and the anomaly does not say in `lost` whether one explains it'
+    return anomaly.kind === 'lost' ? decision : {is: 'undecided', why}
+  }
+  return {is: 'violation'}
+}
+
+function reasonsOf(decided: readonly Decided[]): string {
+  return [...new Set(decided.flatMap(({decision}) => ('why' in decision ? decision.why : [])))].join('; ')
 }
 
 function failure(expected: string, violations: readonly Anomaly[], calls: readonly Call[]): Judgement {
@@ -76,25 +105,25 @@ export function effectsOf(evidence: Evidence, about: About): FaultEffects {
   const permissions = new Permissions(evidence, about)
   return {
     hasClockChanged: (evidence.runFaults ?? evidence.faults).some(fault => fault.what === 'clock'),
+    mayExpireEarly: ({topic, partition}, read) => permissions.mayExpireEarly(`${topic}/${partition}`, read.endedAtMs),
+    lossPeriods: write => [...permissions.causesOf(write)],
+    mayStayBehind: (node, call) => permissions.mayStayBehind(node, call.endedAtMs),
     mayForgetLogStart: ({topic, partition}, deletion, read) =>
       permissions.mayForgetLogStart(`${topic}/${partition}`, deletion.endedAtMs, read.endedAtMs),
   }
 }
 
-/** A fault after which the broker need not remember what it has acknowledged. */
-function whyMayForget({faults, runFaults = faults}: Evidence, {promise}: About): string | undefined {
-  if (runFaults.some(fault => isDamage(fault) && !fault.restored)) return 'the lab damaged a disk'
-  const hasLostData = runFaults.some(fault => fault.removed?.some(removedAnything))
-  return hasLostData && promise?.unsynced ? `a power loss without ${promise.unsynced.setting}` : undefined
-}
-
 /** Final reads that a healed cluster did not serve. They count only if it served others. */
-function unavailableIn(calls: readonly Call[], {history, calls: all}: Evidence): Anomaly[] {
+function unavailableIn(calls: readonly Call[], {history, calls: all}: Evidence, permissions: Permissions): Decided[] {
   const servesOthers = [...history, ...all].some(one => one.final && one.result === 'ok')
+  const lastCreation = calls.findLast(call => call.f === 'create' && call.result === 'ok' && !call.final)
   return calls.flatMap(call => {
-    if (call.unavailableMs === undefined || !servesOthers) return []
-    const text = `${call.f} failed for ${formatDuration(call.unavailableMs)} on a healed cluster: ${call.error}`
-    return {kind: 'unavailable', text, calls: [call], nodes: call.node === undefined ? [] : [call.node]}
+    const {node, unavailableMs, endedAtMs} = call
+    if (unavailableMs === undefined || !servesOthers) return []
+    if (node !== undefined && permissions.mayStayBehind(node, endedAtMs)) return []
+    const text = `${call.f} failed for ${formatDuration(unavailableMs)} on a healed cluster: ${call.error}`
+    const decision = permissions.decideUnavailable({write: lastCreation ?? calls[0], missedBy: call})
+    return {kind: 'unavailable', text, calls: [call], nodes: node === undefined ? [] : [node], decision}
   })
 }
 

@@ -60,10 +60,13 @@ export class KeyHistory {
 export class BucketHistory {
   readonly #pages = new Map<string, Map<string, KeyHistory>>()
   readonly #hasStaleReads: boolean
+  readonly #lagging: ReadonlySet<KvCall>
   /** Undefined outside a final read. */
   #finalStartMs: number | undefined
 
-  constructor(calls: readonly KvCall[]) {
+  /** `lagging`: calls of final reads that count as ordinary reads, because their node need not have caught up. */
+  constructor(calls: readonly KvCall[], lagging: ReadonlySet<KvCall> = new Set()) {
+    this.#lagging = lagging
     this.#hasStaleReads = hasStaleReads(calls)
     for (const call of calls.toSorted((a, b) => a.number - b.number)) this.add(call)
   }
@@ -94,7 +97,7 @@ export class BucketHistory {
     const mayLag = this.#hasStaleReads || call.f === 'readReplica'
     for (const [key, reads] of this.#valuesOf(call)) {
       const read = {call, reads, startMs: mayLag ? -Infinity : call.invokedAtMs, endMs: call.endedAtMs}
-      if (this.#finalStartMs === undefined) this.#key(key).operations.push(read)
+      if (this.#finalStartMs === undefined || this.#lagging.has(call)) this.#key(key).operations.push(read)
       else this.#key(key).addFinalRead(read, this.#finalStartMs, mayLag)
     }
   }

@@ -2,22 +2,51 @@ import type {NodeId} from '../../base/ids.ts'
 import {formatCount} from '../../base/units.ts'
 import {counterexample, isLinearizable, type SearchBudget} from '../../judge/linearizability.ts'
 import {count, nodeWords, valueWords} from '../../judge/words.ts'
-import type {Anomaly, Findings} from '../calls/definition.ts'
+import type {Anomaly, FaultEffects, Findings} from '../calls/definition.ts'
 import {lastFinalRead} from '../calls/whole-reads.ts'
 import {hasStaleReads, type KvCall} from './bucket.ts'
 import {BucketHistory, type KeyHistory, type KeyOperation, PROBE} from './key-history.ts'
+import {rollbacksOf} from './rollbacks.ts'
 
 /** For all keys together. This bounds the time, and gives the same verdict on every machine. */
 const BUDGET_STATES = 1_000_000
 
-export function checkKeys(calls: readonly KvCall[]): Findings {
-  const {keys} = new BucketHistory(calls)
+export function checkKeys(calls: readonly KvCall[], _about: unknown, faults: FaultEffects): Findings {
+  const lagging = permittedLag(calls, faults)
+  const {keys} = new BucketHistory(calls, lagging)
   const budget = {states: BUDGET_STATES}
   const verdicts = keys.map(key => isLinearizable(key.all, budget))
-  const anomalies = keys.flatMap((key, at) => (verdicts[at] === false || key.nodesDiffer ? anomalyOf(key, budget) : []))
+  const anomalies = keys.flatMap((key, at) => {
+    if (key.nodesDiffer) return anomalyOf(key, budget)
+    if (verdicts[at] !== false) return []
+    const {rollbacks, lost} = rollbacksOf(key.all, faults)
+    verdicts[at] = rollbacks.length > 0 && isLinearizable([...key.all, ...rollbacks], budget)
+    return verdicts[at] === undefined ? [] : {...anomalyOf(key, budget), lost: verdicts[at] ? lost : []}
+  })
   const undecided = verdicts.filter(verdict => verdict === undefined).length
-  const unknown = undecided > 0 ? `the search reached its limit on ${count(undecided, 'key')}` : whyUnknown(keys, calls)
+  const required = calls.filter(call => !lagging.has(call))
+  const unknown =
+    undecided > 0 ? `the search reached its limit on ${count(undecided, 'key')}` : whyUnknown(keys, required)
   return {anomalies, seen: summary(keys, calls), unknown}
+}
+
+/** The calls of final reads through a damaged node that refuses them, or has not received the newest key. */
+function permittedLag(calls: readonly KvCall[], faults: FaultEffects): Set<KvCall> {
+  const lagging = new Set<KvCall>()
+  const current = new Set<NodeId>()
+  let newest = ''
+  for (const call of calls.filter(({final}) => final)) {
+    if (call.f === 'put') {
+      newest = call.request.key
+      current.clear()
+    }
+    if (call.node === undefined || !faults.mayStayBehind(call.node, call)) continue
+    const hasNewest =
+      call.f === 'readReplica' ? call.value?.[newest] : call.f === 'get' && call.request.key === newest && call.value
+    if (hasNewest) current.add(call.node)
+    if (call.result !== 'ok' || !current.has(call.node)) lagging.add(call)
+  }
+  return lagging
 }
 
 function whyUnknown(keys: readonly KeyHistory[], calls: readonly KvCall[]): string | undefined {
@@ -58,7 +87,7 @@ function unexpected({key, all}: KeyHistory): Anomaly | undefined {
   const reads = all.filter(one => one.writes === undefined && !written.has(one.reads))
   if (reads.length === 0) return undefined
   const text = `${key} ${states(reads)}, which no accepted call wrote`
-  return {kind: 'unexpected', text, calls: callsOf(reads), nodes: nodesOf(reads), isNeverPermitted: true}
+  return {kind: 'unexpected', text, calls: callsOf(reads), nodes: nodesOf(reads)}
 }
 
 function nonlinearizable(key: string, operations: readonly KeyOperation[], budget: SearchBudget): Anomaly {

@@ -41,5 +41,5 @@ function anomalyOf(assign: Assign, describes: readonly Call[]): Anomaly | undefi
   const copiesAfter = target.length - down.length
   if (added.length === 0 && copiesAfter >= Math.min(copiesBefore, target.length)) return undefined
   const text = `was reported moved to ${target.join(' ')} while ${down.join(' ')} was down: ${copiesAfter} of ${target.length} copies are complete, after ${copiesBefore} before`
-  return {kind: 'premature', text, calls: [describes[0], assign, describes[end]], isNeverPermitted: true}
+  return {kind: 'premature', text, calls: [describes[0], assign, describes[end]]}
 }

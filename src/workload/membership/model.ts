@@ -1,8 +1,11 @@
+import type {About} from '../../judge/evidence.ts'
+import type {Placement} from '../../judge/promise/lost-write.ts'
 import {count, valueWords} from '../../judge/words.ts'
-import type {Anomaly, CallOf, Findings} from '../calls/definition.ts'
-import {lastFinalRead, type WholeRead, wholeReads} from '../calls/whole-reads.ts'
+import type {Anomaly, CallOf, FaultEffects, Findings} from '../calls/definition.ts'
+import {isInNone, lastFinalRead, type WholeRead, wholeReads} from '../calls/whole-reads.ts'
 import type {MembershipCalls, ReplicaSet} from './client.ts'
 import {prematureCompletions} from './completion.ts'
+import {placementsOf} from './placements.ts'
 import {type Call, type Change, isChange, isReached} from './target.ts'
 
 type Append = CallOf<MembershipCalls, 'append'>
@@ -33,7 +36,11 @@ function isKept(change: Change, calls: readonly Call[], seen: ReplicaSet): boole
   return calls.some(call => call.number > change.number && call.f === 'describe' && isReached(change, call.value))
 }
 
-export function checkMembership(calls: readonly Call[]): Findings {
+export function checkMembership(
+  calls: readonly Call[],
+  {engine}: Pick<About, 'engine'>,
+  faults: FaultEffects,
+): Findings {
   const final = lastFinalRead(calls)
   const history = calls.filter(call => call.number <= final[final.length - 1].number)
   const anomalies: Anomaly[] = []
@@ -42,15 +49,15 @@ export function checkMembership(calls: readonly Call[]): Findings {
     const own = history.filter(call => call.request.topic === topic)
     const appends = own.filter(call => call.f === 'append')
     const last = final.filter(call => call.f === 'describe').findLast(call => call.request.topic === topic)
-    const problem = last?.result === 'ok' && problemOf(own, last.value)
+    const placements = placementsOf(own, engine?.rules.acksFromIsr === true)
     const copies = wholeReads(
       final.filter(call => call.f === 'read'),
       topic,
     )
     const found = [
-      ...copies.flatMap(read => recordAnomaly(appends, read) ?? []),
+      ...copies.flatMap(read => recordAnomalies(appends, read, copies, placements)),
       ...prematureCompletions(own),
-      ...(problem ? [{...problem, calls: [...own.filter(isChange).slice(-3), last]}] : []),
+      ...(last?.result === 'ok' ? replicaAnomalies(own, last, faults) : []),
     ]
     anomalies.push(...found.map(one => ({...one, text: `${topic} ${one.text}`})))
     if (copies.length === 0) unread = `${topic} was not read to its end`
@@ -62,18 +69,52 @@ export function checkMembership(calls: readonly Call[]): Findings {
   return {anomalies, seen, unknown: changes === 0 || records === 0 ? 'too little was acknowledged' : unread}
 }
 
-function recordAnomaly(appends: readonly Append[], {records = [], node, last}: WholeRead): Anomaly | undefined {
+function replicaAnomalies(
+  calls: readonly Call[],
+  last: CallOf<MembershipCalls, 'describe'>,
+  faults: FaultEffects,
+): Anomaly[] {
+  const seen = last.value ?? null
+  const problem = problemOf(calls, seen)
+  if (!problem) return []
+  const changes = calls.filter(isChange)
+  const anomaly = {...problem, calls: [...changes.slice(-3), last]}
+  if (seen && problem.kind !== 'misassigned') {
+    const behind = seen.replicas.filter(node => !seen.inSync.includes(node))
+    return behind.length > 0 && behind.every(node => faults.mayStayBehind(node, last)) ? [] : [anomaly]
+  }
+  const kept = changes.findLastIndex(
+    change => change.f !== 'replace' && change.result !== 'fail' && isReached(change, seen),
+  )
+  const undone = seen && kept < 0 ? [] : changes.slice(kept + 1).filter(call => call.result === 'ok')
+  return [{...anomaly, lost: undone.map(write => ({of: 'metadata', write, missedBy: last}))}]
+}
+
+function recordAnomalies(
+  appends: readonly Append[],
+  {records = [], node, last}: WholeRead,
+  copies: readonly WholeRead[],
+  placements: readonly Placement[],
+): Anomaly[] {
   const where = node === undefined ? '' : `on n${node} `
   const nodes = node === undefined ? [] : [node]
+  const anomalies: Anomaly[] = []
   const stored = new Map(records.map(({offset, value}) => [offset, value]))
-  const lost = appends.filter(call => call.result === 'ok' && stored.get(call.value.offset) !== call.request.value)
-  if (lost.length > 0) {
-    const text = `${where}lacks ${count(lost.length, 'acknowledged record')}, the first at offset ${lost[0].value?.offset}`
-    return {kind: 'lost', text, calls: [lost[0], last], nodes}
+  const absent = appends.filter(call => call.result === 'ok' && stored.get(call.value.offset) !== call.request.value)
+  if (absent.length > 0) {
+    const text = `${where}lacks ${count(absent.length, 'acknowledged record')}, the first at offset ${absent[0].value?.offset}`
+    const lost = absent.map(write => {
+      const reuse = appends.find(call => call.number > write.number && call.value?.offset === write.value?.offset)
+      return {topic: write.request.topic, write, missedBy: reuse ?? last, placements}
+    })
+    const isLoss = absent.every(call => isInNone(copies, call.request.value))
+    anomalies.push({kind: 'lost', text, calls: [absent[0], last], nodes, lost: isLoss ? lost : []})
   }
   const unseen = new Set(appends.flatMap(call => (call.result === 'fail' ? [] : call.request.value)))
   const surplus = records.find(({value}) => !unseen.delete(value))
-  if (!surplus) return undefined
-  const text = `${where}has ${valueWords(surplus.value)} at offset ${surplus.offset}, more often than it was written`
-  return {kind: 'unexpected', text, calls: [last], nodes, isNeverPermitted: true}
+  if (surplus) {
+    const text = `${where}has ${valueWords(surplus.value)} at offset ${surplus.offset}, more often than it was written`
+    anomalies.push({kind: 'unexpected', text, calls: [last], nodes})
+  }
+  return anomalies
 }

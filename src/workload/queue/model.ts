@@ -19,7 +19,9 @@ export function checkQueues(calls: readonly QueueCall[]): Findings {
   ].join(', ')
   const anomalies = histories.flatMap(history => [
     ...history.messages.flatMap(message => unexpected(message) ?? []),
-    ...(hasFinalRead(history) ? [...history.outstanding().map(missing), ...undrained(history)] : []),
+    ...(hasFinalRead(history)
+      ? [...history.outstanding().map(message => missing(message, history)), ...undrained(history)]
+      : []),
     ...(history.queue.acknowledgementIsFinal ? history.messages : []).flatMap(
       message => redeliveryAfterAcknowledgement(message) ?? [],
     ),
@@ -43,14 +45,17 @@ function hasFinalRead({calls}: QueueHistory): boolean {
 function unexpected({value, publishes, receives}: Message): Anomaly | undefined {
   if (receives.length === 0 || publishes.some(call => call.result !== 'fail')) return undefined
   const text = `${valueWords(value)} was delivered, but ${publishes.length > 0 ? 'its publish was rejected' : 'never published there'}`
-  return {kind: 'unexpected', text, calls: [...publishes, ...receives], isNeverPermitted: true}
+  return {kind: 'unexpected', text, calls: [...publishes, ...receives]}
 }
 
-function missing({value, publishes, receives, replies}: Message): Anomaly {
+function missing({value, publishes, receives, replies}: Message, history: QueueHistory): Anomaly {
   const calls = [...publishes, ...receives, ...replies]
+  const write = publishes.findLast(call => call.result === 'ok') ?? receives[0]
+  const missedBy = history.calls[history.calls.length - 1]
+  const lost = [{topic: history.queue.name, write, lastSeenBy: receives.at(-1), missedBy}]
   return receives.length === 0
-    ? {kind: 'lost', text: `${value} was confirmed, and never delivered`, calls}
-    : {kind: 'stuck', text: `${value} was not acknowledged, and not delivered again`, calls}
+    ? {kind: 'lost', text: `${value} was confirmed, and never delivered`, calls, lost}
+    : {kind: 'stuck', text: `${value} was not acknowledged, and not delivered again`, calls, lost}
 }
 
 function undrained({calls, messages, queue}: QueueHistory): Anomaly[] {
@@ -69,11 +74,12 @@ function undrained({calls, messages, queue}: QueueHistory): Anomaly[] {
 /** A receive that overlaps the acknowledgement does not count, nor does a value that may be stored twice. */
 function redeliveryAfterAcknowledgement({value, publishes, receives, replies}: Message): Anomaly | undefined {
   if (publishes.filter(call => call.result !== 'fail').length > 1) return undefined
-  for (const reply of replies) {
-    const isConfirmed = reply.f === 'acknowledge' && reply.value?.confirmed
-    const again = isConfirmed && receives.find(call => call.invokedAtMs > reply.endedAtMs)
-    const text = `${value} was delivered after its acknowledgement had been confirmed`
-    if (again) return {kind: 'redelivered', text, calls: [...publishes, receives[0], reply, again]}
-  }
-  return undefined
+  const lost = replies.flatMap(write => {
+    const isConfirmed = write.f === 'acknowledge' && write.value?.confirmed
+    const missedBy = isConfirmed && receives.find(call => call.invokedAtMs > write.endedAtMs)
+    return missedBy ? {of: 'consumer' as const, write, missedBy} : []
+  })
+  if (lost.length === 0) return undefined
+  const text = `${value} was delivered after its acknowledgement had been confirmed`
+  return {kind: 'redelivered', text, calls: [...publishes, receives[0], lost[0].write, lost[0].missedBy], lost}
 }

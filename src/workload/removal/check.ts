@@ -35,7 +35,9 @@ export function checkRemoval(calls: readonly RemovalCall[], _about: unknown, fau
 }
 
 function isPermitted({kind, record, calls}: RemovalAnomaly, {topic, log}: TopicChecker, faults: FaultEffects): boolean {
-  if (kind === 'lost') return faults.hasClockChanged && log.retention?.limits.maxAgeMs !== undefined
+  const read = calls[calls.length - 1]
+  if (kind === 'lost')
+    return log.retention?.limits.maxAgeMs !== undefined && faults.mayExpireEarly({topic, partition: 0}, read)
   if (kind !== 'returned' || record?.removedBy?.f !== 'purge') return false
-  return faults.mayForgetLogStart({topic, partition: 0}, record.removedBy, calls[calls.length - 1])
+  return faults.mayForgetLogStart({topic, partition: 0}, record.removedBy, read)
 }

@@ -30,6 +30,8 @@ export class TopicChecker {
   /** The outcomes of the appends, by the value that a read would return. */
   readonly #sent = {ok: new Set<string>(), info: new Set<string>(), fail: new Set<string>()}
   #lastAcknowledged: Append | undefined
+  /** The calls that have extended the log, with the end that each showed. */
+  #ends: Array<{end: number; call: RemovalCall}> = []
 
   constructor(topic: string) {
     this.topic = topic
@@ -59,12 +61,19 @@ export class TopicChecker {
     if (offset < this.log.end) {
       const text = `${this.topic} had reached offset ${this.log.end - 1}, and then acknowledged offset ${offset}`
       const calls = [this.#lastAcknowledged ?? call, call]
-      this.anomalies.set(`reused ${offset}`, {id: `reused ${offset}`, kind: 'reused', text, calls})
+      const lost = this.#ends
+        .filter(({end}) => end > offset)
+        .map(({call: write}) => ({topic: this.topic, write, missedBy: call}))
+      const id = `reused ${call.number}`
+      this.anomalies.set(id, {id, kind: 'reused', text, calls, lost})
+      this.#ends = this.#ends.filter(({end}) => end <= offset)
     }
+    this.#ends.push({end: offset + 1, call})
     this.#lastAcknowledged = call
   }
 
   #noteRead(read: SuccessfulRead): void {
+    if (read.value.end > this.log.end) this.#ends.push({end: read.value.end, call: read})
     this.log.extendTo(read.value.end)
     const found = [...this.#wrongRecords(read), ...this.#lostRecords(read), ...this.#exceededLimits(read)]
     const before = this.#streaks.get(sourceOf(read))
@@ -81,14 +90,20 @@ export class TopicChecker {
       const record = this.log.at(offset)
       if (!this.#sent.ok.has(value) && !this.#sent.info.has(value)) {
         const text = `holds ${valueWords(value)}, which was ${this.#sent.fail.has(value) ? 'rejected' : 'never sent'}`
-        return {...this.#anomaly('unexpected', offset, text, read), isNeverPermitted: true}
+        return this.#anomaly('unexpected', offset, text, read)
       }
       if (record?.append ? value !== (record.append.request.value ?? '') : !this.#sent.info.has(value))
-        return this.#anomaly('moved', offset, `holds ${value}, which was acknowledged at another offset`, read)
+        return this.#anomaly(
+          'moved',
+          offset,
+          `holds ${value}, which was acknowledged at another offset`,
+          read,
+          this.#sent.info.has(value) ? record?.append : undefined,
+        )
       if (!record?.removedBy || end <= (record.removedAt ?? Infinity)) return []
       const {f} = record.removedBy
       const cause = f === 'read' || f === 'readReplica' ? 'an earlier read lacked it' : `${f} removed it`
-      return this.#anomaly('returned', offset, `is present, although ${cause}`, read)
+      return this.#anomaly('returned', offset, `is present, although ${cause}`, read, record.removedBy)
     })
   }
 
@@ -110,7 +125,9 @@ export class TopicChecker {
     const isSettled = (record: ExpectedRecord): boolean =>
       !lost.has(record) && !hasExpired(record) && record.offset < (records.at(-1)?.offset ?? 0)
     if (this.log.retention?.isExact) this.log.remove(absent.filter(isSettled), read)
-    return [...lost].map(({offset}) => this.#anomaly('lost', offset, 'is absent, although nothing removed it', read))
+    return [...lost].map(({offset, append}) =>
+      this.#anomaly('lost', offset, 'is absent, although nothing removed it', read, append),
+    )
   }
 
   #exceededLimits(read: SuccessfulRead): RemovalAnomaly[] {
@@ -131,11 +148,13 @@ export class TopicChecker {
     })
   }
 
-  #anomaly(kind: string, offset: number, what: string, read: Read): RemovalAnomaly {
+  /** `write`: the call whose loss would explain it. */
+  #anomaly(kind: string, offset: number, what: string, read: Read, write?: RemovalCall): RemovalAnomaly {
     const record = this.log.at(offset)
     const calls = [record?.append, record?.removedBy, read].filter(call => call !== undefined)
     const text = `offset ${offset} of ${this.topic} ${what}${where(read)}`
-    return {id: `${kind} ${offset}`, kind, text, calls, nodes: nodesOf(read), record}
+    const lost = write && [{topic: this.topic, write, missedBy: read}]
+    return {id: `${kind} ${offset}`, kind, text, calls, nodes: nodesOf(read), record, lost}
   }
 }
 

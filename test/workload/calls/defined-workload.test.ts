@@ -1,6 +1,7 @@
 import {describe, expect, it} from 'vitest'
 import * as z from 'zod'
 import type {Call} from '../../../src/judge/evidence.ts'
+import {outcomeOf} from '../../../src/judge/verdict.ts'
 import {callsAt} from '../../../src/workload/calls/call-history.ts'
 import {defineWorkload, type Method, type WorkloadClient} from '../../../src/workload/calls/definition.ts'
 import {runWorkload, verdictOf} from './run-workload.ts'
@@ -71,13 +72,25 @@ describe('the verdict', () => {
     expect(verdictOf(counter, {calls, history: [{final: true, result: 'ok'}]}).result).toBe('fail')
   })
 
-  it('permits a loss only after a power loss that removed data, on an engine that does not fsync', async () => {
-    const {calls} = await runWorkload(counter, store({get: async () => 1}), few)
-    const promise = {unsynced: {setting: 'sync=always', exceptTopics: []}}
-    const lossOf = (bytes: number) => [{what: 'power loss', nodes: [1], removed: [{node: 1, bytes, changes: 0}]}]
-    expect(verdictOf(counter, {calls, faults: lossOf(9)}, {promise}).loss).toMatchObject({permitted: true})
-    expect(verdictOf(counter, {calls, faults: lossOf(0)}, {promise}).result).toBe('fail')
-    expect(verdictOf(counter, {calls, faults: lossOf(9)}).result).toBe('fail')
+  it.each([
+    [{kind: 'lost'}, [1, 2, 3], 'lost'],
+    [{kind: 'lost'}, [1], 'fail'],
+    [{kind: 'lost', isNeverPermitted: true}, [1, 2, 3], 'fail'],
+    [{kind: 'stale'}, [1, 2, 3], 'unknown'],
+    [{kind: 'stale'}, [1], 'fail'],
+    [{kind: 'stale', lost: [{write: {endedAtMs: 10}, missedBy: {endedAtMs: 30}}]}, [1, 2, 3], 'lost'],
+    [{kind: 'lost', lost: [{write: {endedAtMs: 25}, missedBy: {endedAtMs: 30}}]}, [1, 2, 3], 'fail'],
+  ])('of the anomaly %j after a wipe of %j is %s', (anomaly, nodes, outcome) => {
+    const calls = [10, 30].map(ms => ({
+      workload: counter.name,
+      number: ms,
+      endedAtMs: ms,
+      result: 'ok',
+      final: ms > 20,
+    }))
+    const check = () => ({anomalies: [{text: '', calls: [], ...anomaly}], seen: ''})
+    const faults = [{what: 'wipe', nodes, atMs: 20, landed: true}]
+    expect(outcomeOf(verdictOf({...counter, check}, {calls, faults}))).toBe(outcome)
   })
 })
 
