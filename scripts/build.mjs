@@ -159,7 +159,7 @@ if (only.length === 0 || only.includes('cli')) {
     },
   })
   await buildCommonJsLibrary()
-  const labs = filesUnder('labs')
+  const labs = filesUnder('labs').filter(file => !file.startsWith('labs/parts/'))
   await build({...common, entryPoints: labs, outdir: 'dist/labs', external: [...external, 'chronik/lab']})
   await writeSuiteIndex()
   await buildReportPage()

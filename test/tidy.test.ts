@@ -21,8 +21,8 @@ const MODULES: Record<string, readonly string[]> = {
   io: list('contracts'),
   client: list('formats io'),
   inspect: list('formats io'),
-  crash: list('io contracts'),
   judge: list('inspect contracts'),
+  crash: list('judge io contracts'),
   workload: list('client judge contracts formats io'),
   engines: list('workload client contracts io formats'),
   faults: list('crash contracts formats io'),
@@ -57,6 +57,7 @@ const MODULES: Record<string, readonly string[]> = {
 const PARTIAL_IMPORTS: ReadonlyArray<{from: string; into: string; only: RegExp}> = [
   {from: 'io', into: 'contracts', only: /^src\/contracts\/power-loss\.ts$/},
   {from: 'judge', into: 'inspect', only: /^src\/inspect\/reading\.ts$/},
+  {from: 'crash', into: 'judge', only: /^src\/judge\/(verdict|words)\.ts$/},
   {from: 'workload', into: 'engines', only: /^src\/engines\/within\.ts$/},
   {from: 'supervisor', into: 'formats', only: /^src\/formats\/kafka\/request-header\.ts$/},
   {from: 'faults', into: 'formats', only: /^src\/formats\/kafka\//},
@@ -218,7 +219,8 @@ describe('tidy', () => {
   it('built-in labs use nothing that a user of chronik/lab cannot', () => {
     const broken: string[] = []
     for (const file of sourceFiles(join(root, 'labs')))
-      for (const target of importsOf(file)) if (target !== 'chronik/lab') broken.push(`${file} imports ${target}`)
+      for (const target of importsOf(file))
+        if (target !== 'chronik/lab' && !target.startsWith('labs/')) broken.push(`${file} imports ${target}`)
     expect(broken).toEqual([])
   })
 

@@ -2,9 +2,48 @@
 import type {NodeId} from '../base/ids.ts'
 import type {FileSystemModel} from './power-loss.ts'
 
+/** In a run folder: the labs and folders of its findings. */
+export const CRASH_STATES_DIR = 'crash-states'
+
 /** How a crash state comes about. `all-nodes`: every node is killed when it reaches the site. */
 export const CRASH_FAULTS = ['kill', 'power-loss', 'error', 'all-nodes'] as const
 export type CrashFault = (typeof CRASH_FAULTS)[number]
+
+/** What a crash did. `exit`: a node exits or refuses its disk. `unavailable`: a slow machine can cause it too. */
+export const HARMS = ['loss', 'wrong-data', 'forgotten-vote', 'exit', 'unavailable'] as const
+export type Harm = (typeof HARMS)[number]
+
+/** Selects crash states. An absent field matches all. */
+export interface CrashSelector {
+  /** As `chronik fault points` prints it, such as `rename` or `open(O_TRUNC)`. */
+  call?: string
+  /** The pattern of the site's files, such as `*.log`. */
+  file?: string
+  /** The phase of the trace, such as `writes` or `recovery`. If the site is not in that phase, all are tried. */
+  during?: string
+  fault?: CrashFault
+  /** Makes it a regression test, which tries a few states, and fails only for this bug. */
+  finding?: ExpectedFinding
+}
+
+/** A bug as `crash-points` has found it. Sites are written as `rename manifest`. */
+export interface ExpectedFinding {
+  harm: Harm
+  cause?: string
+  /** The site at which the crash happened, if that is not the selected one. */
+  crashAt?: string
+  /** The sites of the operations just before and after the crash. Similar occurrences are tried first. */
+  between?: [string, string]
+  /** The site whose operations a power loss has discarded, and the kind of that loss. */
+  lost?: string
+  variant?: string
+  /** The model that its state needs, if that is not the default. */
+  fileSystem?: FileSystemModel
+  /** How many writes must follow the recovery, if more than usual. */
+  writes?: number
+  /** The crash from which the program was recovering. Empty: it had stopped cleanly. */
+  after?: CrashSelector
+}
 
 /** `unknown`: a state was tried, but its check gave no verdict. */
 export type FaultCoverage = 'passed' | 'failed' | 'unknown' | 'not tried'
@@ -49,6 +88,7 @@ export interface CrashFinding {
   isPossibleOnExt4: boolean
   /** Selects its crash states in `crashStates.check`. */
   selector: object
+  harm?: Harm
   /** The models that allow its state. */
   fileSystems?: FileSystemModel[]
   /** How often its state was tried, and how often it failed. */
@@ -60,4 +100,18 @@ export interface CrashFinding {
   /** The node whose `operations` are listed, in the order of its trace. */
   node?: NodeId
   operations?: OperationAtCrash[]
+}
+
+/** A bug that docs/findings.md lists. A finding must match each field that is present. */
+export interface KnownFinding {
+  id: string
+  title: string
+  /** A glob for a file that identifies the program, which may be a library behind any engine file. */
+  programWrites: string
+  causes?: readonly string[]
+  /** A glob for the file of the guilty operation. */
+  file?: string
+  workload?: string
+  /** The kinds of anomaly that it causes in that workload. */
+  anomalies?: readonly string[]
 }

@@ -1,5 +1,5 @@
+import {codeBlock, codeSpan, text} from '../base/markdown-text.ts'
 import {failuresIn} from '../report/findings.ts'
-import {codeBlock, codeSpan, text} from '../report/markdown-text.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
 import {counted, shortened} from './describe.ts'
 import {losesPower, type TestCase} from './test-case.ts'

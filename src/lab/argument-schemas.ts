@@ -1,7 +1,6 @@
 import * as z from 'zod'
 import {SELECTOR_ROLES} from '../contracts/action.ts'
 import {NEED_NAMES} from '../contracts/capabilities.ts'
-import {CRASH_FAULTS} from '../contracts/crash-search.ts'
 import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
 import {WORKLOAD_NAMES} from '../contracts/workload-names.ts'
 import {NEMESIS_FAULTS} from '../faults/nemesis.ts'
@@ -25,6 +24,7 @@ import type {
   Writer,
 } from './api.ts'
 import type {CrashStates} from './crash-states/api.ts'
+import {crashSelector} from './crash-states/selector-schema.ts'
 
 /** The arguments of a `chronik/lab` method, by name and in order. */
 export type Arguments = Readonly<Record<string, z.ZodType>>
@@ -350,12 +350,7 @@ export const RULES = {
   context,
   crashStates: {
     trace: {},
-    check: {
-      only: z
-        .strictObject({call: text, file: text, during: text, fault: z.enum(CRASH_FAULTS)})
-        .partial()
-        .optional(),
-    },
+    check: {only: crashSelector.optional()},
   } satisfies Rules<CrashStates>,
   conformance: {run: {testCase}, visit: {testCase}} satisfies Rules<ConformanceClient>,
   writer: {

@@ -7,11 +7,11 @@ import {createGunzip, createGzip} from 'node:zlib'
 import tar from 'tar-stream'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
+import {CRASH_STATES_DIR} from '../contracts/crash-search.ts'
 import {decompressedMembers, gzipMember} from '../evidence/gzip-members.ts'
 import {LOG_CAPTURES_FILE} from '../evidence/log-captures/file.ts'
 import {EVIDENCE_FILE} from '../evidence/stored-evidence.ts'
 import {piecesOf, wholeLines} from '../evidence/text-files.ts'
-import {CRASH_STATES_DIR} from '../lab/crash-states/api.ts'
 
 /** The limit on the extracted size. A run of a few seconds has up to some tens of megabytes. */
 const BUNDLE_BYTES_MAX = 512 << 20

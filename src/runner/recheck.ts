@@ -24,7 +24,7 @@ export interface Rechecked {
  * gives the same verdict. `own`: the user's workloads. Code is never loaded from a run folder, which may be foreign.
  */
 export function recheck(report: Report, stored: StoredEvidence, own: readonly AnyWorkload[] = []): Rechecked[] {
-  const ofWorkloads = [...Object.values(BUILT_IN_WORKLOADS), ...own].map(checkOf)
+  const ofWorkloads = [...Object.values(BUILT_IN_WORKLOADS), ...own].map(one => checkOf(one))
   return verdictsOf(report).map((was): Rechecked => {
     if (was.check === 'E') return {was, why: 'asserted by the lab', same: true}
     if (was.because === STALLED) return {was, why: 'its wait was shortened', same: true}

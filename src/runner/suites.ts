@@ -123,7 +123,7 @@ const TRIAL = /^trials\/[a-z-]+$/
 
 /** Resolves `verify WORD`: a built-in suite, or a file if WORD is a path. No directory is searched. */
 export function findLab(word: string, cwd = process.cwd()): LabModule {
-  if (FILE.test(word)) {
+  if (isLabFile(word)) {
     const path = resolve(cwd, word)
     if (!existsSync(path)) throw new UsageError(`No file ${word}.`, 'chronik verify ls')
     const stem = path.slice(path.lastIndexOf('/') + 1, -extname(path).length)
@@ -156,4 +156,8 @@ function labName(stem: string): string {
     .replace(/^-+|-+$/g, '')
     .slice(0, 63)
   return name === '' ? 'lab' : name
+}
+
+export function isLabFile(word: string): boolean {
+  return FILE.test(word)
 }

@@ -1,8 +1,8 @@
 import {describe, expect, it, vi} from 'vitest'
 import {UsageError} from '../../src/base/errors.ts'
+import {codeCell, text} from '../../src/base/markdown-text.ts'
 import {reported} from '../../src/cli/errors.ts'
 import {markdownReport} from '../../src/report/markdown.ts'
-import {codeCell, text} from '../../src/report/markdown-text.ts'
 import {sample} from '../report/sample-report.ts'
 
 describe('user text stays text', () => {

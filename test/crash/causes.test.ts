@@ -1,5 +1,5 @@
 import {expect, it} from 'vitest'
-import {culpritOfKill, culpritOfLoss, keyOf, suspicionOf} from '../../src/crash/diagnosis/causes.ts'
+import {suspicionOf, updatesAt} from '../../src/crash/diagnosis/causes.ts'
 import {filePattern} from '../../src/crash/trace/sites.ts'
 import {durable, historyOf} from './trace.ts'
 
@@ -19,27 +19,32 @@ it.each([
   expect(filePattern(path)).toBe(pattern)
 })
 
-const rewrite = [...durable('m', 'old'), 'open-trunc m 0', 'write m 0 new']
-
 it.each([
-  [rewrite, 4, 'rewritten-in-place m'],
-  [rewrite, 5, 'rewritten-in-place m'],
-  [[...rewrite, 'fsync m', 'write m 3 more'], 7, 'not-atomic m'],
-  [[...rewrite, 'rename m n'], 4, 'not-atomic m'],
-  [[...durable('1.log', 'x'), 'unlink 1.log'], 4, 'deleted-too-early *.log'],
-])('a kill in %j after step %i', (commands, index, key) => {
-  const history = historyOf(...commands)
-  expect(keyOf(culpritOfKill(history, history.steps[index]))).toBe(key)
-})
-
-it.each([
-  [['mkdir d', 'create d/1.log'], 1, 'directory-not-synced d'],
-  [['create t', 'write t 0 x', 'rename t m'], 1, 'renamed-before-fsync t'],
-  [['create 1.log', 'write 1.log 0 x'], 1, 'not-synced *.log'],
-  [rewrite, 5, 'rewritten-in-place m'],
-])('the loss in %j of step %i', (commands, index, key) => {
-  const history = historyOf(...commands)
-  expect(keyOf(culpritOfLoss(history, commands.length, history.steps[index]))).toBe(key)
+  [
+    ['open-trunc m 0', 'write m 0 new'],
+    ['rewritten-in-place', 'not-atomic'],
+  ],
+  [
+    ['truncate m 0', 'unlink m'],
+    ['truncated-before-unlink', 'not-atomic'],
+  ],
+  [
+    ['create n', 'write n 0 x'],
+    ['created-in-place', 'not-atomic'],
+  ],
+  [
+    ['create n', 'write n 0 x', 'rename n m'],
+    ['temporary-file-left', 'not-atomic'],
+  ],
+  [
+    ['write m 3 head', 'write m 7 value'],
+    ['incomplete-write', 'not-atomic'],
+  ],
+  [['write m 3 one', 'fsync m', 'write m 6 two'], ['not-atomic']],
+  [['unlink m', 'create n'], ['deleted-too-early']],
+])('a kill after the first step of %j may interrupt %j', (commands, causes) => {
+  const history = historyOf(...durable('m', 'old'), ...commands)
+  expect(updatesAt(history, history.steps[4]).map(({culprit}) => culprit.cause)).toEqual(causes)
 })
 
 it.each([
@@ -51,5 +56,5 @@ it.each([
   [[...durable('a', 'x'), 'create t', 'rename t m', 'fsync .', 'unlink a'], undefined],
 ])('the last step of %j is suspected of %s', (commands, cause) => {
   const history = historyOf(...commands)
-  expect(suspicionOf(history, history.steps.at(-1)!, history.unsyncedAt(commands.length))?.cause).toBe(cause)
+  expect(suspicionOf(history, history.steps.at(-1)!)?.cause).toBe(cause)
 })

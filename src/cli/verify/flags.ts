@@ -7,7 +7,7 @@ import {ENGINE_NAMES} from '../../engines/index.ts'
 import {PROMISES} from '../../judge/promise/names.ts'
 import {INCIDENTS} from '../../lab/incidents.ts'
 import type {RunOptions} from '../../report/request.ts'
-import {CRASH_POINTS} from '../../runner/suites.ts'
+import {CRASH_POINTS, isLabFile} from '../../runner/suites.ts'
 import {integer} from '../base.ts'
 import {controllersFlag, engineFlags, settingFlags} from '../engine-choice.ts'
 import {flagValue} from '../errors.ts'
@@ -58,7 +58,7 @@ export const runFlags = {
   ...onlyFor(CRASH_POINTS, {
     for: Flags.string({
       helpValue: 'DUR',
-      summary: 'time for the crash states (default: 100s to 500s, by how fast the broker recovers)',
+      summary: 'time for the search, or for the lab of a finding (default: until every site is covered, at most 15m)',
       parse: async text => {
         flagValue('for', () => parseDuration(text))
         return text
@@ -132,17 +132,24 @@ function suiteOf(flag: string): string | undefined {
   return (runFlags as Record<string, object> as Record<string, {suite?: string}>)[flag]?.suite
 }
 
+/** A user's lab may search crash states too. */
+function takes(suite: string, flag: string): boolean {
+  const own = suiteOf(flag) ?? suite
+  return own === suite || (own === CRASH_POINTS && isLabFile(suite))
+}
+
 /** Throws for a flag that none of these suites would use. */
 export function requireSuitesFor(flags: VerifyFlags, suites: readonly string[]): void {
   for (const [flag, value] of Object.entries(flags)) {
     const suite = value === undefined ? undefined : suiteOf(flag)
-    if (suite !== undefined && !suites.includes(suite)) throw new UsageError(`--${flag} is for verify ${suite}.`)
+    if (suite !== undefined && !suites.some(one => takes(one, flag)))
+      throw new UsageError(`--${flag} is for verify ${suite}.`)
   }
 }
 
 /** Removes the flags that belong to other suites. */
 export function flagsForSuite(flags: VerifyFlags, suite: string): VerifyFlags {
-  return Object.fromEntries(Object.entries(flags).filter(([flag]) => (suiteOf(flag) ?? suite) === suite))
+  return Object.fromEntries(Object.entries(flags).filter(([flag]) => takes(suite, flag)))
 }
 
 /** The first flag of `verify` that was given although it is not one of these. */

@@ -1,18 +1,6 @@
-import type {CrashFault} from '../../contracts/crash-search.ts'
+import type {CrashSelector} from '../../contracts/crash-search.ts'
 
-/** In a run folder: the labs and disks of its findings. */
-export const CRASH_STATES_DIR = 'crash-states'
-
-/** Selects crash states. An absent field matches all. */
-export interface CrashSelector {
-  /** As `chronik fault points` prints it, such as `rename` or `open(O_TRUNC)`. */
-  call?: string
-  /** The pattern of the site's files, such as `*.log`. */
-  file?: string
-  /** The phase of the trace, such as `writes` or `recovery`. */
-  during?: string
-  fault?: CrashFault
-}
+export type {CrashSelector}
 
 /** Crashes the broker at its file operations, on clusters of its own with the same engine and settings. */
 export interface CrashStates {

@@ -1,41 +1,35 @@
 // Starts a cluster from a crash state, and looks for harm.
 import type {NodeId} from '../../base/ids.ts'
 import {formatCount} from '../../base/units.ts'
+import type {CheckOptions, Outcome, Violation} from '../../crash/subject.ts'
 import {contractOf} from '../../engines/index.ts'
 import {EvidenceBook} from '../../evidence/evidence-book.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {given} from '../../io/node/given-time.ts'
 import {runCheck} from '../../judge/check.ts'
 import {replicasAgree} from '../../judge/checks/all.ts'
-import type {About} from '../../judge/evidence.ts'
-import type {AnomalyKind} from '../../judge/history/anomaly.ts'
-import {readHistory} from '../../judge/history.ts'
+import {emptyEvidence} from '../../judge/evidence.ts'
+import type {Anomaly, AnomalyKind} from '../../judge/history/anomaly.ts'
+import {assess, reasonsOf} from '../../judge/promise/assess.ts'
+import {type Judgement, pass, unknown, type Verdict, worstOfRun} from '../../judge/verdict.ts'
+import {valueWords} from '../../judge/words.ts'
 import {kafkaNodeFetcher} from '../../workload/clients/node-reader.ts'
 import {ReplicaComparison} from '../replicas/comparison.ts'
+import {idOfValue} from './cluster-timeline.ts'
+import {faultsBefore} from './crash-faults.ts'
 import type {Script} from './scenario.ts'
-import {Harm, Session, type SessionOptions} from './session.ts'
-import type {CrashState, Timeline} from './timeline.ts'
-import type {TracedCluster} from './traced-cluster.ts'
+import {type Session, Violated} from './session.ts'
 import {checkWorkloads} from './workloads.ts'
 
-export interface RecoveryOptions extends SessionOptions {
-  about: About
-  /** The engine fsyncs before it acknowledges. Otherwise a power loss may remove records. */
-  fsyncs: boolean
-}
-
-export interface Recovery {
-  harm?: Harm
-  /** The first restart and the writes after it. */
-  timeline: Timeline
-  /** How long the nodes took to start and acknowledge a write. */
-  startMs?: number
-}
-
 const WRITES = 3
-const WRONG_DATA: readonly AnomalyKind[] = ['phantom-read', 'duplicate', 'aborted-read']
-/** A loss that is permitted causes these too. */
-const MOVED_DATA: readonly AnomalyKind[] = ['inconsistent-offsets', 'vanished']
+const LOSSES: readonly AnomalyKind[] = ['lost-write', 'unseen']
+const WRONG_DATA: readonly AnomalyKind[] = [
+  'phantom-read',
+  'duplicate',
+  'aborted-read',
+  'inconsistent-offsets',
+  'vanished',
+]
 
 /** What a recovery does, for replaying it with a fault. */
 export const recoveryScript: Script = async session => {
@@ -45,45 +39,67 @@ export const recoveryScript: Script = async session => {
 }
 
 /** Restarts, writes, reads, lets background work run, kills, restarts again, and reads every replica. */
-export async function recover(
-  cluster: TracedCluster,
-  state: CrashState,
-  options: RecoveryOptions,
-  writes = WRITES,
-): Promise<Recovery> {
-  const session = new Session(cluster, state, options)
-  const {timeline} = session
-  const mayLose = !options.fsyncs && hasLostPower(state)
-  if (mayLose) timeline.topicCreatedAtMs = Infinity
+export async function recover(session: Session, options: CheckOptions): Promise<Outcome> {
+  const {timeline, cluster} = session
   const beganMs = monotonicMs()
   try {
     session.phase('recovery')
-    if (!mayLose) await checkTerm(session, state.node)
+    await checkTerm(session)
     await session.start()
-    const last = await resume(session, writes)
+    const last = await resume(session, options.writes ?? WRITES)
     const startMs = monotonicMs() - beganMs
-    if (cluster.lab.has('repeatable-reads')) await checkRecords(session, last, mayLose)
+    cluster.fastestRecoveryMs = Math.min(cluster.fastestRecoveryMs, startMs)
+    if (cluster.lab.has('repeatable-reads')) await checkRecords(session, last)
     await session.settle(Math.min(200, startMs / 20), Math.min(1_000, startMs / 4))
     session.requireNoExit()
     await session.end()
+    const isTraced = options.wantsTrace?.(timeline) && cluster.whyIncomplete(timeline) === undefined
     await session.start()
-    await checkRecords(session, await session.write(1), mayLose)
+    const ofRecords = await checkRecords(session, await session.write(1))
     await session.requireNoRefusal()
-    if (!mayLose) await checkReplicas(session, options.about)
+    const ofReplicas = await checkReplicas(session)
     // After the end of the timeline, because a final read may consume what it reads.
-    if (!mayLose) await checkWorkloads(session, options.about)
+    const ofWorkloads = [...(await checkWorkloads(session, options.skipped))]
     session.requireNoExit()
-    return {timeline, startMs}
+    const named = ofWorkloads.map(([name, verdict]) => ({...verdict, because: `${name}: ${verdict.because}`}))
+    const all = [ofRecords, ...ofReplicas, ...named]
+    const result = worstOfRun(all)
+    if (result === 'pass') return {result, recovery: isTraced ? timeline : undefined}
+    if (result === 'fail') return session.failed(ofWorkloads.flatMap(([name, verdict]) => violationsIn(name, verdict)))
+    return {result: 'unknown', because: all.find(one => one.result === 'unknown')?.because ?? ''}
   } catch (error) {
-    if (error instanceof Harm) return {timeline, harm: error}
-    throw error
+    if (!(error instanceof Violated)) throw error
+    const {violation} = error
+    return session.failed([
+      violation.harm === 'exit' && options.isThorough ? await afterNextStart(session, violation) : violation,
+    ])
   } finally {
     await session.kill()
   }
 }
 
-function hasLostPower(state: CrashState | undefined): boolean {
-  return state !== undefined && (state.losses.size > 0 || hasLostPower(state.timeline.origin))
+function violationsIn(workload: string, {result, seen, nodes, anomalies = []}: Verdict): Violation[] {
+  const kinds = anomalies.map(({kind}) => kind)
+  const harm = kinds.includes('lost')
+    ? 'loss'
+    : kinds.every(kind => kind === 'unavailable')
+      ? 'unavailable'
+      : 'wrong-data'
+  return result === 'fail' ? [{harm, message: `${workload}: ${seen}`, workload, anomalies: kinds, nodes}] : []
+}
+
+/** A start that fails may have repaired the disk, which makes the bug less serious. */
+async function afterNextStart(session: Session, violation: Violation): Promise<Violation> {
+  try {
+    await session.kill()
+    await session.start()
+    await resume(session, WRITES)
+    await session.requireNoRefusal()
+    return {...violation, message: `${violation.message}, but its next start succeeds`}
+  } catch (error) {
+    if (!(error instanceof Violated)) throw error
+    return {...violation, message: `${violation.message}, and cannot recover at its next start`}
+  }
 }
 
 async function resume(session: Session, writes: number): Promise<number> {
@@ -94,12 +110,14 @@ async function resume(session: Session, writes: number): Promise<number> {
 }
 
 /** Starts one node alone, before its peers can tell it the term again. */
-async function checkTerm(session: Session, node: NodeId): Promise<void> {
+async function checkTerm(session: Session): Promise<void> {
   const {lab} = session.cluster
-  const persisted = session.timeline.terms.findLast(term => term.node === node)
+  const {terms, origin} = session.timeline
+  const persisted = terms.findLast(term => term.node === origin?.node)
   const {rules} = contractOf(lab.snapshot())
   // A broker with an ISR becomes ready only when the controllers have a quorum.
   if (!persisted || rules.acksFromIsr) return
+  const {node} = persisted
   await session.start([node])
   const {live} = await lab.node(node).state()
   const state = live?.groups.find(({group}) => group === lab.snapshot().group)
@@ -108,37 +126,53 @@ async function checkTerm(session: Session, node: NodeId): Promise<void> {
   const had = `had term ${persisted.term}${persisted.vote ? ` and a vote for n${persisted.vote}` : ''}`
   if (state.term < persisted.term || (changedVote && state.vote !== (persisted.vote ?? state.vote))) {
     const has = `term ${state.term}${state.vote ? ` and a vote for n${state.vote}` : ' and no vote'}`
-    throw new Harm('forgotten vote', `n${node} ${had}, and restarts with ${has}`, {nodes: [node]})
+    throw new Violated('forgotten-vote', `n${node} ${had}, and restarts with ${has}`, {nodes: [node]})
   }
 }
 
-async function checkRecords(session: Session, lastOffset: number, mayLose: boolean): Promise<void> {
+/** Throws for an anomaly that the crashes do not permit. */
+async function checkRecords(session: Session, lastOffset: number): Promise<Judgement> {
   await session.readAll(lastOffset)
-  const {operations} = session.timeline.history
-  const {anomalies, lost} = readHistory([...operations])
-  if (lost > 0 && !mayLose) throw lossIn(session.timeline, lost)
-  const wrong = anomalies.find(({kind}) => WRONG_DATA.includes(kind) || (!mayLose && MOVED_DATA.includes(kind)))
-  if (wrong) throw new Harm('wrong data', wrong.text)
+  const {timeline, options} = session
+  const evidence = {
+    ...emptyEvidence(),
+    history: [...timeline.history.operations],
+    faults: faultsBefore(timeline, 'main workload'),
+  }
+  const [lost, wrong] = [LOSSES, WRONG_DATA].map(kinds => assess(evidence, options.about, kinds))
+  if (lost.violation.count > 0) throw lossIn(session, lost.violation.count)
+  if (wrong.violation.count > 0) throw new Violated('wrong-data', describeAnomaly(session, wrong.violation.examples[0]))
+  const undecided = [lost.undecided, wrong.undecided].find(({count}) => count > 0)
+  const parts = {expected: 'every acknowledged record', seen: ''}
+  return undecided ? unknown({...parts, because: reasonsOf(undecided)}) : pass(parts)
 }
 
-function lossIn(timeline: Timeline, count: number): Harm {
+/** The offsets of a store or a queue are chronik's own, and mean nothing to its user. */
+function describeAnomaly({cluster}: Session, {kind, value, text}: Anomaly): string {
+  if (cluster.lab.has('offsets')) return text
+  const shown = value === undefined ? 'a value' : valueWords(value)
+  if (kind === 'phantom-read') return `a read returns ${shown}, which nobody wrote`
+  if (kind === 'aborted-read') return `a read returns ${shown}, whose write was rejected`
+  return kind === 'duplicate' ? `${shown} is stored twice` : `${shown} was read, and was gone or changed later`
+}
+
+function lossIn({timeline, terms}: Session, count: number): Violated {
   const {operations} = timeline.history
   const lastRead = operations.slice(operations.findLastIndex(o => o.reassigned))
   const read = new Set(lastRead.flatMap(o => o.records?.map(record => record.value) ?? []))
   const lost = timeline.acknowledgedBy(Infinity).filter(send => !read.has(send.value ?? ''))
-  const before = timeline.acknowledgedBy(timeline.origin?.atMs ?? Infinity)
-  const isOld = lost.every(send => before.includes(send))
-  const of = isOld
-    ? `${formatCount(before.length)} acknowledged records`
-    : 'the records acknowledged before or after it'
-  return new Harm('loss', `${formatCount(count)} of ${of} lost`, {lost})
+  const before = new Set(timeline.acknowledgedBy(timeline.origin?.atMs ?? Infinity))
+  const of = lost.every(send => before.has(send))
+    ? `${formatCount(before.size)} acknowledged ${terms.items}`
+    : `the ${terms.items} acknowledged before or after it`
+  return new Violated('loss', `${formatCount(count)} of ${of} lost`, {lost: lost.map(send => idOfValue(send.value))})
 }
 
 /** Reads each replica from its node or its disk. Failovers would take too long. */
-async function checkReplicas({cluster, timeline, options}: Session, about: About): Promise<void> {
+async function checkReplicas({cluster, timeline, options}: Session): Promise<Judgement[]> {
   const {lab} = cluster
-  const now = (): number => given.now()
-  const evidence = {...new EvidenceBook(now).evidence, history: [...timeline.history.operations]}
+  const [now, faults] = [(): number => given.now(), faultsBefore(timeline, 'main workload')]
+  const evidence = {...new EvidenceBook(now).evidence, history: [...timeline.history.operations], faults}
   const addressOf = (id: NodeId) => lab.snapshot().nodes.filter(node => node.id === id)[0].kafka
   const comparison = new ReplicaComparison({
     cluster: lab,
@@ -147,11 +181,14 @@ async function checkReplicas({cluster, timeline, options}: Session, about: About
     evidence,
     fetcher: node =>
       cluster.hasOwnClient ? cluster.clients.open(node) : kafkaNodeFetcher(cluster.access, addressOf(node), 'replica'),
-    replicationFactor: () => options.replicas,
+    replicationFactor: () => options.about.replicas,
     readsLocally: !cluster.hasOwnClient || contractOf(lab.snapshot()).rules.localReads === true,
     diskRecords: () => lab.nodeDisks.records,
   })
-  if (comparison.pending().length === 0) return
-  const {result, seen, nodes} = runCheck(replicasAgree, {...evidence, replicas: await comparison.read()}, about, '')
-  if (result === 'fail') throw new Harm('wrong data', seen, {nodes})
+  if (comparison.pending().length === 0) return []
+  // The history and the faults are on the clock of the trace.
+  const replicas = (await comparison.read()).map(reading => ({...reading, atMs: monotonicMs()}))
+  const verdict = runCheck(replicasAgree, {...evidence, replicas}, options.about, '')
+  if (verdict.result === 'fail') throw new Violated('wrong-data', verdict.seen, {nodes: verdict.nodes})
+  return [verdict]
 }

@@ -34,7 +34,7 @@ export function lifeScript(): Script {
     const {lab} = session.cluster
     session.phase('first start')
     await session.start()
-    session.phase('topic creation')
+    session.phase(`${session.terms.container} creation`)
     await session.createTopic()
     session.phase('writes')
     if (writes === undefined) writes = await writeWhileSitesAreNew(session)
@@ -93,10 +93,10 @@ async function writeToSlowDisk(session: Session): Promise<void> {
 async function deleteTopic(session: Session): Promise<void> {
   const log = {...LOG, topic: `deleted-${TOPIC_TAG}`}
   const client = session.client()
-  session.phase('topic creation')
-  await client.create(log.topic, {partitions: 1, replicas: session.options.replicas}, REQUEST_MS)
+  session.phase(`${session.terms.container} creation`)
+  await client.create(log.topic, {partitions: 1, replicas: session.options.about.replicas}, REQUEST_MS)
   await client.append(log, 'deleted')
-  session.phase('topic deletion')
+  session.phase(`${session.terms.container} deletion`)
   await client.delete(log.topic, 1)
   await session.write(2)
 }
@@ -112,7 +112,7 @@ async function maintainTopics(session: Session): Promise<void> {
     session.phase('topic creation')
     for (const [name, settings] of Object.entries(MAINTAINED_TOPICS)) {
       const configs = Object.entries(settings).map(([name, value]) => ({name, value}))
-      const topic = {name, numPartitions: 1, replicationFactor: session.options.replicas, configs}
+      const topic = {name, numPartitions: 1, replicationFactor: session.options.about.replicas, configs}
       const created = await makeTopic(kafka, topic, REQUEST_MS).catch(() => undefined)
       if (created?.errorCode === 0) topics.push(name)
     }

@@ -4,16 +4,15 @@ import {ChronikError} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {formatCount, formatDuration} from '../../base/units.ts'
 import type {NodeView} from '../../contracts/supervisor-protocol.ts'
+import type {Failed, Violation} from '../../crash/subject.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {given} from '../../io/node/given-time.ts'
-import type {Operation} from '../../judge/evidence.ts'
+import type {About, Call, Operation} from '../../judge/evidence.ts'
 import {type CheckedClient, TOPIC_MISSING} from '../../workload/clients/checked-client.ts'
-import type {CrashState, Timeline} from './timeline.ts'
+import {type ClusterState, type ClusterTimeline, idOfValue, markedValue} from './cluster-timeline.ts'
 import type {TracedCluster} from './traced-cluster.ts'
 
 export const LOG = {topic: 'crash-states', partition: 0}
-/** Finds the numbers of the workload's values in written bytes. */
-export const VALUE_MARK = /crash(\d+)mark/g
 
 const RETRY_MS = 20
 const VALUE_BYTES = 60
@@ -23,22 +22,16 @@ const LARGE_EVERY = 25
 /** A single node holds no election, so it gets at most this long to serve once it is ready. */
 const SINGLE_NODE_MS = 15_000
 const SINGLE_NODE_MISSING_MS = 1_000
+/** A hurried wait lasts so many times the longest one that has succeeded, and at least this long. */
+const HURRIED = {factor: 4, minMs: 2_000}
 
-/** What a crash did to the cluster. `timeout`: a slow machine can cause it too. */
-export class Harm extends Error {
-  readonly kind: 'loss' | 'wrong data' | 'forgotten vote' | 'exit' | 'timeout'
-  readonly details: {nodes?: NodeId[]; lost?: Operation[]; output?: string[]}
+/** Ends a script, because the cluster has broken its promise. */
+export class Violated extends Error {
+  readonly violation: Violation
 
-  constructor(kind: Harm['kind'], message: string, details: Harm['details'] = {}) {
+  constructor(harm: Violation['harm'], message: string, details: Partial<Violation> = {}) {
     super(message)
-    this.kind = kind
-    this.details = details
-  }
-
-  /** The same, apart from numbers. */
-  isLike(other: Harm): boolean {
-    const [mine, theirs] = [this, other].map(({message}) => message.replace(/\d[\d,.]*/g, '0'))
-    return mine === theirs
+    this.violation = {harm, message, ...details}
   }
 }
 
@@ -46,31 +39,46 @@ export class Harm extends Error {
 export class FaultReached extends Error {}
 
 export interface SessionOptions {
-  replicas: number
+  about: About
   signal: AbortSignal
+  /** A wait may end once it is far longer than usual. */
+  isHurried?: boolean
 }
 
 export class Session {
   readonly cluster: TracedCluster
-  readonly timeline: Timeline
+  readonly timeline: ClusterTimeline
   readonly options: SessionOptions
   /** Polled between operations. True throws `FaultReached`. */
   hasReachedFault: () => boolean = () => false
   readonly #clients: CheckedClient[] = []
   #sent: number
   #acceptsLarge = true
+  #running = new AbortController()
 
-  constructor(cluster: TracedCluster, origin: CrashState | undefined, options: SessionOptions) {
+  constructor(cluster: TracedCluster, origin: ClusterState | undefined, options: SessionOptions) {
     this.cluster = cluster
     this.options = options
     this.timeline = cluster.restore(origin)
     this.#sent = this.timeline.history.operations.length
   }
 
+  /** Aborted at the next kill, so that no client reaches the nodes of a later session. */
+  get ended(): AbortSignal {
+    return this.#running.signal
+  }
+
   /** How long the cluster may take to serve. */
   get limitMs(): number {
     const {lab} = this.cluster
     return Math.min(2 * lab.failoverTimeoutMs, lab.has('peers') ? Infinity : SINGLE_NODE_MS)
+  }
+
+  /** The program's own words: a store or a queue has no topics. */
+  get terms(): {container: string; items: string} {
+    const {lab} = this.cluster
+    if (lab.has('offsets')) return {container: 'topic', items: 'records'}
+    return lab.has('repeatable-reads') ? {container: 'store', items: 'values'} : {container: 'queue', items: 'messages'}
   }
 
   phase(name: string): void {
@@ -94,6 +102,30 @@ export class Session {
     this.#requireNone(node => node.failure !== undefined)
   }
 
+  /** A node may exit after an I/O error, but not by a segmentation fault or a runtime error. */
+  crashOf(node: NodeId): Violation | undefined {
+    const {failure, detail} = this.cluster.lab.snapshot().nodes.filter(({id}) => id === node)[0]
+    return (
+      failure?.crashed && {
+        harm: 'exit',
+        message: `n${node} crashes (${detail})`,
+        nodes: [node],
+        output: failure.output.lines,
+      }
+    )
+  }
+
+  /** Keeps the nodes' output now, because the next session replaces it. */
+  failed(violations: Violation[]): Failed {
+    const {history, calls, origin, endedAtMs, injected} = this.timeline
+    const crashMs = origin && !injected ? origin.atMs : endedAtMs
+    return {
+      result: 'fail',
+      violations,
+      evidence: evidenceFiles(this.cluster.output(), history.operations, calls, crashMs),
+    }
+  }
+
   /** Only a lasting one counts: a node may refuse the remains of a log until it learns that its topic was deleted. */
   async requireNoRefusal(): Promise<void> {
     const isSettled = (): boolean => this.cluster.lab.snapshot().nodes.every(node => node.state !== 'refused')
@@ -106,12 +138,14 @@ export class Session {
     if (failed.length === 0) return
     const [{id, failure}] = failed
     const details = {nodes: failed.map(node => node.id), output: failure?.output.lines}
-    throw new Harm(failure?.notStarted ? 'timeout' : 'exit', `n${id} ${describeFailure(failed[0])}`, details)
+    throw new Violated(failure?.notStarted ? 'unavailable' : 'exit', `n${id} ${describeFailure(failed[0])}`, details)
   }
 
   async createTopic(): Promise<void> {
-    const options = {partitions: 1, replicas: this.options.replicas}
-    await this.#retry('no topic can be created', () => this.client().create(LOG.topic, options, 0))
+    const options = {partitions: 1, replicas: this.options.about.replicas}
+    await this.#retry(`the ${this.terms.container} cannot be created`, () =>
+      this.client().create(LOG.topic, options, 0),
+    )
     this.timeline.topicCreatedAtMs = monotonicMs()
   }
 
@@ -137,7 +171,7 @@ export class Session {
   async append({writer = 0, isLarge = false} = {}): Promise<Operation> {
     const number = ++this.#sent
     const large = this.#acceptsLarge && (isLarge || number % LARGE_EVERY === 0)
-    const value = `crash${number}mark`.padEnd(large ? LARGE_VALUE_BYTES : VALUE_BYTES, `-${number.toString(36)}`)
+    const value = markedValue(number, large ? LARGE_VALUE_BYTES : VALUE_BYTES)
     const {history} = this.timeline
     const send = history.invoke({process: `writer-${number}`, do: 'send', ...LOG, value, acks: -1})
     const sent = await this.client(writer).append(LOG, value)
@@ -151,7 +185,7 @@ export class Session {
   async readAll(lastOffset: number): Promise<void> {
     const {history} = this.timeline
     let [from, reassigned] = [0, true]
-    await this.#retry('the topic cannot be read', async () => {
+    const readToEnd = async (): Promise<string | undefined> => {
       for (;;) {
         const read = history.invoke({process: 'final', do: 'read', ...LOG, final: true, from, reassigned})
         const fetched = await this.client().read(LOG, from)
@@ -164,7 +198,9 @@ export class Session {
         ;[from, reassigned] = [next, false]
         if (next >= highWatermark) return next > lastOffset ? undefined : `it ends at offset ${highWatermark}`
       }
-    })
+    }
+    // A read may have to wait for a redelivery, or for a stale replica.
+    await this.#retry(`the ${this.terms.container} cannot be read`, readToEnd, false)
   }
 
   /** Waits until the nodes have made no file operation for `quietMs`, but at most `withinMs`. */
@@ -185,16 +221,17 @@ export class Session {
   }
 
   /** Kills all nodes, and completes the timeline. */
-  async end(): Promise<Timeline> {
+  async end(): Promise<void> {
     await this.kill()
-    if (this.timeline.endedAtMs < Infinity) return this.timeline
+    if (this.timeline.endedAtMs < Infinity) return
     this.cluster.collect(this.timeline)
     this.cluster.collectMapped(this.timeline)
     this.timeline.endedAtMs = monotonicMs()
-    return this.timeline
   }
 
   async kill(): Promise<void> {
+    this.#running.abort()
+    this.#running = new AbortController()
     await this.cluster.kill()
     await this.#closeClients()
   }
@@ -214,16 +251,25 @@ export class Session {
   }
 
   /** `attempt` returns its error, or undefined on success. */
-  async #retry(failure: string, attempt: () => Promise<string | undefined>): Promise<void> {
-    for (const untilMs = given.now() + this.limitMs; ; await setTimeout(RETRY_MS)) {
+  async #retry(failure: string, attempt: () => Promise<string | undefined>, mayHurry = true): Promise<void> {
+    const {cluster, options} = this
+    const hurriedMs = Math.max(HURRIED.minMs, HURRIED.factor * cluster.longestWaitMs)
+    // The time of an election varies too much to be learnt from a few.
+    const isHurried = mayHurry && options.isHurried && !cluster.lab.has('peers')
+    const limitMs = isHurried ? Math.min(hurriedMs, this.limitMs) : this.limitMs
+    for (const beganMs = given.now(); ; await setTimeout(RETRY_MS)) {
       this.#checkpoint()
       const error = await attempt()
-      if (error === undefined) return
+      const tookMs = given.now() - beganMs
+      if (error === undefined) {
+        if (mayHurry) cluster.longestWaitMs = Math.max(cluster.longestWaitMs, tookMs)
+        return
+      }
       this.#checkpoint()
       this.requireNoExit()
-      if (given.now() <= untilMs) continue
+      if (tookMs <= limitMs) continue
       this.#requireNone(isFailed)
-      throw new Harm('timeout', `${failure} for ${formatDuration(this.limitMs)}: ${error}`)
+      throw new Violated('unavailable', `${failure} for ${formatDuration(limitMs)}: ${error}`)
     }
   }
 
@@ -236,8 +282,8 @@ export class Session {
       const read = await this.client(writer).read(LOG, 0)
       sinceMs = 'error' in read && read.error === TOPIC_MISSING ? (sinceMs ?? given.now()) : undefined
       if (given.now() - (sinceMs ?? Infinity) < (isQuick ? SINGLE_NODE_MISSING_MS : lab.failoverTimeoutMs)) return
-      const lost = this.timeline.acknowledgedBy(Infinity)
-      throw new Harm('loss', `the topic is gone, with ${formatCount(lost.length)} acknowledged records`, {lost})
+      const lost = this.timeline.acknowledgedBy(Infinity).map(send => idOfValue(send.value))
+      throw new Violated('loss', `the topic is gone, with ${formatCount(lost.length)} acknowledged records`, {lost})
     }
   }
 }
@@ -248,5 +294,18 @@ function isFailed({failure, state}: NodeView): boolean {
 
 function describeFailure({state, detail, failure}: NodeView): string {
   if (failure?.notStarted) return `does not start: ${failure.notStarted}`
-  return state === 'refused' ? `refuses its disk (${detail})` : `cannot recover (${detail})`
+  return state === 'refused' ? `refuses its disk (${detail})` : `exits (${detail})`
+}
+
+/** It is a function of its own, so that the result does not keep a session's disks in memory. */
+function evidenceFiles(
+  logs: Record<string, string>,
+  operations: readonly Operation[],
+  calls: readonly Call[],
+  crashMs: number,
+): Failed['evidence'] {
+  const sinceCrash = (name: string, value: unknown): unknown =>
+    name.endsWith('AtMs') && typeof value === 'number' ? Number((value - crashMs).toFixed(3)) : value
+  const lines = (all: readonly object[]): string => all.map(one => `${JSON.stringify(one, sinceCrash)}\n`).join('')
+  return () => ({...logs, 'history.jsonl': lines(operations), 'calls.jsonl': lines(calls)})
 }

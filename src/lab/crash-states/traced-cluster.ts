@@ -1,9 +1,13 @@
 // A temporary cluster whose disks can be set to any crash state, and whose file operations are traced with their data.
+
+import {existsSync, readFileSync, rmSync} from 'node:fs'
 import type {NodeId} from '../../base/ids.ts'
 import {brokersOf} from '../../contracts/layout.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
+import {DiskHistory} from '../../crash/model/disk-history.ts'
 import type {Image} from '../../crash/model/image.ts'
 import {readFile, readImage, writeImage} from '../../crash/model/image-files.ts'
+import type {Timeline} from '../../crash/trace/timeline.ts'
 import {EvidenceBook} from '../../evidence/evidence-book.ts'
 import {allCodecs} from '../../formats/kafka/codecs.ts'
 import type {Access} from '../../io/node/client-ports.ts'
@@ -20,7 +24,7 @@ import {labClients} from '../clients.ts'
 import {LabCluster} from '../cluster.ts'
 import {type EngineClients, engineClientsOf} from '../engine-clients.ts'
 import type {WorkloadAccess} from '../workloads.ts'
-import {type CrashState, Timeline} from './timeline.ts'
+import {type ClusterState, ClusterTimeline} from './cluster-timeline.ts'
 
 const CLOSE_MS = 60_000
 
@@ -46,6 +50,9 @@ export class TracedCluster {
   readonly access: Access
   readonly clients: LogClientSource
   readonly hasOwnClient: boolean
+  /** The longest that a write or a creation has had to wait before it succeeded. */
+  longestWaitMs = 0
+  fastestRecoveryMs = Infinity
   readonly #supervisor: SupervisorClient
   readonly #sets: EngineClients['sets']
   readonly #formatted: ReadonlyMap<NodeId, Image>
@@ -81,8 +88,11 @@ export class TracedCluster {
   }
 
   /** Replaces the disks with a crash state, or with those of the new cluster. All nodes must be down. */
-  restore(state: CrashState | undefined): Timeline {
-    const timeline = state ? Timeline.after(state) : Timeline.ofNewCluster(this.#formatted)
+  restore(state: ClusterState | undefined): ClusterTimeline {
+    const formatted = (): Map<NodeId, DiskHistory> =>
+      new Map([...this.#formatted].map(([id, image]) => [id, new DiskHistory(image.copy())]))
+    const timeline = state ? ClusterTimeline.after(state) : new ClusterTimeline(formatted())
+    for (const {logFile} of this.lab.snapshot().nodes) rmSync(logFile, {force: true})
     this.#sets?.restore(timeline.history.operations)
     for (const node of this.nodes) {
       const disk = timeline.disk(node.id)
@@ -92,6 +102,12 @@ export class TracedCluster {
       node.readBytes = 0
     }
     return timeline
+  }
+
+  /** What each node has printed since the last restore, by the name of its file in a finding's folder. */
+  output(): Record<string, string> {
+    const started = this.lab.snapshot().nodes.filter(({logFile}) => existsSync(logFile))
+    return Object.fromEntries(started.map(({id, logFile}) => [`n${id}.log`, readFileSync(logFile, 'utf8')]))
   }
 
   /** Adds the operations since the last call to the timeline. Returns their number. */

@@ -2,13 +2,15 @@
 import {TOPIC_TAG} from '../../crash/trace/sites.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {runCheck} from '../../judge/check.ts'
-import {type About, emptyEvidence} from '../../judge/evidence.ts'
+import {emptyEvidence} from '../../judge/evidence.ts'
+import type {Verdict} from '../../judge/verdict.ts'
 import {CallHistory} from '../../workload/calls/call-history.ts'
 import type {DefinedWorkload} from '../../workload/calls/defined-workload.ts'
 import {checkOf} from '../../workload/calls/workload-check.ts'
 import {Workloads} from '../../workload/workload.ts'
 import {definedWorkloads} from '../workloads.ts'
-import {Harm, type Session} from './session.ts'
+import {faultsBefore} from './crash-faults.ts'
+import type {Session} from './session.ts'
 
 const STOP_MS = 2_000
 
@@ -27,25 +29,33 @@ export async function withWorkloads(session: Session, during: () => Promise<void
   }
 }
 
-/** Checks the workloads that had begun before the crash. */
-export async function checkWorkloads(session: Session, about: About): Promise<void> {
+/** The verdicts of the workloads that had begun before the crash, by name. */
+export async function checkWorkloads(session: Session, skipped: readonly string[]): Promise<Map<string, Verdict>> {
   const {calls, history} = session.timeline
-  if (calls.length === 0) return
-  const all = await workloadsOf(session)
-  const begun = all.filter(({definition}) => calls.some(call => call.workload === definition.name))
-  await Promise.all(begun.map(workload => workload.finalRead(session.limitMs / 2)))
-  const evidence = {...emptyEvidence(), calls, history: [...history.operations]}
-  for (const {definition} of begun) {
-    const {result, seen, nodes} = runCheck(checkOf(definition), evidence, {...about, faultsUnrecorded: true}, '')
-    const kind = calls.some(call => call.unavailableMs !== undefined) ? 'timeout' : 'wrong data'
-    if (result === 'fail') throw new Harm(kind, `${definition.name}: ${seen}`, {nodes})
+  const hasBegun = (name: string): boolean => calls.some(call => call.workload === name && call.result === 'ok')
+  const all = calls.length > 0 ? await workloadsOf(session) : []
+  const begun = all.filter(({definition: {name}}) => hasBegun(name) && !skipped.includes(name))
+  if (begun.length === 0) return new Map()
+  try {
+    await session.interruptible(Promise.all(begun.map(workload => workload.finalRead(session.limitMs / 2))))
+  } finally {
+    for (const workload of begun) workload.close()
   }
+  const faults = faultsBefore(session.timeline, 'other workloads')
+  const evidence = {...emptyEvidence(), calls, history: [...history.operations], faults}
+  return new Map(
+    begun.map(({definition}) => [
+      definition.name,
+      runCheck(checkOf(definition, {mayBeEmpty: true}), evidence, session.options.about, ''),
+    ]),
+  )
 }
 
-async function workloadsOf({cluster, timeline, options, limitMs}: Session): Promise<DefinedWorkload[]> {
+async function workloadsOf({cluster, timeline, options, limitMs, ended}: Session): Promise<DefinedWorkload[]> {
   const clients = await cluster.workloadAccess()
   return definedWorkloads('all', clients, {
-    ...options,
+    replicas: options.about.replicas,
+    signal: ended,
     history: new CallHistory(timeline.calls, monotonicMs),
     tag: TOPIC_TAG,
     seed: 0,

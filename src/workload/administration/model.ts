@@ -121,7 +121,12 @@ export function checkAdministration(
   const acknowledged = [...topics.values()].flat().filter(call => call.result === 'ok' && call.f !== 'append')
   const deletions = acknowledged.filter(call => call.f === 'delete')
   const seen = `${count(acknowledged.length, 'change')} of ${count(topics.size, 'topic')}, ${count(deletions.length, 'deletion')}`
-  return {anomalies, seen, unknown: acknowledged.length === 0 ? 'no change was acknowledged' : unread}
+  return {
+    anomalies,
+    seen,
+    unknown: unread,
+    insufficient: acknowledged.length === 0 ? 'no change was acknowledged' : undefined,
+  }
 }
 
 /** What the final read found of one topic. */

@@ -104,6 +104,8 @@ export interface Findings {
   seen: string
   /** Why the calls prove too little for a pass. */
   unknown?: string
+  /** The same, if the only reason is that too few calls succeeded. A crash state may end a workload that early. */
+  insufficient?: string
 }
 
 /** What the faults of a run permit. */

@@ -21,9 +21,10 @@ export function checkIdOf(workload: string): string {
   return `W-${workload}`
 }
 
-export function checkOf(definition: AnyWorkload & {description?: string}): Check {
+/** `mayBeEmpty`: a crash has ended the workload, perhaps before it had written anything that could be read. */
+export function checkOf(definition: AnyWorkload & {description?: string}, {mayBeEmpty = false} = {}): Check {
   const {name, title, description = title} = definition
-  const judge = (evidence: Evidence, about: About): Judgement => judgeCalls(definition, evidence, about)
+  const judge = (evidence: Evidence, about: About): Judgement => judgeCalls(definition, evidence, about, mayBeEmpty)
   return {
     id: checkIdOf(name),
     name,
@@ -36,13 +37,13 @@ export function checkOf(definition: AnyWorkload & {description?: string}): Check
   }
 }
 
-function judgeCalls(definition: AnyWorkload, evidence: Evidence, about: About): Judgement {
+function judgeCalls(definition: AnyWorkload, evidence: Evidence, about: About, mayBeEmpty: boolean): Judgement {
   const {name, title: expected} = definition
   const permissions = new Permissions(evidence, about)
   const calls = evidence.calls.filter(call => call.workload === name).sort((a, b) => a.number - b.number)
   const error = calls.find(call => call.f === WORKLOAD_ERROR)?.error
   // Without a complete final read, everything would seem lost.
-  const whyIncomplete = error ?? (calls.some(call => call.final) ? undefined : 'there was no final read')
+  const whyIncomplete = error ?? (mayBeEmpty || calls.some(call => call.final) ? undefined : 'there was no final read')
   const findings: Findings =
     whyIncomplete === undefined
       ? definition.check(calls as never, about, effectsOf(evidence, about))
@@ -59,7 +60,8 @@ function judgeCalls(definition: AnyWorkload, evidence: Evidence, about: About): 
   const loss = permitted.length > 0 ? permittedLoss(`in ${name}: ${countKinds(permitted)}`, why) : undefined
   if (undecided.length > 0)
     return {...failure(expected, undecided, calls), result: 'unknown', because: reasonsOf(undecided), loss}
-  const {seen, unknown: because} = findings
+  const {seen} = findings
+  const because = (mayBeEmpty ? undefined : findings.insufficient) ?? findings.unknown
   if (because !== undefined) return {...unknown({expected, seen, because}), loss}
   return loss ? {...notApplicable(why), loss} : pass({expected, seen})
 }

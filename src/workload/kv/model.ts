@@ -27,7 +27,7 @@ export function checkKeys(calls: readonly KvCall[], _about: unknown, faults: Fau
   const required = calls.filter(call => !lagging.has(call))
   const unknown =
     undecided > 0 ? `the search reached its limit on ${count(undecided, 'key')}` : whyUnknown(keys, required)
-  return {anomalies, seen: summary(keys, calls), unknown}
+  return {anomalies, seen: summary(keys, calls), unknown, insufficient: whyInsufficient(required)}
 }
 
 /** The calls of final reads through a damaged node that refuses them, or has not received the newest key. */
@@ -55,7 +55,10 @@ function whyUnknown(keys: readonly KeyHistory[], calls: readonly KvCall[]): stri
   const failed = [...lastOfEach.values()].find(call => call.result !== 'ok')
   if (failed) return `the final ${failed.f} failed: ${failed.error}`
   const unread = keys.filter(key => key.finalReads.length === 0)
-  if (unread.length > 0) return `the final read missed ${count(unread.length, 'key')}`
+  return unread.length > 0 ? `the final read missed ${count(unread.length, 'key')}` : undefined
+}
+
+function whyInsufficient(calls: readonly KvCall[]): string | undefined {
   const lacking = ['put', 'get'].find(f => !calls.some(call => call.f === f && call.result === 'ok' && !call.final))
   return lacking && `no ${lacking} succeeded`
 }

@@ -66,7 +66,8 @@ export function checkMembership(
   const changes = acknowledged.filter(call => isChange(call) && call.f !== 'create').length
   const records = acknowledged.filter(call => call.f === 'append').length
   const seen = `${count(changes, 'change')} of replicas, ${count(records, 'record')}`
-  return {anomalies, seen, unknown: changes === 0 || records === 0 ? 'too little was acknowledged' : unread}
+  const insufficient = changes === 0 || records === 0 ? 'too little was acknowledged' : undefined
+  return {anomalies, seen, unknown: unread, insufficient}
 }
 
 function replicaAnomalies(

@@ -26,14 +26,15 @@ export function checkQueues(calls: readonly QueueCall[]): Findings {
       message => redeliveryAfterAcknowledgement(message) ?? [],
     ),
   ])
-  return {anomalies, seen, unknown: whyUnknown(histories, calls)}
+  const isUsed = calls.some(call => call.f === 'acknowledge' && call.result === 'ok')
+  const insufficient = isUsed ? undefined : 'nothing was acknowledged'
+  return {anomalies, seen, unknown: whyUnknown(histories, calls), insufficient}
 }
 
 function whyUnknown(histories: readonly QueueHistory[], calls: readonly QueueCall[]): string | undefined {
   const names = new Set(histories.filter(hasFinalRead).map(({queue}) => queue.name))
   const unread = calls.filter(call => call.f === 'create').find(call => !names.has(call.request.queue))
-  if (unread) return `${unread.request.queue} was not drained`
-  return calls.some(call => call.f === 'acknowledge' && call.result === 'ok') ? undefined : 'nothing was acknowledged'
+  return unread && `${unread.request.queue} was not drained`
 }
 
 /** The final read ends early after a call that does not succeed, other than an acknowledgement. */

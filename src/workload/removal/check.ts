@@ -31,7 +31,7 @@ export function checkRemoval(calls: readonly RemovalCall[], _about: unknown, fau
     `${formatCount(checkers.reduce((sum, {removedByLimits}) => sum + removedByLimits.size, 0))} seen removed by limits`,
     ...(permitted > 0 ? [`${formatCount(permitted)} returned or expired early, as the faults permit`] : []),
   ].join(', ')
-  return {anomalies, seen, unknown: appends === 0 ? 'no record was acknowledged' : unknown}
+  return {anomalies, seen, unknown, insufficient: appends === 0 ? 'no record was acknowledged' : undefined}
 }
 
 function isPermitted({kind, record, calls}: RemovalAnomaly, {topic, log}: TopicChecker, faults: FaultEffects): boolean {

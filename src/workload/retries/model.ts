@@ -39,7 +39,7 @@ export function checkRetries(calls: ReadonlyArray<CallOf<RetriesClient>>): Findi
   const anomalies = [...values].flatMap(
     value => anomalyOf(value, attempts.get(value) ?? [], stored.get(value) ?? [], lossOf) ?? [],
   )
-  return {anomalies, seen, unknown: acknowledged.length === 0 ? 'no message was acknowledged' : undefined}
+  return {anomalies, seen, insufficient: acknowledged.length === 0 ? 'no message was acknowledged' : undefined}
 }
 
 /** The value at each offset in the final read of a topic. Undefined: it is incomplete. */

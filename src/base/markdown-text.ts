@@ -1,5 +1,5 @@
 // Puts arbitrary text into GitHub Flavored Markdown so that it is displayed, and copied, unchanged.
-import {oneLine} from '../base/one-line.ts'
+import {oneLine} from './one-line.ts'
 
 const ENTITIES: Readonly<Record<string, string>> = {'<': '&lt;', '>': '&gt;', '&': '&amp;'}
 

@@ -1,0 +1,77 @@
+// Divides the time of a search between covering the sites, further contexts, warnings and diagnoses.
+
+/** Without a limit from the user, a search takes as long as so many checks, within these bounds. */
+const USUAL = {checks: 100, minMs: 100_000, maxMs: 500_000}
+/** It goes on for up to this long while a site is not covered or a failure is not diagnosed. */
+const DEFAULT_LIMIT_MS = 900_000
+/** Relative to the time that covering the sites has taken: what other faults and contexts get at least. */
+const FURTHER_SHARE = 0.25
+const WARNING_SHARE = 0.15
+/** A diagnosis may exceed the time limit by this share of it. */
+const OVERTIME_SHARE = 0.25
+const CHECKS_PER_DIAGNOSIS = 14
+
+export class Budget {
+  readonly limitMs: number
+  readonly #isTyped: boolean
+  readonly #now: () => number
+  readonly #beganMs: number
+  #firstCheckMs: number | undefined
+  #checks = {count: 0, ms: 0}
+  #coveredAfterMs: number | undefined
+
+  /** `spentMs`: what the first trace has taken. */
+  constructor(forMs: number | undefined, spentMs: number, now: () => number) {
+    this.limitMs = forMs ?? DEFAULT_LIMIT_MS
+    this.#isTyped = forMs !== undefined
+    this.#now = now
+    this.#beganMs = now() - spentMs
+  }
+
+  get elapsedMs(): number {
+    return this.#now() - this.#beganMs
+  }
+
+  /** The average time of one check. */
+  get checkMs(): number {
+    return this.#checks.ms / Math.max(1, this.#checks.count)
+  }
+
+  async timeCheck<T>(check: () => Promise<T>): Promise<T> {
+    const beganMs = this.#now()
+    const result = await check()
+    const ms = this.#now() - beganMs
+    this.#firstCheckMs ??= ms
+    this.#checks = {count: this.#checks.count + 1, ms: this.#checks.ms + ms}
+    return result
+  }
+
+  sitesAreCovered(): void {
+    this.#coveredAfterMs ??= this.elapsedMs
+  }
+
+  /** Which tasks may begin now. `warnings`: those come first. `required`: only those that a pass needs. */
+  get period(): 'any' | 'warnings' | 'required' | 'over' {
+    const endMs = this.elapsedMs + this.checkMs
+    if (endMs > this.limitMs) return 'over'
+    const targetMs = this.#targetMs
+    if (endMs > targetMs) return 'required'
+    return endMs > targetMs - WARNING_SHARE * (targetMs - (this.#coveredAfterMs ?? targetMs)) ? 'warnings' : 'any'
+  }
+
+  /** Is the time that is left needed for so many diagnoses? They get at most half of the limit. */
+  isNeededFor(diagnoses: number): boolean {
+    const neededMs = Math.min(diagnoses * CHECKS_PER_DIAGNOSIS * this.checkMs, this.limitMs / 2)
+    return this.elapsedMs + neededMs > this.limitMs
+  }
+
+  get canDiagnose(): boolean {
+    return this.elapsedMs + this.checkMs < this.limitMs * (1 + OVERTIME_SHARE)
+  }
+
+  get #targetMs(): number {
+    if (this.#isTyped) return this.limitMs
+    const usualMs = Math.min(Math.max(USUAL.checks * (this.#firstCheckMs ?? 0), USUAL.minMs), USUAL.maxMs)
+    return Math.min(this.limitMs, Math.max(usualMs, (1 + FURTHER_SHARE) * (this.#coveredAfterMs ?? 0)))
+  }
+}

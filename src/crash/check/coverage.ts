@@ -1,0 +1,85 @@
+// Which faults were tried at which sites, and with what result.
+import type {CrashFault, FaultCoverage, SiteCoverage} from '../../contracts/crash-search.ts'
+import {type Result, worst} from '../../judge/verdict.ts'
+import {type Site, siteName} from '../trace/sites.ts'
+
+/** One fault at one site. */
+export interface Cell {
+  site: Site
+  fault: CrashFault
+}
+
+/** A site is covered by these, as far as they apply to it. */
+const REQUIRED: readonly CrashFault[] = ['kill', 'power-loss']
+const SHOWN = {pass: 'passed', fail: 'failed', unknown: 'unknown', 'not applicable': 'not tried'} as const
+
+export class Coverage {
+  readonly #sites = new Map<string, {site: Site; faults: Map<CrashFault, Result[]>}>()
+
+  /** Says that a fault applies to a site. */
+  expect(cell: Cell): void {
+    this.#resultsOf(cell)
+  }
+
+  add(cell: Cell, result: Result): void {
+    this.#resultsOf(cell).push(result)
+  }
+
+  /** Marks the site of a bug's cause, unless it belongs to another shard. */
+  blame(cell: Cell): void {
+    if (this.#sites.has(siteName(cell.site))) this.add(cell, 'fail')
+  }
+
+  /** Takes back one failure, which has turned out to have its cause elsewhere. */
+  withdraw(cell: Cell): void {
+    const results = this.#resultsOf(cell)
+    if (results.includes('fail')) results.splice(results.indexOf('fail'), 1)
+  }
+
+  /** Is this a fault that a pass needs, and that has not been tried? */
+  isMissing(cell: Cell): boolean {
+    return REQUIRED.includes(cell.fault) && this.#resultsOf(cell).length === 0
+  }
+
+  /** The number of such faults. */
+  get missing(): number {
+    let missing = 0
+    for (const {faults} of this.#sites.values())
+      for (const fault of REQUIRED) if (faults.get(fault)?.length === 0) missing++
+    return missing
+  }
+
+  get sites(): SiteCoverage[] {
+    const shown = (results: Result[]): FaultCoverage => (results.length > 0 ? SHOWN[worst(results)] : 'not tried')
+    return [...this.#sites.values()].map(({site: {call, file}, faults}) => ({
+      call,
+      file,
+      faults: Object.fromEntries([...faults].map(([fault, results]) => [fault, shown(results)])),
+    }))
+  }
+
+  /** `sites`, without the faults that were not tried. */
+  get tried(): SiteCoverage[] {
+    return this.sites.flatMap(site => {
+      const faults = Object.entries(site.faults).filter(([, result]) => result !== 'not tried')
+      return faults.length > 0 ? {...site, faults: Object.fromEntries(faults)} : []
+    })
+  }
+
+  get hasPassed(): boolean {
+    return [...this.#sites.values()].some(({faults}) => [...faults.values()].flat().includes('pass'))
+  }
+
+  #resultsOf({site, fault}: Cell): Result[] {
+    const entry = this.#sites.get(siteName(site)) ?? {site, faults: new Map<CrashFault, Result[]>()}
+    const results = entry.faults.get(fault) ?? []
+    this.#sites.set(siteName(site), entry)
+    entry.faults.set(fault, results)
+    return results
+  }
+}
+
+export function isCovered({faults}: SiteCoverage): boolean {
+  const isDecided = (result: FaultCoverage): boolean => result === 'passed' || result === 'failed'
+  return Object.values(faults).some(isDecided) && REQUIRED.flatMap(fault => faults[fault] ?? []).every(isDecided)
+}

@@ -1,0 +1,59 @@
+// Reduces a failure to the one operation that causes it, and tests that explanation before anybody sees it.
+import {asKill} from '../model/crash-state.ts'
+import type {Failure} from '../subject.ts'
+import {explainError, injectedStep} from './error.ts'
+import {type Hypothesis, OutOfTime, type Probe} from './hypothesis.ts'
+import {explainKill} from './kill.ts'
+import {explainPowerLoss} from './power-loss.ts'
+
+/** A cause needs a state that fails this often in a row, and a control that passes as often. */
+export const REPEATS = 3
+
+export interface Diagnosis extends Failure, Partial<Pick<Hypothesis, 'culprit' | 'lost'>> {
+  repeats: {tried: number; failed: number}
+  /** Why there is no culprit. */
+  undecided?: 'intermittent' | 'not isolated' | 'no time'
+}
+
+/** `isKnown`: says that a hypothesis names a bug that has been confirmed before. */
+export async function diagnose(
+  failure: Failure,
+  probe: Probe,
+  isKnown: (hypothesis: Hypothesis) => boolean = () => false,
+): Promise<Diagnosis> {
+  let repeats = {tried: 1, failed: 1}
+  const repeat = async (times: number): Promise<boolean> => {
+    const {tried, failures} = await probe(failure.state, times)
+    repeats = {tried, failed: failures.length}
+    return failures.length === tried
+  }
+  try {
+    const hypothesis = (await repeat(2)) ? await explain(failure, probe) : undefined
+    const confirmed = hypothesis && (await confirm(hypothesis, probe, isKnown(hypothesis) ? 1 : REPEATS))
+    if (confirmed) return confirmed
+    const undecided = (await repeat(REPEATS)) ? 'not isolated' : 'intermittent'
+    return {...failure, repeats, undecided}
+  } catch (error) {
+    if (!(error instanceof OutOfTime)) throw error
+    return {...failure, repeats, undecided: repeats.failed < repeats.tried ? 'intermittent' : 'no time'}
+  }
+}
+
+async function explain(failure: Failure, probe: Probe): Promise<Hypothesis | undefined> {
+  const injected = injectedStep(failure.state)
+  if (injected) return explainError(failure, injected, probe)
+  const [ofKill] = (await probe(asKill(failure.state))).failures
+  return ofKill ? explainKill(ofKill, probe) : explainPowerLoss(failure, probe)
+}
+
+async function confirm(
+  {state, control, ...cause}: Hypothesis,
+  probe: Probe,
+  times: number,
+): Promise<Diagnosis | undefined> {
+  const {tried, failures} = await probe(state, times)
+  if (failures.length < tried) return undefined
+  const ofControl = await probe(control, times)
+  if (ofControl.passed < ofControl.tried) return undefined
+  return {...failures[0], ...cause, repeats: {tried, failed: tried}}
+}

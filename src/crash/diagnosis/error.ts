@@ -1,0 +1,54 @@
+// Decides whether an injected error has caused a failure, or only happened to precede it.
+
+import {asKill, keeping, withPowerLoss} from '../model/crash-state.ts'
+import {isChange, type Step} from '../model/disk-history.ts'
+import type {Failure} from '../subject.ts'
+import {isSync} from '../trace/sites.ts'
+import {type CrashState, cutOf, endOf, killBefore} from '../trace/timeline.ts'
+import {culprit} from './causes.ts'
+import {fails, type Hypothesis, type Probe} from './hypothesis.ts'
+import {explainKill} from './kill.ts'
+import {explainPowerLoss} from './power-loss.ts'
+
+/** The operation that failed or was shortened before this crash. */
+export function injectedStep(state: CrashState): Step | undefined {
+  const {timeline} = state
+  const node = timeline.injected?.node
+  return node === undefined ? node : timeline.ownSteps(node, cutOf(state, node)).find(step => step.operation.isInjected)
+}
+
+export async function explainError(failure: Failure, step: Step, probe: Probe): Promise<Hypothesis | undefined> {
+  const {state} = failure
+  const {timeline, node} = state
+  const before = killBefore(timeline, {node, step})
+  const [earlier] = (await probe(before)).failures
+  if (earlier) {
+    // The original run shows how the update continues, which the error has prevented.
+    const {injected} = timeline
+    const [original] = injected ? (await probe(killBefore(injected.source, injected))).failures : []
+    return explainKill(original ?? earlier, probe)
+  }
+  const hasAcknowledged = timeline.acknowledgements().some(({atMs}) => atMs > before.atMs && atMs <= state.atMs)
+  const hasContinued =
+    hasAcknowledged || timeline.ownSteps(node, cutOf(state, node)).some(one => one.index > step.index && isChange(one))
+  const [ofKill] = (await probe(asKill(state))).failures
+  if (!ofKill && isSync(step.operation) && state.variant) {
+    // The same pages can be lost without an error, in a power loss before the fsync.
+    const plain = withPowerLoss(before, {loses: 'zeroed', fileSystem: state.variant.fileSystem}, [node])
+    const ofFile = plain && keeping(plain, lost => lost.step.inode !== step.inode)
+    const [ofLoss] = ofFile ? (await probe(ofFile)).failures : []
+    if (ofLoss && (!hasContinued || ofLoss.violation.harm === failure.violation.harm))
+      return explainPowerLoss(ofLoss, probe)
+    return {
+      culprit: culprit(hasContinued ? 'fsync-error-ignored' : 'incomplete-write', step),
+      state,
+      control: asKill(state),
+    }
+  }
+  if (!ofKill) return undefined
+  if (!hasContinued && !step.operation.error)
+    return {culprit: culprit('incomplete-write', step), state, control: before}
+  // Harm that is over by the end of the run comes from the moment of the kill.
+  if (!(await fails(probe, endOf(timeline, node)))) return explainKill(ofKill, probe)
+  return {culprit: culprit('error-ignored', step), state: ofKill.state, control: before}
+}

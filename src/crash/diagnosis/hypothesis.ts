@@ -1,0 +1,41 @@
+import type {Failure} from '../subject.ts'
+import type {CrashState} from '../trace/timeline.ts'
+import type {Culprit} from './causes.ts'
+
+/** The results of one state so far. Those that were unknown count only as tried. */
+export interface Tally {
+  tried: number
+  passed: number
+  failures: Failure[]
+}
+
+/** Checks a state until it has been tried this often, by default once. Throws `OutOfTime`. */
+export type Probe = (state: CrashState, times?: number) => Promise<Tally>
+
+export class OutOfTime extends Error {}
+
+/** A cause, with the two states that test it. */
+export interface Hypothesis {
+  culprit: Culprit
+  /** It must always fail. Its `node` has made the culprit's operation. */
+  state: CrashState
+  /** The same without the operation, or without its loss. It must always pass. */
+  control: CrashState
+  /** The site whose loss does harm. `isTorn`: only an incomplete write does. */
+  lost?: {site: string; isTorn: boolean}
+}
+
+export async function fails(probe: Probe, state: CrashState): Promise<boolean> {
+  return (await probe(state)).failures.length > 0
+}
+
+/** The start of the run of harmful positions that ends at `last`. It tries doubling distances, and then bisects. */
+export async function firstHarmful(last: number, isHarmful: (at: number) => Promise<boolean>): Promise<number> {
+  let [harmless, harmful] = [-1, last]
+  for (let distance = 1; harmful - harmless > 1; distance *= 2) {
+    const at = harmless < 0 ? Math.max(0, last - distance) : (harmless + harmful) >> 1
+    if (await isHarmful(at)) harmful = at
+    else harmless = at
+  }
+  return harmful
+}

@@ -1,0 +1,94 @@
+// Turns a suspect into a finding: its diagnosis, and the further experiments that only a new finding is worth.
+import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../contracts/power-loss.ts'
+import type {Checker} from '../check/checker.ts'
+import type {Finding, Suspect} from '../finding/findings.ts'
+import {fileSystemsAllowing, keeping, withPowerLoss} from '../model/crash-state.ts'
+import {nameOfSite} from '../model/power-loss.ts'
+import {killsAt} from '../plan/injections.ts'
+import type {SearchState} from '../search-state.ts'
+import {type Failed, type Replay, type Subject, symptomOf} from '../subject.ts'
+import {endOf, type Injection} from '../trace/timeline.ts'
+import {culprit} from './causes.ts'
+import {type Diagnosis, diagnose, REPEATS} from './diagnose.ts'
+import {injectedStep} from './error.ts'
+import {fails, OutOfTime, type Probe} from './hypothesis.ts'
+
+export async function investigate(suspect: Suspect, checker: Checker, search: SearchState): Promise<Finding> {
+  const {subject, scope, violation} = suspect
+  const {findings, budget, options} = search
+  const probe = checker.probeFor(violation, scope, () => budget.canDiagnose && !search.isOver)
+  const diagnosis = await diagnose(suspect, probe, hypothesis => findings.isKnown(hypothesis))
+  const finding: Finding = {...diagnosis, subject, scope, fileSystems: fileSystemsAllowing(diagnosis.state)}
+  if (findings.isKnown(diagnosis) || diagnosis.undecided === 'no time') return finding
+  try {
+    if (options.powerLoss !== 'all-nodes' && mayLackMappedWrites(diagnosis)) {
+      finding.isUnconfirmed = true
+      finding.isUnconfirmed = !(await failsAfterRealKill(diagnosis, subject, probe))
+    }
+    finding.fileSystems = await fileSystemsWithHarm(diagnosis, probe)
+  } catch (error) {
+    if (!(error instanceof OutOfTime)) throw error
+  }
+  if (diagnosis.violation.harm !== 'exit' || !diagnosis.culprit) return finding
+  const again = await subject.check(diagnosis.state, {...scope, isThorough: true})
+  const isSame = again.result === 'fail' && symptomOf({violation: again.violations[0]}) === symptomOf(diagnosis)
+  return isSame ? {...finding, violation: again.violations[0], evidence: again.evidence} : finding
+}
+
+/**
+ * A kill state lacks what was written through a mapping since the last sync. A program that fsyncs must survive that
+ * too, as in a power loss. For another one, a real kill has to do the same harm.
+ */
+function mayLackMappedWrites({state: {timeline, node, losses, atMs}}: Diagnosis): boolean {
+  return timeline.disk(node).mapped.size > 0 && !timeline.injected && losses.size === 0 && atMs < timeline.endedAtMs
+}
+
+async function failsAfterRealKill({state}: Diagnosis, subject: Subject, probe: Probe): Promise<boolean> {
+  const {timeline, node, step} = state
+  const killed = step && (await subject.replay(killsAt(timeline, {node, step})))
+  return killed !== undefined && fails(probe, endOf(killed.timeline, node))
+}
+
+/** A model that forbids this very state may lose the guilty operation in another way, with the same harm. */
+async function fileSystemsWithHarm({state, lost}: Diagnosis, probe: Probe): Promise<FileSystemModel[]> {
+  const models = new Set(fileSystemsAllowing(state))
+  for (const fileSystem of FILE_SYSTEM_MODELS) {
+    if (models.has(fileSystem) || !lost || !state.variant) continue
+    const variant = lost.isTorn ? state.variant : ({loses: 'site', site: lost.site} as const)
+    const other = withPowerLoss(state, {...variant, fileSystem}, state.losses.keys())
+    if (!other || !fileSystemsAllowing(other).includes(fileSystem) || !(await fails(probe, other))) continue
+    if (
+      !(await fails(
+        probe,
+        keeping(other, ({step}) => nameOfSite(step) === lost.site),
+      ))
+    )
+      models.add(fileSystem)
+  }
+  return FILE_SYSTEM_MODELS.filter(model => models.has(model))
+}
+
+/** A failure during the run with an error. The run without the error is its control. */
+export async function investigateReplay(
+  {timeline, failed}: Replay & {failed: Failed},
+  injection: Injection,
+  subject: Subject,
+  {findings, budget}: SearchState,
+): Promise<Finding> {
+  const state = endOf(timeline, injection.node)
+  const [step, repeats] = [injectedStep(state), {tried: 1, failed: 1}]
+  const seen = {
+    state,
+    violation: failed.violations[0],
+    evidence: failed.evidence,
+    repeats,
+    subject,
+    scope: {skipped: []},
+  }
+  const finding = {...seen, fileSystems: fileSystemsAllowing(state), culprit: step && culprit('error-ignored', step)}
+  if (findings.isKnown(finding)) return finding
+  for (; repeats.tried < REPEATS && budget.canDiagnose; repeats.tried++)
+    if ((await subject.replay(injection))?.failed) repeats.failed++
+  if (repeats.failed === REPEATS) return finding
+  return {...finding, culprit: undefined, undecided: repeats.failed < repeats.tried ? 'intermittent' : 'no time'}
+}

@@ -1,0 +1,73 @@
+// Finds the operation from which on a kill does harm.
+import {isChange} from '../model/disk-history.ts'
+import {nameOfSite} from '../model/power-loss.ts'
+import type {Failure} from '../subject.ts'
+import {firstWrites} from '../trace/acknowledgements.ts'
+import {cutOf, killAfter, killAt, killBefore, MOMENT_MS, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import {type Culprit, culprit, updatesAt} from './causes.ts'
+import {fails, firstHarmful, type Hypothesis, type Probe} from './hypothesis.ts'
+
+/** If a kill still does harm after so many more changes, it has not interrupted an update. */
+const UPDATE_STEPS_MAX = 32
+
+export async function explainKill(failure: Failure, probe: Probe): Promise<Hypothesis | undefined> {
+  const early = acknowledgedBeforeWrite(failure)
+  if (early && !(await fails(probe, early.control))) return early
+  const {timeline} = failure.state
+  const changes = changesBefore(failure)
+  if (changes.length === 0) return undefined
+  const at = await firstHarmful(changes.length - 1, last => fails(probe, killBefore(timeline, changes[last + 1])))
+  const {node, step} = changes[at]
+  // The two states differ in this operation alone, and not in what was acknowledged after it.
+  const state = {...killAt(timeline, node, step.operation.endedMs), step}
+  if (!(await fails(probe, state))) return undefined
+  const found = await classify(timeline, changes[at], probe)
+  return found && {culprit: found, state, control: killBefore(timeline, changes[at])}
+}
+
+/** All nodes crash in every state, so any of them may have made the change, unless one node alone fails to start. */
+function changesBefore({state, violation: {harm, nodes = []}}: Failure): Occurrence[] {
+  const {timeline} = state
+  return (harm === 'exit' && nodes.length === 1 ? nodes : [...timeline.disks.keys()])
+    .flatMap(node => timeline.ownSteps(node, cutOf(state, node)).map(step => ({node, step})))
+    .filter(({step}) => isChange(step))
+    .sort((a, b) => a.step.operation.endedMs - b.step.operation.endedMs)
+}
+
+async function classify(timeline: Timeline, {node, step}: Occurrence, probe: Probe): Promise<Culprit | undefined> {
+  const {injected} = timeline
+  // That run ended at the site, so only the one that it repeats shows how the update goes on.
+  if (injected?.fault === 'all-nodes' && nameOfSite(injected.step) === nameOfSite(step)) {
+    const [update] = updatesAt(injected.source.disk(injected.node), injected.step)
+    return update && {...update.culprit, step}
+  }
+  const updates = updatesAt(timeline.disk(node), step)
+  for (const {culprit: found, ends} of updates)
+    for (let count = 1; count < 2 * ends.length && count <= UPDATE_STEPS_MAX; count *= 2) {
+      const end = ends[Math.min(count, ends.length) - 1]
+      if ((await probe(killAfter(timeline, {node, step: end}))).passed > 0) return found
+    }
+  // A run that was cut short does not show whether the harm would have lasted.
+  const isCutShort = (injected || timeline.origin) && (updates.at(-1)?.ends.length ?? 0) < UPDATE_STEPS_MAX
+  return isCutShort ? updates[0]?.culprit : culprit('not-recovered', step)
+}
+
+/** The first lost value is one that most nodes write only after the crash. */
+function acknowledgedBeforeWrite({state, violation}: Failure): Hypothesis | undefined {
+  const {timeline, cuts} = state
+  const lost = new Set(violation.lost)
+  const first = timeline.acknowledgements().find(({id, atMs}) => atMs <= state.atMs && lost.has(id))
+  if (!first) return undefined
+  const late = [...cuts].flatMap(([node, cut]) => {
+    const step = firstWrites(timeline, node).get(first.id)
+    return step && step.index >= cut ? {node, step} : []
+  })
+  if (2 * late.length <= cuts.size) return undefined
+  const [{node, step}] = late
+  // The first early acknowledgement of all is the one before which nothing can be lost in this way.
+  const isEarly = ({id, atMs}: typeof first): boolean =>
+    (firstWrites(timeline, node).get(id)?.operation.endedMs ?? 0) > atMs
+  const earliest = timeline.acknowledgements().find(isEarly) ?? first
+  const control = killAt(timeline, node, earliest.atMs - MOMENT_MS)
+  return {culprit: culprit('acknowledged-before-write', step), state: {...state, node}, control}
+}

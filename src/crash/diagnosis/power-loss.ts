@@ -1,0 +1,90 @@
+// Finds the operation whose loss does harm.
+import {asKill, keeping, type LostStep, lostSteps, withPowerLoss} from '../model/crash-state.ts'
+import {nameOfSite} from '../model/power-loss.ts'
+import type {Failure} from '../subject.ts'
+import {type CrashState, cutOf, killAt, killBefore} from '../trace/timeline.ts'
+import {culprit, emptiedBefore, renameAfter} from './causes.ts'
+import {fails, type Hypothesis, type Probe} from './hypothesis.ts'
+import {explainKill} from './kill.ts'
+
+/** A kill at the same moment must be harmless. */
+export async function explainPowerLoss(failure: Failure, probe: Probe): Promise<Hypothesis | undefined> {
+  const reduced = await withFewerSites(await onOneNode(failure, probe), probe)
+  const {state, control, guilty} = await isolate(reduced, probe)
+  const {timeline} = state
+  const {node, step} = guilty
+  const [disk, cut, site] = [timeline.disk(node), cutOf(state, node), nameOfSite(step)]
+  const last = node === state.node ? state.step : disk.steps[cut - 1]
+  const tested = {state: {...state, node, step: last}, control, lost: {site, isTorn: false}}
+  const rename = step.entries.length > 0 ? undefined : renameAfter(disk, step, cut)
+  if (rename) return {...tested, culprit: culprit('renamed-before-fsync', rename)}
+  const ofKill = await explainByKill(state, guilty, probe)
+  if (ofKill) return ofKill
+  if (step.entries.length > 0) return {...tested, culprit: culprit('directory-not-synced', step)}
+  // An incomplete write is the cause only if its absence does no harm.
+  const whole = withPowerLoss(state, {loses: 'site', site, fileSystem: 'posix'}, state.losses.keys())
+  const isIncomplete = !(await fails(probe, whole ?? killBefore(timeline, guilty)))
+  if (!isIncomplete) return {...tested, culprit: culprit('not-synced', step)}
+  return {...tested, culprit: culprit('incomplete-write', step), lost: {site, isTorn: guilty.isTorn}}
+}
+
+/** If a kill can leave the file in the same condition, an fsync would not be enough, and the bug is that of the kill. */
+async function explainByKill(state: CrashState, guilty: LostStep, probe: Probe): Promise<Hypothesis | undefined> {
+  const [{timeline}, {node, step}] = [state, guilty]
+  const [{violation}] = (await probe(state)).failures
+  const emptied = step.entries.length > 0 ? undefined : emptiedBefore(timeline.disk(node), step)
+  const kills = [...(emptied ? [killAt(timeline, node, emptied.operation.endedMs)] : []), killBefore(timeline, guilty)]
+  for (const kill of kills) {
+    const [failure] = (await probe(kill)).failures
+    const found = failure?.violation.harm === violation.harm ? await explainKill(failure, probe) : undefined
+    if (!found) continue
+    // Other writes of the site may still show a missing fsync.
+    const isWholeSite = found.culprit.step === emptied || step.entries.length > 0
+    return isWholeSite ? {...found, lost: {site: nameOfSite(step), isTorn: false}} : found
+  }
+  return undefined
+}
+
+async function onOneNode({state, violation: {nodes = []}}: Failure, probe: Probe): Promise<CrashState> {
+  const harmed = nodes.find(node => state.losses.has(node))
+  if (harmed === undefined) return state
+  const alone = keeping(state, ({node}) => node !== harmed)
+  return (await fails(probe, alone)) ? alone : state
+}
+
+function sitesOf(state: CrashState): string[] {
+  return [...new Set(lostSteps(state).map(({step}) => nameOfSite(step)))]
+}
+
+/** Halves the sites that are lost, for as long as one half does harm alone. */
+async function withFewerSites(state: CrashState, probe: Probe): Promise<CrashState> {
+  const sites = sitesOf(state)
+  if (sites.length < 2) return state
+  for (const half of [sites.slice(0, sites.length / 2), sites.slice(sites.length / 2)]) {
+    const smaller = keeping(state, ({step}) => half.includes(nameOfSite(step)))
+    if (await fails(probe, smaller)) return withFewerSites(smaller, probe)
+  }
+  return state
+}
+
+/** Lets more and more of the lost operations survive, oldest first. The one that ends the harm is guilty. */
+async function isolate(
+  state: CrashState,
+  probe: Probe,
+): Promise<{state: CrashState; control: CrashState; guilty: LostStep}> {
+  const lost = lostSteps(state)
+  // Whether one surviving copy saves a record depends on the election, so several nodes are treated alike.
+  const isOneUnit = state.losses.size > 1 || lost.every(({step}) => step.inode === lost[0].step.inode)
+  if (isOneUnit && sitesOf(state).length === 1) return {state, control: asKill(state), guilty: lost[0]}
+  const keepingFirst = (count: number): CrashState => {
+    const kept = new Set(lost.slice(0, count).map(({step}) => step))
+    return keeping(state, ({step}) => kept.has(step))
+  }
+  let [harmful, harmless] = [0, lost.length]
+  while (harmless - harmful > 1) {
+    const count = (harmful + harmless) >> 1
+    if (await fails(probe, keepingFirst(count))) harmful = count
+    else harmless = count
+  }
+  return {state: keepingFirst(harmful), control: keepingFirst(harmless), guilty: lost[harmful]}
+}

@@ -1,0 +1,94 @@
+// Puts a crash state into words: its headline, the operations around it, and what it has lost.
+import {nodeNames} from '../../base/node-names.ts'
+import {formatCount} from '../../base/units.ts'
+import type {OperationAtCrash} from '../../contracts/crash-search.ts'
+import {some} from '../../judge/words.ts'
+import type {Culprit} from '../diagnosis/causes.ts'
+import type {Step} from '../model/disk-history.ts'
+import {isTorn, type Remainder} from '../model/power-loss.ts'
+import {describeOperation, shownPath, siteOf} from '../trace/sites.ts'
+import {type CrashState, cutOf, firstCrashOf, isCleanStop} from '../trace/timeline.ts'
+
+/** `kill after rename of manifest, during writes`. It names the guilty operation, or else the last one. */
+export function describeState(state: CrashState, culprit?: Culprit): string {
+  if (!culprit && isCleanStop(state)) return 'restart after a clean stop'
+  const {timeline, losses} = state
+  const {injected} = timeline
+  const fault = losses.size > 0 ? 'power loss' : 'kill'
+  const at = (step: Step, of = timeline): string => {
+    const {call, file} = siteOf(step.operation)
+    return `${call} of ${file}, during ${of.phaseOf(step)}`
+  }
+  const describe = (): string => {
+    if (injected?.fault === 'error' && (!culprit || culprit.step.operation.isInjected))
+      return `error in ${at(injected.step, injected.source)}, then a ${fault}`
+    if (injected?.fault === 'all-nodes')
+      return `${fault} of each node after ${culprit ? at(culprit.step) : at(injected.step, injected.source)}`
+    const step = culprit?.step ?? state.step
+    if (!step) return `${fault} before the first file operation`
+    return `${fault} ${step.index < cutOf(state, state.node) ? 'after' : 'before'} ${at(step)}`
+  }
+  return firstCrashOf(state) ? `${describe()} from a first crash` : describe()
+}
+
+/** The operations near the crash and near the guilty one, and the first few that were lost. */
+export function operationsAround(state: CrashState, guilty: Step | undefined, distance: number): OperationAtCrash[] {
+  const {steps} = state.timeline.disk(state.node)
+  const [cut, loss] = [cutOf(state, state.node), state.losses.get(state.node)]
+  const around = (index: number, reach: number): Step[] => steps.slice(Math.max(0, index - reach), index + reach)
+  const half = Math.floor(distance / 2)
+  const ofCause = guilty ? [...around(guilty.index, half), guilty] : []
+  const shown = new Set([...around(cut, distance), ...ofCause, ...[...(loss?.keys() ?? [])].slice(0, half)])
+  const outcomeOf = (step: Step): OperationAtCrash['outcome'] => {
+    const remainder = loss?.get(step)
+    if (step.index >= cut) return 'later'
+    if (step.operation.isInjected) return 'failed'
+    if (remainder) return isTorn(remainder) ? 'torn' : 'discarded'
+    if (step.failedAt < cut) return loss ? 'discarded' : 'kept'
+    return step.durableAt < cut ? 'durable' : 'kept'
+  }
+  return [...shown]
+    .sort((a, b) => a.index - b.index)
+    .map(step => ({
+      index: step.index,
+      call: siteOf(step.operation).call,
+      path: shownPath(step.operation.path || step.operation.to),
+      text: describeOperation(step.operation),
+      outcome: outcomeOf(step),
+      ...(step === guilty && {isCause: true as const}),
+    }))
+}
+
+/** The same as lines of text. */
+export function traceLines(state: CrashState, guilty: Step | undefined, distance: number): string[] {
+  const prefix = state.cuts.size > 1 ? `n${state.node} ` : ''
+  return operationsAround(state, guilty, distance).flatMap(({index, text, outcome}, at, all) => {
+    const marks = [
+      (outcome === 'discarded' || outcome === 'torn') && outcome,
+      index === cutOf(state, state.node) - 1 && 'crash',
+    ]
+    const mark = marks.some(Boolean) ? `   <- ${marks.filter(Boolean).join(', ')}` : ''
+    return [...(at > 0 && index > all[at - 1].index + 1 ? ['…'] : []), `${prefix}${text}${mark}`]
+  })
+}
+
+export function describeLosses(state: CrashState): string[] {
+  const {timeline, losses, node} = state
+  const disk = timeline.disk(node)
+  const failed = disk.steps.filter(step => step.failedAt < cutOf(state, node) && losses.has(node))
+  const lost = [...(losses.get(node) ?? [])].map(([step, remainder]) => describeLoss(step, remainder))
+  const others = [...losses.keys()].filter(other => other !== node)
+  return [
+    ...failed.slice(-1).map(step => `the pages of ${describeOperation(step.operation)}`),
+    ...(lost.length > 0 ? [some([...new Set(lost)])] : []),
+    ...(others.length > 0 ? [`${lost.length > 0 ? 'the same' : 'unsynced changes'} on ${nodeNames(others)}`] : []),
+    ...(disk.mapped.size > 0 ? ['changes to mapped files since their last sync'] : []),
+  ]
+}
+
+function describeLoss({operation}: Step, remainder: Remainder): string {
+  if (!isTorn(remainder)) return describeOperation(operation, {brief: true})
+  const {from, to, keepsSize} = remainder
+  const part = `${from > operation.at ? 'the first' : 'the last'} ${formatCount(operation.length - (to - from))} bytes`
+  return `${from === to ? 'the data' : part} of ${describeOperation(operation)}${keepsSize ? ', with its length kept' : ''}`
+}

@@ -1,0 +1,195 @@
+// The bugs that a search has found, and the failures that wait for a diagnosis. Both are kept out of further states.
+import type {CrashSelector} from '../../contracts/crash-search.ts'
+import type {FileSystemModel} from '../../contracts/power-loss.ts'
+import {culprit, keyOf} from '../diagnosis/causes.ts'
+import type {Diagnosis} from '../diagnosis/diagnose.ts'
+import type {Hypothesis} from '../diagnosis/hypothesis.ts'
+import {fileSystemsAllowing, type LostStep} from '../model/crash-state.ts'
+import {nameOfSite} from '../model/power-loss.ts'
+import {matchesSite} from '../plan/plan.ts'
+import type {Crash, Series} from '../plan/task.ts'
+import {type Failure, type Scope, type Subject, symptomOf, type Violation} from '../subject.ts'
+import {siteName, siteOf} from '../trace/sites.ts'
+import {type CrashState, firstCrashOf} from '../trace/timeline.ts'
+
+/** A failure that has not been diagnosed. */
+export interface Suspect extends Failure {
+  subject: Subject
+  scope: Scope
+  crash: Crash
+  /** Absent for the restart after the clean stop. */
+  series?: Series
+}
+
+export interface Finding extends Diagnosis, Pick<Suspect, 'subject' | 'scope'> {
+  fileSystems: FileSystemModel[]
+  /** It may come from changes to mapped files that the trace does not show. */
+  isUnconfirmed?: boolean
+}
+
+/** A fault is no longer tried at a site once it has shown known bugs there so often. */
+const DUPLICATES_MAX = 2
+
+export class Findings {
+  readonly suspects = new Set<Suspect>()
+  readonly #fileSystem: FileSystemModel
+  readonly #only: CrashSelector | undefined
+  readonly #byKey = new Map<string, Finding>()
+  /** The losses that are known to do harm. */
+  readonly #harmful: Array<NonNullable<Hypothesis['lost']> & {key: string; isWarning: boolean}> = []
+  /** The symptoms of the bugs whose harm lasts, and the workloads that have failed with no better explanation. */
+  readonly #lasting = {symptoms: new Set<string>(), workloads: new Set<string>()}
+  readonly #duplicates = new Map<string, number>()
+
+  constructor(fileSystem: FileSystemModel, only?: CrashSelector) {
+    this.#fileSystem = fileSystem
+    this.#only = only
+  }
+
+  /** The findings, and one undiagnosed failure for each symptom that none of them has. Warnings come last. */
+  get all(): Finding[] {
+    const all = [...this.#byKey.values()]
+    for (const suspect of this.suspects) {
+      const fileSystems = fileSystemsAllowing(suspect.state)
+      const finding: Finding = {...suspect, fileSystems, repeats: {tried: 1, failed: 1}, undecided: 'no time'}
+      if (!all.some(other => this.#standsFor(other, finding))) all.push(finding)
+    }
+    return all.sort((a, b) => Number(this.#isWarning(a)) - Number(this.#isWarning(b)))
+  }
+
+  get hasFailure(): boolean {
+    return [...this.#byKey.values()].some(one => !this.#isWarning(one) && !one.isUnconfirmed)
+  }
+
+  get warnings(): number {
+    return [...this.#byKey.values()].filter(one => this.#isWarning(one)).length
+  }
+
+  /** Why a finding does not fail the run; undefined if it does. */
+  whyWarning(finding: Finding): 'other file system' | 'other bug' | undefined {
+    if (!finding.fileSystems.includes(this.#fileSystem)) return 'other file system'
+    return this.#only?.finding && !isExpected(finding, this.#only) ? 'other bug' : undefined
+  }
+
+  isPossible(state: CrashState): boolean {
+    return fileSystemsAllowing(state).includes(this.#fileSystem)
+  }
+
+  hasSymptomOf(failure: Failure): boolean {
+    return [...this.#byKey.values()].some(one => symptomOf(one) === symptomOf(failure) && !this.#isWarning(one))
+  }
+
+  /** Does the run fail already, with this symptom? */
+  hasSeen(violation: Violation): boolean {
+    return this.all.some(one => symptomOf(one) === symptomOf({violation}) && !this.#isWarning(one))
+  }
+
+  /** A bug whose harm lasts shows in every later state, so no diagnosis could see past it. */
+  isExplained(failure: Failure): boolean {
+    return this.#lasting.symptoms.has(symptomOf(failure))
+  }
+
+  /** False also if this state shows a known bug more convincingly than before. */
+  isKnown(diagnosis: Diagnosis | Hypothesis): boolean {
+    const known = this.#byKey.get(this.#keyOf(diagnosis))
+    return known !== undefined && !known.isUnconfirmed && this.#weightOf(known.state) <= this.#weightOf(diagnosis.state)
+  }
+
+  add(finding: Finding): void {
+    const [key, isWarning] = [this.#keyOf(finding), !this.isPossible(finding.state)]
+    if (!this.isKnown(finding)) this.#byKey.set(key, finding)
+    if (finding.lost) this.#harmful.push({...finding.lost, key, isWarning})
+    const {culprit: found, violation} = finding
+    if (this.#isWarning(finding) || (found && found.cause !== 'not-recovered')) return
+    if (found) this.#lasting.symptoms.add(symptomOf(finding))
+    if (violation.workload) this.#lasting.workloads.add(violation.workload)
+  }
+
+  /** Would this loss only show a known bug again? One that has given a warning is still tried on the real model. */
+  spares({step, isTorn}: LostStep, {isWarning = false}: Partial<Series>): boolean {
+    if (this.#harmful.length === 0) return false
+    const [site, ofDirectory] = [
+      nameOfSite(step),
+      step.entries.length > 0 && keyOf(culprit('directory-not-synced', step)),
+    ]
+    return this.#harmful.some(
+      known =>
+        (isWarning || !known.isWarning) &&
+        (known.key === ofDirectory || (known.site === site && (isTorn || !known.isTorn))),
+    )
+  }
+
+  /** Records that a series has shown a bug that cannot be left out of its further states. */
+  noteFailure(series: Series): void {
+    this.#duplicates.set(groupOf(series), (this.#duplicates.get(groupOf(series)) ?? 0) + 1)
+  }
+
+  /** Returns a test for the series that wait for a diagnosis, or would only show known bugs again. */
+  setAside(): (series: Series) => boolean {
+    const groups = new Set([...this.suspects].flatMap(({series}) => (series ? groupOf(series) : [])))
+    if (!this.#only?.finding)
+      for (const [group, count] of this.#duplicates) if (count >= DUPLICATES_MAX) groups.add(group)
+    return series => groups.size > 0 && groups.has(groupOf(series))
+  }
+
+  /** The workloads that fail wherever the crash is. */
+  get skippedWorkloads(): string[] {
+    const waiting = [...this.suspects].flatMap(({violation, series}) =>
+      series?.isWarning ? [] : (violation.workload ?? []),
+    )
+    return [
+      ...new Set([...this.#lasting.workloads, ...waiting.filter((name, at) => waiting.indexOf(name) < at)]),
+    ].sort()
+  }
+
+  #isWarning(finding: Finding): boolean {
+    return this.whyWarning(finding) !== undefined
+  }
+
+  #standsFor(known: Finding, other: Finding): boolean {
+    return symptomOf(known) === symptomOf(other) && (!this.#isWarning(known) || this.#isWarning(other))
+  }
+
+  /** One cause is one finding. Without a cause, one symptom is. */
+  #keyOf(diagnosis: Diagnosis | Hypothesis): string {
+    const {culprit: found} = diagnosis
+    if (!found) return symptomOf(diagnosis as Diagnosis)
+    const aliases = (SAME_BUG.find(causes => causes.includes(found.cause)) ?? []).map(cause => keyOf({...found, cause}))
+    return aliases.find(key => this.#byKey.has(key)) ?? keyOf(found)
+  }
+
+  /** Lower for a state that needs less to happen. */
+  #weightOf(state: CrashState): number {
+    const needs = [!this.isPossible(state), firstCrashOf(state), state.timeline.injected, state.losses.size > 0]
+    return needs.reduce<number>((weight, isNeeded) => 2 * weight + Number(Boolean(isNeeded)), 0)
+  }
+}
+
+/** Causes that one fix removes, if they concern the same file. */
+const SAME_BUG: ReadonlyArray<ReadonlyArray<Hypothesis['culprit']['cause']>> = [
+  ['created-in-place', 'rewritten-in-place'],
+  ['acknowledged-before-write', 'not-synced'],
+]
+
+function groupOf({site, fault, timeline, isWarning = false}: Series): string {
+  return [siteName(site), fault, timeline.origin !== undefined, isWarning].join('|')
+}
+
+/** A regression test ignores only a failure that has been shown to have another cause. */
+function isExpected({culprit: found, violation}: Finding, only: CrashSelector): boolean {
+  const {cause, harm} = only.finding ?? {}
+  if (!found || (cause === undefined && violation.harm === harm)) return true
+  const site = siteOf(found.step.operation)
+  const isSameCause =
+    found.cause === cause || SAME_BUG.some(all => all.includes(found.cause) && all.some(one => one === cause))
+  // An incomplete fix has the same harm from the same operation, or from the rename that has replaced it.
+  const isIncompleteFix = violation.harm === harm && (matchesSite(only, site) || site.kind === 'rename')
+  return (
+    (site.file === only.file && (isSameCause || isIncompleteFix)) ||
+    (isSameCause && cause === 'directory-not-synced' && found.file === directoryOf(only.file))
+  )
+}
+
+function directoryOf(file = ''): string {
+  return file.includes('/') ? file.slice(0, file.lastIndexOf('/')) : 'data'
+}

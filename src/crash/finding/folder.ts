@@ -1,0 +1,81 @@
+// Writes what a maintainer needs of a finding: its disks, its evidence, a bug report, and a lab.
+import {mkdirSync, rmSync, writeFileSync} from 'node:fs'
+import {basename, dirname, join} from 'node:path'
+import {codeBlock, text} from '../../base/markdown-text.ts'
+import type {KnownFinding} from '../../contracts/crash-search.ts'
+import {CAUSES, describeCause} from '../diagnosis/causes.ts'
+import {writeImage} from '../model/image-files.ts'
+import {disksAfter, firstCrashOf} from '../trace/timeline.ts'
+import {describeLosses, describeState, traceLines} from './describe.ts'
+import type {Finding} from './findings.ts'
+import {selectorOf} from './selector.ts'
+import {describeFileSystems, describeRepeats} from './verdict.ts'
+
+const OPERATIONS_AROUND = 8
+
+/** The lab is written beside the folder, as `DIR.ts`. */
+export function writeFinding(finding: Finding, dir: string, rerun: string, known: KnownFinding | undefined): void {
+  const files = {...finding.evidence(), ...finding.subject.program.files, 'report.md': bugReport(finding, rerun, known)}
+  for (const [name, contents] of Object.entries(files)) {
+    mkdirSync(dirname(join(dir, name)), {recursive: true, mode: 0o700})
+    writeFileSync(join(dir, name), contents, {mode: name.endsWith('.sh') ? 0o700 : 0o600})
+  }
+  writeFileSync(`${dir}.ts`, labSource(basename(dir), finding), {mode: 0o600})
+  for (const [node, disk] of disksAfter(finding.state)) {
+    mkdirSync(join(dir, `n${node}`), {recursive: true, mode: 0o700})
+    writeImage(disk.current, join(dir, `n${node}`))
+  }
+}
+
+export function removeFinding(dir: string): void {
+  for (const path of [dir, `${dir}.ts`]) rmSync(path, {recursive: true, force: true})
+}
+
+function bugReport(finding: Finding, rerun: string, known: KnownFinding | undefined): string {
+  const {state, violation, culprit, subject} = finding
+  const [first, losses] = [firstCrashOf(state), describeLosses(state)]
+  const paragraphs = [
+    `# ${text(`${describeState(state, culprit)}: ${violation.message}`)}`,
+    '## What happens',
+    text(
+      `This crash state ${describeRepeats(finding)}. It is ${describeFileSystems(finding).replace(/^only/, 'possible only')}.`,
+    ),
+    known && text(`It matches a known bug: ${known.title}.`),
+    first && text(`The program was recovering from a first crash: ${describeState(first)}.`),
+    'The file operations around the crash:',
+    codeBlock(traceLines(state, culprit?.step, OPERATIONS_AROUND)),
+    losses.length > 0 && `The disk lacks:\n\n${losses.map(loss => `- ${text(loss)}`).join('\n')}`,
+    violation.output?.length && `The program then prints:\n\n${codeBlock(violation.output)}`,
+    culprit && `## Cause\n\n${text(describeCause(culprit))}.`,
+    culprit && text(`Suggested fix: ${CAUSES[culprit.cause].advice}.`),
+    '## Program and settings',
+    codeBlock(subject.program.summary),
+    '## How to reproduce it',
+    subject.program.instructions,
+    'With chronik, this test traces the program again and repeats the crash. It passes once the bug is fixed.',
+    codeBlock([rerun]),
+  ]
+  return `${paragraphs.filter(Boolean).join('\n\n')}\n`
+}
+
+function labSource(name: string, finding: Finding): string {
+  return `import {lab} from 'chronik/lab'
+
+export default lab(
+  {name: '${name}', proves: 'The program recovers from this crash.', cluster: {nodes: ${finding.subject.program.nodes}}, damages: true},
+  ({crashStates, step}) =>
+    step(${JSON.stringify(describeState(finding.state, finding.culprit))}, () =>
+      crashStates.check(${literal(selectorOf(finding), '      ')}),
+    ),
+)
+`
+}
+
+/** An object as source code, with one field on each line. */
+function literal(value: unknown, indent: string): string {
+  if (Array.isArray(value)) return `[${value.map(item => literal(item, indent)).join(', ')}]`
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value)
+  const fields = Object.entries(value).filter(([, field]) => field !== undefined)
+  const lines = fields.map(([name, field]) => `${indent}  ${name}: ${literal(field, `${indent}  `)},\n`)
+  return lines.length === 0 ? '{}' : `{\n${lines.join('')}${indent}}`
+}

@@ -1,0 +1,27 @@
+// Recognises the bugs that docs/findings.md lists. That marks a finding, and never changes its verdict.
+import type {KnownFinding} from '../../contracts/crash-search.ts'
+import {pathMatcher} from '../trace/sites.ts'
+import type {Timeline} from '../trace/timeline.ts'
+import type {Finding} from './findings.ts'
+
+export function knownAs(
+  {state, culprit, violation}: Finding,
+  table: readonly KnownFinding[],
+): KnownFinding | undefined {
+  const matches = ({causes, file, workload, anomalies}: KnownFinding): boolean =>
+    (!causes || causes.includes(culprit?.cause ?? '')) &&
+    (!file || (culprit !== undefined && pathMatcher(file)(culprit.step.operation))) &&
+    (!workload || workload === violation.workload) &&
+    (!anomalies || violation.anomalies?.every(kind => anomalies.includes(kind)) === true)
+  return table.find(known => matches(known) && writes(firstRunOf(state.timeline), known.programWrites))
+}
+
+function firstRunOf(timeline: Timeline): Timeline {
+  const earlier = timeline.injected?.source ?? timeline.origin?.timeline
+  return earlier ? firstRunOf(earlier) : timeline
+}
+
+function writes({disks}: Timeline, pattern: string): boolean {
+  const matches = pathMatcher(pattern)
+  return [...disks.values()].some(({steps}) => steps.some(({operation}) => matches(operation)))
+}

@@ -1,0 +1,64 @@
+// Keeps the folders of a search's findings up to date while it runs, so that they outlast a process that dies.
+import {existsSync} from 'node:fs'
+import {join} from 'node:path'
+import {systemCode} from '../../base/errors.ts'
+import {CRASH_STATES_DIR, type KnownFinding} from '../../contracts/crash-search.ts'
+import type {Violation} from '../subject.ts'
+import type {Finding, Findings} from './findings.ts'
+import {removeFinding, writeFinding} from './folder.ts'
+import {knownAs} from './known.ts'
+import {type TitledJudgement, verdictOf} from './verdict.ts'
+
+export interface ReporterOptions {
+  runDir: string
+  known: readonly KnownFinding[]
+  /** The command that runs a lab. */
+  rerun(lab: string): string
+}
+
+interface Saved {
+  violation: Violation
+  undecided: Finding['undecided']
+  path: string
+  verdict: TitledJudgement
+}
+
+export class FindingReporter {
+  readonly #findings: Findings
+  readonly #options: ReporterOptions
+  readonly #saved: Saved[] = []
+
+  constructor(findings: Findings, options: ReporterOptions) {
+    this.#findings = findings
+    this.#options = options
+  }
+
+  /** Writes what has changed, and returns all verdicts. */
+  update(): TitledJudgement[] {
+    const {all} = this.#findings
+    const isCurrent = ({violation, undecided}: Saved, at: number): boolean =>
+      violation === all[at]?.violation && undecided === all[at].undecided
+    const changed = this.#saved.findIndex((saved, at) => !isCurrent(saved, at))
+    for (const {path} of changed < 0 ? [] : this.#saved.splice(changed)) removeFinding(path)
+    for (const finding of all.slice(this.#saved.length)) this.#saved.push(this.#save(finding, this.#saved.length + 1))
+    return this.#saved.map(({verdict}) => verdict)
+  }
+
+  #save(finding: Finding, number: number): Saved {
+    const dir = `${CRASH_STATES_DIR}/${number}-${finding.culprit?.cause ?? 'crash'}`
+    const path = join(this.#options.runDir, dir)
+    // A lab may search more than once.
+    if (existsSync(path)) return this.#save(finding, number + 1)
+    const [known, rerun] = [knownAs(finding, this.#options.known), this.#options.rerun(`${path}.ts`)]
+    let saved: {dir: string; rerun: string} | undefined = {dir, rerun}
+    try {
+      writeFinding(finding, path, rerun, known)
+    } catch (error) {
+      // A full disk must not cost the verdict.
+      if (systemCode(error) === undefined) throw error
+      saved = undefined
+    }
+    const verdict = verdictOf(finding, {known, saved, whyWarning: this.#findings.whyWarning(finding)})
+    return {violation: finding.violation, undecided: finding.undecided, path, verdict}
+  }
+}

@@ -1,0 +1,38 @@
+// Describes a finding by sites, so that its lab finds the same crash in a new trace.
+import type {CrashFault, CrashSelector, ExpectedFinding} from '../../contracts/crash-search.ts'
+import {DEFAULT_FILE_SYSTEM} from '../../contracts/power-loss.ts'
+import {nameOfSite} from '../model/power-loss.ts'
+import {neighboursOf} from '../plan/regression.ts'
+import {siteOf} from '../trace/sites.ts'
+import {type CrashState, isCleanStop} from '../trace/timeline.ts'
+import type {Finding} from './findings.ts'
+
+export function faultOf({timeline, losses}: CrashState): CrashFault {
+  return timeline.injected?.fault ?? (losses.size > 0 ? 'power-loss' : 'kill')
+}
+
+export function selectorOf(finding: Finding): CrashSelector {
+  const {state, culprit, lost, violation, scope, fileSystems} = finding
+  const {origin} = state.timeline
+  const {harm} = violation
+  const after = origin && (isCleanStop(origin) ? {} : selectorOfState(origin, {harm}))
+  const fileSystem = fileSystems.includes(DEFAULT_FILE_SYSTEM) ? undefined : fileSystems.at(-1)
+  const expected = {harm, cause: culprit?.cause, lost: lost?.site, writes: scope.writes, fileSystem, after}
+  return !culprit && isCleanStop(state) ? {finding: {harm}} : selectorOfState(state, expected, culprit?.step)
+}
+
+function selectorOfState(state: CrashState, expected: ExpectedFinding, guilty?: CrashState['step']): CrashSelector {
+  const {injected} = state.timeline
+  const [timeline, {node, step}] = [injected?.source ?? state.timeline, injected ?? state]
+  if (!step) return {finding: expected}
+  const {call, file} = siteOf((guilty ?? step).operation)
+  const variant = state.losses.size > 0 ? state.variant : undefined
+  const finding = {
+    ...expected,
+    lost: variant && (expected.lost ?? ('site' in variant ? variant.site : undefined)),
+    variant: variant?.loses,
+    crashAt: guilty && nameOfSite(guilty) !== nameOfSite(step) ? nameOfSite(step) : undefined,
+    between: neighboursOf(timeline, {node, step}),
+  }
+  return {call, file, during: timeline.phaseOf(step), fault: faultOf(state), finding}
+}

@@ -1,0 +1,94 @@
+// Presents a finding as a verdict.
+import type {CrashFinding, KnownFinding} from '../../contracts/crash-search.ts'
+import {fail, type Judgement, unknown, type VerdictLine} from '../../judge/verdict.ts'
+import {CAUSES, describeCause} from '../diagnosis/causes.ts'
+import {siteOf} from '../trace/sites.ts'
+import {firstCrashOf, isCleanStop} from '../trace/timeline.ts'
+import {describeLosses, describeState, operationsAround, traceLines} from './describe.ts'
+import type {Finding, Findings} from './findings.ts'
+import {selectorOf} from './selector.ts'
+
+/** How many operations are shown on each side of the crash. */
+const DISTANCE = {terminal: 3, report: 10}
+
+const UNDECIDED = {
+  intermittent: 'no cause is given, because it does not fail every time',
+  'not isolated': 'no single file operation was shown to cause it',
+  'no time': 'the search ended before its diagnosis',
+} as const
+
+export interface TitledJudgement {
+  title: string
+  judgement: Judgement
+}
+
+export interface Presentation {
+  known?: KnownFinding
+  whyWarning?: ReturnType<Findings['whyWarning']>
+  /** Its folder, relative to that of the run, and the command for its lab. */
+  saved?: {dir: string; rerun: string}
+}
+
+export function verdictOf(finding: Finding, {known, whyWarning, saved}: Presentation): TitledJudgement {
+  const {state, violation, culprit, repeats, fileSystems} = finding
+  const first = firstCrashOf(state)
+  const hasCrash = culprit !== undefined || !isCleanStop(state)
+  const lines = [
+    ...labelled('first', first && [describeState(first)]),
+    ...labelled('trace', hasCrash ? traceLines(state, culprit?.step, DISTANCE.terminal) : []),
+    ...labelled('lost', hasCrash ? describeLosses(state) : []),
+    ...labelled('log', violation.output),
+    ...labelled('cause', culprit && [describeCause(culprit)]),
+    ...labelled('fix', culprit && [CAUSES[culprit.cause].advice]),
+    ...labelled('where', [describeFileSystems(finding)]),
+    ...labelled('known', known && [`${known.title}; see docs/findings.md`]),
+    ...labelled('note', whyWarning && [describeWarning(whyWarning, finding)]),
+    ...labelled('state', [describeRepeats(finding)]),
+    ...labelled('files', saved && [`its disks, output and bug report are in ${saved.dir}, beside this lab:`]),
+    ...labelled('see', saved && [saved.rerun]),
+  ]
+  const site = culprit && siteOf(culprit.step.operation)
+  const crash: CrashFinding = {
+    cause: culprit?.cause,
+    call: site?.call,
+    file: site?.file,
+    isPossibleOnExt4: fileSystems.includes('ext4'),
+    selector: selectorOf(finding),
+    harm: violation.harm,
+    fileSystems,
+    repeats,
+    known: known?.id,
+    dir: saved?.dir,
+    node: state.node,
+    operations: hasCrash ? operationsAround(state, culprit?.step, DISTANCE.report) : [],
+  }
+  const title = describeState(state, culprit)
+  const parts = {expected: 'the program recovers', seen: violation.message, nodes: violation.nodes, lines}
+  const failed = {...fail({...parts, because: culprit && describeCause(culprit)}), crash}
+  if (whyWarning) return {title, judgement: {...failed, result: 'not applicable', warning: true}}
+  if (finding.isUnconfirmed) {
+    const because = 'a real kill did not repeat it, and the trace does not show every change to mapped files'
+    return {title, judgement: {...unknown({...parts, because}), crash}}
+  }
+  const loss = violation.harm === 'loss' ? {loss: {permitted: false, summary: violation.message}} : {}
+  return {title, judgement: {...failed, ...loss}}
+}
+
+function labelled(label: string, texts: readonly string[] = []): VerdictLine[] {
+  return texts.map((text, at) => ({label: at === 0 ? label : '', text}))
+}
+
+export function describeFileSystems({fileSystems}: Finding): string {
+  const real = fileSystems.filter(model => model !== 'posix').map(model => (model === 'xfs' ? 'XFS' : model))
+  return real.length > 0 ? `possible on ${real.join(' and ')}` : 'only where nothing beyond POSIX is guaranteed'
+}
+
+function describeWarning(why: NonNullable<Presentation['whyWarning']>, {fileSystems}: Finding): string {
+  return why === 'other bug'
+    ? 'this is another bug than the one that the lab tests; it fails verify crash-points'
+    : `it fails the run with --file-system ${fileSystems.at(-1)}`
+}
+
+export function describeRepeats({repeats: {failed, tried}, undecided}: Finding): string {
+  return `fails ${failed} of ${tried}${undecided ? `; ${UNDECIDED[undecided]}` : ', and passes without the cause'}`
+}

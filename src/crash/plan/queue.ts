@@ -1,0 +1,93 @@
+// Decides which task runs next: breadth first, so that every site gets a fault before any gets a second context.
+import type {Coverage} from '../check/coverage.ts'
+import {siteName} from '../trace/sites.ts'
+import type {Series, Task} from './task.ts'
+
+/** Added to a rank each time that the number of tasks of its kind at its site doubles. */
+const RANK_PER_DOUBLING = 0.7
+
+/** The series of one kind at one site, in all timelines. */
+interface Family {
+  runs: number
+  penalty: number
+}
+
+/** What the queues of all workers have in common, so that none repeats the work of another. */
+export class SharedProgress {
+  readonly claimed = new Set<string>()
+  readonly families = new Map<string, Family>()
+  readonly running = new Map<Series, Family>()
+}
+
+export class TaskQueue {
+  readonly #shared: SharedProgress
+  readonly #coverage: Coverage
+  readonly #entries: Array<{series: Series; family: Family}> = []
+
+  constructor(shared: SharedProgress, coverage: Coverage) {
+    this.#shared = shared
+    this.#coverage = coverage
+  }
+
+  get series(): Series[] {
+    return this.#entries.map(({series}) => series)
+  }
+
+  add(all: readonly Series[]): void {
+    const {families} = this.#shared
+    for (const series of all) {
+      const name = [series.kind, siteName(series.site), series.timeline.origin !== undefined].join('|')
+      const family = families.get(name) ?? {runs: 0, penalty: 0}
+      families.set(name, family)
+      this.#coverage.expect(series)
+      this.#entries.push({series, family})
+    }
+  }
+
+  /** Does it give its site a fault that a pass needs, and that no worker has tried or is trying? */
+  isRequired(series: Series): boolean {
+    if (!series.covers || !this.#coverage.isMissing(series)) return false
+    const running = [...this.#shared.running.keys()]
+    return !running.some(({site, fault}) => fault === series.fault && siteName(site) === siteName(series.site))
+  }
+
+  /** The best task of the series that the first test accepts, or else of those that the next one does. */
+  next(tests: ReadonlyArray<(series: Series) => boolean>): {series: Series; task: Task} | undefined {
+    const entries = this.#entries.sort((a, b) => a.series.rank + a.family.penalty - b.series.rank - b.family.penalty)
+    for (const accepts of tests)
+      for (let at = 0; at < entries.length; at++) {
+        const {series, family} = entries[at]
+        if (!accepts(series)) continue
+        const task = this.#claim(series)
+        if (task) {
+          addRuns(family, 1)
+          this.#shared.running.set(series, family)
+          return {series, task}
+        }
+        entries.splice(at--, 1)
+      }
+    return undefined
+  }
+
+  /** A task that had nothing new to check does not delay its series. */
+  finish(series: Series, hasWorked: boolean): void {
+    const family = this.#shared.running.get(series)
+    this.#shared.running.delete(series)
+    if (family && !hasWorked) addRuns(family, -1)
+  }
+
+  #claim({tasks}: Series): Task | undefined {
+    const {claimed} = this.#shared
+    for (let next = tasks.next(); !next.done; next = tasks.next())
+      if (!claimed.has(next.value.key)) {
+        claimed.add(next.value.key)
+        return next.value
+      }
+    return undefined
+  }
+}
+
+function addRuns(family: Family, runs: number): void {
+  family.runs += runs
+  family.penalty = RANK_PER_DOUBLING * Math.log2(1 + family.runs)
+}

@@ -1,0 +1,60 @@
+// What the workers of one search share.
+import {Budget} from './budget.ts'
+import {Coverage} from './check/coverage.ts'
+import type {Culprit} from './diagnosis/causes.ts'
+import {Findings} from './finding/findings.ts'
+import type {Selection} from './plan/plan.ts'
+import {SharedProgress} from './plan/queue.ts'
+import type {PlanOptions} from './plan/task.ts'
+
+export interface SearchOptions extends PlanOptions, Selection {
+  signal: AbortSignal
+  /** The user's time limit. */
+  forMs?: number
+  /** The first bug ends the search. */
+  failFast?: boolean
+}
+
+export class SearchState {
+  readonly options: SearchOptions
+  readonly budget: Budget
+  readonly findings: Findings
+  readonly coverage = new Coverage()
+  readonly progress = new SharedProgress()
+  /** The suspicious patterns that were tried. */
+  readonly suspicions = new Map<string, Culprit>()
+  /** The diagnoses that are running, by symptom. */
+  readonly diagnoses = new Map<string, Promise<unknown>>()
+  /** For each state whose check gave no verdict, the reason. */
+  readonly unknown: string[] = []
+  readonly skippedWorkloads = new Set<string>()
+  readonly counts = {
+    states: 0,
+    /** Tasks that had a new state to check. */
+    tasks: 0,
+    /** States that timed out once, and not when they were repeated. */
+    slow: 0,
+    /** Recoveries that were wanted for a second crash, by whether their trace rebuilt the disks. */
+    exactRecoveries: 0,
+    inexactRecoveries: 0,
+  }
+  /** Tasks were left when the time was over. */
+  isCutShort = false
+  isStopped = false
+  workers = 1
+
+  /** `spentMs`: what the first trace has taken. */
+  constructor(options: SearchOptions, spentMs = 0, now = (): number => performance.now()) {
+    this.options = options
+    this.budget = new Budget(options.forMs, spentMs, now)
+    this.findings = new Findings(options.fileSystem, options.only)
+  }
+
+  get endsAtFirstBug(): boolean {
+    return this.options.failFast === true || this.options.only !== undefined
+  }
+
+  get isOver(): boolean {
+    return this.isStopped || this.options.signal.aborted || (this.endsAtFirstBug && this.findings.hasFailure)
+  }
+}

@@ -1,0 +1,202 @@
+// The entry point of the crash search: traces a subject, runs workers on several instances of it, and reports.
+// docs/crash-search-design.md explains the stages.
+import {freemem} from 'node:os'
+import {ChronikError} from '../base/errors.ts'
+import {formatDuration} from '../base/units.ts'
+import type {CrashCoverage, CrashSelector} from '../contracts/crash-search.ts'
+import {DEFAULT_FILE_SYSTEM} from '../contracts/power-loss.ts'
+import {cpusAllowed} from '../io/node/cpus-allowed.ts'
+import {given} from '../io/node/given-time.ts'
+import {type Judgement, notApplicable, pass, unknown} from '../judge/verdict.ts'
+import {count} from '../judge/words.ts'
+import {FindingReporter, type ReporterOptions} from './finding/reporter.ts'
+import type {TitledJudgement} from './finding/verdict.ts'
+import {nameOfSite} from './model/power-loss.ts'
+import {occurrencesOf} from './plan/regression.ts'
+import {type SearchOptions, SearchState} from './search-state.ts'
+import {type Subject, Untraceable} from './subject.ts'
+import {coverageOf, describeCoverage, judgeCoverage, notesOf} from './summary.ts'
+import type {Timeline} from './trace/timeline.ts'
+import {Worker} from './worker.ts'
+
+/** The run that a search is part of: the user's choices, and where its results go. */
+export interface SearchHost
+  extends ReporterOptions,
+    Pick<SearchOptions, 'signal' | 'forMs' | 'shard' | 'failFast'>,
+    Partial<Pick<SearchOptions, 'fileSystem'>> {
+  /** The number of workers. Default: what fits the CPUs and the memory. */
+  jobs?: number
+  judged(title: string, judgement: Judgement): void
+  note(text: string): void
+  time(name: string, ms: number): void
+  emit(
+    line:
+      | {say: 'progress' | 'waiting'; text: string}
+      | {say: 'extend'; ms: number}
+      | {say: 'search'; coverage: CrashCoverage; pending: TitledJudgement[]},
+  ): void
+}
+
+interface Traced {
+  subject: Subject
+  timeline: Timeline
+}
+
+const TRACED = 'every file operation is traced'
+const RECOVERS = 'the program recovers from each crash state'
+const TRACE_MS = 300_000
+const PROGRESS_MS = {terminal: 1_000, pipe: 30_000}
+const JOB_BYTES = 2 ** 31
+const JOBS_PER_CPU_MAX = 3
+/** The CPU use of an average recovery, relative to the first one, which has the most data. */
+const AVERAGE_LOAD = 0.6
+
+export class CrashSearch {
+  /** Observations for the report that are no verdicts. */
+  readonly notes: string[] = []
+  readonly #newSubject: () => Promise<Subject>
+  readonly #host: SearchHost
+  #first: Promise<Traced | undefined> | undefined
+  #traceMs = 0
+
+  constructor(newSubject: () => Promise<Subject>, host: SearchHost) {
+    this.#newSubject = newSubject
+    this.#host = host
+  }
+
+  /** False: the program cannot be traced, and a verdict says why. */
+  async trace(): Promise<boolean> {
+    this.#first ??= this.#traceFirst()
+    return (await this.#first) !== undefined
+  }
+
+  async check(only?: CrashSelector): Promise<void> {
+    await this.trace()
+    const first = await this.#first
+    if (!first) return
+    const {signal, forMs, shard, failFast, emit} = this.#host
+    const fileSystem = only?.finding?.fileSystem ?? this.#host.fileSystem ?? DEFAULT_FILE_SYSTEM
+    const options = {...first.subject.promise, signal, forMs, shard, failFast, only, fileSystem}
+    const search = new SearchState(options, this.#traceMs)
+    const reporter = new FindingReporter(search.findings, this.#host)
+    emit({say: 'extend', ms: 2 * search.budget.limitMs + TRACE_MS})
+    const stopProgress = this.#showProgress(search, reporter)
+    // An interrupted lab takes no verdict once its abort listeners have run.
+    const reportFindings = (): void => {
+      stopProgress()
+      for (const {title, judgement} of reporter.update()) this.#host.judged(title, judgement)
+      emit({say: 'search', coverage: coverageOf(search), pending: []})
+    }
+    signal.addEventListener('abort', reportFindings, {once: true})
+    try {
+      await this.#runWorkers(first, search)
+    } finally {
+      signal.removeEventListener('abort', reportFindings)
+      if (!signal.aborted) reportFindings()
+    }
+    if (!signal.aborted) this.#conclude(search)
+  }
+
+  async #traceFirst(): Promise<Traced | undefined> {
+    const {judged, note, emit} = this.#host
+    emit({say: 'extend', ms: TRACE_MS})
+    const beganMs = performance.now()
+    try {
+      const subject = await this.#newSubject()
+      const timeline = await subject.trace()
+      this.#traceMs = performance.now() - beganMs
+      const steps = [...timeline.disks.values()].flatMap(disk => disk.steps)
+      const used = new Set(steps.map(step => timeline.phaseOf(step)))
+      const phases = new Set(timeline.phases.map(({name}) => name).filter(name => used.has(name)))
+      const seen = `${count(steps.length, 'file operation')} at ${count(new Set(steps.map(nameOfSite)).size, 'site')}`
+      judged(TRACED, pass({expected: 'the trace rebuilds each disk', seen}))
+      note(`${seen}: ${[...phases].join(', ')}`)
+      return {subject, timeline}
+    } catch (error) {
+      if (error instanceof ChronikError && error.code === 'CHRONIK_NOT_APPLICABLE')
+        judged(TRACED, notApplicable(error.message))
+      else if (error instanceof Untraceable)
+        judged(
+          TRACED,
+          unknown({expected: 'a complete trace', seen: error.message, because: 'no crash state was tried'}),
+        )
+      else throw error
+      return undefined
+    }
+  }
+
+  async #runWorkers(first: Traced, search: SearchState): Promise<void> {
+    const {only} = search.options
+    const worker = new Worker(first.subject, await this.#traceFor(first, only), search)
+    const before = {ms: given.now(), cpuMs: given.ranMs}
+    await worker.tryCleanRestart()
+    const busyCpus = (given.ranMs - before.cpuMs) / (given.now() - before.ms)
+    const {limitMs, checkMs} = search.budget
+    search.workers = only?.finding
+      ? 1
+      : (this.#host.jobs ?? (only || limitMs < 4 * this.#traceMs ? 1 : defaultJobs(checkMs, busyCpus)))
+    const others = Array.from({length: search.workers - 1}, () => this.#help(search))
+    const stop = (error: unknown): never => {
+      search.isStopped = true
+      throw error
+    }
+    const ended = await Promise.allSettled([worker.run(), ...others].map(running => running.catch(stop)))
+    for (const one of ended) if (one.status === 'rejected') throw one.reason
+  }
+
+  /** Background work can be missing from one trace by chance, which must not pass for a fix. */
+  async #traceFor({subject, timeline}: Traced, only: CrashSelector | undefined): Promise<Timeline> {
+    if (!only?.finding || only.finding.after || occurrencesOf(timeline, only).length > 0) return timeline
+    const second = await subject.trace()
+    if (occurrencesOf(second, only).length === 0) this.notes.push(`Two traces had no ${only.call} of ${only.file}.`)
+    return second
+  }
+
+  /** One more worker. If its subject cannot be traced, the others do its work. */
+  async #help(search: SearchState): Promise<void> {
+    const subject = await this.#newSubject()
+    const timeline = await subject
+      .trace()
+      .catch(error => (error instanceof Untraceable ? undefined : Promise.reject(error)))
+    if (timeline && !search.isOver && search.budget.period !== 'over') await new Worker(subject, timeline, search).run()
+  }
+
+  #showProgress(search: SearchState, reporter: FindingReporter): () => void {
+    const {emit} = this.#host
+    let text = ''
+    const update = (): void => {
+      const [coverage, pending] = [coverageOf(search), reporter.update()]
+      const leftMs = (coverage.neededMs ?? 0) - search.budget.elapsedMs
+      const estimate = leftMs >= PROGRESS_MS.terminal ? `, about ${formatDuration(leftMs)} for the other sites` : ''
+      text = `${describeCoverage(coverage)}, ${count(pending.length, 'finding')}${estimate}`
+      emit({say: 'progress', text})
+      emit({say: 'search', coverage, pending})
+    }
+    const timers = [
+      setInterval(update, PROGRESS_MS.terminal),
+      setInterval(() => emit({say: 'waiting', text: `more recoveries; so far ${text}`}), PROGRESS_MS.pipe),
+    ]
+    return () => timers.forEach(clearInterval)
+  }
+
+  #conclude(search: SearchState): void {
+    const {judged, note, time} = this.#host
+    const {findings, budget, counts, options} = search
+    const tookMs = budget.elapsedMs - this.#traceMs
+    const summary = `${describeCoverage(coverageOf(search))} in ${Math.round(tookMs / 1_000)} s`
+    time('crashStateMs', tookMs / counts.states)
+    const hasFailed = findings.all.some(finding => !findings.whyWarning(finding))
+    if (!hasFailed || search.unknown.length > 0) judged(RECOVERS, judgeCoverage(search))
+    // The line of a step that fails shows no note.
+    if (hasFailed) this.notes.push(`${summary}.`)
+    else note(summary)
+    if (!options.only && !search.isOver) this.notes.push(...notesOf(search))
+  }
+}
+
+/** A program that mostly waits for its own timeouts leaves room for more workers. `busyCpus`: what one of them uses. */
+function defaultJobs(checkMs: number, busyCpus: number): number {
+  const allowed = cpusAllowed()
+  const fitting = checkMs < 2_000 ? 2 * allowed : allowed / Math.max(AVERAGE_LOAD * busyCpus, 1 / JOBS_PER_CPU_MAX)
+  return Math.max(1, Math.min(Math.floor(fitting), 1 + Math.floor(freemem() / JOB_BYTES)))
+}

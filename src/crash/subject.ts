@@ -1,0 +1,96 @@
+// What the search needs from the thing under test: a cluster, a single node or a command.
+import type {NodeId} from '../base/ids.ts'
+import type {Harm} from '../contracts/crash-search.ts'
+import type {CrashState, Injection, Timeline} from './trace/timeline.ts'
+
+/** One instance of the program, with disks of its own. Its methods are called one at a time. */
+export interface Subject {
+  readonly promise: Durability
+  readonly program: Program
+  /** Runs the program from its first start to a clean stop. Throws `Untraceable`. */
+  trace(): Promise<Timeline>
+  /** Starts the program from a state of one of its own timelines, and checks what it has recovered. */
+  check(state: CrashState, options: CheckOptions): Promise<Outcome>
+  /** Repeats a run with a fault. Undefined: the run did not reach the operation, or its trace is not exact. */
+  replay(injection: Injection): Promise<Replay | undefined>
+}
+
+export interface Durability {
+  /** Absent: the program promises nothing after a power loss. `one-node`: it acknowledges before its fsync. */
+  powerLoss?: 'one-node' | 'all-nodes'
+  replicas: number
+}
+
+/** What a finding's folder says about the program. It has no secrets. */
+export interface Program {
+  /** Its name, commands and settings. */
+  summary: string[]
+  /** `start.sh` and what that needs, by name. */
+  files: Record<string, string>
+  /** How to use those files and the evidence, in Markdown. */
+  instructions: string
+  /** The size of the cluster that a lab asks for. */
+  nodes: number
+}
+
+/** The run or its trace is not good enough to derive crash states from. */
+export class Untraceable extends Error {}
+
+/** What a check covers. A failure is diagnosed with the same scope that found it. */
+export interface Scope {
+  /** Workloads that are not checked, because they would only show the same failure again. */
+  skipped: readonly string[]
+  /** How many writes follow the recovery, if more than usual. */
+  writes?: number
+}
+
+export interface CheckOptions extends Scope {
+  /**
+   * Allows the program its whole time limit, and says whether a second start helps. Otherwise a wait may end once it is
+   * far longer than usual.
+   */
+  isThorough?: boolean
+  /** Says whether the trace of this recovery is needed. It is returned only if it rebuilds the disks exactly. */
+  wantsTrace?(recovery: Timeline): boolean
+}
+
+export interface Violation {
+  harm: Harm
+  /** For display only. */
+  message: string
+  /** The additional workload that saw it, and the kinds of its anomalies. Absent: it concerns the whole program. */
+  workload?: string
+  anomalies?: string[]
+  nodes?: NodeId[]
+  /** The ids of the acknowledged writes that are gone. */
+  lost?: string[]
+  /** The lines of the program's output that explain it. */
+  output?: string[]
+}
+
+export interface Failed {
+  result: 'fail'
+  /** At least one, and at most one for each workload. */
+  violations: Violation[]
+  /** The files for a finding's folder, by name: the program's output and the client's calls. */
+  evidence(): Record<string, string>
+}
+
+export type Outcome = {result: 'pass'; recovery?: Timeline} | {result: 'unknown'; because: string} | Failed
+
+export interface Replay {
+  timeline: Timeline
+  /** What went wrong in that run itself, before any recovery. */
+  failed?: Failed
+}
+
+/** A state that did harm. */
+export interface Failure extends Pick<Failed, 'evidence'> {
+  state: CrashState
+  violation: Violation
+}
+
+/** Equal for failures that may have the same cause. Only a diagnosis shows whether they do. */
+export function symptomOf({violation: {harm, workload = ''}}: Pick<Failure, 'violation'>): string {
+  return `${harm} ${workload}`
+}

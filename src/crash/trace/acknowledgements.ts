@@ -1,0 +1,42 @@
+// Finds acknowledged writes in a trace. That works only for values that the program stores verbatim.
+import type {NodeId} from '../../base/ids.ts'
+import {majorityOf} from '../../base/majority.ts'
+import {type DiskHistory, isChange, type Step} from '../model/disk-history.ts'
+import type {Occurrence, Timeline} from './timeline.ts'
+
+const known = new WeakMap<DiskHistory, Map<string, Step>>()
+
+/** The first write of each value on a node, by its id. The timeline must have ended. */
+export function firstWrites(timeline: Timeline, node: NodeId): ReadonlyMap<string, Step> {
+  const disk = timeline.disk(node)
+  const cached = known.get(disk)
+  if (cached) return cached
+  const writes = new Map<string, Step>()
+  for (const step of disk.steps) {
+    const {data} = step.operation
+    if (data && isChange(step)) for (const id of timeline.idsIn(data)) if (!writes.has(id)) writes.set(id, step)
+  }
+  known.set(disk, writes)
+  return writes
+}
+
+/** An acknowledgement that came before a majority had the value, with the write that completed that majority. */
+export interface EarlyAcknowledgement extends Occurrence {
+  atMs: number
+  before: 'written' | 'synced'
+}
+
+export function earlyAcknowledgements(timeline: Timeline, replicas: number): EarlyAcknowledgement[] {
+  return timeline.acknowledgements().flatMap(({id, atMs}) => {
+    const copies = [...timeline.disks].flatMap(([node, {steps}]) => {
+      const step = firstWrites(timeline, node).get(id)
+      if (!step) return []
+      return {node, step, written: step.operation.endedMs, synced: steps[step.durableAt]?.operation.endedMs ?? Infinity}
+    })
+    for (const before of ['written', 'synced'] as const) {
+      const deciding = copies.toSorted((a, b) => a[before] - b[before])[majorityOf(replicas) - 1]
+      if (deciding && deciding[before] > atMs) return {atMs, before, node: deciding.node, step: deciding.step}
+    }
+    return []
+  })
+}

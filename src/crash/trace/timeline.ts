@@ -1,0 +1,142 @@
+// A traced run of a program, and the moments at which it can crash.
+import type {NodeId} from '../../base/ids.ts'
+import type {FaultRule} from '../../io/node/file-trace/control.ts'
+import {DiskHistory, isChange, type Step} from '../model/disk-history.ts'
+import {imageAfter, type Loss, type Variant} from '../model/power-loss.ts'
+
+/** A write that the program has promised to keep. */
+export interface Acknowledgement {
+  id: string
+  atMs: number
+}
+
+/** One operation of one node. */
+export interface Occurrence {
+  node: NodeId
+  step: Step
+}
+
+/** A fault for a new run, at the operation that corresponds to one of an earlier run. */
+export interface Injection extends Occurrence {
+  source: Timeline
+  /** `error` is injected on one node. */
+  fault: 'error' | 'all-nodes'
+  rule: FaultRule
+}
+
+/** All times are those of `monotonicMs`, which the traces of all nodes share. A subject adds what its clients saw. */
+export abstract class Timeline {
+  /** The state that it starts from. Undefined: the disks before the first start. */
+  readonly origin: CrashState | undefined
+  readonly disks: ReadonlyMap<NodeId, DiskHistory>
+  readonly phases: Array<{name: string; fromMs: number}> = []
+  endedAtMs = Infinity
+  injected: Injection | undefined
+  readonly #firstSteps: ReadonlyMap<NodeId, number>
+
+  constructor(disks: ReadonlyMap<NodeId, DiskHistory>, origin?: CrashState) {
+    this.origin = origin
+    this.disks = disks
+    this.#firstSteps = new Map([...disks].map(([node, disk]) => [node, disk.steps.length]))
+  }
+
+  /** In the order of their times, with those from before the origin. */
+  abstract acknowledgements(): Acknowledgement[]
+
+  /** The ids of the writes that these bytes contain verbatim. */
+  abstract idsIn(data: Uint8Array): string[]
+
+  /** How many responses of any kind the program had given. With the disks, it determines what a check expects. */
+  responsesBy(atMs: number): number {
+    return this.acknowledgements().filter(one => one.atMs <= atMs).length
+  }
+
+  disk(node: NodeId): DiskHistory {
+    return this.disks.get(node) as DiskHistory
+  }
+
+  /** The steps of a node before the cut, without those that it has inherited from the origin. */
+  ownSteps(node: NodeId, cut?: number): Step[] {
+    return this.disk(node).steps.slice(this.#firstSteps.get(node), cut)
+  }
+
+  phaseOf({operation}: Step): string {
+    return (this.phases.findLast(phase => phase.fromMs <= operation.endedMs) ?? this.phases[0]).name
+  }
+}
+
+/** All nodes stop at one moment, which makes the state consistent across nodes. */
+export interface CrashState<T extends Timeline = Timeline> {
+  timeline: T
+  atMs: number
+  /** For each node, the number of steps that have happened. */
+  cuts: ReadonlyMap<NodeId, number>
+  /** The node whose site is tested, and its last step. Undefined: it has none. */
+  node: NodeId
+  step: Step | undefined
+  /** The nodes that lose power. The others are killed. */
+  losses: ReadonlyMap<NodeId, Loss>
+  /** What the losses were derived from. */
+  variant?: Variant
+}
+
+export function cutOf({cuts}: CrashState, node: NodeId): number {
+  return cuts.get(node) ?? 0
+}
+
+/** The disks on which a recovery starts. */
+export function disksAfter(state: CrashState): Map<NodeId, DiskHistory> {
+  return new Map(
+    [...state.timeline.disks].map(([node, disk]) => {
+      const [cut, loss] = [cutOf(state, node), state.losses.get(node)]
+      return [node, loss ? new DiskHistory(imageAfter(disk, cut, loss)) : disk.killedAt(cut)]
+    }),
+  )
+}
+
+export function killAt(timeline: Timeline, node: NodeId, atMs: number): CrashState {
+  const cuts = new Map([...timeline.disks].map(([id, disk]) => [id, disk.cutAt(atMs)]))
+  return {timeline, atMs, cuts, node, step: timeline.disk(node).steps[(cuts.get(node) ?? 0) - 1], losses: new Map()}
+}
+
+/** Less than the time between any two events. */
+export const MOMENT_MS = 1e-5
+
+/** The last moment before a step completes. */
+export function killBefore(timeline: Timeline, {node, step}: Occurrence): CrashState {
+  return killAt(timeline, node, step.operation.endedMs - MOMENT_MS)
+}
+
+/**
+ * The last moment before a later step of the node completes, because by then the most writes are acknowledged. Syncs
+ * make no difference to a kill, so by default it is the next change.
+ */
+export function killAfter(timeline: Timeline, {node, step}: Occurrence, isNext = isChange): CrashState {
+  const {steps} = timeline.disk(node)
+  let next = step.index + 1
+  // The writes that are inferred from one sync of a mapped file all have the same time.
+  while (next < steps.length && (!isNext(steps[next]) || steps[next].operation.endedMs <= step.operation.endedMs))
+    next++
+  const atMs = next < steps.length ? steps[next].operation.endedMs - MOMENT_MS : timeline.endedAtMs
+  return {...killAt(timeline, node, atMs), step}
+}
+
+/** A kill while a write is in progress, with all of its bytes. A variant then makes the write incomplete. */
+export function killDuring(timeline: Timeline, {node, step}: Occurrence): CrashState {
+  const state = killBefore(timeline, {node, step})
+  return {...state, step, cuts: new Map(state.cuts).set(node, step.index + 1)}
+}
+
+/** The disks at the end of a run. */
+export function endOf(timeline: Timeline, node = [...timeline.disks.keys()][0]): CrashState {
+  return killAt(timeline, node, timeline.endedAtMs)
+}
+
+export function isCleanStop({timeline, atMs, losses}: CrashState): boolean {
+  return atMs === timeline.endedAtMs && losses.size === 0 && !timeline.injected && !timeline.origin
+}
+
+/** The crash from which the program was recovering. Undefined: this is the first one. */
+export function firstCrashOf({timeline: {origin}}: Pick<CrashState, 'timeline'>): CrashState | undefined {
+  return origin && !isCleanStop(origin) ? origin : undefined
+}

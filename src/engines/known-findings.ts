@@ -1,0 +1,83 @@
+// The bugs of docs/findings.md that the crash search can meet.
+import type {KnownFinding} from '../contracts/crash-search.ts'
+
+const [ETCD, NATS, KAFKA, RABBITMQ] = ['member/snap/db', 'jetstream/**', '__cluster_metadata-0/*', 'names.dets']
+const IN_PLACE = ['created-in-place', 'rewritten-in-place', 'not-synced']
+
+export const KNOWN_FINDINGS: readonly KnownFinding[] = [
+  {
+    id: 'kafka-time-index',
+    title: 'Kafka deletes a segment whose time index was not fsynced',
+    programWrites: KAFKA,
+    causes: ['not-synced'],
+    file: '*.timeindex',
+  },
+  {
+    id: 'nats-returned-message',
+    title: 'NATS returns a message that a limit has removed (nats-server 8505)',
+    programWrites: NATS,
+    workload: 'removal',
+    anomalies: ['returned'],
+  },
+  {
+    id: 'nats-scale-up-loss',
+    title: 'NATS elects an empty replica of a stream that was being scaled up',
+    programWrites: NATS,
+    workload: 'membership',
+    anomalies: ['lost'],
+  },
+  {
+    id: 'etcd-directories',
+    title: 'a new etcd member does not fsync its directories',
+    programWrites: ETCD,
+    causes: ['directory-not-synced'],
+  },
+  {
+    id: 'rabbitmq-directories',
+    title: 'a new RabbitMQ node does not fsync its directories',
+    programWrites: RABBITMQ,
+    causes: ['directory-not-synced'],
+  },
+  {
+    id: 'rabbitmq-feature-flags',
+    title: 'RabbitMQ rewrites its feature flags in place',
+    programWrites: RABBITMQ,
+    causes: IN_PLACE,
+    file: '*feature_flags',
+  },
+  {
+    id: 'rabbitmq-names',
+    title: 'RabbitMQ registers a new queue without a sync',
+    programWrites: RABBITMQ,
+    causes: ['not-synced'],
+    file: 'names.dets',
+  },
+  {
+    id: 'consul-node-id',
+    title: 'Consul cannot start with an empty node-id (consul 3489)',
+    programWrites: 'serf/local.snapshot',
+    causes: IN_PLACE,
+    file: 'node-id',
+  },
+  {
+    id: 'badger-empty-file',
+    title: 'Badger cannot open an empty memtable file (badger 2207)',
+    programWrites: 'KEYREGISTRY',
+    causes: ['truncated-before-unlink', 'created-in-place'],
+    file: '*.mem',
+  },
+  {
+    id: 'beanstalkd-binlog',
+    title: 'beanstalkd does not protect its binlog against crashes and I/O errors',
+    programWrites: 'binlog.1',
+    causes: ['incomplete-write', 'deleted-too-early', 'fsync-error-ignored', 'error-ignored'],
+    file: 'binlog.*',
+  },
+  {
+    id: 'lowdb-rename',
+    title: 'lowdb replaces its file without any fsync',
+    programWrites: '.*.json.tmp',
+    causes: ['renamed-before-fsync', 'directory-not-synced'],
+    file: '.*.json.tmp',
+  },
+]

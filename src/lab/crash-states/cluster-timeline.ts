@@ -1,0 +1,72 @@
+// A traced run of a cluster, with what its clients have seen.
+import type {NodeId} from '../../base/ids.ts'
+import {type Acknowledgement, type CrashState, disksAfter, Timeline} from '../../crash/trace/timeline.ts'
+import {monotonicMs} from '../../io/node/file-trace/records.ts'
+import type {Call, Operation} from '../../judge/evidence.ts'
+import {callsAt} from '../../workload/calls/call-history.ts'
+import {Recorder} from '../../workload/recorder.ts'
+
+/** Finds the numbers of the main workload's values in written bytes. */
+const VALUE_MARK = /crash(\d+)mark/g
+
+export function markedValue(number: number, bytes: number): string {
+  return `crash${number}mark`.padEnd(bytes, `-${number.toString(36)}`)
+}
+
+export function idOfValue(value = ''): string {
+  return String(Number.parseInt(value.slice('crash'.length), 10))
+}
+
+/** A term that a node had persisted by this time. */
+export interface PersistedTerm {
+  node: NodeId
+  term: number
+  vote: NodeId | undefined
+  atMs: number
+}
+
+export type ClusterState = CrashState<ClusterTimeline>
+
+export class ClusterTimeline extends Timeline {
+  declare readonly origin: ClusterState | undefined
+  readonly history = new Recorder(monotonicMs)
+  readonly calls: Call[] = []
+  readonly terms: PersistedTerm[] = []
+  /** When the creation of the topic was acknowledged. */
+  topicCreatedAtMs = Infinity
+
+  /** The timeline that continues from a crash state. */
+  static after(state: ClusterState): ClusterTimeline {
+    const {timeline: parent, atMs} = state
+    const timeline = new ClusterTimeline(disksAfter(state), state)
+    for (const send of parent.history.operations.filter(o => o.do === 'send' && o.invokedAtMs <= atMs)) {
+      const number = timeline.history.operations.length + 1
+      const unknown = {result: 'info', offset: undefined, endedAtMs: atMs} as const
+      timeline.history.operations.push({...send, number, ...((send.endedAtMs ?? Infinity) > atMs && unknown)})
+    }
+    for (const call of callsAt(parent.calls, atMs)) timeline.calls.push(call)
+    timeline.terms.push(...parent.terms.filter(term => term.atMs <= atMs))
+    if (parent.topicCreatedAtMs <= atMs) timeline.topicCreatedAtMs = parent.topicCreatedAtMs
+    return timeline
+  }
+
+  acknowledgedBy(atMs: number): Operation[] {
+    return this.history.operations.filter(o => o.do === 'send' && o.result === 'ok' && (o.endedAtMs ?? 0) <= atMs)
+  }
+
+  acknowledgements(): Acknowledgement[] {
+    return this.acknowledgedBy(this.endedAtMs)
+      .map(({value, endedAtMs = 0}) => ({id: idOfValue(value), atMs: endedAtMs}))
+      .sort((a, b) => a.atMs - b.atMs)
+  }
+
+  idsIn(data: Uint8Array): string[] {
+    const text = Buffer.from(data.buffer, data.byteOffset, data.length).toString('latin1')
+    return Array.from(text.matchAll(VALUE_MARK), ([, id]) => id)
+  }
+
+  override responsesBy(atMs: number): number {
+    const ended = [...this.history.operations, ...this.calls].map(one => one.endedAtMs ?? Infinity)
+    return [...ended, ...this.terms.map(term => term.atMs), this.topicCreatedAtMs].filter(ms => ms <= atMs).length
+  }
+}

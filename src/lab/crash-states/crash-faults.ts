@@ -1,0 +1,71 @@
+// Describes the crashes before a recovery as faults, so that `Permissions` decides what they permit.
+import type {NodeId} from '../../base/ids.ts'
+import {removedBy} from '../../contracts/power-loss.ts'
+import type {Step} from '../../crash/model/disk-history.ts'
+import {firstWrites} from '../../crash/trace/acknowledgements.ts'
+import {type CrashState, cutOf, MOMENT_MS, type Timeline} from '../../crash/trace/timeline.ts'
+import type {FaultRecord} from '../../judge/evidence.ts'
+
+/** The trace shows where the values of the main workload are stored, but not those of the others. */
+type Data = 'main workload' | 'other workloads'
+
+/** A follower in a Raft group may write an entry this much later than its leader acknowledges it. */
+const FOLLOWER_LAG_MS = 1_000
+
+/** The crashes that led to a recovery, and the kill in its middle. */
+export function faultsBefore({origin, disks, endedAtMs}: Timeline, data: Data): FaultRecord[] {
+  return [...faultsOf(origin, data), ...(endedAtMs < Infinity ? [fault('kill', [...disks.keys()], endedAtMs)] : [])]
+}
+
+function fault(what: string, nodes: NodeId[], atMs: number): FaultRecord {
+  return {what, nodes, atMs, landed: true, doneAtMs: atMs}
+}
+
+function faultsOf(state: CrashState | undefined, data: Data): FaultRecord[] {
+  if (!state) return []
+  const {timeline, losses, cuts, atMs} = state
+  const killed = [...cuts.keys()].filter(node => !losses.has(node))
+  const faults = [...faultsOf(timeline.origin, data), ...(killed.length > 0 ? [fault('kill', killed, atMs)] : [])]
+  if (losses.size === 0) return faults
+  const removed = [...losses.keys()].map(node =>
+    removedBy(
+      node,
+      lostOn(state, node).map(({operation: {kind, path, length, beganMs}}) => {
+        return {
+          path,
+          what: kind === 'write' ? 'bytes' : kind,
+          bytes: kind === 'write' ? length : 0,
+          ageMs: atMs - beganMs,
+        }
+      }),
+    ),
+  )
+  const kept = [...cuts.keys()].map(node => ({node, untilMs: keptUntil(state, node, data)}))
+  return [...faults, {...fault('power loss', [...losses.keys()], atMs), removed, kept}]
+}
+
+function lostOn(state: CrashState, node: NodeId): Step[] {
+  const [loss, cut] = [state.losses.get(node), cutOf(state, node)]
+  return loss ? state.timeline.disk(node).steps.filter(step => loss.has(step) || step.failedAt < cut) : []
+}
+
+/** The node's disk holds everything that was acknowledged up to this time. */
+function keptUntil(state: CrashState, node: NodeId, data: Data): number {
+  const {timeline, atMs} = state
+  const [writes, cut, lost] = [firstWrites(timeline, node), cutOf(state, node), lostOn(state, node)]
+  const untilFirstWithout = (holds: (write: Step) => boolean): number => {
+    const first = timeline.acknowledgements().find(one => {
+      const write = writes.get(one.id)
+      // After a first power loss, the values that have survived it are part of the disk, and not of the trace.
+      return write ? !holds(write) : one.atMs > (timeline.origin?.atMs ?? -Infinity)
+    })
+    return Math.min(atMs, (first?.atMs ?? Infinity) - MOMENT_MS)
+  }
+  const beforeLoss = lost[0]?.operation.beganMs ?? atMs
+  const written = writes.size > 0 ? untilFirstWithout(write => write.index < cut) : atMs
+  if (data === 'other workloads' || writes.size === 0)
+    return Math.min(written, beforeLoss, atMs - (state.cuts.size > 1 ? FOLLOWER_LAG_MS : 0))
+  const lostSet = new Set(lost)
+  const synced = untilFirstWithout(write => write.durableAt < cut && !lostSet.has(write))
+  return Math.max(Math.min(written, beforeLoss), synced)
+}

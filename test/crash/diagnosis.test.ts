@@ -1,0 +1,127 @@
+import {describe, expect, it} from 'vitest'
+import {describeState} from '../../src/crash/finding/describe.ts'
+import {selectorOf} from '../../src/crash/finding/selector.ts'
+import {coverageOf, judgeCoverage} from '../../src/crash/summary.ts'
+import {type CrashState, cutOf, isCleanStop} from '../../src/crash/trace/timeline.ts'
+import {crashSelector} from '../../src/lab/crash-states/selector-schema.ts'
+import {failedWith, searched, store} from './fake-program.ts'
+
+const BUGS = [
+  [['manifest in place'], 'rewritten-in-place manifest', 'open(O_TRUNC)', 'manifest'],
+  [['id in place', 'id unsynced', 'notes in place', 'notes unsynced'], 'created-in-place id', 'create', 'id'],
+  [['manifest unsynced'], 'renamed-before-fsync manifest.tmp', 'rename', 'manifest'],
+  [['truncates scratch'], 'truncated-before-unlink scratch', 'truncate', 'scratch'],
+  [['no checksum'], 'incomplete-write log', 'write', 'log'],
+  [['log unsynced'], 'not-synced log', 'write', 'log'],
+  [['responds first'], 'acknowledged-before-write log', 'write', 'log'],
+  [['recovery rewrites'], 'rewritten-in-place log', 'open(O_TRUNC)', 'log'],
+  [['ignores fsync error'], 'fsync-error-ignored log', 'fsync', 'log'],
+] as const
+
+const labOf = async (...bugs: string[]) =>
+  crashSelector.parse(
+    JSON.parse(
+      JSON.stringify(selectorOf((await searched(store(...bugs), {failFast: true, forMs: 400_000})).findings[0])),
+    ),
+  )
+
+/** Has the first run made this operation before the crash? */
+function isAfter(state: CrashState, kind: string, path: string): boolean {
+  if (state.timeline.origin) return isAfter(state.timeline.origin, kind, path)
+  return state.timeline
+    .ownSteps(1, cutOf(state, 1))
+    .some(({operation: o}) => o.kind === kind && o.path === path && !o.error)
+}
+
+describe.each(BUGS)('%j', (bugs, cause, call, file) => {
+  it(`is one finding, ${cause}, and the search covers every site`, async () => {
+    const {causes, findings, search} = await searched(store(...bugs), {forMs: 400_000})
+    expect(causes).toEqual([cause])
+    expect(findings[0].repeats).toEqual({tried: 3, failed: 3})
+    expect(describeState(findings[0].state, findings[0].culprit)).toContain(`${call} of ${file},`)
+    expect(search.coverage.missing).toBe(0)
+  })
+
+  it('has a lab that fails for it, and passes after the fix with a few checks', async () => {
+    const only = await labOf(...bugs)
+    expect(only).toMatchObject({call, file})
+    const again = await searched(store(...bugs), {only})
+    expect([again.causes, again.search.findings.hasFailure]).toEqual([[cause], true])
+    const fixed = await searched(store(), {only})
+    expect([fixed.causes, judgeCoverage(fixed.search).result]).toEqual([[], 'pass'])
+    expect(fixed.subject.checked.length).toBeLessThan(30)
+  })
+})
+
+describe('a lab', () => {
+  it('finds its operation in another phase', async () => {
+    const only = await labOf('truncates scratch')
+    for (const selector of [only, {...only, finding: undefined}])
+      expect((await searched(store('truncates scratch', 'late scratch'), {only: selector})).causes).toEqual([
+        'truncated-before-unlink scratch',
+      ])
+  })
+
+  it('fails after a fix that renames the file without an fsync', async () => {
+    const {search, causes} = await searched(store('id unsynced'), {only: await labOf('id in place')})
+    expect([causes, search.findings.hasFailure]).toEqual([['renamed-before-fsync id.tmp'], true])
+  })
+
+  it('only warns of another bug', async () => {
+    const {search, findings} = await searched(store('id unsynced'), {only: await labOf('log unsynced')})
+    expect(findings.map(one => search.findings.whyWarning(one))).toEqual(['other bug'])
+    expect(judgeCoverage(search).result).toBe('pass')
+  })
+
+  it('is unknown if a selector without a finding matches nothing', async () => {
+    expect(judgeCoverage((await searched(store(), {only: {file: 'typo'}})).search).result).toBe('unknown')
+  })
+})
+
+it('finds the bugs behind one that harms every power loss', async () => {
+  const {causes} = await searched(store('id unsynced', 'manifest unsynced', 'log unsynced', 'truncates scratch'))
+  expect(causes.sort()).toEqual([
+    'not-synced log',
+    'renamed-before-fsync id.tmp',
+    'renamed-before-fsync manifest.tmp',
+    'truncated-before-unlink scratch',
+  ])
+})
+
+it('gives no cause for a failure that does not repeat, and goes on', async () => {
+  const {findings, search} = await searched({
+    ...store(),
+    outcome: (_, __, checks) => (checks === 1 ? failedWith({harm: 'exit'}) : undefined),
+  })
+  expect(findings).toMatchObject([{undecided: 'intermittent', repeats: {tried: 3, failed: 1}}])
+  expect([findings[0].culprit, isCleanStop(findings[0].state), search.coverage.missing]).toEqual([undefined, true, 0])
+})
+
+it('gives no cause if the state fails without the operation too', async () => {
+  const {findings, causes} = await searched({...store(), outcome: () => failedWith({harm: 'exit'})})
+  expect([causes, findings[0].undecided]).toEqual([[undefined], 'not isolated'])
+})
+
+it('blames no file for harm that begins with an acknowledgement', async () => {
+  const outcome = ({timeline, atMs}: CrashState) =>
+    timeline.responsesBy(atMs) >= 4 ? failedWith({harm: 'wrong-data'}) : undefined
+  expect((await searched({...store(), outcome}, {failFast: true})).causes).toEqual([undefined])
+})
+
+it('reports one cause once, however many workloads it harms, and checks the rest without them', async () => {
+  const {causes, search} = await searched({
+    ...store('no checksum'),
+    outcome(state, {skipped}) {
+      const harmed = ['kv', 'queue'].filter(name => !skipped.includes(name) && isAfter(state, 'create', 'scratch.tmp'))
+      return harmed.length > 0 ? failedWith(...harmed.map(workload => ({harm: 'loss' as const, workload}))) : undefined
+    },
+  })
+  expect(causes.sort()).toEqual(['incomplete-write log', 'not-recovered scratch.tmp'])
+  expect(search.findings.skippedWorkloads).toEqual(['kv', 'queue'])
+  expect(coverageOf(search).covered).toBe(coverageOf(search).sites.length)
+})
+
+it('reports a failure without a cause if the time is over', async () => {
+  const {findings, causes} = await searched(store('manifest in place'), {forMs: 3_000})
+  expect([causes, findings[0].undecided]).toEqual([[undefined], 'no time'])
+})

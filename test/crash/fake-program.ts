@@ -1,0 +1,230 @@
+// A subject that runs in memory: a program is two functions on a fake file system, and a check takes one fake second.
+import {DiskHistory} from '../../src/crash/model/disk-history.ts'
+import {ROOT} from '../../src/crash/model/image.ts'
+import {type SearchOptions, SearchState} from '../../src/crash/search-state.ts'
+import type {CheckOptions, Outcome, Subject, Violation} from '../../src/crash/subject.ts'
+import {pathMatcher} from '../../src/crash/trace/sites.ts'
+import {
+  type Acknowledgement,
+  type CrashState,
+  disksAfter,
+  type Injection,
+  Timeline,
+} from '../../src/crash/trace/timeline.ts'
+import {Worker} from '../../src/crash/worker.ts'
+import {
+  type FileOperation,
+  markerRecord,
+  type OperationKind,
+  parseRecords,
+} from '../../src/io/node/file-trace/records.ts'
+
+const [BLANK] = parseRecords(markerRecord('write'))
+
+/** The program exits. */
+export class Exit extends Error {}
+
+export class FakeRun extends Timeline {
+  readonly acknowledged: Acknowledgement[]
+  #nowMs: number
+  #matches = 0
+
+  constructor(origin?: CrashState, injected?: Injection) {
+    super(origin ? disksAfter(origin) : new Map([[1, new DiskHistory()]]), origin)
+    this.injected = injected
+    this.#nowMs = origin?.atMs ?? 0
+    this.acknowledged = origin?.timeline.acknowledgements().filter(({atMs}) => atMs <= origin.atMs) ?? []
+    this.phase(origin ? 'recovery' : 'first start')
+  }
+
+  acknowledgements() {
+    return this.acknowledged
+  }
+
+  idsIn(data: Uint8Array) {
+    return Buffer.from(data).toString().match(/v\d+/g) ?? []
+  }
+
+  phase(name: string) {
+    this.phases.push({name, fromMs: ++this.#nowMs})
+  }
+
+  acknowledge(id: string) {
+    this.acknowledged.push({id, atMs: ++this.#nowMs})
+  }
+
+  end() {
+    this.endedAtMs = ++this.#nowMs
+    return this
+  }
+
+  read(path: string) {
+    const {current} = this.disk(1)
+    const inode = current.directory(ROOT).get(path)
+    if (inode === undefined) return undefined
+    const file = current.file(inode)
+    return Buffer.concat(Array.from({length: Math.ceil(file.size / 4_096)}, (_, page) => file.page(page))).toString()
+  }
+
+  /** With O_CREAT and O_TRUNC. */
+  open(path: string) {
+    this.call(this.read(path) === undefined ? 'create' : 'truncate', path, {byOpen: this.read(path) !== undefined})
+  }
+
+  write(path: string, text: string, at = this.read(path)?.length ?? 0) {
+    this.call('write', path, {at, length: text.length, data: Buffer.from(text)})
+  }
+
+  call(kind: OperationKind, path: string, fields: Partial<FileOperation> = {}) {
+    const times = {beganMs: ++this.#nowMs, endedMs: ++this.#nowMs}
+    // With a new id each time, the history finds the file by its path.
+    const operation = {
+      ...BLANK,
+      kind,
+      path,
+      at: 0,
+      file: `1-${this.#nowMs}` as FileOperation['file'],
+      isDirectory: path === '.',
+      ...times,
+      ...fields,
+    }
+    const {rule} = this.injected ?? {}
+    const isHit = rule?.kinds.includes(kind) && pathMatcher(rule.pattern!)(operation) && this.#matches++ === rule.skip
+    this.disk(1).add(isHit ? {...operation, error: 5, isInjected: true} : operation)
+    if (isHit) throw new Exit('EIO')
+  }
+}
+
+export interface FakeProgram {
+  /** Returns the values that it has. */
+  start(disk: FakeRun): string[]
+  /** Stores a value, and acknowledges it. */
+  put(disk: FakeRun, value: string, count: number): void
+  /** Replaces the outcome of a check. */
+  outcome?(state: CrashState, options: CheckOptions, checks: number): Outcome | undefined
+}
+
+export const failedWith = (...violations: Array<Omit<Violation, 'message'>>): Outcome => ({
+  result: 'fail',
+  violations: violations.map(one => ({message: one.harm, ...one})),
+  evidence: () => ({'n1.log': 'the output'}),
+})
+
+export class FakeSubject implements Subject {
+  readonly promise = {powerLoss: 'all-nodes', replicas: 1} as const
+  readonly program = {summary: ['fake'], files: {'start.sh': 'true'}, instructions: '', nodes: 1}
+  readonly checked: CrashState[] = []
+  readonly #code: FakeProgram
+  readonly #writes: number
+
+  constructor(code: FakeProgram, writes = 8) {
+    this.#code = code
+    this.#writes = writes
+  }
+
+  async trace() {
+    return this.#live(new FakeRun())
+  }
+
+  async replay(injection: Injection) {
+    const run = new FakeRun(injection.source.origin, injection)
+    try {
+      this.#live(run)
+    } catch (error) {
+      if (!(error instanceof Exit)) throw error
+    }
+    return {timeline: run.end()}
+  }
+
+  async check(state: CrashState, options: CheckOptions): Promise<Outcome> {
+    this.checked.push(state)
+    const replaced = this.#code.outcome?.(state, options, this.checked.length)
+    if (replaced) return replaced
+    try {
+      const run = this.#live(new FakeRun(state))
+      const values = this.#code.start(
+        new FakeRun({
+          ...state,
+          timeline: run,
+          atMs: run.endedAtMs,
+          cuts: new Map([[1, run.disk(1).steps.length]]),
+          losses: new Map(),
+        }),
+      )
+      const lost = run.acknowledged.flatMap(({id}) => (values.includes(id) ? [] : id))
+      if (lost.length > 0) return failedWith({harm: 'loss', lost})
+      if (values.some(value => !/^v\d+$/.test(value))) return failedWith({harm: 'wrong-data'})
+      return {result: 'pass', recovery: options.wantsTrace?.(run) ? run : undefined}
+    } catch (error) {
+      if (error instanceof Exit) return failedWith({harm: 'exit', nodes: [1]})
+      throw error
+    }
+  }
+
+  #live(run: FakeRun) {
+    this.#code.start(run)
+    run.phase(run.origin ? 'writes after recovery' : 'writes')
+    const first = run.origin ? (run.origin.timeline.origin ? 300 : 200) : 100
+    for (let count = 1; count <= (run.origin ? 1 : this.#writes); count++)
+      this.#code.put(run, `v${first + count}`, count)
+    return run.end()
+  }
+}
+
+export async function searched(program: FakeProgram, options: Partial<SearchOptions> = {}, checkMs = 1_000) {
+  const subject = new FakeSubject(program)
+  const all = {...subject.promise, fileSystem: 'ext4' as const, signal: new AbortController().signal, ...options}
+  const search = new SearchState(all, 0, () => checkMs * subject.checked.length)
+  const worker = new Worker(subject, await subject.trace(), search)
+  await worker.tryCleanRestart()
+  await worker.run()
+  const causes = search.findings.all.map(({culprit}) => culprit && `${culprit.cause} ${culprit.file}`)
+  return {search, subject, causes, findings: search.findings.all}
+}
+
+/** A log with an id file, a manifest and a scratch file. Without `bugs`, it follows POSIX. */
+export function store(...bugs: string[]): FakeProgram {
+  const has = (bug: string) => bugs.includes(bug)
+  const syncDirectory = (disk: FakeRun) => has('no directory fsync') || disk.call('fsync', '.')
+  const replace = (disk: FakeRun, name: string, text: string) => {
+    const path = has(`${name} in place`) ? name : `${name}.tmp`
+    disk.open(path)
+    disk.write(path, text)
+    if (!has(`${name} unsynced`)) disk.call('fsync', path)
+    if (path !== name) disk.call('rename', path, {to: name})
+    syncDirectory(disk)
+  }
+  return {
+    start(disk) {
+      for (const name of ['id', 'manifest', 'notes']) if (disk.read(name) === undefined) replace(disk, name, 'valid')
+      if (disk.read('id') !== 'valid' || disk.read('manifest') !== 'valid' || disk.read('scratch') === '')
+        throw new Exit()
+      if (disk.read('log') === undefined) disk.open('log')
+      const [valid] = disk.read('log')!.match(has('no checksum') ? /^(>[^>\0]*)*/ : /^(>v\d{3})*/)!
+      if (has('recovery rewrites') && valid) {
+        disk.open('log')
+        disk.write('log', valid)
+      } else disk.call('truncate', 'log', {at: valid.length})
+      disk.call('fsync', 'log')
+      syncDirectory(disk)
+      return valid.split('>').slice(1)
+    },
+    put(disk, value, count) {
+      if (has('responds first')) disk.acknowledge(value)
+      for (const part of ['>', value]) disk.write('log', part)
+      try {
+        if (!has('log unsynced')) disk.call('fsync', 'log')
+      } catch (error) {
+        if (!has('ignores fsync error')) throw error
+      }
+      if (!has('responds first')) disk.acknowledge(value)
+      if (count % 3 === 0) replace(disk, 'manifest', 'valid')
+      if (count !== 5) return
+      if (has('late scratch')) disk.phase('background work')
+      replace(disk, 'scratch', 'text')
+      if (has('truncates scratch')) disk.call('truncate', 'scratch')
+      disk.call('unlink', 'scratch')
+      syncDirectory(disk)
+    },
+  }
+}
