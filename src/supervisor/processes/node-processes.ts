@@ -2,7 +2,7 @@ import {setTimeout as delay} from 'node:timers/promises'
 import {hasMark} from '../../io/node/process-mark.ts'
 import {processTree} from '../../io/node/process-tree.ts'
 import {isAlive, isStopped, type ProcessId, signalPid, signalProcess} from './process-id.ts'
-import {childrenOfMainThread, type ProcessRow, processTable} from './process-table.ts'
+import {childrenOfMainThread, forkCount, type ProcessRow, processTable} from './process-table.ts'
 import type {SharedMemory} from './shared-memory.ts'
 
 const POLL_MS_MAX = 50
@@ -20,6 +20,7 @@ interface Options {
 export class NodeProcesses {
   readonly #main: ProcessId
   readonly #options: Options
+  readonly #forks = forkCount()
   /** Start times by pid. Without a mark, this is how a member is found after its parent has exited. */
   #known = new Map<number, number>()
 
@@ -73,7 +74,7 @@ export class NodeProcesses {
 
   /** The main process comes first. */
   #members(): number[] {
-    const table = processTable().filter(({name}) => !NOT_MEMBERS.has(name))
+    const table = processTable({pid: this.#main.pid, forks: this.#forks}).filter(({name}) => !NOT_MEMBERS.has(name))
     const members = new Set(isAlive(this.#main) ? [this.#main.pid] : [])
     for (const row of table) if (this.#known.get(row.pid) === row.started || this.#isMarked(row)) members.add(row.pid)
     for (const member of members) for (const {pid, parent} of table) if (parent === member) members.add(pid)

@@ -11,10 +11,30 @@ export interface ProcessRow {
   started: number
 }
 
-/** Every process that has not exited. */
-export function processTable(): ProcessRow[] {
+/** A process, and `forkCount` at its start. */
+interface Origin {
+  pid: number
+  forks: number
+}
+
+/** Every process that has not exited. Those that started before `since` may be left out, which is much faster. */
+export function processTable(since?: Origin): ProcessRow[] {
   if (process.platform !== 'linux') return tableByPs()
-  return readdirSync('/proc').map(Number).filter(Number.isInteger).flatMap(rowByProc)
+  const pids = readdirSync('/proc').map(Number)
+  const [from, to] = (since && pidsSince(since)) ?? [1, Infinity]
+  return pids.filter(pid => from <= pid && pid <= to).flatMap(rowByProc)
+}
+
+/** How many processes and threads the machine has started; NaN if that is not known. */
+export function forkCount(): number {
+  return Number(/^processes ([1-9]\d*)/m.exec(kernelText('/proc/stat'))?.[1])
+}
+
+/** Linux assigns pids in increasing order. Undefined: they may have wrapped around. */
+function pidsSince({pid, forks}: Origin): [from: number, to: number] | undefined {
+  const last = Number(kernelText('/proc/sys/kernel/ns_last_pid'))
+  const areFew = forkCount() - forks < Number(kernelText('/proc/sys/kernel/pid_max')) / 4
+  return areFew && pid <= last ? [pid, last] : undefined
 }
 
 function rowByProc(pid: number): ProcessRow[] {

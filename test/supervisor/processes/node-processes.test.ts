@@ -12,6 +12,7 @@ import {
   signalProcess,
   startTimeOf,
 } from '../../../src/supervisor/processes/process-id.ts'
+import {processTable} from '../../../src/supervisor/processes/process-table.ts'
 import {scripted} from '../../helpers/scripted-node.ts'
 
 const SOON = {timeout: 20_000}
@@ -87,4 +88,9 @@ open("pid", "w").write(str(os.getpid())); time.sleep(600)'`)
   expect(left()).toEqual([true, true])
   await node.end('kill', 'the test')
   expect(left()).toEqual([false, false])
+})
+
+it('lower pids are searched too if pids may have wrapped around', () => {
+  const table = processTable({pid: process.pid + 1, forks: -(2 ** 22)})
+  expect(table.map(({pid}) => pid)).toContain(process.pid)
 })
