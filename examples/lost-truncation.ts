@@ -13,7 +13,8 @@ export default lab(
   async ({cluster, load, check, step}) => {
     const within = {withinMs: 3 * cluster.failoverTimeoutMs}
     await load.start({acks: 'all', partitions: 1, rate: 50})
-    await load.acknowledged(20, {...within, what: 'before any fault'})
+    // Kafka does not fsync the directories of a new log. These records take the 40 s after which they are durable.
+    await load.acknowledged(2_100, {withinMs: 60_000 + within.withinMs, what: 'before any fault'})
     const old = await cluster.leader(load.group())
 
     await step('leader stops while ahead', async () => {
@@ -29,7 +30,8 @@ export default lab(
     await step('it truncates and loses power', async () => {
       await old.start()
       await cluster.until(old.caughtUp, within)
-      await cluster.kill({nodes: [old.id]}, {losesAll: true})
+      // ext4 and XFS commit the truncation with the next fsync of another file.
+      await cluster.act({do: 'kill', who: {nodes: [old.id]}, powerLoss: true, losesAll: true, fileSystem: 'posix'})
       await old.start()
       await cluster.until(old.caughtUp, within)
       await load.stop()

@@ -5,7 +5,9 @@
  */
 #define _GNU_SOURCE
 #include "calls.h"
+#include "closes.h"
 #include "mappings.h"
+#include "rings.h"
 #include "system.h"
 #include <linux/aio_abi.h>
 #include <sys/mman.h>
@@ -22,7 +24,6 @@
 #define KEEPS_LENGTH 1        /* FALLOC_FL_KEEP_SIZE */
 #define ZEROES_BYTES (2 | 16) /* FALLOC_FL_PUNCH_HOLE, FALLOC_FL_ZERO_RANGE */
 #define EXCHANGES 2           /* RENAME_EXCHANGE */
-#define RING_POLLS 2          /* IORING_SETUP_SQPOLL */
 #define VECTORS_MAX 1024
 
 /** Resources for `may_begin`, besides the slots of files. */
@@ -53,6 +54,7 @@ static int resolve(struct call *call, int dir, long address, char *out) {
 static int is_inside(const char *path) { return below(path) && !holds_root(path); }
 
 static enum effect changes(struct call *call, int own_fd) {
+  if (own_fd >= 0 && expects_close() && slot_of(own_fd)) notice_closes();
   if (own_fd < 0 || !begin_change(&call->change, own_fd)) return NO_EFFECT;
   return may_begin(call, call->change.slot, 1) ? CHANGES : MUST_WAIT;
 }
@@ -79,6 +81,7 @@ static enum effect writes(struct call *call, int fd, int64_t at, long vector, ui
   will_write(&call->change, offset, bytes);
   describe_file(&call->op, WRITE, call->borrowed, offset, bytes);
   if (call->change.syncs) call->op.flags |= IS_SYNCED;
+  if (call->change.syncs_inode) call->op.flags |= SYNCS_INODE;
   return effect;
 }
 
@@ -112,6 +115,7 @@ static enum effect allocates(struct call *call, int fd, int mode, uint64_t at, u
 static enum effect syncs(struct call *call, const struct extent *extents, int count) {
   for (int i = 0; i < count; i++)
     if (!may_begin(call, slot_of(extents[i].fd), 0)) return MUST_WAIT;
+  notice_closes();
   call->syncs.count = 0;
   for (int i = 0; i < count; i++)
     call->syncs.count += will_sync(call->syncs.of + call->syncs.count, extents[i].fd, extents[i].from, extents[i].to, call->number == SYS_fsync);
@@ -166,6 +170,7 @@ static enum kind name_kind(char what) {
 
 static enum effect begin_name(struct call *call, char what, const char *from, const char *to) {
   if (!may_begin(call, &all_names, 1)) return MUST_WAIT;
+  notice_closes();
   call->name = will_change_name(what, from, to);
   if (!call->name) return NO_EFFECT;
   describe_names(&call->op, name_kind(what), from, to);
@@ -200,6 +205,7 @@ static enum effect opens(struct call *call, int dir, long path, int flags) {
   if (effect != NO_EFFECT) return effect == CHANGES_NAME ? CREATES : effect;
   effect = flags & O_TRUNC ? cuts(call, open_path(call, dir, path), 0) : NO_EFFECT;
   call->op.flags |= BY_OPEN;
+  call->emptied = RESULT_FD;
   return effect;
 }
 
@@ -218,14 +224,10 @@ static enum effect submits(struct call *call, long count, long list) {
   return NO_EFFECT;
 }
 
-/** Node.js has a ring that only batches epoll_ctl. Its ring for files, off by default, has SQPOLL (libuv, src/unix/linux.c). */
-LARGE_FRAME static enum effect opens_ring(struct call *call, long parameters) {
-  char link[PROC_BYTES], program[PATH_BYTES];
+static enum effect opens_ring(struct call *call, uint32_t entries, long parameters) {
   struct {uint32_t submissions, completions, flags;} ring;
   if (!read_memory(call, parameters, &ring, sizeof ring)) return NO_EFFECT;
-  long bytes = sys(SYS_readlinkat, AT_FDCWD, in_proc(link, call->thread, "exe", -1), program, sizeof program);
-  int is_node = bytes >= 5 && strncmp(program + bytes - 5, "/node", 5) == 0;
-  return is_node && !(ring.flags & RING_POLLS) ? NO_EFFECT : OPENS_RING;
+  return is_epoll_ring_of_node(call->thread, entries, ring.flags) ? NO_EFFECT : OPENS_RING;
 }
 
 static enum effect decode(struct call *call) {
@@ -240,7 +242,9 @@ static enum effect decode(struct call *call) {
     case SYS_sendfile: return writes(call, a[0], HERE, 0, a[3], 0);
     case SYS_splice:
     case SYS_copy_file_range: return copies(call, a[2], a[3], a[4]);
-    case SYS_ftruncate: return cuts(call, borrow(call, a[0]), a[1]);
+    case SYS_ftruncate:
+      if (a[1] == 0) call->emptied = a[0];
+      return cuts(call, borrow(call, a[0]), a[1]);
     case SYS_truncate: return cuts(call, open_path(call, AT_FDCWD, a[0]), a[1]);
     case SYS_fallocate: return allocates(call, a[0], a[1], a[2], a[3]);
     case SYS_ioctl: return (int)a[1] == CLONE_FILE || (int)a[1] == CLONE_RANGE ? allocates(call, a[0], 0, 0, TO_THE_END) : NO_EFFECT;
@@ -282,7 +286,7 @@ static enum effect decode(struct call *call) {
 #endif
 
     case SYS_io_submit: return submits(call, a[1], a[2]);
-    case NR_IO_URING_SETUP: return opens_ring(call, a[1]);
+    case NR_IO_URING_SETUP: return opens_ring(call, a[0], a[1]);
     default: return NO_EFFECT;
   }
 }
@@ -305,7 +309,7 @@ static void shorten(struct call *call) {
 }
 
 enum effect before_call(struct call *call) {
-  call->borrowed = call->opened = -1;
+  call->borrowed = call->opened = call->emptied = -1;
   call->op.kind = NO_KIND;
   call->fault = (struct fault){0};
   call->effect = watching() ? decode(call) : NO_EFFECT;
@@ -336,7 +340,10 @@ void after_call(struct call *call, long result) {
   if (call->effect == CREATES && result >= 0) borrow(call, result);
   record_call(call, result);
   switch (call->effect) {
-    case CHANGES: end_change(&call->change, result); break;
+    case CHANGES:
+      end_change(&call->change, result);
+      if (result >= 0 && call->emptied != -1) expect_close(call->thread, call->emptied == RESULT_FD ? result : call->emptied);
+      break;
     case SYNCS:
       for (int i = 0; result == 0 && i < call->syncs.count; i++) has_synced(call->syncs.of + i);
       for (int i = 0; result == -EIO && i < call->syncs.count; i++) sync_failed(call->syncs.of + i);

@@ -2,6 +2,7 @@
 #define _GNU_SOURCE
 #include "journal.h"
 #include "copy.h"
+#include "holes.h"
 #include "system.h"
 #include <stdlib.h>
 #include <sys/mman.h>
@@ -35,6 +36,9 @@ struct local {
   uint64_t sampled_change; /* the last metadata change when its length was last recorded */
   uint64_t allocations;   /* counts the changes that even fdatasync has to commit: of its length or its blocks */
   uint64_t synced_allocations;
+  uint64_t allocated_change; /* the last metadata change at the last of those */
+  uint64_t modified_change;  /* and at the last change of any kind */
+  uint64_t resized_generation; /* the generation of its last truncation or allocation */
   int current;            /* the image file in use: 0 or 1 */
   uint64_t newest[2];     /* the last generation in each */
   uint64_t latest[2];     /* and its last second */
@@ -52,6 +56,8 @@ static struct local *locals;
 static int table_lock, names_lock, sync_all_lock;
 /** The last metadata change of the processes before this one. */
 static uint64_t inherited_change;
+/** The last name change of each file, by inode. If two share an entry, a sync commits more than it must. */
+static uint64_t name_changes[SLOTS];
 static int names_file;
 static uint64_t names_latest[2];
 /** The pid of this process, in a page that fork zeroes in the child. */
@@ -81,7 +87,7 @@ struct file_id id_of(const struct file *file) { return (struct file_id){device_o
 
 static struct file_id slot_id(const struct slot *slot) { return (struct file_id){slot->device, slot->ino}; }
 
-static int is_same(struct file_id a, struct file_id b) { return a.device == b.device && a.ino == b.ino; }
+int is_same(struct file_id a, struct file_id b) { return a.device == b.device && a.ino == b.ino; }
 
 static char *id_text(char *to, struct file_id id) { return number(text(number(to, id.device), "-"), id.ino); }
 
@@ -198,6 +204,8 @@ LARGE_FRAME int claim(void) {
   unlock(&table_lock);
   return table && !table->trouble;
 }
+
+int has_claimed(void) { return table && *own_pid; }
 
 void cannot_see(enum unseen what) {
   if (watching() && claim() && !table->unseen) table->unseen = what;
@@ -343,6 +351,7 @@ static void sample_length(struct slot *slot, uint64_t bytes) {
   struct local *it = local(slot);
   uint64_t now = seconds(), change = last_change(), last = slot->samples - 1;
   it->allocations++;
+  it->allocated_change = change;
   if (slot->samples > slot->first && slot->samples > it->sync_samples && slot->sample[last % SAMPLES].second + SAMPLE_SECONDS > now) {
     if (it->sampled_change != change) record_length(slot, LENGTH, bytes, 0, change);
     return;
@@ -373,13 +382,11 @@ static void save_pages(struct slot *slot, int fd, uint64_t from, uint64_t to, ui
         break;
       }
     }
-    uint64_t at = page * PAGE, pages = 1;
-    long data = sys(SYS_lseek, source, at, SEEK_DATA);
+    uint64_t at = page * PAGE, pages = 1, hole = hole_pages(source, page);
     struct image head = {IMAGE, BYTES, at, 0, slot->last_generation, now, 0};
-    if (data < 0 && errno == ENXIO) data = INT64_MAX;
-    if (data > 0 && (uint64_t)data / PAGE > page) {
+    if (hole) {
       /* Zeros up to the next data. */
-      while ((page + pages) * PAGE < to && page + pages < (uint64_t)data / PAGE && !has_bit(it, page + pages)) pages++;
+      while ((page + pages) * PAGE < to && pages < hole && !has_bit(it, page + pages)) pages++;
       it->allocations++;
       head.kind = ZEROS;
       head.bytes = pages * PAGE;
@@ -390,6 +397,9 @@ static void save_pages(struct slot *slot, int fd, uint64_t from, uint64_t to, ui
       long got = sys(SYS_pread64, source, bytes, pages * PAGE, at);
       if (got < 0) give_up(NOT_WRITTEN);
       head.bytes = got > 0 ? got : 0;
+      /* The image ends before a page that may be a hole. */
+      for (uint64_t end = PAGE; end < head.bytes; end += PAGE)
+        if (is_zero(bytes + end, head.bytes - end < PAGE ? head.bytes - end : PAGE)) head.bytes = end, pages = end / PAGE;
       write_image(into, &head, bytes);
     }
     for (uint64_t i = page; i < page + pages && i < BITS_BYTES * 8ull; i++) it->bits[i / 8] |= 1 << i % 8;
@@ -397,6 +407,22 @@ static void save_pages(struct slot *slot, int fd, uint64_t from, uint64_t to, ui
   }
   if (into >= 0) sys(SYS_close, into);
   if (source >= 0) sys(SYS_close, source);
+}
+
+/** Before a write to this range within the file, records the pages for which it needs new blocks. */
+static void record_filled(struct slot *slot, int fd, uint64_t from, uint64_t to) {
+  uint64_t change = last_change(), end = (to + PAGE - 1) / PAGE;
+  /* The order matters only while an earlier metadata change can be lost. */
+  int source = from < to && change > table->committed ? reopen(fd, O_RDONLY) : -1;
+  if (source < 0) return;
+  for (uint64_t page = from / PAGE, pages; page < end; page += pages ? pages : 1) {
+    pages = hole_pages(source, page);
+    if (!pages) continue;
+    if (pages > end - page) pages = end - page;
+    local(slot)->allocated_change = change;
+    write_record(slot, (struct image){IMAGE, FILLED, page * PAGE, pages * PAGE, slot->last_generation, seconds(), change});
+  }
+  sys(SYS_close, source);
 }
 
 static uint64_t nanoseconds(struct time time) { return time.second * SECOND_NS + time.ns; }
@@ -442,27 +468,23 @@ static struct slot *locked(int fd, struct file *file) {
   return slot;
 }
 
-static struct commit commit_now(void) {
-  uint64_t ns = now_ns();
-  return (struct commit){last_change(), ns};
-}
+static struct commit commit_now(void) { return (struct commit){last_change(), 0}; }
 
-/**
- * What the sync of a file commits on ext4. It waits for the running transaction only if that has changed the inode: in
- * any way for fsync, and in its length or blocks for fdatasync (ext4_fsync_journal in fs/ext4/fsync.c).
- */
-static struct commit commit_of(struct slot *slot, const struct file *file, int syncs_inode) {
-  int has_allocated = local(slot)->allocations != local(slot)->synced_allocations || slot->unseen;
-  int has_changed = syncs_inode && nanoseconds(file->changed) + TICK_NS >= table->commit_ns;
-  /* Which inodes an earlier process has changed is not known. */
-  int may_have_changed = table->committed < inherited_change;
-  return has_allocated || has_changed || may_have_changed ? commit_now() : (struct commit){0, 0};
+static uint64_t later(uint64_t a, uint64_t b) { return a > b ? a : b; }
+
+static struct commit commit_of(struct slot *slot, int syncs_inode) {
+  struct local *it = local(slot);
+  /* When a write through a mapping or past the library was made is not known. */
+  if (slot->unseen || (slot->mapped && (syncs_inode || it->allocations != it->synced_allocations))) return commit_now();
+  /* Nor is it known which files an earlier process has changed. */
+  uint64_t change = later(it->allocated_change, inherited_change), name = name_changes[slot->ino % SLOTS];
+  return (struct commit){syncs_inode ? later(change, later(it->modified_change, name)) : change, name};
 }
 
 static void has_committed(struct commit commit) {
   lock(&names_lock);
   if (table->committed < commit.change) table->committed = commit.change;
-  if (table->commit_ns < commit.ns) table->commit_ns = commit.ns;
+  if (table->committed_name < commit.name) table->committed_name = commit.name;
   unlock(&names_lock);
 }
 
@@ -544,13 +566,16 @@ void will_write(struct change *c, uint64_t at, uint64_t bytes) {
   uint64_t synced = synced_bytes(slot, c->size);
   c->at = at;
   c->syncs_all = c->syncs && synced == c->size && !slot->mapped && !slot->unseen && !has_images(slot, 0) && !has_images(slot, 1);
+  uint64_t allocations = local(slot)->allocations;
   save_pages(slot, c->fd, at, end, synced);
+  int may_fill = local(slot)->allocations != allocations || end > synced || local(slot)->resized_generation >= slot->generation;
+  if (may_fill && !c->resizes) record_filled(slot, c->fd, at, end < c->size ? end : c->size);
   if (end > c->size) sample_length(slot, c->size);
   update_dropped(slot, end == TO_THE_END ? FORGOTTEN : REWRITTEN, at, end == TO_THE_END ? 0 : bytes);
 }
 
 void will_cut(struct change *c, uint64_t at) {
-  c->resizes = 1;
+  c->resizes = c->truncates = 1;
   save_pages(c->slot, c->fd, at, TO_THE_END, synced_bytes(c->slot, c->size));
   sample_length(c->slot, c->size);
   if (at >= c->size) return;
@@ -570,12 +595,14 @@ void end_change(struct change *c, long result) {
       file = (struct file){.size = end > c->size ? end : c->size};
     }
     remember(slot, &file);
-    if (c->resizes && file.size != c->size) {
+    if (c->resizes && (file.size != c->size || (c->truncates && result >= 0))) {
       local(slot)->resized_to = file.size;
       record_length(slot, RESIZE, c->size, file.size, next_change());
     }
+    local(slot)->modified_change = last_change();
+    if (c->resizes) local(slot)->allocated_change = last_change(), local(slot)->resized_generation = slot->last_generation;
     if (has_synced) {
-      s.commit = commit_of(slot, &file, c->syncs_inode);
+      s.commit = commit_of(slot, c->syncs_inode);
       sync_begins(&s, c->fd, file.size, c->syncs_all ? 0 : c->at, c->syncs_all ? TO_THE_END : c->at + result);
       sync_ended(&s);
     }
@@ -583,6 +610,17 @@ void end_change(struct change *c, long result) {
   }
   unlock(&local(slot)->lock);
   if (has_synced) has_committed(s.commit);
+}
+
+int closed_after_truncation(struct file_id id) {
+  struct slot *slot = find(id, 0);
+  if (!slot) return 0;
+  struct local *it = local(slot);
+  lock(&it->lock);
+  int has_appends = is_same(slot_id(slot), id) && it->size > 0 && slot->first < slot->samples;
+  if (has_appends) record_length(slot, CLOSED, it->size, 0, next_change());
+  unlock(&it->lock);
+  return has_appends;
 }
 
 /**
@@ -612,7 +650,6 @@ int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to, int syncs_inod
   if (look(fd, "", 0, &file) != 0) return 0;
   if (S_ISDIR(file.mode)) {
     if (!(is_below(fd, 0) || (table && *own_pid && table->has_outside_names)) || !claim()) return 0;
-    /* ext4 always commits for a directory. */
     s->commit = commit_now();
     return 1;
   }
@@ -621,7 +658,7 @@ int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to, int syncs_inod
     if (S_ISREG(file.mode)) record_outside(fd, &file);
     return 0;
   }
-  s->commit = commit_of(s->slot, &file, syncs_inode);
+  s->commit = commit_of(s->slot, syncs_inode);
   sync_begins(s, fd, file.size, from, to);
   unlock(&local(s->slot)->lock);
   return 1;
@@ -635,12 +672,12 @@ void has_synced(struct sync *s) {
     lock(&local(s->slot)->lock);
     sync_ended(s);
     unlock(&local(s->slot)->lock);
+    has_committed(s->commit);
   } else if (s->commit.change && path_of(s->fd, directory, 0)) {
     lock(&names_lock);
     write_name('s', s->commit.change, directory, NO_FILE, 0, NO_FILE);
     unlock(&names_lock);
   }
-  has_committed(s->commit);
 }
 
 void sync_failed(struct sync *s) {
@@ -855,6 +892,9 @@ static struct file_id id_at(const char *path) {
   return look(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, &file) == 0 ? id_of(&file) : NO_FILE;
 }
 
+/** The name that the running change creates, or empty. */
+static char created_path[PATH_BYTES];
+
 uint64_t will_change_name(char what, const char *from, const char *to) {
   if (!claim()) return 0;
   lock(&names_lock);
@@ -867,6 +907,9 @@ uint64_t will_change_name(char what, const char *from, const char *to) {
   }
   /* Counted first, so that no later change finds the copy of a process that died here. */
   uint64_t count = next_change();
+  if (id.ino) name_changes[id.ino % SLOTS] = count;
+  if (other.ino) name_changes[other.ino % SLOTS] = count;
+  *text(created_path, what == 'c' ? from : "") = 0;
   if (to && !(below(from) && below(to))) table->has_outside_names = 1;
   /* A file that leaves the directory may be deleted there unseen. */
   if (what == 'r' || what == 'n') keep_file(what == 'n' && below(to) ? to : from, count);
@@ -877,6 +920,7 @@ uint64_t will_change_name(char what, const char *from, const char *to) {
 void name_changed(uint64_t count, long result) {
   if (result < 0 && result != DIED) write_name('x', count, 0, NO_FILE, 0, NO_FILE);
   if (result >= 0 && ending.slot) forget_file(ending.slot, ending.id);
+  if (result >= 0 && *created_path) name_changes[id_at(created_path).ino % SLOTS] = count;
   ending.slot = 0;
   unlock(&names_lock);
 }

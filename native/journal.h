@@ -26,8 +26,8 @@
 #define SLOTS 32768
 #define SAMPLES 28
 #define OUTSIDE_FILES 256
-/** Linux has written a dirty page back after this time (vm.dirty_expire_centisecs). */
-#define WRITEBACK_SECONDS 30
+/** A dirty page expires after 30 s. The flusher's next run and a journal commit follow, within 5 s each. */
+#define WRITEBACK_SECONDS 40
 /** The minimum interval between samples of a file's length, unless it is synced. */
 #define SAMPLE_SECONDS 2
 
@@ -57,7 +57,7 @@ struct table {
   uint32_t trouble;
   uint32_t error;
   uint64_t changes;   /* the number of the last metadata change: of a name, or of a length by ftruncate or fallocate */
-  uint64_t committed; /* ext4 has committed the changes up to this one */
+  uint64_t committed; /* the greatest `change` of a `struct commit` */
   uint64_t began_ns;  /* set by the lab: when it started the process */
   uint32_t traced;    /* set by the lab: `pid` is that of the tracer */
   uint32_t writer;    /* the traced thread that made the last change */
@@ -65,9 +65,10 @@ struct table {
   uint32_t earlier_unseen;  /* that of an earlier process, */
   uint64_t earlier_ended_ns; /* which had ended by this time */
   uint32_t has_outside_names; /* a name change had a path outside the directory, so directory syncs count there too */
-  uint64_t commit_ns;         /* when the last sync that committed had begun */
+  uint64_t spare;
   uint64_t first_began_ns;    /* `began_ns` of the first process since the last power loss */
   uint32_t has_failed_sync;   /* `dropped` is not empty */
+  uint64_t committed_name;    /* the greatest `name` of a `struct commit` */
 };
 
 struct file_id {
@@ -106,7 +107,9 @@ enum image_kind {
   ZEROS = 1,  /* the disk holds zeros here; the only kind that can begin within a page */
   SYNCED = 2, /* these pages were synced: their images of earlier generations are obsolete */
   LENGTH = 3, /* as a sample, when a metadata change has come since the last one: the length was `at` */
-  RESIZE = 4, /* the metadata change `change` set the length from `at` to `bytes`; the only kind written afterwards */
+  RESIZE = 4, /* the metadata change `change` set the length from `at` to `bytes`; written afterwards */
+  CLOSED = 8, /* the metadata change `change` was a close after a truncation to 0, with the length `at` */
+  FILLED = 9, /* these pages within the file got their blocks after the metadata change `change` */
   /* Only in `dropped`, where SYNCED stands for a whole fsync. */
   FAILED = 5,    /* an fsync failed when the length was `bytes`, and `at` on the disk; copies of the images precede it */
   REWRITTEN = 6, /* this range is dirty again */
@@ -121,7 +124,7 @@ struct image {
   uint64_t bytes;
   uint64_t generation;
   uint64_t second;
-  uint64_t change; /* of LENGTH and RESIZE */
+  uint64_t change; /* of LENGTH, RESIZE, CLOSED and FILLED */
 };
 #define IMAGE 0x31474d49
 
@@ -149,6 +152,7 @@ const char *side_directory(void);
 /** statx of `path`, or of `fd` if the path is empty. 0, or -1. */
 int look(int fd, const char *path, int flags, struct file *found);
 struct file_id id_of(const struct file *file);
+int is_same(struct file_id a, struct file_id b);
 uint64_t device_number(uint64_t major, uint64_t minor);
 /** The real path of what `path` names or would name; 0 when its parent cannot be resolved. */
 int real_path(int dir, const char *path, char *out);
@@ -158,6 +162,7 @@ int below(const char *path);
 int holds_root(const char *path);
 /** Makes this process the writer of the journal, as its first change does. 0 if the journal is unusable. */
 int claim(void);
+int has_claimed(void);
 void cannot_see(enum unseen what);
 void changed_by(int thread);
 /** 0 unless this is a regular file below the directory. Here and below, a descriptor opened with O_PATH will do. */
@@ -169,6 +174,7 @@ struct change {
   int syncs;     /* set by the caller: O_DSYNC or the like */
   int syncs_inode; /* set by the caller: O_SYNC or the like */
   int resizes;   /* set by the caller: a new length does not depend on data being written */
+  int truncates; /* it sets the length, even if to the present one */
   int syncs_all; /* it syncs, and is the only unsynced change of the file */
   uint64_t ino, size, at;
 };
@@ -178,10 +184,13 @@ void will_write(struct change *c, uint64_t at, uint64_t bytes);
 /** Before a file is resized, or loses its bytes from `at` on. */
 void will_cut(struct change *c, uint64_t at);
 void end_change(struct change *c, long result);
+/** 0 if the file has no unsynced appends. */
+int closed_after_truncation(struct file_id id);
 
-/** What a sync commits on ext4: the metadata changes up to `change`, which were all there were at `ns`. 0: nothing. */
+/** The metadata changes that a sync depends on. src/io/file-system-rules.ts decides what that commits. */
 struct commit {
-  uint64_t change, ns;
+  uint64_t change; /* the last one when the file last changed: in any way for fsync, in length or blocks for fdatasync */
+  uint64_t name;   /* the file's last rename or link */
 };
 
 struct sync {

@@ -64,14 +64,13 @@ static struct record head_of(const struct operation *op) {
 }
 
 /** `trace_bytes` advances last, so a process that is killed here leaves no partial record. */
-LARGE_FRAME static void append(const struct operation *op, const struct file *file, int error, int fd) {
+LARGE_FRAME static void append(const struct operation *op, struct file_id id, int mode, int error, int fd) {
   struct control *it = control();
   char path[PATH_BYTES], older[PATH_BYTES];
   uint64_t data = it->records_data && !error && (op->kind == WRITE || op->kind == CONTENTS) ? op->length : 0;
-  struct file_id id = id_of(file);
   struct record head = head_of(op);
-  head.flags |= S_ISDIR(file->mode) ? ON_DIRECTORY : 0;
-  head.error = error, head.device = id.device, head.ino = id.ino;
+  head.flags |= S_ISDIR(mode) ? ON_DIRECTORY : 0;
+  head.error = error, head.mode = mode & 0777, head.device = id.device, head.ino = id.ino;
   struct iovec parts[] = {{&head, sizeof head}, {(void *)op->path, head.path_bytes}, {(void *)op->to, head.to_bytes}};
   long head_bytes = head.bytes;
   head.bytes += data;
@@ -102,10 +101,17 @@ LARGE_FRAME void record_contents(int fd, uint64_t from, uint64_t to) {
   for (long at = from; (at = sys(SYS_lseek, source, at, SEEK_DATA)) >= 0 && (uint64_t)at < to;) {
     uint64_t end = sys(SYS_lseek, source, at, SEEK_HOLE);
     describe_file(&op, CONTENTS, fd, at, (end < to ? end : to) - at);
-    append(&op, &file, 0, fd);
+    append(&op, id_of(&file), file.mode, 0, fd);
     at += op.length;
   }
   sys(SYS_close, source);
+}
+
+LARGE_FRAME void record_close(uint64_t device, uint64_t ino) {
+  struct operation op;
+  if (!control() || !control()->records_data) return;
+  begin(&op, CLOSE, 0, 0);
+  append(&op, (struct file_id){device, ino}, 0, 0, -1);
 }
 
 /** Adds what only the result shows: the file that has the new name, and whether it is a symbolic link. */
@@ -122,7 +128,7 @@ LARGE_FRAME static void record_name(struct operation *op, int error) {
     op->kind = SYMLINK;
   }
   op->length = comes_in ? file.size : 0;
-  append(op, &file, error, -1);
+  append(op, id_of(&file), file.mode, error, -1);
   if (fd >= 0 && comes_in) record_contents(fd, 0, TO_THE_END);
   if (fd >= 0) sys(SYS_close, fd);
 }
@@ -132,7 +138,7 @@ void record_operation(struct operation *op, int fd, int error) {
   if (!*op->path && !*op->to) return;
   if (op->kind <= RMDIR && fd < 0) return record_name(op, error);
   if (fd >= 0) look(fd, "", 0, &file);
-  append(op, &file, error, fd);
+  append(op, id_of(&file), file.mode, error, fd);
 }
 
 LARGE_FRAME void record_hit(const struct operation *op, int rule) {

@@ -15,6 +15,8 @@ enum kind {
   FSYNC, FDATASYNC, MSYNC, SYNC,
   MAP,      /* a writable shared mapping */
   CONTENTS, /* not an operation: the bytes of a range that was changed through a mapping, or outside the directory */
+  START, POWER_LOSS, /* appended by the lab */
+  CLOSE,    /* of a file with unsynced data, after a truncation to 0; it has no path */
 };
 
 enum operation_flag {
@@ -25,6 +27,7 @@ enum operation_flag {
   ZEROES = 16,     /* FALLOC_FL_PUNCH_HOLE or FALLOC_FL_ZERO_RANGE */
   IS_INJECTED = 32, /* a fault failed or shortened it */
   IS_UNNAMED = 64, /* the file has no name: it is deleted, or was opened with O_TMPFILE */
+  SYNCS_INODE = 128, /* O_SYNC or the like */
 };
 
 struct operation {
@@ -41,7 +44,7 @@ struct record {
   uint8_t kind, flags;
   uint16_t error;
   uint16_t path_bytes, to_bytes;
-  uint32_t spare;
+  uint32_t mode; /* the file's permission bits */
   uint64_t began_ns, ended_ns; /* CLOCK_MONOTONIC */
   uint64_t device, ino;
   uint64_t at, length;
@@ -55,6 +58,7 @@ void describe_names(struct operation *op, enum kind kind, const char *from, cons
 void record_operation(struct operation *op, int fd, int error);
 /** Records what a range of a file holds now, if the trace has data. */
 void record_contents(int fd, uint64_t from, uint64_t to);
+void record_close(uint64_t device, uint64_t ino);
 
 /** The file `hits` has so many bytes for each rule. */
 #define HIT_BYTES 2048

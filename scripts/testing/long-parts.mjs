@@ -48,6 +48,12 @@ export const PARTS = {
     about: 'crash states of a store with each of 12 bugs, and of SQLite',
     files: ['test/e2e/crash-bugs.test.ts'],
   },
+  'file-systems': {
+    about: 'the power-loss model against real ext4 and XFS; needs root, loop devices and xfsprogs',
+    files: ['test/file-systems/real.test.ts'],
+    repeats: ['test/file-systems/same-rules.test.ts'],
+    env: {CHRONIK_FILE_PROGRAMS: '500'},
+  },
   nats: {about: 'real NATS servers; needs Go', files: ['test/e2e/nats.test.ts']},
   rabbitmq: {about: 'real RabbitMQ; needs it on PATH, or micromamba', files: ['test/e2e/rabbitmq.test.ts']},
   etcd: {

@@ -14,7 +14,7 @@ export const DEFAULT_FILE_SYSTEM: FileSystemModel = 'ext4'
 
 /** Where the result of a power loss is possible. The embedded broker does not report it. */
 export interface Possibility {
-  /** `ext4` if ext4 can leave the result, otherwise `posix`. */
+  /** The model that was applied, but `ext4` for a result of `posix` that ext4 can leave too. */
   fileSystem?: FileSystemModel
   /** With `posix`: the files whose state ext4 cannot leave. */
   notOnExt4?: string[]
@@ -69,7 +69,7 @@ export function removedAnything({bytes, changes}: Removed): boolean {
 export function describePossibility(losses: readonly Possibility[]): string | undefined {
   if (!losses.some(l => l.fileSystem)) return undefined
   const files = [...new Set(losses.flatMap(l => l.notOnExt4 ?? []))]
-  if (files.length === 0) return 'possible on ext4'
+  if (files.length === 0) return `possible on ${losses.some(l => l.fileSystem === 'xfs') ? 'XFS' : 'ext4'}`
   const others = files.length > 1 ? ` and ${counted(files.length - 1, 'other file')}` : ''
   return `permitted by POSIX, but ext4 would differ in ${oneLine(files[0])}${others}`
 }

@@ -8,6 +8,8 @@ export interface FileSystemRules {
    * only when the whole block is written and its entry is committed.
    */
   hasJournal: boolean
+  /** A timer commits the journal within this time. Crash states ignore it, since a program can run at any speed. */
+  commitSeconds: number
   /** The length that an append needs can reach the disk before the data, so that the file ends with zeros. */
   allowsZeroTail: boolean
   /**
@@ -24,6 +26,7 @@ export interface FileSystemRules {
 export const RULES: Readonly<Record<FileSystemModel, FileSystemRules>> = {
   posix: {
     hasJournal: false,
+    commitSeconds: Infinity,
     allowsZeroTail: true,
     flushesReplacements: false,
     directorySyncCommitsAll: false,
@@ -31,6 +34,7 @@ export const RULES: Readonly<Record<FileSystemModel, FileSystemRules>> = {
   },
   ext4: {
     hasJournal: true,
+    commitSeconds: 5,
     allowsZeroTail: true,
     flushesReplacements: true,
     directorySyncCommitsAll: true,
@@ -38,6 +42,7 @@ export const RULES: Readonly<Record<FileSystemModel, FileSystemRules>> = {
   },
   xfs: {
     hasJournal: true,
+    commitSeconds: 30,
     allowsZeroTail: false,
     flushesReplacements: false,
     directorySyncCommitsAll: false,

@@ -65,7 +65,7 @@ export class TraceReader {
     const {operations, end} = trace.readFrom(isRotated ? 0 : this.#end)
     const added = [...older.filter(operation => operation.endedMs > this.#lastMs), ...operations]
     this.#end = end
-    return added.filter(({kind}) => kind !== 'contents').map(operation => this.#add(operation))
+    return added.filter(({kind}) => kind !== 'contents' && kind !== 'close').map(operation => this.#add(operation))
   }
 
   #add(operation: FileOperation): TraceRow {

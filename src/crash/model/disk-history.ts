@@ -84,6 +84,7 @@ export class DiskHistory {
     const isSpecialFile = kind === 'link' && !error && operation.path !== '' && !this.#inodes.has(file)
     if (kind === 'start' || isSpecialFile) return
     if (kind === 'power-loss') this.#durability.syncAll(this.steps.length)
+    else if (kind === 'close') this.#durability.flush(this.#inodeOf({...operation, isUnnamed: true}), this.steps.length)
     else if (kind === 'map') this.mapped.add(this.#inodeOf(operation))
     else if (kind === 'contents') this.#addContents(operation)
     else if (!isOnNames) this.#addStep(operation, this.#inodeOf(operation))

@@ -6,7 +6,19 @@ import {cannotTrack} from './mechanism.ts'
 import type {Program} from './program.ts'
 
 const COMPILE_MS = 60_000
-const SOURCES = ['journal.c', 'copy.c', 'mappings.c', 'control.c', 'trace.c', 'faults.c', 'calls.c', 'preload.c']
+const SOURCES = [
+  'journal.c',
+  'closes.c',
+  'copy.c',
+  'holes.c',
+  'rings.c',
+  'mappings.c',
+  'control.c',
+  'trace.c',
+  'faults.c',
+  'calls.c',
+  'preload.c',
+]
 
 /** The value of LD_PRELOAD. */
 export async function libraryFor({arch}: Program, side: string): Promise<string> {

@@ -2,14 +2,7 @@ import {relative} from 'node:path'
 import {nodeFiles} from './read-only-files.ts'
 import {PAGE} from './undo-journal/contents.ts'
 import {FileHistory} from './undo-journal/file-history.ts'
-import {
-  hasJournal,
-  type Image,
-  readChangedFile,
-  readHeader,
-  readRecords,
-  WRITEBACK_SECONDS,
-} from './undo-journal/journal.ts'
+import {hasJournal, type Image, readChangedFile, readHeader, readRecords} from './undo-journal/journal.ts'
 import {readSideLog} from './unsynced.ts'
 
 /** The length up to which a power loss would leave a file intact. Infinity: all of it. */
@@ -28,8 +21,8 @@ export function syncedLengths(dataDir: string, side: string): SyncedLength | und
 function fromJournal(side: string, path: string): number {
   const file = readChangedFile(side, path)
   if (!file) return Infinity
-  const writtenBack = Math.floor(Date.now() / 1_000) - WRITEBACK_SECONDS
-  const options = {size: Infinity, writtenBack, replacements: [], lastChange: 0}
+  const now = Math.floor(Date.now() / 1_000)
+  const options = {size: Infinity, now, replacements: [], lastChange: 0}
   const {syncedLength, images} = new FileHistory(file, readRecords(side, file.id), options)
   // A preallocated file is overwritten, not extended.
   const [first] = images.filter(image => !image.isSync).sort((a, b) => a.at - b.at)

@@ -28,8 +28,8 @@ export function mustBeLossy(spec: ClusterSpec): void {
 
 /** The embedded broker tracks its own writes, and only by POSIX. */
 export function requireModel(fileSystem: FileSystemModel | undefined, spec: ClusterSpec): void {
-  if (fileSystem !== 'ext4' || !contractOf(spec).bundled) return
-  const message = 'A power loss of the embedded broker cannot be restricted to ext4, so nothing was done.'
+  if (fileSystem === undefined || fileSystem === 'posix' || !contractOf(spec).bundled) return
+  const message = `A power loss of the embedded broker cannot be restricted to ${fileSystem}, so nothing was done.`
   throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message)
 }
 

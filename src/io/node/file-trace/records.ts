@@ -22,6 +22,7 @@ export const OPERATION_KINDS = [
   'contents',
   'start',
   'power-loss',
+  'close',
 ] as const
 export type OperationKind = (typeof OPERATION_KINDS)[number]
 

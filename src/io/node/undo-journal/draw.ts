@@ -2,13 +2,14 @@
 import {dirname} from 'node:path'
 import {oneOf, type Random} from '../../../base/random.ts'
 import {type Kept, SECTOR} from '../../durable-image.ts'
+import type {FileSystemRules} from '../../file-system-rules.ts'
 import {PAGE} from './contents.ts'
-import type {FileHistory} from './file-history.ts'
+import type {Bounds, FileHistory} from './file-history.ts'
 import type {NameChange} from './journal.ts'
 import type {FilePlan} from './undo-data.ts'
 
 /** The changes that are lost if they become durable in order. */
-export function drawLastNames(names: readonly NameChange[], kept: Kept, random: Random): NameChange[] {
+function drawLastNames(names: readonly NameChange[], kept: Kept, random: Random): NameChange[] {
   if (kept === 'all') return []
   return names.slice(kept === 'none' ? 0 : random.below(names.length + 1))
 }
@@ -50,17 +51,24 @@ export function drawPosixFile(history: FileHistory, kept: Kept, random: Random):
   }
 }
 
-/** The metadata changes up to `commit` are durable. An append survives as a prefix, and only overwrites are torn. */
-export function drawExt4File(history: FileHistory, commit: number, kept: Kept, random: Random): FilePlan {
-  const bounds = history.ext4Bounds(commit)
+/** With a journal, a new block is written or not, and only blocks that were on the disk can be torn. */
+export function drawJournalledFile(bounds: Bounds, rules: FileSystemRules, kept: Kept, random: Random): FilePlan {
   const {minLength, maxLength} = bounds
   if (kept === 'all') return {bounds, length: maxLength, isLost: () => false}
   if (kept === 'none') return {bounds, length: minLength, isLost: () => true}
   const length = drawLength(minLength, maxLength, PAGE, random)
   const [isPageLost, isUnitLost] = [drawUnits(PAGE, random), drawUnits(oneOf(random, [PAGE, SECTOR]), random)]
-  // A page that holds appended data was written as a whole.
-  const end = length > minLength ? minLength - (minLength % PAGE) : length
-  return {bounds, length, isLost: (at, isAllocated) => at < end && (isAllocated ? isPageLost(at) : isUnitLost(at))}
+  const isDrawn = (at: number, isAllocated: boolean): boolean => (isAllocated ? isPageLost(at) : isUnitLost(at))
+  if (length === minLength) return {bounds, length, isLost: isDrawn}
+  const pageStart = (at: number): number => at - (at % PAGE)
+  const appended = pageStart(minLength)
+  const written = pageStart(drawLength(minLength, length, PAGE, random))
+  const isAppendLost = oneOf(random, [
+    () => false,
+    (at: number) => rules.allowsZeroTail && at >= written,
+    (at: number) => (rules.allowsZeroTail || at < pageStart(length - 1)) && isPageLost(at),
+  ])
+  return {bounds, length, isLost: (at, isAllocated) => (at < appended ? isDrawn(at, isAllocated) : isAppendLost(at))}
 }
 
 /** One of the two lengths, or a multiple of `unit` between them if the file has grown. */

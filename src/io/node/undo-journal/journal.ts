@@ -33,8 +33,10 @@ export interface Header {
   firstBeganMs: number
   /** The number of the last metadata change: of a name, or of a length by ftruncate or fallocate. */
   changes: number
-  /** A sync has made ext4 commit the metadata changes up to this one. */
+  /** The syncs of files depend on the metadata changes up to this one. */
   committed: number
+  /** The last rename or link of a file before any kind of sync of it. */
+  committedName: number
 }
 
 /**
@@ -71,12 +73,16 @@ export interface Length {
   change: number
   /** The length that ftruncate, O_TRUNC or fallocate set. */
   resizedTo?: number
+  /** The file was closed after a truncation to 0. That is a metadata change with its own number. */
+  isClose?: boolean
 }
 
 /** The records of a file's image files, the oldest first. */
 export interface FileRecords {
   images: Image[]
   lengths: Array<Length & {generation: number}>
+  /** Holes that were written after the metadata change `change`. */
+  filled: Array<{at: number; length: number; change: number; generation: number}>
 }
 
 export interface NameChange {
@@ -113,7 +119,7 @@ export type DropEvent =
   | {what: 'synced' | 'rewritten' | 'forgotten'; at: number; length: number}
 
 /** Linux has written a change back after this time, as in native/journal.h. */
-export const WRITEBACK_SECONDS = 30
+export const WRITEBACK_SECONDS = 40
 
 const MAGIC = 'UNSYNCED'
 const VERSION = 2
@@ -127,7 +133,18 @@ const SLOTS = 32_768
 const SLOT_BYTES = 512
 const SAMPLES = 28
 const SAMPLE_MS = 2_000
-const IMAGE_KIND = {bytes: 0, zeros: 1, synced: 2, length: 3, resize: 4, failed: 5, rewritten: 6, forgotten: 7}
+const IMAGE_KIND = {
+  bytes: 0,
+  zeros: 1,
+  synced: 2,
+  length: 3,
+  resize: 4,
+  failed: 5,
+  rewritten: 6,
+  forgotten: 7,
+  closed: 8,
+  filled: 9,
+}
 const IMAGE_HEAD_BYTES = 48
 const IMAGE_MAGIC = 0x31474d49
 const HEAD = {
@@ -144,6 +161,7 @@ const HEAD = {
   earlierUnseen: 60,
   earlierEnded: 64,
   firstBegan: 88,
+  committedName: 104,
 }
 /** What the journal consists of. Its directory holds other files, too. */
 const PARTS = ['table', 'images', 'dropped', 'kept', 'names.0', 'names.1', 'outside']
@@ -300,6 +318,7 @@ export function readHeader(side: string): Header {
     firstBeganMs: number(table, HEAD.firstBegan) / 1e6,
     changes: number(table, HEAD.changes),
     committed: number(table, HEAD.committed),
+    committedName: number(table, HEAD.committedName),
   }
 }
 
@@ -409,12 +428,12 @@ export function readOutsideSyncs(side: string): Array<{id: FileId; path: string}
 export function readRecords(side: string, id: FileId): FileRecords {
   const records = [0, 1].flatMap(which => readImageFile(join(side, 'images', `${id}.${which}`))).sort(byGeneration)
   const lengths = records
-    .filter(({kind}) => kind === IMAGE_KIND.length || kind === IMAGE_KIND.resize)
+    .filter(({kind}) => kind === IMAGE_KIND.length || kind === IMAGE_KIND.resize || kind === IMAGE_KIND.closed)
     .map(({kind, at, length, change, generation, second}) => {
       const resizedTo = kind === IMAGE_KIND.resize ? length : undefined
-      return {bytes: at, resizedTo, change, generation, second}
+      return {bytes: at, resizedTo, isClose: kind === IMAGE_KIND.closed, change, generation, second}
     })
-  return {images: imagesAmong(records), lengths}
+  return {images: imagesAmong(records), lengths, filled: records.filter(({kind}) => kind === IMAGE_KIND.filled)}
 }
 
 /** Empty unless an fsync of the file has failed. */
@@ -467,7 +486,7 @@ function recordsIn(file: Buffer): {records: ImageRecord[]; end: number | 'damage
   while (from + IMAGE_HEAD_BYTES <= file.length) {
     const kind = file.readUInt32LE(from + 4)
     const [at, length, generation, second, change] = [8, 16, 24, 32, 40].map(field => number(file, from + field))
-    if (file.readUInt32LE(from) !== IMAGE_MAGIC || kind > IMAGE_KIND.forgotten || !Number.isSafeInteger(length))
+    if (file.readUInt32LE(from) !== IMAGE_MAGIC || kind > IMAGE_KIND.filled || !Number.isSafeInteger(length))
       return {records, end: 'damaged'}
     const start = from + IMAGE_HEAD_BYTES
     const end = start + (kind === IMAGE_KIND.bytes ? length : 0)

@@ -17,15 +17,16 @@ export interface FilePlan {
 /** What a file holds afterwards, as far as it decides which bounds permit that. */
 export interface FileOutcome {
   length: number
-  /** The range in which unsynced data was lost. */
+  /** The start of the first unsynced data that was lost. */
   lostFrom: number
-  lostEnd: number
   /** The end of the last old data that was restored. */
   restoredEnd: number
   /** The start of the first old data that was replaced by zeros. */
   zeroedFrom: number
   /** The end of the last unsynced data that survived. */
   keptEnd: number
+  /** The pages in which unsynced data survived. */
+  keptPages: number[]
   /** Only a part of a newly allocated page was written. */
   isTornInHole: boolean
 }
@@ -95,7 +96,8 @@ export class UnsyncedFile {
         const onDisk = at < oldEnd ? synced : Buffer.alloc(current.length)
         if (current.equals(onDisk) && current.equals(synced)) continue
         const isAllocated = isHole || page * PAGE >= oldEnd
-        const loses = !current.equals(onDisk) && at >= flushedEnd && (at >= newEnd || isLost(at, isAllocated))
+        const mustLose = at >= newEnd || bounds.lacksBlock(page)
+        const loses = !current.equals(onDisk) && (mustLose || (at >= flushedEnd && isLost(at, isAllocated)))
         if (loses) writeSync(this.#fd, onDisk, 0, onDisk.length, at)
         const result = loses ? onDisk : current
         const holds = isZero(result) ? 'zeros' : result.equals(synced) ? 'old' : 'new'
@@ -161,24 +163,21 @@ function outcomeOf(length: number, fates: readonly Fate[]): FileOutcome {
   return {
     length,
     lostFrom: lost[0]?.at ?? Infinity,
-    lostEnd: lost.at(-1)?.end ?? 0,
     restoredEnd: lost.findLast(f => f.holds === 'old')?.end ?? 0,
     zeroedFrom: lost.find(f => f.holds === 'zeros' && f.hadData)?.at ?? Infinity,
     keptEnd: fates.findLast(f => f.holds === 'new')?.end ?? 0,
+    keptPages: [...written],
     isTornInHole: lost.some(f => f.isAllocated && written.has(pageOf(f))),
   }
 }
 
-/**
- * Whether ext4 can leave this outcome within these bounds. It writes appended data before the length, and makes a new
- * block visible only after it is written (data=ordered).
- */
+/** Whether ext4 can leave this outcome within these bounds. It makes a new block visible only after it is written. */
 export function fitsExt4(outcome: FileOutcome, bounds: Bounds): boolean {
   return (
     outcome.length >= bounds.minLength &&
     outcome.length <= bounds.maxLength &&
     outcome.lostFrom >= bounds.flushedEnd &&
-    outcome.lostEnd <= bounds.minLength &&
+    !outcome.keptPages.some(bounds.lacksBlock) &&
     outcome.restoredEnd <= bounds.oldEnd &&
     outcome.zeroedFrom >= bounds.oldEnd &&
     outcome.keptEnd <= bounds.newEnd &&

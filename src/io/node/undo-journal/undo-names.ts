@@ -1,7 +1,7 @@
 // The part of a power loss that undoes creations, removals, renames and links.
 
 import {existsSync, lstatSync, mkdirSync, renameSync, rmSync} from 'node:fs'
-import {dirname, join, relative, resolve} from 'node:path'
+import {basename, dirname, join, relative, resolve} from 'node:path'
 import {kernelText} from '../kernel-text.ts'
 import type {Lost} from '../power-loss.ts'
 import {contentsOf} from './contents.ts'
@@ -24,23 +24,40 @@ export interface UndoneNames {
   lastKept: number
 }
 
-/** Those of these changes whose directory was not synced afterwards. */
-export function unsyncedByPosix(names: readonly NameChange[], journal: Journal): NameChange[] {
-  return names.filter(name => !isSyncedByDir(name, journal))
+/** What is durable in one directory: all changes so far, or those of some names. */
+interface DurableNames {
+  isSynced: boolean
+  names: Set<string>
 }
 
-/** Whether the change's directory was synced, or that of a later rename of the same file. */
-function isSyncedByDir(change: NameChange, journal: Journal): boolean {
-  const {what, path, to = path, number} = change
-  const movesOut = what === 'n' && to.startsWith('/')
-  const movesAgain = (later: NameChange, name: string): boolean =>
-    later.number > number &&
-    (later.what === 'e' ? [later.path, later.to].includes(name) : later.what === 'n' && later.path === name)
-  return (what === 'e' || movesOut ? [path, to] : [to]).some(
-    name =>
-      journal.syncedDirs.some(s => (s.path ?? dirname(name)) === dirname(name) && s.upTo >= number) ||
-      journal.names.some(later => movesAgain(later, name) && isSyncedByDir(later, journal)),
-  )
+/**
+ * Those of these changes that no sync of a directory has made durable. A rename is atomic, so the sync of either
+ * directory counts, and the changes of one name reach the disk in order.
+ */
+export function unsyncedByPosix(names: readonly NameChange[], journal: Journal): NameChange[] {
+  const syncs = journal.syncedDirs.toSorted((a, b) => a.upTo - b.upTo)
+  const unsynced: NameChange[] = []
+  let directories = new Map<string, DurableNames>()
+  const durableIn = (path: string): DurableNames => {
+    const durable = directories.get(path) ?? {isSynced: false, names: new Set()}
+    directories.set(path, durable)
+    return durable
+  }
+  for (const change of names.toReversed()) {
+    for (const {path} of syncs.splice(syncs.findLastIndex(({upTo}) => upTo < change.number) + 1)) {
+      if (path === undefined) return unsynced.reverse()
+      durableIn(path).isSynced = true
+    }
+    const {what, path, to = path} = change
+    const entries = (what === 'l' ? [to] : [path, to]).map(it => ({...durableIn(dirname(it)), name: basename(it)}))
+    if (entries.some(entry => entry.isSynced || entry.names.has(entry.name)))
+      for (const entry of entries) entry.names.add(entry.name)
+    else unsynced.push(change)
+    // Earlier changes know a renamed directory by its old path.
+    if ((what === 'n' || what === 'e') && [...directories.keys()].some(dir => isIn(dir, to) || isIn(dir, path)))
+      directories = new Map([...directories].map(([dir, it]) => [pathAfter(dir, {...change, what: 'e'}) ?? dir, it]))
+  }
+  return unsynced.reverse()
 }
 
 /** Undoes the `lost` changes, the newest first. `root` is a real path. */

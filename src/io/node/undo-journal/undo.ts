@@ -3,10 +3,12 @@
 import {closeSync, constants, openSync, realpathSync} from 'node:fs'
 import {join} from 'node:path'
 import {oneOf, type Random} from '../../../base/random.ts'
-import type {FileSystemModel} from '../../../contracts/power-loss.ts'
+import {DEFAULT_FILE_SYSTEM, type FileSystemModel} from '../../../contracts/power-loss.ts'
 import {drawKept, type Kept} from '../../durable-image.ts'
+import {RULES} from '../../file-system-rules.ts'
 import type {PowerLoss} from '../power-loss.ts'
-import {drawAnyNames, drawExt4File, drawLastNames, drawPosixFile} from './draw.ts'
+import {type MetadataChange, possibleCommits} from './commits.ts'
+import {drawAnyNames, drawJournalledFile, drawPosixFile} from './draw.ts'
 import {revertDroppedPages} from './dropped-pages.ts'
 import {FileHistory} from './file-history.ts'
 import type {FileId} from './file-id.ts'
@@ -24,13 +26,9 @@ import {RemovedFiles} from './removed-files.ts'
 import {type FileOutcome, type FilePlan, fitsExt4, UnsyncedFile} from './undo-data.ts'
 import {type Undone, undoNames, unsyncedByPosix} from './undo-names.ts'
 
-/** ext4 commits its journal after so many seconds (commit=5). */
-const COMMIT_INTERVAL = 5
-
 export interface PowerLossOptions {
   /** Discards everything that the model permits, instead of a random part. */
   all?: boolean
-  /** Absent: `posix`, except that name changes are lost in order, and not after a sync that commits them on ext4. */
   fileSystem?: FileSystemModel
   /** The time of the power loss. */
   nowMs?: number
@@ -48,26 +46,29 @@ export function cutPowerOfProgram(root: string, side: string, random: Random, o:
   const losesAll = random.below(2) === 0 || o.all === true
   const draw = (): Kept => (losesAll ? 'none' : drawKept(random))
   // Drawn by POSIX, a loss in many files would hardly ever be one that ext4 can leave.
-  const isExt4 = o.fileSystem === undefined ? !o.all && random.below(3) === 0 : o.fileSystem === 'ext4'
-  const names = disk.unsyncedNames(isExt4 ? 'ext4' : o.fileSystem)
-  if (isExt4) {
+  const isNarrowed = o.fileSystem === 'posix' && !o.all && random.below(3) === 0
+  const fileSystem = isNarrowed ? 'ext4' : (o.fileSystem ?? DEFAULT_FILE_SYSTEM)
+  const rules = RULES[fileSystem]
+  const names = disk.unsyncedNames(fileSystem)
+  if (rules.hasJournal) {
     const kept = draw()
-    const commits = disk.possibleCommits()
+    const commits = disk.possibleCommits(fileSystem)
     const commit = kept === 'some' ? oneOf(random, commits) : commits[kept === 'none' ? 0 : commits.length - 1]
     disk.loseNames(names.filter(name => name.number > commit))
-    disk.loseData(history => drawExt4File(history, Math.max(commit, disk.lastKeptName), draw(), random))
+    const lastKept = Math.max(commit, disk.lastKeptName)
+    disk.loseData(history => drawJournalledFile(history.journalBounds(lastKept, rules), rules, draw(), random))
   } else {
-    disk.loseNames((o.fileSystem === 'posix' ? drawAnyNames : drawLastNames)(names, draw(), random))
+    disk.loseNames(drawAnyNames(names, draw(), random))
     disk.loseData(history => drawPosixFile(history, draw(), random))
   }
   disk.loseDroppedPages()
   forgetAll(side)
-  const notOnExt4 = isExt4 ? [] : disk.notOnExt4()
+  const notOnExt4 = rules.hasJournal ? [] : disk.notOnExt4()
   return {
     unsyncedBytes: disk.unsyncedBytes,
     unsyncedNames: names.length,
     lost: disk.lost.map(({second, ...it}) => ({...it, ageMs: Math.max(0, nowMs - second * 1_000)})),
-    ...(notOnExt4.length === 0 ? {fileSystem: 'ext4'} : {fileSystem: 'posix', notOnExt4}),
+    ...(notOnExt4.length === 0 ? {fileSystem: rules.hasJournal ? fileSystem : 'ext4'} : {fileSystem, notOnExt4}),
   }
 }
 
@@ -85,7 +86,7 @@ class Disk {
   readonly #journal: Journal
   readonly #removed: RemovedFiles
   /** The numbers and times of the known metadata changes. */
-  readonly #changes: Array<{number: number; second: number}>
+  readonly #changes: MetadataChange[]
 
   constructor(root: string, side: string, second: number) {
     this.#root = root
@@ -95,26 +96,22 @@ class Disk {
     this.#removed = new RemovedFiles(side)
     const resizes = [...this.#journal.files.keys()]
       .flatMap(id => readRecords(side, id).lengths)
-      .flatMap(({change, second, resizedTo}) => (resizedTo === undefined ? [] : [{number: change, second}]))
+      .flatMap(({change, second, resizedTo, isClose}) =>
+        resizedTo === undefined && !isClose ? [] : [{number: change, second}],
+      )
     this.#changes = [...this.#journal.names, ...resizes]
   }
 
   /** The name changes that a power loss can undo, the oldest first. */
-  unsyncedNames(model: FileSystemModel | undefined): NameChange[] {
+  unsyncedNames(fileSystem: FileSystemModel): NameChange[] {
     const recent = this.#journal.names.filter(name => name.second >= this.#second - WRITEBACK_SECONDS)
-    if (model === 'posix') return unsyncedByPosix(recent, this.#journal)
-    const committed = model === 'ext4' ? this.possibleCommits()[0] : this.#journal.committed
+    if (!RULES[fileSystem].hasJournal) return unsyncedByPosix(recent, this.#journal)
+    const [committed] = this.possibleCommits(fileSystem)
     return recent.filter(name => name.number > committed)
   }
 
-  /** Each metadata change that can be the last one in ext4's journal, in ascending order. */
-  possibleCommits(): number[] {
-    const committed = this.#changes
-      .filter(change => change.second < this.#second - COMMIT_INTERVAL)
-      .reduce((last, change) => Math.max(last, change.number), this.#journal.committed)
-    const later = this.#changes.map(change => change.number).filter(number => number > committed)
-    // Also a truncation that the process did not live to record.
-    return [committed, ...later.sort((a, b) => a - b), this.#journal.changes + 1]
+  possibleCommits(fileSystem: FileSystemModel): number[] {
+    return possibleCommits(this.#journal, this.#changes, fileSystem, this.#second)
   }
 
   loseNames(names: readonly NameChange[]): void {
@@ -167,11 +164,13 @@ class Disk {
   /** The paths whose state ext4 cannot leave, under the commit of its journal that explains the most. */
   notOnExt4(): string[] {
     const unexplained = (commit: number): string[] => {
-      const files = this.#outcomes.filter(({history, outcome}) => !fitsExt4(outcome, history.ext4Bounds(commit)))
+      const files = this.#outcomes.filter(
+        ({history, outcome}) => !fitsExt4(outcome, history.journalBounds(commit, RULES.ext4)),
+      )
       const names = this.#lostNames.filter(({change}) => change <= commit)
       return [...new Set([...files, ...names].map(({path}) => path))]
     }
-    return this.possibleCommits()
+    return this.possibleCommits('ext4')
       .filter(commit => commit >= this.lastKeptName)
       .map(unexplained)
       .reduce((fewest, paths) => (paths.length < fewest.length ? paths : fewest))
@@ -179,15 +178,15 @@ class Disk {
 
   /** The files with unsynced changes. */
   #trackedFiles(): TrackedFile[] {
-    const replacements = new Map<FileId | undefined, number[]>()
-    for (const {what, id, replaced, number} of this.#journal.names)
-      if (what === 'n' && replaced) replacements.set(id, [...(replacements.get(id) ?? []), number])
+    const replacements = new Map<FileId | undefined, MetadataChange[]>()
+    for (const {what, id, replaced, number, second} of this.#journal.names)
+      if (what === 'n' && replaced) replacements.set(id, [...(replacements.get(id) ?? []), {number, second}])
     return this.#files().flatMap(({id, path, size}) => {
       const file = this.#journal.files.get(this.#removed.journalId(id))
       if (!file) return []
       const history = new FileHistory(file, readRecords(this.#side, file.id), {
         size,
-        writtenBack: this.#second - WRITEBACK_SECONDS,
+        now: this.#second,
         replacements: replacements.get(this.#removed.originalAt(join(this.#root, path))) ?? [],
         lastChange: this.#journal.changes,
       })

@@ -1,4 +1,5 @@
 import {once} from 'node:events'
+import {statSync} from 'node:fs'
 import {constants} from 'node:os'
 import {text} from 'node:stream/consumers'
 import {describe, expect, it} from 'vitest'
@@ -37,6 +38,16 @@ describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
     return history
   }
 
+  test('a restored image has the modes of its files', async () => {
+    const {machine, run, operations} = traced()
+    const history = historyOf(machine)
+    await run(`process.umask(0); fs.mkdirSync('d', 0o750); fs.writeFileSync('d/run', 'x', {mode: 0o755})`)
+    for (const operation of operations()) history.add(operation)
+    writeImage(history.imageAt(history.steps.length), machine.root)
+    writeImage(readImage(machine.root), machine.root)
+    expect(['d', 'd/run'].map(path => statSync(`${machine.root}/${path}`).mode & 0o777)).toEqual([0o750, 0o755])
+  })
+
   test('records every change, and the records rebuild the directory', async () => {
     const {machine, run, operations} = traced({old: 'old text'})
     const history = historyOf(machine)
@@ -69,6 +80,7 @@ describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
       'rename d/ e/',
       'open(O_TRUNC) old',
       'write old: 3 bytes at 0',
+      'close',
       'unlink e/a',
       'rmdir e',
       'fsync ./',

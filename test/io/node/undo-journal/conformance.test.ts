@@ -206,7 +206,7 @@ fd = rw('grown'); os.ftruncate(fd, 3 * 4096); m = mmap.mmap(fd, 0); m[:] = B * 3
       expect(runs(text.padEnd(8 * PAGE, '\0')), name).toBe(expected[name])
   })
 
-  it('a file that got its name without an fsync is empty, whether or not it replaced another one', async () => {
+  it('a file that got its name without an fsync is empty, or holds zeros if it replaced another one', async () => {
     const m = new Machine(mechanism, {replaced: 'old', synced: 'old'})
     await m.run(`
 for name in 'new', 'replaced', 'synced':
@@ -216,7 +216,7 @@ for name in 'new', 'replaced', 'synced':
 fd = rw('.', os.O_TMPFILE); os.write(fd, b'new'); c('linkat', -100, b'/proc/self/fd/%d' % fd, -100, b'linked', 0x400)
 sync('.')`)
     m.cut()
-    expect(m.tree).toEqual({new: '', replaced: '', linked: '', synced: 'new'})
+    expect(m.tree).toEqual({new: '', replaced: '\0\0\0', linked: '', synced: 'new'})
   })
 
   it('threads that append, sync and rename at once lose nothing that they synced', async () => {
@@ -320,12 +320,12 @@ for error, call in [
     expect(m.tree).toEqual({drafts: 'folder', wal: 'folder', 'wal/x': 'a'})
   })
 
-  it('the fsync of a changed file commits earlier names, but by POSIX only that of their directory', async () => {
+  it('the fsync of a file commits the names up to its last change, but by POSIX only that of their directory', async () => {
     const work = `os.write(rw('a', os.O_CREAT), b'a'); sync('a'); os.rename('a', 'b'); os.mkdir('d'); sync('b')`
     const journalled = new Machine(mechanism)
     await journalled.run(work)
     journalled.cut()
-    expect(journalled.tree).toEqual({b: 'a', d: 'folder'})
+    expect(journalled.tree).toEqual({b: 'a'})
     const strict = new Machine(mechanism)
     await strict.run(`${work}; sync('.'); os.rename('b', 'c'); sync('c')`)
     strict.cut({fileSystem: 'posix'})

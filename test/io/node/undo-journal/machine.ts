@@ -86,7 +86,9 @@ export class Machine {
     this.mechanism = mechanism
     this.side = journalIn ? temporary(journalIn) : `${this.root}.unsynced`
     mkdirSync(this.root)
-    for (const [name, text] of Object.entries(files)) writeFileSync(join(this.root, name), text)
+    for (const [name, text] of Object.entries(files))
+      if (text === 'folder') mkdirSync(join(this.root, name))
+      else writeFileSync(join(this.root, name), text)
   }
 
   /** Starts a program in the directory. */
@@ -119,24 +121,33 @@ export class Machine {
     return cutPowerOfProgram(this.root, this.side, new SeededRandom(o.seed ?? 1), {all: true, nowMs: this.#nowMs, ...o})
   }
 
-  /** The results of the same power loss under many seeds, as `name=runs` of each file, and where each is possible. */
-  states(o: PowerLossOptions, seeds = 40): Record<string, FileSystemModel | undefined> {
+  /** A `cut` that returns its result, and then restores the directory and the journal. */
+  repeatableCut(): (o: PowerLossOptions & {seed?: number}) => PowerLoss & {tree: Tree} {
     // Hard links keep the inodes, by which the journal knows the files.
     const [parent, backup] = [dirname(this.root), temporary(tmpdir())]
     execFileSync('cp', ['-al', this.root, this.side, backup])
     const files = filesBelow(backup).filter(({path}) => /^data\/|\/kept\//.test(path))
     const contents = files.map(({path}) => readFileSync(join(backup, path)))
+    return o => {
+      const result = {...this.cut(o), tree: this.tree}
+      for (const dir of [this.root, this.side]) rmSync(dir, {recursive: true})
+      execFileSync('cp', ['-al', `${backup}/.`, parent])
+      for (const [i, {path}] of files.entries()) writeFileSync(join(backup, path), contents[i])
+      return result
+    }
+  }
+
+  /** The results of the same power loss under many seeds, as `name=runs` of each file, and where each is possible. */
+  states(o: PowerLossOptions, seeds = 40): Record<string, FileSystemModel | undefined> {
+    const cut = this.repeatableCut()
     const states: Record<string, FileSystemModel | undefined> = {}
     for (let seed = 0; seed < seeds; seed++) {
-      const {fileSystem} = this.cut({all: false, ...o, seed})
-      const state = Object.entries(this.tree)
+      const {fileSystem, tree} = cut({all: false, ...o, seed})
+      const state = Object.entries(tree)
         .map(([name, text]) => `${name}=${runs(text)}`)
         .join(', ')
       expect(states[state] ?? fileSystem, state).toBe(fileSystem)
       states[state] = fileSystem
-      for (const dir of [this.root, this.side]) rmSync(dir, {recursive: true})
-      execFileSync('cp', ['-al', `${backup}/.`, parent])
-      for (const [i, {path}] of files.entries()) writeFileSync(join(backup, path), contents[i])
     }
     return states
   }

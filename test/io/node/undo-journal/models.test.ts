@@ -17,14 +17,30 @@ describe.each(['ptrace', 'preload'] as const)('commits of ext4, by %s', mechanis
     ['an overwrite with O_SYNC', 'new', `os.write(rw('wal', os.O_SYNC), b'x')`],
     ['fdatasync of an append', 'new', `os.pwrite(fd, b'x', 16384); os.fdatasync(fd)`],
     ['fdatasync of a write into a hole', 'new', `os.pwrite(fd, b'x', 8192); os.fdatasync(fd)`],
+    ['fdatasync of a write that ends in a hole', 'new', `os.pwrite(fd, b'xx', 4095); os.fdatasync(fd)`],
     ['fsync of the renamed file', 'new', `sync('vote')`],
   ])('after %s, an earlier rename leaves the %s file', async (_, vote, code) => {
     const m = new Machine(mechanism, {wal: 'wal', vote: 'old', 'vote.tmp': 'new'})
-    // File times have a resolution of 10 ms.
-    const commit = `os.ftruncate(fd, 16384); import time; time.sleep(0.02); os.fsync(fd)`
+    const commit = `os.ftruncate(fd, 16384); os.fsync(fd)`
     await m.run(`fd = rw('wal'); ${commit}; ${RENAME}; ${code}`)
     expect(m.cut().fileSystem).toBe('ext4')
     expect(m.tree.vote).toBe(vote)
+  })
+
+  it('a write into preallocated space commits, also if that space has been read', async () => {
+    const m = new Machine(mechanism, {wal: 'wal', vote: 'old', 'vote.tmp': 'new'})
+    const prepare = `fd = rw('wal'); os.posix_fallocate(fd, 0, 16384); os.fsync(fd); os.read(fd, 16384)`
+    await m.run(`${prepare}; ${RENAME}; os.pwrite(fd, b'x', 8192); os.fdatasync(fd)`)
+    m.cut()
+    expect(m.tree.vote).toBe('new')
+  })
+
+  it('a rewritten file has its length once it is closed, and its data 10 s later', async () => {
+    const m = new Machine(mechanism, {f: 'AAAA'})
+    await m.run(`fd = rw('f', os.O_TRUNC); os.write(fd, b'BB'); os.close(fd); os.mkdir('d'); sync('.')`)
+    const cut = m.repeatableCut()
+    const options = [{}, {fileSystem: 'xfs'}, {nowMs: Date.now() + 12_000}] as const
+    expect(options.map(o => cut(o).tree.f)).toEqual(['\0\0', '', 'BB'])
   })
 })
 
@@ -35,35 +51,50 @@ describe.skipIf(UNAVAILABLE.preload)('crash states', () => {
     return m
   }
 
-  it('ext4 commits a rename after 5 s, and other file systems may take 30 s', async () => {
+  it('ext4 commits a rename after 5 s, and other file systems may take longer', async () => {
     const m = await after({vote: 'A', 'vote.tmp': 'B'}, RENAME)
     const later = {all: true, nowMs: Date.now() + 10_000}
     expect(m.states({...later, fileSystem: 'ext4'}, 1)).toEqual({'vote=B1': 'ext4'})
-    expect(m.states(later, 1)).toEqual({'vote=A1, vote.tmp=B1': 'posix'})
+    expect(m.states({...later, fileSystem: 'xfs'}, 1)).toEqual({'vote=A1, vote.tmp=B1': 'xfs'})
+    expect(m.states({...later, fileSystem: 'posix'}, 1)).toEqual({'vote=A1, vote.tmp=B1': 'posix'})
   })
 
   it('a file rewritten with O_TRUNC can be empty, and on ext4 holds no mixture', LONG, async () => {
     const m = await after({f: 'AAAA'}, `os.write(rw('f', os.O_TRUNC), b'BB')`)
-    const ext4 = {'f=A4': 'ext4', 'f=': 'ext4', 'f=B2': 'ext4'}
-    expect(m.states({fileSystem: 'ext4'})).toEqual(ext4)
-    expect(m.states({}, 120)).toMatchObject({...ext4, 'f=_2': 'posix', 'f=A2': 'posix'})
+    const ext4 = {'f=A4': 'ext4', 'f=': 'ext4', 'f=_2': 'ext4', 'f=B2': 'ext4'}
+    expect(m.states({}, 200)).toEqual(ext4)
+    expect(m.states({fileSystem: 'posix'}, 120)).toMatchObject({...ext4, 'f=A2': 'posix'})
   })
 
   it('on ext4, the fsync of a new file commits an earlier truncation', async () => {
     const m = await after({f: 'AA'}, `os.write(rw('f', os.O_TRUNC), b'BB'); os.fsync(rw('g', os.O_CREAT))`)
     expect(m.states({all: true, fileSystem: 'ext4'}, 1)).toEqual({'f=, g=': 'ext4'})
-    expect(m.cut()).toMatchObject({fileSystem: 'posix', notOnExt4: ['f']})
-    expect(m.tree).toEqual({f: 'AA', g: ''})
+    expect(m.cut({fileSystem: 'posix'})).toMatchObject({fileSystem: 'posix', notOnExt4: ['f', 'g']})
+    expect(m.tree).toEqual({f: 'AA'})
   })
 
-  it('an append is a prefix on ext4, and by POSIX can have a zero-filled tail or holes', LONG, async () => {
+  it('data can be lost until the flusher and a commit have followed its expiry', async () => {
+    const startMs = Date.now()
+    const cut = (await after({f: ''}, `os.write(rw('f'), b'B')`)).repeatableCut()
+    expect([startMs + 39_000, Date.now() + 41_000].map(nowMs => cut({nowMs}).tree.f)).toEqual(['', 'B'])
+  })
+
+  it('by POSIX, the sync of a renamed directory covers what was created under its old name', async () => {
+    const m = await after({}, `os.mkdir('d'); rw('d/f', os.O_CREAT); os.rename('d', 'e'); sync('e', '.')`)
+    expect(m.cut({fileSystem: 'posix'}).lost).toEqual([])
+  })
+
+  it('an append loses whole pages on ext4 and XFS, and on XFS never leaves a zero-filled tail', LONG, async () => {
     const m = await after({f: 'A'}, `os.write(rw('f', os.O_APPEND), b'B' * 8191)`)
-    const prefixes = {'f=A1': 'ext4', 'f=A1 B4095': 'ext4', 'f=A1 B8191': 'ext4'}
-    expect(m.states({fileSystem: 'ext4'})).toEqual(prefixes)
+    const onXfs = ['f=A1', 'f=A1 B4095', 'f=A1 B8191', 'f=A1 _4095 B4096']
+    const tails = ['f=A1 _4095', 'f=A1 _8191', 'f=A1 B4095 _4096']
+    expect(onXfs).toEqual(expect.arrayContaining(Object.keys(m.states({fileSystem: 'xfs'}, 100))))
+    const onExt4 = Object.keys(m.states({}, 100))
+    expect([...onXfs, ...tails]).toEqual(expect.arrayContaining(onExt4))
+    expect(onExt4.filter(state => tails.includes(state))).not.toEqual([])
     const states = Object.entries(m.states({fileSystem: 'posix'}, 80))
-    expect(Object.fromEntries(states.filter(([state]) => !state.includes('_')))).toEqual(prefixes)
     expect(states).toContainEqual([expect.stringMatching(/^f=A1 B\d+ _\d+$/), 'posix'])
-    expect(states).toContainEqual([expect.stringMatching(/_\d+ B/), 'posix'])
+    expect(states).toContainEqual([expect.stringMatching(/_\d+ B/), expect.any(String)])
   })
 
   it('an overwritten page can be torn at its sectors, also on ext4', LONG, async () => {
@@ -76,11 +107,11 @@ describe.skipIf(UNAVAILABLE.preload)('crash states', () => {
     })
   })
 
-  it('on ext4, a file that replaces another has its data, and a new one may be empty', async () => {
+  it('on ext4, a file that replaces another has its length, and a new one may be empty', async () => {
     const write = (name: string): string => `os.write(rw('t', os.O_CREAT), b'B'); os.rename('t', '${name}')`
     const m = await after({f: 'A'}, `${write('f')}; os.write(rw('f', os.O_APPEND), b'C'); sync('.')`)
-    expect(m.states({all: true, fileSystem: 'ext4'}, 1)).toEqual({'f=B1': 'ext4'})
-    expect(m.states({all: true}, 1)).toEqual({'f=': 'posix'})
+    expect(m.states({all: true, fileSystem: 'ext4'}, 1)).toEqual({'f=_1': 'ext4'})
+    expect(m.states({all: true, fileSystem: 'posix'}, 1)).toEqual({'f=': 'posix'})
     const created = await after({}, `${write('f')}; sync('.')`)
     expect(created.states({all: true}, 1)).toEqual({'f=': 'ext4'})
   })
@@ -88,7 +119,11 @@ describe.skipIf(UNAVAILABLE.preload)('crash states', () => {
   it('on ext4, an append does not outlive an earlier change of a name', LONG, async () => {
     const m = await after({f: '', g: ''}, `fd = rw('f'); os.write(fd, b'A'); os.unlink('g'); os.write(fd, b'B')`)
     expect(m.states({fileSystem: 'ext4'})).not.toHaveProperty(['f=A1 B1, g='])
-    expect(m.states({}, 80)).toMatchObject({'f=A1 B1, g=': 'posix', 'f=A1, g=': 'ext4', 'f=A1 B1': 'ext4'})
+    expect(m.states({fileSystem: 'posix'}, 80)).toMatchObject({
+      'f=A1 B1, g=': 'posix',
+      'f=A1, g=': 'ext4',
+      'f=A1 B1': 'ext4',
+    })
   })
 
   it('only by POSIX can a deletion outlive an earlier rename', LONG, async () => {
@@ -98,7 +133,7 @@ describe.skipIf(UNAVAILABLE.preload)('crash states', () => {
     expect(m.states({fileSystem: 'posix'}, 120)).toEqual({...inOrder, 'a=': 'posix'})
   })
 
-  it.each(['ext4', 'posix', undefined] as const)('the model %s keeps what was synced', async fileSystem => {
+  it.each(['ext4', 'xfs', 'posix'] as const)('the model %s keeps what was synced', async fileSystem => {
     const m = await after(
       {append: 'A', cut: 'AAAA', dsync: 'AAAA', grown: ''},
       `

@@ -108,6 +108,23 @@ it('a Node.js program is not refused for the io_uring with which libuv batches e
   expect(m.tree).toEqual({f: 'old'})
 })
 
+it.for([
+  {name: 'node', symbol: 'other', entries: 256, isRefused: true},
+  {name: 'server', symbol: 'node_module_register', entries: 256, isRefused: false},
+  {name: 'node', symbol: 'node_module_register', entries: 8, isRefused: true},
+])('io_uring with $entries entries in $name, which exports $symbol', async ({name, symbol, entries, isRefused}, {
+  skip,
+}) => {
+  skip(!onPath('cc'), 'needs cc')
+  const m = new Machine('ptrace')
+  const program = join(m.root, '..', name)
+  const input = `long syscall(long, ...); char ${symbol}[120]; int main() { return syscall(425, ${entries}, ${symbol}) < 0; }`
+  await execa('cc', ['-rdynamic', '-o', program, '-xc', '-'], {input})
+  const [code] = await once(await m.start([program]), 'close')
+  skip(code !== 0, 'io_uring is disabled')
+  expect(readHeader(m.side).trouble !== undefined).toBe(isRefused)
+})
+
 it('a Go program that is killed at any moment keeps what it synced', {tags: 'long'}, async ({skip}) => {
   skip(!onPath('go'), 'needs Go')
   const m = new Machine(undefined)

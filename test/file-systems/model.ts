@@ -1,0 +1,75 @@
+// Traces a program, and asks the model of crash states whether it allows a directory tree.
+import {isDeepStrictEqual} from 'node:util'
+import type {FileSystemModel} from '../../src/contracts/power-loss.ts'
+import {DiskHistory} from '../../src/crash/model/disk-history.ts'
+import type {Image} from '../../src/crash/model/image.ts'
+import {readImage} from '../../src/crash/model/image-files.ts'
+import {allowedLoss, losableSteps, NOTHING, ONLY_LENGTH, type Remainder} from '../../src/crash/model/loss.ts'
+import {imageAfter} from '../../src/crash/model/power-loss.ts'
+import {PAGE_BYTES, SECTOR_BYTES, SparseFile} from '../../src/crash/model/sparse-file.ts'
+import {grows, isWrite, type Step} from '../../src/crash/model/step.ts'
+import {TraceControl} from '../../src/io/node/file-trace/control.ts'
+import type {FileOperation} from '../../src/io/node/file-trace/records.ts'
+import {idAt} from '../../src/io/node/undo-journal/file-id.ts'
+import type {Mechanism} from '../../src/io/node/undo-journal/mechanism.ts'
+import {Machine, runs, type Tree} from '../io/node/undo-journal/machine.ts'
+import {INITIAL} from './programs.ts'
+
+export async function traced(program: string, mechanism: Mechanism): Promise<{machine: Machine; history: DiskHistory}> {
+  const machine = new Machine(mechanism, INITIAL)
+  const control = new TraceControl(machine.side)
+  control.reset({recordsData: true})
+  const history = new DiskHistory(readImage(machine.root))
+  history.bind(new Map([...history.current.walk()].map(({path, inode}) => [idAt(`${machine.root}/${path}`)!, inode])))
+  await machine.run(`commit = write_back = lambda *_: None\n${program}`)
+  for (const operation of inPieces(control.readAll())) history.add(operation)
+  return {machine, history}
+}
+
+/** Splits the writes at each sector and each offset that the program uses, so that a piece survives whole or not at all. */
+function inPieces(operations: readonly FileOperation[]): FileOperation[] {
+  const sizes = Object.values(INITIAL).map(text => text.length)
+  const offsets = [...sizes, ...operations.flatMap(({at, length}) => [at, at + length])]
+  return operations.flatMap(operation => {
+    const {kind, at, length, data} = operation
+    if (kind !== 'write') return [operation]
+    const pieces: FileOperation[] = []
+    for (let from = at, to = at; from < at + length; from = to) {
+      to = Math.min(from - (from % SECTOR_BYTES) + SECTOR_BYTES, ...offsets.filter(offset => offset > from))
+      pieces.push({...operation, at: from, length: to - from, data: data?.subarray(from - at, to - at)})
+    }
+    return pieces
+  })
+}
+
+export function treeOf(image: Image): Tree {
+  const textOf = (file: SparseFile): string =>
+    Array.from({length: Math.ceil(file.size / PAGE_BYTES)}, (_, page) => file.page(page).toString('latin1')).join('')
+  return Object.fromEntries(
+    [...image.walk()].map(({path, content}) => [path, content instanceof SparseFile ? textOf(content) : 'folder']),
+  )
+}
+
+/** `A3 B1` for each file that holds `AAAB`. */
+export function summary(tree: Tree): Tree {
+  return Object.fromEntries(Object.entries(tree).map(([path, text]) => [path, text === 'folder' ? text : runs(text)]))
+}
+
+/** For each end of the journal, asks for the loss of the writes that the tree lacks, and compares what the model gives. */
+export function allows(history: DiskHistory, fileSystem: Exclude<FileSystemModel, 'posix'>, tree: Tree): boolean {
+  const cut = history.steps.length
+  const losable = losableSteps(history, cut, fileSystem, () => false)
+  const after = (choose: (step: Step) => Remainder | undefined): Image =>
+    imageAfter(history, cut, allowedLoss(history, cut, fileSystem, losable, choose))
+  return [undefined, ...losable.filter(step => !isWrite(step))].some(firstLost => {
+    const ofMetadata = (step: Step): Remainder | undefined => (step === firstLost ? NOTHING : undefined)
+    const texts = new Map([...after(ofMetadata).walk()].map(({path, inode}) => [inode, tree[path]]))
+    const ofWrite = (step: Step): Remainder | undefined => {
+      const {at, length, data} = step.operation
+      const text = texts.get(step.inode) ?? ''
+      if (text.charCodeAt(at) === data?.[0]) return undefined
+      return grows(step) && at + length <= text.length ? ONLY_LENGTH : NOTHING
+    }
+    return isDeepStrictEqual(treeOf(after(step => (isWrite(step) ? ofWrite(step) : ofMetadata(step)))), tree)
+  })
+}
