@@ -1,10 +1,13 @@
 // Flags and output that `explore` and `report shrink` share.
+
 import {accessSync, constants} from 'node:fs'
 import {Flags} from '@oclif/core'
 import {environmentError} from '../base/errors.ts'
+import {oneLine} from '../base/one-line.ts'
 import {counted} from '../explore/describe.ts'
 import type {FindingSummary, ReduceOptions} from '../explore/finding.ts'
 import {makeFolder} from '../io/node/make-folder.ts'
+import {briefKillLines} from '../report/kill-traces.ts'
 import {duration, integer} from './base.ts'
 
 const SHRINK_MS = 600_000
@@ -39,11 +42,21 @@ export function reduceOptions(flags: {
 }
 
 /** The command follows this text. */
-export function findingText({faults, key, lab, markdown, originalFaults, replays, steps}: FindingSummary): string {
+export function findingText({
+  faults,
+  key,
+  kills,
+  lab,
+  markdown,
+  originalFaults,
+  replays,
+  steps,
+}: FindingSummary): string {
   const rate = replays.total > 0 ? `fails ${replays.failed} of ${counted(replays.total, 'replay')}` : 'not replayed'
   return [
     `${key}: ${counted(originalFaults, 'fault')} -> ${faults}, ${rate}`,
     ...steps.map((step, at) => `${String(at + 1).padStart(3)}  ${step}`),
+    ...briefKillLines(kills).map((line, at) => `${at === 0 ? '' : '     '}${oneLine(line)}`),
     `wrote ${lab} and ${markdown}`,
     'Run it:',
   ].join('\n')

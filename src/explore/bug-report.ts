@@ -1,5 +1,7 @@
 import {codeBlock, codeSpan, text} from '../base/markdown-text.ts'
+import type {KillTrace} from '../contracts/kill-trace.ts'
 import {failuresIn} from '../report/findings.ts'
+import {killCaption, killLines} from '../report/kill-traces.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
 import {counted, shortened} from './describe.ts'
 import {losesPower, type TestCase} from './test-case.ts'
@@ -9,6 +11,7 @@ interface Parts {
   text: string
   steps: readonly string[]
   replays: {failed: number; total: number}
+  kills?: readonly KillTrace[]
   command: string
   source: string
   testCase: TestCase
@@ -20,9 +23,9 @@ interface Parts {
 export function bugReport(o: Parts): string {
   const {chronik, cluster, machine, steps} = o.report
   const {failed, total} = o.replays
-  const settings = Object.entries({...o.testCase.cluster.settings, ...cluster?.settings}).map(
-    ([name, value]) => `${name}=${value}`,
-  )
+  const settings = Object.entries({...o.testCase.cluster.settings, ...cluster?.settings})
+    .map(([name, value]) => `${name}=${value}`)
+    .concat(cluster?.derived ?? [])
   const controllers = cluster?.controllers ? `, including ${counted(cluster.controllers, 'separate controller')}` : ''
   const sections = [
     `# ${text(o.text)}`,
@@ -47,6 +50,7 @@ export function bugReport(o: Parts): string {
       ),
     ].join('\n'),
     steps.flatMap(step => (step.note ? `- ${text(`${step.title}: ${step.note}`)}` : [])).join('\n'),
+    ...(o.kills ?? []).map(kill => `${text(killCaption(kill))}:\n\n${codeBlock(killLines(kill))}`),
     '## Reproduce',
     `${total > 0 ? `It failed in ${failed} of ${counted(total, 'replay')}, each on a new cluster.` : 'It was not replayed.'} Save the lab below as ${codeSpan(`${o.name}.ts`)}, and run:`,
     codeBlock([o.command]),

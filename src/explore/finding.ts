@@ -1,6 +1,9 @@
 import {existsSync, writeFileSync} from 'node:fs'
 import {basename, isAbsolute, join} from 'node:path'
+import type {KillTrace} from '../contracts/kill-trace.ts'
+import {killsIn} from '../report/findings.ts'
 import type {Report} from '../report/report.ts'
+import {verdictsOf} from '../report/report.ts'
 import {several} from '../runner/several.ts'
 import {bugReport} from './bug-report.ts'
 import {describeSchedule} from './describe.ts'
@@ -33,6 +36,8 @@ export interface FindingSummary {
   command: string
   /** The folders of the first failed run and of a failed replay. */
   runDirs: string[]
+  /** For a loss on tracked disks: the last file operations of the killed nodes. */
+  kills?: KillTrace[]
 }
 
 /** A failure and its smallest known test case. Its files are rewritten at each improvement, so they survive Ctrl-C. */
@@ -65,6 +70,8 @@ export class Finding {
   get summary(): FindingSummary {
     const {key, text} = this.#symptomIn(this.#evidence) ?? this.symptoms[0]
     const lab = `${this.#stem}.ts`
+    // The steps of a run are not numbered like those of a finding.
+    const kills = killsIn(verdictsOf(this.#evidence.report)).map(({step: _, ...kill}) => kill)
     return {
       key,
       text,
@@ -77,6 +84,7 @@ export class Finding {
       markdown: `${this.#stem}.md`,
       command: this.#runner.command(isAbsolute(lab) ? lab : `./${lab}`, this.#seed),
       runDirs: this.#runDirs,
+      ...(kills.length > 0 && {kills}),
     }
   }
 

@@ -1,5 +1,6 @@
 import type {Need, UnmetNeed} from '../contracts/capabilities.ts'
 import type {CrashFinding} from '../contracts/crash-search.ts'
+import type {KillTrace} from '../contracts/kill-trace.ts'
 import type {EventNumber} from './evidence.ts'
 
 /** The result of a check. `unknown`: the required events did not happen, or were not recorded. */
@@ -70,6 +71,8 @@ export interface Verdict {
   crash?: CrashFinding
   /** With `not applicable`: it would be a failure on another file system than the run's, and is shown as WARN. */
   warning?: true
+  /** For a loss on tracked disks: the kills that may have caused it. */
+  kills?: KillTrace[]
   /** For a workload that failed: the first anomaly of each kind. */
   anomalies?: Array<{kind: string; text: string}>
   /** With `E`: what it examined, if chronik collected that. */

@@ -50,6 +50,7 @@ import type {
 import {CatchUp} from './catch-up.ts'
 import {ClusterObserver, NotSeen, POLL_MS} from './cluster-observer.ts'
 import {described} from './condition-info.ts'
+import type {KillTraces} from './kill-traces.ts'
 import {leaderOf, leaderOfPartition, majorityCrashed, presumedLeader} from './leaders.ts'
 import {nemesis} from './nemesis.ts'
 import {NodeDisks} from './node-disks.ts'
@@ -83,6 +84,7 @@ export class LabCluster implements Cluster {
   readonly #seed: number
   readonly #random: SeededRandom
   readonly #signal: AbortSignal
+  readonly #killTraces: KillTraces | undefined
   readonly #brokerLacks: Lacks
   readonly #fileSystem: FileSystemModel | undefined
 
@@ -102,7 +104,9 @@ export class LabCluster implements Cluster {
     syncsOnlyWith?: string
     inSyncMin?: number
     codecs?: Codecs
+    killTraces?: KillTraces
   }) {
+    this.#killTraces = o.killTraces
     this.#client = o.client
     this.isScratch = o.isScratch
     this.#book = o.book
@@ -394,6 +398,9 @@ export class LabCluster implements Cluster {
     if (record) this.actions.push(record)
     const nodes = result.did.filter(hadEffect).map(d => d.node)
     this.#book.acted(action, result, {atMs, doneAtMs, before, snapshot: this.#snapshot})
+    if (action.do === 'kill')
+      for (const node of new Set(nodes))
+        this.#killTraces?.killed(node, action.powerLoss ? 'power loss' : 'kill', doneAtMs)
     recordRestart?.([...new Set(nodes)])
     if (starts) await this.#observer.recordStarts(nodes, before, atMs)
     if (action.do === 'start' && nodes.length === this.nodes.length) this.waits.restartedAll()

@@ -20,6 +20,7 @@ import {
   worstLoss,
   worstOfStep,
 } from '../judge/verdict.ts'
+import {showsLoss} from '../report/findings.ts'
 import type {NumberedVerdict, StepReport} from '../report/results.ts'
 import type {HostLine} from '../report/run-events.ts'
 import type {
@@ -38,6 +39,7 @@ import {NotSeen} from './cluster-observer.ts'
 import {hasLeader, isClusterError, restoreCluster} from './continue-on-failure.ts'
 import type {CrashStates} from './crash-states/api.ts'
 import {historyVerdict} from './history-verdict.ts'
+import type {KillTraces} from './kill-traces.ts'
 import {LoadNotStarted} from './load.ts'
 import type {ReplicaComparison} from './replicas/comparison.ts'
 import {inPlace, labLine, messageInPlace} from './source-location.ts'
@@ -116,6 +118,7 @@ export class LabRun implements LabContext {
   readonly #beganWallMs = performance.now()
   readonly #writeWaits = new WriteWaits()
   readonly #replicas: Replicas | undefined
+  readonly #killTraces: KillTraces | undefined
   readonly #workloadChecks: () => readonly CheckDefinition[]
   readonly #emit: (line: HostLine) => void
   readonly #stepOver: ((step: {passed: boolean}) => void) | undefined
@@ -158,6 +161,7 @@ export class LabRun implements LabContext {
     /** Says whether a wait of the step timed out on a busy machine. */
     waits?: Pick<WaitLimits, 'busy' | 'stepBegins'>
     replicas?: Replicas
+    killTraces?: KillTraces
     /** The checks of the defined workloads whose final read has not been checked yet. */
     workloadChecks?: () => readonly CheckDefinition[]
     emit: (line: HostLine) => void
@@ -183,6 +187,7 @@ export class LabRun implements LabContext {
     this.#only = o.only
     this.#waits = o.waits
     this.#replicas = o.replicas
+    this.#killTraces = o.killTraces
     this.#workloadChecks = o.workloadChecks ?? (() => [])
     this.#title = o.title
     this.#beganMs = o.book.now()
@@ -503,6 +508,11 @@ export class LabRun implements LabContext {
     this.#add({...this.#own(title), ...judgement})
   }
 
+  /** Adds a verdict about other clusters, which the state of the lab's own cannot explain. */
+  foundElsewhere(title: string, judgement: Judgement): void {
+    this.#add({...this.#own(title), ...judgement, onAnyMachine: true})
+  }
+
   /** The common fields of a verdict for the lab's own assertion. */
   #own(title: string): Omit<Verdict, 'result' | 'expected' | 'seen' | 'because'> {
     return {check: 'E', title, again: this.#again, nodes: [], lines: [], cites: []}
@@ -549,11 +559,20 @@ export class LabRun implements LabContext {
     const verdict = why === undefined ? found : {cause: found.because, ...found, because: `${found.because}; ${why}`}
     if (verdict.result === 'fail' && !verdict.crash) verdict.lines = [...verdict.lines, ...this.#contextLines()]
     if (this.#over) return verdict
+    if (showsLoss(verdict) && !verdict.crash) this.#addKills(verdict)
     const step = this.#open ?? this.#begin({title: this.#title}, true)
     const numbered: NumberedVerdict = {...verdict, number: `${step.number}.${step.checks.length + 1}`}
     step.checks.push(numbered)
     this.#emit({say: 'verdict', step: step.number, verdict: numbered})
     return verdict
+  }
+
+  /** Several checks report the same loss, and only the first gets its kills. */
+  #addKills(verdict: Verdict): void {
+    const {loss, result} = verdict
+    if (loss && this.verdicts.some(v => v.kills && v.result === result && v.loss?.summary === loss.summary)) return
+    const kills = this.#killTraces?.before(verdict, this.#book.evidence) ?? []
+    if (kills.length > 0) verdict.kills = kills
   }
 
   /** Built-in checks say themselves which evidence they lack. A busy machine explains only a wait that timed out. */
@@ -591,6 +610,7 @@ export class LabRun implements LabContext {
     }
     this.#noted = []
     this.#open = step
+    this.#killTraces?.inStep(number)
     this.#emit({say: 'step', number, title, atMs: Math.round(step.beganMs)})
     return step
   }
@@ -598,6 +618,7 @@ export class LabRun implements LabContext {
   #finish(step: OpenStep): void {
     if (this.#open !== step) return
     this.#open = undefined
+    this.#killTraces?.inStep(undefined)
     const {beganMs, beganWallMs, mark: _, betweenSteps: __, ranOut: ___, ...rest} = step
     const report: StepReport = {...rest, atMs: Math.round(beganMs), tookMs: Math.round(performance.now() - beganWallMs)}
     // A step may only prepare the next one.

@@ -1,6 +1,7 @@
 // Groups the verdicts of a run into distinct findings, for the terminal. The report keeps every verdict.
 
-import {isViolation} from '../judge/verdict.ts'
+import type {KillTrace} from '../contracts/kill-trace.ts'
+import {isViolation, type Verdict} from '../judge/verdict.ts'
 import type {NumberedVerdict} from './results.ts'
 
 /** Verdicts that say the same, in the order of the run. */
@@ -8,6 +9,11 @@ export type Finding = [NumberedVerdict, ...NumberedVerdict[]]
 
 /** Checks that fail when acknowledged or committed data is gone, although they count no lost records. */
 const DATA_IS_GONE: ReadonlySet<string> = new Set(['D7', 'D7o', 'D9', 'H1', 'H11', 'H12'])
+
+/** A workload's anomalies count too: a lost write may show only as a stale read. */
+export function showsLoss({anomalies, check, loss, result}: Verdict): boolean {
+  return loss !== undefined || (result === 'fail' && (DATA_IS_GONE.has(check) || anomalies !== undefined))
+}
 
 /** The distinct failures: data loss first, then in the order of the run. Warnings come last. */
 export function failuresIn(verdicts: readonly NumberedVerdict[]): Finding[] {
@@ -19,6 +25,15 @@ export function failuresIn(verdicts: readonly NumberedVerdict[]): Finding[] {
   const rank = ([{check, loss, warning}]: Finding): number => (warning ? 3 : loss ? 0 : DATA_IS_GONE.has(check) ? 1 : 2)
   const failed = verdicts.filter(isViolation)
   return grouped(failed, v => `${v.result} ${keyOf(v)} ${fixOf(v)}`).sort((a, b) => rank(a) - rank(b))
+}
+
+/** The kills of the first failure that has any. */
+export function killsIn(verdicts: readonly NumberedVerdict[]): KillTrace[] {
+  return (
+    failuresIn(verdicts)
+      .flat()
+      .find(v => v.kills)?.kills ?? []
+  )
 }
 
 /** The unknown verdicts, by their cause. */

@@ -6,6 +6,7 @@ import {outcomeOf} from '../judge/verdict.ts'
 import {hardStateWords} from '../judge/words.ts'
 import {coverageWords} from './coverage.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
+import {killCaption, killLines} from './kill-traces.ts'
 import type {Report, SummaryReport} from './report.ts'
 import {verdictsOf} from './report.ts'
 import {subjectOf} from './service-name.ts'
@@ -17,6 +18,7 @@ import {
   resultLine,
   runOutcome,
   seconds,
+  settingsNotes,
   TIME_WORDS,
   WORD,
   whereWords,
@@ -61,6 +63,7 @@ export function markdownReport(report: Report): string {
     out.push(`- expected: ${text(v.expected)}`, `- seen: ${text(v.seen)}`)
     if (v.because) out.push(`- because: ${text(v.because)}`)
     if (v.lines.length > 0) out.push('', codeBlock(v.lines.map(l => `${l.label.padEnd(6)} ${atRun(l.text, '.')}`)))
+    for (const kill of v.kills ?? []) out.push('', `${text(killCaption(kill))}:`, '', codeBlock(killLines(kill)))
     out.push('')
   }
 
@@ -95,13 +98,14 @@ export function markdownReport(report: Report): string {
       '',
     )
   }
-  if (cluster?.settings) {
+  if (cluster?.settings || cluster?.derived) {
     out.push(
       '<details><summary>Settings in force</summary>',
       '',
-      ...(cluster.notes ?? []).flatMap(note => [text(note), '']),
+      ...settingsNotes(cluster).flatMap(note => [text(note), '']),
     )
-    out.push(codeBlock(Object.entries(cluster.settings).map(pair => pair.join('='))), '', '</details>', '')
+    const settings = Object.entries(cluster.settings ?? {}).map(pair => pair.join('='))
+    out.push(codeBlock([...settings, ...(cluster.derived ?? [])]), '', '</details>', '')
   }
   out.push('<details><summary>All checks</summary>', '', '| | check | | seen |', '|---|---|---|---|')
   // A lab's own assertion has no check id.

@@ -56,6 +56,10 @@ export interface ClusterReport {
   release?: string
   /** The settings in force that are not defaults, or that affect durability. Secrets are redacted. */
   settings?: Record<string, string>
+  /** The flags, variables and configuration lines that an external engine has made of chronik's own settings. */
+  derived?: string[]
+  /** The names in `settings` whose values only the clusters of the crash search had. */
+  searchOnly?: string[]
   /** One sentence for each setting that is known to be unsafe. */
   warnings?: string[]
   /** What became of the user's settings. */
@@ -65,6 +69,8 @@ export interface ClusterReport {
   /** For `verify from`: the directories that were checked instead of a cluster. */
   directories?: {before: string; after: string}
 }
+
+export type GivenSettings = Pick<ClusterReport, 'settings' | 'derived' | 'searchOnly'>
 
 /** What a step has cost the clients: one row of the report's table of incidents. */
 export interface Impact {

@@ -2,12 +2,14 @@ import type {CrashCoverage} from '../contracts/crash-search.ts'
 import type {SafeSetting} from '../contracts/engine.ts'
 import type {RecordCounts} from '../judge/record-counts.ts'
 import type {DataLoss, Judgement} from '../judge/verdict.ts'
-import type {BeforeAfter, ClusterReport, LoadReport, NumberedVerdict, StepReport} from './results.ts'
+import type {BeforeAfter, ClusterReport, GivenSettings, LoadReport, NumberedVerdict, StepReport} from './results.ts'
 
 /** The events of the suite host: one JSON line each, on file descriptor 3. */
 export type HostLine =
   | {say: 'lab'; name: string; phase?: number; proves: string; steps?: number; withinMs?: number}
   | {say: 'cluster'; cluster: ClusterReport}
+  /** Replaces the settings of `cluster` with those of the crash search's clusters. */
+  | {say: 'settings'; given: GivenSettings}
   | {say: 'step'; number: number; title: string; atMs?: number}
   | {say: 'progress'; text: string}
   /** A wait has lasted ten seconds. `text` names the condition, and follows the words "waiting for". */

@@ -82,6 +82,13 @@ export function whereWords(cluster: ClusterReport): string {
   return cluster.scratch ? 'a temporary cluster' : `cluster ${cluster.name}`
 }
 
+/** What a reader of "Settings in force" should know. */
+export function settingsNotes({notes = [], searchOnly = []}: ClusterReport): string[] {
+  return searchOnly.length > 0
+    ? [...notes, `Set for the clusters of the crash search: ${searchOnly.join(', ')}.`]
+    : notes
+}
+
 interface ReportedState {
   term: number
   vote?: number

@@ -10,6 +10,7 @@ import {count, hardStateWords} from '../judge/words.ts'
 import {sitesWords} from './coverage.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {causeOf, type Finding, failuresIn, fixOf, notOfferedIn, unknownsIn} from './findings.ts'
+import {briefKillLines} from './kill-traces.ts'
 import {countsOf, type Report, verdictsOf} from './report.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from './results.ts'
 import {topicsOfService} from './service-name.ts'
@@ -166,7 +167,8 @@ function foundWords({because, check, expected, result, seen, warning}: NumberedV
 
 function verdictLines(v: NumberedVerdict, look: Look): string[] {
   const head = hasDetails(v) ? headed(v, titleAndNodes(v), look) : verdictLine(v, look, false)
-  return [...head, ...v.lines.flatMap(l => detailLines(l, look))]
+  const trace = briefKillLines(v.kills).map((text, at) => ({label: at === 0 ? 'trace' : '', text}))
+  return [...head, ...[...v.lines, ...trace].flatMap(l => detailLines(l, look))]
 }
 
 function hasDetails({lines}: NumberedVerdict): boolean {

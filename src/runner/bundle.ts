@@ -12,6 +12,7 @@ import {decompressedMembers, gzipMember} from '../evidence/gzip-members.ts'
 import {LOG_CAPTURES_FILE} from '../evidence/log-captures/file.ts'
 import {EVIDENCE_FILE} from '../evidence/stored-evidence.ts'
 import {piecesOf, wholeLines} from '../evidence/text-files.ts'
+import {partOfFinding} from './runs.ts'
 
 /** The limit on the extracted size. A run of a few seconds has up to some tens of megabytes. */
 const BUNDLE_BYTES_MAX = 512 << 20
@@ -36,6 +37,9 @@ const TAKEN = new Set([
 /** Text files are recognised by their path, because WAL segments also end in .log. */
 const TEXT = /^[^/]+\.(json|jsonl|md|xml|html)$|^nodes\/n\d+\.log$|^service\/|\.json$/
 
+/** Fixed times and owners, which reveal nothing about the machine. */
+const ANONYMOUS = {mtime: new Date(0), uid: 0, gid: 0}
+
 class BundleError extends ChronikError {
   constructor(message: string, next?: string) {
     super('CHRONIK_BUNDLE', EXIT.usage, message, next === undefined ? {} : {next})
@@ -49,7 +53,7 @@ export async function createBundle(
   out: string,
   bytesMax = BUNDLE_BYTES_MAX,
 ): Promise<{files: number; bytes: number}> {
-  const files = filesOf(runDir)
+  const {files, emptyFolders} = contentsOf(runDir)
   const bytes = files.reduce((sum, f) => sum + f.bytes, 0)
   if (bytes > bytesMax) {
     const largest = files.reduce((a, b) => (b.bytes > a.bytes ? b : a))
@@ -60,12 +64,13 @@ export async function createBundle(
   const archive = tar.pack()
   const written = pipeline(archive, createGzip(), createWriteStream(out, {mode: 0o600, flags: 'wx'}))
   try {
-    for (const {path} of files) {
+    for (const path of emptyFolders)
+      archive.entry({...ANONYMOUS, name: `${id}/${path}`, type: 'directory', mode: 0o700})
+    for (const {path, mode} of files) {
       // A tar header needs the size first, so the content is generated twice instead of being held in memory.
       let size = 0
       for (const piece of withoutHomes(runDir, path)) size += piece.length
-      // Fixed times and owners, which reveal nothing about the machine.
-      const header = {name: `${id}/${path}`, size, mode: 0o600, mtime: new Date(0), uid: 0, gid: 0}
+      const header = {...ANONYMOUS, name: `${id}/${path}`, size, mode}
       await pipeline(Readable.from(withoutHomes(runDir, path)), archive.entry(header))
     }
     archive.finalize()
@@ -78,16 +83,24 @@ export async function createBundle(
   return {files: files.length, bytes}
 }
 
-function filesOf(runDir: string): Array<{path: string; bytes: number}> {
-  const found: Array<{path: string; bytes: number}> = []
+interface Contents {
+  files: Array<{path: string; bytes: number; mode: number}>
+  /** On the disks of findings, where they are part of the crash state. */
+  emptyFolders: string[]
+}
+
+function contentsOf(runDir: string): Contents {
+  const found: Contents = {files: [], emptyFolders: []}
   const walk = (folder: string): void => {
-    for (const name of readdirSync(join(runDir, folder)).sort()) {
+    const names = readdirSync(join(runDir, folder)).sort()
+    if (names.length === 0 && partOfFinding(folder) === 'disk') found.emptyFolders.push(folder)
+    for (const name of names) {
       if (folder === '' && !TAKEN.has(name)) continue
       const path = folder === '' ? name : `${folder}/${name}`
       const stat = lstatSync(join(runDir, path))
       // Symbolic links and sockets are skipped.
       if (stat.isDirectory()) walk(path)
-      else if (stat.isFile()) found.push({path, bytes: stat.size})
+      else if (stat.isFile()) found.files.push({path, bytes: stat.size, mode: 0o600 | (stat.mode & 0o100)})
     }
   }
   walk('')
@@ -97,8 +110,10 @@ function filesOf(runDir: string): Array<{path: string; bytes: number}> {
 /** Yields the content of a file for the bundle, in chunks. */
 function* withoutHomes(runDir: string, path: string): Generator<Uint8Array> {
   const file = join(runDir, path)
+  const part = partOfFinding(path)
   if (path === EVIDENCE_FILE) for (const text of wholeLines(decompressedMembers(file))) yield gzipMember(scrubbed(text))
-  else if (TEXT.test(path)) for (const text of wholeLines(piecesOf(file))) yield Buffer.from(scrubbed(text))
+  else if (part ? part === 'text' : TEXT.test(path))
+    for (const text of wholeLines(piecesOf(file))) yield Buffer.from(scrubbed(text))
   // A chunk is valid only until the next one is read, and a stream may read ahead.
   else for (const piece of piecesOf(file)) yield Buffer.from(piece)
 }
@@ -129,7 +144,8 @@ export async function extractBundle(bundle: string, into: string, bytesMax = BUN
       const {name, type, size} = entry.header
       if (++entries > ENTRIES_MAX) throw new BundleError(`${bundle} contains more than ${ENTRIES_MAX} files`)
       if (type === 'directory') {
-        parts(name)
+        const folder = parts(name).slice(1).join('/')
+        if (partOfFinding(folder) === 'disk') mkdirSync(join(into, folder), {recursive: true, mode: 0o700})
         entry.resume()
         continue
       }

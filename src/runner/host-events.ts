@@ -20,6 +20,8 @@ export class HostEvents {
   take(line: HostLine): void {
     if (line.say === 'lab') this.lab = line
     else if (line.say === 'cluster') this.cluster = line
+    else if (line.say === 'settings')
+      this.cluster &&= {say: 'cluster', cluster: {...this.cluster.cluster, ...line.given}}
     else if (line.say === 'search') this.search = line
     else if (line.say === 'withheld') this.withheldMs = line.ms
     else if (line.say === 'end') {

@@ -1,4 +1,5 @@
 // Keeps the secrets of a run out of its events and files, where a node, a service or a lab has printed them.
+
 import {closeSync, existsSync, lstatSync, openSync, readdirSync, renameSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {echoRedactor, redactArguments, redactText, redactValue} from '../base/secrets.ts'
@@ -8,10 +9,13 @@ import {piecesOf, wholeLines} from '../evidence/text-files.ts'
 import {redactRequest} from '../report/request.ts'
 import {readSpecFile, specPath} from '../supervisor/files/spec.ts'
 import type {ResolvedRun} from './resolved-run.ts'
+import {partOfFinding} from './runs.ts'
 
 /** Programs compare the values of these fields, so a password such as "pass" must not change them. */
 const IDENTIFIERS: ReadonlySet<string> = new Set(
-  'say result check code id kind type what op do state role number suite engine lacks group'.split(' '),
+  'say result check code id kind type what op do state role number suite engine lacks group outcome harm fault'.split(
+    ' ',
+  ),
 )
 const JSON_LINES = ['events.jsonl', 'history.jsonl', 'app.json']
 
@@ -48,6 +52,7 @@ export class RunRedactor {
     const logs = [...filesIn(dir, 'nodes').filter(path => path.endsWith('.log')), ...filesIn(dir, 'service')]
     for (const path of ['suite-host.log', ...logs]) rewrite(join(dir, path), redact)
     for (const path of JSON_LINES) rewrite(join(dir, path), jsonLines)
+    for (const path of textsOfFindings(dir)) rewrite(join(dir, path), path.endsWith('.jsonl') ? jsonLines : redact)
     rewrite(join(dir, EVIDENCE_FILE), jsonLines, {isGzip: true})
   }
 }
@@ -82,10 +87,17 @@ function filesIn(dir: string, folder: string): string[] {
   return readdirSync(join(dir, folder)).map(name => join(folder, name))
 }
 
+function textsOfFindings(dir: string, folder = ''): string[] {
+  return filesIn(dir, folder)
+    .filter(path => partOfFinding(path) === 'text')
+    .flatMap(path => (lstatSync(join(dir, path)).isDirectory() ? textsOfFindings(dir, path) : path))
+}
+
 function rewrite(path: string, change: Redact, {isGzip = false} = {}): void {
-  if (!lstatSync(path, {throwIfNoEntry: false})?.isFile()) return
+  const stat = lstatSync(path, {throwIfNoEntry: false})
+  if (!stat?.isFile()) return
   const temporary = `${path}.tmp`
-  const fd = openSync(temporary, 'w', 0o600)
+  const fd = openSync(temporary, 'w', stat.mode & 0o700)
   try {
     for (const text of wholeLines(isGzip ? decompressedMembers(path) : piecesOf(path)))
       writeFileSync(fd, isGzip ? gzipMember(change(text)) : change(text))

@@ -265,7 +265,10 @@ export function assemble(
     loss: worstLoss([events.end ?? {}, ...verdicts]),
     counts: countsOf(verdicts),
     coverage: events.search?.coverage,
-    basis: basisOf(verdicts, run.app && "the program's input and output"),
+    basis: basisOf(
+      verdicts,
+      run.app ? "the program's input and output" : events.search && 'recoveries from crash states',
+    ),
     records: events.end?.records,
     promise: run.request.promise,
     interrupted: o.interrupted,

@@ -52,6 +52,13 @@ const RUN_FILES = new Set([
   'runs',
 ])
 
+/** What a path of a run folder is to a finding of the crash search: part of a node's disk, or a text about it. */
+export function partOfFinding(path: string): 'disk' | 'text' | undefined {
+  const [top, , name = ''] = path.split('/')
+  if (top !== CRASH_STATES_DIR) return undefined
+  return /^n\d+$/.test(name) ? 'disk' : 'text'
+}
+
 /** The name of a folder below RUNS. */
 export const RUN_ID = /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ-[\w.-]{1,100}$/
 
@@ -137,7 +144,7 @@ export function removeRun(dir: string, root = runsRoot()): void {
   else rmSync(join(root, 'latest'), {force: true})
 }
 
-/** The newest 20 passed runs stay, and all with a loss, a warning or another result; a summary goes with its last run. */
+/** Of the runs that passed without a loss or a warning, the newest 20 stay. A summary goes with its last run. */
 export function prune(root = runsRoot()): void {
   const runs = listRuns(root)
   // With parallel jobs, the run that finished last may have started first.

@@ -7,9 +7,12 @@ import {brokersOf} from '../contracts/layout.ts'
 import {DEFAULT_SETTINGS, type NodeSettings} from '../contracts/node-config.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {readBrokerSettings, settingNotes} from '../engines/broker-settings.ts'
-import {releaseOf} from '../engines/index.ts'
-import type {ClusterReport} from '../report/results.ts'
+import {derivedSettings} from '../engines/defined/derived-settings.ts'
+import {nodeOf} from '../engines/defined/node.ts'
+import {contractOf, engineOf, releaseOf} from '../engines/index.ts'
+import type {ClusterReport, GivenSettings} from '../report/results.ts'
 import {accessTo} from '../supervisor/access.ts'
+import {nodeConfigs} from '../supervisor/files/plan.ts'
 import {readSpec} from '../supervisor/files/spec.ts'
 
 const REPLICAS = 'default.replication.factor'
@@ -27,6 +30,8 @@ export type UnsafeSetting = SafeSetting & {value: string}
 export interface SettingsInForce {
   /** From the broker if it describes them, otherwise as they were given. Secrets are redacted. */
   values: Record<string, string>
+  /** For the report: without those of chronik's settings that the broker never sees. */
+  given: GivenSettings
   release?: string
   /** The replication factor of the workload's topics. */
   replicas: number
@@ -42,11 +47,7 @@ export async function settingsInForce(snapshot: ClusterSnapshot, rules: EngineRu
   const found = configs
     ? described(configs, rules)
     : {...changed(snapshot.settings), ...spec?.engineOptions?.properties}
-  const values = Object.fromEntries(
-    Object.entries(found)
-      .sort()
-      .map(([name, value]) => [name, redacted(name, value)]),
-  )
+  const values = sortedAndRedacted(found)
   const brokers = brokersOf(snapshot).length
   const replicas = Number(values[REPLICAS] ?? USUAL_REPLICAS)
   // A small cluster gets its size as the default, which is no choice of the user's. It may grow.
@@ -55,8 +56,12 @@ export async function settingsInForce(snapshot: ClusterSnapshot, rules: EngineRu
   const known = [...(rules.safeSettings ?? []), ...(isBySize ? [] : [REPLICATION])]
   const unread =
     rules.describesConfigs && !configs ? ["The broker's settings could not be read, so they are not checked."] : []
+  const given = configs ? {settings: values} : await givenSettings(snapshot, {isRunning: true})
+  // Any broker gets it when the workload creates a topic.
+  if (REPLICAS in values && !isBySize) given.settings = {...given.settings, [REPLICAS]: values[REPLICAS]}
   return {
     values,
+    given,
     release: spec && (await releaseOf(spec).catch(() => spec.engineOptions?.release)),
     replicas: isBySize ? USUAL_REPLICAS : replicas,
     inSyncMin: Number(values['min.insync.replicas'] ?? snapshot.settings['min.insync.replicas']),
@@ -64,6 +69,46 @@ export async function settingsInForce(snapshot: ClusterSnapshot, rules: EngineRu
     notes: [...settingNotes(configs, spec?.engineOptions), ...unread],
     origin: spec?.engineOptions?.origin,
   }
+}
+
+/** The settings of a cluster of the crash search, which has not been started. `first`: those of the lab's own. */
+export async function searchSettings(snapshot: ClusterSnapshot, first: GivenSettings): Promise<GivenSettings> {
+  const {settings: own = {}, derived} = await givenSettings(snapshot, {isRunning: false})
+  const searchOnly = Object.keys(own).filter(name => own[name] !== first.settings?.[name])
+  // A broker that describes its settings has listed those that were derived for the first cluster.
+  const others = Object.entries(first.settings ?? {}).filter(
+    ([name]) => !derived?.some(line => line.startsWith(`${name}=`)),
+  )
+  return withoutEmpty({settings: sortedAndRedacted({...Object.fromEntries(others), ...own}), derived, searchOnly})
+}
+
+async function givenSettings(snapshot: ClusterSnapshot, {isRunning}: {isRunning: boolean}): Promise<GivenSettings> {
+  if (contractOf(snapshot).bundled) return {settings: sortedAndRedacted(changed(snapshot.settings))}
+  const {dir, attached} = snapshot
+  const spec = readSpec(dir)
+  const options = spec?.engineOptions ?? {}
+  const settings = sortedAndRedacted(options.properties ?? {})
+  if (!spec || attached || Object.keys(changed(snapshot.settings)).length === 0) return {settings}
+  const {definition} = await engineOf(spec)
+  if (!definition) return {settings}
+  // A user's `command` may prepare a start, for example by removing a lock file, which would harm a running node.
+  const launch = isRunning && options.file ? {...definition, command: undefined} : definition
+  const config = nodeConfigs(dir, spec, dir).find(({node}) => !spec.controllers?.includes(node))
+  const node = config && nodeOf(definition, config, {dir, options})
+  // An engine may refuse the defaults, such as three replicas on one node.
+  return {settings, derived: node && (await derivedSettings(launch, node, DEFAULT_SETTINGS).catch(() => undefined))}
+}
+
+function sortedAndRedacted(values: Readonly<Record<string, string>>): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(values)
+      .sort()
+      .map(([name, value]) => [name, redacted(name, value)]),
+  )
+}
+
+function withoutEmpty(given: GivenSettings): GivenSettings {
+  return Object.fromEntries(Object.entries(given).filter(([, part = []]) => Object.keys(part).length > 0))
 }
 
 /** A number is a minimum count of replicas, which a cluster of one or two brokers is not held to. */
@@ -94,7 +139,7 @@ function changed(settings: NodeSettings): Record<string, string> {
   return Object.fromEntries(entries.map(([name, value]) => [name, String(value)]))
 }
 
-export function settingsReport({values, release, unsafe, notes, origin}: SettingsInForce): Partial<ClusterReport> {
+export function settingsReport({given, release, unsafe, notes, origin}: SettingsInForce): Partial<ClusterReport> {
   const risks = unsafe.map(({name, value, risk, safe}) => {
     const edit = origin?.spelled?.[`${name}=${safe}`]
     return `${name}=${value}: ${risk}.${edit ? ` Set ${edit}` : ''}`
@@ -102,7 +147,7 @@ export function settingsReport({values, release, unsafe, notes, origin}: Setting
   const warnings = [...(origin?.warnings ?? []), ...risks]
   return {
     release,
-    settings: Object.keys(values).length > 0 ? values : undefined,
+    ...withoutEmpty(given),
     warnings: warnings.length > 0 ? warnings : undefined,
     notes: notes.length > 0 ? notes : undefined,
   }

@@ -32,6 +32,7 @@ import {LabCluster} from '../lab/cluster.ts'
 import {LabConformanceClient} from '../lab/conformance.ts'
 import {LabCrashStates} from '../lab/crash-states/crash-states.ts'
 import {CreatedTopics} from '../lab/created-topics.ts'
+import {KillTraces} from '../lab/kill-traces.ts'
 import {LabRun, LabStopped} from '../lab/lab-run.ts'
 import {LabLateRequests} from '../lab/late-requests.ts'
 import {LabLoad} from '../lab/load.ts'
@@ -44,6 +45,7 @@ import {rerunCommand} from '../report/request.ts'
 import type {NumberedVerdict} from '../report/results.ts'
 import type {HostLine} from '../report/run-events.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
+import {unsyncedDirOf} from '../supervisor/files/spec.ts'
 import {connect} from '../supervisor/registry.ts'
 import {takeDown} from '../supervisor/take-down.ts'
 import {scratch} from '../supervisor/up.ts'
@@ -53,7 +55,7 @@ import {HistoryFile} from '../workload/history-file.ts'
 import {withDisks} from './disks.ts'
 import {lackedForSync, promiseOf, rulesUnder} from './promise.ts'
 import type {HostedRun} from './resolved-run.ts'
-import {lacksOfSettings, settingsInForce, settingsReport} from './settings-in-force.ts'
+import {lacksOfSettings, searchSettings, settingsInForce, settingsReport} from './settings-in-force.ts'
 import {type ClusterSize, scratchSize, tooFewNodes} from './suites.ts'
 import {scratchRequest, tracedCluster} from './temporary-cluster.ts'
 
@@ -108,6 +110,10 @@ async function onCluster(
   const lacked = lackedForSync(rules, inForce.values, inForce.release)
   const book = new EvidenceBook(now)
   const history = new HistoryFile(join(run.runDir, 'history.jsonl'), now)
+  const killTraces =
+    snapshot.disk === 'lossy' && !contract.bundled
+      ? new KillTraces(node => unsyncedDirOf(snapshot.dir, node))
+      : undefined
   const labCluster = new LabCluster({
     client,
     snapshot,
@@ -121,6 +127,7 @@ async function onCluster(
     syncsOnlyWith: powerLoss ? lacked : undefined,
     inSyncMin: rules.acksFromIsr ? inForce.inSyncMin : undefined,
     codecs,
+    killTraces,
   })
   const clients = await labClients(labCluster)
   labCluster.addLacks({...clients.unsupported, ...lacksOfSettings(inForce, rules), 'power-loss': whyNot})
@@ -219,8 +226,14 @@ async function onCluster(
     lacking: lackingOf(snapshot, labCluster.nodeDisks.hasUnknownFiles),
     engine: labCluster.has('internals') ? undefined : {metadataGroup: contract.metadataGroup, rules},
   })
+  let tracedClusters = 0
+  const newTracedCluster = async (): ReturnType<typeof tracedCluster> => {
+    const traced = await tracedCluster(run, lab, signal)
+    if (++tracedClusters === 1) emit({say: 'settings', given: await searchSettings(traced.snapshot, inForce.given)})
+    return traced
+  }
   const crashStates = new LabCrashStates({
-    newCluster: run.cluster ? undefined : () => tracedCluster(run, lab, signal),
+    newCluster: run.cluster ? undefined : newTracedCluster,
     about,
     signal,
     runDir: run.runDir,
@@ -230,7 +243,7 @@ async function onCluster(
     shard: run.shard,
     failFast: run.failFast,
     rerun: suite => rerunCommand({...run.request, suite, for: undefined, nodes: undefined}),
-    judged: (title, judgement) => context.found(title, judgement),
+    judged: (title, judgement) => context.foundElsewhere(title, judgement),
     note: text => context.note(text),
     time: (name, ms) => context.time(name, ms),
     emit,
@@ -269,11 +282,12 @@ async function onCluster(
     only: run.only,
     waits: labCluster.waits,
     replicas,
+    killTraces,
     workloadChecks: () => load.workloadChecks(),
     emit: line => {
       // A step's evidence is on disk before the step is reported.
       if (line.say === 'stepDone') {
-        labCluster.logRecorder.stepEnded(line.step.checks)
+        labCluster.logRecorder.stepEnded(line.step.checks.filter(v => !v.crash))
         writer.write()
       }
       emit(line)

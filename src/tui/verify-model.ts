@@ -42,6 +42,7 @@ export function withRunEvent(view: VerifyView, line: HostLine): VerifyView {
       return {...view, progress: oneLine(line.text)}
     case 'extend':
     case 'search':
+    case 'settings':
     case 'withheld':
       return view
     case 'verdict':

@@ -99,6 +99,20 @@ const check = z.strictObject({
       operations: z.array(operationAtCrash).optional(),
     })
     .optional(),
+  kills: z
+    .array(
+      z.strictObject({
+        node: count,
+        fault: z.enum(['kill', 'power loss']),
+        step: count.optional(),
+        operations: z.array(
+          operationAtCrash
+            .omit({isCause: true})
+            .extend({index: z.number().int(), outcome: z.enum(['durable', 'unsynced', 'failed'])}),
+        ),
+      }),
+    )
+    .optional(),
   warning: z.literal(true).optional(),
   source: z.literal('client history').optional(),
   again: z.string(),
@@ -194,6 +208,8 @@ export const reportSchema = z.strictObject({
       engine: z.string(),
       release: z.string().optional(),
       settings: z.record(z.string(), z.string()).optional(),
+      derived: z.array(z.string()).optional(),
+      searchOnly: z.array(z.string()).optional(),
       warnings: z.array(z.string()).optional(),
       notes: z.array(z.string()).optional(),
       program: z.strictObject({command: z.string(), instances: count}).optional(),

@@ -9,8 +9,8 @@ import {isTuned} from './switch.ts'
 
 /**
  * A cache file begins with a CRC-32 of the script's path, its source and the bytecode. V8 compares only the length of
- * the source: it would run damaged bytecode, and show the old path of a moved script in stack traces. Four zeros follow,
- * because V8 copies bytecode that is not aligned to 8 bytes.
+ * the source: it would run damaged bytecode, and show the old path of a moved script in stack traces. Four zeros
+ * follow, because V8 copies bytecode that is not aligned to 8 bytes.
  */
 const HEADER_BYTES = 8
 

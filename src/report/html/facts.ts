@@ -3,7 +3,8 @@ import {join} from 'node:path'
 import {type LogCapture, readCaptures} from '../../evidence/log-captures/file.ts'
 import {readEvidence, type StoredEvidence} from '../../evidence/stored-evidence.ts'
 import type {Operation} from '../../judge/evidence.ts'
-import type {Report} from '../report.ts'
+import {isViolation} from '../../judge/verdict.ts'
+import {type Report, verdictsOf} from '../report.ts'
 import type {NumberedVerdict, StepReport} from '../results.ts'
 import {cut} from '../text.ts'
 import {type LogLine, logsOf, runTime} from './timeline.ts'
@@ -21,14 +22,34 @@ export class PageFacts {
   readonly stored: StoredEvidence | undefined
   readonly logs: ReadonlyMap<number, LogLine[]>
   readonly captures: LogCapture[]
+  /** The run has searched crash states, on clusters other than the one whose evidence is stored. */
+  readonly hasSearch: boolean
+  /** The lab's own cluster was idle, so its evidence is left out. */
+  readonly isSearchOnly: boolean
+  /** The finding of the search with which the page opens. */
+  readonly headline: NumberedVerdict | undefined
+  /** False for a store or a queue, whose topics and offsets only chronik knows. */
+  readonly hasOffsets: boolean
   readonly #startWallMs: number
 
   constructor(report: Report, dir: string) {
     this.dir = dir
     this.#startWallMs = Date.parse(report.startedAt)
-    this.stored = readable(dir)
-    this.captures = readCaptures(dir)
-    this.logs = logsOf(dir, this.#startWallMs)
+    const stored = readable(dir)
+    const verdicts = verdictsOf(report)
+    const first =
+      verdicts.find(v => v.result === 'fail') ?? (report.result === 'pass' ? verdicts.find(isViolation) : undefined)
+    const {history = [], calls = [], starts = []} = stored?.evidence ?? {}
+    const wasUsed = history.length + calls.length + starts.length > 0 || verdicts.some(v => v.check !== 'E')
+    this.headline = first?.crash && first
+    this.hasSearch = report.coverage !== undefined || verdicts.some(v => v.crash)
+    this.isSearchOnly = this.hasSearch && !wasUsed
+    this.hasOffsets = !stored?.judged.some(({about}) => about.lacks?.offsets !== undefined)
+    this.stored = this.isSearchOnly ? undefined : stored
+    this.captures = this.isSearchOnly
+      ? []
+      : readCaptures(dir).filter(({check}) => !verdicts.some(v => v.crash && v.number === check))
+    this.logs = this.isSearchOnly ? new Map() : logsOf(dir, this.#startWallMs)
   }
 
   /** From the lab's clock to milliseconds after the run began. */

@@ -1,7 +1,7 @@
 // The top of the page: one sentence, the logs that the first failure concerns, and a table.
 
 import {recordCountsLine} from '../../judge/record-counts.ts'
-import {outcomeOf} from '../../judge/verdict.ts'
+import {isViolation, outcomeOf} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
 import {coverageWords} from '../coverage.ts'
 import {type Report, verdictsOf} from '../report.ts'
@@ -9,6 +9,7 @@ import type {NumberedVerdict} from '../results.ts'
 import {countsLine} from '../text.ts'
 import {text} from './escape.ts'
 import type {PageFacts} from './facts.ts'
+import {findingPicture} from './finding.ts'
 import {changeOfFailure} from './log-changes.ts'
 import {logFigures} from './log-figure.ts'
 import {figuresOf} from './restarts.ts'
@@ -16,6 +17,7 @@ import {figuresOf} from './restarts.ts'
 /** The rest is in the verdict's own section. */
 const LINES_MAX = 3
 const CELL_MAX = 240
+const FINDING_LABELS = ['first', 'cause', 'fix', 'where', 'known', 'note', 'state']
 
 /** The second item is HTML. */
 type Row = [label: string, content: string | undefined]
@@ -26,10 +28,13 @@ export function overview(report: Report, facts: PageFacts): string {
   const failed = [...verdicts.filter(v => v.result === 'fail'), ...verdicts.filter(v => v.loss)]
   const captured = failed.find(v => facts.captures.some(({check}) => check === v.number))
   const change = captured && changeOfFailure(facts.captures, captured.number)
+  const {headline} = facts
+  const loss = report.loss?.summary
   const rows: Row[] = [
-    ['data loss', report.loss && `<strong>${text(report.loss.summary)}</strong>`],
-    ...(first ? failureRows(first) : []),
-    ['coverage', report.coverage && text(coverageWords(report.coverage))],
+    ...(headline ? findingRows(headline, verdicts) : []),
+    ['data loss', loss && !(headline && facts.isSearchOnly) ? `<strong>${text(loss)}</strong>` : undefined],
+    ...(first && !headline ? failureRows(first) : []),
+    ['coverage', report.coverage && `<a href="#sites">${text(coverageWords(report.coverage))}</a>`],
     ['records', recordsOf(report)],
     ['claim tested', text(report.proves)],
     ['based on', report.basis && text(report.basis.summary)],
@@ -37,9 +42,19 @@ export function overview(report: Report, facts: PageFacts): string {
   const table = rows.map(([label, content]) =>
     content ? `<tr><th scope="row">${text(label)}</th><td>${content}</td></tr>` : '',
   )
-  return `<p class="lead">${summary(report)}</p>
-${change ? logFigures(figuresOf(change, facts)) : ''}
+  return `<p class="lead">${headline && !report.interrupted ? harmOf(headline) : summary(report)}</p>
+${headline?.crash ? findingPicture(headline.crash) : change ? logFigures(figuresOf(change, facts)) : ''}
 <table class="overview"><tbody>${table.join('')}</tbody></table>`
+}
+
+function harmOf({number, seen, title, warning}: NumberedVerdict): string {
+  return `${warning ? 'Warning: ' : ''}<strong>${text(seen, CELL_MAX)}</strong><br><a href="#check-${text(number)}">${text(number)} ${text(title)}</a>`
+}
+
+function findingRows(finding: NumberedVerdict, verdicts: readonly NumberedVerdict[]): Row[] {
+  const lines = finding.lines.filter(({label}) => FINDING_LABELS.includes(label))
+  const others = verdicts.filter(v => v !== finding && isViolation(v))
+  return [...lines.map((line): Row => [line.label, text(line.text)]), ['also found', others.map(harmOf).join('<br>')]]
 }
 
 function failureRows({expected, seen, because, lines}: NumberedVerdict): Row[] {
@@ -71,9 +86,6 @@ function summary(report: Report): string {
     return `${text(report.counts.failed)} of ${text(judged)} failed. The first: <a href="#check-${text(first.number)}">${text(first.number)} ${text(first.title)}</a>.${report.counts.failed > 1 ? ' Later failures may be consequences of it.' : ''}`
   if (report.error && report.result !== 'pass') return `The run ended early: ${text(report.error.message)}`
   if (outcomeOf(report) === 'lost') return 'No check failed: the broker does not promise to survive these faults.'
-  const warning = verdicts.find(v => v.warning)
-  if (report.result === 'pass' && warning)
-    return `${text(countsLine(report.counts))}. The first warning: <a href="#check-${text(warning.number)}">${text(warning.number)} ${text(warning.title)}</a>.`
   if (report.result === 'pass' && report.counts.notApplicable > 0)
     return `${text(report.counts.passed)} of ${text(judged)} passed; the others do not apply.`
   if (report.result === 'pass') return `${text(judged)} ran, and all passed.`

@@ -9,11 +9,23 @@ import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from '../durability-
 import type {Report, SideBySide, SummaryReport} from '../report.ts'
 import type {StepReport} from '../results.ts'
 import {subjectOf} from '../service-name.ts'
-import {engineWords, machineWords, resultLine, runOutcome, seconds, TIME_WORDS, WORD, whereWords} from '../text.ts'
+import {
+  engineWords,
+  machineWords,
+  resultLine,
+  runOutcome,
+  seconds,
+  settingsNotes,
+  TIME_WORDS,
+  WORD,
+  whereWords,
+} from '../text.ts'
+import type {TimelineData} from './data.ts'
 import {cspHash, jsonScript, text} from './escape.ts'
 import {PageFacts} from './facts.ts'
 import {overview} from './overview.ts'
 import {beforeAndAfter} from './restarts.ts'
+import {sitesSection} from './sites.ts'
 import {timelineOf} from './timeline.ts'
 import {badge, CLASS, inSeconds, verdictArticle} from './verdict.ts'
 
@@ -22,8 +34,8 @@ const part = (name: string): string => readFileSync(join(packageRoot(), 'dist', 
 /** `report.html`: one file that fetches nothing. Made from report.json and the run folder only. */
 export function htmlReport(report: Report, dir: string): string {
   const facts = new PageFacts(report, dir)
-  const timeline = timelineOf(report, dir, facts.stored)
-  const restarts = beforeAndAfter(report, facts)
+  const timeline = facts.isSearchOnly ? null : timelineOf(report, dir, facts.stored)
+  const restarts = facts.isSearchOnly ? '' : beforeAndAfter(report, facts)
   const result = runOutcome(report)
   const body = `
 <header>
@@ -33,16 +45,15 @@ ${overview(report, facts)}
 <ul class="facts">${factsOf(report)
     .map(f => `<li>${f}</li>`)
     .join('')}</ul>
-<nav aria-label="Parts of this page"><a href="#why">${report.result === 'pass' && !report.interrupted ? 'Verdict' : 'Why'}</a><a href="#timeline">Timeline</a><a href="#steps">Step by step</a>${restarts ? '<a href="#table">Before and after</a>' : ''}<a href="#figures">Figures</a><a href="#again">Run it again</a></nav>
+<nav aria-label="Parts of this page"><a href="#why">${report.result === 'pass' && !report.interrupted ? 'Verdict' : 'Why'}</a>${report.coverage ? '<a href="#sites">Sites and faults</a>' : ''}${timeline ? '<a href="#timeline">Timeline</a>' : ''}<a href="#steps">Step by step</a>${restarts ? '<a href="#table">Before and after</a>' : ''}<a href="#figures">Figures</a><a href="#again">Run it again</a></nav>
 </header>
 <main>
 ${incidents(report)}${why(report, facts)}
-<section id="timeline" aria-labelledby="timeline-h"><h2 id="timeline-h">Timeline</h2>
-${timeline.roles.length + timeline.events.length + timeline.sends.total === 0 ? '<p>This run has no timeline data.</p>' : '<p class="hint">Seconds since the run started. Drag to zoom in and double-click to zoom out, or use the arrow keys, + and -. The list below shows the events in view.</p><div id="chart"><noscript>The timeline requires JavaScript. The rest of the report does not.</noscript></div>'}
-</section>
+${report.coverage ? sitesSection(report.coverage) : ''}
+${timeline ? timelineSection(timeline, facts) : ''}
 <section id="steps" aria-labelledby="steps-h"><h2 id="steps-h">Step by step</h2>${report.steps.map(s => stepSection(s, facts)).join('')}${report.steps.length === 0 ? '<p>No step was started.</p>' : ''}</section>
 ${restarts}
-${figures(report)}${settings(report)}
+${figures(report, facts)}${settings(report)}
 <section id="again" aria-labelledby="again-h"><h2 id="again-h">Run it again</h2>
 <p><code>${text(report.again)}</code></p><p>Recheck the stored evidence: <code>chronik report check ${text(report.run)}</code></p></section>
 </main>
@@ -141,10 +152,17 @@ function why(report: Report, facts: PageFacts): string {
   const warnings = of('warning')
   if (warnings.length > 0)
     out.push(
-      '<h2>Warnings</h2><p class="hint">These crash states are possible only on another file system, so they do not fail the run.</p>',
+      '<h2>Warnings</h2><p class="hint">These findings do not fail this run.</p>',
       ...warnings.map(({v, step}, n) => verdictArticle(v, step, facts, n === 0 && failed.length === 0)),
     )
   return `<section id="why" aria-labelledby="why-h">${out.join('\n')}</section>`
+}
+
+function timelineSection(timeline: TimelineData, {hasSearch}: PageFacts): string {
+  return `<section id="timeline" aria-labelledby="timeline-h"><h2 id="timeline-h">Timeline</h2>
+${hasSearch ? `<p class="hint">This is the lab's own cluster. The crash search ran on other clusters, which are not shown.</p>` : ''}
+${timeline.roles.length + timeline.events.length + timeline.sends.total === 0 ? '<p>This run has no timeline data.</p>' : '<p class="hint">Seconds since the run started. Drag to zoom in and double-click to zoom out, or use the arrow keys, + and -. The list below shows the events in view.</p><div id="chart"><noscript>The timeline requires JavaScript. The rest of the report does not.</noscript></div>'}
+</section>`
 }
 
 function noteOf({loss, note, powerLosses}: StepReport, separator: string): string {
@@ -187,15 +205,18 @@ ${beside({columns: INCIDENT_COLUMNS.slice(1), rows})}${instructions.join('')}
 }
 
 function settings({cluster}: Report): string {
-  if (!cluster?.settings) return ''
-  const rows = Object.entries(cluster.settings)
-  const notes = (cluster.notes ?? []).map(note => `<p class="hint">${text(note)}</p>`).join('')
+  if (!cluster?.settings && !cluster?.derived) return ''
+  const rows = Object.entries(cluster.settings ?? {})
+  const {derived = []} = cluster
+  const notes = settingsNotes(cluster)
+    .map(note => `<p class="hint">${text(note)}</p>`)
+    .join('')
   return `
 <section id="settings" aria-labelledby="settings-h"><h2 id="settings-h">Settings in force</h2>${notes}
-<details><summary>${count(rows.length, 'setting')}</summary>${beside({columns: ['value'], rows})}</details></section>`
+<details><summary>${count(rows.length + derived.length, 'setting')}</summary>${rows.length > 0 ? beside({columns: ['value'], rows}) : ''}${derived.length > 0 ? `<pre>${derived.map(line => text(line)).join('\n')}</pre>` : ''}</details></section>`
 }
 
-function figures(report: Report): string {
+function figures(report: Report, {hasOffsets, hasSearch}: PageFacts): string {
   const times = Object.entries(report.times).map(
     ([name, ms]) =>
       `<tr><th scope="row">${text(TIME_WORDS[name] ?? name)}</th><td class="n">${text(ms.toLocaleString('en'))} ms</td></tr>`,
@@ -216,6 +237,6 @@ function figures(report: Report): string {
     : []
   return `<section id="figures" aria-labelledby="figures-h"><h2 id="figures-h">Figures</h2><div class="pair">
 <table><caption>Times</caption><tbody>${times.join('')}</tbody></table>
-${load.length > 0 ? `<table><caption>Load on topic <code>${text(l?.topic ?? '')}</code></caption><tbody>${load.join('')}</tbody></table>` : '<p>No workload ran.</p>'}
+${load.length > 0 ? `<table><caption>Load${hasOffsets ? ` on topic <code>${text(l?.topic ?? '')}</code>` : ''}</caption><tbody>${load.join('')}</tbody></table>` : hasSearch ? '' : '<p>No workload ran.</p>'}
 </div></section>`
 }

@@ -248,7 +248,7 @@ function slowest(ok: readonly Operation[], most: number): Operation[] {
 function marksOf(report: Report, stored: StoredEvidence | undefined, time: RunTime): TimelineData['marks'] {
   return report.steps.flatMap(s =>
     s.checks
-      .filter(c => c.result === 'fail' || c.result === 'unknown')
+      .filter(c => !c.crash && (c.result === 'fail' || c.result === 'unknown'))
       .flatMap(c => {
         const judgedAt = stored?.judged.find(j => j.number === c.number)?.atMs
         const from = s.atMs === undefined ? undefined : time(s.atMs)

@@ -1,10 +1,13 @@
 import type {Operation} from '../../judge/evidence.ts'
 import {type Cite, outcomeOf, type WithResult} from '../../judge/verdict.ts'
+import {killCaption} from '../kill-traces.ts'
 import type {NumberedVerdict, StepReport} from '../results.ts'
 import {seeCommandOf, WORD} from '../text.ts'
 import {bytesAt, type ShownBytes} from './bytes.ts'
 import {text} from './escape.ts'
 import type {PageFacts} from './facts.ts'
+import {fileLanes} from './file-lanes.ts'
+import {findingFiles, findingPicture} from './finding.ts'
 import type {LogLine} from './timeline.ts'
 
 export const CLASS = {
@@ -33,17 +36,19 @@ export function verdictArticle(v: NumberedVerdict, step: StepReport, facts: Page
   return `<details class="verdict ${CLASS[outcomeOf(v)]}" id="check-${text(v.number)}"${open ? ' open' : ''}>
 <summary>${badge(v)} <span class="number">${text(v.number)}</span> <strong>${text(v.title)}</strong>${nodes}</summary>
 <dl class="story">
-<dt>What was done</dt><dd>${doneIn(step, facts)}</dd>
+<dt>What was done</dt><dd>${v.crash ? text(v.title) : doneIn(step, facts)}</dd>
 <dt>Expected</dt><dd>${text(v.expected)}</dd>
 <dt>${v.result !== 'unknown' ? 'What happened' : 'What was seen'}</dt><dd>${text(v.seen)}</dd>
 ${causeOf(v)}
 </dl>
+${v.crash && v !== facts.headline ? findingPicture(v.crash) : ''}
 ${linesTable(v)}
+${kills(v)}
 ${places(v, facts)}
 ${operations(v, facts)}
 ${summaryOf(v)}
-${logLines(v, step, facts)}
-<p class="again"><button type="button" data-check="${text(v.number)}">Show it in the timeline</button> Run it again: <code>${text(v.again)}</code></p>
+${v.crash ? findingFiles(v.crash, v.nodes, facts.dir) : logLines(v, step, facts)}
+<p class="again">${v.crash || facts.isSearchOnly ? '' : `<button type="button" data-check="${text(v.number)}">Show it in the timeline</button> `}Run it again: <code>${text(v.again)}</code></p>
 </details>`
 }
 
@@ -70,8 +75,20 @@ function linesTable(v: NumberedVerdict): string {
     rows.length === 0
       ? ''
       : `<table class="sides"><tbody>${rows.map(l => `<tr><th scope="row">${text(l.label)}</th><td><code class="side">${text(l.text)}</code></td></tr>`).join('')}</tbody></table>`
-  const commands = see.map(l => `<p class="see">See the bytes: <code>${text(seeCommandOf(l.text))}</code></p>`).join('')
+  const commands = see
+    .map(
+      l =>
+        `<p class="see">${v.crash ? 'Regression test' : 'See the bytes'}: <code>${text(seeCommandOf(l.text))}</code></p>`,
+    )
+    .join('')
   return table + commands
+}
+
+function kills({kills = []}: NumberedVerdict): string {
+  const [first = '', ...others] = kills.map(kill => fileLanes(kill.operations, killCaption(kill)))
+  return others.length === 0
+    ? first
+    : `${first}<details><summary>Other kills (${others.length})</summary>${others.join('')}</details>`
 }
 
 function places(v: NumberedVerdict, facts: PageFacts): string {
@@ -105,26 +122,33 @@ function operations(v: NumberedVerdict, facts: PageFacts): string {
 
 function operationRow(n: number, o: Operation | undefined, facts: PageFacts): string {
   if (!o) return `<tr><td>${text(n)}</td><td colspan="4">not in the run folder</td></tr>`
-  const where = `${o.topic}/${o.partition}`
-  const what =
-    o.do === 'send'
-      ? `send ${o.value ?? ''} to ${where}`
-      : o.do === 'read'
-        ? `read ${where} from ${o.from ?? '?'}${o.final ? ' (final)' : ''}`
-        : `${o.do} ${where}`
+  const [what, ok] = facts.hasOffsets ? onLog(o) : onValues(o)
   const took =
     o.endedAtMs === undefined
       ? ''
       : ` after ${(facts.labTime(o.endedAtMs) - facts.labTime(o.invokedAtMs)).toFixed(1)} ms`
-  const result =
-    o.result === 'ok'
-      ? o.do === 'read'
-        ? `ok, ${o.records?.length ?? 0} records, end offset ${o.highWatermark ?? '?'}`
-        : `ok${o.offset === undefined ? '' : `, offset ${o.offset}`}`
-      : o.result === 'open'
-        ? 'indeterminate'
-        : `${o.result}: ${o.error ?? ''}`
+  const result = o.result === 'ok' ? ok : o.result === 'open' ? 'indeterminate' : `${o.result}: ${o.error ?? ''}`
   return `<tr><td>${text(n)}</td><td>${inSeconds(facts.labTime(o.invokedAtMs))}</td><td>${text(o.process)}</td><td>${text(what)}</td><td>${text(result)}${text(took)}</td></tr>`
+}
+
+type OperationWords = [request: string, success: string]
+
+function onLog(o: Operation): OperationWords {
+  const where = `${o.topic}/${o.partition}`
+  if (o.do === 'read')
+    return [
+      `read ${where} from ${o.from ?? '?'}${o.final ? ' (final)' : ''}`,
+      `ok, ${o.records?.length ?? 0} records, end offset ${o.highWatermark ?? '?'}`,
+    ]
+  return [
+    o.do === 'send' ? `send ${o.value ?? ''} to ${where}` : `${o.do} ${where}`,
+    `ok${o.offset === undefined ? '' : `, offset ${o.offset}`}`,
+  ]
+}
+
+function onValues(o: Operation): OperationWords {
+  if (o.do === 'read') return [`read${o.final ? ' (final)' : ''}`, `ok, ${o.records?.length ?? 0} values`]
+  return [o.do === 'send' ? `write ${o.value ?? ''}` : o.do, 'ok']
 }
 
 function summaryOf(v: NumberedVerdict): string {

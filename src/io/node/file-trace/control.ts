@@ -14,7 +14,14 @@ import {
 } from 'node:fs'
 import {join} from 'node:path'
 import {systemCode} from '../../../base/errors.ts'
-import {type FileOperation, markerRecord, OPERATION_KINDS, type OperationKind, parseRecords} from './records.ts'
+import {
+  type FileOperation,
+  markerRecord,
+  OPERATION_KINDS,
+  type OperationKind,
+  parseLastRecords,
+  parseRecords,
+} from './records.ts'
 
 /** In the order of `enum action`, from 1. */
 const ACTIONS = ['kill-before', 'kill-after', 'fail', 'fill', 'delay', 'hold', 'limit'] as const
@@ -101,6 +108,14 @@ export class TraceControl {
   readRotated(): FileOperation[] {
     const older = join(this.#side, 'trace.1')
     return existsSync(older) ? parseRecords(readFileSync(older)) : []
+  }
+
+  /** The last records that are still kept, oldest first. */
+  readLast(count: number): FileOperation[] {
+    const last = parseLastRecords(readAt(join(this.#side, 'trace'), 0, this.traceBytes), count)
+    const older = join(this.#side, 'trace.1')
+    if (last.length === count || !existsSync(older)) return last
+    return [...parseLastRecords(readFileSync(older), count - last.length), ...last]
   }
 
   /** All operations that are still kept, oldest first. */

@@ -84,6 +84,18 @@ export function parseRecords(bytes: Buffer): FileOperation[] {
   return operations
 }
 
+/** Skips the earlier records without decoding them. */
+export function parseLastRecords(bytes: Buffer, count: number): FileOperation[] {
+  const starts: number[] = []
+  for (
+    let at = 0;
+    at + HEAD_BYTES <= bytes.length && bytes.readUInt32LE(at) >= HEAD_BYTES;
+    at += bytes.readUInt32LE(at)
+  )
+    starts.push(at)
+  return parseRecords(bytes.subarray(starts.at(-count) ?? 0))
+}
+
 function parseRecord(record: Buffer): FileOperation {
   const number = (at: number): number => Number(record.readBigUInt64LE(at))
   const flag = (bit: number): boolean => (record[5] & bit) !== 0

@@ -3,6 +3,7 @@
 import type {TimelineData} from '../data.ts'
 import {Chart} from './chart.ts'
 import {Listing} from './listing.ts'
+import {enableSiteFilter, scrollToCrashes} from './search.ts'
 
 const data = JSON.parse(document.getElementById('data')?.textContent ?? 'null') as TimelineData | null
 const place = document.getElementById('chart')
@@ -17,6 +18,10 @@ if (data && place) {
       document.getElementById('timeline')?.scrollIntoView({behavior: 'smooth'})
     })
 }
+enableSiteFilter()
+scrollToCrashes(document)
+for (const details of document.querySelectorAll('details'))
+  details.addEventListener('toggle', () => scrollToCrashes(details))
 // A link to a check opens it.
 const openTarget = (): void => {
   const target = location.hash.startsWith('#check-') ? document.getElementById(location.hash.slice(1)) : null

@@ -1,0 +1,58 @@
+// The picture of the file operations around a crash: one lane for each file, and one column for each operation.
+import type {OperationAtCrash} from '../../contracts/crash-search.ts'
+import type {OperationAtKill} from '../../contracts/kill-trace.ts'
+import {text} from './escape.ts'
+
+type Shown = OperationAtCrash | (OperationAtKill & {isCause?: undefined})
+
+/** Each has a symbol, so that the picture does not depend on colour. */
+const OUTCOMES: Record<Shown['outcome'], {symbol: string; words: string}> = {
+  durable: {symbol: '●', words: 'durable'},
+  kept: {symbol: '○', words: 'not durable, but kept'},
+  unsynced: {symbol: '○', words: 'not synced'},
+  torn: {symbol: '◐', words: 'torn'},
+  discarded: {symbol: '✕', words: 'discarded'},
+  failed: {symbol: '!', words: 'failed with an injected error'},
+  later: {symbol: '·', words: 'would have followed'},
+}
+
+/** Empty without operations. */
+export function fileLanes(all: readonly Shown[], caption: string): string {
+  const operations = all.filter(({outcome}) => Object.hasOwn(OUTCOMES, outcome))
+  if (operations.length === 0) return ''
+  const crashAt = operations.findLastIndex(({outcome}) => outcome !== 'later') + 1
+  const row = (head: string, crash: string, cell: (operation: Shown) => string): string =>
+    `<tr>${head}${operations.map(cell).toSpliced(crashAt, 0, crash).join('')}</tr>`
+  const numbers = row(
+    '<td></td>',
+    '<th scope="col" class="crash">crash</th>',
+    ({index}) => `<th scope="col">${text(index)}</th>`,
+  )
+  const lanes = [...new Set(operations.map(({path}) => path))].map(path =>
+    row(
+      `<th scope="row">${text(path)}</th>`,
+      '<td class="crash"></td>',
+      one => `<td>${one.path === path ? mark(one) : ''}</td>`,
+    ),
+  )
+  return `<figure class="lanes"><figcaption>${text(caption)}</figcaption>
+<div class="scroll" tabindex="0"><table><thead>${numbers}</thead><tbody>${lanes.join('')}</tbody></table></div>
+<p class="hint">${legend(operations)}</p>${listing(operations)}</figure>`
+}
+
+function mark({call, isCause, outcome, text: words}: Shown): string {
+  const title = text(`${words} (${OUTCOMES[outcome].words})`)
+  return `<span class="op ${outcome}${isCause ? ' cause' : ''}" title="${title}">${OUTCOMES[outcome].symbol}${isCause ? ' cause' : ''}<br>${text(call)}</span>`
+}
+
+function legend(operations: readonly Shown[]): string {
+  return Object.entries(OUTCOMES)
+    .filter(([outcome]) => operations.some(one => one.outcome === outcome))
+    .map(([outcome, {symbol, words}]) => `<span class="op ${outcome}">${symbol} ${words}</span>`)
+    .join(' ')
+}
+
+function listing(operations: readonly Shown[]): string {
+  const lines = operations.map(one => text(`${String(one.index).padStart(6)}  ${one.outcome.padEnd(9)}  ${one.text}`))
+  return `<details><summary>These operations as text</summary><pre tabindex="0">${lines.join('\n')}</pre></details>`
+}

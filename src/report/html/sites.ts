@@ -1,0 +1,55 @@
+// The section "Sites and faults": what the crash search tried.
+import {
+  CRASH_FAULTS,
+  type CrashCoverage,
+  type CrashFault,
+  type FaultCoverage,
+  type SiteCoverage,
+} from '../../contracts/crash-search.ts'
+import {coverageWords} from '../coverage.ts'
+import {text} from './escape.ts'
+
+const FAULT_WORDS: Record<CrashFault, string> = {
+  kill: 'kill',
+  'power-loss': 'power loss',
+  error: 'I/O error',
+  'all-nodes': 'all nodes killed',
+}
+/** In the order in which sites are listed. */
+const RESULTS: readonly FaultCoverage[] = ['failed', 'unknown', 'not tried', 'passed']
+const CLASS: Record<FaultCoverage, string> = {failed: 'fail', unknown: 'unknown', 'not tried': 'na', passed: 'pass'}
+
+export function sitesSection(coverage: CrashCoverage): string {
+  return `<section id="sites" aria-labelledby="sites-h"><h2 id="sites-h">Sites and faults</h2>
+<p>${text(coverageWords(coverage))}.</p>
+<p class="hint">A site is one kind of call on one kind of file. It counts as covered when a kill and, where it applies, a power loss have a result. A dash marks a fault that does not apply.</p>
+${coverage.sites.length > 0 ? sitesTable(coverage.sites) : ''}</section>`
+}
+
+function sitesTable(sites: readonly SiteCoverage[]): string {
+  const faults = CRASH_FAULTS.filter(fault => sites.some(site => site.faults[fault]))
+  const head = faults.map(fault => `<th scope="col">${FAULT_WORDS[fault]}<small>${totals(sites, fault)}</small></th>`)
+  const rows = sites
+    .toSorted((a, b) => rank(a) - rank(b) || a.file.localeCompare(b.file, 'en', {numeric: true}))
+    .map(
+      site =>
+        `<tr><th scope="row">${text(site.file)}</th><td>${text(site.call)}</td>${faults.map(fault => cell(site.faults[fault])).join('')}</tr>`,
+    )
+  return `<p id="site-filter" hidden><label>Filter <input type="search" placeholder="file, call or result"></label> <output class="hint"></output></p>
+<div class="sites" tabindex="0"><table><thead><tr><th scope="col">file</th><th scope="col">call</th>${head.join('')}</tr></thead><tbody>${rows.join('\n')}</tbody></table></div>`
+}
+
+function rank({faults}: SiteCoverage): number {
+  return Math.min(RESULTS.length, ...Object.values(faults).map(result => RESULTS.indexOf(result)))
+}
+
+function totals(sites: readonly SiteCoverage[], fault: CrashFault): string {
+  return RESULTS.flatMap(result => {
+    const n = sites.filter(site => site.faults[fault] === result).length
+    return n > 0 ? `${n} ${result}` : []
+  }).join(', ')
+}
+
+function cell(result: FaultCoverage | undefined): string {
+  return result && RESULTS.includes(result) ? `<td class="${CLASS[result]}">${result}</td>` : '<td class="na">–</td>'
+}

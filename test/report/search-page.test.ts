@@ -1,0 +1,98 @@
+import {existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:fs'
+import {tmpdir} from 'node:os'
+import {dirname, join} from 'node:path'
+import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import type {CrashFinding} from '../../src/contracts/crash-search.ts'
+import {htmlReport} from '../../src/report/html/page.ts'
+import {createBundle, extractBundle} from '../../src/runner/bundle.ts'
+import {RunRedactor} from '../../src/runner/redaction.ts'
+import type {ResolvedRun} from '../../src/runner/resolved-run.ts'
+import {trim} from '../../src/runner/runs.ts'
+import {coverageOf, FINDING, RECOVERED, searchReport, WARNING} from './sample-search.ts'
+
+const FOLDER = 'crash-states/1'
+const TEXTS = ['n1.log', 'report.md', 'start.sh', 'calls.jsonl', 'config/node1.conf']
+const DISK = ['n1/data/db.json', 'n1/data/n1.log']
+const OUTPUT = '"panic <b> in /home/ada/db with hunter2-secret"\n'
+
+let dir: string
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), 'chronik-search-'))
+  for (const name of [...TEXTS, ...DISK]) put(`${FOLDER}/${name}`, OUTPUT)
+  mkdirSync(join(dir, FOLDER, 'n1/data/empty'))
+  put('nodes/n1.log', '1970-01-01T00:00:00.001Z idle-cluster\n')
+})
+afterEach(() => rmSync(dir, {recursive: true}))
+
+function put(path: string, text: string): void {
+  mkdirSync(dirname(join(dir, path)), {recursive: true})
+  writeFileSync(join(dir, path), text, {mode: path.endsWith('.sh') ? 0o700 : 0o600})
+}
+
+const between = (page: string, from: string, to: string): string => page.split(from)[1].split(to)[0]
+const all = (page: string, pattern: RegExp): string[] => [...page.matchAll(pattern)].map(match => match[1])
+const pageWith = (crash: Partial<CrashFinding>): string =>
+  htmlReport(searchReport([{...FINDING, crash: {isPossibleOnExt4: true, selector: {}, ...crash}}]), dir)
+
+describe('the page of a search', () => {
+  it.each([FINDING, WARNING])('opens on the harm and one lane per file ($result)', finding => {
+    const header = between(htmlReport(searchReport([RECOVERED, finding]), dir), '<header>', '</header>')
+    const lanes = between(header, '<tbody>', '</tbody>')
+    expect(between(header, 'class="lead"', '</p>')).toContain(finding.seen)
+    expect(all(lanes, /scope="row">([^<]+)/g)).toEqual(['wal/000001.log', 'data.tmp'])
+    expect(all(lanes, /class="(?:op )?([^"]+)/g).join()).toBe(
+      'durable,durable,torn,crash,later,kept,discarded cause,kept,crash',
+    )
+  })
+
+  it('shows the recovery that failed, and nothing of the idle cluster', () => {
+    const page = htmlReport(searchReport([FINDING]), dir)
+    expect(page).toContain('panic &#60;b&#62;')
+    expect(all(page, /href="\.\/crash-states\/1\/([^"]+)/g)).toEqual(['n1.log', 'report.md', 'start.sh'])
+    expect(page).not.toMatch(/idle-cluster|id="timeline"/)
+    expect(between(page, '<body>', '<script')).not.toMatch(/topic|offset/)
+  })
+
+  it('shows the end of a long output', () => {
+    put(`${FOLDER}/n1.log`, `first-line\n${'more\n'.repeat(20_000)}last-line\n`)
+    expect(all(pageWith({dir: FOLDER}), /(first|last)-line/g)).toEqual(['last'])
+  })
+
+  it('lists all of 250 sites, the failed ones first', () => {
+    const coverage = coverageOf(200, 250)
+    coverage.sites[150] = {call: 'rename', file: 'z<', faults: {kill: 'passed', error: 'failed'}}
+    const table = between(htmlReport(searchReport([FINDING], {coverage}), dir), 'class="sites"', '</table>')
+    const rows = all(table, /<tr>(<th scope="row".*?)<\/tr>/g).map(row => all(row, />([^<]+)</g))
+    expect(rows).toHaveLength(250)
+    expect(rows[0]).toEqual(['z&#60;', 'rename', 'passed', '–', 'failed'])
+    expect([rows[50][2], rows[51][2]]).toEqual(['not tried', 'passed'])
+  })
+
+  it.each([undefined, 'crash-states/gone', `nodes/../${FOLDER}`])('has no output for the folder %s', folder => {
+    expect(pageWith({dir: folder})).not.toContain('panic')
+  })
+})
+
+describe('the folder of a finding', () => {
+  const unchanged = (run: string): string[] =>
+    [...TEXTS, ...DISK].filter(name => readFileSync(join(run, FOLDER, name), 'utf8') === OUTPUT)
+
+  it('stays in a run that passed', () => {
+    trim(dir)
+    expect(unchanged(dir)).toEqual([...TEXTS, ...DISK])
+  })
+
+  it('loses its secrets, except on the disks', () => {
+    const run = {request: {suite: 'crash-points', seed: '1'}} as ResolvedRun
+    new RunRedactor(run, {DB_PASSWORD: 'hunter2-secret'}).folder(dir)
+    expect(unchanged(dir)).toEqual(DISK)
+    expect(statSync(join(dir, FOLDER, 'start.sh')).mode & 0o777).toBe(0o700)
+  })
+
+  it('is bundled without home directories, and with its disks as they are', async () => {
+    await createBundle(dir, 'run', join(dir, 'run.tgz'))
+    await extractBundle(join(dir, 'run.tgz'), join(dir, 'in'))
+    expect(unchanged(join(dir, 'in'))).toEqual(DISK)
+    expect(existsSync(join(dir, 'in', FOLDER, 'n1/data/empty'))).toBe(true)
+  })
+})
