@@ -59,6 +59,8 @@ export interface GroupReading {
   /** For a topic partition of Kafka: its checkpointed high watermark, and the base offset of its last segment. */
   highWatermark?: Offset
   lastSegmentOffset?: Offset
+  /** For a topic partition of Kafka: the records below it are deleted, although a segment may still hold them. */
+  logStart?: Offset
   files: Array<{file: string; bytes: number}>
   /** Only on request, and not for files of other programs. */
   sums?: LogSums

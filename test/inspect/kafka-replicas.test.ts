@@ -18,13 +18,14 @@ const root = mkdtempSync(join(tmpdir(), 'chronik-replicas-'))
 afterAll(() => rmSync(root, {recursive: true, force: true}))
 
 /** A real data directory with one more partition, t/0. */
-function directory(batches: Uint8Array[], {highWatermark = 0, id = 'A'.repeat(22)} = {}) {
+function directory(batches: Uint8Array[], {highWatermark = 0, logStart = 0, id = 'A'.repeat(22)} = {}) {
   const dir = mkdtempSync(join(root, 'n'))
   cpSync(join(projectRoot, 'test/fixtures/kafka/static/n1'), dir, {recursive: true})
   mkdirSync(join(dir, 't-0'))
   writeFileSync(join(dir, 't-0/00000000000000000000.log'), Buffer.concat(batches))
   writeFileSync(join(dir, 't-0/partition.metadata'), `version: 0\ntopic_id: ${id}\n`)
   writeFileSync(join(dir, 'replication-offset-checkpoint'), `0\n1\nt 0 ${highWatermark}\n`)
+  writeFileSync(join(dir, 't-0/leader-epoch-checkpoint'), `0\n1\n1 ${logStart}\n`)
   return dir
 }
 
@@ -54,6 +55,15 @@ describe("Kafka's topic replicas", () => {
     ['was compacted', 'a1 - c2', 3, 'pass'],
   ])('L6, when a follower %s', (_, log, highWatermark, expected) => {
     expect(result('L6', replica(1, 'a1 b1 c2', {highWatermark: 3}), replica(2, log, {highWatermark}))).toBe(expected)
+  })
+
+  it.each([
+    [2, 2, 'pass'],
+    [2, 1, 'fail'],
+  ])('L6, for a difference at offset 1 of logs that start at %i and %i: %s', (one, other, expected) => {
+    expect(result('L6', replica(1, 'a1 b2 c3', {logStart: one}), replica(2, 'a1 x1 c3', {logStart: other}))).toBe(
+      expected,
+    )
   })
 
   it('L6 does not compare two topics that had the same name', () => {

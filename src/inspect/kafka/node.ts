@@ -4,7 +4,7 @@ import {BATCH_BYTES_MAX, type BatchValues} from '../batch-values.ts'
 import {EntrySums} from '../entry-sums.ts'
 import {FileWindow} from '../file-window.ts'
 import type {GroupReading, HardStateFound, RecordFound} from '../reading.ts'
-import {readOffsetCheckpoint, readPartitionMetadata, readQuorumState} from './files.ts'
+import {readEpochCheckpoint, readOffsetCheckpoint, readPartitionMetadata, readQuorumState} from './files.ts'
 import {METADATA_LOG, parseFileName} from './names.ts'
 import {type DecodedRecord, recordsOf} from './records.ts'
 import {walkKafka} from './segment.ts'
@@ -57,11 +57,18 @@ export function readKafkaNode(
     if (sums && !isMetadata(group)) {
       reading.topicId = topicIdIn(files, `${logDir}/${folder}/partition.metadata`)
       reading.highWatermark = highWatermarks.get(group)
+      reading.logStart = firstEpochOffset(files, `${logDir}/${folder}/leader-epoch-checkpoint`)
       reading.lastSegmentOffset = Number(/(\d{20})\.log$/.exec(reading.files.at(-1)?.file ?? '')?.[1] ?? 0)
     }
     found.push(reading)
   }
   return found.sort((a, b) => Number(isMetadata(b.group)) - Number(isMetadata(a.group)))
+}
+
+/** It follows the log start offset at once, while `log-start-offset-checkpoint` is written only every minute. */
+function firstEpochOffset(files: ReadOnlyFiles, path: string): number | undefined {
+  const content = files.stat(path) && readEpochCheckpoint(files, path)
+  return typeof content === 'object' ? content[0]?.startOffset : undefined
 }
 
 function topicIdIn(files: ReadOnlyFiles, path: string): string | undefined {

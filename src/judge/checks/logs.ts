@@ -52,7 +52,7 @@ function sumOfBlock(log: OneLog, from: number): number | undefined {
  * block.
  */
 function difference(a: OneLog, b: OneLog): {to: number; at?: number} {
-  const from = Math.max(a.reading.firstIndex, b.reading.firstIndex)
+  const from = firstInBoth(a, b)
   const common = Math.min(a.reading.lastIndex, b.reading.lastIndex)
   let to = common
   while (to >= from && termAt(a.reading, to) !== termAt(b.reading, to)) to--
@@ -75,6 +75,14 @@ function difference(a: OneLog, b: OneLog): {to: number; at?: number} {
   for (let index = single; index <= to && index < (other ?? Number.POSITIVE_INFINITY); index++)
     if (sumAt(a, index) !== sumAt(b, index)) return {to, at: index}
   return other === undefined ? {to} : {to, at: other}
+}
+
+/**
+ * Records that both have deleted are no part of either log. A Kafka leader forgets their epochs
+ * (LeaderEpochFileCache.truncateFromStart), so a returning follower does not truncate an uncommitted one among them.
+ */
+function firstInBoth({reading: a}: OneLog, {reading: b}: OneLog): Index {
+  return Math.max(a.firstIndex, b.firstIndex, Math.min(a.logStart ?? 0, b.logStart ?? 0))
 }
 
 /** Was the whole log readable? Contradictions within it show in the comparison. */
@@ -123,7 +131,7 @@ export const logsMatch = defineCheck({
         for (const b of replicas.slice(i + 1)) {
           const {to, at} = difference(a, b)
           pairs++
-          entries += Math.max(0, to - Math.max(a.reading.firstIndex, b.reading.firstIndex) + 1)
+          entries += Math.max(0, to - firstInBoth(a, b) + 1)
           if (at !== undefined) wrong.push({a, b, at})
         }
     if (pairs === 0 || entries === 0)
