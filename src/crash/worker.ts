@@ -21,7 +21,7 @@ const ALIKE_MAX = 3
 const WARNINGS_MAX = 3
 /** The size of a regression test, unless the user gives it a time. */
 const REGRESSION_TASKS = {firstCrash: 12, secondCrash: 24}
-const REGRESSION_RESTARTS = 6
+const RESTARTS_MAX = 6
 
 export class Worker {
   readonly #subject: Subject
@@ -49,14 +49,14 @@ export class Worker {
     this.#queue.add(this.#plan.seriesOf(timeline))
   }
 
+  /** It is repeated until its trace is exact, and in the regression test of a restart that fails only sometimes. */
   async tryCleanRestart(): Promise<void> {
-    const {options, findings} = this.#search
+    const {options, counts} = this.#search
     const isItsTest = options.only?.finding !== undefined && options.only.file === undefined
     const kill = endOf(this.#timeline)
-    await this.#try({kill})
-    for (let tried = 1; isItsTest && tried < REGRESSION_RESTARTS && findings.suspects.size === 0; tried++) {
-      await this.#checker.checkThoroughly(kill, {skipped: []})
-      await this.#try({kill})
+    for (let tried = 1; (await this.#try({kill})) === 'pass' && tried < RESTARTS_MAX; tried++) {
+      if (!isItsTest && (counts.exactRecoveries > 0 || counts.inexactRecoveries === 0)) return
+      this.#checker.forget(kill, {skipped: []})
     }
   }
 
@@ -80,7 +80,8 @@ export class Worker {
   #nextTask(): ReturnType<TaskQueue['next']> {
     const {budget, coverage, findings, options, counts} = this.#search
     const expected = options.forMs === undefined ? options.only?.finding : undefined
-    if (expected && counts.tasks >= REGRESSION_TASKS[expected.after ? 'secondCrash' : 'firstCrash']) return undefined
+    if (expected && counts.tasks >= REGRESSION_TASKS[expected.after?.fault ? 'secondCrash' : 'firstCrash'])
+      return undefined
     const {missing} = coverage
     if (missing === 0) budget.sitesAreCovered()
     const isSetAside = findings.setAside()

@@ -1,4 +1,5 @@
 import {spawnSync} from 'node:child_process'
+import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {Home} from '../helpers/chronik.ts'
 import {SQLITE, STORE, verifyIn} from '../helpers/crash-points.ts'
@@ -17,8 +18,8 @@ describe.runIf(process.platform === 'linux')('crash-points', {timeout: 900_000},
     ['no-directory-fsync', 'directory-not-synced'],
     ['fsync-error-ignored', 'fsync-error-ignored'],
     ['renamed-before-fsync', 'renamed-before-fsync'],
-    ['stale-temporary-file', undefined],
-    ['merge-not-synced', undefined],
+    ['stale-temporary-file', 'temporary-file-left'],
+    ['merge-not-synced', 'not-synced'],
     ['deletes-first', 'deleted-too-early'],
     ['fails-on-zeros', 'incomplete-write'],
     ['torn-tail-kept', 'incomplete-write'],
@@ -26,13 +27,18 @@ describe.runIf(process.platform === 'linux')('crash-points', {timeout: 900_000},
     ['no-fsync', 'not-synced'],
     ['responds-first', 'acknowledged-before-write'],
   ])('fails a store in mode %s', async (mode, cause) => {
-    const {code, stdout, bugs} = await verify('crash-points', ...STORE, '--set', `mode=${mode}`, '--fail-fast')
+    const words = [...STORE, '--set', `mode=${mode}`]
+    const model = mode === 'no-directory-fsync' ? ['--file-system', 'posix'] : []
+    const {code, stdout, bugs, out} = await verify('crash-points', ...words, ...model, '--fail-fast')
     expect(code, stdout).toBe(1)
-    if (cause) expect(bugs, stdout).toMatchObject([{cause}])
+    expect(bugs, stdout).toMatchObject([{cause}])
+    const lab = join(out, `${bugs[0]?.dir}.ts`)
+    expect(await verify(lab, ...words)).toMatchObject({code: 1, bugs: [{cause}]})
+    expect(await verify(lab, ...STORE)).toMatchObject({code: 0})
   })
 
   it('passes a missing fsync of the directory on ext4', async () => {
-    const words = ['--set', 'mode=no-directory-fsync', '--file-system', 'ext4']
+    const words = ['--set', 'mode=no-directory-fsync']
     expect(await verify('crash-points', ...STORE, ...words)).toMatchObject({code: 0})
   })
 

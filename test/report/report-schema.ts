@@ -1,5 +1,5 @@
 import {z} from 'zod'
-import {CRASH_FAULTS} from '../../src/contracts/crash-search.ts'
+import {CRASH_FAULTS, HARMS} from '../../src/contracts/crash-search.ts'
 import {FILE_SYSTEM_MODELS} from '../../src/contracts/power-loss.ts'
 
 // `report.json`, schema 1, field by field. docs/report.schema.json is made from this; strict, so that a field that is
@@ -91,6 +91,7 @@ const check = z.strictObject({
       file: z.string().optional(),
       isPossibleOnExt4: z.boolean(),
       selector: z.record(z.string(), z.unknown()),
+      harm: z.enum(HARMS).optional(),
       fileSystems: z.array(z.enum(FILE_SYSTEM_MODELS)).optional(),
       repeats: z.strictObject({tried: count, failed: count}).optional(),
       known: z.string().optional(),

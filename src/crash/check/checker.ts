@@ -26,6 +26,10 @@ export class Checker {
     return this.#run(state, options, outcomes)
   }
 
+  forget(state: CrashState, scope: Scope): void {
+    this.#outcomesOf(state, scope).length = 0
+  }
+
   /** Replaces the first outcome of a state with one for which the program has had its whole time limit. */
   checkThoroughly(state: CrashState, scope: Scope): Promise<Outcome> {
     const outcomes = this.#outcomesOf(state, scope)

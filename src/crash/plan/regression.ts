@@ -2,7 +2,7 @@
 import type {CrashSelector, ExpectedFinding} from '../../contracts/crash-search.ts'
 import {nameOfSite, TEARS, type Variant} from '../model/power-loss.ts'
 import {siteOf} from '../trace/sites.ts'
-import {killAfter, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import {firstCrashOf, killAfter, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import {contextsOf} from './contexts.ts'
 import {errorsAt, killsAt} from './injections.ts'
 import {matchesSite, type Plan} from './plan.ts'
@@ -11,6 +11,8 @@ import {firstModel, lastPowerLoss, powerLossAt, seriesAt, seriesAtAcknowledgemen
 
 /** Finds the same crash again before any other kind is tried. */
 const RANK_SAME_CRASH = -2
+/** Added for a recovery if the bug was found in the first run, and the other way round. */
+const RANK_OTHER_RUN = 1.5
 const RECOVERIES_MAX = 4
 const OCCURRENCES_MAX = 64
 
@@ -34,14 +36,16 @@ export class RegressionPlan implements Plan {
   }
 
   wants(recovery: Timeline): boolean {
-    const isSecondCrash = this.#selector.finding?.after !== undefined
-    return isSecondCrash && this.#timelines <= RECOVERIES_MAX && occurrencesOf(recovery, this.#selector).length > 0
+    // Work that the first run has left undone happens at the restart after its clean stop.
+    const isRelevant = this.#selector.finding?.after?.fault !== undefined || !firstCrashOf({timeline: recovery})
+    return (
+      isRelevant && this.#timelines <= RECOVERIES_MAX && occurrencesOf(recovery, {file: this.#selector.file}).length > 0
+    )
   }
 
   seriesOf(timeline: Timeline): Series[] {
     this.#timelines++
     const {file, fault, finding} = this.#selector
-    if (finding?.after && !timeline.origin) return finding.after.fault ? this.#sameCrash(timeline, finding.after) : []
     if (file === undefined) return []
     const isEarly = finding?.cause === 'acknowledged-before-write' || finding?.cause === 'not-synced'
     const early = isEarly && !timeline.origin ? seriesAtAcknowledgements(timeline, this.#options) : []
@@ -50,11 +54,14 @@ export class RegressionPlan implements Plan {
       .filter(([{occurrences}]) => siteOf(occurrences[0].step.operation).file === file)
       .flatMap(contexts => seriesAt(timeline, contexts, this.#options))
       .filter(one => !one.isWarning && (one.fault === fault || one.covers))
-    return [
+    const own = [
       ...early.map(one => ({...one, rank: RANK_SAME_CRASH})),
       ...this.#sameCrash(timeline, this.#selector),
       ...onFile.map(one => ({...one, covers: false})),
     ]
+    const isOtherRun = (finding?.after === undefined) !== (timeline.origin === undefined)
+    const firstCrashes = finding?.after?.fault && !timeline.origin ? this.#sameCrash(timeline, finding.after) : []
+    return [...firstCrashes, ...own.map(one => ({...one, rank: one.rank + (isOtherRun ? RANK_OTHER_RUN : 0)}))]
   }
 
   #sameCrash(timeline: Timeline, selector: CrashSelector): Series[] {

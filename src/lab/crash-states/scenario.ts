@@ -1,4 +1,5 @@
 // The life of a cluster that is traced: each phase makes it use other files.
+
 import {setTimeout} from 'node:timers/promises'
 import {utf8} from '../../base/bytes.ts'
 import {makeTopic, removeTopic} from '../../client/admin.ts'
@@ -9,6 +10,7 @@ import {nameOfSite} from '../../crash/model/power-loss.ts'
 import {TOPIC_TAG} from '../../crash/trace/sites.ts'
 import {clientPorts} from '../../io/node/client-ports.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
+import {given} from '../../io/node/given-time.ts'
 import {LOG, type Session} from './session.ts'
 import {withWorkloads} from './workloads.ts'
 
@@ -59,7 +61,8 @@ export async function stopCleanly(session: Session): Promise<void> {
 /** Rolls and merges come after many writes, and background work after some time. Returns the number of writes. */
 async function writeWhileSitesAreNew(session: Session): Promise<number> {
   const {cluster, timeline} = session
-  const beganMs = monotonicMs()
+  // On a busy machine the same writes take longer, and the trace must not be shorter for that.
+  const beganMs = given.now()
   const sites = new Set<string>()
   let [writes, writesAtNewSite] = [0, 0]
   for (let isDone = false; !isDone; ) {
@@ -69,11 +72,11 @@ async function writeWhileSitesAreNew(session: Session): Promise<number> {
     const known = sites.size
     for (const disk of timeline.disks.values()) for (const step of disk.steps) sites.add(nameOfSite(step))
     if (sites.size > known) writesAtNewSite = writes
-    const tookMs = monotonicMs() - beganMs
+    const tookMs = given.now() - beganMs
     const wanted = Math.max(2 * writesAtNewSite, tookMs < 2 * WRITES_MS.min ? WRITES.usual : WRITES.min)
     isDone = writes >= Math.min(wanted, WRITES.max) || tookMs > WRITES_MS.max
   }
-  await setTimeout(Math.max(0, beganMs + WRITES_MS.min - monotonicMs()))
+  await setTimeout(Math.max(0, beganMs + WRITES_MS.min - given.now()))
   return writes
 }
 
