@@ -12,8 +12,8 @@ export interface Context {
   /** The same for equal contexts of different runs. */
   key: string
   phase: string
-  /** The sites of the operations just before and after it. */
-  between: [string, string]
+  /** The site just before it, and the two after it. They tell apart the writes that make up one record. */
+  neighbours: string[]
   /** The most recent sites with changes that a power loss can still remove, the latest first. */
   unsyncedSites: string[]
   /** Some write was acknowledged before it, so a crash can do more harm. */
@@ -69,13 +69,13 @@ function* eachContext(timeline: Timeline, node: NodeId, fileSystem: FileSystemMo
   for (const [at, step] of own.entries()) {
     const unsyncedSites = unsynced.advance(step, names[at])
     const before = distinct(names.slice(Math.max(0, at - NEIGHBOURHOOD), at).reverse())
-    const after = distinct(names.slice(at + 1, at + 1 + NEIGHBOURS))
+    const after = names.slice(at + 1, at + 1 + NEIGHBOURS)
     const {kind, length, endedMs} = step.operation
     const [phase, suspicion, hasRecords] = [timeline.phaseOf(step), suspicionOf(disk, step), firstRecordMs <= endedMs]
     const isLarge = kind === 'write' && length > PAGE_BYTES
     const key = [names[at], phase, hasRecords, isLarge, suspicion?.cause, before, after, unsyncedSites.toSorted()]
-    const between: Context['between'] = [before[0] ?? '', after[0] ?? '']
-    yield {key: key.join('|'), phase, between, unsyncedSites, hasRecords, suspicion, occurrences: [{node, step}]}
+    const neighbours = [-1, 1, 2].map(offset => `${offset} ${names[at + offset]}`)
+    yield {key: key.join('|'), phase, neighbours, unsyncedSites, hasRecords, suspicion, occurrences: [{node, step}]}
   }
 }
 
@@ -113,9 +113,9 @@ class UnsyncedSites {
 function ordered(contexts: Context[]): Context[] {
   const used = new Map<string, number>()
   const left = contexts.map(context => {
-    const {phase, between, suspicion, occurrences} = context
+    const {phase, neighbours, suspicion, occurrences} = context
     const isLarge = occurrences[0].step.operation.length > PAGE_BYTES
-    return {context, features: [phase, `after ${between[0]}`, `before ${between[1]}`, `${suspicion?.cause} ${isLarge}`]}
+    return {context, features: [phase, ...neighbours, `${suspicion?.cause} ${isLarge}`]}
   })
   const result: Context[] = []
   while (left.length > 0 && result.length < CONTEXTS_MAX) {

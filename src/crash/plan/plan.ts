@@ -22,7 +22,7 @@ export interface Selection {
 /** Beyond so many waiting recoveries, only one that has a new site is added. */
 const RECOVERIES_MAX = 16
 /** Added to the ranks of second crashes. Once the program serves again, it does what the first trace has shown. */
-const RANK_SECOND_CRASH = {recovering: 0.1, serving: 1.5}
+const RANK_SECOND_CRASH = {recovering: 0.4, serving: 1.5}
 
 export function matchesSite({call, file}: CrashSelector, site: Site): boolean {
   return (call ?? site.call) === site.call && (file ?? site.file) === site.file
