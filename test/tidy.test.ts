@@ -295,7 +295,7 @@ function importsOf(file: string): string[] {
   const code = readFileSync(join(root, file), 'utf8')
   const found: string[] = []
   for (const [, , specifier] of code.matchAll(
-    /(?:^|\n)\s*(import|export)\b[^'"\n;]*?(?:\{[^}]*\}[^'"\n;]*?)?['"]([^'"\n]+)['"]/g,
+    /(?:^|\n)\s*(import|export(?! const))\b[^'"\n;]*?(?:\{[^}]*\}[^'"\n;]*?)?['"]([^'"\n]+)['"]/g,
   ))
     found.push(specifier)
   for (const [, specifier] of code.matchAll(/\bimport\(\s*['"]([^'"]+)['"]\s*\)/g)) found.push(specifier)

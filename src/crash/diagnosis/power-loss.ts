@@ -28,7 +28,7 @@ export async function explainPowerLoss(failure: Failure, probe: Probe): Promise<
   return {...tested, culprit: culprit('incomplete-write', step), lost: {site, isTorn: guilty.isTorn}}
 }
 
-/** If a kill can leave the file in the same condition, an fsync would not be enough, and the bug is that of the kill. */
+/** If a kill can leave the file in the same condition, an fsync would not be enough, so the kill is reported. */
 async function explainByKill(state: CrashState, guilty: LostStep, probe: Probe): Promise<Hypothesis | undefined> {
   const [{timeline}, {node, step}] = [state, guilty]
   const [{violation}] = (await probe(state)).failures

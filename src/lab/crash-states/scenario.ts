@@ -152,7 +152,7 @@ async function catchUp(session: Session): Promise<void> {
   await recordTerms(session)
 }
 
-/** A node that leads or follows while writes are acknowledged has persisted its term. */
+/** A node may report a term before it stores it. Only one that it has synced or acted on must survive a crash. */
 async function recordTerms(session: Session): Promise<void> {
   const {lab} = session.cluster
   if (!lab.has('raft-state')) return
@@ -160,7 +160,9 @@ async function recordTerms(session: Session): Promise<void> {
   await session.write(5)
   for (const {node, live} of readings) {
     const state = live?.groups.find(({group}) => group === lab.snapshot().group)
-    if (state?.leader && (state.role === 'leader' || state.role === 'follower'))
-      session.timeline.terms.push({node, term: state.term, vote: state.vote || undefined, atMs: monotonicMs()})
+    if (!state?.leader || (state.role !== 'leader' && state.role !== 'follower')) continue
+    const term = state.syncedTerm ?? state.actedTerm ?? state.term
+    const vote = (term === state.term && state.vote) || undefined
+    if (term > 0) session.timeline.terms.push({node, term, vote, atMs: monotonicMs()})
   }
 }
