@@ -205,7 +205,7 @@ function hostDied(how: string, log: string, foreign: boolean): NonNullable<Repor
   return signal
     ? {
         code: 'CHRONIK_HOST_KILLED',
-        message: `The test process received ${signal} before it reported a verdict: ${log}`,
+        message: `The test process received ${signal} before the lab ended: ${log}`,
         exitCode: EXIT.unknown,
       }
     : {

@@ -25,7 +25,7 @@ describe('a verification that dies on a cluster of somebody’s own', {timeout: 
     const file = join(home.dir, 'dies.ts')
     writeFileSync(file, DIES)
     const done = await home.run(['verify', file, '-c', 'default', '--yes'])
-    expect(done.stderr).toMatch(/received SIGKILL before it reported a verdict/)
+    expect(done.stderr).toMatch(/received SIGKILL before the lab ended/)
     expect(done.stderr).toMatch(/default was restored by its supervisor: all nodes are up and no fault is active/)
     expect(done.code).toBe(3)
     const status = JSON.parse((await home.ok('status', '--json')).stdout)

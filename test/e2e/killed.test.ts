@@ -268,7 +268,7 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
       },
     )
     expect(done.code, done.stderr).toBe(3)
-    expect(done.stderr).toMatch(/The test process received SIGKILL before it reported a verdict/)
+    expect(done.stderr).toMatch(/The test process received SIGKILL before the lab ended/)
     const run = join(home.runs, 'latest')
     const {evidence, judged} = readEvidence(run) ?? {}
     expect(evidence?.events.map(e => e.text).join()).toMatch(/n\d kill SIGKILL/)

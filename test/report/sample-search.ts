@@ -6,7 +6,7 @@ import {HostEvents} from '../../src/runner/host-events.ts'
 import type {ResolvedRun} from '../../src/runner/resolved-run.ts'
 import {assemble} from '../../src/runner/run.ts'
 
-export const TITLE = 'a power loss after rename of data.tmp'
+const TITLE = 'a power loss after rename of data.tmp'
 export const RECOVERED = pass({expected: 'every state recovers', seen: '31 crash states'})
 
 const OPERATIONS: Array<[call: string, path: string, outcome: OperationAtCrash['outcome']]> = [
