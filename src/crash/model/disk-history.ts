@@ -18,7 +18,7 @@ export class DiskHistory {
   readonly steps: Step[] = []
   /** The files with a writable shared mapping. Their changes are seen only when they are synced. */
   readonly mapped = new Set<Inode>()
-  /** What was on the disk before the first step. Inodes are added to it empty, so that any step can be left out. */
+  /** What was on the disk before the first step. New inodes begin empty, so that any step can be left out. */
   readonly #base: Image
   #current: Image
   #inodes: InodeMap = new Map()
@@ -212,10 +212,11 @@ export class DiskHistory {
 
 /** A step as it was at a cut before it became durable. */
 function unsyncedCopy(step: Step, cut: number): Step {
-  const before = (index: number): number => (index < cut ? index : Infinity)
+  const flushedAt = step.flushedAt < cut ? step.flushedAt : Infinity
+  const failedAt = step.failedAt < cut ? step.failedAt : Infinity
   const committedAt =
     step.committedAt === UNCOMMITTED
       ? UNCOMMITTED
       : Object.fromEntries(Object.entries(step.committedAt).filter(([, index]) => index < cut))
-  return {...step, durableAt: Infinity, committedAt, flushedAt: before(step.flushedAt), failedAt: before(step.failedAt)}
+  return {...step, durableAt: Infinity, committedAt, flushedAt, failedAt}
 }

@@ -35,6 +35,8 @@ export class Durability {
   readonly #commits: Record<FileSystemModel, Commit[]> = {posix: [], ext4: [], xfs: []}
   /** All steps before this one are durable. */
   #syncedCut = 0
+  /** The number of steps from another history that are not tracked yet. Most forks never get a step of their own. */
+  #inherited = 0
 
   /** The history appends to `steps`. */
   constructor(steps: readonly Step[], base: Image) {
@@ -44,7 +46,7 @@ export class Durability {
 
   /** Continues from a cut of another history. `steps` already has the steps before the cut. */
   resume(other: Durability): void {
-    for (const step of this.#steps) if (isChange(step)) this.#track(step)
+    this.#inherited = this.#steps.length
     for (const fileSystem of FILE_SYSTEM_MODELS)
       this.#commits[fileSystem] = other.#commits[fileSystem].filter(({at}) => at < this.#steps.length)
   }
@@ -93,6 +95,12 @@ export class Durability {
     this.#track(step)
     if (step.replaces && operation.kind === 'rename') this.flush(inode, index)
     if (operation.isSynced) this.#syncInode(step, index + 1, [step])
+  }
+
+  #trackInherited(): void {
+    const steps = this.#steps.slice(0, this.#inherited)
+    this.#inherited = 0
+    for (const step of steps) if (isChange(step)) this.#track(step)
   }
 
   #track(step: Step): void {
@@ -170,6 +178,7 @@ export class Durability {
   }
 
   #changesOf(inode: Inode): InodeChanges {
+    if (this.#inherited > 0) this.#trackInherited()
     const known = this.#inodes.get(inode)
     if (known) return known
     const changes = new InodeChanges()
