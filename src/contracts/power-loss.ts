@@ -5,8 +5,8 @@ import {formatCount} from '../base/units.ts'
 export const FILE_SYSTEM_MODELS = ['posix', 'ext4', 'xfs'] as const
 
 /**
- * Which crash states a power loss can leave. `posix`: any that POSIX permits. `ext4` and `xfs`: those of that file system
- * with its default options, a subset.
+ * Which crash states a power loss can leave. `posix`: any that POSIX permits. `ext4` and `xfs`: those of that file
+ * system with its default options, a subset.
  */
 export type FileSystemModel = (typeof FILE_SYSTEM_MODELS)[number]
 

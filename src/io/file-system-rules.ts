@@ -4,8 +4,8 @@ import type {FileSystemModel} from '../contracts/power-loss.ts'
 
 export interface FileSystemRules {
   /**
-   * Changes of names, lengths and blocks reach the disk in order, through a journal. Data in a new block becomes visible
-   * only when the whole block is written and its entry is committed.
+   * Changes of names, lengths and blocks reach the disk in order, through a journal. Data in a new block becomes
+   * visible only when the whole block is written and its entry is committed.
    */
   hasJournal: boolean
   /** A timer commits the journal within this time. Crash states ignore it, since a program can run at any speed. */

@@ -35,6 +35,18 @@ describe('the nearest loss that a file system allows', () => {
       {loses: 'data'},
       {posix: '', ext4: '', xfs: ''},
     ],
+    [
+      'a truncation into a block',
+      ['truncate a 1', 'write a 1 x'],
+      {loses: 'write', site: 'truncate a'},
+      {posix: 'ox0', ext4: 'ox0', xfs: 'ox0'},
+    ],
+    [
+      'an overwrite beside a lost append',
+      ['unlink b', 'write a 3 new', 'write a 0 x'],
+      {loses: 'site', site: 'unlink b'},
+      {posix: 'xldnew', ext4: 'xld', xfs: 'xld'},
+    ],
     ['zeroed data', ['write a 3 new'], {loses: 'zeroed'}, {posix: 'old000', ext4: 'old000', xfs: 'old'}],
     [
       'an append after a lost deletion',
@@ -81,7 +93,7 @@ describe('for generated histories', () => {
   const variants = fc.record({
     fileSystem: fc.constantFrom(...FILE_SYSTEM_MODELS),
     loses: fc.constantFrom(...TEARS, 'everything', 'data', 'zeroed', 'site', 'write', 'from-site'),
-    site: fc.constantFrom('write a', 'write t', 'rename a', 'truncate b', 'create u'),
+    site: fc.constantFrom('write a', 'write t', 'rename a', 'truncate a', 'truncate b', 'create u'),
   }) as fc.Arbitrary<Variant>
 
   it('a loss and its restrictions are allowed, and spare what they must', () => {

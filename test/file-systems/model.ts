@@ -4,10 +4,17 @@ import type {FileSystemModel} from '../../src/contracts/power-loss.ts'
 import {DiskHistory} from '../../src/crash/model/disk-history.ts'
 import type {Image} from '../../src/crash/model/image.ts'
 import {readImage} from '../../src/crash/model/image-files.ts'
-import {allowedLoss, losableSteps, NOTHING, ONLY_LENGTH, type Remainder} from '../../src/crash/model/loss.ts'
+import {
+  allowedLoss,
+  losableSteps,
+  NOTHING,
+  ONLY_LAST_BLOCK,
+  ONLY_LENGTH,
+  type Remainder,
+} from '../../src/crash/model/loss.ts'
 import {imageAfter} from '../../src/crash/model/power-loss.ts'
 import {PAGE_BYTES, SECTOR_BYTES, SparseFile} from '../../src/crash/model/sparse-file.ts'
-import {grows, isWrite, type Step} from '../../src/crash/model/step.ts'
+import {grows, isWrite, type Step, truncatesIntoBlock} from '../../src/crash/model/step.ts'
 import {TraceControl} from '../../src/io/node/file-trace/control.ts'
 import type {FileOperation} from '../../src/io/node/file-trace/records.ts'
 import {idAt} from '../../src/io/node/undo-journal/file-id.ts'
@@ -70,6 +77,13 @@ export function allows(history: DiskHistory, fileSystem: Exclude<FileSystemModel
       if (text.charCodeAt(at) === data?.[0]) return undefined
       return grows(step) && at + length <= text.length ? ONLY_LENGTH : NOTHING
     }
-    return isDeepStrictEqual(treeOf(after(step => (isWrite(step) ? ofWrite(step) : ofMetadata(step)))), tree)
+    const lostTruncations = losable.filter(step => truncatesIntoBlock(step) && step.index >= (firstLost?.index ?? cut))
+    const subsets = lostTruncations.reduce<Step[][]>((all, step) => all.flatMap(it => [it, [...it, step]]), [[]])
+    return subsets.some(written => {
+      const image = after(step =>
+        isWrite(step) ? ofWrite(step) : written.includes(step) ? ONLY_LAST_BLOCK : ofMetadata(step),
+      )
+      return isDeepStrictEqual(treeOf(image), tree)
+    })
   })
 }

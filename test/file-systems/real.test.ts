@@ -48,6 +48,12 @@ const LOSSES: Array<[string, string, [path: string, runs: string | undefined], r
     BOTH,
   ],
   ['a truncation is lost', `os.ftruncate(rw('b'), 4096)`, ['b', '28192'], BOTH],
+  [
+    'a lost truncation leaves its last block',
+    `b = rw('b'); os.ftruncate(b, 50); os.pwrite(b, b'X', 50); write_back(b, 0, 0)`,
+    ['b', '250 X1 _4045 24096'],
+    BOTH,
+  ],
   ['a deletion is lost', `os.unlink('a')`, ['a', '15000'], BOTH],
   ['a file with a new name is empty', `${create}; os.rename('t', 'u'); sync('.')`, ['u', ''], BOTH],
   ['a replacement holds zeros', `${create}; os.rename('t', 'a'); sync('.')`, ['a', '_200000'], ['ext4']],

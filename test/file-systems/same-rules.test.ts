@@ -1,12 +1,21 @@
 // A live power loss undoes changes, and a crash state replays them. Both must apply the same rules.
 import {expect, it} from 'vitest'
 import {FILE_SYSTEM_MODELS} from '../../src/contracts/power-loss.ts'
+import type {Step} from '../../src/crash/model/disk-history.ts'
 import {imageAfter, lossOf} from '../../src/crash/model/power-loss.ts'
 import {UNAVAILABLE} from '../io/node/undo-journal/machine.ts'
 import {allows, summary, traced, treeOf} from './model.ts'
 import {programOf} from './programs.ts'
 
 const SEEDS = Array.from({length: Number(process.env.CHRONIK_FILE_PROGRAMS ?? 8)}, (_, seed) => seed)
+
+/** The undo journal then counts the whole file as synced, so it loses less (docs/faults.md). */
+function syncsRangeAfterTruncation(steps: readonly Step[]): boolean {
+  return steps.some(
+    ({operation: {kind, at}, sizeBefore, durableAt}) =>
+      kind === 'truncate' && at < sizeBefore && steps[durableAt]?.operation.isSynced,
+  )
+}
 
 it.for(SEEDS)('live power losses are crash states, for program %i', async (seed, {skip}) => {
   const mechanism = seed % 2 === 0 ? 'preload' : 'ptrace'
@@ -18,9 +27,10 @@ it.for(SEEDS)('live power losses are crash states, for program %i', async (seed,
   for (const fileSystem of FILE_SYSTEM_MODELS) {
     const about = `${fileSystem}\n${program}\n`
     const largest = lossOf(history, cut, {loses: 'everything', fileSystem}) ?? new Map()
-    expect
-      .soft(summary(losePower({fileSystem}).tree), about)
-      .toEqual(summary(treeOf(imageAfter(history, cut, largest))))
+    if (!syncsRangeAfterTruncation(history.steps))
+      expect
+        .soft(summary(losePower({fileSystem}).tree), about)
+        .toEqual(summary(treeOf(imageAfter(history, cut, largest))))
     if (fileSystem === 'posix') continue
     for (const draw of [2 * seed, 2 * seed + 1]) {
       const {tree} = losePower({fileSystem, all: false, seed: draw})

@@ -50,7 +50,7 @@ type CountedSite = Pick<Site, 'call' | 'file'> & {name: string; count: number}
 function countSites(traces: readonly NodeTrace[]): CountedSite[] {
   const sites = new Map<string, CountedSite>()
   for (const operation of traces.flatMap(({trace}) => trace.readAll())) {
-    if (operation.kind === 'start' || operation.kind === 'power-loss' || operation.kind === 'contents') continue
+    if (['start', 'power-loss', 'contents', 'close'].includes(operation.kind)) continue
     const {call, file} = siteOf(operation)
     const name = pointAfter({call, file})
     sites.set(name, {name, call, file, count: (sites.get(name)?.count ?? 0) + 1})

@@ -4,11 +4,17 @@ import {grows, type Step} from './step.ts'
 interface Block {
   /** The write that allocated it. -1: it was there before the first step. */
   allocatedAt: number
-  /** The last step that allocated it or extended the file within it. */
-  extendedAt: number
+  /** The last step that extended the file within it. */
+  extension?: Extension
 }
 
-const OLD_BLOCK: Block = {allocatedAt: -1, extendedAt: -1}
+interface Extension {
+  index: number
+  sizeBefore: number
+  previous?: Extension
+}
+
+const OLD_BLOCK: Block = {allocatedAt: -1}
 
 /** The blocks of one file that hold data. Preallocated ones do not count: a write to them changes metadata too. */
 export class Blocks {
@@ -25,7 +31,7 @@ export class Blocks {
     let [journalPosition, newBlocksFrom] = [grows(write) ? write.index : -1, Infinity]
     for (let page = Math.floor(at / PAGE_BYTES); page * PAGE_BYTES < at + length; page++) {
       const block = this.#blocks.get(page)
-      journalPosition = Math.max(journalPosition, block?.extendedAt ?? write.index)
+      journalPosition = Math.max(journalPosition, block ? addedAt(block, at + length) : write.index)
       if (!block || (block.allocatedAt >= 0 && !isDurable(block.allocatedAt)))
         newBlocksFrom = Math.min(newBlocksFrom, page * PAGE_BYTES)
     }
@@ -36,11 +42,14 @@ export class Blocks {
     const lastPage = Math.floor(sizeBefore / PAGE_BYTES)
     const last = this.#blocks.get(lastPage)
     if (last && !keepsSize && at + length > sizeBefore)
-      this.#blocks.set(lastPage, {allocatedAt: last.allocatedAt, extendedAt: index})
+      this.#blocks.set(lastPage, {
+        allocatedAt: last.allocatedAt,
+        extension: {index, sizeBefore, previous: last.extension},
+      })
     if (kind === 'truncate') this.#free(at, sizeBefore + PAGE_BYTES)
     else if (zeroes) this.#free(at, at + length)
     if (kind !== 'write') return
-    const block: Block = {allocatedAt: index, extendedAt: index}
+    const block: Block = {allocatedAt: index}
     for (let page = Math.floor(at / PAGE_BYTES); page * PAGE_BYTES < at + length; page++)
       if (!this.#blocks.has(page)) this.#blocks.set(page, block)
   }
@@ -49,4 +58,11 @@ export class Blocks {
     for (const page of pagesWithin(this.#blocks, Math.ceil(from / PAGE_BYTES), Math.floor(to / PAGE_BYTES)))
       this.#blocks.delete(page)
   }
+}
+
+/** The last step that added bytes of the block before this offset to its file. */
+function addedAt(block: Block, end: number): number {
+  let {extension} = block
+  while (extension && extension.sizeBefore >= end) extension = extension.previous
+  return extension?.index ?? block.allocatedAt
 }

@@ -1,21 +1,37 @@
 import type {DiskHistory} from './disk-history.ts'
 import type {Image, Inode} from './image.ts'
-import {type Loss, NOTHING, ONLY_LENGTH, type Remainder} from './loss.ts'
-import {PAGE_BYTES, SECTOR_BYTES} from './sparse-file.ts'
-import {applyStep, grows, isWrite, type Step} from './step.ts'
+import {type Loss, NOTHING, ONLY_LAST_BLOCK, ONLY_LENGTH, type Remainder} from './loss.ts'
+import {PAGE_BYTES, SECTOR_BYTES, type SparseFile} from './sparse-file.ts'
+import {applyStep, changesData, grows, isWrite, type Step} from './step.ts'
 
 /** For each sector of a file, the index of the last surviving write that takes it to the disk. */
 type WrittenSectors = Map<number, number>
+
+/** What survives of a file's changes after its first lost one. */
+interface Survivors {
+  sectors: WrittenSectors
+  /** The latest change of its length or blocks that they depend on. */
+  journalPosition: number
+  lastResize?: Step
+}
+
+type Range = Pick<Remainder, 'from' | 'to'>
 
 /** The disk after a power loss at the cut. */
 export function imageAfter(history: DiskHistory, cut: number, loss: Loss): Image {
   const remainderOf = (step: Step): Remainder | undefined =>
     loss.get(step) ?? (step.failedAt >= cut ? undefined : step.durableAt < cut ? ONLY_LENGTH : NOTHING)
-  const written = sectorsWrittenAfterLoss(history, cut, step => remainderOf(step) !== undefined)
+  const survivors = survivorsAfterLoss(history, cut, step => remainderOf(step) !== undefined)
+  const lastBlocks = new Map<Inode, Range | undefined>()
   return history.imageAt(cut, (image, step) => {
     const remainder = remainderOf(step)
     const {at, length, data} = step.operation
     if (!remainder) return applyStep(image, step)
+    if (step.operation.kind === 'truncate' && at < (lastBlocks.get(step.inode)?.to ?? Infinity))
+      lastBlocks.set(
+        step.inode,
+        remainder === ONLY_LAST_BLOCK ? zeroRestOfBlock(image.file(step.inode), at) : undefined,
+      )
     if (!isWrite(step) || !data) return
     const file = image.file(step.inode)
     const keep = (start: number, end: number): void => {
@@ -23,33 +39,52 @@ export function imageAfter(history: DiskHistory, cut: number, loss: Loss): Image
       if (from < to) file.write(from, data.subarray(from - at, to - at))
     }
     keep(remainder.from, remainder.to)
+    const block = lastBlocks.get(step.inode)
+    if (block) keep(block.from, block.to)
     if (remainder.keepsSize) file.extend(at + length)
-    const sectors = written.get(step.inode)
-    if (!sectors?.size) return
-    for (let sector = Math.floor(at / SECTOR_BYTES); sector * SECTOR_BYTES < at + length; sector++)
-      if ((sectors.get(sector) ?? -1) > step.index) keep(sector * SECTOR_BYTES, (sector + 1) * SECTOR_BYTES)
+    const later = survivors.get(step.inode)
+    if (!later?.sectors.size) return
+    // An overwrite of older bytes does not make the file longer.
+    const end = later.journalPosition < step.index ? Math.min(file.size, at + length) : at + length
+    for (let from = at - (at % SECTOR_BYTES); from < end; from += SECTOR_BYTES)
+      if ((later.sectors.get(from / SECTOR_BYTES) ?? -1) > step.index) keep(from, Math.min(from + SECTOR_BYTES, end))
   })
 }
 
-/** A write takes earlier data in its pages to the disk. Only an unsynced overwrite can be torn at its own sectors. */
-function sectorsWrittenAfterLoss(
-  {steps}: DiskHistory,
-  cut: number,
-  isLost: (step: Step) => boolean,
-): Map<Inode, WrittenSectors> {
-  const files = new Map<Inode, WrittenSectors>()
+/** Returns the part of that block that is within the file. Undefined: the block is not on the disk. */
+function zeroRestOfBlock(file: SparseFile, at: number): Range | undefined {
+  const page = Math.floor(at / PAGE_BYTES)
+  if (!file.isStored(page)) return undefined
+  const to = Math.min(file.size, (page + 1) * PAGE_BYTES)
+  file.zero(at, to)
+  return {from: page * PAGE_BYTES, to}
+}
+
+/**
+ * A write takes earlier data in its sectors to the disk. It takes the whole page if it is synced, if the block is new,
+ * or if the file's length depends on it.
+ */
+function survivorsAfterLoss({steps}: DiskHistory, cut: number, isLost: (step: Step) => boolean): Map<Inode, Survivors> {
+  const files = new Map<Inode, Survivors>()
   for (const step of steps.slice(0, cut)) {
-    if (!isWrite(step)) continue
-    const sectors = files.get(step.inode)
-    if (isLost(step)) files.set(step.inode, sectors ?? new Map())
-    else if (sectors) {
-      const {at, length} = step.operation
-      const added = steps[step.journalPosition]
-      const isOverwrite = !grows(step) && (!added || added.durableAt < cut)
-      const unit = isOverwrite && step.durableAt >= cut ? SECTOR_BYTES : PAGE_BYTES
-      const end = Math.ceil((at + length) / unit) * unit
-      for (let from = at - (at % unit); from < end; from += SECTOR_BYTES) sectors.set(from / SECTOR_BYTES, step.index)
+    if (!changesData(step)) continue
+    const file = files.get(step.inode)
+    if (isLost(step)) files.set(step.inode, file ?? {sectors: new Map(), journalPosition: -1})
+    else if (file) {
+      const {kind, at, length, keepsSize} = step.operation
+      file.journalPosition = Math.max(file.journalPosition, step.journalPosition)
+      if (isWrite(step)) markWritten(file.sectors, step, step.durableAt < cut ? 0 : step.newBlocksFrom)
+      if (kind === 'truncate' || (!keepsSize && at + length > step.sizeBefore)) file.lastResize = step
     }
   }
+  for (const {sectors, lastResize} of files.values())
+    if (lastResize && grows(lastResize)) markWritten(sectors, lastResize, 0)
   return files
+}
+
+function markWritten(sectors: WrittenSectors, {index, operation: {at, length}}: Step, wholePagesFrom: number): void {
+  const [first, last] = [at, at + length - 1].map(offset => (offset < wholePagesFrom ? SECTOR_BYTES : PAGE_BYTES))
+  const end = Math.ceil((at + length) / last) * last
+  for (let sector = (at - (at % first)) / SECTOR_BYTES; sector * SECTOR_BYTES < end; sector++)
+    sectors.set(sector, Math.max(index, sectors.get(sector) ?? -1))
 }

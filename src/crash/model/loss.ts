@@ -18,10 +18,15 @@ export type Loss = ReadonlyMap<Step, Remainder>
 
 export const NOTHING: Remainder = {from: 0, to: 0, keepsSize: false}
 export const ONLY_LENGTH: Remainder = {from: 0, to: 0, keepsSize: true}
+/**
+ * Of a truncation into a block. The old length remains, but the block was written in place: its rest holds zeros, and
+ * the data that was appended since.
+ */
+export const ONLY_LAST_BLOCK: Remainder = {from: 0, to: 0, keepsSize: false}
 
 /** Whether the power failed during the write. False for a completed write that is lost, even if it leaves zeros. */
 export function isTorn(remainder: Remainder): boolean {
-  return remainder !== NOTHING && remainder !== ONLY_LENGTH
+  return remainder !== NOTHING && remainder !== ONLY_LENGTH && remainder !== ONLY_LAST_BLOCK
 }
 
 /** The index of the step from which this file system can no longer lose this one. Infinity: never. */
@@ -64,7 +69,7 @@ export function allowedLoss(
   for (const step of losable) {
     const chosen = choose(step)
     const isDependent = step.journalPosition >= firstLostEntry || step.follows.some(i => loss.has(history.steps[i]))
-    const remainder = isDependent ? NOTHING : chosen
+    const remainder = isDependent && chosen !== ONLY_LAST_BLOCK ? NOTHING : chosen
     if (!remainder) continue
     loss.set(step, remainder)
     if (rules.hasJournal && !isWrite(step)) firstLostEntry = Math.min(firstLostEntry, step.index)

@@ -4,9 +4,9 @@ import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import {siteName, siteOf} from '../trace/sites.ts'
 import type {DiskHistory} from './disk-history.ts'
 import type {Inode} from './image.ts'
-import {allowedLoss, type Loss, losableSteps, NOTHING, ONLY_LENGTH, type Remainder} from './loss.ts'
+import {allowedLoss, type Loss, losableSteps, NOTHING, ONLY_LAST_BLOCK, ONLY_LENGTH, type Remainder} from './loss.ts'
 import {PAGE_BYTES, SECTOR_BYTES} from './sparse-file.ts'
-import {changesData, grows, isWrite, type Step} from './step.ts'
+import {changesData, grows, isWrite, type Step, truncatesIntoBlock} from './step.ts'
 
 export {imageAfter} from './image-after.ts'
 export {fileSystemsOf, isTorn, type Loss, persistedAt, type Remainder, restrictLoss} from './loss.ts'
@@ -18,13 +18,14 @@ export const TEARS = ['prefix', 'zeros', 'hole', 'torn-page'] as const
 export type Variant = {fileSystem: FileSystemModel} & (
   | {loses: 'everything' | (typeof TEARS)[number]}
   /**
-   * `nothing`: only the pages of a failed fsync. `data`: every write, while names and truncations survive. `zeroed`: the
-   * lengths survive too, so that appended data reads as zeros.
+   * `nothing`: only the pages of a failed fsync. `data`: every write, while names and truncations survive.
+   * `zeroed`: the lengths survive too, so that appended data reads as zeros.
    */
   | {loses: 'nothing' | 'data' | 'zeroed'}
   /**
    * `site`: the changes of one site, and those that depend on them. `write`: its first write, while later ones to the
-   * file survive. `from-site`: its first change and all later ones, as when a journal is cut off.
+   * file survive; or its first truncation, while the file's last block is written.
+   * `from-site`: its first change and all later ones, as when a journal is cut off.
    */
   | {loses: 'site' | 'write' | 'from-site'; site: string}
   /** As `site`, for several. */
@@ -73,7 +74,11 @@ function chooserOf(variant: Variant, losable: readonly Step[]): (step: Step) => 
     case 'write':
     case 'from-site': {
       const first = losable.find(step => nameOfSite(step) === variant.site)?.index ?? Infinity
-      return losing(step => (variant.loses === 'write' ? step.index === first && isWrite(step) : step.index >= first))
+      if (variant.loses === 'from-site') return losing(step => step.index >= first)
+      return step => {
+        if (step.index !== first) return undefined
+        return isWrite(step) ? NOTHING : truncatesIntoBlock(step) ? ONLY_LAST_BLOCK : undefined
+      }
     }
     default: {
       const how = variant.loses
@@ -82,7 +87,7 @@ function chooserOf(variant: Variant, losable: readonly Step[]): (step: Step) => 
   }
 }
 
-/** The test must get the steps in order. A later resize is not lost with a write, as it would take the journal along. */
+/** The test must get the steps in order. A later resize survives a lost write, so that the journal does too. */
 function ofSitesOrLaterInFile(sites: readonly string[]): (step: Step) => boolean {
   const names = new Set(sites)
   const files = new Set<Inode>()

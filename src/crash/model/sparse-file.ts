@@ -57,6 +57,10 @@ export class SparseFile {
     return (this.#pages.get(page) ?? ZEROS).subarray(0, Math.max(0, this.size - page * PAGE_BYTES))
   }
 
+  isStored(page: number): boolean {
+    return this.#pages.has(page)
+  }
+
   storedPages(): Iterable<number> {
     return this.#pages.keys()
   }

@@ -1,6 +1,7 @@
 import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import type {FileOperation} from '../../io/node/file-trace/records.ts'
 import type {Image, Inode} from './image.ts'
+import {PAGE_BYTES} from './sparse-file.ts'
 
 /** A name in a directory, and what a step makes of it. Undefined: it is removed. */
 export interface Entry {
@@ -55,6 +56,10 @@ export function isWrite({operation: {kind, error}}: Step): boolean {
 
 export function grows(step: Step): boolean {
   return step.operation.kind === 'write' && step.operation.at + step.operation.length > step.sizeBefore
+}
+
+export function truncatesIntoBlock({operation: {kind, at}, sizeBefore}: Step): boolean {
+  return kind === 'truncate' && at < sizeBefore && at % PAGE_BYTES !== 0
 }
 
 /** Applies a whole step to an image. */

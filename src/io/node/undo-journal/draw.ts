@@ -4,7 +4,7 @@ import {oneOf, type Random} from '../../../base/random.ts'
 import {type Kept, SECTOR} from '../../durable-image.ts'
 import type {FileSystemRules} from '../../file-system-rules.ts'
 import {PAGE} from './contents.ts'
-import type {Bounds, FileHistory} from './file-history.ts'
+import {type Bounds, type FileHistory, newEndWithLastBlock} from './file-history.ts'
 import type {NameChange} from './journal.ts'
 import type {FilePlan} from './undo-data.ts'
 
@@ -59,6 +59,8 @@ export function drawJournalledFile(bounds: Bounds, rules: FileSystemRules, kept:
   const length = drawLength(minLength, maxLength, PAGE, random)
   const [isPageLost, isUnitLost] = [drawUnits(PAGE, random), drawUnits(oneOf(random, [PAGE, SECTOR]), random)]
   const isDrawn = (at: number, isAllocated: boolean): boolean => (isAllocated ? isPageLost(at) : isUnitLost(at))
+  const newEnd = newEndWithLastBlock(bounds)
+  if (newEnd > bounds.newEnd && random.below(2) === 0) return {bounds: {...bounds, newEnd}, length, isLost: () => false}
   if (length === minLength) return {bounds, length, isLost: isDrawn}
   const pageStart = (at: number): number => at - (at % PAGE)
   const appended = pageStart(minLength)

@@ -25,6 +25,11 @@ export interface Bounds {
   lacksBlock(page: number): boolean
 }
 
+/** A truncation keeps its last block, which can be written in place although the truncation is lost. */
+export function newEndWithLastBlock({oldEnd, newEnd}: Bounds): number {
+  return newEnd < oldEnd ? Math.ceil(newEnd / PAGE) * PAGE : newEnd
+}
+
 export class FileHistory {
   readonly size: number
   readonly syncedLength: number

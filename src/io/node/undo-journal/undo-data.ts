@@ -2,7 +2,7 @@
 import {ftruncateSync, readSync, writeSync} from 'node:fs'
 import {SECTOR} from '../../durable-image.ts'
 import {contentsFrom, dataFrom, isZero, PAGE} from './contents.ts'
-import type {Bounds, FileHistory} from './file-history.ts'
+import {type Bounds, type FileHistory, newEndWithLastBlock} from './file-history.ts'
 import type {Image} from './journal.ts'
 import type {Undone} from './undo-names.ts'
 
@@ -180,7 +180,7 @@ export function fitsExt4(outcome: FileOutcome, bounds: Bounds): boolean {
     !outcome.keptPages.some(bounds.lacksBlock) &&
     outcome.restoredEnd <= bounds.oldEnd &&
     outcome.zeroedFrom >= bounds.oldEnd &&
-    outcome.keptEnd <= bounds.newEnd &&
+    outcome.keptEnd <= newEndWithLastBlock(bounds) &&
     !outcome.isTornInHole
   )
 }

@@ -73,6 +73,11 @@ describe.skipIf(UNAVAILABLE.preload)('crash states', () => {
     expect(m.tree).toEqual({f: 'AA'})
   })
 
+  it('the last block can be written although its truncation is lost', LONG, async () => {
+    const m = await after({f: 'AAAA'}, `fd = rw('f'); os.ftruncate(fd, 1); os.pwrite(fd, b'B', 1)`)
+    expect(m.states({}, 100)).toHaveProperty(['f=A1 B1 _2'])
+  })
+
   it('data can be lost until the flusher and a commit have followed its expiry', async () => {
     const startMs = Date.now()
     const cut = (await after({f: ''}, `os.write(rw('f'), b'B')`)).repeatableCut()
