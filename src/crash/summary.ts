@@ -1,4 +1,5 @@
 // What a search can claim: its coverage, the verdict if it has found nothing, and what it has left out.
+import {selects} from './plan/plan.ts'
 import {formatCount} from '../base/units.ts'
 import {CRASH_FAULTS, type CrashCoverage} from '../contracts/crash-search.ts'
 import {type Judgement, pass, unknown} from '../judge/verdict.ts'
@@ -45,7 +46,7 @@ function whyUnknown(search: SearchState, coverage: CrashCoverage): string | unde
   // A fix may have removed the operation, and a shard may have no site.
   if (search.coverage.sites.length === 0)
     return only && !only.finding ? 'no site of the trace matches the selector' : undefined
-  if (only && !search.coverage.hasPassed)
+  if (only && search.coverage.hasPassed(cell => selects(only, cell)) === false)
     return isCutShort && counts.tasks === 0 ? 'there was no time for a crash' : 'no selected state could be checked'
   if (coverage.covered === 0) return `there was no time for a crash at any site; ${advice(coverage)}`
   const left = coverage.sites.length - coverage.covered

@@ -86,15 +86,13 @@ export class Worker {
     if (missing === 0) budget.sitesAreCovered()
     const isSetAside = findings.setAside()
     const mayWarn = findings.warnings < WARNINGS_MAX && !options.only
-    const required = (series: Series): boolean => missing > 0 && this.#queue.isRequired(series)
+    const isRequired = (series: Series): boolean => this.#queue.isRequired(series)
+    // A site is finished before the next is begun, so that a short search covers some.
+    const required =
+      missing > 0 ? [(series: Series) => isRequired(series) && coverage.hasBegun(series.site), isRequired] : []
     const usual = (series: Series): boolean => !series.isWarning && !isSetAside(series)
     const warning = (series: Series): boolean => mayWarn && series.isWarning === true && !isSetAside(series)
-    const order = {
-      any: [required, usual, warning],
-      warnings: [required, warning, usual],
-      required: [required],
-      over: [],
-    }
+    const order = {any: [...required, usual, warning], warnings: [...required, warning, usual], required, over: []}
     const next = this.#queue.next(order[expected && budget.period !== 'over' ? 'any' : budget.period])
     if (!next) this.#search.isCutShort ||= this.#queue.series.some(usual)
     return next

@@ -1,10 +1,10 @@
-import {describe, expect, it} from 'vitest'
+import {describe, expect, it, vi} from 'vitest'
 import {describeState} from '../../src/crash/finding/describe.ts'
 import {selectorOf} from '../../src/crash/finding/selector.ts'
 import {coverageOf, judgeCoverage} from '../../src/crash/summary.ts'
 import {type CrashState, cutOf, isCleanStop} from '../../src/crash/trace/timeline.ts'
 import {crashSelector} from '../../src/lab/crash-states/selector-schema.ts'
-import {failedWith, searched, store} from './fake-program.ts'
+import {FakeSubject, failedWith, searched, store} from './fake-program.ts'
 
 const BUGS = [
   [['manifest in place'], 'rewritten-in-place manifest', 'open(O_TRUNC)', 'manifest'],
@@ -73,6 +73,14 @@ describe('a lab', () => {
     expect(judgeCoverage(search).result).toBe('pass')
   })
 
+  it('is unknown if its error is never injected', async () => {
+    const only = await labOf('ignores fsync error')
+    vi.spyOn(FakeSubject.prototype, 'replay').mockResolvedValue(undefined as never)
+    expect(judgeCoverage((await searched(store('ignores fsync error'), {only, forMs: 50_000})).search).result).toBe(
+      'unknown',
+    )
+  })
+
   it('is unknown if a selector without a finding matches nothing', async () => {
     expect(judgeCoverage((await searched(store(), {only: {file: 'typo'}})).search).result).toBe('unknown')
   })
@@ -124,4 +132,20 @@ it('reports one cause once, however many workloads it harms, and checks the rest
 it('reports a failure without a cause if the time is over', async () => {
   const {findings, causes} = await searched(store('manifest in place'), {forMs: 3_000})
   expect([causes, findings[0].undecided]).toEqual([[undefined], 'no time'])
+})
+
+it('diagnoses a failure that comes before a bug with the same, lasting harm', async () => {
+  const outcome = (state: CrashState) =>
+    isAfter(state, 'create', 'scratch.tmp') ? failedWith({harm: 'exit'}) : undefined
+  const {causes} = await searched({...store('id in place'), outcome}, {forMs: 200_000})
+  expect(causes).toEqual(expect.arrayContaining(['not-recovered scratch.tmp', 'created-in-place id']))
+})
+
+it('blames a segmentation fault on the error before it', async () => {
+  const {replay} = FakeSubject.prototype
+  vi.spyOn(FakeSubject.prototype, 'replay').mockImplementation(async function (this: FakeSubject, injection) {
+    const isFatal = injection.rule.kinds.includes('unlink')
+    return {...(await replay.call(this, injection)), failed: isFatal ? failedWith({harm: 'exit'}) : undefined}
+  })
+  expect((await searched(store(), {only: {fault: 'error', file: 'scratch'}})).causes).toEqual(['error-ignored scratch'])
 })

@@ -41,7 +41,11 @@ export class Coverage {
     return REQUIRED.includes(cell.fault) && this.#resultsOf(cell).length === 0
   }
 
-  /** The number of such faults. */
+  hasBegun(site: Site): boolean {
+    return REQUIRED.some(fault => this.#sites.get(siteName(site))?.faults.get(fault)?.length)
+  }
+
+  /** The number of faults that `isMissing`. */
   get missing(): number {
     let missing = 0
     for (const {faults} of this.#sites.values())
@@ -66,8 +70,12 @@ export class Coverage {
     })
   }
 
-  get hasPassed(): boolean {
-    return [...this.#sites.values()].some(({faults}) => [...faults.values()].flat().includes('pass'))
+  /** Has a state passed with one of these faults? Undefined: none of them applies to any site. */
+  hasPassed(selects: (cell: Cell) => boolean): boolean | undefined {
+    const selected = [...this.#sites.values()].flatMap(({site, faults}) =>
+      [...faults].filter(([fault]) => selects({site, fault})),
+    )
+    return selected.length === 0 ? undefined : selected.some(([, results]) => results.includes('pass'))
   }
 
   #resultsOf({site, fault}: Cell): Result[] {

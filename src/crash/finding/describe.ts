@@ -87,8 +87,9 @@ export function describeLosses(state: CrashState): string[] {
 }
 
 function describeLoss({operation}: Step, remainder: Remainder): string {
-  if (!isTorn(remainder)) return describeOperation(operation, {brief: true})
   const {from, to, keepsSize} = remainder
+  if (!isTorn(remainder))
+    return `${describeOperation(operation, {brief: true})}${keepsSize ? ' (it reads as zeros)' : ''}`
   const part = `${from > operation.at ? 'the first' : 'the last'} ${formatCount(operation.length - (to - from))} bytes`
   return `${from === to ? 'the data' : part} of ${describeOperation(operation)}${keepsSize ? ', with its length kept' : ''}`
 }

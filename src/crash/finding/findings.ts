@@ -37,8 +37,10 @@ export class Findings {
   readonly #byKey = new Map<string, Finding>()
   /** The losses that are known to do harm. */
   readonly #harmful: Array<NonNullable<Hypothesis['lost']> & {key: string; isWarning: boolean}> = []
-  /** The symptoms of the bugs whose harm lasts, and the workloads that have failed with no better explanation. */
-  readonly #lasting = {symptoms: new Set<string>(), workloads: new Set<string>()}
+  /** The bugs whose harm lasts. */
+  readonly #lasting: Array<{symptom: string; site: string}> = []
+  /** The workloads that such a bug has harmed, or that have failed for no known cause. */
+  readonly #failingWorkloads = new Set<string>()
   readonly #duplicates = new Map<string, number>()
 
   constructor(fileSystem: FileSystemModel, only?: CrashSelector) {
@@ -86,7 +88,7 @@ export class Findings {
 
   /** A bug whose harm lasts shows in every later state, so no diagnosis could see past it. */
   isExplained(failure: Failure): boolean {
-    return this.#lasting.symptoms.has(symptomOf(failure))
+    return this.#lasting.some(({symptom, site}) => symptom === symptomOf(failure) && isAfter(failure.state, site))
   }
 
   /** False also if this state shows a known bug more convincingly than before. */
@@ -101,8 +103,8 @@ export class Findings {
     if (finding.lost) this.#harmful.push({...finding.lost, key, isWarning})
     const {culprit: found, violation} = finding
     if (this.#isWarning(finding) || (found && found.cause !== 'not-recovered')) return
-    if (found) this.#lasting.symptoms.add(symptomOf(finding))
-    if (violation.workload) this.#lasting.workloads.add(violation.workload)
+    if (found) this.#lasting.push({symptom: symptomOf(finding), site: nameOfSite(found.step)})
+    if (violation.workload) this.#failingWorkloads.add(violation.workload)
   }
 
   /** Would this loss only show a known bug again? One that has given a warning is still tried on the real model. */
@@ -137,9 +139,7 @@ export class Findings {
     const waiting = [...this.suspects].flatMap(({violation, series}) =>
       series?.isWarning ? [] : (violation.workload ?? []),
     )
-    return [
-      ...new Set([...this.#lasting.workloads, ...waiting.filter((name, at) => waiting.indexOf(name) < at)]),
-    ].sort()
+    return [...new Set([...this.#failingWorkloads, ...waiting.filter((name, at) => waiting.indexOf(name) < at)])].sort()
   }
 
   #isWarning(finding: Finding): boolean {
@@ -170,6 +170,11 @@ const SAME_BUG: ReadonlyArray<ReadonlyArray<Hypothesis['culprit']['cause']>> = [
   ['created-in-place', 'rewritten-in-place'],
   ['acknowledged-before-write', 'not-synced'],
 ]
+
+function isAfter({timeline, cuts}: CrashState, site: string): boolean {
+  if (timeline.origin && isAfter(timeline.origin, site)) return true
+  return [...cuts].some(([node, cut]) => timeline.ownSteps(node, cut).some(step => nameOfSite(step) === site))
+}
 
 function groupOf({site, fault, timeline, isWarning = false}: Series): string {
   return [siteName(site), fault, timeline.origin !== undefined, isWarning].join('|')

@@ -40,7 +40,9 @@ export function keeping(state: CrashState, keeps: (lost: LostStep) => boolean): 
 /** In the order in which they were made. */
 export function lostSteps({losses}: CrashState): LostStep[] {
   return [...losses]
-    .flatMap(([node, loss]) => [...loss].map(([step, remainder]) => ({node, step, isTorn: isTorn(remainder)})))
+    .flatMap(([node, loss]) =>
+      [...loss].map(([step, remainder]) => ({node, step, isTorn: isTorn(remainder) || remainder.keepsSize})),
+    )
     .sort((a, b) => a.step.operation.endedMs - b.step.operation.endedMs || a.step.index - b.step.index)
 }
 

@@ -1,4 +1,5 @@
 // Picks the operations of a timeline that are worth a crash: a few for each site and context.
+import {createHash} from 'node:crypto'
 import type {NodeId} from '../../base/ids.ts'
 import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import {type Culprit, suspicionOf} from '../diagnosis/causes.ts'
@@ -134,5 +135,6 @@ function sampled(context: Context): Context {
   const {occurrences: all} = context
   const spread = Array.from({length: OCCURRENCES_MAX - 2}, (_, at) => (at * all.length) / (OCCURRENCES_MAX - 2))
   const positions = new Set([Math.min(2, all.length - 1), all.length - 1, ...spread.map(Math.floor)])
-  return {...context, occurrences: [...positions].map(at => all[at])}
+  const key = createHash('sha1').update(context.key).digest('base64')
+  return {...context, key, occurrences: [...positions].map(at => all[at])}
 }

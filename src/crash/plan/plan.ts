@@ -1,4 +1,5 @@
 // Turns the timelines of one subject into series of tasks: its first trace, and the recoveries that do something new.
+import type {Cell} from '../check/coverage.ts'
 import {utf8} from '../../base/bytes.ts'
 import {crc32} from '../../base/crc32.ts'
 import type {CrashCoverage, CrashSelector} from '../../contracts/crash-search.ts'
@@ -28,6 +29,10 @@ export function matchesSite({call, file}: CrashSelector, site: Site): boolean {
   return (call ?? site.call) === site.call && (file ?? site.file) === site.file
 }
 
+export function selects(selector: CrashSelector, {site, fault}: Cell): boolean {
+  return matchesSite(selector, site) && (selector.fault ?? fault) === fault
+}
+
 /** Every fault at every site, or at those that are selected. */
 export class FullPlan implements Plan {
   readonly #options: PlanOptions & Selection
@@ -49,30 +54,25 @@ export class FullPlan implements Plan {
     const {only = {}} = this.#options
     // A selector names the first crash. Any second crash may follow it.
     const selector = isAfterCrash(timeline) ? {} : only
-    const selects = ({site, fault}: Series): boolean =>
-      matchesSite(selector, site) && (selector.fault ?? fault) === fault
     const ofSites = [...sites].flatMap(([site, all]) => {
       const inPhase = all.filter(({phase}) => phase === selector.during)
       const contexts = inPhase.length > 0 ? inPhase : all
       return timeline.origin
-        ? this.#secondCrashes(timeline, site, contexts, selects)
+        ? this.#secondCrashes(timeline, site, contexts, selector)
         : seriesAt(timeline, contexts, this.#options)
     })
     if (timeline.origin) return ofSites
     const early = seriesAtAcknowledgements(timeline, this.#options).filter(({site}) => sites.has(siteName(site)))
-    return [...early, ...ofSites].filter(selects)
+    return [...early, ...ofSites].filter(one => selects(selector, one))
   }
 
-  #secondCrashes(
-    timeline: Timeline,
-    site: string,
-    contexts: Context[],
-    selects: (series: Series) => boolean,
-  ): Series[] {
+  #secondCrashes(timeline: Timeline, site: string, contexts: Context[], selector: CrashSelector): Series[] {
     const series = (['recovering', 'serving'] as const).flatMap(when => {
       const own = contexts.filter(({phase}) => (phase === timeline.phases[0].name) === (when === 'recovering'))
       const planned = own.length > 0 ? seriesAt(timeline, own, this.#options) : []
-      return planned.filter(selects).map(one => ({...one, rank: one.rank + RANK_SECOND_CRASH[when]}))
+      return planned
+        .filter(one => selects(selector, one))
+        .map(one => ({...one, rank: one.rank + RANK_SECOND_CRASH[when]}))
     })
     if (series.length > 0)
       this.#planned.set(site, new Set([...(this.#planned.get(site) ?? []), ...contexts.map(one => one.key)]))

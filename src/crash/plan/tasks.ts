@@ -12,7 +12,17 @@ import {errorsAt, errorsFor, killsAt} from './injections.ts'
 import type {Crash, PlanOptions, Series, Task} from './task.ts'
 
 /** The queue raises a rank with each task of the same kind that has run at the site. */
-const RANK = {suspicious: 0, kill: 0.3, powerLoss: 1, lastMoment: 1.2, error: 1.4, tear: 1.5, variant: 1.6, allNodes: 1.8, long: 1.9}
+const RANK = {
+  suspicious: 0,
+  kill: 0.3,
+  powerLoss: 1,
+  lastMoment: 1.2,
+  error: 1.4,
+  tear: 1.5,
+  variant: 1.6,
+  allNodes: 1.8,
+  long: 1.9,
+}
 const EARLY_ACKNOWLEDGEMENTS_MAX = 3
 const LONG_RECOVERY_WRITES_MAX = 1_000
 
@@ -141,7 +151,13 @@ function powerLosses(timeline: Timeline, options: PlanOptions): Kind[] {
       applies: one => one.suspicion,
       actions: at => [whole(at, 'data', first), whole(at, 'everything', first)],
     },
-    {...everything, kind: 'power loss', rank: RANK.powerLoss, occurrences: 2, applies: one => one.unsyncedSites.length > 0},
+    {
+      ...everything,
+      kind: 'power loss',
+      rank: RANK.powerLoss,
+      occurrences: 2,
+      applies: one => one.unsyncedSites.length > 0,
+    },
     {
       ...everything,
       kind: 'power loss when synced',
