@@ -49,12 +49,10 @@ describe.each(readdirSync(released))('what users of %s have', version => {
     })
 
   for (const lab of ['user-engine-lab.ts', 'user-crash-lab.ts'].filter(name => existsSync(inGiven(name))))
-    it(`${lab} passes on the engine file`, {timeout: 200_000}, async ({skip}) => {
+    it(`${lab} passes on the engine file`, {timeout: 900_000}, async ({skip}) => {
       skip(lab === 'user-crash-lab.ts' && process.platform !== 'linux', 'writes are tracked only on Linux')
       for (const name of [lab, 'user-engine.ts', 'user-server.mjs']) copyFileSync(inGiven(name), join(home.dir, name))
-      // Its selector names no finding, so it would search for minutes.
-      const limit = lab === 'user-crash-lab.ts' ? ['--for', '30s'] : []
-      const {stdout, code} = await home.run(['verify', `./${lab}`, '--engine', './user-engine.ts', '--json', ...limit])
+      const {stdout, code} = await home.run(['verify', `./${lab}`, '--engine', './user-engine.ts', '--json'])
       expect([code, JSON.parse(stdout).result]).toEqual([0, 'pass'])
     })
 
