@@ -33,7 +33,7 @@ export async function traced(program: string, mechanism: Mechanism): Promise<{ma
   return {machine, history}
 }
 
-/** Splits the writes at each sector and each offset that the program uses, so that a piece survives whole or not at all. */
+/** Splits the writes at each sector and each offset that the program uses, so that no piece can be torn. */
 function inPieces(operations: readonly FileOperation[]): FileOperation[] {
   const sizes = Object.values(INITIAL).map(text => text.length)
   const offsets = [...sizes, ...operations.flatMap(({at, length}) => [at, at + length])]
@@ -62,7 +62,7 @@ export function summary(tree: Tree): Tree {
   return Object.fromEntries(Object.entries(tree).map(([path, text]) => [path, text === 'folder' ? text : runs(text)]))
 }
 
-/** For each end of the journal, asks for the loss of the writes that the tree lacks, and compares what the model gives. */
+/** For each end of the journal, asks for the loss of the writes that the tree lacks, and compares the result. */
 export function allows(history: DiskHistory, fileSystem: Exclude<FileSystemModel, 'posix'>, tree: Tree): boolean {
   const cut = history.steps.length
   const losable = losableSteps(history, cut, fileSystem, () => false)
