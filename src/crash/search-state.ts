@@ -3,7 +3,7 @@ import {Budget} from './budget.ts'
 import {Coverage} from './check/coverage.ts'
 import type {Culprit} from './diagnosis/causes.ts'
 import {Findings} from './finding/findings.ts'
-import type {Selection} from './plan/plan.ts'
+import {type Selection, selects} from './plan/plan.ts'
 import {SharedProgress} from './plan/queue.ts'
 import type {PlanOptions} from './plan/task.ts'
 
@@ -19,7 +19,7 @@ export class SearchState {
   readonly options: SearchOptions
   readonly budget: Budget
   readonly findings: Findings
-  readonly coverage = new Coverage()
+  readonly coverage = new Coverage(cell => selects(this.options.only ?? {}, cell))
   readonly progress = new SharedProgress()
   /** The suspicious patterns that were tried. */
   readonly suspicions = new Map<string, Culprit>()

@@ -1,5 +1,4 @@
 // What a search can claim: its coverage, the verdict if it has found nothing, and what it has left out.
-import {selects} from './plan/plan.ts'
 import {formatCount} from '../base/units.ts'
 import {CRASH_FAULTS, type CrashCoverage} from '../contracts/crash-search.ts'
 import {type Judgement, pass, unknown} from '../judge/verdict.ts'
@@ -16,8 +15,7 @@ const SITES_MAX = 12
 const INEXACT_RECOVERIES_MAX = 5
 
 export function coverageOf({coverage, counts, budget, options, workers}: SearchState): CrashCoverage {
-  // A regression test claims nothing about the faults that it has not tried.
-  const sites = options.only?.finding ? coverage.tried : coverage.sites
+  const {sites} = coverage
   const covered = sites.filter(isCovered).length
   const neededMs = Math.round(budget.elapsedMs + (coverage.missing * budget.checkMs) / workers)
   const isPartial = covered < sites.length && coverage.missing > 0
@@ -46,7 +44,7 @@ function whyUnknown(search: SearchState, coverage: CrashCoverage): string | unde
   // A fix may have removed the operation, and a shard may have no site.
   if (search.coverage.sites.length === 0)
     return only && !only.finding ? 'no site of the trace matches the selector' : undefined
-  if (only && search.coverage.hasPassed(cell => selects(only, cell)) === false)
+  if (only && search.coverage.hasPassed === false)
     return isCutShort && counts.tasks === 0 ? 'there was no time for a crash' : 'no selected state could be checked'
   if (coverage.covered === 0) return `there was no time for a crash at any site; ${advice(coverage)}`
   const left = coverage.sites.length - coverage.covered

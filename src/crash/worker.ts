@@ -85,7 +85,7 @@ export class Worker {
     const {missing} = coverage
     if (missing === 0) budget.sitesAreCovered()
     const isSetAside = findings.setAside()
-    const mayWarn = findings.warnings < WARNINGS_MAX && !options.only
+    const mayWarn = findings.warnings < WARNINGS_MAX && !options.only?.finding
     const isRequired = (series: Series): boolean => this.#queue.isRequired(series)
     // A site is finished before the next is begun, so that a short search covers some.
     const required =

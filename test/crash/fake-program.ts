@@ -22,7 +22,7 @@ import {
 const [BLANK] = parseRecords(markerRecord('write'))
 
 /** The program exits. */
-export class Exit extends Error {}
+class Exit extends Error {}
 
 export class FakeRun extends Timeline {
   readonly acknowledged: Acknowledgement[]

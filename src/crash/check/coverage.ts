@@ -15,10 +15,16 @@ const SHOWN = {pass: 'passed', fail: 'failed', unknown: 'unknown', 'not applicab
 
 export class Coverage {
   readonly #sites = new Map<string, {site: Site; faults: Map<CrashFault, Result[]>}>()
+  readonly #isSelected: (cell: Cell) => boolean
+
+  /** A pass claims nothing about the faults that are not selected, so they are listed only once they were tried. */
+  constructor(isSelected: (cell: Cell) => boolean) {
+    this.#isSelected = isSelected
+  }
 
   /** Says that a fault applies to a site. */
   expect(cell: Cell): void {
-    this.#resultsOf(cell)
+    if (this.#isSelected(cell)) this.#resultsOf(cell)
   }
 
   add(cell: Cell, result: Result): void {
@@ -34,11 +40,15 @@ export class Coverage {
   withdraw(cell: Cell): void {
     const results = this.#resultsOf(cell)
     if (results.includes('fail')) results.splice(results.indexOf('fail'), 1)
+    if (results.length > 0 || this.#isSelected(cell)) return
+    const name = siteName(cell.site)
+    this.#sites.get(name)?.faults.delete(cell.fault)
+    if (this.#sites.get(name)?.faults.size === 0) this.#sites.delete(name)
   }
 
   /** Is this a fault that a pass needs, and that has not been tried? */
   isMissing(cell: Cell): boolean {
-    return REQUIRED.includes(cell.fault) && this.#resultsOf(cell).length === 0
+    return REQUIRED.includes(cell.fault) && this.#isSelected(cell) && this.#resultsOf(cell).length === 0
   }
 
   hasBegun(site: Site): boolean {
@@ -62,18 +72,10 @@ export class Coverage {
     }))
   }
 
-  /** `sites`, without the faults that were not tried. */
-  get tried(): SiteCoverage[] {
-    return this.sites.flatMap(site => {
-      const faults = Object.entries(site.faults).filter(([, result]) => result !== 'not tried')
-      return faults.length > 0 ? {...site, faults: Object.fromEntries(faults)} : []
-    })
-  }
-
-  /** Has a state passed with one of these faults? Undefined: none of them applies to any site. */
-  hasPassed(selects: (cell: Cell) => boolean): boolean | undefined {
+  /** Has a state passed with a selected fault? Undefined: none applies to any site. */
+  get hasPassed(): boolean | undefined {
     const selected = [...this.#sites.values()].flatMap(({site, faults}) =>
-      [...faults].filter(([fault]) => selects({site, fault})),
+      [...faults].filter(([fault]) => this.#isSelected({site, fault})),
     )
     return selected.length === 0 ? undefined : selected.some(([, results]) => results.includes('pass'))
   }

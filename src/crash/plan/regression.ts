@@ -5,7 +5,7 @@ import {siteOf} from '../trace/sites.ts'
 import {firstCrashOf, killAfter, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import {contextsOf} from './contexts.ts'
 import {errorsAt, killsAt} from './injections.ts'
-import {matchesSite, type Plan, selects} from './plan.ts'
+import {matchesSite, type Plan} from './plan.ts'
 import type {Crash, PlanOptions, Series, Task} from './task.ts'
 import {firstModel, lastPowerLoss, powerLossAt, seriesAt, seriesAtAcknowledgements} from './tasks.ts'
 
@@ -57,7 +57,7 @@ export class RegressionPlan implements Plan {
     const own = [
       ...early.map(one => ({...one, rank: RANK_SAME_CRASH})),
       ...this.#sameCrash(timeline, this.#selector),
-      ...onFile.map(one => ({...one, covers: one.covers && selects(this.#selector, one)})),
+      ...onFile,
     ]
     const isOtherRun = (finding?.after === undefined) !== (timeline.origin === undefined)
     const firstCrashes = finding?.after?.fault && !timeline.origin ? this.#sameCrash(timeline, finding.after) : []
