@@ -17,7 +17,15 @@ export const KNOWN_FINDINGS: readonly KnownFinding[] = [
     title: 'NATS returns a message that a limit has removed (nats-server 8505)',
     programWrites: NATS,
     workload: 'removal',
-    anomalies: ['returned'],
+    // Only a read shows what a limit has removed.
+    anomalies: ['returned after read', 'returned after readReplica'],
+  },
+  {
+    id: 'nats-purge-not-replayed',
+    title: 'NATS does not replay a purge that keeps the last messages',
+    programWrites: NATS,
+    workload: 'removal',
+    anomalies: ['returned after keepLast'],
   },
   {
     id: 'nats-scale-up-loss',

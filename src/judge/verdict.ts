@@ -73,8 +73,8 @@ export interface Verdict {
   warning?: true
   /** For a loss on tracked disks: the kills that may have caused it. */
   kills?: KillTrace[]
-  /** For a workload that failed: the first anomaly of each kind. */
-  anomalies?: Array<{kind: string; text: string}>
+  /** For a workload that failed: the first anomaly of each kind, and the methods whose effects that kind has undone. */
+  anomalies?: Array<{kind: string; text: string; undone?: string[]}>
   /** With `E`: what it examined, if chronik collected that. */
   source?: 'client history'
   /** The command that repeats it. */

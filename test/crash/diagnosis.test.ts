@@ -1,5 +1,5 @@
 import {describe, expect, it, vi} from 'vitest'
-import {describeState} from '../../src/crash/finding/describe.ts'
+import {headlineOf} from '../../src/crash/finding/describe.ts'
 import {selectorOf} from '../../src/crash/finding/selector.ts'
 import {coverageOf, judgeCoverage} from '../../src/crash/summary.ts'
 import {type CrashState, cutOf, isCleanStop} from '../../src/crash/trace/timeline.ts'
@@ -38,7 +38,7 @@ describe.each(BUGS)('%j', (bugs, cause, call, file) => {
     const {causes, findings, search} = await searched(store(...bugs), {forMs: 400_000})
     expect(causes).toEqual([cause])
     expect(findings[0].repeats).toEqual({tried: 3, failed: 3})
-    expect(describeState(findings[0].state, findings[0].culprit)).toContain(`${call} of ${file},`)
+    expect(headlineOf(findings[0])).toContain(`${call} of ${file},`)
     expect(search.coverage.missing).toBe(0)
   })
 
@@ -137,6 +137,7 @@ it('reports one cause once, however many workloads it harms, and checks the rest
 it('reports a failure without a cause if the time is over', async () => {
   const {findings, causes} = await searched(store('manifest in place'), {forMs: 3_000})
   expect([causes, findings[0].undecided]).toEqual([[undefined], 'no time'])
+  expect(headlineOf(findings[0])).not.toContain('manifest')
 })
 
 it('diagnoses a failure that comes before a bug with the same, lasting harm', async () => {

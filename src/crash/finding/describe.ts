@@ -9,6 +9,14 @@ import {isTorn, type Remainder} from '../model/power-loss.ts'
 import {describeOperation, shownPath, siteOf} from '../trace/sites.ts'
 import {type CrashState, cutOf, firstCrashOf, isCleanStop} from '../trace/timeline.ts'
 
+/** Without a cause, the last operation may have nothing to do with the harm, so the headline does not name it. */
+export function headlineOf({state, culprit}: {state: CrashState; culprit?: Culprit}): string {
+  const {timeline, step, losses} = state
+  if (culprit || timeline.injected || !step || isCleanStop(state)) return describeState(state, culprit)
+  const first = firstCrashOf(state) ? ' from a first crash' : ''
+  return `${losses.size > 0 ? 'power loss' : 'kill'} during ${timeline.phaseOf(step)}${first}`
+}
+
 /** `kill after rename of manifest, during writes`. It names the guilty operation, or else the last one. */
 export function describeState(state: CrashState, culprit?: Culprit): string {
   if (!culprit && isCleanStop(state)) return 'restart after a clean stop'

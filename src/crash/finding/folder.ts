@@ -6,7 +6,7 @@ import type {KnownFinding} from '../../contracts/crash-search.ts'
 import {CAUSES, describeCause} from '../diagnosis/causes.ts'
 import {writeImage} from '../model/image-files.ts'
 import {disksAfter, firstCrashOf} from '../trace/timeline.ts'
-import {describeLosses, describeState, traceLines} from './describe.ts'
+import {describeLosses, describeState, headlineOf, traceLines} from './describe.ts'
 import type {Finding} from './findings.ts'
 import {selectorOf} from './selector.ts'
 import {describeFileSystems, describeRepeats} from './verdict.ts'
@@ -35,7 +35,7 @@ function bugReport(finding: Finding, rerun: string, known: KnownFinding | undefi
   const {state, violation, culprit, subject} = finding
   const [first, losses] = [firstCrashOf(state), describeLosses(state)]
   const paragraphs = [
-    `# ${text(`${describeState(state, culprit)}: ${violation.message}`)}`,
+    `# ${text(`${headlineOf(finding)}: ${violation.message}`)}`,
     '## What happens',
     text(
       `This crash state ${describeRepeats(finding)}. It is ${describeFileSystems(finding).replace(/^only/, 'possible only')}.`,
@@ -64,7 +64,7 @@ function labSource(name: string, finding: Finding): string {
 export default lab(
   {name: '${name}', proves: 'The program recovers from this crash.', cluster: {nodes: ${finding.subject.program.nodes}}, damages: true},
   ({crashStates, step}) =>
-    step(${JSON.stringify(describeState(finding.state, finding.culprit))}, () =>
+    step(${JSON.stringify(headlineOf(finding))}, () =>
       crashStates.check(${literal(selectorOf(finding), '      ')}),
     ),
 )

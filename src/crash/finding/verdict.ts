@@ -4,7 +4,7 @@ import {fail, type Judgement, unknown, type VerdictLine} from '../../judge/verdi
 import {CAUSES, describeCause} from '../diagnosis/causes.ts'
 import {siteOf} from '../trace/sites.ts'
 import {firstCrashOf, isCleanStop} from '../trace/timeline.ts'
-import {describeLosses, describeState, operationsAround, traceLines} from './describe.ts'
+import {describeLosses, describeState, headlineOf, operationsAround, traceLines} from './describe.ts'
 import type {Finding, Findings} from './findings.ts'
 import {selectorOf} from './selector.ts'
 
@@ -62,7 +62,7 @@ export function verdictOf(finding: Finding, {known, whyWarning, saved}: Presenta
     node: state.node,
     operations: hasCrash ? operationsAround(state, culprit?.step, DISTANCE.report) : [],
   }
-  const title = describeState(state, culprit)
+  const title = headlineOf(finding)
   const parts = {expected: 'the program recovers', seen: violation.message, nodes: violation.nodes, lines}
   const failed = {...fail({...parts, because: culprit && describeCause(culprit)}), crash}
   if (whyWarning) return {title, judgement: {...failed, result: 'not applicable', warning: true}}

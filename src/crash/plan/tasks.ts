@@ -14,11 +14,11 @@ import type {Crash, PlanOptions, Series, Task} from './task.ts'
 /** The queue raises a rank with each task of the same kind that has run at the site. */
 const RANK = {
   suspicious: 0,
-  kill: 0.3,
+  kill: 0.5,
   powerLoss: 1,
   lastMoment: 1.2,
-  error: 1.4,
-  tear: 1.5,
+  error: 1.3,
+  tear: 1.1,
   variant: 1.6,
   allNodes: 1.8,
   long: 1.9,

@@ -79,7 +79,7 @@ export async function recover(session: Session, options: CheckOptions): Promise<
 }
 
 function violationsIn(workload: string, {result, seen, nodes, anomalies = []}: Verdict): Violation[] {
-  const kinds = anomalies.map(({kind}) => kind)
+  const kinds = anomalies.flatMap(({kind, undone}) => undone?.map(method => `${kind} after ${method}`) ?? kind)
   const harm = kinds.includes('lost')
     ? 'loss'
     : kinds.every(kind => kind === 'unavailable')

@@ -1,8 +1,9 @@
 // Creates, reconfigures, deletes and recreates topics and their consumers, through every node.
 import * as z from 'zod/mini'
+import type {ReadResult} from '../../contracts/log-client.ts'
 import type {BuiltInWorkload} from '../calls/built-in-workload.ts'
 import type {WorkloadContext} from '../calls/definition.ts'
-import {READ_RESULT, readEachReplica} from '../calls/whole-reads.ts'
+import {READ_RESULT, readEachReplica, readWhole} from '../calls/whole-reads.ts'
 import type {AdministrationClient, TopicDescription} from './client.ts'
 import {KAFKA_APIS, KafkaAdministrationClient} from './kafka-client.ts'
 import {
@@ -76,30 +77,35 @@ async function finalRead(context: Context): Promise<void> {
 }
 
 async function readTopic(context: Context, topic: string, expected: Expected): Promise<void> {
-  if (!(await settledState(context, topic, expected))) return
+  const {isSettled, exists} = await awaitState(context, topic, expected)
+  if (!exists) return
   const last = Math.max(-1, ...expected.requiredRecords.map(call => call.value?.offset ?? -1))
-  await readEachReplica(context, topic, read => ('end' in read ? read.end > last : expected.mayBeAbsent))
+  const accepts = (read: ReadResult): boolean => ('end' in read ? read.end > last : expected.mayBeAbsent)
+  // A fault may permit the wrong state, and the records must then still be checked.
+  await (isSettled ? readEachReplica(context, topic, accepts) : readWhole(context.process(topic), topic, accepts))
 }
 
-/** Waits until all nodes agree on a permitted state. Undefined: they do not. */
-async function settledState(
+/** Waits until all nodes agree on a permitted state. */
+async function awaitState(
   context: Context,
   topic: string,
   expected: Expected,
-): Promise<TopicDescription | null | undefined> {
+): Promise<{isSettled: boolean; exists: boolean}> {
   const isHealed = context.isHealed()
   const nodes = isHealed ? context.brokers() : [undefined]
   const accepts = (state: TopicDescription | null | undefined): boolean =>
     state !== undefined && !problemOf(expected, state, isHealed ? 0 : Infinity)
   const untilMs = context.now() + 2 * context.failoverTimeoutMs
+  let exists = false
   for (; context.now() < untilMs && !context.signal.aborted; await context.pause(POLL_MS)) {
     const request = {topic, consumers: CONSUMERS}
     const calls = await Promise.all(
       nodes.map(node => context.process(topic, {node}).retry('describe', request, accepts)),
     )
-    if (!calls.every(call => accepts(call.value))) break
     const states = calls.map(call => call.value ?? null)
-    if (allAgree(states)) return states[0]
+    exists = states.some(state => state !== null)
+    if (!calls.every(call => accepts(call.value))) break
+    if (allAgree(states)) return {isSettled: true, exists}
   }
-  return undefined
+  return {isSettled: false, exists}
 }

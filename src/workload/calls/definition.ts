@@ -85,6 +85,8 @@ export interface WorkloadContext<Client> {
 export interface Anomaly {
   /** A name for programs, such as `lost` or `duplicate`. */
   kind: string
+  /** The method whose effect was undone, if the kind covers several. */
+  undone?: string
   text: string
   /** The few calls that show it. `text` is shown in place of a call's request and result. */
   calls: ReadonlyArray<Pick<Call, 'number'> & {text?: string}>

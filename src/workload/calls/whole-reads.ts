@@ -39,16 +39,18 @@ export async function readEachReplica(
     if (!(await readWhole(context.process(`${topic} n${node}`, {leader: node}), topic, accepts))) return
 }
 
-async function readWhole(
+/** False: it did not reach an end that `accepts`. It waits for one only once, and not for each page. */
+export async function readWhole(
   reader: Process<TopicReader>,
   topic: string,
   accepts: (read: ReadResult) => boolean,
 ): Promise<boolean> {
-  for (let from = 0; ; ) {
-    const {value} = await reader.retry('read', {topic, from}, accepts)
+  for (let [from, hasWaited] = [0, false]; ; ) {
+    const {value} = await reader.retry('read', {topic, from}, read => hasWaited || accepts(read))
     if (!value || 'missing' in value) return false
     const last = value.records.at(-1)
     if (!last) return accepts(value)
+    hasWaited ||= !accepts(value)
     from = last.offset + 1
   }
 }

@@ -99,7 +99,10 @@ function failure(expected: string, violations: readonly Anomaly[], calls: readon
   })
   const texts = new Map<string, string>()
   for (const {kind, text} of violations) if (!texts.has(kind)) texts.set(kind, text)
-  const anomalies = [...texts].map(([kind, text]) => ({kind, text}))
+  const anomalies = [...texts].map(([kind, text]) => {
+    const undone = new Set(violations.flatMap(one => (one.kind === kind && one.undone) || []))
+    return {kind, text, ...(undone.size > 0 && {undone: [...undone]})}
+  })
   return {...failed, anomalies, calls: citedBy(first, calls).map(({number, text}) => ({number, text}))}
 }
 

@@ -103,7 +103,7 @@ export class TopicChecker {
       if (!record?.removedBy || end <= (record.removedAt ?? Infinity)) return []
       const {f} = record.removedBy
       const cause = f === 'read' || f === 'readReplica' ? 'an earlier read lacked it' : `${f} removed it`
-      return this.#anomaly('returned', offset, `is present, although ${cause}`, read, record.removedBy)
+      return {...this.#anomaly('returned', offset, `is present, although ${cause}`, read, record.removedBy), undone: f}
     })
   }
 
