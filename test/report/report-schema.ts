@@ -83,7 +83,9 @@ const check = z.strictObject({
   lacks: z.string().optional(),
   cause: z.string().optional(),
   errorCode: z.string().optional(),
-  anomalies: z.array(z.strictObject({kind: z.string(), text: z.string(), undone: z.array(z.string()).optional()})).optional(),
+  anomalies: z
+    .array(z.strictObject({kind: z.string(), text: z.string(), undone: z.array(z.string()).optional()}))
+    .optional(),
   crash: z
     .strictObject({
       cause: z.string().optional(),

@@ -95,7 +95,11 @@ it.each([
 
 it('reads the records of a topic whose consumers are gone, which a power loss may permit', async () => {
   const until = (calls: Call[]): boolean => changes(calls) >= 120
-  const {findings} = await runWorkload(administration, broker('drops consumers in an update'), {until, failoverTimeoutMs: 50, finalReadMs: 2_000})
+  const {findings} = await runWorkload(administration, broker('drops consumers in an update'), {
+    until,
+    failoverTimeoutMs: 50,
+    finalReadMs: 2_000,
+  })
   expect(findings().anomalies).not.toEqual([])
   expect(findings().unknown).toBeUndefined()
 })

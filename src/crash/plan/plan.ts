@@ -1,8 +1,9 @@
 // Turns the timelines of one subject into series of tasks: its first trace, and the recoveries that do something new.
-import type {Cell} from '../check/coverage.ts'
+
 import {utf8} from '../../base/bytes.ts'
 import {crc32} from '../../base/crc32.ts'
 import type {CrashCoverage, CrashSelector} from '../../contracts/crash-search.ts'
+import type {Cell} from '../check/coverage.ts'
 import {type Site, siteName} from '../trace/sites.ts'
 import {firstCrashOf, type Timeline} from '../trace/timeline.ts'
 import {CONTEXTS_MAX, type Context, contextsOf} from './contexts.ts'
