@@ -1,5 +1,5 @@
-// A power loss discards the last entry of a rolled segment's time index. Apache Kafka then deletes the segment, although
-// its records were fsynced: see docs/findings.md. Run it with `--engine kafka --set flush.messages=1`.
+// A power loss discards the last entry of a rolled segment's time index. Apache Kafka then deletes the segment,
+// although its records were fsynced: see docs/findings.md. Run it with `--engine kafka --set flush.messages=1`.
 import {lab} from 'chronik/lab'
 
 const file = 'crash-states-*/*.timeindex'

@@ -53,7 +53,7 @@ function whyUnknown(search: SearchState, coverage: CrashCoverage): string | unde
 }
 
 function advice({neededMs = 0}: CrashCoverage): string {
-  return `all sites need about --for ${Math.ceil((1.2 * neededMs) / 60_000)}m, or use --shard`
+  return `all sites need about --for ${Math.ceil(neededMs / 60_000)}m, or use --shard`
 }
 
 /** Observations for the report that are no verdicts. */

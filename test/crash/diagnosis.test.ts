@@ -4,7 +4,7 @@ import {selectorOf} from '../../src/crash/finding/selector.ts'
 import {coverageOf, judgeCoverage} from '../../src/crash/summary.ts'
 import {type CrashState, cutOf, isCleanStop} from '../../src/crash/trace/timeline.ts'
 import {crashSelector} from '../../src/lab/crash-states/selector-schema.ts'
-import {FakeSubject, failedWith, searched, store} from './fake-program.ts'
+import {type FakeProgram, FakeSubject, failedWith, searched, store} from './fake-program.ts'
 
 const BUGS = [
   [['manifest in place'], 'rewritten-in-place manifest', 'open(O_TRUNC)', 'manifest'],
@@ -154,4 +154,36 @@ it('blames a segmentation fault on the error before it', async () => {
     return {...(await replay.call(this, injection)), failed: isFatal ? failedWith({harm: 'exit'}) : undefined}
   })
   expect((await searched(store(), {only: {fault: 'error', file: 'scratch'}})).causes).toEqual(['error-ignored scratch'])
+})
+
+describe('an index that is written through a mapping, and never synced', () => {
+  /** Recovery trusts the index once there is a checkpoint. The trace shows its contents only at the end. */
+  const program: FakeProgram = {
+    start(disk) {
+      if (disk.read('checkpoint') !== undefined && disk.read('index') !== 'entry') return []
+      return store().start(disk)
+    },
+    put(disk, value, count) {
+      store().put(disk, value, count)
+      if (count === 8) disk.call('write', 'index', {length: 5, data: Buffer.from('entry'), isMapped: true})
+      if (count !== 2) return
+      disk.open('index')
+      disk.call('truncate', 'index', {at: 5})
+      disk.call('map', 'index')
+      disk.open('checkpoint')
+    },
+  }
+  const only = {call: 'create', file: 'checkpoint', fault: 'kill'} as const
+
+  it('is the cause, in a power loss, if a real kill does no harm', async () => {
+    vi.spyOn(FakeSubject.prototype, 'replay').mockResolvedValue({timeline: await new FakeSubject(program).trace()})
+    const {causes, findings} = await searched(program, {only})
+    expect([causes, selectorOf(findings[0]).fault]).toEqual([['not-synced index'], 'power-loss'])
+    expect((await searched(program, {only: selectorOf(findings[0])})).causes).toEqual(causes)
+  })
+
+  it('is not the cause if a real kill does harm too', async () => {
+    vi.spyOn(FakeSubject.prototype, 'replay').mockResolvedValue({timeline: await new FakeSubject(program, 2).trace()})
+    expect((await searched(program, {only})).findings[0].culprit?.file).toBe('checkpoint')
+  })
 })

@@ -2,6 +2,7 @@ import {mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, expect, it} from 'vitest'
+import type {CrashSelector} from '../../src/contracts/crash-search.ts'
 import {CrashSearch, type SearchHost} from '../../src/crash/search.ts'
 import {KNOWN_FINDINGS} from '../../src/engines/known-findings.ts'
 import type {Judgement} from '../../src/judge/verdict.ts'
@@ -14,7 +15,7 @@ beforeEach(() => {
 afterEach(() => rmSync(runDir, {recursive: true}))
 
 /** The verdicts after that on the trace. */
-async function verdictsOf(program: FakeProgram, host: Partial<SearchHost> = {}) {
+async function verdictsOf(program: FakeProgram, host: Partial<SearchHost> = {}, only?: CrashSelector) {
   const verdicts: Judgement[] = []
   const ignored = {note() {}, time() {}, emit() {}}
   const usual = {runDir, known: [], rerun: String, jobs: 2, signal: new AbortController().signal}
@@ -23,12 +24,12 @@ async function verdictsOf(program: FakeProgram, host: Partial<SearchHost> = {}) 
     ...usual,
     judged: (_, one) => verdicts.push(one),
     ...host,
-  }).check()
+  }).check(only)
   return verdicts.slice(1)
 }
 
 it('writes the disk, the output, a report, a script and a lab', async () => {
-  const [{result, crash}, ...others] = await verdictsOf(store('manifest unsynced'))
+  const [{result, crash}, ...others] = await verdictsOf(store('manifest unsynced'), {failFast: true})
   expect([result, others]).toEqual(['fail', []])
   expect(crash).toMatchObject({dir: 'crash-states/1-renamed-before-fsync', harm: 'exit', isPossibleOnExt4: true})
   expect(crash?.operations?.filter(one => one.isCause)).toMatchObject([{call: 'rename'}])
@@ -42,7 +43,11 @@ it('writes the disk, the output, a report, a script and a lab', async () => {
 })
 
 it('gives a warning no loss', async () => {
-  const verdicts = await verdictsOf(store('no directory fsync'))
+  const verdicts = await verdictsOf(
+    store('no directory fsync'),
+    {jobs: 1},
+    {call: 'create', file: 'log', fault: 'power-loss'},
+  )
   expect(verdicts.map(({result, warning, loss}) => [result, warning, loss])).toEqual([
     ['not applicable', true, undefined],
     ['pass', undefined, undefined],

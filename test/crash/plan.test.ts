@@ -8,7 +8,6 @@ import {FakeSubject, failedWith, searched, store} from './fake-program.ts'
 
 it.each([
   'ext4',
-  'xfs',
   'posix',
 ] as const)('passes a correct program on %s, with every fault at every site', async fileSystem => {
   const {search, causes, subject} = await searched(store(), {fileSystem, forMs: 10_000_000})

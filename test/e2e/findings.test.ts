@@ -93,6 +93,10 @@ describe('Apache Kafka', () => {
     await passes('examples/lost-truncation.ts -e kafka@4.4.0 --file-system ext4')
   })
 
+  it('a time index that is not fsynced', async () => {
+    await shows('examples/time-index.ts -e kafka@4.4.0 --set flush.messages=1', 1, /^ +cause .*\.timeindex/m)
+  })
+
   it('a damaged old segment', async () => {
     await shows('storage -e kafka@4.3.1', 1, /^FAIL +\d+ +.*(truncated|deleted|missing)/m)
   })

@@ -102,7 +102,7 @@ describe('stored evidence', () => {
     expect(early.history.map(o => o.result)).toEqual(['ok', 'open'])
     expect(early.history[1].offset).toBeUndefined()
     expect(early.starts[0].caughtUpAtMs).toBeUndefined()
-    expect(asJudged(stored, judged('1.1', 'H1', 99))).toEqual({...all, runFaults: all.faults})
+    expect(asJudged(stored, judged('1.1', 'H1', 99))).toEqual({...all, runFaults: all.faults, runStarts: all.starts})
     // Stored in whole microseconds, the last answer may seem to come after the check that followed it.
     const lastMs = Math.max(...all.history.map(o => o.endedAtMs ?? 0))
     expect(asJudged(stored, judged('1.1', 'H1', lastMs - 0.0004)).history).toEqual(all.history)

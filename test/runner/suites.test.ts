@@ -35,6 +35,8 @@ it('a trial that asks for --power-loss gets it among all trials, and by itself r
 
 it('every suite and trial starts the background workload, unless it counts the losses of each fault', () => {
   const labs = SUITES.flatMap(({name}) => findRuns(name)).map(({lab}) => `labs/${lab.typed}.ts`)
+  // The crash search has workloads of its own.
+  labs[labs.indexOf('labs/crash-points.ts')] = 'labs/parts/named-points.ts'
   expect(
     labs.filter(file => !/(crowd|background): true|startWith(Crowd|Background)\(/.test(readFileSync(file, 'utf8'))),
   ).toEqual(['labs/durability.ts'])

@@ -73,7 +73,7 @@ export class Checker {
 }
 
 /** Equal for states of one timeline with the same disks and responses. */
-function identityOf({timeline, atMs, cuts, losses}: CrashState, {skipped, writes}: Scope): string {
+function identityOf({timeline, atMs, cuts, losses, mappedWrites = []}: CrashState, {skipped, writes}: Scope): string {
   const disks = [...cuts].map(([node, cut]) => {
     const loss = losses.get(node)
     if (loss) return [cut, [...loss].map(([step, remainder]) => [step.index, remainder])]
@@ -82,6 +82,7 @@ function identityOf({timeline, atMs, cuts, losses}: CrashState, {skipped, writes
     while (changed > 0 && !isChange(steps[changed - 1])) changed--
     return changed
   })
-  const parts = [disks, timeline.responsesBy(atMs), skipped, writes]
+  const early = mappedWrites.map(({node, step}) => [node, step.index])
+  const parts = [disks, early, timeline.responsesBy(atMs), skipped, writes]
   return createHash('sha1').update(JSON.stringify(parts)).digest('base64')
 }

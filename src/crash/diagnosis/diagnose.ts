@@ -1,9 +1,11 @@
 // Reduces a failure to the one operation that causes it, and tests that explanation before anybody sees it.
 import {asKill} from '../model/crash-state.ts'
 import type {Failure} from '../subject.ts'
+import type {CrashState} from '../trace/timeline.ts'
 import {explainError, injectedStep} from './error.ts'
 import {type Hypothesis, OutOfTime, type Probe} from './hypothesis.ts'
 import {explainKill} from './kill.ts'
+import {explainMappedWrites} from './mapped.ts'
 import {explainPowerLoss} from './power-loss.ts'
 
 /** A cause needs a state that fails this often in a row, and a control that passes as often. */
@@ -15,12 +17,19 @@ export interface Diagnosis extends Failure, Partial<Pick<Hypothesis, 'culprit' |
   undecided?: 'intermittent' | 'not isolated' | 'no time'
 }
 
-/** `isKnown`: says that a hypothesis names a bug that has been confirmed before. */
-export async function diagnose(
-  failure: Failure,
-  probe: Probe,
-  isKnown: (hypothesis: Hypothesis) => boolean = () => false,
-): Promise<Diagnosis> {
+export interface DiagnosisContext {
+  probe: Probe
+  /** Does a hypothesis name a bug that has been confirmed before? */
+  isKnown(hypothesis: Hypothesis): boolean
+  /**
+   * Does a real kill at the same site do harm? Undefined: the site was not reached. Absent for a program that need not
+   * keep what it has not synced.
+   */
+  failsAfterRealKill?(state: CrashState): Promise<boolean | undefined>
+}
+
+export async function diagnose(failure: Failure, context: DiagnosisContext): Promise<Diagnosis> {
+  const {probe, isKnown} = context
   let repeats = {tried: 1, failed: 1}
   const repeat = async (times: number): Promise<boolean> => {
     const {tried, failures} = await probe(failure.state, times)
@@ -28,7 +37,7 @@ export async function diagnose(
     return failures.length === tried
   }
   try {
-    const hypothesis = (await repeat(2)) ? await explain(failure, probe) : undefined
+    const hypothesis = (await repeat(2)) ? await explain(failure, context) : undefined
     const confirmed = hypothesis && (await confirm(hypothesis, probe, isKnown(hypothesis) ? 1 : REPEATS))
     if (confirmed) return confirmed
     const undecided = (await repeat(REPEATS)) ? 'not isolated' : 'intermittent'
@@ -39,11 +48,19 @@ export async function diagnose(
   }
 }
 
-async function explain(failure: Failure, probe: Probe): Promise<Hypothesis | undefined> {
+async function explain(
+  failure: Failure,
+  {probe, failsAfterRealKill}: DiagnosisContext,
+): Promise<Hypothesis | undefined> {
   const injected = injectedStep(failure.state)
   if (injected) return explainError(failure, injected, probe)
   const [ofKill] = (await probe(asKill(failure.state))).failures
-  return ofKill ? explainKill(ofKill, probe) : explainPowerLoss(failure, probe)
+  if (!ofKill) return explainPowerLoss(failure, probe)
+  const ofMapping = failsAfterRealKill && (await explainMappedWrites(ofKill.state, probe))
+  // Only a real kill shows whether those writes had been made by then.
+  const isOfKill = !ofMapping || (await failsAfterRealKill(ofKill.state))
+  if (isOfKill === undefined) return undefined
+  return isOfKill ? explainKill(ofKill, probe) : ofMapping
 }
 
 async function confirm(

@@ -7,7 +7,7 @@ import {nameOfSite} from '../model/power-loss.ts'
 import {killsAt} from '../plan/injections.ts'
 import type {SearchState} from '../search-state.ts'
 import {type Failed, type Replay, type Subject, symptomOf} from '../subject.ts'
-import {endOf, type Injection} from '../trace/timeline.ts'
+import {type CrashState, endOf, type Injection} from '../trace/timeline.ts'
 import {culprit} from './causes.ts'
 import {type Diagnosis, diagnose, REPEATS} from './diagnose.ts'
 import {injectedStep} from './error.ts'
@@ -17,13 +17,18 @@ export async function investigate(suspect: Suspect, checker: Checker, search: Se
   const {subject, scope, violation} = suspect
   const {findings, budget, options} = search
   const probe = checker.probeFor(violation, scope, () => budget.canDiagnose && !search.isOver)
-  const diagnosis = await diagnose(suspect, probe, hypothesis => findings.isKnown(hypothesis))
+  const fsyncs = options.powerLoss === 'all-nodes'
+  const diagnosis = await diagnose(suspect, {
+    probe,
+    isKnown: hypothesis => findings.isKnown(hypothesis),
+    failsAfterRealKill: fsyncs ? state => failsAfterRealKill(state, subject, probe) : undefined,
+  })
   const finding: Finding = {...diagnosis, subject, scope, fileSystems: fileSystemsAllowing(diagnosis.state)}
   if (findings.isKnown(diagnosis) || diagnosis.undecided === 'no time') return finding
   try {
-    if (options.powerLoss !== 'all-nodes' && mayLackMappedWrites(diagnosis)) {
+    if (!fsyncs && mayLackMappedWrites(diagnosis)) {
       finding.isUnconfirmed = true
-      finding.isUnconfirmed = !(await failsAfterRealKill(diagnosis, subject, probe))
+      finding.isUnconfirmed = !(await failsAfterRealKill(diagnosis.state, subject, probe))
     }
     finding.fileSystems = await fileSystemsWithHarm(diagnosis, probe)
   } catch (error) {
@@ -43,10 +48,12 @@ function mayLackMappedWrites({state: {timeline, node, losses, atMs}}: Diagnosis)
   return timeline.disk(node).mapped.size > 0 && !timeline.injected && losses.size === 0 && atMs < timeline.endedAtMs
 }
 
-async function failsAfterRealKill({state}: Diagnosis, subject: Subject, probe: Probe): Promise<boolean> {
-  const {timeline, node, step} = state
+async function failsAfterRealKill(state: CrashState, subject: Subject, probe: Probe): Promise<boolean | undefined> {
+  const {timeline, node} = state
+  // No system call corresponds to a write through a mapping.
+  const step = timeline.ownSteps(node, (state.step?.index ?? -1) + 1).findLast(({operation}) => !operation.isMapped)
   const killed = step && (await subject.replay(killsAt(timeline, {node, step})))
-  return killed !== undefined && fails(probe, endOf(killed.timeline, node))
+  return killed && fails(probe, endOf(killed.timeline, node))
 }
 
 /** A model that forbids this very state may lose the guilty operation in another way, with the same harm. */

@@ -18,7 +18,8 @@ export async function explainPowerLoss(failure: Failure, probe: Probe): Promise<
   const tested = {state: {...state, node, step: last}, control, lost: {site, isTorn: false}}
   const rename = step.entries.length > 0 ? undefined : renameAfter(disk, step, cut)
   if (rename) return {...tested, culprit: culprit('renamed-before-fsync', rename)}
-  const ofKill = await explainByKill(state, guilty, probe)
+  // The state of an earlier kill lacks a write through a mapping, even if a real kill would leave it.
+  const ofKill = step.operation.isMapped ? undefined : await explainByKill(state, guilty, probe)
   if (ofKill) return ofKill
   if (step.entries.length > 0) return {...tested, culprit: culprit('directory-not-synced', step)}
   // An incomplete write is the cause only if its absence does no harm.

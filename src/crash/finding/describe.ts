@@ -34,6 +34,8 @@ export function describeState(state: CrashState, culprit?: Culprit): string {
       return `${fault} of each node after ${culprit ? at(culprit.step) : at(injected.step, injected.source)}`
     const step = culprit?.step ?? state.step
     if (!step) return `${fault} before the first file operation`
+    // The trace has the time at which such a write was seen, and not when it was made.
+    if (step.operation.isMapped) return `${fault} after write of ${siteOf(step.operation).file} through a mapping`
     return `${fault} ${step.index < cutOf(state, state.node) ? 'after' : 'before'} ${at(step)}`
   }
   return firstCrashOf(state) ? `${describe()} from a first crash` : describe()
@@ -49,7 +51,7 @@ export function operationsAround(state: CrashState, guilty: Step | undefined, di
   const shown = new Set([...around(cut, distance), ...ofCause, ...[...(loss?.keys() ?? [])].slice(0, half)])
   const outcomeOf = (step: Step): OperationAtCrash['outcome'] => {
     const remainder = loss?.get(step)
-    if (step.index >= cut) return 'later'
+    if (step.index >= cut) return step === guilty && step.operation.isMapped && loss ? 'discarded' : 'later'
     if (step.operation.isInjected) return 'failed'
     if (remainder) return isTorn(remainder) ? 'torn' : 'discarded'
     if (step.failedAt < cut) return loss ? 'discarded' : 'kept'

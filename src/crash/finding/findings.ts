@@ -4,6 +4,7 @@ import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import {culprit, keyOf} from '../diagnosis/causes.ts'
 import type {Diagnosis} from '../diagnosis/diagnose.ts'
 import type {Hypothesis} from '../diagnosis/hypothesis.ts'
+import {pendingMappedWrites} from '../diagnosis/mapped.ts'
 import {fileSystemsAllowing, type LostStep} from '../model/crash-state.ts'
 import {nameOfSite} from '../model/power-loss.ts'
 import {matchesSite} from '../plan/plan.ts'
@@ -86,8 +87,14 @@ export class Findings {
     return this.all.some(one => symptomOf(one) === symptomOf({violation}) && !this.#isWarning(one))
   }
 
-  /** A bug whose harm lasts shows in every later state, so no diagnosis could see past it. */
+  /** A bug whose harm lasts shows in every later state. So does an unsynced write through a mapping. */
   isExplained(failure: Failure): boolean {
+    const alike = [...this.#byKey.values()].filter(
+      one => symptomOf(one) === symptomOf(failure) && !this.#isWarning(one),
+    )
+    const mapped = alike.flatMap(({culprit: found, lost}) => (found?.step.operation.isMapped && lost ? lost.site : []))
+    if (mapped.length > 0 && pendingMappedWrites(failure.state).some(({step}) => mapped.includes(nameOfSite(step))))
+      return true
     return this.#lasting.some(({symptom, site}) => symptom === symptomOf(failure) && isAfter(failure.state, site))
   }
 

@@ -2,6 +2,7 @@
 import type {NodeId} from '../../base/ids.ts'
 import type {FaultRule} from '../../io/node/file-trace/control.ts'
 import {DiskHistory, isChange, type Step} from '../model/disk-history.ts'
+import type {Image} from '../model/image.ts'
 import {imageAfter, type Loss, type Variant} from '../model/power-loss.ts'
 
 /** A write that the program has promised to keep. */
@@ -78,6 +79,8 @@ export interface CrashState<T extends Timeline = Timeline> {
   losses: ReadonlyMap<NodeId, Loss>
   /** What the losses were derived from. */
   variant?: Variant
+  /** For a kill: writes through mappings that the trace shows later, and that count as made already. */
+  mappedWrites?: readonly Occurrence[]
 }
 
 export function cutOf({cuts}: CrashState, node: NodeId): number {
@@ -89,9 +92,20 @@ export function disksAfter(state: CrashState): Map<NodeId, DiskHistory> {
   return new Map(
     [...state.timeline.disks].map(([node, disk]) => {
       const [cut, loss] = [cutOf(state, node), state.losses.get(node)]
+      const early = state.mappedWrites?.flatMap(write => (write.node === node ? write.step : [])) ?? []
+      if (early.length > 0) return [node, new DiskHistory(withMappedWrites(disk.imageAt(cut), early))]
       return [node, loss ? new DiskHistory(imageAfter(disk, cut, loss)) : disk.killedAt(cut)]
     }),
   )
+}
+
+/** A write through a mapping cannot extend its file. */
+function withMappedWrites(image: Image, writes: readonly Step[]): Image {
+  for (const {inode, operation} of writes) {
+    const [file, {at, data}] = [image.file(inode), operation]
+    if (data && at < file.size) file.write(at, data.subarray(0, file.size - at))
+  }
+  return image
 }
 
 export function killAt(timeline: Timeline, node: NodeId, atMs: number): CrashState {
