@@ -1,7 +1,8 @@
 // Divides the time of a search between covering the sites, further contexts, warnings and diagnoses.
+import type {CrashSelector} from '../contracts/crash-search.ts'
 
 /** Without a limit from the user, a search takes as long as so many checks, within these bounds. */
-const USUAL = {checks: 100, minMs: 100_000, maxMs: 500_000}
+const USUAL = {checks: 100, checksIfSelected: 25, minMs: 100_000, maxMs: 500_000}
 /** It goes on for up to this long while a site is not covered or a failure is not diagnosed. */
 const DEFAULT_LIMIT_MS = 900_000
 /** Relative to the time that covering the sites has taken: what other faults and contexts get at least. */
@@ -14,6 +15,7 @@ const CHECKS_PER_DIAGNOSIS = 14
 export class Budget {
   readonly limitMs: number
   readonly #isTyped: boolean
+  readonly #usualChecks: number
   readonly #now: () => number
   readonly #beganMs: number
   #firstCheckMs: number | undefined
@@ -21,9 +23,10 @@ export class Budget {
   #coveredAfterMs: number | undefined
 
   /** `spentMs`: what the first trace has taken. */
-  constructor(forMs: number | undefined, spentMs: number, now: () => number) {
+  constructor({forMs, only}: {forMs?: number; only?: CrashSelector}, spentMs: number, now: () => number) {
     this.limitMs = forMs ?? DEFAULT_LIMIT_MS
     this.#isTyped = forMs !== undefined
+    this.#usualChecks = only ? USUAL.checksIfSelected : USUAL.checks
     this.#now = now
     this.#beganMs = now() - spentMs
   }
@@ -71,7 +74,7 @@ export class Budget {
 
   get #targetMs(): number {
     if (this.#isTyped) return this.limitMs
-    const usualMs = Math.min(Math.max(USUAL.checks * (this.#firstCheckMs ?? 0), USUAL.minMs), USUAL.maxMs)
+    const usualMs = Math.min(Math.max(this.#usualChecks * (this.#firstCheckMs ?? 0), USUAL.minMs), USUAL.maxMs)
     return Math.min(this.limitMs, Math.max(usualMs, (1 + FURTHER_SHARE) * (this.#coveredAfterMs ?? 0)))
   }
 }

@@ -46,7 +46,7 @@ export class SearchState {
   /** `spentMs`: what the first trace has taken. */
   constructor(options: SearchOptions, spentMs = 0, now = (): number => performance.now()) {
     this.options = options
-    this.budget = new Budget(options.forMs, spentMs, now)
+    this.budget = new Budget(options, spentMs, now)
     this.findings = new Findings(options.fileSystem, options.only)
   }
 
