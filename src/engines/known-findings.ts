@@ -82,6 +82,13 @@ export const KNOWN_FINDINGS: readonly KnownFinding[] = [
     file: 'binlog.*',
   },
   {
+    id: 'postgresql-lock-file',
+    title: 'PostgreSQL refuses an empty lock file, by design, until it is removed',
+    programWrites: 'global/pg_control',
+    causes: IN_PLACE,
+    file: 'postmaster.pid',
+  },
+  {
     id: 'lowdb-rename',
     title: 'lowdb replaces its file without any fsync',
     programWrites: '.*.json.tmp',
