@@ -7,12 +7,21 @@ import type {CrashState, Injection, Timeline} from './trace/timeline.ts'
 export interface Subject {
   readonly promise: Durability
   readonly program: Program
-  /** Runs the program from its first start to a clean stop. Throws `Untraceable`. */
-  trace(): Promise<Timeline>
+  /** What can be traced besides the main script. It is known after the first trace, and the same for all instances. */
+  readonly scripts?: readonly TraceScript[]
+  /** Runs the program from its first start to a clean stop, by default with the main script. Throws `Untraceable`. */
+  trace(script?: string): Promise<Timeline>
   /** Starts the program from a state of one of its own timelines, and checks what it has recovered. */
   check(state: CrashState, options: CheckOptions): Promise<Outcome>
   /** Repeats a run with a fault. Undefined: the run did not reach the operation, or its trace is not exact. */
   replay(injection: Injection): Promise<Replay | undefined>
+}
+
+/** A run that is traced separately, such as one workload. */
+export interface TraceScript {
+  name: string
+  /** It repeats that script without replication. A pass does not need it. */
+  oneReplicaOf?: string
 }
 
 export interface Durability {

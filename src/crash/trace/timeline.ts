@@ -5,6 +5,8 @@ import {DiskHistory, isChange, type Step} from '../model/disk-history.ts'
 import type {Image} from '../model/image.ts'
 import {imageAfter, type Loss, type Variant} from '../model/power-loss.ts'
 
+export const MAIN_SCRIPT = 'main'
+
 /** A write that the program has promised to keep. */
 export interface Acknowledgement {
   id: string
@@ -31,12 +33,15 @@ export abstract class Timeline {
   readonly origin: CrashState | undefined
   readonly disks: ReadonlyMap<NodeId, DiskHistory>
   readonly phases: Array<{name: string; fromMs: number}> = []
+  /** The script that it has run, or that its origin has. */
+  script: string
   endedAtMs = Infinity
   injected: Injection | undefined
   readonly #firstSteps: ReadonlyMap<NodeId, number>
 
   constructor(disks: ReadonlyMap<NodeId, DiskHistory>, origin?: CrashState) {
     this.origin = origin
+    this.script = origin?.timeline.script ?? MAIN_SCRIPT
     this.disks = disks
     this.#firstSteps = new Map([...disks].map(([node, disk]) => [node, disk.steps.length]))
   }

@@ -1,5 +1,6 @@
 import type {EngineContract, QuirkRules} from '../../contracts/engine.ts'
-import type {Durability, EngineDefinition} from '../api.ts'
+import type {LoneRunner} from '../../contracts/lone-node.ts'
+import type {Durability, EngineDefinition, EngineNode} from '../api.ts'
 import type {DeprecatedFields} from '../deprecated-fields.ts'
 
 /** A built-in engine, or an engine file after the translation of its deprecated fields. */
@@ -12,6 +13,8 @@ export interface Definition<Port extends string = string> extends Omit<EngineDef
   exclusiveClientPort?: boolean
   /** `engines/deployment` reads the file of `--config`, so `configure` gets its settings as part of `set`. */
   readsDeployments?: boolean
+  /** In place of `alone`, for a broker whose lone nodes share a process. Undefined: this machine cannot run that. */
+  loneRunner?(node: EngineNode<Port>): Promise<LoneRunner<EngineNode<Port>> | undefined>
   /** What else an existing cluster needs for a change to take effect, a sentence each. */
   furtherSteps?(change: Change): string[]
 }
