@@ -1,46 +1,43 @@
-// Copies an image to and from a real directory.
+// Copies an image to and from a real directory. Files are compared by their contents, because timestamps miss changes
+// within one tick of the clock, and on some file systems those through a mapping.
 import {
+  type BigIntStats,
   chmodSync,
-  closeSync,
-  ftruncateSync,
   linkSync,
   lstatSync,
   mkdirSync,
-  openSync,
   readdirSync,
   readlinkSync,
-  readSync,
   rmSync,
   symlinkSync,
-  writevSync,
+  utimesSync,
 } from 'node:fs'
-import {join} from 'node:path'
 import {type FileId, idOf} from '../../io/node/undo-journal/file-id.ts'
-import {Image, type Inode, ROOT} from './image.ts'
+import {createFile, hasContents, isMostlyHoles, readFile} from './file-contents.ts'
+import {type Content, Image, type Inode, ROOT} from './image.ts'
 import {SparseFile} from './sparse-file.ts'
 
-const CHUNK_BYTES = 1 << 20
+/** The kernel's clock for file times lags by up to this much. */
+const TICK_MS = 10
 
 /** The inode in an image for each file of a real directory. */
 export type InodeMap = Map<FileId, Inode>
 
-function idAt(path: string): FileId {
-  return idOf(lstatSync(path, {bigint: true}))
-}
-
 /** Sockets and pipes are left out. */
-export function readImage(root: string): Image {
+export function readImage(root: string, contentsOf: (path: string, size: number) => SparseFile = readFile): Image {
   const image = new Image()
   const inodes: InodeMap = new Map()
   const read = (dir: string, parent: Inode): void => {
     for (const entry of readdirSync(dir, {withFileTypes: true})) {
       if (!entry.isDirectory() && !entry.isFile() && !entry.isSymbolicLink()) continue
-      const path = join(dir, entry.name)
-      const inode = inodes.get(idAt(path)) ?? inodes.size + 1
-      inodes.set(idAt(path), inode)
+      const path = `${dir}/${entry.name}`
+      const stats = lstatSync(path, {bigint: true})
+      const inode = inodes.get(idOf(stats)) ?? inodes.size + 1
+      inodes.set(idOf(stats), inode)
       image.directory(parent).set(entry.name, inode)
-      image.set(inode, entry.isDirectory() ? new Map() : entry.isFile() ? readFile(path) : readlinkSync(path))
-      image.modes.set(inode, lstatSync(path).mode & 0o777)
+      if (entry.isFile()) image.set(inode, contentsOf(path, Number(stats.size)))
+      else image.set(inode, entry.isDirectory() ? new Map() : readlinkSync(path))
+      image.modes.set(inode, Number(stats.mode) & 0o777)
       if (entry.isDirectory()) read(path, inode)
     }
   }
@@ -48,48 +45,64 @@ export function readImage(root: string): Image {
   return image
 }
 
-export function readFile(path: string): SparseFile {
-  const file = new SparseFile()
-  const chunk = Buffer.allocUnsafe(CHUNK_BYTES)
-  const fd = openSync(path, 'r')
-  try {
-    for (let read = readSync(fd, chunk); read > 0; read = readSync(fd, chunk))
-      file.write(file.size, chunk.subarray(0, read))
-    return file
-  } finally {
-    closeSync(fd)
-  }
+/** The first path at which a real directory differs from an image. The contents of `ignored` files may. */
+export function differenceOnDisk(image: Image, root: string, ignored?: ReadonlySet<Inode>): string | undefined {
+  const expected = entriesAt(image, root)
+  const found = readImage(root, (path, size) => {
+    const {inode = ROOT, content} = expected.get(path) ?? {}
+    if (!(content instanceof SparseFile)) return readFile(path)
+    return ignored?.has(inode) || (size === content.size && hasContents(path, content)) ? content : readFile(path)
+  })
+  return image.differenceFrom(found, ignored)
 }
 
-/** Replaces everything in `root`. */
+/** Makes `root` equal to the image, and writes only the files that differ. No process may be using it. */
 export function writeImage(image: Image, root: string): InodeMap {
-  for (const name of readdirSync(root)) rmSync(join(root, name), {recursive: true, force: true})
-  const inodes: InodeMap = new Map([[idAt(root), ROOT]])
+  const entries = entriesAt(image, root)
+  const removeOthers = (dir: string): void => {
+    for (const name of readdirSync(dir)) if (!entries.has(`${dir}/${name}`)) remove(`${dir}/${name}`)
+  }
+  removeOthers(root)
+  const inodes: InodeMap = new Map([[idOf(lstatSync(root, {bigint: true})), ROOT]])
   const written = new Map<Inode, string>()
-  for (const {path: name, inode, content} of image.walk()) {
-    const [path, first] = [join(root, name), written.get(inode)]
-    if (content instanceof Map) mkdirSync(path, {mode: 0o700})
-    else if (typeof content === 'string') symlinkSync(content, path)
-    else if (first) linkSync(first, path)
-    else writeFile(path, content)
-    const mode = image.modes.get(inode)
+  const seconds = (Date.now() - TICK_MS) / 1_000
+  for (const [path, {inode, content}] of entries) {
     // The owner keeps access, because chmod is not traced and the mode may be that of a later time.
-    if (mode && typeof content !== 'string') chmodSync(path, mode | (content instanceof Map ? 0o700 : 0o600))
+    const mode = (image.modes.get(inode) ?? 0) | (content instanceof Map ? 0o700 : 0o600)
+    const first = written.get(inode)
+    let stats = lstatSync(path, {bigint: true, throwIfNoEntry: false})
+    if (!stats || first || !canKeep(path, stats, content, mode)) {
+      if (stats) remove(path)
+      create(path, content, mode, first)
+      stats = lstatSync(path, {bigint: true})
+    } else if (content instanceof Map) removeOthers(path)
+    // A program may act on the age of a file, which must not depend on the states that were restored before.
+    if (typeof content !== 'string') utimesSync(path, seconds, seconds)
     written.set(inode, path)
-    inodes.set(idAt(path), inode)
+    inodes.set(idOf(stats), inode)
   }
   return inodes
 }
 
-function writeFile(path: string, file: SparseFile): void {
-  const fd = openSync(path, 'wx', 0o600)
-  try {
-    for (const {at, pages} of file.extents()) {
-      const bytes = pages.reduce((sum, page) => sum + page.length, 0)
-      if (writevSync(fd, pages, at) < bytes) throw new Error(`${path}: no space left on the device`)
-    }
-    ftruncateSync(fd, file.size)
-  } finally {
-    closeSync(fd)
-  }
+function entriesAt(image: Image, root: string): Map<string, {inode: Inode; content: Content}> {
+  return new Map(Array.from(image.walk(), entry => [`${root}/${entry.path}`, entry]))
+}
+
+function canKeep(path: string, stats: BigIntStats, content: Content, mode: number): boolean {
+  if (typeof content === 'string' || (Number(stats.mode) & 0o7777) !== mode) return false
+  if (content instanceof Map) return stats.isDirectory()
+  const isAlike = stats.isFile() && stats.nlink === 1n && Number(stats.size) === content.size
+  return isAlike && !isMostlyHoles(content) && hasContents(path, content)
+}
+
+function create(path: string, content: Content, mode: number, linkedTo: string | undefined): void {
+  if (content instanceof Map) mkdirSync(path, {mode: 0o700})
+  else if (typeof content === 'string') symlinkSync(content, path)
+  else if (linkedTo) linkSync(linkedTo, path)
+  else createFile(path, content)
+  if (typeof content !== 'string') chmodSync(path, mode)
+}
+
+function remove(path: string): void {
+  rmSync(path, {recursive: true, force: true})
 }

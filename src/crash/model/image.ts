@@ -87,6 +87,7 @@ export class Image {
 }
 
 function isEqual(a: Content, b: Content | undefined): boolean {
+  if (a === b) return true
   if (a instanceof SparseFile) return b instanceof SparseFile && a.equals(b)
-  return a instanceof Map ? b instanceof Map : a === b
+  return a instanceof Map && b instanceof Map
 }

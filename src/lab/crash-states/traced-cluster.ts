@@ -5,8 +5,9 @@ import type {NodeId} from '../../base/ids.ts'
 import {brokersOf} from '../../contracts/layout.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import {DiskHistory} from '../../crash/model/disk-history.ts'
+import {readFile} from '../../crash/model/file-contents.ts'
 import type {Image} from '../../crash/model/image.ts'
-import {readFile, readImage, writeImage} from '../../crash/model/image-files.ts'
+import {differenceOnDisk, readImage, writeImage} from '../../crash/model/image-files.ts'
 import type {Timeline} from '../../crash/trace/timeline.ts'
 import {EvidenceBook} from '../../evidence/evidence-book.ts'
 import {allCodecs} from '../../formats/kafka/codecs.ts'
@@ -148,7 +149,7 @@ export class TracedCluster {
     for (const {id, dataDir, control} of this.nodes) {
       if (control.isIncomplete) return `n${id} made a file operation that could not be recorded`
       const disk = timeline.disk(id)
-      const path = disk.current.differenceFrom(readImage(dataDir), disk.mapped)
+      const path = differenceOnDisk(disk.current, dataDir, disk.mapped)
       if (path !== undefined) return `n${id} changed ${path} in a way that the trace does not show`
     }
     return undefined
