@@ -15,6 +15,8 @@ export type Harm = (typeof HARMS)[number]
 
 /** Selects crash states. An absent field matches all. */
 export interface CrashSelector {
+  /** The traced run: `main` or a workload, such as `queue` or `queue with one replica`. */
+  script?: string
   /** As `chronik fault points` prints it, such as `rename` or `open(O_TRUNC)`. */
   call?: string
   /** The pattern of the site's files, such as `*.log`. */

@@ -13,12 +13,13 @@ export function faultOf({timeline, losses}: CrashState): CrashFault {
 
 export function selectorOf(finding: Finding): CrashSelector {
   const {state, culprit, lost, violation, scope, fileSystems} = finding
-  const {origin} = state.timeline
+  const {origin, script} = state.timeline
   const {harm} = violation
   const after = origin && (isCleanStop(origin) ? {} : selectorOfState(origin, {harm}))
   const fileSystem = fileSystems.includes(DEFAULT_FILE_SYSTEM) ? undefined : fileSystems.at(-1)
   const expected = {harm, cause: culprit?.cause, lost: lost?.site, writes: scope.writes, fileSystem, after}
-  return !culprit && isCleanStop(state) ? {finding: {harm}} : selectorOfState(state, expected, culprit?.step)
+  if (!culprit && isCleanStop(state)) return {script, finding: {harm}}
+  return {script, ...selectorOfState(state, expected, culprit?.step)}
 }
 
 function selectorOfState(state: CrashState, expected: ExpectedFinding, guilty?: CrashState['step']): CrashSelector {

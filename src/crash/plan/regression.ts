@@ -1,8 +1,9 @@
 // The plan of a finding's lab: the few states of a new trace that are most like the one that failed.
 import type {CrashSelector, ExpectedFinding} from '../../contracts/crash-search.ts'
+import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
 import {nameOfSite, TEARS, type Variant} from '../model/power-loss.ts'
 import {siteOf} from '../trace/sites.ts'
-import {firstCrashOf, killAfter, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import {firstCrashOf, killAfter, MAIN_SCRIPT, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import {contextsOf} from './contexts.ts'
 import {errorsAt, killsAt} from './injections.ts'
 import {matchesSite, type Plan} from './plan.ts'
@@ -15,6 +16,20 @@ const RANK_SAME_CRASH = -2
 const RANK_OTHER_RUN = 1.5
 const RECOVERIES_MAX = 4
 const OCCURRENCES_MAX = 64
+/** Earlier releases had one script, which ran all workloads in this phase, just before its clean stop. */
+const ALL_WORKLOADS = 'other workloads'
+
+/** The scripts that can have the selected states. Undefined: any may. */
+export function scriptsFor({script, during, finding}: CrashSelector): string[] | undefined {
+  if (script !== undefined) return [script]
+  const phase = finding?.after ? finding.after.during : during
+  const isBeforeWorkloads = phase !== undefined && phase !== 'clean stop' && phase !== ALL_WORKLOADS
+  return finding && isBeforeWorkloads && !isDuring(phase, ALL_WORKLOADS) ? [MAIN_SCRIPT] : undefined
+}
+
+function isDuring(phase: string, selected: string | undefined): boolean {
+  return phase === selected || (selected === ALL_WORKLOADS && WORKLOAD_NAMES.some(name => name === phase))
+}
 
 /** The operations of a timeline at the selected site. */
 export function occurrencesOf(timeline: Timeline, selector: CrashSelector): Occurrence[] {
@@ -115,7 +130,7 @@ function mostSimilar(timeline: Timeline, all: Occurrence[], {during, finding}: C
     const [between, phase] = [neighboursOf(timeline, one), timeline.phaseOf(one.step)]
     const isWithoutRecords = finding?.harm === 'loss' && one.step.operation.endedMs < firstRecordMs
     const differences = between.filter((site, side) => site !== finding?.between?.[side]).length
-    const distance = 2 * differences + Number(phase !== during) + Number(isWithoutRecords)
+    const distance = 2 * differences + Number(!isDuring(phase, during)) + Number(isWithoutRecords)
     const key = [between, phase, distance, Math.floor(Math.log10(one.step.operation.length + 1))].join('|')
     if (!groups.get(key)?.members.push(one)) groups.set(key, {distance, members: [one]})
   }

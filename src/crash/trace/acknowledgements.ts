@@ -26,7 +26,8 @@ export interface EarlyAcknowledgement extends Occurrence {
   before: 'written' | 'synced'
 }
 
-export function earlyAcknowledgements(timeline: Timeline, replicas: number): EarlyAcknowledgement[] {
+export function earlyAcknowledgements(timeline: Timeline, usualReplicas: number): EarlyAcknowledgement[] {
+  const replicas = timeline.replicas ?? usualReplicas
   return timeline.acknowledgements().flatMap(({id, atMs}) => {
     const copies = [...timeline.disks].flatMap(([node, {steps}]) => {
       const step = firstWrites(timeline, node).get(id)

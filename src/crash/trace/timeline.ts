@@ -35,6 +35,8 @@ export abstract class Timeline {
   readonly phases: Array<{name: string; fromMs: number}> = []
   /** The script that it has run, or that its origin has. */
   script: string
+  /** How many replicas its topics have, if not as many as the subject's promise says. */
+  replicas: number | undefined
   endedAtMs = Infinity
   injected: Injection | undefined
   readonly #firstSteps: ReadonlyMap<NodeId, number>
@@ -42,6 +44,7 @@ export abstract class Timeline {
   constructor(disks: ReadonlyMap<NodeId, DiskHistory>, origin?: CrashState) {
     this.origin = origin
     this.script = origin?.timeline.script ?? MAIN_SCRIPT
+    this.replicas = origin?.timeline.replicas
     this.disks = disks
     this.#firstSteps = new Map([...disks].map(([node, disk]) => [node, disk.steps.length]))
   }

@@ -6,14 +6,17 @@ import {
   type Program,
   type Replay,
   type Subject,
+  type TraceScript,
   Untraceable,
 } from '../../crash/subject.ts'
-import type {Injection} from '../../crash/trace/timeline.ts'
+import {type Injection, MAIN_SCRIPT} from '../../crash/trace/timeline.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {About} from '../../judge/evidence.ts'
 import type {ClusterState, ClusterTimeline} from './cluster-timeline.ts'
+import {withOneReplica} from './one-replica.ts'
 import {recover, recoveryScript} from './recovery.ts'
-import {lifeScript, stopCleanly} from './scenario.ts'
+import {finishBackgroundWork, stopCleanly} from './scenario.ts'
+import {type ClusterScript, SCRIPTS, scriptsOf} from './scripts.ts'
 import {FaultReached, Session, type SessionOptions, Violated} from './session.ts'
 import type {TracedCluster} from './traced-cluster.ts'
 
@@ -29,9 +32,9 @@ export function durabilityOf({promise, engine, replicas}: About): Durability {
 export class ClusterSubject implements Subject {
   readonly promise: Durability
   readonly program: Program
+  scripts: readonly TraceScript[] | undefined
   readonly #cluster: TracedCluster
   readonly #options: SessionOptions
-  #script = lifeScript()
 
   constructor(cluster: TracedCluster, program: Program, options: SessionOptions) {
     this.#cluster = cluster
@@ -41,15 +44,13 @@ export class ClusterSubject implements Subject {
   }
 
   /** A process that ignores its stop signal is killed, perhaps between an operation and its record. */
-  trace(): Promise<ClusterTimeline> {
-    return this.#traceOnce().catch(error => (error instanceof Untraceable ? this.#traceOnce() : Promise.reject(error)))
+  async trace(name = MAIN_SCRIPT): Promise<ClusterTimeline> {
+    const once = (): Promise<ClusterTimeline> => this.#traceOnce(this.#scriptNamed(name))
+    return once().catch(error => (error instanceof Untraceable ? once() : Promise.reject(error)))
   }
 
   async check(state: ClusterState, options: CheckOptions): Promise<Outcome> {
-    const outcome = await recover(
-      new Session(this.#cluster, state, {...this.#options, isHurried: !options.isThorough}),
-      options,
-    )
+    const outcome = await recover(this.#session(state.timeline.script, state, !options.isThorough), options)
     const because = this.#cluster.clients.violation
     return because === undefined ? outcome : {result: 'unknown', because}
   }
@@ -57,13 +58,13 @@ export class ClusterSubject implements Subject {
   async replay(injection: Injection & {source: ClusterTimeline}): Promise<Replay | undefined> {
     const {source, fault, rule, node} = injection
     const cluster = this.#cluster
-    const session = new Session(cluster, source.origin, {...this.#options, isHurried: true})
+    const session = this.#session(source.script, source.origin, true)
     const controls = cluster.nodes.flatMap(({id, control}) => (fault === 'all-nodes' || id === node ? control : []))
     for (const control of controls) control.setRule(SLOT, rule)
     session.hasReachedFault = () => controls.some(control => control.fired(SLOT) > 0)
     try {
       // A node may exit or stall after the fault. What counts is its recovery.
-      await (source.origin ? recoveryScript : this.#script)(session).catch(error => {
+      await (source.origin ? recoveryScript(session) : this.#run(session, source)).catch(error => {
         if (!(error instanceof FaultReached || error instanceof Violated || session.hasReachedFault())) throw error
       })
       if (!session.hasReachedFault()) return undefined
@@ -78,13 +79,44 @@ export class ClusterSubject implements Subject {
     return cluster.whyIncomplete(timeline) === undefined ? {timeline} : undefined
   }
 
-  async #traceOnce(): Promise<ClusterTimeline> {
+  #scriptNamed(name: string): ClusterScript {
+    const script = SCRIPTS.find(one => one.name === name)
+    const applies = name === MAIN_SCRIPT || (this.scripts ?? SCRIPTS).some(one => one.name === name)
+    if (!script || !applies) throw new Untraceable(`this cluster has no script named ${name}`)
+    return script
+  }
+
+  #session(script: string, origin: ClusterState | undefined, isHurried: boolean): Session {
+    const hasOneReplica = this.#scriptNamed(script).oneReplicaOf !== undefined
+    const about = hasOneReplica ? withOneReplica(this.#options.about) : this.#options.about
+    const session = new Session(this.#cluster, origin, {...this.#options, about, isHurried})
+    session.timeline.script = script
+    if (hasOneReplica) session.timeline.replicas = 1
+    return session
+  }
+
+  async #run(session: Session, source?: ClusterTimeline): Promise<void> {
+    const {script} = session.timeline
+    await this.#scriptNamed(script).stages[0](session, source)
+    // Only running nodes can say what they support.
+    this.scripts ??= await this.#supportedScripts()
+    for (const stage of this.#scriptNamed(script).stages.slice(1)) await stage(session, source)
+    await finishBackgroundWork(session)
+  }
+
+  async #supportedScripts(): Promise<TraceScript[]> {
+    const {lab, hasOwnClient} = this.#cluster
+    const {unsupported} = await this.#cluster.workloadAccess()
+    const placesReplicas = lab.has('partition-leaders') && (hasOwnClient || !unsupported['create-topics'])
+    return scriptsOf({unsupported, hasOwnClient, hasReplicationFactor: placesReplicas && this.promise.replicas > 1})
+  }
+
+  async #traceOnce({name}: ClusterScript): Promise<ClusterTimeline> {
     const cluster = this.#cluster
-    const session = new Session(cluster, undefined, this.#options)
-    this.#script = lifeScript()
+    const session = this.#session(name, undefined, false)
     let why: string | undefined
     try {
-      await this.#script(session)
+      await this.#run(session)
       why = cluster.whyUntracked()
       await stopCleanly(session)
     } catch (error) {

@@ -34,6 +34,8 @@ export class ClusterTimeline extends Timeline {
   readonly terms: PersistedTerm[] = []
   /** When the creation of the topic was acknowledged. */
   topicCreatedAtMs = Infinity
+  /** How many records the main script wrote until no site was new. */
+  mainWrites = 0
 
   /** The timeline that continues from a crash state. */
   static after(state: ClusterState): ClusterTimeline {

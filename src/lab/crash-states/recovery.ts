@@ -17,6 +17,7 @@ import {kafkaNodeFetcher} from '../../workload/clients/node-reader.ts'
 import {ReplicaComparison} from '../replicas/comparison.ts'
 import {idOfValue} from './cluster-timeline.ts'
 import {faultsBefore} from './crash-faults.ts'
+import {placementsOf} from './one-replica.ts'
 import type {Script} from './scenario.ts'
 import {type Session, Violated} from './session.ts'
 import {checkWorkloads} from './workloads.ts'
@@ -136,6 +137,7 @@ async function checkRecords(session: Session, lastOffset: number): Promise<Judge
   const {timeline, options} = session
   const evidence = {
     ...emptyEvidence(),
+    readings: await placementsOf(session),
     history: [...timeline.history.operations],
     faults: faultsBefore(timeline, 'main workload'),
   }

@@ -1,4 +1,4 @@
-// The life of a cluster that is traced: each phase makes it use other files.
+// The stages of the scripts that are traced: each makes the cluster use other files.
 
 import {setTimeout} from 'node:timers/promises'
 import {utf8} from '../../base/bytes.ts'
@@ -11,12 +11,15 @@ import {TOPIC_TAG} from '../../crash/trace/sites.ts'
 import {clientPorts} from '../../io/node/client-ports.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {given} from '../../io/node/given-time.ts'
+import type {ClusterTimeline} from './cluster-timeline.ts'
 import {LOG, type Session} from './session.ts'
-import {withWorkloads} from './workloads.ts'
 
 export type Script = (session: Session) => Promise<void>
+/** A part of a script. `source`: the run that is being repeated. */
+export type Stage = (session: Session, source?: ClusterTimeline) => Promise<void>
 
 const BATCH = 50
+const FEW_WRITES = 5
 /** The limits of the main write phase. Within them it ends when no site is new. */
 const WRITES = {min: 300, usual: 1_100, max: 2_500}
 const WRITES_MS = {min: 2_500, max: 15_000}
@@ -29,28 +32,38 @@ const MAINTAINED_TOPICS = {
   [`compacted-${TOPIC_TAG}`]: {...AT_ONCE, 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01'},
 }
 
-/** Returns a script that writes as many records in each run, so that a replay reaches the same operations. */
-export function lifeScript(): Script {
-  let writes: number | undefined
-  return async session => {
-    const {lab} = session.cluster
-    session.phase('first start')
-    await session.start()
-    session.phase(`${session.terms.container} creation`)
-    await session.createTopic()
-    session.phase('writes')
-    if (writes === undefined) writes = await writeWhileSitesAreNew(session)
-    else await session.write(writes)
-    await recordTerms(session)
-    await session.write(BATCH, {writers: 3})
-    session.phase('writes to a slow disk')
-    await writeToSlowDisk(session)
-    await (session.cluster.hasOwnClient ? deleteTopic(session) : maintainTopics(session))
-    if (lab.has('failover')) await catchUp(session)
-    await withWorkloads(session, () => session.interruptible(setTimeout(MAINTENANCE_MS)))
-    await session.settle(100, 1_000)
-    session.requireNoExit()
-  }
+export async function firstStart(session: Session): Promise<void> {
+  session.phase('first start')
+  await session.start()
+}
+
+export async function createTopic(session: Session): Promise<void> {
+  session.phase(`${session.terms.container} creation`)
+  await session.createTopic()
+}
+
+export async function writeFew(session: Session): Promise<void> {
+  session.phase('writes')
+  await session.write(FEW_WRITES)
+  await recordTerms(session)
+}
+
+/** A replay writes as many records as its source, so that it reaches the same operations. */
+export async function writeMany(session: Session, source?: ClusterTimeline): Promise<void> {
+  session.phase('writes')
+  if (source) await session.write(source.mainWrites)
+  else session.timeline.mainWrites = await writeWhileSitesAreNew(session)
+  await recordTerms(session)
+  await session.write(BATCH, {writers: 3})
+}
+
+export function removeData(session: Session): Promise<void> {
+  return session.cluster.hasOwnClient ? deleteTopic(session) : maintainTopics(session)
+}
+
+export async function finishBackgroundWork(session: Session): Promise<void> {
+  await session.settle(100, 1_000)
+  session.requireNoExit()
 }
 
 export async function stopCleanly(session: Session): Promise<void> {
@@ -81,7 +94,8 @@ async function writeWhileSitesAreNew(session: Session): Promise<number> {
 }
 
 /** Widens the gap between a write and its fsync, so that an acknowledgement that comes too early is seen. */
-async function writeToSlowDisk(session: Session): Promise<void> {
+export async function writeToSlowDisk(session: Session): Promise<void> {
+  session.phase('writes to a slow disk')
   const rule = {action: 'delay', kinds: ['write', 'fsync', 'fdatasync', 'msync'], value: SLOW_DISK.ms} as const
   const controls = session.cluster.nodes.map(node => node.control)
   for (const control of controls) control.setRule(SLOW_DISK.slot, rule)
@@ -138,8 +152,9 @@ async function maintainTopics(session: Session): Promise<void> {
 }
 
 /** The leader leaves, another is elected, and the old one catches up. */
-async function catchUp(session: Session): Promise<void> {
+export async function catchUp(session: Session): Promise<void> {
   const {lab} = session.cluster
+  if (!lab.has('failover') || session.timeline.replicas === 1) return
   session.phase('an election')
   const leader = await lab.leader()
   await leader.stop()

@@ -16,4 +16,7 @@ const finding = z.strictObject({
 })
 const firstCrash = site.extend({finding: finding.optional()})
 
-export const crashSelector = site.extend({finding: finding.extend({after: firstCrash.optional()}).optional()})
+export const crashSelector = site.extend({
+  script: text,
+  finding: finding.extend({after: firstCrash.optional()}).optional(),
+})

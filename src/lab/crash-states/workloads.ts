@@ -1,6 +1,8 @@
 // The built-in workloads, in the traced run and after each recovery.
+import type {WorkloadName} from '../../contracts/workload-names.ts'
 import {TOPIC_TAG} from '../../crash/trace/sites.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
+import {given} from '../../io/node/given-time.ts'
 import {runCheck} from '../../judge/check.ts'
 import {emptyEvidence} from '../../judge/evidence.ts'
 import type {Verdict} from '../../judge/verdict.ts'
@@ -10,22 +12,30 @@ import {checkOf} from '../../workload/calls/workload-check.ts'
 import {Workloads} from '../../workload/workload.ts'
 import {definedWorkloads} from '../workloads.ts'
 import {faultsBefore} from './crash-faults.ts'
+import {placementsOf} from './one-replica.ts'
 import type {Session} from './session.ts'
 
 const STOP_MS = 2_000
+/** A traced workload ends at the first of these limits. */
+const RUN = {ms: 4_000, calls: 600}
+const POLL_MS = 20
 
-/** Runs them while `during` does. Does nothing if the broker supports none. */
-export async function withWorkloads(session: Session, during: () => Promise<void>): Promise<void> {
-  const all = await workloadsOf(session)
-  if (all.length === 0) return
+/** Runs one workload, in a phase that has its name. */
+export async function runWorkload(session: Session, name: WorkloadName): Promise<void> {
+  const workload = (await workloadsOf(session)).find(({definition}) => definition.name === name)
+  if (!workload) return
+  const {timeline, ended} = session
+  const isDone = (): boolean => ended.aborted || timeline.calls.length >= RUN.calls
   const running = new Workloads()
   try {
-    session.phase('other workloads')
-    await session.interruptible(Promise.all(all.map(workload => running.start(workload))))
-    await during()
-    await session.interruptible(Promise.all(all.map(workload => running.stop(workload, STOP_MS))))
+    session.phase(name)
+    await session.interruptible(running.start(workload))
+    await session.interruptible(given.until(isDone, {withinMs: RUN.ms, everyMs: POLL_MS}))
+    await session.interruptible(running.stop(workload, STOP_MS))
   } finally {
     running.close()
+    // An interrupted set-up has clients too.
+    workload.close()
   }
 }
 
@@ -42,7 +52,8 @@ export async function checkWorkloads(session: Session, skipped: readonly string[
     for (const workload of begun) workload.close()
   }
   const faults = faultsBefore(session.timeline, 'other workloads')
-  const evidence = {...emptyEvidence(), calls, history: [...history.operations], faults}
+  const readings = await placementsOf(session)
+  const evidence = {...emptyEvidence(), readings, calls, history: [...history.operations], faults}
   return new Map(
     begun.map(({definition}) => [
       definition.name,

@@ -1,0 +1,16 @@
+// What the checks need to know about a run whose topics have one replica.
+import {monotonicMs} from '../../io/node/file-trace/records.ts'
+import type {About, Evidence} from '../../judge/evidence.ts'
+import type {Session} from './session.ts'
+
+/** The promise to survive the failure of one node was made for replicated topics. */
+export function withOneReplica(about: About): About {
+  return {...about, replicas: 1, promise: about.promise && {...about.promise, survivesOneNode: undefined}}
+}
+
+/** Where the replicas are now. Without fsync, a power loss permits a loss only on the node that has the topic. */
+export async function placementsOf({cluster, timeline, options}: Session): Promise<Evidence['readings']> {
+  if (timeline.replicas !== 1 || !options.about.promise?.unsynced) return []
+  const readings = await Promise.all(cluster.lab.nodes.map(node => node.state()))
+  return readings.map(reading => ({...reading, atMs: monotonicMs()}))
+}

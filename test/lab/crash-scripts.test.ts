@@ -1,0 +1,32 @@
+import {expect, test} from 'vitest'
+import type {CrashSelector} from '../../src/contracts/crash-search.ts'
+import {scriptsFor} from '../../src/crash/plan/regression.ts'
+import {scriptsOf} from '../../src/lab/crash-states/scripts.ts'
+import {crashSelector} from '../../src/lab/crash-states/selector-schema.ts'
+
+const unsupported = {administration: 'no', removal: 'no', retries: 'no', kv: 'no'}
+
+test.each([
+  {hasOwnClient: true, hasReplicationFactor: false, repeated: []},
+  {hasOwnClient: true, hasReplicationFactor: true, repeated: ['main', 'queue']},
+  {hasOwnClient: false, hasReplicationFactor: true, repeated: ['main']},
+])('each supported workload has a script, and $repeated also run with one replica', ({repeated, ...features}) => {
+  const scripts = scriptsOf({unsupported, ...features})
+  expect(scripts.flatMap(one => (one.oneReplicaOf ? [] : one.name))).toEqual(['membership', 'queue'])
+  expect(scripts.flatMap(one => one.oneReplicaOf ?? [])).toEqual(repeated)
+})
+
+const finding = {harm: 'loss'} as const
+
+test.each<[CrashSelector, string[] | undefined]>([
+  [{script: 'kv', during: 'writes', finding}, ['kv']],
+  [{during: 'writes', finding}, ['main']],
+  [{during: 'recovery', finding: {...finding, after: {during: 'writes'}}}, ['main']],
+  [{during: 'recovery', finding: {...finding, after: {}}}, undefined],
+  [{during: 'other workloads', finding}, undefined],
+  [{during: 'clean stop', finding}, undefined],
+  [{during: 'writes'}, undefined],
+  [{finding}, undefined],
+])('%j selects the scripts %j', (selector, scripts) => {
+  expect(scriptsFor(crashSelector.parse(selector))).toEqual(scripts)
+})
