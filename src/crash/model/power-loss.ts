@@ -32,6 +32,11 @@ export type Variant = {fileSystem: FileSystemModel} & (
   | {loses: 'sites'; sites: readonly string[]}
 )
 
+/** Does it leave the last write incomplete? */
+export function isTear({loses}: Variant): boolean {
+  return TEARS.some(how => how === loses)
+}
+
 export function nameOfSite(step: Step): string {
   return siteName(siteOf(step.operation))
 }
@@ -48,7 +53,7 @@ export function lossOf(
 ): Loss | undefined {
   const {loses, fileSystem} = variant
   if (loses === 'nothing') return new Map()
-  const losable = TEARS.some(how => how === loses)
+  const losable = isTear(variant)
     ? history.steps.slice(Math.max(0, cut - 1), cut).filter(step => isWrite(step) && !spares(step))
     : losableSteps(history, cut, fileSystem, spares)
   const loss = allowedLoss(history, cut, fileSystem, losable, chooserOf(variant, losable))

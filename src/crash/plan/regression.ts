@@ -1,7 +1,7 @@
 // The plan of a finding's lab: the few states of a new trace that are most like the one that failed.
 import type {CrashSelector, ExpectedFinding} from '../../contracts/crash-search.ts'
 import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
-import {nameOfSite, TEARS, type Variant} from '../model/power-loss.ts'
+import {isTear, nameOfSite, TEARS, type Variant} from '../model/power-loss.ts'
 import {siteOf} from '../trace/sites.ts'
 import {firstCrashOf, killAfter, MAIN_SCRIPT, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import {contextsOf} from './contexts.ts'
@@ -103,8 +103,7 @@ export class RegressionPlan implements Plan {
     const losses = (crash: typeof powerLossAt, one: Occurrence): Crash[] =>
       variants.flatMap(variant => {
         // Only the node of the site is in the middle of a write.
-        if (TEARS.some(tear => tear === variant.loses))
-          return crash === powerLossAt ? crash(timeline, one, variant) : []
+        if (isTear(variant)) return crash === powerLossAt ? crash(timeline, one, variant) : []
         return {...crash(timeline, one, variant), onAllNodes}
       })
     return [

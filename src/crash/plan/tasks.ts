@@ -3,7 +3,7 @@ import type {CrashFault} from '../../contracts/crash-search.ts'
 import {DEFAULT_FILE_SYSTEM, type FileSystemModel} from '../../contracts/power-loss.ts'
 import {culprit} from '../diagnosis/causes.ts'
 import {isChange} from '../model/disk-history.ts'
-import {nameOfSite, persistedAt, TEARS, type Variant} from '../model/power-loss.ts'
+import {isTear, nameOfSite, persistedAt, TEARS, type Variant} from '../model/power-loss.ts'
 import {earlyAcknowledgements} from '../trace/acknowledgements.ts'
 import {siteOf} from '../trace/sites.ts'
 import {endOf, killAfter, killAt, killBefore, killDuring, type Occurrence, type Timeline} from '../trace/timeline.ts'
@@ -83,8 +83,7 @@ function kills(timeline: Timeline): Kind[] {
 }
 
 export function powerLossAt(timeline: Timeline, at: Occurrence, variant: Variant): Crash {
-  const isTear = TEARS.some(tear => tear === variant.loses)
-  return {kill: isTear ? killDuring(timeline, at) : killAfter(timeline, at, () => true), variant}
+  return {kill: isTear(variant) ? killDuring(timeline, at) : killAfter(timeline, at, () => true), variant}
 }
 
 /** A power loss at the last moment at which it can remove an operation that still matters. The most depends on it. */
