@@ -41,6 +41,25 @@ export function shownPath(path: string): string {
 export const TOPIC_TAG = 'traced'
 const TAGGED_TOPIC = new RegExp(`[a-z]+-${TOPIC_TAG}[a-z\\d-]*`, 'g')
 
+/**
+ * A random id can look like a word by chance: one in a hundred does among those of eight letters and digits. These
+ * are recognised by their length and position, whatever characters were drawn.
+ */
+const ID_FORMATS = [
+  // A UUID.
+  /[\da-fA-F]{8}(?:-[\da-fA-F]{4}){3}-[\da-fA-F]{12}/,
+  // After a short code, as in NATS's `S-R3F-` and RabbitMQ's `2F_`.
+  /(?<=\b[A-Z]?\d[A-Z][_-](?:[A-Z\d]{1,2}[_-])?)[A-Za-z\d]{8,}/,
+  // Base 32 or 36, longer than a word, and no word with a counter.
+  /(?![A-Z]+\d{6,}(?![A-Z\d]))[A-Z\d]{15,}/,
+  // The names of mkstemp and of Python's tempfile.
+  /(?<=\bte?mp[._-])[A-Za-z\d]{6}/,
+  /tmp(?!\d+\b)(?:[a-z\d_]{8}|[A-Za-z\d]{6})(?<!tmp_[a-z]{7})/,
+]
+const ID = new RegExp(`(?<![A-Za-z\\d])(?:${ID_FORMATS.map(format => format.source).join('|')})(?![A-Za-z\\d])`, 'g')
+/** A Kafka Uuid or a Nano ID, in which `-` and `_` are digits. It does not begin with a word. */
+const BASE64_ID = /(?<![\w-])(?![a-z]{4,}[_-])[\w-]{21,22}(?![\w-])/g
+
 const patterns = new Map<string, string>()
 
 /** `data/orders-0/00000000000000000120.log` gives `orders-*` and `*.log`, joined by a slash. */
@@ -50,6 +69,10 @@ export function filePattern(path: string): string {
     patterns.get(path) ??
     shownPath(path)
       .replace(TAGGED_TOPIC, '*')
+      .replace(BASE64_ID, name =>
+        /[a-z]/.test(name) && name.split(/[_-]/).some(word => /[A-Z]/.test(word) && isRandom(word)) ? '*' : name,
+      )
+      .replace(ID, '*')
       .replace(/[^\s/._-]+/g, generalise)
       .replace(/\*(?:[_-]*\*)+/g, '*')
   patterns.set(path, pattern)
@@ -58,7 +81,7 @@ export function filePattern(path: string): string {
 
 /** Hexadecimal numbers and random identifiers vary as a whole; in other words only the digits do. */
 function generalise(word: string): string {
-  const isHex = /^[\da-f]+$/i.test(word) && (/\d/.test(word) || word.length >= 8)
+  const isHex = /^[\da-f]+$/i.test(word) && (/\d/.test(word) || word.length >= 6)
   return isHex || isRandom(word) ? '*' : word.replace(/\d+/g, '*')
 }
 
