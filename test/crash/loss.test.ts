@@ -103,13 +103,25 @@ describe('for generated histories', () => {
       const keeps = (step: Step): boolean => step.index % 5 === spared
       const loss = lossOf(history, cut, variant) ?? new Map()
       const part = restrictLoss(history, cut, loss, fileSystem, keeps)
-      const sparing = lossOf(history, cut, variant, keeps) ?? new Map()
-      for (const one of [loss, part, sparing]) expect(fileSystemsOf(history, cut, one)).toContain(fileSystem)
-      expect([...part.keys(), ...sparing.keys()].filter(keeps)).toEqual([])
+      for (const one of [loss, part]) expect(fileSystemsOf(history, cut, one)).toContain(fileSystem)
+      expect([...part.keys()].filter(keeps)).toEqual([])
       expect([...part.keys()].filter(step => !loss.has(step))).toEqual([])
       expect([...loss.keys()].filter(step => step.index < cut - 1 && persistedAt(step, fileSystem) < cut)).toEqual([])
     })
     fc.assert(property, {seed: 1, numRuns: 500})
+  })
+
+  it('a compacted history gives the same disks, and no disk changes the data of a step', () => {
+    const property = fc.property(commands, variants, (list, variant) => {
+      const [history, compacted] = [historyOf(...list), historyOf(...list)]
+      const after = (one: typeof history): object =>
+        filesIn(imageAfter(one, list.length, lossOf(one, list.length, variant) ?? new Map()))
+      for (const {inode} of compacted.current.walk()) compacted.current.file(inode).write(1, Buffer.from('#'))
+      compacted.compact()
+      expect(filesIn(compacted.current)).toEqual(filesIn(history.current))
+      expect(after(compacted)).toEqual(after(history))
+    })
+    fc.assert(property, {seed: 1})
   })
 
   it('a history that continues after a kill equals one without the kill', () => {

@@ -28,10 +28,10 @@ describe('what a power loss leaves', () => {
       true,
     ],
     [
-      'two of three sites',
+      'one of three sites',
       [...durable('a', '1'), ...durable('b', '2'), ...durable('c', '3'), 'write a 0 x', 'write b 0 y', 'write c 0 z'],
-      {loses: 'sites', sites: ['write a', 'write c'], ...posix},
-      {a: '1', b: 'y', c: '3'},
+      {loses: 'site', site: 'write a', ...posix},
+      {a: '1', b: 'y', c: 'z'},
       true,
     ],
     [

@@ -26,7 +26,11 @@ export function asKill(state: CrashState): CrashState {
 
 /** The same crash, in which these operations survive, with those that the file system persists before them. */
 export function keeping(state: CrashState, keeps: (lost: LostStep) => boolean): CrashState {
-  const kept = new Set(lostSteps(state).flatMap(lost => (keeps(lost) ? lost.step : [])))
+  const kept = new Set(
+    lostSteps(state)
+      .filter(keeps)
+      .map(lost => lost.step),
+  )
   if (kept.size === 0 || !state.variant) return state
   const losses = new Map<NodeId, Loss>()
   for (const [node, loss] of state.losses) {
@@ -39,11 +43,10 @@ export function keeping(state: CrashState, keeps: (lost: LostStep) => boolean): 
 
 /** In the order in which they were made. */
 export function lostSteps({losses}: CrashState): LostStep[] {
-  return [...losses]
-    .flatMap(([node, loss]) =>
-      [...loss].map(([step, remainder]) => ({node, step, isTorn: isTorn(remainder) || remainder.keepsSize})),
-    )
-    .sort((a, b) => a.step.operation.endedMs - b.step.operation.endedMs || a.step.index - b.step.index)
+  const lost: LostStep[] = []
+  for (const [node, loss] of losses)
+    for (const [step, remainder] of loss) lost.push({node, step, isTorn: isTorn(remainder) || remainder.keepsSize})
+  return lost.sort((a, b) => a.step.operation.endedMs - b.step.operation.endedMs || a.step.index - b.step.index)
 }
 
 /** The models that allow this state, and the first crash that led to it. */

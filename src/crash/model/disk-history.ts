@@ -1,7 +1,8 @@
 // The changes to one node's directory, and when each became durable.
-import type {FileSystemModel} from '../../contracts/power-loss.ts'
-import {type FileOperation, markerRecord, parseRecords} from '../../io/node/file-trace/records.ts'
-import {isSync} from '../trace/sites.ts'
+import {StringPool} from '../../base/string-pool.ts'
+import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../contracts/power-loss.ts'
+import {type FileOperation, markerRecord, parseRecords, readOnlyCopy} from '../../io/node/file-trace/records.ts'
+import {isSync, siteName, siteOf} from '../trace/sites.ts'
 import {Durability} from './durability.ts'
 import {type Content, Image, type Inode, ROOT} from './image.ts'
 import type {InodeMap} from './image-files.ts'
@@ -20,7 +21,9 @@ export class DiskHistory {
   readonly mapped = new Set<Inode>()
   /** What was on the disk before the first step. New inodes begin empty, so that any step can be left out. */
   readonly #base: Image
-  #current: Image
+  /** It is built when it is needed. */
+  #current: Image | undefined
+  readonly #sites = new StringPool()
   #inodes: InodeMap = new Map()
   readonly #durability: Durability
   #nextInode: Inode
@@ -28,13 +31,20 @@ export class DiskHistory {
   constructor(base = new Image()) {
     this.#base = base
     this.#durability = new Durability(this.steps, base)
-    this.#current = base.copy()
     this.#nextInode = base.lastInode() + 1
   }
 
   /** The disk as its program sees it. */
   get current(): Image {
+    this.#current ??= this.imageAt(this.steps.length)
     return this.#current
+  }
+
+  /** Frees what only further operations would need. The program must have ended. */
+  compact(): void {
+    this.#current = undefined
+    this.#inodes = new Map()
+    this.#durability.compact()
   }
 
   /** Says which inodes the files of later operations are. */
@@ -71,7 +81,6 @@ export class DiskHistory {
   killedAt(cut: number): DiskHistory {
     const fork = new DiskHistory(this.#base.copy())
     for (const step of this.steps.slice(0, cut)) fork.steps.push(step.durableAt < cut ? step : unsyncedCopy(step, cut))
-    fork.#current = this.imageAt(cut)
     fork.#nextInode = this.#nextInode
     fork.#durability.resume(this.#durability)
     return fork
@@ -102,7 +111,7 @@ export class DiskHistory {
   /** Adds a write for each run of pages that has changed. */
   #addContents(operation: FileOperation, inode = this.#inodeOf(operation)): void {
     const {at, data = new Uint8Array()} = operation
-    const file = this.#current.file(inode)
+    const file = this.current.file(inode)
     const isChanged = (offset: number): boolean => {
       const page = data.subarray(offset, offset + PAGE_BYTES)
       return (
@@ -116,7 +125,7 @@ export class DiskHistory {
     for (let from = 0, to = 0; from < data.length; from = to + PAGE_BYTES) {
       for (to = from; isChanged(to); ) to += PAGE_BYTES
       if (to === from) continue
-      const changed = data.subarray(from, to)
+      const changed = readOnlyCopy(data.subarray(from, to))
       // Whether a file from outside was synced there is unknown, so it counts as synced.
       const isSynced = !this.mapped.has(inode)
       const write = {...operation, kind: 'write', at: at + from, length: changed.length, data: changed} as const
@@ -128,13 +137,13 @@ export class DiskHistory {
     const {kind, path, to, isUnnamed} = operation
     const inode = this.#namedInode(operation)
     const entry = (name: string, value: Inode | undefined): Entry[] =>
-      name === '' || isUnnamed ? [] : [{...this.#locate(name), inode: value}]
+      name === '' || isUnnamed ? [] : [this.#locate(name, value)]
     const other = kind === 'symlink' || to === '' ? undefined : this.#lookUp(to)
     const removes = kind === 'unlink' || kind === 'rmdir' || kind === 'rename'
-    const entries = [
-      ...entry(path, kind === 'exchange' ? other : removes ? undefined : inode),
-      ...(kind === 'symlink' ? [] : entry(to, inode)),
-    ]
+    // Unlike a spread, concat allocates no spare capacity.
+    const entries = entry(path, kind === 'exchange' ? other : removes ? undefined : inode).concat(
+      kind === 'symlink' ? [] : entry(to, inode),
+    )
     this.#addStep(operation, inode, entries, other !== undefined)
   }
 
@@ -152,12 +161,13 @@ export class DiskHistory {
   }
 
   #addStep(operation: FileOperation, inode: Inode, entries: readonly Entry[] = NONE, replaces = false): void {
-    const content = this.#current.get(inode)
+    const content = this.current.get(inode)
     const index = this.steps.length
     const sizeBefore = content instanceof SparseFile ? content.size : 0
     const step: Step = {
       index,
       operation,
+      site: this.#sites.intern(siteName(siteOf(operation))),
       inode,
       entries,
       sizeBefore,
@@ -172,8 +182,8 @@ export class DiskHistory {
     }
     this.steps.push(step)
     this.#durability.add(step)
-    applyStep(this.#current, step)
-    if (operation.mode) for (const image of [this.#base, this.#current]) image.modes.set(inode, operation.mode)
+    applyStep(this.current, step)
+    if (operation.mode) for (const image of [this.#base, this.current]) image.modes.set(inode, operation.mode)
   }
 
   /** A trace that does not begin with an image names files that the history has not seen. */
@@ -189,24 +199,21 @@ export class DiskHistory {
     const entry = existsAt === undefined ? undefined : this.#locate(existsAt)
     // An image creates an empty file when it is first used.
     if (!(content instanceof SparseFile) || content.size > 0) this.#base.set(inode, content)
-    this.#current.set(
-      inode,
-      content instanceof Map ? new Map() : typeof content === 'string' ? content : content.copy(),
-    )
-    if (entry) this.#current.directory(entry.directory).set(entry.name, inode)
+    this.current.set(inode, content instanceof Map ? new Map() : typeof content === 'string' ? content : content.copy())
+    if (entry) this.current.directory(entry.directory).set(entry.name, inode)
     return inode
   }
 
   #lookUp(path: string): Inode | undefined {
     if (path === '.') return ROOT
     const {directory, name} = this.#locate(path)
-    return this.#current.directory(directory).get(name)
+    return this.current.directory(directory).get(name)
   }
 
-  #locate(path: string): Omit<Entry, 'inode'> {
+  #locate(path: string, inode?: Inode): Entry {
     const slash = path.lastIndexOf('/')
     const parent = slash < 0 ? '.' : path.slice(0, slash)
-    return {directory: this.#lookUp(parent) ?? this.#newInode(new Map(), parent), name: path.slice(slash + 1)}
+    return {directory: this.#lookUp(parent) ?? this.#newInode(new Map(), parent), name: path.slice(slash + 1), inode}
   }
 }
 
@@ -214,9 +221,28 @@ export class DiskHistory {
 function unsyncedCopy(step: Step, cut: number): Step {
   const flushedAt = step.flushedAt < cut ? step.flushedAt : Infinity
   const failedAt = step.failedAt < cut ? step.failedAt : Infinity
-  const committedAt =
-    step.committedAt === UNCOMMITTED
-      ? UNCOMMITTED
-      : Object.fromEntries(Object.entries(step.committedAt).filter(([, index]) => index < cut))
-  return {...step, durableAt: Infinity, committedAt, flushedAt, failedAt}
+  const committedAt = step.committedAt === UNCOMMITTED ? UNCOMMITTED : commitsBefore(step, cut)
+  // A spread would be several times slower, and give the copies a hidden class of their own.
+  const {index, operation, site, inode, entries, sizeBefore, replaces, follows, journalPosition, newBlocksFrom} = step
+  return {
+    index,
+    operation,
+    site,
+    inode,
+    entries,
+    sizeBefore,
+    replaces,
+    follows,
+    journalPosition,
+    newBlocksFrom,
+    durableAt: Infinity,
+    committedAt,
+    flushedAt,
+    failedAt,
+  }
+}
+
+function commitsBefore({committedAt}: Step, cut: number): Step['committedAt'] {
+  if (FILE_SYSTEM_MODELS.every(fileSystem => (committedAt[fileSystem] ?? -1) < cut)) return committedAt
+  return Object.fromEntries(Object.entries(committedAt).filter(([, index]) => index < cut))
 }

@@ -35,7 +35,7 @@ export class Durability {
   readonly #commits: Record<FileSystemModel, Commit[]> = {posix: [], ext4: [], xfs: []}
   /** All steps before this one are durable. */
   #syncedCut = 0
-  /** The number of steps from another history that are not tracked yet. Most forks never get a step of their own. */
+  /** The number of first steps that are not tracked. Most forks never get a step of their own. */
   #inherited = 0
 
   /** The history appends to `steps`. */
@@ -49,6 +49,13 @@ export class Durability {
     this.#inherited = this.#steps.length
     for (const fileSystem of FILE_SYSTEM_MODELS)
       this.#commits[fileSystem] = other.#commits[fileSystem].filter(({at}) => at < this.#steps.length)
+  }
+
+  /** Frees what can be derived from the steps again. */
+  compact(): void {
+    this.#inherited = this.#steps.length
+    this.#inodes.clear()
+    this.#lastChangeOfName.clear()
   }
 
   /** The last step that is certainly in the journal on the disk at the cut, or -1. */
@@ -90,7 +97,12 @@ export class Durability {
         this.#blocksOf(inode).needsOf(step, other => this.#steps[other].durableAt < index),
       )
     const resize = lastBefore(this.#changesOf(inode).metadata, step.journalPosition + 1)
-    if (entries.length > 0) step.follows = entries.flatMap(entry => this.#lastChangeOfName.get(keyOf(entry)) ?? [])
+    // The copy has no spare capacity.
+    if (entries.length > 0)
+      step.follows = entries
+        .map(entry => this.#lastChangeOfName.get(keyOf(entry)))
+        .filter(last => last !== undefined)
+        .slice()
     else if (resize >= 0 && changesData(this.#steps[resize])) step.follows = [resize]
     this.#track(step)
     if (step.replaces && operation.kind === 'rename') this.flush(inode, index)
@@ -161,8 +173,13 @@ export class Durability {
       const [before, upTo] = [this.committedUpTo(Infinity, fileSystem), committedBy(synced, fileSystem)]
       if (upTo <= before) continue
       this.#commits[fileSystem].push({at, upTo})
-      for (const step of this.#steps.slice(before + 1, upTo + 1))
-        if (step.durableAt === Infinity && !isWrite(step)) step.committedAt = {...step.committedAt, [fileSystem]: at}
+      const shared = new Map<Step['committedAt'], Step['committedAt']>()
+      for (const step of this.#steps.slice(before + 1, upTo + 1)) {
+        if (step.durableAt < Infinity || isWrite(step)) continue
+        const committedAt = shared.get(step.committedAt) ?? Object.assign({}, step.committedAt, {[fileSystem]: at})
+        shared.set(step.committedAt, committedAt)
+        step.committedAt = committedAt
+      }
     }
   }
 

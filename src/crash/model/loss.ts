@@ -16,6 +16,9 @@ export interface Remainder {
 /** The steps that do not survive whole, in their order. The first is the cause of the others. */
 export type Loss = ReadonlyMap<Step, Remainder>
 
+/** A loss by the index of each step before the cut. It is much faster than a map. */
+type Remainders = Array<Remainder | undefined>
+
 export const NOTHING: Remainder = {from: 0, to: 0, keepsSize: false}
 export const ONLY_LENGTH: Remainder = {from: 0, to: 0, keepsSize: true}
 /**
@@ -39,17 +42,18 @@ export function losableSteps(
   history: DiskHistory,
   cut: number,
   fileSystem: FileSystemModel,
-  keeps: (step: Step) => boolean,
+  keeps?: (step: Step) => boolean,
 ): Step[] {
   const losable: Step[] = []
-  const needed = new Set<number>()
+  const needed = new Uint8Array(cut)
+  const {hasJournal} = RULES[fileSystem]
   let journalEnd = -1
   for (let index = cut - 1; index >= 0; index--) {
     const step = history.steps[index]
-    if (persistedAt(step, fileSystem) < cut) continue
-    if (needed.has(index) || (index <= journalEnd && !isWrite(step)) || keeps(step)) {
-      for (const earlier of step.follows) needed.add(earlier)
-      if (RULES[fileSystem].hasJournal) journalEnd = Math.max(journalEnd, step.journalPosition)
+    if (step.durableAt < cut || (!isWrite(step) && persistedAt(step, fileSystem) < cut)) continue
+    if (needed[index] || (index <= journalEnd && !isWrite(step)) || keeps?.(step)) {
+      for (const earlier of step.follows) needed[earlier] = 1
+      if (hasJournal) journalEnd = Math.max(journalEnd, step.journalPosition)
     } else losable.push(step)
   }
   return losable.reverse()
@@ -63,43 +67,50 @@ export function allowedLoss(
   losable: readonly Step[],
   choose: (step: Step) => Remainder | undefined,
 ): Loss {
-  const rules = RULES[fileSystem]
+  const remainders = allowedRemainders(history, cut, fileSystem, losable, choose)
   const loss = new Map<Step, Remainder>()
-  let firstLostEntry = Infinity
   for (const step of losable) {
-    const chosen = choose(step)
-    const isDependent = step.journalPosition >= firstLostEntry || step.follows.some(i => loss.has(history.steps[i]))
-    const remainder = isDependent && chosen !== ONLY_LAST_BLOCK ? NOTHING : chosen
-    if (!remainder) continue
-    loss.set(step, remainder)
-    if (rules.hasJournal && !isWrite(step)) firstLostEntry = Math.min(firstLostEntry, step.index)
+    const remainder = remainders[step.index]
+    if (remainder) loss.set(step, remainder)
   }
-  if (rules.hasJournal) adjustWrites(history, cut, fileSystem, loss)
   return loss
 }
 
-/** Replaces the remainders of writes that this file system cannot leave. */
-function adjustWrites(
-  history: DiskHistory,
-  cut: number,
-  fileSystem: FileSystemModel,
-  loss: Map<Step, Remainder>,
-): void {
+function allowedRemainders(...[history, cut, fileSystem, losable, choose]: Parameters<typeof allowedLoss>): Remainders {
   const rules = RULES[fileSystem]
-  const [first] = loss.keys()
+  const remainders: Remainders = new Array(cut)
+  const isLost = (index: number): boolean => remainders[index] !== undefined
+  let firstLostEntry = Infinity
+  for (const step of losable) {
+    const chosen = choose(step)
+    const isDependent = step.journalPosition >= firstLostEntry || step.follows.some(isLost)
+    const remainder = isDependent && chosen !== ONLY_LAST_BLOCK ? NOTHING : chosen
+    if (!remainder) continue
+    remainders[step.index] = remainder
+    if (rules.hasJournal && !isWrite(step)) firstLostEntry = Math.min(firstLostEntry, step.index)
+  }
+  const first = losable.find(step => isLost(step.index))
+  if (first && rules.hasJournal) adjustWrites(history, fileSystem, remainders, first)
+  return remainders
+}
+
+/** Replaces the remainders of writes that this file system cannot leave. */
+function adjustWrites(history: DiskHistory, fileSystem: FileSystemModel, remainders: Remainders, first: Step): void {
+  const rules = RULES[fileSystem]
+  const cut = remainders.length
   /** The files whose length a later step has set. */
   const sized = new Set<Inode>()
   let journalEnd = history.committedUpTo(cut, fileSystem)
-  for (let index = cut - 1; index >= (first?.index ?? cut); index--) {
+  for (let index = cut - 1; index >= first.index; index--) {
     const step = history.steps[index]
-    const wanted = loss.get(step)
+    const wanted = remainders[index]
     let left = wanted && isTorn(wanted) ? inWholeBlocks(step, wanted, rules) : wanted
     if (left && grows(step) && !sized.has(step.inode)) {
       const hasTail = left.from < left.to && left.to === step.operation.at + step.operation.length
       if (rules.flushesReplacements && step.flushedAt <= journalEnd) left = withSize(left, true)
       else if (!rules.allowsZeroTail && !hasTail) left = withSize(left, false)
     }
-    if (left && left !== wanted) loss.set(step, left)
+    remainders[index] = left
     if (!left || left.keepsSize || left.from < left.to) journalEnd = Math.max(journalEnd, step.journalPosition)
     if (!left && changesData(step) && (grows(step) || step.operation.kind === 'truncate')) sized.add(step.inode)
   }
@@ -130,23 +141,34 @@ export function restrictLoss(
   fileSystem: FileSystemModel,
   keeps: (step: Step) => boolean,
 ): Loss {
-  const survives = (step: Step): boolean => !loss.has(step) || keeps(step)
+  const losable = losableOrInProgress(history, cut, fileSystem, step => !loss.has(step) || keeps(step))
+  return allowedLoss(history, cut, fileSystem, losable, step => loss.get(step))
+}
+
+function losableOrInProgress(
+  history: DiskHistory,
+  cut: number,
+  fileSystem: FileSystemModel,
+  survives: (step: Step) => boolean,
+): Step[] {
   const losable = losableSteps(history, cut, fileSystem, survives)
   const last = history.steps[cut - 1]
   // The power can fail during a synchronous write.
   if (last?.operation.isSynced && !survives(last)) losable.push(last)
-  return allowedLoss(history, cut, fileSystem, losable, step => loss.get(step))
+  return losable
 }
 
 /** The file systems that allow exactly this loss. */
 export function fileSystemsOf(history: DiskHistory, cut: number, loss: Loss): FileSystemModel[] {
+  const wanted: Remainders = new Array(cut)
+  for (const [step, remainder] of loss) wanted[step.index] = remainder
   return FILE_SYSTEM_MODELS.filter(fileSystem => {
     if (fileSystem === 'posix') return true
-    const allowed = restrictLoss(history, cut, loss, fileSystem, () => false)
-    for (const [step, {from, to, keepsSize}] of loss) {
-      const other = allowed.get(step)
-      if (other?.keepsSize !== keepsSize || other.to - other.from !== to - from) return false
-    }
-    return true
+    const losable = losableOrInProgress(history, cut, fileSystem, step => !wanted[step.index])
+    const allowed = allowedRemainders(history, cut, fileSystem, losable, step => wanted[step.index])
+    return wanted.every((one, index) => {
+      const other = allowed[index]
+      return !one || (other?.keepsSize === one.keepsSize && other.to - other.from === one.to - one.from)
+    })
   })
 }

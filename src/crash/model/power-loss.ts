@@ -1,7 +1,6 @@
 // What a power loss can leave of the changes that are not durable.
 
 import type {FileSystemModel} from '../../contracts/power-loss.ts'
-import {siteName, siteOf} from '../trace/sites.ts'
 import type {DiskHistory} from './disk-history.ts'
 import type {Inode} from './image.ts'
 import {allowedLoss, type Loss, losableSteps, NOTHING, ONLY_LAST_BLOCK, ONLY_LENGTH, type Remainder} from './loss.ts'
@@ -28,8 +27,6 @@ export type Variant = {fileSystem: FileSystemModel} & (
    * `from-site`: its first change and all later ones, as when a journal is cut off.
    */
   | {loses: 'site' | 'write' | 'from-site'; site: string}
-  /** As `site`, for several. */
-  | {loses: 'sites'; sites: readonly string[]}
 )
 
 /** Does it leave the last write incomplete? */
@@ -38,24 +35,16 @@ export function isTear({loses}: Variant): boolean {
 }
 
 export function nameOfSite(step: Step): string {
-  return siteName(siteOf(step.operation))
+  return step.site
 }
 
-/**
- * The loss nearest to the variant that its file system allows. `spares`: steps that survive, with all that they depend
- * on. Undefined: the variant loses nothing at this cut.
- */
-export function lossOf(
-  history: DiskHistory,
-  cut: number,
-  variant: Variant,
-  spares: (step: Step) => boolean = () => false,
-): Loss | undefined {
+/** The loss nearest to the variant that its file system allows. Undefined: the variant loses nothing at this cut. */
+export function lossOf(history: DiskHistory, cut: number, variant: Variant): Loss | undefined {
   const {loses, fileSystem} = variant
   if (loses === 'nothing') return new Map()
   const losable = isTear(variant)
-    ? history.steps.slice(Math.max(0, cut - 1), cut).filter(step => isWrite(step) && !spares(step))
-    : losableSteps(history, cut, fileSystem, spares)
+    ? history.steps.slice(Math.max(0, cut - 1), cut).filter(isWrite)
+    : losableSteps(history, cut, fileSystem)
   const loss = allowedLoss(history, cut, fileSystem, losable, chooserOf(variant, losable))
   return loss.size > 0 ? loss : undefined
 }
@@ -73,9 +62,7 @@ function chooserOf(variant: Variant, losable: readonly Step[]): (step: Step) => 
     case 'zeroed':
       return step => (grows(step) ? ONLY_LENGTH : isWrite(step) ? NOTHING : undefined)
     case 'site':
-      return losing(ofSitesOrLaterInFile([variant.site]))
-    case 'sites':
-      return losing(ofSitesOrLaterInFile(variant.sites))
+      return losing(ofSiteOrLaterInFile(variant.site))
     case 'write':
     case 'from-site': {
       const first = losable.find(step => nameOfSite(step) === variant.site)?.index ?? Infinity
@@ -93,12 +80,11 @@ function chooserOf(variant: Variant, losable: readonly Step[]): (step: Step) => 
 }
 
 /** The test must get the steps in order. A later resize survives a lost write, so that the journal does too. */
-function ofSitesOrLaterInFile(sites: readonly string[]): (step: Step) => boolean {
-  const names = new Set(sites)
+function ofSiteOrLaterInFile(site: string): (step: Step) => boolean {
   const files = new Set<Inode>()
   return step => {
     if (isWrite(step) && files.has(step.inode)) return true
-    if (!names.has(nameOfSite(step))) return false
+    if (step.site !== site) return false
     if (changesData(step)) files.add(step.inode)
     return true
   }

@@ -11,24 +11,33 @@ export function pagesWithin(pages: ReadonlyMap<number, unknown>, first: number, 
 /** The contents of a file in memory. Pages of zeros take no space, and a copy shares its pages until it writes. */
 export class SparseFile {
   size = 0
-  #pages = new Map<number, Buffer>()
-  /** The pages that no copy shares. */
-  #owned = new Set<number>()
+  /** A shared page may lack the zeros at its end. */
+  #pages = new Map<number, Uint8Array>()
+  /** The pages that nothing else shares. */
+  #owned: Set<number> | undefined
 
   copy(): SparseFile {
     const copy = new SparseFile()
     copy.size = this.size
-    copy.#pages = new Map(this.#pages)
-    this.#owned = new Set()
+    if (this.#pages.size > 0) copy.#pages = new Map(this.#pages)
+    this.#owned = undefined
     return copy
   }
 
-  write(at: number, data: Uint8Array): void {
+  /** `isConstant`: `data` will never change, so that pages can refer to it. */
+  write(at: number, data: Uint8Array, isConstant = false): void {
     for (let done = 0; done < data.length; ) {
-      const [page, offset] = [Math.floor((at + done) / PAGE_BYTES), (at + done) % PAGE_BYTES]
-      const part = data.subarray(done, done + PAGE_BYTES - offset)
-      if (this.#pages.has(page) || !ZEROS.subarray(0, part.length).equals(part)) this.#own(page).set(part, offset)
-      done += part.length
+      const page = Math.floor((at + done) / PAGE_BYTES)
+      const offset = (at + done) % PAGE_BYTES
+      const length = Math.min(data.length - done, PAGE_BYTES - offset)
+      const part = length === data.length ? data : new Uint8Array(data.buffer, data.byteOffset + done, length)
+      const stored = this.#pages.get(page)
+      done += length
+      if (!stored && part[0] === 0 && ZEROS.compare(part, 0, length, 0, length) === 0) continue
+      if (isConstant && offset === 0 && length >= (stored?.length ?? 0)) {
+        this.#pages.set(page, part)
+        this.#owned?.delete(page)
+      } else this.#own(page).set(part, offset)
     }
     if (data.length > 0) this.extend(at + data.length)
   }
@@ -47,14 +56,17 @@ export class SparseFile {
       const [start, end] = [Math.max(0, from - page * PAGE_BYTES), Math.min(PAGE_BYTES, to - page * PAGE_BYTES)]
       if (end - start === PAGE_BYTES) {
         this.#pages.delete(page)
-        this.#owned.delete(page)
+        this.#owned?.delete(page)
       } else if (start < end) this.#own(page).fill(0, start, end)
     }
   }
 
   /** The bytes of a page that are within the file. */
   page(page: number): Buffer {
-    return (this.#pages.get(page) ?? ZEROS).subarray(0, Math.max(0, this.size - page * PAGE_BYTES))
+    const length = Math.max(0, Math.min(PAGE_BYTES, this.size - page * PAGE_BYTES))
+    const stored = this.#pages.get(page) ?? ZEROS
+    const {buffer, byteOffset} = stored.length < length ? this.#own(page) : stored
+    return Buffer.from(buffer, byteOffset, length)
   }
 
   isStored(page: number): boolean {
@@ -79,9 +91,14 @@ export class SparseFile {
     return this.size === other.size && pages.every(page => this.page(page).equals(other.page(page)))
   }
 
-  #own(page: number): Buffer {
-    if (!this.#owned.has(page)) this.#pages.set(page, Buffer.from(this.#pages.get(page) ?? ZEROS))
+  #own(page: number): Uint8Array {
+    const stored = this.#pages.get(page)
+    this.#owned ??= new Set()
+    if (stored && this.#owned.has(page)) return stored
+    const own = new Uint8Array(PAGE_BYTES)
+    if (stored) own.set(stored)
+    this.#pages.set(page, own)
     this.#owned.add(page)
-    return this.#pages.get(page) as Buffer
+    return own
   }
 }

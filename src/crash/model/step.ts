@@ -14,6 +14,8 @@ export interface Entry {
 export interface Step {
   index: number
   operation: FileOperation
+  /** The name of its site. */
+  site: string
   /** The file or directory that it writes, syncs or names. */
   inode: Inode
   /** The names that it changes, atomically. */
@@ -73,7 +75,7 @@ export function applyStep(image: Image, step: Step): void {
   if (kind === 'truncate') file.truncate(at)
   else if (!keepsSize) file.extend(at + length)
   if (zeroes) file.zero(at, at + length)
-  if (data) file.write(at, data)
+  if (data) file.write(at, data, true)
 }
 
 /** The number of items that pass the test, all of which precede those that do not. */

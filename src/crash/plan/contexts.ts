@@ -4,7 +4,7 @@ import type {NodeId} from '../../base/ids.ts'
 import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import {type Culprit, suspicionOf} from '../diagnosis/causes.ts'
 import type {Step} from '../model/disk-history.ts'
-import {nameOfSite, persistedAt} from '../model/power-loss.ts'
+import {persistedAt} from '../model/power-loss.ts'
 import {PAGE_BYTES} from '../model/sparse-file.ts'
 import type {Occurrence, Timeline} from '../trace/timeline.ts'
 
@@ -35,106 +35,179 @@ const CANDIDATES_MAX = 128
 
 /** The contexts of each site, the most promising first. It takes time in proportion to the length of the trace. */
 export function contextsOf(timeline: Timeline, fileSystem: FileSystemModel): Map<string, Context[]> {
-  const sites = new Map<string, Map<string, Context>>()
-  const counts = new Map<string, number>()
-  for (const node of timeline.disks.keys())
-    for (const context of eachContext(timeline, node, fileSystem)) {
-      const [occurrence] = context.occurrences
-      const site = nameOfSite(occurrence.step)
-      const contexts = sites.get(site) ?? new Map<string, Context>()
-      sites.set(site, contexts)
-      const [known, group] = [contexts.get(context.key), `${site} ${context.phase} ${context.suspicion?.cause}`]
-      if (known) known.occurrences.push(occurrence)
-      else if (increment(counts, group) < CANDIDATES_MAX) contexts.set(context.key, context)
+  const candidates = new Candidates()
+  for (const node of timeline.disks.keys()) candidates.addAll(timeline, node, fileSystem)
+  return new Map([...candidates.bySite].map(([site, all]) => [site, ordered(all).map(one => candidates.describe(one))]))
+}
+
+/** Stands for the name of a site, a phase or a cause. Names are long, and a context is computed for each step. */
+type NameId = number
+const NO_NAME: NameId = 0
+
+interface Candidate extends Pick<Context, 'phase' | 'hasRecords' | 'suspicion' | 'occurrences'> {
+  isLarge: boolean
+  /** The nearest first. */
+  before: NameId[]
+  after: NameId[]
+  unsynced: NameId[]
+}
+
+/** Groups the steps of a timeline by their contexts. */
+class Candidates {
+  readonly bySite = new Map<string, Candidate[]>()
+  readonly #byKey = new Map<string, Candidate>()
+  readonly #counts = new Map<string, number>()
+  readonly #names = ['']
+  readonly #ids = new Map<string, NameId>([['', NO_NAME]])
+
+  addAll(timeline: Timeline, node: NodeId, fileSystem: FileSystemModel): void {
+    const disk = timeline.disk(node)
+    const own = timeline.ownSteps(node)
+    if (own.length === 0) return
+    const sites = own.map(step => this.#idOf(step.site))
+    const firstRecordMs = timeline.acknowledgements()[0]?.atMs ?? Infinity
+    const unsynced = new UnsyncedSites(fileSystem)
+    for (const step of disk.unsyncedAt(own[0].index))
+      if (persistedAt(step, fileSystem) >= own[0].index) unsynced.advance(step, this.#idOf(step.site))
+    for (const [at, step] of own.entries()) {
+      const {kind, length, endedMs} = step.operation
+      unsynced.advance(step, sites[at])
+      this.#add({
+        phase: timeline.phaseOf(step),
+        hasRecords: firstRecordMs <= endedMs,
+        suspicion: suspicionOf(disk, step),
+        isLarge: kind === 'write' && length > PAGE_BYTES,
+        before: distinctBefore(sites, at),
+        after: sites.slice(at + 1, at + 1 + NEIGHBOURS),
+        unsynced: unsynced.latest,
+        occurrences: [{node, step}],
+      })
     }
-  return new Map([...sites].map(([site, contexts]) => [site, ordered([...contexts.values()]).map(sampled)]))
+  }
+
+  describe({phase, hasRecords, suspicion, isLarge, occurrences, ...ids}: Candidate): Context {
+    const [before, after, unsyncedSites] = [ids.before, ids.after, ids.unsynced].map(all =>
+      all.map(id => this.#names[id]),
+    )
+    const {site} = occurrences[0].step
+    const parts = [site, phase, hasRecords, isLarge, suspicion?.cause, before, after, unsyncedSites.toSorted()]
+    const key = createHash('sha1').update(parts.join('|')).digest('base64')
+    const neighbours = [`-1 ${before[0]}`, `1 ${after[0]}`, `2 ${after[1]}`]
+    return {key, phase, neighbours, unsyncedSites, hasRecords, suspicion, occurrences: sampled(occurrences)}
+  }
+
+  #add(candidate: Candidate): void {
+    const {phase, hasRecords, suspicion, isLarge, before, after, unsynced, occurrences} = candidate
+    const {site} = occurrences[0].step
+    const group = [this.#idOf(site), this.#idOf(phase), this.#idOf(suspicion?.cause ?? '')]
+    const flags = 2 * Number(hasRecords) + Number(isLarge)
+    const key = String.fromCodePoint(
+      ...group,
+      flags,
+      ...before,
+      NO_NAME,
+      ...after,
+      NO_NAME,
+      ...unsynced.toSorted((a, b) => a - b),
+    )
+    if (this.#byKey.get(key)?.occurrences.push(occurrences[0])) return
+    if (increment(this.#counts, String.fromCodePoint(...group)) >= CANDIDATES_MAX) return
+    this.#byKey.set(key, candidate)
+    if (!this.bySite.get(site)?.push(candidate)) this.bySite.set(site, [candidate])
+  }
+
+  #idOf(name: string): NameId {
+    const known = this.#ids.get(name)
+    if (known !== undefined) return known
+    this.#ids.set(name, this.#names.length)
+    return this.#names.push(name) - 1
+  }
+}
+
+function distinctBefore(sites: readonly NameId[], end: number): NameId[] {
+  const distinct: NameId[] = []
+  for (let at = end - 1; at >= Math.max(0, end - NEIGHBOURHOOD) && distinct.length < NEIGHBOURS; at--)
+    if (!distinct.includes(sites[at])) distinct.push(sites[at])
+  return distinct
 }
 
 /** Returns the count before. */
-function increment(counts: Map<string, number>, key: string, by = 1): number {
+function increment<Key>(counts: Map<Key, number>, key: Key, by = 1): number {
   const before = counts.get(key) ?? 0
   counts.set(key, before + by)
   return before
 }
 
-function* eachContext(timeline: Timeline, node: NodeId, fileSystem: FileSystemModel): Generator<Context> {
-  const disk = timeline.disk(node)
-  const own = timeline.ownSteps(node)
-  if (own.length === 0) return
-  const names = own.map(nameOfSite)
-  const firstRecordMs = timeline.acknowledgements()[0]?.atMs ?? Infinity
-  const unsynced = new UnsyncedSites(fileSystem)
-  for (const step of disk.unsyncedAt(own[0].index))
-    if (persistedAt(step, fileSystem) >= own[0].index) unsynced.advance(step, nameOfSite(step))
-  const distinct = (list: string[]): string[] => [...new Set(list)].slice(0, NEIGHBOURS)
-  for (const [at, step] of own.entries()) {
-    const unsyncedSites = unsynced.advance(step, names[at])
-    const before = distinct(names.slice(Math.max(0, at - NEIGHBOURHOOD), at).reverse())
-    const after = names.slice(at + 1, at + 1 + NEIGHBOURS)
-    const {kind, length, endedMs} = step.operation
-    const [phase, suspicion, hasRecords] = [timeline.phaseOf(step), suspicionOf(disk, step), firstRecordMs <= endedMs]
-    const isLarge = kind === 'write' && length > PAGE_BYTES
-    const key = [names[at], phase, hasRecords, isLarge, suspicion?.cause, before, after, unsyncedSites.toSorted()]
-    const neighbours = [-1, 1, 2].map(offset => `${offset} ${names[at + offset]}`)
-    yield {key: key.join('|'), phase, neighbours, unsyncedSites, hasRecords, suspicion, occurrences: [{node, step}]}
-  }
-}
-
 /** Follows a trace, and knows the sites that have changes which are not yet persisted. */
 class UnsyncedSites {
   readonly #fileSystem: FileSystemModel
-  readonly #counts = new Map<string, number>()
-  readonly #persistedBy = new Map<number, string[]>()
-  readonly #latestFirst: string[] = []
+  readonly #counts = new Map<NameId, number>()
+  readonly #persistedBy = new Map<number, NameId[]>()
+  readonly #latestLast: NameId[] = []
 
   constructor(fileSystem: FileSystemModel) {
     this.#fileSystem = fileSystem
   }
 
-  /** Returns the most recent ones just after this step. */
-  advance(step: Step, site: string): string[] {
+  /** The most recent ones, the latest first. */
+  get latest(): NameId[] {
+    return this.#latestLast.slice(-UNSYNCED_SITES_MAX).reverse()
+  }
+
+  advance(step: Step, site: NameId): void {
     for (const other of this.#persistedBy.get(step.index) ?? [])
       if (increment(this.#counts, other, -1) === 1) this.#remove(other)
     this.#persistedBy.delete(step.index)
     const until = persistedAt(step, this.#fileSystem)
-    if (until > step.index) {
-      if (increment(this.#counts, site) > 0) this.#remove(site)
-      this.#latestFirst.unshift(site)
-      if (!this.#persistedBy.get(until)?.push(site)) this.#persistedBy.set(until, [site])
-    }
-    return this.#latestFirst.slice(0, UNSYNCED_SITES_MAX)
+    if (until <= step.index) return
+    if (increment(this.#counts, site) > 0) this.#remove(site)
+    this.#latestLast.push(site)
+    if (until < Infinity && !this.#persistedBy.get(until)?.push(site)) this.#persistedBy.set(until, [site])
   }
 
-  #remove(site: string): void {
-    this.#latestFirst.splice(this.#latestFirst.indexOf(site), 1)
+  #remove(site: NameId): void {
+    this.#latestLast.splice(this.#latestLast.lastIndexOf(site), 1)
   }
 }
 
+/** Something that contexts can have in common. Its cost grows with the number of chosen ones that have it. */
+interface Feature {
+  uses: number
+  cost: number
+}
+
 /** Each next context is the one that differs most from those before it. Among equals, the earlier disks are smaller. */
-function ordered(contexts: Context[]): Context[] {
-  const used = new Map<string, number>()
-  const left = contexts.map(context => {
-    const {phase, neighbours, suspicion, occurrences} = context
+function ordered(candidates: readonly Candidate[]): Candidate[] {
+  const known: Array<Map<unknown, Feature>> = []
+  const featureOf = (value: unknown, position: number): Feature => {
+    known[position] ??= new Map()
+    if (!known[position].has(value)) known[position].set(value, {uses: 0, cost: 0})
+    return known[position].get(value) as Feature
+  }
+  const left = candidates.map(candidate => {
+    const {phase, before, after, suspicion, occurrences} = candidate
     const isLarge = occurrences[0].step.operation.length > PAGE_BYTES
-    return {context, features: [phase, ...neighbours, `${suspicion?.cause} ${isLarge}`]}
+    const kind = suspicion ? `${suspicion.cause} ${isLarge}` : isLarge
+    return {candidate, features: [phase, before[0], after[0], after[1], kind].map(featureOf)}
   })
-  const result: Context[] = []
+  const result: Candidate[] = []
   while (left.length > 0 && result.length < CONTEXTS_MAX) {
-    const costs = left.map(({context, features}) =>
-      features.reduce((sum, one) => sum + Math.log2(1 + (used.get(one) ?? 0)), context.hasRecords ? 0 : 0.5),
-    )
-    const [{context, features}] = left.splice(costs.indexOf(Math.min(...costs)), 1)
-    for (const feature of features) increment(used, feature)
-    result.push(context)
+    let [best, lowest] = [0, Infinity]
+    for (let at = 0; at < left.length; at++) {
+      let cost = left[at].candidate.hasRecords ? 0 : 0.5
+      for (const feature of left[at].features) cost += feature.cost
+      if (cost < lowest) [best, lowest] = [at, cost]
+    }
+    const [{candidate, features}] = left.splice(best, 1)
+    for (const feature of features) feature.cost = Math.log2(1 + ++feature.uses)
+    result.push(candidate)
   }
   return result
 }
 
 /** The third occurrence comes first: by then some of the writes before it are acknowledged. Then the last one. */
-function sampled(context: Context): Context {
-  const {occurrences: all} = context
+function sampled(all: readonly Occurrence[]): Occurrence[] {
   const spread = Array.from({length: OCCURRENCES_MAX - 2}, (_, at) => (at * all.length) / (OCCURRENCES_MAX - 2))
   const positions = new Set([Math.min(2, all.length - 1), all.length - 1, ...spread.map(Math.floor)])
-  const key = createHash('sha1').update(context.key).digest('base64')
-  return {...context, key, occurrences: [...positions].map(at => all[at])}
+  return [...positions].map(at => all[at])
 }

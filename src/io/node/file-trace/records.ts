@@ -1,4 +1,5 @@
 // The records of the trace that native/trace.h describes.
+import {StringPool} from '../../../base/string-pool.ts'
 import {type FileId, idOf} from '../undo-journal/file-id.ts'
 
 /** In the order of `enum kind`, from 1. chronik itself appends `start` and `power-loss`. */
@@ -66,19 +67,21 @@ export interface FileOperation {
 }
 
 const HEAD_BYTES = 64
+const ZEROS = Buffer.alloc(1 << 20)
 
 /** CLOCK_MONOTONIC, which all processes of a machine share. */
 export function monotonicMs(): number {
   return Number(process.hrtime.bigint()) / 1e6
 }
 
-/** Stops at the first record that is incomplete. The results refer to `bytes`. */
+/** Stops at the first record that is incomplete. Only the data of `contents` refers to `bytes`. */
 export function parseRecords(bytes: Buffer): FileOperation[] {
   const operations: FileOperation[] = []
+  const strings = new StringPool()
   for (let at = 0; at + HEAD_BYTES <= bytes.length; ) {
     const record = bytes.subarray(at, at + bytes.readUInt32LE(at))
     if (record.length < Math.max(HEAD_BYTES, bytes.readUInt32LE(at)) || !OPERATION_KINDS[record[4] - 1]) break
-    operations.push(parseRecord(record))
+    operations.push(parseRecord(record, strings))
     at += record.length
   }
   return operations
@@ -96,19 +99,21 @@ export function parseLastRecords(bytes: Buffer, count: number): FileOperation[] 
   return parseRecords(bytes.subarray(starts.at(-count) ?? 0))
 }
 
-function parseRecord(record: Buffer): FileOperation {
-  const number = (at: number): number => Number(record.readBigUInt64LE(at))
+function parseRecord(record: Buffer, strings: StringPool): FileOperation {
+  const number = (at: number): number => record.readUInt32LE(at + 4) * 2 ** 32 + record.readUInt32LE(at)
   const flag = (bit: number): boolean => (record[5] & bit) !== 0
   const toAt = HEAD_BYTES + record.readUInt16LE(8)
   const dataAt = toAt + record.readUInt16LE(10)
+  const kind = OPERATION_KINDS[record[4] - 1]
+  const data = dataAt < record.length ? record.subarray(dataAt) : undefined
   return {
-    kind: OPERATION_KINDS[record[4] - 1],
-    path: record.toString('utf8', HEAD_BYTES, toAt),
-    to: record.toString('utf8', toAt, dataAt),
-    file: idOf({dev: record.readBigUInt64LE(32), ino: record.readBigUInt64LE(40)}),
+    kind,
+    path: strings.intern(record.toString('utf8', HEAD_BYTES, toAt)),
+    to: strings.intern(record.toString('utf8', toAt, dataAt)),
+    file: strings.intern(idOf({dev: record.readBigUInt64LE(32), ino: record.readBigUInt64LE(40)})),
     at: number(48),
     length: number(56),
-    data: dataAt < record.length ? record.subarray(dataAt) : undefined,
+    data: data && kind !== 'contents' ? readOnlyCopy(data) : data,
     beganMs: number(16) / 1e6,
     endedMs: number(24) / 1e6,
     error: record.readUInt16LE(6),
@@ -122,6 +127,12 @@ function parseRecord(record: Buffer): FileOperation {
     isInjected: flag(32),
     isUnnamed: flag(64),
   }
+}
+
+/** It does not keep the rest of a trace in memory. The zeros with which a program preallocates a file take none. */
+export function readOnlyCopy(data: Uint8Array): Buffer {
+  const zeros = data[0] === 0 ? ZEROS.subarray(0, data.length) : undefined
+  return zeros?.equals(data) ? zeros : Buffer.from(data)
 }
 
 /** A record without a file, for an event that happens now. */
