@@ -1,8 +1,12 @@
 import {describe, expect, it, vi} from 'vitest'
+import {diagnose} from '../../src/crash/diagnosis/diagnose.ts'
+import type {Probe} from '../../src/crash/diagnosis/hypothesis.ts'
 import {headlineOf} from '../../src/crash/finding/describe.ts'
 import {selectorOf} from '../../src/crash/finding/selector.ts'
+import {withPowerLoss} from '../../src/crash/model/crash-state.ts'
+import {errorsAt} from '../../src/crash/plan/injections.ts'
 import {coverageOf, judgeCoverage} from '../../src/crash/summary.ts'
-import {type CrashState, cutOf, isCleanStop} from '../../src/crash/trace/timeline.ts'
+import {type CrashState, cutOf, endOf, isCleanStop} from '../../src/crash/trace/timeline.ts'
 import {crashSelector} from '../../src/lab/crash-states/selector-schema.ts'
 import {type FakeProgram, FakeSubject, failedWith, searched, store} from './fake-program.ts'
 
@@ -180,6 +184,36 @@ describe('an index that is written through a mapping, and never synced', () => {
     const {causes, findings} = await searched(program, {only})
     expect([causes, selectorOf(findings[0]).fault]).toEqual([['not-synced index'], 'power-loss'])
     expect((await searched(program, {only: selectorOf(findings[0])})).causes).toEqual(causes)
+  })
+
+  const probe: Probe = async (state, tried = 1) => {
+    const outcome = await new FakeSubject(program).check(state, {skipped: []})
+    if (outcome.result !== 'fail') return {tried, passed: tried, failures: []}
+    return {tried, passed: 0, failures: Array(tried).fill({...outcome, state, violation: outcome.violations[0]})}
+  }
+  const causeOf = async (state: CrashState) => {
+    const context = {probe, isKnown: () => false, failsAfterRealKill: async () => false}
+    const {culprit} = await diagnose((await probe(state)).failures[0], context)
+    return `${culprit?.cause} ${culprit?.file}`
+  }
+
+  it('is the cause of a failure that an injected error only precedes', async () => {
+    const subject = new FakeSubject(program)
+    const source = await subject.trace()
+    const step = source.ownSteps(1).find(({operation}) => operation.kind === 'unlink')!
+    const {timeline} = await subject.replay(errorsAt(source, {node: 1, step})[0])
+    expect(await causeOf(endOf(timeline))).toBe('not-synced index')
+  })
+
+  it('does not move the blame for another unsynced write to an earlier kill', async () => {
+    const put: FakeProgram['put'] = (disk, value, count) => {
+      if (count < 8) return program.put(disk, value, count)
+      store('log unsynced').put(disk, value, count)
+      disk.call('write', 'index', {length: 5, data: Buffer.from('entry'), isMapped: true})
+    }
+    const end = endOf(await new FakeSubject({...program, put}).trace())
+    const state = withPowerLoss(end, {loses: 'site', site: 'write log', fileSystem: 'posix'}, [1])!
+    expect(await causeOf(state)).toBe('not-synced log')
   })
 
   it('is not the cause if a real kill does harm too', async () => {

@@ -1,11 +1,9 @@
 // Reduces a failure to the one operation that causes it, and tests that explanation before anybody sees it.
 import {asKill} from '../model/crash-state.ts'
 import type {Failure} from '../subject.ts'
-import type {CrashState} from '../trace/timeline.ts'
 import {explainError, injectedStep} from './error.ts'
-import {type Hypothesis, OutOfTime, type Probe} from './hypothesis.ts'
+import {type Experiments, type Hypothesis, OutOfTime, type Probe} from './hypothesis.ts'
 import {explainKill} from './kill.ts'
-import {explainMappedWrites} from './mapped.ts'
 import {explainPowerLoss} from './power-loss.ts'
 
 /** A cause needs a state that fails this often in a row, and a control that passes as often. */
@@ -17,15 +15,9 @@ export interface Diagnosis extends Failure, Partial<Pick<Hypothesis, 'culprit' |
   undecided?: 'intermittent' | 'not isolated' | 'no time'
 }
 
-export interface DiagnosisContext {
-  probe: Probe
+export interface DiagnosisContext extends Experiments {
   /** Does a hypothesis name a bug that has been confirmed before? */
   isKnown(hypothesis: Hypothesis): boolean
-  /**
-   * Does a real kill at the same site do harm? Undefined: the site was not reached. Absent for a program that need not
-   * keep what it has not synced.
-   */
-  failsAfterRealKill?(state: CrashState): Promise<boolean | undefined>
 }
 
 export async function diagnose(failure: Failure, context: DiagnosisContext): Promise<Diagnosis> {
@@ -48,19 +40,11 @@ export async function diagnose(failure: Failure, context: DiagnosisContext): Pro
   }
 }
 
-async function explain(
-  failure: Failure,
-  {probe, failsAfterRealKill}: DiagnosisContext,
-): Promise<Hypothesis | undefined> {
+async function explain(failure: Failure, experiments: Experiments): Promise<Hypothesis | undefined> {
   const injected = injectedStep(failure.state)
-  if (injected) return explainError(failure, injected, probe)
-  const [ofKill] = (await probe(asKill(failure.state))).failures
-  if (!ofKill) return explainPowerLoss(failure, probe)
-  const ofMapping = failsAfterRealKill && (await explainMappedWrites(ofKill.state, probe))
-  // Only a real kill shows whether those writes had been made by then.
-  const isOfKill = !ofMapping || (await failsAfterRealKill(ofKill.state))
-  if (isOfKill === undefined) return undefined
-  return isOfKill ? explainKill(ofKill, probe) : ofMapping
+  if (injected) return explainError(failure, injected, experiments)
+  const [ofKill] = (await experiments.probe(asKill(failure.state))).failures
+  return ofKill ? explainKill(ofKill, experiments) : explainPowerLoss(failure, experiments)
 }
 
 async function confirm(

@@ -6,7 +6,7 @@ import type {Failure} from '../subject.ts'
 import {isSync} from '../trace/sites.ts'
 import {type CrashState, cutOf, endOf, killBefore} from '../trace/timeline.ts'
 import {culprit} from './causes.ts'
-import {fails, type Hypothesis, type Probe} from './hypothesis.ts'
+import {type Experiments, fails, type Hypothesis} from './hypothesis.ts'
 import {explainKill} from './kill.ts'
 import {explainPowerLoss} from './power-loss.ts'
 
@@ -17,7 +17,12 @@ export function injectedStep(state: CrashState): Step | undefined {
   return node === undefined ? node : timeline.ownSteps(node, cutOf(state, node)).find(step => step.operation.isInjected)
 }
 
-export async function explainError(failure: Failure, step: Step, probe: Probe): Promise<Hypothesis | undefined> {
+export async function explainError(
+  failure: Failure,
+  step: Step,
+  experiments: Experiments,
+): Promise<Hypothesis | undefined> {
+  const {probe} = experiments
   const {state} = failure
   const {timeline, node} = state
   const before = killBefore(timeline, {node, step})
@@ -26,7 +31,7 @@ export async function explainError(failure: Failure, step: Step, probe: Probe): 
     // The original run shows how the update continues, which the error has prevented.
     const {injected} = timeline
     const [original] = injected ? (await probe(killBefore(injected.source, injected))).failures : []
-    return explainKill(original ?? earlier, probe)
+    return explainKill(original ?? earlier, experiments)
   }
   const hasAcknowledged = timeline.acknowledgements().some(({atMs}) => atMs > before.atMs && atMs <= state.atMs)
   const hasContinued =
@@ -38,7 +43,7 @@ export async function explainError(failure: Failure, step: Step, probe: Probe): 
     const ofFile = plain && keeping(plain, lost => lost.step.inode !== step.inode)
     const [ofLoss] = ofFile ? (await probe(ofFile)).failures : []
     if (ofLoss && (!hasContinued || ofLoss.violation.harm === failure.violation.harm))
-      return explainPowerLoss(ofLoss, probe)
+      return explainPowerLoss(ofLoss, experiments)
     return {
       culprit: culprit(hasContinued ? 'fsync-error-ignored' : 'incomplete-write', step),
       state,
@@ -49,6 +54,6 @@ export async function explainError(failure: Failure, step: Step, probe: Probe): 
   if (!hasContinued && !step.operation.error)
     return {culprit: culprit('incomplete-write', step), state, control: before}
   // Harm that is over by the end of the run comes from the moment of the kill.
-  if (!(await fails(probe, endOf(timeline, node)))) return explainKill(ofKill, probe)
+  if (!(await fails(probe, endOf(timeline, node)))) return explainKill(ofKill, experiments)
   return {culprit: culprit('error-ignored', step), state: ofKill.state, control: before}
 }

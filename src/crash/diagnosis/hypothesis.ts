@@ -12,6 +12,16 @@ export interface Tally {
 /** Checks a state until it has been tried this often, by default once. Throws `OutOfTime`. */
 export type Probe = (state: CrashState, times?: number) => Promise<Tally>
 
+/** The means by which a hypothesis is tested. */
+export interface Experiments {
+  probe: Probe
+  /**
+   * Does a real kill at the same site do harm? Undefined: the site was not reached. Absent for a program that need not
+   * keep what it has not synced.
+   */
+  failsAfterRealKill?(state: CrashState): Promise<boolean | undefined>
+}
+
 export class OutOfTime extends Error {}
 
 /** A cause, with the two states that test it. */

@@ -44,8 +44,10 @@ export async function investigate(suspect: Suspect, checker: Checker, search: Se
  * A kill state lacks what was written through a mapping since the last sync. A program that fsyncs must survive that
  * too, as in a power loss. For another one, a real kill has to do the same harm.
  */
-function mayLackMappedWrites({state: {timeline, node, losses, atMs}}: Diagnosis): boolean {
-  return timeline.disk(node).mapped.size > 0 && !timeline.injected && losses.size === 0 && atMs < timeline.endedAtMs
+function mayLackMappedWrites({state}: Diagnosis): boolean {
+  const {timeline, node, losses, atMs} = state
+  const hasInjectedFault = timeline.injected?.fault === 'all-nodes' || injectedStep(state) !== undefined
+  return timeline.disk(node).mapped.size > 0 && !hasInjectedFault && losses.size === 0 && atMs < timeline.endedAtMs
 }
 
 async function failsAfterRealKill(state: CrashState, subject: Subject, probe: Probe): Promise<boolean | undefined> {

@@ -5,12 +5,23 @@ import type {Failure} from '../subject.ts'
 import {firstWrites} from '../trace/acknowledgements.ts'
 import {cutOf, killAfter, killAt, killBefore, MOMENT_MS, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import {type Culprit, culprit, updatesAt} from './causes.ts'
-import {fails, firstHarmful, type Hypothesis, type Probe} from './hypothesis.ts'
+import {type Experiments, fails, firstHarmful, type Hypothesis, type Probe} from './hypothesis.ts'
+import {explainMappedWrites} from './mapped.ts'
 
 /** If a kill still does harm after so many more changes, it has not interrupted an update. */
 const UPDATE_STEPS_MAX = 32
 
-export async function explainKill(failure: Failure, probe: Probe): Promise<Hypothesis | undefined> {
+/** The state of a kill lacks the unsynced writes through mappings, so they may be the cause, and not the kill. */
+export async function explainKill(failure: Failure, experiments: Experiments): Promise<Hypothesis | undefined> {
+  const {probe, failsAfterRealKill} = experiments
+  const ofMapping = failsAfterRealKill && (await explainMappedWrites(failure.state, probe))
+  // Only a real kill shows whether those writes had been made by then.
+  const isOfKill = !ofMapping || (await failsAfterRealKill(failure.state))
+  if (isOfKill === undefined) return undefined
+  return isOfKill ? explainByChange(failure, probe) : ofMapping
+}
+
+async function explainByChange(failure: Failure, probe: Probe): Promise<Hypothesis | undefined> {
   const early = acknowledgedBeforeWrite(failure)
   if (early && !(await fails(probe, early.control))) return early
   const {timeline} = failure.state

@@ -4,11 +4,12 @@ import {nameOfSite} from '../model/power-loss.ts'
 import type {Failure} from '../subject.ts'
 import {type CrashState, cutOf, killAt, killBefore} from '../trace/timeline.ts'
 import {culprit, emptiedBefore, renameAfter} from './causes.ts'
-import {fails, type Hypothesis, type Probe} from './hypothesis.ts'
+import {type Experiments, fails, type Hypothesis, type Probe} from './hypothesis.ts'
 import {explainKill} from './kill.ts'
 
 /** A kill at the same moment must be harmless. */
-export async function explainPowerLoss(failure: Failure, probe: Probe): Promise<Hypothesis | undefined> {
+export async function explainPowerLoss(failure: Failure, experiments: Experiments): Promise<Hypothesis | undefined> {
+  const {probe} = experiments
   const reduced = await withFewerSites(await onOneNode(failure, probe), probe)
   const {state, control, guilty} = await isolate(reduced, probe)
   const {timeline} = state
@@ -19,7 +20,7 @@ export async function explainPowerLoss(failure: Failure, probe: Probe): Promise<
   const rename = step.entries.length > 0 ? undefined : renameAfter(disk, step, cut)
   if (rename) return {...tested, culprit: culprit('renamed-before-fsync', rename)}
   // The state of an earlier kill lacks a write through a mapping, even if a real kill would leave it.
-  const ofKill = step.operation.isMapped ? undefined : await explainByKill(state, guilty, probe)
+  const ofKill = step.operation.isMapped ? undefined : await explainByKill(state, guilty, experiments)
   if (ofKill) return ofKill
   if (step.entries.length > 0) return {...tested, culprit: culprit('directory-not-synced', step)}
   // An incomplete write is the cause only if its absence does no harm.
@@ -30,15 +31,21 @@ export async function explainPowerLoss(failure: Failure, probe: Probe): Promise<
 }
 
 /** If a kill can leave the file in the same condition, an fsync would not be enough, so the kill is reported. */
-async function explainByKill(state: CrashState, guilty: LostStep, probe: Probe): Promise<Hypothesis | undefined> {
+async function explainByKill(
+  state: CrashState,
+  guilty: LostStep,
+  experiments: Experiments,
+): Promise<Hypothesis | undefined> {
+  const {probe} = experiments
   const [{timeline}, {node, step}] = [state, guilty]
   const [{violation}] = (await probe(state)).failures
   const emptied = step.entries.length > 0 ? undefined : emptiedBefore(timeline.disk(node), step)
   const kills = [...(emptied ? [killAt(timeline, node, emptied.operation.endedMs)] : []), killBefore(timeline, guilty)]
   for (const kill of kills) {
     const [failure] = (await probe(kill)).failures
-    const found = failure?.violation.harm === violation.harm ? await explainKill(failure, probe) : undefined
-    if (!found) continue
+    const found = failure?.violation.harm === violation.harm ? await explainKill(failure, experiments) : undefined
+    // An unsynced write through a mapping is another bug, because no kill loses it.
+    if (!found || found.state.losses.size > 0) continue
     // Other writes of the site may still show a missing fsync.
     const isWholeSite = found.culprit.step === emptied || step.entries.length > 0
     return isWholeSite ? {...found, lost: {site: nameOfSite(step), isTorn: false}} : found

@@ -107,7 +107,7 @@ export class ClusterSubject implements Subject {
   async #supportedScripts(): Promise<TraceScript[]> {
     const {lab, hasOwnClient} = this.#cluster
     const {unsupported} = await this.#cluster.workloadAccess()
-    const placesReplicas = lab.has('partition-leaders') && (hasOwnClient || !unsupported['create-topics'])
+    const placesReplicas = lab.has('partition-leaders') && unsupported['create-topics'] === undefined
     return scriptsOf({unsupported, hasOwnClient, hasReplicationFactor: placesReplicas && this.promise.replicas > 1})
   }
 

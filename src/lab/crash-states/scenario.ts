@@ -51,8 +51,8 @@ export async function writeFew(session: Session): Promise<void> {
 /** A replay writes as many records as its source, so that it reaches the same operations. */
 export async function writeMany(session: Session, source?: ClusterTimeline): Promise<void> {
   session.phase('writes')
+  session.timeline.mainWrites = source?.mainWrites ?? (await writeWhileSitesAreNew(session))
   if (source) await session.write(source.mainWrites)
-  else session.timeline.mainWrites = await writeWhileSitesAreNew(session)
   await recordTerms(session)
   await session.write(BATCH, {writers: 3})
 }
