@@ -133,6 +133,7 @@ describe('package', () => {
         'dist/types/**',
         'dist/yaml.cjs',
         'dist/protojson.mjs',
+        ...readdirSync(join(projectRoot, 'java')).map(name => `java/${name}`),
         'native/SHA256SUMS',
         'native/build.sh',
         ...readdirSync(join(projectRoot, 'native')).flatMap(name => (/\.[ch]$/.test(name) ? `native/${name}` : [])),

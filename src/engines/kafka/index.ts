@@ -4,7 +4,7 @@ import {configure} from './configure.ts'
 import {contract} from './contract.ts'
 import {findKafka, installedReleases, KAFKA_VERSION, kafkaDefaults} from './find.ts'
 import {format} from './format.ts'
-import {javaArgs} from './jvm.ts'
+import {javaArgs, javaEnv} from './jvm.ts'
 import {LOGGING_FILES} from './logging.ts'
 import {membership} from './membership.ts'
 import {KafkaMonitor} from './monitor.ts'
@@ -33,14 +33,13 @@ export const kafkaDefinition: Definition<never> = {
   format: node => format(node, findKafka(node.options)),
   config: node => serverProperties(node, findKafka(node.options).version),
   files: () => LOGGING_FILES,
-  // Java opens a non-ASCII path only in a locale that defines its encoding.
-  env: ({configDir}): Record<string, string> =>
-    /[^\u0020-\u007e]/.test(configDir) && process.platform === 'linux' ? {LC_ALL: 'C.UTF-8'} : {},
+  env: ({configDir}) => javaEnv(configDir),
   command(node) {
     const install = findKafka(node.options)
     return [install.java, ...javaArgs(install, node)]
   },
   monitor: (node, process) => new KafkaMonitor(node, process),
+  loneRunner: async node => (await import('./lone/runner.ts')).loneRunner(node),
   maintenanceSettings: {
     'log.roll.ms': '1500',
     'log.initial.task.delay.ms': '500',

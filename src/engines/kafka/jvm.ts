@@ -14,11 +14,23 @@ const JVM_OPTIONS = [
   '-Xshare:auto',
 ] as const
 
-/** The arguments of `java` that run one node. */
-export function javaArgs(install: KafkaInstall, {configDir, configFile, options}: EngineNode): string[] {
+export function jvmOptions(install: KafkaInstall, {options}: EngineNode): string[] {
   return [
     ...(options.jvmOptions ?? JVM_OPTIONS),
     ...(install.hasArchive ? [`-XX:SharedArchiveFile=${install.archive}`] : []),
+  ]
+}
+
+/** Java opens a non-ASCII path only in a locale that defines its encoding. */
+export function javaEnv(...paths: string[]): Record<string, string> {
+  return /[^\u0020-\u007e]/.test(paths.join('')) && process.platform === 'linux' ? {LC_ALL: 'C.UTF-8'} : {}
+}
+
+/** The arguments of `java` that run one node. */
+export function javaArgs(install: KafkaInstall, node: EngineNode): string[] {
+  const {configDir, configFile} = node
+  return [
+    ...jvmOptions(install, node),
     ...loggingOptions(configDir, readdirSync(install.jars)),
     '-cp',
     join(install.jars, '*'),

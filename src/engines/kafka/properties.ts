@@ -73,11 +73,13 @@ function quickTiming(properties: Record<string, string>): Record<string, string>
   return 'broker.heartbeat.interval.ms' in properties ? withoutSession : QUICK
 }
 
-/**
- * `server.properties` of one node. Later lines win: its identity and peers, then quick and small defaults, then the
- * user's settings.
- */
+/** `server.properties` of one node. */
 export function serverProperties(node: EngineNode, release: string): string {
+  return propertiesText(propertiesOf(node, release))
+}
+
+/** Later lines win: the node's identity and peers, then quick and small defaults, then the user's settings. */
+export function propertiesOf(node: EngineNode, release: string): Record<string, string> {
   const {settings, members} = node
   const listeners = ({client, peer}: Addresses): string =>
     node.roles.map(role => (role === 'broker' ? `PLAINTEXT://${client}` : `CONTROLLER://${peer}`)).join(',')
@@ -128,7 +130,11 @@ export function serverProperties(node: EngineNode, release: string): string {
     all['advertised.listeners'] = all['advertised.listeners'].replace(/,?CONTROLLER:[^,]*/, '')
     if (all['advertised.listeners'] === '') delete all['advertised.listeners']
   }
-  return Object.entries(all)
+  return all
+}
+
+export function propertiesText(properties: Record<string, string>): string {
+  return Object.entries(properties)
     .map(([key, value]) => `${key}=${escaped(value)}\n`)
     .join('')
 }

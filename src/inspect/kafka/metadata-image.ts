@@ -19,7 +19,7 @@ export class MetadataImage {
   readonly topicIds = new Map<string, string>()
   readonly deletedIds = new Set<string>()
   readonly #assignments = new Map<string, Assignment>()
-  readonly #compacted = new Set<string>()
+  readonly #settings = new Map<string, string[]>()
   #compactsByDefault = false
 
   assignment(topic: string, partition: number): Assignment | undefined {
@@ -29,7 +29,12 @@ export class MetadataImage {
 
   /** Was compaction enabled at any time? A default in `server.properties` is not visible here. */
   wasCompacted(topic: string): boolean {
-    return this.#compactsByDefault || this.#compacted.has(topic)
+    return this.#compactsByDefault || this.valuesOf(topic, 'cleanup.policy').some(value => value.includes('compact'))
+  }
+
+  /** The values that a setting of the topic has had since the snapshot. */
+  valuesOf(topic: string, name: string): readonly string[] {
+    return this.#settings.get(`${topic} ${name}`) ?? []
   }
 
   apply({type, fields}: DecodedRecord): void {
@@ -46,9 +51,10 @@ export class MetadataImage {
       })
     } else if (type === 'ConfigRecord') {
       const {name, resourceName, value} = fields as ConfigRecord
-      if (!value?.includes('compact')) return
-      if (name === 'cleanup.policy') this.#compacted.add(resourceName)
-      if (name === 'log.cleanup.policy') this.#compactsByDefault = true
+      if (!value) return
+      const values = this.valuesOf(resourceName, name)
+      if (!values.includes(value)) this.#settings.set(`${resourceName} ${name}`, [...values, value])
+      if (name === 'log.cleanup.policy' && value.includes('compact')) this.#compactsByDefault = true
     }
   }
 }

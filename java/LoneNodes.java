@@ -1,0 +1,246 @@
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.lang.reflect.Proxy;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import kafka.server.KafkaConfig;
+import kafka.server.KafkaRaftServer;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.utils.Time;
+
+/**
+ * Runs Kafka nodes for src/engines/kafka/lone, several at a time. Run build.sh after a change.
+ *
+ * <p>It reads the lines "ID start PROPERTIES_IN_BASE64" and "ID stop", and writes lines "ID EVENT TEXT". The events are
+ * described in shared-jvm.ts. It halts when its input ends.
+ */
+public final class LoneNodes {
+  private static final OutputStream EVENTS = new FileOutputStream(FileDescriptor.out);
+  /** Logging and Kafka's exit procedures are global, so the calling thread tells which node they concern. */
+  private static final ThreadLocal<Node> CURRENT = new InheritableThreadLocal<>();
+
+  public static void main(String[] args) {
+    try {
+      serve();
+    } catch (Throwable error) {
+      error.printStackTrace();
+    } finally {
+      Runtime.getRuntime().halt(0);
+    }
+  }
+
+  private static void serve() throws Exception {
+    System.setOut(new PrintStream(new Output(), false, UTF_8));
+    interceptExits();
+    // Fails now if this release has other entry points.
+    KafkaRaftServer.class.getConstructor(KafkaConfig.class, Time.class);
+    KafkaConfig.class.getMethod("fromProps", Properties.class, boolean.class);
+    send("0", "ready", "");
+    Map<String, Node> nodes = new HashMap<>();
+    BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+    for (String line; (line = input.readLine()) != null; ) {
+      String[] words = line.split(" ");
+      if (words[1].equals("start")) {
+        Properties properties = new Properties();
+        properties.load(new ByteArrayInputStream(Base64.getDecoder().decode(words[2])));
+        Node node = new Node(words[0], properties);
+        nodes.put(node.id, node);
+        node.starter.start();
+      } else {
+        new Thread(nodes.remove(words[0])::stop).start();
+      }
+    }
+  }
+
+  private static synchronized void send(String id, String event, String text) {
+    try {
+      EVENTS.write((id + " " + event + " " + text + "\n").getBytes(UTF_8));
+    } catch (IOException parentHasDied) {
+      Runtime.getRuntime().halt(0);
+    }
+  }
+
+  /** The package of Exit depends on the release. */
+  private static void interceptExits() throws ReflectiveOperationException {
+    Class<?> exit;
+    try {
+      exit = Class.forName("org.apache.kafka.common.utils.internals.Exit");
+    } catch (ClassNotFoundException older) {
+      exit = Class.forName("org.apache.kafka.common.utils.Exit");
+    }
+    Class<?> type = Class.forName(exit.getName() + "$Procedure");
+    Object procedure = Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> {
+      Node node = CURRENT.get();
+      if (node == null) Runtime.getRuntime().halt(1);
+      send(node.id, "exit", args[0].toString());
+      throw new IllegalStateException("The node has exited.");
+    });
+    for (String setter : List.of("setExitProcedure", "setHaltProcedure")) exit.getMethod(setter, type).invoke(null, procedure);
+  }
+
+  private static final class Node {
+    final String id;
+    final Thread starter;
+    private final Properties properties;
+    private final ThreadGroup threads;
+    private final SkippingTime time = new SkippingTime();
+    private volatile KafkaRaftServer server;
+    private volatile boolean isRegistering;
+    private volatile boolean isStopping;
+
+    Node(String id, Properties properties) {
+      this.id = id;
+      this.properties = properties;
+      threads = new ThreadGroup(id);
+      starter = new Thread(threads, this::start);
+    }
+
+    private void start() {
+      CURRENT.set(this);
+      KafkaConfig config = null;
+      try {
+        config = KafkaConfig.fromProps(properties, false);
+        server = new KafkaRaftServer(config, time);
+        server.startup();
+        send(id, "started", "");
+      } catch (Throwable error) {
+        error.printStackTrace(System.out);
+        // kafka.Kafka exits with this code.
+        send(id, config == null || error instanceof LinkageError ? "misconfigured" : "exit", "1");
+      }
+    }
+
+    /**
+     * A new controller grants each broker a session, and refuses this node's registration until its old one has expired.
+     * The shorter skips bring forward the periodic task that fences the other brokers.
+     */
+    void log(String line) {
+      if (isStopping) return;
+      long sessionMs = Long.parseLong(properties.getProperty("broker.session.timeout.ms"));
+      if (line.contains("Performing controller activation")) {
+        time.skip(sessionMs);
+        isRegistering = true;
+      }
+      if (isRegistering) time.skip(sessionMs / 8);
+      if (line.contains("Successfully registered broker")) isRegistering = false;
+      send(id, "log", line);
+    }
+
+    void stop() {
+      CURRENT.set(this);
+      isStopping = true;
+      try {
+        starter.interrupt();
+        starter.join();
+        // The shutdown would wait up to 200 ms for each of these.
+        for (Thread thread : liveThreads()) if (thread.getName().matches("(?i).*expiration-?reaper.*")) thread.interrupt();
+        if (server != null) server.shutdown();
+        joinThreads();
+        requireUnlocked();
+        send(id, "stopped", "");
+      } catch (Throwable error) {
+        error.printStackTrace(System.out);
+        send(id, "leaked", "");
+      }
+    }
+
+    private Thread[] liveThreads() {
+      Thread[] all = new Thread[threads.activeCount() + 16];
+      return Arrays.copyOf(all, threads.enumerate(all));
+    }
+
+    private void joinThreads() throws InterruptedException {
+      for (Thread thread : liveThreads()) {
+        // These pools belong to the JVM, although one node has started them.
+        if (thread.getName().matches("(metrics-meter-tick|ForkJoinPool|CompletableFuture).*")) continue;
+        thread.join(2_000);
+        if (thread.isAlive()) throw new IllegalStateException(thread.getName());
+      }
+    }
+
+    /** A start that fails may leave the directory locked, which would fail the next one. */
+    private void requireUnlocked() throws IOException {
+      Path lock = Path.of(properties.getProperty("log.dirs"), ".lock");
+      if (!Files.exists(lock)) return;
+      try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.WRITE)) {
+        channel.tryLock();
+      }
+    }
+  }
+
+  /** Only the monotonic clock skips. Retention and the timestamps of records use the wall clock. */
+  private static final class SkippingTime implements Time {
+    private final AtomicLong skippedNs = new AtomicLong();
+
+    void skip(long ms) {
+      skippedNs.addAndGet(ms * 1_000_000);
+    }
+
+    public long nanoseconds() {
+      return System.nanoTime() + skippedNs.get();
+    }
+
+    public long milliseconds() {
+      return System.currentTimeMillis();
+    }
+
+    public void sleep(long ms) {
+      Time.SYSTEM.sleep(ms);
+    }
+
+    public void waitObject(Object monitor, Supplier<Boolean> condition, long deadlineMs) throws InterruptedException {
+      synchronized (monitor) {
+        while (!condition.get()) {
+          long leftMs = deadlineMs - milliseconds();
+          if (leftMs <= 0) throw new TimeoutException();
+          monitor.wait(leftMs);
+        }
+      }
+    }
+  }
+
+  /** Passes each line to the node whose thread has written it. */
+  private static final class Output extends OutputStream {
+    private final ThreadLocal<ByteArrayOutputStream> unfinished = ThreadLocal.withInitial(ByteArrayOutputStream::new);
+
+    @Override
+    public void write(int value) {
+      write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int from, int length) {
+      Node node = CURRENT.get();
+      if (node == null) return;
+      ByteArrayOutputStream line = unfinished.get();
+      int end = from + length;
+      for (int at = from; at < end; at++) {
+        if (bytes[at] != '\n') continue;
+        line.write(bytes, from, at - from);
+        node.log(line.toString(UTF_8));
+        line.reset();
+        from = at + 1;
+      }
+      line.write(bytes, from, end - from);
+    }
+  }
+}

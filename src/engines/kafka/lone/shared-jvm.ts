@@ -1,0 +1,130 @@
+// The JVM in which the lone nodes of one process run. Its program is java/LoneNodes.java.
+import {Buffer} from 'node:buffer'
+import {type ChildProcess, spawn} from 'node:child_process'
+import {createInterface} from 'node:readline'
+import type {Readable, Writable} from 'node:stream'
+import {given} from '../../../io/node/given-time.ts'
+import {GUARD_DISMISSED, guarded} from '../../../io/node/guarded.ts'
+
+const READY_MS = 30_000
+const STOP_MS = 5_000
+/** Kafka does not release everything at a shutdown, and least after a failed start. */
+const REPLACED_AFTER = {starts: 500, exits: 50}
+
+export interface JvmCommand {
+  command: string
+  args: readonly string[]
+  env?: Record<string, string>
+}
+
+/**
+ * `log`: a line of the node's output. `started`: its startup has returned. `exit`: it would have ended its process,
+ * with the code in `text`. `misconfigured`: Kafka rejects the properties. `lost`: the JVM has died, perhaps because of
+ * another node.
+ */
+export interface NodeEvent {
+  event: 'log' | 'started' | 'exit' | 'misconfigured' | 'lost'
+  text: string
+}
+
+/** Resolves when nothing uses the node's directory or ports any more. */
+type Stop = () => Promise<void>
+
+/** Replaces its process when necessary, and never has two, which bounds the memory. */
+export class SharedJvm {
+  readonly #command: JvmCommand
+  #process: JvmProcess
+  #isClosed = false
+
+  constructor(command: JvmCommand) {
+    this.#command = command
+    this.#process = new JvmProcess(command)
+  }
+
+  /** False: the program does not run with this Java or this Kafka. */
+  isUsable(): Promise<boolean> {
+    return this.#process.ready
+  }
+
+  /** Undefined: no JVM runs. */
+  async start(properties: string, listener: (event: NodeEvent) => void): Promise<Stop | undefined> {
+    for (;;) {
+      const current = this.#process
+      if (!(await current.ready) || this.#isClosed) return undefined
+      if (current.acceptsNodes) return current.start(properties, listener)
+      await current.ended
+      if (this.#process === current && !this.#isClosed) this.#process = new JvmProcess(this.#command)
+    }
+  }
+
+  close(): Promise<void> {
+    this.#isClosed = true
+    return this.#process.kill()
+  }
+}
+
+class JvmProcess {
+  readonly ready: Promise<boolean>
+  readonly ended: Promise<void>
+  /** Once this is false, the process is killed as soon as its other nodes have stopped. */
+  acceptsNodes = true
+  readonly #child: ChildProcess
+  /** By the number of the start. 0 is the JVM itself. */
+  readonly #listeners = new Map<number, (event: string, text: string) => void>()
+  #starts = 0
+  #exits = 0
+
+  constructor(command: JvmCommand) {
+    const env = {...process.env, ...command.env}
+    // Detached, so that Ctrl-C does not end it while its parent still waits for a result.
+    this.#child = spawn(...guarded(command), {stdio: ['pipe', 'pipe', 'ignore', 'pipe'], env, detached: true})
+    const [input, guard] = [this.#child.stdin, this.#child.stdio[3]] as Writable[]
+    for (const pipe of [input, guard]) pipe.on('error', () => undefined)
+    createInterface({input: this.#child.stdout as Readable}).on('line', line => {
+      const [, id, event, text] = /^(\d+) (\w+) (.*)$/s.exec(line) ?? []
+      this.#listeners.get(Number(id))?.(event, text)
+    })
+    this.ended = new Promise(resolve => this.#child.once('exit', resolve).once('error', resolve)).then(() => {
+      this.acceptsNodes = false
+      guard.end(GUARD_DISMISSED)
+      for (const listener of this.#listeners.values()) listener('lost', '')
+    })
+    this.ready = this.#awaits(0, 'ready', READY_MS)
+  }
+
+  start(properties: string, listener: (event: NodeEvent) => void): Stop {
+    const id = ++this.#starts
+    if (id >= REPLACED_AFTER.starts) this.acceptsNodes = false
+    this.#listeners.set(id, (event, text) => {
+      if (event === 'exit' && ++this.#exits >= REPLACED_AFTER.exits) this.acceptsNodes = false
+      listener({event, text} as NodeEvent)
+    })
+    this.#child.stdin?.write(`${id} start ${Buffer.from(properties).toString('base64')}\n`)
+    return async () => {
+      if (this.#child.exitCode !== null || this.#child.signalCode !== null) return
+      this.#child.stdin?.write(`${id} stop\n`)
+      if (!(await this.#awaits(id, 'stopped', STOP_MS))) await this.ended
+    }
+  }
+
+  kill(): Promise<void> {
+    this.#child.kill('SIGKILL')
+    return this.ended
+  }
+
+  /** `stopped`: the node's threads have ended and its directory is unlocked. `leaked`: they have not, or it is not. */
+  async #awaits(id: number, wanted: 'ready' | 'stopped', withinMs: number): Promise<boolean> {
+    const hasCome = await new Promise<boolean>(resolve => {
+      const cancel = given.after(withinMs, () => resolve(false))
+      this.#listeners.set(id, event => {
+        if (![wanted, 'leaked', 'lost'].includes(event)) return
+        cancel()
+        resolve(event === wanted)
+      })
+    })
+    this.#listeners.delete(id)
+    this.acceptsNodes &&= hasCome
+    if (!this.acceptsNodes && this.#listeners.size === 0) void this.kill()
+    return hasCome
+  }
+}
