@@ -9,19 +9,28 @@ const all = readdirSync(folder)
   .filter(f => f.startsWith('bench-'))
   .map(f => f.slice('bench-'.length).replace(/\.mjs$/, ''))
   .sort()
+/** Each of these gives a list of texts. All other flags take a number: `--kills=2`, `--kills 2`. */
+const TEXT_FLAGS = ['engines', 'set', 'old', 'user', 'keep']
 const words = process.argv.slice(2)
-const names = words.filter((word, i) => !word.startsWith('--') && !/^--[a-z]+$/.test(words[i - 1] ?? ''))
-/** `--kills=2`, `--kills 2`: numbers for the benchmarks that take them. */
+const names = []
 const flags = {}
-for (const [, name, value] of words.join(' ').matchAll(/--([a-z]+)[= ]([\d.]+)/g)) flags[name] = Number(value)
-const malformed = /--(?![a-z]+[= ]\d+(\.\d+)?( |$))\S*/.exec(words.join(' '))?.[0]
+let malformed
+while (words.length > 0) {
+  const word = words.shift()
+  const [, name, value = name && words.shift()] = /^--([^=]*)(?:=(.*))?$/s.exec(word) ?? []
+  if (name === undefined) names.push(word)
+  else if (TEXT_FLAGS.includes(name) && value) flags[name] = [...(flags[name] ?? []), value]
+  else if (/^\d+(\.\d+)?$/.test(value ?? '')) flags[name] = Number(value)
+  else
+    malformed ??= `${word}: ${TEXT_FLAGS.includes(name) ? 'a value is missing' : 'a flag takes a number, as in --runs=3'}`
+}
 const unknown = names.find(name => !all.includes(name))
 
 if (unknown !== undefined) {
   process.stderr.write(`No benchmark "${unknown}". There are: ${all.join(' ')}\n`)
   process.exitCode = 2
 } else if (malformed !== undefined) {
-  process.stderr.write(`${malformed}: a flag takes a number, as in --runs=3\n`)
+  process.stderr.write(`${malformed}\n`)
   process.exitCode = 2
 } else {
   process.exitCode = setUp()

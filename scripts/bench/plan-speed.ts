@@ -1,0 +1,29 @@
+// `plan-speed SHAPE STEPS`, with --expose-gc: the CPU time and memory for modelling and planning a trace, as JSON.
+import {FullPlan} from '../../src/crash/plan/plan.ts'
+import type {Series} from '../../src/crash/plan/task.ts'
+import {SHAPES, SyntheticTimeline} from './synthetic-trace.ts'
+
+const WARM_UP_STEPS = 5_000
+const [shape, steps] = [SHAPES[process.argv[2] as keyof typeof SHAPES], Number(process.argv[3])]
+
+function plan(length: number): Series[] {
+  const timeline = new SyntheticTimeline(shape, length)
+  for (const disk of timeline.disks.values()) disk.compact()
+  const all = new FullPlan({replicas: 1, powerLoss: 'all-nodes', fileSystem: 'ext4'}).seriesOf(timeline)
+  for (const series of all) if (series.covers) series.tasks.next()
+  return all
+}
+
+function usedMegabytes(): number {
+  // Buffers are freed one collection later.
+  for (let times = 0; times < 2; times++) globalThis.gc?.()
+  const {heapUsed, arrayBuffers} = process.memoryUsage()
+  return (heapUsed + arrayBuffers) / 2 ** 20
+}
+
+plan(WARM_UP_STEPS)
+const before = {megabytes: usedMegabytes(), cpu: process.cpuUsage()}
+const series = plan(steps)
+const {user, system} = process.cpuUsage(before.cpu)
+const megabytes = usedMegabytes() - before.megabytes
+process.stdout.write(JSON.stringify({ms: (user + system) / 1_000, megabytes, series: series.length}))
