@@ -47,8 +47,8 @@ export interface ExpectedFinding {
   after?: CrashSelector
 }
 
-/** `unknown`: a state was tried, but its check gave no verdict. */
-export type FaultCoverage = 'passed' | 'failed' | 'unknown' | 'not tried'
+/** `unknown`: a state was tried, but its check gave no verdict. `screened`: it has passed on a lone node only. */
+export type FaultCoverage = 'passed' | 'screened' | 'failed' | 'unknown' | 'not tried'
 
 export interface SiteCoverage {
   call: string
@@ -58,7 +58,11 @@ export interface SiteCoverage {
 }
 
 export interface CrashCoverage {
+  /** The states that were checked on the whole cluster, and those on the crashed node alone. */
   states: number
+  screened?: number
+  /** The scripts that were not traced, so that their sites are not listed. */
+  untraced?: string[]
   sites: SiteCoverage[]
   /** The number of sites at which a kill and, where it applies, a power loss have passed or failed. */
   covered: number
@@ -95,6 +99,8 @@ export interface CrashFinding {
   fileSystems?: FileSystemModel[]
   /** How often its state was tried, and how often it failed. */
   repeats?: {tried: number; failed: number}
+  /** Only a lone node shows it, and the cluster does not. */
+  isRepaired?: true
   /** The id of the entry in docs/findings.md that it matches. */
   known?: string
   /** Relative to the run folder. It has `report.md`, `start.sh`, and for each node its disk `nN` and `nN.log`. */

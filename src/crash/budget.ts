@@ -2,7 +2,7 @@
 import type {CrashSelector} from '../contracts/crash-search.ts'
 
 /** Without a limit from the user, a search takes as long as so many checks, within these bounds. */
-const USUAL = {checks: 100, checksIfSelected: 25, minMs: 100_000, maxMs: 500_000}
+const USUAL = {checks: 100, checksIfSelected: 25, minMs: 100_000, maxMs: 300_000}
 /** It goes on for up to this long while a site is not covered or a failure is not diagnosed. */
 const DEFAULT_LIMIT_MS = 900_000
 /** Relative to the time that covering the sites has taken: what other faults and contexts get at least. */
@@ -11,15 +11,47 @@ const WARNING_SHARE = 0.15
 /** A diagnosis may exceed the time limit by this share of it. */
 const OVERTIME_SHARE = 0.25
 const CHECKS_PER_DIAGNOSIS = 14
+/** The cluster checks every site that was only screened, if the search then takes at most this long. */
+const AFFORDABLE_MS = 300_000
+
+/** The times of one kind of work. */
+class Timings {
+  firstMs: number | undefined
+  readonly #now: () => number
+  #count = 0
+  #totalMs = 0
+
+  constructor(now: () => number) {
+    this.#now = now
+  }
+
+  get averageMs(): number {
+    return this.#totalMs / Math.max(1, this.#count)
+  }
+
+  add(ms: number): void {
+    this.firstMs ??= ms
+    this.#count++
+    this.#totalMs += ms
+  }
+
+  async time<T>(work: () => Promise<T>): Promise<T> {
+    const beganMs = this.#now()
+    const result = await work()
+    this.add(this.#now() - beganMs)
+    return result
+  }
+}
 
 export class Budget {
+  readonly traces: Timings
+  readonly screens: Timings
+  readonly checks: Timings
   readonly limitMs: number
   readonly #isTyped: boolean
   readonly #usualChecks: number
   readonly #now: () => number
   readonly #beganMs: number
-  #firstCheckMs: number | undefined
-  #checks = {count: 0, ms: 0}
   #coveredAfterMs: number | undefined
 
   /** `spentMs`: what the first trace has taken. */
@@ -29,24 +61,27 @@ export class Budget {
     this.#usualChecks = only ? USUAL.checksIfSelected : USUAL.checks
     this.#now = now
     this.#beganMs = now() - spentMs
+    this.traces = new Timings(now)
+    this.screens = new Timings(now)
+    this.checks = new Timings(now)
+    this.traces.add(spentMs)
   }
 
   get elapsedMs(): number {
     return this.#now() - this.#beganMs
   }
 
-  /** The average time of one check. */
-  get checkMs(): number {
-    return this.#checks.ms / Math.max(1, this.#checks.count)
+  /** The time for work that a pass does not need. */
+  get leftMs(): number {
+    return this.#targetMs - this.elapsedMs
   }
 
-  async timeCheck<T>(check: () => Promise<T>): Promise<T> {
-    const beganMs = this.#now()
-    const result = await check()
-    const ms = this.#now() - beganMs
-    this.#firstCheckMs ??= ms
-    this.#checks = {count: this.#checks.count + 1, ms: this.#checks.ms + ms}
-    return result
+  get coveredAfterMs(): number | undefined {
+    return this.#coveredAfterMs
+  }
+
+  canAfford(ms: number): boolean {
+    return this.elapsedMs + ms <= (this.#isTyped ? this.limitMs / 2 : AFFORDABLE_MS)
   }
 
   sitesAreCovered(): void {
@@ -55,7 +90,7 @@ export class Budget {
 
   /** Which tasks may begin now. `warnings`: those come first. `required`: only those that a pass needs. */
   get period(): 'any' | 'warnings' | 'required' | 'over' {
-    const endMs = this.elapsedMs + this.checkMs
+    const endMs = this.elapsedMs + this.checks.averageMs
     if (endMs > this.limitMs) return 'over'
     const targetMs = this.#targetMs
     if (endMs > targetMs) return 'required'
@@ -64,17 +99,17 @@ export class Budget {
 
   /** Is the time that is left needed for so many diagnoses? They get at most half of the limit. */
   isNeededFor(diagnoses: number): boolean {
-    const neededMs = Math.min(diagnoses * CHECKS_PER_DIAGNOSIS * this.checkMs, this.limitMs / 2)
+    const neededMs = Math.min(diagnoses * CHECKS_PER_DIAGNOSIS * this.checks.averageMs, this.limitMs / 2)
     return this.elapsedMs + neededMs > this.limitMs
   }
 
   get canDiagnose(): boolean {
-    return this.elapsedMs + this.checkMs < this.limitMs * (1 + OVERTIME_SHARE)
+    return this.elapsedMs + this.checks.averageMs < this.limitMs * (1 + OVERTIME_SHARE)
   }
 
   get #targetMs(): number {
     if (this.#isTyped) return this.limitMs
-    const usualMs = Math.min(Math.max(this.#usualChecks * (this.#firstCheckMs ?? 0), USUAL.minMs), USUAL.maxMs)
-    return Math.min(this.limitMs, Math.max(usualMs, (1 + FURTHER_SHARE) * (this.#coveredAfterMs ?? 0)))
+    const usualMs = Math.min(Math.max(this.#usualChecks * (this.checks.firstMs ?? 0), USUAL.minMs), USUAL.maxMs)
+    return Math.min(this.limitMs, Math.max(usualMs, (1 + FURTHER_SHARE) * (this.#coveredAfterMs ?? this.elapsedMs)))
   }
 }

@@ -1,11 +1,15 @@
 // What the workers of one search share.
+
 import {Budget} from './budget.ts'
 import {Coverage} from './check/coverage.ts'
 import type {Culprit} from './diagnosis/causes.ts'
 import {Findings} from './finding/findings.ts'
 import {type Selection, selects} from './plan/plan.ts'
 import {SharedProgress} from './plan/queue.ts'
+import {Scripts} from './plan/scripts.ts'
 import type {PlanOptions} from './plan/task.ts'
+import type {LocalDamage} from './screen/screen.ts'
+import type {TraceScript} from './subject.ts'
 
 export interface SearchOptions extends PlanOptions, Selection {
   signal: AbortSignal
@@ -13,6 +17,8 @@ export interface SearchOptions extends PlanOptions, Selection {
   forMs?: number
   /** The first bug ends the search. */
   failFast?: boolean
+  /** Those that follow the first trace. */
+  scripts?: readonly TraceScript[]
 }
 
 export class SearchState {
@@ -20,7 +26,12 @@ export class SearchState {
   readonly budget: Budget
   readonly findings: Findings
   readonly coverage = new Coverage(cell => selects(this.options.only ?? {}, cell))
-  readonly progress = new SharedProgress()
+  readonly scripts: Scripts
+  readonly progress: {full: SharedProgress; screen: SharedProgress}
+  /** What the screen has found, by cause. */
+  readonly localDamage = new Map<string, LocalDamage>()
+  /** What went wrong on a lone node, and not in the cluster. */
+  readonly unconfirmed: string[] = []
   /** The suspicious patterns that were tried. */
   readonly suspicions = new Map<string, Culprit>()
   /** The diagnoses that are running, by symptom. */
@@ -30,9 +41,10 @@ export class SearchState {
   readonly skippedWorkloads = new Set<string>()
   readonly counts = {
     states: 0,
+    screened: 0,
     /** Tasks that had a new state to check. */
     tasks: 0,
-    /** States that timed out once, and not when they were repeated. */
+    /** States that timed out or gave no verdict once, and passed when they were repeated. */
     slow: 0,
     /** Recoveries that were wanted for a second crash, by whether their trace rebuilt the disks. */
     exactRecoveries: 0,
@@ -48,6 +60,14 @@ export class SearchState {
     this.options = options
     this.budget = new Budget(options, spentMs, now)
     this.findings = new Findings(options.fileSystem, options.only)
+    this.scripts = new Scripts(options.scripts)
+    const full = new SharedProgress()
+    this.progress = {full, screen: new SharedProgress(full)}
+  }
+
+  /** Nothing is left that a pass needs. */
+  get isCovered(): boolean {
+    return this.scripts.pending === 0 && this.coverage.missing === 0
   }
 
   get endsAtFirstBug(): boolean {

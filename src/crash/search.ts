@@ -12,11 +12,11 @@ import {count} from '../judge/words.ts'
 import {FindingReporter, type ReporterOptions} from './finding/reporter.ts'
 import type {TitledJudgement} from './finding/verdict.ts'
 import {nameOfSite} from './model/power-loss.ts'
-import {occurrencesOf} from './plan/regression.ts'
+import {occurrencesOf, scriptsFor} from './plan/regression.ts'
 import {type SearchOptions, SearchState} from './search-state.ts'
 import {type Subject, Untraceable} from './subject.ts'
 import {coverageOf, describeCoverage, judgeCoverage, notesOf} from './summary.ts'
-import type {Timeline} from './trace/timeline.ts'
+import {MAIN_SCRIPT, type Timeline} from './trace/timeline.ts'
 import {Worker} from './worker.ts'
 
 /** The run that a search is part of: the user's choices, and where its results go. */
@@ -47,7 +47,9 @@ const RECOVERS = 'the program recovers from each crash state'
 const TRACE_MS = 300_000
 const PROGRESS_MS = {terminal: 1_000, pipe: 30_000}
 const JOB_BYTES = 2 ** 31
-const JOBS_PER_CPU_MAX = 3
+const JOBS_PER_CPU_MAX = 2
+/** Each worker has a supervisor and traces of its own, and more would take chronik's memory beyond 1 GB. */
+const JOBS_MAX = 6
 /** The CPU use of an average recovery, relative to the first one, which has the most data. */
 const AVERAGE_LOAD = 0.6
 
@@ -71,12 +73,23 @@ export class CrashSearch {
   }
 
   async check(only?: CrashSelector): Promise<void> {
-    await this.trace()
+    const [script] = (only && scriptsFor(only)) ?? []
+    this.#first ??= this.#traceFirst(script)
     const first = await this.#first
     if (!first) return
     const {signal, forMs, shard, failFast, emit} = this.#host
+    const scripts = script === undefined ? first.subject.scripts : []
     const fileSystem = only?.finding?.fileSystem ?? this.#host.fileSystem ?? DEFAULT_FILE_SYSTEM
-    const options = {...first.subject.promise, signal, forMs, shard, failFast, only, fileSystem}
+    const options = {
+      ...first.subject.promise,
+      signal,
+      forMs,
+      shard,
+      failFast,
+      only,
+      fileSystem,
+      scripts,
+    }
     const search = new SearchState(options, this.#traceMs)
     const reporter = new FindingReporter(search.findings, this.#host)
     emit({say: 'extend', ms: 2 * search.budget.limitMs + TRACE_MS})
@@ -97,13 +110,13 @@ export class CrashSearch {
     if (!signal.aborted) this.#conclude(search)
   }
 
-  async #traceFirst(): Promise<Traced | undefined> {
+  async #traceFirst(script?: string): Promise<Traced | undefined> {
     const {judged, note, emit} = this.#host
     emit({say: 'extend', ms: TRACE_MS})
     const beganMs = performance.now()
     try {
       const subject = await this.#newSubject()
-      const timeline = await subject.trace()
+      const timeline = await subject.trace(script)
       this.#traceMs = performance.now() - beganMs
       const steps = [...timeline.disks.values()].flatMap(disk => disk.steps)
       const used = new Set(steps.map(step => timeline.phaseOf(step)))
@@ -127,15 +140,18 @@ export class CrashSearch {
 
   async #runWorkers(first: Traced, search: SearchState): Promise<void> {
     const {only} = search.options
-    const worker = new Worker(first.subject, await this.#traceFor(first, only), search)
+    const [worker, timeline] = [new Worker(first.subject, search), await this.#traceFor(first, only)]
     const before = {ms: given.now(), cpuMs: given.ranMs}
-    await worker.tryCleanRestart()
+    await worker.begin(timeline)
     const busyCpus = (given.ranMs - before.cpuMs) / (given.now() - before.ms)
-    const {limitMs, checkMs} = search.budget
-    search.workers = only?.finding
-      ? 1
-      : (this.#host.jobs ?? (only || limitMs < 4 * this.#traceMs ? 1 : defaultJobs(checkMs, busyCpus)))
-    const others = Array.from({length: search.workers - 1}, () => this.#help(search))
+    const {limitMs, checks} = search.budget
+    search.workers =
+      only?.finding || only?.script
+        ? 1
+        : (this.#host.jobs ?? (only || limitMs < 4 * this.#traceMs ? 1 : defaultJobs(checks.averageMs, busyCpus)))
+    const others = Array.from({length: search.workers - 1}, async () =>
+      new Worker(await this.#newSubject(), search).run(),
+    )
     const stop = (error: unknown): never => {
       search.isStopped = true
       throw error
@@ -145,20 +161,13 @@ export class CrashSearch {
   }
 
   /** Background work can be missing from one trace by chance, which must not pass for a fix. */
-  async #traceFor({subject, timeline}: Traced, only: CrashSelector | undefined): Promise<Timeline> {
+  async #traceFor({subject, timeline: first}: Traced, only: CrashSelector | undefined): Promise<Timeline> {
+    const [script = MAIN_SCRIPT] = (only && scriptsFor(only)) ?? []
+    const timeline = first.script === script ? first : await subject.trace(script)
     if (!only?.finding || only.finding.after || occurrencesOf(timeline, only).length > 0) return timeline
-    const second = await subject.trace()
+    const second = await subject.trace(script)
     if (occurrencesOf(second, only).length === 0) this.notes.push(`Two traces had no ${only.call} of ${only.file}.`)
     return second
-  }
-
-  /** One more worker. If its subject cannot be traced, the others do its work. */
-  async #help(search: SearchState): Promise<void> {
-    const subject = await this.#newSubject()
-    const timeline = await subject
-      .trace()
-      .catch(error => (error instanceof Untraceable ? undefined : Promise.reject(error)))
-    if (timeline && !search.isOver && search.budget.period !== 'over') await new Worker(subject, timeline, search).run()
   }
 
   #showProgress(search: SearchState, reporter: FindingReporter): () => void {
@@ -185,12 +194,16 @@ export class CrashSearch {
     const tookMs = budget.elapsedMs - this.#traceMs
     const summary = `${describeCoverage(coverageOf(search))} in ${Math.round(tookMs / 1_000)} s`
     time('crashStateMs', tookMs / counts.states)
+    if (budget.coveredAfterMs !== undefined) time('allSitesMs', budget.coveredAfterMs)
     const hasFailed = findings.all.some(finding => !findings.whyWarning(finding))
     if (!hasFailed || search.unknown.length > 0) judged(RECOVERS, judgeCoverage(search))
     // The line of a step that fails shows no note.
     if (hasFailed) this.notes.push(`${summary}.`)
     else note(summary)
-    if (!options.only && !search.isOver) this.notes.push(...notesOf(search))
+    const {only} = options
+    if (only?.finding?.after && only.file && !hasFailed && counts.exactRecoveries === 0)
+      this.notes.push(`No recovery had an operation on ${only.file}, so no second crash was tried.`)
+    if (!only && !search.isOver) this.notes.push(...notesOf(search))
   }
 }
 
@@ -198,5 +211,5 @@ export class CrashSearch {
 function defaultJobs(checkMs: number, busyCpus: number): number {
   const allowed = cpusAllowed()
   const fitting = checkMs < 2_000 ? 2 * allowed : allowed / Math.max(AVERAGE_LOAD * busyCpus, 1 / JOBS_PER_CPU_MAX)
-  return Math.max(1, Math.min(Math.floor(fitting), 1 + Math.floor(freemem() / JOB_BYTES)))
+  return Math.max(1, Math.min(Math.round(fitting), JOBS_MAX, 1 + Math.floor(freemem() / JOB_BYTES)))
 }

@@ -1,12 +1,17 @@
 // What the search needs from the thing under test: a cluster, a single node or a command.
+
 import type {NodeId} from '../base/ids.ts'
 import type {Harm} from '../contracts/crash-search.ts'
+import type {LoneRecovery} from '../contracts/lone-node.ts'
+import type {Image} from './model/image.ts'
 import type {CrashState, Injection, Timeline} from './trace/timeline.ts'
 
 /** One instance of the program, with disks of its own. Its methods are called one at a time. */
 export interface Subject {
   readonly promise: Durability
   readonly program: Program
+  /** Absent: every state needs `check`. */
+  readonly alone?: LoneNodes
   /** What can be traced besides the main script. It is known after the first trace, and the same for all instances. */
   readonly scripts?: readonly TraceScript[]
   /** Runs the program from its first start to a clean stop, by default with the main script. Throws `Untraceable`. */
@@ -15,6 +20,11 @@ export interface Subject {
   check(state: CrashState, options: CheckOptions): Promise<Outcome>
   /** Repeats a run with a fault. Undefined: the run did not reach the operation, or its trace is not exact. */
   replay(injection: Injection): Promise<Replay | undefined>
+}
+
+export interface LoneNodes {
+  /** Starts one node on a disk of this timeline, without its peers, and reads it. */
+  recover(node: NodeId, disk: Image, timeline: Timeline): Promise<LoneRecovery>
 }
 
 /** A run that is traced separately, such as one workload. */
@@ -71,6 +81,8 @@ export interface Violation {
   workload?: string
   anomalies?: string[]
   nodes?: NodeId[]
+  /** Only the disks of those nodes can have caused it. */
+  isLocal?: boolean
   /** The ids of the acknowledged writes that are gone. */
   lost?: string[]
   /** The lines of the program's output that explain it. */

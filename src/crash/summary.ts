@@ -14,12 +14,21 @@ const SITES_MAX = 12
 /** A kill between an operation and its record makes one trace inexact, but hardly so many in a row. */
 const INEXACT_RECOVERIES_MAX = 5
 
-export function coverageOf({coverage, counts, budget, options, workers}: SearchState): CrashCoverage {
-  const {sites} = coverage
+export function coverageOf({coverage, counts, budget, options, workers, scripts}: SearchState): CrashCoverage {
+  const [{sites}, {traces, screens, checks}, {untraced}] = [coverage, budget, scripts]
   const covered = sites.filter(isCovered).length
-  const neededMs = Math.round(budget.elapsedMs + (coverage.missing * budget.checkMs) / workers)
-  const isPartial = covered < sites.length && coverage.missing > 0
-  return {states: counts.states, sites, covered, neededMs: isPartial ? neededMs : undefined, shard: options.shard}
+  const stateMs = (coverage.onlyScreened > 0 ? screens : checks).averageMs
+  const leftMs = coverage.missing * stateMs + scripts.pending * (traces.averageMs + checks.averageMs)
+  const isPartial = (covered < sites.length && coverage.missing > 0) || scripts.pending > 0
+  return {
+    states: counts.states,
+    screened: counts.screened || undefined,
+    sites,
+    covered,
+    untraced: untraced.length > 0 ? untraced : undefined,
+    neededMs: isPartial ? Math.round(budget.elapsedMs + leftMs / workers) : undefined,
+    shard: options.shard,
+  }
 }
 
 /** `120 crash states at 8 of 82 sites` */
@@ -41,6 +50,10 @@ function whyUnknown(search: SearchState, coverage: CrashCoverage): string | unde
   if (reasons.length > 0) return `the check of ${count(reasons.length, 'state')} gave no verdict: ${reasons[0]}`
   if (counts.exactRecoveries === 0 && counts.inexactRecoveries >= INEXACT_RECOVERIES_MAX)
     return 'no second crash was tried, because recovery changes files in a way that the trace does not show'
+  const untraceable = coverage.untraced?.find(script => search.scripts.failed.has(script))
+  if (untraceable) return `${untraceable} could not be traced: ${search.scripts.failed.get(untraceable)}`
+  if (only?.finding?.after && counts.exactRecoveries === 0 && counts.inexactRecoveries > 0)
+    return 'the bug needs a crash during a recovery, and no recovery could be traced exactly'
   // A fix may have removed the operation, and a shard may have no site.
   if (search.coverage.sites.length === 0)
     return only && !only.finding ? 'no site of the trace matches the selector' : undefined
@@ -48,7 +61,9 @@ function whyUnknown(search: SearchState, coverage: CrashCoverage): string | unde
     return isCutShort && counts.tasks === 0 ? 'there was no time for a crash' : 'no selected state could be checked'
   if (coverage.covered === 0) return `there was no time for a crash at any site; ${advice(coverage)}`
   const left = coverage.sites.length - coverage.covered
-  if (left === 0 || shard || forMs !== undefined) return undefined
+  if (shard || forMs !== undefined) return undefined
+  if (coverage.untraced) return `there was no time to trace ${coverage.untraced.join(', ')}; ${advice(coverage)}`
+  if (left === 0) return undefined
   return `a kill or a power loss was not tried at ${count(left, 'site')}; ${advice(coverage)}`
 }
 
@@ -58,7 +73,7 @@ function advice({neededMs = 0}: CrashCoverage): string {
 
 /** Observations for the report that are no verdicts. */
 export function notesOf(search: SearchState): string[] {
-  const {findings, suspicions, counts, isCutShort, skippedWorkloads} = search
+  const {findings, suspicions, counts, isCutShort, skippedWorkloads, unconfirmed} = search
   const [coverage, {all}] = [coverageOf(search), findings]
   const blamed = new Set(
     all.flatMap(({culprit}) => (culprit ? [culprit.file, siteOf(culprit.step.operation).file] : [])),
@@ -72,14 +87,19 @@ export function notesOf(search: SearchState): string[] {
   return [
     harmless.length > 0 &&
       `These patterns did no harm in the states tried: ${some(harmless.map(describeCause), NOTES_MAX)}.`,
+    coverage.untraced !== undefined && `These workloads were not traced: ${coverage.untraced.join(', ')}.`,
+    ...[...search.scripts.failed].map(([script, why]) => `A trace of ${script} could not be used: ${why}.`),
+    unconfirmed.length > 0 &&
+      `${count(unconfirmed.length, 'state')} failed on a lone node, and passed on the cluster. The first: ${unconfirmed[0]}.`,
     coverage.neededMs !== undefined &&
+      untried.length > 0 &&
       `${count(untried.length, 'site')} not tried with each fault that a pass needs: ${some(untried, SITES_MAX)}; ${advice(coverage)}.`,
     isCutShort && `Sites tried with each fault: ${describeFaults(coverage)}. A longer --for reaches further contexts.`,
     undiagnosed.length > 0 &&
       `${count(undiagnosed.length, 'more state')} failed like a finding, with no time left for a diagnosis. The first: ${describeState(undiagnosed[0].state)}.`,
     skippedWorkloads.size > 0 &&
       `After they had failed, these workloads were left out of some checks: ${[...skippedWorkloads].join(', ')}.`,
-    counts.slow > 0 && `${count(counts.slow, 'state')} timed out once, and recovered when repeated.`,
+    counts.slow > 0 && `${count(counts.slow, 'state')} timed out or gave no verdict once, and passed when repeated.`,
   ].filter(note => note !== false)
 }
 

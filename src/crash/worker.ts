@@ -1,63 +1,57 @@
-// Runs the stages of a search on one subject: it takes the next task, checks its states, and diagnoses what has failed.
-import {setImmediate} from 'node:timers/promises'
-import {Checker} from './check/checker.ts'
-import {keyOf} from './diagnosis/causes.ts'
-import {investigate, investigateReplay} from './diagnosis/investigation.ts'
+// Decides what one instance of the subject does next: trace a script, screen a state, check one in full, or diagnose.
+import {FullCheck} from './check/full-check.ts'
 import type {Suspect} from './finding/findings.ts'
-import {faultOf} from './finding/selector.ts'
-import {asKill, keeping, withPowerLoss} from './model/crash-state.ts'
-import {crashesAfter} from './plan/injections.ts'
-import {FullPlan, type Plan} from './plan/plan.ts'
-import {TaskQueue} from './plan/queue.ts'
-import {RegressionPlan} from './plan/regression.ts'
-import type {Crash, Series, Task} from './plan/task.ts'
+import type {Series} from './plan/task.ts'
+import {crashBeforeStop} from './plan/tasks.ts'
+import {confirmDamage} from './screen/confirm.ts'
+import {Screen} from './screen/screen.ts'
 import type {SearchState} from './search-state.ts'
-import {type Outcome, type Scope, type Subject, symptomOf} from './subject.ts'
-import {siteOf} from './trace/sites.ts'
-import {type CrashState, endOf, type Injection, type Timeline} from './trace/timeline.ts'
+import {type Subject, symptomOf, Untraceable} from './subject.ts'
+import {MAIN_SCRIPT, type Timeline} from './trace/timeline.ts'
 
 /** So many failures with one symptom suggest a cause that hides all other sites, so it is diagnosed early. */
 const ALIKE_MAX = 3
 const WARNINGS_MAX = 3
 /** The size of a regression test, unless the user gives it a time. */
 const REGRESSION_TASKS = {firstCrash: 12, secondCrash: 24}
-const RESTARTS_MAX = 6
+/** How the time is divided once the sites are covered. */
+const SHARES = {screen: 2, crash: 1, replay: 1, trace: 0.5}
+/** A trace that a pass does not need is begun only if this multiple of its time is left. */
+const TRACE_PAYBACK = 3
+
+type Activity = keyof typeof SHARES
+type Work = () => Promise<unknown>
+type Test = (series: Series) => boolean
 
 export class Worker {
   readonly #subject: Subject
-  readonly #timeline: Timeline
   readonly #search: SearchState
-  readonly #checker: Checker
-  readonly #plan: Plan
-  readonly #queue: TaskQueue
+  readonly #full: FullCheck
+  readonly #screen: Screen | undefined
+  /** By script. Data directories hold ports and paths, so no other subject can use them. Undefined: untraceable. */
+  readonly #timelines = new Map<string, Timeline | undefined>()
+  /** Timelines whose restart after the clean stop has not been checked. */
+  readonly #unrestarted: Timeline[] = []
   /** Suspects for which the time has run out. */
   readonly #abandoned = new Set<Suspect>()
+  readonly #spentMs: Record<Activity, number> = {screen: 0, crash: 0, replay: 0, trace: 0}
   #diagnosisMs = 0
 
-  /** Data directories hold ports and paths, so each subject has a trace of its own. */
-  constructor(subject: Subject, timeline: Timeline, search: SearchState) {
-    const {options, budget, counts} = search
+  constructor(subject: Subject, search: SearchState) {
     this.#subject = subject
-    this.#timeline = timeline
     this.#search = search
-    this.#checker = new Checker(
-      (...args) => budget.timeCheck(() => subject.check(...args)),
-      () => counts.states++,
-    )
-    this.#plan = options.only?.finding ? new RegressionPlan(options.only, options) : new FullPlan(options)
-    this.#queue = new TaskQueue(search.progress, search.coverage)
-    this.#queue.add(this.#plan.seriesOf(timeline))
+    this.#full = new FullCheck(subject, search, recovery => this.#screen?.add(recovery))
+    const cluster = {subject, search, full: this.#full, timelineOf: (script: string) => this.#timelineOf(script)}
+    // A selector names few states, so the whole cluster checks them.
+    if (subject.alone && !search.options.only)
+      this.#screen = new Screen(subject.alone, search, (...damage) => confirmDamage(cluster, ...damage))
   }
 
-  /** It is repeated until its trace is exact, and in the regression test of a restart that fails only sometimes. */
-  async tryCleanRestart(): Promise<void> {
-    const {options, counts} = this.#search
-    const isItsTest = options.only?.finding !== undefined && options.only.file === undefined
-    const kill = endOf(this.#timeline)
-    for (let tried = 1; (await this.#try({kill})) === 'pass' && tried < RESTARTS_MAX; tried++) {
-      if (!isItsTest && (counts.exactRecoveries > 0 || counts.inexactRecoveries === 0)) return
-      this.#checker.forget(kill, {skipped: []})
-    }
+  /** Takes the first trace of the search. */
+  async begin(timeline: Timeline): Promise<void> {
+    await this.#add(timeline)
+    await this.#full.tryCleanRestart(timeline)
+    this.#search.scripts.markTraced(timeline.script)
   }
 
   async run(): Promise<void> {
@@ -69,119 +63,133 @@ export class Worker {
         continue
       }
       const suspect = this.#nextSuspect()
-      const next = suspect && this.#isDue(suspect) ? undefined : this.#nextTask()
-      if (next) await this.#runTask(next.series, next.task)
+      const work = suspect && this.#isDue(suspect) ? undefined : this.#nextWork()
+      if (work) await work()
       else if (suspect) await this.#diagnose(suspect)
       else if (search.diagnoses.size > 0) await Promise.allSettled(search.diagnoses.values())
       else return
     }
   }
 
-  #nextTask(): ReturnType<TaskQueue['next']> {
-    const {budget, coverage, findings, options, counts} = this.#search
+  async #add(timeline: Timeline): Promise<void> {
+    this.#timelines.set(timeline.script, timeline)
+    this.#full.add(timeline)
+    await this.#screen?.add(timeline)
+  }
+
+  async #timelineOf(script: string): Promise<Timeline | undefined> {
+    const {scripts, budget, options} = this.#search
+    if (this.#timelines.has(script)) return this.#timelines.get(script)
+    this.#timelines.set(script, undefined)
+    const timeline = await budget.traces
+      .time(() => this.#subject.trace(script))
+      .catch(error => {
+        if (!(error instanceof Untraceable)) throw error
+        scripts.failed.set(script, error.message)
+        return undefined
+      })
+    if (!timeline || this.#search.isOver || budget.period === 'over') return undefined
+    await this.#add(timeline)
+    if (script === MAIN_SCRIPT) return timeline
+    // Harm that lasts is the same after every later crash, so only the workload's own check shows it.
+    if (!options.only) await this.#full.try(crashBeforeStop(timeline, options))
+    this.#unrestarted.push(timeline)
+    scripts.markTraced(script)
+    return timeline
+  }
+
+  #nextWork(): Work | undefined {
+    const {budget, findings, options, counts, scripts} = this.#search
+    // A regression test has few tasks, so it must know all occurrences first.
+    const trace = options.only?.finding && budget.period !== 'over' && this.#trace(scripts.claim('required'))
+    if (trace) return trace
     const expected = options.forMs === undefined ? options.only?.finding : undefined
     if (expected && counts.tasks >= REGRESSION_TASKS[expected.after?.fault ? 'secondCrash' : 'firstCrash'])
       return undefined
-    const {missing} = coverage
-    if (missing === 0) budget.sitesAreCovered()
+    if (this.#search.isCovered) budget.sitesAreCovered()
     const isSetAside = findings.setAside()
     const mayWarn = findings.warnings < WARNINGS_MAX && !options.only?.finding
-    const isRequired = (series: Series): boolean => this.#queue.isRequired(series)
+    const usual: Test = series => !series.isWarning && !isSetAside(series)
+    const warning: Test = series => mayWarn && series.isWarning === true && !isSetAside(series)
+    const period = expected && budget.period !== 'over' ? 'any' : budget.period
+    const further = {any: [usual, warning], warnings: [warning, usual], required: undefined, over: undefined}[period]
+    const work = (period === 'over' ? undefined : this.#requiredWork()) ?? (further && this.#furtherWork(further))
+    if (!work) this.#search.isCutShort ||= this.#full.queue.series.some(usual)
+    return work
+  }
+
+  /** What a pass needs. */
+  #requiredWork(): Work | undefined {
+    const {coverage, scripts, budget, workers} = this.#search
+    const {queue} = this.#full
+    const isMissing: Test = series => series.covers === true && coverage.isMissing(series) && !queue.isRunning(series)
     // A site is finished before the next is begun, so that a short search covers some.
-    const required =
-      missing > 0 ? [(series: Series) => isRequired(series) && coverage.hasBegun(series.site), isRequired] : []
-    const usual = (series: Series): boolean => !series.isWarning && !isSetAside(series)
-    const warning = (series: Series): boolean => mayWarn && series.isWarning === true && !isSetAside(series)
-    const order = {any: [...required, usual, warning], warnings: [...required, warning, usual], required, over: []}
-    const next = this.#queue.next(order[expected && budget.period !== 'over' ? 'any' : budget.period])
-    if (!next) this.#search.isCutShort ||= this.#queue.series.some(usual)
-    return next
-  }
-
-  async #runTask(series: Series, {action, suspicion}: Task): Promise<void> {
-    const search = this.#search
-    const statesBefore = this.#checker.states
-    for (const crash of 'rule' in action ? await this.#inject(series, action) : [action])
-      if (!search.isOver && (await this.#try(crash, series)) === 'fail') break
-    const hasWorked = 'rule' in action || this.#checker.states > statesBefore
-    this.#queue.finish(series, hasWorked)
-    if (hasWorked) search.counts.tasks++
-    // Many tasks in a row may have nothing to check, and timers must still run.
-    else await setImmediate()
-    // After a crash, a repair looks like a bug: a torn tail is truncated in place.
-    if (hasWorked && suspicion && !series.timeline.origin) search.suspicions.set(keyOf(suspicion), suspicion)
-  }
-
-  async #inject(series: Series, injection: Injection): Promise<Crash[]> {
-    const {options, findings, coverage} = this.#search
-    const {timeline, failed} = (await this.#subject.replay(injection)) ?? {}
-    if (!timeline) return []
-    if (!failed) return crashesAfter(timeline, injection, options)
-    findings.add(await investigateReplay({timeline, failed}, injection, this.#subject, this.#search))
-    findings.noteFailure(series)
-    coverage.add(series, 'fail')
-    return []
-  }
-
-  /** Undefined: the crash has no state, or none that would show anything new. */
-  async #try(crash: Crash, series?: Series): Promise<Outcome['result'] | undefined> {
-    const {findings, coverage, unknown, skippedWorkloads} = this.#search
-    const state = this.#stateOf(crash, series)
-    if (!state) return undefined
-    const scope = {skipped: findings.skippedWorkloads, writes: crash.writes}
-    for (const name of scope.skipped) skippedWorkloads.add(name)
-    const outcome = await this.#check(state, scope)
-    const isPossible = !series?.isWarning || findings.isPossible(state)
-    if (series && isPossible) coverage.add(series, outcome.result)
-    if (outcome.result === 'unknown' && isPossible) unknown.push(outcome.because)
-    if (outcome.result !== 'fail') return outcome.result
-    // A failure is no mere warning if the kill alone causes it.
-    if (!isPossible && (await this.#try({kill: asKill(state)}, series)) === 'fail') return 'fail'
-    for (const violation of outcome.violations)
-      findings.suspects.add({
-        state,
-        violation,
-        evidence: outcome.evidence,
-        subject: this.#subject,
-        scope,
-        crash,
-        series,
-      })
-    return 'fail'
-  }
-
-  #stateOf({kill, variant, onAllNodes, orKill}: Crash, series: Partial<Series> = {}): CrashState | undefined {
-    if (!variant) return kill
-    const whole = withPowerLoss(kill, variant, onAllNodes ? kill.cuts.keys() : [kill.node])
-    const state = whole && keeping(whole, lost => this.#search.findings.spares(lost, series))
-    if (state && state.losses.size > 0) return state
-    return orKill && !series.isWarning ? kill : undefined
-  }
-
-  /** Also plans second crashes, during this recovery. */
-  async #check(state: CrashState, scope: Scope): Promise<Outcome> {
-    const {findings, counts} = this.#search
-    const isFirstCrash = !state.timeline.origin && !scope.writes
-    let isWanted = false
-    const wantsTrace = (recovery: Timeline): boolean => {
-      isWanted = isFirstCrash && findings.isPossible(state) && this.#plan.wants(recovery, this.#queue.series)
-      return isWanted
-    }
-    const outcome = await this.#checker.check(state, {...scope, wantsTrace})
-    if (outcome.result === 'pass') {
-      if (isWanted) counts[outcome.recovery ? 'exactRecoveries' : 'inexactRecoveries']++
-      if (outcome.recovery) this.#queue.add(this.#plan.seriesOf(outcome.recovery))
-      return outcome
-    }
-    if (
-      outcome.result === 'fail' &&
-      outcome.violations.some(one => one.harm !== 'unavailable' || findings.hasSeen(one))
+    const missing: Test[] =
+      coverage.missing > 0 ? [series => isMissing(series) && coverage.hasBegun(series.site), isMissing] : []
+    const isUnsampled: Test = series =>
+      series.covers === true && coverage.isOnlyScreened(series) && !queue.isRunning(series)
+    const needsCluster: Test = series => series.needsCluster === true && isUnsampled(series)
+    const canSampleAll = (): boolean => budget.canAfford((coverage.onlyScreened * budget.checks.averageMs) / workers)
+    return (
+      (this.#screen?.covers ? this.#screenTask(missing) : undefined) ??
+      this.#fullTask(this.#screen ? [needsCluster, ...missing] : missing) ??
+      this.#trace(scripts.claim('required')) ??
+      (this.#screen && this.#search.isCovered && canSampleAll() ? this.#fullTask([isUnsampled]) : undefined)
     )
-      return outcome
-    // A slow machine can cause a timeout, or leave a check without a verdict.
-    const again = await this.#checker.checkThoroughly(state, scope)
-    if (again.result === 'pass' && outcome.result === 'fail') counts.slow++
-    return again
+  }
+
+  #furtherWork(tests: readonly Test[]): Work | undefined {
+    const {scripts, budget, options, isCovered} = this.#search
+    // Other workers need the CPUs for the remaining sites, and a lone node takes the least from them.
+    const cheap = !isCovered && this.#screen?.covers ? this.#screenTask(tests) : undefined
+    if (cheap) return cheap
+    const mayTrace = !options.only && budget.leftMs > TRACE_PAYBACK * budget.traces.averageMs
+    if (!this.#timelines.has(MAIN_SCRIPT) && (mayTrace ? !this.#screen?.covers : this.#timelines.size === 0))
+      return this.#trace(MAIN_SCRIPT)
+    const replays = tests.map(
+      (test): Test =>
+        series =>
+          isReplay(series) && test(series),
+    )
+    const choices: Record<Activity, () => Work | undefined> = {
+      screen: () => this.#screenTask(tests),
+      crash: () => this.#restart() ?? this.#fullTask(tests),
+      // Ranks put them behind a kill at every site, which a cluster may never finish.
+      replay: () => this.#screen && this.#fullTask(replays),
+      trace: () => (mayTrace ? this.#trace(scripts.claim('one replica') ?? MAIN_SCRIPT) : undefined),
+    }
+    const usedShare = (activity: Activity): number => this.#spentMs[activity] / SHARES[activity]
+    for (const activity of (Object.keys(SHARES) as Activity[]).sort((a, b) => usedShare(a) - usedShare(b))) {
+      const work = choices[activity]()
+      if (work) return () => this.#spend(activity, work)
+    }
+    return undefined
+  }
+
+  async #spend(activity: Activity, work: Work): Promise<void> {
+    const beganMs = this.#search.budget.elapsedMs
+    await work()
+    this.#spentMs[activity] += this.#search.budget.elapsedMs - beganMs
+  }
+
+  #trace(script: string | undefined): Work | undefined {
+    return script === undefined || this.#timelines.has(script) ? undefined : () => this.#timelineOf(script)
+  }
+
+  #restart(): Work | undefined {
+    const timeline = this.#unrestarted.shift()
+    return timeline && (() => this.#full.tryCleanRestart(timeline))
+  }
+
+  #fullTask(tests: readonly Test[]): Work | undefined {
+    const next = this.#full.queue.next(tests)
+    return next && (() => this.#full.run(next.series, next.task))
+  }
+
+  #screenTask(tests: readonly Test[]): Work | undefined {
+    const screen = this.#screen
+    const next = screen?.queue.next(tests.map(test => series => test(series) && screen.accepts(series)))
+    return screen && next && (() => screen.run(next.series, next.task))
   }
 
   /** A new symptom comes first, and a kill before a power loss. */
@@ -200,40 +208,24 @@ export class Worker {
 
   /** A diagnosis waits until the sites are covered, and then takes at most half of the time. */
   #isDue(suspect: Suspect): boolean {
-    const {findings, budget, coverage, endsAtFirstBug} = this.#search
+    const {findings, budget, isCovered, endsAtFirstBug} = this.#search
     const suspects = [...findings.suspects]
     const newSymptoms = new Set(suspects.filter(one => !findings.hasSymptomOf(one)).map(symptomOf)).size
     if (endsAtFirstBug || (!findings.hasSymptomOf(suspect) && budget.isNeededFor(newSymptoms))) return true
     const hidesOthers = suspects.filter(one => symptomOf(one) === symptomOf(suspect)).length >= ALIKE_MAX
-    return (coverage.missing === 0 || hidesOthers) && 2 * this.#diagnosisMs <= budget.elapsedMs
+    return (isCovered || hidesOthers) && 2 * this.#diagnosisMs <= budget.elapsedMs
   }
 
   async #diagnose(suspect: Suspect): Promise<void> {
     const {diagnoses, budget} = this.#search
     const beganMs = budget.elapsedMs
-    const running = this.#resolve(suspect).finally(() => diagnoses.delete(symptomOf(suspect)))
+    const running = this.#full.diagnose(suspect).finally(() => diagnoses.delete(symptomOf(suspect)))
     diagnoses.set(symptomOf(suspect), running)
-    await running
+    if (!(await running)) this.#abandoned.add(suspect)
     this.#diagnosisMs += budget.elapsedMs - beganMs
   }
+}
 
-  async #resolve(suspect: Suspect): Promise<void> {
-    const {findings, coverage} = this.#search
-    const {state, series, crash} = suspect
-    const hasKnownLoss = (): boolean => keeping(state, lost => findings.spares(lost, series ?? {})) !== state
-    if (!hasKnownLoss() && !findings.isExplained(suspect)) {
-      const finding = await investigate(suspect, this.#checker, this.#search)
-      if (finding.undecided === 'no time') return void this.#abandoned.add(suspect)
-      findings.add(finding)
-      const {culprit} = finding
-      if (culprit && !findings.whyWarning(finding))
-        coverage.blame({site: siteOf(culprit.step.operation), fault: faultOf(finding.state)})
-    }
-    findings.suspects.delete(suspect)
-    if (!series) return
-    if (!hasKnownLoss()) return findings.noteFailure(series)
-    // The known bug may have hidden another one at this site.
-    if (findings.isPossible(state)) coverage.withdraw(series)
-    if (!this.#search.isOver) await this.#try(crash, series)
-  }
+function isReplay({fault}: Series): boolean {
+  return fault === 'error' || fault === 'all-nodes'
 }

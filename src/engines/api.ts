@@ -3,6 +3,7 @@
  * `defineEngine`; `chronik verify recovery --engine ./mine.ts` tests that broker.
  */
 
+import type {RecoveredLog} from '../contracts/lone-node.ts'
 import type {TopicSeen} from '../client/agreed-topics.ts'
 import type {KAFKA_FEATURES} from '../contracts/capabilities.ts'
 import type {
@@ -35,6 +36,7 @@ export type {
   LogLine,
   NodeSettings,
   ProcessRole,
+  RecoveredLog,
   SafeSetting,
 }
 export type Role = RoleWord
@@ -261,6 +263,17 @@ export interface Membership<Port extends string = never> {
   move?(replica: LogAddress & {from: Member<Port>; to: Member<Port>}, call: MembershipCall<Port>): Awaitable<unknown>
 }
 
+/** How to start and read a node while its peers are down. */
+export interface LoneNode<Port extends string = never> {
+  /** Default: the usual command. Undefined: the node cannot start alone on what `node.dir` holds. */
+  command?(node: EngineNode<Port>): Awaitable<ReadonlyArray<string | number | Address> | undefined>
+  /**
+   * Returns what the node has recovered. It is called again while it throws, which it must do until the recovery is
+   * complete. `output` returns what the node has printed so far.
+   */
+  read(node: EngineNode<Port>, options: {signal: AbortSignal; output(): string}): Awaitable<readonly RecoveredLog[]>
+}
+
 export interface EngineDefinition<Port extends string = never> extends DeprecatedFields {
   /**
    * The program and its arguments. It must stay in the foreground. No shell is involved; a word that starts with `./`
@@ -316,6 +329,8 @@ export interface EngineDefinition<Port extends string = never> extends Deprecate
    * the `wal` commands and the HardState checks.
    */
   disk?(dir: string): DiskState
+  /** Lets `verify crash-points` check most crash states on one node, without an election. */
+  alone?: LoneNode<NoInfer<Port>>
   /** Glob patterns, relative to `node.dir`, of the files that suites may truncate, corrupt or delete. */
   damage?: readonly string[]
   /**

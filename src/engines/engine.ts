@@ -1,3 +1,4 @@
+import type {EngineNode} from './api.ts'
 import type {Readable} from 'node:stream'
 import type {GroupName, NodeId} from '../base/ids.ts'
 import type {ExecVerb} from '../contracts/attached.ts'
@@ -29,6 +30,8 @@ export interface Engine {
   prepare(node: NodeConfig, cluster: EngineCluster): void | Promise<void>
   /** Called before each start: writes the node's configuration next to its data, and returns the command. */
   launch(node: NodeConfig, cluster: EngineCluster): Promise<NodeLaunch>
+  /** Like `launch`, for the definition's `alone`. Undefined: the node cannot start alone on its disk. */
+  loneLaunch?(node: EngineNode<string>): Promise<NodeLaunch | undefined>
   /** Monitors one incarnation of a node until it exits. */
   monitor(node: NodeConfig, incarnation: ProcessIncarnation, cluster: EngineCluster): IncarnationMonitor
   /** Absent: its nodes cannot be changed, or take such requests through their monitors. */

@@ -87,7 +87,7 @@ describe('a lab', () => {
 
   it('needs only the selected fault for a pass, and not the second crashes after it', async () => {
     const {search, subject} = await searched(store(), {only: {call: 'write', file: 'log', fault: 'kill'}}, 100_000)
-    expect([judgeCoverage(search).result, subject.checked.length]).toEqual(['pass', 5])
+    expect([judgeCoverage(search).result, subject.checked.length]).toEqual(['pass', 3])
   })
 
   it('is unknown if a selector without a finding matches nothing', async () => {

@@ -175,8 +175,8 @@ export async function searched(program: FakeProgram, options: Partial<SearchOpti
   const subject = new FakeSubject(program)
   const all = {...subject.promise, fileSystem: 'ext4' as const, signal: new AbortController().signal, ...options}
   const search = new SearchState(all, 0, () => checkMs * subject.checked.length)
-  const worker = new Worker(subject, await subject.trace(), search)
-  await worker.tryCleanRestart()
+  const worker = new Worker(subject, search)
+  await worker.begin(await subject.trace())
   await worker.run()
   const causes = search.findings.all.map(({culprit}) => culprit && `${culprit.cause} ${culprit.file}`)
   return {search, subject, causes, findings: search.findings.all}

@@ -1,6 +1,6 @@
 // Which faults were tried at which sites, and with what result.
 import type {CrashFault, FaultCoverage, SiteCoverage} from '../../contracts/crash-search.ts'
-import {type Result, worst} from '../../judge/verdict.ts'
+import {type Result as Verdict, worst} from '../../judge/verdict.ts'
 import {type Site, siteName} from '../trace/sites.ts'
 
 /** One fault at one site. */
@@ -8,6 +8,9 @@ export interface Cell {
   site: Site
   fault: CrashFault
 }
+
+/** `screened`: it has passed on a lone node. */
+type Result = Verdict | 'screened'
 
 /** A site is covered by these, as far as they apply to it. */
 const REQUIRED: readonly CrashFault[] = ['kill', 'power-loss']
@@ -28,7 +31,8 @@ export class Coverage {
   }
 
   add(cell: Cell, result: Result): void {
-    this.#resultsOf(cell).push(result)
+    const results = this.#resultsOf(cell)
+    if (result === 'fail' || !results.includes(result)) results.push(result)
   }
 
   /** Marks the site of a bug's cause, unless it belongs to another shard. */
@@ -51,20 +55,24 @@ export class Coverage {
     return REQUIRED.includes(cell.fault) && this.#isSelected(cell) && this.#resultsOf(cell).length === 0
   }
 
+  isOnlyScreened(cell: Cell): boolean {
+    return isOnlyScreened(this.#sites.get(siteName(cell.site))?.faults.get(cell.fault) ?? [])
+  }
+
   hasBegun(site: Site): boolean {
     return REQUIRED.some(fault => this.#sites.get(siteName(site))?.faults.get(fault)?.length)
   }
 
   /** The number of faults that `isMissing`. */
   get missing(): number {
-    let missing = 0
-    for (const {faults} of this.#sites.values())
-      for (const fault of REQUIRED) if (faults.get(fault)?.length === 0) missing++
-    return missing
+    return this.#count(results => results.length === 0)
+  }
+
+  get onlyScreened(): number {
+    return this.#count(isOnlyScreened)
   }
 
   get sites(): SiteCoverage[] {
-    const shown = (results: Result[]): FaultCoverage => (results.length > 0 ? SHOWN[worst(results)] : 'not tried')
     return [...this.#sites.values()].map(({site: {call, file}, faults}) => ({
       call,
       file,
@@ -80,6 +88,13 @@ export class Coverage {
     return selected.length === 0 ? undefined : selected.some(([, results]) => results.includes('pass'))
   }
 
+  #count(matches: (results: Result[]) => boolean): number {
+    let count = 0
+    for (const {faults} of this.#sites.values())
+      for (const [fault, results] of faults) if (REQUIRED.includes(fault) && matches(results)) count++
+    return count
+  }
+
   #resultsOf({site, fault}: Cell): Result[] {
     const entry = this.#sites.get(siteName(site)) ?? {site, faults: new Map<CrashFault, Result[]>()}
     const results = entry.faults.get(fault) ?? []
@@ -89,7 +104,16 @@ export class Coverage {
   }
 }
 
+function isOnlyScreened(results: Result[]): boolean {
+  return results.length === 1 && results[0] === 'screened'
+}
+
+function shown(results: Result[]): FaultCoverage {
+  if (results.length === 0) return 'not tried'
+  return isOnlyScreened(results) ? 'screened' : SHOWN[worst(results.filter(result => result !== 'screened'))]
+}
+
 export function isCovered({faults}: SiteCoverage): boolean {
-  const isDecided = (result: FaultCoverage): boolean => result === 'passed' || result === 'failed'
+  const isDecided = (result: FaultCoverage): boolean => result !== 'unknown' && result !== 'not tried'
   return Object.values(faults).some(isDecided) && REQUIRED.flatMap(fault => faults[fault] ?? []).every(isDecided)
 }

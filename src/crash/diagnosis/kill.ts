@@ -37,9 +37,9 @@ async function explainByChange(failure: Failure, probe: Probe): Promise<Hypothes
 }
 
 /** All nodes crash in every state, so any of them may have made the change, unless one node alone fails to start. */
-function changesBefore({state, violation: {harm, nodes = []}}: Failure): Occurrence[] {
+function changesBefore({state, violation: {harm, nodes = [], isLocal}}: Failure): Occurrence[] {
   const {timeline} = state
-  return (harm === 'exit' && nodes.length === 1 ? nodes : [...timeline.disks.keys()])
+  return (isLocal || (harm === 'exit' && nodes.length === 1) ? nodes : [...timeline.disks.keys()])
     .flatMap(node => timeline.ownSteps(node, cutOf(state, node)).map(step => ({node, step})))
     .filter(({step}) => isChange(step))
     .sort((a, b) => a.step.operation.endedMs - b.step.operation.endedMs)

@@ -26,6 +26,8 @@ export interface Finding extends Diagnosis, Pick<Suspect, 'subject' | 'scope'> {
   fileSystems: FileSystemModel[]
   /** It may come from changes to mapped files that the trace does not show. */
   isUnconfirmed?: boolean
+  /** Only a lone node shows it. */
+  isRepaired?: true
 }
 
 /** A fault is no longer tried at a site once it has shown known bugs there so often. */
@@ -36,6 +38,9 @@ export class Findings {
   readonly #fileSystem: FileSystemModel
   readonly #only: CrashSelector | undefined
   readonly #byKey = new Map<string, Finding>()
+  /** These are kept apart, so that none can stand for a failure of the cluster. */
+  readonly #repaired = new Map<string, Finding>()
+  readonly #undiagnosed = new WeakMap<Suspect, Finding>()
   /** The losses that are known to do harm. */
   readonly #harmful: Array<NonNullable<Hypothesis['lost']> & {key: string; isWarning: boolean}> = []
   /** The bugs whose harm lasts. */
@@ -53,10 +58,11 @@ export class Findings {
   get all(): Finding[] {
     const all = [...this.#byKey.values()]
     for (const suspect of this.suspects) {
-      const fileSystems = fileSystemsAllowing(suspect.state)
-      const finding: Finding = {...suspect, fileSystems, repeats: {tried: 1, failed: 1}, undecided: 'no time'}
+      const finding = this.#undiagnosed.get(suspect) ?? undiagnosed(suspect)
+      this.#undiagnosed.set(suspect, finding)
       if (!all.some(other => this.#standsFor(other, finding))) all.push(finding)
     }
+    for (const [key, finding] of this.#repaired) if (!this.#byKey.has(key)) all.push(finding)
     return all.sort((a, b) => Number(this.#isWarning(a)) - Number(this.#isWarning(b)))
   }
 
@@ -69,7 +75,8 @@ export class Findings {
   }
 
   /** Why a finding does not fail the run; undefined if it does. */
-  whyWarning(finding: Finding): 'other file system' | 'other bug' | undefined {
+  whyWarning(finding: Finding): 'other file system' | 'other bug' | 'repaired' | undefined {
+    if (finding.isRepaired) return 'repaired'
     if (!finding.fileSystems.includes(this.#fileSystem)) return 'other file system'
     return this.#only?.finding && !isExpected(finding, this.#only) ? 'other bug' : undefined
   }
@@ -79,7 +86,7 @@ export class Findings {
   }
 
   hasSymptomOf(failure: Failure): boolean {
-    return [...this.#byKey.values()].some(one => symptomOf(one) === symptomOf(failure) && !this.#isWarning(one))
+    return this.#failingLike(failure).length > 0
   }
 
   /** Does the run fail already, with this symptom? */
@@ -89,9 +96,7 @@ export class Findings {
 
   /** A bug whose harm lasts shows in every later state. So does an unsynced write through a mapping. */
   isExplained(failure: Failure): boolean {
-    const alike = [...this.#byKey.values()].filter(
-      one => symptomOf(one) === symptomOf(failure) && !this.#isWarning(one),
-    )
+    const alike = this.#failingLike(failure)
     const mapped = alike.flatMap(({culprit: found, lost}) => (found?.step.operation.isMapped && lost ? lost.site : []))
     if (mapped.length > 0 && pendingMappedWrites(failure.state).some(({step}) => mapped.includes(nameOfSite(step))))
       return true
@@ -112,6 +117,11 @@ export class Findings {
     if (this.#isWarning(finding) || (found && found.cause !== 'not-recovered')) return
     if (found) this.#lasting.push({symptom: symptomOf(finding), site: nameOfSite(found.step)})
     if (violation.workload) this.#failingWorkloads.add(violation.workload)
+  }
+
+  addRepaired(finding: Finding): void {
+    const key = this.#keyOf(finding)
+    if (!this.#repaired.has(key)) this.#repaired.set(key, {...finding, isRepaired: true})
   }
 
   /** Would this loss only show a known bug again? One that has given a warning is still tried on the real model. */
@@ -149,6 +159,10 @@ export class Findings {
     return [...new Set([...this.#failingWorkloads, ...waiting.filter((name, at) => waiting.indexOf(name) < at)])].sort()
   }
 
+  #failingLike(failure: Failure): Finding[] {
+    return [...this.#byKey.values()].filter(one => symptomOf(one) === symptomOf(failure) && !this.#isWarning(one))
+  }
+
   #isWarning(finding: Finding): boolean {
     return this.whyWarning(finding) !== undefined
   }
@@ -177,6 +191,15 @@ const SAME_BUG: ReadonlyArray<ReadonlyArray<Hypothesis['culprit']['cause']>> = [
   ['created-in-place', 'rewritten-in-place'],
   ['acknowledged-before-write', 'not-synced'],
 ]
+
+function undiagnosed(suspect: Suspect): Finding {
+  return {
+    ...suspect,
+    fileSystems: fileSystemsAllowing(suspect.state),
+    repeats: {tried: 1, failed: 1},
+    undecided: 'no time',
+  }
+}
 
 function isAfter({timeline, cuts}: CrashState, site: string): boolean {
   if (timeline.origin && isAfter(timeline.origin, site)) return true

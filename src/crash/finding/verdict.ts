@@ -57,6 +57,7 @@ export function verdictOf(finding: Finding, {known, whyWarning, saved}: Presenta
     harm: violation.harm,
     fileSystems,
     repeats,
+    isRepaired: finding.isRepaired,
     known: known?.id,
     dir: saved?.dir,
     node: state.node,
@@ -84,6 +85,7 @@ export function describeFileSystems({fileSystems}: Finding): string {
 }
 
 function describeWarning(why: NonNullable<Presentation['whyWarning']>, {fileSystems}: Finding): string {
+  if (why === 'repaired') return 'the cluster recovers from this state, so replication repairs or hides the damage'
   return why === 'other bug'
     ? 'this is another bug than the one that the lab tests; it fails verify crash-points'
     : `it fails the run with --file-system ${fileSystems.at(-1)}`

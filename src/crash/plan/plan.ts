@@ -26,6 +26,9 @@ const RECOVERIES_MAX = 16
 /** Added to the ranks of second crashes. Once the program serves again, it does what the first trace has shown. */
 const RANK_SECOND_CRASH = {recovering: 0.4, serving: 1.5}
 
+/** The screen and the full check plan the same timelines. */
+const contextsBySearch = new WeakMap<PlanOptions, WeakMap<Timeline, Map<string, Context[]>>>()
+
 export function matchesSite({call, file}: CrashSelector, site: Site): boolean {
   return (call ?? site.call) === site.call && (file ?? site.file) === site.file
 }
@@ -37,12 +40,15 @@ export function selects(selector: CrashSelector, {site, fault}: Cell): boolean {
 /** Every fault at every site, or at those that are selected. */
 export class FullPlan implements Plan {
   readonly #options: PlanOptions & Selection
+  readonly #contexts: WeakMap<Timeline, Map<string, Context[]>>
   /** For each site, the contexts of recoveries that have been planned. */
   readonly #planned = new Map<string, Set<string>>()
   #firstSites: ReadonlySet<string> = new Set()
 
   constructor(options: PlanOptions & Selection) {
     this.#options = options
+    this.#contexts = contextsBySearch.get(options) ?? new WeakMap()
+    contextsBySearch.set(options, this.#contexts)
   }
 
   wants(recovery: Timeline, waiting: readonly Series[]): boolean {
@@ -81,14 +87,15 @@ export class FullPlan implements Plan {
   }
 
   #newContexts(timeline: Timeline): Map<string, Context[]> {
-    const all = contextsOf(timeline, firstModel(this.#options))
+    const all = this.#contexts.get(timeline) ?? contextsOf(timeline, firstModel(this.#options))
+    this.#contexts.set(timeline, all)
     if (!isAfterCrash(timeline)) this.#firstSites = new Set([...this.#firstSites, ...all.keys()])
     const {index = 1, count = 1} = this.#options.shard ?? {}
     // A site that only the recovery from some crash has may be unknown to the other shards.
     const isInShard = (site: string): boolean => !this.#firstSites.has(site) || crc32(utf8(site)) % count === index - 1
     return new Map(
       [...all].flatMap(([site, contexts]) => {
-        const planned = this.#planned.get(site) ?? new Set()
+        const planned = (timeline.origin && this.#planned.get(site)) ?? new Set()
         const fresh = contexts.filter(({key}) => !planned.has(key)).slice(0, CONTEXTS_MAX - planned.size)
         return fresh.length > 0 && isInShard(site) ? [[site, fresh] as const] : []
       }),

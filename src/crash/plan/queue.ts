@@ -1,5 +1,5 @@
 // Decides which task runs next: breadth first, so that every site gets a fault before any gets a second context.
-import type {Coverage} from '../check/coverage.ts'
+import type {Cell, Coverage} from '../check/coverage.ts'
 import {siteName} from '../trace/sites.ts'
 import type {Series, Task} from './task.ts'
 
@@ -16,7 +16,12 @@ interface Family {
 export class SharedProgress {
   readonly claimed = new Set<string>()
   readonly families = new Map<string, Family>()
-  readonly running = new Map<Series, Family>()
+  readonly running: Map<Series, Family>
+
+  /** `beside`: the progress of another kind of check at the same sites. */
+  constructor(beside?: SharedProgress) {
+    this.running = beside?.running ?? new Map()
+  }
 }
 
 export class TaskQueue {
@@ -44,15 +49,15 @@ export class TaskQueue {
     }
   }
 
-  /** Does it give its site a fault that a pass needs, and that no worker has tried or is trying? */
-  isRequired(series: Series): boolean {
-    if (!series.covers || !this.#coverage.isMissing(series)) return false
+  /** Is a worker trying this fault at this site? */
+  isRunning(cell: Cell): boolean {
     const running = [...this.#shared.running.keys()]
-    return !running.some(({site, fault}) => fault === series.fault && siteName(site) === siteName(series.site))
+    return running.some(({site, fault}) => fault === cell.fault && siteName(site) === siteName(cell.site))
   }
 
   /** The best task of the series that the first test accepts, or else of those that the next one does. */
   next(tests: ReadonlyArray<(series: Series) => boolean>): {series: Series; task: Task} | undefined {
+    if (tests.length === 0) return undefined
     const entries = this.#entries.sort((a, b) => a.series.rank + a.family.penalty - b.series.rank - b.family.penalty)
     for (const accepts of tests)
       for (let at = 0; at < entries.length; at++) {

@@ -1,6 +1,7 @@
 import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import type {Cell} from '../check/coverage.ts'
 import type {Culprit} from '../diagnosis/causes.ts'
+import {keeping, type LostStep, withPowerLoss} from '../model/crash-state.ts'
 import type {Variant} from '../model/power-loss.ts'
 import type {Durability} from '../subject.ts'
 import type {CrashState, Injection, Timeline} from '../trace/timeline.ts'
@@ -11,6 +12,7 @@ export interface PlanOptions extends Durability {
 
 /** A kill, and how it becomes a power loss. The survivors are chosen when it is run, around the bugs known by then. */
 export interface Crash {
+  /** Without a variant, it is checked as it is. */
   kill: CrashState
   variant?: Variant
   /** All nodes lose power, and not only the one whose site is tested. */
@@ -36,7 +38,22 @@ export interface Series extends Cell {
   rank: number
   /** Its first task is the one that gives the site this fault. */
   covers?: boolean
+  /** A lone node cannot show its harm, which needs other nodes or a running client. */
+  needsCluster?: boolean
   /** Its states need a weaker file system than that of the run, so they can give only a warning. */
   isWarning?: boolean
   tasks: Iterator<Task>
+}
+
+/** `spares`: the operations that survive. Undefined: the crash has no state of its own. */
+export function stateOf(
+  {kill, variant, onAllNodes, orKill}: Crash,
+  {isWarning}: Pick<Series, 'isWarning'>,
+  spares: (lost: LostStep) => boolean,
+): CrashState | undefined {
+  if (!variant) return keeping(kill, spares)
+  const whole = withPowerLoss(kill, variant, onAllNodes ? kill.cuts.keys() : [kill.node])
+  const state = whole && keeping(whole, spares)
+  if (state && state.losses.size > 0) return state
+  return orKill && !isWarning ? kill : undefined
 }

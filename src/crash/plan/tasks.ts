@@ -26,7 +26,7 @@ const RANK = {
 const EARLY_ACKNOWLEDGEMENTS_MAX = 3
 const LONG_RECOVERY_WRITES_MAX = 1_000
 
-interface Kind extends Pick<Series, 'kind' | 'fault' | 'rank' | 'covers' | 'isWarning'> {
+interface Kind extends Pick<Series, 'kind' | 'fault' | 'rank' | 'covers' | 'isWarning' | 'needsCluster'> {
   /** How many occurrences of each context are tried. Default: one. */
   occurrences?: number
   applies?(context: Context): unknown
@@ -50,10 +50,26 @@ export function seriesAt(timeline: Timeline, contexts: readonly Context[], optio
       for (let nth = 0; nth < (timeline.origin ? 1 : occurrences); nth++)
         for (const context of own.filter(one => nth < one.occurrences.length))
           for (const [at, action] of actions(context.occurrences[nth], context).entries())
-            yield {key: [series.kind, nth, at, context.key].join('|'), action, suspicion: context.suspicion}
+            yield {
+              key: [series.kind, nth, at, context.key, scriptOf(timeline, context)].join('|'),
+              action,
+              suspicion: context.suspicion,
+            }
     }
     return own.length === 0 ? [] : {...series, site, timeline, rank: series.rank + frequency, tasks: tasks()}
   })
+}
+
+/** All scripts begin alike. */
+function scriptOf({script}: Timeline, {hasRecords}: Context): string {
+  return hasRecords ? script : ''
+}
+
+/** The hardest crash that the program promises to survive on all nodes, after all the work of a script. */
+export function crashBeforeStop(timeline: Timeline, options: PlanOptions): Crash {
+  const kill = killAt(timeline, endOf(timeline).node, timeline.phases.at(-1)?.fromMs ?? timeline.endedAtMs)
+  const variant = {loses: 'everything', fileSystem: firstModel(options)} as const
+  return options.powerLoss === 'all-nodes' ? {kill, variant, onAllNodes: true, orKill: true} : {kill}
 }
 
 function stepOf(context: Context): Occurrence['step'] {
@@ -76,6 +92,7 @@ function kills(timeline: Timeline): Kind[] {
       kind: 'long recovery',
       fault: 'kill',
       rank: RANK.long,
+      needsCluster: true,
       applies: one => !timeline.origin && one.hasRecords && stepOf(one).entries.length > 0,
       actions: at => [{kill: killAfter(timeline, at), writes: writesAfter(at)}],
     },
@@ -177,6 +194,7 @@ function replays(timeline: Timeline): Kind[] {
       kind: 'error',
       fault: 'error',
       rank: RANK.error,
+      needsCluster: true,
       applies: one => errorsFor(stepOf(one)).length > 0,
       actions: (_, context) => errorsAt(timeline, earliest(context)),
     },
@@ -184,6 +202,7 @@ function replays(timeline: Timeline): Kind[] {
       kind: 'all nodes',
       fault: 'all-nodes',
       rank: RANK.allNodes,
+      needsCluster: true,
       applies: one => timeline.disks.size > 1 && !stepOf(one).operation.isMapped,
       actions: (_, context) => [killsAt(timeline, earliest(context))],
     },
@@ -201,7 +220,7 @@ export function seriesAtAcknowledgements(timeline: Timeline, options: PlanOption
         .filter(one => one.before === before && timeline.phaseOf(one.step) === phase)
         .slice(0, EARLY_ACKNOWLEDGEMENTS_MAX)
         .map(({atMs, node, step}, nth) => ({
-          key: `${cause} ${phase} ${nth}`,
+          key: `${cause} ${phase} ${nth} ${timeline.script}`,
           action: {kill: killAt(timeline, node, atMs), ...(before === 'synced' && powerLoss)},
           suspicion: culprit(cause, step),
         })),
@@ -211,6 +230,15 @@ export function seriesAtAcknowledgements(timeline: Timeline, options: PlanOption
       siteOf(tasks[0].suspicion.step.operation),
       before === 'synced' ? 'power-loss' : 'kill',
     ] as const
-    return {kind: cause, site, fault, timeline, rank: RANK.suspicious, covers: true, tasks: tasks.values()}
+    return {
+      kind: cause,
+      site,
+      fault,
+      timeline,
+      rank: RANK.suspicious,
+      covers: true,
+      needsCluster: true,
+      tasks: tasks.values(),
+    }
   })
 }

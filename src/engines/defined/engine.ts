@@ -40,6 +40,11 @@ export function engineFrom<Port extends string>(name: string, typed: Definition<
       writeConfiguration(definition, node)
       return withWriteTracking(config, await launchOf(definition, node, file))
     },
+    async loneLaunch(node) {
+      writeConfiguration(definition, node)
+      const words = await (definition.alone?.command ?? definition.command)(node)
+      return words && launchOf({...definition, command: () => words}, node, file)
+    },
     monitor: (config, incarnation, cluster) =>
       new MonitoredProcess(monitoring, nodeOf(definition, config, cluster), config, incarnation),
     membership: membership && (cluster => membershipOf(definition, membership, cluster)),

@@ -7,7 +7,7 @@ import {KAFKA_FEATURES} from '../../contracts/capabilities.ts'
 import type {BrokerRules, EngineRules} from '../../contracts/engine.ts'
 import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
 import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
-import type {BrokerId, DiskLog, DiskState, Durability, EngineDefinition, Membership} from '../api.ts'
+import type {BrokerId, DiskLog, DiskState, Durability, EngineDefinition} from '../api.ts'
 import {type Definition, hasOwnClient} from './definition.ts'
 import {migrated} from './migrate.ts'
 import {mistakeIn, thrownBy} from './mistakes.ts'
@@ -103,6 +103,7 @@ const DEFINITION = object({command: func}, {
   state: func,
   partitions: func,
   disk: func,
+  alone: object({read: func}, {command: func}),
   damage: list(text.check(z.regex(/^(?!\/|.*\.\.)./, 'a pattern inside the data directory'))),
   client: func,
   workloads: object({}, Object.fromEntries(WORKLOAD_NAMES.map(name => [name, func]))),
@@ -176,6 +177,20 @@ const PROBLEM = z.object({
   why: text,
   nextStart: z.optional(NEXT_START),
 })
+const COMMAND = list(word).check(z.minLength(1, 'a program and its arguments'))
+const RECOVERED_LOG = object(
+  {name: text},
+  {
+    term: count,
+    vote: z.nullable(id),
+    end: count,
+    records: list(z.object({offset: count, value: text}, 'an object')),
+    unapplied: list(content),
+    counters: z.record(text, count, 'an object'),
+  },
+)
+const MEMBERSHIP_RESULTS = {list: list(id), add: z.unknown(), remove: z.unknown(), move: z.unknown()}
+const ALONE_RESULTS = {command: z.optional(COMMAND), read: list(RECOVERED_LOG)}
 const ADDRESS = {topic: text, partition: count}
 const MAY_BE_ASYNC: ReadonlySet<string> = new Set([
   'command',
@@ -191,6 +206,7 @@ const MAY_BE_ASYNC: ReadonlySet<string> = new Set([
   'add',
   'remove',
   'move',
+  'read',
 ])
 
 function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.ZodMiniType>> {
@@ -216,7 +232,7 @@ function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.Z
   const log = {hardState, hardStateProblem: PROBLEM, snapshots: items, entries: items, records: items}
   const fileName = text.check(z.regex(/^(?!\.\.?$)[^/]+$/))
   return {
-    command: list(word).check(z.minLength(1, 'a program and its arguments')),
+    command: COMMAND,
     nodeId: id,
     env: z.record(text, word, 'an object'),
     config: text,
@@ -276,7 +292,8 @@ export function validated(exported: unknown, file: string): Definition {
   }
   const {disk} = definition
   if (disk) definition.disk = dir => withCheckedItems(disk(dir), file)
-  if (definition.membership) definition.membership = checkedMembership(definition.membership, file)
+  if (definition.membership) definition.membership = checkedMethods(definition.membership, MEMBERSHIP_RESULTS, file)
+  if (definition.alone) definition.alone = checkedMethods(definition.alone, ALONE_RESULTS, file)
   if (definition.membership?.move && hasOwnClient(definition) && !definition.partitions)
     throw mistakeIn(file, 'membership', 'membership.move needs partitions, to see where the replicas are.')
   if (definition.partitions && (!hasOwnClient(definition) || definition.monitor))
@@ -310,13 +327,12 @@ function checked(call: Part, schema: z.ZodMiniType, file: string, part: string):
   }
 }
 
-function checkedMembership(membership: Membership<string>, file: string): Membership<string> {
-  const results = {list: list(id), add: z.unknown(), remove: z.unknown(), move: z.unknown()}
+function checkedMethods<Owner extends object>(owner: Owner, results: Shape, file: string): Owner {
   const methods = Object.entries(results).flatMap(([name, schema]) => {
-    const call: Part | undefined = Reflect.get(membership, name)
-    return call ? [[name, checked(call.bind(membership), schema, file, name)]] : []
+    const call = Reflect.get(owner, name) as Part | undefined
+    return call ? [[name, checked(call.bind(owner), schema, file, name)]] : []
   })
-  return {...membership, ...Object.fromEntries(methods)}
+  return {...owner, ...Object.fromEntries(methods)}
 }
 
 function withCheckedItems(disk: DiskState, file: string): DiskState {

@@ -1,3 +1,4 @@
+import {alone} from './alone.ts'
 import type {Definition} from '../defined/definition.ts'
 import {describeProgram, findProgram, installProgram, releaseOfProgram} from '../go-program.ts'
 import {readDataDirectory} from './disk/index.ts'
@@ -27,6 +28,7 @@ export const etcdDefinition: Definition<never> = {
   env: variablesOf,
   state: raftState,
   disk: readDataDirectory,
+  alone,
   maintenanceSettings: {'auto-compaction-retention': '1s', 'max-wals': '1'},
   damage: ['member/wal/*.wal', 'member/snap/*.snap', 'member/snap/db'],
   workloads: {

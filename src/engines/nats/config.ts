@@ -1,6 +1,6 @@
 import {UsageError} from '../../base/errors.ts'
 import {DEFAULT_SETTINGS, type EngineNode, NODE_NUMBER_MAX} from '../api.ts'
-import {serverName, systemUser, tagExcluding} from './names.ts'
+import {clusterName, serverName, systemUser, tagExcluding} from './names.ts'
 
 /** Options of the `jetstream` block that may be set without its prefix. */
 const JETSTREAM_OPTION =
@@ -71,7 +71,7 @@ export function serverConfig({
     client_advertise: `${advertise.client}`,
     http: `${listen.http}`,
     'jetstream.store_dir': dir,
-    'cluster.name': `chronik-${clusterId.slice(0, 8)}`,
+    'cluster.name': clusterName(clusterId),
     'cluster.listen': `${listen.peer}`,
     // Servers gossip this address, and open further routes to it.
     'cluster.advertise': `${advertise.peer}`,

@@ -1,3 +1,4 @@
+import {readAlone} from './alone.ts'
 import type {Definition} from '../defined/definition.ts'
 import {describeProgram, findProgram, installProgram, releaseOfProgram} from '../go-program.ts'
 import {serverConfig, settingsOf} from './config.ts'
@@ -48,6 +49,10 @@ export const natsDefinition: Definition<'http'> = {
   state: (node, {signal}) => metaState(node.listen.http, signal),
   partitions: (node, {signal}) => streamReplicas(node.listen.http, `${node.id}`, signal),
   disk: readStore,
+  alone: {
+    command: node => [findProgram(NATS_SERVER, node.options), '--config', node.configFile, '--debug'],
+    read: readAlone,
+  },
   // Message blocks are compacted at this interval.
   maintenanceSettings: {sync_interval: '1s'},
   damage: ['jetstream/*/streams/*/msgs/*.blk', 'jetstream/*/_js_/*/msgs/*.blk', 'jetstream/*/_js_/*/snapshots/snap.*'],

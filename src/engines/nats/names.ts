@@ -8,6 +8,10 @@ export const ACCOUNT = '$G'
 export const PEER_ID_BYTES = 8
 const BASE62 = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz'
 
+export function clusterName(clusterId: string): string {
+  return `chronik-${clusterId.slice(0, 8)}`
+}
+
 export function serverName(node: number): string {
   return `n${node}`
 }

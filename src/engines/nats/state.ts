@@ -6,7 +6,7 @@ import type {ConsumerInfo, StreamConfig} from '@nats-io/jetstream'
 import type {Address, PartitionReplica, RaftState} from '../api.ts'
 import {ACCOUNT, META_GROUP, partitionOf} from './names.ts'
 
-interface RaftGroup {
+export interface RaftGroup {
   state: 'LEADER' | 'FOLLOWER' | 'CANDIDATE' | 'CLOSED'
   term: number
   voted_for?: string
@@ -14,6 +14,8 @@ interface RaftGroup {
   committed: number
   applied: number
   pindex: number
+  /** The committed entries that wait to be applied. */
+  ipq_apply_len?: number
   catching_up?: boolean
   paused?: boolean
   peers: Record<string, Peer>
@@ -32,10 +34,11 @@ interface Jsz {
   account_details?: Array<{stream_detail?: Stream[]}>
 }
 
-interface Stream {
+export interface Stream {
   name: string
+  created: string
   config: StreamConfig
-  state: {last_seq: number}
+  state: {first_seq: number; last_seq: number; messages: number}
   /** Absent while the metadata does not assign the stream to this server. */
   stream_raft_group?: string
   consumer_detail?: ConsumerInfo[]
@@ -107,7 +110,20 @@ export async function assignedStream(
   return {config, consumers: consumers.filter(consumer => assigned.some(group => group.name === consumer.name))}
 }
 
-async function streamsOf(http: Pick<Address, 'host' | 'port'>, signal: AbortSignal, options = ''): Promise<Stream[]> {
+/** The groups of the metadata, the streams and the consumers that are open. */
+export async function raftGroups(http: Address, signal: AbortSignal): Promise<Array<[string, RaftGroup]>> {
+  const [meta, accounts] = await Promise.all([
+    metaGroup(http, signal),
+    query<Raftz>(http, `/raftz?${OF_ACCOUNT}`, signal),
+  ])
+  return Object.entries({[META_GROUP]: meta, ...accounts[ACCOUNT]}).filter(([, group]) => group.state !== 'CLOSED')
+}
+
+export async function streamsOf(
+  http: Pick<Address, 'host' | 'port'>,
+  signal: AbortSignal,
+  options = '',
+): Promise<Stream[]> {
   const jsz = await query<Jsz>(http, `/jsz?${OF_ACCOUNT}&streams=true&config=true&raft=true${options}`, signal)
   return jsz.account_details?.[0]?.stream_detail ?? []
 }

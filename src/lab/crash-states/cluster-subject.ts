@@ -2,6 +2,7 @@
 import {
   type CheckOptions,
   type Durability,
+  type LoneNodes,
   type Outcome,
   type Program,
   type Replay,
@@ -32,11 +33,13 @@ export function durabilityOf({promise, engine, replicas}: About): Durability {
 export class ClusterSubject implements Subject {
   readonly promise: Durability
   readonly program: Program
+  readonly alone: LoneNodes | undefined
   scripts: readonly TraceScript[] | undefined
   readonly #cluster: TracedCluster
   readonly #options: SessionOptions
 
-  constructor(cluster: TracedCluster, program: Program, options: SessionOptions) {
+  constructor(cluster: TracedCluster, program: Program, options: SessionOptions, alone?: LoneNodes) {
+    this.alone = alone
     this.#cluster = cluster
     this.#options = options
     this.program = program

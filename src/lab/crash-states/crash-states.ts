@@ -1,4 +1,5 @@
 // `crashStates` of the lab API: the crash search, with temporary clusters as its subjects.
+import {type ClosableLoneNodes, loneNodesOf} from './lone/index.ts'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {CrashSearch, type SearchHost} from '../../crash/search.ts'
 import {KNOWN_FINDINGS} from '../../engines/known-findings.ts'
@@ -18,6 +19,7 @@ export class LabCrashStates implements CrashStates {
   readonly #context: CrashStatesContext
   readonly #search: CrashSearch
   readonly #clusters = new Set<TracedCluster>()
+  readonly #loneNodes = new Set<ClosableLoneNodes | undefined>()
 
   constructor(context: CrashStatesContext) {
     this.#context = context
@@ -49,6 +51,7 @@ export class LabCrashStates implements CrashStates {
 
   /** Removes the clusters. */
   async close(): Promise<void> {
+    await Promise.all([...this.#loneNodes].map(nodes => nodes?.close?.()))
     await Promise.all([...this.#clusters].map(cluster => cluster.close()))
   }
 
@@ -57,6 +60,8 @@ export class LabCrashStates implements CrashStates {
     if (!newCluster) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'crashStates needs a temporary cluster: omit -c')
     const cluster = await TracedCluster.of(await newCluster(), signal)
     this.#clusters.add(cluster)
-    return new ClusterSubject(cluster, await programOf(cluster.lab.snapshot()), {about: about(), signal})
+    const alone = await loneNodesOf(cluster, signal)
+    this.#loneNodes.add(alone)
+    return new ClusterSubject(cluster, await programOf(cluster.lab.snapshot()), {about: about(), signal}, alone)
   }
 }

@@ -292,7 +292,7 @@ function isFailed({failure, state}: NodeView): boolean {
   return failure !== undefined || state === 'refused'
 }
 
-function describeFailure({state, detail, failure}: NodeView): string {
+export function describeFailure({state, detail, failure}: NodeView): string {
   if (failure?.notStarted) return `does not start: ${failure.notStarted}`
   return state === 'refused' ? `refuses its disk (${detail})` : `exits (${detail})`
 }

@@ -105,6 +105,16 @@ export class TracedCluster {
     return timeline
   }
 
+  /** Replaces the disk of one node. A read then expects none of the timeline's writes, and looks for them all. */
+  restoreAlone(id: NodeId, disk: Image, {history}: ClusterTimeline): TracedNode {
+    const [node] = this.nodes.filter(one => one.id === id)
+    this.#sets?.restore(history.operations.flatMap(one => (one.do === 'send' ? {...one, offset: undefined} : [])))
+    writeImage(disk, node.dataDir)
+    if (hasJournal(node.journalDir)) forgetAll(node.journalDir)
+    node.control.reset({recordsData: true})
+    return node
+  }
+
   /** What each node has printed since the last restore, by the name of its file in a finding's folder. */
   output(): Record<string, string> {
     const started = this.lab.snapshot().nodes.filter(({logFile}) => existsSync(logFile))

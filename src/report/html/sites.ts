@@ -17,7 +17,13 @@ const FAULT_WORDS: Record<CrashFault, string> = {
 }
 /** In the order in which sites are listed. */
 const RESULTS: readonly FaultCoverage[] = ['failed', 'unknown', 'not tried', 'passed']
-const CLASS: Record<FaultCoverage, string> = {failed: 'fail', unknown: 'unknown', 'not tried': 'na', passed: 'pass'}
+const CLASS: Record<FaultCoverage, string> = {
+  failed: 'fail',
+  unknown: 'unknown',
+  'not tried': 'na',
+  passed: 'pass',
+  screened: 'pass',
+}
 
 export function sitesSection(coverage: CrashCoverage): string {
   return `<section id="sites" aria-labelledby="sites-h"><h2 id="sites-h">Sites and faults</h2>

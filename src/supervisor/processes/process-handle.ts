@@ -1,9 +1,9 @@
+import {inheritedEnvironment} from './environment.ts'
 import {closeSync, renameSync, statSync, truncateSync} from 'node:fs'
 import {join} from 'node:path'
 import type {Duplex} from 'node:stream'
 import {execa} from 'execa'
 import {ChronikError, EXIT} from '../../base/errors.ts'
-import {NO_TUNING} from '../../base/tuning/switch.ts'
 import type {InsideRequest, InsideResponses} from '../../contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../../contracts/node-config.ts'
 import type {NodeLive} from '../../contracts/node-state.ts'
@@ -36,9 +36,6 @@ const INJECT_MS = 2_000
 const READY_MS = 600_000
 /** Between SIGTERM and SIGKILL. */
 const GRACE_MS = 10_000
-
-/** The only environment variables that a node inherits. */
-const ENVIRONMENT = ['PATH', 'HOME', 'TMPDIR', 'TZ', 'LANG', 'LC_ALL', 'CHRONIK_TEST_RUN', NO_TUNING]
 
 type FailedStart = Extract<ReadyLine, {failed: unknown}>
 type Child = ReturnType<typeof started>
@@ -161,7 +158,7 @@ export class ProcessHandle extends NodeHandle {
       : [launch.command, launch.args]
     const log = this.#openLog()
     const env = {
-      ...Object.fromEntries(ENVIRONMENT.flatMap(n => (process.env[n] === undefined ? [] : [[n, process.env[n]]]))),
+      ...inheritedEnvironment(),
       ...launch.env,
     }
     this.#processes.intend(this.config.node)

@@ -1,0 +1,74 @@
+// Compares what a node recovers from a crash with what it recovers from an earlier and a later one. A record, a vote or
+// a log exists for one uninterrupted period, so this needs no knowledge of the workload.
+import {formatCount} from '../../base/units.ts'
+import {count} from '../../judge/words.ts'
+import type {Violation} from '../subject.ts'
+import type {LogReading, Reading} from './reading.ts'
+
+/** The message follows the name of the node. */
+export type Deviation = Pick<Violation, 'harm' | 'message'>
+
+export interface Expectation {
+  earlier?: Reading
+  later?: Reading
+  /** The writes that were acknowledged before the crash, and whether the node's trace shows them to be durable. */
+  acknowledged: ReadonlyArray<{id: string; isDurable: boolean}>
+}
+
+export function deviationOf(reading: Reading, {earlier, later, acknowledged}: Expectation): Deviation | undefined {
+  const lost = acknowledged.filter(
+    ({id, isDurable}) =>
+      !reading.ids.has(id) && later?.ids.has(id) && (earlier?.ids.has(id) || (isDurable && later.hasUnapplied)),
+  )
+  if (lost.length > 0)
+    return {harm: 'loss', message: `lacks ${count(lost.length, 'acknowledged write')} that it had stored`}
+  for (const [name, before] of earlier?.logs ?? []) {
+    const [now, after] = [reading.logs.get(name), later?.logs.get(name)]
+    // It may be in the middle of its deletion.
+    if (!after) continue
+    if (!now) return {harm: 'loss', message: `lacks ${name}`}
+    const deviation = inVote(before, now, after) ?? inRecords(before, now, after) ?? inNumbers(before, now, after)
+    if (deviation) return deviation
+  }
+  return undefined
+}
+
+function inVote({name, term, vote}: LogReading, now: LogReading, after: LogReading): Deviation | undefined {
+  if (term === undefined || now.term === undefined) return undefined
+  const harm = 'forgotten-vote'
+  if (now.term < Math.min(term, after.term ?? term))
+    return {harm, message: `had term ${term} in ${name}, and restarts with term ${now.term}`}
+  // Some programs clear their vote once the term has a leader.
+  const isKept = (after.term ?? term) > term ? now.vote !== null : after.vote === vote
+  const hasChanged = now.term === term && (vote ?? null) !== null && now.vote !== undefined && now.vote !== vote
+  return hasChanged && isKept ? {harm, message: `has forgotten its vote in term ${term} of ${name}`} : undefined
+}
+
+function inRecords({name, records, end = 0}: LogReading, now: LogReading, after: LogReading): Deviation | undefined {
+  if (!records || !now.records) return undefined
+  const lasting = [...records].filter(([offset, sum]) => after.records?.get(offset) === sum)
+  const differing = lasting.flatMap(([offset, sum]) => (now.records?.get(offset) === sum ? [] : offset))
+  const lost = differing.filter(offset => !now.records?.has(offset))
+  const returned = [...now.records.keys()].filter(offset => offset < end && !records.has(offset))
+  const which = (offsets: number[]): string =>
+    `${count(offsets.length, 'record')} of ${name}, the first at ${formatCount(offsets[0])}`
+  if (lost.length > 0) return {harm: 'loss', message: `lacks ${which(lost)}`}
+  if (differing.length > 0) return {harm: 'wrong-data', message: `has other contents in ${which(differing)}`}
+  return returned.length > 0 ? {harm: 'wrong-data', message: `has undone the removal of ${which(returned)}`} : undefined
+}
+
+function inNumbers(before: LogReading, now: LogReading, after: LogReading): Deviation | undefined {
+  const {name, counters = {}} = before
+  const end = Math.min(before.end ?? 0, after.end ?? 0)
+  // A new leader may have truncated the log. Where the records are known, they show whether it has.
+  const mayBeTruncated = before.term !== after.term || (before.records?.has(end - 1) && now.records)
+  if (!mayBeTruncated && now.end !== undefined && now.end < end)
+    return {harm: 'loss', message: `had ${name} up to ${formatCount(end)}, and restarts at ${formatCount(now.end)}`}
+  for (const [counter, least] of Object.entries(counters)) {
+    const [value, most] = [now.counters?.[counter], after.counters?.[counter]]
+    if (value === undefined || most === undefined || (value >= least && value <= Math.max(least, most))) continue
+    const message = `restarts with ${counter} ${value} in ${name}, but with ${least} after an earlier crash and ${most} after a later one`
+    return {harm: 'wrong-data', message}
+  }
+  return undefined
+}

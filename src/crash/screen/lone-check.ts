@@ -1,0 +1,145 @@
+// Checks a crash state on the crashed node alone.
+import {createHash} from 'node:crypto'
+import type {NodeId} from '../../base/ids.ts'
+import type {LoneRecovery} from '../../contracts/lone-node.ts'
+import type {DiskHistory} from '../model/disk-history.ts'
+import type {Image} from '../model/image.ts'
+import {imageAfter} from '../model/power-loss.ts'
+import type {LoneNodes, Outcome, Violation} from '../subject.ts'
+import {type CrashState, cutOf, type Timeline} from '../trace/timeline.ts'
+import {deviationOf} from './compare.ts'
+import {type Reading, readingOf} from './reading.ts'
+import {acknowledgedBefore, lastIntactCut, quietCuts} from './references.ts'
+
+type Recovered = Exclude<LoneRecovery, {result: 'recovered'}> | {result: 'recovered'; reading: Reading}
+
+/** The readings that are kept have at most so many items together. Each reading counts as some more. */
+const KEPT_ITEMS = {max: 200_000, perReading: 200}
+/** So many references are tried on each side, if the node does not start from the nearest. */
+const REFERENCE_ATTEMPTS = 3
+
+export interface LoneCheckOptions {
+  /** The program acknowledges a write only after its fsync. */
+  fsyncs: boolean
+  /** The most references for the trace of one node. */
+  references(): number
+  /** The node has been started for a state whose disk is new. */
+  onNewDisk(): void
+}
+
+export class LoneCheck {
+  /** Some reading has shown a write of the workload. Until then, a pass says little more than that the node starts. */
+  seesWrites = false
+  readonly #nodes: LoneNodes
+  readonly #options: LoneCheckOptions
+  /** By the digest of the disk, the least recently used first. */
+  readonly #kept = new Map<string, Recovered>()
+  readonly #digests = new WeakMap<DiskHistory, Map<number, string>>()
+  #keptItems = 0
+
+  constructor(nodes: LoneNodes, options: LoneCheckOptions) {
+    this.#nodes = nodes
+    this.#options = options
+  }
+
+  /** A disk that equals an earlier one is not started again, unless that one has failed. */
+  async check(state: CrashState): Promise<Outcome> {
+    const {timeline, node} = state
+    const [disk, cut, loss] = [timeline.disk(node), cutOf(state, node), state.losses.get(node)]
+    const image = loss ? imageAfter(disk, cut, loss) : disk.imageAt(cut)
+    const digest = digestOf(node, image)
+    const isNew = !this.#kept.has(digest)
+    const recovered = await this.#recover(timeline, node, digest, () => image)
+    if (recovered.result === 'not applicable') return {result: 'unknown', because: `n${node} cannot start alone`}
+    if (isNew) this.#options.onNewDisk()
+    const deviation =
+      recovered.result === 'recovered'
+        ? await this.#compare(state, recovered.reading)
+        : {harm: recovered.result, message: recovered.message, output: recovered.output}
+    if (!deviation) return {result: 'pass'}
+    this.#forget(digest)
+    const violation = {...deviation, message: `started alone, n${node} ${deviation.message}`, nodes: [node]}
+    return {result: 'fail', violations: [{...violation, isLocal: true}], evidence: noEvidence}
+  }
+
+  /** Reads the end of a trace, which shows whether a lone node shows the writes at all. */
+  async readEnd(timeline: Timeline): Promise<void> {
+    for (const [node, {steps}] of timeline.disks)
+      if (!this.seesWrites) await this.#reference({timeline, node}, [steps.length])
+  }
+
+  async #compare(state: CrashState, reading: Reading): Promise<Violation | undefined> {
+    const {timeline, node} = state
+    const [disk, intact] = [timeline.disk(node), lastIntactCut(state, this.#options.fsyncs)]
+    // A recovery is short, and what it starts from has passed already.
+    const cuts = timeline.origin
+      ? [disk.steps.length - timeline.ownSteps(node).length, disk.steps.length]
+      : quietCuts(disk, this.#options.references())
+    const earlier = await this.#reference(state, cuts.filter(cut => cut <= intact).reverse())
+    const later = await this.#reference(
+      state,
+      cuts.filter(cut => cut > cutOf(state, node) || cut === disk.steps.length),
+    )
+    return deviationOf(reading, {earlier, later, acknowledged: acknowledgedBefore(state)})
+  }
+
+  async #reference(
+    {timeline, node}: Pick<CrashState, 'timeline' | 'node'>,
+    cuts: number[],
+  ): Promise<Reading | undefined> {
+    const disk = timeline.disk(node)
+    const digests = this.#digests.get(disk) ?? new Map<number, string>()
+    this.#digests.set(disk, digests)
+    for (const cut of cuts.slice(0, REFERENCE_ATTEMPTS)) {
+      const digest = digests.get(cut) ?? digestOf(node, disk.imageAt(cut))
+      digests.set(cut, digest)
+      const recovered = await this.#recover(timeline, node, digest, () => disk.imageAt(cut))
+      if (recovered.result === 'recovered') return recovered.reading
+    }
+    return undefined
+  }
+
+  async #recover(timeline: Timeline, node: NodeId, digest: string, image: () => Image): Promise<Recovered> {
+    const recovered = this.#forget(digest) ?? (await this.#start(timeline, node, image()))
+    for (const oldest of this.#kept.keys()) if (this.#keptItems > KEPT_ITEMS.max) this.#forget(oldest)
+    this.#kept.set(digest, recovered)
+    this.#keptItems += itemsOf(recovered)
+    return recovered
+  }
+
+  async #start(timeline: Timeline, node: NodeId, image: Image): Promise<Recovered> {
+    const recovery = await this.#nodes.recover(node, image, timeline)
+    if (recovery.result !== 'recovered') return recovery
+    const reading = readingOf(recovery.logs, timeline)
+    this.seesWrites ||= reading.ids.size > 0
+    return {result: 'recovered', reading}
+  }
+
+  #forget(digest: string): Recovered | undefined {
+    const recovered = this.#kept.get(digest)
+    this.#kept.delete(digest)
+    if (recovered) this.#keptItems -= itemsOf(recovered)
+    return recovered
+  }
+}
+
+function noEvidence(): Record<string, string> {
+  return {}
+}
+
+function itemsOf(recovered: Recovered): number {
+  return KEPT_ITEMS.perReading + (recovered.result === 'recovered' ? recovered.reading.size : 0)
+}
+
+function digestOf(node: NodeId, image: Image): string {
+  const hash = createHash('sha1').update(`${node}`)
+  for (const {path, content} of [...image.walk()].sort((a, b) => (a.path < b.path ? -1 : 1))) {
+    hash.update(`\0${path}\0`)
+    if (typeof content === 'string') hash.update(`>${content}`)
+    else if (!(content instanceof Map)) {
+      hash.update(`${content.size}`)
+      for (const {at, pages} of content.extents()) for (const page of pages) hash.update(`@${at}:`).update(page)
+    }
+  }
+  return hash.digest('base64')
+}

@@ -1,0 +1,134 @@
+// Checks kills and power losses on the crashed node alone, and hands one state for each cause of damage to the cluster.
+import {setImmediate} from 'node:timers/promises'
+import {Checker} from '../check/checker.ts'
+import {keyOf} from '../diagnosis/causes.ts'
+import {type Diagnosis, diagnose} from '../diagnosis/diagnose.ts'
+import type {LostStep} from '../model/crash-state.ts'
+import {nameOfSite} from '../model/power-loss.ts'
+import {FullPlan} from '../plan/plan.ts'
+import {TaskQueue} from '../plan/queue.ts'
+import {type Crash, type Series, stateOf, type Task} from '../plan/task.ts'
+import type {SearchState} from '../search-state.ts'
+import type {Failure, LoneNodes, Outcome} from '../subject.ts'
+import type {Timeline} from '../trace/timeline.ts'
+import {LoneCheck} from './lone-check.ts'
+
+/** For the trace of one node. More of them show damage to records that exist only briefly. */
+const REFERENCES = {untilCovered: 6, later: 48}
+/** A series is left to the cluster after so many states that did not pass. */
+const SETBACKS_MAX = 2
+const SCOPE = {skipped: []}
+
+/** A cause of damage on a lone node, and what the cluster has made of it. All workers share these. */
+export interface LocalDamage extends Pick<Diagnosis, 'lost'> {
+  script: string
+  isWarning: boolean
+  /** Absent while the cluster is being checked. */
+  result?: Outcome['result']
+}
+
+/** Checks a state that has damaged a lone node on the cluster. */
+export type Confirm = (diagnosis: Diagnosis, crash: Crash, series: Series) => Promise<Outcome['result']>
+
+export class Screen {
+  readonly queue: TaskQueue
+  readonly #search: SearchState
+  readonly #confirm: Confirm
+  readonly #lone: LoneCheck
+  readonly #plan: FullPlan
+  readonly #setbacks = new WeakMap<Series, number>()
+  #disks = 0
+
+  constructor(nodes: LoneNodes, search: SearchState, confirm: Confirm) {
+    const {options, budget, coverage} = search
+    this.#search = search
+    this.#confirm = confirm
+    this.#plan = new FullPlan(options)
+    this.queue = new TaskQueue(search.progress.screen, coverage)
+    this.#lone = new LoneCheck(nodes, {
+      fsyncs: options.powerLoss === 'all-nodes',
+      references: () => REFERENCES[budget.coveredAfterMs === undefined ? 'untilCovered' : 'later'],
+      onNewDisk: () => this.#disks++,
+    })
+  }
+
+  /** Does a state that passes here count towards the coverage? */
+  get covers(): boolean {
+    return this.#lone.seesWrites
+  }
+
+  async add(timeline: Timeline): Promise<void> {
+    this.queue.add(this.#plan.seriesOf(timeline).filter(series => !series.needsCluster))
+    if (!timeline.origin) await this.#lone.readEnd(timeline)
+  }
+
+  accepts(series: Series): boolean {
+    return (this.#setbacks.get(series) ?? 0) < SETBACKS_MAX
+  }
+
+  async run(series: Series, {action, suspicion}: Task): Promise<void> {
+    const disksBefore = this.#disks
+    if ('kill' in action) await this.#try(action, series)
+    const hasWorked = this.#disks > disksBefore
+    this.queue.finish(series, hasWorked)
+    if (hasWorked && suspicion && !series.timeline.origin) this.#search.suspicions.set(keyOf(suspicion), suspicion)
+    // Many tasks in a row may have nothing to check, and timers must still run.
+    await setImmediate()
+  }
+
+  async #try(crash: Crash, series: Series): Promise<void> {
+    const {coverage, findings, budget, counts} = this.#search
+    const state = stateOf({...crash, onAllNodes: false}, series, lost => this.#spares(lost, series))
+    if (!state) return
+    const disksBefore = this.#disks
+    const outcome = await budget.screens.time(() => this.#lone.check(state))
+    counts.screened += this.#disks - disksBefore
+    if (outcome.result === 'fail') {
+      const known = this.#search.localDamage.size
+      const {result, lost} = await this.#investigate(
+        {...outcome, state, violation: outcome.violations[0]},
+        crash,
+        series,
+      )
+      // That loss may have hidden another one.
+      if (lost && this.#search.localDamage.size > known && !this.#search.isOver) return this.#try(crash, series)
+      if (result && findings.isPossible(state) && (result !== 'pass' || this.covers))
+        coverage.add(series, result === 'pass' ? 'screened' : result)
+    }
+    if (outcome.result !== 'pass') this.#setbacks.set(series, (this.#setbacks.get(series) ?? 0) + 1)
+    else if (this.covers && !series.isWarning) coverage.add(series, 'screened')
+  }
+
+  /** A diagnosis on the lone node costs less than one check of the cluster, and tells known damage from new. */
+  async #investigate(failure: Failure, crash: Crash, series: Series): Promise<LocalDamage> {
+    const {localDamage, findings, budget} = this.#search
+    const {node, timeline} = failure.state
+    const checker = new Checker(state => this.#lone.check({...state, node}))
+    // Each state that times out takes as long as one of the cluster.
+    const hasTime = (): boolean =>
+      failure.violation.harm !== 'unavailable' && budget.canDiagnose && !this.#search.isOver
+    const probe = checker.probeFor(failure.violation, SCOPE, hasTime)
+    const diagnosis = await diagnose(failure, {probe, isKnown: one => findings.isKnown(one)})
+    const {culprit, lost, violation, state} = diagnosis
+    const damage: LocalDamage = {lost, script: timeline.script, isWarning: !findings.isPossible(state)}
+    const cause = culprit ? keyOf(culprit) : diagnosis.repeats.failed > 0 && `${series.fault} ${series.site.file}`
+    const key = [cause, lost?.site, violation.harm, damage.isWarning, damage.script].join('|')
+    const known = localDamage.get(key)
+    if (known) return known
+    localDamage.set(key, damage)
+    const isReported = culprit !== undefined && findings.isKnown(diagnosis)
+    damage.result = isReported ? 'fail' : await this.#confirm(diagnosis, crash, series)
+    return damage
+  }
+
+  #spares(lost: LostStep, series: Series): boolean {
+    const {findings, localDamage} = this.#search
+    for (const known of localDamage.values()) {
+      // What replication has repaired under one workload may do harm under another.
+      const applies = known.result === 'fail' || known.script === series.timeline.script
+      const isSame = known.lost?.site === nameOfSite(lost.step) && (lost.isTorn || !known.lost.isTorn)
+      if (applies && isSame && (series.isWarning || !known.isWarning)) return true
+    }
+    return findings.spares(lost, series)
+  }
+}

@@ -1,0 +1,110 @@
+// Starts a node alone in the usual way, and reads it with what its engine has: `state`, local reads and `disk`.
+import {ChronikError} from '../../../base/errors.ts'
+import {groupName, type NodeId} from '../../../base/ids.ts'
+import type {LoneRecovery, RecoveredLog} from '../../../contracts/lone-node.ts'
+import type {Image} from '../../../crash/model/image.ts'
+import type {LoneNodes} from '../../../crash/subject.ts'
+import {type DiskReader, diskReaderOf} from '../../../engines/disk-reader.ts'
+import type {Engine} from '../../../engines/engine.ts'
+import type {ClusterTimeline} from '../cluster-timeline.ts'
+import {describeFailure, LOG} from '../session.ts'
+import type {TracedCluster} from '../traced-cluster.ts'
+
+const READ_MS = 1_000
+/** If its first reads all fail, a program needs a quorum for them. */
+const FIRST_READS = 3
+
+export class SupervisedNodes implements LoneNodes {
+  readonly #cluster: TracedCluster
+  readonly #disk: DiskReader | undefined
+  #readsLeft: number
+
+  constructor(cluster: TracedCluster, engine: Engine) {
+    this.#cluster = cluster
+    this.#disk = diskReaderOf(engine)
+    const readsLocally = cluster.hasOwnClient && engine.contract.rules.localReads && cluster.lab.has('repeatable-reads')
+    this.#readsLeft = readsLocally ? FIRST_READS : 0
+  }
+
+  async recover(node: NodeId, disk: Image, timeline: ClusterTimeline): Promise<LoneRecovery> {
+    const {lab} = this.#cluster
+    const {dataDir} = this.#cluster.restoreAlone(node, disk, timeline)
+    let groups: RecoveredLog[]
+    let records: RecoveredLog['records']
+    try {
+      await lab.start({nodes: [node]})
+      groups = await this.#groups(node)
+      records = await this.#read(node)
+      const failure = this.#failure(node)
+      if (failure) return failure
+    } catch (error) {
+      const failure = error instanceof ChronikError && this.#failure(node)
+      if (failure) return failure
+      throw error
+    } finally {
+      await this.#cluster.kill()
+    }
+    const main = {name: LOG.topic, records: records ?? this.#records(dataDir), unapplied: this.#entries(dataDir)}
+    return {result: 'recovered', logs: [...groups, main]}
+  }
+
+  #failure(id: NodeId): LoneRecovery | undefined {
+    const [node] = this.#cluster.lab.snapshot().nodes.filter(one => one.id === id)
+    const {failure, state} = node
+    if (!failure && state !== 'refused') return undefined
+    const result = failure?.notStarted ? 'unavailable' : 'exit'
+    return {result, message: describeFailure(node), output: failure?.output.lines ?? []}
+  }
+
+  /** The groups of partitions may open later than the node is ready, so only that of the metadata is compared. */
+  async #groups(node: NodeId): Promise<RecoveredLog[]> {
+    const {lab} = this.#cluster
+    if (!lab.has('raft-state')) return []
+    const {group} = lab.snapshot()
+    const state = (await lab.node(node).state()).live?.groups.find(one => one.group === group)
+    const name = `the Raft log ${group}`
+    // A candidate has raised its term since the start.
+    if (!state || state.role === 'candidate') return [{name}]
+    return [{name, term: state.term, vote: state.vote === 0 ? null : state.vote, end: state.lastIndex + 1}]
+  }
+
+  async #read(node: NodeId): Promise<RecoveredLog['records']> {
+    if (this.#readsLeft-- <= 0) return undefined
+    const client = this.#cluster.clients.open(node)
+    const records: Array<{offset: number; value: string}> = []
+    try {
+      for (let from = 0; ; ) {
+        const fetched = await client.read(LOG, from, READ_MS)
+        if ('error' in fetched) return undefined
+        this.#readsLeft = Infinity
+        records.push(...fetched.records)
+        if (fetched.next <= from || fetched.next >= fetched.highWatermark) return records
+        from = fetched.next
+      }
+    } finally {
+      await client.close()
+    }
+  }
+
+  #records(dataDir: string): RecoveredLog['records'] {
+    const content = this.#cluster.lab.nodeDisks.records?.(dataDir)(groupName(LOG.topic, LOG.partition))
+    return content && 'records' in content
+      ? Array.from(content.records, ([offset, value]) => ({offset, value}))
+      : undefined
+  }
+
+  #entries(dataDir: string): RecoveredLog['unapplied'] {
+    try {
+      return this.#disk?.(dataDir)
+        .flatMap(log => [...log.items])
+        .flatMap(item =>
+          (item.kind === 'Entry' || item.kind === 'Snapshot') && !item.overwritten
+            ? [item.content ?? item.summary ?? '']
+            : [],
+        )
+    } catch {
+      // The writes in a disk that cannot be decoded then count as missing.
+      return undefined
+    }
+  }
+}
