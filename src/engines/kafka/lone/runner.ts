@@ -50,12 +50,14 @@ function commandOf(install: KafkaInstall, node: EngineNode): JvmCommand {
   const args = [
     ...jvmOptions(install, node),
     '-XX:+ExitOnOutOfMemoryError',
+    // With direct encoders, a line may be written by the thread of another node.
+    '-Dlog4j2.enableDirectEncoders=false',
     ...loggingOptions(home, readdirSync(install.jars)),
     '-cp',
     [join(install.jars, '*'), join(home, 'lone-nodes.jar')].join(delimiter),
     'LoneNodes',
   ]
-  return {command: install.java, args, env: javaEnv(home, node.dir)}
+  return {command: install.java, args, env: {MALLOC_ARENA_MAX: '2', ...javaEnv(home, node.dir)}}
 }
 
 async function recover(jvm: SharedJvm, node: EngineNode, release: string, signal: AbortSignal): Promise<LoneRecovery> {
