@@ -22,13 +22,14 @@ export function deviationOf(reading: Reading, {earlier, later, acknowledged}: Ex
   )
   if (lost.length > 0)
     return {harm: 'loss', message: `lacks ${count(lost.length, 'acknowledged write')} that it had stored`}
-  for (const [name, before] of earlier?.logs ?? []) {
-    const [now, after] = [reading.logs.get(name), later?.logs.get(name)]
-    // It may be in the middle of its deletion.
-    if (!after) continue
-    if (!now) return {harm: 'loss', message: `lacks ${name}`}
-    const deviation = inVote(before, now, after) ?? inRecords(before, now, after) ?? inNumbers(before, now, after)
-    if (deviation) return deviation
+  // A log that is gone later may be in the middle of its deletion.
+  for (const [name, after] of later?.logs ?? []) {
+    const [before, now] = [earlier?.logs.get(name), reading.logs.get(name)]
+    if (before && !now) return {harm: 'loss', message: `lacks ${name}`}
+    for (const compare of [inVote, inRecords, inNumbers]) {
+      const deviation = now && compare(before ?? {name}, now, after)
+      if (deviation) return deviation
+    }
   }
   return undefined
 }
@@ -45,11 +46,16 @@ function inVote({name, term, vote}: LogReading, now: LogReading, after: LogReadi
 }
 
 function inRecords({name, records, end = 0}: LogReading, now: LogReading, after: LogReading): Deviation | undefined {
-  if (!records || !now.records) return undefined
-  const lasting = [...records].filter(([offset, sum]) => after.records?.get(offset) === sum)
-  const differing = lasting.flatMap(([offset, sum]) => (now.records?.get(offset) === sum ? [] : offset))
-  const lost = differing.filter(offset => !now.records?.has(offset))
-  const returned = [...now.records.keys()].filter(offset => offset < end && !records.has(offset))
+  const [held, later] = [now.records, after.records]
+  if (!held) return undefined
+  const isLasting = (offset: number): boolean =>
+    later?.has(offset) === true && later.get(offset) === records?.get(offset)
+  const lost = [...(records?.keys() ?? [])].filter(offset => isLasting(offset) && !held.has(offset))
+  // The leader of a later term may replace records.
+  const differing = [...held].flatMap(([offset, sum]) =>
+    (later?.get(offset) ?? sum) !== sum && (now.term === after.term || isLasting(offset)) ? offset : [],
+  )
+  const returned = [...held.keys()].filter(offset => records && offset < end && !records.has(offset))
   const which = (offsets: number[]): string =>
     `${count(offsets.length, 'record')} of ${name}, the first at ${formatCount(offsets[0])}`
   if (lost.length > 0) return {harm: 'loss', message: `lacks ${which(lost)}`}

@@ -1,0 +1,148 @@
+import {describe, expect, it} from 'vitest'
+import type {LoneRecovery} from '../../src/contracts/lone-node.ts'
+import {DiskHistory} from '../../src/crash/model/disk-history.ts'
+import type {Image} from '../../src/crash/model/image.ts'
+import {type SearchOptions, SearchState} from '../../src/crash/search-state.ts'
+import {Untraceable} from '../../src/crash/subject.ts'
+import {coverageOf, judgeCoverage} from '../../src/crash/summary.ts'
+import {Worker} from '../../src/crash/worker.ts'
+import {type FakeProgram, FakeRun, FakeSubject, failedWith, store} from './fake-program.ts'
+
+const MS = {alone: 1_000, cluster: 20_000}
+
+class ScreenedSubject extends FakeSubject {
+  starts = 0
+  readonly alone
+
+  constructor(code: FakeProgram, change = (recovery: LoneRecovery) => recovery) {
+    super(code)
+    this.alone = {
+      recover: async (_: number, image: Image) => {
+        this.starts++
+        return change(recoverFrom(code, image))
+      },
+    }
+  }
+
+  override async trace(script = 'main') {
+    if (script === 'untraceable') throw new Untraceable('no')
+    return Object.assign(await super.trace(), {script})
+  }
+}
+
+function recoverFrom(code: FakeProgram, image: Image): LoneRecovery {
+  try {
+    const values = code.start(Object.assign(new FakeRun(), {disks: new Map([[1, new DiskHistory(image)]])}))
+    const records = values.map((value, offset) => ({offset, value}))
+    return {result: 'recovered', logs: [{name: 'log', end: values.length, records, unapplied: []}]}
+  } catch {
+    return {result: 'exit', message: 'exits', output: []}
+  }
+}
+
+async function screened(subject: ScreenedSubject, options: Partial<SearchOptions> = {}) {
+  const all = {...subject.promise, fileSystem: 'ext4' as const, signal: new AbortController().signal, ...options}
+  const search = new SearchState(all, 0, () => MS.alone * subject.starts + MS.cluster * subject.checked.length)
+  const worker = new Worker(subject, search)
+  await worker.begin(await subject.trace())
+  await worker.run()
+  const findings = search.findings.all.map(one => [one.culprit?.cause, search.findings.whyWarning(one)])
+  const cells = new Set(search.coverage.sites.flatMap(site => Object.values(site.faults)))
+  return {search, findings, cells, coverage: coverageOf(search), result: judgeCoverage(search).result}
+}
+
+it('covers every site of a correct program with few checks of the cluster, and flags nothing', async () => {
+  const {search, coverage, cells, result} = await screened(new ScreenedSubject(store()))
+  expect([result, coverage.covered, search.localDamage.size]).toEqual(['pass', coverage.sites.length, 0])
+  expect(coverage.states).toBeLessThan(coverage.sites.length)
+  expect([...cells]).toEqual(expect.arrayContaining(['screened', 'passed']))
+  expect(coverage.sites.some(({faults}) => faults.error === 'passed')).toBe(true)
+})
+
+it.each([
+  ['manifest in place', 'rewritten-in-place'],
+  ['id in place', 'created-in-place'],
+  ['manifest unsynced', 'renamed-before-fsync'],
+  ['truncates scratch', 'truncated-before-unlink'],
+  ['log unsynced', 'not-synced'],
+  ['no checksum', 'incomplete-write'],
+  ['recovery rewrites', 'rewritten-in-place'],
+])('flags "%s", and the cluster confirms it', async (bug, cause) => {
+  const {search, findings} = await screened(new ScreenedSubject(store(bug)), {failFast: true})
+  expect(findings[0]).toEqual([cause, undefined])
+  expect([...search.localDamage.values()].map(one => one.result)).toContain('fail')
+})
+
+it('leaves an early acknowledgement to the cluster, before it passes', async () => {
+  const {findings} = await screened(new ScreenedSubject(store('responds first')), {failFast: true})
+  expect(findings).toEqual([['acknowledged-before-write', undefined]])
+})
+
+describe('damage that the cluster does not show', () => {
+  const correct = store()
+  const rewritesLog: FakeProgram = {
+    ...correct,
+    put(disk, value, count) {
+      correct.put(disk, value, count)
+      if (count !== 6) return
+      const text = disk.read('log')!
+      disk.open('log')
+      disk.write('log', text)
+      disk.call('fsync', 'log')
+    },
+  }
+  const pass = {result: 'pass'} as const
+
+  it('is a warning', async () => {
+    const {findings, result} = await screened(new ScreenedSubject({...rewritesLog, outcome: () => pass}))
+    expect([findings, result]).toEqual([[['rewritten-in-place', 'repaired']], 'pass'])
+  })
+
+  it('fails the run if it also happens with one replica', async () => {
+    const code: FakeProgram = {...rewritesLog, outcome: ({timeline}) => (timeline.script === 'main' ? pass : undefined)}
+    const scripts = [{name: 'single', oneReplicaOf: 'main'}]
+    const {findings} = await screened(new ScreenedSubject(code), {scripts, failFast: true})
+    expect(findings).toEqual([['rewritten-in-place', undefined]])
+  })
+
+  it('fails the run if it also happens on all nodes', async () => {
+    const outcome: FakeProgram['outcome'] = ({timeline}) =>
+      timeline.injected?.fault === 'all-nodes' ? failedWith({harm: 'loss'}) : pass
+    const {search} = await screened(new ScreenedSubject({...rewritesLog, outcome}), {failFast: true})
+    expect(search.findings.hasFailure).toBe(true)
+  })
+
+  it('is no finding if the node only fails to start alone', async () => {
+    const {search, findings} = await screened(new ScreenedSubject({...store('id in place'), outcome: () => pass}))
+    expect(findings).toEqual([])
+    expect(search.unconfirmed.length).toBeGreaterThan(0)
+  })
+})
+
+it.each<[string, LoneRecovery]>([
+  ['shows no writes', {result: 'recovered', logs: []}],
+  ['cannot start', {result: 'not applicable'}],
+  ['always exits', {result: 'exit', message: 'exits', output: []}],
+])('counts nothing as screened if a lone node %s', async (_, recovery) => {
+  const {cells} = await screened(new ScreenedSubject(store(), () => recovery))
+  expect([cells.has('screened'), cells.has('passed')]).toEqual([false, true])
+})
+
+describe('further scripts', () => {
+  it('are checked on the cluster at their end', async () => {
+    const outcome: FakeProgram['outcome'] = ({timeline}) =>
+      timeline.script === 'kv' ? failedWith({harm: 'loss', workload: 'kv'}) : undefined
+    const {search} = await screened(new ScreenedSubject({...store(), outcome}), {
+      scripts: [{name: 'kv'}],
+      failFast: true,
+    })
+    expect(search.findings.all.map(one => one.violation.workload)).toEqual(['kv'])
+  })
+
+  it('prevent a pass if one cannot be traced, or if the time is over first', async () => {
+    const {result, coverage} = await screened(new ScreenedSubject(store()), {scripts: [{name: 'untraceable'}]})
+    expect([result, coverage.untraced]).toEqual(['unknown', ['untraceable']])
+    const scripts = Array.from({length: 50}, (_, n) => ({name: `workload ${n}`}))
+    expect((await screened(new ScreenedSubject(store()), {scripts})).result).toBe('unknown')
+  })
+})
