@@ -18,8 +18,11 @@ export interface Subject {
   trace(script?: string): Promise<Timeline>
   /** Starts the program from a state of one of its own timelines, and checks what it has recovered. */
   check(state: CrashState, options: CheckOptions): Promise<Outcome>
-  /** Repeats a run with a fault. Undefined: the run did not reach the operation, or its trace is not exact. */
-  replay(injection: Injection): Promise<Replay | undefined>
+  /**
+   * Repeats a run with a fault. Undefined: the run did not reach the operation, or its trace is not exact. While the
+   * program keeps working, it may go on to the `later` errors of the same source, in their order.
+   */
+  replay(injection: Injection, later?: readonly Injection[]): Promise<Replay | undefined>
 }
 
 export interface LoneNodes {
@@ -99,8 +102,18 @@ export interface Failed {
 
 export type Outcome = {result: 'pass'; recovery?: Timeline} | {result: 'unknown'; because: string} | Failed
 
+/** The part of a replay in which one fault happened, and the program reacted to it. */
+export interface FaultPeriod {
+  injection: Injection
+  fromMs: number
+  /** Infinity: the run ended with it. */
+  untilMs: number
+}
+
 export interface Replay {
   timeline: Timeline
+  /** One for each fault that has happened, from the first on and without a gap. */
+  periods: FaultPeriod[]
   /** What went wrong in that run itself, before any recovery. */
   failed?: Failed
 }

@@ -155,7 +155,8 @@ it('blames a segmentation fault on the error before it', async () => {
   const {replay} = FakeSubject.prototype
   vi.spyOn(FakeSubject.prototype, 'replay').mockImplementation(async function (this: FakeSubject, injection) {
     const isFatal = injection.rule.kinds.includes('unlink')
-    return {...(await replay.call(this, injection)), failed: isFatal ? failedWith({harm: 'exit'}) : undefined}
+    const run = await replay.call(this, injection)
+    return run && {...run, failed: isFatal ? failedWith({harm: 'exit'}) : undefined}
   })
   expect((await searched(store(), {only: {fault: 'error', file: 'scratch'}})).causes).toEqual(['error-ignored scratch'])
 })
@@ -180,7 +181,10 @@ describe('an index that is written through a mapping, and never synced', () => {
   const only = {call: 'create', file: 'checkpoint', fault: 'kill'} as const
 
   it('is the cause, in a power loss, if a real kill does no harm', async () => {
-    vi.spyOn(FakeSubject.prototype, 'replay').mockResolvedValue({timeline: await new FakeSubject(program).trace()})
+    vi.spyOn(FakeSubject.prototype, 'replay').mockResolvedValue({
+      timeline: await new FakeSubject(program).trace(),
+      periods: [],
+    })
     const {causes, findings} = await searched(program, {only})
     expect([causes, selectorOf(findings[0]).fault]).toEqual([['not-synced index'], 'power-loss'])
     expect((await searched(program, {only: selectorOf(findings[0])})).causes).toEqual(causes)
@@ -201,7 +205,7 @@ describe('an index that is written through a mapping, and never synced', () => {
     const subject = new FakeSubject(program)
     const source = await subject.trace()
     const step = source.ownSteps(1).find(({operation}) => operation.kind === 'unlink')!
-    const {timeline} = await subject.replay(errorsAt(source, {node: 1, step})[0])
+    const {timeline} = (await subject.replay(errorsAt(source, {node: 1, step})[0]))!
     expect(await causeOf(endOf(timeline))).toBe('not-synced index')
   })
 
@@ -217,7 +221,10 @@ describe('an index that is written through a mapping, and never synced', () => {
   })
 
   it('is not the cause if a real kill does harm too', async () => {
-    vi.spyOn(FakeSubject.prototype, 'replay').mockResolvedValue({timeline: await new FakeSubject(program, 2).trace()})
+    vi.spyOn(FakeSubject.prototype, 'replay').mockResolvedValue({
+      timeline: await new FakeSubject(program, 2).trace(),
+      periods: [],
+    })
     expect((await searched(program, {only})).findings[0].culprit?.file).toBe('checkpoint')
   })
 })

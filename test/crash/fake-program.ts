@@ -1,8 +1,9 @@
 // A subject that runs in memory: a program is two functions on a fake file system, and a check takes one fake second.
 import {DiskHistory} from '../../src/crash/model/disk-history.ts'
 import {ROOT} from '../../src/crash/model/image.ts'
+import {ruleSince} from '../../src/crash/plan/injections.ts'
 import {type SearchOptions, SearchState} from '../../src/crash/search-state.ts'
-import type {CheckOptions, Outcome, Subject, Violation} from '../../src/crash/subject.ts'
+import type {CheckOptions, FaultPeriod, Outcome, Subject, Violation} from '../../src/crash/subject.ts'
 import {pathMatcher} from '../../src/crash/trace/sites.ts'
 import {
   type Acknowledgement,
@@ -28,10 +29,13 @@ export class FakeRun extends Timeline {
   readonly acknowledged: Acknowledgement[]
   #nowMs: number
   #matches = 0
+  readonly periods: FaultPeriod[] = []
+  #armed: {injection: Injection; rule: Injection['rule']} | undefined
 
   constructor(origin?: CrashState, injected?: Injection) {
     super(origin ? disksAfter(origin) : new Map([[1, new DiskHistory()]]), origin)
     this.injected = injected
+    if (injected && !injected.from) this.arm(injected)
     this.#nowMs = origin?.atMs ?? 0
     this.acknowledged = origin?.timeline.acknowledgements().filter(({atMs}) => atMs <= origin.atMs) ?? []
     this.phase(origin ? 'recovery' : 'first start')
@@ -47,6 +51,15 @@ export class FakeRun extends Timeline {
 
   phase(name: string) {
     this.phases.push({name, fromMs: ++this.#nowMs})
+  }
+
+  arm(injection: Injection, sourceMs = -Infinity) {
+    this.#armed = {injection, rule: ruleSince(injection, sourceMs)}
+    this.#matches = 0
+  }
+
+  now() {
+    return ++this.#nowMs
   }
 
   acknowledge(id: string) {
@@ -88,10 +101,12 @@ export class FakeRun extends Timeline {
       ...times,
       ...fields,
     }
-    const {rule} = this.injected ?? {}
+    const {rule} = this.#armed ?? {}
     const isHit = rule?.kinds.includes(kind) && pathMatcher(rule.pattern!)(operation) && this.#matches++ === rule.skip
     this.disk(1).add(isHit ? {...operation, error: 5, isInjected: true} : operation)
-    if (isHit) throw new Exit('EIO')
+    if (!isHit) return
+    this.periods.push({injection: this.#armed!.injection, fromMs: times.beganMs, untilMs: Infinity})
+    throw new Exit('EIO')
   }
 }
 
@@ -100,6 +115,8 @@ export interface FakeProgram {
   start(disk: FakeRun): string[]
   /** Stores a value, and acknowledges it. */
   put(disk: FakeRun, value: string, count: number): void
+  /** The state before this write is saved. */
+  savedBefore?: number
   /** Replaces the outcome of a check. */
   outcome?(state: CrashState, options: CheckOptions, checks: number): Outcome | undefined
 }
@@ -126,14 +143,14 @@ export class FakeSubject implements Subject {
     return this.#live(new FakeRun())
   }
 
-  async replay(injection: Injection) {
-    const run = new FakeRun(injection.source.origin, injection)
+  async replay(injection: Injection, later: readonly Injection[] = []) {
+    const run = new FakeRun(injection.from ?? injection.source.origin, injection)
     try {
-      this.#live(run)
+      this.#live(run, [...later])
     } catch (error) {
       if (!(error instanceof Exit)) throw error
     }
-    return {timeline: run.end()}
+    return run.periods.length > 0 ? {timeline: run.end(), periods: run.periods} : undefined
   }
 
   async check(state: CrashState, options: CheckOptions): Promise<Outcome> {
@@ -161,12 +178,22 @@ export class FakeSubject implements Subject {
     }
   }
 
-  #live(run: FakeRun) {
-    this.#code.start(run)
-    run.phase(run.origin ? 'writes after recovery' : 'writes')
-    const first = run.origin ? (run.origin.timeline.origin ? 300 : 200) : 100
-    for (let count = 1; count <= (run.origin ? 1 : this.#writes); count++)
-      this.#code.put(run, `v${first + count}`, count)
+  #live(run: FakeRun, later: Injection[] = []) {
+    const [code, from] = [this.#code, run.injected?.from]
+    const recovers = from ? undefined : run.origin
+    code.start(run)
+    run.phase(recovers ? 'writes after recovery' : 'writes')
+    if (from) run.arm(run.injected!, from.atMs)
+    const first = recovers ? (recovers.timeline.origin ? 300 : 200) : 100
+    for (let count = from ? code.savedBefore! : 1; count <= (recovers ? 1 : this.#writes); count++) {
+      if (count === code.savedBefore) run.savedAtMs = [run.now()]
+      code.put(run, `v${first + count}`, count)
+      const period = run.periods.at(-1)
+      if (period?.untilMs !== Infinity || later.length === 0) continue
+      for (const extra of [400, 500]) code.put(run, `v${extra + count}`, 1)
+      period.untilMs = run.now()
+      run.arm(later.shift()!, period.injection.step.operation.endedMs)
+    }
     return run.end()
   }
 }

@@ -1,11 +1,10 @@
 // Checks crash states on the whole program, and diagnoses those that fail.
 import {setImmediate} from 'node:timers/promises'
 import {keyOf} from '../diagnosis/causes.ts'
-import {investigate, investigateReplay} from '../diagnosis/investigation.ts'
+import {investigate} from '../diagnosis/investigation.ts'
 import type {Suspect} from '../finding/findings.ts'
 import {faultOf} from '../finding/selector.ts'
 import {asKill, keeping} from '../model/crash-state.ts'
-import {crashesAfter} from '../plan/injections.ts'
 import {FullPlan, type Plan} from '../plan/plan.ts'
 import {TaskQueue} from '../plan/queue.ts'
 import {RegressionPlan} from '../plan/regression.ts'
@@ -13,8 +12,9 @@ import {type Crash, type Series, stateOf, type Task} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Outcome, Scope, Subject} from '../subject.ts'
 import {siteOf} from '../trace/sites.ts'
-import {type CrashState, endOf, type Injection, type Timeline} from '../trace/timeline.ts'
+import {type CrashState, endOf, type Timeline} from '../trace/timeline.ts'
 import {Checker} from './checker.ts'
+import {Injector} from './injector.ts'
 
 const RESTARTS_MAX = 6
 
@@ -23,6 +23,7 @@ export class FullCheck {
   readonly #subject: Subject
   readonly #search: SearchState
   readonly #checker: Checker
+  readonly #injector: Injector
   readonly #plan: Plan
   readonly #onRecovery: (recovery: Timeline) => Promise<void> | undefined
 
@@ -36,6 +37,10 @@ export class FullCheck {
       (...args) => budget.checks.time(() => subject.check(...args)),
       () => counts.states++,
     )
+    this.#injector = new Injector(subject, search, {
+      record: (crash, series) => this.try(crash, series),
+      check: (crash, series) => this.#resultOf(crash, series),
+    })
     this.#plan = options.only?.finding ? new RegressionPlan(options.only, options) : new FullPlan(options)
     this.queue = new TaskQueue(search.progress.full, search.coverage)
   }
@@ -58,8 +63,8 @@ export class FullCheck {
   async run(series: Series, {action, suspicion}: Task): Promise<void> {
     const search = this.#search
     const statesBefore = this.#checker.states
-    for (const crash of 'rule' in action ? await this.#inject(series, action) : [action])
-      if (!search.isOver && (await this.try(crash, series)) === 'fail') break
+    if ('rule' in action) await this.#injector.run({series, injection: action}, this.queue)
+    else if (!search.isOver) await this.try(action, series)
     const hasWorked = 'rule' in action || this.#checker.states > statesBefore
     this.queue.finish(series, hasWorked)
     if (hasWorked) search.counts.tasks++
@@ -69,15 +74,13 @@ export class FullCheck {
     if (hasWorked && suspicion && !series.timeline.origin) search.suspicions.set(keyOf(suspicion), suspicion)
   }
 
-  async #inject(series: Series, injection: Injection): Promise<Crash[]> {
-    const {options, findings, coverage} = this.#search
-    const {timeline, failed} = (await this.#subject.replay(injection)) ?? {}
-    if (!timeline) return []
-    if (!failed) return crashesAfter(timeline, injection, options)
-    findings.add(await investigateReplay({timeline, failed}, injection, this.#subject, this.#search))
-    findings.noteFailure(series)
-    coverage.add(series, 'fail')
-    return []
+  /** As `try`, but it records no result, and plans no second crash. */
+  async #resultOf(crash: Crash, series: Series): Promise<Outcome['result'] | undefined> {
+    const {findings, skippedWorkloads} = this.#search
+    const state = stateOf(crash, series, lost => findings.spares(lost, series))
+    const skipped = findings.skippedWorkloads
+    for (const name of skipped) skippedWorkloads.add(name)
+    return state && (await this.#check(state, {skipped}, false)).result
   }
 
   /** Undefined: the crash has no state, or none that would show anything new. */
@@ -108,9 +111,9 @@ export class FullCheck {
   }
 
   /** Also plans second crashes, during this recovery. */
-  async #check(state: CrashState, scope: Scope): Promise<Outcome> {
+  async #check(state: CrashState, scope: Scope, mayPlan = true): Promise<Outcome> {
     const {findings, counts} = this.#search
-    const isFirstCrash = !state.timeline.origin && !scope.writes
+    const isFirstCrash = mayPlan && !state.timeline.origin && !scope.writes
     let isWanted = false
     const wantsTrace = (recovery: Timeline): boolean => {
       isWanted = isFirstCrash && findings.isPossible(state) && this.#plan.wants(recovery, this.queue.series)

@@ -38,6 +38,7 @@ export function describeState(state: CrashState, culprit?: Culprit): string {
     if (step.operation.isMapped) return `${fault} after write of ${siteOf(step.operation).file} through a mapping`
     return `${fault} ${step.index < cutOf(state, state.node) ? 'after' : 'before'} ${at(step)}`
   }
+  if (injected?.from) return `restart, then ${describe()}`
   return firstCrashOf(state) ? `${describe()} from a first crash` : describe()
 }
 

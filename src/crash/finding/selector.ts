@@ -13,7 +13,7 @@ export function faultOf({timeline, losses}: CrashState): CrashFault {
 
 export function selectorOf(finding: Finding): CrashSelector {
   const {state, culprit, lost, violation, scope, fileSystems} = finding
-  const {origin, script} = state.timeline
+  const {origin, script} = state.timeline.injected?.source ?? state.timeline
   const {harm} = violation
   const after = origin && (isCleanStop(origin) ? {} : selectorOfState(origin, {harm}))
   const fileSystem = fileSystems.includes(DEFAULT_FILE_SYSTEM) ? undefined : fileSystems.at(-1)

@@ -24,7 +24,10 @@ export interface Injection extends Occurrence {
   source: Timeline
   /** `error` is injected on one node. */
   fault: 'error' | 'all-nodes'
+  /** It counts the operations from the start of the source. */
   rule: FaultRule
+  /** A saved state of the source, from which the run continues its script. Default: it repeats all of the source. */
+  from?: CrashState
 }
 
 /** All times are those of `monotonicMs`, which the traces of all nodes share. A subject adds what its clients saw. */
@@ -37,6 +40,8 @@ export abstract class Timeline {
   script: string
   /** How many replicas its topics have, if not as many as the subject's promise says. */
   replicas: number | undefined
+  /** The moments of its saved states, in order: those from which a replay can continue the script. */
+  savedAtMs: readonly number[] = []
   endedAtMs = Infinity
   injected: Injection | undefined
   readonly #firstSteps: ReadonlyMap<NodeId, number>
@@ -159,6 +164,6 @@ export function isCleanStop({timeline, atMs, losses}: CrashState): boolean {
 }
 
 /** The crash from which the program was recovering. Undefined: this is the first one. */
-export function firstCrashOf({timeline: {origin}}: Pick<CrashState, 'timeline'>): CrashState | undefined {
-  return origin && !isCleanStop(origin) ? origin : undefined
+export function firstCrashOf({timeline: {origin, injected}}: Pick<CrashState, 'timeline'>): CrashState | undefined {
+  return origin && !injected?.from && !isCleanStop(origin) ? origin : undefined
 }

@@ -36,6 +36,8 @@ export class ClusterTimeline extends Timeline {
   topicCreatedAtMs = Infinity
   /** How many records the main script wrote until no site was new. */
   mainWrites = 0
+  /** When each stage of its script began. */
+  readonly stagesFromMs: number[] = []
 
   /** The timeline that continues from a crash state. */
   static after(state: ClusterState): ClusterTimeline {

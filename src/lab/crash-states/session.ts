@@ -51,6 +51,8 @@ export class Session {
   readonly options: SessionOptions
   /** Polled between operations. True throws `FaultReached`. */
   hasReachedFault: () => boolean = () => false
+  /** Called when no write of the main workload is in flight. It may deal with a fault, so that the script continues. */
+  betweenRequests: () => Promise<void> = async () => undefined
   readonly #clients: CheckedClient[] = []
   #sent: number
   #acceptsLarge = true
@@ -159,6 +161,7 @@ export class Session {
           const send = await this.append({writer: number})
           if (send.offset !== undefined) last = Math.max(last, send.offset)
           else if (this.cluster.lab.has('offsets')) await missing()
+          if (writers === 1) await this.betweenRequests()
           return send.error
         })
     }
@@ -215,6 +218,7 @@ export class Session {
   async interruptible(work: Promise<unknown>): Promise<void> {
     const done = work.then(() => true)
     while (!(await Promise.race([done, setTimeout(RETRY_MS, false)]))) {
+      await this.betweenRequests()
       this.#checkpoint()
       this.requireNoExit()
     }
