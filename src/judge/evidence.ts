@@ -58,9 +58,10 @@ export interface FaultRecord {
   removed?: Removed[]
   /**
    * Of the power loss of a crash state, for every node, also those that were only killed: the trace proves that its
-   * disk still holds everything that was acknowledged up to this time.
+   * disk still holds everything that was acknowledged up to this time. `isUnlocated`: the trace does not show where the
+   * values are stored, so it proves only that the disk holds what the node had written by then.
    */
-  kept?: Array<{node: NodeId; untilMs: number}>
+  kept?: Array<{node: NodeId; untilMs: number; isUnlocated?: boolean}>
   /** Nodes that it cut off from the others, which therefore cannot lead afterwards. */
   cutOff?: NodeId[]
   /** When it was observed to be over. */

@@ -460,9 +460,9 @@ describe('NATS', () => {
 describe('a crash state', () => {
   const RAFT = {...KAFKA, promise: {unsynced: KAFKA.promise?.unsynced}}
   /** All nodes stop. `untilMs`: what each has kept; the record was acknowledged at 10,001 ms. */
-  function crash(incident: Incident, at: number, nodes: number[], untilMs: number[]) {
+  function crash(incident: Incident, at: number, nodes: number[], untilMs: number[], isUnlocated = false) {
     const removed = nodes.map(node => removedBy(node, [{path: 'log', what: 'bytes', bytes: 9}]))
-    const kept = ALL.map(node => ({node, untilMs: untilMs[node - 1]}))
+    const kept = ALL.map(node => ({node, untilMs: untilMs[node - 1], isUnlocated}))
     incident.evidence.readings = []
     return incident
       .fault(
@@ -484,6 +484,15 @@ describe('a crash state', () => {
   ])('with a power loss on %j that keeps %j: %s with Raft, %s with an ISR', (nodes, kept, raft, isr) => {
     const outcomes = [RAFT, KAFKA, about].map(of => lost(crash(written(), 11, nodes, kept), of))
     expect(outcomes).toEqual([raft, isr, 'fail'])
+  })
+
+  it.each([
+    [10.5, [LACKS, HAS, HAS], true, 'lost'],
+    [10.5, [LACKS, HAS, HAS], false, 'fail'],
+    [10.5, [HAS, HAS, HAS], true, 'fail'],
+    [11.5, [LACKS, HAS, HAS], true, 'fail'],
+  ])('lets a minority lag briefly: at %d s, keeping %j, unlocated %s: %s', (at, kept, isUnlocated, outcome) => {
+    expect(lost(crash(written(), at, [1], kept, isUnlocated), RAFT)).toBe(outcome)
   })
 
   it('is decided for each of two crashes', () => {

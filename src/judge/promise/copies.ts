@@ -8,6 +8,11 @@ import {endOf, type PartitionTimeline, type Period} from './timeline.ts'
 
 /** A replica may apply or write a committed record this much later than the client learns of the commit. */
 const WRITE_LAG_MS = 3_000
+/**
+ * Raft commits an entry once a majority has stored it (Ongaro and Ousterhout 2014, section 5.3). In a traced run, which
+ * has no network faults, the other replicas get this long to write it.
+ */
+const FOLLOWER_LAG_MS = 1_000
 
 /** The time of a fault after which too few copies of a write were left. */
 export interface LossCause extends Period {
@@ -84,7 +89,11 @@ export class Copies {
     const lacking = kept.filter(({node, untilMs}) => replicas.includes(node) && untilMs < Math.min(committedMs, atMs))
     const byPowerLoss = lacking.filter(({node}) => removed.some(r => r.node === node && removedAnything(r)))
     if (byPowerLoss.length < (this.#promise.survivesOneNode ? 2 : 1)) return false
-    return this.#hasIsr || lacking.length >= majorityOf(replicas.length)
+    if (this.#hasIsr) return true
+    const majority = majorityOf(replicas.length)
+    const unproven = kept.filter(one => one.isUnlocated && replicas.includes(one.node) && !lacking.includes(one))
+    const lagging = committedMs > atMs - FOLLOWER_LAG_MS ? Math.min(unproven.length, replicas.length - majority) : 0
+    return lacking.length + lagging >= majority
   }
 
   /**

@@ -9,12 +9,17 @@ import type {FaultRecord} from '../../judge/evidence.ts'
 /** The trace shows where the values of the main workload are stored, but not those of the others. */
 type Data = 'main workload' | 'other workloads'
 
-/** A follower in a Raft group may write an entry this much later than its leader acknowledges it. */
-const FOLLOWER_LAG_MS = 1_000
+type Kept = NonNullable<FaultRecord['kept']>[number]
+
+/** By recovery, whose checks each need them. */
+const known = new WeakMap<Timeline, Partial<Record<Data, FaultRecord[]>>>()
 
 /** The crashes that led to a recovery, and the kill in its middle. */
-export function faultsBefore({origin, disks, endedAtMs}: Timeline, data: Data): FaultRecord[] {
-  return [...faultsOf(origin, data), ...(endedAtMs < Infinity ? [fault('kill', [...disks.keys()], endedAtMs)] : [])]
+export function faultsBefore(recovery: Timeline, data: Data): FaultRecord[] {
+  const {origin, disks, endedAtMs} = recovery
+  const crashes = known.get(recovery)?.[data] ?? faultsOf(origin, data)
+  known.set(recovery, {...known.get(recovery), [data]: crashes})
+  return [...crashes, ...(endedAtMs < Infinity ? [fault('kill', [...disks.keys()], endedAtMs)] : [])]
 }
 
 function fault(what: string, nodes: NodeId[], atMs: number): FaultRecord {
@@ -40,7 +45,7 @@ function faultsOf(state: CrashState | undefined, data: Data): FaultRecord[] {
       }),
     ),
   )
-  const kept = [...cuts.keys()].map(node => ({node, untilMs: keptUntil(state, node, data)}))
+  const kept = [...cuts.keys()].map(node => keptOn(state, node, data))
   return [...faults, {...fault('power loss', [...losses.keys()], atMs), removed, kept}]
 }
 
@@ -49,12 +54,12 @@ function lostOn(state: CrashState, node: NodeId): Step[] {
   return loss ? state.timeline.disk(node).steps.filter(step => loss.has(step) || step.failedAt < cut) : []
 }
 
-/** The node's disk holds everything that was acknowledged up to this time. */
-function keptUntil(state: CrashState, node: NodeId, data: Data): number {
+function keptOn(state: CrashState, node: NodeId, data: Data): Kept {
   const {timeline, atMs} = state
+  const acknowledgements = timeline.acknowledgements()
   const [writes, cut, lost] = [firstWrites(timeline, node), cutOf(state, node), lostOn(state, node)]
   const untilFirstWithout = (holds: (write: Step) => boolean): number => {
-    const first = timeline.acknowledgements().find(one => {
+    const first = acknowledgements.find(one => {
       const write = writes.get(one.id)
       // After a first power loss, the values that have survived it are part of the disk, and not of the trace.
       return write ? !holds(write) : one.atMs > (timeline.origin?.atMs ?? -Infinity)
@@ -64,8 +69,8 @@ function keptUntil(state: CrashState, node: NodeId, data: Data): number {
   const beforeLoss = lost[0]?.operation.beganMs ?? atMs
   const written = writes.size > 0 ? untilFirstWithout(write => write.index < cut) : atMs
   if (data === 'other workloads' || writes.size === 0)
-    return Math.min(written, beforeLoss, atMs - (state.cuts.size > 1 ? FOLLOWER_LAG_MS : 0))
+    return {node, untilMs: Math.min(written, beforeLoss), isUnlocated: true}
   const lostSet = new Set(lost)
   const synced = untilFirstWithout(write => write.durableAt < cut && !lostSet.has(write))
-  return Math.max(Math.min(written, beforeLoss), synced)
+  return {node, untilMs: Math.max(Math.min(written, beforeLoss), synced)}
 }
