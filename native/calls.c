@@ -308,6 +308,12 @@ static void shorten(struct call *call) {
   if (!call->fault.short_bytes) call->fault.error = ENOSPC;
 }
 
+/** A sync that the kernel may refuse for its arguments is made, so that the trace does not show it as successful. */
+static int may_omit(struct call *call) {
+  if ((call->effect != SYNCS && call->effect != SYNCS_ALL) || call->number == SYS_msync || !is_trace_only()) return 0;
+  return call->number == SYS_sync || !(fd_flags(call, call->args[0], 0) & O_PATH);
+}
+
 enum effect before_call(struct call *call) {
   call->borrowed = call->opened = call->emptied = -1;
   call->op.kind = NO_KIND;
@@ -316,6 +322,7 @@ enum effect before_call(struct call *call) {
   if (call->effect == NO_EFFECT || call->effect == MUST_WAIT) release(call);
   else if (call->op.kind) call->fault = fault_for(&call->op, call->effect == CHANGES ? call->change.size : 0);
   if (call->fault.short_bytes) shorten(call);
+  call->is_omitted = !call->fault.error && !call->fault.kills_after && may_omit(call);
   return call->effect;
 }
 

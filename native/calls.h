@@ -33,6 +33,7 @@ struct call {
     struct sync_all sync_all;
     uint64_t name;
   };
+  int is_omitted; /* the call returns 0 without being made */
   struct fault fault;
   struct {long number, buffer;} shortened; /* with `fault.short_bytes`: the call to make instead */
   struct operation op;                     /* NO_KIND: it is not traced */

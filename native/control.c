@@ -26,6 +26,8 @@ struct control *control(void) {
   return mapped == MAP_FAILED ? 0 : mapped;
 }
 
+int is_trace_only(void) { return control() && control()->tracking == TRACE_ONLY; }
+
 uint64_t monotonic_ns(void) {
   struct timespec now;
   sys(SYS_clock_gettime, CLOCK_MONOTONIC, &now);

@@ -21,6 +21,12 @@ enum action {
   LIMIT = 7, /* the matching files can grow by `value` bytes; it fires when an operation does not fit */
 };
 
+enum tracking {
+  FULL_TRACKING = 0,
+  TRACE_ONLY = 1, /* the disk will be discarded: syncs are recorded but not made, and no pages are saved for an undo */
+  NO_TRACKING = 2, /* the next process is started without the tracer and the library */
+};
+
 /** In `kinds`: only operations with the flag BY_OPEN match. */
 #define ONLY_BY_OPEN (1u << 31)
 
@@ -42,12 +48,14 @@ struct control {
   uint32_t is_limited;    /* files can grow only by `free_bytes` */
   uint64_t free_bytes;
   uint32_t kills; /* processes that rules have killed */
-  char spare[220];
+  uint32_t tracking;
+  char spare[216];
   struct rule rules[RULES];
 };
 
 /** Maps the file at the first call. 0 if there is none. */
 struct control *control(void);
+int is_trace_only(void);
 /** Writes the path of a file in the journal's directory to `out`, which has PATH_BYTES. */
 char *side_path(char *out, const char *name);
 uint64_t monotonic_ns(void);

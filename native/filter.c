@@ -13,6 +13,7 @@
 #define STOP BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE)
 #define PASS BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)
 #define STOP_AT(value) SKIP_UNLESS(BPF_JEQ, value, 1), STOP
+#define OMIT(call) SKIP_UNLESS(BPF_JEQ, call, 1), BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | 0)
 #define STOP_WITH(call, argument, flags) SKIP_UNLESS(BPF_JEQ, call, 4), LOAD(args[argument]), SKIP_UNLESS(BPF_JSET, flags, 1), STOP, PASS
 
 static struct sock_filter rules[] = {
@@ -40,8 +41,17 @@ static struct sock_filter rules[] = {
   PASS,
 };
 
-int install_filter(void) {
-  struct sock_fprog program = {sizeof rules / sizeof *rules, rules};
+static struct sock_filter without_syncs[] = {
+  LOAD(arch), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, OWN_ARCH, 1, 0), PASS,
+  LOAD(nr), OMIT(SYS_fsync), OMIT(SYS_fdatasync), OMIT(SYS_sync), OMIT(SYS_syncfs), OMIT(SYS_sync_file_range),
+  PASS,
+};
+
+static int install(struct sock_fprog program) {
   if (prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L) != 0) return -1;
   return prctl(PR_SET_SECCOMP, (long)SECCOMP_MODE_FILTER, &program, 0L, 0L);
 }
+
+int install_filter(void) { return install((struct sock_fprog){sizeof rules / sizeof *rules, rules}); }
+
+int omit_syncs(void) { return install((struct sock_fprog){sizeof without_syncs / sizeof *without_syncs, without_syncs}); }

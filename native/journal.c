@@ -1,6 +1,7 @@
 /* Writes the journal (journal.h). */
 #define _GNU_SOURCE
 #include "journal.h"
+#include "control.h"
 #include "copy.h"
 #include "holes.h"
 #include "system.h"
@@ -364,7 +365,7 @@ static void sample_length(struct slot *slot, uint64_t bytes) {
 /** Saves the pages of this range that lie within the durable length and have no image in this generation. */
 static void save_pages(struct slot *slot, int fd, uint64_t from, uint64_t to, uint64_t synced) {
   if (to > synced) to = synced;
-  if (from >= to) return;
+  if (from >= to || is_trace_only()) return;
   struct local *it = local(slot);
   uint64_t now = seconds();
   if (!it->bits) {

@@ -1,5 +1,6 @@
 /*
  * tracer PROGRAM [ARGUMENT...]   runs the program, and journals its changes below CHRONIK_UNSYNCED_ROOT
+ * tracer --no-sync PROGRAM ...   runs it without tracing, on a disk that will be discarded: its syncs do nothing
  * tracer                         only tests whether tracing is permitted
  *
  * The program takes the place of this process, so it keeps its pid, parent, signals and exit status. The tracer runs
@@ -69,7 +70,17 @@ static _Noreturn void run_tracer(int program, int channel, char **words) {
   _exit(0);
 }
 
+static _Noreturn void run(char **words) {
+  execvp(*words, words);
+  fail(CANNOT_RUN, *words, errno);
+}
+
 int main(int count, char **words) {
+  if (count > 2 && strcmp(words[1], "--no-sync") == 0) {
+    /* If that fails, the program is only slower. */
+    omit_syncs();
+    run(words + 2);
+  }
   int program = getpid(), channel[2];
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, channel) != 0) fail(CANNOT_TRACE, "socketpair", errno);
   int child = fork();
@@ -88,6 +99,5 @@ int main(int count, char **words) {
   if (install_filter() != 0) fail(CANNOT_TRACE, "seccomp", errno);
   if (fsync(-1) != -1 || errno != EBADF) fail(CANNOT_TRACE, "seccomp with ptrace", errno);
   if (count < 2) return 0;
-  execvp(words[1], words + 1);
-  fail(CANNOT_RUN, words[1], errno);
+  run(words + 1);
 }

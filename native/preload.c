@@ -45,6 +45,7 @@ static long perform(const struct call *call) {
   while (is_delayed(fault)) sys(SYS_nanosleep, &((struct timespec){0, POLL_NS}));
   if (fault->kills_before) die();
   if (fault->error) return -fault->error;
+  if (call->is_omitted) return 0;
   long result = fault->short_bytes ? sys(call->shortened.number, a[0], call->shortened.buffer, fault->short_bytes, a[3])
                                    : sys(call->number, a[0], a[1], a[2], a[3], a[4], a[5]);
   return result == -1 ? -errno : result;

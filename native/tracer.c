@@ -112,7 +112,7 @@ static void perform(struct pending *it) {
   it->is_delayed = is_delayed(&call->fault);
   if (it->is_delayed) return;
   if (call->fault.kills_before) return kill_by_rule(call->thread);
-  if (call->fault.error) skip_call(call->thread, call->fault.error);
+  if (call->fault.error || call->is_omitted) skip_call(call->thread, call->fault.error);
   if (call->fault.short_bytes) {
     set_call_number(call->thread, call->shortened.number);
     set_arguments(call->thread, call->shortened.buffer, call->fault.short_bytes);
@@ -129,7 +129,13 @@ static void begin(struct pending *it) {
     return drop(it);
   }
   if (it->holds) changed_by(it->call.thread);
-  perform(it);
+  const struct fault *fault = &it->call.fault;
+  if (!it->call.is_omitted || it->holds || fault->kills_before || is_delayed(fault)) return perform(it);
+  /* Its result is known and no call waits for it, so it needs no second stop. */
+  skip_call(it->call.thread, 0);
+  after_call(&it->call, 0);
+  resume(PTRACE_CONT, it->call.thread, 0);
+  drop(it);
 }
 
 static void call_entered(int thread) {

@@ -11,6 +11,8 @@
 
 /** Makes this process and its descendants stop for the tracer at each call that may change a file. 0, or -1. */
 int install_filter(void);
+/** Makes the syncs of this process and its descendants succeed without effect. It needs no tracer. 0, or -1. */
+int omit_syncs(void);
 /** Starts to trace a process and all that it will start. They are killed if this process dies. 0, or -1. */
 int attach(int pid);
 /** Journals the calls of the traced processes until the last one has ended. */

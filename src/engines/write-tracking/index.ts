@@ -25,8 +25,10 @@ export async function trackingPrefix({unsyncedDir, dataDir}: NodeConfig, command
   const mechanism = await chooseMechanism(program)
   mkdirSync(unsyncedDir, {recursive: true, mode: 0o700})
   const side = realpathSync(unsyncedDir)
+  const control = new TraceControl(side)
+  if (control.tracking === 'none') return mechanism === 'ptrace' ? [tracerPath(), '--no-sync', ENV] : [ENV]
   beginIncarnation(side, mechanism)
-  new TraceControl(side).mark('start')
+  control.mark('start')
   // Set by `env`, so that no shell on the way to the program loads the library.
   const prefix = [ENV, `CHRONIK_UNSYNCED_ROOT=${realpathSync(dataDir)}`, `CHRONIK_UNSYNCED_SIDE=${side}`]
   // Both end with `env`, so the command may begin with assignments.

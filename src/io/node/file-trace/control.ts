@@ -26,6 +26,10 @@ import {
 /** In the order of `enum action`, from 1. */
 const ACTIONS = ['kill-before', 'kill-after', 'fail', 'fill', 'delay', 'hold', 'limit'] as const
 
+/** In the order of `enum tracking`, which describes them. */
+const TRACKING = ['full', 'trace-only', 'none'] as const
+export type Tracking = (typeof TRACKING)[number]
+
 /** A fault for the file operations that match. */
 export interface FaultRule {
   /**
@@ -52,7 +56,7 @@ export const PATTERN_BYTES_MAX = 227
 const RULE_BYTES = 256
 const HIT_BYTES = 2_048
 const ONLY_BY_OPEN = 2 ** 31
-const HEAD = {recordsData: 4, traceBytes: 8, isIncomplete: 16, isLimited: 20, freeBytes: 24, kills: 32}
+const HEAD = {recordsData: 4, traceBytes: 8, isIncomplete: 16, isLimited: 20, freeBytes: 24, kills: 32, tracking: 36}
 const RULE = {kinds: 4, skip: 8, times: 12, value: 16, fired: 24, pattern: 28}
 
 /** The trace and the injected faults of one node. Rules take effect at once, and outlast its process. */
@@ -86,6 +90,15 @@ export class TraceControl {
     const [record, end] = [markerRecord(kind), this.traceBytes]
     writeAt(join(this.#side, 'trace'), end, record)
     writeAt(this.#path, HEAD.traceBytes, u64(end + record.length))
+  }
+
+  get tracking(): Tracking {
+    return TRACKING[this.#number(HEAD.tracking)]
+  }
+
+  /** Holds until the next `reset`. The node must be down. */
+  setTracking(tracking: Tracking): void {
+    writeAt(this.#path, HEAD.tracking, u32(TRACKING.indexOf(tracking)))
   }
 
   get traceBytes(): number {

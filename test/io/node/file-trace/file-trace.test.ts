@@ -48,6 +48,30 @@ describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
     expect(['d', 'd/run'].map(path => statSync(`${machine.root}/${path}`).mode & 0o777)).toEqual([0o750, 0o755])
   })
 
+  test('records the syncs that it omits, and still lets them fail', async () => {
+    const rule: FaultRule = {action: 'fail', kinds: ['fdatasync'], value: constants.errno.EIO}
+    const {control, run, operations} = traced({a: 'old'}, rule)
+    control.setTracking('trace-only')
+    const {printed} = await run(`
+      const O_PATH = 0o10000000
+      const [fd, path] = [fs.openSync('a', 'r+'), fs.openSync('a', O_PATH)]
+      fs.writeSync(fd, 'new')
+      print(...[() => fs.fsyncSync(fd), () => fs.fsyncSync(path), () => fs.fdatasyncSync(fd)].map(attempt))`)
+    expect(printed).toEqual(['ok', 'EBADF', 'EIO'])
+    expect(operations().flatMap(({kind, error}) => (error ? [] : kind))).toEqual(['write', 'fsync'])
+  })
+
+  test('runs a program without tracking until the next reset', async () => {
+    const {control, run, operations} = traced()
+    const code = `print(attempt(() => fs.fsyncSync(fs.openSync('a', 'w'))))`
+    control.setTracking('none')
+    expect((await run(code)).printed).toEqual(['ok'])
+    expect(operations()).toEqual([])
+    control.reset()
+    await run(code)
+    expect(operations().at(-1)?.kind).toBe('fsync')
+  })
+
   test('records every change, and the records rebuild the directory', async () => {
     const {machine, run, operations} = traced({old: 'old text'})
     const history = historyOf(machine)
