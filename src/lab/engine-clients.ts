@@ -34,7 +34,7 @@ async function setClients({kv, queue}: WorkloadClients): Promise<Omit<EngineClie
   const sets = new ValueSets()
   if (kv) {
     const {setsInStore} = await import('../workload/set/in-store.ts')
-    return {sets, log: async brokers => setsInStore(await kv(brokers), sets)}
+    return {sets, log: async brokers => setsInStore(await kv(brokers), sets, async () => kv(brokers))}
   }
   if (!queue) return {}
   const {setsInQueue} = await import('../workload/set/in-queue.ts')

@@ -13,7 +13,7 @@ class Store {
     return [...this.copies[0].keys()].find(key => key.includes('.w')) as string
   }
 
-  client(node: number): Required<KvClient> {
+  client(node: number): Required<Omit<KvClient, 'getMany'>> {
     const own = this.copies[node - 1]
     const put = ({key, value}: {key: string; value: string}) => this.copies.map(copy => copy.set(key, value))
     return {
@@ -30,7 +30,7 @@ class Store {
 
 interface Scenario {
   /** Replaces methods of a node's client. */
-  change?(correct: Required<KvClient>, node: number, isFinal: boolean): Partial<KvClient> | false
+  change?(correct: Required<Omit<KvClient, 'getMany'>>, node: number, isFinal: boolean): Partial<KvClient> | false
   damage?(store: Store): unknown
   isHealed?: boolean
 }

@@ -5,6 +5,7 @@ import {Appender} from '../../src/workload/appender.ts'
 import {LogClientSource} from '../../src/workload/clients/checked-client.ts'
 import {LogClientDriver} from '../../src/workload/clients/log-client-driver.ts'
 import {drain} from '../../src/workload/drain.ts'
+import type {KvClient} from '../../src/workload/kv/client.ts'
 import {Recorder} from '../../src/workload/recorder.ts'
 import {setsInQueue} from '../../src/workload/set/in-queue.ts'
 import {setsInStore} from '../../src/workload/set/in-store.ts'
@@ -31,7 +32,9 @@ async function written(kind: string) {
     close() {},
   }
   const sets = new ValueSets()
-  const open = () => (kind === 'store' ? setsInStore : setsInQueue)(broker, sets)
+  const getMany = ({keys}: {keys: string[]}) => Promise.all(keys.map(key => broker.get({key})))
+  const client = kind === 'store with getMany' ? {...broker, getMany} : broker
+  const open = () => (kind === 'queue' ? setsInQueue : setsInStore)(client, sets)
   const source = new LogClientSource(open, () => [{id: 1, host: '', port: 0}])
   const clients = new LogClientDriver(source, 1_000)
   const now = () => given.now()
@@ -50,7 +53,7 @@ async function written(kind: string) {
 
 const INTACT = {lost: 0, unread: 0, kinds: []}
 
-describe.each(['store', 'queue'])('the set workload in a %s', kind => {
+describe.each(['store', 'store with getMany', 'queue'])('the set workload in a %s', kind => {
   it('accepts any order, and a value twice', async () => {
     const {items, readBack} = await written(kind)
     items.reverse().push(items[0])
@@ -104,7 +107,7 @@ describe.each(['store', 'queue'])('the set workload in a %s', kind => {
   it('names only methods that the client has', async () => {
     const {broker, source} = await written(kind)
     for (const method of [broker.get, broker.receive]) method.mockRejectedValue(new Error('reset'))
-    expect(await source.open().read(LOG, 0)).toEqual({error: expect.stringMatching(/^(get|receive)\(\)/)})
+    expect(await source.open().read(LOG, 0)).toEqual({error: expect.stringMatching(/^(get|getMany|receive)\(\)/)})
   })
 
   it('records a result of the wrong type', async () => {
@@ -122,6 +125,35 @@ it('does not call a message lost while its queue has a backlog', async () => {
   expect(await source.open().read(LOG, 2)).toHaveProperty('error')
 })
 
+it('reads a slow store through several clients, one call at a time on each', async () => {
+  const [stored, sets, options] = [new Map<string, string>(), new ValueSets(), {signal: AbortSignal.any([])}]
+  let nowMs = 0
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
+  onTestFinished(() => clock.mockRestore())
+  const clients: Array<{calls: number; most: number; isOpen: boolean}> = []
+  const open = async (): Promise<KvClient> => {
+    const client = {calls: 0, most: 0, isOpen: true}
+    clients.push(client)
+    return {
+      put: async ({key, value}) => void stored.set(key, value),
+      async get({key}) {
+        client.most = Math.max(client.most, ++client.calls)
+        await Promise.resolve(nowMs++)
+        client.calls--
+        return stored.get(key) ?? null
+      },
+      close: () => void Object.assign(client, {isOpen: false}),
+    }
+  }
+  const log = setsInStore(await open(), sets, open)
+  const records = Array.from({length: 50}, (_, offset) => ({offset, value: `v${offset}`}))
+  for (const {value} of records) await log.append(LOG, value, {signal: AbortSignal.any([])})
+  stored.delete([...stored.keys()][45])
+  expect(await log.read(LOG, 0, options)).toEqual({records: records.toSpliced(45, 1), next: 50, end: 50})
+  await log.close()
+  expect(clients).toEqual(Array(4).fill({calls: 0, most: 1, isOpen: false}))
+})
+
 it('gives all pages of a read one grace period, and the next read another', async () => {
   const set = (await written('store')).sets.of(LOG)
   set.visibleWithinMs = 3_000
@@ -134,7 +166,7 @@ it('gives all pages of a read one grace period, and the next read another', asyn
   const page = (from: number, value: string | null) =>
     set.read(from, async () => {
       nowMs += 5_000
-      return value
+      return [value]
     })
   await expect(page(0, null)).rejects.toThrow()
   expect([await page(0, null), await page(1, 'b'), await page(2, null)]).toMatchObject([

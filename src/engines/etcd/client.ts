@@ -1,4 +1,4 @@
-import {systemCode} from '../../base/errors.ts'
+import {messageOf, systemCode} from '../../base/errors.ts'
 import type {Broker, KvClient, Rejected} from '../api.ts'
 import {call} from './http.ts'
 
@@ -10,11 +10,22 @@ interface RangeResponse {
 export function connectKv([node]: readonly Broker[], serializable: boolean): KvClient {
   const write = (method: string, body: object, signal: AbortSignal): Promise<Rejected | undefined> =>
     call(node, method, body, signal).then(() => undefined, rejection)
+  const rangeOf = (key: string): object => ({key: encode(key), serializable})
+  const getMany = async (keys: string[], signal: AbortSignal): Promise<Array<string | null>> => {
+    try {
+      const txn = {success: keys.map(key => ({request_range: rangeOf(key)}))}
+      const {responses} = await call<{responses: Array<{response_range: RangeResponse}>}>(node, 'kv/txn', txn, signal)
+      return responses.map(response => valueIn(response.response_range))
+    } catch (error) {
+      // The user has lowered max-txn-ops.
+      if (keys.length < 2 || !messageOf(error).includes('too many operations')) throw error
+      const halves = [keys.slice(0, keys.length >> 1), keys.slice(keys.length >> 1)]
+      return (await Promise.all(halves.map(half => getMany(half, signal)))).flat()
+    }
+  }
   return {
-    async get({key}, {signal}) {
-      const {kvs} = await call<RangeResponse>(node, 'kv/range', {key: encode(key), serializable}, signal)
-      return kvs?.length ? decode(kvs[0].value) : null
-    },
+    get: async ({key}, {signal}) => valueIn(await call<RangeResponse>(node, 'kv/range', rangeOf(key), signal)),
+    getMany: ({keys}, {signal}) => getMany(keys, signal),
     put: ({key, value}, {signal}) => write('kv/put', {key: encode(key), value: encode(value)}, signal),
     delete: ({key}, {signal}) => write('kv/deleterange', {key: encode(key)}, signal),
     compareAndSet({key, expected, value}, {signal}) {
@@ -36,6 +47,10 @@ export function connectKv([node]: readonly Broker[], serializable: boolean): KvC
     },
     close() {},
   }
+}
+
+function valueIn({kvs}: RangeResponse): string | null {
+  return kvs?.length ? decode(kvs[0].value) : null
 }
 
 /** Only a request that was never sent is known to have had no effect. */

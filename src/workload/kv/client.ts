@@ -23,6 +23,8 @@ export interface KvClient extends WorkloadClient {
   /** Creates a bucket, if the store has them. Succeeds if it exists. */
   create?: Method<{bucket: string; replicas: number}, KvGuarantees>
   get: Method<KvAddress, string | null>
+  /** As `get` for each of up to 128 keys, in their order. It makes the read of a whole bucket faster. */
+  getMany?: Method<{bucket: string; keys: string[]}, Array<string | null>>
   /** One attempt. Succeeds once the store has acknowledged the write. */
   put: Method<KvAddress & {value: string}>
   /** Atomically writes `value` if the key has the value `expected`. Returns false only if it had another. */

@@ -77,7 +77,7 @@ export class BucketHistory {
 
   add(call: KvCall): void {
     this.#finalStartMs = call.final ? (this.#finalStartMs ?? call.invokedAtMs) : undefined
-    if (call.f === 'create' || call.process === PROBE) return
+    if (call.f === 'create' || call.f === 'getMany' || call.process === PROBE) return
     if (call.f !== 'get' && call.f !== 'readReplica') this.#addWrite(call)
     else if (call.result === 'ok') this.#addRead(call)
   }

@@ -53,12 +53,12 @@ export function setsInQueue(client: QueueClient, sets: ValueSets): LogClient & A
       await consume(set, signal)
       let isEmpty = false
       let backlogChecked: Promise<void> | undefined
-      return set.read(from, async element => {
+      return set.read(from, async ([element]) => {
         while (!element.isConsumed && !isEmpty) isEmpty = !(await consume(set, signal))
-        if (element.isConsumed) return element.value
+        if (element.isConsumed) return [element.value]
         if (element.state === 'acknowledged') backlogChecked ??= requireNoBacklog(set.name, signal)
         await backlogChecked
-        return null
+        return [null]
       })
     },
     close: () => client.close(),

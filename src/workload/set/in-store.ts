@@ -1,18 +1,20 @@
 import {createHash} from 'node:crypto'
 import type {LogClient} from '../../contracts/log-client.ts'
-import {ADAPTED_METHODS, type Adapter, InvalidResult, requireMethods} from '../clients/guarded-client.ts'
+import {ADAPTED_METHODS, type Adapter, requireMethods} from '../clients/guarded-client.ts'
 import type {KvAddress, KvClient} from '../kv/client.ts'
 import {accepted} from './results.ts'
-import type {ValueSet, ValueSets} from './value-set.ts'
+import {StoreReader} from './store-reader.ts'
+import type {Element, ValueSet, ValueSets} from './value-set.ts'
 
 /** How far the reads of a healed store may lag, if it permits stale reads. */
 const STALE_MS = 3_000
 
-/** Keeps each value under a key of its own. */
-export function setsInStore(store: KvClient, sets: ValueSets): LogClient & Adapter {
+/** Keeps each value under a key of its own. `open` returns another client like `store`. */
+export function setsInStore(store: KvClient, sets: ValueSets, open?: () => Promise<KvClient>): LogClient & Adapter {
   requireMethods(store, ['get', 'put', 'close'])
+  const reader = new StoreReader(store, open)
   return {
-    [ADAPTED_METHODS]: {append: ['put'], read: ['get']},
+    [ADAPTED_METHODS]: {append: ['put'], read: [store.getMany ? 'getMany' : 'get']},
     async create(topic, {partitions, replicas, signal}) {
       for (let partition = 0; partition < partitions; partition++) {
         const set = sets.of({topic, partition})
@@ -26,13 +28,17 @@ export function setsInStore(store: KvClient, sets: ValueSets): LogClient & Adapt
     },
     read(log, from, {signal}) {
       const set = sets.of(log)
-      return set.read(from, async ({value}) => {
-        const stored = accepted(await store.get(addressOf(set, value), {signal}))
-        if (stored !== null && typeof stored !== 'string') throw new InvalidResult('get()', stored, 'a string or null')
-        return stored
-      })
+      const keysOf = (elements: Element[]): string[] => elements.map(({value}) => addressOf(set, value).key)
+      return set.read(
+        from,
+        elements => reader.read(set.name, keysOf(elements), signal),
+        () => reader.batchSize,
+      )
     },
-    close: () => store.close(),
+    close() {
+      reader.close()
+      return store.close()
+    },
   }
 }
 

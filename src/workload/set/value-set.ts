@@ -78,24 +78,44 @@ export class ValueSet {
     else this.include({value, state: 'unacknowledged', isConsumed: true})
   }
 
-  /** `lookUp` returns what the broker has for an element, or null. The set ends before the first write in flight. */
-  async read(from: number, lookUp: (element: Element) => Promise<string | null>): Promise<ReadResult> {
+  /**
+   * `lookUp` gets up to `batchSize` elements, and returns what the broker has for each, or null. The set ends before the
+   * first write in flight.
+   */
+  async read(
+    from: number,
+    lookUp: (elements: Element[]) => Promise<Array<string | null>>,
+    batchSize = (): number => 1,
+  ): Promise<ReadResult> {
     const records: Array<{offset: number; value: string}> = []
     const missing = new Map<number, Element>()
+    const [end, untilMs] = [this.#end(), performance.now() + PAGE_MS]
     let next = from
-    for (const [end, untilMs] = [this.#end(), performance.now() + PAGE_MS]; next < end; next++) {
-      if (next > from && performance.now() > untilMs) break
-      const element = this.#elements[next]
-      if (!element || element.state === 'absent') continue
-      const value = await lookUp(element)
-      if (value !== null) {
-        records.push({offset: next, value})
-        element.grace = undefined
-      } else if (element.state === 'acknowledged') missing.set(next, element)
-      else element.state = 'absent'
+    while (next < end && (next === from || performance.now() <= untilMs)) {
+      const size = batchSize()
+      const batch = this.#batchFrom(next, end, size)
+      next = batch.length < size ? end : batch[size - 1].offset + 1
+      const values = batch.length > 0 ? await lookUp(batch.map(({element}) => element)) : []
+      for (const [at, {offset, element}] of batch.entries()) {
+        const value = values[at]
+        if (value !== null) {
+          records.push({offset, value})
+          element.grace = undefined
+        } else if (element.state === 'acknowledged') missing.set(offset, element)
+        else element.state = 'absent'
+      }
     }
     this.#requireOverdue(missing, from, next)
     return {records, next, end: this.#end()}
+  }
+
+  #batchFrom(from: number, end: number, size: number): Array<{offset: number; element: Element}> {
+    const batch = []
+    for (let offset = from; offset < end && batch.length < size; offset++) {
+      const element = this.#elements[offset]
+      if (element && element.state !== 'absent') batch.push({offset, element})
+    }
+    return batch
   }
 
   #end(): number {
