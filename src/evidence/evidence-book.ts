@@ -50,6 +50,12 @@ export class EvidenceBook {
     this.now = now
   }
 
+  /** For a cluster that starts again from other disks. All its nodes must be down. */
+  clear(): void {
+    Object.assign(this.evidence, emptyEvidence())
+    for (const kept of [this.#crashes, this.#incarnations, this.#firstResponses, this.#replication]) kept.clear()
+  }
+
   event(e: JournalEvent): void {
     this.evidence.events.push(e)
     this.#followRequestFault(e)

@@ -407,6 +407,15 @@ export class LabCluster implements Cluster {
     return {...result, atMs, doneAtMs}
   }
 
+  /** For a caller that has its own evidence: it neither records the action nor waits for the nodes' first responses. */
+  async actUnrecorded(action: Action): Promise<void> {
+    try {
+      await this.#client.act(action)
+    } finally {
+      await this.#observer.refresh()
+    }
+  }
+
   /** The supervisor waits for an election after a kill, and for a restarted node. A failing run limits both. */
   async #send(action: Action): Promise<ActionResult> {
     if (!this.waits.hasFailed || (action.do !== 'kill' && action.do !== 'restart') || action.patienceMs === 0)

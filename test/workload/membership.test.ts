@@ -51,6 +51,14 @@ it.each([
   expect(findings().anomalies.map(anomaly => anomaly.kind)).toContain(kind)
 })
 
+it('reports a missing topic as an anomaly, and not also as unread', () => {
+  const calls = [{f: 'create'}, {f: 'describe', value: null, final: true}].map((call, number) => {
+    return {...call, number, request: {topic: 't', replicas: 3}, result: 'ok'}
+  })
+  const findings = membership.check(calls as never, {} as never, {} as never)
+  expect(findings).toMatchObject({anomalies: [{kind: 'missing'}], unknown: undefined})
+})
+
 /** Replicas, in-sync replicas and available nodes, such as `123 13 13`. */
 function stateOf(text: string): ReplicaSet {
   const [replicas, inSync, available] = text.split(' ').map(nodes => [...nodes].map(Number))

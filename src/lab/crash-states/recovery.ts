@@ -2,6 +2,7 @@
 import type {NodeId} from '../../base/ids.ts'
 import {formatCount} from '../../base/units.ts'
 import type {CheckOptions, Outcome, Violation} from '../../crash/subject.ts'
+import {isCleanStop} from '../../crash/trace/timeline.ts'
 import {contractOf} from '../../engines/index.ts'
 import {EvidenceBook} from '../../evidence/evidence-book.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
@@ -23,6 +24,9 @@ import {type Session, Violated} from './session.ts'
 import {checkWorkloads} from './workloads.ts'
 
 const WRITES = 3
+/** Some programs respond only with a quorum. After so many lone starts in vain, only one recovery in `every` has one. */
+const LONE_STARTS = {first: 3, every: 10}
+const LONE_RESPONSE_MS = 1_500
 const LOSSES: readonly AnomalyKind[] = ['lost-write', 'unseen']
 const WRONG_DATA: readonly AnomalyKind[] = [
   'phantom-read',
@@ -45,6 +49,8 @@ export async function recover(session: Session, options: CheckOptions): Promise<
   const beganMs = monotonicMs()
   try {
     session.phase('recovery')
+    // The restart after a clean stop keeps its real syncs, so that one traced recovery has the program's own timing.
+    if (timeline.origin && !isCleanStop(timeline.origin)) cluster.setTracking('trace-only')
     await checkTerm(session)
     await session.start()
     const last = await resume(session, options.writes ?? WRITES)
@@ -55,6 +61,7 @@ export async function recover(session: Session, options: CheckOptions): Promise<
     session.requireNoExit()
     await session.end()
     const isTraced = options.wantsTrace?.(timeline) && cluster.whyIncomplete(timeline) === undefined
+    cluster.setTracking('none')
     await session.start()
     const ofRecords = await checkRecords(session, await session.write(1))
     await session.requireNoRefusal()
@@ -118,11 +125,13 @@ async function checkTerm(session: Session): Promise<void> {
   const {rules} = contractOf(lab.snapshot())
   // A broker with an ISR becomes ready only when the controllers have a quorum.
   if (!persisted || rules.acksFromIsr) return
+  const earlier = session.cluster.recoveriesWithoutTerm++
+  if (earlier >= LONE_STARTS.first && earlier % LONE_STARTS.every !== 0) return
   const {node} = persisted
   await session.start([node])
-  const {live} = await lab.node(node).state()
-  const state = live?.groups.find(({group}) => group === lab.snapshot().group)
+  const state = await lab.seen(seen => seen.of(node), {withinMs: LONE_RESPONSE_MS})
   if (!state) return
+  session.cluster.recoveriesWithoutTerm = -Infinity
   const changedVote = state.term === persisted.term && state.vote !== undefined && !rules.winnerForgetsItsVote
   const had = `had term ${persisted.term}${persisted.vote ? ` and a vote for n${persisted.vote}` : ''}`
   if (state.term < persisted.term || (changedVote && state.vote !== (persisted.vote ?? state.vote))) {

@@ -8,7 +8,9 @@ import type {Failed, Violation} from '../../crash/subject.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {About, Call, Operation} from '../../judge/evidence.ts'
+import {signalPid} from '../../supervisor/processes/process-id.ts'
 import {type CheckedClient, TOPIC_MISSING} from '../../workload/clients/checked-client.ts'
+import {isTimeout} from '../../workload/clients/guarded-client.ts'
 import {type ClusterState, type ClusterTimeline, idOfValue, markedValue} from './cluster-timeline.ts'
 import type {TracedCluster} from './traced-cluster.ts'
 
@@ -22,8 +24,7 @@ const LARGE_EVERY = 25
 /** A single node holds no election, so it gets at most this long to serve once it is ready. */
 const SINGLE_NODE_MS = 15_000
 const SINGLE_NODE_MISSING_MS = 1_000
-/** A hurried wait lasts so many times the longest one that has succeeded, and at least this long. */
-const HURRIED = {factor: 4, minMs: 2_000}
+const REFUSED = 'a node refuses its disk'
 
 /** Ends a script, because the cluster has broken its promise. */
 export class Violated extends Error {
@@ -56,6 +57,7 @@ export class Session {
   readonly #clients: CheckedClient[] = []
   #sent: number
   #acceptsLarge = true
+  #isTopicMissing = false
   #running = new AbortController()
 
   constructor(cluster: TracedCluster, origin: ClusterState | undefined, options: SessionOptions) {
@@ -91,12 +93,33 @@ export class Session {
   /** Default: all nodes that are down. */
   async start(nodes?: NodeId[]): Promise<void> {
     await this.#closeClients()
-    try {
-      await this.cluster.lab.start(nodes && {nodes})
-    } catch (error) {
-      if (error instanceof ChronikError && error.code === 'CHRONIK_NODE_FAILED') this.#requireNone(isFailed)
-      throw error
+    const {lab, timeouts} = this.cluster
+    const [beganMs, limitMs] = [given.now(), this.options.isHurried ? timeouts.shortMs('start') : Infinity]
+    let late: NodeId[] = []
+    const giveUp = (): void => {
+      late = this.#killStarting()
     }
+    const cancel = limitMs < Infinity ? given.after(limitMs, giveUp) : undefined
+    try {
+      await lab.actUnrecorded({do: 'start', patienceMs: 0, ...(nodes && {who: {nodes}})})
+      timeouts.succeeded('start', given.now() - beganMs)
+    } catch (error) {
+      if (!(error instanceof ChronikError && error.code === 'CHRONIK_NODE_FAILED')) throw error
+      this.#requireNone(node => isFailed(node) && !late.includes(node.id))
+      if (late.length === 0) throw error
+    } finally {
+      cancel?.()
+    }
+    if (late.length === 0) return
+    const output = lab.snapshot().nodes.find(({id}) => id === late[0])?.failure?.output.lines
+    const message = `n${late[0]} does not start: not ready within ${formatDuration(limitMs)}`
+    throw new Violated('unavailable', message, {nodes: late, output})
+  }
+
+  /** It sends the signal itself, because the supervisor runs no other action during a start. */
+  #killStarting(): NodeId[] {
+    const starting = this.cluster.lab.snapshot().nodes.filter(({state}) => state === 'starting')
+    return starting.flatMap(({id, pid}) => (pid !== undefined && signalPid(pid, 'SIGKILL') ? id : []))
   }
 
   /** Throws if a node has exited by itself. */
@@ -130,8 +153,12 @@ export class Session {
 
   /** Only a lasting one counts: a node may refuse the remains of a log until it learns that its topic was deleted. */
   async requireNoRefusal(): Promise<void> {
-    const isSettled = (): boolean => this.cluster.lab.snapshot().nodes.every(node => node.state !== 'refused')
-    await given.until(isSettled, {withinMs: this.limitMs, everyMs: RETRY_MS})
+    const isSettled = (): boolean => !this.#hasRefusal
+    const [{timeouts}, beganMs] = [this.cluster, given.now()]
+    const withinMs = this.#limitFor(REFUSED, this.limitMs)
+    if (await given.until(isSettled, {withinMs, everyMs: RETRY_MS}))
+      timeouts.succeeded('request', given.now() - beganMs)
+    else timeouts.expired(REFUSED)
     this.#requireNone(isFailed)
   }
 
@@ -159,6 +186,7 @@ export class Session {
       while (left-- > 0)
         await this.#retry('no write is acknowledged', async () => {
           const send = await this.append({writer: number})
+          this.#isTopicMissing = false
           if (send.offset !== undefined) last = Math.max(last, send.offset)
           else if (this.cluster.lab.has('offsets')) await missing()
           if (writers === 1) await this.betweenRequests()
@@ -203,7 +231,7 @@ export class Session {
       }
     }
     // A read may have to wait for a redelivery, or for a stale replica.
-    await this.#retry(`the ${this.terms.container} cannot be read`, readToEnd, false)
+    await this.#retry(`the ${this.terms.container} cannot be read`, readToEnd, this.cluster.visibleWithinMs(LOG))
   }
 
   /** Waits until the nodes have made no file operation for `quietMs`, but at most `withinMs`. */
@@ -254,27 +282,40 @@ export class Session {
     if (this.hasReachedFault()) throw new FaultReached()
   }
 
-  /** `attempt` returns its error, or undefined on success. */
-  async #retry(failure: string, attempt: () => Promise<string | undefined>, mayHurry = true): Promise<void> {
-    const {cluster, options} = this
-    const hurriedMs = Math.max(HURRIED.minMs, HURRIED.factor * cluster.longestWaitMs)
-    // The time of an election varies too much to be learnt from a few.
-    const isHurried = mayHurry && options.isHurried && !cluster.lab.has('peers')
-    const limitMs = isHurried ? Math.min(hurriedMs, this.limitMs) : this.limitMs
+  /** The search does not check such a failure again, so the first one gets the whole time. */
+  #limitFor(failure: string, fullMs: number): number {
+    const {timeouts} = this.cluster
+    return this.options.isHurried && timeouts.hasExpired(failure) ? timeouts.shortMs('request', fullMs) : fullMs
+  }
+
+  /** `attempt` returns its error, or undefined on success. A shortened limit is extended by `graceMs`. */
+  async #retry(failure: string, attempt: () => Promise<string | undefined>, graceMs = 0): Promise<void> {
+    const {timeouts} = this.cluster
+    const errors = new Set<string>()
     for (const beganMs = given.now(); ; await setTimeout(RETRY_MS)) {
       this.#checkpoint()
       const error = await attempt()
       const tookMs = given.now() - beganMs
-      if (error === undefined) {
-        if (mayHurry) cluster.longestWaitMs = Math.max(cluster.longestWaitMs, tookMs)
-        return
-      }
+      if (error === undefined) return timeouts.succeeded('request', tookMs - graceMs, errors)
+      errors.add(error)
       this.#checkpoint()
       this.requireNoExit()
-      if (tookMs <= limitMs) continue
+      const isShort = this.options.isHurried || (timeouts.isPermanent(error) && !isTimeout(error))
+      const limitMs = Math.min(this.limitMs, isShort ? timeouts.shortMs('request') + graceMs : Infinity)
+      // A refusal and a missing topic are other kinds of harm, and have limits of their own.
+      if (tookMs <= limitMs || (tookMs <= this.limitMs && this.#isUndecided(tookMs))) continue
+      if (tookMs > this.limitMs) timeouts.expired(this.#hasRefusal ? REFUSED : error)
       this.#requireNone(isFailed)
       throw new Violated('unavailable', `${failure} for ${formatDuration(limitMs)}: ${error}`)
     }
+  }
+
+  get #hasRefusal(): boolean {
+    return this.cluster.lab.snapshot().nodes.some(node => node.state === 'refused')
+  }
+
+  #isUndecided(tookMs: number): boolean {
+    return this.#isTopicMissing || (this.#hasRefusal && tookMs <= this.#limitFor(REFUSED, this.limitMs))
   }
 
   /** Returns a function for after a failed write. It throws once the topic has been missing for too long. */
@@ -285,7 +326,10 @@ export class Session {
     return async () => {
       const read = await this.client(writer).read(LOG, 0)
       sinceMs = 'error' in read && read.error === TOPIC_MISSING ? (sinceMs ?? given.now()) : undefined
-      if (given.now() - (sinceMs ?? Infinity) < (isQuick ? SINGLE_NODE_MISSING_MS : lab.failoverTimeoutMs)) return
+      this.#isTopicMissing = sinceMs !== undefined
+      const limitMs = this.#limitFor(TOPIC_MISSING, isQuick ? SINGLE_NODE_MISSING_MS : lab.failoverTimeoutMs)
+      if (given.now() - (sinceMs ?? Infinity) < limitMs) return
+      this.cluster.timeouts.expired(TOPIC_MISSING)
       const lost = this.timeline.acknowledgedBy(Infinity).map(send => idOfValue(send.value))
       throw new Violated('loss', `the topic is gone, with ${formatCount(lost.length)} acknowledged records`, {lost})
     }

@@ -3,6 +3,7 @@
 import {existsSync, readFileSync, rmSync} from 'node:fs'
 import type {NodeId} from '../../base/ids.ts'
 import {brokersOf} from '../../contracts/layout.ts'
+import type {LogAddress} from '../../contracts/log-client.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import {DiskHistory} from '../../crash/model/disk-history.ts'
 import {readFile} from '../../crash/model/file-contents.ts'
@@ -12,7 +13,7 @@ import type {Timeline} from '../../crash/trace/timeline.ts'
 import {EvidenceBook} from '../../evidence/evidence-book.ts'
 import {allCodecs} from '../../formats/kafka/codecs.ts'
 import type {Access} from '../../io/node/client-ports.ts'
-import {TraceControl} from '../../io/node/file-trace/control.ts'
+import {TraceControl, type Tracking} from '../../io/node/file-trace/control.ts'
 import {given} from '../../io/node/given-time.ts'
 import {whyUntracked, writerHasEnded} from '../../io/node/undo-journal/completeness.ts'
 import {forgetAll, hasJournal} from '../../io/node/undo-journal/journal.ts'
@@ -25,6 +26,7 @@ import {labClients} from '../clients.ts'
 import {LabCluster} from '../cluster.ts'
 import {type EngineClients, engineClientsOf} from '../engine-clients.ts'
 import type {WorkloadAccess} from '../workloads.ts'
+import {AdaptiveTimeouts} from './adaptive-timeouts.ts'
 import {type ClusterState, ClusterTimeline} from './cluster-timeline.ts'
 
 const CLOSE_MS = 60_000
@@ -51,18 +53,28 @@ export class TracedCluster {
   readonly access: Access
   readonly clients: LogClientSource
   readonly hasOwnClient: boolean
-  /** The longest that a write or a creation has had to wait before it succeeded. */
-  longestWaitMs = 0
+  readonly timeouts: AdaptiveTimeouts
+  /** In how many recoveries no node has reported its term without its peers. -Infinity once one has. */
+  recoveriesWithoutTerm = 0
   fastestRecoveryMs = Infinity
   readonly #supervisor: SupervisorClient
+  readonly #book: EvidenceBook
   readonly #sets: EngineClients['sets']
   readonly #formatted: ReadonlyMap<NodeId, Image>
   #workloadAccess: Promise<WorkloadAccess> | undefined
 
-  private constructor({client, snapshot}: NewCluster, lab: LabCluster, {log: own, sets}: EngineClients) {
+  private constructor(
+    {client, snapshot}: NewCluster,
+    lab: LabCluster,
+    book: EvidenceBook,
+    {log: own, sets}: EngineClients,
+  ) {
     this.#sets = sets
     this.#supervisor = client
+    this.#book = book
     this.lab = lab
+    // The time of an election varies too much to be learnt from a few.
+    this.timeouts = new AdaptiveTimeouts(lab.has('peers') ? lab.failoverTimeoutMs / 2 : 0)
     this.nodes = snapshot.nodes.map(({id, dataDir}) => {
       const journalDir = `${dataDir}.unsynced`
       return {id, dataDir, journalDir, control: new TraceControl(journalDir), readBytes: 0}
@@ -79,7 +91,7 @@ export class TracedCluster {
     const options = {book, signal, runDir: cluster.dir, seed: 0, isScratch: true, codecs: await allCodecs()}
     const lab = new LabCluster({...cluster, ...options})
     await lab.watch()
-    return new TracedCluster(cluster, lab, await engineClientsOf(cluster.snapshot))
+    return new TracedCluster(cluster, lab, book, await engineClientsOf(cluster.snapshot))
   }
 
   /** The first call asks the nodes what they support, so they must be running. */
@@ -94,6 +106,7 @@ export class TracedCluster {
       new Map([...this.#formatted].map(([id, image]) => [id, new DiskHistory(image.copy())]))
     const timeline = state ? ClusterTimeline.after(state) : new ClusterTimeline(formatted())
     for (const {logFile} of this.lab.snapshot().nodes) rmSync(logFile, {force: true})
+    this.#book.clear()
     this.#sets?.restore(timeline.history.operations)
     for (const node of this.nodes) {
       const disk = timeline.disk(node.id)
@@ -113,6 +126,16 @@ export class TracedCluster {
     if (hasJournal(node.journalDir)) forgetAll(node.journalDir)
     node.control.reset({recordsData: true})
     return node
+  }
+
+  /** Holds until the next restore. All nodes must be down. */
+  setTracking(tracking: Tracking): void {
+    for (const {control} of this.nodes) control.setTracking(tracking)
+  }
+
+  /** For how long a queue or a store may hide an acknowledged value. */
+  visibleWithinMs(log: LogAddress): number {
+    return this.#sets?.of(log).visibleWithinMs ?? 0
   }
 
   /** What each node has printed since the last restore, by the name of its file in a finding's folder. */
@@ -143,7 +166,7 @@ export class TracedCluster {
   }
 
   async kill(): Promise<void> {
-    await this.lab.act({do: 'kill', who: {role: 'all'}, patienceMs: 0})
+    await this.lab.actUnrecorded({do: 'kill', who: {role: 'all'}, patienceMs: 0})
     // A tracer outlives its program by a moment, and may still append to the trace.
     await Promise.all(this.nodes.map(({journalDir}) => hasJournal(journalDir) && writerHasEnded(journalDir)))
   }

@@ -12,6 +12,7 @@ import {checkOf} from '../../workload/calls/workload-check.ts'
 import {Workloads} from '../../workload/workload.ts'
 import {definedWorkloads} from '../workloads.ts'
 import {faultsBefore} from './crash-faults.ts'
+import {afterFinalRead, retryMsOf} from './final-read-limit.ts'
 import {placementsOf} from './one-replica.ts'
 import type {Session} from './session.ts'
 
@@ -43,26 +44,31 @@ export async function runWorkload(session: Session, name: WorkloadName): Promise
 export async function checkWorkloads(session: Session, skipped: readonly string[]): Promise<Map<string, Verdict>> {
   const {calls, history} = session.timeline
   const hasBegun = (name: string): boolean => calls.some(call => call.workload === name && call.result === 'ok')
-  const all = calls.length > 0 ? await workloadsOf(session) : []
+  if (calls.length === 0) return new Map()
+  const retryMs = Math.max(...Array.from(new Set(calls.map(call => call.workload)), name => retryMsOf(session, name)))
+  const all = await workloadsOf(session, retryMs)
   const begun = all.filter(({definition: {name}}) => hasBegun(name) && !skipped.includes(name))
   if (begun.length === 0) return new Map()
+  const beganMs = monotonicMs()
   try {
     await session.interruptible(Promise.all(begun.map(workload => workload.finalRead(session.limitMs / 2))))
   } finally {
     for (const workload of begun) workload.close()
   }
+  const read = {retryMs, tookMs: monotonicMs() - beganMs}
   const faults = faultsBefore(session.timeline, 'other workloads')
   const readings = await placementsOf(session)
   const evidence = {...emptyEvidence(), readings, calls, history: [...history.operations], faults}
   return new Map(
-    begun.map(({definition}) => [
-      definition.name,
-      runCheck(checkOf(definition, {mayBeEmpty: true}), evidence, session.options.about, ''),
-    ]),
+    begun.map(({definition}) => {
+      const verdict = runCheck(checkOf(definition, {mayBeEmpty: true}), evidence, session.options.about, '')
+      return [definition.name, afterFinalRead(session, definition.name, verdict, read)]
+    }),
   )
 }
 
-async function workloadsOf({cluster, timeline, options, limitMs, ended}: Session): Promise<DefinedWorkload[]> {
+async function workloadsOf(session: Session, retryMs = session.limitMs): Promise<DefinedWorkload[]> {
+  const {cluster, timeline, options, ended} = session
   const clients = await cluster.workloadAccess()
   return definedWorkloads('all', clients, {
     replicas: options.about.replicas,
@@ -70,7 +76,7 @@ async function workloadsOf({cluster, timeline, options, limitMs, ended}: Session
     history: new CallHistory(timeline.calls, monotonicMs),
     tag: TOPIC_TAG,
     seed: 0,
-    failoverTimeoutMs: limitMs / 2,
+    failoverTimeoutMs: retryMs / 2,
     brokers: () => clients.brokers().map(broker => broker.id),
     isHealed: () => cluster.lab.snapshot().nodes.every(node => node.state === 'up'),
     // Failovers would take too long.

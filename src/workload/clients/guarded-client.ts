@@ -130,6 +130,11 @@ export class GuardedClient<Client extends Closeable> {
   }
 }
 
+/** Does this error of a call say only that no response came in time? */
+export function isTimeout(error: string): boolean {
+  return /did not return within|time(d.?)?out/i.test(error)
+}
+
 export function fieldsOf(value: unknown): Record<string, unknown> {
   return Object(value) as Record<string, unknown>
 }

@@ -60,7 +60,8 @@ export function checkMembership(
       ...(last?.result === 'ok' ? replicaAnomalies(own, last, faults) : []),
     ]
     anomalies.push(...found.map(one => ({...one, text: `${topic} ${one.text}`})))
-    if (copies.length === 0) unread = `${topic} was not read to its end`
+    // A missing topic is an anomaly of its own, and has nothing to read.
+    if (copies.length === 0 && last?.value !== null) unread = `${topic} was not read to its end`
   }
   const acknowledged = history.filter(call => call.result === 'ok')
   const changes = acknowledged.filter(call => isChange(call) && call.f !== 'create').length
