@@ -1,13 +1,16 @@
 import {execFileSync} from 'node:child_process'
-import {readFileSync, rmSync, truncateSync} from 'node:fs'
+import {readFileSync, rmSync, truncateSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import type {LoneRecovery} from '../../src/contracts/lone-node.ts'
 import {kafka} from '../../src/engines/built-in.ts'
 import {kafkaDefaults} from '../../src/engines/kafka/find.ts'
+import {loneRunner} from '../../src/engines/kafka/lone/runner.ts'
 import {cacheDir} from '../../src/engines/releases.ts'
 import type {Report} from '../../src/report/report.ts'
 import {verdictsOf} from '../../src/report/report.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
+import {volumeNode} from '../helpers/volume-node.ts'
 
 // Three Java processes for some minutes: part of `npm run test:long -- --part kafka`, which sets CHRONIK_KAFKA.
 const asked = process.env.CHRONIK_KAFKA !== undefined
@@ -43,6 +46,25 @@ describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 1_200_000}, () 
     expect(others.map(v => v.lacks ?? v)).toEqual(['crash-points'])
     expect(run.code).toBe(0)
     expect(report(out).cluster).toMatchObject({scratch: true, nodes: 3, engine: 'kafka'})
+  })
+
+  it('lone nodes share a JVM, and each shows the damage of its own disk', {tags: 'kafka-smoke'}, async () => {
+    const recover = async (name: string, damage: Record<string, Uint8Array> = {}): Promise<LoneRecovery> => {
+      const node = await volumeNode(join(home.dir, name))
+      for (const [file, bytes] of Object.entries(damage)) writeFileSync(join(node.dir, file), bytes)
+      const runner = await loneRunner(node)
+      if (!runner) throw new Error('no runner')
+      return runner.recover(node, {signal: AbortSignal.timeout(300_000)}).finally(() => runner.close())
+    }
+    const recoveries = await Promise.all([
+      recover('intact'),
+      recover('time-index', {'orders-0/00000000000000000000.timeindex': new Uint8Array(12)}),
+      recover('checkpoint', {'orders-0/leader-epoch-checkpoint': new Uint8Array(12)}),
+    ])
+    const orders = recoveries.map(one =>
+      one.result === 'recovered' ? one.logs.find(log => log.name.startsWith('orders/0 '))?.records?.length : one.result,
+    )
+    expect(orders).toEqual([30, 20, 'exit'])
   })
 
   it('verify transactions passes: the leaders of its partitions are found', async () => {

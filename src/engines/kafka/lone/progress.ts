@@ -31,9 +31,9 @@ export class Progress {
   readonly coordinators = new Set<string>()
   quorum: Transition | undefined
   metadataEnd: number | undefined
+  hasStarted = false
   readonly #isBroker: boolean
   readonly #output: string[] = []
-  #hasStarted = false
   #hasMetadata = false
   #retentionChecks = 0
   #fault: string | undefined
@@ -45,7 +45,7 @@ export class Progress {
 
   /** The first retention check may have begun before the partitions had their high watermarks. */
   get hasRecovered(): boolean {
-    return this.#hasStarted && (this.#isBroker ? this.#retentionChecks >= 2 : this.#hasMetadata)
+    return this.hasStarted && (this.#isBroker ? this.#retentionChecks >= 2 : this.#hasMetadata)
   }
 
   get hasFailed(): boolean {
@@ -56,11 +56,13 @@ export class Progress {
   failure(): LoneRecovery | undefined {
     if (this.#isInconclusive) return {result: 'not applicable'}
     if (this.#fault) return {result: 'exit', message: this.#fault, output: this.#output}
-    return this.hasRecovered ? undefined : {result: 'unavailable', message: 'does not start', output: this.#output}
+    if (!this.hasStarted) return {result: 'unavailable', message: 'does not start', output: this.#output}
+    // Another release may word its log differently.
+    return this.hasRecovered ? undefined : {result: 'not applicable'}
   }
 
   take({event, text}: NodeEvent): void {
-    if (event === 'started') this.#hasStarted = true
+    if (event === 'started') this.hasStarted = true
     else if (event === 'exit') this.#fault ??= `exits (code ${text})`
     else if (event !== 'log') this.#isInconclusive = true
     else if (/^(INFO|DEBUG) /.test(text)) this.#takeProgress(text)
@@ -77,14 +79,14 @@ export class Progress {
     const coordinator = COORDINATOR_LOADED.exec(line)?.[1]
     if (coordinator) this.coordinators.add(coordinator)
     if (line.includes('finished catching up to the current high water mark')) this.#hasMetadata = true
-    if (this.#hasStarted && line.includes('Log cleanup completed')) this.#retentionChecks++
+    if (this.hasStarted && line.includes('Log cleanup completed')) this.#retentionChecks++
   }
 
   #takeProblem(line: string): void {
     this.#isInconclusive ||= PORT_TAKEN.test(line) || OF_MACHINE.test(line)
     this.#fault ??= FAULTS.find(([pattern]) => pattern.test(line))?.[1]
     // Without its usual delay, the first retention check races with the creation of the log cleaner.
-    if (this.#hasStarted && TASK_FAILED.test(line)) this.#fault ??= 'cannot maintain its logs'
+    if (this.hasStarted && TASK_FAILED.test(line)) this.#fault ??= 'cannot maintain its logs'
     if (this.#output.push(line) > OUTPUT_LINES) this.#output.shift()
   }
 }

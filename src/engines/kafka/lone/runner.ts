@@ -16,6 +16,7 @@ import {type JvmCommand, SharedJvm} from './shared-jvm.ts'
 
 /** Older releases refuse a `quorum-state` with other voters, or cannot check retention early. */
 const OLDEST = '3.9'
+const AFTER_START_MS = 5_000
 /** A coordinator that has not loaded its log by then is not checked. */
 const COORDINATORS_MS = 1_500
 const NOT_APPLICABLE = {result: 'not applicable'} as const
@@ -61,23 +62,26 @@ function commandOf(install: KafkaInstall, node: EngineNode): JvmCommand {
 }
 
 async function recover(jvm: SharedJvm, node: EngineNode, release: string, signal: AbortSignal): Promise<LoneRecovery> {
-  // A mere broker does not fsync its copy of the metadata log, and would delete the partitions that this lacks.
+  // Only voters fsync the metadata log. A broker would delete the partitions that its own copy lacks.
   if (!node.roles.includes('controller')) return NOT_APPLICABLE
   const before = readBeforeStart(node.dir)
   raiseHighWatermarks(node.dir)
   const progress = new Progress({isBroker: node.roles.includes('broker')})
   const stop = await jvm.start(propertiesText(loneProperties(node, release)), event => progress.take(event))
   if (!stop) return NOT_APPLICABLE
+  // The time may have run out while the JVM was replaced.
+  const isLate = signal.aborted
   const until = (isDone: () => boolean, withinMs: number): Promise<unknown> =>
     given.until(() => signal.aborted || progress.hasFailed || isDone(), {withinMs, everyMs: 10})
   try {
-    await until(() => progress.hasRecovered, Infinity)
+    await until(() => progress.hasStarted, Infinity)
+    await until(() => progress.hasRecovered, AFTER_START_MS)
     const internal = partitionsIn(node.dir).filter(({topic}) => topic.startsWith('__'))
     await until(() => internal.every(({name}) => progress.coordinators.has(name)), COORDINATORS_MS)
   } finally {
     await stop()
   }
-  const failure = progress.failure()
+  const failure = isLate ? NOT_APPLICABLE : progress.failure()
   if (failure) return failure
   const logs = await readLogs(node.dir, before, progress)
   return logs ? {result: 'recovered', logs} : NOT_APPLICABLE

@@ -1,8 +1,8 @@
 // The JVM in which the lone nodes of one process run. Its program is java/LoneNodes.java.
 import {Buffer} from 'node:buffer'
-import {type ChildProcess, spawn} from 'node:child_process'
 import {createInterface} from 'node:readline'
-import type {Readable, Writable} from 'node:stream'
+import type {Writable} from 'node:stream'
+import {execa, type Subprocess} from 'execa'
 import {given} from '../../../io/node/given-time.ts'
 import {GUARD_DISMISSED, guarded} from '../../../io/node/guarded.ts'
 
@@ -68,23 +68,29 @@ class JvmProcess {
   readonly ended: Promise<void>
   /** Once this is false, the process is killed as soon as its other nodes have stopped. */
   acceptsNodes = true
-  readonly #child: ChildProcess
+  readonly #child: Pick<Subprocess, 'stdin' | 'kill' | 'exitCode' | 'signalCode'>
   /** By the number of the start. 0 is the JVM itself. */
   readonly #listeners = new Map<number, (event: string, text: string) => void>()
   #starts = 0
   #exits = 0
 
   constructor(command: JvmCommand) {
-    const env = {...process.env, ...command.env}
     // Detached, so that Ctrl-C does not end it while its parent still waits for a result.
-    this.#child = spawn(...guarded(command), {stdio: ['pipe', 'pipe', 'ignore', 'pipe'], env, detached: true})
-    const [input, guard] = [this.#child.stdin, this.#child.stdio[3]] as Writable[]
+    const child = execa(...guarded(command), {
+      stdio: ['pipe', 'pipe', 'ignore', 'pipe'],
+      env: command.env,
+      detached: true,
+      buffer: false,
+      reject: false,
+    })
+    this.#child = child
+    const [input, guard] = [child.stdin, child.stdio[3] as unknown as Writable]
     for (const pipe of [input, guard]) pipe.on('error', () => undefined)
-    createInterface({input: this.#child.stdout as Readable}).on('line', line => {
+    createInterface({input: child.stdout}).on('line', line => {
       const [, id, event, text] = /^(\d+) (\w+) (.*)$/s.exec(line) ?? []
       this.#listeners.get(Number(id))?.(event, text)
     })
-    this.ended = new Promise(resolve => this.#child.once('exit', resolve).once('error', resolve)).then(() => {
+    this.ended = Promise.race([child, new Promise(resolve => child.once('exit', resolve))]).then(() => {
       this.acceptsNodes = false
       guard.end(GUARD_DISMISSED)
       for (const listener of this.#listeners.values()) listener('lost', '')
