@@ -30,9 +30,11 @@ const MODULES: Record<string, readonly string[]> = {
   'replica-logs': list('supervisor engines inspect contracts io'),
   app: list('faults workload judge client io formats'),
   evidence: list('replica-logs faults supervisor engines inspect judge contracts io formats'),
-  report: list('evidence replica-logs engines inspect judge contracts io'),
+  report: list('evidence replica-logs engines crash inspect judge contracts io'),
   lab: list('report evidence app workload faults supervisor engines crash inspect judge client contracts io formats'),
-  runner: list('lab report evidence app workload faults supervisor engines inspect judge client contracts io formats'),
+  runner: list(
+    'lab report evidence app workload faults supervisor engines crash inspect judge client contracts io formats',
+  ),
   explore: list('runner lab report evidence workload faults supervisor engines judge contracts io'),
   library: list('faults supervisor engines client contracts io'),
   tui: list('replica-logs faults supervisor runner report judge contracts'),

@@ -5,6 +5,17 @@ import type {FileSystemModel} from './power-loss.ts'
 /** In a run folder: the labs and folders of its findings. */
 export const CRASH_STATES_DIR = 'crash-states'
 
+/** In a run folder: what a later run needs to continue its search. */
+export const PROGRESS_FILE = 'search-progress.json'
+
+/** From `--continue`. */
+export interface Continuation {
+  /** The first with the same program and settings is continued. Merged shards have several files. */
+  candidates: Array<{name: string; files: string[]}>
+  /** Without such a run, a new search begins. */
+  orStart: boolean
+}
+
 /** How a crash state comes about. `all-nodes`: every node is killed when it reaches the site. */
 export const CRASH_FAULTS = ['kill', 'power-loss', 'error', 'all-nodes'] as const
 export type CrashFault = (typeof CRASH_FAULTS)[number]
@@ -70,6 +81,12 @@ export interface CrashCoverage {
   neededMs?: number
   /** `sites` lists only those of this shard. */
   shard?: {index: number; count: number}
+  /** The sites in this shard's traces that belong to other shards, whose own traces may lack them. */
+  leftToOthers?: Array<Omit<SiteCoverage, 'faults'>>
+  /** Of merged shards: those without a coverage. */
+  missingShards?: number[]
+  /** The runs that it continues. `sites` and `covered` include their results; `states` and `screened` do not. */
+  earlier?: {runs: number; states: number; screened: number}
 }
 
 /** A file operation near a crash. */

@@ -2,6 +2,7 @@
 
 import {Budget} from './budget.ts'
 import {Coverage} from './check/coverage.ts'
+import type {SearchRecord} from './continuation/search-record.ts'
 import type {Culprit} from './diagnosis/causes.ts'
 import {Findings} from './finding/findings.ts'
 import {type Selection, selects} from './plan/plan.ts'
@@ -19,13 +20,17 @@ export interface SearchOptions extends PlanOptions, Selection {
   failFast?: boolean
   /** Those that follow the first trace. */
   scripts?: readonly TraceScript[]
+  record?: SearchRecord
 }
 
 export class SearchState {
   readonly options: SearchOptions
   readonly budget: Budget
   readonly findings: Findings
-  readonly coverage = new Coverage(cell => selects(this.options.only ?? {}, cell))
+  readonly coverage = new Coverage(
+    cell => selects(this.options.only ?? {}, cell),
+    cell => this.options.record?.earlierResult(cell),
+  )
   readonly scripts: Scripts
   readonly progress: {full: SharedProgress; screen: SharedProgress}
   /** What the screen has found, by cause. */
@@ -61,8 +66,8 @@ export class SearchState {
     this.budget = new Budget(options, spentMs, now)
     this.findings = new Findings(options.fileSystem, options.only)
     this.scripts = new Scripts(options.scripts)
-    const full = new SharedProgress()
-    this.progress = {full, screen: new SharedProgress(full)}
+    const full = new SharedProgress(undefined, options.record?.tasksOf('full'))
+    this.progress = {full, screen: new SharedProgress(full, options.record?.tasksOf('screen'))}
   }
 
   /** Nothing is left that a pass needs. */

@@ -9,13 +9,15 @@ import {cpusAllowed} from '../io/node/cpus-allowed.ts'
 import {given} from '../io/node/given-time.ts'
 import {type Judgement, notApplicable, pass, unknown} from '../judge/verdict.ts'
 import {count} from '../judge/words.ts'
+import type {SearchRecord} from './continuation/search-record.ts'
+import {describeCoverage} from './coverage-words.ts'
 import {FindingReporter, type ReporterOptions} from './finding/reporter.ts'
 import type {TitledJudgement} from './finding/verdict.ts'
 import {nameOfSite} from './model/power-loss.ts'
 import {occurrencesOf, scriptsFor} from './plan/regression.ts'
 import {type SearchOptions, SearchState} from './search-state.ts'
 import {type Subject, Untraceable} from './subject.ts'
-import {coverageOf, describeCoverage, judgeCoverage, notesOf} from './summary.ts'
+import {coverageOf, judgeCoverage, notesOf} from './summary.ts'
 import {MAIN_SCRIPT, type Timeline} from './trace/timeline.ts'
 import {Worker} from './worker.ts'
 
@@ -56,6 +58,8 @@ const AVERAGE_LOAD = 0.6
 export class CrashSearch {
   /** Observations for the report that are no verdicts. */
   readonly notes: string[] = []
+  /** What earlier runs have done. `check` adds to it. */
+  record: SearchRecord | undefined
   readonly #newSubject: () => Promise<Subject>
   readonly #host: SearchHost
   #first: Promise<Traced | undefined> | undefined
@@ -89,6 +93,7 @@ export class CrashSearch {
       only,
       fileSystem,
       scripts,
+      record: this.record,
     }
     const search = new SearchState(options, this.#traceMs)
     const reporter = new FindingReporter(search.findings, this.#host)
@@ -97,8 +102,11 @@ export class CrashSearch {
     // An interrupted lab takes no verdict once its abort listeners have run.
     const reportFindings = (): void => {
       stopProgress()
-      for (const {title, judgement} of reporter.update()) this.#host.judged(title, judgement)
-      emit({say: 'search', coverage: coverageOf(search), pending: []})
+      const [coverage, found] = [coverageOf(search), reporter.update()]
+      this.record?.save(coverage, found)
+      this.notes.push(...(this.record?.notes(coverage) ?? []))
+      for (const {title, judgement} of this.#withEarlier(found)) this.#host.judged(title, judgement)
+      emit({say: 'search', coverage, pending: []})
     }
     signal.addEventListener('abort', reportFindings, {once: true})
     try {
@@ -179,13 +187,18 @@ export class CrashSearch {
       const estimate = leftMs >= PROGRESS_MS.terminal ? `, about ${formatDuration(leftMs)} for the other sites` : ''
       text = `${describeCoverage(coverage)}, ${count(pending.length, 'finding')}${estimate}`
       emit({say: 'progress', text})
-      emit({say: 'search', coverage, pending})
+      emit({say: 'search', coverage, pending: this.#withEarlier(pending)})
+      this.record?.update(coverage, pending)
     }
     const timers = [
       setInterval(update, PROGRESS_MS.terminal),
       setInterval(() => emit({say: 'waiting', text: `more recoveries; so far ${text}`}), PROGRESS_MS.pipe),
     ]
     return () => timers.forEach(clearInterval)
+  }
+
+  #withEarlier(found: TitledJudgement[]): TitledJudgement[] {
+    return [...found, ...(this.record?.carriedOver(found) ?? [])]
   }
 
   #conclude(search: SearchState): void {
@@ -195,7 +208,7 @@ export class CrashSearch {
     const summary = `${describeCoverage(coverageOf(search))} in ${Math.round(tookMs / 1_000)} s`
     time('crashStateMs', tookMs / counts.states)
     if (budget.coveredAfterMs !== undefined) time('allSitesMs', budget.coveredAfterMs)
-    const hasFailed = findings.all.some(finding => !findings.whyWarning(finding))
+    const hasFailed = findings.all.some(finding => !findings.whyWarning(finding)) || this.#withEarlier([]).length > 0
     if (!hasFailed || search.unknown.length > 0) judged(RECOVERS, judgeCoverage(search))
     // The line of a step that fails shows no note.
     if (hasFailed) this.notes.push(`${summary}.`)

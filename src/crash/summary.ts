@@ -1,16 +1,15 @@
 // What a search can claim: its coverage, the verdict if it has found nothing, and what it has left out.
-import {formatCount} from '../base/units.ts'
 import {CRASH_FAULTS, type CrashCoverage} from '../contracts/crash-search.ts'
 import {type Judgement, pass, unknown} from '../judge/verdict.ts'
 import {count, some} from '../judge/words.ts'
 import {isCovered} from './check/coverage.ts'
+import {describeCoverage, gapsOf, timeAdvice} from './coverage-words.ts'
 import {describeCause} from './diagnosis/causes.ts'
 import {describeState} from './finding/describe.ts'
 import type {SearchState} from './search-state.ts'
 import {siteName, siteOf} from './trace/sites.ts'
 
 const NOTES_MAX = 5
-const SITES_MAX = 12
 /** A kill between an operation and its record makes one trace inexact, but hardly so many in a row. */
 const INEXACT_RECOVERIES_MAX = 5
 
@@ -28,12 +27,9 @@ export function coverageOf({coverage, counts, budget, options, workers, scripts}
     untraced: untraced.length > 0 ? untraced : undefined,
     neededMs: isPartial ? Math.round(budget.elapsedMs + leftMs / workers) : undefined,
     shard: options.shard,
+    leftToOthers: options.shard && coverage.unplanned,
+    earlier: options.record?.earlier,
   }
-}
-
-/** `120 crash states at 8 of 82 sites` */
-export function describeCoverage({states, covered, sites}: CrashCoverage): string {
-  return `${count(states, 'crash state')} at ${formatCount(covered)} of ${count(sites.length, 'site')}`
 }
 
 /** The verdict on the states that gave no finding. */
@@ -59,16 +55,12 @@ function whyUnknown(search: SearchState, coverage: CrashCoverage): string | unde
     return only && !only.finding ? 'no site of the trace matches the selector' : undefined
   if (only && search.coverage.hasPassed === false)
     return isCutShort && counts.tasks === 0 ? 'there was no time for a crash' : 'no selected state could be checked'
-  if (coverage.covered === 0) return `there was no time for a crash at any site; ${advice(coverage)}`
+  if (coverage.covered === 0) return `there was no time for a crash at any site; ${timeAdvice(coverage)}`
   const left = coverage.sites.length - coverage.covered
   if (shard || forMs !== undefined) return undefined
-  if (coverage.untraced) return `there was no time to trace ${coverage.untraced.join(', ')}; ${advice(coverage)}`
+  if (coverage.untraced) return `there was no time to trace ${coverage.untraced.join(', ')}; ${timeAdvice(coverage)}`
   if (left === 0) return undefined
-  return `a kill or a power loss was not tried at ${count(left, 'site')}; ${advice(coverage)}`
-}
-
-function advice({neededMs = 0}: CrashCoverage): string {
-  return `all sites need about --for ${Math.ceil(neededMs / 60_000)}m, or use --shard`
+  return `a kill or a power loss was not tried at ${count(left, 'site')}; ${timeAdvice(coverage)}`
 }
 
 /** Observations for the report that are no verdicts. */
@@ -82,18 +74,14 @@ export function notesOf(search: SearchState): string[] {
   const harmless = [...suspicions.values()].filter(
     one => !blamed.has(one.file) && !failed.has(siteName(siteOf(one.step.operation))),
   )
-  const untried = coverage.sites.filter(site => !isCovered(site)).map(siteName)
   const undiagnosed = [...findings.suspects].filter(({violation}) => !all.some(one => one.violation === violation))
   return [
     harmless.length > 0 &&
       `These patterns did no harm in the states tried: ${some(harmless.map(describeCause), NOTES_MAX)}.`,
-    coverage.untraced !== undefined && `These workloads were not traced: ${coverage.untraced.join(', ')}.`,
     ...[...search.scripts.failed].map(([script, why]) => `A trace of ${script} could not be used: ${why}.`),
     unconfirmed.length > 0 &&
       `${count(unconfirmed.length, 'state')} failed on a lone node, and passed on the cluster. The first: ${unconfirmed[0]}.`,
-    coverage.neededMs !== undefined &&
-      untried.length > 0 &&
-      `${count(untried.length, 'site')} not tried with each fault that a pass needs: ${some(untried, SITES_MAX)}; ${advice(coverage)}.`,
+    ...gapsOf(coverage),
     isCutShort && `Sites tried with each fault: ${describeFaults(coverage)}. A longer --for reaches further contexts.`,
     undiagnosed.length > 0 &&
       `${count(undiagnosed.length, 'more state')} failed like a finding, with no time left for a diagnosis. The first: ${describeState(undiagnosed[0].state)}.`,

@@ -1,6 +1,6 @@
+import {coverageWords} from '../crash/coverage-words.ts'
 import {recordCountsLine} from '../judge/record-counts.ts'
 import {outcomeOf} from '../judge/verdict.ts'
-import {coverageWords} from './coverage.ts'
 import type {Report} from './report.ts'
 import type {NumberedVerdict} from './results.ts'
 
@@ -39,7 +39,8 @@ function recordsOutput({coverage, loss, records}: Report): string[] {
 
 function coverageProperties({coverage}: Report): string[] {
   if (!coverage) return []
-  const values = {states: coverage.states, sites: coverage.sites.length, covered: coverage.covered}
+  const {states, screened, sites, covered} = coverage
+  const values = {states, ...(screened && {screened}), sites: sites.length, covered}
   const properties = Object.entries(values).map(
     ([name, value]) => `      <property name="coverage.${name}" value="${attribute(String(value))}"/>`,
   )

@@ -1,10 +1,10 @@
 import {codeBlock, codeCell, codeSpan, labelledCommand, text} from '../base/markdown-text.ts'
 import {describeSize} from '../contracts/layout.ts'
 import {describeRemoved} from '../contracts/power-loss.ts'
+import {coverageWords, describeCoverage, gapsOf} from '../crash/coverage-words.ts'
 import {recordCountsLine} from '../judge/record-counts.ts'
 import {outcomeOf} from '../judge/verdict.ts'
 import {hardStateWords} from '../judge/words.ts'
-import {coverageWords} from './coverage.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {killCaption, killLines} from './kill-traces.ts'
 import type {Report, SummaryReport} from './report.ts'
@@ -130,6 +130,9 @@ export function markdownSummary(summary: SummaryReport): string {
     )
   for (const run of summary.missing ?? []) out.push(`| ${IN_TABLE.unknown} | ${text(run)} | | no report | |`)
   out.push('')
+  if (summary.coverage)
+    for (const line of [`Coverage: ${describeCoverage(summary.coverage)}.`, ...gapsOf(summary.coverage)])
+      out.push(text(line), '')
   for (const {columns, rows} of summary.engines ?? []) {
     out.push(`| | ${columns.map(text).join(' | ')} |`, `|---|${columns.map(() => '---|').join('')}`)
     for (const row of rows) out.push(`| ${row.map(text).join(' | ')} |`)

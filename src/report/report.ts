@@ -90,6 +90,8 @@ export interface SummaryReport {
     tookMs: number
     engine?: string
   }>
+  /** Of the merged shards of one crash search, by site. */
+  coverage?: CrashCoverage
   /** Planned runs without a report. With any, the result is not a pass. */
   missing?: string[]
   /** Where several engines were asked for: one for each suite. */

@@ -1,7 +1,7 @@
+import {sitesWords} from '../crash/coverage-words.ts'
 import {DEFAULT_ENGINE, withRelease} from '../engines/index.ts'
 import {isViolation, outcomeOf, type WithResult, worstLoss, worstOfStep} from '../judge/verdict.ts'
 import {hardStateWords} from '../judge/words.ts'
-import {sitesWords} from './coverage.ts'
 import type {Report, SideBySide} from './report.ts'
 import type {NumberedVerdict} from './results.ts'
 import {seconds, TIME_WORDS} from './text.ts'

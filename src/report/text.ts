@@ -1,7 +1,7 @@
 import {oneLine} from '../base/one-line.ts'
+import {briefCoverage} from '../crash/coverage-words.ts'
 import {type Outcome, outcomeOf} from '../judge/verdict.ts'
 import {count} from '../judge/words.ts'
-import {sitesWords} from './coverage.ts'
 import type {Report} from './report.ts'
 import type {ClusterReport, NumberedVerdict} from './results.ts'
 
@@ -58,7 +58,7 @@ export function countsLine(counts: Report['counts']): string {
 
 /** What a run lost, its counts, and what its crash search covered. */
 export function resultLine({counts, coverage, loss}: Pick<Report, 'counts' | 'coverage' | 'loss'>): string {
-  return `${loss ? `${oneLine(loss.summary)}; ` : ''}${countsLine(counts)}${coverage ? `, ${sitesWords([coverage])}` : ''}`
+  return `${loss ? `${oneLine(loss.summary)}; ` : ''}${countsLine(counts)}${coverage ? `, ${briefCoverage(coverage)}` : ''}`
 }
 
 const TEXT_MAX = 300

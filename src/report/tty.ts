@@ -3,11 +3,11 @@ import {oneLine} from '../base/one-line.ts'
 import {hanging, visibleLength, withCommand, wrapText, wrapWords} from '../base/wrap.ts'
 import {describeSize} from '../contracts/layout.ts'
 import {describeRemoved} from '../contracts/power-loss.ts'
+import {briefCoverage, sitesWords, statesWords} from '../crash/coverage-words.ts'
 import {CHECK_IDS} from '../judge/checks/index.ts'
 import {recordCountsLine} from '../judge/record-counts.ts'
 import {isViolation, type Outcome, outcomeOf} from '../judge/verdict.ts'
 import {count, hardStateWords} from '../judge/words.ts'
-import {sitesWords} from './coverage.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {causeOf, type Finding, failuresIn, fixOf, notOfferedIn, unknownsIn} from './findings.ts'
 import {briefKillLines} from './kill-traces.ts'
@@ -291,10 +291,11 @@ export function lastLine(report: Report, look: Look): string {
   if (!coverage)
     return isPass ? [totals, ...based].map(wrapped).join('\n') : withCommand(`${totals}    rerun:`, again, look.columns)
   // The coverage must be in the very last line, and unbroken.
-  const counts = paint(`${resultLine({counts: report.counts, loss})},`)
+  const isWhole = !coverage.screened || fits(`  ${briefCoverage(coverage)}${took}`, look)
+  const counts = paint(`${resultLine({counts: report.counts, loss})},${isWhole ? '' : ` ${statesWords(coverage)} at`}`)
   return [
     ...(isPass ? based.map(wrapped) : [withCommand('rerun:', again, look.columns)]),
-    withCommand(counts, paint(sitesWords([coverage])) + took, look.columns),
+    withCommand(counts, paint(isWhole ? briefCoverage(coverage) : sitesWords([coverage])) + took, look.columns),
   ].join('\n')
 }
 

@@ -1,5 +1,6 @@
 import {join} from 'node:path'
 import type {Requester} from '../contracts/action.ts'
+import type {Continuation} from '../contracts/crash-search.ts'
 import {engineWord} from '../engines/index.ts'
 import type {EngineChoice, TypedSettings} from '../engines/settings.ts'
 import type {AppRequest} from '../lab/app.ts'
@@ -21,6 +22,7 @@ export interface ResolvedRun extends Partial<EngineChoice> {
   /** For a lab that divides its own work: the number of clusters, and the part that this run does. */
   jobs?: number
   shard?: Shard
+  continuation?: Continuation
   failFast?: boolean
   /** Keep the data and logs of the nodes even if the run passes. */
   keepAlways?: boolean

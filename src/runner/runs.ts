@@ -5,15 +5,16 @@ import {
   readdirSync,
   readFileSync,
   readlinkSync,
+  realpathSync,
   renameSync,
   rmSync,
   statSync,
   symlinkSync,
 } from 'node:fs'
-import {basename, join, resolve} from 'node:path'
+import {basename, dirname, join, resolve, sep} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {savedText} from '../base/saved-text.ts'
-import {CRASH_STATES_DIR} from '../contracts/crash-search.ts'
+import {CRASH_STATES_DIR, PROGRESS_FILE} from '../contracts/crash-search.ts'
 import {LOG_CAPTURES_FILE} from '../evidence/log-captures/file.ts'
 import {makeFolder} from '../io/node/make-folder.ts'
 import type {Report, SummaryReport} from '../report/report.ts'
@@ -47,6 +48,8 @@ const RUN_FILES = new Set([
   SCHEDULE_FILE,
   SCHEDULE_LAB,
   CRASH_STATES_DIR,
+  PROGRESS_FILE,
+  `${PROGRESS_FILE}.tmp`,
   'suite-host.log',
   'nodes',
   'runs',
@@ -99,6 +102,18 @@ function emptyOut(dir: string): string {
   for (const name of names) rmSync(join(dir, name), {recursive: true, force: true})
   makeFolder(dir)
   return dir
+}
+
+/** Is one of these folders the other, or within it? */
+export function overlaps(one: string, other: string): boolean {
+  const [a, b] = [one, other].map(path => realPath(path) + sep)
+  return a.startsWith(b) || b.startsWith(a)
+}
+
+/** Resolves links, also in a path whose end does not exist yet. */
+function realPath(path: string): string {
+  const full = resolve(path)
+  return existsSync(full) ? realpathSync(full) : join(realPath(dirname(full)), basename(full))
 }
 
 /** Points `latest` at the newest run. The link is replaced by a rename, so that it always exists. */

@@ -56,7 +56,7 @@ import {withDisks} from './disks.ts'
 import {lackedForSync, promiseOf, rulesUnder} from './promise.ts'
 import type {HostedRun} from './resolved-run.ts'
 import {lacksOfSettings, searchSettings, settingsInForce, settingsReport} from './settings-in-force.ts'
-import {type ClusterSize, scratchSize, tooFewNodes} from './suites.ts'
+import {type ClusterSize, CRASH_POINTS, scratchSize, tooFewNodes} from './suites.ts'
 import {scratchRequest, tracedCluster} from './temporary-cluster.ts'
 
 /** All times and limits of a run use this clock, which excludes the time spent waiting for a CPU. */
@@ -241,6 +241,8 @@ async function onCluster(
     fileSystem: run.request.fileSystem,
     jobs: run.jobs,
     shard: run.shard,
+    recorded:
+      run.lab.typed === CRASH_POINTS ? {continuation: run.continuation, promise: run.request.promise} : undefined,
     failFast: run.failFast,
     rerun: suite => rerunCommand({...run.request, suite, for: undefined, nodes: undefined}),
     judged: (title, judgement) => context.foundElsewhere(title, judgement),

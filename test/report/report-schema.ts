@@ -44,16 +44,20 @@ const operationAtCrash = z.strictObject({
 
 const coverage = z.strictObject({
   states: count,
+  screened: count.optional(),
+  untraced: z.array(z.string()).optional(),
   sites: z.array(
     z.strictObject({
       call: z.string(),
       file: z.string(),
-      faults: z.partialRecord(z.enum(CRASH_FAULTS), z.enum(['passed', 'failed', 'unknown', 'not tried'])),
+      faults: z.partialRecord(z.enum(CRASH_FAULTS), z.enum(['passed', 'screened', 'failed', 'unknown', 'not tried'])),
     }),
   ),
   covered: count,
   neededMs: ms.optional(),
   shard: z.strictObject({index: count, count}).optional(),
+  leftToOthers: z.array(z.strictObject({call: z.string(), file: z.string()})).optional(),
+  earlier: z.strictObject({runs: count, states: count, screened: count}).optional(),
 })
 
 const check = z.strictObject({

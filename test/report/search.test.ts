@@ -31,6 +31,16 @@ describe('the coverage of a search', () => {
     for (const columns of WIDTHS) expect(terminal(report, columns).at(-1)).toContain('8 of 82 sites')
   })
 
+  it('counts screened and cluster states separately', () => {
+    const sites = [{call: 'write', file: 'log', faults: {kill: 'screened' as const}}]
+    const report = {...searchReport([RECOVERED]), coverage: {states: 31, screened: 900, covered: 1, sites}}
+    expect(reportSchema.parse(report).coverage).toEqual(report.coverage)
+    for (const text of [...rendered(report), terminal(report, 80).at(-1)])
+      expect(text).toMatch(/900 screened.* 31 cluster/)
+    expect(junitReport(report)).toContain('name="coverage.screened" value="900"')
+    expect(htmlReport(report, 'no-such-folder')).toContain('>screened</td>')
+  })
+
   it('is added up in the last line of several runs', () => {
     const runs = [searchReport([RECOVERED]), searchReport([FINDING]), sample('pass')].map(report => ({
       dir: 'a',

@@ -65,6 +65,47 @@ describe('merging shards', () => {
     return dir
   }
 
+  function searchShard(index: number, own: string[], others: string[], flags = {}): string {
+    const dir = mkdtempSync(join(root, 'shard-'))
+    const shard = {index, count: 2}
+    writeManifest(
+      dir,
+      shard,
+      [1, 2].map(n => ({id: `${n}-crash-points`, shard: n})),
+      flags,
+    )
+    const sites = own.map(file => ({call: 'write', file, faults: {kill: index === 1 ? 'screened' : 'passed'}}))
+    const leftToOthers = others.map(file => ({call: 'write', file}))
+    const coverage = {states: 2, screened: 5, covered: own.length, sites, shard, leftToOthers}
+    const run = join(dir, 'runs', `${index}-crash-points`)
+    mkdirSync(run, {recursive: true})
+    writeFileSync(join(run, 'report.json'), JSON.stringify({...sample('pass'), coverage}))
+    return dir
+  }
+
+  it('counts a site of two shards once', () => {
+    const summary = mergeShards([searchShard(1, ['both', 'a'], ['b']), searchShard(2, ['both', 'b'], ['a'])], out)
+    expect(summary).toMatchObject({exitCode: 0, coverage: {states: 4, screened: 10, covered: 3}})
+    expect(summary.coverage?.sites.map(site => site.faults.kill)).toEqual(['passed', 'screened', 'passed'])
+  })
+
+  it.each([
+    [{}, 3],
+    [{for: '1m'}, 0],
+  ])('names a site that its own shard did not see; with %o, it exits %i', (flags, exitCode) => {
+    const summary = mergeShards([searchShard(1, ['a'], ['rarefile'], flags), searchShard(2, ['b'], [], flags)], out)
+    expect(summary.exitCode).toBe(exitCode)
+    expect(totalsLine(summary)).toMatch(/incomplete.* 2 of 3 sites/s)
+    for (const name of ['report.md', 'report.html']) expect(readFileSync(join(out, name), 'utf8')).toContain('rarefile')
+  })
+
+  it('names a missing shard of a search', () => {
+    expect(mergeShards([searchShard(1, ['a'], [], {for: '1m'})], out)).toMatchObject({
+      exitCode: 3,
+      coverage: {missingShards: [2]},
+    })
+  })
+
   it('passes when all runs passed, and copies them in the planned order', () => {
     const summary = mergeShards([shard(2, sample('pass'), {binary: '/elsewhere'}), shard(1)], out)
     expect(summary).toMatchObject({result: 'pass', exitCode: 0, missing: undefined})

@@ -6,6 +6,7 @@ import {writeSummary} from '../../report/json.ts'
 import {writeManifest} from '../../runner/batch/manifest.ts'
 import {assignShards, defaultJobs, longestFirst, parseShard} from '../../runner/batch/schedule.ts'
 import {engineTables, type FinishedRun, summaryOf, totalsLine} from '../../runner/batch/summary.ts'
+import {continuationOf} from '../../runner/continuation.ts'
 import {isOfEngine} from '../../runner/promise.ts'
 import type {ResolvedRun} from '../../runner/resolved-run.ts'
 import {drawSeed, type RunningSuite, startSuite} from '../../runner/run.ts'
@@ -49,8 +50,9 @@ export abstract class VerifyCommand extends BaseCommand {
     const many = shard !== undefined || planned.length * repeat > 1
     const applicable = this.#applicable(planned, {bySize: !cluster && calls.length > 1})
     const dividesItself = repeat === 1 && applicable.length === 1 && applicable[0].lab.typed === CRASH_POINTS
+    const continuation = continuationFor(flags, dividesItself)
     const all = dividesItself
-      ? Array.from({length: shard?.count ?? 1}, () => ({...applicable[0], jobs: flags.jobs, shard}))
+      ? Array.from({length: shard?.count ?? 1}, () => ({...applicable[0], jobs: flags.jobs, shard, continuation}))
       : Array.from({length: repeat}, () => applicable).flat()
     const shards = assignShards(all, shard?.count ?? 1)
     const plan = all.map((run, at) => ({id: `${at + 1}-${run.lab.name}`, lab: run.lab, shard: shards[at], run}))
@@ -197,6 +199,14 @@ export abstract class VerifyCommand extends BaseCommand {
       throw new ChronikError('CHRONIK_NOT_CONFIRMED', EXIT.usage, 'Nothing was done.')
     return place
   }
+}
+
+function continuationFor(flags: VerifyFlags, isOneSearch: boolean): ResolvedRun['continuation'] {
+  const {continue: word, 'or-start': orStart, out} = flags
+  if (word === undefined && orStart) throw new UsageError('--or-start requires --continue.')
+  if (word === undefined) return undefined
+  if (!isOneSearch) throw new UsageError(`--continue is for one run of verify ${CRASH_POINTS}, on one engine.`)
+  return continuationOf(word, {orStart, out})
 }
 
 function refuseTemporaryFlags(flags: VerifyFlags): void {

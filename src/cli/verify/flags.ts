@@ -83,6 +83,15 @@ export const runFlags = {
   }),
 } satisfies Record<KebabCase<keyof RunOptions>, unknown>
 
+/** They are no part of a run's request, because a rerun begins anew. */
+const continueFlags = group(`Only for verify ${CRASH_POINTS}`, {
+  continue: Flags.string({
+    helpValue: 'RUN',
+    summary: 'skip what an earlier run of the same program and settings has passed: its id, its folder, or latest',
+  }),
+  'or-start': Flags.boolean({summary: 'with --continue: begin a new search if that run is missing or differs'}),
+})
+
 export const batchFlags = group('Several runs', {
   phase: integer({min: 1, max: 99, summary: 'run the suites of this phase (see verify ls)'}),
   runs: integer({min: 1, max: 1_000, summary: 'number of runs of each suite'}),
@@ -115,7 +124,7 @@ const modeFlags = {
   log: logFlag({hidden: true}),
 }
 
-export const verifyFlags = {...runFlags, ...batchFlags, ...outputFlags, ...modeFlags}
+export const verifyFlags = {...runFlags, ...continueFlags, ...batchFlags, ...outputFlags, ...modeFlags}
 export type VerifyFlags = Partial<Interfaces.InferredFlags<typeof verifyFlags>>
 
 type KebabCase<S> = S extends `${infer First}${infer Rest}`

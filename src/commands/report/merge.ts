@@ -5,6 +5,7 @@ import {oneLine} from '../../base/one-line.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {tildePath} from '../../cli/status-table.ts'
 import {columns, terminalColumns} from '../../cli/terminal.ts'
+import {gapsOf} from '../../crash/coverage-words.ts'
 import {outcomeOf} from '../../judge/verdict.ts'
 import {resultLine} from '../../report/text.ts'
 import {mergeShards} from '../../runner/batch/merge.ts'
@@ -31,6 +32,7 @@ export default class ReportMerge extends BaseCommand {
         ...(summary.missing ?? []).map(run => ['missing', run, 'no valid report']),
       ]
       this.out(columns([['RESULT', 'RUN', 'CHECKS'], ...rows]))
+      for (const gap of summary.coverage ? gapsOf(summary.coverage) : []) this.out(oneLine(gap))
       this.out(`report ${tildePath(join(out, 'report.html'))}`)
       this.out(totalsLine(summary, 0, terminalColumns()))
     }

@@ -1,7 +1,8 @@
 // Which faults were tried at which sites, and with what result.
 import type {CrashFault, FaultCoverage, SiteCoverage} from '../../contracts/crash-search.ts'
 import {type Result as Verdict, worst} from '../../judge/verdict.ts'
-import {type Site, siteName} from '../trace/sites.ts'
+import type {Step} from '../model/step.ts'
+import {type Site, siteName, siteOf} from '../trace/sites.ts'
 
 /** One fault at one site. */
 export interface Cell {
@@ -15,14 +16,31 @@ type Result = Verdict | 'screened'
 /** A site is covered by these, as far as they apply to it. */
 const REQUIRED: readonly CrashFault[] = ['kill', 'power-loss']
 const SHOWN = {pass: 'passed', fail: 'failed', unknown: 'unknown', 'not applicable': 'not tried'} as const
+const INHERITED: Partial<Record<FaultCoverage, Result[]>> = {passed: ['pass'], screened: ['screened'], failed: ['fail']}
 
 export class Coverage {
   readonly #sites = new Map<string, {site: Site; faults: Map<CrashFault, Result[]>}>()
+  readonly #traced = new Map<string, Site>()
   readonly #isSelected: (cell: Cell) => boolean
+  readonly #earlier: (cell: Cell) => FaultCoverage | undefined
 
   /** A pass claims nothing about the faults that are not selected, so they are listed only once they were tried. */
-  constructor(isSelected: (cell: Cell) => boolean) {
+  constructor(
+    isSelected: (cell: Cell) => boolean,
+    earlier: (cell: Cell) => FaultCoverage | undefined = () => undefined,
+  ) {
     this.#isSelected = isSelected
+    this.#earlier = earlier
+  }
+
+  /** Takes the steps of a trace, whether or not they are planned. */
+  addTraced(steps: readonly Step[]): void {
+    for (const {site, operation} of steps) if (!this.#traced.has(site)) this.#traced.set(site, siteOf(operation))
+  }
+
+  /** The sites that were traced, and have no fault. */
+  get unplanned(): Array<Omit<SiteCoverage, 'faults'>> {
+    return [...this.#traced].flatMap(([name, {call, file}]) => (this.#sites.has(name) ? [] : {call, file}))
   }
 
   /** Says that a fault applies to a site. */
@@ -97,7 +115,7 @@ export class Coverage {
 
   #resultsOf({site, fault}: Cell): Result[] {
     const entry = this.#sites.get(siteName(site)) ?? {site, faults: new Map<CrashFault, Result[]>()}
-    const results = entry.faults.get(fault) ?? []
+    const results = entry.faults.get(fault) ?? [...(INHERITED[this.#earlier({site, fault}) ?? 'not tried'] ?? [])]
     this.#sites.set(siteName(site), entry)
     entry.faults.set(fault, results)
     return results

@@ -26,6 +26,7 @@ export class FullCheck {
   readonly #injector: Injector
   readonly #plan: Plan
   readonly #onRecovery: (recovery: Timeline) => Promise<void> | undefined
+  #timelines = 0
 
   /** `onRecovery`: a recovery has been planned for second crashes. */
   constructor(subject: Subject, search: SearchState, onRecovery: (recovery: Timeline) => Promise<void> | undefined) {
@@ -40,6 +41,7 @@ export class FullCheck {
     this.#injector = new Injector(subject, search, {
       record: (crash, series) => this.try(crash, series),
       check: (crash, series) => this.#resultOf(crash, series),
+      passed: series => this.queue.markPassed(series),
     })
     this.#plan = options.only?.finding ? new RegressionPlan(options.only, options) : new FullPlan(options)
     this.queue = new TaskQueue(search.progress.full, search.coverage)
@@ -47,6 +49,11 @@ export class FullCheck {
 
   add(timeline: Timeline): void {
     this.queue.add(this.#plan.seriesOf(timeline))
+    this.#timelines++
+    for (const [node, disk] of timeline.disks) {
+      this.#search.coverage.addTraced(timeline.ownSteps(node))
+      disk.compact()
+    }
   }
 
   /** It is repeated until its trace is exact, and in the regression test of a restart that fails only sometimes. */
@@ -63,8 +70,11 @@ export class FullCheck {
   async run(series: Series, {action, suspicion}: Task): Promise<void> {
     const search = this.#search
     const statesBefore = this.#checker.states
+    const timelinesBefore = this.#timelines
     if ('rule' in action) await this.#injector.run({series, injection: action}, this.queue)
-    else if (!search.isOver) await this.try(action, series)
+    // A later run must repeat a recovery to reach the second crashes that are left in it.
+    else if (!search.isOver && (await this.try(action, series)) === 'pass' && this.#timelines === timelinesBefore)
+      this.queue.markPassed(series)
     const hasWorked = 'rule' in action || this.#checker.states > statesBefore
     this.queue.finish(series, hasWorked)
     if (hasWorked) search.counts.tasks++

@@ -22,6 +22,8 @@ export interface CrashChecks {
   record(crash: Crash, series?: Series): Promise<Result>
   /** Only checks it. */
   check(crash: Crash, series: Series): Promise<Result>
+  /** All crashes after the series' fault have passed. */
+  passed(series: Series): void
 }
 
 const ERRORS_PER_RUN_MAX = 4
@@ -103,6 +105,7 @@ export class Injector {
       else if (result === 'fail') await this.#attribute({timeline, periods: periods.slice(0, nth + 1)}, [one])
       else await this.#runFromStart(one)
       if (result !== 'pass') return nth + 1
+      this.#checks.passed(one.series)
     }
     return periods.length
   }
@@ -158,8 +161,10 @@ export class Injector {
       search.coverage.add(series, 'fail')
       return true
     }
+    const results = new Set<Result>()
     for (const crash of crashesAfter(timeline, period, search.options))
-      if (!search.isOver && (await this.#checks.record(crash, series)) === 'fail') return true
+      if (!search.isOver && results.add(await this.#checks.record(crash, series)).has('fail')) return true
+    if (results.has('pass') && !results.has('unknown') && !search.isOver) this.#checks.passed(series)
     return false
   }
 }

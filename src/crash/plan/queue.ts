@@ -1,5 +1,6 @@
 // Decides which task runs next: breadth first, so that every site gets a fault before any gets a second context.
 import type {Cell, Coverage} from '../check/coverage.ts'
+import type {TaskRecord} from '../continuation/search-record.ts'
 import {siteName} from '../trace/sites.ts'
 import type {Series, Task} from './task.ts'
 
@@ -8,6 +9,7 @@ const RANK_PER_DOUBLING = 0.7
 
 /** The series of one kind at one site, in all timelines. */
 interface Family {
+  name: string
   runs: number
   penalty: number
 }
@@ -17,9 +19,11 @@ export class SharedProgress {
   readonly claimed = new Set<string>()
   readonly families = new Map<string, Family>()
   readonly running: Map<Series, Family>
+  readonly record: TaskRecord | undefined
 
   /** `beside`: the progress of another kind of check at the same sites. */
-  constructor(beside?: SharedProgress) {
+  constructor(beside?: SharedProgress, record?: TaskRecord) {
+    this.record = record
     this.running = beside?.running ?? new Map()
   }
 }
@@ -28,6 +32,7 @@ export class TaskQueue {
   readonly #shared: SharedProgress
   readonly #coverage: Coverage
   readonly #entries: Array<{series: Series; family: Family}> = []
+  readonly #lastKeys = new WeakMap<Series, string>()
 
   constructor(shared: SharedProgress, coverage: Coverage) {
     this.#shared = shared
@@ -39,10 +44,11 @@ export class TaskQueue {
   }
 
   add(all: readonly Series[]): void {
-    const {families} = this.#shared
+    const {families, record} = this.#shared
     for (const series of all) {
       const name = [series.kind, siteName(series.site), series.timeline.origin !== undefined].join('|')
-      const family = families.get(name) ?? {runs: 0, penalty: 0}
+      const family = families.get(name) ?? {name, runs: 0, penalty: 0}
+      if (!families.has(name)) addRuns(family, record?.runsOf(series, name) ?? 0)
       families.set(name, family)
       this.#coverage.expect(series)
       this.#entries.push({series, family})
@@ -79,13 +85,21 @@ export class TaskQueue {
     const family = this.#shared.running.get(series)
     this.#shared.running.delete(series)
     if (family && !hasWorked) addRuns(family, -1)
+    else if (family) this.#shared.record?.setRuns(family.name, family.runs)
   }
 
-  #claim({tasks}: Series): Task | undefined {
-    const {claimed} = this.#shared
+  /** A run that continues this one skips the task that the series is running. */
+  markPassed(series: Series): void {
+    const key = this.#lastKeys.get(series)
+    if (key !== undefined) this.#shared.record?.addPassed(key)
+  }
+
+  #claim(series: Series): Task | undefined {
+    const [{tasks}, {claimed, record}] = [series, this.#shared]
     for (let next = tasks.next(); !next.done; next = tasks.next())
-      if (!claimed.has(next.value.key)) {
+      if (!claimed.has(next.value.key) && !record?.hasPassed(series, next.value.key)) {
         claimed.add(next.value.key)
+        this.#lastKeys.set(series, next.value.key)
         return next.value
       }
     return undefined

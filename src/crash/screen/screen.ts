@@ -68,7 +68,7 @@ export class Screen {
 
   async run(series: Series, {action, suspicion}: Task): Promise<void> {
     const disksBefore = this.#disks
-    if ('kill' in action) await this.#try(action, series)
+    if ('kill' in action) await this.#try(action, series, () => this.queue.markPassed(series))
     const hasWorked = this.#disks > disksBefore
     this.queue.finish(series, hasWorked)
     if (hasWorked && suspicion && !series.timeline.origin) this.#search.suspicions.set(keyOf(suspicion), suspicion)
@@ -76,13 +76,14 @@ export class Screen {
     await setImmediate()
   }
 
-  async #try(crash: Crash, series: Series): Promise<void> {
+  async #try(crash: Crash, series: Series, onPass?: () => void): Promise<void> {
     const {coverage, findings, budget, counts} = this.#search
     const state = stateOf({...crash, onAllNodes: false}, series, lost => this.#spares(lost, series))
     if (!state) return
     const disksBefore = this.#disks
     const outcome = await budget.screens.time(() => this.#lone.check(state))
     counts.screened += this.#disks - disksBefore
+    if (outcome.result === 'pass') onPass?.()
     if (outcome.result === 'fail') {
       const known = this.#search.localDamage.size
       const {result, lost} = await this.#investigate(

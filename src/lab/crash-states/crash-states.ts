@@ -1,11 +1,17 @@
 // `crashStates` of the lab API: the crash search, with temporary clusters as its subjects.
-import {type ClosableLoneNodes, loneNodesOf} from './lone/index.ts'
+
 import {ChronikError, EXIT} from '../../base/errors.ts'
+import type {Continuation} from '../../contracts/crash-search.ts'
+import {DEFAULT_FILE_SYSTEM} from '../../contracts/power-loss.ts'
+import {earlierProgress} from '../../crash/continuation/earlier-runs.ts'
+import {SearchRecord} from '../../crash/continuation/search-record.ts'
 import {CrashSearch, type SearchHost} from '../../crash/search.ts'
 import {KNOWN_FINDINGS} from '../../engines/known-findings.ts'
 import type {About} from '../../judge/evidence.ts'
 import type {CrashSelector, CrashStates} from './api.ts'
 import {ClusterSubject, durabilityOf} from './cluster-subject.ts'
+import {identityOf} from './identity.ts'
+import {type ClosableLoneNodes, loneNodesOf} from './lone/index.ts'
 import {programOf} from './program.ts'
 import {type NewCluster, TracedCluster} from './traced-cluster.ts'
 
@@ -13,6 +19,8 @@ export interface CrashStatesContext extends Omit<SearchHost, 'known'> {
   /** Absent on an existing cluster. */
   newCluster?(): Promise<NewCluster>
   about(): About
+  /** Present if the search stores its progress for later runs. */
+  recorded?: {continuation?: Continuation; promise?: string}
 }
 
 export class LabCrashStates implements CrashStates {
@@ -55,11 +63,21 @@ export class LabCrashStates implements CrashStates {
     await Promise.all([...this.#clusters].map(cluster => cluster.close()))
   }
 
+  async #openRecord(cluster: TracedCluster): Promise<SearchRecord | undefined> {
+    const {recorded, runDir, fileSystem = DEFAULT_FILE_SYSTEM} = this.#context
+    if (!recorded) return undefined
+    const flags = {'--file-system': fileSystem, '--promise': recorded.promise}
+    const {progress, note} = earlierProgress(await identityOf(cluster.lab.snapshot(), flags), recorded.continuation)
+    if (note) this.#search.notes.push(note)
+    return new SearchRecord(progress, runDir)
+  }
+
   async #newSubject(): Promise<ClusterSubject> {
     const {newCluster, signal, about} = this.#context
     if (!newCluster) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'crashStates needs a temporary cluster: omit -c')
     const cluster = await TracedCluster.of(await newCluster(), signal)
     this.#clusters.add(cluster)
+    this.#search.record ??= await this.#openRecord(cluster)
     const alone = await loneNodesOf(cluster, signal)
     this.#loneNodes.add(alone)
     return new ClusterSubject(cluster, await programOf(cluster.lab.snapshot()), {about: about(), signal}, alone)

@@ -1,9 +1,9 @@
 // The top of the page: one sentence, the logs that the first failure concerns, and a table.
 
+import {coverageWords} from '../../crash/coverage-words.ts'
 import {recordCountsLine} from '../../judge/record-counts.ts'
 import {isViolation, outcomeOf} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
-import {coverageWords} from '../coverage.ts'
 import {type Report, verdictsOf} from '../report.ts'
 import type {NumberedVerdict} from '../results.ts'
 import {countsLine} from '../text.ts'

@@ -75,7 +75,7 @@ export function htmlSummary(s: SummaryReport): string {
     )
     .join('')
   const body = `<header><p class="eyebrow">chronik verify</p><h1><span class="badge big ${CLASS[outcomeOf(s)]}">${WORD[outcomeOf(s)]}</span> ${s.runs.length} runs</h1></header>
-<main><div class="scroll"><table><thead><tr><th>result</th><th>run</th><th>suite</th><th>seed</th><th>checks</th><th>took</th></tr></thead><tbody>${rows}</tbody></table></div>${(s.engines ?? []).map(beside).join('')}</main>`
+<main><div class="scroll"><table><thead><tr><th>result</th><th>run</th><th>suite</th><th>seed</th><th>checks</th><th>took</th></tr></thead><tbody>${rows}</tbody></table></div>${(s.engines ?? []).map(beside).join('')}${s.coverage ? sitesSection(s.coverage) : ''}</main>`
   return page(`${s.runs.length} runs: ${outcomeOf(s)}`, body)
 }
 

@@ -6,7 +6,7 @@ import {
   type FaultCoverage,
   type SiteCoverage,
 } from '../../contracts/crash-search.ts'
-import {coverageWords} from '../coverage.ts'
+import {coverageWords} from '../../crash/coverage-words.ts'
 import {text} from './escape.ts'
 
 const FAULT_WORDS: Record<CrashFault, string> = {
@@ -16,19 +16,21 @@ const FAULT_WORDS: Record<CrashFault, string> = {
   'all-nodes': 'all nodes killed',
 }
 /** In the order in which sites are listed. */
-const RESULTS: readonly FaultCoverage[] = ['failed', 'unknown', 'not tried', 'passed']
+const RESULTS: readonly FaultCoverage[] = ['failed', 'unknown', 'not tried', 'screened', 'passed']
 const CLASS: Record<FaultCoverage, string> = {
   failed: 'fail',
   unknown: 'unknown',
   'not tried': 'na',
+  screened: 'pass screened',
   passed: 'pass',
-  screened: 'pass',
 }
+const SCREENED_HINT = ' A screened fault has passed on the crashed node alone, and was not tried on the whole cluster.'
 
 export function sitesSection(coverage: CrashCoverage): string {
+  const hasScreened = coverage.sites.some(site => Object.values(site.faults).includes('screened'))
   return `<section id="sites" aria-labelledby="sites-h"><h2 id="sites-h">Sites and faults</h2>
 <p>${text(coverageWords(coverage))}.</p>
-<p class="hint">A site is one kind of call on one kind of file. It counts as covered when a kill and, where it applies, a power loss have a result. A dash marks a fault that does not apply.</p>
+<p class="hint">A site is one kind of call on one kind of file. It counts as covered when a kill and, where it applies, a power loss have a result. A dash marks a fault that does not apply.${hasScreened ? SCREENED_HINT : ''}</p>
 ${coverage.sites.length > 0 ? sitesTable(coverage.sites) : ''}</section>`
 }
 

@@ -1,12 +1,14 @@
-import {cpSync, existsSync, readFileSync, realpathSync} from 'node:fs'
-import {basename, dirname, join, resolve, sep} from 'node:path'
+import {cpSync, existsSync, readFileSync} from 'node:fs'
+import {join} from 'node:path'
 import {isDeepStrictEqual} from 'node:util'
 import * as z from 'zod'
 import {EXIT, UsageError} from '../../base/errors.ts'
+import {addShards, isComplete} from '../../crash/check/site-results.ts'
+import {worst} from '../../judge/verdict.ts'
 import {writeSummary} from '../../report/json.ts'
-import {countsOf, exitCodeOf, type Report, type SummaryReport, verdictsOf} from '../../report/report.ts'
+import {countsOf, exitCodeOf, type Report, type SummaryReport, verdictsOf, worstExit} from '../../report/report.ts'
 import {longFlag} from '../../report/request.ts'
-import {makeRunDir, readReport, SHARD_FILE} from '../runs.ts'
+import {makeRunDir, overlaps, readReport, SHARD_FILE} from '../runs.ts'
 import type {ShardManifest} from './manifest.ts'
 import {engineTables, type FinishedRun, summaryOf} from './summary.ts'
 
@@ -44,8 +46,19 @@ export function mergeShards(dirs: readonly string[], out: string): SummaryReport
   }
   const summary = summaryOf(top, runs, missing)
   if (new Set(summary.runs.flatMap(run => run.engine ?? [])).size > 1) summary.engines = engineTables(runs)
+  addCoverage(summary, plan)
   writeSummary(top, summary)
   return summary
+}
+
+/** As for a search without shards, only `--for` lets a part of the sites pass. */
+function addCoverage(summary: SummaryReport, {count, flags}: ShardManifest): void {
+  const shards = summary.runs.flatMap(({coverage}) => (coverage?.shard ? coverage : []))
+  if (shards.length === 0) return
+  summary.coverage = addShards(shards, count)
+  if (isComplete(summary.coverage) || (flags.for !== undefined && !summary.coverage.missingShards)) return
+  summary.result = worst([summary.result, 'unknown'])
+  summary.exitCode = worstExit([summary.exitCode, EXIT.unknown])
 }
 
 function readShard(dir: string): ShardFolder {
@@ -82,16 +95,9 @@ function difference(a: ShardManifest, b: ShardManifest): string | undefined {
 
 /** An earlier report in `out` is deleted, which must not take an input with it. */
 function checkSeparate(dirs: readonly string[], out: string): void {
-  const contains = (outer: string, inner: string): boolean => (realPath(inner) + sep).startsWith(realPath(outer) + sep)
-  const overlapping = dirs.find(dir => contains(dir, out) || contains(out, dir))
+  const overlapping = dirs.find(dir => overlaps(dir, out))
   if (overlapping !== undefined)
     throw new UsageError(`--out ${out} overlaps the shard ${overlapping}: use a separate folder.`)
-}
-
-/** Resolves links, also in a path whose end does not exist yet. */
-function realPath(path: string): string {
-  const full = resolve(path)
-  return existsSync(full) ? realpathSync(full) : join(realPath(dirname(full)), basename(full))
 }
 
 /** Whether the totals of a report follow from its checks. */

@@ -2,9 +2,10 @@ import {relative} from 'node:path'
 import {EXIT} from '../../base/errors.ts'
 import {packageVersion} from '../../base/package-root.ts'
 import {withCommand} from '../../base/wrap.ts'
+import {isComplete} from '../../crash/check/site-results.ts'
+import {briefCoverage, sitesWords} from '../../crash/coverage-words.ts'
 import {type Outcome, outcomeOf, worst, worstLoss} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
-import {sitesWords} from '../../report/coverage.ts'
 import {type Report, type SideBySide, type SummaryReport, worstExit} from '../../report/report.ts'
 import {sideBySide} from '../../report/side-by-side.ts'
 
@@ -53,7 +54,7 @@ export function engineTables(runs: readonly FinishedRun[]): SideBySide[] {
 }
 
 /** `36 runs: 35 passed, 1 failed, 0 unknown`. `ruledOut`: suites that were known not to apply. */
-export function totalsLine({runs, missing}: SummaryReport, ruledOut = 0, columns?: number): string {
+export function totalsLine({runs, missing, coverage, result}: SummaryReport, ruledOut = 0, columns?: number): string {
   const of = (outcome: Outcome): number => runs.filter(run => outcomeOf(run) === outcome).length
   const lost = of('lost') > 0 ? `${of('lost')} LOST data (permitted), ` : ''
   const skipped = of('not applicable') > 0 ? `, ${of('not applicable')} n/a` : ''
@@ -61,6 +62,9 @@ export function totalsLine({runs, missing}: SummaryReport, ruledOut = 0, columns
   const more = [missing && `${missing.length} more without a report`, ruledOut > 0 && `${ruledOut} more n/a`]
   const warnings = runs.reduce((sum, run) => sum + (run.counts.warnings ?? 0), 0)
   const line = [totals, ...more, warnings && count(warnings, 'warning')].filter(Boolean).join('; ')
-  const searches = runs.flatMap(run => run.coverage ?? [])
-  return searches.length === 0 ? line : withCommand(`${line};`, sitesWords(searches), columns)
+  const searches = coverage ? [coverage] : runs.flatMap(run => run.coverage ?? [])
+  if (searches.length === 0) return line
+  const covered = searches.length === 1 ? briefCoverage(searches[0]) : sitesWords(searches)
+  const partial = coverage && !isComplete(coverage) ? ` incomplete${result === 'unknown' ? ', so unknown' : ''}:` : ''
+  return withCommand(`${line};${partial}`, covered, columns)
 }

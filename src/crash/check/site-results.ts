@@ -1,0 +1,50 @@
+// The results of sites as they are reported, and how those of several searches add up.
+import {CRASH_FAULTS, type CrashCoverage, type FaultCoverage, type SiteCoverage} from '../../contracts/crash-search.ts'
+import {siteName} from '../trace/sites.ts'
+import {isCovered} from './coverage.ts'
+
+/** Of two results of one fault at one site, the earlier in this list counts. */
+const PRECEDENCE: readonly FaultCoverage[] = ['failed', 'unknown', 'passed', 'screened', 'not tried']
+
+/** Lists each site once. */
+export function addSites(all: readonly SiteCoverage[]): SiteCoverage[] {
+  const sites = new Map<string, SiteCoverage>()
+  for (const site of all) {
+    const faults = sites.get(siteName(site))?.faults ?? {}
+    for (const fault of CRASH_FAULTS) {
+      const result = PRECEDENCE.find(one => one === faults[fault] || one === site.faults[fault])
+      if (result) faults[fault] = result
+    }
+    sites.set(siteName(site), {call: site.call, file: site.file, faults})
+  }
+  return [...sites.values()]
+}
+
+/** The coverage of one search that was divided into `count` shards, from those that have any. */
+export function addShards(shards: readonly CrashCoverage[], count: number): CrashCoverage {
+  const sum = (of: (shard: CrashCoverage) => number | undefined): number =>
+    shards.reduce((total, shard) => total + (of(shard) ?? 0), 0)
+  const own = shards.flatMap(shard => shard.sites)
+  const names = new Set(own.map(siteName))
+  const left = shards.flatMap(shard => shard.leftToOthers ?? []).filter(site => !names.has(siteName(site)))
+  const sites = addSites([...own, ...left.map(site => ({...site, faults: {kill: 'not tried' as const}}))])
+  // A shard that has not traced a script has not tried its part of that script's sites.
+  const untraced = [...new Set(shards.flatMap(shard => shard.untraced ?? []))]
+  const indexes = Array.from({length: count}, (_, at) => at + 1)
+  const missing = indexes.filter(index => !shards.some(({shard}) => shard?.index === index))
+  return {
+    states: sum(shard => shard.states),
+    screened: sum(shard => shard.screened) || undefined,
+    sites,
+    covered: sites.filter(isCovered).length,
+    untraced: untraced.length > 0 ? untraced : undefined,
+    neededMs: Math.max(0, ...shards.map(shard => shard.neededMs ?? 0)) || undefined,
+    missingShards: missing.length > 0 ? missing : undefined,
+    // The shards usually continue the same runs, which must count once.
+    earlier: shards.flatMap(shard => shard.earlier ?? []).sort((a, b) => b.runs - a.runs)[0],
+  }
+}
+
+export function isComplete({sites, covered, untraced, missingShards}: CrashCoverage): boolean {
+  return covered === sites.length && !untraced && !missingShards
+}

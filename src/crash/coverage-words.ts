@@ -1,0 +1,64 @@
+// The coverage of the crash search, in words.
+import {formatCount} from '../base/units.ts'
+import type {CrashCoverage} from '../contracts/crash-search.ts'
+import {count, some} from '../judge/words.ts'
+import {isCovered} from './check/coverage.ts'
+import {siteName} from './trace/sites.ts'
+
+const SITES_MAX = 12
+
+/** `31 crash states`, or `900 screened and 31 cluster states` */
+export function statesWords({states, screened}: Pick<CrashCoverage, 'states' | 'screened'>): string {
+  return screened
+    ? `${formatCount(screened)} screened and ${count(states, 'cluster state')}`
+    : count(states, 'crash state')
+}
+
+/** `8 of 82 sites`. Separate searches are added up. */
+export function sitesWords(searches: readonly CrashCoverage[]): string {
+  const covered = searches.reduce((sum, one) => sum + one.covered, 0)
+  const sites = searches.reduce((sum, one) => sum + one.sites.length, 0)
+  if (sites === 0) return 'no sites traced'
+  const totals = `${formatCount(covered)} of ${count(sites, 'site')}`
+  if (searches.length > 1) return `${totals} in ${searches.length} searches`
+  const [{shard, earlier, untraced, missingShards}] = searches
+  return [
+    totals,
+    shard && ` in shard ${shard.index}/${shard.count}`,
+    earlier && ` with ${count(earlier.runs, 'earlier run')}`,
+    untraced && `, ${count(untraced.length, 'workload')} not traced`,
+    missingShards && `, ${count(missingShards.length, 'shard')} missing`,
+  ].join('')
+}
+
+/** For the last line of a run. It has the states if they are of two kinds. */
+export function briefCoverage(coverage: CrashCoverage): string {
+  return coverage.screened ? describeCoverage(coverage) : sitesWords([coverage])
+}
+
+/** `120 crash states at 8 of 82 sites` */
+export function describeCoverage(coverage: CrashCoverage): string {
+  return `${statesWords(coverage)} at ${sitesWords([coverage])}`
+}
+
+export function timeAdvice({neededMs = 0}: CrashCoverage): string {
+  return `all sites need about --for ${Math.max(1, Math.ceil(neededMs / 60_000))}m, or use --shard or --continue`
+}
+
+/** With the advice, if some sites are not covered. */
+export function coverageWords(coverage: CrashCoverage): string {
+  return describeCoverage(coverage) + (coverage.neededMs === undefined ? '' : `; ${timeAdvice(coverage)}`)
+}
+
+/** What a search has left out, one sentence each. */
+export function gapsOf(coverage: CrashCoverage): string[] {
+  const {sites, untraced, missingShards, neededMs} = coverage
+  const untried = sites.filter(site => !isCovered(site)).map(siteName)
+  const advice = neededMs === undefined ? '' : `; ${timeAdvice(coverage)}`
+  return [
+    missingShards !== undefined && `These shards have no coverage: ${missingShards.join(', ')}.`,
+    untraced !== undefined && `These workloads were not traced: ${untraced.join(', ')}.`,
+    untried.length > 0 &&
+      `${count(untried.length, 'site')} not tried with each fault that a pass needs: ${some(untried, SITES_MAX)}${advice}.`,
+  ].filter(gap => gap !== false)
+}

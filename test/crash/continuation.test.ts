@@ -1,0 +1,130 @@
+import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs'
+import {tmpdir} from 'node:os'
+import {dirname, join} from 'node:path'
+import {afterEach, beforeEach, expect, it} from 'vitest'
+import {type FaultCoverage, PROGRESS_FILE} from '../../src/contracts/crash-search.ts'
+import {addShards} from '../../src/crash/check/site-results.ts'
+import {earlierProgress} from '../../src/crash/continuation/earlier-runs.ts'
+import {addProgress, readProgress} from '../../src/crash/continuation/progress-file.ts'
+import {SearchRecord} from '../../src/crash/continuation/search-record.ts'
+import {verdictOf} from '../../src/crash/finding/verdict.ts'
+import type {SearchOptions} from '../../src/crash/search-state.ts'
+import {coverageOf} from '../../src/crash/summary.ts'
+import {digestsOf, filesOfCommand, withDependencies} from '../../src/lab/crash-states/program-files.ts'
+import {continuationOf} from '../../src/runner/continuation.ts'
+import {searched, store} from './fake-program.ts'
+
+const IDENTITY = {'the release': '1'}
+let root: string
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), 'chronik-continue-'))
+})
+afterEach(() => rmSync(root, {recursive: true, force: true}))
+
+function recordOf(name: string, after?: string, identity = IDENTITY) {
+  const wanted = after === undefined ? undefined : continuationOf(join(root, after), {root})
+  mkdirSync(join(root, name), {recursive: true})
+  return new SearchRecord(earlierProgress(identity, wanted).progress, join(root, name))
+}
+
+async function run(name: string, after: string | undefined, options: Partial<SearchOptions>, ...bugs: string[]) {
+  const record = recordOf(name, after)
+  const {search, findings} = await searched(store(...bugs), {record, ...options})
+  const [coverage, verdicts] = [coverageOf(search), findings.map(finding => verdictOf(finding, {}))]
+  record.save(coverage, verdicts)
+  const stored = readProgress(join(root, name, PROGRESS_FILE))!
+  return {coverage, verdicts, stored, search, carried: record.carriedOver(verdicts)}
+}
+
+const withCode = (code: string) => expect.objectContaining({code, exitCode: 2})
+
+it('short runs cover every site together, and then reach further tasks', async () => {
+  const runs = [await run('0', undefined, {forMs: 20_000})]
+  for (let nth = 1; nth < 6; nth++) runs.push(await run(`${nth}`, `${nth - 1}`, {forMs: 20_000}))
+  const [first, before, last] = [runs[0], runs[4], runs[5]]
+  expect(first.coverage.covered).toBeLessThan(first.coverage.sites.length)
+  expect(last.coverage).toMatchObject({covered: last.coverage.sites.length, earlier: {runs: 5}})
+  expect(last.stored.tasks.length).toBeGreaterThan(before.stored.tasks.length)
+})
+
+it('a failure stays through runs that do not reach it, and is reported once by one that does', async () => {
+  const found = await run('a', undefined, {failFast: true}, 'manifest in place')
+  recordOf('interrupted', 'a')
+  await run('b', 'interrupted', {forMs: 1_000}, 'manifest in place')
+  const short = await run('c', 'b', {forMs: 1_000}, 'manifest in place')
+  expect(short.verdicts).toEqual([])
+  expect(short.carried).toMatchObject([{judgement: {result: 'fail', because: found.verdicts[0].judgement.because}}])
+  expect(recordOf('d', 'c').carriedOver(found.verdicts)).toEqual([])
+})
+
+it.each<[FaultCoverage, boolean, boolean]>([
+  ['passed', true, true],
+  ['screened', false, true],
+  ['failed', false, false],
+  ['unknown', false, false],
+])('after the result %s, the cluster skips its task: %s, and the screen: %s', (kill, ...skips) => {
+  const cell = {site: {kind: 'write', call: 'write', file: 'log'}, fault: 'kill'} as const
+  const checks = ['full', 'screen'] as const
+  const first = recordOf('a')
+  for (const check of checks) first.tasksOf(check).addPassed(check)
+  first.save({states: 1, covered: 0, sites: [{...cell.site, faults: {kill}}]}, [])
+  const second = recordOf('b', 'a')
+  expect(checks.map(check => second.tasksOf(check).hasPassed(cell, check))).toEqual(skips)
+  expect(second.tasksOf('full').hasPassed(cell, 'screen')).toBe(false)
+})
+
+it('shards name the sites of the others, and their folders are continued together', async () => {
+  await run('first', undefined, {forMs: 1_000})
+  const shard = (index: number) => run(`merged/runs/${index}`, 'first', {forMs: 45_000, shard: {index, count: 2}})
+  const [{coverage: one}, {coverage: two}] = [await shard(1), await shard(2)]
+  expect(one.leftToOthers!.length).toBeGreaterThan(0)
+  expect(two.sites).toEqual(expect.arrayContaining(one.leftToOthers!.map(site => expect.objectContaining(site))))
+  const both = addShards([one, two], 2)
+  expect(both.covered).toBe(both.sites.length)
+  const {coverage} = await run('next', 'merged', {forMs: 1_000})
+  expect(coverage).toMatchObject({covered: coverage.sites.length, earlier: {runs: 3}})
+})
+
+it('takes the latest run that matches, and otherwise refuses or starts anew', () => {
+  expect(() => continuationOf('latest', {root})).toThrow(expect.objectContaining({exitCode: 2}))
+  expect(continuationOf('absent', {root, orStart: true}).candidates).toEqual([])
+  for (const day of [1, 2])
+    recordOf(`2027-01-0${day}T00`, undefined, {'the release': `${day}`}).save({states: day, covered: 0, sites: []}, [])
+  const runsOf = (word: string, orStart = false) =>
+    earlierProgress(IDENTITY, continuationOf(word, {root, orStart})).progress.runs
+  expect(runsOf('latest')).toMatchObject([{states: 1}])
+  expect(() => runsOf('2027-01-02')).toThrow(withCode('CHRONIK_CANNOT_CONTINUE'))
+  expect(() => runsOf('2027-01-02')).toThrow('the release')
+  expect(runsOf('2027-01-02', true)).toEqual([])
+  expect(() => continuationOf('2027-01-01', {root, out: join(root, '2027-01-01T00')})).toThrow('--out')
+})
+
+it.each([
+  ['', 'CHRONIK_PROGRESS_DAMAGED'],
+  ['{"schema":1,"tasks":[]}', 'CHRONIK_PROGRESS_DAMAGED'],
+  ['{"schema":2}', 'CHRONIK_CANNOT_CONTINUE'],
+])('the stored file "%s" gives %s', (text, code) => {
+  writeFileSync(join(root, PROGRESS_FILE), text)
+  expect(() => recordOf('next', '.')).toThrow(withCode(code))
+})
+
+it('drops the oldest tasks', () => {
+  const tasks = Array.from({length: 200_001}, (_, nth) => `${nth}`)
+  expect(addProgress({}, [{...addProgress({}, []), tasks}]).tasks[0]).toBe('1')
+})
+
+it('notices a change to any file of a program', async () => {
+  const names = ['server', 'app/main.mjs', 'app/lib/wal.js', 'package-lock.json', 'jars/a.jar', 'classes/org/A.class']
+  const paths = names.map(name => join(root, name))
+  for (const path of paths) {
+    mkdirSync(dirname(path), {recursive: true})
+    writeFileSync(path, "import './lib/wal'")
+  }
+  const args = [paths[1], root, 'x'.repeat(5_000), '-cp', `${root}/jars/*:${root}/classes`]
+  const digests = () => digestsOf(withDependencies(filesOfCommand(paths[0], args)))
+  for (const path of paths) {
+    const before = await digests()
+    writeFileSync(path, ';', {flag: 'a'})
+    expect(await digests()).not.toEqual(before)
+  }
+})
