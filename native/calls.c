@@ -113,11 +113,12 @@ static enum effect allocates(struct call *call, int fd, int mode, uint64_t at, u
 }
 
 static enum effect syncs(struct call *call, const struct extent *extents, int count) {
-  for (int i = 0; i < count; i++)
+  int is_unchanged = count == 1 && will_sync_unchanged(call->syncs.of, extents->fd);
+  for (int i = 0; i < count && !is_unchanged; i++)
     if (!may_begin(call, slot_of(extents[i].fd), 0)) return MUST_WAIT;
   notice_closes();
-  call->syncs.count = 0;
-  for (int i = 0; i < count; i++)
+  call->syncs.count = is_unchanged;
+  for (int i = 0; i < count && !is_unchanged; i++)
     call->syncs.count += will_sync(call->syncs.of + call->syncs.count, extents[i].fd, extents[i].from, extents[i].to, call->number == SYS_fsync);
   if (!call->syncs.count) return NO_EFFECT;
   for (struct sync *s = call->syncs.of; s < call->syncs.of + call->syncs.count; s++)

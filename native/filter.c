@@ -47,11 +47,19 @@ static struct sock_filter without_syncs[] = {
   PASS,
 };
 
+static struct sock_filter without_writeback[] = {
+  LOAD(arch), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, OWN_ARCH, 1, 0), PASS,
+  LOAD(nr), OMIT(SYS_sync_file_range),
+  PASS,
+};
+
 static int install(struct sock_fprog program) {
   if (prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L) != 0) return -1;
   return prctl(PR_SET_SECCOMP, (long)SECCOMP_MODE_FILTER, &program, 0L, 0L);
 }
 
 int install_filter(void) { return install((struct sock_fprog){sizeof rules / sizeof *rules, rules}); }
+
+int omit_writeback(void) { return install((struct sock_fprog){sizeof without_writeback / sizeof *without_writeback, without_writeback}); }
 
 int omit_syncs(void) { return install((struct sock_fprog){sizeof without_syncs / sizeof *without_syncs, without_syncs}); }

@@ -183,6 +183,8 @@ LARGE_FRAME int claim(void) {
   if (fd >= 0)
     found = (void *)sys(SYS_mmap, 0, PAGE + SLOTS * sizeof(struct slot), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
   if (found != MAP_FAILED) {
+    /* Readahead would fill the whole table with zeros, for the few slots that a short run uses. */
+    if (is_trace_only()) sys(SYS_madvise, found, PAGE + SLOTS * sizeof(struct slot), MADV_RANDOM);
 #ifdef TRACER
     /* An earlier tracer may still follow a wrapper script. It reports the conflict if it sees another change. */
     int is_second = 0;
@@ -643,6 +645,13 @@ LARGE_FRAME static void record_outside(int fd, const struct file *file) {
   if (into < 0) return;
   sys(SYS_pwrite64, into, entry, end - entry, index * PATH_BYTES);
   sys(SYS_close, into);
+}
+
+int will_sync_unchanged(struct sync *s, int fd) {
+  struct file file;
+  if (!is_trace_only() || !has_claimed() || look(fd, "", 0, &file) != 0 || !S_ISREG(file.mode)) return 0;
+  *s = (struct sync){.fd = fd, .to = file.size};
+  return !find(id_of(&file), 0) && is_below(fd, 0);
 }
 
 int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to, int syncs_inode) {

@@ -201,6 +201,8 @@ struct sync {
 };
 /** Before a directory, or these bytes of a file, are synced. `syncs_inode`: by fsync, not fdatasync. 0 if it is not watched. */
 int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to, int syncs_inode);
+/** With TRACE_ONLY, a file without a slot needs none for its sync: some programs sync all their files at each start. */
+int will_sync_unchanged(struct sync *s, int fd);
 /** Only after a sync that succeeded. */
 void has_synced(struct sync *s);
 /** As on Linux, the dirty pages become clean without being written. Those of a mapped file stay dirty. */

@@ -7,6 +7,7 @@
  * beside it, in the same process group. It is not its child, so pausing the program's process tree does not stop it.
  */
 #define _GNU_SOURCE
+#include "control.h"
 #include "journal.h"
 #include "system.h"
 #include "tracer.h"
@@ -99,5 +100,6 @@ int main(int count, char **words) {
   if (install_filter() != 0) fail(CANNOT_TRACE, "seccomp", errno);
   if (fsync(-1) != -1 || errno != EBADF) fail(CANNOT_TRACE, "seccomp with ptrace", errno);
   if (count < 2) return 0;
+  if (watching() && is_trace_only()) omit_writeback();
   run(words + 1);
 }

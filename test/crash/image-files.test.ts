@@ -2,7 +2,9 @@ import * as fs from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {describe, expect, it, onTestFinished} from 'vitest'
+import {ROOT} from '../../src/crash/model/image.ts'
 import {differenceOnDisk, readImage, writeImage} from '../../src/crash/model/image-files.ts'
+import {RestoredFiles} from '../../src/crash/model/restored-files.ts'
 
 const SPARSE_BYTES = 1 << 20
 
@@ -56,11 +58,23 @@ describe('an image in a real directory', () => {
   ])('is restored after %s', (_, difference, change) => {
     const root = newDirectory()
     const [image, before] = [readImage(root), listing(root)]
+    const restored = new RestoredFiles()
+    writeImage(image, root, restored)
     change(root)
-    expect(differenceOnDisk(image, root)).toBe(difference)
-    writeImage(image, root)
+    expect(differenceOnDisk(image, root, undefined, restored)).toBe(difference)
+    writeImage(image, root, restored)
     expect(listing(root)).toEqual(before)
     expect(differenceOnDisk(image, root)).toBeUndefined()
+  })
+
+  it('follows an image that has changed since its restore', () => {
+    const [root, restored] = [newDirectory(), new RestoredFiles()]
+    const image = readImage(root)
+    writeImage(image, root, restored)
+    image.file(image.directory(ROOT).get('a')!).write(0, Buffer.from('D'))
+    expect(differenceOnDisk(image, root, undefined, restored)).toBe('a')
+    writeImage(image, root, restored)
+    expect(fs.readFileSync(`${root}/a`, 'utf8')).toBe('Data')
   })
 
   it('keeps an equal file, and gives it the age of the others', () => {

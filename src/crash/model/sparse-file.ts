@@ -88,7 +88,8 @@ export class SparseFile {
 
   equals(other: SparseFile): boolean {
     const pages = [...this.#pages.keys(), ...other.#pages.keys()]
-    return this.size === other.size && pages.every(page => this.page(page).equals(other.page(page)))
+    const isShared = (page: number): boolean => this.#pages.get(page) === other.#pages.get(page)
+    return this.size === other.size && pages.every(page => isShared(page) || this.page(page).equals(other.page(page)))
   }
 
   #own(page: number): Uint8Array {

@@ -9,6 +9,7 @@ import {DiskHistory} from '../../crash/model/disk-history.ts'
 import {readFile} from '../../crash/model/file-contents.ts'
 import type {Image} from '../../crash/model/image.ts'
 import {differenceOnDisk, readImage, writeImage} from '../../crash/model/image-files.ts'
+import {RestoredFiles} from '../../crash/model/restored-files.ts'
 import type {Timeline} from '../../crash/trace/timeline.ts'
 import {EvidenceBook} from '../../evidence/evidence-book.ts'
 import {allCodecs} from '../../formats/kafka/codecs.ts'
@@ -43,6 +44,7 @@ export interface TracedNode {
   dataDir: string
   journalDir: string
   control: TraceControl
+  restored: RestoredFiles
   /** How much of its trace is in the current timeline. */
   readBytes: number
 }
@@ -77,7 +79,14 @@ export class TracedCluster {
     this.timeouts = new AdaptiveTimeouts(lab.has('peers') ? lab.failoverTimeoutMs / 2 : 0)
     this.nodes = snapshot.nodes.map(({id, dataDir}) => {
       const journalDir = `${dataDir}.unsynced`
-      return {id, dataDir, journalDir, control: new TraceControl(journalDir), readBytes: 0}
+      return {
+        id,
+        dataDir,
+        journalDir,
+        control: new TraceControl(journalDir),
+        restored: new RestoredFiles(),
+        readBytes: 0,
+      }
     })
     this.#formatted = new Map(this.nodes.map(node => [node.id, readImage(node.dataDir)]))
     this.access = accessTo(snapshot)
@@ -110,7 +119,7 @@ export class TracedCluster {
     this.#sets?.restore(timeline.history.operations)
     for (const node of this.nodes) {
       const disk = timeline.disk(node.id)
-      disk.bind(writeImage(disk.current, node.dataDir))
+      disk.bind(writeImage(disk.current, node.dataDir, node.restored))
       if (hasJournal(node.journalDir)) forgetAll(node.journalDir)
       node.control.reset({recordsData: true})
       node.readBytes = 0
@@ -122,7 +131,7 @@ export class TracedCluster {
   restoreAlone(id: NodeId, disk: Image, {history}: ClusterTimeline): TracedNode {
     const [node] = this.nodes.filter(one => one.id === id)
     this.#sets?.restore(history.operations.flatMap(one => (one.do === 'send' ? {...one, offset: undefined} : [])))
-    writeImage(disk, node.dataDir)
+    writeImage(disk, node.dataDir, node.restored)
     if (hasJournal(node.journalDir)) forgetAll(node.journalDir)
     node.control.reset({recordsData: true})
     return node
@@ -179,10 +188,10 @@ export class TracedCluster {
 
   /** Why the timeline does not describe the disks of the stopped nodes; undefined if it does. */
   whyIncomplete(timeline: Timeline): string | undefined {
-    for (const {id, dataDir, control} of this.nodes) {
+    for (const {id, dataDir, control, restored} of this.nodes) {
       if (control.isIncomplete) return `n${id} made a file operation that could not be recorded`
       const disk = timeline.disk(id)
-      const path = differenceOnDisk(disk.current, dataDir, disk.mapped)
+      const path = differenceOnDisk(disk.current, dataDir, disk.mapped, restored)
       if (path !== undefined) return `n${id} changed ${path} in a way that the trace does not show`
     }
     return undefined

@@ -55,6 +55,8 @@ export abstract class NodeHandle {
   restarts = 0
   /** It runs `engineOptions.upgrade`. Only temporary clusters are upgraded, so this is not stored. */
   isUpgraded = false
+  /** The crash search replaces its disk between starts, and checks that disk itself. */
+  isTraced = false
   /** Its process, where that is known. */
   id: ProcessId | undefined
   incarnation: string | undefined

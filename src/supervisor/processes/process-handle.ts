@@ -111,6 +111,7 @@ export class ProcessHandle extends NodeHandle {
     this.#readyMs = o.readyMs ?? READY_MS
     this.#engine = engine
     this.#created = cluster
+    this.isTraced = cluster.temporary?.traced === true
     if (config.unsyncedDir && !engine.contract.bundled) this.fileRules = new FileRules(config.unsyncedDir)
   }
 
@@ -182,8 +183,7 @@ export class ProcessHandle extends NodeHandle {
     }
     const looking = setInterval(() => this.#limitLogSize(), LOG_POLL_MS)
     // The crash search sets its rules without the supervisor.
-    const unwatch =
-      isLauncher && this.#created.temporary?.traced ? this.fileRules?.onKill(() => this.#kill()) : undefined
+    const unwatch = isLauncher && this.isTraced ? this.fileRules?.onKill(() => this.#kill()) : undefined
     this.become('starting')
     child.stdin.on('error', () => undefined)
     const exit = new Promise<string>(resolve => {

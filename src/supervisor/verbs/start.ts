@@ -58,7 +58,7 @@ export async function startOne(
   const {metadataGroup: group, journal} = cluster
   if (n.running) return unchanged(n)
   // Read by the independent WAL reader, before the node can change its files.
-  const stored = readNode(nodeFiles, dataDir, {only: group}).find(g => g.group === group)
+  const stored = n.isTraced ? undefined : readNode(nodeFiles, dataDir, {only: group}).find(g => g.group === group)
   const onDisk = stored?.hardState
   const begunMs = performance.now()
   const event = journal.add('node', `n${node} start by ${by.name} (pid ${by.pid})`, {node})

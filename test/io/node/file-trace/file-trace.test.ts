@@ -50,15 +50,20 @@ describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
 
   test('records the syncs that it omits, and still lets them fail', async () => {
     const rule: FaultRule = {action: 'fail', kinds: ['fdatasync'], value: constants.errno.EIO}
-    const {control, run, operations} = traced({a: 'old'}, rule)
+    const {control, run, operations} = traced({a: 'old', unchanged: 'old'}, rule)
     control.setTracking('trace-only')
     const {printed} = await run(`
       const O_PATH = 0o10000000
       const [fd, path] = [fs.openSync('a', 'r+'), fs.openSync('a', O_PATH)]
       fs.writeSync(fd, 'new')
+      fs.fsyncSync(fs.openSync('unchanged', 'r'))
       print(...[() => fs.fsyncSync(fd), () => fs.fsyncSync(path), () => fs.fdatasyncSync(fd)].map(attempt))`)
     expect(printed).toEqual(['ok', 'EBADF', 'EIO'])
-    expect(operations().flatMap(({kind, error}) => (error ? [] : kind))).toEqual(['write', 'fsync'])
+    expect(operations().flatMap(({kind, path, error}) => (error ? [] : `${kind} ${path}`))).toEqual([
+      'write a',
+      'fsync unchanged',
+      'fsync a',
+    ])
   })
 
   test('runs a program without tracking until the next reset', async () => {
