@@ -123,6 +123,8 @@ async function restart(session: Session): Promise<void> {
   session.phase('a restart')
   await session.start()
   await session.write(1)
+  // A topic can take writes before the metadata group has a leader, and the rule must not count that election.
+  if (session.cluster.lab.has('failover')) await session.cluster.lab.leader()
 }
 
 /** Before and after the disk has recovered. Returns whether the last write was acknowledged, with the node running. */
