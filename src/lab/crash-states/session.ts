@@ -8,7 +8,7 @@ import type {Failed, Violation} from '../../crash/subject.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {About, Call, Operation} from '../../judge/evidence.ts'
-import {signalPid} from '../../supervisor/processes/process-id.ts'
+import {signalProcess} from '../../supervisor/processes/process-id.ts'
 import {type CheckedClient, TOPIC_MISSING} from '../../workload/clients/checked-client.ts'
 import {isTimeout} from '../../workload/clients/guarded-client.ts'
 import {type ClusterState, type ClusterTimeline, idOfValue, markedValue} from './cluster-timeline.ts'
@@ -24,6 +24,7 @@ const LARGE_EVERY = 25
 /** A single node holds no election, so it gets at most this long to serve once it is ready. */
 const SINGLE_NODE_MS = 15_000
 const SINGLE_NODE_MISSING_MS = 1_000
+const NOT_READY = 'a node is not ready'
 const REFUSED = 'a node refuses its disk'
 
 /** Ends a script, because the cluster has broken its promise. */
@@ -94,7 +95,7 @@ export class Session {
   async start(nodes?: NodeId[]): Promise<void> {
     await this.#closeClients()
     const {lab, timeouts} = this.cluster
-    const [beganMs, limitMs] = [given.now(), this.options.isHurried ? timeouts.shortMs('start') : Infinity]
+    const [beganMs, limitMs] = [given.now(), this.#startLimitMs]
     let late: NodeId[] = []
     const giveUp = (): void => {
       late = this.#killStarting()
@@ -105,6 +106,7 @@ export class Session {
       timeouts.succeeded('start', given.now() - beganMs)
     } catch (error) {
       if (!(error instanceof ChronikError && error.code === 'CHRONIK_NODE_FAILED')) throw error
+      if (lab.snapshot().nodes.some(node => node.failure?.notStarted)) timeouts.expired(NOT_READY)
       this.#requireNone(node => isFailed(node) && !late.includes(node.id))
       if (late.length === 0) throw error
     } finally {
@@ -116,10 +118,19 @@ export class Session {
     throw new Violated('unavailable', message, {nodes: late, output})
   }
 
+  /** A start after a crash may be far slower than the others, so it is hurried little until one has really hung. */
+  get #startLimitMs(): number {
+    const {timeouts} = this.cluster
+    if (!this.options.isHurried) return Infinity
+    return Math.max(timeouts.shortMs('start'), timeouts.hasExpired(NOT_READY) ? 0 : this.limitMs)
+  }
+
   /** It sends the signal itself, because the supervisor runs no other action during a start. */
   #killStarting(): NodeId[] {
     const starting = this.cluster.lab.snapshot().nodes.filter(({state}) => state === 'starting')
-    return starting.flatMap(({id, pid}) => (pid !== undefined && signalPid(pid, 'SIGKILL') ? id : []))
+    return starting.flatMap(({id, pid, startTime = ''}) =>
+      pid && signalProcess({pid, startTime}, 'SIGKILL') ? id : [],
+    )
   }
 
   /** Throws if a node has exited by itself. */
