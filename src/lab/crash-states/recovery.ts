@@ -24,7 +24,7 @@ import {type Session, Violated} from './session.ts'
 import {checkWorkloads} from './workloads.ts'
 
 const WRITES = 3
-/** Some programs respond only with a quorum. After so many lone starts in vain, only one recovery in `every` has one. */
+/** Some programs respond only with a quorum. After `first` lone starts in vain, one recovery in `every` has one. */
 const LONE_STARTS = {first: 3, every: 10}
 const LONE_RESPONSE_MS = 1_500
 const LOSSES: readonly AnomalyKind[] = ['lost-write', 'unseen']

@@ -79,8 +79,8 @@ export class ValueSet {
   }
 
   /**
-   * `lookUp` gets up to `batchSize` elements, and returns what the broker has for each, or null. The set ends before the
-   * first write in flight.
+   * `lookUp` gets up to `batchSize` elements, and returns what the broker has for each, or null. The set ends before
+   * the first write in flight.
    */
   async read(
     from: number,
