@@ -114,12 +114,12 @@ describe('for generated histories', () => {
   it('a compacted history gives the same disks, and no disk changes the data of a step', () => {
     const property = fc.property(commands, variants, (list, variant) => {
       const [history, compacted] = [historyOf(...list), historyOf(...list)]
-      const after = (one: typeof history): object =>
+      const filesAfterLoss = (one: typeof history): object =>
         filesIn(imageAfter(one, list.length, lossOf(one, list.length, variant) ?? new Map()))
       for (const {inode} of compacted.current.walk()) compacted.current.file(inode).write(1, Buffer.from('#'))
       compacted.compact()
       expect(filesIn(compacted.current)).toEqual(filesIn(history.current))
-      expect(after(compacted)).toEqual(after(history))
+      expect(filesAfterLoss(compacted)).toEqual(filesAfterLoss(history))
     })
     fc.assert(property, {seed: 1})
   })
