@@ -9,8 +9,8 @@ import {type Selection, selects} from './plan/plan.ts'
 import {SharedProgress} from './plan/queue.ts'
 import {Scripts} from './plan/scripts.ts'
 import type {PlanOptions} from './plan/task.ts'
-import type {LocalDamage} from './screen/screen.ts'
-import type {TraceScript} from './subject.ts'
+import type {Diagnosis} from './diagnosis/diagnose.ts'
+import type {Outcome, TraceScript} from './subject.ts'
 
 export interface SearchOptions extends PlanOptions, Selection {
   signal: AbortSignal
@@ -21,6 +21,14 @@ export interface SearchOptions extends PlanOptions, Selection {
   /** Those that follow the first trace. */
   scripts?: readonly TraceScript[]
   record?: SearchRecord
+}
+
+/** A cause of damage on a lone node, and what the cluster has made of it. */
+export interface LocalDamage extends Pick<Diagnosis, 'lost'> {
+  script: string
+  isWarning: boolean
+  /** Absent while the cluster is being checked. */
+  result?: Outcome['result']
 }
 
 export class SearchState {

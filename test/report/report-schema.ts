@@ -100,6 +100,7 @@ const check = z.strictObject({
       harm: z.enum(HARMS).optional(),
       fileSystems: z.array(z.enum(FILE_SYSTEM_MODELS)).optional(),
       repeats: z.strictObject({tried: count, failed: count}).optional(),
+      isRepaired: z.literal(true).optional(),
       known: z.string().optional(),
       dir: z.string().optional(),
       node: count.optional(),

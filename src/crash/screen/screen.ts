@@ -8,7 +8,7 @@ import {nameOfSite} from '../model/power-loss.ts'
 import {FullPlan} from '../plan/plan.ts'
 import {TaskQueue} from '../plan/queue.ts'
 import {type Crash, type Series, stateOf, type Task} from '../plan/task.ts'
-import type {SearchState} from '../search-state.ts'
+import type {LocalDamage, SearchState} from '../search-state.ts'
 import type {Failure, LoneNodes, Outcome} from '../subject.ts'
 import type {Timeline} from '../trace/timeline.ts'
 import {LoneCheck} from './lone-check.ts'
@@ -18,14 +18,6 @@ const REFERENCES = {untilCovered: 6, later: 48}
 /** A series is left to the cluster after so many states that did not pass. */
 const SETBACKS_MAX = 2
 const SCOPE = {skipped: []}
-
-/** A cause of damage on a lone node, and what the cluster has made of it. All workers share these. */
-export interface LocalDamage extends Pick<Diagnosis, 'lost'> {
-  script: string
-  isWarning: boolean
-  /** Absent while the cluster is being checked. */
-  result?: Outcome['result']
-}
 
 /** Checks a state that has damaged a lone node on the cluster. */
 export type Confirm = (diagnosis: Diagnosis, crash: Crash, series: Series) => Promise<Outcome['result']>

@@ -1,15 +1,16 @@
 // Runs an engine's `alone`: one process for each start, without the supervisor and without write tracking.
-import {spawn} from 'node:child_process'
 import {once} from 'node:events'
 import {closeSync, openSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import type {Writable} from 'node:stream'
 import {setTimeout} from 'node:timers/promises'
+import {execa} from 'execa'
 import {messageOf} from '../../../base/errors.ts'
 import type {LoneRecovery, LoneRunner, RecoveredLog} from '../../../contracts/lone-node.ts'
 import type {EngineNode, LoneNode} from '../../../engines/api.ts'
 import {isMistake} from '../../../engines/defined/mistakes.ts'
 import type {Engine, NodeLaunch} from '../../../engines/engine.ts'
+import type {ChildLog} from '../../../io/node/child-log.ts'
 import {GUARD_DISMISSED, guarded} from '../../../io/node/guarded.ts'
 import {newMark} from '../../../io/node/process-mark.ts'
 import {inheritedEnvironment} from '../../../supervisor/processes/environment.ts'
@@ -87,16 +88,19 @@ export class ProcessRunner implements LoneRunner<Node> {
   }
 
   async #start(launch: NodeLaunch): Promise<Started> {
-    const [isLauncher, mark, log] = [launch.launcher === true, newMark(), openSync(this.#logFile, 'w', 0o600)]
-    const child = spawn(...guarded(launch, {withGroup: true, mark}), {
+    const [isLauncher, mark, log] = [launch.launcher === true, newMark(), openSync(this.#logFile, 'w', 0o600) as ChildLog]
+    const child = execa(...guarded(launch, {withGroup: true, mark}), {
       stdio: ['pipe', log, log, 'pipe'],
       cwd: this.#dir,
       env: {...inheritedEnvironment(), ...launch.env},
+      extendEnv: false,
       detached: true,
+      buffer: false,
+      reject: false,
     })
     closeSync(log)
-    await once(child, 'spawn')
-    const [pid, guard] = [child.pid as number, child.stdio[3] as Writable]
+    if (child.pid === undefined) throw await child
+    const [pid, guard] = [child.pid, child.stdio[3] as unknown as Writable]
     guard.on('error', () => undefined)
     const id = {pid, startTime: startTimeOf(pid) ?? ''}
     const tree = isLauncher ? new NodeProcesses(id, {mark, isLauncher, sharedMemory: this.#sharedMemory}) : undefined
