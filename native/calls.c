@@ -94,6 +94,8 @@ static enum effect copies(struct call *call, int fd, long offset_address, uint64
 static enum effect cuts(struct call *call, int own_fd, uint64_t at) {
   enum effect effect = changes(call, own_fd);
   if (effect != CHANGES) return effect;
+  /* A program trims a mapped file when it is complete, and may never sync it. */
+  if (call->change.slot->mapped && at < call->change.size) record_contents(own_fd, 0, at);
   will_cut(&call->change, at);
   describe_file(&call->op, TRUNCATE, own_fd, at, 0);
   return effect;

@@ -156,7 +156,10 @@ export class CrashSearch {
     search.workers =
       only?.finding || only?.script
         ? 1
-        : (this.#host.jobs ?? (only || limitMs < 4 * this.#traceMs ? 1 : defaultJobs(checks.averageMs, busyCpus)))
+        : (this.#host.jobs ??
+          (only || limitMs < 4 * this.#traceMs
+            ? 1
+            : defaultJobs(checks.averageMs, busyCpus, first.subject.alone !== undefined)))
     const others = Array.from({length: search.workers - 1}, async () =>
       new Worker(await this.#newSubject(), search).run(),
     )
@@ -221,8 +224,11 @@ export class CrashSearch {
 }
 
 /** A program that mostly waits for its own timeouts leaves room for more workers. `busyCpus`: what one of them uses. */
-function defaultJobs(checkMs: number, busyCpus: number): number {
+function defaultJobs(checkMs: number, busyCpus: number, isScreened: boolean): number {
   const allowed = cpusAllowed()
   const fitting = checkMs < 2_000 ? 2 * allowed : allowed / Math.max(AVERAGE_LOAD * busyCpus, 1 / JOBS_PER_CPU_MAX)
-  return Math.max(1, Math.min(Math.round(fitting), JOBS_MAX, 1 + Math.floor(freemem() / JOB_BYTES)))
+  return Math.max(
+    1,
+    Math.min(Math.round(Math.max(fitting, isScreened ? allowed : 1)), JOBS_MAX, 1 + Math.floor(freemem() / JOB_BYTES)),
+  )
 }

@@ -51,11 +51,13 @@ export class Worker {
   async begin(timeline: Timeline): Promise<void> {
     await this.#add(timeline)
     await this.#full.tryCleanRestart(timeline)
-    this.#search.scripts.markTraced(timeline.script)
   }
 
   async run(): Promise<void> {
     const search = this.#search
+    const first = this.#timelines.get(MAIN_SCRIPT)
+    if (first && this.#screen && search.findings.suspects.size === 0 && search.budget.period !== 'over')
+      await this.#full.try(crashBeforeStop(first, search.options))
     while (!search.isOver) {
       // The other workers would take the CPU from a diagnosis that is about to end the search.
       if (search.endsAtFirstBug && search.diagnoses.size > 0) {

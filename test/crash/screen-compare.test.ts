@@ -72,6 +72,12 @@ it('requires a durable write only of a node that shows its uncommitted entries',
   expect(harmOf({}, {unapplied: []}, {records, unapplied: []}, [{id: 'v1', isDurable: false}])).toBeUndefined()
 })
 
+it('misses an acknowledged write that only the end of the trace has again', () => {
+  const [has, lacks] = [read({records: [{offset: 0, value: 'v1'}]}), read({records: []})]
+  const expectation = {earlier: has, later: lacks, acknowledged: [{id: 'v1', isDurable: false}]}
+  expect([has, lacks].map(last => deviationOf(lacks, {...expectation, last})?.harm)).toEqual(['loss', undefined])
+})
+
 describe('the references of a trace', () => {
   const run = new FakeRun()
   for (const name of ['hints', 'log']) run.open(name)

@@ -5,6 +5,7 @@ import type {Image} from '../../src/crash/model/image.ts'
 import {type SearchOptions, SearchState} from '../../src/crash/search-state.ts'
 import {Untraceable} from '../../src/crash/subject.ts'
 import {coverageOf, judgeCoverage} from '../../src/crash/summary.ts'
+import {isCleanStop} from '../../src/crash/trace/timeline.ts'
 import {Worker} from '../../src/crash/worker.ts'
 import {type FakeProgram, FakeRun, FakeSubject, failedWith, store} from './fake-program.ts'
 
@@ -40,9 +41,14 @@ function recoverFrom(code: FakeProgram, image: Image): LoneRecovery {
   }
 }
 
-async function screened(subject: ScreenedSubject, options: Partial<SearchOptions> = {}) {
+async function screened(
+  subject: ScreenedSubject,
+  options: Partial<SearchOptions> = {},
+  begins?: (one: SearchState) => void,
+) {
   const all = {...subject.promise, fileSystem: 'ext4' as const, signal: new AbortController().signal, ...options}
   const search = new SearchState(all, 0, () => MS.alone * subject.starts + MS.cluster * subject.checked.length)
+  begins?.(search)
   const worker = new Worker(subject, search)
   await worker.begin(await subject.trace())
   await worker.run()
@@ -68,9 +74,22 @@ it.each([
   ['no checksum', 'incomplete-write'],
   ['recovery rewrites', 'rewritten-in-place'],
 ])('flags "%s", and the cluster confirms it', async (bug, cause) => {
-  const {search, findings} = await screened(new ScreenedSubject(store(bug)), {failFast: true})
+  // The cluster must not find the bug by itself first.
+  let isFlagged = () => false
+  const outcome: FakeProgram['outcome'] = state => (isFlagged() || isCleanStop(state) ? undefined : {result: 'pass'})
+  const {search, findings} = await screened(new ScreenedSubject({...store(bug), outcome}), {failFast: true}, one => {
+    isFlagged = () => one.localDamage.size > 0
+  })
   expect(findings[0]).toEqual([cause, undefined])
   expect([...search.localDamage.values()].map(one => one.result)).toContain('fail')
+})
+
+it('gives the cluster a torn log early, because only a later write may show its harm', async () => {
+  const subject = new ScreenedSubject(store())
+  await screened(subject)
+  expect(subject.checked.some(({variant, step}) => variant?.loses === 'prefix' && step?.site === 'write log')).toBe(
+    true,
+  )
 })
 
 it('leaves an early acknowledgement to the cluster, before it passes', async () => {

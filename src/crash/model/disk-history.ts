@@ -17,7 +17,7 @@ const UNCOMMITTED: Step['committedAt'] = {}
 
 export class DiskHistory {
   readonly steps: Step[] = []
-  /** The files with a writable shared mapping. Their changes are seen only when they are synced. */
+  /** The files with a writable shared mapping. Their changes are seen only when they are synced or shortened. */
   readonly mapped = new Set<Inode>()
   /** What was on the disk before the first step. New inodes begin empty, so that any step can be left out. */
   readonly #base: Image

@@ -4,7 +4,7 @@ import {DEFAULT_FILE_SYSTEM, type FileSystemModel} from '../../contracts/power-l
 import {culprit} from '../diagnosis/causes.ts'
 import {isChange} from '../model/disk-history.ts'
 import {isTear, nameOfSite, persistedAt, TEARS, type Variant} from '../model/power-loss.ts'
-import {earlyAcknowledgements} from '../trace/acknowledgements.ts'
+import {earlyAcknowledgements, logSiteOf} from '../trace/acknowledgements.ts'
 import {siteOf} from '../trace/sites.ts'
 import {endOf, killAfter, killAt, killBefore, killDuring, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import type {Context} from './contexts.ts'
@@ -13,6 +13,8 @@ import type {Crash, PlanOptions, Series, Task} from './task.ts'
 
 /** The queue raises a rank with each task of the same kind that has run at the site. */
 const RANK = {
+  /** A torn tail that recovery keeps does harm only after further writes, so a lone node does not show it. */
+  tornLog: -0.1,
   suspicious: 0,
   kill: 0.5,
   powerLoss: 1,
@@ -38,12 +40,23 @@ export function firstModel({fileSystem}: PlanOptions): FileSystemModel {
   return fileSystem === 'posix' ? DEFAULT_FILE_SYSTEM : fileSystem
 }
 
+/** Without fsync, a program relies on its other replicas, which a script with one replica has taken away. */
+function survivesPowerLoss({replicas}: Timeline, {powerLoss}: PlanOptions): boolean {
+  return powerLoss === 'all-nodes' || (powerLoss === 'one-node' && replicas !== 1)
+}
+
 /** `contexts`: those of one site. */
 export function seriesAt(timeline: Timeline, contexts: readonly Context[], options: PlanOptions): Series[] {
   const site = siteOf(stepOf(contexts[0]).operation)
   // Rare operations are the less tested ones.
   const frequency = Math.log10(contexts.reduce((sum, {occurrences}) => sum + occurrences.length, 0)) / 100
-  const kinds = [...kills(timeline), ...(options.powerLoss ? powerLosses(timeline, options) : []), ...replays(timeline)]
+  const [{node, step}] = contexts[0].occurrences
+  const isLog = !timeline.origin && step.site === logSiteOf(timeline, node)
+  const kinds = [
+    ...kills(timeline),
+    ...(survivesPowerLoss(timeline, options) ? powerLosses(timeline, options, isLog) : []),
+    ...replays(timeline),
+  ]
   return kinds.flatMap(({applies = () => true, occurrences = 1, actions, ...series}) => {
     const own = contexts.filter(applies)
     function* tasks(): Generator<Task> {
@@ -118,7 +131,7 @@ export function lastPowerLoss(timeline: Timeline, {node, step}: Occurrence, vari
   return {kill: end < steps.length ? killBefore(timeline, {node, step: steps[end]}) : endOf(timeline, node), variant}
 }
 
-function powerLosses(timeline: Timeline, options: PlanOptions): Kind[] {
+function powerLosses(timeline: Timeline, options: PlanOptions, isLog: boolean): Kind[] {
   const [fault, onAllNodes] = ['power-loss' as CrashFault, options.powerLoss === 'all-nodes']
   const whole = (at: Occurrence, loses: 'everything' | 'data' | 'zeroed', fileSystem: FileSystemModel): Crash => ({
     ...powerLossAt(timeline, at, {loses, fileSystem}),
@@ -139,7 +152,7 @@ function powerLosses(timeline: Timeline, options: PlanOptions): Kind[] {
     ...TEARS.map(loses => ({
       kind: `${loses} on ${fileSystem}`,
       fault,
-      rank: RANK.tear,
+      rank: isLog ? RANK.tornLog : RANK.tear,
       occurrences: 2,
       applies: (one: Context) => stepOf(one).operation.kind === 'write',
       actions: (at: Occurrence) => [powerLossAt(timeline, at, {loses, fileSystem})],

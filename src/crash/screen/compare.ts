@@ -11,14 +11,20 @@ export type Deviation = Pick<Violation, 'harm' | 'message'>
 export interface Expectation {
   earlier?: Reading
   later?: Reading
+  /** At the end of the trace. A write that neither this nor `later` shows may be stored where no reader sees it. */
+  last?: Reading
   /** The writes that were acknowledged before the crash, and whether the node's trace shows them to be durable. */
   acknowledged: ReadonlyArray<{id: string; isDurable: boolean}>
 }
 
-export function deviationOf(reading: Reading, {earlier, later, acknowledged}: Expectation): Deviation | undefined {
+export function deviationOf(
+  reading: Reading,
+  {earlier, later, last, acknowledged}: Expectation,
+): Deviation | undefined {
+  const isShown = (id: string): boolean | undefined => later?.ids.has(id) || last?.ids.has(id)
   const lost = acknowledged.filter(
     ({id, isDurable}) =>
-      !reading.ids.has(id) && later?.ids.has(id) && (earlier?.ids.has(id) || (isDurable && later.hasUnapplied)),
+      !reading.ids.has(id) && isShown(id) && (earlier?.ids.has(id) || (isDurable && later?.hasUnapplied)),
   )
   if (lost.length > 0)
     return {harm: 'loss', message: `lacks ${count(lost.length, 'acknowledged write')} that it had stored`}

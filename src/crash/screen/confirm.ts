@@ -37,10 +37,10 @@ export async function confirmDamage(
     return 'pass'
   }
   if (!search.findings.isPossible(state)) return 'pass'
-  for (const attempt of [
-    () => onAllNodes(cluster, state, crash, series),
-    () => withOneReplica(cluster, state, series),
-  ]) {
+  // Without fsync, a program promises nothing for a power loss of all its copies.
+  const isPromised = state.losses.size === 0 || search.options.powerLoss === 'all-nodes'
+  const attempts = [() => onAllNodes(cluster, state, crash, series), () => withOneReplica(cluster, state, series)]
+  for (const attempt of isPromised ? attempts : []) {
     if (search.isOver || !search.budget.canDiagnose) {
       search.unknown.push(`${violation.message}, and there was no time to try that without intact replicas`)
       return 'unknown'
@@ -53,9 +53,8 @@ export async function confirmDamage(
   return 'pass'
 }
 
-async function onAllNodes({search, full}: Cluster, state: CrashState, crash: Crash, series: Series): Promise<void> {
+async function onAllNodes({full}: Cluster, state: CrashState, crash: Crash, series: Series): Promise<void> {
   const {timeline, node, step, losses} = state
-  if (losses.size > 0 && search.options.powerLoss !== 'all-nodes') return
   if (losses.size > 0 && (await full.try({...crash, onAllNodes: true}, series)) === 'fail') return
   if (step && !step.operation.isMapped)
     await full.run({...series, fault: 'all-nodes'}, {key: '', action: killsAt(timeline, {node, step})})

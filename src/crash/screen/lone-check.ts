@@ -80,7 +80,8 @@ export class LoneCheck {
       state,
       cuts.filter(cut => cut > cutOf(state, node) || cut === disk.steps.length),
     )
-    return deviationOf(reading, {earlier, later, acknowledged: acknowledgedBefore(state)})
+    const last = await this.#reference(state, [disk.steps.length])
+    return deviationOf(reading, {earlier, later, last, acknowledged: acknowledgedBefore(state)})
   }
 
   async #reference(

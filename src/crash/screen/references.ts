@@ -1,7 +1,6 @@
 // Chooses the earlier and the later crash with which a state is compared.
 import type {DiskHistory, Step} from '../model/disk-history.ts'
-import {nameOfSite} from '../model/power-loss.ts'
-import {firstWrites} from '../trace/acknowledgements.ts'
+import {firstWrites, logSiteOf} from '../trace/acknowledgements.ts'
 import {type CrashState, cutOf} from '../trace/timeline.ts'
 import type {Expectation} from './compare.ts'
 
@@ -42,12 +41,9 @@ export function acknowledgedBefore(state: CrashState): Expectation['acknowledged
   const {timeline, node, atMs} = state
   const writes = firstWrites(timeline, node)
   // A write that first arrives in a snapshot counts only once that is installed, so only the node's log is considered.
-  const [first] = writes.values()
+  const log = logSiteOf(timeline, node)
   const isDurable = (write: Step | undefined): boolean =>
-    write !== undefined &&
-    !timeline.origin &&
-    write.durableAt < cutOf(state, node) &&
-    nameOfSite(write) === nameOfSite(first)
+    write !== undefined && !timeline.origin && write.durableAt < cutOf(state, node) && write.site === log
   return timeline
     .acknowledgements()
     .filter(one => one.atMs <= atMs)

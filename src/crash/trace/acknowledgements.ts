@@ -20,6 +20,12 @@ export function firstWrites(timeline: Timeline, node: NodeId): ReadonlyMap<strin
   return writes
 }
 
+/** The site at which a node first writes a value. */
+export function logSiteOf(timeline: Timeline, node: NodeId): string | undefined {
+  const [first] = firstWrites(timeline, node).values()
+  return first?.site
+}
+
 /** An acknowledgement that came before a majority had the value, with the write that completed that majority. */
 export interface EarlyAcknowledgement extends Occurrence {
   atMs: number

@@ -42,7 +42,7 @@ export async function loneNodesOf(cluster: TracedCluster, signal: AbortSignal): 
   return {
     async recover(node, disk): Promise<LoneRecovery> {
       signal.throwIfAborted()
-      writeImage(disk, configOf(node).dataDir)
+      for (const {id, dataDir, restored} of cluster.nodes) if (id === node) writeImage(disk, dataDir, restored)
       const {factor, minMs, maxMs} = TIME_LIMIT
       const [limit, beganMs] = [new AbortController(), given.now()]
       const abort = (): void => limit.abort()

@@ -32,7 +32,8 @@ export class SupervisedNodes implements LoneNodes {
     let groups: RecoveredLog[]
     let records: RecoveredLog['records']
     try {
-      await lab.start({nodes: [node]})
+      this.#cluster.setTracking('none')
+      await lab.actUnrecorded({do: 'start', who: {nodes: [node]}, patienceMs: 0})
       groups = await this.#groups(node)
       records = await this.#read(node)
       const failure = this.#failure(node)
@@ -61,7 +62,7 @@ export class SupervisedNodes implements LoneNodes {
     const {lab} = this.#cluster
     if (!lab.has('raft-state')) return []
     const {group} = lab.snapshot()
-    const state = (await lab.node(node).state()).live?.groups.find(one => one.group === group)
+    const state = await lab.seen(seen => seen.of(node), {withinMs: READ_MS})
     const name = `the Raft log ${group}`
     // A candidate has raised its term since the start.
     if (!state || state.role === 'candidate') return [{name}]

@@ -134,6 +134,20 @@ describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
     expect(history.current.differenceFrom(readImage(machine.root))).toBeUndefined()
   })
 
+  test('records the changes to a mapped file when it is shortened, as not durable', async () => {
+    const {machine, operations} = traced()
+    const history = historyOf(machine)
+    await machine.run(
+      `fd = rw('m', os.O_CREAT); os.ftruncate(fd, 16384); m = mmap.mmap(fd, 0); m[0:2] = b'hi'; os.ftruncate(fd, 2)`,
+    )
+    for (const operation of operations()) history.add(operation)
+    expect(history.steps.slice(2).map(({operation, durableAt}) => [operation.kind, durableAt])).toEqual([
+      ['write', Infinity],
+      ['truncate', Infinity],
+    ])
+    expect(history.current.differenceFrom(readImage(machine.root))).toBeUndefined()
+  })
+
   test.for([
     ['kill-before', 'ab'],
     ['kill-after', 'abc'],
