@@ -5,10 +5,11 @@ import {Coverage} from './check/coverage.ts'
 import type {SearchRecord} from './continuation/search-record.ts'
 import type {Culprit} from './diagnosis/causes.ts'
 import {Findings} from './finding/findings.ts'
+import type {LostStep} from './model/crash-state.ts'
 import {type Selection, selects} from './plan/plan.ts'
 import {SharedProgress} from './plan/queue.ts'
 import {Scripts} from './plan/scripts.ts'
-import type {PlanOptions} from './plan/task.ts'
+import type {PlanOptions, Series} from './plan/task.ts'
 import type {Diagnosis} from './diagnosis/diagnose.ts'
 import type {Outcome, TraceScript} from './subject.ts'
 
@@ -76,6 +77,19 @@ export class SearchState {
     this.scripts = new Scripts(options.scripts)
     const full = new SharedProgress(undefined, options.record?.tasksOf('full'))
     this.progress = {full, screen: new SharedProgress(full, options.record?.tasksOf('screen'))}
+  }
+
+  /**
+   * Would this loss only show known harm again? With `script`, that includes damage that the cluster has repaired
+   * there. Under another workload, the same damage may do harm.
+   */
+  spares(lost: LostStep, series: Partial<Series>, script?: string): boolean {
+    for (const known of this.localDamage.values()) {
+      const isSame = known.lost?.site === lost.step.site && (lost.isTorn || !known.lost.isTorn)
+      const applies = known.result === 'fail' || known.script === script
+      if (isSame && applies && (series.isWarning || !known.isWarning)) return true
+    }
+    return this.findings.spares(lost, series)
   }
 
   /** Nothing is left that a pass needs. */

@@ -194,14 +194,14 @@ export class Worker {
     return screen && next && (() => screen.run(next.series, next.task))
   }
 
-  /** A new symptom comes first, and a kill before a power loss. */
+  /** A new symptom comes first, and then the state that has lost the least. */
   #nextSuspect(): Suspect | undefined {
     const {findings, diagnoses, budget} = this.#search
     if (!budget.canDiagnose) return undefined
     const costOf = (one: Suspect): number =>
       4 * Number(one.series?.isWarning === true) +
       2 * Number(findings.hasSymptomOf(one)) +
-      Number(one.state.losses.size > 0)
+      (1 - 1 / (1 + [...one.state.losses.values()].reduce((sum, loss) => sum + loss.size, 0)))
     return [...findings.suspects]
       .filter(one => one.subject === this.#subject && !this.#abandoned.has(one) && !diagnoses.has(symptomOf(one)))
       .filter(one => budget.period !== 'over' || !findings.hasSymptomOf(one))

@@ -2,6 +2,7 @@ import {describe, expect, it} from 'vitest'
 import type {LoneRecovery} from '../../src/contracts/lone-node.ts'
 import {DiskHistory} from '../../src/crash/model/disk-history.ts'
 import type {Image} from '../../src/crash/model/image.ts'
+import {isTear} from '../../src/crash/model/power-loss.ts'
 import {type SearchOptions, SearchState} from '../../src/crash/search-state.ts'
 import {Untraceable} from '../../src/crash/subject.ts'
 import {coverageOf, judgeCoverage} from '../../src/crash/summary.ts'
@@ -87,9 +88,7 @@ it.each([
 it('gives the cluster a torn log early, because only a later write may show its harm', async () => {
   const subject = new ScreenedSubject(store())
   await screened(subject)
-  expect(subject.checked.some(({variant, step}) => variant?.loses === 'prefix' && step?.site === 'write log')).toBe(
-    true,
-  )
+  expect(subject.checked.some(({variant, step}) => variant && isTear(variant) && step?.site === 'write log')).toBe(true)
 })
 
 it('leaves an early acknowledgement to the cluster, before it passes', async () => {

@@ -14,6 +14,7 @@ describe.runIf(process.platform === 'linux')('crash-points', {timeout: 900_000},
   })
 
   it.each([
+    ['manifest-in-place', 'rewritten-in-place'],
     ['recovery-rewrites', 'rewritten-in-place'],
     ['no-directory-fsync', 'directory-not-synced'],
     ['fsync-error-ignored', 'fsync-error-ignored'],

@@ -2,7 +2,7 @@ import {existsSync, readdirSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {Home} from '../helpers/chronik.ts'
-import {STORE, verifyIn} from '../helpers/crash-points.ts'
+import {SCREENED_STORE, STORE, verifyIn} from '../helpers/crash-points.ts'
 
 const home = new Home()
 afterAll(() => home.remove(), 60_000)
@@ -11,8 +11,9 @@ const verify = (...words: string[]) => verifyIn(home, ...words)
 describe.runIf(process.platform === 'linux')('crash-points', () => {
   it('names the site of a bug, and writes a lab that fails only with that bug', async () => {
     const bug = ['--set', 'mode=manifest-in-place']
-    const {code, stdout, out, bugs} = await verify('crash-points', ...STORE, ...bug, '--fail-fast')
+    const {code, stdout, out, bugs, coverage} = await verify('crash-points', ...SCREENED_STORE, ...bug, '--fail-fast')
     expect(code, stdout).toBe(1)
+    expect(coverage?.screened).toBeGreaterThan(0)
     expect(bugs).toEqual([
       expect.objectContaining({cause: 'rewritten-in-place', file: 'manifest', isPossibleOnExt4: true}),
     ])

@@ -4,6 +4,7 @@ import {type Report, verdictsOf} from '../../src/report/report.ts'
 import {type Home, projectRoot} from './chronik.ts'
 
 export const STORE = ['--engine', join(projectRoot, 'test/engines/store/engine.ts')]
+export const SCREENED_STORE = ['--engine', join(projectRoot, 'test/engines/store/alone.ts')]
 export const SQLITE = ['--engine', join(projectRoot, 'test/engines/store/sqlite.ts')]
 
 /** Runs `chronik verify`, and returns the bugs that its crash states showed. */
@@ -11,5 +12,11 @@ export async function verifyIn(home: Home, ...words: string[]) {
   const out = join(mkdtempSync(join(home.dir, 'run-')), 'out')
   const {code, stdout} = await home.run(['verify', ...words, '--out', out])
   const report: Report = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
-  return {code, stdout, out, bugs: verdictsOf(report).flatMap(v => (v.result === 'fail' ? [v.crash] : []))}
+  return {
+    code,
+    stdout,
+    out,
+    coverage: report.coverage,
+    bugs: verdictsOf(report).flatMap(v => (v.result === 'fail' ? [v.crash] : [])),
+  }
 }

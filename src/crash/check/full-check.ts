@@ -96,7 +96,7 @@ export class FullCheck {
   /** Undefined: the crash has no state, or none that would show anything new. */
   async try(crash: Crash, series?: Series): Promise<Outcome['result'] | undefined> {
     const {findings, coverage, unknown, skippedWorkloads} = this.#search
-    const state = stateOf(crash, series ?? {}, lost => findings.spares(lost, series ?? {}))
+    const state = stateOf(crash, series ?? {}, lost => this.#search.spares(lost, series ?? {}))
     if (!state) return undefined
     const scope = {skipped: findings.skippedWorkloads, writes: crash.writes}
     for (const name of scope.skipped) skippedWorkloads.add(name)
@@ -162,10 +162,10 @@ export class FullCheck {
         coverage.blame({site: siteOf(culprit.step.operation), fault: faultOf(finding.state)})
     }
     findings.suspects.delete(suspect)
-    if (series && hasKnownLoss()) {
-      // The known bug may have hidden another one at this site.
-      if (findings.isPossible(state)) coverage.withdraw(series)
-      if (!this.#search.isOver) await this.try(crash, series)
+    if (hasKnownLoss()) {
+      // The known bug may have hidden another one in this state.
+      if (series && findings.isPossible(state)) coverage.withdraw(series)
+      if (!this.#search.isOver && this.#search.budget.period !== 'over') await this.try(crash, series)
     } else if (series) findings.noteFailure(series)
     return true
   }

@@ -3,8 +3,6 @@ import {setImmediate} from 'node:timers/promises'
 import {Checker} from '../check/checker.ts'
 import {keyOf} from '../diagnosis/causes.ts'
 import {type Diagnosis, diagnose} from '../diagnosis/diagnose.ts'
-import type {LostStep} from '../model/crash-state.ts'
-import {nameOfSite} from '../model/power-loss.ts'
 import {FullPlan} from '../plan/plan.ts'
 import {TaskQueue} from '../plan/queue.ts'
 import {type Crash, type Series, stateOf, type Task} from '../plan/task.ts'
@@ -70,7 +68,9 @@ export class Screen {
 
   async #try(crash: Crash, series: Series, onPass?: () => void): Promise<void> {
     const {coverage, findings, budget, counts} = this.#search
-    const state = stateOf({...crash, onAllNodes: false}, series, lost => this.#spares(lost, series))
+    const state = stateOf({...crash, onAllNodes: false}, series, lost =>
+      this.#search.spares(lost, series, series.timeline.script),
+    )
     if (!state) return
     const disksBefore = this.#disks
     const outcome = await budget.screens.time(() => this.#lone.check(state))
@@ -112,16 +112,5 @@ export class Screen {
     const isReported = culprit !== undefined && findings.isKnown(diagnosis)
     damage.result = isReported ? 'fail' : await this.#confirm(diagnosis, crash, series)
     return damage
-  }
-
-  #spares(lost: LostStep, series: Series): boolean {
-    const {findings, localDamage} = this.#search
-    for (const known of localDamage.values()) {
-      // What replication has repaired under one workload may do harm under another.
-      const applies = known.result === 'fail' || known.script === series.timeline.script
-      const isSame = known.lost?.site === nameOfSite(lost.step) && (lost.isTorn || !known.lost.isTorn)
-      if (applies && isSame && (series.isWarning || !known.isWarning)) return true
-    }
-    return findings.spares(lost, series)
   }
 }
