@@ -12,6 +12,7 @@ import {Scripts} from './plan/scripts.ts'
 import type {PlanOptions, Series} from './plan/task.ts'
 import type {Diagnosis} from './diagnosis/diagnose.ts'
 import type {Outcome, TraceScript} from './subject.ts'
+import {areSiblings} from './trace/sites.ts'
 
 export interface SearchOptions extends PlanOptions, Selection {
   signal: AbortSignal
@@ -84,10 +85,10 @@ export class SearchState {
    * there. Under another workload, the same damage may do harm.
    */
   spares(lost: LostStep, series: Partial<Series>, script?: string): boolean {
-    for (const known of this.localDamage.values()) {
-      const isSame = known.lost?.site === lost.step.site && (lost.isTorn || !known.lost.isTorn)
-      const applies = known.result === 'fail' || known.script === script
-      if (isSame && applies && (series.isWarning || !known.isWarning)) return true
+    const {site} = lost.step
+    for (const {lost: known, result, isWarning, script: seenIn} of this.localDamage.values()) {
+      if (!known || (known.isTorn && !lost.isTorn) || (isWarning && !series.isWarning)) continue
+      if (result === 'fail' ? areSiblings(known.site, site) : known.site === site && seenIn === script) return true
     }
     return this.findings.spares(lost, series)
   }

@@ -4,6 +4,7 @@ import {withPowerLoss} from '../../src/crash/model/crash-state.ts'
 import {deviationOf} from '../../src/crash/screen/compare.ts'
 import {readingOf} from '../../src/crash/screen/reading.ts'
 import {acknowledgedBefore, lastIntactCut, quietCuts} from '../../src/crash/screen/references.ts'
+import {areSiblings} from '../../src/crash/trace/sites.ts'
 import {killAfter} from '../../src/crash/trace/timeline.ts'
 import {FakeRun} from './fake-program.ts'
 
@@ -103,4 +104,14 @@ describe('the references of a trace', () => {
   it('come with the writes that were durable', () => {
     expect(acknowledgedBefore(loss).map(one => one.isDurable)).toEqual([true, true, false])
   })
+})
+
+it.each([
+  ['write orders-*/*.index', true],
+  ['write */*.log', false],
+  ['create orders-*/*.index', false],
+  ['write snapshots/*.index', false],
+  ['write */*/*.index', false],
+])('a harmful loss of write */*.index stands for %s: %s', (site, expected) => {
+  expect(areSiblings('write */*.index', site)).toBe(expected)
 })

@@ -10,7 +10,7 @@ import {nameOfSite} from '../model/power-loss.ts'
 import {matchesSite} from '../plan/plan.ts'
 import type {Crash, Series} from '../plan/task.ts'
 import {type Failure, type Scope, type Subject, symptomOf, type Violation} from '../subject.ts'
-import {siteName, siteOf} from '../trace/sites.ts'
+import {areSiblings, siteName, siteOf} from '../trace/sites.ts'
 import {type CrashState, firstCrashOf} from '../trace/timeline.ts'
 
 /** A failure that has not been diagnosed. */
@@ -131,10 +131,12 @@ export class Findings {
       nameOfSite(step),
       step.entries.length > 0 && keyOf(culprit('directory-not-synced', step)),
     ]
+    // A lab may be testing the sibling.
+    const isSame = (other: string): boolean => (this.#only ? other === site : areSiblings(other, site))
     return this.#harmful.some(
       known =>
         (isWarning || !known.isWarning) &&
-        (known.key === ofDirectory || (known.site === site && (isTorn || !known.isTorn))),
+        (known.key === ofDirectory || (isSame(known.site) && (isTorn || !known.isTorn))),
     )
   }
 

@@ -32,6 +32,15 @@ export function siteName({call, file}: Pick<Site, 'call' | 'file'>): string {
   return `${call} ${file}`
 }
 
+/** Do two sites differ at most in one directory with a generated name, as the same file of two partitions does? */
+export function areSiblings(a: string, b: string): boolean {
+  if (a === b || a.at(-1) !== b.at(-1)) return a === b
+  const [ours, theirs] = [a, b].map(site => site.split(/[ /]/))
+  const [at, ...others] = ours.flatMap((part, index) => (part === theirs[index] ? [] : index))
+  const isDirectory = ours.length === theirs.length && at < ours.length - 1
+  return isDirectory && others.length === 0 && ours[at].includes('*') && theirs[at].includes('*')
+}
+
 /** An engine's own directory is `data` within the node's. Paths are shown relative to it. */
 export function shownPath(path: string): string {
   return path.replace(/^data\//, '')

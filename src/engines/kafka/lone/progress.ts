@@ -14,7 +14,11 @@ const FAULTS: ReadonlyArray<readonly [RegExp, string]> = [
   [/^ERROR Encountered fatal fault/, 'exits (a fatal fault)'],
   [/^ERROR Encountered .*fault/, 'cannot apply its metadata'],
   [/^ERROR .*(Unable to start fetching|Skipped the become-\w+ state change)/, 'does not load a partition'],
-  [/^ERROR .*(Failed to load metadata|Error loading \w+) from /, "does not load a coordinator's log"],
+  // A load is stopped when the partition's leader changes.
+  [
+    /^ERROR .*(Failed to load metadata|Error loading \w+) from (?!.*Stopped loading)/,
+    "does not load a coordinator's log",
+  ],
 ]
 const TASK_FAILED = /^ERROR Uncaught exception in scheduled task 'kafka-(log|recovery|delete)/
 
