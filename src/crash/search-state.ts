@@ -4,13 +4,13 @@ import {Budget} from './budget.ts'
 import {Coverage} from './check/coverage.ts'
 import type {SearchRecord} from './continuation/search-record.ts'
 import type {Culprit} from './diagnosis/causes.ts'
+import type {Diagnosis} from './diagnosis/diagnose.ts'
 import {Findings} from './finding/findings.ts'
 import type {LostStep} from './model/crash-state.ts'
 import {type Selection, selects} from './plan/plan.ts'
 import {SharedProgress} from './plan/queue.ts'
 import {Scripts} from './plan/scripts.ts'
 import type {PlanOptions, Series} from './plan/task.ts'
-import type {Diagnosis} from './diagnosis/diagnose.ts'
 import type {Outcome, TraceScript} from './subject.ts'
 import {areSiblings} from './trace/sites.ts'
 
@@ -29,7 +29,7 @@ export interface SearchOptions extends PlanOptions, Selection {
 export interface LocalDamage extends Pick<Diagnosis, 'lost'> {
   script: string
   isWarning: boolean
-  /** Absent while the cluster is being checked. */
+  /** Absent while the cluster is being checked, and if the damage comes from starting alone. */
   result?: Outcome['result']
 }
 

@@ -82,7 +82,9 @@ export function notesOf(search: SearchState): string[] {
     unconfirmed.length > 0 &&
       `${count(unconfirmed.length, 'state')} failed on a lone node, and passed on the cluster. The first: ${unconfirmed[0]}.`,
     ...gapsOf(coverage),
-    coverage.neededMs !== undefined && search.options.replicas > 1 && search.coverage.onlyScreened === 0 &&
+    coverage.neededMs !== undefined &&
+      search.options.replicas > 1 &&
+      search.coverage.onlyScreened === 0 &&
       'Each site needed the whole cluster, because no lone node showed its records; see docs/crash-points.md.',
     isCutShort && `Sites tried with each fault: ${describeFaults(coverage)}. A longer --for reaches further contexts.`,
     undiagnosed.length > 0 &&

@@ -3,7 +3,6 @@
  * `defineEngine`; `chronik verify recovery --engine ./mine.ts` tests that broker.
  */
 
-import type {RecoveredLog} from '../contracts/lone-node.ts'
 import type {TopicSeen} from '../client/agreed-topics.ts'
 import type {KAFKA_FEATURES} from '../contracts/capabilities.ts'
 import type {
@@ -16,6 +15,7 @@ import type {
 } from '../contracts/engine.ts'
 import type {ProcessRole} from '../contracts/layout.ts'
 import type {Broker, LogAddress, LogClient} from '../contracts/log-client.ts'
+import type {RecoveredLog} from '../contracts/lone-node.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
 import type {GroupState, LoggedState, LogLine, PartitionState, RoleWord} from '../contracts/node-state.ts'
 import type {WorkloadClients} from '../workload/client-interfaces.ts'

@@ -1,4 +1,3 @@
-import type {EngineNode} from './api.ts'
 import type {Readable} from 'node:stream'
 import type {GroupName, NodeId} from '../base/ids.ts'
 import type {ExecVerb} from '../contracts/attached.ts'
@@ -8,6 +7,7 @@ import type {NodeConfig, ReadyLine} from '../contracts/node-config.ts'
 import type {MembersRequest} from '../contracts/node-control.ts'
 import type {GroupChange, NodeLive} from '../contracts/node-state.ts'
 import type {NodeReading} from '../contracts/supervisor-protocol.ts'
+import type {EngineNode} from './api.ts'
 import type {CommandResult} from './attached/command.ts'
 import type {Definition} from './defined/definition.ts'
 

@@ -20,26 +20,31 @@ export interface Cluster {
   timelineOf(script: string): Promise<Timeline | undefined>
 }
 
-/** Tries the same state, then the same crash on all nodes, and then with one replica. A failure becomes a suspect. */
+/**
+ * Tries the reduced and the original state, then the same crash on all nodes, and then with one replica. A failure
+ * becomes a suspect. Undefined: the lone node says nothing about such states.
+ */
 export async function confirmDamage(
   cluster: Cluster,
   damage: Diagnosis,
   crash: Crash,
   series: Series,
-): Promise<Outcome['result']> {
+): Promise<Outcome['result'] | undefined> {
   const {subject, search, full} = cluster
   const {state, violation, repeats} = damage
-  const result = (await full.try({kill: state}, series)) ?? 'unknown'
-  if (result !== 'pass') return result
+  for (const one of [{kill: state}, crash]) {
+    const result = await full.try(one, series)
+    if (result === 'fail' || result === 'unknown') return result
+  }
   // The node has started among its peers, or the damage is not the same each time.
   if (violation.harm === 'exit' || violation.harm === 'unavailable' || repeats.failed < repeats.tried) {
     search.unconfirmed.push(violation.message)
-    return 'pass'
+    return undefined
   }
   if (!search.findings.isPossible(state)) return 'pass'
   // Without fsync, a program promises nothing for a power loss of all its copies.
   const isPromised = state.losses.size === 0 || search.options.powerLoss === 'all-nodes'
-  const attempts = [() => onAllNodes(cluster, state, crash, series), () => withOneReplica(cluster, state, series)]
+  const attempts = [() => onAllNodes(cluster, state, series), () => withOneReplica(cluster, state, series)]
   for (const attempt of isPromised ? attempts : []) {
     if (search.isOver || !search.budget.canDiagnose) {
       search.unknown.push(`${violation.message}, and there was no time to try that without intact replicas`)
@@ -53,9 +58,8 @@ export async function confirmDamage(
   return 'pass'
 }
 
-async function onAllNodes({full}: Cluster, state: CrashState, crash: Crash, series: Series): Promise<void> {
-  const {timeline, node, step, losses} = state
-  if (losses.size > 0 && (await full.try({...crash, onAllNodes: true}, series)) === 'fail') return
+async function onAllNodes({full}: Cluster, state: CrashState, series: Series): Promise<void> {
+  const {timeline, node, step} = state
   if (step && !step.operation.isMapped)
     await full.run({...series, fault: 'all-nodes'}, {key: '', action: killsAt(timeline, {node, step})})
 }

@@ -18,7 +18,7 @@ const SETBACKS_MAX = 2
 const SCOPE = {skipped: []}
 
 /** Checks a state that has damaged a lone node on the cluster. */
-export type Confirm = (diagnosis: Diagnosis, crash: Crash, series: Series) => Promise<Outcome['result']>
+export type Confirm = (diagnosis: Diagnosis, crash: Crash, series: Series) => Promise<Outcome['result'] | undefined>
 
 export class Screen {
   readonly queue: TaskQueue

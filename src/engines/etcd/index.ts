@@ -1,6 +1,6 @@
-import {alone} from './alone.ts'
 import type {Definition} from '../defined/definition.ts'
 import {describeProgram, findProgram, installProgram, releaseOfProgram} from '../go-program.ts'
+import {alone} from './alone.ts'
 import {readDataDirectory} from './disk/index.ts'
 import {checkSettings, flagsOf, hasSerializableReads, variablesOf} from './flags.ts'
 import {membership} from './membership.ts'

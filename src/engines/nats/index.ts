@@ -1,6 +1,6 @@
-import {readAlone} from './alone.ts'
 import type {Definition} from '../defined/definition.ts'
 import {describeProgram, findProgram, installProgram, releaseOfProgram} from '../go-program.ts'
+import {readAlone} from './alone.ts'
 import {serverConfig, settingsOf} from './config.ts'
 import {readStore} from './disk/index.ts'
 import {membership} from './membership.ts'

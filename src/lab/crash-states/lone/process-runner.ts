@@ -88,7 +88,11 @@ export class ProcessRunner implements LoneRunner<Node> {
   }
 
   async #start(launch: NodeLaunch): Promise<Started> {
-    const [isLauncher, mark, log] = [launch.launcher === true, newMark(), openSync(this.#logFile, 'w', 0o600) as ChildLog]
+    const [isLauncher, mark, log] = [
+      launch.launcher === true,
+      newMark(),
+      openSync(this.#logFile, 'w', 0o600) as ChildLog,
+    ]
     const child = execa(...guarded(launch, {withGroup: true, mark}), {
       stdio: ['pipe', log, log, 'pipe'],
       cwd: this.#dir,
