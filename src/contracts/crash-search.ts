@@ -24,9 +24,20 @@ export type CrashFault = (typeof CRASH_FAULTS)[number]
 export const HARMS = ['loss', 'wrong-data', 'forgotten-vote', 'exit', 'unavailable'] as const
 export type Harm = (typeof HARMS)[number]
 
+/** The events in the life of a Raft node. Each has a script of that name, and they are traced in this order. */
+export const RAFT_EVENTS = [
+  'vote',
+  'snapshot',
+  'log conflict',
+  'paused leader',
+  'returning leader',
+  'correlated crash',
+] as const
+export type RaftEvent = (typeof RAFT_EVENTS)[number]
+
 /** Selects crash states. An absent field matches all. */
 export interface CrashSelector {
-  /** The traced run: `main` or a workload, such as `queue` or `queue with one replica`. */
+  /** The traced run: `main`, a workload or a Raft event, such as `queue`, `queue with one replica` or `vote`. */
   script?: string
   /** As `chronik fault points` prints it, such as `rename` or `open(O_TRUNC)`. */
   call?: string
@@ -68,6 +79,17 @@ export interface SiteCoverage {
   faults: Partial<Record<CrashFault, FaultCoverage>>
 }
 
+export interface EventCoverage {
+  name: string
+  isReached: boolean
+  /** What has confirmed it, or why it was not reached. */
+  detail: string
+  /** The crash states of its script that the cluster has checked. */
+  states: number
+  /** Some were left, for lack of time or after a failure. */
+  isCutShort?: true
+}
+
 export interface CrashCoverage {
   /** The states that were checked on the whole cluster, and those on the crashed node alone. */
   states: number
@@ -75,6 +97,8 @@ export interface CrashCoverage {
   /** The scripts that were not traced, so that their sites are not listed. */
   untraced?: string[]
   sites: SiteCoverage[]
+  /** Raft's events, which a pass does not need. Absent for a single node. */
+  events?: EventCoverage[]
   /** The number of sites at which a kill and, where it applies, a power loss have passed or failed. */
   covered: number
   /** An estimate of the time limit that would cover every site. Absent: all are covered. */

@@ -62,3 +62,17 @@ export function gapsOf(coverage: CrashCoverage): string[] {
       `${count(untried.length, 'site')} not tried with each fault that a pass needs: ${some(untried, SITES_MAX)}${advice}.`,
   ].filter(gap => gap !== false)
 }
+
+/** One sentence for the events that were reached, and one for each reason why others were not. */
+export function describeEvents({events = []}: CrashCoverage): string[] {
+  const reached = events.flatMap(({name, isReached, states, isCutShort}) =>
+    isReached ? `${name} (${count(states, 'crash state')}${isCutShort ? ', with more left' : ''})` : [],
+  )
+  const missed = new Map<string, string[]>()
+  for (const {name, isReached, detail} of events)
+    if (!isReached) missed.set(detail, [...(missed.get(detail) ?? []), name])
+  return [
+    ...(reached.length > 0 ? [`Raft events reached: ${reached.join(', ')}.`] : []),
+    ...[...missed].map(([why, names]) => `Raft events not reached: ${names.join(', ')} (${why}).`),
+  ]
+}

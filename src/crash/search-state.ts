@@ -2,6 +2,7 @@
 
 import {Budget} from './budget.ts'
 import {Coverage} from './check/coverage.ts'
+import {EventResults} from './check/event-results.ts'
 import type {SearchRecord} from './continuation/search-record.ts'
 import type {Culprit} from './diagnosis/causes.ts'
 import type {Diagnosis} from './diagnosis/diagnose.ts'
@@ -11,7 +12,7 @@ import {type Selection, selects} from './plan/plan.ts'
 import {SharedProgress} from './plan/queue.ts'
 import {Scripts} from './plan/scripts.ts'
 import type {PlanOptions, Series} from './plan/task.ts'
-import type {Outcome, TraceScript} from './subject.ts'
+import type {EventScript, Outcome, TraceScript} from './subject.ts'
 import {areSiblings} from './trace/sites.ts'
 
 export interface SearchOptions extends PlanOptions, Selection {
@@ -22,6 +23,7 @@ export interface SearchOptions extends PlanOptions, Selection {
   failFast?: boolean
   /** Those that follow the first trace. */
   scripts?: readonly TraceScript[]
+  events?: readonly EventScript[]
   record?: SearchRecord
 }
 
@@ -42,6 +44,7 @@ export class SearchState {
     cell => this.options.record?.earlierResult(cell),
   )
   readonly scripts: Scripts
+  readonly events: EventResults
   readonly progress: {full: SharedProgress; screen: SharedProgress}
   /** What the screen has found, by cause. */
   readonly localDamage = new Map<string, LocalDamage>()
@@ -76,6 +79,7 @@ export class SearchState {
     this.budget = new Budget(options, spentMs, now)
     this.findings = new Findings(options.fileSystem, options.only)
     this.scripts = new Scripts(options.scripts)
+    this.events = new EventResults(options.events, options.shard)
     const full = new SharedProgress(undefined, options.record?.tasksOf('full'))
     this.progress = {full, screen: new SharedProgress(full, options.record?.tasksOf('screen'))}
   }

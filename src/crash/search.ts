@@ -93,6 +93,7 @@ export class CrashSearch {
       only,
       fileSystem,
       scripts,
+      events: only ? undefined : first.subject.events,
       record: this.record,
     }
     const search = new SearchState(options, this.#traceMs)

@@ -1,19 +1,25 @@
 // What the search needs from the thing under test: a cluster, a single node or a command.
 
 import type {NodeId} from '../base/ids.ts'
-import type {Harm} from '../contracts/crash-search.ts'
 import type {LoneRecovery} from '../contracts/lone-node.ts'
 import type {Image} from './model/image.ts'
 import type {CrashState, Injection, Timeline} from './trace/timeline.ts'
+import type {Failed, Violation} from './violation.ts'
+
+export type {Failed, Violation}
 
 /** One instance of the program, with disks of its own. Its methods are called one at a time. */
 export interface Subject {
   readonly promise: Durability
   readonly program: Program
+  /** Present if some scripts start it in another way. */
+  programFor?(script: string): Program
   /** Absent: every state needs `check`. */
   readonly alone?: LoneNodes
   /** What can be traced besides the main script. It is known after the first trace, and the same for all instances. */
   readonly scripts?: readonly TraceScript[]
+  /** The scripts of Raft's events. Their timelines have an `event`. */
+  readonly events?: readonly EventScript[]
   /** Runs the program from its first start to a clean stop, by default with the main script. Throws `Untraceable`. */
   trace(script?: string): Promise<Timeline>
   /** Starts the program from a state of one of its own timelines, and checks what it has recovered. */
@@ -35,6 +41,12 @@ export interface TraceScript {
   name: string
   /** It repeats that script without replication. A pass does not need it. */
   oneReplicaOf?: string
+}
+
+export interface EventScript {
+  name: string
+  /** Present if the script cannot run on this program. */
+  whyUnreachable?: string
 }
 
 export interface Durability {
@@ -64,6 +76,8 @@ export interface Scope {
   skipped: readonly string[]
   /** How many writes follow the recovery, if more than usual. */
   writes?: number
+  /** These nodes start in this order, and elect a leader before the others start. */
+  startsFirst?: readonly NodeId[]
 }
 
 export interface CheckOptions extends Scope {
@@ -76,31 +90,10 @@ export interface CheckOptions extends Scope {
   wantsTrace?(recovery: Timeline): boolean
 }
 
-export interface Violation {
-  harm: Harm
-  /** For display only. */
-  message: string
-  /** The additional workload that saw it, and the kinds of its anomalies. Absent: it concerns the whole program. */
-  workload?: string
-  anomalies?: string[]
-  nodes?: NodeId[]
-  /** Only the disks of those nodes can have caused it. */
-  isLocal?: boolean
-  /** The ids of the acknowledged writes that are gone. */
-  lost?: string[]
-  /** The lines of the program's output that explain it. */
-  output?: string[]
-}
-
-export interface Failed {
-  result: 'fail'
-  /** At least one, and at most one for each workload. */
-  violations: Violation[]
-  /** The files for a finding's folder, by name: the program's output and the client's calls. */
-  evidence(): Record<string, string>
-}
-
-export type Outcome = {result: 'pass'; recovery?: Timeline} | {result: 'unknown'; because: string} | Failed
+export type Outcome =
+  | {result: 'pass'; recovery?: Timeline; firstLeader?: NodeId}
+  | {result: 'unknown'; because: string}
+  | Failed
 
 /** The part of a replay in which one fault happened, and the program reacted to it. */
 export interface FaultPeriod {

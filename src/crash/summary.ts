@@ -3,7 +3,7 @@ import {CRASH_FAULTS, type CrashCoverage} from '../contracts/crash-search.ts'
 import {type Judgement, pass, unknown} from '../judge/verdict.ts'
 import {count, some} from '../judge/words.ts'
 import {isCovered} from './check/coverage.ts'
-import {describeCoverage, gapsOf, timeAdvice} from './coverage-words.ts'
+import {describeCoverage, describeEvents, gapsOf, timeAdvice} from './coverage-words.ts'
 import {describeCause} from './diagnosis/causes.ts'
 import {describeState} from './finding/describe.ts'
 import type {SearchState} from './search-state.ts'
@@ -13,7 +13,7 @@ const NOTES_MAX = 5
 /** A kill between an operation and its record makes one trace inexact, but hardly so many in a row. */
 const INEXACT_RECOVERIES_MAX = 5
 
-export function coverageOf({coverage, counts, budget, options, workers, scripts}: SearchState): CrashCoverage {
+export function coverageOf({coverage, counts, budget, options, workers, scripts, events}: SearchState): CrashCoverage {
   const [{sites}, {traces, screens, checks}, {untraced}] = [coverage, budget, scripts]
   const covered = sites.filter(isCovered).length
   const stateMs = (coverage.onlyScreened > 0 ? screens : checks).averageMs
@@ -23,6 +23,7 @@ export function coverageOf({coverage, counts, budget, options, workers, scripts}
     states: counts.states,
     screened: counts.screened || undefined,
     sites,
+    events: events.all,
     covered,
     untraced: untraced.length > 0 ? untraced : undefined,
     neededMs: isPartial ? Math.round(budget.elapsedMs + leftMs / workers) : undefined,
@@ -86,6 +87,7 @@ export function notesOf(search: SearchState): string[] {
       search.options.replicas > 1 &&
       search.coverage.onlyScreened === 0 &&
       'Each site needed the whole cluster, because no lone node showed its records; see docs/crash-points.md.',
+    ...describeEvents(coverage),
     isCutShort && `Sites tried with each fault: ${describeFaults(coverage)}. A longer --for reaches further contexts.`,
     undiagnosed.length > 0 &&
       `${count(undiagnosed.length, 'more state')} failed like a finding, with no time left for a diagnosis. The first: ${describeState(undiagnosed[0].state)}.`,

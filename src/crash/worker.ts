@@ -1,4 +1,5 @@
 // Decides what one instance of the subject does next: trace a script, screen a state, check one in full, or diagnose.
+import {EventCheck} from './check/event-check.ts'
 import {FullCheck} from './check/full-check.ts'
 import type {Suspect} from './finding/findings.ts'
 import type {Series} from './plan/task.ts'
@@ -15,7 +16,7 @@ const WARNINGS_MAX = 3
 /** The size of a regression test, unless the user gives it a time. */
 const REGRESSION_TASKS = {firstCrash: 12, secondCrash: 24}
 /** How the time is divided once the sites are covered. */
-const SHARES = {screen: 2, crash: 1, replay: 1, trace: 0.5}
+const SHARES = {event: 9, screen: 2, crash: 1, replay: 1, trace: 0.5}
 /** A trace that a pass does not need is begun only if this multiple of its time is left. */
 const TRACE_PAYBACK = 3
 
@@ -27,6 +28,7 @@ export class Worker {
   readonly #subject: Subject
   readonly #search: SearchState
   readonly #full: FullCheck
+  readonly #events: EventCheck
   readonly #screen: Screen | undefined
   /** By script. Data directories hold ports and paths, so no other subject can use them. Undefined: untraceable. */
   readonly #timelines = new Map<string, Timeline | undefined>()
@@ -34,13 +36,14 @@ export class Worker {
   readonly #unrestarted: Timeline[] = []
   /** Suspects for which the time has run out. */
   readonly #abandoned = new Set<Suspect>()
-  readonly #spentMs: Record<Activity, number> = {screen: 0, crash: 0, replay: 0, trace: 0}
+  readonly #spentMs: Record<Activity, number> = {event: 0, screen: 0, crash: 0, replay: 0, trace: 0}
   #diagnosisMs = 0
 
   constructor(subject: Subject, search: SearchState) {
     this.#subject = subject
     this.#search = search
     this.#full = new FullCheck(subject, search, recovery => this.#screen?.add(recovery))
+    this.#events = new EventCheck(subject, search, this.#full)
     const cluster = {subject, search, full: this.#full, timelineOf: (script: string) => this.#timelineOf(script)}
     // A selector names few states, so the whole cluster checks them.
     if (subject.alone && !search.options.only)
@@ -49,6 +52,8 @@ export class Worker {
 
   /** Takes the first trace of the search. */
   async begin(timeline: Timeline): Promise<void> {
+    if (timeline.event) await this.#events.checkSelected(timeline)
+    if (timeline.event?.failed) return
     await this.#add(timeline)
     await this.#full.tryCleanRestart(timeline)
   }
@@ -115,7 +120,9 @@ export class Worker {
     const warning: Test = series => mayWarn && series.isWarning === true && !isSetAside(series)
     const period = expected && budget.period !== 'over' ? 'any' : budget.period
     const further = {any: [usual, warning], warnings: [warning, usual], required: undefined, over: undefined}[period]
-    const work = (period === 'over' ? undefined : this.#requiredWork()) ?? (further && this.#furtherWork(further))
+    const work =
+      (period === 'over' ? undefined : this.#requiredWork()) ??
+      (further ? this.#furtherWork(further) : this.#lateEvent())
     if (!work) this.#search.isCutShort ||= this.#full.queue.series.some(usual)
     return work
   }
@@ -141,7 +148,7 @@ export class Worker {
   }
 
   #furtherWork(tests: readonly Test[]): Work | undefined {
-    const {scripts, budget, options, isCovered} = this.#search
+    const {scripts, events, budget, options, isCovered} = this.#search
     // Other workers need the CPUs for the remaining sites, and a lone node takes the least from them.
     const cheap = !isCovered && this.#screen?.covers ? this.#screenTask(tests) : undefined
     if (cheap) return cheap
@@ -154,11 +161,13 @@ export class Worker {
           isReplay(series) && test(series),
     )
     const choices: Record<Activity, () => Work | undefined> = {
+      event: () => this.#events.next(options.forMs === undefined || budget.leftMs > budget.traces.averageMs),
       screen: () => this.#screenTask(tests),
       crash: () => this.#restart() ?? this.#fullTask(tests),
       // Ranks put them behind a kill at every site, which a cluster may never finish.
       replay: () => this.#screen && this.#fullTask(replays),
-      trace: () => (mayTrace ? this.#trace(scripts.claim('one replica') ?? MAIN_SCRIPT) : undefined),
+      trace: () =>
+        mayTrace && !events.hasUnclaimed ? this.#trace(scripts.claim('one replica') ?? MAIN_SCRIPT) : undefined,
     }
     const usedShare = (activity: Activity): number => this.#spentMs[activity] / SHARES[activity]
     for (const activity of (Object.keys(SHARES) as Activity[]).sort((a, b) => usedShare(a) - usedShare(b))) {
@@ -166,6 +175,14 @@ export class Worker {
       if (work) return () => this.#spend(activity, work)
     }
     return undefined
+  }
+
+  /** Without a time limit, a search that has been short so far finishes Raft's events. */
+  #lateEvent(): Work | undefined {
+    const {budget, options} = this.#search
+    return options.forMs === undefined && budget.canAfford(budget.traces.averageMs)
+      ? this.#events.next(true)
+      : undefined
   }
 
   async #spend(activity: Activity, work: Work): Promise<void> {

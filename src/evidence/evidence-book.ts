@@ -30,6 +30,7 @@ const STILL: ReadonlySet<string> = new Set([...DEAD, 'paused'])
 
 /** Collects what checks judge. All times are of the lab's monotonic clock. */
 export class EvidenceBook {
+  onChange: EvidenceBook['change'] | undefined
   readonly evidence: EvidenceSet = emptyEvidence()
   readonly now: () => number
   readonly #crashes = new Set<string>()
@@ -62,6 +63,7 @@ export class EvidenceBook {
   }
 
   change(g: GroupChange & {node: NodeId; incarnation: string}): void {
+    this.onChange?.(g)
     this.#live(g.node, g.incarnation)
     this.evidence.changes.push(merged(g, {number: this.evidence.changes.length + 1, atMs: this.now()}))
   }

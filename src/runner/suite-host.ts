@@ -227,8 +227,8 @@ async function onCluster(
     engine: labCluster.has('internals') ? undefined : {metadataGroup: contract.metadataGroup, rules},
   })
   let tracedClusters = 0
-  const newTracedCluster = async (): ReturnType<typeof tracedCluster> => {
-    const traced = await tracedCluster(run, lab, signal)
+  const newTracedCluster = async (links: 'direct' | 'relay'): ReturnType<typeof tracedCluster> => {
+    const traced = await tracedCluster(run, lab, links, signal)
     if (++tracedClusters === 1) emit({say: 'settings', given: await searchSettings(traced.snapshot, inForce.given)})
     return traced
   }

@@ -8,11 +8,10 @@ import {scratch, type UpRequest} from '../supervisor/up.ts'
 import type {HostedRun} from './resolved-run.ts'
 import {scratchSize} from './suites.ts'
 
-/** Frequent rolls and snapshots. No link fault is injected, so no proxy is needed. */
+/** Frequent rolls and snapshots. */
 const TRACED_SETTINGS: Partial<NodeSettings> = {
   'segment.bytes': 65_536,
   'snapshot.interval.entries': 8,
-  links: 'direct',
 }
 
 /** `properties`: broker settings that the user's override. */
@@ -39,12 +38,20 @@ export function scratchRequest(
 }
 
 /** A cluster for `crashStates`: formatted, and not started. */
-export function tracedCluster(run: HostedRun, lab: Lab, signal: AbortSignal): Promise<NewCluster> {
+export function tracedCluster(
+  run: HostedRun,
+  lab: Lab,
+  links: NodeSettings['links'],
+  signal: AbortSignal,
+): Promise<NewCluster> {
   const {maintenanceSettings = {}, rules} = contractOf(run)
   const {name, brokerName = ''} = rules.syncsOnlyWith ?? {}
   // The user may have given the fsync setting by its other name.
   const isGiven = (key: string): boolean => key === name && brokerName in (run.engineOptions?.properties ?? {})
   const defaults = Object.entries(maintenanceSettings).filter(([key]) => !isGiven(key))
   const request = scratchRequest(run, lab, true, defaults.length > 0 ? Object.fromEntries(defaults) : undefined)
-  return scratch({...request, settings: {...TRACED_SETTINGS, ...request.settings}, traced: true, signal}, run.who)
+  return scratch(
+    {...request, settings: {...TRACED_SETTINGS, links, ...request.settings}, traced: true, signal},
+    run.who,
+  )
 }

@@ -495,6 +495,14 @@ describe('a crash state', () => {
     expect(lost(crash(written(), at, [1], kept, isUnlocated), RAFT)).toBe(outcome)
   })
 
+  it.each([
+    [11_000, 'lost'],
+    [9_500, 'fail'],
+  ])('lets a minority lack what was committed during a partition that is healed at %d ms: %s', (healedAtMs, outcome) => {
+    const incident = written().fault(9, 'partition', [2], {healedAtMs})
+    expect(lost(crash(incident, 11.5, [1], [LACKS, HAS, HAS], true), RAFT)).toBe(outcome)
+  })
+
   it('is decided for each of two crashes', () => {
     const twice = (first: number, kept: number[]) =>
       crash(crash(written(), first, ALL, kept), 12, [2], [HAS, LACKS, HAS])

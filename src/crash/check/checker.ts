@@ -73,7 +73,10 @@ export class Checker {
 }
 
 /** Equal for states of one timeline with the same disks and responses. */
-function identityOf({timeline, atMs, cuts, losses, mappedWrites = []}: CrashState, {skipped, writes}: Scope): string {
+function identityOf(
+  {timeline, atMs, cuts, losses, mappedWrites = []}: CrashState,
+  {skipped, writes, startsFirst}: Scope,
+): string {
   const disks = [...cuts].map(([node, cut]) => {
     const loss = losses.get(node)
     if (loss) return [cut, [...loss].map(([step, remainder]) => [step.index, remainder])]
@@ -83,6 +86,6 @@ function identityOf({timeline, atMs, cuts, losses, mappedWrites = []}: CrashStat
     return changed
   })
   const early = mappedWrites.map(({node, step}) => [node, step.index])
-  const parts = [disks, early, timeline.responsesBy(atMs), skipped, writes]
+  const parts = [disks, early, timeline.responsesBy(atMs), skipped, writes, startsFirst]
   return createHash('sha1').update(JSON.stringify(parts)).digest('base64')
 }

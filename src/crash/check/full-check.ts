@@ -47,6 +47,11 @@ export class FullCheck {
     this.queue = new TaskQueue(search.progress.full, search.coverage)
   }
 
+  /** The number of different states that were checked. */
+  get states(): number {
+    return this.#checker.states
+  }
+
   add(timeline: Timeline): void {
     this.queue.add(this.#plan.seriesOf(timeline))
     this.#timelines++
@@ -95,18 +100,23 @@ export class FullCheck {
 
   /** Undefined: the crash has no state, or none that would show anything new. */
   async try(crash: Crash, series?: Series): Promise<Outcome['result'] | undefined> {
+    return (await this.outcomeOf(crash, series))?.result
+  }
+
+  /** As `try`, with the whole outcome. */
+  async outcomeOf(crash: Crash, series?: Series): Promise<Outcome | undefined> {
     const {findings, coverage, unknown, skippedWorkloads} = this.#search
     const state = stateOf(crash, series ?? {}, lost => this.#search.spares(lost, series ?? {}))
     if (!state) return undefined
-    const scope = {skipped: findings.skippedWorkloads, writes: crash.writes}
+    const scope = {skipped: findings.skippedWorkloads, writes: crash.writes, startsFirst: crash.startsFirst}
     for (const name of scope.skipped) skippedWorkloads.add(name)
     const outcome = await this.#check(state, scope)
     const isPossible = !series?.isWarning || findings.isPossible(state)
     if (series && isPossible) coverage.add(series, outcome.result)
     if (outcome.result === 'unknown' && isPossible) unknown.push(outcome.because)
-    if (outcome.result !== 'fail') return outcome.result
+    if (outcome.result !== 'fail') return outcome
     // A failure is no mere warning if the kill alone causes it.
-    if (!isPossible && (await this.try({kill: asKill(state)}, series)) === 'fail') return 'fail'
+    if (!isPossible && (await this.try({kill: asKill(state)}, series)) === 'fail') return outcome
     for (const violation of outcome.violations)
       findings.suspects.add({
         state,
@@ -117,13 +127,13 @@ export class FullCheck {
         crash,
         series,
       })
-    return 'fail'
+    return outcome
   }
 
   /** Also plans second crashes, during this recovery. */
   async #check(state: CrashState, scope: Scope, mayPlan = true): Promise<Outcome> {
     const {findings, counts} = this.#search
-    const isFirstCrash = mayPlan && !state.timeline.origin && !scope.writes
+    const isFirstCrash = mayPlan && !state.timeline.origin && !state.timeline.event && !scope.writes
     let isWanted = false
     const wantsTrace = (recovery: Timeline): boolean => {
       isWanted = isFirstCrash && findings.isPossible(state) && this.#plan.wants(recovery, this.queue.series)

@@ -36,6 +36,7 @@ export function addShards(shards: readonly CrashCoverage[], count: number): Cras
     states: sum(shard => shard.states),
     screened: sum(shard => shard.screened) || undefined,
     sites,
+    events: shards.some(shard => shard.events) ? shards.flatMap(shard => shard.events ?? []) : undefined,
     covered: sites.filter(isCovered).length,
     untraced: untraced.length > 0 ? untraced : undefined,
     neededMs: Math.max(0, ...shards.map(shard => shard.neededMs ?? 0)) || undefined,

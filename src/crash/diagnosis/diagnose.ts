@@ -12,7 +12,7 @@ export const REPEATS = 3
 export interface Diagnosis extends Failure, Partial<Pick<Hypothesis, 'culprit' | 'lost'>> {
   repeats: {tried: number; failed: number}
   /** Why there is no culprit. */
-  undecided?: 'intermittent' | 'not isolated' | 'no time'
+  undecided?: 'intermittent' | 'not isolated' | 'no time' | 'no crash'
 }
 
 export interface DiagnosisContext extends Experiments {

@@ -19,6 +19,7 @@ export function headlineOf({state, culprit}: {state: CrashState; culprit?: Culpr
 
 /** `kill after rename of manifest, during writes`. It names the guilty operation, or else the last one. */
 export function describeState(state: CrashState, culprit?: Culprit): string {
+  if (state.timeline.event?.failed) return `${state.timeline.phases.at(-1)?.name}, without a crash`
   if (!culprit && isCleanStop(state)) return 'restart after a clean stop'
   const {timeline, losses} = state
   const {injected} = timeline

@@ -1,10 +1,12 @@
 // Writes what a maintainer needs of a finding: its disks, its evidence, a bug report, and a lab.
+
 import {mkdirSync, rmSync, writeFileSync} from 'node:fs'
 import {basename, dirname, join} from 'node:path'
 import {codeBlock, text} from '../../base/markdown-text.ts'
 import type {KnownFinding} from '../../contracts/crash-search.ts'
 import {CAUSES, describeCause} from '../diagnosis/causes.ts'
 import {writeImage} from '../model/image-files.ts'
+import type {Program} from '../subject.ts'
 import {disksAfter, firstCrashOf} from '../trace/timeline.ts'
 import {describeLosses, describeState, headlineOf, traceLines} from './describe.ts'
 import type {Finding} from './findings.ts'
@@ -15,7 +17,7 @@ const OPERATIONS_AROUND = 8
 
 /** The lab is written beside the folder, as `DIR.ts`. */
 export function writeFinding(finding: Finding, dir: string, rerun: string, known: KnownFinding | undefined): void {
-  const files = {...finding.evidence(), ...finding.subject.program.files, 'report.md': bugReport(finding, rerun, known)}
+  const files = {...finding.evidence(), ...programOf(finding).files, 'report.md': bugReport(finding, rerun, known)}
   for (const [name, contents] of Object.entries(files)) {
     mkdirSync(dirname(join(dir, name)), {recursive: true, mode: 0o700})
     writeFileSync(join(dir, name), contents, {mode: name.endsWith('.sh') ? 0o700 : 0o600})
@@ -31,8 +33,12 @@ export function removeFinding(dir: string): void {
   for (const path of [dir, `${dir}.ts`]) rmSync(path, {recursive: true, force: true})
 }
 
+function programOf({subject, state}: Finding): Program {
+  return subject.programFor?.(state.timeline.script) ?? subject.program
+}
+
 function bugReport(finding: Finding, rerun: string, known: KnownFinding | undefined): string {
-  const {state, violation, culprit, subject} = finding
+  const {state, violation, culprit} = finding
   const [first, losses] = [firstCrashOf(state), describeLosses(state)]
   const paragraphs = [
     `# ${text(`${headlineOf(finding)}: ${violation.message}`)}`,
@@ -49,9 +55,9 @@ function bugReport(finding: Finding, rerun: string, known: KnownFinding | undefi
     culprit && `## Cause\n\n${text(describeCause(culprit))}.`,
     culprit && text(`Suggested fix: ${CAUSES[culprit.cause].advice}.`),
     '## Program and settings',
-    codeBlock(subject.program.summary),
+    codeBlock(programOf(finding).summary),
     '## How to reproduce it',
-    subject.program.instructions,
+    programOf(finding).instructions,
     'With chronik, this test traces the program again and repeats the crash. It passes once the bug is fixed.',
     codeBlock([rerun]),
   ]
@@ -62,7 +68,7 @@ function labSource(name: string, finding: Finding): string {
   return `import {lab} from 'chronik/lab'
 
 export default lab(
-  {name: '${name}', proves: 'The program recovers from this crash.', cluster: {nodes: ${finding.subject.program.nodes}}, damages: true},
+  {name: '${name}', proves: 'The program recovers from this crash.', cluster: {nodes: ${programOf(finding).nodes}}, damages: true},
   ({crashStates, step}) =>
     step(${JSON.stringify(headlineOf(finding))}, () =>
       crashStates.check(${literal(selectorOf(finding), '      ')}),

@@ -15,6 +15,7 @@ const UNDECIDED = {
   intermittent: 'no cause is given, because it does not fail every time',
   'not isolated': 'no single file operation was shown to cause it',
   'no time': 'the search ended before its diagnosis',
+  'no crash': 'it happened in the traced run itself',
 } as const
 
 export interface TitledJudgement {
@@ -40,7 +41,7 @@ export function verdictOf(finding: Finding, {known, whyWarning, saved}: Presenta
     ...labelled('log', violation.output),
     ...labelled('cause', culprit && [describeCause(culprit)]),
     ...labelled('fix', culprit && [CAUSES[culprit.cause].advice]),
-    ...labelled('where', [describeFileSystems(finding)]),
+    ...labelled('where', finding.undecided === 'no crash' ? [] : [describeFileSystems(finding)]),
     ...labelled('known', known && [`${known.title}; see docs/findings.md`]),
     ...labelled('note', whyWarning && [describeWarning(whyWarning, finding)]),
     ...labelled('state', [describeRepeats(finding)]),

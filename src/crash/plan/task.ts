@@ -3,7 +3,7 @@ import type {Cell} from '../check/coverage.ts'
 import type {Culprit} from '../diagnosis/causes.ts'
 import {keeping, type LostStep, withPowerLoss} from '../model/crash-state.ts'
 import type {Variant} from '../model/power-loss.ts'
-import type {Durability} from '../subject.ts'
+import type {Durability, Scope} from '../subject.ts'
 import type {CrashState, Injection, Timeline} from '../trace/timeline.ts'
 
 export interface PlanOptions extends Durability {
@@ -11,7 +11,7 @@ export interface PlanOptions extends Durability {
 }
 
 /** A kill, and how it becomes a power loss. The survivors are chosen when it is run, around the bugs known by then. */
-export interface Crash {
+export interface Crash extends Pick<Scope, 'startsFirst'> {
   /** Without a variant, it is checked as it is. */
   kill: CrashState
   variant?: Variant

@@ -9,14 +9,18 @@ const known = new WeakMap<DiskHistory, Map<string, Step>>()
 /** The first write of each value on a node, by its id. The timeline must have ended. */
 export function firstWrites(timeline: Timeline, node: NodeId): ReadonlyMap<string, Step> {
   const disk = timeline.disk(node)
-  const cached = known.get(disk)
-  if (cached) return cached
+  const writes = known.get(disk) ?? firstWritesSoFar(timeline, node)
+  known.set(disk, writes)
+  return writes
+}
+
+/** The same for a timeline that still grows. */
+export function firstWritesSoFar(timeline: Timeline, node: NodeId): Map<string, Step> {
   const writes = new Map<string, Step>()
-  for (const step of disk.steps) {
+  for (const step of timeline.disk(node).steps) {
     const {data} = step.operation
     if (data && isChange(step)) for (const id of timeline.idsIn(data)) if (!writes.has(id)) writes.set(id, step)
   }
-  known.set(disk, writes)
   return writes
 }
 

@@ -1,9 +1,11 @@
 // A traced run of a program, and the moments at which it can crash.
+
 import type {NodeId} from '../../base/ids.ts'
 import type {FaultRule} from '../../io/node/file-trace/control.ts'
 import {DiskHistory, isChange, type Step} from '../model/disk-history.ts'
 import type {Image} from '../model/image.ts'
 import {imageAfter, type Loss, type Variant} from '../model/power-loss.ts'
+import type {TracedEvent} from './event.ts'
 
 export const MAIN_SCRIPT = 'main'
 
@@ -44,6 +46,8 @@ export abstract class Timeline {
   savedAtMs: readonly number[] = []
   endedAtMs = Infinity
   injected: Injection | undefined
+  /** Present if its script is that of one of Raft's events. */
+  event: TracedEvent | undefined
   readonly #firstSteps: ReadonlyMap<NodeId, number>
 
   constructor(disks: ReadonlyMap<NodeId, DiskHistory>, origin?: CrashState) {

@@ -9,8 +9,8 @@ import {endOf, type PartitionTimeline, type Period} from './timeline.ts'
 /** A replica may apply or write a committed record this much later than the client learns of the commit. */
 const WRITE_LAG_MS = 3_000
 /**
- * Raft commits an entry once a majority has stored it (Ongaro and Ousterhout 2014, section 5.3). In a traced run, which
- * has no network faults, the other replicas get this long to write it.
+ * Raft commits an entry once a majority has stored it (Ongaro and Ousterhout 2014, section 5.3). In a traced run, the
+ * other replicas get this long to write it, unless a fault keeps them away.
  */
 const FOLLOWER_LAG_MS = 1_000
 
@@ -92,7 +92,9 @@ export class Copies {
     if (this.#hasIsr) return true
     const majority = majorityOf(replicas.length)
     const unproven = kept.filter(one => one.isUnlocated && replicas.includes(one.node) && !lacking.includes(one))
-    const lagging = committedMs > atMs - FOLLOWER_LAG_MS ? Math.min(unproven.length, replicas.length - majority) : 0
+    const wasAway = (f: FaultRecord): boolean => f.atMs <= committedMs && committedMs <= (f.healedAtMs ?? -Infinity)
+    const mayLag = committedMs > atMs - FOLLOWER_LAG_MS || this.#timeline.faults.some(wasAway)
+    const lagging = mayLag ? Math.min(unproven.length, replicas.length - majority) : 0
     return lacking.length + lagging >= majority
   }
 

@@ -1,7 +1,10 @@
 // A cluster as the subject of the crash search.
+import {ChronikError} from '../../base/errors.ts'
+import {RAFT_EVENTS} from '../../contracts/crash-search.ts'
 import {
   type CheckOptions,
   type Durability,
+  type EventScript,
   type LoneNodes,
   type Outcome,
   type Program,
@@ -14,11 +17,12 @@ import {type Injection, MAIN_SCRIPT} from '../../crash/trace/timeline.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import type {About} from '../../judge/evidence.ts'
 import type {ClusterState, ClusterTimeline} from './cluster-timeline.ts'
+import {whyUnreachable} from './events/index.ts'
 import {withOneReplica} from './one-replica.ts'
 import {recover, recoveryScript} from './recovery.ts'
 import {type ClusterInjection, ClusterReplay, savedMoments} from './replay.ts'
 import {finishBackgroundWork, type Stage, stopCleanly} from './scenario.ts'
-import {type ClusterScript, SCRIPTS, scriptsOf} from './scripts.ts'
+import {type ClusterScript, EVENT_SCRIPTS, SCRIPTS, scriptsOf} from './scripts.ts'
 import {Session, type SessionOptions, Violated} from './session.ts'
 import type {TracedCluster} from './traced-cluster.ts'
 
@@ -43,6 +47,11 @@ export class ClusterSubject implements Subject {
     this.promise = durabilityOf(options.about)
   }
 
+  get events(): EventScript[] {
+    const {lab} = this.#cluster
+    return lab.has('peers') ? RAFT_EVENTS.map(name => ({name, whyUnreachable: whyUnreachable(lab, name)})) : []
+  }
+
   /** A process that ignores its stop signal is killed, perhaps between an operation and its record. */
   async trace(name = MAIN_SCRIPT): Promise<ClusterTimeline> {
     const once = (): Promise<ClusterTimeline> => this.#traceOnce(this.#requireScript(name))
@@ -63,8 +72,9 @@ export class ClusterSubject implements Subject {
   }
 
   #requireScript(name: string): ClusterScript {
-    const script = SCRIPTS.find(one => one.name === name)
-    const applies = name === MAIN_SCRIPT || (this.scripts ?? SCRIPTS).some(one => one.name === name)
+    const events = this.events.filter(one => one.whyUnreachable === undefined)
+    const script = [...SCRIPTS, ...EVENT_SCRIPTS].find(one => one.name === name)
+    const applies = name === MAIN_SCRIPT || [...(this.scripts ?? SCRIPTS), ...events].some(one => one.name === name)
     if (!script || !applies) throw new Untraceable(`this cluster has no script named ${name}`)
     return script
   }
@@ -103,7 +113,14 @@ export class ClusterSubject implements Subject {
         this.#requireScript(name)
       }
     } catch (error) {
+      const {event} = session.timeline
+      if (event && error instanceof ChronikError) throw new Untraceable(error.message)
       if (!(error instanceof Violated)) throw error
+      if (event && error.violation.harm !== 'unavailable' && cluster.clients.violation === undefined) {
+        await session.end()
+        event.failed = session.failed([error.violation])
+        return session.timeline
+      }
       const output = error.violation.output?.join(' ')
       why = `without any crash, ${error.message}${output ? `: ${output}` : ''}`
     } finally {

@@ -1,10 +1,11 @@
 // A traced run of a cluster, with what its clients have seen.
-import type {NodeId} from '../../base/ids.ts'
+
 import {type Acknowledgement, type CrashState, disksAfter, Timeline} from '../../crash/trace/timeline.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
-import type {Call, Operation} from '../../judge/evidence.ts'
+import type {Call, FaultRecord, Operation} from '../../judge/evidence.ts'
 import {callsAt} from '../../workload/calls/call-history.ts'
 import {Recorder} from '../../workload/recorder.ts'
+import {Terms} from './terms.ts'
 
 /** Finds the numbers of the main workload's values in written bytes. */
 const VALUE_MARK = /crash(\d+)mark/g
@@ -17,21 +18,15 @@ export function idOfValue(value = ''): string {
   return String(Number.parseInt(value.slice('crash'.length), 10))
 }
 
-/** A term that a node had persisted by this time. */
-export interface PersistedTerm {
-  node: NodeId
-  term: number
-  vote: NodeId | undefined
-  atMs: number
-}
-
 export type ClusterState = CrashState<ClusterTimeline>
 
 export class ClusterTimeline extends Timeline {
   declare readonly origin: ClusterState | undefined
   readonly history = new Recorder(monotonicMs)
   readonly calls: Call[] = []
-  readonly terms: PersistedTerm[] = []
+  readonly terms = new Terms()
+  /** The partitions, pauses and other faults of its script. */
+  readonly faults: FaultRecord[] = []
   /** When the creation of the topic was acknowledged. */
   topicCreatedAtMs = Infinity
   /** How many records the main script wrote until no site was new. */
@@ -49,7 +44,7 @@ export class ClusterTimeline extends Timeline {
       timeline.history.operations.push({...send, number, ...((send.endedAtMs ?? Infinity) > atMs && unknown)})
     }
     for (const call of callsAt(parent.calls, atMs)) timeline.calls.push(call)
-    timeline.terms.push(...parent.terms.filter(term => term.atMs <= atMs))
+    for (const term of parent.terms.until(atMs)) timeline.terms.bind(term)
     if (parent.topicCreatedAtMs <= atMs) timeline.topicCreatedAtMs = parent.topicCreatedAtMs
     return timeline
   }
@@ -71,6 +66,6 @@ export class ClusterTimeline extends Timeline {
 
   override responsesBy(atMs: number): number {
     const ended = [...this.history.operations, ...this.calls].map(one => one.endedAtMs ?? Infinity)
-    return [...ended, ...this.terms.map(term => term.atMs), this.topicCreatedAtMs].filter(ms => ms <= atMs).length
+    return [...ended, this.topicCreatedAtMs].filter(ms => ms <= atMs).length + this.terms.until(atMs).length
   }
 }

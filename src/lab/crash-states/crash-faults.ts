@@ -1,10 +1,12 @@
 // Describes the crashes before a recovery as faults, so that `Permissions` decides what they permit.
+
 import type {NodeId} from '../../base/ids.ts'
 import {removedBy} from '../../contracts/power-loss.ts'
 import type {Step} from '../../crash/model/disk-history.ts'
 import {firstWrites} from '../../crash/trace/acknowledgements.ts'
 import {type CrashState, cutOf, MOMENT_MS, type Timeline} from '../../crash/trace/timeline.ts'
 import type {FaultRecord} from '../../judge/evidence.ts'
+import {ClusterTimeline} from './cluster-timeline.ts'
 
 /** The trace shows where the values of the main workload are stored, but not those of the others. */
 type Data = 'main workload' | 'other workloads'
@@ -19,7 +21,18 @@ export function faultsBefore(recovery: Timeline, data: Data): FaultRecord[] {
   const {origin, disks, endedAtMs} = recovery
   const crashes = known.get(recovery)?.[data] ?? faultsOf(origin, data)
   known.set(recovery, {...known.get(recovery), [data]: crashes})
-  return [...crashes, ...(endedAtMs < Infinity ? [fault('kill', [...disks.keys()], endedAtMs)] : [])]
+  return [
+    ...crashes,
+    ...faultsOfScript(recovery, endedAtMs),
+    ...(endedAtMs < Infinity ? [fault('kill', [...disks.keys()], endedAtMs)] : []),
+  ]
+}
+
+/** A crash ends those that are still in force. */
+function faultsOfScript(timeline: Timeline, untilMs: number): FaultRecord[] {
+  const begun = timeline instanceof ClusterTimeline ? timeline.faults.filter(({atMs}) => atMs <= untilMs) : []
+  const limited = (ms = Infinity): number => Math.min(ms, untilMs)
+  return begun.map(one => ({...one, doneAtMs: limited(one.doneAtMs), healedAtMs: limited(one.healedAtMs)}))
 }
 
 function fault(what: string, nodes: NodeId[], atMs: number): FaultRecord {
@@ -30,7 +43,11 @@ function faultsOf(state: CrashState | undefined, data: Data): FaultRecord[] {
   if (!state) return []
   const {timeline, losses, cuts, atMs} = state
   const killed = [...cuts.keys()].filter(node => !losses.has(node))
-  const faults = [...faultsOf(timeline.origin, data), ...(killed.length > 0 ? [fault('kill', killed, atMs)] : [])]
+  const faults = [
+    ...faultsOf(timeline.origin, data),
+    ...faultsOfScript(timeline, atMs),
+    ...(killed.length > 0 ? [fault('kill', killed, atMs)] : []),
+  ]
   if (losses.size === 0) return faults
   const removed = [...losses.keys()].map(node =>
     removedBy(

@@ -2,6 +2,7 @@
 
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {Continuation} from '../../contracts/crash-search.ts'
+import type {NodeSettings} from '../../contracts/node-config.ts'
 import {DEFAULT_FILE_SYSTEM} from '../../contracts/power-loss.ts'
 import {earlierProgress} from '../../crash/continuation/earlier-runs.ts'
 import {SearchRecord} from '../../crash/continuation/search-record.ts'
@@ -13,11 +14,12 @@ import {ClusterSubject, durabilityOf} from './cluster-subject.ts'
 import {identityOf} from './identity.ts'
 import {type ClosableLoneNodes, loneNodesOf} from './lone/index.ts'
 import {programOf} from './program.ts'
+import {RoutedSubject} from './routed-subject.ts'
 import {type NewCluster, TracedCluster} from './traced-cluster.ts'
 
 export interface CrashStatesContext extends Omit<SearchHost, 'known'> {
   /** Absent on an existing cluster. */
-  newCluster?(): Promise<NewCluster>
+  newCluster?(links: NodeSettings['links']): Promise<NewCluster>
   about(): About
   /** Present if the search stores its progress for later runs. */
   recorded?: {continuation?: Continuation; promise?: string}
@@ -72,13 +74,17 @@ export class LabCrashStates implements CrashStates {
     return new SearchRecord(progress, runDir)
   }
 
-  async #newSubject(): Promise<ClusterSubject> {
+  async #newSubject(): Promise<RoutedSubject> {
+    return new RoutedSubject(await this.#newClusterSubject('direct'), () => this.#newClusterSubject('relay'))
+  }
+
+  async #newClusterSubject(links: NodeSettings['links']): Promise<ClusterSubject> {
     const {newCluster, signal, about} = this.#context
     if (!newCluster) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'crashStates needs a temporary cluster: omit -c')
-    const cluster = await TracedCluster.of(await newCluster(), signal)
+    const cluster = await TracedCluster.of(await newCluster(links), signal)
     this.#clusters.add(cluster)
     this.#search.record ??= await this.#openRecord(cluster)
-    const alone = await loneNodesOf(cluster, signal)
+    const alone = links === 'direct' ? await loneNodesOf(cluster, signal) : undefined
     this.#loneNodes.add(alone)
     return new ClusterSubject(cluster, await programOf(cluster.lab.snapshot()), {about: about(), signal}, alone)
   }

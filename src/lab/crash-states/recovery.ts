@@ -1,4 +1,5 @@
 // Starts a cluster from a crash state, and looks for harm.
+
 import type {NodeId} from '../../base/ids.ts'
 import {formatCount} from '../../base/units.ts'
 import type {CheckOptions, Outcome, Violation} from '../../crash/subject.ts'
@@ -18,15 +19,14 @@ import {kafkaNodeFetcher} from '../../workload/clients/node-reader.ts'
 import {ReplicaComparison} from '../replicas/comparison.ts'
 import {idOfValue} from './cluster-timeline.ts'
 import {faultsBefore} from './crash-faults.ts'
+import {electAmong} from './events/correlated-crash.ts'
 import {placementsOf} from './one-replica.ts'
 import type {Script} from './scenario.ts'
 import {type Session, Violated} from './session.ts'
+import {checkTerm} from './term-check.ts'
 import {checkWorkloads} from './workloads.ts'
 
 const WRITES = 3
-/** Some programs respond only with a quorum. After `first` lone starts in vain, one recovery in `every` has one. */
-const LONE_STARTS = {first: 3, every: 10}
-const LONE_RESPONSE_MS = 1_500
 const LOSSES: readonly AnomalyKind[] = ['lost-write', 'unseen']
 const WRONG_DATA: readonly AnomalyKind[] = [
   'phantom-read',
@@ -52,6 +52,7 @@ export async function recover(session: Session, options: CheckOptions): Promise<
     // The restart after a clean stop keeps its real syncs, so that one traced recovery has the program's own timing.
     if (timeline.origin && !isCleanStop(timeline.origin)) cluster.setTracking('trace-only')
     await checkTerm(session)
+    const firstLeader = options.startsFirst && (await electAmong(session, options.startsFirst))
     await session.start()
     const last = await resume(session, options.writes ?? WRITES)
     const startMs = monotonicMs() - beganMs
@@ -72,7 +73,7 @@ export async function recover(session: Session, options: CheckOptions): Promise<
     const named = ofWorkloads.map(([name, verdict]) => ({...verdict, because: `${name}: ${verdict.because}`}))
     const all = [ofRecords, ...ofReplicas, ...named]
     const result = worstOfRun(all)
-    if (result === 'pass') return {result, recovery: isTraced ? timeline : undefined}
+    if (result === 'pass') return {result, recovery: isTraced ? timeline : undefined, firstLeader}
     if (result === 'fail') return session.failed(ofWorkloads.flatMap(([name, verdict]) => violationsIn(name, verdict)))
     return {result: 'unknown', because: all.find(one => one.result === 'unknown')?.because ?? ''}
   } catch (error) {
@@ -117,31 +118,8 @@ async function resume(session: Session, writes: number): Promise<number> {
   return session.write(writes - 1)
 }
 
-/** Starts one node alone, before its peers can tell it the term again. */
-async function checkTerm(session: Session): Promise<void> {
-  const {lab} = session.cluster
-  const {terms, origin} = session.timeline
-  const persisted = terms.findLast(term => term.node === origin?.node)
-  const {rules} = contractOf(lab.snapshot())
-  // A broker with an ISR becomes ready only when the controllers have a quorum.
-  if (!persisted || rules.acksFromIsr) return
-  const earlier = session.cluster.recoveriesWithoutTerm++
-  if (earlier >= LONE_STARTS.first && earlier % LONE_STARTS.every !== 0) return
-  const {node} = persisted
-  await session.start([node])
-  const state = await lab.seen(seen => seen.of(node), {withinMs: LONE_RESPONSE_MS})
-  if (!state) return
-  session.cluster.recoveriesWithoutTerm = -Infinity
-  const changedVote = state.term === persisted.term && state.vote !== undefined && !rules.winnerForgetsItsVote
-  const had = `had term ${persisted.term}${persisted.vote ? ` and a vote for n${persisted.vote}` : ''}`
-  if (state.term < persisted.term || (changedVote && state.vote !== (persisted.vote ?? state.vote))) {
-    const has = `term ${state.term}${state.vote ? ` and a vote for n${state.vote}` : ' and no vote'}`
-    throw new Violated('forgotten-vote', `n${node} ${had}, and restarts with ${has}`, {nodes: [node]})
-  }
-}
-
 /** Throws for an anomaly that the crashes do not permit. */
-async function checkRecords(session: Session, lastOffset: number): Promise<Judgement> {
+export async function checkRecords(session: Session, lastOffset: number): Promise<Judgement> {
   await session.readAll(lastOffset)
   const {timeline, options} = session
   const evidence = {
@@ -180,7 +158,7 @@ function lossIn({timeline, terms}: Session, count: number): Violated {
 }
 
 /** Reads each replica from its node or its disk. Failovers would take too long. */
-async function checkReplicas({cluster, timeline, options}: Session): Promise<Judgement[]> {
+export async function checkReplicas({cluster, timeline, options}: Session): Promise<Judgement[]> {
   const {lab} = cluster
   const [now, faults] = [(): number => given.now(), faultsBefore(timeline, 'main workload')]
   const evidence = {...new EvidenceBook(now).evidence, history: [...timeline.history.operations], faults}

@@ -45,7 +45,7 @@ export async function createTopic(session: Session): Promise<void> {
 export async function writeFew(session: Session): Promise<void> {
   session.phase('writes')
   await session.write(FEW_WRITES)
-  await recordTerms(session)
+  await observeTerms(session)
 }
 
 /** A replay writes as many records as its source, so that it reaches the same operations. */
@@ -53,7 +53,7 @@ export async function writeMany(session: Session, source?: ClusterTimeline): Pro
   session.phase('writes')
   session.timeline.mainWrites = source?.mainWrites ?? (await writeWhileSitesAreNew(session))
   if (source) await session.write(source.mainWrites)
-  await recordTerms(session)
+  await observeTerms(session)
   await session.write(BATCH, {writers: 3})
 }
 
@@ -164,20 +164,14 @@ export async function catchUp(session: Session): Promise<void> {
   await session.write(5)
   await lab.seen(leader.caughtUp, {withinMs: lab.failoverTimeoutMs})
   await session.write(5)
-  await recordTerms(session)
+  await observeTerms(session)
 }
 
-/** A node may report a term before it stores it. Only one that it has synced or acted on must survive a crash. */
-async function recordTerms(session: Session): Promise<void> {
+/** Only its progress between several polls shows that a follower has acted in its term. */
+async function observeTerms(session: Session): Promise<void> {
   const {lab} = session.cluster
-  if (!lab.has('raft-state')) return
-  const readings = await Promise.all(lab.nodes.map(node => node.state()))
-  await session.write(5)
-  for (const {node, live} of readings) {
-    const state = live?.groups.find(({group}) => group === lab.snapshot().group)
-    if (!state?.leader || (state.role !== 'leader' && state.role !== 'follower')) continue
-    const term = state.syncedTerm ?? state.actedTerm ?? state.term
-    const vote = (term === state.term && state.vote) || undefined
-    if (term > 0) session.timeline.terms.push({node, term, vote, atMs: monotonicMs()})
+  for (let left = lab.has('raft-state') ? FEW_WRITES : 0; left > 0; left--) {
+    await session.write(1)
+    await Promise.all(lab.nodes.map(node => node.state()))
   }
 }

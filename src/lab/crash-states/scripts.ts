@@ -1,8 +1,10 @@
 // The runs of a cluster that are traced. Each begins with the formatted disks, and a clean stop follows it.
+import {RAFT_EVENTS, type RaftEvent} from '../../contracts/crash-search.ts'
 import {WORKLOAD_NAMES, type WorkloadName} from '../../contracts/workload-names.ts'
 import type {TraceScript} from '../../crash/subject.ts'
 import {MAIN_SCRIPT} from '../../crash/trace/timeline.ts'
 import type {Unsupported} from '../../workload/support.ts'
+import {runEvent} from './events/index.ts'
 import {
   catchUp,
   createTopic,
@@ -45,10 +47,16 @@ const TABLE: readonly Row[] = [
 
 export const SCRIPTS: readonly ClusterScript[] = [...TABLE, ...TABLE.map(oneReplicaVersion)]
 
+export const EVENT_SCRIPTS: readonly ClusterScript[] = RAFT_EVENTS.map(eventScript)
+
 /** Those besides the main script. */
 export function scriptsOf(features: Features): TraceScript[] {
   const others = SCRIPTS.filter(script => script.name !== MAIN_SCRIPT && script.applies(features))
   return others.map(({name, oneReplicaOf}) => ({name, oneReplicaOf}))
+}
+
+function eventScript(name: RaftEvent): ClusterScript {
+  return {name, stages: [firstStart, createTopic, writeFew, session => runEvent(session, name)], applies: () => true}
 }
 
 function workloadRow(name: WorkloadName): Row {

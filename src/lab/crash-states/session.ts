@@ -47,6 +47,12 @@ export interface SessionOptions {
   isHurried?: boolean
 }
 
+interface AppendOptions {
+  client?: CheckedClient
+  isLarge?: boolean
+  withinMs?: number
+}
+
 export class Session {
   readonly cluster: TracedCluster
   readonly timeline: ClusterTimeline
@@ -56,6 +62,7 @@ export class Session {
   /** Called when no write of the main workload is in flight. It may deal with a fault, so that the script continues. */
   betweenRequests: () => Promise<void> = async () => undefined
   readonly #clients: CheckedClient[] = []
+  #onlyNode: NodeId | undefined
   #sent: number
   #acceptsLarge = true
   #isTopicMissing = false
@@ -196,7 +203,7 @@ export class Session {
       const missing = this.#missingTopicCheck(number)
       while (left-- > 0)
         await this.#retry('no write is acknowledged', async () => {
-          const send = await this.append({writer: number})
+          const send = await this.append({client: this.client(number)})
           this.#isTopicMissing = false
           if (send.offset !== undefined) last = Math.max(last, send.offset)
           else if (this.cluster.lab.has('offsets')) await missing()
@@ -210,13 +217,13 @@ export class Session {
   }
 
   /** One attempt. */
-  async append({writer = 0, isLarge = false} = {}): Promise<Operation> {
+  async append({client = this.client(), isLarge = false, withinMs}: AppendOptions = {}): Promise<Operation> {
     const number = ++this.#sent
     const large = this.#acceptsLarge && (isLarge || number % LARGE_EVERY === 0)
     const value = markedValue(number, large ? LARGE_VALUE_BYTES : VALUE_BYTES)
     const {history} = this.timeline
     const send = history.invoke({process: `writer-${number}`, do: 'send', ...LOG, value, acks: -1})
-    const sent = await this.client(writer).append(LOG, value)
+    const sent = await client.append(LOG, value, withinMs)
     if (sent.result === 'ok') history.acknowledged(send, sent.offset)
     else history.ended(send, sent.result, sent.error)
     if (large && sent.result === 'fail') this.#acceptsLarge = false
@@ -280,8 +287,14 @@ export class Session {
   }
 
   client(number = 0): CheckedClient {
-    this.#clients[number] ??= this.cluster.clients.open()
+    this.#clients[number] ??= this.cluster.clients.open(this.#onlyNode)
     return this.#clients[number]
+  }
+
+  /** From now on its clients know only this node. Undefined: all nodes. */
+  async connectTo(node: NodeId | undefined): Promise<void> {
+    this.#onlyNode = node
+    await this.#closeClients()
   }
 
   async #closeClients(): Promise<void> {

@@ -15,6 +15,7 @@ import {EvidenceBook} from '../../evidence/evidence-book.ts'
 import {allCodecs} from '../../formats/kafka/codecs.ts'
 import type {Access} from '../../io/node/client-ports.ts'
 import {TraceControl, type Tracking} from '../../io/node/file-trace/control.ts'
+import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {given} from '../../io/node/given-time.ts'
 import {whyUntracked, writerHasEnded} from '../../io/node/undo-journal/completeness.ts'
 import {forgetAll, hasJournal} from '../../io/node/undo-journal/journal.ts'
@@ -115,6 +116,7 @@ export class TracedCluster {
       new Map([...this.#formatted].map(([id, image]) => [id, new DiskHistory(image.copy())]))
     const timeline = state ? ClusterTimeline.after(state) : new ClusterTimeline(formatted())
     for (const {logFile} of this.lab.snapshot().nodes) rmSync(logFile, {force: true})
+    this.#followTerms(timeline)
     this.#book.clear()
     this.#sets?.restore(timeline.history.operations)
     for (const node of this.nodes) {
@@ -125,6 +127,16 @@ export class TracedCluster {
       node.readBytes = 0
     }
     return timeline
+  }
+
+  #followTerms(timeline: ClusterTimeline): void {
+    const {nodes, group} = this.lab.snapshot()
+    // The last report of a process from the previous session may arrive late.
+    const ended = new Set([...nodes, ...this.#book.evidence.changes].map(one => one.incarnation))
+    this.#book.onChange = change => {
+      if (change.group === group && timeline.endedAtMs === Infinity && !ended.has(change.incarnation))
+        timeline.terms.observe(change, monotonicMs())
+    }
   }
 
   /** Replaces the disk of one node. A read then expects none of the timeline's writes, and looks for them all. */

@@ -54,14 +54,15 @@ export class CheckedClient {
     return error
   }
 
-  async append({partition, topic}: LogAddress, value: string): Promise<Sent> {
-    const called = await this.#call('append', async (client, signal): Promise<Sent> => {
+  async append({partition, topic}: LogAddress, value: string, withinMs?: number): Promise<Sent> {
+    const append = async (client: LogClient, signal: AbortSignal): Promise<Sent> => {
       const result = await client.append({topic, partition}, value, {signal})
       const {offset, rejected} = fieldsOf(result)
       if (isOffset(offset) && rejected === undefined) return {result: 'ok', offset}
       if (typeof rejected === 'string' && offset === undefined) return {result: 'fail', error: brief(rejected)}
       throw new InvalidResult('append()', result, '{offset: integer from 0} or {rejected: string}')
-    })
+    }
+    const called = await this.#call('append', append, withinMs)
     // Another broker may accept the next record.
     if ('value' in called && called.value.result === 'fail') void this.#client.discard()
     return 'error' in called ? {result: 'info', error: called.error} : called.value

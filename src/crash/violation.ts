@@ -1,0 +1,27 @@
+// The harm that a check or a traced run has seen.
+import type {NodeId} from '../base/ids.ts'
+import type {Harm} from '../contracts/crash-search.ts'
+
+export interface Violation {
+  harm: Harm
+  /** For display only. */
+  message: string
+  /** The additional workload that saw it, and the kinds of its anomalies. Absent: it concerns the whole program. */
+  workload?: string
+  anomalies?: string[]
+  nodes?: NodeId[]
+  /** Only the disks of those nodes can have caused it. */
+  isLocal?: boolean
+  /** The ids of the acknowledged writes that are gone. */
+  lost?: string[]
+  /** The lines of the program's output that explain it. */
+  output?: string[]
+}
+
+export interface Failed {
+  result: 'fail'
+  /** At least one, and at most one for each workload. */
+  violations: Violation[]
+  /** The files for a finding's folder, by name: the program's output and the client's calls. */
+  evidence(): Record<string, string>
+}

@@ -1,0 +1,23 @@
+// Subsets of the replicas lose power together, and each replica in turn gets the chance to lead first, as in PACE.
+import type {NodeId} from '../../../base/ids.ts'
+import type {TracedEvent} from '../../../crash/trace/event.ts'
+import {monotonicMs} from '../../../io/node/file-trace/records.ts'
+import {writeToSlowDisk} from '../scenario.ts'
+import type {Session} from '../session.ts'
+import {Missed, RaftGroup} from './raft-group.ts'
+
+/** On slow disks the replicas differ in what they have written and synced. The plan derives the crashes. */
+export async function prepareCorrelatedCrashes(session: Session, event: TracedEvent): Promise<string> {
+  const {leader, followers} = await new RaftGroup(session).roles()
+  const fromMs = monotonicMs()
+  await writeToSlowDisk(session)
+  event.correlated = {replicas: [leader, ...followers], fromMs}
+  return 'each replica was the first leader after a crash'
+}
+
+/** Starts a bare majority, in which the first node's election timer runs ahead. Returns the leader that it elects. */
+export async function electAmong(session: Session, majority: readonly NodeId[]): Promise<NodeId | undefined> {
+  await session.start(majority.slice(0, 1))
+  await session.start(majority.slice(1))
+  return new RaftGroup(session).leader().catch(error => (error instanceof Missed ? undefined : Promise.reject(error)))
+}

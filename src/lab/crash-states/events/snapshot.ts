@@ -1,0 +1,67 @@
+// A follower is away until its peers have compacted their logs, and then receives a snapshot.
+import {formatCount} from '../../../base/units.ts'
+import {firstWritesSoFar} from '../../../crash/trace/acknowledgements.ts'
+import type {TracedEvent} from '../../../crash/trace/event.ts'
+import {shownPath} from '../../../crash/trace/sites.ts'
+import {snapshotWrite} from '../../../crash/trace/snapshot.ts'
+import {monotonicMs} from '../../../io/node/file-trace/records.ts'
+import {given} from '../../../io/node/given-time.ts'
+import type {Session} from '../session.ts'
+import {Missed, RaftGroup} from './raft-group.ts'
+
+/**
+ * Only the follower's return shows whether its peers still had the entries, so each absence is longer than the last.
+ * Many programs compact when they restart. hashicorp/raft keeps 10,240 entries behind a snapshot by default.
+ */
+const ABSENCES = [
+  {writes: 500, restartsPeers: false},
+  {writes: 1_500, restartsPeers: true},
+  {writes: 12_000, restartsPeers: false},
+]
+const ABSENCE_MS_MAX = 20_000
+const BATCH = {writes: 250, writers: 8}
+
+export async function installSnapshot(session: Session, event: TracedEvent): Promise<string> {
+  const [group, {timeline}] = [new RaftGroup(session), session]
+  let longest = 0
+  // The log of a partition may be its data, which no number of writes compacts.
+  const absences = session.cluster.lab.has('partition-leaders') ? ABSENCES.slice(0, -1) : ABSENCES
+  for (const {writes, restartsPeers} of absences) {
+    const {
+      leader,
+      followers: [node, ...others],
+    } = await group.roles()
+    await group.awaitCatchUp(node)
+    session.phase('the absence of a follower')
+    const start = await group.stop([node])
+    const leftAtMs = monotonicMs()
+    let missed = 0
+    for (const untilMs = given.now() + ABSENCE_MS_MAX; missed < writes && given.now() < untilMs; missed += BATCH.writes)
+      await group.write(BATCH.writes, {writers: BATCH.writers})
+    longest = Math.max(longest, missed)
+    if (restartsPeers) {
+      const startPeers = await group.stop([leader, ...others])
+      await startPeers()
+      await session.write(1)
+    }
+    session.phase('the return of a follower')
+    const fromMs = monotonicMs()
+    event.operations = {node, fromMs, nearMs: fromMs}
+    await start()
+    await group.awaitCatchUp(node)
+    // A node may report that it has caught up while it still fetches the snapshot's data.
+    await session.settle(500, 3_000)
+    await session.write(3)
+    await session.settle(200, 2_000)
+    const write = snapshotWrite(timeline, node, {fromMs: leftAtMs, toMs: fromMs})
+    if (write) {
+      event.operations.nearMs = write.operation.endedMs
+      return `n${node} missed ${formatCount(missed)} writes, and received them in ${shownPath(write.operation.path)} instead of its log`
+    }
+    if (restartsPeers && firstWritesSoFar(timeline, node).size === 0)
+      throw new Missed('records are not stored verbatim, so the trace cannot tell a snapshot from entries')
+  }
+  throw new Missed(
+    `a follower that had missed ${formatCount(longest)} writes was not seen to get a snapshot; the engine needs maintenanceSettings that compact its log sooner`,
+  )
+}

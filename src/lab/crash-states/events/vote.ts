@@ -1,0 +1,67 @@
+// A vote is granted, and no entry follows for a while: the fsync of an entry would also make the vote durable.
+import type {NodeId} from '../../../base/ids.ts'
+import type {TracedEvent} from '../../../crash/trace/event.ts'
+import {monotonicMs} from '../../../io/node/file-trace/records.ts'
+import {given} from '../../../io/node/given-time.ts'
+import type {Session} from '../session.ts'
+import {Missed, RaftGroup} from './raft-group.ts'
+
+/** One for each attempt. A round trip must stay below the election timeout, which is not known. */
+const LATENCIES_MS = [80, 40, 120]
+const POLL_MS = 5
+
+interface Election {
+  winner: NodeId
+  term: number
+  /** It was won between these times. */
+  afterMs: number
+  seenAtMs: number
+}
+
+/** Only a bare majority runs, so the winner has needed the vote of each of its nodes. */
+export async function grantVote(session: Session, event: TracedEvent): Promise<string> {
+  const group = new RaftGroup(session, session.cluster.lab.snapshot().group)
+  for (const latencyMs of LATENCIES_MS) {
+    const {leader, followers, tolerated} = await group.roles()
+    const majority = followers.slice(tolerated - 1)
+    session.phase('an election on slow links')
+    const restoreLinks = await group.slowLinks(majority, latencyMs)
+    const resume = await group.pause([leader, ...followers.slice(0, tolerated - 1)])
+    const election = await nextElection(group, majority, session.cluster.lab.failoverTimeoutMs)
+    let seen: string | undefined
+    if (election) {
+      const {winner, term, afterMs, seenAtMs: atMs} = election
+      const voters = majority.filter(node => node !== winner)
+      for (const node of voters) session.timeline.terms.bind({node, term, vote: winner, atMs})
+      event.moments = [...voters, winner].map(node => ({node, atMs}))
+      if (atMs - afterMs < latencyMs || (await group.stateOf(voters[0]))?.leader === 0)
+        seen = `n${winner} won term ${term} with the vote of n${voters[0]}, which had no entry of that term yet`
+    }
+    await restoreLinks()
+    await resume()
+    await group.awaitCatchUp(leader)
+    if (seen) return seen
+  }
+  throw new Missed('no election was seen before the first entry of its winner had arrived')
+}
+
+/** It ignores a term that had begun before this call, because other nodes may have voted in it. */
+async function nextElection(group: RaftGroup, nodes: NodeId[], withinMs: number): Promise<Election | undefined> {
+  const known = new Map<NodeId, {firstTerm: number; askedAtMs: number}>()
+  let election: Election | undefined
+  let hasLeader = false
+  const poll = async (node: NodeId): Promise<boolean> => {
+    const [askedAtMs, last] = [monotonicMs(), known.get(node)]
+    const state = await group.stateOf(node)
+    if (!state) return hasLeader
+    known.set(node, {firstTerm: last?.firstTerm ?? state.term, askedAtMs})
+    if (state.role === 'leader' && last && state.term > last.firstTerm)
+      election ??= {winner: node, term: state.term, afterMs: last.askedAtMs, seenAtMs: monotonicMs()}
+    hasLeader ||= state.role === 'leader'
+    return hasLeader
+  }
+  // A query may share the response to one that was sent before this call.
+  await Promise.all(nodes.map(node => group.stateOf(node)))
+  await Promise.all(nodes.map(node => given.until(() => poll(node), {withinMs, everyMs: POLL_MS})))
+  return election
+}
