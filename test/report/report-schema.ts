@@ -46,6 +46,17 @@ const coverage = z.strictObject({
   states: count,
   screened: count.optional(),
   untraced: z.array(z.string()).optional(),
+  events: z
+    .array(
+      z.strictObject({
+        name: z.string(),
+        isReached: z.boolean(),
+        detail: z.string(),
+        states: z.int().min(0),
+        isCutShort: z.literal(true).optional(),
+      }),
+    )
+    .optional(),
   sites: z.array(
     z.strictObject({
       call: z.string(),
