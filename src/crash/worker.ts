@@ -227,11 +227,12 @@ export class Worker {
 
   /** A diagnosis waits until the sites are covered, and then takes at most half of the time. */
   #isDue(suspect: Suspect): boolean {
-    const {findings, budget, isCovered, endsAtFirstBug} = this.#search
+    const {findings, budget, options, isCovered, endsAtFirstBug} = this.#search
     const suspects = [...findings.suspects]
     const newSymptoms = new Set(suspects.filter(one => !findings.hasSymptomOf(one)).map(symptomOf)).size
     // Screening the remaining sites takes less time than one diagnosis.
-    if (!endsAtFirstBug && this.#screen?.covers && !isCovered && budget.elapsedMs < budget.limitMs / 2) return false
+    const mayWait = options.forMs === undefined || budget.elapsedMs < budget.limitMs / 2
+    if (!endsAtFirstBug && this.#screen?.covers && !isCovered && mayWait) return false
     if (endsAtFirstBug || (!findings.hasSymptomOf(suspect) && budget.isNeededFor(newSymptoms))) return true
     const hidesOthers = suspects.filter(one => symptomOf(one) === symptomOf(suspect)).length >= ALIKE_MAX
     return (isCovered || hidesOthers) && 2 * this.#diagnosisMs <= budget.elapsedMs

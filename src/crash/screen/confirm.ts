@@ -5,7 +5,7 @@ import {fileSystemsAllowing} from '../model/crash-state.ts'
 import {nameOfSite} from '../model/power-loss.ts'
 import {killsAt} from '../plan/injections.ts'
 import {occurrencesOf} from '../plan/regression.ts'
-import type {Crash, Series} from '../plan/task.ts'
+import {type Crash, type Series, stateOf} from '../plan/task.ts'
 import {powerLossAt} from '../plan/tasks.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Outcome, Subject} from '../subject.ts'
@@ -32,7 +32,7 @@ export async function confirmDamage(
 ): Promise<Outcome['result'] | undefined> {
   const {subject, search, full} = cluster
   const {state, violation, repeats} = damage
-  for (const one of [{kill: state}, crash]) {
+  for (const one of [...sameLossOnAllNodes(damage, crash, series), {kill: state}, crash]) {
     const result = await full.try(one, series)
     if (result === 'fail' || result === 'unknown') return result
   }
@@ -56,6 +56,12 @@ export async function confirmDamage(
   }
   search.findings.addRepaired({...damage, subject, scope: {skipped: []}, fileSystems: fileSystemsAllowing(state)})
   return 'pass'
+}
+
+/** Whether one damaged replica does harm depends on the election, so this state is the easier one to diagnose. */
+function sameLossOnAllNodes({lost}: Diagnosis, crash: Crash, series: Series): Crash[] {
+  const state = lost && crash.onAllNodes && stateOf(crash, series, ({step}) => step.site !== lost.site)
+  return state ? [{kill: state}] : []
 }
 
 async function onAllNodes({full}: Cluster, state: CrashState, series: Series): Promise<void> {
