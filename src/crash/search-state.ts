@@ -3,6 +3,7 @@
 import {Budget} from './budget.ts'
 import {Coverage} from './check/coverage.ts'
 import {EventResults} from './check/event-results.ts'
+import {RequiredChecks} from './check/required.ts'
 import type {SearchRecord} from './continuation/search-record.ts'
 import type {Culprit} from './diagnosis/causes.ts'
 import type {Diagnosis} from './diagnosis/diagnose.ts'
@@ -43,6 +44,7 @@ export class SearchState {
     cell => selects(this.options.only ?? {}, cell),
     cell => this.options.record?.earlierResult(cell),
   )
+  readonly required = new RequiredChecks()
   readonly scripts: Scripts
   readonly events: EventResults
   readonly progress: {full: SharedProgress; screen: SharedProgress}
@@ -99,7 +101,7 @@ export class SearchState {
 
   /** Nothing is left that a pass needs. */
   get isCovered(): boolean {
-    return this.scripts.pending === 0 && this.coverage.missing === 0
+    return this.scripts.pending === 0 && this.coverage.missing === 0 && this.required.untried.length === 0
   }
 
   get endsAtFirstBug(): boolean {

@@ -154,13 +154,9 @@ export class CrashSearch {
     await worker.begin(timeline)
     const busyCpus = (given.ranMs - before.cpuMs) / (given.now() - before.ms)
     const {limitMs, checks} = search.budget
-    search.workers =
-      only?.finding || only?.script
-        ? 1
-        : (this.#host.jobs ??
-          (only || limitMs < 4 * this.#traceMs
-            ? 1
-            : defaultJobs(checks.averageMs, busyCpus, first.subject.alone !== undefined)))
+    const isShort = only !== undefined || limitMs < 4 * this.#traceMs
+    const fitting = isShort ? 1 : defaultJobs(checks.averageMs, busyCpus, first.subject.alone !== undefined)
+    search.workers = only?.finding || only?.script ? 1 : (this.#host.jobs ?? fitting)
     const others = Array.from({length: search.workers - 1}, async () =>
       new Worker(await this.#newSubject(), search).run(),
     )
@@ -212,7 +208,9 @@ export class CrashSearch {
     const summary = `${describeCoverage(coverageOf(search))} in ${Math.round(tookMs / 1_000)} s`
     time('crashStateMs', tookMs / counts.states)
     if (budget.coveredAfterMs !== undefined) time('allSitesMs', budget.coveredAfterMs)
-    const hasFailed = findings.all.some(finding => !findings.whyWarning(finding)) || this.#withEarlier([]).length > 0
+    const hasFailed =
+      findings.all.some(finding => !findings.whyWarning(finding)) ||
+      this.#withEarlier([]).some(({judgement}) => judgement.result === 'fail')
     if (!hasFailed || search.unknown.length > 0) judged(RECOVERS, judgeCoverage(search))
     // The line of a step that fails shows no note.
     if (hasFailed) this.notes.push(`${summary}.`)

@@ -57,6 +57,8 @@ function whyUnknown(search: SearchState, coverage: CrashCoverage): string | unde
   if (only && search.coverage.hasPassed === false)
     return isCutShort && counts.tasks === 0 ? 'there was no time for a crash' : 'no selected state could be checked'
   if (coverage.covered === 0) return `there was no time for a crash at any site; ${timeAdvice(coverage)}`
+  const [untried] = only ? [] : search.required.untried
+  if (untried !== undefined) return `there was no time for ${untried}; use a longer --for`
   const left = coverage.sites.length - coverage.covered
   if (shard || forMs !== undefined) return undefined
   if (coverage.untraced) return `there was no time to trace ${coverage.untraced.join(', ')}; ${timeAdvice(coverage)}`

@@ -1,6 +1,7 @@
 // Decides what one instance of the subject does next: trace a script, screen a state, check one in full, or diagnose.
 import {EventCheck} from './check/event-check.ts'
 import {FullCheck} from './check/full-check.ts'
+import {END_OF_MAIN} from './check/required.ts'
 import type {Suspect} from './finding/findings.ts'
 import type {Series} from './plan/task.ts'
 import {crashBeforeStop} from './plan/tasks.ts'
@@ -37,6 +38,8 @@ export class Worker {
   /** Suspects for which the time has run out. */
   readonly #abandoned = new Set<Suspect>()
   readonly #spentMs: Record<Activity, number> = {event: 0, screen: 0, crash: 0, replay: 0, trace: 0}
+  /** The first trace, until the cluster has checked a crash at its end. */
+  #unfinished: Timeline | undefined
   #diagnosisMs = 0
 
   constructor(subject: Subject, search: SearchState) {
@@ -56,13 +59,13 @@ export class Worker {
     if (timeline.event?.failed) return
     await this.#add(timeline)
     await this.#full.tryCleanRestart(timeline)
+    if (!this.#screen) return
+    this.#search.required.expect(END_OF_MAIN)
+    this.#unfinished = timeline
   }
 
   async run(): Promise<void> {
     const search = this.#search
-    const first = this.#timelines.get(MAIN_SCRIPT)
-    if (first && this.#screen && search.findings.suspects.size === 0 && search.budget.period !== 'over')
-      await this.#full.try(crashBeforeStop(first, search.options))
     while (!search.isOver) {
       // The other workers would take the CPU from a diagnosis that is about to end the search.
       if (search.endsAtFirstBug && search.diagnoses.size > 0) {
@@ -129,7 +132,7 @@ export class Worker {
 
   /** What a pass needs. */
   #requiredWork(): Work | undefined {
-    const {coverage, scripts, budget, workers} = this.#search
+    const {coverage, required, scripts, budget, workers} = this.#search
     const {queue} = this.#full
     const isMissing: Test = series => series.covers === true && coverage.isMissing(series) && !queue.isRunning(series)
     // A site is finished before the next is begun, so that a short search covers some.
@@ -137,13 +140,26 @@ export class Worker {
       coverage.missing > 0 ? [series => isMissing(series) && coverage.hasBegun(series.site), isMissing] : []
     const isUnsampled: Test = series =>
       series.covers === true && coverage.isOnlyScreened(series) && !queue.isRunning(series)
-    const needsCluster: Test = series => series.needsCluster === true && isUnsampled(series)
+    const needsCluster: Test = series => required.isUntried(series) && !queue.isRunning(series)
     const canSampleAll = (): boolean => budget.canAfford((coverage.onlyScreened * budget.checks.averageMs) / workers)
     return (
+      this.#endOfMain() ??
       (this.#screen?.covers ? this.#screenTask(missing) : undefined) ??
-      this.#fullTask(this.#screen ? [needsCluster, ...missing] : missing) ??
+      this.#fullTask([needsCluster, ...missing]) ??
       this.#trace(scripts.claim('required')) ??
       (this.#screen && this.#search.isCovered && canSampleAll() ? this.#fullTask([isUnsampled]) : undefined)
+    )
+  }
+
+  #endOfMain(): Work | undefined {
+    const [timeline, {options, required}] = [this.#unfinished, this.#search]
+    this.#unfinished = undefined
+    return (
+      timeline &&
+      (async () => {
+        await this.#full.try(crashBeforeStop(timeline, options))
+        required.markTried(END_OF_MAIN)
+      })
     )
   }
 

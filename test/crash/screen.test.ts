@@ -96,6 +96,22 @@ it('leaves an early acknowledgement to the cluster, before it passes', async () 
   expect(findings).toEqual([['acknowledged-before-write', undefined]])
 })
 
+it('checks an early acknowledgement although another state has passed at its site', async () => {
+  const subject = new ScreenedSubject(store('responds first'))
+  const {findings} = await screened(subject, {forMs: 10 * MS.cluster}, ({coverage}) => {
+    const site = {kind: 'write', call: 'write', file: 'log'} as const
+    for (const fault of ['kill', 'power-loss'] as const) coverage.add({site, fault}, 'pass')
+  })
+  expect(findings).not.toEqual([])
+})
+
+it('gives no pass before the cluster has checked a crash at the end of the main script', async () => {
+  const {result} = await screened(new ScreenedSubject(store()), {forMs: 1.5 * MS.cluster}, ({coverage}) =>
+    coverage.add({site: {kind: 'write', call: 'write', file: 'other'}, fault: 'kill'}, 'screened'),
+  )
+  expect(result).toBe('unknown')
+})
+
 describe('damage that the cluster does not show', () => {
   const correct = store()
   const rewritesLog: FakeProgram = {
@@ -128,6 +144,12 @@ describe('damage that the cluster does not show', () => {
       timeline.injected?.fault === 'all-nodes' ? failedWith({harm: 'loss'}) : pass
     const {search} = await screened(new ScreenedSubject({...rewritesLog, outcome}), {failFast: true})
     expect(search.findings.hasFailure).toBe(true)
+  })
+
+  it('is unknown if no run reaches the same crash without intact replicas', async () => {
+    const subject = Object.assign(new ScreenedSubject({...rewritesLog, outcome: () => pass}), {replay: async () => {}})
+    const {findings, result} = await screened(subject)
+    expect([findings, result]).toEqual([[], 'unknown'])
   })
 
   it('is no finding if the node only fails to start alone', async () => {

@@ -12,7 +12,7 @@ import {type Crash, type Series, stateOf, type Task} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Outcome, Scope, Subject} from '../subject.ts'
 import {siteOf} from '../trace/sites.ts'
-import {type CrashState, endOf, type Timeline} from '../trace/timeline.ts'
+import {type CrashState, endOf, type Injection, type Timeline} from '../trace/timeline.ts'
 import {Checker} from './checker.ts'
 import {Injector} from './injector.ts'
 
@@ -44,7 +44,7 @@ export class FullCheck {
       passed: series => this.queue.markPassed(series),
     })
     this.#plan = options.only?.finding ? new RegressionPlan(options.only, options) : new FullPlan(options)
-    this.queue = new TaskQueue(search.progress.full, search.coverage)
+    this.queue = new TaskQueue(search.progress.full, search.coverage, series => search.required.markTried(series))
   }
 
   /** The number of different states that were checked. */
@@ -53,7 +53,9 @@ export class FullCheck {
   }
 
   add(timeline: Timeline): void {
-    this.queue.add(this.#plan.seriesOf(timeline))
+    const series = this.#plan.seriesOf(timeline)
+    this.queue.add(series)
+    for (const one of series) this.#search.required.expect(one)
     this.#timelines++
     for (const [node, disk] of timeline.disks) {
       this.#search.coverage.addTraced(timeline.ownSteps(node))
@@ -80,6 +82,7 @@ export class FullCheck {
     // A later run must repeat a recovery to reach the second crashes that are left in it.
     else if (!search.isOver && (await this.try(action, series)) === 'pass' && this.#timelines === timelinesBefore)
       this.queue.markPassed(series)
+    if (!search.isOver) search.required.markTried(series)
     const hasWorked = 'rule' in action || this.#checker.states > statesBefore
     this.queue.finish(series, hasWorked)
     if (hasWorked) search.counts.tasks++
@@ -91,11 +94,19 @@ export class FullCheck {
 
   /** As `try`, but it records no result, and plans no second crash. */
   async #resultOf(crash: Crash, series: Series): Promise<Outcome['result'] | undefined> {
-    const {findings, skippedWorkloads} = this.#search
-    const state = stateOf(crash, series, lost => findings.spares(lost, series))
-    const skipped = findings.skippedWorkloads
-    for (const name of skipped) skippedWorkloads.add(name)
-    return state && (await this.#check(state, {skipped}, false)).result
+    const state = stateOf(crash, series, lost => this.#search.spares(lost, series))
+    return state && (await this.#check(state, this.#scopeOf(crash), false)).result
+  }
+
+  #scopeOf({writes, startsFirst}: Crash): Scope {
+    const skipped = this.#search.findings.skippedWorkloads
+    for (const name of skipped) this.#search.skippedWorkloads.add(name)
+    return {skipped, writes, startsFirst}
+  }
+
+  /** Undefined: no run has reached the operation. */
+  inject(injection: Injection, series: Series): Promise<Outcome['result'] | undefined> {
+    return this.#injector.tryAlone({injection, series})
   }
 
   /** Undefined: the crash has no state, or none that would show anything new. */
@@ -105,11 +116,10 @@ export class FullCheck {
 
   /** As `try`, with the whole outcome. */
   async outcomeOf(crash: Crash, series?: Series): Promise<Outcome | undefined> {
-    const {findings, coverage, unknown, skippedWorkloads} = this.#search
+    const {findings, coverage, unknown} = this.#search
     const state = stateOf(crash, series ?? {}, lost => this.#search.spares(lost, series ?? {}))
     if (!state) return undefined
-    const scope = {skipped: findings.skippedWorkloads, writes: crash.writes, startsFirst: crash.startsFirst}
-    for (const name of scope.skipped) skippedWorkloads.add(name)
+    const scope = this.#scopeOf(crash)
     const outcome = await this.#check(state, scope)
     const isPossible = !series?.isWarning || findings.isPossible(state)
     if (series && isPossible) coverage.add(series, outcome.result)

@@ -42,7 +42,7 @@ export class Injector {
   /** Tries a fault. With an error, it also takes those of other sites from the queue. */
   async run(first: PlannedInjection, queue: Pick<TaskQueue, 'next' | 'finish'>): Promise<void> {
     const {options, budget, counts} = this.#search
-    if (options.only?.finding) return void (await this.#failsAlone(first))
+    if (options.only?.finding) return void (await this.tryAlone(first))
     const others = this.#takeOthers(first, queue)
     let waiting = [first, ...others].sort(
       (a, b) => a.injection.step.operation.endedMs - b.injection.step.operation.endedMs,
@@ -123,49 +123,54 @@ export class Injector {
   /** Finds the fault that has made a shortened run fail. That failure never becomes a pass. */
   async #attribute(replay: Replay, suspected: readonly PlannedInjection[]): Promise<void> {
     if (replay.periods.length === 1) {
-      if (!(await this.#runFromStart(suspected[0]))) await this.#record(replay, suspected[0].series)
+      if ((await this.#runFromStart(suspected[0])) !== 'fail') await this.#record(replay, suspected[0].series)
       return
     }
     let isAttributed = false
-    for (const one of suspected) if (await this.#failsAlone(one)) isAttributed = true
+    for (const one of suspected) if ((await this.tryAlone(one)) === 'fail') isAttributed = true
     if (isAttributed || this.#search.isOver) return
     const sites = replay.periods.map(({injection}) => injection.step.site).join(', then ')
     this.#search.unknown.push(`a run with errors in ${sites} failed, and that was not reproduced with one error`)
     for (const {series} of suspected) this.#search.coverage.add(series, 'unknown')
   }
 
-  /** A bug may need the restart, or the run from the first start may miss its site. */
-  async #failsAlone(planned: PlannedInjection): Promise<boolean> {
-    if (await this.#runFromStart(planned)) return true
+  /**
+   * Tries one fault from the first start, and then from a saved state: a bug may need the restart, and either run may
+   * miss the site. Undefined: both did.
+   */
+  async tryAlone(planned: PlannedInjection): Promise<Result> {
+    const result = await this.#runFromStart(planned)
     const injection = fromSavedState(planned.injection)
-    if (!injection.from || !this.#hasTime) return false
-    return this.#record(await this.#subject.replay(injection), planned.series)
+    if (result === 'fail' || !injection.from || !this.#hasTime) return result
+    const again = await this.#record(await this.#subject.replay(injection), planned.series)
+    return again === 'fail' ? again : (result ?? again)
   }
 
-  /** Returns whether it has failed. */
-  async #runFromStart({injection, series}: PlannedInjection): Promise<boolean> {
-    return this.#hasTime && this.#record(await this.#subject.replay(injection), series)
+  async #runFromStart({injection, series}: PlannedInjection): Promise<Result> {
+    return this.#hasTime ? this.#record(await this.#subject.replay(injection), series) : undefined
   }
 
-  /** Records the results of the first fault of a run. Returns whether it has failed. */
-  async #record(replay: Replay | undefined, series: Series): Promise<boolean> {
+  /** Records the results of the first fault of a run. */
+  async #record(replay: Replay | undefined, series: Series): Promise<Result> {
     const search = this.#search
-    if (!replay || search.isOver) return false
+    if (!replay || search.isOver) return undefined
     const [{timeline, failed}, [period]] = [replay, replay.periods]
     const {injection} = period
     // The saved state is that of a kill, which may do harm without any error.
-    if (injection.from && (await this.#checks.record({kill: injection.from})) === 'fail') return true
+    if (injection.from && (await this.#checks.record({kill: injection.from})) === 'fail') return 'fail'
     if (failed) {
       search.findings.add(await investigateReplay({...replay, failed}, injection, this.#subject, search))
       search.findings.noteFailure(series)
       search.coverage.add(series, 'fail')
-      return true
+      return 'fail'
     }
     const results = new Set<Result>()
     for (const crash of crashesAfter(timeline, period, search.options))
-      if (!search.isOver && results.add(await this.#checks.record(crash, series)).has('fail')) return true
-    if (results.has('pass') && !results.has('unknown') && !search.isOver) this.#checks.passed(series)
-    return false
+      if (!search.isOver && results.add(await this.#checks.record(crash, series)).has('fail')) return 'fail'
+    if (results.has('unknown')) return 'unknown'
+    if (!results.has('pass') || search.isOver) return undefined
+    this.#checks.passed(series)
+    return 'pass'
   }
 }
 

@@ -31,10 +31,13 @@ export class SharedProgress {
 export class TaskQueue {
   readonly #shared: SharedProgress
   readonly #coverage: Coverage
+  readonly #onExhausted: ((series: Series) => void) | undefined
   readonly #entries: Array<{series: Series; family: Family}> = []
   readonly #lastKeys = new WeakMap<Series, string>()
 
-  constructor(shared: SharedProgress, coverage: Coverage) {
+  /** `onExhausted`: a series has no task left that no worker or earlier run has taken. */
+  constructor(shared: SharedProgress, coverage: Coverage, onExhausted?: (series: Series) => void) {
+    this.#onExhausted = onExhausted
     this.#shared = shared
     this.#coverage = coverage
   }
@@ -76,6 +79,7 @@ export class TaskQueue {
           return {series, task}
         }
         entries.splice(at--, 1)
+        this.#onExhausted?.(series)
       }
     return undefined
   }

@@ -2,9 +2,8 @@
 import type {FullCheck} from '../check/full-check.ts'
 import type {Diagnosis} from '../diagnosis/diagnose.ts'
 import {fileSystemsAllowing} from '../model/crash-state.ts'
-import {nameOfSite} from '../model/power-loss.ts'
 import {killsAt} from '../plan/injections.ts'
-import {occurrencesOf} from '../plan/regression.ts'
+import {neighboursOf, occurrencesOf} from '../plan/regression.ts'
 import {type Crash, type Series, stateOf} from '../plan/task.ts'
 import {powerLossAt} from '../plan/tasks.ts'
 import type {SearchState} from '../search-state.ts'
@@ -19,6 +18,9 @@ export interface Cluster {
   /** Traces a script, unless this subject has done so. */
   timelineOf(script: string): Promise<Timeline | undefined>
 }
+
+/** `missed`: the crash is possible without intact replicas, but no run has got there. */
+type Attempt = Outcome['result'] | 'missed' | 'no time' | 'not applicable'
 
 /**
  * Tries the reduced and the original state, then the same crash on all nodes, and then with one replica. A failure
@@ -44,15 +46,17 @@ export async function confirmDamage(
   if (!search.findings.isPossible(state)) return 'pass'
   // Without fsync, a program promises nothing for a power loss of all its copies.
   const isPromised = state.losses.size === 0 || search.options.powerLoss === 'all-nodes'
-  const attempts = [() => onAllNodes(cluster, state, series), () => withOneReplica(cluster, state, series)]
-  for (const attempt of isPromised ? attempts : []) {
-    if (search.isOver || !search.budget.canDiagnose) {
-      search.unknown.push(`${violation.message}, and there was no time to try that without intact replicas`)
-      return 'unknown'
-    }
-    const suspects = new Set(search.findings.suspects)
-    await attempt()
-    if ([...search.findings.suspects].some(one => one.subject === subject && !suspects.has(one))) return 'fail'
+  const attempts = isPromised ? [onAllNodes, withOneReplica] : []
+  const results = new Set<Attempt>()
+  for (const attempt of attempts) {
+    const hasTime = !search.isOver && search.budget.canDiagnose
+    if (results.add(hasTime ? await attempt(cluster, state, series) : 'no time').has('fail')) return 'fail'
+  }
+  if (results.has('unknown')) return 'unknown'
+  if (results.has('no time') || (results.has('missed') && !results.has('pass'))) {
+    const why = results.has('no time') ? 'there was no time to try that' : 'no run reached that crash'
+    search.unknown.push(`${violation.message}, and ${why} without intact replicas`)
+    return 'unknown'
   }
   search.findings.addRepaired({...damage, subject, scope: {skipped: []}, fileSystems: fileSystemsAllowing(state)})
   return 'pass'
@@ -64,25 +68,26 @@ function sameLossOnAllNodes({lost}: Diagnosis, crash: Crash, series: Series): Cr
   return state ? [{kill: state}] : []
 }
 
-async function onAllNodes({full}: Cluster, state: CrashState, series: Series): Promise<void> {
-  const {timeline, node, step} = state
-  if (step && !step.operation.isMapped)
-    await full.run({...series, fault: 'all-nodes'}, {key: '', action: killsAt(timeline, {node, step})})
+async function onAllNodes({full}: Cluster, {timeline, node, step}: CrashState, series: Series): Promise<Attempt> {
+  if (!step || step.operation.isMapped) return 'not applicable'
+  return (await full.inject(killsAt(timeline, {node, step}), {...series, fault: 'all-nodes'})) ?? 'missed'
 }
 
-async function withOneReplica({search, full, timelineOf}: Cluster, state: CrashState, series: Series): Promise<void> {
-  const {step, variant, losses} = state
+async function withOneReplica(
+  {search, full, timelineOf}: Cluster,
+  state: CrashState,
+  series: Series,
+): Promise<Attempt> {
+  const {node, step, variant, losses} = state
   const script = search.scripts.withOneReplica(state.timeline.script)
-  const timeline = script !== undefined && step && (await timelineOf(script))
-  if (!timeline) return
+  if (script === undefined || !step) return 'not applicable'
+  const timeline = await timelineOf(script)
+  if (!timeline) return 'missed'
   const all = occurrencesOf(timeline, siteOf(step.operation))
-  const next = state.timeline.disk(state.node).steps[step.index + 1]
-  const alike = all.findLast(at => {
-    const following = timeline.disk(at.node).steps[at.step.index + 1]
-    return next && following && nameOfSite(following) === nameOfSite(next)
-  })
-  const at = alike ?? all.at(-1)
-  if (!at) return
+  const [, next] = neighboursOf(state.timeline, {node, step})
+  const at = all.findLast(one => neighboursOf(timeline, one)[1] === next) ?? all.at(-1)
+  // Some files, such as a Raft log, exist only with replication.
+  if (!at) return 'not applicable'
   const crash = variant && losses.size > 0 ? powerLossAt(timeline, at, variant) : {kill: killAfter(timeline, at)}
-  await full.try(crash, {...series, timeline})
+  return (await full.try(crash, {...series, timeline})) ?? 'not applicable'
 }

@@ -8,6 +8,7 @@ import {TaskQueue} from '../plan/queue.ts'
 import {type Crash, type Series, stateOf, type Task} from '../plan/task.ts'
 import type {LocalDamage, SearchState} from '../search-state.ts'
 import type {Failure, LoneNodes, Outcome} from '../subject.ts'
+import {siteName} from '../trace/sites.ts'
 import type {Timeline} from '../trace/timeline.ts'
 import {LoneCheck} from './lone-check.ts'
 
@@ -104,7 +105,8 @@ export class Screen {
     const diagnosis = await diagnose(failure, {probe, isKnown: one => findings.isKnown(one)})
     const {culprit, lost, violation, state} = diagnosis
     const damage: LocalDamage = {lost, script: timeline.script, isWarning: !findings.isPossible(state)}
-    const cause = culprit ? keyOf(culprit) : diagnosis.repeats.failed > 0 && `${series.fault} ${series.site.file}`
+    // Without a cause, only damage of the same kind at the same site counts as the same.
+    const cause = culprit ? keyOf(culprit) : [series.fault, siteName(series.site), withoutNumbers(violation.message)]
     const key = [cause, lost?.site, violation.harm, damage.isWarning, damage.script].join('|')
     const known = localDamage.get(key)
     if (known) return known
@@ -113,4 +115,8 @@ export class Screen {
     damage.result = isReported ? 'fail' : await this.#confirm(diagnosis, crash, series)
     return damage
   }
+}
+
+function withoutNumbers(message: string): string {
+  return message.replaceAll(/\d[\d,]*/g, '')
 }
