@@ -133,16 +133,26 @@ async function killCandidate(run: Run): Promise<void> {
       .filter(c => c.group === snapshot.group && c.atMs > killed.atMs && c.node !== old.id)
       .find(c => c.role === 'candidate' || c.role === 'leader')
   const candidate = await cluster.seen(campaigns, within)
+  let hasWon = false
   if (candidate) {
     await cluster.act({do: 'kill', who: {nodes: [candidate.node]}, patienceMs: 0})
+    const won = ({changes}: ClusterState): boolean =>
+      changes.some(
+        c => c.group === candidate.group && c.node === candidate.node && c.atMs > killed.atMs && c.role === 'leader',
+      )
+    hasWon = (await cluster.seen(won, {withinMs: 0})) === true
     await cluster.node(candidate.node).disk()
     await cluster.node(candidate.node).start()
-    note(`n${candidate.node} as ${candidate.role} of term ${candidate.term}`)
   }
-  check.that('a candidate was killed and restarted', candidate ? true : undefined, {
-    expected: `a candidate or a new leader within ${within.withinMs / 1_000} s after the old leader was killed`,
-    seen: candidate ? `n${candidate.node} as ${candidate.role} in term ${candidate.term}` : 'none',
-  })
+  const title = 'a candidate was killed and restarted'
+  if (candidate && hasWon) check.missed(title, `n${candidate.node} had won term ${candidate.term}`)
+  else {
+    if (candidate) note(`n${candidate.node} as candidate of term ${candidate.term}`)
+    check.that(title, candidate ? true : undefined, {
+      expected: `a candidate within ${within.withinMs / 1_000} s after the old leader was killed`,
+      seen: candidate ? `n${candidate.node} in term ${candidate.term}` : 'none',
+    })
+  }
   await old.disk()
   await old.start()
   await expectCaughtUp(run)

@@ -70,6 +70,9 @@ async function compare(word, flags, dir) {
   row('  every site, with the trace', times.allSitesMs ? inSeconds(times.allSitesMs) : 'not reached', aims.allSites)
   row('  screened states a minute, with the trace', perMinute(screened, now.ms))
   row('  cluster states a minute, with the trace', perMinute(states, now.ms))
+  // Once the sites are covered, most of the time goes to the cluster.
+  const screenedRate = times.screenedStateMs && 60_000 / times.screenedStateMs
+  if (screenedRate) row('  screened states a minute, first trace to last site', screenedRate.toFixed(1))
   row("  peak memory of chronik's processes: RSS, PSS", memoryOf(now), '1,024 MB')
   if (now.peaks.helperRss > 0)
     row('  peak memory of the JVMs for lone nodes: RSS', `${now.peaks.helperRss.toFixed(0)} MB`)
@@ -87,6 +90,8 @@ async function compare(word, flags, dir) {
   const gains = (ms, oldMs) => [screened, states].map(count => ratio(count / ms, done.states / oldMs)).join(', ')
   row('  screened, cluster: against it, with the traces', gains(now.ms, done.ms), aims.ratio)
   row('  screened, cluster: against it, after the first traces', gains(now.ms - now.traceMs, done.ms - old.traceMs))
+  const oldRate = (60_000 * done.states) / (done.ms - old.traceMs)
+  if (screenedRate) row('  screened: against it, first trace to last site', ratio(screenedRate, oldRate), aims.ratio)
 }
 
 /** A run that finds a bug, or runs out of memory, is measured too. */

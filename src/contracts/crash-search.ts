@@ -32,6 +32,7 @@ export const RAFT_EVENTS = [
   'paused leader',
   'returning leader',
   'correlated crash',
+  'absent follower',
 ] as const
 export type RaftEvent = (typeof RAFT_EVENTS)[number]
 
@@ -96,9 +97,13 @@ export interface CrashCoverage {
   screened?: number
   /** The scripts that were not traced, so that their sites are not listed. */
   untraced?: string[]
+  /** The scripts that a pass does not need, and for which there was no time or no usable trace. */
+  skipped?: string[]
   sites: SiteCoverage[]
   /** Raft's events, which a pass does not need. Absent for a single node. */
   events?: EventCoverage[]
+  /** File operations that the engine's description or settings imply, and that no trace had. */
+  absent?: string[]
   /** The number of sites at which a kill and, where it applies, a power loss have passed or failed. */
   covered: number
   /** An estimate of the time limit that would cover every site. Absent: all are covered. */

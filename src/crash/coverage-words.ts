@@ -1,6 +1,6 @@
 // The coverage of the crash search, in words.
 import {formatCount} from '../base/units.ts'
-import type {CrashCoverage} from '../contracts/crash-search.ts'
+import type {CrashCoverage, CrashFault} from '../contracts/crash-search.ts'
 import {count, some} from '../judge/words.ts'
 import {isCovered} from './check/coverage.ts'
 import {siteName} from './trace/sites.ts'
@@ -39,6 +39,14 @@ export function briefCoverage(coverage: CrashCoverage): string {
 /** `120 crash states at 8 of 82 sites` */
 export function describeCoverage(coverage: CrashCoverage): string {
   return `${statesWords(coverage)} at ${sitesWords([coverage])}`
+}
+
+/** At how many sites a fault was tried, of those to which it applies. */
+export function sitesTriedWith({sites}: CrashCoverage, fault: CrashFault): {tried: number; of: number} {
+  const results = sites.flatMap(({faults}) => faults[fault] ?? [])
+  // A power loss that a pass does not need is listed only once it was tried.
+  const of = fault === 'power-loss' && results.length > 0 ? sites.length : results.length
+  return {tried: results.filter(result => result !== 'not tried').length, of}
 }
 
 export function timeAdvice({neededMs = 0}: CrashCoverage): string {

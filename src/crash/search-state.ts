@@ -1,7 +1,7 @@
 // What the workers of one search share.
 
 import {Budget} from './budget.ts'
-import {Coverage} from './check/coverage.ts'
+import {type Cell, Coverage} from './check/coverage.ts'
 import {EventResults} from './check/event-results.ts'
 import {RequiredChecks} from './check/required.ts'
 import type {SearchRecord} from './continuation/search-record.ts'
@@ -15,11 +15,14 @@ import {Scripts} from './plan/scripts.ts'
 import type {PlanOptions, Series} from './plan/task.ts'
 import type {EventScript, Outcome, TraceScript} from './subject.ts'
 import {areSiblings} from './trace/sites.ts'
+import type {Timeline} from './trace/timeline.ts'
 
 export interface SearchOptions extends PlanOptions, Selection {
   signal: AbortSignal
   /** The user's time limit. */
   forMs?: number
+  /** Raft's events get a part of the time from the start, and not only once the sites are covered. */
+  hasEarlyEvents?: boolean
   /** The first bug ends the search. */
   failFast?: boolean
   /** Those that follow the first trace. */
@@ -41,7 +44,7 @@ export class SearchState {
   readonly budget: Budget
   readonly findings: Findings
   readonly coverage = new Coverage(
-    cell => selects(this.options.only ?? {}, cell),
+    cell => this.#isSelected(cell),
     cell => this.options.record?.earlierResult(cell),
   )
   readonly required = new RequiredChecks()
@@ -52,6 +55,8 @@ export class SearchState {
   readonly localDamage = new Map<string, LocalDamage>()
   /** What went wrong on a lone node, and not in the cluster. */
   readonly unconfirmed: string[] = []
+  /** See `Timeline.implied`. */
+  readonly implied = new Map<string, boolean>()
   /** The suspicious patterns that were tried. */
   readonly suspicions = new Map<string, Culprit>()
   /** The diagnoses that are running, by symptom. */
@@ -62,6 +67,7 @@ export class SearchState {
   readonly counts = {
     states: 0,
     screened: 0,
+    screenedUntilCovered: undefined as number | undefined,
     /** Tasks that had a new state to check. */
     tasks: 0,
     /** States that timed out or gave no verdict once, and passed when they were repeated. */
@@ -81,7 +87,7 @@ export class SearchState {
     this.budget = new Budget(options, spentMs, now)
     this.findings = new Findings(options.fileSystem, options.only)
     this.scripts = new Scripts(options.scripts)
-    this.events = new EventResults(options.events, options.shard)
+    this.events = new EventResults(options.events, options.shard, options.forMs !== undefined)
     const full = new SharedProgress(undefined, options.record?.tasksOf('full'))
     this.progress = {full, screen: new SharedProgress(full, options.record?.tasksOf('screen'))}
   }
@@ -97,6 +103,15 @@ export class SearchState {
       if (result === 'fail' ? areSiblings(known.site, site) : known.site === site && seenIn === script) return true
     }
     return this.findings.spares(lost, series)
+  }
+
+  noteImplied({implied}: Timeline): void {
+    for (const [name, hasAppeared] of implied) this.implied.set(name, hasAppeared || this.implied.get(name) === true)
+  }
+
+  #isSelected(cell: Cell): boolean {
+    const {only, promisesLittle} = this.options
+    return only ? selects(only, cell) : !(promisesLittle && cell.fault === 'power-loss')
   }
 
   /** Nothing is left that a pass needs. */

@@ -28,6 +28,8 @@ export interface SearchHost
     Partial<Pick<SearchOptions, 'fileSystem'>> {
   /** The number of workers. Default: what fits the CPUs and the memory. */
   jobs?: number
+  /** The search is the main part of a command that ends at this time. It replaces `forMs`. */
+  endsAtWallMs?: number
   judged(title: string, judgement: Judgement): void
   note(text: string): void
   time(name: string, ms: number): void
@@ -81,13 +83,15 @@ export class CrashSearch {
     this.#first ??= this.#traceFirst(script)
     const first = await this.#first
     if (!first) return
-    const {signal, forMs, shard, failFast, emit} = this.#host
+    const {signal, endsAtWallMs, shard, failFast, emit} = this.#host
+    const forMs = endsAtWallMs === undefined ? this.#host.forMs : this.#traceMs + Math.max(0, endsAtWallMs - Date.now())
     const scripts = script === undefined ? first.subject.scripts : []
     const fileSystem = only?.finding?.fileSystem ?? this.#host.fileSystem ?? DEFAULT_FILE_SYSTEM
     const options = {
       ...first.subject.promise,
       signal,
       forMs,
+      hasEarlyEvents: endsAtWallMs !== undefined,
       shard,
       failFast,
       only,
@@ -208,6 +212,8 @@ export class CrashSearch {
     const summary = `${describeCoverage(coverageOf(search))} in ${Math.round(tookMs / 1_000)} s`
     time('crashStateMs', tookMs / counts.states)
     if (budget.coveredAfterMs !== undefined) time('allSitesMs', budget.coveredAfterMs)
+    if (budget.coveredAfterMs !== undefined && counts.screenedUntilCovered)
+      time('screenedStateMs', (budget.coveredAfterMs - this.#traceMs) / counts.screenedUntilCovered)
     const hasFailed =
       findings.all.some(finding => !findings.whyWarning(finding)) ||
       this.#withEarlier([]).some(({judgement}) => judgement.result === 'fail')

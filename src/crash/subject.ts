@@ -34,12 +34,16 @@ export interface Subject {
 export interface LoneNodes {
   /** Starts one node on a disk of this timeline, without its peers, and reads it. */
   recover(node: NodeId, disk: Image, timeline: Timeline): Promise<LoneRecovery>
+  /** Default: it can start the nodes of every timeline. */
+  accepts?(timeline: Timeline): boolean
 }
 
 /** A run that is traced separately, such as one workload. */
 export interface TraceScript {
   name: string
-  /** It repeats that script without replication. A pass does not need it. */
+  /** A pass does not need it. */
+  isOptional?: boolean
+  /** It repeats that script without replication, and is optional. */
   oneReplicaOf?: string
 }
 
@@ -52,6 +56,8 @@ export interface EventScript {
 export interface Durability {
   /** Absent: the program promises nothing after a power loss. `one-node`: it acknowledges before its fsync. */
   powerLoss?: 'one-node' | 'all-nodes'
+  /** It does not fsync its metadata either, so a pass needs no power loss. */
+  promisesLittle?: boolean
   replicas: number
 }
 

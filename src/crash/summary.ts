@@ -3,7 +3,8 @@ import {CRASH_FAULTS, type CrashCoverage} from '../contracts/crash-search.ts'
 import {type Judgement, pass, unknown} from '../judge/verdict.ts'
 import {count, some} from '../judge/words.ts'
 import {isCovered} from './check/coverage.ts'
-import {describeCoverage, describeEvents, gapsOf, timeAdvice} from './coverage-words.ts'
+import {isOnlyScreenedSite} from './check/site-results.ts'
+import {describeCoverage, describeEvents, gapsOf, sitesTriedWith, timeAdvice} from './coverage-words.ts'
 import {describeCause} from './diagnosis/causes.ts'
 import {describeState} from './finding/describe.ts'
 import type {SearchState} from './search-state.ts'
@@ -13,12 +14,15 @@ const NOTES_MAX = 5
 /** A kill between an operation and its record makes one trace inexact, but hardly so many in a row. */
 const INEXACT_RECOVERIES_MAX = 5
 
-export function coverageOf({coverage, counts, budget, options, workers, scripts, events}: SearchState): CrashCoverage {
+export function coverageOf(search: SearchState): CrashCoverage {
+  const {coverage, counts, budget, options, workers, scripts, events, implied} = search
   const [{sites}, {traces, screens, checks}, {untraced}] = [coverage, budget, scripts]
   const covered = sites.filter(isCovered).length
   const stateMs = (coverage.onlyScreened > 0 ? screens : checks).averageMs
   const leftMs = coverage.missing * stateMs + scripts.pending * (traces.averageMs + checks.averageMs)
   const isPartial = (covered < sites.length && coverage.missing > 0) || scripts.pending > 0
+  const skipped = [...scripts.skipped, ...scripts.failed.keys()].filter(name => !untraced.includes(name))
+  const absent = options.only ? [] : [...implied].flatMap(([name, hasAppeared]) => (hasAppeared ? [] : name))
   return {
     states: counts.states,
     screened: counts.screened || undefined,
@@ -26,6 +30,8 @@ export function coverageOf({coverage, counts, budget, options, workers, scripts,
     events: events.all,
     covered,
     untraced: untraced.length > 0 ? untraced : undefined,
+    skipped: skipped.length > 0 && !options.only ? skipped : undefined,
+    absent: absent.length > 0 ? absent : undefined,
     neededMs: isPartial ? Math.round(budget.elapsedMs + leftMs / workers) : undefined,
     shard: options.shard,
     leftToOthers: options.shard && coverage.unplanned,
@@ -77,6 +83,7 @@ export function notesOf(search: SearchState): string[] {
   const harmless = [...suspicions.values()].filter(
     one => !blamed.has(one.file) && !failed.has(siteName(siteOf(one.step.operation))),
   )
+  const screenedOnly = coverage.sites.filter(isOnlyScreenedSite).length
   const undiagnosed = [...findings.suspects].filter(({violation}) => !all.some(one => one.violation === violation))
   return [
     harmless.length > 0 &&
@@ -89,7 +96,9 @@ export function notesOf(search: SearchState): string[] {
       search.options.replicas > 1 &&
       search.coverage.onlyScreened === 0 &&
       'Each site needed the whole cluster, because no lone node showed its records; see docs/crash-points.md.',
+    screenedOnly > 0 && `${count(screenedOnly, 'site')} passed on a lone node, and had no check of the cluster.`,
     ...describeEvents(coverage),
+    coverage.absent !== undefined && `No trace had ${coverage.absent.join('; ')}.`,
     isCutShort && `Sites tried with each fault: ${describeFaults(coverage)}. A longer --for reaches further contexts.`,
     undiagnosed.length > 0 &&
       `${count(undiagnosed.length, 'more state')} failed like a finding, with no time left for a diagnosis. The first: ${describeState(undiagnosed[0].state)}.`,
@@ -100,10 +109,9 @@ export function notesOf(search: SearchState): string[] {
 }
 
 /** `kill 9 of 9, error 2 of 12` */
-function describeFaults({sites}: CrashCoverage): string {
+function describeFaults(coverage: CrashCoverage): string {
   return CRASH_FAULTS.flatMap(fault => {
-    const results = sites.flatMap(({faults}) => faults[fault] ?? [])
-    const tried = results.filter(result => result !== 'not tried')
-    return results.length === 0 ? [] : `${fault} ${tried.length} of ${results.length}`
+    const {tried, of} = sitesTriedWith(coverage, fault)
+    return of === 0 ? [] : `${fault} ${tried} of ${of}`
   }).join(', ')
 }

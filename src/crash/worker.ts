@@ -17,7 +17,9 @@ const WARNINGS_MAX = 3
 /** The size of a regression test, unless the user gives it a time. */
 const REGRESSION_TASKS = {firstCrash: 12, secondCrash: 24}
 /** How the time is divided once the sites are covered. */
-const SHARES = {event: 9, screen: 2, crash: 1, replay: 1, trace: 0.5}
+const SHARES = {event: 9, trace: 2, screen: 2, crash: 1, replay: 1, repeat: 2}
+/** With `hasEarlyEvents`: their part of the workers and of the time until then. */
+const EARLY_EVENT_SHARE = 0.4
 /** A trace that a pass does not need is begun only if this multiple of its time is left. */
 const TRACE_PAYBACK = 3
 
@@ -37,7 +39,7 @@ export class Worker {
   readonly #unrestarted: Timeline[] = []
   /** Suspects for which the time has run out. */
   readonly #abandoned = new Set<Suspect>()
-  readonly #spentMs: Record<Activity, number> = {event: 0, screen: 0, crash: 0, replay: 0, trace: 0}
+  readonly #spentMs: Record<Activity, number> = {event: 0, trace: 0, screen: 0, crash: 0, replay: 0, repeat: 0}
   /** The first trace, until the cluster has checked a crash at its end. */
   #unfinished: Timeline | undefined
   #diagnosisMs = 0
@@ -83,6 +85,7 @@ export class Worker {
 
   async #add(timeline: Timeline): Promise<void> {
     this.#timelines.set(timeline.script, timeline)
+    this.#search.noteImplied(timeline)
     this.#full.add(timeline)
     await this.#screen?.add(timeline)
   }
@@ -116,7 +119,10 @@ export class Worker {
     const expected = options.forMs === undefined ? options.only?.finding : undefined
     if (expected && counts.tasks >= REGRESSION_TASKS[expected.after?.fault ? 'secondCrash' : 'firstCrash'])
       return undefined
-    if (this.#search.isCovered) budget.sitesAreCovered()
+    if (this.#search.isCovered) {
+      budget.sitesAreCovered()
+      counts.screenedUntilCovered ??= counts.screened
+    }
     const isSetAside = findings.setAside()
     const mayWarn = findings.warnings < WARNINGS_MAX && !options.only?.finding
     const usual: Test = series => !series.isWarning && !isSetAside(series)
@@ -124,10 +130,26 @@ export class Worker {
     const period = expected && budget.period !== 'over' ? 'any' : budget.period
     const further = {any: [usual, warning], warnings: [warning, usual], required: undefined, over: undefined}[period]
     const work =
-      (period === 'over' ? undefined : this.#requiredWork()) ??
+      (period === 'over' ? undefined : (this.#earlyEvent() ?? this.#requiredWork())) ??
       (further ? this.#furtherWork(further) : this.#lateEvent())
     if (!work) this.#search.isCutShort ||= this.#full.queue.series.some(usual)
     return work
+  }
+
+  #earlyEvent(): Work | undefined {
+    const {options, events, budget, workers, isCovered} = this.#search
+    const {early} = events
+    const hasItsShare =
+      early.workers >= EARLY_EVENT_SHARE * workers || early.spentMs > EARLY_EVENT_SHARE * workers * budget.elapsedMs
+    const isDue = options.hasEarlyEvents && !isCovered && !hasItsShare && !this.#unfinished
+    const work = isDue ? this.#events.next(budget.leftMs > budget.traces.averageMs) : undefined
+    if (!work) return undefined
+    early.workers++
+    return async () => {
+      const beganMs = budget.elapsedMs
+      await work().finally(() => early.workers--)
+      early.spentMs += budget.elapsedMs - beganMs
+    }
   }
 
   /** What a pass needs. */
@@ -183,9 +205,11 @@ export class Worker {
       // Ranks put them behind a kill at every site, which a cluster may never finish.
       replay: () => this.#screen && this.#fullTask(replays),
       trace: () =>
-        mayTrace && !events.hasUnclaimed ? this.#trace(scripts.claim('one replica') ?? MAIN_SCRIPT) : undefined,
+        mayTrace && !events.hasUnclaimed ? this.#trace(scripts.claim('optional') ?? MAIN_SCRIPT) : undefined,
+      repeat: () => this.#events.nextRepeat(mayTrace),
     }
-    const usedShare = (activity: Activity): number => this.#spentMs[activity] / SHARES[activity]
+    const usedShare = (activity: Activity): number =>
+      activity === 'event' && this.#events.isDue ? -1 : this.#spentMs[activity] / SHARES[activity]
     for (const activity of (Object.keys(SHARES) as Activity[]).sort((a, b) => usedShare(a) - usedShare(b))) {
       const work = choices[activity]()
       if (work) return () => this.#spend(activity, work)

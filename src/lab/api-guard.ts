@@ -62,8 +62,8 @@ export class ApiGuard {
       throw refused('check', `unknown check ${shown(ids[wrong])}; available: ${Object.keys(CHECK_IDS).join(' ')}`)
     }
     const checks = this.#guarded(check, 'check', 'check')
-    const {equal, that, history, notApplicable, replicas, workloads} = checks
-    const guardedCheck = Object.assign(byIds, {equal, that, history, notApplicable, replicas, workloads})
+    const {equal, that, history, notApplicable, missed, replicas, workloads} = checks
+    const guardedCheck = Object.assign(byIds, {equal, that, history, notApplicable, missed, replicas, workloads})
     return this.#guarded({...this.#methodsOf(context), check: guardedCheck as unknown as Check}, 'context', '')
   }
 

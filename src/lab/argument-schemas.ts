@@ -374,6 +374,7 @@ export const RULES = {
     replicas: {},
     workloads: {},
     notApplicable: {title: text, because: text},
+    missed: {title: text, because: text},
     history: {
       title: text,
       h: z.custom(

@@ -476,6 +476,10 @@ export class LabRun implements LabContext {
       replicas: () => this.#compareReplicas(),
       workloads: () => this.#judgeWorkloads(),
       notApplicable: (title: string, because: string) => this.#add({...this.#own(title), ...notApplicable(because)}),
+      missed: (title: string, because: string) => {
+        this.note(`missed: ${because}`)
+        return this.#add({...this.#own(title), ...notApplicable(because), isMissed: true})
+      },
       history: (title: string, h: Parameters<Check['history']>[1]) => {
         const about = h.singleTopic ? {...this.#about(), topic: h.topic} : this.#about()
         const evidence = this.#book.since(this.#open?.mark)

@@ -51,6 +51,8 @@ export interface Report {
   /** Milliseconds by name: electionMs, writesStoodMs, rejoinMs, restartMs, upMs. */
   times: Record<string, number>
   load?: LoadReport
+  /** The kinds of fault that took effect, without those of a crash search. */
+  faults?: string[]
   /** Observations that change no verdict, such as malformed responses; one sentence each. */
   findings?: string[]
   /** Why the run ended before the lab did. */
@@ -69,6 +71,14 @@ export interface Report {
 export interface SideBySide {
   columns: string[]
   rows: string[][]
+}
+
+export interface ReachRow {
+  of: 'events' | 'faults' | 'sites' | 'steps' | 'suites'
+  isReached: boolean
+  what: string[]
+  /** Why it was not reached, or what the engine needs for that. */
+  why?: string
 }
 
 /** Of several runs of one command: `report.json` of the folder above them. */
@@ -92,6 +102,8 @@ export interface SummaryReport {
   }>
   /** Of the merged shards of one crash search, by site. */
   coverage?: CrashCoverage
+  /** Of `verify all --for`: what was reached in that time, and what was not. */
+  reach?: ReachRow[]
   /** Planned runs without a report. With any, the result is not a pass. */
   missing?: string[]
   /** Where several engines were asked for: one for each suite. */

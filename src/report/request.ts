@@ -25,6 +25,8 @@ export interface RunOptions {
   noRerun?: boolean
   /** A duration, as it was typed. */
   for?: string
+  /** Files of workloads that the crash search traces too. */
+  workload?: readonly string[]
   plant?: string
   powerLoss?: boolean
   /** The model of every power loss of the run. */

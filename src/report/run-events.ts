@@ -26,6 +26,7 @@ export type HostLine =
       say: 'end'
       times: Record<string, number>
       load?: LoadReport
+      faults?: string[]
       records?: RecordCounts
       loss?: DataLoss
       /** The settings that could be changed to prevent a loss. */

@@ -23,6 +23,8 @@ export interface ResolvedRun extends Partial<EngineChoice> {
   jobs?: number
   shard?: Shard
   continuation?: Continuation
+  /** When its crash search has to end, if that is part of `verify all --for`. */
+  endsAtWallMs?: number
   failFast?: boolean
   /** Keep the data and logs of the nodes even if the run passes. */
   keepAlways?: boolean

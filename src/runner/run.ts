@@ -282,6 +282,7 @@ export function assemble(
     times: {...events.end?.times, totalMs: o.tookMs},
     ...(events.end?.findings?.length ? {findings: events.end.findings} : {}),
     ...(events.end?.load ? {load: events.end.load} : {}),
+    ...(events.end?.faults?.length ? {faults: events.end.faults} : {}),
     ...(o.error ? {error: o.error} : {}),
     request: redactRequest(run.request).shown,
     again,

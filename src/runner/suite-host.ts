@@ -30,7 +30,8 @@ import {LAB_OPTIONS} from '../lab/argument-schemas.ts'
 import {labClients} from '../lab/clients.ts'
 import {LabCluster} from '../lab/cluster.ts'
 import {LabConformanceClient} from '../lab/conformance.ts'
-import {LabCrashStates} from '../lab/crash-states/crash-states.ts'
+import {LabCrashStates, loadTracedWorkloads} from '../lab/crash-states/crash-states.ts'
+import type {Variant} from '../lab/crash-states/routed-subject.ts'
 import {CreatedTopics} from '../lab/created-topics.ts'
 import {KillTraces} from '../lab/kill-traces.ts'
 import {LabRun, LabStopped} from '../lab/lab-run.ts'
@@ -95,6 +96,7 @@ async function onCluster(
   signal: AbortSignal,
   times: Record<string, number>,
 ): Promise<Omit<Extract<HostLine, {say: 'end'}>, 'say'>> {
+  const workloads = await loadTracedWorkloads(run.request.workload)
   const beganMs = now()
   const start = (powerLoss: boolean): ReturnType<typeof cluster> => cluster(run, lab, {powerLoss, signal})
   const [{up, powerLoss, whyNot}, codecs] = await Promise.all([
@@ -227,8 +229,8 @@ async function onCluster(
     engine: labCluster.has('internals') ? undefined : {metadataGroup: contract.metadataGroup, rules},
   })
   let tracedClusters = 0
-  const newTracedCluster = async (links: 'direct' | 'relay'): ReturnType<typeof tracedCluster> => {
-    const traced = await tracedCluster(run, lab, links, signal)
+  const newTracedCluster = async (variant?: Variant): ReturnType<typeof tracedCluster> => {
+    const traced = await tracedCluster(run, lab, variant, signal)
     if (++tracedClusters === 1) emit({say: 'settings', given: await searchSettings(traced.snapshot, inForce.given)})
     return traced
   }
@@ -238,6 +240,8 @@ async function onCluster(
     signal,
     runDir: run.runDir,
     forMs: run.request.for === undefined ? undefined : parseDuration(run.request.for),
+    endsAtWallMs: run.endsAtWallMs,
+    workloads,
     fileSystem: run.request.fileSystem,
     jobs: run.jobs,
     shard: run.shard,
@@ -393,6 +397,7 @@ async function onCluster(
     times,
     withheldMs: Math.round(given.withheldMs),
     load: load.report(),
+    faults: [...new Set(book.evidence.faults.flatMap(({what, landed}) => (landed ? what : [])))],
     records,
     loss,
     remedies: {unsafe: inForce.unsafe, fsync: lacked && sync && `${sync.brokerName ?? sync.name}=${sync.value}`},

@@ -2,6 +2,7 @@
 import type {NodeSettings} from '../contracts/node-config.ts'
 import {contractOf} from '../engines/index.ts'
 import type {Lab} from '../lab/api.ts'
+import type {Variant} from '../lab/crash-states/routed-subject.ts'
 import type {NewCluster} from '../lab/crash-states/traced-cluster.ts'
 import {startLimitMs} from '../supervisor/start-limit.ts'
 import {scratch, type UpRequest} from '../supervisor/up.ts'
@@ -41,7 +42,7 @@ export function scratchRequest(
 export function tracedCluster(
   run: HostedRun,
   lab: Lab,
-  links: NodeSettings['links'],
+  variant: Variant | undefined,
   signal: AbortSignal,
 ): Promise<NewCluster> {
   const {maintenanceSettings = {}, rules} = contractOf(run)
@@ -50,8 +51,10 @@ export function tracedCluster(
   const isGiven = (key: string): boolean => key === name && brokerName in (run.engineOptions?.properties ?? {})
   const defaults = Object.entries(maintenanceSettings).filter(([key]) => !isGiven(key))
   const request = scratchRequest(run, lab, true, defaults.length > 0 ? Object.fromEntries(defaults) : undefined)
+  const links = variant === 'proxies' ? 'relay' : 'direct'
+  const size = variant === 'single node' && {nodes: 1, controllers: 0}
   return scratch(
-    {...request, settings: {...TRACED_SETTINGS, links, ...request.settings}, traced: true, signal},
+    {...request, ...size, settings: {...TRACED_SETTINGS, links, ...request.settings}, traced: true, signal},
     run.who,
   )
 }

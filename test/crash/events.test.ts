@@ -76,3 +76,31 @@ it('starts a replica first more often while it has not led', async () => {
     [...crashesDuring(run, event, PLAN, new Set(leaders))].filter(one => one.startsFirst)
   expect([starts([1]).length, starts([]).length]).toEqual([3, 8])
 })
+
+/** Each run of an event takes ten checks' time, and reaches it from its `reachedFrom`th run on. */
+async function timedSearch(options: Partial<SearchOptions>, reachedFrom = 1) {
+  const coveredAtEvents: boolean[] = []
+  const subject = Object.assign(new FakeSubject(store(), 3), {
+    async trace(script?: string) {
+      const run = await new FakeSubject(store(), 3).trace()
+      if (script !== 'vote') return run
+      const isReached = coveredAtEvents.push(search.isCovered) >= reachedFrom
+      return Object.assign(run, {script, event: {...REACHED, isReached}})
+    },
+  })
+  const all = {...PLAN, events: [{name: 'vote'}], signal: new AbortController().signal, ...options}
+  const search = new SearchState(all, 0, () => 1_000 * (subject.checked.length + 10 * coveredAtEvents.length))
+  const worker = new Worker(subject, search)
+  await worker.begin(await subject.trace())
+  await worker.run()
+  return {coveredAtEvents, isReached: coverageOf(search).events?.[0].isReached}
+}
+
+it.each([true, false])('with early events: %s, runs one before the sites are covered', async hasEarlyEvents => {
+  expect((await timedSearch({forMs: 100_000, hasEarlyEvents})).coveredAtEvents[0]).toBe(!hasEarlyEvents)
+})
+
+it('repeats a missed event while it has time, but at most three times', async () => {
+  expect((await timedSearch({forMs: 250_000}, 2)).isReached).toBe(true)
+  expect((await timedSearch({forMs: 250_000}, Infinity)).coveredAtEvents).toHaveLength(3)
+})

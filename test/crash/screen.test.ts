@@ -168,6 +168,23 @@ it.each<[string, LoneRecovery]>([
   expect([cells.has('screened'), cells.has('passed')]).toEqual([false, true])
 })
 
+describe('a program that does not even fsync its metadata', () => {
+  const promise = {powerLoss: 'one-node', promisesLittle: true} as const
+
+  it('is covered by kills, and may lose data on a lone node in the power losses that follow', async () => {
+    const code: FakeProgram = {...store('log unsynced'), outcome: () => ({result: 'pass'})}
+    const {findings, result, coverage} = await screened(new ScreenedSubject(code), promise)
+    const powerLosses = coverage.sites.flatMap(({faults}) => faults['power-loss'] ?? [])
+    expect([findings, result]).toEqual([[], 'pass'])
+    expect([powerLosses.includes('screened'), powerLosses.includes('not tried')]).toEqual([true, false])
+  })
+
+  it('must still start after one', async () => {
+    const {findings} = await screened(new ScreenedSubject(store('manifest unsynced')), {...promise, failFast: true})
+    expect(findings[0]).toEqual(['renamed-before-fsync', undefined])
+  })
+})
+
 describe('further scripts', () => {
   it('are checked on the cluster at their end', async () => {
     const outcome: FakeProgram['outcome'] = ({timeline}) =>

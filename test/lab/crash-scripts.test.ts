@@ -7,12 +7,13 @@ import {crashSelector} from '../../src/lab/crash-states/selector-schema.ts'
 const unsupported = {administration: 'no', removal: 'no', retries: 'no', kv: 'no'}
 
 test.each([
-  {hasOwnClient: true, hasReplicationFactor: false, repeated: []},
-  {hasOwnClient: true, hasReplicationFactor: true, repeated: ['main', 'queue']},
-  {hasOwnClient: false, hasReplicationFactor: true, repeated: ['main']},
-])('each supported workload has a script, and $repeated also run with one replica', ({repeated, ...features}) => {
-  const scripts = scriptsOf({unsupported, ...features})
-  expect(scripts.flatMap(one => (one.oneReplicaOf ? [] : one.name))).toEqual(['membership', 'queue'])
+  {hasOwnClient: true, oneReplica: undefined, repeated: []},
+  {hasOwnClient: true, oneReplica: 'single node', repeated: ['main', 'mine', 'queue', 'varied writes']},
+  {hasOwnClient: false, oneReplica: 'topics', repeated: ['main', 'mine', 'varied writes']},
+] as const)('each workload has a script, and $repeated also run with one replica', ({repeated, ...features}) => {
+  const scripts = scriptsOf({unsupported, ...features}, ['mine'])
+  const required = scripts.filter(one => !one.oneReplicaOf && !one.isOptional)
+  expect(required.map(one => one.name)).toEqual(['mine', 'membership', 'queue'])
   expect(scripts.flatMap(one => one.oneReplicaOf ?? [])).toEqual(repeated)
 })
 

@@ -28,7 +28,12 @@ function failingWith(error: string, node: object = {state: 'up'}) {
   const clients = {open: () => ({append, read: async () => ({error})})}
   const cluster = {lab, timeouts, clients, restore: () => new ClusterTimeline(new Map())}
   const session = (isHurried: boolean) =>
-    new Session(cluster as never, undefined, {about: {} as never, signal: new AbortController().signal, isHurried})
+    new Session(cluster as never, undefined, {
+      about: {} as never,
+      workloads: [],
+      signal: new AbortController().signal,
+      isHurried,
+    })
   return {lab, session}
 }
 

@@ -46,6 +46,8 @@ const coverage = z.strictObject({
   states: count,
   screened: count.optional(),
   untraced: z.array(z.string()).optional(),
+  skipped: z.array(z.string()).optional(),
+  absent: z.array(z.string()).optional(),
   events: z
     .array(
       z.strictObject({
@@ -133,6 +135,7 @@ const check = z.strictObject({
     )
     .optional(),
   warning: z.literal(true).optional(),
+  isMissed: z.literal(true).optional(),
   source: z.literal('client history').optional(),
   again: z.string(),
 })
@@ -266,6 +269,7 @@ export const reportSchema = z.strictObject({
       readBack: count,
     })
     .optional(),
+  faults: z.array(z.string()).optional(),
   error: z
     .strictObject({code: z.string(), message: z.string(), exitCode: z.number(), next: z.string().optional()})
     .optional(),

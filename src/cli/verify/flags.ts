@@ -56,9 +56,16 @@ export const runFlags = {
     'no-rerun': Flags.boolean({summary: 'do not rerun incidents to test the advice'}),
   }),
   ...onlyFor(CRASH_POINTS, {
+    workload: Flags.string({
+      helpValue: 'FILE',
+      multiple: true,
+      multipleNonGreedy: true,
+      summary: 'also trace and check the workload that this file default-exports',
+    }),
     for: Flags.string({
       helpValue: 'DUR',
-      summary: 'time for the search, or for the lab of a finding (default: until every site is covered, at most 15m)',
+      summary:
+        'time for the search, for the lab of a finding, or for the whole of verify all (default: until every site is covered, at most 15m)',
       parse: async text => {
         flagValue('for', () => parseDuration(text))
         return text

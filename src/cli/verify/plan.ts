@@ -1,4 +1,5 @@
 // Turns the command line of `verify` into a list of runs.
+import {resolve} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import type {EngineOptions} from '../../contracts/engine.ts'
@@ -89,6 +90,7 @@ export async function planRuns(calls: readonly SuiteCall[]): Promise<PlannedRun[
   const runs: PlannedRun[] = []
   for (const call of calls) {
     const flags = flagsForSuite(call.flags, call.suite)
+    const workload = flags.workload?.map(file => resolve(file))
     const size = {nodes: flags.nodes, controllers: flags.controllers}
     const key = JSON.stringify([flags.engine, flags.binary, flags['kafka-home'], flags.config, flags.set, size])
     const choices = engines.get(key) ?? (await chosenEngines(flags))
@@ -105,7 +107,7 @@ export async function planRuns(calls: readonly SuiteCall[]): Promise<PlannedRun[
         engineOptions,
         lab: findLab(call.suite),
         only: flags.incidents === undefined ? undefined : parseIncidents(flags.incidents),
-        options: runOptionsOf({...flags, ...resolved, 'kafka-home': resolved.kafkaHome, set: flags.set}),
+        options: runOptionsOf({...flags, ...resolved, 'kafka-home': resolved.kafkaHome, set: flags.set, workload}),
       })
     }
   }

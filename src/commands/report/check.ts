@@ -1,4 +1,3 @@
-import {resolve} from 'node:path'
 import {Flags, type Interfaces} from '@oclif/core'
 import {ChronikError, EXIT, type ExitCode, messageOf, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
@@ -9,11 +8,9 @@ import {tildePath} from '../../cli/status-table.ts'
 import {painted, terminalColumns} from '../../cli/terminal.ts'
 import type {CrashCoverage} from '../../contracts/crash-search.ts'
 import {readEvidence, type StoredEvidence} from '../../evidence/stored-evidence.ts'
-import {importUserModule} from '../../io/node/user-module.ts'
 import type {DataLoss, Result} from '../../judge/verdict.ts'
 import {isViolation, outcomeOf, worstLoss, worstOfRun} from '../../judge/verdict.ts'
-import {whyInvalid} from '../../lab/api-guard.ts'
-import {OWN_WORKLOAD} from '../../lab/argument-schemas.ts'
+import {loadWorkload} from '../../lab/own-workload.ts'
 import {countsOf, exitCodeOf} from '../../report/report.ts'
 import {resultLine, WORD} from '../../report/text.ts'
 import {detailLines} from '../../report/tty.ts'
@@ -134,15 +131,6 @@ function linesOf(r: Rechecked, runPath: string, colour: boolean): string[] {
     ),
     ...(isViolation(verdict) ? verdict.lines.flatMap(line => detailLines(line, look)) : []),
   ]
-}
-
-async function loadWorkload(file: string): Promise<AnyWorkload> {
-  const exported = await importUserModule(resolve(file)).catch((error: unknown) => {
-    throw new UsageError(`Cannot load ${file}: ${oneLine(messageOf(error))}`)
-  })
-  const why = whyInvalid({'the default export': OWN_WORKLOAD}, [exported])
-  if (why !== undefined) throw new UsageError(`${file} must default-export the result of defineWorkload: ${why}.`)
-  return exported as AnyWorkload
 }
 
 function reasons(kept: readonly Rechecked[]): string {

@@ -22,6 +22,7 @@ interface OpenEvent {
   coverage: EventCoverage
   crashes: Iterator<Crash>
   firstLeaders: Set<NodeId>
+  isRepeat: boolean
 }
 
 export class EventCheck {
@@ -36,12 +37,31 @@ export class EventCheck {
     this.#full = full
   }
 
+  /** An event has been traced, and its most telling states have not been checked. */
+  get isDue(): boolean {
+    return (this.#leastChecked?.coverage.states ?? Infinity) < FIRST_STATES
+  }
+
+  get #leastChecked(): OpenEvent | undefined {
+    return [...this.#open]
+      .filter(one => !one.isRepeat)
+      .sort((a, b) => a.coverage.states - b.coverage.states)
+      .at(0)
+  }
+
   next(mayTrace: boolean): (() => Promise<unknown>) | undefined {
-    const open = [...this.#open].sort((a, b) => a.coverage.states - b.coverage.states).at(0)
-    const isDue = open !== undefined && open.coverage.states < FIRST_STATES
-    const script = mayTrace && !isDue ? this.#search.events.claim() : undefined
+    const open = this.#leastChecked
+    const script = mayTrace && !this.isDue ? this.#search.events.claim() : undefined
     if (script !== undefined) return () => this.#trace(script)
     return open && (() => this.#checkNext(open))
+  }
+
+  /** Runs a script again, or checks the next state of such a run. */
+  nextRepeat(mayTrace: boolean): (() => Promise<unknown>) | undefined {
+    const open = [...this.#open].find(one => one.isRepeat)
+    if (open) return () => this.#checkNext(open)
+    const script = mayTrace ? this.#search.events.claimAgain() : undefined
+    return script === undefined ? undefined : () => this.#trace(script, true)
   }
 
   /** For a selector that names the script of an event. Unless it names only a site, all its states are checked. */
@@ -61,19 +81,21 @@ export class EventCheck {
     if (finding && !isReached) search.unknown.push(`the event was not reached: ${timeline.event?.detail}`)
   }
 
-  async #trace(script: string): Promise<TracedEvent | undefined> {
+  async #trace(script: string, isRepeat = false): Promise<TracedEvent | undefined> {
     try {
       const timeline = await this.#subject.trace(script)
-      this.#add(timeline)
+      this.#add(timeline, isRepeat)
       return timeline.event
     } catch (error) {
       if (!(error instanceof Untraceable)) throw error
-      this.#search.events.of(script).detail = error.message
+      const {events} = this.#search
+      if (!events.of(script).isReached) events.of(script).detail = error.message
+      events.release(script)
       return undefined
     }
   }
 
-  #add(timeline: Timeline): void {
+  #add(timeline: Timeline, isRepeat = false): void {
     const [{event, script}, {events, options}] = [timeline, this.#search]
     if (!event) return
     const [coverage, firstLeaders] = [events.of(script), new Set<NodeId>()]
@@ -83,8 +105,10 @@ export class EventCheck {
       return
     }
     for (const disk of timeline.disks.values()) disk.compact()
-    const open = {event, coverage, firstLeaders, crashes: crashesDuring(timeline, event, options, firstLeaders)}
-    coverage.isCutShort = true
+    this.#search.noteImplied(timeline)
+    const crashes = crashesDuring(timeline, event, options, firstLeaders)
+    const open = {event, coverage, firstLeaders, crashes, isRepeat}
+    if (!coverage.isReached) coverage.isCutShort = true
     updateCoverage(open)
     this.#open.add(open)
   }
@@ -108,15 +132,20 @@ export class EventCheck {
     const outcome = next.done ? undefined : await this.#full.outcomeOf(next.value)
     open.coverage.states += this.#full.states - statesBefore
     if (outcome?.result === 'pass' && outcome.firstLeader) open.firstLeaders.add(outcome.firstLeader)
+    if (next.done) {
+      open.coverage.isCutShort = undefined
+      this.#search.events.release(open.coverage.name)
+    }
     updateCoverage(open)
-    if (next.done) open.coverage.isCutShort = undefined
     // The states after a failure would mostly show the same bug.
     if (next.done || outcome?.result === 'fail') this.#open.delete(open)
   }
 }
 
 function updateCoverage({event, coverage, firstLeaders}: OpenEvent): void {
+  if (coverage.isReached) return
   const left = event.correlated?.replicas.filter(node => !firstLeaders.has(node)) ?? []
   coverage.isReached = event.isReached && left.length === 0
-  coverage.detail = left.length > 0 ? `${nodeNames(left)} did not lead first after any crash` : event.detail
+  const advice = coverage.isCutShort ? '; a longer --for tries more' : ''
+  coverage.detail = left.length > 0 ? `${nodeNames(left)} did not lead first after any crash${advice}` : event.detail
 }

@@ -30,7 +30,8 @@ export class RequiredChecks {
 
 function nameOf(check: Series | typeof END_OF_MAIN): string | undefined {
   if (typeof check === 'string') return check
-  const {covers, needsCluster, fault, site} = check
+  const {covers, needsCluster, fault, site, timeline} = check
   const crash = fault === 'kill' ? 'a kill' : 'a power loss'
-  return covers && needsCluster ? `${crash} after an acknowledgement that preceded ${siteName(site)}` : undefined
+  const where = `${siteName(site)}${timeline.replicas === 1 ? ' with one replica' : ''}`
+  return covers && needsCluster ? `${crash} after an acknowledgement that preceded ${where}` : undefined
 }

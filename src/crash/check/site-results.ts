@@ -32,6 +32,10 @@ export function addShards(shards: readonly CrashCoverage[], count: number): Cras
   const untraced = [...new Set(shards.flatMap(shard => shard.untraced ?? []))]
   const indexes = Array.from({length: count}, (_, at) => at + 1)
   const missing = indexes.filter(index => !shards.some(({shard}) => shard?.index === index))
+  const inAll = (of: (shard: CrashCoverage) => string[] | undefined): string[] | undefined => {
+    const names = shards.at(0) && of(shards[0])?.filter(name => shards.every(shard => of(shard)?.includes(name)))
+    return names?.length ? names : undefined
+  }
   return {
     states: sum(shard => shard.states),
     screened: sum(shard => shard.screened) || undefined,
@@ -39,11 +43,18 @@ export function addShards(shards: readonly CrashCoverage[], count: number): Cras
     events: shards.some(shard => shard.events) ? shards.flatMap(shard => shard.events ?? []) : undefined,
     covered: sites.filter(isCovered).length,
     untraced: untraced.length > 0 ? untraced : undefined,
+    skipped: inAll(shard => shard.skipped),
+    absent: inAll(shard => shard.absent),
     neededMs: Math.max(0, ...shards.map(shard => shard.neededMs ?? 0)) || undefined,
     missingShards: missing.length > 0 ? missing : undefined,
     // The shards usually continue the same runs, which must count once.
     earlier: shards.flatMap(shard => shard.earlier ?? []).sort((a, b) => b.runs - a.runs)[0],
   }
+}
+
+/** It is covered, but the cluster has checked none of its states. */
+export function isOnlyScreenedSite(site: SiteCoverage): boolean {
+  return isCovered(site) && Object.values(site.faults).every(result => result === 'screened' || result === 'not tried')
 }
 
 export function isComplete({sites, covered, untraced, missingShards}: CrashCoverage): boolean {

@@ -14,9 +14,12 @@ export class Scripts {
 
   /** The scripts that a pass needs, and that have not been traced and checked at their end. */
   get untraced(): string[] {
-    return this.#all.flatMap(({name, oneReplicaOf}) =>
-      oneReplicaOf !== undefined || this.#traced.has(name) ? [] : name,
-    )
+    return this.#all.flatMap(script => (isOptional(script) || this.#traced.has(script.name) ? [] : script.name))
+  }
+
+  /** The optional scripts that no worker has tried. */
+  get skipped(): string[] {
+    return this.#all.flatMap(script => (isOptional(script) && !this.#claimed.has(script.name) ? script.name : []))
   }
 
   /** Those of them that may still be. */
@@ -25,10 +28,8 @@ export class Scripts {
   }
 
   /** The next script that no worker has. */
-  claim(kind: 'required' | 'one replica'): string | undefined {
-    const script = this.#all.find(
-      ({name, oneReplicaOf}) => !this.#claimed.has(name) && (oneReplicaOf === undefined) === (kind === 'required'),
-    )
+  claim(kind: 'required' | 'optional'): string | undefined {
+    const script = this.#all.find(one => !this.#claimed.has(one.name) && isOptional(one) === (kind === 'optional'))
     if (script) this.#claimed.add(script.name)
     return script?.name
   }
@@ -42,4 +43,8 @@ export class Scripts {
     this.#traced.add(script)
     this.failed.delete(script)
   }
+}
+
+function isOptional(script: TraceScript): boolean {
+  return script.isOptional === true || script.oneReplicaOf !== undefined
 }

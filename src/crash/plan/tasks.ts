@@ -40,11 +40,6 @@ export function firstModel({fileSystem}: PlanOptions): FileSystemModel {
   return fileSystem === 'posix' ? DEFAULT_FILE_SYSTEM : fileSystem
 }
 
-/** Without fsync, a program relies on its other replicas, which a script with one replica has taken away. */
-function survivesPowerLoss({replicas}: Timeline, {powerLoss}: PlanOptions): boolean {
-  return powerLoss === 'all-nodes' || (powerLoss === 'one-node' && replicas !== 1)
-}
-
 /** `contexts`: those of one site. */
 export function seriesAt(timeline: Timeline, contexts: readonly Context[], options: PlanOptions): Series[] {
   const site = siteOf(stepOf(contexts[0]).operation)
@@ -54,7 +49,7 @@ export function seriesAt(timeline: Timeline, contexts: readonly Context[], optio
   const isLog = !timeline.origin && step.site === logSiteOf(timeline, node)
   const kinds = [
     ...kills(timeline),
-    ...(survivesPowerLoss(timeline, options) ? powerLosses(timeline, options, isLog) : []),
+    ...(options.powerLoss ? powerLosses(timeline, options, isLog) : []),
     ...replays(timeline),
   ]
   return kinds.flatMap(({applies = () => true, occurrences = 1, actions, ...series}) => {

@@ -21,6 +21,8 @@ const REFERENCE_ATTEMPTS = 3
 export interface LoneCheckOptions {
   /** The program acknowledges a write only after its fsync. */
   fsyncs: boolean
+  /** A power loss may take any of its data, so after one the node only has to start. */
+  promisesLittle?: boolean
   /** The most references for the trace of one node. */
   references(): number
   /** The node has been started for a state whose disk is new. */
@@ -35,6 +37,7 @@ export class LoneCheck {
   /** By the digest of the disk, the least recently used first. */
   readonly #kept = new Map<string, Recovered>()
   readonly #digests = new WeakMap<DiskHistory, Map<number, string>>()
+  readonly #quietCuts = new WeakMap<DiskHistory, {most: number; cuts: number[]}>()
   #keptItems = 0
 
   constructor(nodes: LoneNodes, options: LoneCheckOptions) {
@@ -52,6 +55,7 @@ export class LoneCheck {
     const recovered = await this.#recover(timeline, node, digest, () => image)
     if (recovered.result === 'not applicable') return {result: 'unknown', because: `n${node} cannot start alone`}
     if (isNew) this.#options.onNewDisk()
+    if (recovered.result === 'recovered' && loss && this.#options.promisesLittle) return {result: 'pass'}
     const deviation =
       recovered.result === 'recovered'
         ? await this.#compare(state, recovered.reading)
@@ -74,7 +78,7 @@ export class LoneCheck {
     // A recovery is short, and what it starts from has passed already.
     const cuts = timeline.origin
       ? [disk.steps.length - timeline.ownSteps(node).length, disk.steps.length]
-      : quietCuts(disk, this.#options.references())
+      : this.#quietCutsOf(disk)
     const earlier = await this.#reference(state, cuts.filter(cut => cut <= intact).reverse())
     const later = await this.#reference(
       state,
@@ -82,6 +86,13 @@ export class LoneCheck {
     )
     const last = await this.#reference(state, [disk.steps.length])
     return deviationOf(reading, {earlier, later, last, acknowledged: acknowledgedBefore(state)})
+  }
+
+  #quietCutsOf(disk: DiskHistory): number[] {
+    const [most, known] = [this.#options.references(), this.#quietCuts.get(disk)]
+    const cuts = known?.most === most ? known.cuts : quietCuts(disk, most)
+    this.#quietCuts.set(disk, {most, cuts})
+    return cuts
   }
 
   async #reference(

@@ -24,6 +24,7 @@ export type Confirm = (diagnosis: Diagnosis, crash: Crash, series: Series) => Pr
 export class Screen {
   readonly queue: TaskQueue
   readonly #search: SearchState
+  readonly #nodes: LoneNodes
   readonly #confirm: Confirm
   readonly #lone: LoneCheck
   readonly #plan: FullPlan
@@ -33,11 +34,13 @@ export class Screen {
   constructor(nodes: LoneNodes, search: SearchState, confirm: Confirm) {
     const {options, budget, coverage} = search
     this.#search = search
+    this.#nodes = nodes
     this.#confirm = confirm
     this.#plan = new FullPlan(options)
     this.queue = new TaskQueue(search.progress.screen, coverage)
     this.#lone = new LoneCheck(nodes, {
       fsyncs: options.powerLoss === 'all-nodes',
+      promisesLittle: options.promisesLittle,
       references: () => REFERENCES[budget.coveredAfterMs === undefined ? 'untilCovered' : 'later'],
       onNewDisk: () => this.#disks++,
     })
@@ -49,6 +52,7 @@ export class Screen {
   }
 
   async add(timeline: Timeline): Promise<void> {
+    if (this.#nodes.accepts?.(timeline) === false) return
     this.queue.add(this.#plan.seriesOf(timeline).filter(series => !series.needsCluster))
     if (!timeline.origin) await this.#lone.readEnd(timeline)
   }

@@ -48,6 +48,8 @@ export abstract class Timeline {
   injected: Injection | undefined
   /** Present if its script is that of one of Raft's events. */
   event: TracedEvent | undefined
+  /** For each kind of operation that the program is expected to make, in words: whether this run has made one. */
+  implied: ReadonlyMap<string, boolean> = new Map()
   readonly #firstSteps: ReadonlyMap<NodeId, number>
 
   constructor(disks: ReadonlyMap<NodeId, DiskHistory>, origin?: CrashState) {

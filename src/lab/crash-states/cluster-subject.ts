@@ -14,21 +14,28 @@ import {
   Untraceable,
 } from '../../crash/subject.ts'
 import {type Injection, MAIN_SCRIPT} from '../../crash/trace/timeline.ts'
+import {contractOf, engineOf} from '../../engines/index.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import type {About} from '../../judge/evidence.ts'
 import type {ClusterState, ClusterTimeline} from './cluster-timeline.ts'
 import {whyUnreachable} from './events/index.ts'
+import {impliedSites} from './implied-sites.ts'
 import {withOneReplica} from './one-replica.ts'
 import {recover, recoveryScript} from './recovery.ts'
 import {type ClusterInjection, ClusterReplay, savedMoments} from './replay.ts'
-import {finishBackgroundWork, type Stage, stopCleanly} from './scenario.ts'
-import {type ClusterScript, EVENT_SCRIPTS, SCRIPTS, scriptsOf} from './scripts.ts'
+import {finishBackgroundWork, firstStart, type Stage, stopCleanly} from './scenario.ts'
+import {allScripts, type ClusterScript, EVENT_SCRIPTS, type Features, scriptsOf} from './scripts.ts'
 import {Session, type SessionOptions, Violated} from './session.ts'
 import type {TracedCluster} from './traced-cluster.ts'
 
 export function durabilityOf({promise, engine, replicas}: About): Durability {
   if (promise?.unsynced === undefined) return {powerLoss: 'all-nodes', replicas}
-  return {powerLoss: engine?.rules.createsBeforeFsync ? undefined : 'one-node', replicas}
+  return {powerLoss: 'one-node', promisesLittle: engine?.rules.createsBeforeFsync, replicas}
+}
+
+interface SubjectOptions extends SessionOptions {
+  /** It is the single node that runs the scripts with one replica of a larger cluster. */
+  isSingleNode?: boolean
 }
 
 export class ClusterSubject implements Subject {
@@ -36,26 +43,50 @@ export class ClusterSubject implements Subject {
   readonly program: Program
   readonly alone: LoneNodes | undefined
   scripts: readonly TraceScript[] | undefined
+  /** Known after the first trace. */
+  features: Features | undefined
+  readonly #allScripts: readonly ClusterScript[]
   readonly #cluster: TracedCluster
-  readonly #options: SessionOptions
+  readonly #options: SubjectOptions
 
-  constructor(cluster: TracedCluster, program: Program, options: SessionOptions, alone?: LoneNodes) {
+  constructor(cluster: TracedCluster, program: Program, options: SubjectOptions, alone?: LoneNodes) {
     this.alone = alone
     this.#cluster = cluster
     this.#options = options
     this.program = program
+    this.#allScripts = allScripts(this.#ownNames)
     this.promise = durabilityOf(options.about)
   }
 
   get events(): EventScript[] {
     const {lab} = this.#cluster
-    return lab.has('peers') ? RAFT_EVENTS.map(name => ({name, whyUnreachable: whyUnreachable(lab, name)})) : []
+    const hasWorkloads = this.scripts?.some(one => !one.isOptional && one.oneReplicaOf === undefined) ?? true
+    if (!lab.has('peers')) return []
+    return RAFT_EVENTS.map(name => ({name, whyUnreachable: whyUnreachable(lab, name, hasWorkloads)}))
+  }
+
+  get #ownNames(): string[] {
+    return this.#options.workloads.map(({name}) => name)
   }
 
   /** A process that ignores its stop signal is killed, perhaps between an operation and its record. */
   async trace(name = MAIN_SCRIPT): Promise<ClusterTimeline> {
     const once = (): Promise<ClusterTimeline> => this.#traceOnce(this.#requireScript(name))
     return once().catch(error => (error instanceof Untraceable ? once() : Promise.reject(error)))
+  }
+
+  /** Starts the nodes once, unless a trace has done so. */
+  async learnFeatures(): Promise<void> {
+    if (this.features) return
+    const session = this.#session(MAIN_SCRIPT, undefined, false)
+    try {
+      await firstStart(session)
+      await this.#noteFeatures()
+    } catch (error) {
+      throw error instanceof Violated ? new Untraceable(`without any crash, ${error.message}`) : error
+    } finally {
+      await session.end()
+    }
   }
 
   async check(state: ClusterState, options: CheckOptions): Promise<Outcome> {
@@ -73,8 +104,9 @@ export class ClusterSubject implements Subject {
 
   #requireScript(name: string): ClusterScript {
     const events = this.events.filter(one => one.whyUnreachable === undefined)
-    const script = [...SCRIPTS, ...EVENT_SCRIPTS].find(one => one.name === name)
-    const applies = name === MAIN_SCRIPT || [...(this.scripts ?? SCRIPTS), ...events].some(one => one.name === name)
+    const script = [...this.#allScripts, ...EVENT_SCRIPTS].find(one => one.name === name)
+    const applies =
+      name === MAIN_SCRIPT || [...(this.scripts ?? this.#allScripts), ...events].some(one => one.name === name)
     if (!script || !applies) throw new Untraceable(`this cluster has no script named ${name}`)
     return script
   }
@@ -92,11 +124,21 @@ export class ClusterSubject implements Subject {
     return [...this.#requireScript(script).stages, finishBackgroundWork, stopCleanly]
   }
 
-  async #supportedScripts(): Promise<TraceScript[]> {
+  /** Only running nodes can say what they support. */
+  async #noteFeatures(): Promise<void> {
+    this.features ??= await this.#features()
+    this.scripts ??= scriptsOf(this.features, this.#ownNames)
+  }
+
+  async #features(): Promise<Features> {
     const {lab, hasOwnClient} = this.#cluster
     const {unsupported} = await this.#cluster.workloadAccess()
-    const placesReplicas = lab.has('partition-leaders') && unsupported['create-topics'] === undefined
-    return scriptsOf({unsupported, hasOwnClient, hasReplicationFactor: placesReplicas && this.promise.replicas > 1})
+    const features = {unsupported, hasOwnClient, oneReplica: undefined}
+    if (this.#options.isSingleNode) return {...features, oneReplica: 'single node'}
+    if (this.promise.replicas === 1) return features
+    if (lab.has('partition-leaders') && !unsupported['create-topics']) return {...features, oneReplica: 'topics'}
+    const {minNodes = 1} = contractOf(lab.snapshot())
+    return minNodes === 1 ? {...features, oneReplica: 'single node'} : features
   }
 
   async #traceOnce({name}: ClusterScript): Promise<ClusterTimeline> {
@@ -108,8 +150,7 @@ export class ClusterSubject implements Subject {
         if (stage === stopCleanly) why = cluster.whyUntracked()
         session.timeline.stagesFromMs.push(monotonicMs())
         await stage(session)
-        // Only running nodes can say what they support.
-        this.scripts ??= await this.#supportedScripts()
+        await this.#noteFeatures()
         this.#requireScript(name)
       }
     } catch (error) {
@@ -131,6 +172,8 @@ export class ClusterSubject implements Subject {
       why ??= 'the nodes changed no file in their directories'
     if (why !== undefined) throw new Untraceable(why)
     session.timeline.savedAtMs = savedMoments(session.timeline)
+    const dirs = cluster.nodes.map(node => node.dataDir)
+    session.timeline.implied = impliedSites(await engineOf(cluster.lab.snapshot()), session.timeline, dirs)
     return session.timeline
   }
 }

@@ -31,6 +31,8 @@ export class ClusterTimeline extends Timeline {
   topicCreatedAtMs = Infinity
   /** How many records the main script wrote until no site was new. */
   mainWrites = 0
+  /** How many rounds of varied writes it has had. */
+  rounds = 0
   /** When each stage of its script began. */
   readonly stagesFromMs: number[] = []
 

@@ -1,28 +1,43 @@
 // `crashStates` of the lab API: the crash search, with temporary clusters as its subjects.
 
-import {ChronikError, EXIT} from '../../base/errors.ts'
+import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import type {Continuation} from '../../contracts/crash-search.ts'
-import type {NodeSettings} from '../../contracts/node-config.ts'
 import {DEFAULT_FILE_SYSTEM} from '../../contracts/power-loss.ts'
 import {earlierProgress} from '../../crash/continuation/earlier-runs.ts'
 import {SearchRecord} from '../../crash/continuation/search-record.ts'
 import {CrashSearch, type SearchHost} from '../../crash/search.ts'
 import {KNOWN_FINDINGS} from '../../engines/known-findings.ts'
 import type {About} from '../../judge/evidence.ts'
+import type {AnyWorkload} from '../../workload/calls/definition.ts'
+import {loadWorkload} from '../own-workload.ts'
 import type {CrashSelector, CrashStates} from './api.ts'
 import {ClusterSubject, durabilityOf} from './cluster-subject.ts'
 import {identityOf} from './identity.ts'
 import {type ClosableLoneNodes, loneNodesOf} from './lone/index.ts'
+import {onSingleNode} from './one-replica.ts'
 import {programOf} from './program.ts'
-import {RoutedSubject} from './routed-subject.ts'
+import {RoutedSubject, type Variant} from './routed-subject.ts'
+import {allScripts, EVENT_SCRIPTS} from './scripts.ts'
 import {type NewCluster, TracedCluster} from './traced-cluster.ts'
 
 export interface CrashStatesContext extends Omit<SearchHost, 'known'> {
   /** Absent on an existing cluster. */
-  newCluster?(links: NodeSettings['links']): Promise<NewCluster>
+  newCluster?(variant?: Variant): Promise<NewCluster>
+  /** The user's own, with the files that define them. */
+  workloads: ReadonlyArray<{file: string; definition: AnyWorkload}>
   about(): About
   /** Present if the search stores its progress for later runs. */
   recorded?: {continuation?: Continuation; promise?: string}
+}
+
+/** A workload gives its name to a script, so it must differ from all others. */
+export async function loadTracedWorkloads(files: readonly string[] = []): Promise<CrashStatesContext['workloads']> {
+  const workloads = await Promise.all(files.map(async file => ({file, definition: await loadWorkload(file)})))
+  const names = [...allScripts(workloads.map(({definition}) => definition.name)), ...EVENT_SCRIPTS].map(one => one.name)
+  const taken = names.find((name, at) => names.indexOf(name) < at)
+  if (taken !== undefined)
+    throw new UsageError(`Rename the workload ${taken}: the search has another script of that name.`)
+  return workloads
 }
 
 export class LabCrashStates implements CrashStates {
@@ -50,12 +65,12 @@ export class LabCrashStates implements CrashStates {
     const recoveryMs = Math.min(...[...this.#clusters].map(cluster => cluster.fastestRecoveryMs))
     if (recoveryMs < Infinity) this.#context.time('recoveryMs', recoveryMs)
     const about = this.#context.about()
-    const [{powerLoss}, setting] = [durabilityOf(about), about.promise?.unsynced?.setting]
+    const [{powerLoss, promisesLittle}, setting] = [durabilityOf(about), about.promise?.unsynced?.setting]
     if (only || powerLoss === 'all-nodes') return
     this.#search.notes.push(
-      powerLoss
-        ? `Without ${setting}, one node at a time lost power, and could lose the records that it had not fsynced.`
-        : `No power loss was tried: without ${setting}, the engine may lose any data in one.`,
+      promisesLittle
+        ? `Without ${setting}, a node may lose any data in a power loss. One at a time lost power, as time allowed.`
+        : `Without ${setting}, one node at a time lost power, and could lose the records that it had not fsynced.`,
     )
   }
 
@@ -69,23 +84,33 @@ export class LabCrashStates implements CrashStates {
     const {recorded, runDir, fileSystem = DEFAULT_FILE_SYSTEM} = this.#context
     if (!recorded) return undefined
     const flags = {'--file-system': fileSystem, '--promise': recorded.promise}
-    const {progress, note} = earlierProgress(await identityOf(cluster.lab.snapshot(), flags), recorded.continuation)
+    const files = this.#context.workloads.map(({file}) => file)
+    const identity = await identityOf(cluster.lab.snapshot(), flags, files)
+    const {progress, note} = earlierProgress(identity, recorded.continuation)
     if (note) this.#search.notes.push(note)
     return new SearchRecord(progress, runDir)
   }
 
   async #newSubject(): Promise<RoutedSubject> {
-    return new RoutedSubject(await this.#newClusterSubject('direct'), () => this.#newClusterSubject('relay'))
+    return new RoutedSubject(await this.#newClusterSubject(), variant => this.#newClusterSubject(variant))
   }
 
-  async #newClusterSubject(links: NodeSettings['links']): Promise<ClusterSubject> {
+  async #newClusterSubject(variant?: Variant): Promise<ClusterSubject> {
     const {newCluster, signal, about} = this.#context
     if (!newCluster) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'crashStates needs a temporary cluster: omit -c')
-    const cluster = await TracedCluster.of(await newCluster(links), signal)
+    const cluster = await TracedCluster.of(await newCluster(variant), signal)
     this.#clusters.add(cluster)
     this.#search.record ??= await this.#openRecord(cluster)
-    const alone = links === 'direct' ? await loneNodesOf(cluster, signal) : undefined
+    const alone = variant === undefined ? await loneNodesOf(cluster, signal) : undefined
     this.#loneNodes.add(alone)
-    return new ClusterSubject(cluster, await programOf(cluster.lab.snapshot()), {about: about(), signal}, alone)
+    const isSingleNode = variant === 'single node'
+    const workloads = this.#context.workloads.map(({definition}) => definition)
+    const options = {
+      about: isSingleNode ? onSingleNode(about(), cluster.lab) : about(),
+      signal,
+      workloads,
+      isSingleNode,
+    }
+    return new ClusterSubject(cluster, await programOf(cluster.lab.snapshot()), options, alone)
   }
 }

@@ -11,7 +11,11 @@ import {readSpec} from '../../supervisor/files/spec.ts'
 import {digestsOf, filesOfCommand, withDependencies} from './program-files.ts'
 
 /** The nodes must be down. `flags`: those of the run that change what a crash may lose. */
-export async function identityOf(snapshot: ClusterSnapshot, flags: Partial<Identity>): Promise<Identity> {
+export async function identityOf(
+  snapshot: ClusterSnapshot,
+  flags: Partial<Identity>,
+  workloadFiles: readonly string[] = [],
+): Promise<Identity> {
   const {dir} = snapshot
   const spec = readSpec(dir)
   invariant(spec !== undefined, 'a temporary cluster has a specification', {dir})
@@ -25,7 +29,8 @@ export async function identityOf(snapshot: ClusterSnapshot, flags: Partial<Ident
   const named = filesOfCommand(command, [...args, options.binary ?? '', options.file?.path ?? '']).filter(
     path => !path.startsWith(`${dir}/`),
   )
-  const files = contractOf(snapshot).bundled ? named.flatMap(withBundle) : withDependencies(named)
+  const ofProgram = contractOf(snapshot).bundled ? named.flatMap(withBundle) : withDependencies(named)
+  const files = [...new Set([...ofProgram, ...withDependencies(workloadFiles)])]
   const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`)
   const settings = Object.entries({...snapshot.settings, ...options.properties})
   const parts = {

@@ -1,4 +1,5 @@
-// Proxies slow down every recovery, so the scripts with network faults run on a second cluster, created on demand.
+// Some scripts run on another cluster, which is created on demand: those with network faults, because proxies slow down
+// every recovery, and those with one replica, if every node holds all data.
 import {ChronikError} from '../../base/errors.ts'
 import {
   type CheckOptions,
@@ -13,6 +14,10 @@ import type {ClusterSubject} from './cluster-subject.ts'
 import type {ClusterState, ClusterTimeline} from './cluster-timeline.ts'
 import {hasNetworkFaults} from './events/index.ts'
 import type {ClusterInjection} from './replay.ts'
+import {hasOneReplica} from './scripts.ts'
+
+/** The clusters besides the usual one. */
+export type Variant = 'proxies' | 'single node'
 
 const WITHOUT_PROXIES =
   "These nodes advertise the ports of chronik's proxies. Under `start.sh` they recover, but reach each other only if those ports are forwarded."
@@ -21,37 +26,49 @@ export class RoutedSubject implements Subject {
   readonly promise: Subject['promise']
   readonly program: Program
   readonly alone: Subject['alone']
-  readonly events: Subject['events']
-  readonly #direct: ClusterSubject
-  readonly #newProxied: () => Promise<ClusterSubject>
-  #proxied: ClusterSubject | undefined
+  readonly #usual: ClusterSubject
+  readonly #create: (variant: Variant) => Promise<ClusterSubject>
+  readonly #others = new Map<Variant, ClusterSubject>()
 
-  constructor(direct: ClusterSubject, newProxied: () => Promise<ClusterSubject>) {
-    this.#direct = direct
-    this.#newProxied = newProxied
-    this.promise = direct.promise
-    this.program = direct.program
-    this.alone = direct.alone
-    this.events = direct.events
+  constructor(usual: ClusterSubject, create: (variant: Variant) => Promise<ClusterSubject>) {
+    this.#usual = usual
+    this.#create = create
+    this.promise = usual.promise
+    this.program = usual.program
+    const {alone} = usual
+    this.alone = alone && {
+      recover: (...args) => alone.recover(...args),
+      accepts: ({script}) => this.#subjectOf(script) === usual,
+    }
   }
 
   get scripts(): Subject['scripts'] {
-    return this.#direct.scripts
+    return this.#usual.scripts
+  }
+
+  get events(): Subject['events'] {
+    return this.#usual.events
   }
 
   programFor(script: string): Program {
-    const {program} = this.#subjectOf(script)
-    return program === this.program
-      ? program
-      : {...program, instructions: `${program.instructions}\n\n${WITHOUT_PROXIES}`}
+    // The lab of a finding asks for the usual cluster, which has this script.
+    const program = {...this.#subjectOf(script).program, nodes: this.program.nodes}
+    return hasNetworkFaults(script)
+      ? {...program, instructions: `${program.instructions}\n\n${WITHOUT_PROXIES}`}
+      : program
   }
 
   async trace(script = MAIN_SCRIPT): Promise<ClusterTimeline> {
-    if (hasNetworkFaults(script))
-      this.#proxied ??= await this.#newProxied().catch(error => {
-        throw error instanceof ChronikError ? new Untraceable(error.message) : error
-      })
-    return this.#subjectOf(script).trace(script)
+    if (hasOneReplica(script)) await this.#usual.learnFeatures()
+    const variant = this.#variantOf(script)
+    if (variant === undefined) return this.#usual.trace(script)
+    try {
+      this.#others.set(variant, this.#others.get(variant) ?? (await this.#create(variant)))
+      return await this.#subjectOf(script).trace(script)
+    } catch (error) {
+      // The engine may not work in this variant, which the user has not asked for.
+      throw error instanceof ChronikError ? new Untraceable(error.message) : error
+    }
   }
 
   check(state: ClusterState, options: CheckOptions): Promise<Outcome> {
@@ -62,7 +79,13 @@ export class RoutedSubject implements Subject {
     return this.#subjectOf(injection.source.script).replay(injection, later)
   }
 
+  #variantOf(script: string): Variant | undefined {
+    if (hasNetworkFaults(script)) return 'proxies'
+    return hasOneReplica(script) && this.#usual.features?.oneReplica === 'single node' ? 'single node' : undefined
+  }
+
   #subjectOf(script: string): ClusterSubject {
-    return (hasNetworkFaults(script) && this.#proxied) || this.#direct
+    const variant = this.#variantOf(script)
+    return (variant && this.#others.get(variant)) || this.#usual
   }
 }

@@ -71,20 +71,25 @@ export async function stopCleanly(session: Session): Promise<void> {
   await session.cluster.lab.act({do: 'stop', who: {role: 'all'}})
 }
 
+/** The number of sites that the run has had so far. */
+export function countSites({cluster, timeline}: Session): number {
+  cluster.collect(timeline)
+  const sites = new Set<string>()
+  for (const disk of timeline.disks.values()) for (const step of disk.steps) sites.add(nameOfSite(step))
+  return sites.size
+}
+
 /** Rolls and merges come after many writes, and background work after some time. Returns the number of writes. */
 async function writeWhileSitesAreNew(session: Session): Promise<number> {
-  const {cluster, timeline} = session
   // On a busy machine the same writes take longer, and the trace must not be shorter for that.
   const beganMs = given.now()
-  const sites = new Set<string>()
-  let [writes, writesAtNewSite] = [0, 0]
+  let [writes, writesAtNewSite, sites] = [0, 0, 0]
   for (let isDone = false; !isDone; ) {
     await session.write(BATCH)
     writes += BATCH
-    cluster.collect(timeline)
-    const known = sites.size
-    for (const disk of timeline.disks.values()) for (const step of disk.steps) sites.add(nameOfSite(step))
-    if (sites.size > known) writesAtNewSite = writes
+    const known = sites
+    sites = countSites(session)
+    if (sites > known) writesAtNewSite = writes
     const tookMs = given.now() - beganMs
     const wanted = Math.max(2 * writesAtNewSite, tookMs < 2 * WRITES_MS.min ? WRITES.usual : WRITES.min)
     isDone = writes >= Math.min(wanted, WRITES.max) || tookMs > WRITES_MS.max

@@ -15,14 +15,15 @@ import {
   writeMany,
   writeToSlowDisk,
 } from './scenario.ts'
+import {varyWrites} from './varied-writes.ts'
 import {runWorkload} from './workloads.ts'
 
 /** What decides which scripts a cluster has. */
 export interface Features {
   unsupported: Unsupported
   hasOwnClient: boolean
-  /** Its topics have several replicas, and can be created with one. */
-  hasReplicationFactor: boolean
+  /** How the scripts can run with one replica: as topics of the cluster, or on a cluster of one node. */
+  oneReplica: 'topics' | 'single node' | undefined
 }
 
 export interface ClusterScript extends TraceScript {
@@ -35,34 +36,45 @@ interface Row extends ClusterScript {
   withOneReplica(features: Features): boolean
 }
 
-const TABLE: readonly Row[] = [
-  {
-    name: MAIN_SCRIPT,
-    stages: [firstStart, createTopic, writeMany, writeToSlowDisk, removeData, catchUp],
-    applies: () => true,
-    withOneReplica: () => true,
-  },
-  ...WORKLOAD_NAMES.map(workloadRow),
-]
+const VARIED_SCRIPT = 'varied writes'
+const ONE_REPLICA = ' with one replica'
 
-export const SCRIPTS: readonly ClusterScript[] = [...TABLE, ...TABLE.map(oneReplicaVersion)]
+/** All that any cluster can have. `own`: the names of the user's workloads. */
+export function allScripts(own: readonly string[] = []): ClusterScript[] {
+  const always = {applies: () => true, withOneReplica: () => true}
+  const rows: Row[] = [
+    {...always, name: MAIN_SCRIPT, stages: [firstStart, createTopic, writeMany, writeToSlowDisk, removeData, catchUp]},
+    ...own.map(name => ({...always, name, stages: workloadStages(name)})),
+    ...WORKLOAD_NAMES.map(workloadRow),
+    {...always, name: VARIED_SCRIPT, isOptional: true, stages: [firstStart, createTopic, writeFew, varyWrites]},
+  ]
+  return [...rows, ...rows.map(oneReplicaVersion)]
+}
 
 export const EVENT_SCRIPTS: readonly ClusterScript[] = RAFT_EVENTS.map(eventScript)
 
 /** Those besides the main script. */
-export function scriptsOf(features: Features): TraceScript[] {
-  const others = SCRIPTS.filter(script => script.name !== MAIN_SCRIPT && script.applies(features))
-  return others.map(({name, oneReplicaOf}) => ({name, oneReplicaOf}))
+export function scriptsOf(features: Features, own: readonly string[] = []): TraceScript[] {
+  const others = allScripts(own).filter(script => script.name !== MAIN_SCRIPT && script.applies(features))
+  return others.map(({name, isOptional, oneReplicaOf}) => ({name, isOptional, oneReplicaOf}))
+}
+
+export function hasOneReplica(script: string): boolean {
+  return script.endsWith(ONE_REPLICA)
 }
 
 function eventScript(name: RaftEvent): ClusterScript {
   return {name, stages: [firstStart, createTopic, writeFew, session => runEvent(session, name)], applies: () => true}
 }
 
+function workloadStages(name: string): Stage[] {
+  return [firstStart, createTopic, writeFew, session => runWorkload(session, name)]
+}
+
 function workloadRow(name: WorkloadName): Row {
   return {
     name,
-    stages: [firstStart, createTopic, writeFew, session => runWorkload(session, name)],
+    stages: workloadStages(name),
     applies: ({unsupported}) => unsupported[name] === undefined,
     // `membership` chooses its own replica counts, and Kafka keeps the state of a queue in a replicated internal topic.
     withOneReplica: ({hasOwnClient}) => name !== 'membership' && (name !== 'queue' || hasOwnClient),
@@ -71,9 +83,9 @@ function workloadRow(name: WorkloadName): Row {
 
 function oneReplicaVersion({name, stages, applies, withOneReplica}: Row): ClusterScript {
   return {
-    name: `${name} with one replica`,
+    name: name + ONE_REPLICA,
     oneReplicaOf: name,
     stages,
-    applies: features => features.hasReplicationFactor && applies(features) && withOneReplica(features),
+    applies: features => features.oneReplica !== undefined && applies(features) && withOneReplica(features),
   }
 }

@@ -9,6 +9,7 @@ import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {About, Call, Operation} from '../../judge/evidence.ts'
 import {signalProcess} from '../../supervisor/processes/process-id.ts'
+import type {AnyWorkload} from '../../workload/calls/definition.ts'
 import {type CheckedClient, TOPIC_MISSING} from '../../workload/clients/checked-client.ts'
 import {isTimeout} from '../../workload/clients/guarded-client.ts'
 import {type ClusterState, type ClusterTimeline, idOfValue, markedValue} from './cluster-timeline.ts'
@@ -43,6 +44,8 @@ export class FaultReached extends Error {}
 export interface SessionOptions {
   about: About
   signal: AbortSignal
+  /** The user's own. */
+  workloads: readonly AnyWorkload[]
   /** A wait may end once it is far longer than usual. */
   isHurried?: boolean
 }
@@ -50,6 +53,8 @@ export interface SessionOptions {
 interface AppendOptions {
   client?: CheckedClient
   isLarge?: boolean
+  /** The size of the value, which is at least that of its mark. */
+  bytes?: number
   withinMs?: number
 }
 
@@ -217,10 +222,10 @@ export class Session {
   }
 
   /** One attempt. */
-  async append({client = this.client(), isLarge = false, withinMs}: AppendOptions = {}): Promise<Operation> {
+  async append({client = this.client(), isLarge = false, bytes, withinMs}: AppendOptions = {}): Promise<Operation> {
     const number = ++this.#sent
-    const large = this.#acceptsLarge && (isLarge || number % LARGE_EVERY === 0)
-    const value = markedValue(number, large ? LARGE_VALUE_BYTES : VALUE_BYTES)
+    const large = bytes === undefined && this.#acceptsLarge && (isLarge || number % LARGE_EVERY === 0)
+    const value = markedValue(number, bytes ?? (large ? LARGE_VALUE_BYTES : VALUE_BYTES))
     const {history} = this.timeline
     const send = history.invoke({process: `writer-${number}`, do: 'send', ...LOG, value, acks: -1})
     const sent = await client.append(LOG, value, withinMs)

@@ -115,16 +115,12 @@ export class TracedCluster {
     const formatted = (): Map<NodeId, DiskHistory> =>
       new Map([...this.#formatted].map(([id, image]) => [id, new DiskHistory(image.copy())]))
     const timeline = state ? ClusterTimeline.after(state) : new ClusterTimeline(formatted())
-    for (const {logFile} of this.lab.snapshot().nodes) rmSync(logFile, {force: true})
     this.#followTerms(timeline)
-    this.#book.clear()
+    this.#forgetEarlierRuns()
     this.#sets?.restore(timeline.history.operations)
     for (const node of this.nodes) {
       const disk = timeline.disk(node.id)
-      disk.bind(writeImage(disk.current, node.dataDir, node.restored))
-      if (hasJournal(node.journalDir)) forgetAll(node.journalDir)
-      node.control.reset({recordsData: true})
-      node.readBytes = 0
+      disk.bind(replaceDisk(node, disk.current))
     }
     return timeline
   }
@@ -143,10 +139,14 @@ export class TracedCluster {
   restoreAlone(id: NodeId, disk: Image, {history}: ClusterTimeline): TracedNode {
     const [node] = this.nodes.filter(one => one.id === id)
     this.#sets?.restore(history.operations.flatMap(one => (one.do === 'send' ? {...one, offset: undefined} : [])))
-    writeImage(disk, node.dataDir, node.restored)
-    if (hasJournal(node.journalDir)) forgetAll(node.journalDir)
-    node.control.reset({recordsData: true})
+    this.#forgetEarlierRuns()
+    replaceDisk(node, disk)
     return node
+  }
+
+  #forgetEarlierRuns(): void {
+    for (const {logFile} of this.lab.snapshot().nodes) rmSync(logFile, {force: true})
+    this.#book.clear()
   }
 
   /** Holds until the next restore. All nodes must be down. */
@@ -212,4 +212,13 @@ export class TracedCluster {
   async close(): Promise<void> {
     await takeDown(this.#supervisor, 'kill', CLOSE_MS).catch(() => this.#supervisor.close())
   }
+}
+
+/** Also begins a new trace. */
+function replaceDisk(node: TracedNode, image: Image): ReturnType<typeof writeImage> {
+  const written = writeImage(image, node.dataDir, node.restored)
+  if (hasJournal(node.journalDir)) forgetAll(node.journalDir)
+  node.control.reset({recordsData: true})
+  node.readBytes = 0
+  return written
 }

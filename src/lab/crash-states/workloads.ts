@@ -1,5 +1,5 @@
-// The built-in workloads, in the traced run and after each recovery.
-import type {WorkloadName} from '../../contracts/workload-names.ts'
+// The workloads, in the traced run and after each recovery.
+import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
 import {TOPIC_TAG} from '../../crash/trace/sites.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {given} from '../../io/node/given-time.ts'
@@ -22,22 +22,37 @@ const RUN = {ms: 4_000, calls: 600}
 const POLL_MS = 20
 
 /** Runs one workload, in a phase that has its name. */
-export async function runWorkload(session: Session, name: WorkloadName): Promise<void> {
-  const workload = (await workloadsOf(session)).find(({definition}) => definition.name === name)
-  if (!workload) return
-  const {timeline, ended} = session
-  const isDone = (): boolean => ended.aborted || timeline.calls.length >= RUN.calls
+export async function runWorkload(session: Session, name: string): Promise<void> {
+  const workloads = (await workloadsOf(session)).filter(({definition}) => definition.name === name)
+  if (workloads.length === 0) return
+  session.phase(name)
+  await whileRunning(session, workloads, () => awaitCalls(session, RUN.calls))
+}
+
+/** Sets up these workloads, runs them until `work` has ended, and stops them. */
+export async function whileRunning(
+  session: Session,
+  workloads: readonly DefinedWorkload[],
+  work: () => Promise<void>,
+): Promise<void> {
   const running = new Workloads()
   try {
-    session.phase(name)
-    await session.interruptible(running.start(workload))
-    await session.interruptible(given.until(isDone, {withinMs: RUN.ms, everyMs: POLL_MS}))
-    await session.interruptible(running.stop(workload, STOP_MS))
+    await session.interruptible(Promise.all(workloads.map(workload => running.start(workload))))
+    await work()
+    await session.interruptible(Promise.all(workloads.map(workload => running.stop(workload, STOP_MS))))
   } finally {
     running.close()
     // An interrupted set-up has clients too.
-    workload.close()
+    for (const workload of workloads) workload.close()
   }
+}
+
+/** Waits for so many more calls of the running workloads, or for the time of a traced workload. */
+export function awaitCalls(session: Session, count: number): Promise<void> {
+  const {timeline, ended} = session
+  const wanted = timeline.calls.length + count
+  const isDone = (): boolean => ended.aborted || timeline.calls.length >= wanted
+  return session.interruptible(given.until(isDone, {withinMs: RUN.ms, everyMs: POLL_MS}))
 }
 
 /** The verdicts of the workloads that had begun before the crash, by name. */
@@ -67,10 +82,11 @@ export async function checkWorkloads(session: Session, skipped: readonly string[
   )
 }
 
-async function workloadsOf(session: Session, retryMs = session.limitMs): Promise<DefinedWorkload[]> {
+/** The built-in workloads that the engine supports, and the user's. */
+export async function workloadsOf(session: Session, retryMs = session.limitMs): Promise<DefinedWorkload[]> {
   const {cluster, timeline, options, ended} = session
   const clients = await cluster.workloadAccess()
-  return definedWorkloads('all', clients, {
+  return definedWorkloads([...WORKLOAD_NAMES, ...options.workloads], clients, {
     replicas: options.about.replicas,
     signal: ended,
     history: new CallHistory(timeline.calls, monotonicMs),

@@ -5,7 +5,6 @@ import {formatDuration} from '../../../base/units.ts'
 import {firstWritesSoFar} from '../../../crash/trace/acknowledgements.ts'
 import type {TracedEvent} from '../../../crash/trace/event.ts'
 import {monotonicMs} from '../../../io/node/file-trace/records.ts'
-import {given} from '../../../io/node/given-time.ts'
 import type {Operation} from '../../../judge/evidence.ts'
 import {count} from '../../../judge/words.ts'
 import {idOfValue} from '../cluster-timeline.ts'
@@ -19,7 +18,10 @@ const DELIVERY_MS = 150
 /** Fewer than the entries of the old leader, so that its log becomes shorter. */
 const FEW_WRITES = 2
 /** Enough to use every index at which a request waits. */
-const MANY_WRITES = 8
+const MANY_WRITES = 12
+const FORWARDED_WRITES = 3
+/** The program's own deadline for a request may be little more than two elections. */
+const RETURN_ATTEMPTS = 3
 
 /** An isolated leader appends entries, which the next leader overwrites. It then restarts. */
 export async function overwriteEntries(session: Session, event: TracedEvent): Promise<string> {
@@ -80,31 +82,53 @@ export async function pauseLeader(session: Session, event: TracedEvent): Promise
   return `n${node} was paused and replaced, and resumed with requests waiting`
 }
 
-/** The old leader wins again, because it is left with a majority in which it has the longest log. */
 export async function returnLeadership(session: Session, event: TracedEvent): Promise<string> {
+  for (let attempt = 1; ; attempt++)
+    try {
+      return await loseAndRegain(session, event)
+    } catch (error) {
+      if (!(error instanceof TooLate) || attempt === RETURN_ATTEMPTS) throw error
+    }
+}
+
+/** All faults are healed, so the script can try again. */
+class TooLate extends Missed {}
+
+/** The old leader wins again, because it is left with a majority in which it has the longest log. */
+async function loseAndRegain(session: Session, event: TracedEvent): Promise<string> {
   const group = new RaftGroup(session)
   const {leader: node, followers, tolerated} = await group.roles()
   const withinMs = Math.max(2 * REQUEST_MS, session.cluster.lab.failoverTimeoutMs / 2)
-  let tookMs = Infinity
+  const waiting = {asFollower: 0, asLeader: 0}
+  let [isBack, tookMs] = [false, 0]
   await WaitingRequests.at(session, {node, withinMs}, async requests => {
     session.phase('the loss and return of leadership')
-    const beganMs = given.now()
+    const beganMs = monotonicMs()
     const healOld = await requests.writeDuring(group.isolate([node]))
     const next = await group.leader([node])
     await healOld()
-    await group.awaitCatchUp(node)
+    await group.awaitFollowing(node, next)
+    waiting.asFollower = requests.waitingWrites
     const ranked = [next, ...followers.filter(other => other !== next)]
     const [ahead, behind] = [ranked.slice(0, tolerated), ranked.slice(-tolerated)]
     const healBehind = await group.isolate(behind)
     requests.read(await group.write(1, {except: behind}))
     const healAhead = await group.isolate(ahead)
     await healBehind()
-    if ((await group.leader(ahead)) === node) tookMs = given.now() - beganMs
+    isBack = (await group.leader(ahead)) === node
     event.moments = [{node, atMs: monotonicMs()}]
+    ;[waiting.asLeader, tookMs] = [requests.waitingWrites, monotonicMs() - beganMs]
+    // A write that a follower has forwarded can take the index of a waiting one without replacing it as a request.
+    await group.tryWritesThrough(behind[0], FORWARDED_WRITES)
     await group.write(MANY_WRITES, {except: ahead})
     await healAhead()
     await group.awaitCatchUp(next)
   })
-  if (tookMs > withinMs) throw new Missed(`n${node} did not lead again within ${formatDuration(withinMs)}`)
-  return `n${node} was deposed with requests waiting, and led again within their deadline`
+  const after = `after ${formatDuration(Math.round(tookMs))}`
+  if (!isBack) throw new TooLate(`n${node} did not lead again`)
+  if (waiting.asLeader > 0)
+    return `n${node} was deposed, and led again ${after} with ${count(waiting.asLeader, 'write')} waiting`
+  // A program may end all requests as soon as it steps down, which is correct.
+  if (waiting.asFollower === 0) return `n${node} ended its waiting writes when it was deposed, and led again ${after}`
+  throw new TooLate(`the waiting writes had ended when n${node} led again, ${after}`)
 }

@@ -6,6 +6,7 @@ import {contractOf} from '../../../engines/index.ts'
 import type {LabCluster} from '../../cluster.ts'
 import {checkRecords, checkReplicas} from '../recovery.ts'
 import {type Session, Violated} from '../session.ts'
+import {missWorkloads} from './absent-follower.ts'
 import {prepareCorrelatedCrashes} from './correlated-crash.ts'
 import {overwriteEntries, pauseLeader, returnLeadership} from './deposed-leader.ts'
 import {Missed} from './raft-group.ts'
@@ -16,6 +17,8 @@ interface EventScript {
   /** Notes in `event` where crashes are worth trying. Returns what has confirmed the event, or throws `Missed`. */
   run(session: Session, event: TracedEvent): Promise<string>
   needs: ReadonlyArray<keyof typeof REMEDIES>
+  /** Why a broker that replicates its records to an ISR does not have it. */
+  withIsr?: string
 }
 
 const REMEDIES = {
@@ -23,24 +26,30 @@ const REMEDIES = {
   links: 'the nodes need to reach each other at their advertised addresses',
 } as const
 
+const CHOSEN = 'a controller chooses the leaders of partitions'
+
 const EVENTS: Record<RaftEvent, EventScript> = {
-  vote: {run: grantVote, needs: ['per-node-state', 'links']},
-  snapshot: {run: installSnapshot, needs: []},
+  vote: {run: grantVote, needs: ['per-node-state', 'links'], withIsr: 'partitions hold no elections'},
+  snapshot: {run: installSnapshot, needs: [], withIsr: 'partitions have no snapshots'},
   'log conflict': {run: overwriteEntries, needs: ['per-node-state', 'links']},
   'paused leader': {run: pauseLeader, needs: ['per-node-state', 'links']},
-  'returning leader': {run: returnLeadership, needs: ['per-node-state', 'links']},
-  'correlated crash': {run: prepareCorrelatedCrashes, needs: ['per-node-state']},
+  'returning leader': {run: returnLeadership, needs: ['per-node-state', 'links'], withIsr: CHOSEN},
+  'correlated crash': {run: prepareCorrelatedCrashes, needs: ['per-node-state'], withIsr: CHOSEN},
+  'absent follower': {run: missWorkloads, needs: []},
 }
 
 export function hasNetworkFaults(script: string): boolean {
   return Object.entries(EVENTS).some(([name, {needs}]) => name === script && needs.includes('links'))
 }
 
-export function whyUnreachable(lab: LabCluster, name: RaftEvent): string | undefined {
+export function whyUnreachable(lab: LabCluster, name: RaftEvent, hasWorkloads: boolean): string | undefined {
   if (!lab.has('failover')) return lab.whyNot('failover')
-  if (contractOf(lab.snapshot()).rules.acksFromIsr)
-    return 'records are replicated to an ISR, and no node starts without a controller quorum'
-  const unmet = EVENTS[name].needs.find(need => !lab.has(need))
+  if (name === 'absent follower' && !hasWorkloads) return 'only the basic workload applies; the engine needs workloads'
+  const {needs, withIsr} = EVENTS[name]
+  const hasIsr = contractOf(lab.snapshot()).rules.acksFromIsr
+  if (hasIsr && withIsr) return withIsr
+  // The leader of an ISR is in the metadata.
+  const unmet = needs.find(need => !lab.has(hasIsr && need === 'per-node-state' ? 'partition-leaders' : need))
   return unmet && `${lab.whyNot(unmet)}; ${REMEDIES[unmet]}`
 }
 

@@ -3,15 +3,20 @@ import {type GroupName, groupName, type NodeId} from '../../../base/ids.ts'
 import {majorityOf} from '../../../base/majority.ts'
 import {faultNames} from '../../../contracts/action.ts'
 import type {GroupState} from '../../../contracts/node-state.ts'
+import {contractOf} from '../../../engines/index.ts'
 import type {Action} from '../../../faults/catalogue.ts'
 import {monotonicMs} from '../../../io/node/file-trace/records.ts'
+import {given} from '../../../io/node/given-time.ts'
 import type {FaultRecord} from '../../../judge/evidence.ts'
 import type {LabCluster} from '../../cluster.ts'
-import {leaderOf} from '../../leaders.ts'
+import {leaderOf, leaderOfPartition} from '../../leaders.ts'
 import {LOG, type Session} from '../session.ts'
 
 /** The event did not happen, which is no failure of the program. */
 export class Missed extends Error {}
+
+const POLL_MS = 10
+const FORWARDING_MS = 500
 
 type Heal = () => Promise<void>
 
@@ -19,6 +24,8 @@ export class RaftGroup {
   readonly #session: Session
   readonly #lab: LabCluster
   readonly #name: GroupName
+  /** It is a partition with an ISR, of which only the leader and the replicas are known. */
+  readonly #hasIsr: boolean
 
   /** By default it is the group that stores the records of the main workload. */
   constructor(session: Session, name?: GroupName) {
@@ -26,6 +33,7 @@ export class RaftGroup {
     this.#session = session
     this.#lab = lab
     this.#name = name ?? (lab.has('partition-leaders') ? groupName(LOG.topic, LOG.partition) : lab.snapshot().group)
+    this.#hasIsr = this.#name !== lab.snapshot().group && contractOf(lab.snapshot()).rules.acksFromIsr === true
   }
 
   async stateOf(node: NodeId): Promise<GroupState | undefined> {
@@ -35,10 +43,11 @@ export class RaftGroup {
   /** Waits for a leader other than these. */
   async leader(except: readonly NodeId[] = []): Promise<NodeId> {
     const lab = this.#lab
-    if (!lab.has('raft-state')) return (await lab.leader()).id
+    if (!this.#hasIsr && !lab.has('raft-state')) return (await lab.leader()).id
+    const find = this.#hasIsr ? leaderOfPartition : leaderOf
     const leader = await lab.seen(
       ({readings}) =>
-        leaderOf(
+        find(
           readings.filter(({node}) => !except.includes(node)),
           this.#name,
         ),
@@ -51,7 +60,7 @@ export class RaftGroup {
   /** `tolerated`: how many voters may fail. */
   async roles(): Promise<{leader: NodeId; followers: NodeId[]; tolerated: number}> {
     const states = await Promise.all(this.#lab.nodes.map(({id}) => this.stateOf(id)))
-    if (this.#lab.has('raft-state') && !states.some(Boolean))
+    if (!this.#hasIsr && this.#lab.has('raft-state') && !states.some(Boolean))
       throw new Missed(`no node reports the Raft state of ${this.#name}; the engine needs partitions() with that state`)
     const leader = await this.leader()
     const voters = (await this.stateOf(leader))?.voters ?? this.#lab.brokers.map(({id}) => id)
@@ -66,12 +75,32 @@ export class RaftGroup {
       throw new Missed(`n${node} did not catch up in time`)
   }
 
+  /** Waits until the node is in the leader's term. That is quicker than catching up, which involves all its groups. */
+  async awaitFollowing(node: NodeId, leader: NodeId): Promise<void> {
+    const {term = 0} = (await this.stateOf(leader)) ?? {}
+    const isFollowing = async (): Promise<boolean> => {
+      const state = await this.stateOf(node)
+      return state?.role === 'follower' && state.term >= term
+    }
+    if (!(await given.until(isFollowing, {withinMs: this.#lab.failoverTimeoutMs, everyMs: POLL_MS})))
+      throw new Missed(`n${node} did not follow the next leader in time`)
+  }
+
   /** Writes through the leader, so that no request waits at a node that is cut off. Returns the last offset. */
   async write(count: number, {except = [] as readonly NodeId[], writers = 1} = {}): Promise<number> {
-    await this.#session.connectTo(this.#lab.has('raft-state') ? await this.leader(except) : undefined)
+    await this.#session.connectTo(this.#hasIsr || this.#lab.has('raft-state') ? await this.leader(except) : undefined)
     const last = await this.#session.write(count, {writers})
     await this.#session.connectTo(undefined)
     return last
+  }
+
+  /** One attempt each, because a follower need not forward writes. */
+  async tryWritesThrough(follower: NodeId, count: number): Promise<void> {
+    const write = async (): Promise<void> => {
+      const client = this.#session.cluster.clients.open(follower)
+      await this.#session.append({client, withinMs: FORWARDING_MS}).finally(() => client.close())
+    }
+    await Promise.all(Array.from({length: count}, write))
   }
 
   isolate(nodes: NodeId[]): Promise<Heal> {

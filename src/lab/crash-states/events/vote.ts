@@ -6,13 +6,15 @@ import {given} from '../../../io/node/given-time.ts'
 import type {Session} from '../session.ts'
 import {Missed, RaftGroup} from './raft-group.ts'
 
-/** One for each attempt. A round trip must stay below the election timeout, which is not known. */
-const LATENCIES_MS = [80, 40, 120]
+/** A round trip must stay below the election timeout. The time of an earlier attempt's election hints at that. */
+const LATENCY = {firstMs: 80, lastMs: 40, maxMs: 400, shareOfElection: 1 / 8}
+const ATTEMPTS = 3
 const POLL_MS = 5
 
 interface Election {
   winner: NodeId
   term: number
+  lastIndex: number
   /** It was won between these times. */
   afterMs: number
   seenAtMs: number
@@ -21,26 +23,31 @@ interface Election {
 /** Only a bare majority runs, so the winner has needed the vote of each of its nodes. */
 export async function grantVote(session: Session, event: TracedEvent): Promise<string> {
   const group = new RaftGroup(session, session.cluster.lab.snapshot().group)
-  for (const latencyMs of LATENCIES_MS) {
+  let latencyMs = LATENCY.firstMs
+  for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
     const {leader, followers, tolerated} = await group.roles()
     const majority = followers.slice(tolerated - 1)
     session.phase('an election on slow links')
     const restoreLinks = await group.slowLinks(majority, latencyMs)
     const resume = await group.pause([leader, ...followers.slice(0, tolerated - 1)])
+    const pausedAtMs = monotonicMs()
     const election = await nextElection(group, majority, session.cluster.lab.failoverTimeoutMs)
     let seen: string | undefined
     if (election) {
-      const {winner, term, afterMs, seenAtMs: atMs} = election
+      const {winner, term, lastIndex, afterMs, seenAtMs: atMs} = election
       const voters = majority.filter(node => node !== winner)
       for (const node of voters) session.timeline.terms.bind({node, term, vote: winner, atMs})
       event.moments = [...voters, winner].map(node => ({node, atMs}))
-      if (atMs - afterMs < latencyMs || (await group.stateOf(voters[0]))?.leader === 0)
+      const voter = await group.stateOf(voters[0])
+      if (atMs - afterMs < latencyMs || (voter && (voter.leader === 0 || voter.lastIndex < lastIndex)))
         seen = `n${winner} won term ${term} with the vote of n${voters[0]}, which had no entry of that term yet`
     }
     await restoreLinks()
     await resume()
     await group.awaitCatchUp(leader)
     if (seen) return seen
+    const fitting = election && LATENCY.shareOfElection * (election.seenAtMs - pausedAtMs)
+    latencyMs = fitting ? Math.round(Math.min(LATENCY.maxMs, Math.max(1.5 * latencyMs, fitting))) : LATENCY.lastMs
   }
   throw new Missed('no election was seen before the first entry of its winner had arrived')
 }
@@ -56,7 +63,13 @@ async function nextElection(group: RaftGroup, nodes: NodeId[], withinMs: number)
     if (!state) return hasLeader
     known.set(node, {firstTerm: last?.firstTerm ?? state.term, askedAtMs})
     if (state.role === 'leader' && last && state.term > last.firstTerm)
-      election ??= {winner: node, term: state.term, afterMs: last.askedAtMs, seenAtMs: monotonicMs()}
+      election ??= {
+        winner: node,
+        term: state.term,
+        lastIndex: state.lastIndex,
+        afterMs: last.askedAtMs,
+        seenAtMs: monotonicMs(),
+      }
     hasLeader ||= state.role === 'leader'
     return hasLeader
   }

@@ -7,8 +7,8 @@ import type {Operation} from '../../../judge/evidence.ts'
 import type {CheckedClient} from '../../../workload/clients/checked-client.ts'
 import {LOG, type Session, Violated} from '../session.ts'
 
-const WRITERS = 6
-const WRITE_GAP_MS = 10
+const WRITERS = 10
+const WRITE_GAP_MS = 6
 
 export class WaitingRequests {
   readonly #session: Session
@@ -20,6 +20,7 @@ export class WaitingRequests {
   readonly #writes: Operation[] = []
   /** An offset that the node has, because a read beyond its end may be rejected. */
   #from = 0
+  #inFlight = 0
   #staleRead: Violated | undefined
 
   private constructor(session: Session, node: NodeId, withinMs: number) {
@@ -50,6 +51,11 @@ export class WaitingRequests {
     return requests.#writes.filter(({result}) => result !== 'ok')
   }
 
+  /** The writes that have no response yet. */
+  get waitingWrites(): number {
+    return this.#inFlight
+  }
+
   write(): void {
     this.#pending.push(...this.#writers.map(client => this.#append(client)))
   }
@@ -75,7 +81,8 @@ export class WaitingRequests {
   }
 
   async #append(client: CheckedClient): Promise<boolean> {
-    const write = await this.#session.append({client, withinMs: this.#withinMs})
+    this.#inFlight++
+    const write = await this.#session.append({client, withinMs: this.#withinMs}).finally(() => this.#inFlight--)
     this.#writes.push(write)
     return write.result === 'ok'
   }
