@@ -7,6 +7,7 @@ import {outcomeOf} from '../judge/verdict.ts'
 import {hardStateWords} from '../judge/words.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {killCaption, killLines} from './kill-traces.ts'
+import {reachCells} from './reach.ts'
 import type {Report, SummaryReport} from './report.ts'
 import {verdictsOf} from './report.ts'
 import {subjectOf} from './service-name.ts'
@@ -133,6 +134,13 @@ export function markdownSummary(summary: SummaryReport): string {
   if (summary.coverage)
     for (const line of [`Coverage: ${describeCoverage(summary.coverage)}.`, ...gapsOf(summary.coverage)])
       out.push(text(line), '')
+  if (summary.reach)
+    out.push(
+      '| | | |',
+      '|---|---|---|',
+      ...reachCells(summary.reach).map(row => `| ${row.map(text).join(' | ')} |`),
+      '',
+    )
   for (const {columns, rows} of summary.engines ?? []) {
     out.push(`| | ${columns.map(text).join(' | ')} |`, `|---|${columns.map(() => '---|').join('')}`)
     for (const row of rows) out.push(`| ${row.map(text).join(' | ')} |`)

@@ -3,6 +3,7 @@ import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.t
 import {contractOf, DEFAULT_ENGINE} from '../../engines/index.ts'
 import {fileSummary} from '../../engines/settings.ts'
 import {writeSummary} from '../../report/json.ts'
+import {reachLines} from '../../report/reach.ts'
 import {writeManifest} from '../../runner/batch/manifest.ts'
 import {assignShards, defaultJobs, longestFirst, parseShard} from '../../runner/batch/schedule.ts'
 import {engineTables, type FinishedRun, summaryOf, totalsLine} from '../../runner/batch/summary.ts'
@@ -24,6 +25,7 @@ import {columns, terminalColumns} from '../terminal.ts'
 import {requireSuitesFor, runOptionsOf, type VerifyFlags} from './flags.ts'
 import {type PlannedRun, planRuns} from './plan.ts'
 import type {SuiteCall} from './stored-requests.ts'
+import {verifyWithin} from './timed.ts'
 
 /** The base of `verify` and its subcommands. It starts runs, prints them, and stops them on an interruption. */
 export abstract class VerifyCommand extends BaseCommand {
@@ -49,6 +51,11 @@ export abstract class VerifyCommand extends BaseCommand {
       )
     const many = shard !== undefined || planned.length * repeat > 1
     const applicable = this.#applicable(planned, {bySize: !cluster && calls.length > 1})
+    const isOnce = shard === undefined && repeat === 1 && planned.length === calls.length
+    if (flags.for !== undefined && this.words.includes('all') && isOnce && !cluster) {
+      continuationFor(flags, false)
+      return this.#runTimed(planned, applicable, flags)
+    }
     const dividesItself = repeat === 1 && applicable.length === 1 && applicable[0].lab.typed === CRASH_POINTS
     const continuation = continuationFor(flags, dividesItself)
     const all = dividesItself
@@ -67,18 +74,8 @@ export abstract class VerifyCommand extends BaseCommand {
     let failed = false
     const stop = (): boolean => this.#interrupts > 0 || (failed && flags['fail-fast'] === true)
     const finished = await several(width > 1 ? longestFirst(tasks) : tasks, width, stop, async ({id, run}) => {
-      const {options, ...resolved} = run
-      const done = await this.runOne(
-        {
-          ...resolved,
-          request: {suite: run.lab.typed, ...this.typedPlace, ...options, seed: options.seed ?? drawSeed()},
-          cluster,
-          failFast: flags['fail-fast'],
-          keepAlways: flags.keep === 'always',
-          out: top ? join(top, 'runs', id) : flags.out,
-        },
-        {several: many, beside: width > 1},
-      )
+      const out = top ? join(top, 'runs', id) : flags.out
+      const done = await this.runOne({...this.#resolved(run, flags), cluster, out}, {several: many, beside: width > 1})
       failed ||= done.report.result === 'fail'
       return {id, ...done}
     })
@@ -98,18 +95,46 @@ export abstract class VerifyCommand extends BaseCommand {
     return summary.exitCode
   }
 
-  /** Runs one lab and prints it. */
+  async #runTimed(planned: PlannedRun[], applicable: PlannedRun[], flags: VerifyFlags): Promise<ExitCode> {
+    if (flags.jobs !== 1) this.note('The crash search runs beside the other suites. Each is printed when it ends.')
+    const {dir, summary} = await verifyWithin({
+      planned,
+      applicable,
+      flags,
+      isInterrupted: () => this.#interrupts > 0,
+      run: (run, {beside, stop}) => this.runOne(this.#resolved(run, flags), {several: true, beside}, stop),
+    })
+    if (this.asJson) return summary.exitCode
+    for (const line of ['', ...reachLines(summary.reach ?? [], terminalColumns())]) this.verbatim(line)
+    this.out(`report ${tildePath(dir)}/report.html`)
+    this.out(totalsLine(summary, planned.length - applicable.length, terminalColumns()))
+    return summary.exitCode
+  }
+
+  #resolved({options, ...run}: PlannedRun, flags: VerifyFlags): Omit<ResolvedRun, 'who'> {
+    return {
+      ...run,
+      request: {suite: run.lab.typed, ...this.typedPlace, ...options, seed: options.seed ?? drawSeed()},
+      failFast: flags['fail-fast'],
+      keepAlways: flags.keep === 'always',
+    }
+  }
+
+  /** Runs one lab and prints it. A run that `stop` has ended is printed only if it has failed. */
   protected async runOne(
     run: Omit<ResolvedRun, 'who'>,
     layout = {several: false, beside: false},
+    stop?: AbortSignal,
   ): Promise<FinishedRun> {
     const live = new LiveRun(this.screen, {...run.request, suite: run.lab.name, out: run.out}, layout)
     const withinMs = this.typed.has('timeout') ? this.timeoutMs : undefined
     const running = startSuite({...run, withinMs, who: this.requester}, line => live.report(line))
     live.dir = running.dir
     this.#track(running)
-    const report = await running.done
-    live.end(report)
+    stop?.addEventListener('abort', running.interrupt)
+    const report = await running.done.finally(() => stop?.removeEventListener('abort', running.interrupt))
+    if (stop?.aborted && report.interrupted && report.result !== 'fail') clearLine(this.screen)
+    else live.end(report)
     return {dir: running.dir, report}
   }
 

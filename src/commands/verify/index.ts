@@ -14,6 +14,7 @@ export default class Verify extends VerifyCommand {
     'chronik verify durability --engine kafka@3.9.1 --config server.properties',
     'chronik verify upgrade --engine kafka@3.9.1 --to kafka@4.3.1',
     'chronik verify ./my-lab.ts',
+    'chronik verify all --engine ./mine.ts --for 10m',
     'chronik verify all --shard 1/4 --out shard-1',
   ]
   static override strict = false

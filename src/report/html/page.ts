@@ -6,6 +6,7 @@ import {describeRemoved} from '../../contracts/power-loss.ts'
 import {isViolation, type Outcome, outcomeOf} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from '../durability-table.ts'
+import {reachCells} from '../reach.ts'
 import type {Report, SideBySide, SummaryReport} from '../report.ts'
 import type {StepReport} from '../results.ts'
 import {subjectOf} from '../service-name.ts'
@@ -75,7 +76,7 @@ export function htmlSummary(s: SummaryReport): string {
     )
     .join('')
   const body = `<header><p class="eyebrow">chronik verify</p><h1><span class="badge big ${CLASS[outcomeOf(s)]}">${WORD[outcomeOf(s)]}</span> ${s.runs.length} runs</h1></header>
-<main><div class="scroll"><table><thead><tr><th>result</th><th>run</th><th>suite</th><th>seed</th><th>checks</th><th>took</th></tr></thead><tbody>${rows}</tbody></table></div>${(s.engines ?? []).map(beside).join('')}${s.coverage ? sitesSection(s.coverage) : ''}</main>`
+<main><div class="scroll"><table><thead><tr><th>result</th><th>run</th><th>suite</th><th>seed</th><th>checks</th><th>took</th></tr></thead><tbody>${rows}</tbody></table></div>${s.reach ? beside({columns: ['', ''], rows: reachCells(s.reach)}) : ''}${(s.engines ?? []).map(beside).join('')}${s.coverage ? sitesSection(s.coverage) : ''}</main>`
   return page(`${s.runs.length} runs: ${outcomeOf(s)}`, body)
 }
 

@@ -11,7 +11,7 @@ export interface Shard {
   count: number
 }
 
-interface Run {
+export interface Run {
   lab: Pick<LabModule, 'name' | 'typicalMs'>
 }
 
@@ -61,6 +61,6 @@ export function assignShards(runs: readonly Run[], count: number): number[] {
   return shards
 }
 
-function durationOf({lab}: Run): number {
+export function durationOf({lab}: Run): number {
   return lab.typicalMs ?? TYPICAL_MS
 }

@@ -1,0 +1,180 @@
+// What the runs of `verify all --for` have reached, what they have not, and what the engine would need for that.
+import type {Lacks, Need, UnmetNeed} from '../../contracts/capabilities.ts'
+import {CRASH_FAULTS, type CrashCoverage, type CrashFault} from '../../contracts/crash-search.ts'
+import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
+import {isOnlyScreenedSite} from '../../crash/check/site-results.ts'
+import {sitesTriedWith, sitesWords, timeAdvice} from '../../crash/coverage-words.ts'
+import {count} from '../../judge/words.ts'
+import type {ReachRow, Report} from '../../report/report.ts'
+import {wasSkipped} from './summary.ts'
+
+export interface TimedRuns {
+  reports: readonly Report[]
+  /** The suites that were not started, or were stopped. */
+  late: readonly string[]
+  /** The suites that do not apply to the engine. */
+  ruledOut: ReadonlyArray<{suite: string; unmet?: UnmetNeed}>
+  /** A failure or the user has ended the command before its time. */
+  isStopped: boolean
+  hasEngineFile: boolean
+  /** What the engine lacks on every cluster. */
+  lacks: Lacks
+}
+
+/** The field of an engine file that meets a need. */
+const FIELDS: Partial<Record<Need, string>> = {
+  'raft-state': 'state',
+  'per-node-state': 'state',
+  'recovered-state': 'state',
+  'replica-state': 'state',
+  'partition-leaders': 'partitions',
+  'disk-reader': 'disk',
+  damage: 'damage',
+  members: 'membership',
+  ...Object.fromEntries(WORKLOAD_NAMES.map(name => [name, 'workloads'])),
+}
+
+/** The faults of the suites, by the kinds in their reports, and what each needs. */
+const FAULTS: ReadonlyArray<{name: string; kinds: readonly string[]; needs?: readonly Need[]}> = [
+  {name: 'kill under load', kinds: ['kill']},
+  {name: 'power loss under load', kinds: ['power loss'], needs: ['power-loss']},
+  {name: 'pause', kinds: ['pause']},
+  {name: 'partition', kinds: ['partition'], needs: ['links', 'peers']},
+  {name: 'damaged file', kinds: ['cut', 'tear', 'flip', 'lost file', 'damage'], needs: ['damage']},
+  {name: 'membership change', kinds: ['add', 'remove', 'replace'], needs: ['members']},
+]
+
+const AT_SITES: Record<CrashFault, string> = {
+  kill: 'kill',
+  'power-loss': 'power loss',
+  error: 'I/O error',
+  'all-nodes': 'kill of each node',
+}
+
+export function reachOf(runs: TimedRuns): ReachRow[] {
+  const coverage = runs.reports.find(report => report.coverage)?.coverage
+  const noTime = runs.isStopped ? 'the command ended early' : 'a longer --for gets there'
+  const rows = [
+    ...eventRows(coverage, noTime),
+    ...faultRows(runs, coverage, noTime),
+    ...siteRows(runs, coverage, noTime),
+    ...stepRows(runs),
+    ...suiteRows(runs, noTime),
+  ]
+  const merged = new Map<string, ReachRow>()
+  for (const row of rows.filter(({what}) => what.length > 0)) {
+    const key = [row.of, row.isReached, row.why].join('|')
+    merged.set(key, {...row, what: [...new Set([...(merged.get(key)?.what ?? []), ...row.what])]})
+  }
+  return [...merged.values()]
+}
+
+function reached(of: ReachRow['of'], what: string[]): ReachRow {
+  return {of, isReached: true, what}
+}
+
+function missed(of: ReachRow['of'], what: readonly string[] = [], why?: string): ReachRow {
+  return {of, isReached: false, what: [...what], why}
+}
+
+function eventRows(coverage: CrashCoverage | undefined, noTime: string): ReachRow[] {
+  const events = coverage?.events ?? []
+  const checked = events.filter(({isReached}) => isReached)
+  return [
+    reached(
+      'events',
+      checked.map(({name, states}) => `${name} (${count(states, 'state')})`),
+    ),
+    ...events.flatMap(({name, isReached, detail}) =>
+      isReached ? [] : missed('events', [name], detail.includes('--for') ? noTime : detail),
+    ),
+  ]
+}
+
+function faultRows(runs: TimedRuns, coverage: CrashCoverage | undefined, noTime: string): ReachRow[] {
+  const kinds = new Set(runs.reports.flatMap(report => report.faults ?? []))
+  const lacks = new Map(unmetNeeds(runs).map(({need, reason}) => [need, remedyOf({need, reason}, runs) ?? reason]))
+  const rows = FAULTS.map(({name, kinds: own, needs = []}) => {
+    if (own.some(kind => kinds.has(kind))) return reached('faults', [name])
+    const why = needs.map(need => lacks.get(need)).find(Boolean)
+    return missed('faults', [name], why ?? (runs.late.length > 0 ? noTime : 'no suite could inject it'))
+  })
+  const atSites = CRASH_FAULTS.flatMap(fault => {
+    const {tried = 0, of = 0} = coverage ? sitesTriedWith(coverage, fault) : {}
+    const what = [`${AT_SITES[fault]} at ${tried > 0 ? `${tried} of ` : ''}${count(of, 'site')}`]
+    if (of === 0) return []
+    return tried > 0 ? reached('faults', what) : missed('faults', what, noTime)
+  })
+  return [...rows, ...atSites].sort((a, b) => Number(b.isReached) - Number(a.isReached))
+}
+
+function siteRows(runs: TimedRuns, coverage: CrashCoverage | undefined, noTime: string): ReachRow[] {
+  if (!coverage) {
+    const trace = runs.reports.flatMap(({steps}) => steps).find(({id}) => id === 'trace')
+    return [missed('sites', ['all'], trace?.checks.at(0)?.seen || trace?.checks.at(0)?.because || noTime)]
+  }
+  const {sites, covered, untraced = [], skipped = [], absent} = coverage
+  const screened = sites.filter(isOnlyScreenedSite).length
+  const all = sitesWords([{...coverage, untraced: undefined}])
+  const advice =
+    runs.isStopped || coverage.neededMs === undefined ? noTime : `verify crash-points: ${timeAdvice(coverage)}`
+  return [
+    reached('sites', [screened > 0 ? `${all}, ${screened} of them only on a lone node` : all]),
+    missed('sites', covered < sites.length ? [count(sites.length - covered, 'site')] : [], advice),
+    missed('sites', untraced.map(scriptWords), 'the workload was not traced'),
+    missed('sites', skipped.length > 0 ? [`those of ${count(skipped.length, 'further script')}`] : [], noTime),
+    ...(absent ?? []).map(one => missed('sites', [one])),
+  ]
+}
+
+function scriptWords(script: string): string {
+  return `those of ${script}`
+}
+
+function stepRows(runs: TimedRuns): ReachRow[] {
+  return runs.reports.flatMap(({suite, steps}) =>
+    steps.flatMap(({title, checks}) =>
+      checks.flatMap(({isMissed, because}) => (isMissed ? missed('steps', [`${suite}: ${title}`], because) : [])),
+    ),
+  )
+}
+
+function suiteRows(runs: TimedRuns, noTime: string): ReachRow[] {
+  const ran = runs.reports.filter(report => !wasSkipped(report) && (!report.interrupted || report.result === 'fail'))
+  const stopped = runs.reports.filter(report => report.interrupted && report.result !== 'fail')
+  const partial = ran.flatMap(({suite, steps}) =>
+    steps.flatMap(({checks}) =>
+      checks.map(({lacks: need, because: reason}) => ({what: `part of ${suite}`, unmet: need && {need, reason}})),
+    ),
+  )
+  const lacking = [...runs.ruledOut.map(({suite, unmet}) => ({what: suite, unmet})), ...partial]
+  return [
+    reached(
+      'suites',
+      ran.map(({suite}) => suite),
+    ),
+    missed('suites', [...stopped.map(({suite}) => suite), ...brief(runs.late)], noTime),
+    ...lacking.flatMap(({what, unmet}) => {
+      const why = unmet && remedyOf(unmet, runs)
+      return why === undefined ? [] : missed('suites', [what], why)
+    }),
+  ]
+}
+
+/** The scenarios of one suite have a run each. */
+function brief(suites: readonly string[]): string[] {
+  return [...new Set(suites.map(suite => suite.replace(/\/.*/, '')))]
+}
+
+function unmetNeeds({reports, ruledOut, lacks}: TimedRuns): UnmetNeed[] {
+  const checks = reports.flatMap(({steps}) => steps.flatMap(step => step.checks))
+  return [
+    ...Object.entries(lacks).map(([need, reason]) => ({need: need as Need, reason})),
+    ...ruledOut.flatMap(({unmet}) => unmet ?? []),
+    ...checks.flatMap(({lacks: need, because: reason}) => (need ? {need, reason} : [])),
+  ]
+}
+
+function remedyOf({need}: UnmetNeed, {hasEngineFile}: TimedRuns): string | undefined {
+  return hasEngineFile && FIELDS[need] ? `the engine file needs \`${FIELDS[need]}\`` : undefined
+}
