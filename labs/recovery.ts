@@ -125,7 +125,7 @@ async function restartInTurn(run: Run): Promise<void> {
 }
 
 async function killCandidate(run: Run): Promise<void> {
-  const {check, cluster, note, within} = run
+  const {check, cluster, missed, note, within} = run
   const old = await cluster.leader()
   const killed = await cluster.act({do: 'kill', who: {nodes: [old.id]}, patienceMs: 0})
   const campaigns = ({changes, snapshot}: ClusterState) =>
@@ -144,15 +144,13 @@ async function killCandidate(run: Run): Promise<void> {
     await cluster.node(candidate.node).disk()
     await cluster.node(candidate.node).start()
   }
-  const title = 'a candidate was killed and restarted'
-  if (candidate && hasWon) check.missed(title, `n${candidate.node} had won term ${candidate.term}`)
-  else {
-    if (candidate) note(`n${candidate.node} as candidate of term ${candidate.term}`)
-    check.that(title, candidate ? true : undefined, {
-      expected: `a candidate within ${within.withinMs / 1_000} s after the old leader was killed`,
-      seen: candidate ? `n${candidate.node} in term ${candidate.term}` : 'none',
-    })
-  }
+  const hit = candidate && `n${candidate.node} as ${hasWon ? 'leader' : 'candidate'} of term ${candidate.term}`
+  if (hit && hasWon) missed(`it hit ${hit}`)
+  else if (hit) note(hit)
+  check.that('a candidate or the winner was killed and restarted', candidate ? true : undefined, {
+    expected: `a candidate or a new leader within ${within.withinMs / 1_000} s after the old leader was killed`,
+    seen: hit ?? 'none',
+  })
   await old.disk()
   await old.start()
   await expectCaughtUp(run)

@@ -63,8 +63,6 @@ export interface Verdict {
   loss?: DataLoss
   /** With `not applicable`: the capability or fault that the cluster does not offer. */
   lacks?: Need
-  /** With `not applicable`: its step has missed the moment at which it meant to inject a fault. */
-  isMissed?: true
   /** With `unknown`: the part of the reason that other verdicts may share. Absent: all of `because`. */
   cause?: string
   /** The code of the error that ended the step, if this verdict reports one. */

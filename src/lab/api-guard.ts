@@ -62,8 +62,8 @@ export class ApiGuard {
       throw refused('check', `unknown check ${shown(ids[wrong])}; available: ${Object.keys(CHECK_IDS).join(' ')}`)
     }
     const checks = this.#guarded(check, 'check', 'check')
-    const {equal, that, history, notApplicable, missed, replicas, workloads} = checks
-    const guardedCheck = Object.assign(byIds, {equal, that, history, notApplicable, missed, replicas, workloads})
+    const {equal, that, history, notApplicable, replicas, workloads} = checks
+    const guardedCheck = Object.assign(byIds, {equal, that, history, notApplicable, replicas, workloads})
     return this.#guarded({...this.#methodsOf(context), check: guardedCheck as unknown as Check}, 'context', '')
   }
 
@@ -75,9 +75,9 @@ export class ApiGuard {
   /** The context's own fields and its methods, which labs destructure. */
   #methodsOf(context: LabContext): LabContext {
     const {cluster, app, load, logs, topics, conformance, visitor, check, seed, signal} = context
-    const {crashStates, lateRequests, step, note, impact, time, now} = context
+    const {crashStates, lateRequests, step, note, missed, impact, time, now} = context
     const parts = {cluster, app, load, logs, topics, conformance, visitor, crashStates, lateRequests}
-    return {...parts, check, seed, signal, step, note, impact, time, now}
+    return {...parts, check, seed, signal, step, note, missed, impact, time, now}
   }
 
   #guarded<T extends object>(target: T, kind: Kind, name: string): T {

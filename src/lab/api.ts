@@ -510,8 +510,6 @@ export interface Check {
   that(title: string, holds: boolean | undefined, o?: {expected?: string; seen?: string}): Verdict
   /** Records that a check does not apply to this cluster, and why. A run with no applicable check does not pass. */
   notApplicable(title: string, because: string): Verdict
-  /** Records that a fault came at another moment than the step intended. It is n/a, and the step's line says so. */
-  missed(title: string, because: string): Verdict
   /**
    * Heals the cluster, and compares the replicas of every partition that has been read back since the last call (H15).
    * It may fail over leaders to read their copies. Every lab ends with this; call it earlier for a topic that later
@@ -674,6 +672,8 @@ export interface LabContext {
   signal: AbortSignal
   /** Adds a short note to the step's output line. */
   note(text: string): void
+  /** Says that the step's fault came at another moment than it intended. That changes no verdict. */
+  missed(why: string): void
   /** Gives the current step a row in the report's table of incidents. */
   impact(measured: Impact): void
   /** Records a duration in the report. */

@@ -321,6 +321,7 @@ const context: Omit<Rules<LabContext>, 'check'> = {
     run: call,
   },
   note: {text},
+  missed: {why: text},
   impact: {
     measured: z.strictObject({
       acknowledged: count,
@@ -374,7 +375,6 @@ export const RULES = {
     replicas: {},
     workloads: {},
     notApplicable: {title: text, because: text},
-    missed: {title: text, because: text},
     history: {
       title: text,
       h: z.custom(

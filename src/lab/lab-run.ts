@@ -197,6 +197,7 @@ export class LabRun implements LabContext {
     // Labs destructure the context: `async ({step, note}) => …`.
     this.step = this.step.bind(this)
     this.note = this.note.bind(this)
+    this.missed = this.missed.bind(this)
     this.impact = this.impact.bind(this)
     this.time = this.time.bind(this)
     this.now = this.now.bind(this)
@@ -283,6 +284,12 @@ export class LabRun implements LabContext {
     }
     this.#noted.push(text)
     this.#emit({say: 'progress', text})
+  }
+
+  missed(why: string): void {
+    if (!this.#open) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'missed must be called inside a step')
+    this.#open.missed = why
+    this.note(`missed: ${why}`)
   }
 
   impact(measured: Impact): void {
@@ -476,10 +483,6 @@ export class LabRun implements LabContext {
       replicas: () => this.#compareReplicas(),
       workloads: () => this.#judgeWorkloads(),
       notApplicable: (title: string, because: string) => this.#add({...this.#own(title), ...notApplicable(because)}),
-      missed: (title: string, because: string) => {
-        this.note(`missed: ${because}`)
-        return this.#add({...this.#own(title), ...notApplicable(because), isMissed: true})
-      },
       history: (title: string, h: Parameters<Check['history']>[1]) => {
         const about = h.singleTopic ? {...this.#about(), topic: h.topic} : this.#about()
         const evidence = this.#book.since(this.#open?.mark)

@@ -18,6 +18,8 @@ export interface StepReport {
   tookMs: number
   /** Shown after the step's result: `election 158 ms, writes blocked 190 ms`. */
   note: string
+  /** Present if its fault came at another moment than it intended. */
+  missed?: string
   checks: NumberedVerdict[]
   loss?: DataLoss
   /** What each power loss of the step removed, by node. */

@@ -34,7 +34,7 @@ describe('verify recovery', () => {
     const steps: Array<[title: string, note: RegExp]> = [
       ['repeated leader crashes', /^n\d n\d n\d$/],
       ['rolling restart', /^$/],
-      ['crash during an election', /^n\d as (candidate|leader) of term \d+$/],
+      ['crash during an election', /^(n\d as candidate|missed: it hit n\d as leader) of term \d+$/],
       ['crash during a snapshot', /^n\d at snapshot\.rename\.before$/],
       ['all killed, all restarted', /^leader after \d+\.\d s$/],
       ['all killed during recovery', /^last kill \d+ ms into the start$/],

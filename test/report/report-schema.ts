@@ -135,7 +135,6 @@ const check = z.strictObject({
     )
     .optional(),
   warning: z.literal(true).optional(),
-  isMissed: z.literal(true).optional(),
   source: z.literal('client history').optional(),
   again: z.string(),
 })
@@ -148,6 +147,7 @@ const step = z.strictObject({
   atMs: ms.optional(),
   tookMs: ms,
   note: z.string(),
+  missed: z.string().optional(),
   checks: z.array(check),
   powerLosses: z
     .array(

@@ -70,13 +70,12 @@ describe('what was reached', () => {
   }
   const checks = [
     {result: 'pass'},
-    {result: 'not applicable', isMissed: true, because: 'n2 had won'},
     {result: 'not applicable', lacks: 'disk-reader', because: 'no disk reader'},
   ]
   const runs = {
     reports: [
       {suite: 'crash-points', steps: [], coverage},
-      {suite: 'recovery', faults: ['kill'], steps: [{title: 'an election', result: 'pass', checks}]},
+      {suite: 'recovery', faults: ['kill'], steps: [{title: 'an election', result: 'pass', missed: 'n2 had won', checks}]},
     ],
     late: ['trials/a', 'trials/b'],
     ruledOut: [{suite: 'raft', unmet: {need: 'raft-state', reason: 'no state'}}],

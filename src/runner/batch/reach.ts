@@ -133,9 +133,7 @@ function scriptWords(script: string): string {
 
 function stepRows(runs: TimedRuns): ReachRow[] {
   return runs.reports.flatMap(({suite, steps}) =>
-    steps.flatMap(({title, checks}) =>
-      checks.flatMap(({isMissed, because}) => (isMissed ? missed('steps', [`${suite}: ${title}`], because) : [])),
-    ),
+    steps.flatMap(step => (step.missed ? missed('steps', [`${suite}: ${step.title}`], step.missed) : [])),
   )
 }
 
