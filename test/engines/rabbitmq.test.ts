@@ -4,7 +4,7 @@ import {type AddressInfo, createServer} from 'node:net'
 import {dirname, join} from 'node:path'
 import {afterAll, describe, expect, it, onTestFinished} from 'vitest'
 import {rabbitmq} from '../../src/engines/built-in.ts'
-import {validateSettings} from '../../src/engines/rabbitmq/config.ts'
+import {serverConfig, validateSettings} from '../../src/engines/rabbitmq/config.ts'
 import {readDataDirectory} from '../../src/engines/rabbitmq/disk/index.ts'
 import {findServer} from '../../src/engines/rabbitmq/program.ts'
 import {isReady, metadataState} from '../../src/engines/rabbitmq/state.ts'
@@ -119,4 +119,14 @@ describe('an installation', () => {
   ])('refuses a further listener through %s', (name, value) => {
     expect(() => validateSettings({[name]: value})).toThrow(expect.objectContaining({exitCode: 2}))
   })
+})
+
+it.each([
+  ['4.2.9', {}, []],
+  ['4.3.1', {}, ['200']],
+  ['4.3.1', {'quorum_queue.wal_max_entries': '7'}, ['7']],
+])('RabbitMQ %s with %j gets quorum_queue.wal_max_entries %j', (release, given, values) => {
+  const node = {listen: {}, members: [], options: {properties: {'raft.wal_max_entries': '200', ...given}}}
+  const lines = serverConfig(node as never, release).matchAll(/^quorum_queue.wal_max_entries = (.*)/gm)
+  expect([...lines].map(([, value]) => value)).toEqual(values)
 })

@@ -1,6 +1,6 @@
 import {delimiter, join} from 'node:path'
 import {UsageError} from '../../base/errors.ts'
-import type {EngineNode} from '../api.ts'
+import {type EngineNode, isOlder} from '../api.ts'
 import {AGENT} from './agent.ts'
 
 type Node = EngineNode<'agent'>
@@ -23,14 +23,20 @@ export function validateSettings(properties: Readonly<Record<string, string>> = 
   }
 }
 
-export function serverConfig({listen, members, options}: Node): string {
+export function serverConfig({listen, members, options}: Node, release: string): string {
   const settings = [
-    ...Object.entries({...DEFAULTS, ...options.properties}),
+    ...Object.entries({...DEFAULTS, ...renamed(options.properties, release), ...options.properties}),
     ['listeners.tcp.default', listen.client],
     ['cluster_formation.peer_discovery_backend', 'classic_config'],
     ...members.map(({id, number}) => [`cluster_formation.classic_config.nodes.${number}`, id]),
   ]
   return settings.map(([name, value]) => `${name} = ${value}\n`).join('')
+}
+
+/** From 4.3.1, the old key is accepted and ignored (`get_config` in rabbit_ra_systems.erl). 4.2 refuses the new one. */
+function renamed(properties: Readonly<Record<string, string>> | undefined, release: string): Record<string, string> {
+  const entries = properties?.['raft.wal_max_entries']
+  return entries === undefined || isOlder(release, '4.3.0') ? {} : {'quorum_queue.wal_max_entries': entries}
 }
 
 /** Nothing of an installation's own configuration or data is used. */

@@ -26,7 +26,7 @@ export const rabbitmqDefinition: Definition<'agent'> = {
     const {release, script} = findServer(options)
     return `RabbitMQ ${release}, ${script}`
   },
-  config: serverConfig,
+  config: node => serverConfig(node, findServer(node.options).release),
   files: node => ({'.erlang.cookie': node.clusterId, enabled_plugins: '[].', [`${AGENT}.erl`]: AGENT_SOURCE}),
   env: node => environment(node, findServer(node.options).erlangDir),
   async command(node) {
