@@ -1,8 +1,10 @@
 import {describe, expect, it} from 'vitest'
 import type {Call} from '../../src/judge/evidence.ts'
+import type {LostWrite} from '../../src/judge/promise/lost-write.ts'
+import {effectsOf} from '../../src/workload/calls/workload-check.ts'
 import type {KeyedRecord, RemovalClient, RetentionLimits} from '../../src/workload/removal/client.ts'
 import {removal} from '../../src/workload/removal/index.ts'
-import {about} from '../judge/evidence.ts'
+import {about, evidence} from '../judge/evidence.ts'
 import {runWorkload, verdictOf} from './calls/run-workload.ts'
 
 type Stored = KeyedRecord & {offset: number}
@@ -88,8 +90,8 @@ const reads = (offsets: number[], end: number, times = 10, timestamp = 0): Step[
 const replicaReads = (offsets: number[], end: number, times = 10): Step[] =>
   Array(times).fill(['readReplica', {}, contents(offsets, end), 2])
 
-function callsOf(steps: Step[], limits: RetentionLimits = {}, isExact = true): Call[] {
-  return [['create', {limits}, {limits, isExact}] as Step, ...steps].map(([f, request, value, node], at) => ({
+function callsOf(steps: Step[], limits: RetentionLimits = {}, isExact = true, replicas = 2): Call[] {
+  return [['create', {limits, replicas}, {limits, isExact}] as Step, ...steps].map(([f, request, value, node], at) => ({
     workload: 'removal',
     process: 'p',
     number: at + 1,
@@ -149,6 +151,50 @@ describe('the check', () => {
     const faults = [{what: 'kill', nodes, atMs: 45, landed: true}]
     const engine = {...about.engine, rules: {logStartMayFall}} as never
     expect(verdictOf(removal, {calls, faults}, {engine}).result).toBe(result)
+  })
+
+  const configure = (limits: RetentionLimits, isKnown = true): Step => [
+    'configure',
+    {limits},
+    isKnown ? {limits} : 'info',
+  ]
+  const shown = (limits: RetentionLimits, nodes = [1, 2, 1, 2]): Step[] =>
+    nodes.map(node => ['readLimits', {}, limits, node])
+  const one = {maxRecords: 1}
+  const raised = [configure(one), configure({})]
+  const returned = [...puts(0, 1), configure(one), ...reads([1], 2, 1), configure({}), put(2), ...reads([0, 1, 2], 3)]
+
+  it.each<[string, string | undefined, Step[], number?]>([
+    ['a lowered limit removes a record', undefined, [...puts(0, 1), configure(one), ...reads([1], 2)]],
+    ['so does one without a response', undefined, [...puts(0, 1), configure(one, false), ...reads([1], 2)]],
+    ['a replica does not have it yet', undefined, [...puts(0, 1), configure(one), ...reads([0, 1], 2)]],
+    ['all have it', 'over a limit', [...puts(0, 1), configure(one), ...shown(one), ...reads([0, 1], 2)]],
+    ['all have a raised limit', 'lost', [...raised, ...shown({}), ...puts(0, 1), ...reads([1], 2)]],
+    ['one has shown it only once', undefined, [...raised, ...shown({}, [1, 2, 1]), ...puts(0, 1), ...reads([1], 2)]],
+    ['they show the earlier one', undefined, [...raised, ...shown(one), ...puts(0, 1), ...reads([1], 2)]],
+    [
+      'an earlier change may arrive late',
+      undefined,
+      [configure(one, false), configure({}), ...shown({}), ...puts(0, 1), ...reads([1], 2)],
+    ],
+    ['a raised limit brings a record back to the only replica', 'returned', returned, 1],
+    ['one of two replicas may have kept it', undefined, returned, 2],
+  ])('%s: %s', (_, kind, steps, replicas) => {
+    const {result, anomalies} = verdictOf(removal, {calls: callsOf(steps, {}, true, replicas)})
+    expect([result, anomalies?.[0].kind]).toEqual([kind ? 'fail' : 'pass', kind])
+  })
+
+  it.each([
+    [25, 'configure'],
+    [5, 'append'],
+  ])('explains a removal by a fault at %i ms with the loss of the %s', (atMs, f) => {
+    const calls = callsOf([...raised, ...shown({}), ...puts(0, 1), ...reads([1], 2)])
+    const faults = {
+      ...effectsOf(evidence({}), about),
+      lossPeriods: ({write}: LostWrite) => (write.endedAtMs < atMs ? [{fromMs: atMs, toMs: atMs}] : []),
+    }
+    const [{lost}] = removal.check(calls as never, about, faults).anomalies
+    expect(lost?.map(({write}) => (write as Call).f)).toEqual([f])
   })
 
   it('permits early expiry after a clock fault', () => {

@@ -1,10 +1,11 @@
 // A key is the last token of a subject.
-import {JetStreamApiError} from '@nats-io/jetstream'
-import {headers, type MsgHdrs, nanos, RequestError} from '@nats-io/transport-node'
-import type {ClientFactory, KeyedRecord, Rejected, RemovalClient, TopicContents} from '../api.ts'
+import {JetStreamApiError, type StreamConfig, type StreamInfo} from '@nats-io/jetstream'
+import {headers, type MsgHdrs, millis, nanos, RequestError} from '@nats-io/transport-node'
+import type {ClientFactory, KeyedRecord, Rejected, RemovalClient, RetentionLimits, TopicContents} from '../api.ts'
 import {connectStreams} from './client.ts'
 import {streamFor} from './names.ts'
-import {directGet, type Message, type Query} from './requests.ts'
+import {change, directGet, lookUp, type Message, type Query} from './requests.ts'
+import {HTTP_OFFSET, streamsOf} from './state.ts'
 
 const ANY_SUBJECT = '>'
 const NO_LIMIT = -1
@@ -34,15 +35,26 @@ export const connectRemoval: ClientFactory<RemovalClient> = async brokers => {
         {partitions: 1, replicas},
         {
           subjects: [subjectOf(topic, '*')],
-          max_bytes: limits.maxBytes ?? NO_LIMIT,
-          max_msgs: limits.maxRecords ?? NO_LIMIT,
-          max_msgs_per_subject: limits.maxPerKey ?? NO_LIMIT,
-          max_age: nanos(limits.maxAgeMs ?? 0),
+          ...configOf(limits),
           allow_rollup_hdrs: true,
           allow_direct: true,
         },
       )
       return {limits, isExact: true}
+    },
+    async configure({topic, limits, isCompressed}) {
+      const stream = streamFor(topic)
+      const info = await lookUp<StreamInfo>(client.connection, `STREAM.INFO.${stream}`).catch(() => null)
+      if (!info) return {rejected: 'the stream is not available'}
+      const config = {...info.config, ...configOf(limits), compression: isCompressed ? 's2' : 'none'}
+      return (await change(client.connection, `STREAM.UPDATE.${stream}`, config)) ?? {limits}
+    },
+    async readLimits({topic}, {signal}) {
+      const [{host, port}] = brokers
+      const own = (await streamsOf({host, port: port + HTTP_OFFSET}, signal)).find(
+        ({name}) => name === streamFor(topic),
+      )
+      return own ? limitsOf(own.config) : null
     },
     append: record => publish(record),
     rollup({scope, ...record}) {
@@ -84,6 +96,20 @@ export const connectRemoval: ClientFactory<RemovalClient> = async brokers => {
     },
     close: () => client.close(),
   }
+}
+
+function configOf({maxBytes, maxRecords, maxPerKey, maxAgeMs}: RetentionLimits): Partial<StreamConfig> {
+  return {
+    max_bytes: maxBytes ?? NO_LIMIT,
+    max_msgs: maxRecords ?? NO_LIMIT,
+    max_msgs_per_subject: maxPerKey ?? NO_LIMIT,
+    max_age: nanos(maxAgeMs ?? 0),
+  }
+}
+
+function limitsOf({max_bytes, max_msgs, max_msgs_per_subject, max_age}: StreamConfig): RetentionLimits {
+  const limits = {maxBytes: max_bytes, maxRecords: max_msgs, maxPerKey: max_msgs_per_subject, maxAgeMs: millis(max_age)}
+  return Object.fromEntries(Object.entries(limits).filter(([, limit]) => limit > 0))
 }
 
 /** Asks for one message after the other, so that a gap is always one server's own response. */

@@ -1,4 +1,5 @@
 import {formatCount} from '../../base/units.ts'
+import type {LostWrite} from '../../judge/promise/lost-write.ts'
 import {count} from '../../judge/words.ts'
 import type {Anomaly, FaultEffects, Findings} from '../calls/definition.ts'
 import type {RemovalCall} from './expected-log.ts'
@@ -15,7 +16,9 @@ export function checkRemoval(calls: readonly RemovalCall[], _about: unknown, fau
     const {topic} = checker
     const violations = [...checker.anomalies.values()].filter(anomaly => !isPermitted(anomaly, checker, faults))
     permitted += checker.anomalies.size - violations.length
-    anomalies.push(...violations.map(({id, record, ...anomaly}) => anomaly))
+    const changes = calls.filter(call => call.f === 'configure' && call.result === 'ok' && call.request.topic === topic)
+    for (const {id, record, ...anomaly} of violations)
+      anomalies.push({...anomaly, lost: lostChange(anomaly, changes, faults) ?? anomaly.lost})
     const last = calls.findLast(call => call.final && call.f === 'read' && call.request.topic === topic)
     if (last?.f !== 'read' || last.result !== 'ok' || checker.isInDoubt(last)) unknown = `${topic} could not be read`
     else if (checker.isBehind(last)) {
@@ -25,13 +28,30 @@ export function checkRemoval(calls: readonly RemovalCall[], _about: unknown, fau
   }
   const acknowledged = calls.filter(call => call.result === 'ok' && !call.final)
   const appends = acknowledged.filter(call => call.f === 'append').length
+  const reconfigured = acknowledged.filter(call => call.f === 'configure').length
   const seen = [
     count(appends, 'record'),
     count(acknowledged.filter(call => REMOVALS.has(call.f)).length, 'removal'),
+    ...(reconfigured > 0 ? [count(reconfigured, 'reconfiguration')] : []),
     `${formatCount(checkers.reduce((sum, {removedByLimits}) => sum + removedByLimits.size, 0))} seen removed by limits`,
     ...(permitted > 0 ? [`${formatCount(permitted)} returned or expired early, as the faults permit`] : []),
   ].join(', ')
   return {anomalies, seen, unknown, insufficient: appends === 0 ? 'no record was acknowledged' : undefined}
+}
+
+/** A topic that has lost a change applies its earlier limits again. */
+function lostChange(
+  {kind, calls}: Pick<RemovalAnomaly, 'kind' | 'calls'>,
+  changes: readonly RemovalCall[],
+  faults: FaultEffects,
+): LostWrite[] | undefined {
+  if (kind !== 'lost' && kind !== 'over a limit') return undefined
+  const missedBy = calls[calls.length - 1]
+  const loss = changes
+    .filter(change => change.number < missedBy.number)
+    .map((write): LostWrite => ({write, missedBy, of: 'metadata'}))
+    .find(one => faults.lossPeriods(one).length > 0)
+  return loss && [loss]
 }
 
 function isPermitted({kind, record, calls}: RemovalAnomaly, {topic, log}: TopicChecker, faults: FaultEffects): boolean {

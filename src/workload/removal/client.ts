@@ -39,6 +39,10 @@ export interface TopicContents {
 export interface RemovalClient extends WorkloadClient {
   /** Creates a topic with one partition, and those of the limits that the broker has. Succeeds if it exists. */
   create: Method<{topic: string; replicas: number; limits: RetentionLimits}, Retention>
+  /** Replaces the limits, as in `create`. `isCompressed`: whether to compress what is stored from now on. */
+  configure?: Method<{topic: string; limits: RetentionLimits; isCompressed: boolean}, Pick<Retention, 'limits'>>
+  /** The limits that the replica on the client's only node applies, or null if there is none. */
+  readLimits?: Method<{topic: string}, RetentionLimits | null>
   append: Method<KeyedRecord, {offset: number}>
   /** Reads the whole topic from its leader. */
   read: Method<{topic: string; timestamp: number}, TopicContents>

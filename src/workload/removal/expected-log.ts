@@ -1,6 +1,7 @@
 // Which records a topic must have, may have and must not have. Only one process writes to it.
 import type {CallOf} from '../calls/definition.ts'
 import type {RemovalClient, Retention} from './client.ts'
+import {PossibleLimits} from './limits.ts'
 
 export type RemovalCall = CallOf<RemovalClient>
 export type Append = CallOf<RemovalClient, 'append' | 'rollup'>
@@ -33,7 +34,9 @@ interface Purge {
 }
 
 export class ExpectedLog {
+  /** As it was created. */
   retention: Retention | undefined
+  limits = new PossibleLimits({}, 1)
   /** The offset after the last record that is known to be committed. */
   end = 0
   /** The records that may be present, oldest first. */
@@ -57,13 +60,20 @@ export class ExpectedLog {
   }
 
   mayHaveExpired({append}: ExpectedRecord, timestamp: number): boolean {
-    const maxAgeMs = this.retention?.limits.maxAgeMs
-    return maxAgeMs !== undefined && timestamp - (append?.request.timestamp ?? 0) > maxAgeMs - AGE_TOLERANCE_MS
+    return timestamp - (append?.request.timestamp ?? 0) > this.limits.lowest.maxAgeMs - AGE_TOLERANCE_MS
   }
 
   apply(call: RemovalCall): void {
     if (call.result === 'fail') return
-    if (call.f === 'create') this.retention = call.value ?? this.retention
+    if (call.f === 'create' && call.value) {
+      this.retention = call.value
+      this.limits = new PossibleLimits(call.value.limits, call.request.replicas)
+    }
+    if (call.f === 'configure') {
+      this.limits.change(call)
+      this.#applyLimits()
+    }
+    if (call.f === 'readLimits') this.limits.confirm(call)
     if (call.f === 'append' || call.f === 'rollup') this.#append(call)
     if (call.f === 'purge') this.#purge(call, {before: call.request.before}, call.value?.start)
     if (call.f === 'purgeKey') this.#purge(call, call.request)
@@ -163,7 +173,7 @@ export class ExpectedLog {
 
   /** A limit may remove a record if it and the later ones exceed it. */
   #applyLimits(): void {
-    const {maxBytes = Infinity, maxRecords = Infinity, maxPerKey = Infinity} = this.retention?.limits ?? {}
+    const {maxBytes, maxRecords, maxPerKey} = this.limits.lowest
     if (Math.min(maxBytes, maxRecords, maxPerKey) === Infinity) return
     const perKey = new Map<string, number>()
     let [bytes, count] = [0, 0]

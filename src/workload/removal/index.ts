@@ -23,9 +23,11 @@ export const removal: BuiltInWorkload<RemovalClient> = {
   required: ['create', 'append', 'read'],
   updates: ['purge'],
   kafka: {apis: KAFKA_APIS, client: cluster => new KafkaRemovalClient(cluster)},
-  deadlinesMs: {create: 6_000, append: 2_000, read: 6_000, readReplica: 1_500},
+  deadlinesMs: {create: 6_000, configure: 12_000, readLimits: 1_000, append: 2_000, read: 6_000, readReplica: 1_500},
   results: {
     create: z.object({limits, isExact: z.boolean()}),
+    configure: z.object({limits}),
+    readLimits: z.nullable(limits),
     append: appended,
     rollup: appended,
     read: contents,

@@ -1,9 +1,10 @@
 // Retention, log compaction and DeleteRecords.
 import {utf8} from '../../base/bytes.ts'
-import {deleteRecords, makeTopic} from '../../client/admin.ts'
+import {deleteRecords, INCREMENTAL_ALTER_CONFIGS, makeTopic} from '../../client/admin.ts'
 import {endOf} from '../../client/consumer.ts'
 import type {KafkaCluster} from '../../client/metadata.ts'
 import {nameOf, Producer} from '../../client/producer.ts'
+import {TOPIC} from '../../formats/kafka/config-resources.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import type {KafkaApis} from '../calls/built-in-workload.ts'
 import {KafkaLogClient} from '../clients/kafka-log-client.ts'
@@ -15,6 +16,7 @@ const CREATE_MS = 5_000
 const SEGMENT_MS = 1_000
 /** In DeleteRecords. */
 const HIGH_WATERMARK = -1
+const CONFIG_OPERATIONS = {set: 0, delete: 1}
 
 export const KAFKA_APIS: KafkaApis = {
   Produce: [0, 3, 9],
@@ -35,17 +37,35 @@ export class KafkaRemovalClient implements RemovalClient {
     this.#producer = new Producer(cluster, {acks: -1, idempotent: false, requestMs: REQUEST_MS, deliveryMs: REQUEST_MS})
   }
 
-  create: RemovalClient['create'] = async ({topic: name, replicas, limits: {maxBytes, maxAgeMs, maxPerKey}}) => {
+  create: RemovalClient['create'] = async ({topic: name, replicas, limits: wanted}) => {
     const create = async (limits: RetentionLimits): Promise<number> => {
-      const topic = {name, numPartitions: 1, replicationFactor: replicas, configs: configsOf(limits)}
+      const configs = configsOf(limits).flatMap(({name, value}) => (value === null ? [] : {name, value}))
+      const topic = {name, numPartitions: 1, replicationFactor: replicas, configs}
       return (await makeTopic(this.#cluster, topic, CREATE_MS)).errorCode
     }
-    const limits = {maxBytes, maxAgeMs, maxPerKey: maxPerKey && 1}
+    const limits = supported(wanted)
     let errorCode = await create(limits)
     // The broker lacks a setting. Limits that are not exact only permit removals, so they may still be reported.
     if (errorCode === KafkaError.INVALID_CONFIG) errorCode = await create({})
     if (errorCode !== 0 && errorCode !== KafkaError.TOPIC_ALREADY_EXISTS) throw new Error(nameOf(errorCode))
     return {limits, isExact: false}
+  }
+
+  configure: RemovalClient['configure'] = async ({topic, limits: wanted, isCompressed}) => {
+    if (!(await this.#cluster.versions(REQUEST_MS)).has(INCREMENTAL_ALTER_CONFIGS.key))
+      return {rejected: 'the broker does not support IncrementalAlterConfigs'}
+    const limits = supported(wanted)
+    const configs = [...configsOf(limits), {name: 'compression.type', value: isCompressed ? 'gzip' : null}].map(
+      one => ({
+        ...one,
+        configOperation: one.value === null ? CONFIG_OPERATIONS.delete : CONFIG_OPERATIONS.set,
+      }),
+    )
+    const resources = [{resourceType: TOPIC, resourceName: topic, configs}]
+    const [{errorCode}] = (await this.#cluster.any().ask(INCREMENTAL_ALTER_CONFIGS, {resources}, CREATE_MS)).responses
+    if (errorCode === KafkaError.INVALID_CONFIG) return {rejected: nameOf(errorCode)}
+    if (errorCode !== 0) throw new Error(nameOf(errorCode))
+    return {limits}
   }
 
   append: RemovalClient['append'] = async ({topic, key, value, bytes, timestamp}) => {
@@ -84,14 +104,22 @@ export class KafkaRemovalClient implements RemovalClient {
   }
 }
 
-/** Tombstones keep their default lifetime: a replica that is down for longer than that never applies them. */
-function configsOf({maxBytes, maxAgeMs, maxPerKey}: RetentionLimits): Array<{name: string; value: string}> {
+function supported({maxBytes, maxAgeMs, maxPerKey}: RetentionLimits): RetentionLimits {
+  return {maxBytes, maxAgeMs, maxPerKey: maxPerKey && 1}
+}
+
+/**
+ * `null` stands for the default. Tombstones keep their default lifetime: a replica that is down for longer than that
+ * never applies them.
+ */
+function configsOf({maxBytes, maxAgeMs, maxPerKey}: RetentionLimits): Array<{name: string; value: string | null}> {
   const configs = {
     'retention.bytes': maxBytes,
     'retention.ms': maxAgeMs,
     'segment.ms': (maxBytes ?? maxAgeMs ?? maxPerKey) && SEGMENT_MS,
     // DeleteRecords needs the policy `delete`.
-    ...(maxPerKey && {'cleanup.policy': 'compact,delete', 'min.cleanable.dirty.ratio': 0.01}),
+    'cleanup.policy': maxPerKey && 'compact,delete',
+    'min.cleanable.dirty.ratio': maxPerKey && 0.01,
   }
-  return Object.entries(configs).flatMap(([name, value]) => (value === undefined ? [] : {name, value: `${value}`}))
+  return Object.entries(configs).map(([name, value]) => ({name, value: value === undefined ? null : `${value}`}))
 }

@@ -124,7 +124,7 @@ export class TopicChecker {
     // Replicas expire records at different times. The end of a read may come from a replica that lags.
     const isSettled = (record: ExpectedRecord): boolean =>
       !lost.has(record) && !hasExpired(record) && record.offset < (records.at(-1)?.offset ?? 0)
-    if (this.log.retention?.isExact) this.log.remove(absent.filter(isSettled), read)
+    if (this.log.retention?.isExact && !this.log.limits.mayDiffer) this.log.remove(absent.filter(isSettled), read)
     return [...lost].map(({offset, append}) =>
       this.#anomaly('lost', offset, 'is absent, although nothing removed it', read, append),
     )
@@ -132,7 +132,7 @@ export class TopicChecker {
 
   #exceededLimits(read: SuccessfulRead): RemovalAnomaly[] {
     if (!this.log.retention?.isExact) return []
-    const {limits} = this.log.retention
+    const limits = this.log.limits.highest
     const appended = read.value.records.flatMap(({offset}) => this.log.at(offset)?.append?.request ?? [])
     const perKey = new Map<string, number>()
     for (const {key} of appended) perKey.set(key, (perKey.get(key) ?? 0) + 1)
@@ -142,7 +142,7 @@ export class TopicChecker {
       maxPerKey: Math.max(0, ...perKey.values()),
     }
     return (['maxBytes', 'maxRecords', 'maxPerKey'] as const).flatMap(name => {
-      if (held[name] <= (limits[name] ?? Infinity)) return []
+      if (held[name] <= limits[name]) return []
       const text = `${this.topic} holds ${held[name]} with ${name} ${limits[name]}${where(read)}`
       return {id: name, kind: 'over a limit', text, calls: [read], nodes: nodesOf(read)}
     })

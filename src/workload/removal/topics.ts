@@ -1,4 +1,5 @@
 // The topics of the workload: their limits, and how records are removed from each.
+import {oneOf} from '../../base/random.ts'
 import type {WorkloadContext} from '../calls/definition.ts'
 import type {RemovalClient, RetentionLimits} from './client.ts'
 
@@ -16,6 +17,8 @@ export type Removal =
   | 'keep last of a key'
   | 'roll up a key'
   | 'delete a record'
+  | 'lower the limits'
+  | 'raise the limits'
 
 export interface TopicPlan {
   limits(random: Context['random']): RetentionLimits
@@ -25,6 +28,8 @@ export interface TopicPlan {
   removals: readonly Removal[]
   /** Later removals would hide a mistake, so the topic is also read while the workload runs. */
   isAudited: boolean
+  /** A few of its records are as large as this. */
+  largeBytesMax?: number
 }
 
 /** It seldom removes a record. A broker may derive the size of its files from it, so that they roll more often. */
@@ -36,6 +41,7 @@ export const TOPICS: Readonly<Record<string, TopicPlan>> = {
     limits: () => ({maxBytes: HIGH_MAX_BYTES}),
     removals: ['purge to an offset', 'keep last', 'purge all', 'delete a record', 'roll up the topic', 'purge a key'],
     isAudited: true,
+    largeBytesMax: HIGH_MAX_BYTES / 3,
   },
   limited: {
     limits: random => ({
@@ -52,5 +58,28 @@ export const TOPICS: Readonly<Record<string, TopicPlan>> = {
     isAudited: true,
   },
   // No removal covers an old one again, so a record that returns stays until the final read.
-  sparse: {limits: () => ({}), first: ['purge to an offset', 'keep last'], removals: BY_KEY, isAudited: false},
+  sparse: {
+    limits: () => ({}),
+    first: ['purge to an offset', 'keep last'],
+    removals: BY_KEY,
+    isAudited: false,
+    largeBytesMax: Infinity,
+  },
+  // Only its oldest records are purged. A replica that lags applies new limits before earlier removals, so with any
+  // other removal it could drop more than the others.
+  reconfigured: {
+    limits: highLimits,
+    removals: ['none', 'lower the limits', 'none', 'raise the limits', 'none', 'none', 'none', 'purge to an offset'],
+    isAudited: true,
+  },
+}
+
+export function highLimits(): RetentionLimits {
+  return {maxBytes: HIGH_MAX_BYTES}
+}
+
+/** One low limit. Every broker that has a limit per key supports 1. */
+export function lowLimits(random: Context['random']): RetentionLimits {
+  const choices = [{maxBytes: 4_000 + random.below(4_000)}, {maxRecords: 3 + random.below(5)}, {maxPerKey: 1}]
+  return {...highLimits(), ...oneOf(random, choices)}
 }

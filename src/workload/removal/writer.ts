@@ -1,10 +1,11 @@
 // Appends to one topic and removes records from it, one call at a time.
 import type {Process} from '../calls/definition.ts'
+import {largeBytes} from '../large-records.ts'
 import type {KeyedRecord, RemovalClient} from './client.ts'
 import type {RemovalCall} from './expected-log.ts'
 import {readUntilSettled} from './reads.ts'
 import type {TopicChecker} from './topic-checker.ts'
-import type {Context, Removal, TopicPlan} from './topics.ts'
+import {type Context, highLimits, lowLimits, type Removal, type TopicPlan} from './topics.ts'
 
 const APPEND_EVERY_MS = 50
 const RETRY_MS = 100
@@ -13,7 +14,7 @@ const AFTER_REMOVAL_MS = 120
 const AUDIT_EVERY_MS = 1_000
 /** A topic with more records grows no faster than records are removed. */
 const RETAINED_MAX = 100
-const LARGE_BYTES = 3_000
+const PADDING_BYTES_MAX = 3_000
 const TOMBSTONE_EVERY = 12
 /** So many keys are in use at a time. One of them is replaced after every few removals. */
 const KEYS = 4
@@ -28,6 +29,8 @@ export class TopicWriter {
   readonly #client: Process<RemovalClient>
   readonly #unsupported = new Set<Removal>()
   #readsReplicas = true
+  #readsLimits = true
+  #isCompressed = false
   #round = 0
   #values = 0
   #audits = 0
@@ -48,7 +51,9 @@ export class TopicWriter {
     const ordered = [...first, ...removals]
     for (; !signal.aborted; this.#round++) {
       const appends = this.#checker.log.retained.length > RETAINED_MAX ? 1 : 3 + random.below(4)
+      await this.#confirmLimits()
       for (let n = 0; n < appends; n++) await this.#append()
+      await this.#confirmLimits()
       if (isAudited && !signal.aborted) await this.#audit()
       while (!signal.aborted) {
         const supported = removals.filter(removal => !this.#unsupported.has(removal))
@@ -76,8 +81,21 @@ export class TopicWriter {
   #record(key: string): KeyedRecord {
     const {random} = this.#context
     const value = random.below(TOMBSTONE_EVERY) === 0 ? null : `v${++this.#values}`
-    const bytes = value === null ? 0 : value.length + random.below(2) * random.below(LARGE_BYTES)
+    const large = Math.min(largeBytes(this.#values, random) ?? 0, this.#plan.largeBytesMax ?? 0)
+    const bytes = value === null ? 0 : large || value.length + random.below(2) * random.below(PADDING_BYTES_MAX)
     return {topic: this.#checker.topic, key, value, bytes, timestamp: Date.now()}
+  }
+
+  /** Until all replicas have reported a change, the check permits the earlier limits too. */
+  async #confirmLimits(): Promise<void> {
+    const {brokers, process, signal} = this.#context
+    const {topic, log} = this.#checker
+    if (log.limits.isConfirmed || !this.#readsLimits || signal.aborted) return
+    const calls = await Promise.all(
+      brokers().map(node => process(`reader of ${topic}`, {node}).call('readLimits', {topic})),
+    )
+    for (const call of calls) this.#checker.apply(call)
+    this.#readsLimits = !calls.some(call => call.unsupported)
   }
 
   /** Reads one replica now and then, and all of them after a failure. */
@@ -128,6 +146,11 @@ export class TopicWriter {
         return client.call('rollup', {...this.#record(key), scope: 'key'})
       case 'delete a record':
         return client.call('deleteRecord', {topic, offset: recent.offset, erase: random.below(2) === 0})
+      case 'lower the limits':
+        return client.call('configure', {topic, limits: lowLimits(random), isCompressed: this.#isCompressed})
+      case 'raise the limits':
+        this.#isCompressed = !this.#isCompressed
+        return client.call('configure', {topic, limits: highLimits(), isCompressed: this.#isCompressed})
     }
   }
 

@@ -1,0 +1,58 @@
+// The limits that the replicas of a topic may apply. A change need not reach them at the same offset.
+import type {CallOf} from '../calls/definition.ts'
+import type {RemovalClient, RetentionLimits} from './client.ts'
+
+/** A node may report new limits just before it applies them, so it is asked again after further appends. */
+const CONFIRMATIONS = 2
+const NAMES = ['maxBytes', 'maxRecords', 'maxAgeMs', 'maxPerKey'] as const
+
+export class PossibleLimits {
+  /** A record beyond these may be removed. */
+  lowest: Required<RetentionLimits>
+  /** No replica may exceed these. */
+  highest: Required<RetentionLimits>
+  /** A replica that lags applies other limits to the same appends, and may keep what the others have removed. */
+  mayDiffer = false
+  /** Do all replicas have the limits that were acknowledged last? */
+  isConfirmed = true
+  readonly #replicas: number
+  #newest: RetentionLimits
+  /** Changes with an unknown outcome may take effect at any time. */
+  readonly #open: RetentionLimits[] = []
+  /** By node: how often it has reported the newest. */
+  readonly #confirmations = new Map<number | undefined, number>()
+
+  constructor(limits: RetentionLimits, replicas: number) {
+    this.#newest = limits
+    this.#replicas = replicas
+    this.lowest = combine([limits], Math.min)
+    this.highest = this.lowest
+  }
+
+  change({request, value}: CallOf<RemovalClient, 'configure'>): void {
+    const {limits} = value ?? request
+    this.mayDiffer = this.#replicas > 1
+    this.lowest = combine([this.lowest, limits], Math.min)
+    this.highest = combine([this.highest, limits], Math.max)
+    if (!value) this.#open.push(limits)
+    else {
+      this.#newest = limits
+      this.isConfirmed = false
+      this.#confirmations.clear()
+    }
+  }
+
+  confirm({node, value}: CallOf<RemovalClient, 'readLimits'>): void {
+    if (!value || NAMES.some(name => value[name] !== this.#newest[name])) return
+    this.#confirmations.set(node, (this.#confirmations.get(node) ?? 0) + 1)
+    if ([...this.#confirmations.values()].filter(times => times >= CONFIRMATIONS).length < this.#replicas) return
+    this.isConfirmed = true
+    this.lowest = combine([this.#newest, ...this.#open], Math.min)
+    this.highest = combine([this.#newest, ...this.#open], Math.max)
+  }
+}
+
+function combine(all: readonly RetentionLimits[], pick: (...values: number[]) => number): Required<RetentionLimits> {
+  const [maxBytes, maxRecords, maxAgeMs, maxPerKey] = NAMES.map(name => pick(...all.map(one => one[name] ?? Infinity)))
+  return {maxBytes, maxRecords, maxAgeMs, maxPerKey}
+}
