@@ -74,6 +74,8 @@ describe('the check', () => {
   const ending = (step: Step, result: Call['result']): Step => ({...step, result, value: undefined})
   const empty: Step = {f: 'receive', value: []}
   const timeout = ending(empty, 'info')
+  const purge: Step = {f: 'purge'}
+  const listen: Step = {...receive('a'), f: 'listen'}
   const delivered = [publish('a'), receive('a')]
 
   /** One call every 100 ms, and a final read. */
@@ -112,6 +114,14 @@ describe('the check', () => {
     ['the broker counts it at the limit', history([publish('a'), receive('a', 2)], limited)],
     ['lost responses may have used up the limit', history([publish('a'), timeout, timeout], limited)],
     ['they came after the message had gone', history([publish('a'), empty, timeout, timeout], limited), 'lost'],
+    ['a purged message is not delivered', history([publish('a'), purge])],
+    ['it is', history([publish('a'), purge, receive('a'), acknowledge('a')]), 'purged'],
+    ['its publish came late', history([publish('a', 'info'), purge, receive('a'), acknowledge('a')])],
+    ['a purge removes a later message', history([purge, publish('a')]), 'lost'],
+    ['that purge had no response', history([ending(purge, 'info'), publish('a')])],
+    ['it was rejected', history([publish('a'), ending(purge, 'fail')]), 'lost'],
+    ['a subscription has the only delivery', history([publish('a'), listen]), 'stuck'],
+    ['it returns a prefetched message late', history([...delivered, acknowledge('a'), listen], isFinal)],
     ['a backlog remains', history([], {}, {f: 'status', value: {backlog: 1}}), 'undrained'],
   ])('%s', (_, calls, kind) => {
     const {anomalies} = checkQueues(calls as never)

@@ -38,8 +38,8 @@ export const connectQueue: ClientFactory<QueueClient> = async brokers => {
       const acknowledgementIsFinal = replicas > 1 && !isOlder(connection.info?.version ?? '0', REPLICATES_DELIVERIES)
       return {redeliveryMs, acknowledgementIsFinal, receiptsArePortable: true}
     },
-    async publish({queue, value}) {
-      await jetstream.publish(streamFor(queue), value, {retries: 1, timeout: REQUEST_MS})
+    async publish({queue, value, bytes = 0}) {
+      await jetstream.publish(streamFor(queue), value.padEnd(bytes), {retries: 1, timeout: REQUEST_MS})
     },
     receive: ({queue, max}) => pull(connection, queue, max),
     async acknowledge({deliveries, confirm}) {
@@ -48,6 +48,9 @@ export const connectQueue: ClientFactory<QueueClient> = async brokers => {
       return {confirmed: confirm}
     },
     reject: ({deliveries, requeue}) => send(deliveries, requeue ? '-NAK' : '+TERM'),
+    async configure({queue, unacknowledgedMax}) {
+      await manager.consumers.update(streamFor(queue), CONSUMER, {max_ack_pending: unacknowledgedMax})
+    },
     async status({queue}) {
       const {cluster, num_ack_pending, num_pending} = await manager.consumers.info(streamFor(queue), CONSUMER)
       // A server without a consumer leader responds with default values.
@@ -76,7 +79,7 @@ async function pull(connection: NatsConnection, queue: string, batch: number): P
     for await (const message of inbox) {
       status = message.headers?.code
       if (status) break
-      deliveries.push({value: message.string(), receipt: message.reply ?? ''})
+      deliveries.push({value: message.string().trimEnd(), receipt: message.reply ?? ''})
     }
   } finally {
     clearTimeout(timer)

@@ -18,14 +18,22 @@ export async function connectQueue({host, port, ports}: Broker & {ports: {agent:
   connection.on('error', () => {})
   const channel = await connection.createConfirmChannel()
   channel.on('error', () => {})
+  let subscription: Promise<() => Delivery[]> | undefined
   return {
     async create({queue, replicas}) {
       const quorum = {'x-queue-type': 'quorum', 'x-quorum-initial-group-size': replicas, 'x-delivery-limit': -1}
       await channel.assertQueue(queue, {durable: true, arguments: {...quorum, 'x-queue-leader-locator': 'balanced'}})
       return {redeliveryMs: REDELIVERY_MS}
     },
-    publish: ({queue, value}) => publish(channel, queue, value),
+    publish: ({queue, value, bytes = 0}) => publish(channel, queue, value.padEnd(bytes)),
     receive: ({queue, max}) => receive(channel, queue, max),
+    async listen({queue, max}) {
+      subscription ??= subscribe(channel, queue, max)
+      return (await subscription)()
+    },
+    async purge({queue}) {
+      await channel.purgeQueue(queue)
+    },
     async acknowledge({deliveries}) {
       for (const delivery of deliveries) channel.ack(messageOf(delivery))
       return {confirmed: false}
@@ -62,9 +70,31 @@ async function receive(channel: ConfirmChannel, queue: string, max: number): Pro
   do {
     const message = await channel.get(queue)
     if (!message) break
-    deliveries.push({value: message.content.toString(), receipt: `${message.fields.deliveryTag}`})
+    deliveries.push(deliveryOf(message))
   } while (deliveries.length < max && performance.now() < untilMs)
   return deliveries
+}
+
+/** Returns a function that takes the deliveries that have arrived. It throws once the subscription has ended. */
+async function subscribe(channel: ConfirmChannel, queue: string, prefetch: number): Promise<() => Delivery[]> {
+  const deliveries: Delivery[] = []
+  let hasEnded = false
+  channel.once('close', () => {
+    hasEnded = true
+  })
+  await channel.prefetch(prefetch)
+  await channel.consume(queue, message => {
+    if (message) deliveries.push(deliveryOf(message))
+    else hasEnded = true
+  })
+  return () => {
+    if (hasEnded && deliveries.length === 0) throw new Error('the subscription has ended')
+    return deliveries.splice(0)
+  }
+}
+
+function deliveryOf({content, fields}: Message): Delivery {
+  return {value: content.toString().trimEnd(), receipt: `${fields.deliveryTag}`}
 }
 
 function messageOf({receipt}: Delivery): Message {

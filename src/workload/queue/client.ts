@@ -44,14 +44,26 @@ export interface QueueClient extends WorkloadClient {
   kinds?: Method<object, string[]>
   /** Succeeds if the queue exists. */
   create: Method<QueueSpec, QueueGuarantees>
-  /** One attempt. Succeeds once the broker has confirmed the message. */
-  publish: Method<{queue: string; value: string}>
+  /**
+   * One attempt. Succeeds once the broker has confirmed the message. A client may pad the value with spaces to the
+   * length `bytes`, if it removes them from its deliveries.
+   */
+  publish: Method<{queue: string; value: string; bytes?: number}>
   /** Waits briefly for up to `max` messages. Returns none only if the broker has responded that it has none. */
   receive: Method<{queue: string; max: number}, Delivery[]>
+  /**
+   * Returns what a subscription has received, perhaps nothing. The first call opens it, with at most `max`
+   * unacknowledged messages, and it stays open until the client is closed.
+   */
+  listen?: Method<{queue: string; max: number}, Delivery[]>
   /** `confirm` asks to wait for the broker's confirmation. `confirmed` says whether there was one. */
   acknowledge: Method<{queue: string; deliveries: Delivery[]; confirm: boolean}, {confirmed: boolean}>
   /** With `requeue`, the messages must be delivered again. Without, the broker may drop them. */
   reject: Method<{queue: string; deliveries: Delivery[]; requeue: boolean}>
+  /** Removes all messages. It is called before the first delivery, and none may be delivered once it has returned. */
+  purge?: Method<{queue: string}>
+  /** Changes the limit. Called only on a client that has `status`. */
+  configure?: Method<Pick<QueueSpec, 'queue' | 'unacknowledgedMax'>>
   status?: Method<{queue: string}, QueueStatus>
   /** Makes another broker the queue's leader. Called only on a client that has `status`. */
   transferLeadership?: Method<{queue: string}>

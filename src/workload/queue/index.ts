@@ -13,12 +13,12 @@ export const queue: BuiltInWorkload<QueueClient> = {
   name: 'queue',
   title: 'a queue delivers each confirmed message until it is acknowledged',
   description:
-    'Every confirmed message is delivered until it is acknowledged, discarded or at the delivery limit. Nothing else is delivered, and each queue drains. A delivery after a confirmed acknowledgement is counted, and fails if the broker rules it out.',
+    'Every confirmed message is delivered until it is acknowledged, discarded, purged or at the delivery limit. Nothing else is delivered, and each queue drains. A delivery after a confirmed acknowledgement is counted, and fails if the broker rules it out.',
   required: ['create', 'publish', 'receive', 'acknowledge', 'reject'],
   updates: ['acknowledge', 'reject'],
   kafka: {apis: KAFKA_APIS, client: cluster => new KafkaQueueClient(cluster)},
   // A receive may have to join a group first.
-  deadlinesMs: {create: 15_000, receive: 6_000},
+  deadlinesMs: {create: 15_000, configure: 6_000, receive: 6_000},
   results: RESULTS,
   setup: createQueues,
   run: context => Promise.all(queuesIn(context.calls).map(one => generate(context, one))),

@@ -65,8 +65,8 @@ export class KafkaQueueClient implements QueueClient {
     }
   }
 
-  publish: QueueClient['publish'] = async ({queue, value}) => {
-    const appended = await this.#log.append({topic: queue, partition: 0}, value)
+  publish: QueueClient['publish'] = async ({queue, value, bytes = 0}) => {
+    const appended = await this.#log.append({topic: queue, partition: 0}, value.padEnd(bytes))
     return 'rejected' in appended ? appended : undefined
   }
 
@@ -75,7 +75,11 @@ export class KafkaQueueClient implements QueueClient {
     const error = await consumer.ensureAssigned(JOIN_MS)
     const records = error === undefined ? await consumer.fetch(max) : {error}
     if ('error' in records) return {rejected: records.error}
-    return records.map(({value, offset, deliveryCount}) => ({value, receipt: String(offset), attempt: deliveryCount}))
+    return records.map(({value, offset, deliveryCount}) => ({
+      value: value.trimEnd(),
+      receipt: String(offset),
+      attempt: deliveryCount,
+    }))
   }
 
   acknowledge: QueueClient['acknowledge'] = async ({queue, deliveries}) =>

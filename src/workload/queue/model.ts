@@ -18,7 +18,7 @@ export function checkQueues(calls: readonly QueueCall[]): Findings {
     `${howMany(redeliveryAfterAcknowledgement)} of them after a confirmed acknowledgement`,
   ].join(', ')
   const anomalies = histories.flatMap(history => [
-    ...history.messages.flatMap(message => unexpected(message) ?? []),
+    ...history.messages.flatMap(message => unexpected(message) ?? purged(message, history) ?? []),
     ...(hasFinalRead(history)
       ? [...history.outstanding().map(message => missing(message, history)), ...undrained(history)]
       : []),
@@ -49,6 +49,13 @@ function unexpected({value, publishes, receives}: Message): Anomaly | undefined 
   return {kind: 'unexpected', text, calls: [...publishes, ...receives]}
 }
 
+function purged({value, publishes, receives}: Message, {purge, queue}: QueueHistory): Anomaly | undefined {
+  if (purge?.result !== 'ok' || receives.length === 0) return undefined
+  if (!publishes.every(call => call.result === 'ok' && call.number < purge.number)) return undefined
+  const lost = [{topic: queue.name, write: purge, missedBy: receives[0]}]
+  return {kind: 'purged', text: `${value} was delivered after a purge`, calls: [...publishes, purge, receives[0]], lost}
+}
+
 function missing({value, publishes, receives, replies}: Message, history: QueueHistory): Anomaly {
   const calls = [...publishes, ...receives, ...replies]
   const write = publishes.findLast(call => call.result === 'ok') ?? receives[0]
@@ -72,12 +79,15 @@ function undrained({calls, messages, queue}: QueueHistory): Anomaly[] {
   })
 }
 
-/** A receive that overlaps the acknowledgement does not count, nor does a value that may be stored twice. */
+/**
+ * A receive that overlaps the acknowledgement does not count, nor does a value that may be stored twice. A subscription
+ * may have received its messages long before it returns them.
+ */
 function redeliveryAfterAcknowledgement({value, publishes, receives, replies}: Message): Anomaly | undefined {
   if (publishes.filter(call => call.result !== 'fail').length > 1) return undefined
   const lost = replies.flatMap(write => {
     const isConfirmed = write.f === 'acknowledge' && write.value?.confirmed
-    const missedBy = isConfirmed && receives.find(call => call.invokedAtMs > write.endedAtMs)
+    const missedBy = isConfirmed && receives.find(call => call.f === 'receive' && call.invokedAtMs > write.endedAtMs)
     return missedBy ? {of: 'consumer' as const, write, missedBy} : []
   })
   if (lost.length === 0) return undefined

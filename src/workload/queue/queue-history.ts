@@ -2,7 +2,7 @@ import type {CallOf} from '../calls/definition.ts'
 import type {QueueClient} from './client.ts'
 import type {Queue, QueueCall} from './queues.ts'
 
-type Receive = CallOf<QueueClient, 'receive'>
+type Receive = CallOf<QueueClient, 'receive' | 'listen'>
 
 /** The calls that concern one value. */
 export interface Message {
@@ -20,6 +20,8 @@ export class QueueHistory {
   readonly queue: Queue
   readonly calls: readonly QueueCall[]
   readonly receives: readonly Receive[]
+  /** There is at most one that was not rejected. */
+  readonly purge: CallOf<QueueClient, 'purge'> | undefined
   readonly #messages = new Map<string, Message>()
 
   constructor(queue: Queue, calls: readonly QueueCall[]) {
@@ -28,9 +30,11 @@ export class QueueHistory {
       .filter(call => 'queue' in call.request && call.request.queue === queue.name)
       .sort((a, b) => a.number - b.number)
     this.receives = this.calls.filter(call => call.f === 'receive')
+    this.purge = this.calls.filter(call => call.f === 'purge').find(call => call.result !== 'fail')
     for (const call of this.calls) {
       if (call.f === 'publish') this.#message(call.request.value).publishes.push(call)
-      if (call.f === 'receive') for (const {value} of call.value ?? []) this.#message(value).receives.push(call)
+      if (call.f === 'receive' || call.f === 'listen')
+        for (const {value} of call.value ?? []) this.#message(value).receives.push(call)
       if (call.f === 'acknowledge' || call.f === 'reject')
         for (const {value} of call.request.deliveries) this.#message(value).replies.push(call)
     }
@@ -49,8 +53,13 @@ export class QueueHistory {
       const mayBeRemoved = message.replies.some(
         call => call.result !== 'fail' && (call.f === 'acknowledge' || !call.request.requeue),
       )
-      return isStored && !mayBeRemoved && !this.#mayHaveReachedLimit(message)
+      return isStored && !mayBeRemoved && !this.#mayBePurged(message) && !this.#mayHaveReachedLimit(message)
     })
+  }
+
+  #mayBePurged({publishes, receives}: Message): boolean {
+    if (!this.purge) return false
+    return this.purge.result === 'info' || (receives.length === 0 && publishes[0].number < this.purge.number)
   }
 
   /**

@@ -11,7 +11,7 @@ export interface Queue extends QueueGuarantees {
 
 /** Shorter than a failover, so that deliveries expire during one. */
 export const REDELIVERY_MS = 1_000
-const UNACKNOWLEDGED_MAX = [20, 1_000]
+export const UNACKNOWLEDGED_MAX = [20, 1_000]
 
 /** The queues whose creation was acknowledged. */
 export function queuesIn(calls: readonly QueueCall[]): Queue[] {

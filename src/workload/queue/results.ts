@@ -2,6 +2,7 @@ import * as z from 'zod/mini'
 
 const natural = z.int().check(z.minimum(0))
 const flag = z.optional(z.boolean())
+const deliveries = z.array(z.object({value: z.string(), receipt: z.string(), attempt: z.optional(natural)}))
 
 /** The schemas of what a `QueueClient` returns. */
 export const RESULTS = {
@@ -12,7 +13,8 @@ export const RESULTS = {
     receiptsArePortable: flag,
     deliveryLimit: z.optional(natural),
   }),
-  receive: z.array(z.object({value: z.string(), receipt: z.string(), attempt: z.optional(natural)})),
+  receive: deliveries,
+  listen: deliveries,
   acknowledge: z.object({confirmed: z.boolean()}),
   status: z.object({backlog: z.number(), leader: z.optional(natural)}),
 }
