@@ -58,6 +58,7 @@ export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly N
   administration: {absent: 'no topic administration', requires: ['acks-all']},
   membership: {absent: 'no reassignment', requires: ['acks-all', 'peers']},
   kv: {absent: 'no key-value store'},
+  watch: {absent: 'no watches'},
   retries: {absent: 'no message ids', requires: ['acks-all']},
 }
 
@@ -81,7 +82,8 @@ export function lacksOfEngine({cannot, lacks: listed, rules}: EngineContract): L
   const lacks: Lacks = {...cannot, ...listed}
   if (rules.opaqueTopics) lacks['partition-raft'] ??= 'the nodes do not report partitions as Raft groups'
   if (rules.loadAcks !== 'all') lacks['acks-all'] ??= 'this engine is tested with acks=1 only'
-  if (lacks['kafka-protocol'] === undefined) lacks.kv ??= "Kafka's protocol has no key-value store"
+  if (lacks['kafka-protocol'] === undefined)
+    for (const name of ['kv', 'watch'] as const) lacks[name] ??= "Kafka's protocol has no key-value store"
   // Bugs can be planted only in a broker that chronik builds itself.
   if (cannot.plants !== undefined) lacks.internals ??= 'needs the internals of the embedded broker'
   if (lacks.internals && !rules.conformsWith)

@@ -6,8 +6,9 @@ import {membership} from './membership/index.ts'
 import {queue} from './queue/index.ts'
 import {removal} from './removal/index.ts'
 import {retries} from './retries/index.ts'
+import {watch} from './watch/index.ts'
 
-export const BUILT_IN_WORKLOADS = {administration, kv, membership, queue, removal, retries} satisfies Record<
+export const BUILT_IN_WORKLOADS = {administration, kv, membership, queue, removal, retries, watch} satisfies Record<
   WorkloadName,
   {name: WorkloadName}
 >

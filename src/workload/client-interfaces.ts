@@ -6,6 +6,7 @@ import type {MembershipClient} from './membership/client.ts'
 import type {QueueClient} from './queue/client.ts'
 import type {RemovalClient} from './removal/client.ts'
 import type {RetriesClient} from './retries/client.ts'
+import type {WatchClient} from './watch/client.ts'
 
 export type * from './administration/client.ts'
 export type {Method, Rejected, WorkloadClient} from './calls/definition.ts'
@@ -14,6 +15,7 @@ export type * from './membership/client.ts'
 export type * from './queue/client.ts'
 export type * from './removal/client.ts'
 export type * from './retries/client.ts'
+export type * from './watch/client.ts'
 
 export interface WorkloadClients {
   administration?: ClientFactory<AdministrationClient>
@@ -22,4 +24,5 @@ export interface WorkloadClients {
   queue?: ClientFactory<QueueClient>
   removal?: ClientFactory<RemovalClient>
   retries?: ClientFactory<RetriesClient>
+  watch?: ClientFactory<WatchClient>
 }

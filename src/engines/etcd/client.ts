@@ -1,6 +1,6 @@
-import {messageOf, systemCode} from '../../base/errors.ts'
+import {messageOf} from '../../base/errors.ts'
 import type {Broker, KvClient, Rejected} from '../api.ts'
-import {call} from './http.ts'
+import {call, decode, encode, keysUnder, rejection} from './http.ts'
 
 interface RangeResponse {
   kvs?: Array<{key: string; value?: string}>
@@ -40,8 +40,7 @@ export function connectKv([node]: readonly Broker[], serializable: boolean): KvC
       )
     },
     async readReplica({prefix}, {signal}) {
-      // Keys are ASCII, so all that have the prefix sort below this end.
-      const range = {key: encode(prefix), range_end: encode(`${prefix}\x7f`), serializable: true}
+      const range = {...keysUnder(prefix), serializable: true}
       const {kvs = []} = await call<RangeResponse>(node, 'kv/range', range, signal)
       return Object.fromEntries(kvs.map(({key, value}) => [decode(key), decode(value)]))
     },
@@ -51,18 +50,4 @@ export function connectKv([node]: readonly Broker[], serializable: boolean): KvC
 
 function valueIn({kvs}: RangeResponse): string | null {
   return kvs?.length ? decode(kvs[0].value) : null
-}
-
-/** Only a request that was never sent is known to have had no effect. */
-function rejection(error: unknown): Rejected {
-  if (systemCode(error) === 'ECONNREFUSED') return {rejected: 'connection refused'}
-  throw error
-}
-
-function encode(text: string): string {
-  return Buffer.from(text).toString('base64')
-}
-
-function decode(base64 = ''): string {
-  return Buffer.from(base64, 'base64').toString()
 }

@@ -1,25 +1,30 @@
 import http, {type IncomingMessage} from 'node:http'
 import {text} from 'node:stream/consumers'
-import type {Address} from '../api.ts'
+import {systemCode} from '../../base/errors.ts'
+import type {Address, Rejected} from '../api.ts'
 
 type Endpoint = Pick<Address, 'host' | 'port'>
 
 /** Sends GET, or POST if there is a body. Returns the body of a successful response. */
-export async function request(
+export async function request(at: Endpoint, path: string, signal: AbortSignal, body?: string): Promise<string> {
+  return text(await open(at, path, signal, body))
+}
+
+/** As `request`, but returns the response as a stream. */
+export async function open(
   {host, port}: Endpoint,
   path: string,
   signal: AbortSignal,
   body?: string,
-): Promise<string> {
+): Promise<IncomingMessage> {
   const response = await new Promise<IncomingMessage>((resolve, reject) =>
     http
       .request({host, port, path, signal, method: body ? 'POST' : 'GET'}, resolve)
       .on('error', reject)
       .end(body),
   )
-  const received = await text(response)
-  if (response.statusCode === 200) return received
-  throw new Error(/"message": *"(.*?)"/.exec(received)?.[1] ?? `${path}: HTTP ${response.statusCode}`)
+  if (response.statusCode === 200) return response
+  throw new Error(/"message": *"(.*?)"/.exec(await text(response))?.[1] ?? `${path}: HTTP ${response.statusCode}`)
 }
 
 /** Calls a gRPC method through etcd's JSON gateway, which omits fields that have their default value. */
@@ -30,4 +35,23 @@ export async function call<Response>(
   signal: AbortSignal,
 ): Promise<Response> {
   return JSON.parse(await request(at, `/v3/${method}`, signal, JSON.stringify(body)))
+}
+
+/** Only a request that was never sent is known to have had no effect. */
+export function rejection(error: unknown): Rejected {
+  if (systemCode(error) === 'ECONNREFUSED') return {rejected: 'connection refused'}
+  throw error
+}
+
+export function encode(text: string): string {
+  return Buffer.from(text).toString('base64')
+}
+
+export function decode(base64 = ''): string {
+  return Buffer.from(base64, 'base64').toString()
+}
+
+/** Keys are ASCII, so all that have the prefix sort below this end. */
+export function keysUnder(prefix: string): {key: string; range_end: string} {
+  return {key: encode(prefix), range_end: encode(`${prefix}\x7f`)}
 }

@@ -33,5 +33,6 @@ export const etcdDefinition: Definition<never> = {
   damage: ['member/wal/*.wal', 'member/snap/*.snap', 'member/snap/db'],
   workloads: {
     kv: async (brokers, {options}) => (await import('./client.ts')).connectKv(brokers, hasSerializableReads(options)),
+    watch: async brokers => (await import('./watch-client.ts')).connectWatch(brokers),
   },
 }

@@ -1,0 +1,91 @@
+// Beside the writers run a watcher for each node, one for the mirror, a series of watchers that begin in the past, a
+// reader and an operator.
+import type {NodeId} from '../../base/ids.ts'
+import {oneOf} from '../../base/random.ts'
+import {mirrorOf} from './bucket.ts'
+import type {WatchRequest} from './client.ts'
+import {type Context, LANES, lanePrefix} from './keys.ts'
+import {nextRequest, patienceMs} from './subscription.ts'
+import {LaneWriter, type Recent} from './writer.ts'
+
+const WATCH_EVERY_MS = 200
+const READ_EVERY_MS = 150
+/** These begin short, for a run of a few seconds, and double. Then most faults end before the next compaction. */
+const LATECOMER_MS = {first: 1_000, max: 4_000}
+const MAINTENANCE_MS = {first: 500, max: 16_000}
+
+export async function generate(context: Context): Promise<void> {
+  const recent: Recent[] = []
+  const prefixes = [`${context.prefix}.`, lanePrefix(context.prefix)]
+  await Promise.all([
+    ...LANES.map(lane => new LaneWriter(context, lane, recent).run()),
+    ...context.brokers().map((node, at) => watchNode(context, recent, node, prefixes[at % prefixes.length])),
+    watchMirror(context),
+    joinLate(context, recent),
+    read(context, recent),
+    maintain(context, recent),
+  ])
+}
+
+/** Its subscription lasts until it breaks. The final read opens a new one, so only this can see one that is silent. */
+async function watchNode(context: Context, recent: readonly Recent[], node: NodeId, prefix: string): Promise<void> {
+  const {prefix: bucket, isHealed, isUp, now, pause, process, signal} = context
+  let request: WatchRequest = {bucket, watcher: `watcher-n${node}`, prefix, after: 0}
+  const client = process(request.watcher, {node})
+  for (let sinceMs = now(); !signal.aborted; await pause(WATCH_EVERY_MS)) {
+    const isDue = recent.some(({group, revision}) => revision > request.after && group.startsWith(prefix))
+    if (!isDue || !isHealed() || !isUp(node) || !context.brokers().includes(node)) sinceMs = now()
+    const isOverdue = now() - sinceMs >= patienceMs(context)
+    const call = await client.call('watch', isOverdue ? {...request, isOverdue} : request)
+    const next = nextRequest(call)
+    if (isOverdue || call.result !== 'ok' || next.after > request.after) sinceMs = now()
+    request = next
+  }
+}
+
+async function watchMirror(context: Context): Promise<void> {
+  const {prefix: bucket, pause, process, signal} = context
+  const mirror = mirrorOf(context)
+  if (mirror === undefined) return
+  let request: WatchRequest = {bucket, mirror, watcher: 'mirror-watcher', prefix: `${bucket}.`, after: 0}
+  const client = process(request.watcher)
+  for (; !signal.aborted; await pause(WATCH_EVERY_MS)) request = nextRequest(await client.call('watch', request))
+}
+
+async function joinLate(context: Context, recent: readonly Recent[]): Promise<void> {
+  const {prefix: bucket, now, pause, process, random, signal} = context
+  const client = process('latecomer')
+  for (let [number, ms] = [0, LATECOMER_MS.first]; !signal.aborted; ms = Math.min(2 * ms, LATECOMER_MS.max)) {
+    const prefix = lanePrefix(bucket, oneOf(random, LANES))
+    const after = recent.length > 0 ? oneOf(random, recent).revision : 0
+    let request: WatchRequest = {bucket, watcher: `latecomer-${number++}`, prefix, after}
+    for (const untilMs = now() + ms; !signal.aborted && now() < untilMs; await pause(WATCH_EVERY_MS))
+      request = nextRequest(await client.call('watch', request))
+  }
+}
+
+/** Reads a group through each node in turn: the one that was written last, or one as of an earlier write. */
+async function read(context: Context, recent: readonly Recent[]): Promise<void> {
+  const {prefix: bucket, pause, process, random, signal} = context
+  for (let turn = 0; !signal.aborted; await pause(READ_EVERY_MS)) {
+    if (recent.length === 0) continue
+    const earlier = random.below(2) === 0 ? oneOf(random, recent) : undefined
+    const request = {bucket, prefix: (earlier ?? recent[recent.length - 1]).group, at: earlier?.revision}
+    const nodes = context.brokers()
+    if ((await process('reader', {node: nodes[turn++ % nodes.length]}).call('read', request)).unsupported) return
+  }
+}
+
+async function maintain(context: Context, recent: readonly Recent[]): Promise<void> {
+  const {prefix: bucket, pause, process, random, signal} = context
+  for (let [turn, ms] = [0, MAINTENANCE_MS.first]; ; ms = Math.min(2 * ms, MAINTENANCE_MS.max)) {
+    await pause(ms)
+    if (signal.aborted) return
+    if (recent.length === 0) continue
+    const nodes = context.brokers()
+    const operator = process('operator', {node: nodes[turn++ % nodes.length]})
+    const compacted = await operator.call('compact', {bucket, revision: oneOf(random, recent).revision})
+    const defragmented = await operator.call('defragment', {bucket})
+    if (compacted.unsupported && defragmented.unsupported) return
+  }
+}
