@@ -1,5 +1,6 @@
 import {UsageError} from '../../base/errors.ts'
-import {DEFAULT_SETTINGS, type EngineNode, NODE_NUMBER_MAX} from '../api.ts'
+import {type EngineNode, NODE_NUMBER_MAX} from '../api.ts'
+import {COMPACTION_INTERVAL, withCompaction} from './compaction.ts'
 import {clusterName, serverName, systemUser, tagExcluding} from './names.ts'
 
 /** Options of the `jetstream` block that may be set without its prefix. */
@@ -46,6 +47,7 @@ function whyRefused(name: string, value: string, earlier: readonly string[]): st
   // The promise that a run checks depends on this exact spelling.
   if (name === 'jetstream.sync_interval' && !/^(always$|\d)/.test(value))
     return 'expected always, or a duration such as 10s'
+  if (name === COMPACTION_INTERVAL && !/^\d+(ms|s|m|h)$/.test(value)) return 'expected a duration such as 10s'
   return REFUSED.find(([names]) => names.test(name))?.[1]
 }
 
@@ -59,7 +61,7 @@ export function serverConfig({
   options,
   settings,
 }: EngineNode<'http'>): string {
-  const given = new Map([...maintenanceOf(settings), ...settingsOf(options.properties)])
+  const given = withCompaction(settingsOf(options.properties), settings)
   const hasOwnUsers = [...given.keys()].some(name => AUTHENTICATION.test(name))
   const assigned = {
     server_name: serverName(number),
@@ -84,14 +86,6 @@ export function serverConfig({
     .filter(([name]) => !given.has(name))
     .map(([name, value]): Setting => [name, JSON.stringify(value)])
   return block([...own, ...given], '')
-}
-
-/**
- * NATS compacts message blocks when it syncs them (`syncBlocks` in filestore.go). No option makes snapshots more
- * frequent: `meta_compact` only suppresses them.
- */
-function maintenanceOf({'log.retention.check.interval.ms': ms}: EngineNode['settings']): Setting[] {
-  return ms < DEFAULT_SETTINGS['log.retention.check.interval.ms'] ? [['jetstream.sync_interval', `"${ms}ms"`]] : []
 }
 
 type Setting = [name: string, value: string]

@@ -1,6 +1,7 @@
 import type {Definition} from '../defined/definition.ts'
 import {describeProgram, findProgram, installProgram, releaseOfProgram} from '../go-program.ts'
 import {readAlone} from './alone.ts'
+import {COMPACTION_INTERVAL} from './compaction.ts'
 import {serverConfig, settingsOf} from './config.ts'
 import {readStore} from './disk/index.ts'
 import {membership} from './membership.ts'
@@ -53,8 +54,7 @@ export const natsDefinition: Definition<'http'> = {
     command: node => [findProgram(NATS_SERVER, node.options), '--config', node.configFile, '--debug'],
     read: readAlone,
   },
-  // Message blocks are compacted at this interval.
-  maintenanceSettings: {sync_interval: '1s'},
+  maintenanceSettings: {[COMPACTION_INTERVAL]: '1s'},
   damage: ['jetstream/*/streams/*/msgs/*.blk', 'jetstream/*/_js_/*/msgs/*.blk', 'jetstream/*/_js_/*/snapshots/snap.*'],
   client: async brokers => (await import('./client.ts')).connectStreams(brokers),
   workloads: {
@@ -64,5 +64,6 @@ export const natsDefinition: Definition<'http'> = {
     administration: async brokers => (await import('./administration-client.ts')).connectAdministration(brokers),
     membership: async brokers => (await import('./membership-client.ts')).connectMembership(brokers),
     retries: async brokers => (await import('./retries-client.ts')).connectRetries(brokers),
+    watch: async brokers => (await import('./watch-client.ts')).connectWatch(brokers),
   },
 }

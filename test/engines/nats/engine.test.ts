@@ -9,6 +9,7 @@ import {DEFAULT_SETTINGS} from '../../../src/contracts/node-config.ts'
 import {nats} from '../../../src/engines/built-in.ts'
 import {LeaderReports} from '../../../src/engines/defined/leader-reports.ts'
 import {nodeOf} from '../../../src/engines/defined/node.ts'
+import {withCompaction} from '../../../src/engines/nats/compaction.ts'
 import {settingsOf} from '../../../src/engines/nats/config.ts'
 import {partitionOf, peerId, streamOf, systemUser} from '../../../src/engines/nats/names.ts'
 import {readStream, type StreamReader} from '../../../src/engines/nats/read.ts'
@@ -62,8 +63,24 @@ cluster {
     expect(nats.definition!.config!(nodeOf(nats.definition!, config, ownUsers))).not.toContain('$SYS')
   })
 
+  it.each<[Record<string, string>, number, Record<string, number>]>([
+    [{compaction_interval: '1s'}, 30_000, {'"1s"': 1}],
+    [{compaction_interval: '1s', sync_interval: '2m'}, 30_000, {'"1s"': 1}],
+    [{compaction_interval: '1s', sync_interval: 'always'}, 30_000, {'"always"': 1, '"1s"': 255}],
+    [{sync_interval: 'always'}, 30_000, {'"always"': 1}],
+    [{sync_interval: 'always'}, 100, {'"always"': 1, '"100ms"': 255}],
+    [{sync_interval: '2m'}, 100, {'"2m"': 1}],
+  ])('with %j and a check every %i ms, sync_interval is %j', (properties, ms, counts) => {
+    const options = withCompaction(settingsOf(properties), {...DEFAULT_SETTINGS, 'log.retention.check.interval.ms': ms})
+    const found: Record<string, number> = {}
+    for (const value of options.values()) found[value] = (found[value] ?? 0) + 1
+    expect(found).toEqual(counts)
+    expect(new Set([...options.keys()].map(name => name.toLowerCase()))).toEqual(new Set(['jetstream.sync_interval']))
+  })
+
   it.each<[Record<string, string>, string]>([
     [{host: 'x'}, 'assigns the addresses'],
+    [{compaction_interval: 'always'}, 'expected a duration'],
     [{'cluster.routes': '[]'}, 'assigns the addresses'],
     [{'websocket.port': '1'}, 'no proxy'],
     [{'jetstream.store_dir': 'x'}, 'directories'],
