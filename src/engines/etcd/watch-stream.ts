@@ -1,5 +1,5 @@
 import type {IncomingMessage} from 'node:http'
-import {createInterface} from 'node:readline'
+import {LineReader} from '../../base/line-reader.ts'
 import type {Address, KeyChange, WatchEvent, WatchRequest} from '../api.ts'
 import {decode, keysUnder, open} from './http.ts'
 
@@ -55,7 +55,7 @@ export class WatchStream {
 
   /** Returns the revision of the compaction that has ended it. */
   async #receive(): Promise<number> {
-    for await (const line of createInterface({input: await this.#opened})) {
+    for await (const line of linesOf(await this.#opened)) {
       const {result, error} = JSON.parse(line) as WatchResponse
       if (!result) throw new Error(error?.message)
       if (result.compact_revision) return Number(result.compact_revision)
@@ -64,6 +64,15 @@ export class WatchStream {
         this.#events.push({...entryOf(kv), ...(type === 'DELETE' && {value: null}), revision: Number(kv.mod_revision)})
     }
     throw new Error('the watch has ended')
+  }
+}
+
+async function* linesOf(response: IncomingMessage): AsyncIterable<string> {
+  const lines: string[] = []
+  const reader = new LineReader(line => lines.push(line), Infinity)
+  for await (const chunk of response) {
+    reader.push(chunk)
+    yield* lines.splice(0)
   }
 }
 
