@@ -4,7 +4,7 @@ import {scriptsFor} from '../../src/crash/plan/regression.ts'
 import {scriptsOf} from '../../src/lab/crash-states/scripts.ts'
 import {crashSelector} from '../../src/lab/crash-states/selector-schema.ts'
 
-const unsupported = {administration: 'no', removal: 'no', retries: 'no', kv: 'no'}
+const unsupported = {administration: 'no', removal: 'no', retries: 'no', kv: 'no', watch: 'no'}
 
 test.each([
   {hasOwnClient: true, hasReplicationFactor: false, repeated: []},

@@ -1,6 +1,7 @@
 import {messageOf} from '../../base/errors.ts'
 import type {Broker, KvClient, Rejected} from '../api.ts'
-import {call, decode, encode, keysUnder, rejection} from './http.ts'
+import {decode, encode, keysUnder, rejection} from './gateway.ts'
+import {call} from './http.ts'
 
 interface RangeResponse {
   kvs?: Array<{key: string; value?: string}>

@@ -1,7 +1,6 @@
 import http, {type IncomingMessage} from 'node:http'
 import {text} from 'node:stream/consumers'
-import {systemCode} from '../../base/errors.ts'
-import type {Address, Rejected} from '../api.ts'
+import type {Address} from '../api.ts'
 
 type Endpoint = Pick<Address, 'host' | 'port'>
 
@@ -35,23 +34,4 @@ export async function call<Response>(
   signal: AbortSignal,
 ): Promise<Response> {
   return JSON.parse(await request(at, `/v3/${method}`, signal, JSON.stringify(body)))
-}
-
-/** Only a request that was never sent is known to have had no effect. */
-export function rejection(error: unknown): Rejected {
-  if (systemCode(error) === 'ECONNREFUSED') return {rejected: 'connection refused'}
-  throw error
-}
-
-export function encode(text: string): string {
-  return Buffer.from(text).toString('base64')
-}
-
-export function decode(base64 = ''): string {
-  return Buffer.from(base64, 'base64').toString()
-}
-
-/** Keys are ASCII, so all that have the prefix sort below this end. */
-export function keysUnder(prefix: string): {key: string; range_end: string} {
-  return {key: encode(prefix), range_end: encode(`${prefix}\x7f`)}
 }

@@ -1,6 +1,7 @@
 import {messageOf} from '../../base/errors.ts'
 import type {Broker, Committed, KeyChange, Rejected, WatchClient} from '../api.ts'
-import {call, encode, keysUnder, rejection} from './http.ts'
+import {encode, keysUnder, rejection} from './gateway.ts'
+import {call} from './http.ts'
 import {entryOf, type KeyValue, WatchStream} from './watch-stream.ts'
 
 interface Response {

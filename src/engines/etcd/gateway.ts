@@ -1,0 +1,22 @@
+// Keys, values and errors as etcd's JSON gateway has them.
+import {systemCode} from '../../base/errors.ts'
+import type {Rejected} from '../api.ts'
+
+/** Only a request that was never sent is known to have had no effect. */
+export function rejection(error: unknown): Rejected {
+  if (systemCode(error) === 'ECONNREFUSED') return {rejected: 'connection refused'}
+  throw error
+}
+
+export function encode(text: string): string {
+  return Buffer.from(text).toString('base64')
+}
+
+export function decode(base64 = ''): string {
+  return Buffer.from(base64, 'base64').toString()
+}
+
+/** Keys are ASCII, so all that have the prefix sort below this end. */
+export function keysUnder(prefix: string): {key: string; range_end: string} {
+  return {key: encode(prefix), range_end: encode(`${prefix}\x7f`)}
+}
