@@ -67,10 +67,7 @@ export const connectRemoval: ClientFactory<RemovalClient> = async brokers => {
       if (cluster && !cluster.leader) return {rejected: 'the stream has no leader'}
       return scan(state.last_seq, query => streams.getMessage(streamFor(topic), query))
     },
-    async readReplica({topic}) {
-      const last = await directGet(client.connection, streamFor(topic), {last_by_subj: ANY_SUBJECT})
-      return scan(last?.seq ?? 0, query => directGet(client.connection, streamFor(topic), query))
-    },
+    readReplica: ({topic}) => scanReplica(query => directGet(client.connection, streamFor(topic), query)),
     async purge({topic, before}) {
       await streams.purge(streamFor(topic), before === undefined ? undefined : {seq: before + 1})
       return {}
@@ -110,6 +107,12 @@ function configOf({maxBytes, maxRecords, maxPerKey, maxAgeMs}: RetentionLimits):
 function limitsOf({max_bytes, max_msgs, max_msgs_per_subject, max_age}: StreamConfig): RetentionLimits {
   const limits = {maxBytes: max_bytes, maxRecords: max_msgs, maxPerKey: max_msgs_per_subject, maxAgeMs: millis(max_age)}
   return Object.fromEntries(Object.entries(limits).filter(([, limit]) => limit > 0))
+}
+
+/** Each request may reach another replica. One that lags ends the scan early, so the end is that of its records. */
+export async function scanReplica(get: (query: Query) => Promise<Message | null>): Promise<TopicContents> {
+  const {records, end} = await scan((await get({last_by_subj: ANY_SUBJECT}))?.seq ?? 0, get)
+  return {records, end: Math.min(end, (records.at(-1)?.offset ?? -1) + 1)}
 }
 
 /** Asks for one message after the other, so that a gap is always one server's own response. */

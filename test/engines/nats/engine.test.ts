@@ -13,6 +13,7 @@ import {withCompaction} from '../../../src/engines/nats/compaction.ts'
 import {settingsOf} from '../../../src/engines/nats/config.ts'
 import {partitionOf, peerId, streamOf, systemUser} from '../../../src/engines/nats/names.ts'
 import {readStream, type StreamReader} from '../../../src/engines/nats/read.ts'
+import {scanReplica} from '../../../src/engines/nats/removal-client.ts'
 import {streamReplicas} from '../../../src/engines/nats/state.ts'
 import {projectRoot} from '../../helpers/chronik.ts'
 
@@ -181,4 +182,15 @@ describe('in-sync replicas', () => {
       [],
     ])
   })
+})
+
+it.each([
+  [[1, 3], 3],
+  [[1], 1],
+])('a replica with the sequences %j is read up to %i if another reports the end', async (held, end) => {
+  const read = await scanReplica(async query => {
+    const seq = 'seq' in query ? held.find(one => one >= query.seq) : 3
+    return seq === undefined ? null : {seq, string: () => ''}
+  })
+  expect([read.records.length, read.end]).toEqual([held.length, end])
 })
