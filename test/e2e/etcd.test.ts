@@ -51,7 +51,7 @@ it('fails network with serializable reads', {timeout: 5 * MINUTES}, async () => 
 
 it('finds a member of 3.5.2 that has skipped an entry', {timeout: 20 * MINUTES}, async () => {
   await installProgram(ETCD, {options: {release: '3.5.2'}, log() {}})
-  const load = '--rate 1000/s --set auto-compaction-retention=100ms'
+  const load = '--workloads kv --rate 1000/s --set auto-compaction-retention=100ms'
   const search = `--faults kill --for 12m --fail-fast --shrink-for 0s --replays 0 --out ${home.dir}`
   expect(await run(`explore -e etcd@3.5.2 ${load} ${search}`, 1)).toMatch(/n\d differs first|is absent on n\d and/)
 })
