@@ -2,7 +2,7 @@ import * as z from 'zod'
 import {SELECTOR_ROLES} from '../contracts/action.ts'
 import {NEED_NAMES} from '../contracts/capabilities.ts'
 import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
-import {WORKLOAD_NAMES} from '../contracts/workload-names.ts'
+import {SHARED_WORKLOAD_NAMES, WORKLOAD_NAMES} from '../contracts/workload-names.ts'
 import {NEMESIS_FAULTS} from '../faults/nemesis.ts'
 import {OPERATION_TYPES} from '../workload/background/operation-types.ts'
 import {TEST_CASES} from '../workload/conformance/test-cases.ts'
@@ -192,7 +192,10 @@ const files: Rules<NodeFiles> = {
 export const OWN_WORKLOAD = z.object({
   name: text
     .regex(/^[a-z][a-z0-9-]{0,39}$/, 'must have at most 40 lower-case letters, digits and hyphens')
-    .refine(name => !WORKLOAD_NAMES.some(builtIn => builtIn === name), 'is the name of a built-in workload'),
+    .refine(
+      name => SHARED_WORKLOAD_NAMES.includes(name) || !WORKLOAD_NAMES.some(builtIn => builtIn === name),
+      'is the name of a built-in workload',
+    ),
   title: text,
   client: call,
   setup: call.optional(),

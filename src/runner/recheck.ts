@@ -1,5 +1,6 @@
+import {SHARED_WORKLOAD_NAMES} from '../contracts/workload-names.ts'
 import {asJudged, type StoredEvidence} from '../evidence/stored-evidence.ts'
-import {runCheck} from '../judge/check.ts'
+import {type Check, runCheck} from '../judge/check.ts'
 import {CHECKS} from '../judge/checks/index.ts'
 import {STALLED, type Verdict} from '../judge/verdict.ts'
 import {historyVerdict} from '../lab/history-verdict.ts'
@@ -24,12 +25,11 @@ export interface Rechecked {
  * gives the same verdict. `own`: the user's workloads. Code is never loaded from a run folder, which may be foreign.
  */
 export function recheck(report: Report, stored: StoredEvidence, own: readonly AnyWorkload[] = []): Rechecked[] {
-  const ofWorkloads = [...Object.values(BUILT_IN_WORKLOADS), ...own].map(one => checkOf(one))
   return verdictsOf(report).map((was): Rechecked => {
     if (was.check === 'E') return {was, why: 'asserted by the lab', same: true}
     if (was.because === STALLED) return {was, why: 'its wait was shortened', same: true}
     const judged = stored.judged.find(j => j.number === was.number)
-    const check = CHECKS.get(was.check) ?? ofWorkloads.find(({id}) => id === was.check)
+    const check = CHECKS.get(was.check) ?? workloadCheckOf(was, own)
     if (!check && was.check.startsWith(checkIdOf('')))
       return {was, why: 'its workload needs --workload FILE', same: true}
     if (!judged || (!check && was.check !== 'H')) return {was, why: 'its evidence was not stored', same: true}
@@ -40,6 +40,15 @@ export function recheck(report: Report, stored: StoredEvidence, own: readonly An
         : runCheck(check, evidence, judged.about, was.again)
     return {was, now, same: substanceOf(now) === substanceOf(was)}
   })
+}
+
+function workloadCheckOf({check, title}: Verdict, own: readonly AnyWorkload[]): Check | undefined {
+  // Only its title tells a built-in workload from a user's with the same name.
+  const builtIn = Object.values(BUILT_IN_WORKLOADS).filter(
+    one => !SHARED_WORKLOAD_NAMES.includes(one.name) || one.title === title,
+  )
+  const workload = [...builtIn, ...own].find(({name}) => checkIdOf(name) === check)
+  return workload && checkOf(workload)
 }
 
 /** What a verdict found, without its wording, which changes between releases. */

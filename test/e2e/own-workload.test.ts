@@ -10,11 +10,13 @@ afterAll(() => home.remove(), 60_000)
 const [WORKLOAD, LAB] = ['tally.ts', 'tally-lab.ts'].map(name => join(projectRoot, 'test/e2e/labs', name))
 
 it("runs a user's workload, and reruns its check only from the given file", async () => {
-  const run = await home.run(['verify', LAB, ...STORE])
+  // Programs of earlier releases may use the name of a workload that was built in later.
+  const env = {TALLY_NAME: 'watch'}
+  const run = await home.run(['verify', LAB, ...STORE], {env})
   expect(run.code, run.stdout + run.stderr).toBe(0)
   const recheck = async (...words: string[]) => {
-    const {stdout} = await home.run(['report', 'check', '--json', ...words], {env: {TALLY_MISSING: '100'}})
-    return JSON.parse(stdout).checks.find(({check}: {check: string}) => check.endsWith('tally'))
+    const {stdout} = await home.run(['report', 'check', '--json', ...words], {env: {...env, TALLY_MISSING: '100'}})
+    return JSON.parse(stdout).checks.find(({check}: {check: string}) => check === 'W-watch')
   }
   expect(await recheck()).toMatchObject({was: 'pass', now: null})
   expect(await recheck('--workload', WORKLOAD)).toMatchObject({was: 'pass', now: 'fail'})
@@ -32,6 +34,8 @@ it.runIf(process.platform === 'linux')("traces a user's workload, and checks it 
   )
   const run = await home.run(['verify', lab, ...words.slice(1), '--json'], {env: {TALLY_MISSING: '100'}})
   expect(run.code, run.stderr).toBe(1)
-  expect(verdictsOf(JSON.parse(run.stdout)).flatMap(one => one.crash?.selector ?? [])).toMatchObject([{script: 'tally'}])
+  expect(verdictsOf(JSON.parse(run.stdout)).flatMap(one => one.crash?.selector ?? [])).toMatchObject([
+    {script: 'tally'},
+  ])
   expect((await home.run(['verify', ...words], {env: {TALLY_NAME: 'vote'}})).code).toBe(2)
 })

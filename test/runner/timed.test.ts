@@ -68,14 +68,15 @@ describe('what was reached', () => {
       {name: 'snapshot', isReached: false, detail: 'not compacted', states: 0},
     ],
   }
-  const checks = [
-    {result: 'pass'},
-    {result: 'not applicable', lacks: 'disk-reader', because: 'no disk reader'},
-  ]
+  const checks = [{result: 'pass'}, {result: 'not applicable', lacks: 'disk-reader', because: 'no disk reader'}]
   const runs = {
     reports: [
       {suite: 'crash-points', steps: [], coverage},
-      {suite: 'recovery', faults: ['kill'], steps: [{title: 'an election', result: 'pass', missed: 'n2 had won', checks}]},
+      {
+        suite: 'recovery',
+        faults: ['kill'],
+        steps: [{title: 'an election', result: 'pass', missed: 'n2 had won', checks}],
+      },
     ],
     late: ['trials/a', 'trials/b'],
     ruledOut: [{suite: 'raft', unmet: {need: 'raft-state', reason: 'no state'}}],
