@@ -12,7 +12,10 @@ export interface RecoveredLog {
   vote?: string | number | null
   /** The offset or index after the last one that it has ever held. Only a truncation by a leader lowers it. */
   end?: number
-  /** All that it holds. Once a record below `end` has been removed, it must not return. */
+  /**
+   * All that it holds. Each has its own offset, which may have a fraction. Once a record below `end` has been removed,
+   * it must not return.
+   */
   records?: ReadonlyArray<{offset: number; value: string}>
   /** The contents of the Raft entries that it holds, and may not have applied to `records`. */
   unapplied?: ReadonlyArray<string | Uint8Array>

@@ -16,12 +16,11 @@ const INEXACT_RECOVERIES_MAX = 5
 
 export function coverageOf(search: SearchState): CrashCoverage {
   const {coverage, counts, budget, options, workers, scripts, events, implied} = search
-  const [{sites}, {traces, screens, checks}, {untraced}] = [coverage, budget, scripts]
+  const [{sites}, {traces, screens, checks}, {untraced, skipped}] = [coverage, budget, scripts]
   const covered = sites.filter(isCovered).length
   const stateMs = (coverage.onlyScreened > 0 ? screens : checks).averageMs
   const leftMs = coverage.missing * stateMs + scripts.pending * (traces.averageMs + checks.averageMs)
   const isPartial = (covered < sites.length && coverage.missing > 0) || scripts.pending > 0
-  const skipped = [...scripts.skipped, ...scripts.failed.keys()].filter(name => !untraced.includes(name))
   const absent = options.only ? [] : [...implied].flatMap(([name, hasAppeared]) => (hasAppeared ? [] : name))
   return {
     states: counts.states,

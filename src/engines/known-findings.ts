@@ -35,6 +35,20 @@ export const KNOWN_FINDINGS: readonly KnownFinding[] = [
     anomalies: ['lost'],
   },
   {
+    id: 'etcd-snapshot-rename',
+    title: 'etcd does not fsync the rename that installs a received database',
+    programWrites: ETCD,
+    causes: ['directory-not-synced'],
+    file: '*.snap.db',
+  },
+  {
+    id: 'etcd-empty-wal',
+    title: 'etcd has no members after a kill in its first start (etcd 12578)',
+    programWrites: ETCD,
+    causes: ['not-atomic'],
+    file: 'member/wal.tmp',
+  },
+  {
     id: 'etcd-directories',
     title: 'a new etcd member does not fsync its directories',
     programWrites: ETCD,

@@ -31,7 +31,7 @@ import {labClients} from '../lab/clients.ts'
 import {LabCluster} from '../lab/cluster.ts'
 import {LabConformanceClient} from '../lab/conformance.ts'
 import {LabCrashStates, loadTracedWorkloads} from '../lab/crash-states/crash-states.ts'
-import type {Variant} from '../lab/crash-states/routed-subject.ts'
+import type {ClusterVariant} from '../lab/crash-states/routed-subject.ts'
 import {CreatedTopics} from '../lab/created-topics.ts'
 import {KillTraces} from '../lab/kill-traces.ts'
 import {LabRun, LabStopped} from '../lab/lab-run.ts'
@@ -229,7 +229,7 @@ async function onCluster(
     engine: labCluster.has('internals') ? undefined : {metadataGroup: contract.metadataGroup, rules},
   })
   let tracedClusters = 0
-  const newTracedCluster = async (variant?: Variant): ReturnType<typeof tracedCluster> => {
+  const newTracedCluster = async (variant?: ClusterVariant): ReturnType<typeof tracedCluster> => {
     const traced = await tracedCluster(run, lab, variant, signal)
     if (++tracedClusters === 1) emit({say: 'settings', given: await searchSettings(traced.snapshot, inForce.given)})
     return traced

@@ -2,7 +2,7 @@
 import type {NodeSettings} from '../contracts/node-config.ts'
 import {contractOf} from '../engines/index.ts'
 import type {Lab} from '../lab/api.ts'
-import type {Variant} from '../lab/crash-states/routed-subject.ts'
+import type {ClusterVariant} from '../lab/crash-states/routed-subject.ts'
 import type {NewCluster} from '../lab/crash-states/traced-cluster.ts'
 import {startLimitMs} from '../supervisor/start-limit.ts'
 import {scratch, type UpRequest} from '../supervisor/up.ts'
@@ -42,7 +42,7 @@ export function scratchRequest(
 export function tracedCluster(
   run: HostedRun,
   lab: Lab,
-  variant: Variant | undefined,
+  variant: ClusterVariant | undefined,
   signal: AbortSignal,
 ): Promise<NewCluster> {
   const {maintenanceSettings = {}, rules} = contractOf(run)

@@ -105,6 +105,13 @@ function callsOf(steps: Step[], limits: RetentionLimits = {}, isExact = true, re
   }))
 }
 
+it('reports only a return if that hides the start of a purge without a response', () => {
+  const overwritten: Step[] = [...puts(0, 1), ...reads([1], 2, 1)]
+  const steps: Step[] = [...overwritten, ['purgeKey', {key: 'a', before: 2}, 'info'], put(2, 'b'), ...reads([0, 2], 3)]
+  const {anomalies} = removal.check(callsOf(steps, {maxPerKey: 1}) as never, about, effectsOf(evidence({}), about))
+  expect(anomalies.map(({kind}) => kind)).toEqual(['returned'])
+})
+
 describe('the check', () => {
   const purged: Step[] = [...puts(0, 1), ['purge', {before: 1}, {}], put(2)]
   const purgeUnknown: Step[] = [put(0), ['purge', {}, 'info'], ...puts(1, 2)]

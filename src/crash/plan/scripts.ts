@@ -17,14 +17,14 @@ export class Scripts {
     return this.#all.flatMap(script => (isOptional(script) || this.#traced.has(script.name) ? [] : script.name))
   }
 
-  /** The optional scripts that no worker has tried. */
-  get skipped(): string[] {
-    return this.#all.flatMap(script => (isOptional(script) && !this.#claimed.has(script.name) ? script.name : []))
-  }
-
   /** Those of them that may still be. */
   get pending(): number {
     return this.untraced.filter(name => !this.failed.has(name)).length
+  }
+
+  /** The optional scripts that have not been traced. */
+  get skipped(): string[] {
+    return this.#all.flatMap(script => (isOptional(script) && !this.#traced.has(script.name) ? script.name : []))
   }
 
   /** The next script that no worker has. */

@@ -63,7 +63,7 @@ function inRecords({name, records, end = 0}: LogReading, now: LogReading, after:
   )
   const returned = [...held.keys()].filter(offset => records && offset < end && !records.has(offset))
   const which = (offsets: number[]): string =>
-    `${count(offsets.length, 'record')} of ${name}, the first at ${formatCount(offsets[0])}`
+    `${count(offsets.length, 'record')} of ${name}, the first at ${formatCount(Math.floor(offsets[0]))}`
   if (lost.length > 0) return {harm: 'loss', message: `lacks ${which(lost)}`}
   if (differing.length > 0) return {harm: 'wrong-data', message: `has other contents in ${which(differing)}`}
   return returned.length > 0 ? {harm: 'wrong-data', message: `has undone the removal of ${which(returned)}`} : undefined

@@ -1,4 +1,6 @@
 // A member without its peers. It serves no client without a quorum, so it starts as the only voter.
+import {utf8} from '../../base/bytes.ts'
+import {crc32} from '../../base/crc32.ts'
 import type {EngineNode, LoneNode, RecoveredLog} from '../api.ts'
 import {findProgram} from '../go-program.ts'
 import {layoutOf} from './disk/layout.ts'
@@ -8,9 +10,15 @@ import {flagsOf} from './flags.ts'
 import {call} from './http.ts'
 import {ETCD} from './program.ts'
 
+interface KeyValue {
+  key: string
+  value?: string
+  mod_revision: string
+}
+
 interface RangeResponse {
   header: {revision: string}
-  kvs?: Array<{key: string; value?: string; mod_revision: string}>
+  kvs?: KeyValue[]
 }
 
 /** Of two equal flags, the last one counts. */
@@ -41,9 +49,14 @@ export const alone: LoneNode = {
   },
   async read(node, {signal}) {
     const {header, kvs = []} = await call<RangeResponse>(node.listen.client, 'kv/range', ALL_KEYS, signal)
-    const text = (base64 = ''): string => Buffer.from(base64, 'base64').toString()
-    const records = kvs.map(kv => ({offset: Number(kv.mod_revision), value: `${text(kv.key)}=${text(kv.value)}`}))
+    const records = kvs.map(recordOf)
     const [revision, log] = [Number(header.revision), logs.get(node)]
     return [{name: 'the store', end: revision + 1, records, counters: {revision}}, ...(log ? [log] : [])]
   },
+}
+
+/** The keys of a transaction have the same revision, so each gets its own fraction of it. */
+export function recordOf({key, value = '', mod_revision: revision}: KeyValue): {offset: number; value: string} {
+  const text = (base64: string): string => Buffer.from(base64, 'base64').toString()
+  return {offset: Number(revision) + crc32(utf8(key)) / 2 ** 32, value: `${text(key)}=${text(value)}`}
 }

@@ -16,13 +16,13 @@ import {identityOf} from './identity.ts'
 import {type ClosableLoneNodes, loneNodesOf} from './lone/index.ts'
 import {onSingleNode} from './one-replica.ts'
 import {programOf} from './program.ts'
-import {RoutedSubject, type Variant} from './routed-subject.ts'
+import {type ClusterVariant, RoutedSubject} from './routed-subject.ts'
 import {allScripts, EVENT_SCRIPTS} from './scripts.ts'
 import {type NewCluster, TracedCluster} from './traced-cluster.ts'
 
 export interface CrashStatesContext extends Omit<SearchHost, 'known'> {
   /** Absent on an existing cluster. */
-  newCluster?(variant?: Variant): Promise<NewCluster>
+  newCluster?(variant?: ClusterVariant): Promise<NewCluster>
   /** The user's own, with the files that define them. */
   workloads: ReadonlyArray<{file: string; definition: AnyWorkload}>
   about(): About
@@ -95,7 +95,7 @@ export class LabCrashStates implements CrashStates {
     return new RoutedSubject(await this.#newClusterSubject(), variant => this.#newClusterSubject(variant))
   }
 
-  async #newClusterSubject(variant?: Variant): Promise<ClusterSubject> {
+  async #newClusterSubject(variant?: ClusterVariant): Promise<ClusterSubject> {
     const {newCluster, signal, about} = this.#context
     if (!newCluster) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'crashStates needs a temporary cluster: omit -c')
     const cluster = await TracedCluster.of(await newCluster(variant), signal)

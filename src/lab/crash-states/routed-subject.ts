@@ -17,7 +17,7 @@ import type {ClusterInjection} from './replay.ts'
 import {hasOneReplica} from './scripts.ts'
 
 /** The clusters besides the usual one. */
-export type Variant = 'proxies' | 'single node'
+export type ClusterVariant = 'proxies' | 'single node'
 
 const WITHOUT_PROXIES =
   "These nodes advertise the ports of chronik's proxies. Under `start.sh` they recover, but reach each other only if those ports are forwarded."
@@ -27,10 +27,10 @@ export class RoutedSubject implements Subject {
   readonly program: Program
   readonly alone: Subject['alone']
   readonly #usual: ClusterSubject
-  readonly #create: (variant: Variant) => Promise<ClusterSubject>
-  readonly #others = new Map<Variant, ClusterSubject>()
+  readonly #create: (variant: ClusterVariant) => Promise<ClusterSubject>
+  readonly #others = new Map<ClusterVariant, ClusterSubject>()
 
-  constructor(usual: ClusterSubject, create: (variant: Variant) => Promise<ClusterSubject>) {
+  constructor(usual: ClusterSubject, create: (variant: ClusterVariant) => Promise<ClusterSubject>) {
     this.#usual = usual
     this.#create = create
     this.promise = usual.promise
@@ -79,7 +79,7 @@ export class RoutedSubject implements Subject {
     return this.#subjectOf(injection.source.script).replay(injection, later)
   }
 
-  #variantOf(script: string): Variant | undefined {
+  #variantOf(script: string): ClusterVariant | undefined {
     if (hasNetworkFaults(script)) return 'proxies'
     return hasOneReplica(script) && this.#usual.features?.oneReplica === 'single node' ? 'single node' : undefined
   }

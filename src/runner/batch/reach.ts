@@ -122,7 +122,11 @@ function siteRows(runs: TimedRuns, coverage: CrashCoverage | undefined, noTime: 
     reached('sites', [screened > 0 ? `${all}, ${screened} of them only on a lone node` : all]),
     missed('sites', covered < sites.length ? [count(sites.length - covered, 'site')] : [], advice),
     missed('sites', untraced.map(scriptWords), 'the workload was not traced'),
-    missed('sites', skipped.length > 0 ? [`those of ${count(skipped.length, 'further script')}`] : [], noTime),
+    missed(
+      'sites',
+      skipped.length > 0 ? [`those of ${count(skipped.length, 'further script')}`] : [],
+      'no time, or no usable trace',
+    ),
     ...(absent ?? []).map(one => missed('sites', [one])),
   ]
 }

@@ -111,8 +111,10 @@ export class TopicChecker {
   #lostRecords(read: SuccessfulRead): RemovalAnomaly[] {
     const {end, records} = read.value
     const present = new Set(records.map(({offset}) => offset))
-    const oldest = records[0]?.offset ?? Infinity
-    const oldestOfKey = new Map(records.toReversed().map(({offset}) => [keyOf(this.log.at(offset)), offset]))
+    // A record that has returned says nothing about how far a purge has got.
+    const kept = records.filter(({offset}) => !this.log.at(offset)?.removedBy)
+    const oldest = kept[0]?.offset ?? Infinity
+    const oldestOfKey = new Map(kept.toReversed().map(({offset}) => [keyOf(this.log.at(offset)), offset]))
     const absent = this.log.retained.filter(({offset}) => offset < end && !present.has(offset))
     const hasExpired = (record: ExpectedRecord): boolean => this.log.mayHaveExpired(record, read.request.timestamp)
     const isPurged = (record: ExpectedRecord): boolean =>
