@@ -29,9 +29,10 @@ class Shell {
   }
 }
 
-/** Removes what differs between runs: paths, seeds, numbers, column widths, and which node leads. */
+/** Removes what differs between runs: paths, seeds, numbers, column widths, and how elections end. */
 function masked(text: string): string {
   return text
+    .replace(/missed: it hit (n\d) as leader/, '$1 as candidate')
     .replace(/~?\/[\w./~-]+/g, 'PATH')
     .replace(/\bseed [0-9a-f]+/g, 'seed SEED')
     .replace(/\b[0-9a-f]{8}\b/g, 'CRC')
