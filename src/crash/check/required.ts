@@ -31,7 +31,8 @@ export class RequiredChecks {
 function nameOf(check: Series | typeof END_OF_MAIN): string | undefined {
   if (typeof check === 'string') return check
   const {covers, needsCluster, fault, site, timeline} = check
+  if (!covers || !needsCluster) return undefined
   const crash = fault === 'kill' ? 'a kill' : 'a power loss'
   const where = `${siteName(site)}${timeline.replicas === 1 ? ' with one replica' : ''}`
-  return covers && needsCluster ? `${crash} after an acknowledgement that preceded ${where}` : undefined
+  return `${crash} after an acknowledgement that preceded ${where}`
 }

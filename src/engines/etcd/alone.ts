@@ -7,14 +7,9 @@ import {layoutOf} from './disk/layout.ts'
 import {Replay} from './disk/replay.ts'
 import {scanSegments} from './disk/segments.ts'
 import {flagsOf} from './flags.ts'
+import {decode, type KeyValue} from './gateway.ts'
 import {call} from './http.ts'
 import {ETCD} from './program.ts'
-
-interface KeyValue {
-  key: string
-  value?: string
-  mod_revision: string
-}
 
 interface RangeResponse {
   header: {revision: string}
@@ -56,7 +51,6 @@ export const alone: LoneNode = {
 }
 
 /** The keys of a transaction have the same revision, so each gets its own fraction of it. */
-export function recordOf({key, value = '', mod_revision: revision}: KeyValue): {offset: number; value: string} {
-  const text = (base64: string): string => Buffer.from(base64, 'base64').toString()
-  return {offset: Number(revision) + crc32(utf8(key)) / 2 ** 32, value: `${text(key)}=${text(value)}`}
+export function recordOf({key, value, mod_revision: revision}: KeyValue): {offset: number; value: string} {
+  return {offset: Number(revision) + crc32(utf8(key)) / 2 ** 32, value: `${decode(key)}=${decode(value)}`}
 }

@@ -2,6 +2,12 @@
 import {systemCode} from '../../base/errors.ts'
 import type {Rejected} from '../api.ts'
 
+export interface KeyValue {
+  key: string
+  value?: string
+  mod_revision: string
+}
+
 /** Only a request that was never sent is known to have had no effect. */
 export function rejection(error: unknown): Rejected {
   if (systemCode(error) === 'ECONNREFUSED') return {rejected: 'connection refused'}

@@ -1,8 +1,8 @@
 import {messageOf} from '../../base/errors.ts'
 import type {Broker, Committed, KeyChange, Rejected, WatchClient} from '../api.ts'
-import {encode, keysUnder, rejection} from './gateway.ts'
+import {encode, type KeyValue, keysUnder, rejection} from './gateway.ts'
 import {call} from './http.ts'
-import {entryOf, type KeyValue, WatchStream} from './watch-stream.ts'
+import {entryOf, WatchStream} from './watch-stream.ts'
 
 interface Response {
   header: {revision: string}

@@ -1,14 +1,8 @@
 import type {IncomingMessage} from 'node:http'
 import {LineReader} from '../../base/line-reader.ts'
 import type {Address, KeyChange, WatchEvent, WatchRequest} from '../api.ts'
-import {decode, keysUnder} from './gateway.ts'
+import {decode, type KeyValue, keysUnder} from './gateway.ts'
 import {open} from './http.ts'
-
-export interface KeyValue {
-  key: string
-  value?: string
-  mod_revision: string
-}
 
 interface WatchResponse {
   result?: {
