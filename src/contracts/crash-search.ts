@@ -1,6 +1,7 @@
 // What the crash search reports: its coverage, and each finding.
 import type {NodeId} from '../base/ids.ts'
 import type {FileSystemModel} from './power-loss.ts'
+import type {OpenReason, WorkItem} from './work.ts'
 
 /** In a run folder: the labs and folders of its findings. */
 export const CRASH_STATES_DIR = 'crash-states'
@@ -99,6 +100,8 @@ export interface EventCoverage {
   isReached: boolean
   /** What has confirmed it, or why it was not reached. */
   detail: string
+  /** Why it was not reached. Absent in the runs of earlier releases. */
+  reason?: OpenReason | 'not applicable'
   /** The crash states of its script that the cluster has checked. */
   states: number
   /** Some were left, for lack of time or after a failure. */
@@ -109,6 +112,10 @@ export interface CrashCoverage {
   /** The states that were checked on the whole cluster, and those on the crashed node alone. */
   states: number
   screened?: number
+  /** The required work, and how each item has ended. Absent in the runs of earlier releases. */
+  work?: WorkItem[]
+  /** Which crash states were required. Absent in the runs of earlier releases. */
+  extent?: 'every state' | 'each kind of state'
   /** The scripts that were not traced, so that their sites are not listed. */
   untraced?: string[]
   /** The scripts that a pass does not need, and for which there was no time or no usable trace. */

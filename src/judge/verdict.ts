@@ -1,6 +1,7 @@
 import type {Need, UnmetNeed} from '../contracts/capabilities.ts'
 import type {CrashFinding} from '../contracts/crash-search.ts'
 import type {KillTrace} from '../contracts/kill-trace.ts'
+import type {WorkItem} from '../contracts/work.ts'
 import type {EventNumber} from './evidence.ts'
 
 /** The result of a check. `unknown`: the required events did not happen, or were not recorded. */
@@ -75,6 +76,10 @@ export interface Verdict {
   kills?: KillTrace[]
   /** For a workload that failed: the first anomaly of each kind, and the methods whose effects that kind has undone. */
   anomalies?: Array<{kind: string; text: string; undone?: string[]}>
+  /** For a crash search: its required work, which takes the place of this verdict in the run's list. */
+  work?: WorkItem[]
+  /** With `unknown`: the flags accept all of its open work, so it is shown as PARTIAL. */
+  partial?: true
   /** With `E`: what it examined, if chronik collected that. */
   source?: 'client history'
   /** The command that repeats it. */

@@ -1,0 +1,34 @@
+// The list of work that a pass requires. docs/verdicts.md says what each command enters.
+
+/** `state`: a crash state. `error`: an injected error. `trace`: a traced run. `event`: one of Raft's events. */
+export type WorkKind = 'check' | 'suite' | 'run' | 'trace' | 'state' | 'error' | 'event'
+
+/** Why an item has no verdict. Every item is entered as `out of time`. */
+export const OPEN_REASONS = [
+  'out of time',
+  'other shard',
+  'not reached',
+  'inexact trace',
+  'no verdict',
+  'no report',
+  'after a failure',
+] as const
+export type OpenReason = (typeof OPEN_REASONS)[number]
+
+/** Only the verdict of a check gives `pass` or `fail`. `not applicable` follows from the program, never from chance. */
+export type Ending =
+  | {result: 'pass' | 'fail'}
+  | {result: 'not applicable'; detail?: string}
+  | {result: 'open'; reason: OpenReason; detail?: string}
+
+export type WorkItem = Ending & {
+  kind: WorkKind
+  /** A site, a script, an event, a suite, or the title of a check. */
+  name: string
+  /** How many equal items it stands for. Default: one. */
+  count?: number
+  /** Without it, a run shows too little to be called partial, so no flag lets it stay open. */
+  isEssential?: true
+}
+
+export type OpenItem = Extract<WorkItem, {result: 'open'}>
