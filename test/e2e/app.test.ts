@@ -89,13 +89,13 @@ describe('programs on trial', {timeout: 400_000}, () => {
     expect(stdout).toMatch(/^PASS +2 +no faults again/m)
   })
 
-  it('one that only writes is judged by what it sends', async () => {
+  it('one that only writes is judged by what it sends', {tags: 'long'}, async () => {
     const flags = ['--output', 'events', '--steps', 'broker,crash', '--json']
     const done = await verify(['node', 'test/e2e/programs/writes.js'], ...flags)
     expect([...new Set(Object.values(resultsOf(done)))]).toEqual(['pass'])
   })
 
-  it('one that only reads is judged by a command that tells what it has done', async () => {
+  it('one that only reads is judged by a command that tells what it has done', {tags: 'long'}, async () => {
     const file = join(home.dir, 'archive.txt')
     writeFileSync(file, '')
     const flags = [

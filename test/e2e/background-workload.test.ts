@@ -36,7 +36,7 @@ describe('a crowd that works on after the steady load', {timeout: 300_000}, () =
     return home.run(['verify', file])
   }
 
-  it('loses nothing when only the log of another group is put back', async () => {
+  it('loses nothing when only the log of another group is put back', {tags: 'long'}, async () => {
     const {stdout} = await verify('[load.group()]')
     expect(stdout).toMatch(/^12 passed, 0 failed, 0 unknown/m)
   })

@@ -23,7 +23,7 @@ describe('a stand-in for chronik-server', () => {
     for (const n of [1, 2, 3]) expect(done.stderr).toContain(`n${n} starting; it printed last: waiting for a lock`)
   })
 
-  it('so is a scratch cluster, as suites have them', async () => {
+  it('so is a scratch cluster, as suites have them', {tags: 'long'}, async () => {
     const engine = launcher('stuck', 'echo waiting for a lock; sleep 600').slice(-4)
     const done = await home.run(['cluster', 'up', '--scratch', ...engine, '--timeout', '4s'])
     expect(done.code).toBe(3)

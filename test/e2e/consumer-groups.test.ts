@@ -129,7 +129,7 @@ describe('the consumer group protocol', {timeout: 400_000}, () => {
   for (const classic of ['eager', 'cooperative'])
     it.skipIf(!kafka)(
       `Java: a group of ${classic} members changes its protocol, and back${UNLESS}`,
-      {tags: classic === 'eager' ? 'long' : []},
+      {tags: 'long'},
       async () => {
         group = new JavaMembers(nodes, classic)
         await group.createTopic()

@@ -24,7 +24,7 @@ it('a loss with acks=1 is LOST, and the advice is tested', async () => {
   expect(again).toContain('--acks 1 --incidents isolate')
 })
 
-it('--set reaches the report and the command that repeats the run', async () => {
+it('--set reaches the report and the command that repeats the run', {tags: 'long'}, async () => {
   const {again, cluster} = await durability('--incidents', 'kill', '--set', 'default.replication.factor=2')
   expect(cluster?.warnings).toEqual([expect.stringMatching(/^default.replication.factor=2: /)])
   expect(again).toContain('--set default.replication.factor=2')

@@ -12,7 +12,7 @@ afterAll(async () => {
   await home.remove()
 })
 
-it('recovery passes on one node, without the steps that need a failover', async () => {
+it('recovery passes on one node, without the steps that need a failover', {tags: 'long'}, async () => {
   const done = await home.run(['verify', 'recovery', '-n', '1'])
   expect(done.code, done.stdout).toBe(0)
   expect(done.stdout).toMatch(/^n\/a {3}2 {2}leader failover +the cluster has only one node$/m)

@@ -10,7 +10,7 @@ import {noneLeft, parentOf, processesOf} from '../helpers/processes.ts'
 const SEED = '5e1f'
 const MOMENTS = 10
 /** The others are in the long tier. */
-const QUICK_MOMENTS = [2, 7]
+const QUICK_MOMENTS = [5]
 /** The whole of a start on a quiet machine; on a busy one the moments lie nearer to its beginning, which is as good. */
 const START_MS = 1_200
 
@@ -222,7 +222,7 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
   ]
   for (const [phase, when, words, step] of PHASES)
     it(`hardening 47: ${phase}: exit 130, its words, the report marked, nothing left`, {
-      tags: (step ?? 0) > 2 ? 'long' : [],
+      tags: phase === 'in step 1' || (step ?? 0) > 2 ? 'long' : [],
     }, async () => {
       const done = await when_(when, child => child.kill('SIGINT'))
       expect(done.code, done.stdout + done.stderr).toBe(130)

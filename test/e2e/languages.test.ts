@@ -42,11 +42,11 @@ describe('programs on trial, however they are started', {timeout: 400_000}, () =
     expect(left).toEqual([])
   })
 
-  it.skipIf(!hasPython)(`Python${hasPython ? '' : ' (skipped: no kafka-python)'}`, async () => {
+  it.skipIf(!hasPython)(`Python${hasPython ? '' : ' (skipped: no kafka-python)'}`, {tags: 'long'}, async () => {
     expect(await trial('broker', ['python3', join(programs, 'billing.py')])).toEqual([])
   })
 
-  it.skipIf(!kafka)(`Java${kafka ? '' : ' (skipped: no Java, or no Kafka)'}`, async () => {
+  it.skipIf(!kafka)(`Java${kafka ? '' : ' (skipped: no Java, or no Kafka)'}`, {tags: 'long'}, async () => {
     const {java, jars} = kafka as KafkaInstall
     const classes = ['-cp', join(jars, '*'), join(programs, 'Billing.java'), '{bootstrap}']
     expect(await trial('broker', [java, ...classes])).toEqual([])

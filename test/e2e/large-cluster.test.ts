@@ -30,7 +30,7 @@ describe('a cluster of more than nine nodes', {timeout: 120_000}, () => {
     expect(await consumed()).toEqual(values)
   })
 
-  it('keeps its quorum without seven observers, and loses it without three voters', async () => {
+  it('keeps its quorum without seven observers, and loses it without three voters', {tags: 'long'}, async () => {
     await home.ok('kill', '6', '7', '8', '9', '10', '11', '12')
     expect((await status()).health).toBe('DEGRADED')
     await home.ok('start')
@@ -46,7 +46,7 @@ describe('a cluster of more than nine nodes', {timeout: 120_000}, () => {
     await home.ok('heal')
   })
 
-  it('takes a new node as an observer, and has its records after down and up', async () => {
+  it('takes a new node as an observer, and has its records after down and up', {tags: 'long'}, async () => {
     expect((await home.ok('cluster', 'add')).stdout).toContain('n13 is an observer of __raft_metadata/0')
     await home.ok('cluster', 'remove', '7')
     expect((await home.ok('cluster', 'down')).stdout).toContain('n13 stopped')

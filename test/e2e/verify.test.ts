@@ -166,7 +166,7 @@ describe('labs of users', () => {
     return join(dir, name)
   }
 
-  it('the lost follower of the help passes', async () => {
+  it('the lost follower of the help passes', {tags: 'long'}, async () => {
     const file = lab(
       'lost-follower.ts',
       `import {lab} from 'chronik/lab'
