@@ -268,7 +268,7 @@ async function writeManifest() {
 
 // The types of `chronik` and `chronik/lab`: the declarations of both modules and of all that they name.
 function writeTypes() {
-  const tsc = join('node_modules', 'typescript', 'bin', 'tsc')
+  const tsc = join('node_modules', 'typescript-native', 'bin', 'tsc')
   const flags =
     '--declaration --emitDeclarationOnly --noEmit false --noCheck --rootDir src --outDir dist/types --module preserve --moduleResolution bundler'
   const more =
