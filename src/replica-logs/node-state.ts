@@ -2,10 +2,20 @@
 import {type GroupName, groupName, type Index} from '../base/ids.ts'
 import {formatCount} from '../base/units.ts'
 import type {GroupState, PartitionState} from '../contracts/node-state.ts'
-import {isDown, type NodeView} from '../contracts/supervisor-protocol.ts'
+import {type ClusterSnapshot, isDown, type NodeReading, type NodeView} from '../contracts/supervisor-protocol.ts'
 import {lastIndexOf, type ReplicaLog, type StoredLog} from './model.ts'
 
 const STATUS = {leader: 'LEADER', follower: 'follower', candidate: 'candidate', 'pre-candidate': 'pre-vote'}
+
+/** Snapshots are throttled, so a lab that has polled a node may know a later state of it. */
+export function withNewerReadings(snapshot: ClusterSnapshot, readings: readonly NodeReading[]): ClusterSnapshot {
+  const nodes = snapshot.nodes.map(view => {
+    const last = view.state === 'up' ? readings.findLast(({node}) => node === view.id) : undefined
+    if (!last?.live || last.incarnation !== view.incarnation || last.wallMs < (view.asOfWallMs ?? 0)) return view
+    return {...view, live: last.live, asOfWallMs: last.wallMs}
+  })
+  return {...snapshot, nodes}
+}
 
 export function holdsReplica(view: NodeView, group: GroupName): boolean {
   return raftState(view, group) !== undefined || partitionState(view, group)?.replicas.includes(view.id) === true

@@ -75,7 +75,7 @@ describe('report', () => {
     expect(page.includes('5 checks ran, and all passed.')).toBe(true)
     const [before, after] = readCaptures(join(home.runs, first))
     const statusOf = ({groups}: LogCapture) => groups[1].replicas.find(r => r.name === `n${before.restarts}`)?.status
-    expect([statusOf(before), statusOf(after)]).toEqual(['killed', expect.stringMatching(/follower|LEADER|^up$/)])
+    expect([statusOf(before), statusOf(after)]).toEqual(['killed', expect.stringMatching(/follower|LEADER/)])
     expect(page.match(/<details class="restart"/g)).toHaveLength(1)
     expect(readFileSync(join(home.runs, second, 'report.html'), 'utf8').includes('Why it failed')).toBe(true)
   })

@@ -1,6 +1,7 @@
 import {expect, it} from 'vitest'
-import {reportedSync, withNodeState} from '../../src/replica-logs/node-state.ts'
-import {killedNode, upNode} from '../tui/sample.ts'
+import type {NodeReading} from '../../src/contracts/supervisor-protocol.ts'
+import {reportedSync, withNewerReadings, withNodeState} from '../../src/replica-logs/node-state.ts'
+import {killedNode, NOW, snapshot, upNode} from '../tui/sample.ts'
 import {replicaOf} from './sample.ts'
 
 // These nodes have reported 59 entries as committed and fsynced.
@@ -27,4 +28,17 @@ it('a role that is older than the last entry is not shown', () => {
     'LEADER',
     'up',
   ])
+})
+
+it.each([
+  ['a later one', {}, 'LEADER'],
+  ['an earlier one', {wallMs: NOW - 1}, 'up'],
+  ['one of a former process', {incarnation: 'former'}, 'up'],
+  ['one of another node', {node: 2}, 'up'],
+])('a snapshot lacks the group of a restarted node, and a reading has it: %s', (_, more, status) => {
+  const {incarnation = '', live} = upNode(1)
+  const restarted = upNode(1, {live: live && {...live, groups: [], partitions: []}, asOfWallMs: NOW})
+  const reading: NodeReading = {node: 1, source: 'control', pushed: false, incarnation, monotonicMs: 0, wallMs: NOW + 5}
+  const [view] = withNewerReadings(snapshot({nodes: [restarted]}), [{...reading, live, ...more}]).nodes
+  expect(withNodeState(replicaOf('2x59'), view, GROUP).status).toBe(status)
 })

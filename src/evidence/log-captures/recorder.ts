@@ -2,6 +2,7 @@ import {type GroupName, groupName, type NodeId} from '../../base/ids.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import {ownDiskReader} from '../../engines/index.ts'
 import type {Verdict} from '../../judge/verdict.ts'
+import {withNewerReadings} from '../../replica-logs/node-state.ts'
 import {ClusterLogs, whyNoLogs} from '../../replica-logs/read/cluster-logs.ts'
 import type {EvidenceBook} from '../evidence-book.ts'
 import {appendCapture, type LogCapture} from './file.ts'
@@ -80,7 +81,7 @@ export class LogRecorder {
 
   /** A store keeps everything in its metadata group, so that is always read. */
   #read(groups: readonly GroupName[], withinMs: number): LogCapture['groups'] {
-    const snapshot = this.#snapshot()
+    const snapshot = withNewerReadings(this.#snapshot(), this.#book.evidence.readings)
     const found = this.#logs?.read(snapshot, [...new Set([...groups, snapshot.group, ...this.#awaited])], withinMs)
     return found?.filter(({replicas}) => replicas.length > 0) ?? []
   }
