@@ -81,12 +81,10 @@ export function judged(seen: AppEvidence, more: Partial<AppCase> = {}): Record<s
   return Object.fromEntries(checks.map(({title, check}) => [title, check(about)]))
 }
 
-/** One character per check: + pass, - fail, ? unknown, / not applicable. */
-export function results(seen: AppEvidence, more?: Partial<AppCase>): string {
-  const signs = {pass: '+', fail: '-', unknown: '?', 'not applicable': '/'}
-  return Object.values(judged(seen, more))
-    .map(j => signs[j.result])
-    .join('')
+/** The result of every check that did not pass, by title. */
+export function notPassed(seen: AppEvidence, more?: Partial<AppCase>): Record<string, Judgement['result']> {
+  const all = Object.entries(judged(seen, more))
+  return Object.fromEntries(all.flatMap(([title, {result}]) => (result === 'pass' ? [] : [[title, result]])))
 }
 
 export function causeIn({lines}: Judgement): string | undefined {

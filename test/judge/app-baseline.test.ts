@@ -3,7 +3,7 @@ import {describeBaseline, learnBaseline} from '../../src/judge/app/baseline.ts'
 import type {AppEvidence, Baseline} from '../../src/judge/app/evidence.ts'
 import {finalValuesMatch} from '../../src/judge/app/final-values.ts'
 import {blindSpotsOf} from '../../src/judge/app/notes.ts'
-import {anOutput, causeIn, faultFree, judged, results} from '../helpers/app.ts'
+import {anOutput, causeIn, faultFree, judged, notPassed} from '../helpers/app.ts'
 
 function learn(seen: AppEvidence): Baseline | string {
   const discovered = [...new Set(seen.writes.map(w => w.topic))].filter(topic => topic !== 'invoices')
@@ -23,19 +23,23 @@ describe('the baseline of a service', () => {
     expect(describeBaseline(mixed().baseline, ['', '', ''])).toBe(
       'value 1 -> 2 records on invoices; value 2 -> nothing; value 3 -> 1 record on dlt',
     )
-    expect(results(mixed())).toBe('+++++++')
+    expect(notPassed(mixed())).toEqual({})
+    expect(judged(mixed())['filtered inputs have no output'].result).toBe('pass')
   })
 
   it('does not let a duplicate of one record stand in for another', () => {
     const seen = mixed()
     seen.outputs[1].digest = seen.outputs[0].digest
-    expect(results(seen, {duplicatesAllowed: true})).toBe('+-+++++')
+    expect(notPassed(seen, {duplicatesAllowed: true})).toEqual({'every input has its output': 'fail'})
   })
 
   it('fails a lost dead letter, and an output for a filtered input', () => {
     const seen = mixed()
     seen.outputs.splice(2, 1, anOutput(1))
-    expect(results(seen, {duplicatesAllowed: true})).toBe('+-++++-')
+    expect(notPassed(seen, {duplicatesAllowed: true})).toEqual({
+      'every input has its output': 'fail',
+      'filtered inputs have no output': 'fail',
+    })
   })
 
   it('names the topic that an input went to instead', () => {
@@ -68,14 +72,30 @@ describe('the baseline of a service', () => {
 
   it('claims nothing about the results of a sink without --done', () => {
     const seen = learned({...faultFree([[]]), outputTopics: []})
-    expect(results(seen)).toBe('+////++')
+    expect(notPassed(seen)).toEqual({
+      'every input has its output': 'not applicable',
+      'no input has two outputs': 'not applicable',
+      'outputs in order for each key': 'not applicable',
+      'offsets committed after the output': 'not applicable',
+    })
     expect(blindSpotsOf(seen, {discovered: [], withoutIds: [], hasSent: false})[0]).toContain(
       'cannot be seen without --done',
     )
     seen.commits.pop()
-    expect(results(seen, {stoodMs: 60_000})).toBe('+////-+')
+    expect(notPassed(seen, {stoodMs: 60_000})).toEqual({
+      'every input has its output': 'not applicable',
+      'no input has two outputs': 'not applicable',
+      'outputs in order for each key': 'not applicable',
+      'offsets committed after the output': 'not applicable',
+      'the program goes on': 'fail',
+    })
     // The same is normal for a service that commits every third record.
-    expect(results(learned(seen), {stoodMs: 60_000})).toBe('+////+')
+    expect(notPassed(learned(seen), {stoodMs: 60_000})).toEqual({
+      'every input has its output': 'not applicable',
+      'no input has two outputs': 'not applicable',
+      'outputs in order for each key': 'not applicable',
+      'offsets committed after the output': 'not applicable',
+    })
   })
 })
 

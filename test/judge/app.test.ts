@@ -2,14 +2,14 @@ import {describe, expect, it} from 'vitest'
 import type {AppEvidence} from '../../src/judge/app/evidence.ts'
 import {longestPauseMs} from '../../src/judge/app/longest-pause.ts'
 import {risksOf} from '../../src/judge/app/notes.ts'
-import {anOutput, aWrite, causeIn, faultFree, judged, results} from '../helpers/app.ts'
+import {anOutput, aWrite, causeIn, faultFree, judged, notPassed} from '../helpers/app.ts'
 
 const MISSING = 'every input has its output'
 const TWICE = 'no input has two outputs'
 
 describe('checks of a service with inputs', () => {
   it('a sound one passes them all', () => {
-    expect(results(faultFree())).toBe('++++++')
+    expect(notPassed(faultFree())).toEqual({})
   })
 
   it('an input that was committed and never written is missing, with its life and the cause', () => {
@@ -19,7 +19,10 @@ describe('checks of a service with inputs', () => {
     seen.commits[2].askedAtMs = 122
     seen.lives[0].endedAtMs = 124
     seen.faults.push({text: 'instance 1 killed', atMs: 124, instance: 1})
-    expect(results(seen)).toBe('+-++-+')
+    expect(notPassed(seen)).toEqual({
+      'every input has its output': 'fail',
+      'offsets committed after the output': 'fail',
+    })
     const {seen: words, lines} = judged(seen)['every input has its output']
     expect(words).toBe('1 of 4 missing')
     expect(lines[0]).toEqual({
@@ -57,7 +60,7 @@ describe('checks of a service with inputs', () => {
       {instance: 1, beganAtMs: 0, endedAtMs: 132},
       {instance: 1, beganAtMs: 133},
     ]
-    expect(results(seen)).toBe('+-++++')
+    expect(notPassed(seen)).toEqual({'every input has its output': 'fail'})
     expect(judged(seen)['every input has its output'].lines.at(-1)?.text).toContain('fromBeginning')
   })
 
@@ -65,14 +68,14 @@ describe('checks of a service with inputs', () => {
     const seen = faultFree()
     seen.outputs.splice(3, 1)
     seen.inputs[3].result = 'info'
-    expect(results(seen)).toBe('++++++')
+    expect(notPassed(seen)).toEqual({})
   })
 
   it('two outputs of one input fail, and are counted where they are allowed', () => {
     const seen = faultFree()
     seen.outputs.push(anOutput(1, {offset: 9, atMs: 300}))
-    expect(results(seen)).toBe('++-+++')
-    expect(results(seen, {duplicatesAllowed: true})).toBe('++/+++')
+    expect(notPassed(seen)).toEqual({'no input has two outputs': 'fail'})
+    expect(notPassed(seen, {duplicatesAllowed: true})).toEqual({'no input has two outputs': 'not applicable'})
     expect(judged(seen, {duplicatesAllowed: true})['no input has two outputs'].because).toContain('1 of 4')
   })
 
@@ -80,15 +83,15 @@ describe('checks of a service with inputs', () => {
     const seen = faultFree()
     seen.outputs[1].offset = 3
     seen.outputs[3].offset = 1
-    expect(results(seen)).toBe('+++-++')
+    expect(notPassed(seen)).toEqual({'outputs in order for each key': 'fail'})
     for (const output of seen.outputs) output.key = 'b'
-    expect(results(seen)).toBe('+++/++')
+    expect(notPassed(seen)).toEqual({'outputs in order for each key': 'not applicable'})
   })
 
   it('an early commit that loses nothing is a risk, not a failure', () => {
     const seen = faultFree()
     seen.commits[0].askedAtMs = 103
-    expect(results(seen)).toBe('++++/+')
+    expect(notPassed(seen)).toEqual({'offsets committed after the output': 'not applicable'})
     expect(risksOf(seen)).toEqual([expect.stringContaining('The step crash tests')])
   })
 
@@ -116,18 +119,21 @@ describe('checks of a service with inputs', () => {
         askedAtMs: askedAtMs - 5,
         answeredAtMs: askedAtMs - 4,
       })
-    expect(results(seen)).toBe('++++++')
+    expect(notPassed(seen)).toEqual({})
     seen.outputs.splice(3)
     seen.writes.splice(3)
     seen.commits.splice(3, 1)
-    expect(results(seen)).toBe('+?++++')
+    expect(notPassed(seen)).toEqual({'every input has its output': 'unknown'})
   })
 
   it('a program that stands while inputs wait hangs; one that has not come to the end yet does not', () => {
     const seen = faultFree()
     for (const list of [seen.outputs, seen.writes, seen.commits]) list.splice(2)
-    expect(results(seen, {stoodMs: 30_000})).toBe('+?+++-')
-    expect(results(seen)).toBe('+?++++')
+    expect(notPassed(seen, {stoodMs: 30_000})).toEqual({
+      'every input has its output': 'unknown',
+      'the program goes on': 'fail',
+    })
+    expect(notPassed(seen)).toEqual({'every input has its output': 'unknown'})
   })
 
   it('a rebalance is named as the cause only when nothing moved after it in the partitions that wait', () => {
@@ -172,7 +178,10 @@ describe('checks of a service with inputs', () => {
   it('reports an input as lost when a consumer without commits has skipped it', () => {
     const seen = {...faultFree(), commits: []}
     for (const list of [seen.outputs, seen.writes, seen.reads]) list.splice(1, 1)
-    expect(results(seen, {stoodMs: 10_000})).toBe('+-++/+')
+    expect(notPassed(seen, {stoodMs: 10_000})).toEqual({
+      'every input has its output': 'fail',
+      'offsets committed after the output': 'not applicable',
+    })
     expect(causeIn(judged(seen)[MISSING])).toContain('commits no offsets')
     seen.reads = faultFree().reads
     seen.lives[0].endedAtMs = 112
@@ -194,24 +203,36 @@ describe('checks of a service with inputs', () => {
     const seen = faultFree()
     seen.outputs.push(anOutput(1, {offset: 9, atMs: 300}))
     seen.outputs.shift()
-    expect(results(seen, {first: 2, fromMs: 120})).toBe('+--+++')
-    expect(results(seen, {first: 2, fromMs: 301, reported: new Set([0])})).toBe('++++++')
+    expect(notPassed(seen, {first: 2, fromMs: 120})).toEqual({
+      'every input has its output': 'fail',
+      'no input has two outputs': 'fail',
+    })
+    expect(notPassed(seen, {first: 2, fromMs: 301, reported: new Set([0])})).toEqual({})
   })
 
   it('fails a key that is spread over partitions, unless any order is allowed', () => {
     const seen = faultFree()
     seen.outputs[2].partition = 2
     expect(judged(seen)['outputs in order for each key'].lines[0].text).toBe('key "a" is in partitions 0, 2')
-    expect([results(seen), results(seen, {anyOrder: true})]).toEqual(['+++-++', '+++/++'])
+    expect([notPassed(seen), notPassed(seen, {anyOrder: true})]).toEqual([
+      {'outputs in order for each key': 'fail'},
+      {'outputs in order for each key': 'not applicable'},
+    ])
   })
 
   it('treats a successful feed as the acknowledgement', () => {
     const seen: AppEvidence = {...faultFree(), source: 'feed', reads: [], commits: []}
-    expect(results(seen, {rejected: 'HTTP 500'})).toBe('++++/-')
+    expect(notPassed(seen, {rejected: 'HTTP 500'})).toEqual({
+      'offsets committed after the output': 'not applicable',
+      'the program goes on': 'fail',
+    })
     for (const list of [seen.outputs, seen.writes]) list.pop()
-    expect(results(seen)).toBe('+-++/+')
+    expect(notPassed(seen)).toEqual({
+      'every input has its output': 'fail',
+      'offsets committed after the output': 'not applicable',
+    })
     seen.inputs[3].result = 'info'
-    expect(results(seen)).toBe('++++/+')
+    expect(notPassed(seen)).toEqual({'offsets committed after the output': 'not applicable'})
   })
 
   it('notes acks=1 and writes without idempotence', () => {
@@ -224,8 +245,8 @@ describe('checks of a service with inputs', () => {
   it('an instance that ended by itself fails, with its last lines', () => {
     const seen = faultFree()
     Object.assign(seen.lives[0], {endedAtMs: 200, alone: {how: 'exit 1', lastLines: ['out of memory']}})
-    expect(results(seen)).toBe('-+++++')
-    expect(results(seen, {fromMs: 201})).toBe('++++++')
+    expect(notPassed(seen)).toEqual({'no instance ends by itself': 'fail'})
+    expect(notPassed(seen, {fromMs: 201})).toEqual({})
     expect(judged(seen)['no instance ends by itself'].lines.map(l => l.text)).toEqual([
       'ended with exit 1 at 0.200 s',
       'out of memory',
@@ -260,7 +281,10 @@ describe('checks of a program that only writes', () => {
   it('a record that was on its way when the judging began is not missing', () => {
     const seen = writer()
     seen.outputs.pop()
-    expect([results(seen, {untilMs: 129}), results(seen, {untilMs: 130})]).toEqual(['+++++', '+-+++'])
+    expect([notPassed(seen, {untilMs: 129}), notPassed(seen, {untilMs: 130})]).toEqual([
+      {},
+      {'every record arrives': 'fail'},
+    ])
   })
 
   it('a record that arrived more often than its writes were acknowledged is there twice', () => {
