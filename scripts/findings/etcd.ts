@@ -1,6 +1,7 @@
 import type {Finding} from './finding.ts'
 
 const COMPACTING_KV = '--workloads kv --faults kill --rate 1000/s --set auto-compaction-retention=100ms'
+const EARLY_COMPACTION = /nil pointer/
 
 export const ETCD: readonly Finding[] = [
   {
@@ -30,7 +31,7 @@ export const ETCD: readonly Finding[] = [
     program: 'etcd 3.5.4 and 3.7.5',
     kind: 'new',
     text: 'A member panics if its start takes longer than the period of its automatic compaction.',
-    reproduction: {command: 'explore -e etcd@3.5.4', shows: /nil pointer/, isIntermittent: true},
+    reproduction: {command: 'explore -e etcd@3.5.4', shows: EARLY_COMPACTION, isIntermittent: true},
   },
   {
     id: 'etcd-early-response',
@@ -42,7 +43,7 @@ export const ETCD: readonly Finding[] = [
       command: 'verify crash-points -e etcd@3.5.4 -n 1 --fail-fast',
       shows: /^ +cause +a record is acknowledged before/m,
     },
-    control: {text: '3.5.16', command: 'verify crash-points -e etcd@3.5.16 -n 1 --for 100s', mayFail: true},
+    control: {text: '3.5.16', command: 'verify crash-points -e etcd@3.5.16 -n 1 --for 100s', mayFail: /^ +known /m},
   },
   {
     id: 'etcd-consistent-index',
@@ -51,7 +52,7 @@ export const ETCD: readonly Finding[] = [
     text: 'After a kill, one member lacks an acknowledged write that the others have.',
     upstream: 'etcd 13766 (liuycsd)',
     reproduction: {command: `explore -e etcd@3.5.2 ${COMPACTING_KV}`, shows: /n\d differs/, isIntermittent: true},
-    control: {text: '3.7.5', command: `explore -e etcd@3.7.5 ${COMPACTING_KV}`, mayFail: true},
+    control: {text: '3.7.5', command: `explore -e etcd@3.7.5 ${COMPACTING_KV}`, mayFail: EARLY_COMPACTION},
   },
   {
     id: 'etcd-empty-wal',

@@ -25,7 +25,7 @@ export interface Reproduction {
   shows: RegExp
   /** Default: 1. A permitted loss exits 0. */
   exitCode?: 0
-  /** It depends on timing, so a run without it fails no test. */
+  /** It depends on timing, so it need not show in every run. */
   isIntermittent?: true
 }
 
@@ -35,8 +35,8 @@ export interface Control {
   text: string
   /** A run that must not show the finding. */
   command?: string
-  /** That run may fail for another finding. */
-  mayFail?: true
+  /** That run may fail for another finding. Each of its failed checks must then match this. */
+  mayFail?: RegExp
   /** The finding's own run tries the control, and then its output matches this. */
   inSameRun?: RegExp
 }

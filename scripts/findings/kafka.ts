@@ -1,5 +1,6 @@
 import type {Control, Finding, Reproduction} from './finding.ts'
 
+const STALE_SETTING = /^FAIL .*acknowledged topics, consumers and settings/m
 const LOSS = /(FAIL|LOST) +[1-9][\d,]* of/
 
 function durability(flags: string, more: Partial<Reproduction> = {}): Reproduction {
@@ -87,7 +88,7 @@ export const KAFKA: readonly Finding[] = [
       shows: /^FAIL +\d+ +topics? (changed|recreated) while/m,
       isIntermittent: true,
     },
-    control: {text: '4.4.0', command: 'verify metadata -e kafka@4.4.0', mayFail: true},
+    control: {text: '4.4.0', command: 'verify metadata -e kafka@4.4.0', mayFail: STALE_SETTING},
   },
   {
     id: 'kafka-reassignment',
@@ -100,7 +101,7 @@ export const KAFKA: readonly Finding[] = [
       shows: /^FAIL .*changes of replicas complete, and lose nothing/m,
       isIntermittent: true,
     },
-    control: {text: '4.4.0', command: 'verify metadata -e kafka@4.4.0', mayFail: true},
+    control: {text: '4.4.0', command: 'verify metadata -e kafka@4.4.0', mayFail: STALE_SETTING},
   },
   {
     id: 'kafka-no-pre-vote',
@@ -153,7 +154,7 @@ export const KAFKA: readonly Finding[] = [
     upstream: 'AutoMQ 3556 (1sonofqiu), in a fork',
     reproduction: {
       command: 'verify examples/stale-setting.ts -e kafka@4.4.0 -n 1',
-      shows: /^FAIL .*acknowledged topics, consumers and settings/m,
+      shows: STALE_SETTING,
       isIntermittent: true,
     },
   },

@@ -43,7 +43,11 @@ export const NATS: readonly Finding[] = [
     text: 'A stream that was created just before all nodes are killed no longer exists.',
     upstream: 'nats-server 6888 (Kyle Kingsbury)',
     reproduction: {command: 'verify recovery -e nats@2.10.22', shows: /its topic no longer exists/},
-    control: {text: '2.10.23', command: 'verify recovery -e nats@2.10.23', mayFail: true},
+    control: {
+      text: '2.10.23',
+      command: 'verify recovery -e nats@2.10.23',
+      mayFail: /^FAIL .*(rejoins and catches up|nodes are caught up)/,
+    },
   },
   {
     id: 'nats-flipped-bit',
@@ -76,7 +80,12 @@ export const NATS: readonly Finding[] = [
       command: 'verify compaction -e nats@2.11.1',
       shows: /is present, although (keepLast|purge|rollup)/,
     },
-    control: {text: '2.15.3', command: 'verify compaction -e nats@2.15.3', mayFail: true},
+    // It has nats-returned-message.
+    control: {
+      text: '2.15.3',
+      command: 'verify compaction -e nats@2.15.3',
+      mayFail: /^FAIL .*removed records stay removed/,
+    },
   },
   {
     id: 'nats-lost-consumers',

@@ -4,7 +4,9 @@ import {spawnSync} from 'node:child_process'
 import {homedir} from 'node:os'
 import {dirname} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
-import {countRun, FINDINGS} from '../../scripts/findings/index.ts'
+import {isFrequent, TRIES, unexpectedFailures} from '../../scripts/findings/expectations.ts'
+import {countRun, FINDINGS, readRates} from '../../scripts/findings/index.ts'
+import {EXIT} from '../../src/base/errors.ts'
 import {cacheDir} from '../../src/engines/releases.ts'
 import {Home, type Outcome, projectRoot} from '../helpers/chronik.ts'
 
@@ -33,23 +35,28 @@ async function run(command: string, nth = 0, variables = {}) {
 for (const {id, reproduction, control} of FINDINGS) {
   if (!reproduction) continue
   const {command, env, needs, shows, exitCode = 1, isIntermittent} = reproduction
-  it(id, {timeout: (RUNS + 1) * RUN_MS}, async ({skip}) => {
+  const isRequired = !isIntermittent || isFrequent(readRates()[id])
+  const runsMax = isIntermittent && isRequired ? Math.max(RUNS, TRIES) : RUNS
+  it(id, {timeout: (runsMax + 1) * RUN_MS}, async ({skip}) => {
     skip(needs !== undefined && spawnSync('which', [needs]).status !== 0, `no ${needs}`)
     const shown = []
-    for (let nth = 0; nth < RUNS; nth++) {
+    for (let nth = 0; nth < (shown.length > 0 ? RUNS : runsMax); nth++) {
       const {code, stdout} = await run(command, nth, env)
+      expect(code, 'the command must reach a verdict').toBeOneOf([EXIT.ok, EXIT.failed, EXIT.unknown])
       const isShown = code === exitCode && shows.test(stdout)
       if (process.env.CHRONIK_REWRITE) countRun(id, isShown)
       if (isShown) shown.push(stdout)
     }
-    skip(isIntermittent === true && shown.length === 0, 'it depends on timing, and did not show')
-    if (!isIntermittent) expect(shown).toHaveLength(RUNS)
+    if (control?.command) {
+      const {code, stdout} = await run(control.command)
+      if (code === EXIT.failed) expect(unexpectedFailures(control, stdout)).toEqual([])
+      else expect(code).toBe(EXIT.ok)
+      expect(stdout).not.toMatch(shows)
+      if (!control.mayFail) expect(stdout).not.toContain('LOST')
+    }
+    skip(!isRequired && shown.length === 0, 'NOT REPRODUCED: it depends on timing, and has no rate of a half or more')
+    expect(shown.length, 'runs that show it').toBeGreaterThanOrEqual(isIntermittent ? 1 : RUNS)
     if (control?.inSameRun) expect(shown[0]).toMatch(control.inSameRun)
-    if (!control?.command) return
-    const {code, stdout} = await run(control.command)
-    expect(control.mayFail ? [0, 1] : [0]).toContain(code)
-    expect(stdout).not.toMatch(shows)
-    if (!control.mayFail) expect(stdout).not.toContain('LOST')
   })
 }
 
