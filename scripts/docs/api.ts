@@ -65,8 +65,8 @@ export function enginePage(): string {
 
 export function reportReference(): string[] {
   const types = {
-    'src/report/report.ts': ['Report', 'SummaryReport', 'StepReport', 'Verdict', 'RecordCounts', 'CrashCoverage'],
-    'src/report/results.ts': ['ClusterReport'],
+    'src/report/report.ts': ['Report', 'SummaryReport', 'StepReport', 'RecordCounts', 'CrashCoverage'],
+    'src/report/results.ts': ['Verdict', 'ClusterReport'],
   }
   return Object.entries(types).flatMap(([path, names]) =>
     names.flatMap(name => objectSection(declarationOf(path, name), '###')),

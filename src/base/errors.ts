@@ -14,10 +14,10 @@ export const EXIT = {
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT]
 
 export const EXIT_MEANINGS: ReadonlyArray<{code: ExitCode; meaning: string}> = [
-  {code: EXIT.ok, meaning: 'success; every check that ran passed'},
+  {code: EXIT.ok, meaning: 'success; for a test, a pass or a partial result'},
   {code: EXIT.failed, meaning: 'a check failed (never used for other errors)'},
   {code: EXIT.usage, meaning: 'invalid usage'},
-  {code: EXIT.unknown, meaning: 'unknown result: evidence is missing, or no check ran'},
+  {code: EXIT.unknown, meaning: 'unknown result: required work is open, or no check ran'},
   {code: EXIT.environment, meaning: 'environment error: port, engine, Java, Node.js or disk'},
   {code: EXIT.labState, meaning: 'cluster missing, down, busy or set up otherwise; suite not applicable'},
   {code: EXIT.bug, meaning: 'internal error in chronik'},

@@ -93,13 +93,15 @@ export type Judgement = Omit<Verdict, 'check' | 'title' | 'again'>
 export const STALLED = 'the cluster stalled after an earlier failure, and was not waited for again'
 
 /** A result as it is displayed. */
-export type Outcome = Result | 'lost' | 'warning'
+export type Outcome = Result | 'lost' | 'warning' | 'partial'
 
 /** A verdict, a step or a run. */
-export type WithResult = Pick<Verdict, 'result' | 'loss' | 'warning'> & {checks?: readonly WithResult[]}
+export type WithResult = Pick<Verdict, 'result' | 'loss' | 'warning' | 'partial'> & {checks?: readonly WithResult[]}
 
 /** A permitted loss is shown as LOST, never as PASS. A step that has nothing but warnings is shown as WARN. */
-export function outcomeOf({result, loss, warning, checks}: WithResult): Outcome {
+export function outcomeOf({result, loss, warning, partial, checks}: WithResult): Outcome {
+  const unknowns = checks?.filter(c => c.result === 'unknown') ?? []
+  if (result === 'unknown' && (partial || (unknowns.length > 0 && unknowns.every(c => c.partial)))) return 'partial'
   if (result === 'not applicable' && (warning || (!loss && checks?.some(c => c.warning)))) return 'warning'
   return loss && (result === 'pass' || result === 'not applicable') ? 'lost' : result
 }
@@ -110,7 +112,7 @@ export function isViolation(verdict: WithResult): boolean {
 }
 
 /** What a warning lost would be lost only on another file system, so it is no loss of the run. */
-function lossOf({loss, warning}: Pick<Verdict, 'loss' | 'warning'>): DataLoss | undefined {
+export function lossOf({loss, warning}: Pick<Verdict, 'loss' | 'warning'>): DataLoss | undefined {
   return warning ? undefined : loss
 }
 
@@ -126,7 +128,7 @@ export function worst(results: readonly Result[]): Result {
 type Counted = Pick<Verdict, 'result' | 'loss' | 'lacks' | 'warning'> & Partial<Pick<Verdict, 'check'>>
 
 /** An injected fault (P0) is not a pass if every check of its effect needs something that the cluster lacks. */
-function nothingApplies(checks: readonly Counted[]): boolean {
+export function nothingApplies(checks: readonly Counted[]): boolean {
   const isVoid = (c: Counted): boolean => c.result === 'not applicable' || (c.check === 'P0' && c.result === 'pass')
   return checks.some(c => c.lacks) && checks.every(c => isVoid(c) && !lossOf(c))
 }
@@ -141,13 +143,6 @@ export function worstOfStep(checks: readonly Counted[], {endedEarly}: Ending = {
   if (nothingApplies(checks)) return 'not applicable'
   const result = worst(checks.map(c => c.result))
   return result === 'pass' && checks.some(lossOf) ? 'not applicable' : result
-}
-
-/** The result of a run. A permitted loss is a verdict, and keeps the promise: the run exits 0. */
-export function worstOfRun(checks: readonly Counted[], {endedEarly}: Ending = {}): Result {
-  if (endedEarly) return worst([worstOfRun(checks), 'unknown'])
-  if (nothingApplies(checks)) return 'unknown'
-  return worst(checks.map(c => (c.result === 'not applicable' && lossOf(c) ? 'pass' : c.result)))
 }
 
 /** The loss to show for several verdicts, steps or runs: the first that is not permitted, or else the first. */

@@ -3,7 +3,7 @@ import {join} from 'node:path'
 import {messageOf} from '../base/errors.ts'
 import {text} from './html/escape.ts'
 import {htmlReport, htmlSummary} from './html/page.ts'
-import {junitReport} from './junit.ts'
+import {junitReport, junitSummary} from './junit.ts'
 import {markdownReport, markdownSummary} from './markdown.ts'
 import type {Report, SummaryReport} from './report.ts'
 
@@ -21,6 +21,7 @@ export function writeReports(dir: string, report: Report): void {
 
 export function writeSummary(dir: string, summary: SummaryReport): void {
   put(dir, 'report.json', `${JSON.stringify(summary, null, 2)}\n`)
+  put(dir, 'report.xml', junitSummary(summary))
   put(dir, 'report.md', markdownSummary(summary))
   put(
     dir,

@@ -1,30 +1,75 @@
+import {EXIT} from '../base/errors.ts'
 import {coverageWords} from '../crash/coverage-words.ts'
+import {openLines} from '../judge/open-work.ts'
 import {recordCountsLine} from '../judge/record-counts.ts'
 import {outcomeOf} from '../judge/verdict.ts'
-import type {Report} from './report.ts'
+import {type Report, type SummaryReport, verdictsOf} from './report.ts'
 import type {NumberedVerdict} from './results.ts'
+import type {Concluded} from './run-work.ts'
 
-/** `report.xml`: a step is a test suite, and a check is a test case. An unknown result is an error, never a pass. */
+/** How a test case ends: the name of its element. */
+type Ending = 'passed' | 'failure' | 'error' | 'skipped'
+
+const REQUIRED_WORK = 'all required work has a verdict'
+
+/** `report.xml`: a step is a test suite, and a check is a test case. An unknown result is never a pass. */
 export function junitReport(report: Report): string {
-  const {counts} = report
-  const skipped = counts.notApplicable + (counts.warnings ?? 0)
-  const total = counts.passed + counts.failed + counts.unknown + skipped
-  const lines = [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="${attribute(`chronik ${report.suite}`)}" tests="${total}" failures="${counts.failed}" errors="${counts.unknown}" skipped="${skipped}" time="${inSeconds(report.tookMs)}">`,
-  ]
-  for (const step of report.steps) {
-    const of = (result: NumberedVerdict['result']): number => step.checks.filter(c => c.result === result).length
-    lines.push(
-      `  <testsuite name="${attribute(`${step.number} ${step.title}${step.loss ? `: ${step.loss.summary}` : ''}`)}" tests="${step.checks.length}" failures="${of('fail')}" errors="${of('unknown')}" skipped="${of('not applicable')}" time="${inSeconds(step.tookMs)}" timestamp="${report.startedAt.slice(0, 19)}">`,
-    )
-    if (step === report.steps.at(-1)) lines.push(...coverageProperties(report))
-    for (const v of step.checks) lines.push(...testCase(report, v))
-    if (step === report.steps.at(-1)) lines.push(...recordsOutput(report))
-    lines.push('  </testsuite>')
+  const endings = verdictsOf(report).map(v => endingOf(report, v))
+  const suites = report.steps.flatMap(step => [
+    `  <testsuite name="${attribute(`${step.number} ${step.title}${step.loss ? `: ${step.loss.summary}` : ''}`)}" ${totals(step.checks.map(v => endingOf(report, v)))} time="${inSeconds(step.tookMs)}" timestamp="${report.startedAt.slice(0, 19)}">`,
+    ...(step === report.steps.at(-1) ? coverageProperties(report) : []),
+    ...step.checks.flatMap(v => testCase(report, v)),
+    ...(step === report.steps.at(-1) ? recordsOutput(report) : []),
+    '  </testsuite>',
+  ])
+  const ending = endingOfWork(report)
+  const isShown = verdictsOf(report).some(v => v.result === 'unknown' && endingOf(report, v) === ending)
+  if (report.result === 'unknown' && !isShown && !endings.includes('error')) {
+    endings.push(ending)
+    suites.push(...workSuite(report.suite, report))
   }
-  lines.push('</testsuites>', '')
-  return lines.join('\n')
+  return document(
+    `name="${attribute(`chronik ${report.suite}`)}" ${totals(endings)} time="${inSeconds(report.tookMs)}"`,
+    suites,
+  )
+}
+
+/** Each run has its own file, so that of several runs has only the test case of their required work. */
+export function junitSummary(summary: SummaryReport): string {
+  return document(`name="chronik" ${totals([endingOfWork(summary)])}`, workSuite('verify', summary))
+}
+
+function document(attributes: string, suites: readonly string[]): string {
+  return ['<?xml version="1.0" encoding="UTF-8"?>', `<testsuites ${attributes}>`, ...suites, '</testsuites>', ''].join(
+    '\n',
+  )
+}
+
+function totals(endings: readonly Ending[]): string {
+  const of = (ending: Ending): number => endings.filter(one => one === ending).length
+  return `tests="${endings.length}" failures="${of('failure')}" errors="${of('error')}" skipped="${of('skipped')}"`
+}
+
+function endingOf({request}: Report, {result, partial}: NumberedVerdict): Ending {
+  if (result === 'unknown') return partial && !request?.strict ? 'skipped' : 'error'
+  return result === 'pass' ? 'passed' : result === 'fail' ? 'failure' : 'skipped'
+}
+
+function endingOfWork({result, exitCode, open = []}: Concluded): Ending {
+  if (result === 'pass' || (result === 'fail' && open.length === 0)) return 'passed'
+  return result === 'fail' || exitCode === EXIT.ok || exitCode === EXIT.interrupted ? 'skipped' : 'error'
+}
+
+function workSuite(name: string, of: Concluded): string[] {
+  const ending = endingOfWork(of)
+  const open = openLines(of.open ?? []).join('\n')
+  const message = open ? `open: ${open}` : 'the run ended early, or none of its checks applied'
+  const element = ending === 'passed' ? '' : `<${ending} message="${attribute(message)}"/>`
+  return [
+    `  <testsuite name="required work" ${totals([ending])}>`,
+    `    <testcase classname="${attribute(`chronik.${name}`)}" name="${REQUIRED_WORK}">${element}</testcase>`,
+    '  </testsuite>',
+  ]
 }
 
 /** JUnit has no place for output of the whole run, so it goes with the last step. */
@@ -53,18 +98,20 @@ function testCase(report: Report, v: NumberedVerdict): string[] {
   const isWarning = outcomeOf(v) === 'warning'
   if (v.result === 'not applicable' && !isWarning)
     return [`${open}><skipped message="${attribute(v.because)}"/></testcase>`]
-  const element = v.result === 'fail' ? 'failure' : 'error'
+  const element = endingOf(report, v)
+  const left = openLines(v.work?.filter(item => item.result === 'open') ?? [])
   const body = [
     `expected: ${v.expected}`,
     `seen: ${v.seen}`,
     ...(v.because ? [`because: ${v.because}`] : []),
     ...v.lines.map(l => `${l.label}: ${l.text}`),
+    ...left.map(line => `open: ${line}`),
     `rerun: ${v.again || report.again}`,
   ].join('\n')
-  if (isWarning)
+  if (element === 'skipped')
     return [
       `${open}>`,
-      `      <skipped message="${attribute(`WARN: ${v.seen}`)}"/>`,
+      `      <skipped message="${attribute(`${isWarning ? 'WARN' : 'PARTIAL'}: ${v.seen}`)}"/>`,
       `      <system-out>${content(body)}</system-out>`,
       '    </testcase>',
     ]

@@ -15,6 +15,7 @@ import {
   clusterWords,
   machineWords,
   notPassed,
+  openWorkList,
   resultLine,
   runOutcome,
   seconds,
@@ -31,6 +32,7 @@ export function markdownReport(report: Report): string {
   const {cluster} = report
   out.push(`# ${text(subjectOf(report))}: ${runOutcome(report)}`, '')
   out.push(`${text(resultLine(report))} in ${seconds(report.tookMs)}.`, '', `Claim tested: ${text(report.proves)}`, '')
+  out.push(...openWorkSection(report))
   if (report.basis) out.push(`Based on ${text(report.basis.summary)}.`, '')
   if (report.coverage) out.push(`Coverage: ${text(coverageWords(report.coverage))}.`, '')
   const {records} = report
@@ -113,11 +115,17 @@ export function markdownReport(report: Report): string {
   return out.join('\n')
 }
 
+function openWorkSection(of: Report | SummaryReport): string[] {
+  const lines = openWorkList(of)
+  return lines.length === 0 ? [] : ['Required work that is open:', '', ...lines.map(line => `- ${text(line)}`), '']
+}
+
 /** Of several runs: one line each. */
 export function markdownSummary(summary: SummaryReport): string {
   const out = [
     `# ${summary.runs.length} runs: ${outcomeOf(summary)}`,
     '',
+    ...openWorkSection(summary),
     '| | run | seed | checks | took |',
     '|---|---|---|---|---|',
   ]

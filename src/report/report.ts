@@ -1,8 +1,9 @@
-import {EXIT, type ExitCode} from '../base/errors.ts'
+import type {ExitCode} from '../base/errors.ts'
 import type {CrashCoverage} from '../contracts/crash-search.ts'
+import type {OpenItem} from '../contracts/work.ts'
 import type {PromiseName} from '../judge/promise/names.ts'
 import type {RecordCounts} from '../judge/record-counts.ts'
-import {type DataLoss, outcomeOf, type Result, type Verdict, type WithResult, worstOfRun} from '../judge/verdict.ts'
+import {type DataLoss, outcomeOf, type Result, type WithResult} from '../judge/verdict.ts'
 import type {Basis} from './basis.ts'
 import type {RunRequest} from './request.ts'
 import type {BeforeAfter, ClusterReport, LoadReport, NumberedVerdict, StepReport} from './results.ts'
@@ -19,7 +20,15 @@ export interface Report {
   startedAt: string
   tookMs: number
   result: Result
+  /** With `unknown`: nothing failed, and `--for` or `--shard` accepts all that is open. */
+  partial?: true
   exitCode: ExitCode
+  /** The number of items of required work. This field and the next two are absent up to version 0.4.0. */
+  required?: number
+  /** The number of those that have a verdict. */
+  closed?: number
+  /** The others, each with its reason. With any, the result is not a pass. */
+  open?: OpenItem[]
   /** Data was lost. If the promise permits that, `result` and `exitCode` are those of a promise that was kept. */
   loss?: DataLoss
   /** What became of the records that clients wrote. */
@@ -87,14 +96,27 @@ export interface SummaryReport {
   schema: 1
   chronik: string
   result: Result
+  /** With `unknown`: nothing failed, and `--for` or `--shard` accepts all that is open. */
+  partial?: true
   exitCode: ExitCode
+  /**
+   * The number of items of required work, in which a run is one item unless it is partial.
+   * This field and the next two are absent up to version 0.4.0.
+   */
+  required?: number
+  /** The number of those that have a verdict. */
+  closed?: number
+  /** The others, each with its reason. With any, the result is not a pass. */
+  open?: OpenItem[]
   loss?: DataLoss
   runs: Array<{
     dir: string
     suite: string
     seed: string
     result: Result
+    partial?: true
     exitCode: ExitCode
+    open?: OpenItem[]
     loss?: DataLoss
     counts: Report['counts']
     coverage?: CrashCoverage
@@ -125,27 +147,4 @@ export function countsOf(verdicts: readonly WithResult[]): Report['counts'] {
     notApplicable: of('not applicable') - warnings,
     ...(warnings > 0 && {warnings}),
   }
-}
-
-/**
- * Exit code 1 means a failed check and nothing else. After that comes an error that ended the run, then the worst
- * verdict.
- */
-export function exitCodeOf(o: {
-  verdicts: readonly Verdict[]
-  interrupted: boolean
-  error?: {exitCode: number}
-}): ExitCode {
-  if (o.interrupted) return EXIT.interrupted
-  const result = worstOfRun(o.verdicts)
-  if (result === 'fail') return EXIT.failed
-  if (o.error) return o.error.exitCode === EXIT.failed ? EXIT.unknown : (o.error.exitCode as ExitCode)
-  return result === 'pass' ? EXIT.ok : EXIT.unknown
-}
-
-/** The worst of several: a failed check, then an interruption or an error, then unknown. */
-export function worstExit(codes: readonly ExitCode[]): ExitCode {
-  if (codes.length === 0) return EXIT.unknown
-  for (const code of [EXIT.interrupted, EXIT.failed]) if (codes.includes(code)) return code
-  return codes.find(c => c !== EXIT.ok && c !== EXIT.unknown) ?? (codes.includes(EXIT.unknown) ? EXIT.unknown : EXIT.ok)
 }

@@ -41,6 +41,8 @@ export interface RunOptions {
   /** Writes per second. */
   rate?: number
   seed?: string
+  /** A partial result exits 3. */
+  strict?: boolean
 }
 
 export interface RunRequest extends RunOptions {

@@ -1,16 +1,21 @@
+import {EXIT} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {describeSize} from '../contracts/layout.ts'
+import type {WorkKind} from '../contracts/work.ts'
 import {briefCoverage} from '../crash/coverage-words.ts'
+import {openLines, openWords} from '../judge/open-work.ts'
 import {type Outcome, outcomeOf} from '../judge/verdict.ts'
 import {count} from '../judge/words.ts'
 import type {Report} from './report.ts'
 import type {ClusterReport, NumberedVerdict} from './results.ts'
+import type {Concluded} from './run-work.ts'
 
 export const WORD = {
   pass: 'PASS',
   fail: 'FAIL',
   lost: 'LOST',
   warning: 'WARN',
+  partial: 'PARTIAL',
   unknown: '????',
   'not applicable': 'n/a',
 } as const
@@ -32,7 +37,9 @@ export function seeCommandOf(text: string): string {
 
 /** Failures first, then permitted losses, unknown results and warnings; each in the order of the run. */
 export function notPassed(verdicts: readonly NumberedVerdict[]): NumberedVerdict[] {
-  return ['fail', 'lost', 'unknown', 'warning'].flatMap(outcome => verdicts.filter(v => outcomeOf(v) === outcome))
+  return ['fail', 'lost', 'unknown', 'partial', 'warning'].flatMap(outcome =>
+    verdicts.filter(v => outcomeOf(v) === outcome),
+  )
 }
 
 /** The labels of a report's timings. */
@@ -57,9 +64,40 @@ export function countsLine(counts: Report['counts']): string {
   return `${counts.passed} passed, ${counts.failed} failed, ${counts.unknown} unknown${warnings}${applicable}`
 }
 
-/** What a run lost, its counts, and what its crash search covered. */
-export function resultLine({counts, coverage, loss}: Pick<Report, 'counts' | 'coverage' | 'loss'>): string {
-  return `${loss ? `${oneLine(loss.summary)}; ` : ''}${countsLine(counts)}${coverage ? `, ${briefCoverage(coverage)}` : ''}`
+/** Whether work is open that no count of unknown checks or runs shows. A failure is reported instead. */
+export function hasOpenWork({result, open = []}: Partial<Concluded>): boolean {
+  return result === 'unknown' && open.some(({kind, reason}) => reason !== 'no verdict' || !COUNTED.includes(kind))
+}
+
+const COUNTED: readonly WorkKind[] = ['check', 'run']
+
+/** `PARTIAL: 0 failed; open: 212 crash states (out of time)`. It takes the place of the counts, and names no pass. */
+export function openWorkLine({partial, exitCode, open = []}: Partial<Concluded>, counts: string): string {
+  const word = !partial ? 'UNKNOWN' : exitCode === EXIT.ok ? 'PARTIAL' : 'PARTIAL, which --strict rejects'
+  return oneLine(`${word}: ${counts}; open: ${openWords(open)}`)
+}
+
+/** What is open, by name. */
+export function openWorkList(of: Partial<Concluded>): string[] {
+  return hasOpenWork(of) ? openLines(of.open ?? []).map(line => oneLine(line)) : []
+}
+
+type Totals = Pick<Report, 'counts' | 'coverage' | 'loss'> & Partial<Concluded>
+
+/** What a run lost, its counts or its open work, and what its crash search covered. */
+export function resultLine(run: Totals): string {
+  return run.coverage ? `${beforeCoverage(run)} ${briefCoverage(run.coverage)}` : totalsOf(run)
+}
+
+/** The part of `resultLine` that precedes the coverage. */
+export function beforeCoverage(run: Totals): string {
+  return `${totalsOf(run)}${hasOpenWork(run) ? '; checked:' : ','}`
+}
+
+function totalsOf(run: Totals): string {
+  const {counts, loss} = run
+  const failed = `${counts.failed} failed${counts.warnings ? `, ${count(counts.warnings, 'warning')}` : ''}`
+  return `${loss ? `${oneLine(loss.summary)}; ` : ''}${hasOpenWork(run) ? openWorkLine(run, failed) : countsLine(counts)}`
 }
 
 const TEXT_MAX = 300

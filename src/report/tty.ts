@@ -12,8 +12,9 @@ import {causeOf, type Finding, failuresIn, fixOf, notOfferedIn, unknownsIn} from
 import {briefKillLines} from './kill-traces.ts'
 import {countsOf, type Report, verdictsOf} from './report.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from './results.ts'
+import type {Concluded} from './run-work.ts'
 import {topicsOfService} from './service-name.ts'
-import {atRun, clusterWords, compareStates, resultLine, seconds} from './text.ts'
+import {atRun, beforeCoverage, clusterWords, compareStates, openWorkList, resultLine, seconds} from './text.ts'
 
 /** The characters of detail that are shown for each failure after the first. */
 const SHORT = 100
@@ -38,6 +39,7 @@ const WORD: Record<Outcome, [string, Tone]> = {
   fail: ['FAIL', 'bad'],
   lost: ['LOST', 'warn'],
   warning: ['WARN', 'warn'],
+  partial: ['PARTIAL', 'warn'],
   unknown: ['????', 'warn'],
   'not applicable': ['n/a ', 'dim'],
 }
@@ -74,10 +76,10 @@ export function settingLines({notes = [], warnings = []}: ClusterReport, look: L
 export function stepLines(step: StepReport, look: Look): string[] {
   const outcome = outcomeOf(step)
   const [word, tone] = WORD[outcome]
-  const head = `${look.paint(word, tone)}  ${String(step.number).padEnd(2)} ${oneLine(step.title).padEnd(28)}  `
+  const head = `${look.paint(word, tone)}  ${String(step.number).padEnd(2)} ${oneLine(step.title).padEnd(32 - word.length)}  `
   if (outcome === 'not applicable')
     return besideOrBelow(head, oneLine(step.checks.find(v => v.result === outcome)?.because ?? step.note), look)
-  const {failed, unknown, warnings} = countsOf(step.checks)
+  const {failed, unknown, warnings} = countsOf(step.checks.filter(v => !v.partial))
   const notPassed = [failed && `${failed} failed`, unknown && `${unknown} unknown`].filter(Boolean).join(', ')
   const note = [notPassed || oneLine(step.note), warnings && count(warnings, 'warning')].filter(Boolean).join(', ')
   const totals = `${count(step.checks.filter(v => !v.lacks).length, 'check').padEnd(12)}${seconds(step.tookMs).padEnd(8)}`
@@ -111,7 +113,9 @@ function findingLines(report: Report, look: Look): string[] {
   })
   // A service's set-up error is also recorded as an unknown verdict. `errorLine` prints it.
   const setUpError = report.error?.code === 'CHRONIK_APP_NOT_READY' ? report.error.code : undefined
-  const unknowns = unknownsIn(verdicts.filter(v => setUpError === undefined || v.errorCode !== setUpError))
+  const unknowns = unknownsIn(
+    verdicts.filter(v => !v.partial && (setUpError === undefined || v.errorCode !== setUpError)),
+  )
   return [...failures, ...unknowns.flatMap(finding => unknownLines(finding, look, first !== undefined))]
 }
 
@@ -253,7 +257,13 @@ export function afterSteps(report: Report, look: Look): string[] {
     ...findingLines(report, look),
     ...incidentLines(report, look),
     ...adviceInstructions(report.steps).flatMap(note),
+    ...openWorkLines(report, look),
   ]
+}
+
+/** The required work that has no verdict. */
+export function openWorkLines(of: Concluded, look: Pick<Look, 'paint' | 'columns'>): string[] {
+  return openWorkList(of).flatMap(text => hanging(`${look.paint('OPEN', 'warn')}  `, text, look.columns))
 }
 
 /** The page that a person reads, and how to open it. */
@@ -271,26 +281,28 @@ export function errorLine({message, next}: NonNullable<Report['error']>, look: L
   )
 }
 
-/** The counts, and what a pass rests on or how to repeat any other result. */
+/** The counts, and what a passed or partial run rests on, or how to repeat any other result. */
 export function lastLine(report: Report, look: Look): string {
   const {basis, coverage, loss, result} = report
-  const isPass = result === 'pass'
+  const isClean = result === 'pass' || report.partial === true
   const paint = (text: string): string =>
-    look.paint(text, result === 'fail' ? 'bad' : isPass && !loss ? 'good' : 'warn')
-  const took = isPass ? `    ${seconds(report.tookMs)}` : ''
+    look.paint(text, result === 'fail' ? 'bad' : result === 'pass' && !loss ? 'good' : 'warn')
+  const took = isClean ? `    ${seconds(report.tookMs)}` : ''
   const totals = paint(resultLine(report)) + took
   const based = basis ? [`based on ${oneLine(basis.summary)}`] : []
   const again = spelled(oneLine(report.again), look)
-  const line = [totals, ...(isPass ? based : [`rerun: ${again}`])].join('    ')
+  const line = [totals, ...(isClean ? based : [`rerun: ${again}`])].join('    ')
   if (fits(line, look)) return line
   const wrapped = (text: string): string => wrapText(text, look.columns)
   if (!coverage)
-    return isPass ? [totals, ...based].map(wrapped).join('\n') : withCommand(`${totals}    rerun:`, again, look.columns)
+    return isClean
+      ? [totals, ...based].map(wrapped).join('\n')
+      : withCommand(`${totals}    rerun:`, again, look.columns)
   // The coverage must be in the very last line, and unbroken.
   const isWhole = !coverage.screened || fits(`  ${briefCoverage(coverage)}${took}`, look)
-  const counts = paint(`${resultLine({counts: report.counts, loss})},${isWhole ? '' : ` ${statesWords(coverage)} at`}`)
+  const counts = paint(`${beforeCoverage(report)}${isWhole ? '' : ` ${statesWords(coverage)} at`}`)
   return [
-    ...(isPass ? based.map(wrapped) : [withCommand('rerun:', again, look.columns)]),
+    ...(isClean ? based.map(wrapped) : [withCommand('rerun:', again, look.columns)]),
     withCommand(counts, paint(isWhole ? briefCoverage(coverage) : sitesWords([coverage])) + took, look.columns),
   ].join('\n')
 }

@@ -17,12 +17,13 @@ import {nodeFiles} from '../io/node/read-only-files.ts'
 import {runCheck} from '../judge/check.ts'
 import {CHECKS} from '../judge/checks/index.ts'
 import {type About, type EvidenceSet, emptyEvidence} from '../judge/evidence.ts'
-import {worstOfRun, worstOfStep} from '../judge/verdict.ts'
+import {worstOfStep} from '../judge/verdict.ts'
 import {writeReports} from '../report/json.ts'
-import {countsOf, exitCodeOf, type Report, verdictsOf} from '../report/report.ts'
+import {countsOf, type Report, verdictsOf} from '../report/report.ts'
 import {shellArgument} from '../report/request.ts'
 import type {ClusterReport, NumberedVerdict, StepReport} from '../report/results.ts'
 import type {HostLine} from '../report/run-events.ts'
+import {concludeRun} from '../report/run-work.ts'
 import {machine, reportWriteError} from './run.ts'
 import {makeRunDir, pointLatest, prune, trim} from './runs.ts'
 import {SUITES} from './suites.ts'
@@ -243,8 +244,7 @@ class DirectoryRun {
       proves: 'The restarted nodes recovered the state on these disks, and nothing was lost.',
       startedAt: new Date(this.#startedWallMs).toISOString(),
       tookMs,
-      result: worstOfRun(verdicts),
-      exitCode: exitCodeOf({verdicts, interrupted: false}),
+      ...concludeRun(verdicts, {}),
       counts: countsOf(verdicts),
       interrupted: false,
       cluster,

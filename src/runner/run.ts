@@ -12,13 +12,14 @@ import {NO_TUNING} from '../base/tuning/switch.ts'
 import {type ChildLog, openChildLog} from '../io/node/child-log.ts'
 import {given} from '../io/node/given-time.ts'
 import {WRITE_TRACKING} from '../io/node/undo-journal/mechanism.ts'
-import {worstLoss, worstOfRun} from '../judge/verdict.ts'
+import {worstLoss} from '../judge/verdict.ts'
 import {basisOf} from '../report/basis.ts'
 import {writeReports} from '../report/json.ts'
-import {countsOf, exitCodeOf, type Report} from '../report/report.ts'
+import {countsOf, type Report} from '../report/report.ts'
 import {redactRequest, rerunCommand} from '../report/request.ts'
 import type {NumberedVerdict} from '../report/results.ts'
 import type {HostLine} from '../report/run-events.ts'
+import {concludeRun} from '../report/run-work.ts'
 import {readSpecFile, specPath} from '../supervisor/files/spec.ts'
 import {runsRoot} from '../supervisor/registry.ts'
 import {awaitRelease, type ClusterRelease} from './cluster-release.ts'
@@ -28,7 +29,7 @@ import {HostEvents} from './host-events.ts'
 import {RunRedactor} from './redaction.ts'
 import type {HostedRun, ResolvedRun} from './resolved-run.ts'
 import {RunLimit} from './run-limit.ts'
-import {makeRunDir, pointLatest, prune, trim} from './runs.ts'
+import {hasFoundNothing, makeRunDir, pointLatest, prune, trim} from './runs.ts'
 import {formerNameOf} from './suites.ts'
 
 const HEAP_MB = 1_024
@@ -134,7 +135,7 @@ export function startSuite(run: ResolvedRun, emit: (line: HostLine) => void): Ru
     } catch (error) {
       throw reportWriteError(dir, error)
     }
-    if (report.result === 'pass' && !report.loss && !report.interrupted && !run.keepAlways) trim(dir)
+    if (hasFoundNothing(report) && !run.keepAlways) trim(dir)
     pointLatest(dir)
     if (run.out === undefined) prune()
     return report
@@ -251,7 +252,7 @@ export function assemble(
     checks: s.checks.map((c): NumberedVerdict => ({...c, again: c.again || again})),
   }))
   const verdicts = steps.flatMap(s => s.checks)
-  const exitCode = exitCodeOf({verdicts, interrupted: o.interrupted, error: o.error})
+  const coverage = events.search?.coverage
   return {
     schema: 1,
     ...machine(events.withheldMs),
@@ -262,11 +263,10 @@ export function assemble(
     proves: events.lab?.proves ?? '',
     startedAt: new Date(o.startedWallMs).toISOString(),
     tookMs: o.tookMs,
-    result: worstOfRun(verdicts, {endedEarly: o.interrupted || o.error !== undefined}),
-    exitCode,
+    ...concludeRun(verdicts, {coverage, request: run.request, interrupted: o.interrupted, error: o.error}),
     loss: worstLoss([events.end ?? {}, ...verdicts]),
     counts: countsOf(verdicts),
-    coverage: events.search?.coverage,
+    coverage,
     basis: basisOf(
       verdicts,
       run.app ? "the program's input and output" : events.search && 'recoveries from crash states',

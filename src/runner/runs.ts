@@ -125,7 +125,12 @@ export function pointLatest(dir: string, root = runsRoot()): void {
   renameSync(temporary, join(root, 'latest'))
 }
 
-/** A passed run keeps all but the nodes' data and logs. */
+/** It has passed or is partial, and has lost no data. */
+export function hasFoundNothing({result, partial, loss}: Report): boolean {
+  return (result === 'pass' || partial === true) && !loss
+}
+
+/** A run that has found nothing keeps all but the nodes' data and logs. */
 export function trim(dir: string): void {
   for (const name of ['nodes', 'service-state']) rmSync(join(dir, name), {recursive: true, force: true})
   rmSync(join(dir, 'suite-host.log'), {force: true})
@@ -159,13 +164,13 @@ export function removeRun(dir: string, root = runsRoot()): void {
   else rmSync(join(root, 'latest'), {force: true})
 }
 
-/** Of the runs that passed without a loss or a warning, the newest 20 stay. A summary goes with its last run. */
+/** Of the runs that have found nothing and have no warning, the newest 20 stay. A summary goes with its last run. */
 export function prune(root = runsRoot()): void {
   const runs = listRuns(root)
   // With parallel jobs, the run that finished last may have started first.
   const latest = latestName(root)
   for (const run of runs
-    .filter(r => r.report?.result === 'pass' && !r.report.loss && !r.report.counts?.warnings)
+    .filter(r => r.report && hasFoundNothing(r.report) && !r.report.counts?.warnings)
     .slice(KEPT_PASSED))
     if (run.id !== latest) rmSync(run.dir, {recursive: true, force: true})
   for (const {dir, report} of runs) {
@@ -203,7 +208,7 @@ function latestName(root: string): string | undefined {
 function isStep(step: Partial<StepReport> | null): boolean {
   const isVerdict = (v: Partial<NumberedVerdict> | null): boolean =>
     [v?.number, v?.check, v?.title, v?.result, v?.seen, v?.because].every(word => typeof word === 'string') &&
-    [v?.nodes, v?.lines, v?.cites].every(Array.isArray)
+    [v?.nodes, v?.lines, v?.cites, v?.work ?? []].every(Array.isArray)
   return typeof step?.title === 'string' && Array.isArray(step.checks) && step.checks.every(isVerdict)
 }
 

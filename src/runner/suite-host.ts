@@ -18,10 +18,12 @@ import {allCodecs} from '../formats/kafka/codecs.ts'
 import {given} from '../io/node/given-time.ts'
 import {importUserModule} from '../io/node/user-module.ts'
 import type {Address} from '../io/ports.ts'
+import {conclude} from '../judge/conclusion.ts'
 import type {About} from '../judge/evidence.ts'
 import {lostRecords} from '../judge/promise/assess.ts'
 import {recordCounts} from '../judge/record-counts.ts'
-import {type Judgement, notApplicable, notOffered, unknown, worstLoss, worstOfRun} from '../judge/verdict.ts'
+import {type Judgement, notApplicable, notOffered, unknown, worstLoss} from '../judge/verdict.ts'
+import {workOf} from '../judge/work-of-verdicts.ts'
 import type {Lab} from '../lab/api.ts'
 import {ApiGuard, whyInvalid} from '../lab/api-guard.ts'
 import {LabApp} from '../lab/app.ts'
@@ -375,14 +377,15 @@ async function onCluster(
   const loss = lostRecords(book.evidence, about())
   await load.abandon().catch(() => undefined)
   await app.end().catch(() => undefined)
-  const result = worstOfRun(context.verdicts)
+  const flags = {hasTimeLimit: run.request.for !== undefined, isShard: run.shard !== undefined}
+  const {result, isPartial} = conclude(workOf(context.verdicts), flags)
   const left = run.cluster
     ? // After a failure the topics stay for inspection, until the next run on this cluster.
       await releaseCluster(client, result === 'fail' ? undefined : createdTopics)
     : {
         stopped: await stopTemporaryCluster(run, client, labCluster, {
           keep:
-            result !== 'pass' ||
+            (result !== 'pass' && !isPartial) ||
             worstLoss([{loss}, ...context.verdicts]) !== undefined ||
             run.keepAlways === true ||
             signal.aborted,

@@ -55,7 +55,13 @@ describe('verify --jobs and --shard', () => {
 
   it('shards run each lab once, and the merge has the worst result', async () => {
     const labs = [lab('a'), lab('b', {passes: false}), lab('c')]
-    await home.ok('verify', ...labs, '--shard', '1/2', '--out', 'one')
+    const {stdout} = await home.ok('verify', ...labs, '--shard', '1/2', '--out', 'one')
+    expect(stdout.trimEnd().split('\n').at(-1)).toMatch(/^PARTIAL/)
+    expect(summary('one')).toMatchObject({
+      result: 'unknown',
+      partial: true,
+      open: [{name: '2-b', reason: 'other shard'}],
+    })
     expect((await home.run(['verify', ...labs, '--shard', '2/2', '--out', 'two'])).code).toBe(1)
     expect(['one', 'two'].map(dir => readdirSync(join(home.dir, dir, 'runs')))).toEqual([['1-a', '3-c'], ['2-b']])
 

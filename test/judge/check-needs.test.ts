@@ -5,8 +5,10 @@ import {contractOf} from '../../src/engines/index.ts'
 import {runCheck} from '../../src/judge/check.ts'
 import {HISTORY_CHECKS} from '../../src/judge/check-groups.ts'
 import {checksAddedBy, findCheck} from '../../src/judge/checks/index.ts'
+import {conclude} from '../../src/judge/conclusion.ts'
 import type {About, EvidenceSet} from '../../src/judge/evidence.ts'
-import {worstOfRun, worstOfStep} from '../../src/judge/verdict.ts'
+import {worstOfStep} from '../../src/judge/verdict.ts'
+import {workOf} from '../../src/judge/work-of-verdicts.ts'
 import {about, Book, change, evidence, fault, METADATA, reading, start, window} from './evidence.ts'
 
 function judged(id: string, lacks: Lacks, parts: Partial<EvidenceSet> = {}, engine?: About['engine']) {
@@ -48,9 +50,13 @@ describe('a check', () => {
 
 it('a fault whose effect no check could examine is not a pass', () => {
   const checks = [judged('P0', {}, {faults: [fault()]}), judged('D8', {'disk-reader': 'none'})]
-  expect([checks[0].result, worstOfStep(checks), worstOfRun(checks)]).toEqual(['pass', 'not applicable', 'unknown'])
+  expect([checks[0].result, worstOfStep(checks), conclude(workOf(checks)).result]).toEqual([
+    'pass',
+    'not applicable',
+    'unknown',
+  ])
   checks.push(judged('L8w', {}, {windows: [window()]}))
-  expect([worstOfStep(checks), worstOfRun(checks)]).toEqual(['pass', 'pass'])
+  expect([worstOfStep(checks), conclude(workOf(checks)).result]).toEqual(['pass', 'pass'])
 })
 
 it('a capability adds only the checks whose other needs are met', () => {

@@ -9,7 +9,7 @@ import {markdownReport} from '../../src/report/markdown.ts'
 import {countsOf, type Report} from '../../src/report/report.ts'
 import type {NumberedVerdict} from '../../src/report/results.ts'
 import {reportLines} from '../../src/report/tty.ts'
-import {summaryOf, totalsLine} from '../../src/runner/batch/summary.ts'
+import {summaryOf, totalsLine, workOfFinished} from '../../src/runner/batch/summary.ts'
 import {sample} from './sample-report.ts'
 
 function verdict(check: NumberedVerdict['check'], need?: Need): NumberedVerdict {
@@ -48,7 +48,7 @@ it('a suite that does not apply leaves the result to the other runs, and is no p
     summaryOf(
       '.',
       reports.map(report => ({dir: '.', report})),
-      [],
+      reports.flatMap(workOfFinished),
     )
   expect(of(skipped, sample('pass'))).toMatchObject({result: 'pass', exitCode: 0})
   expect(totalsLine(of(skipped, sample('pass')))).toBe('2 runs: 1 passed, 0 failed, 0 unknown, 1 n/a')

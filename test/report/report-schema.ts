@@ -1,6 +1,7 @@
 import {z} from 'zod'
 import {CRASH_FAULTS, HARMS} from '../../src/contracts/crash-search.ts'
 import {FILE_SYSTEM_MODELS} from '../../src/contracts/power-loss.ts'
+import {OPEN_REASONS} from '../../src/contracts/work.ts'
 
 // `report.json`, schema 1, field by field. docs/report.schema.json is made from this; strict, so that a field that is
 // not described fails.
@@ -42,8 +43,21 @@ const operationAtCrash = z.strictObject({
   isCause: z.literal(true).optional(),
 })
 
+const item = {
+  kind: z.enum(['check', 'suite', 'run', 'trace', 'state', 'error', 'event']),
+  name: z.string(),
+  count: count.optional(),
+  isEssential: z.literal(true).optional(),
+  detail: z.string().optional(),
+}
+const openItem = z.strictObject({...item, result: z.literal('open'), reason: z.enum(OPEN_REASONS)})
+const work = z.array(z.union([z.strictObject({...item, result: result.exclude(['unknown'])}), openItem])).optional()
+const partial = z.literal(true).optional()
+
 const coverage = z.strictObject({
   states: count,
+  work,
+  extent: z.enum(['every state', 'each kind of state']).optional(),
   screened: count.optional(),
   untraced: z.array(z.string()).optional(),
   skipped: z.array(z.string()).optional(),
@@ -54,6 +68,7 @@ const coverage = z.strictObject({
         name: z.string(),
         isReached: z.boolean(),
         detail: z.string(),
+        reason: z.enum([...OPEN_REASONS, 'not applicable']).optional(),
         states: z.int().min(0),
         isCutShort: z.literal(true).optional(),
       }),
@@ -135,6 +150,8 @@ const check = z.strictObject({
     )
     .optional(),
   warning: z.literal(true).optional(),
+  work,
+  partial,
   source: z.literal('client history').optional(),
   again: z.string(),
 })
@@ -194,7 +211,11 @@ export const reportSchema = z.strictObject({
   startedAt: z.string(),
   tookMs: ms,
   result,
+  partial,
   exitCode,
+  required: count.optional(),
+  closed: count.optional(),
+  open: z.array(openItem).optional(),
   loss,
   records: z
     .strictObject({

@@ -5,7 +5,7 @@ import {describe, expect, it} from 'vitest'
 import {writeReports} from '../../src/report/json.ts'
 import {junitReport} from '../../src/report/junit.ts'
 import {markdownReport, markdownSummary} from '../../src/report/markdown.ts'
-import {exitCodeOf, type Report, worstExit} from '../../src/report/report.ts'
+import type {Report} from '../../src/report/report.ts'
 import {interruptedLine, type Look, reportLines} from '../../src/report/tty.ts'
 import {sample} from './sample-report.ts'
 
@@ -199,34 +199,5 @@ describe('report folder', () => {
     } finally {
       rmSync(dir, {recursive: true, force: true})
     }
-  })
-})
-
-describe('exit codes', () => {
-  const of = (...results: Array<'pass' | 'fail' | 'unknown' | 'not applicable'>) =>
-    results.map(result => ({...sample('pass').steps[0].checks[0], result}))
-
-  it('follow the worst verdict: fail 1, unknown 3, pass 0; nothing judged is unknown', () => {
-    expect(exitCodeOf({verdicts: of('pass', 'not applicable'), interrupted: false})).toBe(0)
-    expect(exitCodeOf({verdicts: of('pass', 'unknown'), interrupted: false})).toBe(3)
-    expect(exitCodeOf({verdicts: of('pass', 'unknown', 'fail'), interrupted: false})).toBe(1)
-    expect(exitCodeOf({verdicts: [], interrupted: false})).toBe(3)
-    expect(exitCodeOf({verdicts: of('not applicable'), interrupted: false})).toBe(3)
-  })
-
-  it('an interruption is 130; an error of the machine keeps its own code, but never 1', () => {
-    expect(exitCodeOf({verdicts: of('fail'), interrupted: true})).toBe(130)
-    expect(exitCodeOf({verdicts: [], interrupted: false, error: {exitCode: 4}})).toBe(4)
-    expect(exitCodeOf({verdicts: of('pass'), interrupted: false, error: {exitCode: 1}})).toBe(3)
-    expect(exitCodeOf({verdicts: of('fail'), interrupted: false, error: {exitCode: 4}})).toBe(1)
-  })
-
-  it('of several runs the worst counts', () => {
-    expect(worstExit([0, 0])).toBe(0)
-    expect(worstExit([0, 3])).toBe(3)
-    expect(worstExit([3, 1, 0])).toBe(1)
-    expect(worstExit([0, 4, 3])).toBe(4)
-    expect(worstExit([1, 130])).toBe(130)
-    expect(worstExit([])).toBe(3)
   })
 })

@@ -1,6 +1,8 @@
 import type {CrashCoverage, OperationAtCrash} from '../../src/contracts/crash-search.ts'
-import {fail, type Judgement, pass, worstLoss, worstOfStep} from '../../src/judge/verdict.ts'
+import type {OpenReason, WorkItem} from '../../src/contracts/work.ts'
+import {fail, type Judgement, pass, unknown, worstLoss, worstOfStep} from '../../src/judge/verdict.ts'
 import type {Report} from '../../src/report/report.ts'
+import type {RunOptions} from '../../src/report/request.ts'
 import type {HostLine} from '../../src/report/run-events.ts'
 import {HostEvents} from '../../src/runner/host-events.ts'
 import type {ResolvedRun} from '../../src/runner/resolved-run.ts'
@@ -52,6 +54,15 @@ export const FINDING: Judgement = {
 
 export const WARNING: Judgement = {...FINDING, result: 'not applicable', warning: true}
 
+/** The verdict of a search that has checked 31 states, and whose flags accept that 212 are open. */
+export function partialSearch(reason: OpenReason = 'out of time'): Judgement {
+  const work: WorkItem[] = [
+    {kind: 'state', name: 'write log', result: 'pass', count: 31},
+    {kind: 'state', name: 'rename manifest', result: 'open', reason, count: 212},
+  ]
+  return {...unknown({expected: 'every state recovers', seen: '31 crash states'}), work, partial: true}
+}
+
 export function coverageOf(covered: number, sites: number): CrashCoverage {
   return {
     states: 31,
@@ -68,7 +79,13 @@ export function coverageOf(covered: number, sites: number): CrashCoverage {
 /** The report of a search with these verdicts. `killed`: when its host was killed. */
 export function searchReport(
   judgements: Judgement[],
-  o: {pending?: Judgement[]; coverage?: CrashCoverage; killed?: 'in the step' | 'after the step'} = {},
+  o: {
+    pending?: Judgement[]
+    coverage?: CrashCoverage
+    killed?: 'in the step' | 'after the step'
+    flags?: RunOptions
+    interrupted?: boolean
+  } = {},
 ): Report {
   const checks = judgements.map((one, at) => ({check: 'E', title: TITLE, again: '', number: `1.${at + 1}`, ...one}))
   const step = {number: 1, title: 'crash states', tookMs: 1, note: '', checks}
@@ -76,7 +93,7 @@ export function searchReport(
   const lines: HostLine[] = [
     {say: 'step', ...step},
     {say: 'search', coverage: coverageOf(0, 82), pending: []},
-    {say: 'search', coverage: o.coverage ?? coverageOf(8, 82), pending},
+    {say: 'search', coverage: o.coverage ?? {...coverageOf(8, 82), work: judgements.at(-1)?.work}, pending},
     ...checks.map((verdict): HostLine => ({say: 'verdict', step: 1, verdict})),
   ]
   if (o.killed !== 'in the step')
@@ -86,6 +103,6 @@ export function searchReport(
   for (const line of lines) events.take(line)
   const error = o.killed && {code: 'CHRONIK_HOST_KILLED', message: 'killed', exitCode: 3}
   events.close(error)
-  const run = {lab: {name: 'crash-points'}, request: {suite: 'crash-points', seed: '7f3a91'}} as ResolvedRun
-  return assemble(run, events, {dir: 'run', startedWallMs: 0, tookMs: 1, interrupted: false, error})
+  const run = {lab: {name: 'crash-points'}, request: {suite: 'crash-points', seed: '7f3a91', ...o.flags}} as ResolvedRun
+  return assemble(run, events, {dir: 'run', startedWallMs: 0, tookMs: 1, interrupted: o.interrupted ?? false, error})
 }

@@ -7,7 +7,7 @@ import {markdownReport} from '../../src/report/markdown.ts'
 import type {Report} from '../../src/report/report.ts'
 import {sideBySide} from '../../src/report/side-by-side.ts'
 import {reportLines} from '../../src/report/tty.ts'
-import {summaryOf, totalsLine} from '../../src/runner/batch/summary.ts'
+import {summaryOf, totalsLine, workOfFinished} from '../../src/runner/batch/summary.ts'
 import {reportSchema} from './report-schema.ts'
 import {sample} from './sample-report.ts'
 import {FINDING, RECOVERED, searchReport, WARNING} from './sample-search.ts'
@@ -48,7 +48,15 @@ describe('the coverage of a search', () => {
     }))
     for (const columns of WIDTHS)
       expect(
-        totalsLine(summaryOf('.', runs, []), 2, columns)
+        totalsLine(
+          summaryOf(
+            '.',
+            runs,
+            runs.flatMap(run => workOfFinished(run.report)),
+          ),
+          2,
+          columns,
+        )
           .split('\n')
           .at(-1),
       ).toContain('16 of 164 sites')

@@ -9,6 +9,7 @@ import {totalsLine} from '../../src/runner/batch/summary.ts'
 import {makeRunDir, readReport} from '../../src/runner/runs.ts'
 import {SUITES} from '../../src/runner/suites.ts'
 import {sample} from '../report/sample-report.ts'
+import {partialSearch, RECOVERED, searchReport} from '../report/sample-search.ts'
 
 const GB = 2 ** 30
 const runsOf = (...names: string[]) => names.map(name => ({lab: SUITES.find(suite => suite.name === name) ?? {name}}))
@@ -92,11 +93,32 @@ describe('merging shards', () => {
   it.each([
     [{}, 3],
     [{for: '1m'}, 0],
+    [{for: '1m', strict: true}, 3],
   ])('names a site that its own shard did not see; with %o, it exits %i', (flags, exitCode) => {
     const summary = mergeShards([searchShard(1, ['a'], ['rarefile'], flags), searchShard(2, ['b'], [], flags)], out)
-    expect(summary.exitCode).toBe(exitCode)
-    expect(totalsLine(summary)).toMatch(/incomplete.* 2 of 3 sites/s)
+    expect(summary).toMatchObject({result: 'unknown', exitCode, partial: 'for' in flags || undefined})
+    expect(totalsLine(summary)).toMatch(/^(PARTIAL|UNKNOWN).*open: 1 crash state.* 2 of 3 sites/s)
     for (const name of ['report.md', 'report.html']) expect(readFileSync(join(out, name), 'utf8')).toContain('rarefile')
+  })
+
+  it.each([
+    [false, 0],
+    [true, 3],
+  ])('stays partial with a partial run; strict: %s, exit code %i', (isStrict, exitCode) => {
+    const flags = {for: '1m'}
+    const shards = [shard(1, sample('pass'), flags), shard(2, searchReport([partialSearch()], {flags}), flags)]
+    expect(mergeShards(shards, out, {isStrict})).toMatchObject({partial: true, exitCode, open: [{count: 212}]})
+    expect(readFileSync(join(out, 'report.xml'), 'utf8')).toContain(isStrict ? '<error ' : '<skipped ')
+  })
+
+  it('is partial with a search of an earlier release that passed with a part of its sites', () => {
+    const flags = {for: '1m'}
+    const {open: _, ...earlier} = searchReport([RECOVERED], {flags})
+    expect(mergeShards([shard(1, sample('pass'), flags), shard(2, earlier, flags)], out)).toMatchObject({
+      partial: true,
+      exitCode: 0,
+      open: [{kind: 'state', count: 74}],
+    })
   })
 
   it('names a missing shard of a search', () => {

@@ -2,7 +2,7 @@ import {describe, expect, it} from 'vitest'
 import type {CrashCoverage} from '../../src/contracts/crash-search.ts'
 import {reachLines} from '../../src/report/reach.ts'
 import {reachOf, type TimedRuns} from '../../src/runner/batch/reach.ts'
-import {reportOfStopped, runTimed} from '../../src/runner/batch/timed.ts'
+import {runTimed} from '../../src/runner/batch/timed.ts'
 
 const SUITES = ['wal', 'crash-points', 'network', 'recovery', 'chaos'].map(name => ({
   lab: {name, typicalMs: name === 'chaos' ? 40 : 10},
@@ -104,22 +104,4 @@ describe('what was reached', () => {
   it('fits 80 columns', () => {
     expect(Math.max(...reachLines(reachOf(runs), 80).map(line => line.length))).toBeLessThanOrEqual(80)
   })
-})
-
-it.each([
-  [['pass', 'unknown'], undefined],
-  [['unknown', 'unknown'], 3],
-  [['pass', 'fail'], 1],
-])('a suite with the steps %j that is stopped in the last has the exit code %s', (results, exitCode) => {
-  const steps = results.map((result, at) => ({number: at + 1, result, checks: []}))
-  const report = {result: results.at(-1), exitCode: 130, interruptedIn: 2, steps} as never
-  expect(reportOfStopped(report)?.exitCode).toBe(exitCode)
-})
-
-it.each([
-  ['pass', undefined],
-  ['unknown', 3],
-])('a suite that is stopped after a check with the result %s has the exit code %s', (result, exitCode) => {
-  const steps = [{number: 1, result: 'unknown', checks: [{result}]}]
-  expect(reportOfStopped({result: 'unknown', interruptedIn: 1, steps} as never)?.exitCode).toBe(exitCode)
 })

@@ -1,12 +1,13 @@
 import {join} from 'node:path'
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
+import type {WorkItem} from '../../contracts/work.ts'
 import {contractOf, DEFAULT_ENGINE} from '../../engines/index.ts'
 import {fileSummary} from '../../engines/settings.ts'
 import {writeSummary} from '../../report/json.ts'
 import {reachLines} from '../../report/reach.ts'
 import {writeManifest} from '../../runner/batch/manifest.ts'
 import {assignShards, defaultJobs, longestFirst, parseShard} from '../../runner/batch/schedule.ts'
-import {engineTables, type FinishedRun, summaryOf, totalsLine} from '../../runner/batch/summary.ts'
+import {engineTables, type FinishedRun, summaryOf, totalsLine, workOfFinished} from '../../runner/batch/summary.ts'
 import {continuationOf} from '../../runner/continuation.ts'
 import {isOfEngine} from '../../runner/promise.ts'
 import type {ResolvedRun} from '../../runner/resolved-run.ts'
@@ -87,7 +88,18 @@ export abstract class VerifyCommand extends BaseCommand {
     const beside = planned.length > calls.length ? engineTables(reports) : []
     // Each run has its own folder, so the table that compares engines gets another.
     const summed = top ?? (beside.length > 0 ? makeRunDir('side-by-side', {atWallMs: Date.now()}) : undefined)
-    const summary = summaryOf(summed ?? '.', reports, notStarted)
+    const work = plan.flatMap(({id: name, shard: index}): WorkItem[] => {
+      const run = byId.get(name)
+      if (run) return workOfFinished(run.report)
+      const reason = index !== (shard?.index ?? 1) ? 'other shard' : failed ? 'after a failure' : 'no report'
+      return [{kind: 'run', name, result: 'open', reason}]
+    })
+    const summary = summaryOf(summed ?? '.', reports, work, {
+      isShard: shard !== undefined,
+      isStrict: flags.strict,
+      interrupted: this.#interrupts > 0 && notStarted.length > 0,
+    })
+    if (notStarted.length > 0) summary.missing = notStarted
     if (beside.length > 0) summary.engines = beside
     if (summed) writeSummary(summed, summary)
     if (this.asJson) return summary.exitCode

@@ -1,6 +1,6 @@
 // Reads the requests of stored runs, to repeat them.
 import {Parser} from '@oclif/core'
-import {UsageError} from '../../base/errors.ts'
+import {EXIT, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {REDACTED} from '../../base/secrets.ts'
 import type {Report} from '../../report/report.ts'
@@ -48,7 +48,7 @@ export async function failedCalls(root?: string): Promise<SuiteCall[]> {
     const key = JSON.stringify([call?.suite, call?.flags.engine, call?.flags.run])
     if (!report || !call || seen.has(key)) continue
     seen.add(key)
-    if ((report.result !== 'pass' && !wasSkipped(report)) || report.interrupted) failed.push(call)
+    if (report.exitCode !== EXIT.ok && !wasSkipped(report)) failed.push(call)
   }
   return failed
 }

@@ -6,8 +6,9 @@ import {contractOf} from '../../engines/index.ts'
 import {writeSummary} from '../../report/json.ts'
 import type {SummaryReport} from '../../report/report.ts'
 import {reachOf} from '../../runner/batch/reach.ts'
-import {type FinishedRun, summaryOf} from '../../runner/batch/summary.ts'
-import {reportOfStopped, runTimed} from '../../runner/batch/timed.ts'
+import {RequiredSuites} from '../../runner/batch/required-suites.ts'
+import type {FinishedRun} from '../../runner/batch/summary.ts'
+import {runTimed} from '../../runner/batch/timed.ts'
 import type {ResolvedRun} from '../../runner/resolved-run.ts'
 import {makeRunDir} from '../../runner/runs.ts'
 import {CRASH_POINTS} from '../../runner/suites.ts'
@@ -35,15 +36,17 @@ export async function verifyWithin(command: TimedCommand): Promise<{dir: string;
   const width = Math.min(2, flags.jobs ?? 2)
   const search = {jobs: flags.jobs && Math.max(1, flags.jobs - 1), endsAtWallMs: beganWallMs + forMs}
   const [failure, overtime] = [new AbortController(), new AbortController()]
-  const [finished, stopped]: [FinishedRun[], PlannedRun[]] = [[], []]
+  const required = new RequiredSuites(applicable, {
+    isStrict: flags.strict,
+    isInterrupted,
+    isEndedByFailure: () => failure.signal.aborted,
+  })
   const run = async (one: PlannedRun): Promise<void> => {
     const isSearch = one.lab.typed === CRASH_POINTS
     const out = top && join(top, 'runs', `${applicable.indexOf(one) + 1}-${one.lab.name}`)
     const stop = AbortSignal.any(isSearch ? [failure.signal] : [failure.signal, overtime.signal])
     const {dir, report} = await command.run({...one, ...(isSearch && search), out}, {beside: width > 1, stop})
-    const counted = report.interrupted && !isInterrupted() ? reportOfStopped(report) : report
-    if (counted) finished.push({dir, report: counted})
-    else stopped.push(one)
+    required.ended(one, {dir, report})
     if (report.result === 'fail' && flags['fail-fast']) failure.abort()
   }
   const isStopped = (): boolean => isInterrupted() || failure.signal.aborted
@@ -55,14 +58,14 @@ export async function verifyWithin(command: TimedCommand): Promise<{dir: string;
   const [dir, lacks] = [top ?? makeRunDir('all', {atWallMs: Date.now()}), lacksOfEngine(contract)]
   const ruledOut = planned.filter(one => !applicable.includes(one))
   const reach = reachOf({
-    reports: finished.map(({report}) => report),
-    late: [...stopped, ...notStarted].map(({lab}) => lab.typed),
+    reports: required.runs.map(({report}) => report),
+    late: notStarted.map(({lab}) => lab.typed),
     ruledOut: ruledOut.map(({lab}) => ({suite: lab.name, unmet: unmetNeed(lacks, lab.requires)})),
     isStopped: isStopped(),
     hasEngineFile: planned[0].engineOptions?.file !== undefined,
     lacks,
   })
-  const summary = {...summaryOf(dir, finished, []), reach}
+  const summary = {...required.summary(dir), reach}
   writeSummary(dir, summary)
   return {dir, summary}
 }

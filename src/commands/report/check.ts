@@ -5,13 +5,15 @@ import {hanging, wrapText} from '../../base/wrap.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {withInvocation} from '../../cli/invocation.ts'
 import {tildePath} from '../../cli/status-table.ts'
+import {strictFlag} from '../../cli/strict.ts'
 import {painted, terminalColumns} from '../../cli/terminal.ts'
 import type {CrashCoverage} from '../../contracts/crash-search.ts'
 import {readEvidence, type StoredEvidence} from '../../evidence/stored-evidence.ts'
-import type {DataLoss, Result} from '../../judge/verdict.ts'
-import {isViolation, outcomeOf, worstLoss, worstOfRun} from '../../judge/verdict.ts'
+import type {DataLoss} from '../../judge/verdict.ts'
+import {isViolation, outcomeOf, worstLoss} from '../../judge/verdict.ts'
 import {loadWorkload} from '../../lab/own-workload.ts'
-import {countsOf, exitCodeOf} from '../../report/report.ts'
+import {countsOf} from '../../report/report.ts'
+import {type Concluded, circumstancesOf, concluded, workOfStoredRun} from '../../report/run-work.ts'
 import {resultLine, WORD} from '../../report/text.ts'
 import {detailLines} from '../../report/tty.ts'
 import {type Rechecked, recheck} from '../../runner/recheck.ts'
@@ -19,16 +21,14 @@ import {findRun, type RunEntry} from '../../runner/runs.ts'
 import type {AnyWorkload} from '../../workload/calls/definition.ts'
 import {checkIdOf} from '../../workload/calls/workload-check.ts'
 
-export interface RecheckedRun {
+export interface RecheckedRun extends Concluded {
   id: string
   dir: string
   checks: Rechecked[]
-  result: Result
   loss?: DataLoss
   coverage?: CrashCoverage
   /** The run did not reach all of its checks. */
   endedEarly: boolean
-  exitCode: ExitCode
 }
 
 export default class ReportCheck extends BaseCommand {
@@ -43,12 +43,16 @@ export default class ReportCheck extends BaseCommand {
       multiple: true,
       multipleNonGreedy: true,
     }),
+    strict: strictFlag(),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof ReportCheck.flags>): Promise<ExitCode> {
     if (this.words.length > 1)
       throw new UsageError(`Unexpected argument "${this.words[1]}".`, 'chronik report check -h')
-    const judged = judgeAgain(findRun(this.words[0]), await Promise.all((flags.workload ?? []).map(loadWorkload)))
+    const run = findRun(this.words[0])
+    const judged = judgeAgain(run, await Promise.all((flags.workload ?? []).map(loadWorkload)), {
+      isStrict: flags.strict,
+    })
     if (this.asJson) this.json(recheckedJson(judged))
     else for (const line of recheckedLines(judged, this.colour)) this.verbatim(line)
     return judged.exitCode
@@ -56,7 +60,7 @@ export default class ReportCheck extends BaseCommand {
 }
 
 /** Evaluates a stored run again. Throws if the run has no evidence. */
-export function judgeAgain(run: RunEntry, own: readonly AnyWorkload[] = []): RecheckedRun {
+export function judgeAgain(run: RunEntry, own: readonly AnyWorkload[] = [], {isStrict = false} = {}): RecheckedRun {
   const stored = evidenceOf(run.dir)
   if (run.report?.cluster?.command)
     throw new ChronikError(
@@ -80,11 +84,15 @@ export function judgeAgain(run: RunEntry, own: readonly AnyWorkload[] = []): Rec
     id: run.id,
     dir: run.dir,
     checks,
-    result: worstOfRun(verdicts, {endedEarly}),
+    ...concluded(workOfStoredRun(verdicts, run.report), {
+      ...circumstancesOf(run.report),
+      ...(isStrict && {isStrict}),
+      interrupted: false,
+      error: endedEarly ? {exitCode: EXIT.unknown} : undefined,
+    }),
     loss: worstLoss(verdicts),
     coverage: run.report.coverage,
     endedEarly,
-    exitCode: exitCodeOf({verdicts, interrupted: false, error: endedEarly ? {exitCode: EXIT.unknown} : undefined}),
   }
 }
 
@@ -92,6 +100,10 @@ export function recheckedJson(judged: RecheckedRun) {
   return {
     run: judged.id,
     result: judged.result,
+    partial: judged.partial,
+    required: judged.required,
+    closed: judged.closed,
+    open: judged.open,
     loss: judged.loss,
     coverage: judged.coverage,
     exitCode: judged.exitCode,
@@ -108,7 +120,8 @@ export function recheckedJson(judged: RecheckedRun) {
 }
 
 /** The checks that did not pass or whose result changed, and the totals. */
-export function recheckedLines({id, dir, checks, coverage, endedEarly, loss}: RecheckedRun, colour: boolean): string[] {
+export function recheckedLines(run: RecheckedRun, colour: boolean): string[] {
+  const {id, dir, checks, endedEarly} = run
   const counts = {...countsOf(checks.map(r => r.now ?? r.was)), notApplicable: 0}
   const differ = checks.filter(r => !r.same).length
   const kept = checks.filter(r => !r.now)
@@ -121,7 +134,7 @@ export function recheckedLines({id, dir, checks, coverage, endedEarly, loss}: Re
       `${id}: ${checks.length - kept.length} checks re-evaluated${taken}; ${differ} differ${differ === 1 ? 's' : ''}`,
       terminalColumns(),
     ),
-    wrapText(`${endedEarly ? 'the run ended early; ' : ''}${resultLine({counts, coverage, loss})}`, terminalColumns()),
+    wrapText(`${endedEarly ? 'the run ended early; ' : ''}${resultLine({...run, counts})}`, terminalColumns()),
   ]
 }
 

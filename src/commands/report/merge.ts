@@ -4,27 +4,30 @@ import {type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {tildePath} from '../../cli/status-table.ts'
-import {columns, terminalColumns} from '../../cli/terminal.ts'
+import {strictFlag} from '../../cli/strict.ts'
+import {columns, painted, terminalColumns} from '../../cli/terminal.ts'
 import {gapsOf} from '../../crash/coverage-words.ts'
 import {outcomeOf} from '../../judge/verdict.ts'
 import {resultLine} from '../../report/text.ts'
+import {openWorkLines} from '../../report/tty.ts'
 import {mergeShards} from '../../runner/batch/merge.ts'
 import {totalsLine} from '../../runner/batch/summary.ts'
 
 export default class ReportMerge extends BaseCommand {
   static override summary = 'Merge the --out folders of verify --shard into one report and exit code.'
-  static override usage = 'SHARD... --out DIR'
-  static override examples = ['chronik report merge shard-1 shard-2 --out merged']
+  static override usage = 'SHARD... --out DIR [--strict]'
+  static override examples = ['chronik report merge shard-1 shard-2 --out merged --strict']
   static override strict = false
   static override flags = {
     out: Flags.string({helpValue: 'DIR', summary: 'folder for the summary and a copy of every run'}),
+    strict: strictFlag(),
   }
 
-  protected async execute({out}: Interfaces.InferredFlags<typeof ReportMerge.flags>): Promise<ExitCode> {
+  protected async execute({out, strict}: Interfaces.InferredFlags<typeof ReportMerge.flags>): Promise<ExitCode> {
     this.ignoreClosedPipe()
     if (this.words.length === 0 || !out)
       throw new UsageError("Specify each shard's folder and --out DIR.", ReportMerge.examples[0])
-    const summary = mergeShards(this.words, out)
+    const summary = mergeShards(this.words, out, {isStrict: strict})
     if (this.asJson) this.json(summary)
     else {
       const rows = [
@@ -33,6 +36,11 @@ export default class ReportMerge extends BaseCommand {
       ]
       this.out(columns([['RESULT', 'RUN', 'CHECKS'], ...rows]))
       for (const gap of summary.coverage ? gapsOf(summary.coverage) : []) this.out(oneLine(gap))
+      for (const line of openWorkLines(summary, {
+        paint: (text, tone) => painted(text, tone, this.colour),
+        columns: terminalColumns(),
+      }))
+        this.verbatim(line)
       this.out(`report ${tildePath(join(out, 'report.html'))}`)
       this.out(totalsLine(summary, 0, terminalColumns()))
     }

@@ -4,6 +4,7 @@ import {ChronikError, EXIT, type ExitCode} from '../../base/errors.ts'
 import {packageRoot} from '../../base/package-root.ts'
 import type {CrashCommand, CrashCoverage, CrashFinding} from '../../contracts/crash-search.ts'
 import type {FileSystemModel} from '../../contracts/power-loss.ts'
+import type {OpenItem} from '../../contracts/work.ts'
 import type {Report} from '../../report/report.ts'
 
 export interface CrashCommandOptions extends CrashCommand {
@@ -11,8 +12,10 @@ export interface CrashCommandOptions extends CrashCommand {
   cwd?: string
   /** Default: `process.env`. */
   env?: Record<string, string | undefined>
-  /** The time for the search. Default: until every site is covered. */
+  /** The time for the search. What it leaves open makes the result partial. */
   forMs?: number
+  /** A partial result is a problem, and has the exit code 3. */
+  strict?: boolean
   /** Default: ext4. */
   fileSystem?: FileSystemModel
   /** Ends the search at its first finding. */
@@ -24,9 +27,15 @@ export interface CrashCommandOptions extends CrashCommand {
 }
 
 export interface CrashCommandResult {
-  /** Only `pass` shows that nothing was found. */
+  /** Only `pass` shows that all required work was done, and that nothing was found. */
   result: 'pass' | 'fail' | 'unknown'
-  /** One sentence for each check that has failed or has no verdict. */
+  /** With `unknown`: nothing failed, and `forMs` accepts all that is open. */
+  partial?: true
+  /** That of the command. It is 0 for a pass, and for a partial result without `strict`. */
+  exitCode: number
+  /** The required work that has no verdict. */
+  open: OpenItem[]
+  /** One sentence for each check that has failed or has no verdict. Empty if the exit code is 0. */
   problems: string[]
   /** The bugs that fail the run. Their `dir` is relative to the one below. */
   findings: CrashFinding[]
@@ -45,12 +54,18 @@ export async function crashCommand(options: CrashCommandOptions): Promise<CrashC
   signal?.throwIfAborted()
   if (!ended.stdout) throw ended
   const report: Partial<Report> = JSON.parse(ended.stdout)
-  const {error, steps = [], result, coverage, run = ''} = report
+  const {error, steps = [], result, partial, exitCode = EXIT.unknown, open = [], coverage, run = ''} = report
   if (error) throw new ChronikError(error.code, (error.exitCode ?? EXIT.unknown) as ExitCode, error.message)
   const checks = steps.flatMap(step => step.checks).filter(one => one.result === 'fail' || one.result === 'unknown')
   return {
     result: result === 'pass' || result === 'fail' ? result : 'unknown',
-    problems: checks.map(({title, seen, because}) => [title, seen, because].filter(Boolean).join(': ')),
+    ...(partial && {partial}),
+    exitCode,
+    open,
+    problems:
+      exitCode === EXIT.ok
+        ? []
+        : checks.map(({title, seen, because}) => [title, seen, because].filter(Boolean).join(': ')),
     findings: checks.flatMap(one => (one.result === 'fail' && one.crash) || []),
     coverage,
     dir: out === undefined ? join(runsRoot(env), run) : resolve(cwd, out),
@@ -67,9 +82,10 @@ function flagsOf({
   jobs,
   out,
   failFast,
+  strict,
 }: CrashCommandOptions): string[] {
   const durations = {'command-timeout': timeoutMs && `${timeoutMs}ms`, for: forMs && `${forMs}ms`}
   const values = Object.entries({setup, run, check, 'file-system': fileSystem, jobs, out, ...durations})
   const given = values.flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`))
-  return failFast ? [...given, '--fail-fast'] : given
+  return [...given, ...(failFast ? ['--fail-fast'] : []), ...(strict ? ['--strict'] : [])]
 }

@@ -10,11 +10,13 @@ import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {given} from '../../io/node/given-time.ts'
 import {runCheck} from '../../judge/check.ts'
 import {replicasAgree} from '../../judge/checks/all.ts'
+import {conclude} from '../../judge/conclusion.ts'
 import {emptyEvidence} from '../../judge/evidence.ts'
 import type {AnomalyKind} from '../../judge/history/anomaly.ts'
 import {anomalyText} from '../../judge/history/anomaly-text.ts'
 import {assess, reasonsOf} from '../../judge/promise/assess.ts'
-import {type Judgement, pass, unknown, type Verdict, worstOfRun} from '../../judge/verdict.ts'
+import {type Judgement, pass, unknown, type Verdict} from '../../judge/verdict.ts'
+import {workOf} from '../../judge/work-of-verdicts.ts'
 import {kafkaNodeFetcher} from '../../workload/clients/node-reader.ts'
 import {ReplicaComparison} from '../replicas/comparison.ts'
 import {idOfValue} from './cluster-timeline.ts'
@@ -72,7 +74,7 @@ export async function recover(session: Session, options: CheckOptions): Promise<
     session.requireNoExit()
     const named = ofWorkloads.map(([name, verdict]) => ({...verdict, because: `${name}: ${verdict.because}`}))
     const all = [ofRecords, ...ofReplicas, ...named]
-    const result = worstOfRun(all)
+    const {result} = conclude(workOf(all))
     if (result === 'pass') return {result, recovery: isTraced ? timeline : undefined, firstLeader}
     if (result === 'fail') return session.failed(ofWorkloads.flatMap(([name, verdict]) => violationsIn(name, verdict)))
     return {result: 'unknown', because: all.find(one => one.result === 'unknown')?.because ?? ''}

@@ -38,7 +38,8 @@ export class PageFacts {
     const stored = readable(dir)
     const verdicts = verdictsOf(report)
     const first =
-      verdicts.find(v => v.result === 'fail') ?? (report.result === 'pass' ? verdicts.find(isViolation) : undefined)
+      verdicts.find(v => v.result === 'fail') ??
+      (report.result === 'pass' || report.partial ? verdicts.find(isViolation) : undefined)
     const {history = [], calls = [], starts = []} = stored?.evidence ?? {}
     const wasUsed = history.length + calls.length + starts.length > 0 || verdicts.some(v => v.check !== 'E')
     this.headline = first?.crash && first

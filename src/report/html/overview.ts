@@ -1,12 +1,13 @@
 // The top of the page: one sentence, the logs that the first failure concerns, and a table.
 
 import {coverageWords} from '../../crash/coverage-words.ts'
+import {openWords} from '../../judge/open-work.ts'
 import {recordCountsLine} from '../../judge/record-counts.ts'
 import {isViolation, outcomeOf} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
 import {type Report, verdictsOf} from '../report.ts'
 import type {NumberedVerdict} from '../results.ts'
-import {countsLine} from '../text.ts'
+import {countsLine, hasOpenWork, openWorkList} from '../text.ts'
 import {text} from './escape.ts'
 import type {PageFacts} from './facts.ts'
 import {findingPicture} from './finding.ts'
@@ -34,6 +35,12 @@ export function overview(report: Report, facts: PageFacts): string {
     ...(headline ? findingRows(headline, verdicts) : []),
     ['data loss', loss && !(headline && facts.isSearchOnly) ? `<strong>${text(loss)}</strong>` : undefined],
     ...(first && !headline ? failureRows(first) : []),
+    [
+      'open',
+      openWorkList(report)
+        .map(line => text(line))
+        .join('<br>'),
+    ],
     ['coverage', report.coverage && `<a href="#sites">${text(coverageWords(report.coverage))}</a>`],
     ['records', recordsOf(report)],
     ['claim tested', text(report.proves)],
@@ -75,6 +82,10 @@ function recordsOf({records}: Report): string | undefined {
   return examples ? `<details><summary>${counts}</summary><ul>${examples}</ul></details>` : counts
 }
 
+export function openWorkSentence({open = []}: Pick<Report, 'open'>): string {
+  return `Nothing failed, but required work is open: ${text(openWords(open))}.`
+}
+
 /** The whole run in a sentence or two. */
 function summary(report: Report): string {
   const verdicts = verdictsOf(report)
@@ -85,6 +96,7 @@ function summary(report: Report): string {
   if (first)
     return `${text(report.counts.failed)} of ${text(judged)} failed. The first: <a href="#check-${text(first.number)}">${text(first.number)} ${text(first.title)}</a>.${report.counts.failed > 1 ? ' Later failures may be consequences of it.' : ''}`
   if (report.error && report.result !== 'pass') return `The run ended early: ${text(report.error.message)}`
+  if (hasOpenWork(report)) return openWorkSentence(report)
   if (outcomeOf(report) === 'lost') return 'No check failed: the broker does not promise to survive these faults.'
   if (report.result === 'pass' && report.counts.notApplicable > 0)
     return `${text(report.counts.passed)} of ${text(judged)} passed; the others do not apply.`

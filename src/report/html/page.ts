@@ -9,11 +9,21 @@ import {reachCells} from '../reach.ts'
 import type {Report, SideBySide, SummaryReport} from '../report.ts'
 import type {StepReport} from '../results.ts'
 import {subjectOf} from '../service-name.ts'
-import {clusterWords, machineWords, resultLine, runOutcome, seconds, settingsNotes, TIME_WORDS, WORD} from '../text.ts'
+import {
+  clusterWords,
+  machineWords,
+  openWorkList,
+  resultLine,
+  runOutcome,
+  seconds,
+  settingsNotes,
+  TIME_WORDS,
+  WORD,
+} from '../text.ts'
 import type {TimelineData} from './data.ts'
 import {cspHash, jsonScript, text} from './escape.ts'
 import {PageFacts} from './facts.ts'
-import {overview} from './overview.ts'
+import {openWorkSentence, overview} from './overview.ts'
 import {beforeAndAfter} from './restarts.ts'
 import {sitesSection} from './sites.ts'
 import {timelineOf} from './timeline.ts'
@@ -64,7 +74,9 @@ export function htmlSummary(s: SummaryReport): string {
       ),
     )
     .join('')
-  const body = `<header><p class="eyebrow">chronik verify</p><h1><span class="badge big ${CLASS[outcomeOf(s)]}">${WORD[outcomeOf(s)]}</span> ${s.runs.length} runs</h1></header>
+  const open = openWorkList(s).map(line => `<li>${text(line)}</li>`)
+  const openWork = open.length > 0 ? `<p class="lead">${openWorkSentence(s)}</p><ul>${open.join('')}</ul>` : ''
+  const body = `<header><p class="eyebrow">chronik verify</p><h1><span class="badge big ${CLASS[outcomeOf(s)]}">${WORD[outcomeOf(s)]}</span> ${s.runs.length} runs</h1>${openWork}</header>
 <main><div class="scroll"><table><thead><tr><th>result</th><th>run</th><th>suite</th><th>seed</th><th>checks</th><th>took</th></tr></thead><tbody>${rows}</tbody></table></div>${s.reach ? beside({columns: ['', ''], rows: reachCells(s.reach)}) : ''}${(s.engines ?? []).map(beside).join('')}${s.coverage ? sitesSection(s.coverage) : ''}</main>`
   return page(`${s.runs.length} runs: ${outcomeOf(s)}`, body)
 }
@@ -134,6 +146,9 @@ function why(report: Report, facts: PageFacts): string {
     const asked = report.steps.map(s => `<li>${badge(s)} ${text(s.title)}${noteOf(s, ': ')}</li>`)
     out.push(asked.length > 0 ? `<ol class="plain">${asked.join('')}</ol>` : '<p>No checks ran.</p>')
   }
+  const partial = of('partial')
+  if (partial.length > 0)
+    out.push('<h2>Partial results</h2>', ...partial.map(({v, step}) => verdictArticle(v, step, facts, false)))
   const lost = of('lost')
   if (lost.length > 0)
     out.push('<h2>What was lost</h2>', ...lost.map(({v, step}, n) => verdictArticle(v, step, facts, n === 0)))

@@ -2,15 +2,16 @@ import {cpSync, existsSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {isDeepStrictEqual} from 'node:util'
 import * as z from 'zod'
-import {EXIT, UsageError} from '../../base/errors.ts'
-import {addShards, isComplete} from '../../crash/check/site-results.ts'
-import {worst} from '../../judge/verdict.ts'
+import {UsageError} from '../../base/errors.ts'
+import type {WorkItem} from '../../contracts/work.ts'
+import {addShards} from '../../crash/check/site-results.ts'
 import {writeSummary} from '../../report/json.ts'
-import {countsOf, exitCodeOf, type Report, type SummaryReport, verdictsOf, worstExit} from '../../report/report.ts'
+import {countsOf, type Report, type SummaryReport, verdictsOf} from '../../report/report.ts'
 import {longFlag} from '../../report/request.ts'
+import {circumstancesOf, concluded, concludeRun, workOfSites, workOfStoredRun} from '../../report/run-work.ts'
 import {makeRunDir, overlaps, readReport, SHARD_FILE} from '../runs.ts'
 import type {ShardManifest} from './manifest.ts'
-import {engineTables, type FinishedRun, summaryOf} from './summary.ts'
+import {engineTables, type FinishedRun, summaryOf, workOfFinished} from './summary.ts'
 
 interface ShardFolder extends ShardManifest {
   dir: string
@@ -25,8 +26,8 @@ const manifestSchema: z.ZodType<ShardManifest> = z.object({
   runs: z.array(z.object({id: z.string().regex(/^\d+-[a-z0-9-]+$/), shard: z.int().min(1)})).min(1),
 })
 
-/** Copies the runs of these shards to `out` and writes one summary. It passes only if every planned run passed. */
-export function mergeShards(dirs: readonly string[], out: string): SummaryReport {
+/** Copies the runs of these shards to `out` and writes one summary. It requires every run of their plan. */
+export function mergeShards(dirs: readonly string[], out: string, {isStrict = false} = {}): SummaryReport {
   const shards = dirs.map(readShard)
   checkSamePlan(shards)
   checkSeparate(dirs, out)
@@ -41,24 +42,37 @@ export function mergeShards(dirs: readonly string[], out: string): SummaryReport
     if (report && isConsistent(report)) {
       const dir = join(top, 'runs', id)
       cpSync(source, dir, {recursive: true})
-      runs.push({dir, report})
+      runs.push({dir, report: asMerged(report)})
     } else missing.push(`${id} (shard ${shard}/${plan.count})`)
   }
-  const summary = summaryOf(top, runs, missing)
+  const searches = runs.flatMap(({report: {coverage}}) => (coverage?.shard ? coverage : []))
+  const coverage = searches.length > 0 ? addShards(searches, plan.count) : undefined
+  const work: WorkItem[] = [
+    // What a partial shard of a search has left open is in the merged list.
+    ...runs.flatMap(({report}) => (report.partial && report.coverage?.shard ? [] : workOfFinished(report))),
+    ...(coverage ? (coverage.work ?? workOfSites(coverage)) : []),
+    ...missing.map((name): WorkItem => ({kind: 'run', name, result: 'open', reason: 'no report'})),
+  ]
+  const summary: SummaryReport = {
+    ...summaryOf(top, runs, work, {
+      hasTimeLimit: plan.flags.for !== undefined,
+      isStrict: isStrict || plan.flags.strict === true,
+    }),
+    coverage,
+    missing: missing.length > 0 ? missing : undefined,
+  }
   if (new Set(summary.runs.flatMap(run => run.engine ?? [])).size > 1) summary.engines = engineTables(runs)
-  addCoverage(summary, plan)
   writeSummary(top, summary)
   return summary
 }
 
-/** As for a search without shards, only `--for` lets a part of the sites pass. */
-function addCoverage(summary: SummaryReport, {count, flags}: ShardManifest): void {
-  const shards = summary.runs.flatMap(({coverage}) => (coverage?.shard ? coverage : []))
-  if (shards.length === 0) return
-  summary.coverage = addShards(shards, count)
-  if (isComplete(summary.coverage) || (flags.for !== undefined && !summary.coverage.missingShards)) return
-  summary.result = worst([summary.result, 'unknown'])
-  summary.exitCode = worstExit([summary.exitCode, EXIT.unknown])
+/** The result of a run without the work that it has left to other shards. */
+function asMerged(report: Report): Report {
+  const verdicts = verdictsOf(report)
+  const own = workOfStoredRun(verdicts, report).filter(item => item.result !== 'open' || item.reason !== 'other shard')
+  const merged = concluded(own, circumstancesOf(report))
+  const counts = countsOf(verdicts.map(v => (v.partial && merged.result === 'pass' ? merged : v)))
+  return {...report, ...merged, counts}
 }
 
 function readShard(dir: string): ShardFolder {
@@ -103,9 +117,8 @@ function checkSeparate(dirs: readonly string[], out: string): void {
 /** Whether the totals of a report follow from its checks. */
 function isConsistent(report: Report): boolean {
   const verdicts = verdictsOf(report)
+  const {result, exitCode} = concludeRun(verdicts, report)
   return (
-    isDeepStrictEqual(report.counts, countsOf(verdicts)) &&
-    report.exitCode === exitCodeOf({...report, verdicts}) &&
-    (report.result === 'pass') === (report.exitCode === EXIT.ok)
+    isDeepStrictEqual(report.counts, countsOf(verdicts)) && report.result === result && report.exitCode === exitCode
   )
 }

@@ -6,11 +6,12 @@ import {isOnlyScreenedSite} from '../../crash/check/site-results.ts'
 import {sitesTriedWith, sitesWords, timeAdvice} from '../../crash/coverage-words.ts'
 import {count} from '../../judge/words.ts'
 import type {ReachRow, Report} from '../../report/report.ts'
+import {progressOf} from './required-suites.ts'
 import {wasSkipped} from './summary.ts'
 
 export interface TimedRuns {
   reports: readonly Report[]
-  /** The suites that were not started, or were stopped. */
+  /** The suites that were not started. */
   late: readonly string[]
   /** The suites that do not apply to the engine. */
   ruledOut: ReadonlyArray<{suite: string; unmet?: UnmetNeed}>
@@ -85,8 +86,8 @@ function eventRows(coverage: CrashCoverage | undefined, noTime: string): ReachRo
       'events',
       checked.map(({name, states}) => `${name} (${count(states, 'state')})`),
     ),
-    ...events.flatMap(({name, isReached, detail}) =>
-      isReached ? [] : missed('events', [name], detail.includes('--for') ? noTime : detail),
+    ...events.flatMap(({name, isReached, detail, reason}) =>
+      isReached ? [] : missed('events', [name], reason === 'out of time' ? noTime : detail),
     ),
   ]
 }
@@ -94,10 +95,11 @@ function eventRows(coverage: CrashCoverage | undefined, noTime: string): ReachRo
 function faultRows(runs: TimedRuns, coverage: CrashCoverage | undefined, noTime: string): ReachRow[] {
   const kinds = new Set(runs.reports.flatMap(report => report.faults ?? []))
   const lacks = new Map(unmetNeeds(runs).map(({need, reason}) => [need, remedyOf({need, reason}, runs) ?? reason]))
+  const wasShort = runs.late.length > 0 || runs.reports.some(report => report.interrupted)
   const rows = FAULTS.map(({name, kinds: own, needs = []}) => {
     if (own.some(kind => kinds.has(kind))) return reached('faults', [name])
     const why = needs.map(need => lacks.get(need)).find(Boolean)
-    return missed('faults', [name], why ?? (runs.late.length > 0 ? noTime : 'no suite could inject it'))
+    return missed('faults', [name], why ?? (wasShort ? noTime : 'no suite could inject it'))
   })
   const atSites = CRASH_FAULTS.flatMap(fault => {
     const {tried = 0, of = 0} = coverage ? sitesTriedWith(coverage, fault) : {}
@@ -142,8 +144,8 @@ function stepRows(runs: TimedRuns): ReachRow[] {
 }
 
 function suiteRows(runs: TimedRuns, noTime: string): ReachRow[] {
-  const ran = runs.reports.filter(report => !wasSkipped(report) && (!report.interrupted || report.result === 'fail'))
-  const stopped = runs.reports.filter(report => report.interrupted && report.result !== 'fail')
+  const ran = runs.reports.filter(report => !wasSkipped(report) && !report.interrupted)
+  const stopped = runs.reports.filter(report => report.interrupted)
   const partial = ran.flatMap(({suite, steps}) =>
     steps.flatMap(({checks}) =>
       checks.map(({lacks: need, because: reason}) => ({what: `part of ${suite}`, unmet: need && {need, reason}})),
@@ -155,7 +157,8 @@ function suiteRows(runs: TimedRuns, noTime: string): ReachRow[] {
       'suites',
       ran.map(({suite}) => suite),
     ),
-    missed('suites', [...stopped.map(({suite}) => suite), ...brief(runs.late)], noTime),
+    ...stopped.map(report => missed('suites', [`the end of ${report.suite}`], progressOf(report))),
+    missed('suites', brief(runs.late), noTime),
     ...lacking.flatMap(({what, unmet}) => {
       const why = unmet && remedyOf(unmet, runs)
       return why === undefined ? [] : missed('suites', [what], why)

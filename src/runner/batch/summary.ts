@@ -1,13 +1,16 @@
 import {relative} from 'node:path'
 import {EXIT} from '../../base/errors.ts'
 import {packageVersion} from '../../base/package-root.ts'
-import {withCommand} from '../../base/wrap.ts'
-import {isComplete} from '../../crash/check/site-results.ts'
+import {withCommand, wrapText} from '../../base/wrap.ts'
+import type {WorkItem} from '../../contracts/work.ts'
 import {briefCoverage, sitesWords} from '../../crash/coverage-words.ts'
-import {type Outcome, outcomeOf, worst, worstLoss} from '../../judge/verdict.ts'
+import type {Circumstances} from '../../judge/conclusion.ts'
+import {type Outcome, outcomeOf, worstLoss} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
-import {type Report, type SideBySide, type SummaryReport, worstExit} from '../../report/report.ts'
+import {type Report, type SideBySide, type SummaryReport, verdictsOf} from '../../report/report.ts'
+import {concluded, workOfStoredRun} from '../../report/run-work.ts'
 import {sideBySide} from '../../report/side-by-side.ts'
+import {hasOpenWork, openWorkLine} from '../../report/text.ts'
 
 export interface FinishedRun {
   dir: string
@@ -21,28 +24,49 @@ export function wasSkipped({steps, error, interrupted, loss}: Report): boolean {
   )
 }
 
-/** The summary for the folder `top`. `missing` names planned runs without a report; each counts as unknown. */
-export function summaryOf(top: string, runs: readonly FinishedRun[], missing: string[]): SummaryReport {
-  const counted = runs.filter(run => !wasSkipped(run.report))
+/** A run is one item, unless it is partial. So no flag of a batch accepts what the run itself has not accepted. */
+export function workOfFinished(report: Report): WorkItem[] {
+  const {suite: name, result} = report
+  if (wasSkipped(report)) return [{kind: 'run', name, result: 'not applicable'}]
+  if (report.partial) return workOfStoredRun(verdictsOf(report), report)
+  if (result === 'pass' || result === 'fail') return [{kind: 'run', name, result}]
+  return [{kind: 'run', name, result: 'open', reason: 'no verdict'}]
+}
+
+/** The summary for the folder `top`. `work` is all that the command requires, with or without a run. */
+export function summaryOf(
+  top: string,
+  runs: readonly FinishedRun[],
+  work: readonly WorkItem[],
+  given: Circumstances = {},
+): SummaryReport {
+  const reports = runs.map(run => run.report)
   return {
     schema: 1,
     chronik: packageVersion(),
-    result: worst([...counted.map(r => r.report.result), ...missing.map(() => 'unknown' as const)]),
-    exitCode: worstExit([...counted.map(r => r.report.exitCode), ...missing.map(() => EXIT.unknown)]),
-    loss: worstLoss(runs.map(r => r.report)),
+    ...concluded(work, {
+      isShard: given.isShard,
+      // Runs that are repeated have the flags that were stored with them.
+      hasTimeLimit: given.hasTimeLimit || reports.some(({request}) => request?.for !== undefined),
+      isStrict: given.isStrict || reports.some(({partial, request}) => partial && request?.strict),
+      interrupted: given.interrupted || reports.some(({exitCode}) => exitCode === EXIT.interrupted),
+      error: reports.find(({error, exitCode}) => error && exitCode !== EXIT.unknown),
+    }),
+    loss: worstLoss(reports),
     runs: runs.map(({dir, report}) => ({
       dir: relative(top, dir),
       suite: report.suite,
       seed: report.seed,
       result: wasSkipped(report) ? 'not applicable' : report.result,
+      partial: report.partial,
       exitCode: report.exitCode,
+      open: report.open?.length ? report.open : undefined,
       loss: report.loss,
       counts: report.counts,
       coverage: report.coverage,
       tookMs: report.tookMs,
       engine: report.cluster?.engine,
     })),
-    missing: missing.length > 0 ? missing : undefined,
   }
 }
 
@@ -54,17 +78,26 @@ export function engineTables(runs: readonly FinishedRun[]): SideBySide[] {
 }
 
 /** `36 runs: 35 passed, 1 failed, 0 unknown`. `ruledOut`: suites that were known not to apply. */
-export function totalsLine({runs, missing, coverage, result}: SummaryReport, ruledOut = 0, columns?: number): string {
+export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: number): string {
+  const {runs, missing, coverage} = summary
   const of = (outcome: Outcome): number => runs.filter(run => outcomeOf(run) === outcome).length
-  const lost = of('lost') > 0 ? `${of('lost')} LOST data (permitted), ` : ''
-  const skipped = of('not applicable') > 0 ? `, ${of('not applicable')} n/a` : ''
-  const totals = `${count(runs.length, 'run')}: ${lost}${of('pass')} passed, ${of('fail')} failed, ${of('unknown')} unknown${skipped}`
+  const ifAny = (outcome: Outcome, words: string): string[] => (of(outcome) > 0 ? [`${of(outcome)} ${words}`] : [])
+  const lost = ifAny('lost', 'LOST data (permitted)')
+  const warningCount = runs.reduce((sum, run) => sum + (run.counts.warnings ?? 0), 0)
+  const warnings = warningCount > 0 ? [count(warningCount, 'warning')] : []
+  const counts = [
+    ...lost,
+    `${of('pass')} passed, ${of('fail')} failed, ${of('unknown')} unknown`,
+    ...ifAny('partial', 'partial'),
+    ...ifAny('not applicable', 'n/a'),
+  ]
   const more = [missing && `${missing.length} more without a report`, ruledOut > 0 && `${ruledOut} more n/a`]
-  const warnings = runs.reduce((sum, run) => sum + (run.counts.warnings ?? 0), 0)
-  const line = [totals, ...more, warnings && count(warnings, 'warning')].filter(Boolean).join('; ')
+  const isOpen = hasOpenWork(summary)
+  const line = isOpen
+    ? openWorkLine(summary, [count(runs.length, 'run'), ...lost, '0 failed', ...warnings].join(', '))
+    : [`${count(runs.length, 'run')}: ${counts.join(', ')}`, ...more, ...warnings].filter(Boolean).join('; ')
   const searches = coverage ? [coverage] : runs.flatMap(run => run.coverage ?? [])
-  if (searches.length === 0) return line
+  if (searches.length === 0) return wrapText(line, columns)
   const covered = searches.length === 1 ? briefCoverage(searches[0]) : sitesWords(searches)
-  const partial = coverage && !isComplete(coverage) ? ` incomplete${result === 'unknown' ? ', so unknown' : ''}:` : ''
-  return withCommand(`${line};${partial}`, covered, columns)
+  return withCommand(`${line};${isOpen ? ' checked:' : ''}`, covered, columns)
 }

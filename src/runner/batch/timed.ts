@@ -1,7 +1,5 @@
 // Divides the time of `verify all --for`. The crash search, which finds most bugs, has all of it. Beside it the other
 // suites run one at a time, each only if it is likely to end in time.
-import {EXIT} from '../../base/errors.ts'
-import type {Report} from '../../report/report.ts'
 import {CRASH_POINTS} from '../suites.ts'
 import {durationOf, type Run} from './schedule.ts'
 
@@ -19,19 +17,6 @@ export interface TimedOptions<T> {
   now(): number
   isStopped(): boolean
   run(task: T): Promise<unknown>
-}
-
-/**
- * How a run counts that was stopped for lack of time, or by another's failure. What it has found counts, and so does a
- * completed step or check without a verdict. Undefined: it has no result.
- */
-export function reportOfStopped(report: Report): Report | undefined {
-  if (report.result === 'fail') return {...report, exitCode: EXIT.failed}
-  // The stop itself makes the last step unknown, so only the checks of that step count.
-  const isUndecided = report.steps.some(({number, result, checks}) =>
-    number === report.interruptedIn ? checks.some(check => check.result === 'unknown') : result === 'unknown',
-  )
-  return isUndecided ? {...report, result: 'unknown', exitCode: EXIT.unknown} : undefined
 }
 
 /** Returns the runs that were not started. */

@@ -4,7 +4,9 @@ import {join} from 'node:path'
 import {onTestFinished} from 'vitest'
 import type {CrashCommand, CrashCoverage, CrashSelector} from '../../../src/contracts/crash-search.ts'
 import {whyNoTracing} from '../../../src/engines/write-tracking/tracer.ts'
-import {type Judgement, worstOfRun} from '../../../src/judge/verdict.ts'
+import {conclude} from '../../../src/judge/conclusion.ts'
+import type {Judgement} from '../../../src/judge/verdict.ts'
+import {workOf} from '../../../src/judge/work-of-verdicts.ts'
 import {type CommandContext, CommandCrashStates} from '../../../src/lab/crash-command/crash-states.ts'
 
 export const canTrace = process.platform === 'linux' && (await whyNoTracing()) === undefined
@@ -38,5 +40,13 @@ export async function searched(command: CrashCommand, options: Partial<CommandCo
   await states.check(options.only).finally(() => states.close())
   const findings = verdicts.flatMap(one => (one.result === 'fail' && one.crash) || [])
   const causes = findings.map(({cause, file}) => `${cause} ${file}`)
-  return {result: worstOfRun(verdicts), verdicts, findings, causes, coverage, runDir, notes: states.findings}
+  return {
+    result: conclude(workOf(verdicts)).result,
+    verdicts,
+    findings,
+    causes,
+    coverage,
+    runDir,
+    notes: states.findings,
+  }
 }

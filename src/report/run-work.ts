@@ -1,0 +1,60 @@
+// The required work of one run, and its conclusion as reports store it.
+import type {CrashCoverage} from '../contracts/crash-search.ts'
+import type {WorkItem} from '../contracts/work.ts'
+import {type Circumstances, conclude} from '../judge/conclusion.ts'
+import type {Verdict} from '../judge/verdict.ts'
+import {workOf} from '../judge/work-of-verdicts.ts'
+import type {Report} from './report.ts'
+
+export type Concluded = Pick<Report, 'result' | 'partial' | 'exitCode' | 'required' | 'closed' | 'open'>
+
+type Run = Partial<Pick<Report, 'coverage' | 'request' | 'interrupted' | 'error'>>
+
+export function concluded(work: readonly WorkItem[], circumstances: Circumstances): Concluded {
+  const {result, isPartial, exitCode, required, closed, open} = conclude(work, circumstances)
+  return {result, partial: isPartial || undefined, exitCode, required, closed, open}
+}
+
+/** A search that has failed or was interrupted may have no verdict that lists its work. */
+export function workOfRun(verdicts: readonly Verdict[], {coverage}: Run): WorkItem[] {
+  const unlisted = verdicts.some(verdict => verdict.work) ? [] : (coverage?.work ?? [])
+  return [...workOf(verdicts), ...unlisted.filter(item => item.result === 'open')]
+}
+
+export function circumstancesOf({coverage, request, interrupted, error}: Run): Circumstances {
+  return {
+    hasTimeLimit: request?.for !== undefined,
+    isShard: coverage?.shard !== undefined,
+    isStrict: request?.strict,
+    interrupted,
+    error,
+  }
+}
+
+export function concludeRun(verdicts: readonly Verdict[], run: Run): Concluded {
+  return concluded(workOfRun(verdicts, run), circumstancesOf(run))
+}
+
+/** Up to version 0.4.0, a search had no list, and passed with any part of its sites under `--for` or `--shard`. */
+export function workOfStoredRun(verdicts: readonly Verdict[], run: Run): WorkItem[] {
+  const {coverage} = run
+  const {hasTimeLimit, isShard} = circumstancesOf(run)
+  const work = workOfRun(verdicts, run)
+  if (!coverage || coverage.work || !(hasTimeLimit || isShard)) return work
+  return [...work, ...workOfSites(coverage)]
+}
+
+/** Derives a list from the sites of a search that has none. It counts one crash state for each site. */
+export function workOfSites(coverage: CrashCoverage): WorkItem[] {
+  const {sites, covered, untraced = [], hasUntriedOperations, shard, missingShards = []} = coverage
+  const late = {result: 'open', reason: 'out of time'} as const
+  const items: WorkItem[] = [
+    {kind: 'state', name: 'covered sites', result: 'pass', count: covered},
+    {kind: 'state', name: 'sites that were not covered', ...late, count: sites.length - covered},
+    {kind: 'state', name: 'further operations', ...late, count: hasUntriedOperations ? 1 : 0},
+    ...untraced.map((name): WorkItem => ({kind: 'trace', name, ...late})),
+    {kind: 'run', name: 'other shards', result: 'open', reason: 'other shard', count: (shard?.count ?? 1) - 1},
+    {kind: 'run', name: 'shards without coverage', result: 'open', reason: 'no report', count: missingShards.length},
+  ]
+  return items.filter(({count = 1}) => count > 0)
+}

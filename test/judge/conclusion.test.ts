@@ -1,0 +1,98 @@
+import fc from 'fast-check'
+import {describe, expect, it} from 'vitest'
+import {OPEN_REASONS, type OpenReason, type WorkItem} from '../../src/contracts/work.ts'
+import {type Circumstances, conclude} from '../../src/judge/conclusion.ts'
+import type {Result} from '../../src/judge/verdict.ts'
+import {workOf} from '../../src/judge/work-of-verdicts.ts'
+
+const PASSED: WorkItem = {kind: 'state', name: 'a', result: 'pass'}
+const FAILED: WorkItem = {...PASSED, result: 'fail'}
+const open = (reason: OpenReason): WorkItem => ({kind: 'state', name: 'b', result: 'open', reason})
+const exitOf = (results: Result[], circumstances?: Circumstances): number =>
+  conclude(workOf(results.map(result => ({result}))), circumstances).exitCode
+
+describe('the exit code', () => {
+  it.each<[Result[], Circumstances, number]>([
+    [['pass', 'not applicable'], {}, 0],
+    [['pass', 'unknown'], {hasTimeLimit: true, isShard: true}, 3],
+    [['pass', 'unknown', 'fail'], {}, 1],
+    [[], {}, 3],
+    [['not applicable'], {}, 3],
+    [['fail'], {interrupted: true}, 130],
+    [[], {error: {exitCode: 4}}, 4],
+    [['pass'], {error: {exitCode: 1}}, 3],
+    [['pass'], {error: {exitCode: 0}}, 3],
+    [['fail'], {error: {exitCode: 4}}, 1],
+  ])('of the verdicts %j with %j is %i', (results, circumstances, exitCode) => {
+    expect(exitOf(results, circumstances)).toBe(exitCode)
+  })
+
+  it.each<[Circumstances, OpenReason[]]>([
+    [{}, []],
+    [{hasTimeLimit: true}, ['out of time', 'not reached']],
+    [{isShard: true}, ['out of time', 'other shard', 'not reached']],
+    [{hasTimeLimit: true, isShard: true, isStrict: true}, []],
+  ])('with %j is 0 only for the open reasons %j', (flags, accepted) => {
+    expect(OPEN_REASONS.filter(reason => conclude([PASSED, open(reason)], flags).exitCode === 0)).toEqual(accepted)
+  })
+
+  it('is 3 if an essential item is open, or nothing has passed', () => {
+    for (const items of [[PASSED, {...open('out of time'), isEssential: true as const}], [open('out of time')]])
+      expect(conclude(items, {hasTimeLimit: true})).toMatchObject({exitCode: 3, isPartial: false})
+  })
+})
+
+describe('a verdict with a list of its own', () => {
+  it.each<[Result, WorkItem[], number]>([
+    ['unknown', [PASSED, open('out of time')], 0],
+    ['unknown', [open('out of time')], 3],
+    ['unknown', [PASSED], 3],
+    ['pass', [PASSED, open('no verdict')], 3],
+    ['fail', [PASSED], 1],
+  ])('that is %s with %j has the exit code %i beside a passed check', (result, work, exitCode) => {
+    expect(conclude(workOf([{result: 'pass'}, {result, work}]), {hasTimeLimit: true}).exitCode).toBe(exitCode)
+  })
+})
+
+describe('for any list and flags', () => {
+  const SEEDED = {seed: 1, numRuns: 500}
+  const reasons = fc.constantFrom(...OPEN_REASONS)
+  const items = fc.array(
+    fc.oneof(
+      fc.constantFrom<WorkItem>(PASSED, PASSED, FAILED, {...PASSED, result: 'not applicable'}),
+      reasons.map(open),
+    ),
+    {maxLength: 6},
+  )
+  const flags = fc.record({hasTimeLimit: fc.boolean(), isShard: fc.boolean(), isStrict: fc.boolean()})
+
+  it('a failure that is dropped, late or interrupted never becomes a pass, nor exits 0 with --strict', () => {
+    const fates = fc.infiniteStream(fc.option(reasons, {freq: 2}))
+    fc.assert(
+      fc.property(items, flags, fates, fc.boolean(), (others, given, fate, interrupted) => {
+        const work = [...others, FAILED].map(item => {
+          const reason: OpenReason | null = fate.next().value
+          return reason === null ? item : open(reason)
+        })
+        const {result, exitCode} = conclude(work, {...given, interrupted})
+        expect(result).not.toBe('pass')
+        if (given.isStrict || !(given.hasTimeLimit || given.isShard)) expect(exitCode).not.toBe(0)
+      }),
+      SEEDED,
+    )
+  })
+
+  it('flags change neither the result nor the totals, and the order does not matter', () => {
+    fc.assert(
+      fc.property(items, flags, (work, given) => {
+        const {result, required, closed} = conclude(work)
+        expect(conclude(work.toReversed(), given)).toMatchObject({result, required, closed})
+        expect(result === 'pass').toBe(
+          required > 0 && work.every(one => one.result !== 'fail' && one.result !== 'open'),
+        )
+        expect(conclude(work, given).exitCode === 1).toBe(work.includes(FAILED))
+      }),
+      SEEDED,
+    )
+  })
+})

@@ -1,0 +1,80 @@
+import {describe, expect, it} from 'vitest'
+import {notApplicable} from '../../src/judge/verdict.ts'
+import {htmlReport, htmlSummary} from '../../src/report/html/page.ts'
+import {junitReport, junitSummary} from '../../src/report/junit.ts'
+import {markdownReport, markdownSummary} from '../../src/report/markdown.ts'
+import type {Report} from '../../src/report/report.ts'
+import {reportLines} from '../../src/report/tty.ts'
+import {summaryOf, totalsLine, workOfFinished} from '../../src/runner/batch/summary.ts'
+import {reportSchema} from './report-schema.ts'
+import {sample} from './sample-report.ts'
+import {coverageOf, FINDING, partialSearch, searchReport} from './sample-search.ts'
+
+const TIMED = {for: '1m'}
+const terminal = (report: Report, columns?: number): string[] =>
+  reportLines(report, {paint: text => text, runPath: 'run', columns})
+const heading = (html: string): string => /<h1>.*?<\/h1>/.exec(html)?.[0] ?? ''
+
+describe('a search that has left work open', () => {
+  const report = searchReport([partialSearch()], {flags: TIMED})
+
+  it('is unknown and partial in JSON, and exits 0 with --for', () => {
+    expect(reportSchema.parse(report)).toMatchObject({
+      result: 'unknown',
+      partial: true,
+      exitCode: 0,
+      required: 243,
+      closed: 31,
+      open: [{name: 'rename manifest', reason: 'out of time', count: 212}],
+    })
+  })
+
+  it('says PARTIAL and what is open in every format, and never that it has passed', () => {
+    const html = htmlReport(report, 'no-such-folder')
+    for (const text of [terminal(report).join('\n'), markdownReport(report), junitReport(report), html])
+      for (const part of ['PARTIAL', '212 crash states (out of time)', 'rename manifest']) expect(text).toContain(part)
+    for (const text of [terminal(report).join('\n'), markdownReport(report), heading(html)])
+      expect(text).not.toMatch(/PASS|passed|\?\?\?\?/)
+    expect(terminal(report).at(-1)).toMatch(/^PARTIAL.*212 crash states.*8 of 82 sites/)
+    expect(junitReport(report)).toContain('tests="1" failures="0" errors="0" skipped="1"')
+  })
+
+  it('fits 80 columns, and ends with its coverage', () => {
+    expect(terminal(report, 80).filter(line => line.length > 80)).toEqual([])
+    expect(terminal(report, 80).at(-1)).toContain('8 of 82 sites')
+  })
+
+  it('exits 3 with --strict, which its rerun keeps, and has a JUnit error', () => {
+    const strict = searchReport([partialSearch()], {flags: {...TIMED, strict: true}})
+    expect(strict).toMatchObject({partial: true, exitCode: 3, again: expect.stringContaining(' --strict')})
+    expect(junitReport(strict)).toContain('tests="1" failures="0" errors="1" skipped="0"')
+  })
+
+  it('lists the open work of its coverage if it has no verdict', () => {
+    const coverage = {...coverageOf(8, 82), work: partialSearch('after a failure').work}
+    expect(searchReport([FINDING], {coverage})).toMatchObject({exitCode: 1, open: [{count: 212}]})
+  })
+
+  it('makes several runs partial', () => {
+    const runs = [report, sample('pass')].map(one => ({dir: 'a', report: one}))
+    const summary = summaryOf('.', runs, [...workOfFinished(report), ...workOfFinished(sample('pass'))])
+    expect(summary).toMatchObject({result: 'unknown', partial: true, exitCode: 0})
+    for (const text of [totalsLine(summary), markdownSummary(summary).split('\n')[0], heading(htmlSummary(summary))]) {
+      expect(text).toMatch(/partial/i)
+      expect(text).not.toMatch(/pass/i)
+    }
+    expect(junitSummary(summary)).toContain('errors="0" skipped="1"')
+  })
+
+  it('is not accepted by a shard if its own flags did not accept it', () => {
+    const unknown = searchReport([{...partialSearch(), partial: undefined}])
+    const work = [unknown, sample('pass')].flatMap(workOfFinished)
+    expect(summaryOf('.', [{dir: 'a', report: unknown}], work, {isShard: true}).exitCode).toBe(3)
+  })
+})
+
+it('a run in which no check applies has a JUnit error', () => {
+  expect(junitReport(searchReport([notApplicable('no disk')]))).toContain(
+    'tests="2" failures="0" errors="1" skipped="1"',
+  )
+})
