@@ -12,7 +12,7 @@ jobs:
         with:
           node-version: 22
       - run: npm ci
-      - run: npx --no-install chronik verify recovery --out chronik-report
+      - run: npx --no-install chronik verify recovery --strict --out chronik-report
       - if: ${{ !cancelled() && hashFiles('chronik-report/report.md') != '' }}
         run: cat chronik-report/report.md >> "$GITHUB_STEP_SUMMARY"
       - if: ${{ !cancelled() }}
@@ -20,3 +20,4 @@ jobs:
         with:
           name: chronik-report
           path: chronik-report
+          include-hidden-files: true

@@ -53,7 +53,8 @@ jobs:
           pattern: shard-*
           path: shards
           merge-multiple: true
-      - run: npx --no-install chronik report merge shards/* --out merged
+      # Each shard is partial. The merge fails while required work is open.
+      - run: npx --no-install chronik report merge shards/* --out merged --strict
       - if: ${{ !cancelled() && hashFiles('merged/report.md') != '' }}
         run: cat merged/report.md >> "$GITHUB_STEP_SUMMARY"
       - if: ${{ !cancelled() && hashFiles('merged/runs/*/search-progress.json') != '' }}
