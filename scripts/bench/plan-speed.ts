@@ -1,5 +1,6 @@
 // `plan-speed SHAPE STEPS`, with --expose-gc: the CPU time and memory for modelling and planning a trace, as JSON.
-import {FullPlan} from '../../src/crash/plan/plan.ts'
+import {CLUSTER_PLAN} from '../../src/crash/plan/cluster-plan.ts'
+import {Plan} from '../../src/crash/plan/plan.ts'
 import type {Series} from '../../src/crash/plan/task.ts'
 import {SHAPES, SyntheticTimeline} from './synthetic-trace.ts'
 
@@ -9,9 +10,7 @@ const [shape, steps] = [SHAPES[process.argv[2] as keyof typeof SHAPES], Number(p
 function plan(length: number): Series[] {
   const timeline = new SyntheticTimeline(shape, length)
   for (const disk of timeline.disks.values()) disk.compact()
-  const all = new FullPlan({replicas: 1, powerLoss: 'all-nodes', fileSystem: 'ext4'}).seriesOf(timeline)
-  for (const series of all) if (series.covers) series.tasks.next()
-  return all
+  return new Plan(CLUSTER_PLAN, {replicas: 1, powerLoss: 'all-nodes', fileSystem: 'ext4'}).of(timeline).series
 }
 
 function usedMegabytes(): number {

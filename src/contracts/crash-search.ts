@@ -60,8 +60,33 @@ export interface CrashSelector {
   /** The phase of the trace, such as `writes` or `recovery`. If the site is not in that phase, all are tried. */
   during?: string
   fault?: CrashFault
-  /** Makes it a regression test, which tries a few states, and fails only for this bug. */
+  /** Makes it a regression test, which fails for this bug and for one that the original program did not have. */
   finding?: ExpectedFinding
+}
+
+/**
+ * A part of an operation that can reach the disk, or not, by itself. `length`: what an append adds to its file with one
+ * page. `last block`: the block that a truncation writes, without the new length.
+ */
+export interface ChangePart {
+  unit: 'page' | 'sector' | 'length' | 'last block'
+  index: number
+}
+
+/** One change of a site. `nth` counts the site's operations backwards from the crash, from 0. */
+export interface SiteChange {
+  site: string
+  nth: number
+  part?: ChangePart
+  /** It is a synchronous write that has not returned. */
+  isInProgress?: boolean
+}
+
+/** What the search that found a bug has seen of the program. */
+export interface OriginalProgram {
+  sites: string[]
+  /** The sites at which states failed. Present only if every state was tried, so that the others had no bug. */
+  failing?: string[]
 }
 
 /** A bug as `crash-points` has found it. Sites are written as `rename manifest`. */
@@ -72,11 +97,15 @@ export interface ExpectedFinding {
   crashAt?: string
   /** The sites of the operations just before and after the crash. Similar occurrences are tried first. */
   between?: [string, string]
-  /** For a command: how many operations at the site of the crash had come before. That one is tried first. */
+  /** How many operations at the site of the crash had come before. That one is tried first. */
   occurrence?: number
   /** The site whose operations a power loss has discarded, and the kind of that loss. */
   lost?: string
   variant?: string
+  /** The change that was lost alone, or kept alone. */
+  change?: SiteChange
+  /** Tells a bug that the program had already from one that a fix has added. */
+  original?: OriginalProgram
   /** The model that its state needs, if that is not the default. */
   fileSystem?: FileSystemModel
   /** How many writes must follow the recovery, if more than usual. */
@@ -116,20 +145,20 @@ export interface CrashCoverage {
   work?: WorkItem[]
   /** Which crash states were required. Absent in the runs of earlier releases. */
   extent?: 'every state' | 'each kind of state'
-  /** The scripts that were not traced, so that their sites are not listed. */
+  /** The required scripts that were not traced, so that their sites are not listed. */
   untraced?: string[]
   /** The scripts that a pass does not need, and for which there was no time or no usable trace. */
   skipped?: string[]
   sites: SiteCoverage[]
-  /** Raft's events, which a pass does not need. Absent for a single node. */
+  /** Raft's events. Absent for a single node. */
   events?: EventCoverage[]
   /** File operations that the engine's description or settings imply, and that no trace had. */
   absent?: string[]
   /** The number of sites at which a kill and, where it applies, a power loss have passed or failed. */
   covered: number
-  /** Of a command: time ran out before a crash at each operation and acknowledgement, whatever `covered` is. */
+  /** Required crash states or errors are open, although every site is covered. */
   hasUntriedOperations?: true
-  /** An estimate of the time limit that would cover every site. Absent: all are covered. */
+  /** An estimate of the time limit that would do all required work. Absent: none is left for lack of time. */
   neededMs?: number
   /** `sites` lists only those of this shard. */
   shard?: {index: number; count: number}
@@ -137,7 +166,7 @@ export interface CrashCoverage {
   leftToOthers?: Array<Omit<SiteCoverage, 'faults'>>
   /** Of merged shards: those without a coverage. */
   missingShards?: number[]
-  /** The runs that it continues. `sites` and `covered` include their results; `states` and `screened` do not. */
+  /** The runs that it continues. No other field includes their results. */
   earlier?: {runs: number; states: number; screened: number}
 }
 

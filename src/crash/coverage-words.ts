@@ -6,7 +6,6 @@ import {isCovered} from './check/coverage.ts'
 import {siteName} from './trace/sites.ts'
 
 const SITES_MAX = 12
-export const UNTRIED_OPERATIONS = 'there was no time for a crash at each operation and each acknowledgement'
 
 /** `31 crash states`, or `900 screened and 31 cluster states` */
 export function statesWords({states, screened}: Pick<CrashCoverage, 'states' | 'screened'>): string {
@@ -21,7 +20,7 @@ export function sitesWords(searches: readonly CrashCoverage[]): string {
   const sites = searches.reduce((sum, one) => sum + one.sites.length, 0)
   if (sites === 0) return 'no sites traced'
   const totals = `${formatCount(covered)} of ${count(sites, 'site')}`
-  const partial = searches.some(one => one.hasUntriedOperations) ? ', not at every operation' : ''
+  const partial = searches.some(one => one.hasUntriedOperations && !one.work) ? ', not at every operation' : ''
   if (searches.length > 1) return `${totals} in ${searches.length} searches${partial}`
   const [{shard, earlier, untraced, missingShards}] = searches
   return [
@@ -36,7 +35,9 @@ export function sitesWords(searches: readonly CrashCoverage[]): string {
 
 /** For the last line of a run. It has the states if they are of two kinds. */
 export function briefCoverage(coverage: CrashCoverage): string {
-  return coverage.screened ? describeCoverage(coverage) : sitesWords([coverage])
+  const {screened, extent, work = []} = coverage
+  const words = screened ? describeCoverage(coverage) : sitesWords([coverage])
+  return extent && work.every(({result}) => result !== 'open') ? `${words}, ${extent}` : words
 }
 
 /** `120 crash states at 8 of 82 sites` */
@@ -53,17 +54,17 @@ export function sitesTriedWith({sites}: CrashCoverage, fault: CrashFault): {trie
 }
 
 export function timeAdvice({neededMs = 0}: CrashCoverage): string {
-  return `all sites need about --for ${Math.max(1, Math.ceil(neededMs / 60_000))}m, or use --shard or --continue`
+  return `the required work needs about --for ${Math.max(1, Math.ceil(neededMs / 60_000))}m, or use --shard`
 }
 
-/** With the advice, if some sites are not covered. */
+/** With the advice, if required work is left for lack of time. */
 export function coverageWords(coverage: CrashCoverage): string {
   return describeCoverage(coverage) + (coverage.neededMs === undefined ? '' : `; ${timeAdvice(coverage)}`)
 }
 
 /** What a search has left out, one sentence each. */
 export function gapsOf(coverage: CrashCoverage): string[] {
-  const {sites, untraced, missingShards, neededMs, hasUntriedOperations} = coverage
+  const {sites, untraced, missingShards, neededMs, hasUntriedOperations, work} = coverage
   const untried = sites.filter(site => !isCovered(site)).map(siteName)
   const advice = neededMs === undefined ? '' : `; ${timeAdvice(coverage)}`
   return [
@@ -71,8 +72,10 @@ export function gapsOf(coverage: CrashCoverage): string[] {
     untraced !== undefined &&
       `These workloads were not traced: ${untraced.join(', ')}. The sites above come from the other traces, such as that of plain writes and reads.`,
     untried.length > 0 &&
-      `${count(untried.length, 'site')} not tried with each fault that a pass needs: ${some(untried, SITES_MAX)}${advice}.`,
-    hasUntriedOperations === true && `The search is partial: ${UNTRIED_OPERATIONS}.`,
+      `${count(untried.length, 'site')} without a kill and a power loss: ${some(untried, SITES_MAX)}${advice}.`,
+    hasUntriedOperations === true &&
+      !work &&
+      'There was no time for a crash at each operation and each acknowledgement.',
   ].filter(gap => gap !== false)
 }
 

@@ -1,28 +1,37 @@
 // What the workers of one search share.
 
+import type {CrashCoverage} from '../contracts/crash-search.ts'
 import {Budget} from './budget.ts'
-import {type Cell, Coverage} from './check/coverage.ts'
-import {EventResults} from './check/event-results.ts'
-import {RequiredChecks} from './check/required.ts'
+import type {SharedChecks} from './check/checker.ts'
+import {Coverage, type SiteResult} from './check/coverage.ts'
 import type {SearchRecord} from './continuation/search-record.ts'
+import {Crew} from './crew.ts'
 import type {Culprit} from './diagnosis/causes.ts'
 import type {Diagnosis} from './diagnosis/diagnose.ts'
 import {Findings} from './finding/findings.ts'
+import {Ledger} from './ledger.ts'
 import type {LostStep} from './model/crash-state.ts'
-import {type Selection, selects} from './plan/plan.ts'
-import {SharedProgress} from './plan/queue.ts'
-import {Scripts} from './plan/scripts.ts'
+import type {Selection} from './plan/plan.ts'
+import {isEvidenceFor} from './plan/regression.ts'
 import type {PlanOptions, Series} from './plan/task.ts'
-import type {EventScript, Outcome, TraceScript} from './subject.ts'
+import type {Lane} from './schedule.ts'
+import {type EventScript, isOptional, type Outcome, type TraceScript} from './subject.ts'
 import {areSiblings} from './trace/sites.ts'
 import type {Timeline} from './trace/timeline.ts'
 
+/** How often a run is tried that can miss its operation or its event by chance. */
+export const ATTEMPTS = 3
+
+export function traceKey(script: string): string {
+  return `trace ${script}`
+}
+
+export function eventKey(script: string): string {
+  return `event ${script}`
+}
+
 export interface SearchOptions extends PlanOptions, Selection {
   signal: AbortSignal
-  /** The user's time limit. */
-  forMs?: number
-  /** Raft's events get a part of the time from the start, and not only once the sites are covered. */
-  hasEarlyEvents?: boolean
   /** The first bug ends the search. */
   failFast?: boolean
   /** Those that follow the first trace. */
@@ -39,18 +48,36 @@ export interface LocalDamage extends Pick<Diagnosis, 'lost'> {
   result?: Outcome['result']
 }
 
+/** What the runs of an event's script have shown. */
+export interface EventResult {
+  /** Absent: no run has reached it. */
+  confirmedBy?: string
+  runs: number
+  /** The states that were checked in runs that reached it. */
+  states: number
+  /** One of those runs has no state left. */
+  isExhausted: boolean
+}
+
 export class SearchState {
   readonly options: SearchOptions
   readonly budget: Budget
   readonly findings: Findings
-  readonly coverage = new Coverage(
-    cell => this.#isSelected(cell),
-    cell => this.options.record?.earlierResult(cell),
-  )
-  readonly required = new RequiredChecks()
-  readonly scripts: Scripts
-  readonly events: EventResults
-  readonly progress: {full: SharedProgress; screen: SharedProgress}
+  readonly ledger = new Ledger()
+  readonly coverage = new Coverage()
+  readonly crew = new Crew()
+  /** What the scheduler balances. */
+  readonly progress = {running: perLane(), spentMs: perLane(), turns: new Map<string, number>()}
+  /** The optional jobs that a worker has taken. */
+  readonly claimed = new Set<string>()
+  readonly sharedChecks: SharedChecks = new Map()
+  /** Those of this shard that apply. */
+  readonly events = new Map<string, EventResult>()
+  /** How often an event was missed, by its key. */
+  readonly misses = new Map<string, number>()
+  readonly traced = new Set<string>()
+  /** Why a script could not be traced, by its name. */
+  readonly untraceable = new Map<string, string>()
   /** What the screen has found, by cause. */
   readonly localDamage = new Map<string, LocalDamage>()
   /** What went wrong on a lone node, and not in the cluster. */
@@ -59,39 +86,52 @@ export class SearchState {
   readonly implied = new Map<string, boolean>()
   /** The suspicious patterns that were tried. */
   readonly suspicions = new Map<string, Culprit>()
-  /** The diagnoses that are running, by symptom. */
-  readonly diagnoses = new Map<string, Promise<unknown>>()
-  /** For each state whose check gave no verdict, the reason. */
-  readonly unknown: string[] = []
+  /** The symptoms that are being diagnosed. */
+  readonly diagnoses = new Set<string>()
   readonly skippedWorkloads = new Set<string>()
   readonly counts = {
     states: 0,
     screened: 0,
-    screenedUntilCovered: undefined as number | undefined,
-    /** Tasks that had a new state to check. */
-    tasks: 0,
+    screenedUntilDone: undefined as number | undefined,
     /** States that timed out or gave no verdict once, and passed when they were repeated. */
     slow: 0,
-    /** Recoveries that were wanted for a second crash, by whether their trace rebuilt the disks. */
-    exactRecoveries: 0,
-    inexactRecoveries: 0,
   }
-  /** Tasks were left when the time was over. */
-  isCutShort = false
-  /** Some of those belong to an exhaustive series. */
-  isIncomplete = false
+  extent: CrashCoverage['extent']
+  /** A state has passed at a site. In a regression test, it was a site of the bug's file. */
+  hasEvidence = false
   isStopped = false
   workers = 1
 
-  /** `spentMs`: what the first trace has taken. */
+  /** Enters the required scripts and events. `spentMs`: what the first trace has taken. */
   constructor(options: SearchOptions, spentMs = 0, now = (): number => performance.now()) {
+    const {scripts = [], events = [], shard = {index: 1, count: 1}, only} = options
     this.options = options
-    this.budget = new Budget(options, spentMs, now)
-    this.findings = new Findings(options.fileSystem, options.only)
-    this.scripts = new Scripts(options.scripts)
-    this.events = new EventResults(options.events, options.shard, options.forMs !== undefined)
-    const full = new SharedProgress(undefined, options.record?.tasksOf('full'))
-    this.progress = {full, screen: new SharedProgress(full, options.record?.tasksOf('screen'))}
+    this.budget = new Budget({...options, isShort: only?.finding !== undefined}, spentMs, now)
+    this.findings = new Findings(options.fileSystem, only)
+    for (const {name} of scripts.filter(one => !isOptional(one)))
+      this.ledger.require(traceKey(name), {kind: 'trace', name})
+    for (const [at, {name, whyUnreachable: detail}] of events.entries()) {
+      const [key, item] = [eventKey(name), {kind: 'event', name} as const]
+      if (at % shard.count !== shard.index - 1) {
+        if (detail === undefined) this.ledger.note(key, item, {result: 'open', reason: 'other shard'})
+      } else if (detail !== undefined) this.ledger.note(key, item, {result: 'not applicable', detail})
+      else {
+        this.ledger.require(key, item)
+        this.eventResult(name)
+      }
+    }
+  }
+
+  eventResult(script: string): EventResult {
+    const result = this.events.get(script) ?? {runs: 0, states: 0, isExhausted: false}
+    this.events.set(script, result)
+    return result
+  }
+
+  noteResult(series: Series, result: SiteResult): void {
+    const {only} = this.options
+    this.coverage.add(series, result)
+    if (result === 'pass' || result === 'screened') this.hasEvidence ||= !only?.finding || isEvidenceFor(only, series)
   }
 
   /**
@@ -101,24 +141,22 @@ export class SearchState {
   spares(lost: LostStep, series: Partial<Series>, script?: string): boolean {
     const {site} = lost.step
     for (const {lost: known, result, isWarning, script: seenIn} of this.localDamage.values()) {
-      if (!known || (known.isTorn && !lost.isTorn) || (isWarning && !series.isWarning)) continue
+      if (
+        !known ||
+        (result !== 'fail' && result !== 'pass') ||
+        (known.isTorn && !lost.isTorn) ||
+        (isWarning && !series.isWarning)
+      )
+        continue
       if (result === 'fail' ? areSiblings(known.site, site) : known.site === site && seenIn === script) return true
     }
     return this.findings.spares(lost, series)
   }
 
-  noteImplied({implied}: Timeline): void {
+  noteTraced({script, implied}: Timeline): void {
+    this.traced.add(script)
+    this.untraceable.delete(script)
     for (const [name, hasAppeared] of implied) this.implied.set(name, hasAppeared || this.implied.get(name) === true)
-  }
-
-  #isSelected(cell: Cell): boolean {
-    const {only, hasUnsyncedMetadata} = this.options
-    return only ? selects(only, cell) : !(hasUnsyncedMetadata && cell.fault === 'power-loss')
-  }
-
-  /** Nothing is left that a pass needs. */
-  get isCovered(): boolean {
-    return this.scripts.pending === 0 && this.coverage.missing === 0 && this.required.untried.length === 0
   }
 
   get endsAtFirstBug(): boolean {
@@ -128,4 +166,8 @@ export class SearchState {
   get isOver(): boolean {
     return this.isStopped || this.options.signal.aborted || (this.endsAtFirstBug && this.findings.hasFailure)
   }
+}
+
+function perLane(): Record<Lane, number> {
+  return {diagnosis: 0, trace: 0, event: 0, screen: 0, check: 0}
 }

@@ -18,8 +18,8 @@ import type {TitledJudgement} from './finding/verdict.ts'
 import {nameOfSite} from './model/power-loss.ts'
 import {occurrencesOf, scriptsFor} from './plan/regression.ts'
 import {type SearchOptions, SearchState} from './search-state.ts'
-import {FailedByItself, type Subject, Untraceable} from './subject.ts'
-import {coverageOf, judgeCoverage, notesOf} from './summary.ts'
+import {FailedByItself, isOptional, type Subject, type TraceScript, Untraceable} from './subject.ts'
+import {coverageOf, judgeCoverage, notesOf, originalOf} from './summary.ts'
 import {MAIN_SCRIPT, type Timeline} from './trace/timeline.ts'
 import {Worker} from './worker.ts'
 
@@ -95,18 +95,17 @@ export class CrashSearch {
     if (!first) return
     const {signal, endsAtWallMs, shard, failFast, emit} = this.#host
     const forMs = endsAtWallMs === undefined ? this.#host.forMs : this.#traceMs + Math.max(0, endsAtWallMs - Date.now())
-    const scripts = script === undefined ? first.subject.scripts : []
+    const timeline = await this.#traceFor(first, only)
     const fileSystem = only?.finding?.fileSystem ?? this.#host.fileSystem ?? DEFAULT_FILE_SYSTEM
     const options = {
       ...first.subject.promise,
       signal,
       forMs,
-      hasEarlyEvents: endsAtWallMs !== undefined,
       shard,
       failFast,
       only,
       fileSystem,
-      scripts,
+      scripts: scriptsOf(first.subject, timeline, only),
       events: only ? undefined : first.subject.events,
       record: this.record,
     }
@@ -117,15 +116,15 @@ export class CrashSearch {
     // An interrupted lab takes no verdict once its abort listeners have run.
     const reportFindings = (): void => {
       stopProgress()
-      const [coverage, found] = [coverageOf(search), reporter.update()]
+      const [coverage, found] = [coverageOf(search), reporter.update(originalOf(search))]
       this.record?.save(coverage, found)
-      this.notes.push(...(this.record?.notes(coverage) ?? []))
+      this.notes.push(...(this.record?.notes ?? []))
       for (const {title, judgement} of this.#withEarlier(found)) this.#host.judged(title, judgement)
       emit({say: 'search', coverage, pending: []})
     }
     signal.addEventListener('abort', reportFindings, {once: true})
     try {
-      await this.#runWorkers(first, search)
+      await this.#runWorkers({...first, timeline}, search)
     } finally {
       signal.removeEventListener('abort', reportFindings)
       if (!signal.aborted) reportFindings()
@@ -163,15 +162,15 @@ export class CrashSearch {
 
   async #runWorkers(first: Traced, search: SearchState): Promise<void> {
     const {only} = search.options
-    const [worker, timeline] = [new Worker(first.subject, search), await this.#traceFor(first, only)]
+    const [worker, {isCheap}] = [new Worker(first.subject, search), first.subject.planner]
     const before = {ms: given.now(), cpuMs: given.ranMs}
-    await worker.begin(timeline)
+    await worker.begin(first.timeline)
     const busyCpus = (given.ranMs - before.cpuMs) / (given.now() - before.ms)
     const {limitMs, checks} = search.budget
-    // Each further worker needs a trace. That of a command takes far less than the first, which also tests its check.
-    const isShort = only !== undefined || (limitMs < 4 * this.#traceMs && !timeline.isOfCommand)
+    // Each further worker needs a trace.
+    const isShort = !isCheap && (only !== undefined || limitMs < 4 * this.#traceMs)
     const fitting = isShort ? 1 : defaultJobs(checks.averageMs, busyCpus, first.subject.alone !== undefined)
-    search.workers = only?.finding || only?.script ? 1 : (this.#host.jobs ?? fitting)
+    search.workers = !isCheap && (only?.finding || only?.script) ? 1 : (this.#host.jobs ?? fitting)
     const others = Array.from({length: search.workers - 1}, async () =>
       new Worker(await this.#newSubject(), search).run(),
     )
@@ -197,9 +196,9 @@ export class CrashSearch {
     const {emit} = this.#host
     let text = ''
     const update = (): void => {
-      const [coverage, pending] = [coverageOf(search), reporter.update()]
+      const [coverage, pending] = [coverageOf(search), reporter.update(originalOf(search))]
       const leftMs = (coverage.neededMs ?? 0) - search.budget.elapsedMs
-      const estimate = leftMs >= PROGRESS_MS.terminal ? `, about ${formatDuration(leftMs)} for the other sites` : ''
+      const estimate = leftMs >= PROGRESS_MS.terminal ? `, about ${formatDuration(leftMs)} for the required work` : ''
       text = `${describeCoverage(coverage)}, ${count(pending.length, 'finding')}${estimate}`
       emit({say: 'progress', text})
       emit({say: 'search', coverage, pending: this.#withEarlier(pending)})
@@ -222,21 +221,27 @@ export class CrashSearch {
     const tookMs = budget.elapsedMs - this.#traceMs
     const summary = `${describeCoverage(coverageOf(search))} in ${Math.round(tookMs / 1_000)} s`
     time('crashStateMs', tookMs / counts.states)
-    if (budget.coveredAfterMs !== undefined) time('allSitesMs', budget.coveredAfterMs)
-    if (budget.coveredAfterMs !== undefined && counts.screenedUntilCovered)
-      time('screenedStateMs', (budget.coveredAfterMs - this.#traceMs) / counts.screenedUntilCovered)
+    if (budget.requiredDoneMs !== undefined) time('allSitesMs', budget.requiredDoneMs)
+    if (budget.requiredDoneMs !== undefined && counts.screenedUntilDone)
+      time('screenedStateMs', (budget.requiredDoneMs - this.#traceMs) / counts.screenedUntilDone)
     const hasFailed =
       findings.all.some(finding => !findings.whyWarning(finding)) ||
       this.#withEarlier([]).some(({judgement}) => judgement.result === 'fail')
-    if (!hasFailed || search.unknown.length > 0) judged(RECOVERS, judgeCoverage(search))
+    const isUndecided = search.ledger.items.some(item => item.result === 'open' && item.reason === 'no verdict')
+    if (!hasFailed || isUndecided) judged(RECOVERS, judgeCoverage(search))
     // The line of a step that fails shows no note.
     if (hasFailed) this.notes.push(`${summary}.`)
     else note(summary)
-    const {only} = options
-    if (only?.finding?.after && only.file && !hasFailed && counts.exactRecoveries === 0)
-      this.notes.push(`No recovery had an operation on ${only.file}, so no second crash was tried.`)
-    if (!only && !search.isOver) this.notes.push(...notesOf(search))
+    if (!options.only && !search.isOver) this.notes.push(...notesOf(search))
   }
+}
+
+/** Those that follow the first trace. A regression test whose operation is not in its script looks in the others. */
+function scriptsOf({scripts = []}: Subject, first: Timeline, only: CrashSelector | undefined): readonly TraceScript[] {
+  if (!only) return scripts
+  const isAbsent = only.finding && !only.finding.after && !first.event && occurrencesOf(first, only).length === 0
+  if (scriptsFor(only) && !isAbsent) return []
+  return [{name: MAIN_SCRIPT}, ...scripts].filter(one => !isOptional(one) && one.name !== first.script)
 }
 
 /** A program that mostly waits for its own timeouts leaves room for more workers. `busyCpus`: what one of them uses. */

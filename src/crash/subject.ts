@@ -4,14 +4,16 @@ import type {NodeId} from '../base/ids.ts'
 import type {CrashCommand} from '../contracts/crash-search.ts'
 import type {LoneRecovery} from '../contracts/lone-node.ts'
 import type {Image} from './model/image.ts'
+import type {Durability, Planner} from './plan/task.ts'
 import type {CrashState, Injection, Timeline} from './trace/timeline.ts'
 import type {Failed, Violation} from './violation.ts'
 
-export type {Failed, Violation}
+export type {Durability, Failed, Violation}
 
 /** One instance of the program, with disks of its own. Its methods are called one at a time. */
 export interface Subject {
   readonly promise: Durability
+  readonly planner: Planner
   readonly program: Program
   /** Present if some scripts start it in another way. */
   programFor?(script: string): Program
@@ -25,11 +27,8 @@ export interface Subject {
   trace(script?: string): Promise<Timeline>
   /** Starts the program from a state of one of its own timelines, and checks what it has recovered. */
   check(state: CrashState, options: CheckOptions): Promise<Outcome>
-  /**
-   * Repeats a run with a fault. Undefined: the run did not reach the operation, or its trace is not exact. While the
-   * program keeps working, it may go on to the `later` errors of the same source, in their order.
-   */
-  replay(injection: Injection, later?: readonly Injection[]): Promise<Replay | undefined>
+  /** Repeats a run with a fault. */
+  replay(injection: Injection): Promise<Replay | MissedReplay>
 }
 
 export interface LoneNodes {
@@ -48,18 +47,14 @@ export interface TraceScript {
   oneReplicaOf?: string
 }
 
+export function isOptional(script: TraceScript): boolean {
+  return script.isOptional === true || script.oneReplicaOf !== undefined
+}
+
 export interface EventScript {
   name: string
   /** Present if the script cannot run on this program. */
   whyUnreachable?: string
-}
-
-export interface Durability {
-  /** Absent: the program promises nothing after a power loss. `one-node`: it acknowledges before its fsync. */
-  powerLoss?: 'one-node' | 'all-nodes'
-  /** It does not fsync its metadata either, so a pass needs no power loss. */
-  hasUnsyncedMetadata?: boolean
-  replicas: number
 }
 
 /** What a finding's folder says about the program. It has no secrets. */
@@ -123,22 +118,17 @@ export type Outcome =
   | {result: 'unknown'; because: string}
   | Failed
 
-/** The part of a replay in which one fault happened, and the program reacted to it. */
-export interface FaultPeriod {
-  injection: Injection
-  fromMs: number
-  /** Infinity: the run ended with it. */
-  untilMs: number
-}
-
 export interface Replay {
   timeline: Timeline
-  /** One for each fault that has happened, from the first on and without a gap. */
-  periods: FaultPeriod[]
   /** What went wrong in that run itself, before any recovery. */
   failed?: Failed
-  /** The program has reported the error, and promises nothing about the disk that it has left. */
-  isReported?: boolean
+  /** The run has not ended, so its disk can fail the fault, but cannot pass it. */
+  whyUndecided?: string
+}
+
+export interface MissedReplay {
+  missed: 'not reached' | 'inexact trace'
+  detail?: string
 }
 
 /** A state that did harm. */

@@ -1,89 +1,123 @@
-// What a search can claim: its coverage, the verdict if it has found nothing, and what it has left out.
-import {CRASH_FAULTS, type CrashCoverage} from '../contracts/crash-search.ts'
+// What a search can claim: its coverage, its list of work, and what it has left out.
+import {CRASH_FAULTS, type CrashCoverage, type EventCoverage, type OriginalProgram} from '../contracts/crash-search.ts'
+import type {OpenItem, WorkItem} from '../contracts/work.ts'
+import {conclude, totalOf} from '../judge/conclusion.ts'
+import {openLines} from '../judge/open-work.ts'
 import {type Judgement, pass, unknown} from '../judge/verdict.ts'
 import {count, some} from '../judge/words.ts'
 import {isCovered} from './check/coverage.ts'
 import {isOnlyScreenedSite} from './check/site-results.ts'
-import {
-  describeCoverage,
-  describeEvents,
-  gapsOf,
-  sitesTriedWith,
-  timeAdvice,
-  UNTRIED_OPERATIONS,
-} from './coverage-words.ts'
+import {describeCoverage, describeEvents, gapsOf, sitesTriedWith, timeAdvice} from './coverage-words.ts'
 import {describeCause} from './diagnosis/causes.ts'
 import {describeState} from './finding/describe.ts'
 import type {SearchState} from './search-state.ts'
+import {isOptional} from './subject.ts'
 import {siteName, siteOf} from './trace/sites.ts'
 
 const NOTES_MAX = 5
-/** A kill between an operation and its record makes one trace inexact, but hardly so many in a row. */
-const INEXACT_RECOVERIES_MAX = 5
 
 export function coverageOf(search: SearchState): CrashCoverage {
-  const {coverage, counts, budget, options, workers, scripts, events, implied} = search
-  const [{sites}, {traces, screens, checks}, {untraced, skipped}] = [coverage, budget, scripts]
+  const {coverage, counts, options, implied, traced, extent} = search
+  const [{sites}, work] = [coverage, workOf(search)]
+  const open = work.filter(item => item.result === 'open')
   const covered = sites.filter(isCovered).length
-  const stateMs = (coverage.onlyScreened > 0 ? screens : checks).averageMs
-  const leftMs = coverage.missing * stateMs + scripts.pending * (traces.averageMs + checks.averageMs)
-  const isPartial = (covered < sites.length && coverage.missing > 0) || scripts.pending > 0
-  const absent = options.only ? [] : [...implied].flatMap(([name, hasAppeared]) => (hasAppeared ? [] : name))
+  const names = (all: string[]): string[] | undefined => (all.length > 0 ? all : undefined)
+  const scripts = (options.scripts ?? []).filter(({name}) => !traced.has(name))
+  const hasOpenStates = open.some(
+    ({kind, reason}) => (kind === 'state' || kind === 'error') && reason === 'out of time',
+  )
   return {
     states: counts.states,
     screened: counts.screened || undefined,
+    work,
+    extent: options.only ? undefined : extent,
     sites,
-    events: events.all,
+    events: eventsOf(search, work),
     covered,
-    untraced: untraced.length > 0 ? untraced : undefined,
-    skipped: skipped.length > 0 && !options.only ? skipped : undefined,
-    absent: absent.length > 0 ? absent : undefined,
-    hasUntriedOperations: (search.isIncomplete && !options.only) || undefined,
-    neededMs: isPartial ? Math.round(budget.elapsedMs + leftMs / workers) : undefined,
+    untraced: names(scripts.filter(one => !isOptional(one)).map(({name}) => name)),
+    skipped: names(scripts.filter(isOptional).map(({name}) => name)),
+    absent: options.only ? undefined : names([...implied].flatMap(([name, hasAppeared]) => (hasAppeared ? [] : name))),
+    hasUntriedOperations: (hasOpenStates && covered === sites.length) || undefined,
+    neededMs: neededMsOf(search, open),
     shard: options.shard,
     leftToOthers: options.shard && coverage.unplanned,
     earlier: options.record?.earlier,
   }
 }
 
-/** The verdict on the states that gave no finding. */
-export function judgeCoverage(search: SearchState): Judgement {
-  const coverage = coverageOf(search)
-  const parts = {expected: 'a recovery from a crash at every site', seen: describeCoverage(coverage)}
-  const because = whyUnknown(search, coverage)
-  return because === undefined ? {...pass(parts), source: 'client history'} : unknown({...parts, because})
+/** The ledger, and one more item if nothing in it shows what the search is about. */
+function workOf(search: SearchState): WorkItem[] {
+  const {ledger, options, findings, coverage, hasEvidence, events} = search
+  const [{only, shard}, {items}] = [options, ledger]
+  if (findings.hasFailure && search.isOver)
+    return items.map(item => (isLate(item) ? {...item, reason: 'after a failure'} : item))
+  const isOfEvent = only !== undefined && only.file === undefined && events.size > 0
+  const isOfRestart = only?.finding !== undefined && only.file === undefined
+  const hasNoSite = shard !== undefined && !only && coverage.sites.length === 0
+  if (hasEvidence || isOfEvent || isOfRestart || hasNoSite || findings.hasFailure) return items
+  const item = {kind: 'state', name: 'a crash at any site', result: 'open', isEssential: true} as const
+  if (items.some(isLate)) return [...items, {...item, reason: 'out of time'}]
+  const run = only?.finding?.after?.fault ? 'no recovery' : 'no trace'
+  const detail = only?.finding
+    ? `${run} has an operation on ${only.file} that could be checked, so nothing shows that the bug is fixed`
+    : only && 'no site of the trace matches the selector'
+  return [...items, {...item, reason: 'not reached', detail}]
 }
 
-function whyUnknown(search: SearchState, coverage: CrashCoverage): string | undefined {
-  const {unknown: reasons, options, counts, isCutShort} = search
-  const {only, shard, forMs} = options
-  if (reasons.length > 0) return `the check of ${count(reasons.length, 'state')} gave no verdict: ${reasons[0]}`
-  if (counts.exactRecoveries === 0 && counts.inexactRecoveries >= INEXACT_RECOVERIES_MAX)
-    return 'no second crash was tried, because recovery changes files in a way that the trace does not show'
-  const untraceable = coverage.untraced?.find(script => search.scripts.failed.has(script))
-  if (untraceable) return `${untraceable} could not be traced: ${search.scripts.failed.get(untraceable)}`
-  if (only?.finding?.after && counts.exactRecoveries === 0 && counts.inexactRecoveries > 0)
-    return 'the bug needs a crash during a recovery, and no recovery could be traced exactly'
-  // A fix may have removed the operation, and a shard may have no site.
-  if (search.coverage.sites.length === 0)
-    return only && !only.finding ? 'no site of the trace matches the selector' : undefined
-  if (only && search.coverage.hasPassed === false)
-    return isCutShort && counts.tasks === 0 ? 'there was no time for a crash' : 'no selected state could be checked'
-  if (coverage.covered === 0) return `there was no time for a crash at any site; ${timeAdvice(coverage)}`
-  const [untried] = only ? [] : search.required.untried
-  if (untried !== undefined) return `there was no time for ${untried}; use a longer --for`
-  if (coverage.hasUntriedOperations && forMs === undefined)
-    return `${UNTRIED_OPERATIONS}; use --continue latest, or accept a partial search with --for`
-  const left = coverage.sites.length - coverage.covered
-  if (shard || forMs !== undefined) return undefined
-  if (coverage.untraced) return `there was no time to trace ${coverage.untraced.join(', ')}; ${timeAdvice(coverage)}`
-  if (left === 0) return undefined
-  return `a kill or a power loss was not tried at ${count(left, 'site')}; ${timeAdvice(coverage)}`
+function isLate(item: WorkItem): item is OpenItem {
+  return item.result === 'open' && item.reason === 'out of time'
+}
+
+function neededMsOf({budget, workers}: SearchState, open: readonly OpenItem[]): number | undefined {
+  const late = open.filter(isLate)
+  const {traces, checks, states} = budget
+  const runs = totalOf(late.filter(({kind}) => kind === 'trace' || kind === 'event'))
+  const leftMs =
+    runs * (traces.averageMs + checks.averageMs) + (totalOf(late) - runs) * (states.averageMs || checks.averageMs)
+  return late.length > 0 ? Math.round(budget.elapsedMs + leftMs / workers) : undefined
+}
+
+/** An event without a checked state is not reached. */
+function eventsOf({events}: SearchState, work: readonly WorkItem[]): EventCoverage[] | undefined {
+  const items = work.filter(item => item.kind === 'event' && !(item.result === 'open' && item.reason === 'other shard'))
+  const all = [...new Set(items.map(({name}) => name))].map((name): EventCoverage => {
+    const {confirmedBy, states = 0, isExhausted = false} = events.get(name) ?? {}
+    const own = items.filter(item => item.name === name)
+    if (confirmedBy !== undefined && (states > 0 || own.some(({result}) => result === 'fail')))
+      return {name, isReached: true, detail: confirmedBy, states, ...(!isExhausted && {isCutShort: true})}
+    const [item] = own
+    const reason = item.result === 'open' ? item.reason : item.result === 'not applicable' ? item.result : 'out of time'
+    const detail = ('detail' in item && item.detail) || 'the search ended first; a longer --for gets there'
+    return {name, isReached: false, reason, detail, states}
+  })
+  return all.length > 0 ? all : undefined
+}
+
+/** What the regression test of a finding must know about this program. */
+export function originalOf(search: SearchState): OriginalProgram {
+  const {coverage, extent, ledger, findings, options} = search
+  const isWhole = extent === 'every state' && !options.only && !options.shard && findings.suspects.size === 0
+  // Where a site's states are left after failures, it is among those that fail.
+  const isDone = ledger.items.every(item => item.result !== 'open' || item.reason === 'after a failure')
+  return {sites: coverage.traced.sort(), failing: isWhole && isDone ? coverage.failing.sort() : undefined}
+}
+
+/** The verdict on the work that gave no finding. The findings have verdicts of their own. */
+export function judgeCoverage(search: SearchState): Judgement {
+  const coverage = coverageOf(search)
+  const {forMs, shard} = search.options
+  const work = coverage.work ?? []
+  const {result, isPartial, open} = conclude(work, {hasTimeLimit: forMs !== undefined, isShard: shard !== undefined})
+  const parts = {expected: 'a verdict on all required work', seen: describeCoverage(coverage)}
+  if (result === 'pass') return {...pass(parts), source: 'client history', work}
+  const advice = coverage.neededMs === undefined ? [] : [timeAdvice(coverage)]
+  const because = [...openLines(open), ...advice].join('; ') || 'a state has failed'
+  return {...unknown({...parts, because}), work, ...(isPartial && {partial: true})}
 }
 
 /** Observations for the report that are no verdicts. */
 export function notesOf(search: SearchState): string[] {
-  const {findings, suspicions, counts, isCutShort, skippedWorkloads, unconfirmed} = search
+  const {findings, suspicions, counts, skippedWorkloads, unconfirmed} = search
   const [coverage, {all}] = [coverageOf(search), findings]
   const blamed = new Set(
     all.flatMap(({culprit}) => (culprit ? [culprit.file, siteOf(culprit.step.operation).file] : [])),
@@ -97,18 +131,19 @@ export function notesOf(search: SearchState): string[] {
   return [
     harmless.length > 0 &&
       `These patterns did no harm in the states tried: ${some(harmless.map(describeCause), NOTES_MAX)}.`,
-    ...[...search.scripts.failed].map(([script, why]) => `A trace of ${script} could not be used: ${why}.`),
+    ...[...search.untraceable].map(([script, why]) => `A trace of ${script} could not be used: ${why}.`),
     unconfirmed.length > 0 &&
       `${count(unconfirmed.length, 'state')} failed on a lone node, and passed on the cluster. The first: ${unconfirmed[0]}.`,
     ...gapsOf(coverage),
     coverage.neededMs !== undefined &&
       search.options.replicas > 1 &&
-      search.coverage.onlyScreened === 0 &&
+      screenedOnly === 0 &&
       'Each site needed the whole cluster, because no lone node showed its records; see docs/internals/crash-search.md.',
     screenedOnly > 0 && `${count(screenedOnly, 'site')} passed on a lone node, and had no check of the cluster.`,
     ...describeEvents(coverage),
     coverage.absent !== undefined && `No trace had ${coverage.absent.join('; ')}.`,
-    isCutShort && `Sites tried with each fault: ${describeFaults(coverage)}. A longer --for reaches further contexts.`,
+    coverage.extent === 'each kind of state' &&
+      `Sites tried with each fault: ${describeFaults(coverage)}. A longer --for reaches further contexts.`,
     undiagnosed.length > 0 &&
       `${count(undiagnosed.length, 'more state')} failed like a finding, with no time left for a diagnosis. The first: ${describeState(undiagnosed[0].state)}.`,
     skippedWorkloads.size > 0 &&

@@ -2,7 +2,7 @@ import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {dirname, join} from 'node:path'
 import {afterEach, beforeEach, expect, it} from 'vitest'
-import {type FaultCoverage, PROGRESS_FILE} from '../../src/contracts/crash-search.ts'
+import {PROGRESS_FILE} from '../../src/contracts/crash-search.ts'
 import {addShards} from '../../src/crash/check/site-results.ts'
 import {earlierProgress} from '../../src/crash/continuation/earlier-runs.ts'
 import {addProgress, readProgress} from '../../src/crash/continuation/progress-file.ts'
@@ -10,9 +10,10 @@ import {SearchRecord} from '../../src/crash/continuation/search-record.ts'
 import {verdictOf} from '../../src/crash/finding/verdict.ts'
 import type {SearchOptions} from '../../src/crash/search-state.ts'
 import {coverageOf} from '../../src/crash/summary.ts'
+import {conclude} from '../../src/judge/conclusion.ts'
 import {digestsOf, filesOfCommand, withDependencies} from '../../src/lab/crash-states/program-files.ts'
 import {continuationOf} from '../../src/runner/continuation.ts'
-import {searched, store} from './fake-program.ts'
+import {resultOf, searched, store} from './fake-program.ts'
 
 const IDENTITY = {'the release': '1'}
 let root: string
@@ -38,13 +39,18 @@ async function run(name: string, after: string | undefined, options: Partial<Sea
 
 const withCode = (code: string) => expect.objectContaining({code, exitCode: 2})
 
-it('short runs cover every site together, and then reach further tasks', async () => {
-  const runs = [await run('0', undefined, {forMs: 20_000})]
-  for (let nth = 1; nth < 6; nth++) runs.push(await run(`${nth}`, `${nth - 1}`, {forMs: 20_000}))
-  const [first, before, last] = [runs[0], runs[4], runs[5]]
-  expect(first.coverage.covered).toBeLessThan(first.coverage.sites.length)
-  expect(last.coverage).toMatchObject({covered: last.coverage.sites.length, earlier: {runs: 5}})
-  expect(last.stored.tasks.length).toBeGreaterThan(before.stored.tasks.length)
+it('short runs try other states first, and never add up to a pass', async () => {
+  const runs = [await run('0', undefined, {forMs: 40_000})]
+  for (let nth = 1; nth < 6; nth++) runs.push(await run(`${nth}`, `${nth - 1}`, {forMs: 40_000}))
+  expect(runs[1].stored.tasks.length).toBeGreaterThan(1.5 * runs[0].stored.tasks.length)
+  expect([resultOf(runs[5].search), runs[5].coverage.earlier?.runs]).toEqual(['partial', 5])
+})
+
+it('finds a bug that was added after a pass, and reaches further optional work without one', async () => {
+  const first = await run('a', undefined, {forMs: 300_000})
+  expect(resultOf(first.search)).toBe('pass')
+  expect(resultOf((await run('b', 'a', {forMs: 300_000}, 'no checksum')).search)).toBe('fail')
+  expect((await run('c', 'a', {forMs: 300_000})).stored.tasks.length).toBeGreaterThan(first.stored.tasks.length)
 })
 
 it('a failure stays through runs that do not reach it, and is reported once by one that does', async () => {
@@ -57,32 +63,16 @@ it('a failure stays through runs that do not reach it, and is reported once by o
   expect(recordOf('d', 'c').carriedOver(found.verdicts)).toEqual([])
 })
 
-it.each<[FaultCoverage, boolean, boolean]>([
-  ['passed', true, true],
-  ['screened', false, true],
-  ['failed', false, false],
-  ['unknown', false, false],
-])('after the result %s, the cluster skips its task: %s, and the screen: %s', (kill, ...skips) => {
-  const cell = {site: {kind: 'write', call: 'write', file: 'log'}, fault: 'kill'} as const
-  const checks = ['full', 'screen'] as const
-  const first = recordOf('a')
-  for (const check of checks) first.tasksOf(check).addPassed(check)
-  first.save({states: 1, covered: 0, sites: [{...cell.site, faults: {kill}}]}, [])
-  const second = recordOf('b', 'a')
-  expect(checks.map(check => second.tasksOf(check).hasPassed(cell, check))).toEqual(skips)
-  expect(second.tasksOf('full').hasPassed(cell, 'screen')).toBe(false)
-})
-
-it('shards name the sites of the others, and their folders are continued together', async () => {
-  await run('first', undefined, {forMs: 1_000})
-  const shard = (index: number) => run(`merged/runs/${index}`, 'first', {forMs: 45_000, shard: {index, count: 2}})
-  const [{coverage: one}, {coverage: two}] = [await shard(1), await shard(2)]
-  expect(one.leftToOthers!.length).toBeGreaterThan(0)
-  expect(two.sites).toEqual(expect.arrayContaining(one.leftToOthers!.map(site => expect.objectContaining(site))))
-  const both = addShards([one, two], 2)
-  expect(both.covered).toBe(both.sites.length)
-  const {coverage} = await run('next', 'merged', {forMs: 1_000})
-  expect(coverage).toMatchObject({covered: coverage.sites.length, earlier: {runs: 3}})
+it('a shard is partial, and the shards together pass', async () => {
+  const shard = (index: number) => run(`merged/runs/${index}`, undefined, {shard: {index, count: 2}})
+  const [one, two] = [await shard(1), await shard(2)]
+  expect([one, two].map(({search}) => resultOf(search))).toEqual(['partial', 'partial'])
+  const merged = (...all: Array<typeof one.coverage>) => conclude(addShards(all, 2).work!, {hasTimeLimit: true})
+  expect([merged(one.coverage, two.coverage).result, merged(one.coverage).exitCode]).toEqual(['pass', 3])
+  const left = one.coverage.work!.find(item => item.result === 'open')!
+  const without = {...two.coverage, work: two.coverage.work!.filter(({name}) => name !== left.name)}
+  expect(merged(one.coverage, without).open).toMatchObject([{name: left.name, reason: 'not reached'}])
+  expect((await run('next', 'merged', {forMs: 1_000})).coverage.earlier?.runs).toBe(2)
 })
 
 it('takes the latest run that matches, and otherwise refuses or starts anew', () => {

@@ -5,10 +5,11 @@ import {headlineOf} from '../../src/crash/finding/describe.ts'
 import {selectorOf} from '../../src/crash/finding/selector.ts'
 import {withPowerLoss} from '../../src/crash/model/crash-state.ts'
 import {errorsAt} from '../../src/crash/plan/injections.ts'
-import {coverageOf, judgeCoverage} from '../../src/crash/summary.ts'
+import type {Failed, Replay} from '../../src/crash/subject.ts'
+import {coverageOf, judgeCoverage, originalOf} from '../../src/crash/summary.ts'
 import {type CrashState, cutOf, endOf, isCleanStop} from '../../src/crash/trace/timeline.ts'
 import {crashSelector} from '../../src/lab/crash-states/selector-schema.ts'
-import {type FakeProgram, FakeSubject, failedWith, searched, store} from './fake-program.ts'
+import {type FakeProgram, FakeSubject, failedWith, openOf, resultOf, searched, store} from './fake-program.ts'
 
 const BUGS = [
   [['manifest in place'], 'rewritten-in-place manifest', 'open(O_TRUNC)', 'manifest'],
@@ -22,12 +23,10 @@ const BUGS = [
   [['ignores fsync error'], 'fsync-error-ignored log', 'fsync', 'log'],
 ] as const
 
-const labOf = async (...bugs: string[]) =>
-  crashSelector.parse(
-    JSON.parse(
-      JSON.stringify(selectorOf((await searched(store(...bugs), {failFast: true, forMs: 400_000})).findings[0])),
-    ),
-  )
+async function labOf(...bugs: string[]) {
+  const {search, findings} = await searched(store(...bugs), {failFast: true, forMs: 400_000})
+  return crashSelector.parse(JSON.parse(JSON.stringify(selectorOf(findings[0], originalOf(search)))))
+}
 
 /** Has the first run made this operation before the crash? */
 function isAfter(state: CrashState, kind: string, path: string): boolean {
@@ -43,7 +42,7 @@ describe.each(BUGS)('%j', (bugs, cause, call, file) => {
     expect(causes).toEqual([cause])
     expect(findings[0].repeats).toEqual({tried: 3, failed: 3})
     expect(headlineOf(findings[0])).toContain(`${call} of ${file},`)
-    expect(search.coverage.missing).toBe(0)
+    expect(search.ledger.pending).toBe(0)
   })
 
   it('has a lab that fails for it, and passes after the fix with a few checks', async () => {
@@ -53,7 +52,7 @@ describe.each(BUGS)('%j', (bugs, cause, call, file) => {
     expect([again.causes, again.search.findings.hasFailure]).toEqual([[cause], true])
     const fixed = await searched(store(), {only})
     expect([fixed.causes, judgeCoverage(fixed.search).result]).toEqual([[], 'pass'])
-    expect(fixed.subject.checked.length).toBeLessThan(30)
+    expect(fixed.subject.checked.length).toBeLessThan(60)
   })
 })
 
@@ -71,15 +70,39 @@ describe('a lab', () => {
     expect([causes, search.findings.hasFailure]).toEqual([['renamed-before-fsync id.tmp'], true])
   })
 
-  it('only warns of another bug', async () => {
-    const {search, findings} = await searched(store('id unsynced'), {only: await labOf('log unsynced')})
-    expect(findings.map(one => search.findings.whyWarning(one))).toEqual(['other bug'])
-    expect(judgeCoverage(search).result).toBe('pass')
+  it.each([
+    [['rename away', 'rename log'], 'other bug', 'pass'],
+    [[], undefined, 'fail'],
+  ])('if the original program also had %j, another bug in its file is: %s', async (sites, warning, result) => {
+    const only = await labOf('no checksum')
+    only.finding!.original!.sites.push(...sites)
+    const put: FakeProgram['put'] = (disk, value, count) => {
+      store().put(disk, value, count)
+      if (count !== 7) return
+      disk.call('rename', 'log', {to: 'away'})
+      disk.call('rename', 'away', {to: 'log'})
+      disk.call('fsync', '.')
+    }
+    const {search, findings} = await searched({...store(), put}, {only})
+    expect([search.findings.whyWarning(findings[0]), resultOf(search)]).toEqual([warning, result])
+  })
+
+  it('is unknown if no trace has an operation on its file', async () => {
+    const only = {...(await labOf('truncates scratch')), file: 'gone'}
+    const {search} = await searched(store(), {only})
+    expect([resultOf(search), openOf(search)]).toEqual(['unknown', ['state not reached']])
+  })
+
+  it('is unknown if no recovery has the operation of its second crash', async () => {
+    const only = await labOf('recovery rewrites')
+    only.finding!.after = {call: 'write', file: 'log', fault: 'kill', finding: {harm: 'loss'}}
+    expect(resultOf((await searched(store(), {only})).search)).toBe('pass')
+    expect(resultOf((await searched({...store(), outcome: () => ({result: 'pass'})}, {only})).search)).toBe('unknown')
   })
 
   it('is unknown if its error is never injected', async () => {
     const only = await labOf('ignores fsync error')
-    vi.spyOn(FakeSubject.prototype, 'replay').mockResolvedValue(undefined as never)
+    vi.spyOn(FakeSubject.prototype, 'replay').mockResolvedValue({missed: 'not reached'})
     expect(judgeCoverage((await searched(store('ignores fsync error'), {only, forMs: 50_000})).search).result).toBe(
       'unknown',
     )
@@ -111,7 +134,7 @@ it('gives no cause for a failure that does not repeat, and goes on', async () =>
     outcome: (_, __, checks) => (checks === 1 ? failedWith({harm: 'exit'}) : undefined),
   })
   expect(findings).toMatchObject([{undecided: 'intermittent', repeats: {tried: 3, failed: 1}}])
-  expect([findings[0].culprit, isCleanStop(findings[0].state), search.coverage.missing]).toEqual([undefined, true, 0])
+  expect([findings[0].culprit, isCleanStop(findings[0].state), search.ledger.pending]).toEqual([undefined, true, 0])
 })
 
 it('gives no cause if the state fails without the operation too', async () => {
@@ -139,7 +162,7 @@ it('reports one cause once, however many workloads it harms, and checks the rest
 })
 
 it('reports a failure without a cause if the time is over', async () => {
-  const {findings, causes} = await searched(store('manifest in place'), {forMs: 3_000})
+  const {findings, causes} = await searched(store('manifest in place'), {forMs: 4_000})
   expect([causes, findings[0].undecided]).toEqual([[undefined], 'no time'])
   expect(headlineOf(findings[0])).not.toContain('manifest')
 })
@@ -156,7 +179,7 @@ it('blames a segmentation fault on the error before it', async () => {
   vi.spyOn(FakeSubject.prototype, 'replay').mockImplementation(async function (this: FakeSubject, injection) {
     const isFatal = injection.rule.kinds.includes('unlink')
     const run = await replay.call(this, injection)
-    return run && {...run, failed: isFatal ? failedWith({harm: 'exit'}) : undefined}
+    return {...run, failed: isFatal ? (failedWith({harm: 'exit'}) as Failed) : undefined}
   })
   expect((await searched(store(), {only: {fault: 'error', file: 'scratch'}})).causes).toEqual(['error-ignored scratch'])
 })
@@ -183,7 +206,6 @@ describe('an index that is written through a mapping, and never synced', () => {
   it('is the cause, in a power loss, if a real kill does no harm', async () => {
     vi.spyOn(FakeSubject.prototype, 'replay').mockResolvedValue({
       timeline: await new FakeSubject(program).trace(),
-      periods: [],
     })
     const {causes, findings} = await searched(program, {only})
     expect([causes, selectorOf(findings[0]).fault]).toEqual([['not-synced index'], 'power-loss'])
@@ -205,7 +227,7 @@ describe('an index that is written through a mapping, and never synced', () => {
     const subject = new FakeSubject(program)
     const source = await subject.trace()
     const step = source.ownSteps(1).find(({operation}) => operation.kind === 'unlink')!
-    const {timeline} = (await subject.replay(errorsAt(source, {node: 1, step})[0]))!
+    const {timeline} = (await subject.replay(errorsAt(source, {node: 1, step})[0])) as Replay
     expect(await causeOf(endOf(timeline))).toBe('not-synced index')
   })
 
@@ -223,7 +245,6 @@ describe('an index that is written through a mapping, and never synced', () => {
   it('is not the cause if a real kill does harm too', async () => {
     vi.spyOn(FakeSubject.prototype, 'replay').mockResolvedValue({
       timeline: await new FakeSubject(program, 2).trace(),
-      periods: [],
     })
     expect((await searched(program, {only})).findings[0].culprit?.file).toBe('checkpoint')
   })

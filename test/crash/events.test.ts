@@ -1,13 +1,12 @@
 import {expect, it} from 'vitest'
 import {selectorOf} from '../../src/crash/finding/selector.ts'
 import {crashesDuring} from '../../src/crash/plan/events.ts'
-import {type SearchOptions, SearchState} from '../../src/crash/search-state.ts'
+import type {SearchOptions} from '../../src/crash/search-state.ts'
 import {type Failed, Untraceable} from '../../src/crash/subject.ts'
 import {coverageOf, judgeCoverage} from '../../src/crash/summary.ts'
 import type {TracedEvent} from '../../src/crash/trace/event.ts'
 import {snapshotWrite} from '../../src/crash/trace/snapshot.ts'
-import {Worker} from '../../src/crash/worker.ts'
-import {FakeRun, FakeSubject, failedWith, store} from './fake-program.ts'
+import {FakeRun, FakeSubject, failedWith, openOf, resultOf, searchOn, store} from './fake-program.ts'
 
 const PLAN = {powerLoss: 'all-nodes', replicas: 1, fileSystem: 'ext4'} as const
 const REACHED = {isReached: true, detail: 'seen', moments: []}
@@ -22,31 +21,31 @@ async function searchWith(event?: Partial<TracedEvent>, bugs: string[] = [], onl
     },
   })
   const events = only ? [] : [{name: 'snapshot'}, {name: 'vote', whyUnreachable: 'no state'}]
-  const options = {...PLAN, events, only, failFast: true, signal: new AbortController().signal}
-  const search = new SearchState(options, 0, () => 7_000 * subject.checked.length)
-  const worker = new Worker(subject, search)
-  await worker.begin(await subject.trace(only?.script))
-  await worker.run()
-  return search
+  return searchOn([subject], {events, only, failFast: true}, () => 1_000 * subject.checked.length)
 }
 
 it('crashes during an event, and diagnoses a bug that only it reaches', async () => {
   const search = await searchWith({operations: {node: 1, fromMs: 0, toMs: Infinity, nearMs: 0}}, ['manifest in place'])
-  expect(search.findings.all.map(selectorOf)).toMatchObject([{script: 'snapshot', file: 'manifest'}])
+  expect(search.findings.all.map(one => selectorOf(one))).toMatchObject([{script: 'snapshot', file: 'manifest'}])
 })
 
-it.each([undefined, {isReached: false, detail: 'inexact'}])('passes, and says why an event was missed', async event => {
+it.each([undefined, {isReached: false, detail: 'inexact'}])('is unknown if an event is missed: %j', async event => {
   const search = await searchWith(event)
-  expect(judgeCoverage(search).result).toBe('pass')
+  expect([resultOf(search), openOf(search)]).toEqual(['unknown', ['event not reached']])
   expect(coverageOf(search).events).toMatchObject([
-    {name: 'snapshot', isReached: false, detail: 'inexact'},
-    {name: 'vote', isReached: false, detail: 'no state'},
+    {name: 'snapshot', isReached: false, reason: 'not reached', detail: 'inexact'},
+    {name: 'vote', isReached: false, reason: 'not applicable', detail: 'no state'},
   ])
+})
+
+it('passes once each event that applies has been reached and crashed', async () => {
+  const search = await searchWith({})
+  expect([resultOf(search), coverageOf(search).events?.[0]]).toMatchObject(['pass', {isReached: true, states: 1}])
 })
 
 it('reports harm in the traced run, with a regression test that needs the event', async () => {
   const failed = failedWith({harm: 'wrong-data'}) as Failed
-  const [only] = (await searchWith({failed})).findings.all.map(selectorOf)
+  const [only] = (await searchWith({failed})).findings.all.map(one => selectorOf(one))
   expect(only).toEqual({script: 'snapshot', finding: {harm: 'wrong-data'}})
   expect((await searchWith({failed}, [], only)).findings.hasFailure).toBe(true)
   expect(judgeCoverage(await searchWith({}, [], only)).result).toBe('pass')
@@ -79,28 +78,26 @@ it('starts a replica first more often while it has not led', async () => {
 
 /** Each run of an event takes ten checks' time, and reaches it from its `reachedFrom`th run on. */
 async function timedSearch(options: Partial<SearchOptions>, reachedFrom = 1) {
-  const coveredAtEvents: boolean[] = []
-  const subject = Object.assign(new FakeSubject(store(), 3), {
+  const checksAtEvents: number[] = []
+  const subject: FakeSubject = Object.assign(new FakeSubject(store(), 3), {
     async trace(script?: string) {
       const run = await new FakeSubject(store(), 3).trace()
       if (script !== 'vote') return run
-      const isReached = coveredAtEvents.push(search.isCovered) >= reachedFrom
+      const isReached = checksAtEvents.push(subject.checked.length) >= reachedFrom
       return Object.assign(run, {script, event: {...REACHED, isReached}})
     },
   })
-  const all = {...PLAN, events: [{name: 'vote'}], signal: new AbortController().signal, ...options}
-  const search = new SearchState(all, 0, () => 1_000 * (subject.checked.length + 10 * coveredAtEvents.length))
-  const worker = new Worker(subject, search)
-  await worker.begin(await subject.trace())
-  await worker.run()
-  return {coveredAtEvents, isReached: coverageOf(search).events?.[0].isReached}
+  const now = () => 1_000 * (subject.checked.length + 10 * checksAtEvents.length)
+  const search = await searchOn([subject], {events: [{name: 'vote'}], ...options}, now)
+  return {checksAtEvents, result: resultOf(search)}
 }
 
-it.each([true, false])('with early events: %s, runs one before the sites are covered', async hasEarlyEvents => {
-  expect((await timedSearch({forMs: 100_000, hasEarlyEvents})).coveredAtEvents[0]).toBe(!hasEarlyEvents)
+it('runs an event before the states of the sites', async () => {
+  expect((await timedSearch({})).checksAtEvents[0]).toBeLessThan(4)
 })
 
-it('repeats a missed event while it has time, but at most three times', async () => {
-  expect((await timedSearch({forMs: 250_000}, 2)).isReached).toBe(true)
-  expect((await timedSearch({forMs: 250_000}, Infinity)).coveredAtEvents).toHaveLength(3)
+it('gives a missed event three attempts', async () => {
+  expect((await timedSearch({}, 3)).result).toBe('pass')
+  expect(await timedSearch({}, 4)).toMatchObject({result: 'unknown', checksAtEvents: {length: 3}})
+  expect((await timedSearch({forMs: 500_000}, Infinity)).result).toBe('partial')
 })

@@ -1,9 +1,12 @@
 // A subject that runs in memory: a program is two functions on a fake file system, and a check takes one fake second.
 import {DiskHistory} from '../../src/crash/model/disk-history.ts'
 import {ROOT} from '../../src/crash/model/image.ts'
+import {CLUSTER_PLAN} from '../../src/crash/plan/cluster-plan.ts'
 import {ruleSince} from '../../src/crash/plan/injections.ts'
+import type {Planner} from '../../src/crash/plan/task.ts'
 import {type SearchOptions, SearchState} from '../../src/crash/search-state.ts'
-import type {CheckOptions, FaultPeriod, Outcome, Subject, Violation} from '../../src/crash/subject.ts'
+import type {CheckOptions, MissedReplay, Outcome, Replay, Subject, Violation} from '../../src/crash/subject.ts'
+import {coverageOf, judgeCoverage} from '../../src/crash/summary.ts'
 import {pathMatcher} from '../../src/crash/trace/sites.ts'
 import {
   type Acknowledgement,
@@ -29,8 +32,8 @@ export class FakeRun extends Timeline {
   readonly acknowledged: Acknowledgement[]
   #nowMs: number
   #matches = 0
-  readonly periods: FaultPeriod[] = []
-  #armed: {injection: Injection; rule: Injection['rule']} | undefined
+  hasMetFault = false
+  #rule: Injection['rule'] | undefined
 
   constructor(origin?: CrashState, injected?: Injection) {
     super(origin ? disksAfter(origin) : new Map([[1, new DiskHistory()]]), origin)
@@ -54,7 +57,7 @@ export class FakeRun extends Timeline {
   }
 
   arm(injection: Injection, sourceMs = -Infinity) {
-    this.#armed = {injection, rule: ruleSince(injection, sourceMs)}
+    this.#rule = ruleSince(injection, sourceMs)
     this.#matches = 0
   }
 
@@ -101,11 +104,11 @@ export class FakeRun extends Timeline {
       ...times,
       ...fields,
     }
-    const {rule} = this.#armed ?? {}
+    const rule = this.#rule
     const isHit = rule?.kinds.includes(kind) && pathMatcher(rule.pattern!)(operation) && this.#matches++ === rule.skip
     this.disk(1).add(isHit ? {...operation, error: 5, isInjected: true} : operation)
     if (!isHit) return
-    this.periods.push({injection: this.#armed!.injection, fromMs: times.beganMs, untilMs: Infinity})
+    this.hasMetFault = true
     throw new Exit('EIO')
   }
 }
@@ -129,6 +132,7 @@ export const failedWith = (...violations: Array<Omit<Violation, 'message'>>): Ou
 
 export class FakeSubject implements Subject {
   readonly promise = {powerLoss: 'all-nodes', replicas: 1} as const
+  planner: Planner = CLUSTER_PLAN
   readonly program = {summary: ['fake'], files: {'start.sh': 'true'}, instructions: '', nodes: 1}
   readonly checked: CrashState[] = []
   readonly #code: FakeProgram
@@ -143,14 +147,14 @@ export class FakeSubject implements Subject {
     return this.#live(new FakeRun())
   }
 
-  async replay(injection: Injection, later: readonly Injection[] = []) {
+  async replay(injection: Injection): Promise<Replay | MissedReplay> {
     const run = new FakeRun(injection.from ?? injection.source.origin, injection)
     try {
-      this.#live(run, [...later])
+      this.#live(run)
     } catch (error) {
       if (!(error instanceof Exit)) throw error
     }
-    return run.periods.length > 0 ? {timeline: run.end(), periods: run.periods} : undefined
+    return run.hasMetFault ? {timeline: run.end()} : {missed: 'not reached'}
   }
 
   async check(state: CrashState, options: CheckOptions): Promise<Outcome> {
@@ -178,7 +182,7 @@ export class FakeSubject implements Subject {
     }
   }
 
-  #live(run: FakeRun, later: Injection[] = []) {
+  #live(run: FakeRun) {
     const [code, from] = [this.#code, run.injected?.from]
     const recovers = from ? undefined : run.origin
     code.start(run)
@@ -188,11 +192,6 @@ export class FakeSubject implements Subject {
     for (let count = from ? code.savedBefore! : 1; count <= (recovers ? 1 : this.#writes); count++) {
       if (count === code.savedBefore) run.savedAtMs = [run.now()]
       code.put(run, `v${first + count}`, count)
-      const period = run.periods.at(-1)
-      if (period?.untilMs !== Infinity || later.length === 0) continue
-      for (const extra of [400, 500]) code.put(run, `v${extra + count}`, 1)
-      period.untilMs = run.now()
-      run.arm(later.shift()!, period.injection.step.operation.endedMs)
     }
     return run.end()
   }
@@ -200,14 +199,36 @@ export class FakeSubject implements Subject {
 
 export async function searched(program: FakeProgram, options: Partial<SearchOptions> = {}, checkMs = 1_000) {
   const subject = new FakeSubject(program)
-  const all = {...subject.promise, fileSystem: 'ext4' as const, signal: new AbortController().signal, ...options}
-  const search = new SearchState(all, 0, () => checkMs * subject.checked.length)
-  const worker = new Worker(subject, search)
-  await worker.begin(await subject.trace())
-  await worker.run()
+  const search = await searchOn([subject], options, () => checkMs * subject.checked.length)
   const causes = search.findings.all.map(({culprit}) => culprit && `${culprit.cause} ${culprit.file}`)
   return {search, subject, causes, findings: search.findings.all}
 }
+
+/** One worker for each subject. */
+export async function searchOn(
+  subjects: Subject[],
+  options: Partial<SearchOptions>,
+  now: () => number,
+  begins?: (search: SearchState) => void,
+) {
+  const all = {...subjects[0].promise, fileSystem: 'ext4' as const, signal: new AbortController().signal, ...options}
+  const search = new SearchState(all, 0, now)
+  begins?.(search)
+  const workers = subjects.map(subject => new Worker(subject, search))
+  await workers[0].begin(await subjects[0].trace(options.only?.script))
+  await Promise.all(workers.map(worker => worker.run()))
+  return search
+}
+
+/** `pass`, `fail`, `unknown` or `partial`, as a run with these flags would end. */
+export function resultOf(search: SearchState) {
+  const fails = search.findings.all.some(one => !search.findings.whyWarning(one))
+  const {result, partial} = judgeCoverage(search)
+  return fails ? 'fail' : partial ? 'partial' : result
+}
+
+export const openOf = (search: SearchState) =>
+  coverageOf(search).work!.flatMap(item => (item.result === 'open' ? `${item.kind} ${item.reason}` : []))
 
 /** A log with an id file, a manifest and a scratch file. Without `bugs`, it follows POSIX. */
 export function store(...bugs: string[]): FakeProgram {

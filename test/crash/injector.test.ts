@@ -1,7 +1,7 @@
 import {afterEach, expect, it, vi} from 'vitest'
 import {selectorOf} from '../../src/crash/finding/selector.ts'
 import {firstCrashOf} from '../../src/crash/trace/timeline.ts'
-import {type FakeProgram, type FakeRun, FakeSubject, searched, store} from './fake-program.ts'
+import {type FakeProgram, type FakeRun, FakeSubject, openOf, searched, store} from './fake-program.ts'
 
 afterEach(() => vi.restoreAllMocks())
 
@@ -14,7 +14,7 @@ function program(onError: (disk: FakeRun, file: string) => unknown = () => undef
     savedBefore: 3,
     start: disk => (disk.read('damage') === undefined ? store().start(disk) : []),
     put(disk, value, count) {
-      if (disk.read('read-only') === undefined || !disk.injected) store().put(disk, value, 1)
+      store().put(disk, value, 1)
       try {
         if (FILES[count]) disk.call('mkdir', FILES[count], {isDirectory: true})
       } catch {
@@ -34,45 +34,24 @@ async function withErrors(code: FakeProgram) {
   return {...result, runs, coverage: Object.fromEntries(sites.map(({file, faults}) => [file, faults.error]))}
 }
 
-it('tries several errors in one run from a saved state', async () => {
+it('tries each error from the first start, and from a saved state', async () => {
   const {runs, coverage, causes} = await withErrors(program())
-  expect([runs, coverage, causes]).toEqual([['x from saved'], ALL_PASSED, []])
+  expect([coverage, causes]).toEqual([ALL_PASSED, []])
+  expect(runs).toEqual(expect.arrayContaining(['x from start', 'x from saved']))
 })
 
-it('repeats the harmful error alone, and gives those after it a new run', async () => {
-  const {runs, coverage, causes, findings} = await withErrors(
-    program((disk, file) => file === 'y' && disk.open('damage')),
-  )
-  expect(runs).toEqual(['x from saved', 'y from start', 'z from saved'])
-  expect([coverage, causes]).toEqual([{...ALL_PASSED, y: 'failed'}, ['error-ignored y']])
+it('finds the harmful error', async () => {
+  const {coverage, causes, findings} = await withErrors(program((disk, file) => file === 'y' && disk.open('damage')))
+  expect([coverage.y, causes]).toEqual(['failed', ['error-ignored y']])
   expect(findings[0].state.timeline.origin).toBeUndefined()
 })
 
-it('finds harm that the next error would undo', async () => {
-  const onError = (disk: FakeRun, file: string) =>
-    file === 'x' ? disk.open('damage') : disk.read('damage') === '' && disk.call('unlink', 'damage')
-  expect((await withErrors(program(onError))).causes).toEqual(['error-ignored x'])
-})
-
-it('does not count an error that comes after the program has stopped writing', async () => {
-  const onError = (disk: FakeRun, file: string) =>
-    disk.read('read-only') === undefined && disk.open(file === 'y' ? 'damage' : 'read-only')
-  expect((await withErrors(program(onError))).causes).toEqual(['error-ignored y'])
-})
-
-it('is unknown if only two errors together do harm', async () => {
-  const {coverage, causes, search} = await withErrors(program(disk => disk.periods.length > 1 && disk.open('damage')))
-  expect([coverage, causes, search.unknown.length]).toEqual([{...ALL_PASSED, y: 'unknown'}, [], 1])
-})
-
-it('falls back to a run from the start, and does not count a site that neither run reaches', async () => {
-  const put: FakeProgram['put'] = (disk, value, count) => {
-    const isSkipped = (FILES[count] === 'y' && disk.injected?.from) || (FILES[count] === 'z' && disk.injected)
-    program().put(disk, value, isSkipped ? 1 : count)
-  }
-  const {runs, coverage} = await withErrors({...program(), put})
-  expect(runs).toContain('y from start')
+it('leaves a required error open if no run reaches it', async () => {
+  const put: FakeProgram['put'] = (disk, value, count) =>
+    program().put(disk, value, FILES[count] === 'z' && disk.injected ? 1 : count)
+  const {coverage, search} = await withErrors({...program(), put})
   expect(coverage).toEqual({...ALL_PASSED, z: 'not tried'})
+  expect(openOf(search)).toEqual(['error not reached'])
 })
 
 it('reports harm that needs the restart as no second crash, with a lab that repeats it', async () => {

@@ -1,46 +1,47 @@
 import {expect, it} from 'vitest'
 import {fileSystemsAllowing} from '../../src/crash/model/crash-state.ts'
+import {CLUSTER_PLAN} from '../../src/crash/plan/cluster-plan.ts'
 import {CONTEXTS_MAX, contextsOf} from '../../src/crash/plan/contexts.ts'
-import {FullPlan} from '../../src/crash/plan/plan.ts'
+import {Plan} from '../../src/crash/plan/plan.ts'
 import {coverageOf, judgeCoverage} from '../../src/crash/summary.ts'
 import {siteName} from '../../src/crash/trace/sites.ts'
-import {FakeSubject, failedWith, searched, store} from './fake-program.ts'
+import {FakeRun, FakeSubject, failedWith, openOf, resultOf, searched, store} from './fake-program.ts'
 
 it.each([
   'ext4',
   'posix',
 ] as const)('passes a correct program on %s, with every fault at every site', async fileSystem => {
   const {search, causes, subject} = await searched(store(), {fileSystem, forMs: 10_000_000})
-  expect([causes, judgeCoverage(search).result, search.isCutShort]).toEqual([[], 'pass', false])
+  expect([causes, judgeCoverage(search).result]).toEqual([[], 'pass'])
   for (const site of coverageOf(search).sites)
     expect(site.faults, siteName(site)).toEqual({kill: 'passed', 'power-loss': 'passed', error: 'passed'})
   expect(subject.checked.some(state => state.timeline.origin?.losses.size)).toBe(true)
 })
 
-it('covers the sites with at most two states each, before anything else', async () => {
+it('tries every site before any gets a second state', async () => {
   const {length} = coverageOf((await searched(store())).search).sites
-  const {search} = await searched(store(), {forMs: 2_000 * length})
-  expect(coverageOf(search)).toMatchObject({covered: coverageOf(search).sites.length, neededMs: undefined})
+  const {sites} = coverageOf((await searched(store(), {forMs: 2_000 * length})).search)
+  expect(sites.filter(({faults}) => !Object.values(faults).includes('passed'))).toEqual([])
 })
 
 it.each([
   [{}, 'unknown'],
-  [{forMs: 900_000}, 'pass'],
-  [{shard: {index: 1, count: 1}}, 'pass'],
+  [{forMs: 900_000}, 'partial'],
+  [{shard: {index: 1, count: 1}}, 'partial'],
   [{forMs: 60_000}, 'unknown'],
-])('a partial search with %j is %s, and says what time it needs', async (options, result) => {
+])('a search with %j that runs out of time is %s, and says what time it needs', async (options, result) => {
   const {search} = await searched(store(), options, 60_000)
-  const {covered, sites, neededMs} = coverageOf(search)
-  expect(judgeCoverage(search).result).toBe(result)
-  expect(covered).toBeLessThan(sites.length)
-  expect(neededMs).toBeGreaterThan(900_000)
+  expect(resultOf(search)).toBe(result)
+  expect(coverageOf(search).neededMs).toBeGreaterThan(900_000)
 })
 
 it('gives each site of the trace to one shard', async () => {
   const timeline = await new FakeSubject(store()).trace()
   const sitesOf = (shard?: {index: number; count: number}) => [
     ...new Set(
-      new FullPlan({fileSystem: 'ext4', replicas: 1, shard}).seriesOf(timeline).map(({site}) => siteName(site)),
+      new Plan(CLUSTER_PLAN, {fileSystem: 'ext4', replicas: 1, shard})
+        .of(timeline)
+        .series.map(({site}) => siteName(site)),
     ),
   ]
   expect([1, 2, 3].flatMap(index => sitesOf({index, count: 3})).sort()).toEqual(sitesOf().sort())
@@ -60,12 +61,15 @@ it('does not count an unknown check as a recovery', async () => {
 })
 
 it('is unknown if the trace of no recovery is exact', async () => {
-  const recovery = await new FakeSubject(store()).trace()
   const {search} = await searched({
     ...store(),
-    outcome: (_, {wantsTrace}) => (wantsTrace?.(recovery) ? {result: 'pass'} : undefined),
+    outcome: (state, {wantsTrace}) => {
+      const recovery = new FakeRun(state)
+      recovery.open('new')
+      return wantsTrace?.(recovery.end()) ? {result: 'pass'} : undefined
+    },
   })
-  expect([search.counts.exactRecoveries, judgeCoverage(search).result]).toEqual([0, 'unknown'])
+  expect([resultOf(search), openOf(search)]).toEqual(['unknown', ['trace inexact trace']])
 })
 
 it('reports a timeout only if the whole time limit is not enough', async () => {
@@ -81,12 +85,12 @@ it('reports a timeout only if the whole time limit is not enough', async () => {
   expect(stuck.search.findings.hasFailure).toBe(true)
 })
 
-it('tries the states that only POSIX allows last, and fails for them only on request', async () => {
+it('tries the states that only POSIX allows after the required ones, and fails for them only on request', async () => {
   const {search, findings, causes, subject} = await searched(store('no directory fsync'), {forMs: 10_000_000})
   expect([causes, findings[0].fileSystems]).toEqual([['directory-not-synced .'], ['posix']])
   expect([search.findings.hasFailure, judgeCoverage(search).result]).toEqual([false, 'pass'])
   const first = subject.checked.findIndex(state => !fileSystemsAllowing(state).includes('ext4'))
-  expect(subject.checked.slice(0, first).filter(state => state.timeline.injected).length).toBeGreaterThan(20)
+  expect(1_000 * first).toBeGreaterThanOrEqual(search.budget.requiredDoneMs!)
   expect((await searched(store('no directory fsync'), {fileSystem: 'posix'})).search.findings.hasFailure).toBe(true)
 })
 

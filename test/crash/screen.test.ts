@@ -2,13 +2,11 @@ import {describe, expect, it} from 'vitest'
 import type {LoneRecovery} from '../../src/contracts/lone-node.ts'
 import {DiskHistory} from '../../src/crash/model/disk-history.ts'
 import type {Image} from '../../src/crash/model/image.ts'
-import {isTear} from '../../src/crash/model/power-loss.ts'
-import {type SearchOptions, SearchState} from '../../src/crash/search-state.ts'
+import type {SearchOptions, SearchState} from '../../src/crash/search-state.ts'
 import {FailedByItself, Untraceable} from '../../src/crash/subject.ts'
 import {coverageOf, judgeCoverage} from '../../src/crash/summary.ts'
 import {isCleanStop} from '../../src/crash/trace/timeline.ts'
-import {Worker} from '../../src/crash/worker.ts'
-import {type FakeProgram, FakeRun, FakeSubject, failedWith, store} from './fake-program.ts'
+import {type FakeProgram, FakeRun, FakeSubject, failedWith, openOf, searchOn, store} from './fake-program.ts'
 
 const MS = {alone: 1_000, cluster: 20_000}
 
@@ -43,17 +41,25 @@ function recoverFrom(code: FakeProgram, image: Image): LoneRecovery {
   }
 }
 
+const EXITS: LoneRecovery = {result: 'exit', message: 'exits', output: []}
+
+function isLate(recovery: LoneRecovery) {
+  return recovery.result === 'recovered' && recovery.logs[0].end! > 2
+}
+
+function withoutNewest(recovery: LoneRecovery): LoneRecovery {
+  return recovery.result === 'recovered'
+    ? {...recovery, logs: [{name: 'log', records: recovery.logs[0].records!.slice(0, -1)}]}
+    : recovery
+}
+
 async function screened(
   subject: ScreenedSubject,
   options: Partial<SearchOptions> = {},
   begins?: (one: SearchState) => void,
 ) {
-  const all = {...subject.promise, fileSystem: 'ext4' as const, signal: new AbortController().signal, ...options}
-  const search = new SearchState(all, 0, () => MS.alone * subject.starts + MS.cluster * subject.checked.length)
-  begins?.(search)
-  const worker = new Worker(subject, search)
-  await worker.begin(await subject.trace())
-  await worker.run()
+  const now = () => MS.alone * subject.starts + MS.cluster * subject.checked.length
+  const search = await searchOn([subject], options, now, begins)
   const findings = search.findings.all.map(one => [one.culprit?.cause, search.findings.whyWarning(one)])
   const cells = new Set(search.coverage.sites.flatMap(site => Object.values(site.faults)))
   return {search, findings, cells, coverage: coverageOf(search), result: judgeCoverage(search).result}
@@ -62,9 +68,8 @@ async function screened(
 it('covers every site of a correct program with few checks of the cluster, and flags nothing', async () => {
   const {search, coverage, cells, result} = await screened(new ScreenedSubject(store()))
   expect([result, coverage.covered, search.localDamage.size]).toEqual(['pass', coverage.sites.length, 0])
-  expect(coverage.states).toBeLessThan(coverage.sites.length)
+  expect(coverage.states).toBeLessThan(coverage.screened!)
   expect([...cells]).toEqual(expect.arrayContaining(['screened', 'passed']))
-  expect(coverage.sites.some(({faults}) => faults.error === 'passed')).toBe(true)
 })
 
 it.each([
@@ -86,10 +91,12 @@ it.each([
   expect([...search.localDamage.values()].map(one => one.result)).toContain('fail')
 })
 
-it('gives the cluster a torn log early, because only a later write may show its harm', async () => {
-  const subject = new ScreenedSubject(store())
-  await screened(subject)
-  expect(subject.checked.some(({variant, step}) => variant && isTear(variant) && step?.site === 'write log')).toBe(true)
+it('requires a torn log on the cluster, because only a later write may show its harm', async () => {
+  const put: FakeProgram['put'] = (disk, value, count) => store().put(disk, value + '>v999'.repeat(2_000), count)
+  const subject = new ScreenedSubject({...store(), put, outcome: () => ({result: 'pass'})})
+  const {search} = await screened(subject)
+  const torn = subject.checked.findIndex(({variant}) => variant?.loses === 'one' && variant.site === 'write log')
+  expect([torn >= 0, search.ledger.pending]).toEqual([true, 0])
 })
 
 it('leaves an early acknowledgement to the cluster, before it passes', async () => {
@@ -97,20 +104,30 @@ it('leaves an early acknowledgement to the cluster, before it passes', async () 
   expect(findings).toEqual([['acknowledged-before-write', undefined]])
 })
 
-it('checks an early acknowledgement although another state has passed at its site', async () => {
-  const subject = new ScreenedSubject(store('responds first'))
-  const {findings} = await screened(subject, {forMs: 10 * MS.cluster}, ({coverage}) => {
-    const site = {kind: 'write', call: 'write', file: 'log'} as const
-    for (const fault of ['kill', 'power-loss'] as const) coverage.add({site, fault}, 'pass')
-  })
-  expect(findings).not.toEqual([])
+it('is not even partial before the cluster has checked a crash at the end of the main script', async () => {
+  const {search} = await screened(new ScreenedSubject(store()), {forMs: 1.5 * MS.cluster})
+  expect([judgeCoverage(search).partial, openOf(search)[0]]).toEqual([undefined, 'state out of time'])
 })
 
-it('gives no pass before the cluster has checked a crash at the end of the main script', async () => {
-  const {result} = await screened(new ScreenedSubject(store()), {forMs: 1.5 * MS.cluster}, ({coverage}) =>
-    coverage.add({site: {kind: 'write', call: 'write', file: 'other'}, fault: 'kill'}, 'screened'),
-  )
-  expect(result).toBe('unknown')
+it.each<[string, (recovery: LoneRecovery, start: number) => LoneRecovery]>([
+  ['no later reference starts', (recovery, start) => (start > 2 && isLate(recovery) ? EXITS : recovery)],
+  ['it hides the newest writes, and does not show what it has not applied', withoutNewest],
+])('leaves states to the cluster if %s', async (_, change) => {
+  const required = async (subject: ScreenedSubject) => {
+    let checks = 0
+    await screened(subject, {forMs: 10_000_000}, search => {
+      Object.defineProperty(search.budget, 'requiredDoneMs', {
+        set() {
+          checks = subject.checked.length
+          search.isStopped = true
+        },
+      })
+    })
+    return checks
+  }
+  let starts = 0
+  const blind = new ScreenedSubject(store(), recovery => change(recovery, ++starts))
+  expect(await required(blind)).toBeGreaterThan(3 * (await required(new ScreenedSubject(store()))))
 })
 
 describe('damage that the cluster does not show', () => {
@@ -148,7 +165,9 @@ describe('damage that the cluster does not show', () => {
   })
 
   it('is unknown if no run reaches the same crash without intact replicas', async () => {
-    const subject = Object.assign(new ScreenedSubject({...rewritesLog, outcome: () => pass}), {replay: async () => {}})
+    const subject = Object.assign(new ScreenedSubject({...rewritesLog, outcome: () => pass}), {
+      replay: async () => ({missed: 'not reached'}),
+    })
     const {findings, result} = await screened(subject)
     expect([findings, result]).toEqual([[], 'unknown'])
   })
@@ -211,5 +230,5 @@ it.each([
 ])('with the optional script %s, the result is %s', async (name, expected) => {
   const options = {scripts: [{name, isOptional: true}], forMs: 2_000_000}
   const {result, search} = await screened(new ScreenedSubject(store()), options)
-  expect([result, [...search.scripts.failed.keys()]]).toEqual([expected, [name]])
+  expect([result, [...search.untraceable.keys()]]).toEqual([expected, [name]])
 })

@@ -2,39 +2,72 @@
 import {createHash} from 'node:crypto'
 import {OutOfTime, type Probe} from '../diagnosis/hypothesis.ts'
 import {isChange} from '../model/disk-history.ts'
+import {digestOf} from '../model/image-digest.ts'
+import {imageAfter} from '../model/power-loss.ts'
 import type {CheckOptions, Outcome, Scope, Subject, Violation} from '../subject.ts'
 import type {CrashState, Timeline} from '../trace/timeline.ts'
+
+/** The checks that all workers have begun, by the digest of the disk and the output. */
+export type SharedChecks = Map<string, Promise<SharedOutcome>>
+
+interface SharedOutcome {
+  isPass: boolean
+  changesDisk: boolean
+  /** Its recovery could get second crashes. */
+  isFirstCrash: boolean
+}
 
 export class Checker {
   /** The number of different states that were checked. */
   states = 0
   readonly #check: Subject['check']
   readonly #onNewState: () => void
+  readonly #shared: SharedChecks | undefined
   readonly #outcomes = new WeakMap<Timeline, Map<string, Outcome[]>>()
 
-  constructor(check: Subject['check'], onNewState: () => void = () => undefined) {
+  constructor(check: Subject['check'], onNewState: () => void = () => undefined, shared?: SharedChecks) {
     this.#check = check
     this.#onNewState = onNewState
+    this.#shared = shared
   }
 
   /** Returns the earlier outcome of an equal state, if there is one. */
   async check(state: CrashState, options: CheckOptions): Promise<Outcome> {
     const outcomes = this.#outcomesOf(state, options)
     if (outcomes.length > 0) return outcomes[0]
+    const digest = options.wantsTrace && this.#shared && contentsOf(state)
+    const earlier = digest ? this.#shared?.get(digest) : undefined
+    if (earlier && passesLike(state, await earlier)) return {result: 'pass'}
     this.states++
     this.#onNewState()
-    return this.#run(state, options, outcomes)
+    let changesDisk = false
+    const wantsTrace = (recovery: Timeline): boolean => {
+      changesDisk = [...recovery.disks.keys()].some(node => recovery.ownSteps(node).some(isChange))
+      return options.wantsTrace?.(recovery) ?? false
+    }
+    const outcome = this.#run(state, {...options, wantsTrace}, outcomes)
+    const isPass = outcome.then(
+      ({result}) => result === 'pass',
+      () => false,
+    )
+    if (digest)
+      this.#shared?.set(
+        digest,
+        isPass.then(isPass => ({isPass, changesDisk, isFirstCrash: !state.timeline.origin})),
+      )
+    return outcome
   }
 
   forget(state: CrashState, scope: Scope): void {
     this.#outcomesOf(state, scope).length = 0
+    this.#shared?.delete(contentsOf(state) ?? '')
   }
 
   /** Replaces the first outcome of a state with one for which the program has had its whole time limit. */
-  checkThoroughly(state: CrashState, scope: Scope): Promise<Outcome> {
-    const outcomes = this.#outcomesOf(state, scope)
+  checkThoroughly(state: CrashState, options: CheckOptions): Promise<Outcome> {
+    const outcomes = this.#outcomesOf(state, options)
     outcomes.shift()
-    return this.#run(state, {...scope, isThorough: true}, outcomes)
+    return this.#run(state, {...options, isThorough: true}, outcomes)
   }
 
   /** For the diagnosis of a violation. A state in which only other workloads fail counts as passed. */
@@ -80,12 +113,33 @@ function identityOf(
   const disks = [...cuts].map(([node, cut]) => {
     const loss = losses.get(node)
     if (loss) return [cut, [...loss].map(([step, remainder]) => [step.index, remainder])]
-    const {steps} = timeline.disk(node)
+    const disk = timeline.disk(node)
     let changed = cut
-    while (changed > 0 && !isChange(steps[changed - 1])) changed--
-    return changed
+    while (changed > 0 && !isChange(disk.steps[changed - 1])) changed--
+    // A second crash can still lose what a kill has left unsynced.
+    return [changed, timeline.origin ? 0 : disk.unsyncedAt(cut).length]
   })
   const early = mappedWrites.map(({node, step}) => [node, step.index])
   const parts = [disks, early, timeline.responsesBy(atMs), skipped, writes, startsFirst]
   return createHash('sha1').update(JSON.stringify(parts)).digest('base64')
+}
+
+/** Undefined: a check depends on more than the disk and the output. */
+function contentsOf({timeline, atMs, cuts, losses, mappedWrites}: CrashState): string | undefined {
+  const printed = timeline.printedBy?.(atMs)
+  if (!printed || mappedWrites) return undefined
+  const hash = createHash('sha1').update(printed)
+  for (const [node, cut] of cuts) {
+    const [disk, loss] = [timeline.disk(node), losses.get(node)]
+    hash.update(digestOf(loss ? imageAfter(disk, cut, loss) : disk.imageAt(cut)))
+  }
+  return hash.digest('base64')
+}
+
+/** What a kill has left unsynced can still be lost in the recovery, so its second crashes are its own. */
+function passesLike(state: CrashState, {isPass, changesDisk, isFirstCrash}: SharedOutcome): boolean {
+  const {timeline, cuts, losses} = state
+  const hasUnsynced = ([node, cut]: [number, number]): boolean => timeline.disk(node).unsyncedAt(cut).length > 0
+  if (!isPass || !changesDisk || timeline.origin) return isPass
+  return isFirstCrash && (losses.size > 0 || ![...cuts].some(hasUnsynced))
 }

@@ -1,116 +1,129 @@
-// Traces Raft's events on one subject, and checks their crash states on the whole cluster. They add no site to those
-// that a pass needs.
+// Traces Raft's events on one subject, and checks their crash states. They add no site to the coverage.
 import type {NodeId} from '../../base/ids.ts'
-import {nodeNames} from '../../base/node-names.ts'
-import type {EventCoverage} from '../../contracts/crash-search.ts'
 import {FILE_SYSTEM_MODELS} from '../../contracts/power-loss.ts'
-import {crashesDuring} from '../plan/events.ts'
-import type {Crash} from '../plan/task.ts'
-import type {SearchState} from '../search-state.ts'
-import {type Failed, type Subject, Untraceable} from '../subject.ts'
+import type {Ending} from '../../contracts/work.ts'
+import type {Job, Jobs} from '../jobs.ts'
+import {crashesDuring, type EventCrash} from '../plan/events.ts'
+import type {Screen} from '../screen/screen.ts'
+import {ATTEMPTS, eventKey, type SearchState} from '../search-state.ts'
+import {type Failed, FailedByItself, type Subject, Untraceable} from '../subject.ts'
 import type {TracedEvent} from '../trace/event.ts'
 import {endOf, type Timeline} from '../trace/timeline.ts'
-import type {FullCheck} from './full-check.ts'
-
-/** So many states of an event are checked before the next event is traced. */
-const FIRST_STATES = 3
-/** Harm without a crash may depend on a race, so its regression test has several runs. */
-const REGRESSION_TRACES = 3
-
-interface OpenEvent {
-  event: TracedEvent
-  coverage: EventCoverage
-  crashes: Iterator<Crash>
-  firstLeaders: Set<NodeId>
-  isRepeat: boolean
-}
+import {endingOf, type FullCheck} from './full-check.ts'
 
 export class EventCheck {
   readonly #subject: Subject
   readonly #search: SearchState
+  readonly #jobs: Jobs
   readonly #full: FullCheck
-  readonly #open = new Set<OpenEvent>()
+  readonly #screen: Screen | undefined
 
-  constructor(subject: Subject, search: SearchState, full: FullCheck) {
+  constructor(subject: Subject, search: SearchState, jobs: Jobs, full: FullCheck, screen?: Screen) {
     this.#subject = subject
     this.#search = search
+    this.#jobs = jobs
     this.#full = full
+    this.#screen = screen
+    for (const script of search.events.keys()) this.#offer(script, eventKey(script))
   }
 
-  /** An event has been traced, and its most telling states have not been checked. */
-  get isDue(): boolean {
-    return (this.#leastChecked?.coverage.states ?? Infinity) < FIRST_STATES
-  }
-
-  get #leastChecked(): OpenEvent | undefined {
-    return [...this.#open]
-      .filter(one => !one.isRepeat)
-      .sort((a, b) => a.coverage.states - b.coverage.states)
-      .at(0)
-  }
-
-  next(mayTrace: boolean): (() => Promise<unknown>) | undefined {
-    const open = this.#leastChecked
-    const script = mayTrace && !this.isDue ? this.#search.events.claim() : undefined
-    if (script !== undefined) return () => this.#trace(script)
-    return open && (() => this.#checkNext(open))
-  }
-
-  /** Runs a script again, or checks the next state of such a run. */
-  nextRepeat(mayTrace: boolean): (() => Promise<unknown>) | undefined {
-    const open = [...this.#open].find(one => one.isRepeat)
-    if (open) return () => this.#checkNext(open)
-    const script = mayTrace ? this.#search.events.claimAgain() : undefined
-    return script === undefined ? undefined : () => this.#trace(script, true)
-  }
-
-  /** For a selector that names the script of an event. Unless it names only a site, all its states are checked. */
-  async checkSelected(timeline: Timeline): Promise<void> {
-    const search = this.#search
-    const {finding, file, call} = search.options.only ?? {}
+  /** For a selector that names the script of an event. Unless it names only a site, all its states are required. */
+  addSelected(timeline: Timeline): void {
+    const {ledger, options} = this.#search
+    const {finding, file, call} = options.only ?? {}
     if (!finding && (file ?? call) !== undefined && !timeline.event?.failed) return
-    const isDecisive = (event?: TracedEvent): boolean => Boolean(event?.isReached || event?.failed)
-    let isReached = isDecisive(timeline.event)
-    this.#add(timeline)
-    for (let traces = 1; !search.isOver && search.budget.period !== 'over'; ) {
-      const work = this.next(false)
-      if (work) await work()
-      else if (!finding || (isReached && file !== undefined) || traces++ === REGRESSION_TRACES) break
-      else isReached = isDecisive(await this.#trace(timeline.script)) || isReached
-    }
-    if (finding && !isReached) search.unknown.push(`the event was not reached: ${timeline.event?.detail}`)
+    // Harm without a crash may depend on a race, so its regression test has several runs.
+    const runs = finding && file === undefined ? ATTEMPTS : 1
+    const keys = Array.from({length: runs}, (_, nth) => `${eventKey(timeline.script)} ${nth}`)
+    for (const key of keys) ledger.require(key, {kind: 'event', name: timeline.script, isEssential: true})
+    for (const key of keys.slice(1)) this.#offer(timeline.script, key)
+    ledger.claim(keys[0])
+    const ending = this.#settle(timeline.script, keys[0], this.#add(timeline, keys[0]))
+    if (ending) ledger.end(keys[0], ending)
   }
 
-  async #trace(script: string, isRepeat = false): Promise<TracedEvent | undefined> {
+  #offer(script: string, key: string): void {
+    const run = async (): Promise<Ending | undefined> => this.#settle(script, key, await this.#trace(script, key))
+    this.#jobs.add({priority: 'required', lane: 'event', groups: [script], traces: true, jobs: [{key, run}]})
+  }
+
+  /** A script may miss its event by chance, so it gets further attempts. */
+  #settle(script: string, key: string, ending: Ending): Ending | undefined {
+    const {ledger, misses} = this.#search
+    if (ending.result !== 'open' || ending.reason === 'no verdict') return ending
+    misses.set(key, (misses.get(key) ?? 0) + 1)
+    if (misses.get(key) === ATTEMPTS) return ending
+    ledger.release(key, ending)
+    this.#offer(script, key)
+    return undefined
+  }
+
+  /** `key`: that of the event in the ledger. Absent: this run is a repeat. */
+  async #trace(script: string, key?: string): Promise<Ending> {
     try {
-      const timeline = await this.#subject.trace(script)
-      this.#add(timeline, isRepeat)
-      return timeline.event
+      return this.#add(await this.#search.budget.traces.time(() => this.#subject.trace(script)), key)
     } catch (error) {
       if (!(error instanceof Untraceable)) throw error
-      const {events} = this.#search
-      if (!events.of(script).isReached) events.of(script).detail = error.message
-      events.release(script)
-      return undefined
+      const reason = error instanceof FailedByItself ? 'no verdict' : 'not reached'
+      const ending = {result: 'open', reason, detail: error.message} as const
+      if (reason === 'no verdict' && key === undefined)
+        this.#search.ledger.note(`failed ${script}`, {kind: 'event', name: script}, ending)
+      return ending
     }
   }
 
-  #add(timeline: Timeline, isRepeat = false): void {
-    const [{event, script}, {events, options}] = [timeline, this.#search]
-    if (!event) return
-    const [coverage, firstLeaders] = [events.of(script), new Set<NodeId>()]
+  #add(timeline: Timeline, key: string | undefined): Ending {
+    const {event = {isReached: false, detail: 'its script has no event', moments: []}, script} = timeline
+    const result = this.#search.eventResult(script)
     if (event.failed) {
-      Object.assign(coverage, {isReached: true, detail: event.failed.violations[0].message})
+      result.confirmedBy = event.failed.violations[0].message
       this.#report(timeline, event.failed)
-      return
+      return {result: 'fail'}
     }
     for (const disk of timeline.disks.values()) disk.compact()
-    this.#search.noteImplied(timeline)
-    const crashes = crashesDuring(timeline, event, options, firstLeaders)
-    const open = {event, coverage, firstLeaders, crashes, isRepeat}
-    if (!coverage.isReached) coverage.isCutShort = true
-    updateCoverage(open)
-    this.#open.add(open)
+    this.#search.noteTraced(timeline)
+    if (event.isReached) result.confirmedBy ??= event.detail
+    this.#addCrashes(timeline, event, event.isReached ? key : undefined)
+    return event.isReached ? {result: 'pass'} : {result: 'open', reason: 'not reached', detail: event.detail}
+  }
+
+  #addCrashes(timeline: Timeline, event: TracedEvent, ofEvent: string | undefined): void {
+    const [{ledger, options}, {script}] = [this.#search, timeline]
+    const [firstLeaders, result] = [new Set<NodeId>(), this.#search.eventResult(script)]
+    const run = `${script} ${++result.runs}`
+    let hasFailed = false
+    const check = async (crash: EventCrash, key?: string): Promise<Ending> => {
+      // The states after a failure would mostly show the same bug.
+      if (hasFailed && !options.only) return {result: 'open', reason: 'after a failure'}
+      const isScreened = key !== undefined && crash.isLocal && (await this.#screen?.passes(crash))
+      const outcome = isScreened ? ({result: 'pass'} as const) : await this.#full.outcomeOf(crash, {key})
+      if (event.isReached) result.states++
+      if ('firstLeader' in outcome && outcome.firstLeader) firstLeaders.add(outcome.firstLeader)
+      hasFailed ||= outcome.result === 'fail'
+      return endingOf(outcome)
+    }
+    const required = [...crashesDuring(timeline, event, options, new Set(event.correlated?.replicas))]
+      .filter(crash => ofEvent !== undefined && (crash.isRequired || options.only))
+      .map((crash, nth): Job => ({key: `${ofEvent} state ${nth}`, run: () => check(crash, `${ofEvent} state ${nth}`)}))
+    for (const {key} of required) ledger.require(key, {kind: 'state', name: `the event ${script}`})
+    this.#jobs.add({priority: 'required', lane: 'event', groups: [], jobs: required.slice(0, 1)})
+    this.#jobs.add({priority: 'required', lane: 'event', groups: [script], jobs: required.slice(1)})
+    if (options.only) return
+    const repeat = async (): Promise<undefined> => {
+      // Each run has other timings.
+      const jobs = [{key: `repeat ${run}`, run: () => this.#trace(script)}]
+      if (options.forMs !== undefined && (result.confirmedBy !== undefined || result.runs < ATTEMPTS) && !hasFailed)
+        this.#jobs.add({priority: 'optional', lane: 'event', groups: [script], traces: true, jobs})
+    }
+    function* optional(): Generator<Job> {
+      let nth = 0
+      for (const crash of crashesDuring(timeline, event, options, firstLeaders))
+        if (!hasFailed && (ofEvent === undefined || !crash.isRequired || crash.isLocal))
+          yield {key: `${run} ${nth++}`, run: () => check(crash)}
+      result.isExhausted ||= event.isReached
+      yield {key: `end ${run}`, run: repeat}
+    }
+    this.#jobs.add({priority: 'optional', lane: 'event', groups: [script], jobs: optional()})
   }
 
   #report(timeline: Timeline, {violations: [violation], evidence}: Failed): void {
@@ -125,27 +138,4 @@ export class EventCheck {
       undecided: 'no crash',
     })
   }
-
-  async #checkNext(open: OpenEvent): Promise<void> {
-    const next = open.crashes.next()
-    const statesBefore = this.#full.states
-    const outcome = next.done ? undefined : await this.#full.outcomeOf(next.value)
-    open.coverage.states += this.#full.states - statesBefore
-    if (outcome?.result === 'pass' && outcome.firstLeader) open.firstLeaders.add(outcome.firstLeader)
-    if (next.done) {
-      open.coverage.isCutShort = undefined
-      this.#search.events.release(open.coverage.name)
-    }
-    updateCoverage(open)
-    // The states after a failure would mostly show the same bug.
-    if (next.done || outcome?.result === 'fail') this.#open.delete(open)
-  }
-}
-
-function updateCoverage({event, coverage, firstLeaders}: OpenEvent): void {
-  if (coverage.isReached) return
-  const left = event.correlated?.replicas.filter(node => !firstLeaders.has(node)) ?? []
-  coverage.isReached = event.isReached && left.length === 0
-  const advice = coverage.isCutShort ? '; a longer --for tries more' : ''
-  coverage.detail = left.length > 0 ? `${nodeNames(left)} did not lead first after any crash${advice}` : event.detail
 }

@@ -1,132 +1,98 @@
 // Checks crash states on the whole program, and diagnoses those that fail.
-import {setImmediate} from 'node:timers/promises'
+import type {Ending} from '../../contracts/work.ts'
 import {keyOf} from '../diagnosis/causes.ts'
 import {investigate} from '../diagnosis/investigation.ts'
+import {describeState} from '../finding/describe.ts'
 import type {Suspect} from '../finding/findings.ts'
-import {faultOf} from '../finding/selector.ts'
 import {asKill, keeping} from '../model/crash-state.ts'
-import {FullPlan, type Plan} from '../plan/plan.ts'
-import {TaskQueue} from '../plan/queue.ts'
-import {RegressionPlan} from '../plan/regression.ts'
-import {type Crash, type Series, stateOf, type Task} from '../plan/task.ts'
+import {type Crash, type Purpose, type Series, stateOf, type Task} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Outcome, Scope, Subject} from '../subject.ts'
 import {siteOf} from '../trace/sites.ts'
-import {type CrashState, endOf, type Injection, type Timeline} from '../trace/timeline.ts'
+import {type CrashState, endOf, faultOf, type Injection, type Timeline} from '../trace/timeline.ts'
 import {Checker} from './checker.ts'
 import {Injector} from './injector.ts'
 
-const RESTARTS_MAX = 6
+/** A kill between an operation and its record makes one trace inexact, but hardly so many in a row. */
+const RECOVERIES_MAX = 6
+
+/** Plans the second crashes of recoveries. */
+export interface Recoveries {
+  wants(recovery: Timeline, isRequired: boolean): 'required' | 'optional' | undefined
+  add(recovery: Timeline, isRequired: boolean): Promise<void>
+}
 
 export class FullCheck {
-  readonly queue: TaskQueue
   readonly #subject: Subject
   readonly #search: SearchState
   readonly #checker: Checker
   readonly #injector: Injector
-  readonly #plan: Plan
-  readonly #onRecovery: (recovery: Timeline) => Promise<void> | undefined
-  #timelines = 0
+  readonly #recoveries: Recoveries
+  #injections = 0
 
-  /** `onRecovery`: a recovery has been planned for second crashes. */
-  constructor(subject: Subject, search: SearchState, onRecovery: (recovery: Timeline) => Promise<void> | undefined) {
-    const {options, budget, counts} = search
+  constructor(subject: Subject, search: SearchState, recoveries: Recoveries) {
+    const {budget, counts, sharedChecks} = search
     this.#subject = subject
     this.#search = search
-    this.#onRecovery = onRecovery
+    this.#recoveries = recoveries
     this.#checker = new Checker(
       (...args) => budget.checks.time(() => subject.check(...args)),
       () => counts.states++,
+      sharedChecks,
     )
-    this.#injector = new Injector(subject, search, {
-      record: (crash, series) => this.try(crash, series),
-      check: (crash, series) => this.#resultOf(crash, series),
-      passed: series => this.queue.markPassed(series),
-    })
-    this.#plan = options.only?.finding ? new RegressionPlan(options.only, options) : new FullPlan(options)
-    this.queue = new TaskQueue(search.progress.full, search.coverage, series => search.required.markTried(series))
+    this.#injector = new Injector(subject, search, (crash, purpose) => this.check(crash, purpose))
   }
 
-  /** The number of different states that were checked. */
-  get states(): number {
-    return this.#checker.states
+  /** The number of different states that it has checked, and of the faults that it has injected. */
+  get starts(): number {
+    return this.#checker.states + this.#injections
   }
 
-  add(timeline: Timeline): void {
-    const series = this.#plan.seriesOf(timeline)
-    this.queue.add(series)
-    for (const one of series) this.#search.required.expect(one)
-    this.#timelines++
-    for (const [node, disk] of timeline.disks) {
-      this.#search.coverage.addTraced(timeline.ownSteps(node))
-      disk.compact()
-    }
-  }
-
-  /** It is repeated until its trace is exact, and in the regression test of a restart that fails only sometimes. */
-  async tryCleanRestart(timeline: Timeline): Promise<void> {
-    const {options, counts} = this.#search
-    const isItsTest = options.only?.finding !== undefined && options.only.file === undefined
+  /** The regression test of a restart that fails only sometimes repeats it. */
+  async tryCleanRestart(timeline: Timeline, key?: string): Promise<Ending> {
+    const {only} = this.#search.options
     const kill = endOf(timeline)
-    for (let tried = 1; (await this.try({kill})) === 'pass' && tried < RESTARTS_MAX; tried++) {
-      if (!isItsTest && (counts.exactRecoveries > 0 || counts.inexactRecoveries === 0)) return
+    let ending = await this.check({kill}, {key})
+    const repeats = only?.finding && only.file === undefined ? RECOVERIES_MAX - 1 : 0
+    for (let nth = 0; nth < repeats && ending.result === 'pass'; nth++) {
       this.#checker.forget(kill, {skipped: []})
+      ending = await this.check({kill}, {key})
     }
+    return ending
   }
 
-  async run(series: Series, {action, suspicion}: Task): Promise<void> {
-    const search = this.#search
-    const statesBefore = this.#checker.states
-    const timelinesBefore = this.#timelines
-    if ('rule' in action) await this.#injector.run({series, injection: action}, this.queue)
-    // A later run must repeat a recovery to reach the second crashes that are left in it.
-    else if (!search.isOver && (await this.try(action, series)) === 'pass' && this.#timelines === timelinesBefore)
-      this.queue.markPassed(series)
-    if (!search.isOver) search.required.markTried(series)
-    const hasWorked = 'rule' in action || this.#checker.states > statesBefore
-    this.queue.finish(series, hasWorked)
-    if (hasWorked) search.counts.tasks++
-    // Many tasks in a row may have nothing to check, and timers must still run.
-    else await setImmediate()
+  /** Undefined: an optional power loss has nothing to remove. */
+  async run(series: Series, {key, action: make, suspicion}: Task, isRequired: boolean): Promise<Ending | undefined> {
+    const [action, purpose] = [make(), {series, key: isRequired ? key : undefined}]
+    if ('rule' in action) return this.inject(action, purpose)
+    if (!isRequired && action.variant && this.#stateOf(action, series).losses.size === 0) return undefined
     // After a crash, a repair looks like a bug: a torn tail is truncated in place.
-    if (hasWorked && suspicion && !series.timeline.origin) search.suspicions.set(keyOf(suspicion), suspicion)
+    if (suspicion && !series.timeline.origin) this.#search.suspicions.set(keyOf(suspicion), suspicion)
+    return this.check(action, purpose)
   }
 
-  /** As `try`, but it records no result, and plans no second crash. */
-  async #resultOf(crash: Crash, series: Series): Promise<Outcome['result'] | undefined> {
-    const state = stateOf(crash, series, lost => this.#search.spares(lost, series))
-    return state && (await this.#check(state, this.#scopeOf(crash), false)).result
+  inject(injection: Injection, purpose: Purpose & {series: Series}): Promise<Ending> {
+    this.#injections++
+    return this.#injector.run(injection, purpose)
   }
 
-  #scopeOf({writes, startsFirst}: Crash): Scope {
-    const skipped = this.#search.findings.skippedWorkloads
-    for (const name of skipped) this.#search.skippedWorkloads.add(name)
-    return {skipped, writes, startsFirst}
+  async check(crash: Crash, purpose: Purpose): Promise<Ending> {
+    return endingOf(await this.outcomeOf(crash, purpose))
   }
 
-  /** Undefined: no run has reached the operation. */
-  inject(injection: Injection, series: Series): Promise<Outcome['result'] | undefined> {
-    return this.#injector.tryAlone({injection, series})
-  }
-
-  /** Undefined: the crash has no state, or none that would show anything new. */
-  async try(crash: Crash, series?: Series): Promise<Outcome['result'] | undefined> {
-    return (await this.outcomeOf(crash, series))?.result
-  }
-
-  /** As `try`, with the whole outcome. */
-  async outcomeOf(crash: Crash, series?: Series): Promise<Outcome | undefined> {
-    const {findings, coverage, unknown} = this.#search
-    const state = stateOf(crash, series ?? {}, lost => this.#search.spares(lost, series ?? {}))
-    if (!state) return undefined
-    const scope = this.#scopeOf(crash)
-    const outcome = await this.#check(state, scope)
+  /** Adds the outcome to the coverage, and makes a failure a suspect. */
+  async outcomeOf(crash: Crash, purpose: Purpose): Promise<Outcome> {
+    const [{findings, ledger}, {series, key}] = [this.#search, purpose]
+    const [state, scope] = [this.#stateOf(crash, series), this.#scopeOf(crash)]
+    const outcome = await this.#check(state, scope, key !== undefined)
     const isPossible = !series?.isWarning || findings.isPossible(state)
-    if (series && isPossible) coverage.add(series, outcome.result)
-    if (outcome.result === 'unknown' && isPossible) unknown.push(outcome.because)
+    if (series && isPossible) this.#search.noteResult(series, outcome.result)
+    // Even in optional work, a check without a verdict may have met a bug.
+    if (outcome.result === 'unknown' && isPossible && key === undefined)
+      ledger.note(`unknown ${describeState(state)}`, {kind: 'state', name: describeState(state)}, endingOf(outcome))
     if (outcome.result !== 'fail') return outcome
     // A failure is no mere warning if the kill alone causes it.
-    if (!isPossible && (await this.try({kill: asKill(state)}, series)) === 'fail') return outcome
+    if (!isPossible && (await this.check({kill: asKill(state)}, purpose)).result === 'fail') return outcome
     for (const violation of outcome.violations)
       findings.suspects.add({
         state,
@@ -135,48 +101,69 @@ export class FullCheck {
         subject: this.#subject,
         scope,
         crash,
-        series,
+        ...purpose,
       })
     return outcome
   }
 
+  #stateOf(crash: Crash, series: Partial<Series> = {}): CrashState {
+    return stateOf(crash, lost => this.#search.spares(lost, series))
+  }
+
+  #scopeOf({writes, startsFirst}: Crash): Scope {
+    const skipped = this.#search.findings.skippedWorkloads
+    for (const name of skipped) this.#search.skippedWorkloads.add(name)
+    return {skipped, writes, startsFirst}
+  }
+
   /** Also plans second crashes, during this recovery. */
-  async #check(state: CrashState, scope: Scope, mayPlan = true): Promise<Outcome> {
-    const {findings, counts} = this.#search
-    const isFirstCrash = mayPlan && !state.timeline.origin && !state.timeline.event && !scope.writes
-    let isWanted = false
+  async #check(state: CrashState, scope: Scope, isRequired: boolean): Promise<Outcome> {
+    const {findings, counts, ledger} = this.#search
+    const {origin, event} = state.timeline
+    let wanted: ReturnType<Recoveries['wants']>
     const wantsTrace = (recovery: Timeline): boolean => {
-      isWanted = isFirstCrash && findings.isPossible(state) && this.#plan.wants(recovery, this.queue.series)
-      return isWanted
+      const isFirstCrash = !origin && !event && !scope.writes && findings.isPossible(state)
+      wanted = isFirstCrash ? this.#recoveries.wants(recovery, isRequired) : undefined
+      return wanted !== undefined
     }
-    const outcome = await this.#checker.check(state, {...scope, wantsTrace})
-    if (outcome.result === 'pass') {
-      if (isWanted) counts[outcome.recovery ? 'exactRecoveries' : 'inexactRecoveries']++
-      if (!outcome.recovery) return outcome
-      this.add(outcome.recovery)
-      await this.#onRecovery(outcome.recovery)
-      return outcome
+    const options = {...scope, wantsTrace}
+    const decided = async (outcome: Outcome): Promise<Outcome> => {
+      const isTimeout =
+        outcome.result === 'fail' &&
+        outcome.violations.every(one => one.harm === 'unavailable' && !findings.hasSeen(one))
+      if (outcome.result !== 'unknown' && !isTimeout) return outcome
+      // A slow machine can cause a timeout, or leave a check without a verdict.
+      const again = await this.#checker.checkThoroughly(state, options)
+      if (again.result === 'pass') counts.slow++
+      return again
     }
-    if (
-      outcome.result === 'fail' &&
-      outcome.violations.some(one => one.harm !== 'unavailable' || findings.hasSeen(one))
-    )
-      return outcome
-    // A slow machine can cause a timeout, or leave a check without a verdict.
-    const again = await this.#checker.checkThoroughly(state, scope)
-    if (again.result === 'pass') counts.slow++
-    return again
+    let outcome = await decided(await this.#checker.check(state, options))
+    for (let tried = 1; outcome.result === 'pass' && wanted === 'required' && !outcome.recovery; tried++) {
+      if (tried === RECOVERIES_MAX || !this.#search.budget.allows('required')) {
+        const reason = tried === RECOVERIES_MAX ? 'inexact trace' : 'out of time'
+        const detail = 'recovery changes files in a way that the trace does not show, so it had no second crash'
+        ledger.note(`recovery ${reason}`, {kind: 'trace', name: 'a recovery'}, {result: 'open', reason, detail})
+        break
+      }
+      this.#checker.forget(state, scope)
+      outcome = await decided(await this.#checker.check(state, options))
+    }
+    if (outcome.result === 'pass' && outcome.recovery) await this.#recoveries.add(outcome.recovery, isRequired)
+    return outcome
   }
 
   /** False: the time ran out first. */
   async diagnose(suspect: Suspect): Promise<boolean> {
-    const {findings, coverage} = this.#search
-    const {state, series, crash} = suspect
+    const {findings, coverage, ledger, budget} = this.#search
+    const {state, series, crash, key = ''} = suspect
     const hasKnownLoss = (): boolean => keeping(state, lost => findings.spares(lost, series ?? {})) !== state
+    let ending: Ending = {result: 'fail'}
     if (!hasKnownLoss() && !findings.isExplained(suspect)) {
       const finding = await investigate(suspect, this.#checker, this.#search)
       if (finding.undecided === 'no time') return false
       findings.add(finding)
+      if (series?.isOwnCrash && key === series.required[0].key && !hasKnownLoss()) findings.markOwnCrash(finding)
+      ending = findings.endingOf(finding)
       const {culprit} = finding
       if (culprit && !findings.whyWarning(finding))
         coverage.blame({site: siteOf(culprit.step.operation), fault: faultOf(finding.state)})
@@ -185,8 +172,16 @@ export class FullCheck {
     if (hasKnownLoss()) {
       // The known bug may have hidden another one in this state.
       if (series && findings.isPossible(state)) coverage.withdraw(series)
-      if (!this.#search.isOver && this.#search.budget.period !== 'over') await this.try(crash, series)
+      const canRepeat = !this.#search.isOver && budget.allows('required')
+      ending = canRepeat ? await this.check(crash, {series, key: suspect.key}) : {result: 'open', reason: 'out of time'}
     } else if (series) findings.noteFailure(series)
+    ledger.end(key, ending)
     return true
   }
+}
+
+export function endingOf(outcome: Outcome): Ending {
+  return outcome.result === 'unknown'
+    ? {result: 'open', reason: 'no verdict', detail: outcome.because}
+    : {result: outcome.result}
 }

@@ -1,186 +1,89 @@
-// Tries the faults that need a new run. A *shortened* run starts from a saved state, or meets several errors in turn.
-// What fails in one is repeated alone and from the first start, so that a finding has one fault.
+// Tries the faults that need a new run, and checks the disk after each, however that run has ended.
+import type {Ending} from '../../contracts/work.ts'
 import {investigateReplay} from '../diagnosis/investigation.ts'
 import {crashesAfter} from '../plan/injections.ts'
-import type {TaskQueue} from '../plan/queue.ts'
-import type {Crash, Series} from '../plan/task.ts'
-import type {SearchState} from '../search-state.ts'
-import type {FaultPeriod, Outcome, Replay, Subject} from '../subject.ts'
-import {type Injection, killAt, type Timeline} from '../trace/timeline.ts'
-import {isAtPlannedOperation, worksAgain} from './comparable.ts'
+import type {Crash, Purpose, Series} from '../plan/task.ts'
+import {ATTEMPTS, type SearchState} from '../search-state.ts'
+import type {Subject} from '../subject.ts'
+import {siteName} from '../trace/sites.ts'
+import {type Injection, killAt} from '../trace/timeline.ts'
 
-export interface PlannedInjection {
-  injection: Injection
-  series: Series
-}
-
-/** Undefined: there was no state to check. */
-type Result = Outcome['result'] | undefined
-
-export interface CrashChecks {
-  /** Checks a crash, adds it to the coverage, and makes a failure a suspect. */
-  record(crash: Crash, series?: Series): Promise<Result>
-  /** Only checks it. */
-  check(crash: Crash, series: Series): Promise<Result>
-  /** All crashes after the series' fault have passed. */
-  passed(series: Series): void
-}
-
-const ERRORS_PER_RUN_MAX = 4
+type Check = (crash: Crash, purpose: Purpose) => Promise<Ending>
+type OfSeries = Purpose & {series: Series}
 
 export class Injector {
   readonly #subject: Subject
   readonly #search: SearchState
-  readonly #checks: CrashChecks
+  readonly #check: Check
 
-  constructor(subject: Subject, search: SearchState, checks: CrashChecks) {
+  constructor(subject: Subject, search: SearchState, check: Check) {
     this.#subject = subject
     this.#search = search
-    this.#checks = checks
+    this.#check = check
   }
 
-  /** Tries a fault. With an error, it also takes those of other sites from the queue. */
-  async run(first: PlannedInjection, queue: Pick<TaskQueue, 'next' | 'finish'>): Promise<void> {
-    const {options, budget, counts} = this.#search
-    if (options.only?.finding) return void (await this.tryAlone(first))
-    const others = this.#takeOthers(first, queue)
-    let waiting = [first, ...others].sort(
-      (a, b) => a.injection.step.operation.endedMs - b.injection.step.operation.endedMs,
-    )
-    // Each run settles at least the earliest fault.
-    do waiting = waiting.slice(await this.#runShortened(waiting))
-    while (waiting.length > 0 && !this.#search.isOver && (budget.period === 'any' || budget.period === 'warnings'))
-    for (const one of others) queue.finish(one.series, !waiting.includes(one))
-    counts.tasks += others.length - waiting.length
-  }
-
-  #takeOthers({series: first}: PlannedInjection, queue: Pick<TaskQueue, 'next'>): PlannedInjection[] {
-    // A recovery is too short for several errors.
-    if (first.fault !== 'error' || first.timeline.origin) return []
-    const others: PlannedInjection[] = []
-    const [taken, isSetAside] = [new Set([first]), this.#search.findings.setAside()]
-    const fits = (series: Series): boolean =>
-      series.fault === 'error' && series.timeline === first.timeline && !taken.has(series) && !isSetAside(series)
-    while (taken.size < ERRORS_PER_RUN_MAX) {
-      const next = queue.next([fits])
-      if (!next || !('rule' in next.task.action)) break
-      taken.add(next.series)
-      others.push({series: next.series, injection: next.task.action})
+  /** Tries a fault from the first start, and then from a saved state, because a bug may need the restart. */
+  async run(injection: Injection, purpose: OfSeries): Promise<Ending> {
+    const {series, key} = purpose
+    let ending = await this.#runOnce(injection, purpose)
+    for (let tried = 1; key !== undefined && tried < ATTEMPTS && isMiss(ending) && this.#hasTime; tried++)
+      ending = await this.#runOnce(injection, purpose)
+    const restarted = fromSavedState(injection)
+    if (restarted && (ending.result === 'pass' || isMiss(ending)) && this.#hasTime) {
+      const again = await this.#runOnce(restarted, purpose)
+      if (!isMiss(again)) ending = again
     }
-    return others
+    if (key === undefined && ending.result === 'open' && ending.reason === 'no verdict')
+      this.#search.ledger.note(
+        `unknown error ${siteName(series.site)}`,
+        {kind: 'error', name: siteName(series.site)},
+        ending,
+      )
+    return ending
   }
 
   get #hasTime(): boolean {
-    return !this.#search.isOver && this.#search.budget.canDiagnose
+    return !this.#search.isOver && this.#search.budget.allows('required')
   }
 
-  /** Returns how many of the faults are settled. */
-  async #runShortened(planned: readonly PlannedInjection[]): Promise<number> {
-    const [first, ...later] = planned
-    const injection = fromSavedState(first.injection)
-    const replay = await this.#subject.replay(
-      injection,
-      later.map(one => one.injection),
-    )
-    const isShortened = injection.from || (replay ? replay.periods[0].untilMs < Infinity : later.length > 0)
-    if (!isShortened) await this.#record(replay, first.series)
-    else if (!replay) await this.#runFromStart(first)
-    else if (!replay.failed) return this.#checkPeriods(replay, planned)
-    else {
-      await this.#attribute(replay, planned.slice(0, replay.periods.length))
-      return replay.periods.length
-    }
-    return 1
-  }
-
-  /** Stops at the first fault that does not pass, because its effects are in all later states. */
-  async #checkPeriods(replay: Replay, planned: readonly PlannedInjection[]): Promise<number> {
-    const {timeline, periods} = replay
-    for (const [nth, period] of periods.entries()) {
-      const one = planned[nth]
-      const isAsPlanned = (nth === 0 && !period.injection.from) || isAtPlannedOperation(timeline, period)
-      if (nth > 0 && !(isAsPlanned && worksAgain(timeline, periods[nth - 1]))) return nth
-      const result = isAsPlanned ? await this.#resultOf(timeline, period, one.series) : undefined
-      if (result === 'pass') this.#search.coverage.add(one.series, 'pass')
-      else if (result === 'fail') await this.#attribute({timeline, periods: periods.slice(0, nth + 1)}, [one])
-      else await this.#runFromStart(one)
-      if (result !== 'pass') return nth + 1
-      this.#checks.passed(one.series)
-    }
-    return periods.length
-  }
-
-  async #resultOf(timeline: Timeline, period: FaultPeriod, series: Series): Promise<Result> {
-    let result: Result
-    for (const crash of crashesAfter(timeline, period, this.#search.options)) {
-      if (this.#search.isOver) return undefined
-      result = (await this.#checks.check(crash, series)) ?? result
-      if (result === 'fail' || result === 'unknown') break
-    }
-    return result
-  }
-
-  /** Finds the fault that has made a shortened run fail. That failure never becomes a pass. */
-  async #attribute(replay: Replay, suspected: readonly PlannedInjection[]): Promise<void> {
-    if (replay.periods.length === 1) {
-      if ((await this.#runFromStart(suspected[0])) !== 'fail') await this.#record(replay, suspected[0].series)
-      return
-    }
-    let isAttributed = false
-    for (const one of suspected) if ((await this.tryAlone(one)) === 'fail') isAttributed = true
-    if (isAttributed || this.#search.isOver) return
-    const sites = replay.periods.map(({injection}) => injection.step.site).join(', then ')
-    this.#search.unknown.push(`a run with errors in ${sites} failed, and that was not reproduced with one error`)
-    for (const {series} of suspected) this.#search.coverage.add(series, 'unknown')
-  }
-
-  /**
-   * Tries one fault from the first start, and then from a saved state: a bug may need the restart, and either run may
-   * miss the site. Undefined: both did.
-   */
-  async tryAlone(planned: PlannedInjection): Promise<Result> {
-    const result = await this.#runFromStart(planned)
-    const injection = fromSavedState(planned.injection)
-    if (result === 'fail' || !injection.from || !this.#hasTime) return result
-    const again = await this.#record(await this.#subject.replay(injection), planned.series)
-    return again === 'fail' || again === 'unknown' ? again : (result ?? again)
-  }
-
-  async #runFromStart({injection, series}: PlannedInjection): Promise<Result> {
-    return this.#hasTime ? this.#record(await this.#subject.replay(injection), series) : undefined
-  }
-
-  /** Records the results of the first fault of a run. */
-  async #record(replay: Replay | undefined, series: Series): Promise<Result> {
-    const search = this.#search
-    if (!replay || search.isOver) return undefined
-    const [{timeline, failed}, [period]] = [replay, replay.periods]
-    const {injection} = period
+  async #runOnce(injection: Injection, purpose: OfSeries): Promise<Ending> {
+    const [search, {series}] = [this.#search, purpose]
+    const replay = await this.#subject.replay(injection)
+    if ('missed' in replay) return {result: 'open', reason: replay.missed, detail: replay.detail}
     // The saved state is that of a kill, which may do harm without any error.
-    if (injection.from && (await this.#checks.record({kill: injection.from})) === 'fail') return 'fail'
+    if (injection.from && (await this.#check({kill: injection.from}, {})).result === 'fail')
+      return {result: 'open', reason: 'after a failure'}
+    const {timeline, failed, whyUndecided} = replay
+    const endings: Ending[] = []
     if (failed) {
-      search.findings.add(await investigateReplay({...replay, failed}, injection, this.#subject, search))
+      const finding = await investigateReplay({timeline, failed}, injection, this.#subject, search)
+      search.findings.add(finding)
       search.findings.noteFailure(series)
-      search.coverage.add(series, 'fail')
-      return 'fail'
+      search.noteResult(series, 'fail')
+      return search.findings.endingOf(finding)
     }
-    if (replay.isReported) {
-      search.coverage.add(series, 'pass')
-      this.#checks.passed(series)
-      return 'pass'
+    if (whyUndecided !== undefined) {
+      endings.push({result: 'open', reason: 'no verdict', detail: whyUndecided})
+      search.noteResult(series, 'unknown')
     }
-    const results = new Set<Result>()
-    for (const crash of crashesAfter(timeline, period, search.options))
-      if (!search.isOver && results.add(await this.#checks.record(crash, series)).has('fail')) return 'fail'
-    if (results.has('unknown')) return 'unknown'
-    if (!results.has('pass') || search.isOver) return undefined
-    this.#checks.passed(series)
-    return 'pass'
+    for (const crash of crashesAfter(timeline, injection, search.options))
+      endings.push(search.isOver ? {result: 'open', reason: 'out of time'} : await this.#check(crash, purpose))
+    // A failure is reported as a finding in any case, and its diagnosis may close the item.
+    const [ending] = [
+      ...endings.filter(one => one.result === 'open'),
+      ...endings.filter(one => one.result === 'fail'),
+      ...endings,
+    ]
+    return ending ?? {result: 'open', reason: 'inexact trace', detail: 'the trace lacks the operation that failed'}
   }
 }
 
-function fromSavedState(injection: Injection): Injection {
+function isMiss(ending: Ending): boolean {
+  return ending.result === 'open' && (ending.reason === 'not reached' || ending.reason === 'inexact trace')
+}
+
+function fromSavedState(injection: Injection): Injection | undefined {
   const {source, node, step} = injection
   const atMs = source.savedAtMs.findLast(ms => ms <= step.operation.endedMs)
-  return atMs === undefined ? injection : {...injection, from: killAt(source, node, atMs)}
+  return atMs === undefined ? undefined : {...injection, from: killAt(source, node, atMs)}
 }

@@ -1,13 +1,16 @@
 // The results of sites as they are reported, and how those of several searches add up.
 import {CRASH_FAULTS, type CrashCoverage, type FaultCoverage, type SiteCoverage} from '../../contracts/crash-search.ts'
+import type {WorkItem} from '../../contracts/work.ts'
 import {siteName} from '../trace/sites.ts'
 import {isCovered} from './coverage.ts'
 
 /** Of two results of one fault at one site, the earlier in this list counts. */
 const PRECEDENCE: readonly FaultCoverage[] = ['failed', 'unknown', 'passed', 'screened', 'not tried']
 
+const NOT_TRACED = 'only the traces of other shards have it'
+
 /** Lists each site once. */
-export function addSites(all: readonly SiteCoverage[]): SiteCoverage[] {
+function addSites(all: readonly SiteCoverage[]): SiteCoverage[] {
   const sites = new Map<string, SiteCoverage>()
   for (const site of all) {
     const faults = sites.get(siteName(site))?.faults ?? {}
@@ -39,6 +42,8 @@ export function addShards(shards: readonly CrashCoverage[], count: number): Cras
   return {
     states: sum(shard => shard.states),
     screened: sum(shard => shard.screened) || undefined,
+    work: shards.every(shard => shard.work) ? addWork(shards, missing) : undefined,
+    extent: (shards.find(shard => shard.extent === 'each kind of state') ?? shards.at(0))?.extent,
     sites,
     events: shards.some(shard => shard.events) ? shards.flatMap(shard => shard.events ?? []) : undefined,
     covered: sites.filter(isCovered).length,
@@ -51,6 +56,25 @@ export function addShards(shards: readonly CrashCoverage[], count: number): Cras
     // The shards usually continue the same runs, which must count once.
     earlier: shards.flatMap(shard => shard.earlier ?? []).sort((a, b) => b.runs - a.runs)[0],
   }
+}
+
+/** Each shard traces for itself, so the owner of a site may not have seen it. That work stays open. */
+function addWork(shards: readonly CrashCoverage[], missing: readonly number[]): WorkItem[] {
+  const all = shards.flatMap(shard => shard.work ?? [])
+  const isLeft = (item: WorkItem): boolean => item.result === 'open' && item.reason === 'other shard'
+  const nameOf = ({kind, name}: WorkItem): string => `${kind} ${name}`
+  const own = all.filter(item => !isLeft(item))
+  const owned = new Set(own.map(nameOf))
+  const unowned = new Map(
+    all.filter(item => isLeft(item) && !owned.has(nameOf(item))).map(item => [nameOf(item), item]),
+  )
+  const ending =
+    missing.length > 0 ? ({reason: 'no report'} as const) : ({reason: 'not reached', detail: NOT_TRACED} as const)
+  return [
+    ...own,
+    ...[...unowned.values()].map((item): WorkItem => ({...item, result: 'open', ...ending})),
+    ...missing.map((index): WorkItem => ({kind: 'run', name: `shard ${index}`, result: 'open', reason: 'no report'})),
+  ]
 }
 
 /** It is covered, but the cluster has checked none of its states. */

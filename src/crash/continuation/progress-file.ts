@@ -2,30 +2,20 @@
 import {readFileSync, renameSync, rmSync, statSync, writeFileSync} from 'node:fs'
 import * as z from 'zod'
 import {ChronikError, EXIT} from '../../base/errors.ts'
-import {CRASH_FAULTS, HARMS} from '../../contracts/crash-search.ts'
-import {addSites} from '../check/site-results.ts'
+import {HARMS} from '../../contracts/crash-search.ts'
 
 const SCHEMA = 1
 const BYTES_MAX = 64 << 20
-/** Beyond these, the oldest are dropped. A task or site that is dropped is tried again. */
-const KEPT = {runs: 5_000, sites: 20_000, families: 100_000, tasks: 200_000, failures: 1_000}
+/** Beyond these, the oldest are dropped. A task that is dropped is tried again. */
+const KEPT = {runs: 5_000, tasks: 200_000, failures: 1_000}
 
 const number = z.int().min(0)
 const schema = z.object({
   /** What must be equal in a run that continues it, by the words for each part. */
   identity: z.record(z.string(), z.string()),
   runs: z.array(z.object({id: z.string(), states: number, screened: number})),
-  sites: z.array(
-    z.object({
-      call: z.string(),
-      file: z.string(),
-      faults: z.partialRecord(z.enum(CRASH_FAULTS), z.enum(['passed', 'screened', 'failed', 'unknown', 'not tried'])),
-    }),
-  ),
   /** Digests of the tasks that have passed. */
   tasks: z.array(z.string()),
-  /** For the digest of each kind of crash at a site, the number of its tasks that have run. */
-  families: z.array(z.tuple([z.string(), number])),
   /** They hold no output of the program, which may have secrets. */
   failures: z.array(
     z.object({
@@ -51,9 +41,6 @@ export function failureKey({result, harm, because}: StoredFailure): string {
 
 /** What several runs have done together. Runs that they have all continued count once. */
 export function addProgress(identity: Identity, all: readonly Progress[]): Progress {
-  const families = new Map<string, number>()
-  for (const [name, runs] of all.flatMap(one => one.families))
-    families.set(name, Math.max(runs, families.get(name) ?? 0))
   const distinct = <T>(items: T[], keyOf: (item: T) => string): T[] => [
     ...new Map(items.map(item => [keyOf(item), item])).values(),
   ]
@@ -63,9 +50,7 @@ export function addProgress(identity: Identity, all: readonly Progress[]): Progr
       all.flatMap(one => one.runs),
       run => run.id,
     ).slice(-KEPT.runs),
-    sites: addSites(all.flatMap(one => one.sites)).slice(-KEPT.sites),
     tasks: [...new Set(all.flatMap(one => one.tasks))].slice(-KEPT.tasks),
-    families: [...families].slice(-KEPT.families),
     failures: distinct(
       all.flatMap(one => one.failures),
       failureKey,

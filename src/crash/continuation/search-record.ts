@@ -1,34 +1,24 @@
-// What earlier runs of a search have done, and what this one adds.
+// What earlier runs of a search have done, and what this one adds. The program may have changed in a way that its
+// identity does not show, so an earlier pass closes no required item. It lets optional work be skipped.
 import {createHash, randomUUID} from 'node:crypto'
 import {rmSync} from 'node:fs'
 import {join} from 'node:path'
 import {systemCode} from '../../base/errors.ts'
-import {type CrashCoverage, type FaultCoverage, PROGRESS_FILE, type SiteCoverage} from '../../contracts/crash-search.ts'
+import {type CrashCoverage, PROGRESS_FILE} from '../../contracts/crash-search.ts'
 import {fail, unknown} from '../../judge/verdict.ts'
-import {count, some} from '../../judge/words.ts'
-import {type Cell, isCovered} from '../check/coverage.ts'
+import {count} from '../../judge/words.ts'
 import {statesWords} from '../coverage-words.ts'
 import type {TitledJudgement} from '../finding/verdict.ts'
-import {siteName} from '../trace/sites.ts'
 import {addProgress, failureKey, type Progress, type StoredFailure, writeProgress} from './progress-file.ts'
 
 const SAVE_MS = 20_000
-
-/** The record of one kind of check. A *family* is one kind of crash at one site. */
-export interface TaskRecord {
-  hasPassed(cell: Cell, task: string): boolean
-  addPassed(task: string): void
-  runsOf(cell: Cell, family: string): number
-  setRuns(family: string, runs: number): void
-}
 
 export class SearchRecord {
   readonly #earlier: Progress
   readonly #runDir: string
   readonly #id = randomUUID()
-  readonly #earlierSites: ReadonlyMap<string, SiteCoverage>
+  readonly #earlierTasks: ReadonlySet<string>
   readonly #tasks: Set<string>
-  readonly #families: Map<string, number>
   #saved = {atMs: 0, findings: 0}
   #writeError: string | undefined
 
@@ -36,9 +26,8 @@ export class SearchRecord {
   constructor(earlier: Progress, runDir: string) {
     this.#earlier = earlier
     this.#runDir = runDir
-    this.#earlierSites = new Map(earlier.sites.map(site => [siteName(site), site]))
+    this.#earlierTasks = new Set(earlier.tasks)
     this.#tasks = new Set(earlier.tasks)
-    this.#families = new Map(earlier.families)
     this.#write(earlier)
   }
 
@@ -48,21 +37,13 @@ export class SearchRecord {
     return runs.length === 0 ? undefined : {runs: runs.length, states: sum('states'), screened: sum('screened')}
   }
 
-  earlierResult({site, fault}: Cell): FaultCoverage | undefined {
-    return this.#earlierSites.get(siteName(site))?.faults[fault]
+  /** In an earlier run. */
+  hasPassed(task: string): boolean {
+    return this.#earlierTasks.size > 0 && this.#earlierTasks.has(digestOf(task))
   }
 
-  /** Where a fault has failed or had no verdict, all its tasks are tried again, and before further contexts. */
-  tasksOf(check: 'full' | 'screen'): TaskRecord {
-    const digest = (key: string): string => createHash('sha1').update(`${check} ${key}`).digest('base64').slice(0, 12)
-    const isGood = (cell: Cell): boolean =>
-      this.earlierResult(cell) === 'passed' || (check === 'screen' && this.earlierResult(cell) === 'screened')
-    return {
-      hasPassed: (cell, task) => isGood(cell) && this.#tasks.has(digest(task)),
-      addPassed: task => this.#tasks.add(digest(task)),
-      runsOf: (cell, family) => (isGood(cell) ? (this.#families.get(digest(family)) ?? 0) : 0),
-      setRuns: (family, runs) => this.#families.set(digest(family), runs),
-    }
+  addPassed(task: string): void {
+    this.#tasks.add(digestOf(task))
   }
 
   /** The failures of earlier runs that are not among these. The program is the same, so it still has them. */
@@ -82,16 +63,11 @@ export class SearchRecord {
   }
 
   /** Observations for the report that are no verdicts. */
-  notes({sites}: CrashCoverage): string[] {
+  get notes(): string[] {
     const {earlier} = this
-    const names = new Set(sites.map(siteName))
-    const covered = this.#earlier.sites.filter(site => names.has(siteName(site)) && isCovered(site))
-    const absent = this.#earlier.sites.filter(site => !names.has(siteName(site)) && !isCovered(site)).map(siteName)
     return [
       earlier !== undefined &&
-        `${count(earlier.runs, 'earlier run')} had checked ${statesWords(earlier)}, and covered ${covered.length} of this run's ${count(sites.length, 'site')}.`,
-      absent.length > 0 &&
-        `Earlier runs left ${count(absent.length, 'site')} uncovered that this run does not have: ${some(absent)}.`,
+        `${count(earlier.runs, 'earlier run')} had checked ${statesWords(earlier)}. This one repeats the required states, and skips the others that passed.`,
       this.#writeError !== undefined &&
         `${PROGRESS_FILE} could not be written (${this.#writeError}), so this run cannot be continued.`,
     ].filter(note => note !== false)
@@ -103,14 +79,11 @@ export class SearchRecord {
       this.save(coverage, findings)
   }
 
-  save({states, screened = 0, sites}: CrashCoverage, findings: readonly TitledJudgement[]): void {
+  save({states, screened = 0}: CrashCoverage, findings: readonly TitledJudgement[]): void {
     const {identity} = this.#earlier
     const failures = this.#failuresOf(findings)
-    const runs = [{id: this.#id, states, screened}]
-    const own = {identity, runs, sites, failures, tasks: [...this.#tasks], families: [...this.#families]}
-    // An earlier `unknown` has been tried again, or is left to another shard. Either way it must not hide a pass.
-    const earlier = {...this.#earlier, tasks: [], sites: this.#earlier.sites.map(withoutUnknown)}
-    this.#write(addProgress(identity, [earlier, own]))
+    const own = {identity, runs: [{id: this.#id, states, screened}], failures, tasks: [...this.#tasks]}
+    this.#write(addProgress(identity, [{...this.#earlier, tasks: []}, own]))
     this.#saved = {atMs: performance.now(), findings: failures.length}
   }
 
@@ -137,10 +110,6 @@ export class SearchRecord {
   }
 }
 
-function withoutUnknown(site: SiteCoverage): SiteCoverage {
-  const faults = Object.entries(site.faults).map(([fault, result]) => [
-    fault,
-    result === 'unknown' ? 'not tried' : result,
-  ])
-  return {...site, faults: Object.fromEntries(faults)}
+function digestOf(task: string): string {
+  return createHash('sha1').update(task).digest('base64').slice(0, 12)
 }

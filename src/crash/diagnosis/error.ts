@@ -50,7 +50,7 @@ export async function explainError(
       control: asKill(state),
     }
   }
-  if (!ofKill) return undefined
+  if (!ofKill) return state.losses.get(node)?.size ? explainPowerLoss(failure, experiments) : undefined
   if (!hasContinued && !step.operation.error)
     return {culprit: culprit('incomplete-write', step), state, control: before}
   // Harm that is over by the end of the run comes from the moment of the kill.

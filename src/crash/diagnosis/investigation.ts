@@ -55,7 +55,7 @@ async function failsAfterRealKill(state: CrashState, subject: Subject, probe: Pr
   // No system call corresponds to a write through a mapping.
   const step = timeline.ownSteps(node, (state.step?.index ?? -1) + 1).findLast(({operation}) => !operation.isMapped)
   const killed = step && (await subject.replay(killsAt(timeline, {node, step})))
-  return killed && fails(probe, endOf(killed.timeline, node))
+  return killed && 'timeline' in killed ? fails(probe, endOf(killed.timeline, node)) : undefined
 }
 
 /** A model that forbids this very state may lose the guilty operation in another way, with the same harm. */
@@ -96,8 +96,10 @@ export async function investigateReplay(
   }
   const finding = {...seen, fileSystems: fileSystemsAllowing(state), culprit: step && culprit('error-ignored', step)}
   if (findings.isKnown(finding)) return finding
-  for (; repeats.tried < REPEATS && budget.canDiagnose; repeats.tried++)
-    if ((await subject.replay(injection))?.failed) repeats.failed++
+  for (; repeats.tried < REPEATS && budget.canDiagnose; repeats.tried++) {
+    const again = await subject.replay(injection)
+    if ('failed' in again && again.failed) repeats.failed++
+  }
   if (repeats.failed === REPEATS) return finding
   return {...finding, culprit: undefined, undecided: repeats.failed < repeats.tried ? 'intermittent' : 'no time'}
 }

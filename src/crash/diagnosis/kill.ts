@@ -43,7 +43,7 @@ async function explainByChange(failure: Failure, probe: Probe): Promise<Hypothes
   if (!(await fails(probe, state)))
     return acknowledgedEarly(changes[at + 1] ? killBefore(timeline, changes[at + 1]) : failure.state, probe)
   const control = killBefore(timeline, changes[at])
-  if (at === 0 && timeline.isOfCommand && (await fails(probe, control))) return acknowledgedEarly(control, probe)
+  if (at === 0 && timeline.printedBy && (await fails(probe, control))) return acknowledgedEarly(control, probe)
   const found = await classify(timeline, changes[at], probe)
   return found && {culprit: found, state, control}
 }
@@ -78,7 +78,7 @@ async function classify(timeline: Timeline, {node, step}: Occurrence, probe: Pro
 /** The same disk passes before the last acknowledgements. The guilty change is the later one that ends the harm. */
 async function acknowledgedEarly(state: CrashState, probe: Probe): Promise<Hypothesis | undefined> {
   const {timeline, node} = state
-  if (!timeline.isOfCommand) return undefined
+  if (!timeline.printedBy) return undefined
   const [changes, cut] = [timeline.ownSteps(node).filter(isChange), cutOf(state, node)]
   const control = killAt(timeline, node, changes.findLast(({index}) => index < cut)?.operation.endedMs ?? -Infinity)
   for (const step of changes.filter(({index}) => index >= cut).slice(0, UPDATE_STEPS_MAX)) {

@@ -1,6 +1,8 @@
 // Finds the operation whose loss does harm.
 import {asKill, keeping, type LostStep, lostSteps, withPowerLoss} from '../model/crash-state.ts'
-import {nameOfSite} from '../model/power-loss.ts'
+import {nameOfSite, siteChangeOf} from '../model/power-loss.ts'
+import {PAGE_BYTES} from '../model/sparse-file.ts'
+import {isWrite} from '../model/step.ts'
 import type {Failure} from '../subject.ts'
 import {type CrashState, cutOf, killAt, killBefore} from '../trace/timeline.ts'
 import {culprit, emptiedBefore, renameAfter} from './causes.ts'
@@ -26,8 +28,26 @@ export async function explainPowerLoss(failure: Failure, experiments: Experiment
   // An incomplete write is the cause only if its absence does no harm.
   const whole = withPowerLoss(state, {loses: 'site', site, fileSystem: 'posix'}, state.losses.keys())
   const isIncomplete = !(await fails(probe, whole ?? killBefore(timeline, guilty)))
-  if (!isIncomplete) return {...tested, culprit: culprit('not-synced', step)}
+  if (!isIncomplete || (await isOvertaken(state, guilty, probe)))
+    return {...tested, culprit: culprit('not-synced', step)}
   return {...tested, culprit: culprit('incomplete-write', step), lost: {site, isTorn: guilty.isTorn}}
+}
+
+/** Does the write do harm when it is lost whole, while a later one survives that does not merely continue it? */
+async function isOvertaken(state: CrashState, {node, step}: LostStep, probe: Probe): Promise<boolean> {
+  const [disk, cut] = [state.timeline.disk(node), cutOf(state, node)]
+  let last = step
+  const overtakes = disk.steps.slice(step.index + 1, cut).some(later => {
+    if (!isWrite(later) || later.inode !== step.inode) return false
+    const end = last.operation.at + last.operation.length
+    if (later.operation.at !== end || (end % PAGE_BYTES === 0 && later.newBlocksFrom === Infinity))
+      return !state.losses.get(node)?.has(later)
+    last = later
+    return false
+  })
+  const variant = {loses: 'one', ...siteChangeOf(disk, cut, {step}), fileSystem: 'posix'} as const
+  const alone = overtakes && withPowerLoss(state, variant, state.losses.keys())
+  return alone ? fails(probe, alone) : false
 }
 
 /** If a kill can leave the file in the same condition, an fsync would not be enough, so the kill is reported. */
@@ -82,7 +102,8 @@ async function isolate(
 ): Promise<{state: CrashState; control: CrashState; guilty: LostStep}> {
   const lost = lostSteps(state)
   // Whether one surviving copy saves a record depends on the election, so several nodes are treated alike.
-  const isOneUnit = state.losses.size > 1 || lost.every(({step}) => step.inode === lost[0].step.inode)
+  const isOneFile = state.variant?.loses !== 'others' && lost.every(({step}) => step.inode === lost[0].step.inode)
+  const isOneUnit = state.losses.size > 1 || isOneFile
   if (isOneUnit && sitesOf(state).length === 1) return {state, control: asKill(state), guilty: lost[0]}
   const keepingFirst = (count: number): CrashState => {
     const kept = new Set(lost.slice(0, count).map(({step}) => step))

@@ -4,8 +4,8 @@ import {formatCount} from '../../base/units.ts'
 import type {OperationAtCrash} from '../../contracts/crash-search.ts'
 import {some} from '../../judge/words.ts'
 import type {Culprit} from '../diagnosis/causes.ts'
-import type {Step} from '../model/disk-history.ts'
-import {isTorn, type Remainder} from '../model/power-loss.ts'
+import {grows, type Step} from '../model/disk-history.ts'
+import {isTorn, keptBytes, type Remainder} from '../model/loss.ts'
 import {describeOperation, shownPath, siteOf} from '../trace/sites.ts'
 import {type CrashState, cutOf, firstCrashOf, isCleanStop} from '../trace/timeline.ts'
 
@@ -98,10 +98,17 @@ export function describeLosses(state: CrashState): string[] {
   ]
 }
 
-function describeLoss({operation}: Step, remainder: Remainder): string {
-  const {from, to, keepsSize} = remainder
+function describeLoss(step: Step, remainder: Remainder): string {
+  const {operation} = step
+  const {from, to, keepsSize, gap} = remainder
   if (!isTorn(remainder))
     return `${describeOperation(operation, {brief: true})}${keepsSize ? ' (it reads as zeros)' : ''}`
-  const part = `${from > operation.at ? 'the first' : 'the last'} ${formatCount(operation.length - (to - from))} bytes`
-  return `${from === to ? 'the data' : part} of ${describeOperation(operation)}${keepsSize ? ', with its length kept' : ''}`
+  const lost = formatCount(operation.length - keptBytes(remainder))
+  const [hasStart, hasEnd] = [from === operation.at, to === operation.at + operation.length]
+  const part = gap
+    ? `${lost} bytes at ${formatCount(gap.from)}`
+    : hasStart || hasEnd
+      ? `the ${hasEnd ? 'first' : 'last'} ${lost} bytes`
+      : `all but ${formatCount(to - from)} bytes at ${formatCount(from)}`
+  return `${from === to ? 'the data' : part} of ${describeOperation(operation)}${keepsSize && grows(step) ? ', with its length kept' : ''}`
 }

@@ -1,25 +1,24 @@
 // The bugs that a search has found, and the failures that wait for a diagnosis. Both are kept out of further states.
 import type {CrashSelector} from '../../contracts/crash-search.ts'
 import type {FileSystemModel} from '../../contracts/power-loss.ts'
+import type {Ending} from '../../contracts/work.ts'
 import {culprit, keyOf} from '../diagnosis/causes.ts'
 import type {Diagnosis} from '../diagnosis/diagnose.ts'
 import type {Hypothesis} from '../diagnosis/hypothesis.ts'
 import {pendingMappedWrites} from '../diagnosis/mapped.ts'
 import {fileSystemsAllowing, type LostStep} from '../model/crash-state.ts'
 import {nameOfSite} from '../model/power-loss.ts'
-import {matchesSite} from '../plan/plan.ts'
-import type {Crash, Series} from '../plan/task.ts'
+import type {Crash, Purpose, Series} from '../plan/task.ts'
 import {type Failure, type Scope, type Subject, symptomOf, type Violation} from '../subject.ts'
-import {areSiblings, siteName, siteOf} from '../trace/sites.ts'
+import {areSiblings, siteName} from '../trace/sites.ts'
 import {type CrashState, firstCrashOf} from '../trace/timeline.ts'
+import {isOtherBug, SAME_BUG} from './other-bug.ts'
 
 /** A failure that has not been diagnosed. */
-export interface Suspect extends Failure {
+export interface Suspect extends Failure, Purpose {
   subject: Subject
   scope: Scope
   crash: Crash
-  /** Absent for the restart after the clean stop. */
-  series?: Series
 }
 
 export interface Finding extends Diagnosis, Pick<Suspect, 'subject' | 'scope'> {
@@ -32,6 +31,8 @@ export interface Finding extends Diagnosis, Pick<Suspect, 'subject' | 'scope'> {
 
 /** A fault is no longer tried at a site once it has shown known bugs there so often. */
 const DUPLICATES_MAX = 2
+/** After so many warnings, the states that can give only a warning are no longer tried. */
+const WARNINGS_MAX = 3
 
 export class Findings {
   readonly suspects = new Set<Suspect>()
@@ -47,6 +48,8 @@ export class Findings {
   readonly #lasting: Array<{symptom: string; site: string}> = []
   /** The workloads that such a bug has harmed, or that have failed for no known cause. */
   readonly #failingWorkloads = new Set<string>()
+  /** In a regression test: the findings that its own crash has shown. */
+  readonly #ofOwnCrash = new Set<string>()
   readonly #duplicates = new Map<string, number>()
 
   constructor(fileSystem: FileSystemModel, only?: CrashSelector) {
@@ -70,15 +73,19 @@ export class Findings {
     return [...this.#byKey.values()].some(one => !this.#isWarning(one) && !one.isUnconfirmed)
   }
 
-  get warnings(): number {
-    return [...this.#byKey.values()].filter(one => this.#isWarning(one)).length
+  /** How the item ends whose state has shown this finding. A warning says nothing about what else that state has. */
+  endingOf(finding: Finding): Ending {
+    if (this.#isWarning(finding)) return {result: 'not applicable', detail: 'it shows a bug that is a warning'}
+    return finding.isUnconfirmed ? {result: 'open', reason: 'no verdict'} : {result: 'fail'}
   }
 
   /** Why a finding does not fail the run; undefined if it does. */
   whyWarning(finding: Finding): 'other file system' | 'other bug' | 'repaired' | undefined {
     if (finding.isRepaired) return 'repaired'
     if (!finding.fileSystems.includes(this.#fileSystem)) return 'other file system'
-    return this.#only?.finding && !isExpected(finding, this.#only) ? 'other bug' : undefined
+    const isOther =
+      this.#only?.finding && !this.#ofOwnCrash.has(this.#keyOf(finding)) && isOtherBug(finding, this.#only)
+    return isOther ? 'other bug' : undefined
   }
 
   isPossible(state: CrashState): boolean {
@@ -119,6 +126,11 @@ export class Findings {
     if (violation.workload) this.#failingWorkloads.add(violation.workload)
   }
 
+  /** A regression test fails for its own crash, whatever the diagnosis calls it. */
+  markOwnCrash(finding: Finding): void {
+    this.#ofOwnCrash.add(this.#keyOf(finding))
+  }
+
   addRepaired(finding: Finding): void {
     const key = this.#keyOf(finding)
     if (!this.#repaired.has(key)) this.#repaired.set(key, {...finding, isRepaired: true})
@@ -126,7 +138,7 @@ export class Findings {
 
   /** Would this loss only show a known bug again? One that has given a warning is still tried on the real model. */
   spares({step, isTorn}: LostStep, {isWarning = false}: Partial<Series>): boolean {
-    if (this.#harmful.length === 0) return false
+    if (this.#harmful.length === 0 || step.site === this.#only?.finding?.lost) return false
     const [site, ofDirectory] = [
       nameOfSite(step),
       step.entries.length > 0 && keyOf(culprit('directory-not-synced', step)),
@@ -145,12 +157,18 @@ export class Findings {
     this.#duplicates.set(groupOf(series), (this.#duplicates.get(groupOf(series)) ?? 0) + 1)
   }
 
-  /** Returns a test for the series that wait for a diagnosis, or would only show known bugs again. */
-  setAside(): (series: Series) => boolean {
+  /** Returns a test for the series whose further states wait for a diagnosis. */
+  awaitsDiagnosis(): (series: Series) => boolean {
     const groups = new Set([...this.suspects].flatMap(({series}) => (series ? groupOf(series) : [])))
-    if (!this.#only?.finding)
-      for (const [group, count] of this.#duplicates) if (count >= DUPLICATES_MAX) groups.add(group)
     return series => groups.size > 0 && groups.has(groupOf(series))
+  }
+
+  showsOnlyKnownBugs(series: Series): boolean {
+    if (this.#only?.finding) return false
+    const warnings = [...this.#byKey.values()].filter(one => this.#isWarning(one)).length
+    return (
+      (series.isWarning && warnings >= WARNINGS_MAX) || (this.#duplicates.get(groupOf(series)) ?? 0) >= DUPLICATES_MAX
+    )
   }
 
   /** The workloads that fail wherever the crash is. */
@@ -188,12 +206,6 @@ export class Findings {
   }
 }
 
-/** Causes that one fix removes, if they concern the same file. */
-const SAME_BUG: ReadonlyArray<ReadonlyArray<Hypothesis['culprit']['cause']>> = [
-  ['created-in-place', 'rewritten-in-place'],
-  ['acknowledged-before-write', 'not-synced'],
-]
-
 function undiagnosed(suspect: Suspect): Finding {
   return {
     ...suspect,
@@ -210,23 +222,4 @@ function isAfter({timeline, cuts}: CrashState, site: string): boolean {
 
 function groupOf({site, fault, timeline, isWarning = false}: Series): string {
   return [siteName(site), fault, timeline.origin !== undefined, isWarning].join('|')
-}
-
-/** A regression test ignores only a failure that has been shown to have another cause. */
-function isExpected({culprit: found, violation}: Finding, only: CrashSelector): boolean {
-  const {cause, harm} = only.finding ?? {}
-  if (!found || (cause === undefined && violation.harm === harm)) return true
-  const site = siteOf(found.step.operation)
-  const isSameCause =
-    found.cause === cause || SAME_BUG.some(all => all.includes(found.cause) && all.some(one => one === cause))
-  // An incomplete fix has the same harm from the same operation, or from the rename that has replaced it.
-  const isIncompleteFix = violation.harm === harm && (matchesSite(only, site) || site.kind === 'rename')
-  return (
-    (site.file === only.file && (isSameCause || isIncompleteFix)) ||
-    (isSameCause && cause === 'directory-not-synced' && found.file === directoryOf(only.file))
-  )
-}
-
-function directoryOf(file = ''): string {
-  return file.includes('/') ? file.slice(0, file.lastIndexOf('/')) : 'data'
 }

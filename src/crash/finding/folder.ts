@@ -3,7 +3,7 @@
 import {mkdirSync, rmSync, writeFileSync} from 'node:fs'
 import {basename, dirname, join} from 'node:path'
 import {codeBlock, text} from '../../base/markdown-text.ts'
-import type {KnownFinding} from '../../contracts/crash-search.ts'
+import type {KnownFinding, OriginalProgram} from '../../contracts/crash-search.ts'
 import {CAUSES, describeCause} from '../diagnosis/causes.ts'
 import {writeImage} from '../model/image-files.ts'
 import type {Program} from '../subject.ts'
@@ -15,18 +15,21 @@ import {describeFileSystems, describeRepeats} from './verdict.ts'
 
 const OPERATIONS_AROUND = 8
 
-/** The lab is written beside the folder, as `DIR.ts`. */
 export function writeFinding(finding: Finding, dir: string, rerun: string, known: KnownFinding | undefined): void {
   const files = {...finding.evidence(), ...programOf(finding).files, 'report.md': bugReport(finding, rerun, known)}
   for (const [name, contents] of Object.entries(files)) {
     mkdirSync(dirname(join(dir, name)), {recursive: true, mode: 0o700})
     writeFileSync(join(dir, name), contents, {mode: name.endsWith('.sh') ? 0o700 : 0o600})
   }
-  writeFileSync(`${dir}.ts`, labSource(basename(dir), finding), {mode: 0o600})
   for (const [node, disk] of disksAfter(finding.state)) {
     mkdirSync(join(dir, `n${node}`), {recursive: true, mode: 0o700})
     writeImage(disk.current, join(dir, `n${node}`))
   }
+}
+
+/** It is written beside the folder, as `DIR.ts`. */
+export function writeLab(finding: Finding, dir: string, original: OriginalProgram | undefined): void {
+  writeFileSync(`${dir}.ts`, labSource(basename(dir), finding, original), {mode: 0o600})
 }
 
 export function removeFinding(dir: string): void {
@@ -64,7 +67,7 @@ function bugReport(finding: Finding, rerun: string, known: KnownFinding | undefi
   return `${paragraphs.filter(Boolean).join('\n\n')}\n`
 }
 
-function labSource(name: string, finding: Finding): string {
+function labSource(name: string, finding: Finding, original: OriginalProgram | undefined): string {
   const {command, nodes} = programOf(finding)
   const subject = command ? {command} : {cluster: {nodes}, damages: true}
   return `import {lab} from 'chronik/lab'
@@ -73,7 +76,7 @@ export default lab(
   ${literal({name, proves: 'The program recovers from this crash.', ...subject}, '  ')},
   ({crashStates, step}) =>
     step(${JSON.stringify(headlineOf(finding))}, () =>
-      crashStates.check(${literal(selectorOf(finding), '      ')}),
+      crashStates.check(${literal(selectorOf(finding, original), '      ')}),
     ),
 )
 `
@@ -81,7 +84,9 @@ export default lab(
 
 /** An object as source code, with one field on each line. */
 function literal(value: unknown, indent: string): string {
-  if (Array.isArray(value)) return `[${value.map(item => literal(item, indent)).join(', ')}]`
+  if (Array.isArray(value) && value.length <= 2) return `[${value.map(item => literal(item, indent)).join(', ')}]`
+  if (Array.isArray(value))
+    return `[\n${value.map(item => `${indent}  ${literal(item, indent)},\n`).join('')}${indent}]`
   if (typeof value !== 'object' || value === null) return JSON.stringify(value)
   const fields = Object.entries(value).filter(([, field]) => field !== undefined)
   const lines = fields.map(([name, field]) => `${indent}  ${name}: ${literal(field, `${indent}  `)},\n`)

@@ -1,11 +1,12 @@
 // Keeps the folders of a search's findings up to date while it runs, so that they outlast a process that dies.
 import {existsSync} from 'node:fs'
 import {join} from 'node:path'
+import {isDeepStrictEqual} from 'node:util'
 import {systemCode} from '../../base/errors.ts'
-import {CRASH_STATES_DIR, type KnownFinding} from '../../contracts/crash-search.ts'
+import {CRASH_STATES_DIR, type KnownFinding, type OriginalProgram} from '../../contracts/crash-search.ts'
 import type {Violation} from '../subject.ts'
 import type {Finding, Findings} from './findings.ts'
-import {removeFinding, writeFinding} from './folder.ts'
+import {removeFinding, writeFinding, writeLab} from './folder.ts'
 import {knownAs} from './known.ts'
 import {type TitledJudgement, verdictOf} from './verdict.ts'
 
@@ -20,13 +21,16 @@ interface Saved {
   violation: Violation
   undecided: Finding['undecided']
   path: string
-  verdict: TitledJudgement
+  /** Absent: its files could not be written. */
+  files?: {dir: string; rerun: string}
+  verdict?: TitledJudgement
 }
 
 export class FindingReporter {
   readonly #findings: Findings
   readonly #options: ReporterOptions
   readonly #saved: Saved[] = []
+  #original: OriginalProgram | undefined
 
   constructor(findings: Findings, options: ReporterOptions) {
     this.#findings = findings
@@ -34,14 +38,26 @@ export class FindingReporter {
   }
 
   /** Writes what has changed, and returns all verdicts. */
-  update(): TitledJudgement[] {
+  update(original?: OriginalProgram): TitledJudgement[] {
     const {all} = this.#findings
     const isCurrent = ({violation, undecided}: Saved, at: number): boolean =>
       violation === all[at]?.violation && undecided === all[at].undecided
     const changed = this.#saved.findIndex((saved, at) => !isCurrent(saved, at))
     for (const {path} of changed < 0 ? [] : this.#saved.splice(changed)) removeFinding(path)
     for (const finding of all.slice(this.#saved.length)) this.#saved.push(this.#save(finding, this.#saved.length + 1))
-    return this.#saved.map(({verdict}) => verdict)
+    const isStale = !isDeepStrictEqual(original, this.#original)
+    this.#original = original
+    return this.#saved.map((saved, at) => {
+      saved.verdict = (!isStale && saved.verdict) || this.#present(all[at], saved)
+      return saved.verdict
+    })
+  }
+
+  /** The lab is written again whenever the search has learnt more about the program. */
+  #present(finding: Finding, {path, files}: Saved): TitledJudgement {
+    const [original, known] = [this.#original, knownAs(finding, this.#options.known)]
+    const saved = files && isWritten(() => writeLab(finding, path, original)) ? files : undefined
+    return verdictOf(finding, {known, original, saved, whyWarning: this.#findings.whyWarning(finding)})
   }
 
   #save(finding: Finding, number: number): Saved {
@@ -50,15 +66,18 @@ export class FindingReporter {
     // A lab may search more than once.
     if (existsSync(path)) return this.#save(finding, number + 1)
     const [known, rerun] = [knownAs(finding, this.#options.known), this.#options.rerun(`${path}.ts`)]
-    let saved: {dir: string; rerun: string} | undefined = {dir, rerun}
-    try {
-      writeFinding(finding, path, rerun, known)
-    } catch (error) {
-      // A full disk must not cost the verdict.
-      if (systemCode(error) === undefined) throw error
-      saved = undefined
-    }
-    const verdict = verdictOf(finding, {known, saved, whyWarning: this.#findings.whyWarning(finding)})
-    return {violation: finding.violation, undecided: finding.undecided, path, verdict}
+    const files = isWritten(() => writeFinding(finding, path, rerun, known)) ? {dir, rerun} : undefined
+    return {violation: finding.violation, undecided: finding.undecided, path, files}
+  }
+}
+
+/** A full disk must not cost the verdict. */
+function isWritten(write: () => void): boolean {
+  try {
+    write()
+    return true
+  } catch (error) {
+    if (systemCode(error) === undefined) throw error
+    return false
   }
 }

@@ -1,24 +1,20 @@
 // Describes a finding by sites, so that its lab finds the same crash in a new trace.
-import type {CrashFault, CrashSelector, ExpectedFinding} from '../../contracts/crash-search.ts'
+import type {CrashSelector, ExpectedFinding, OriginalProgram, SiteChange} from '../../contracts/crash-search.ts'
 import {DEFAULT_FILE_SYSTEM} from '../../contracts/power-loss.ts'
 import {nameOfSite} from '../model/power-loss.ts'
 import {neighboursOf} from '../plan/regression.ts'
 import {siteOf} from '../trace/sites.ts'
-import {type CrashState, isCleanStop} from '../trace/timeline.ts'
+import {type CrashState, faultOf, isCleanStop} from '../trace/timeline.ts'
 import type {Finding} from './findings.ts'
 
-export function faultOf({timeline, losses}: CrashState): CrashFault {
-  return timeline.injected?.fault ?? (losses.size > 0 ? 'power-loss' : 'kill')
-}
-
-export function selectorOf(finding: Finding): CrashSelector {
+export function selectorOf(finding: Finding, original?: OriginalProgram): CrashSelector {
   const {state, culprit, lost, violation, scope, fileSystems} = finding
   const {origin, script} = state.timeline.injected?.source ?? state.timeline
   const {harm} = violation
   const after = origin && (isCleanStop(origin) ? {} : selectorOfState(origin, {harm}))
   const fileSystem = fileSystems.includes(DEFAULT_FILE_SYSTEM) ? undefined : fileSystems.at(-1)
-  const expected = {harm, cause: culprit?.cause, lost: lost?.site, writes: scope.writes, fileSystem, after}
-  if (!culprit && isCleanStop(state)) return {script, finding: {harm}}
+  const expected = {harm, cause: culprit?.cause, lost: lost?.site, writes: scope.writes, fileSystem, after, original}
+  if (!culprit && isCleanStop(state)) return {script, finding: {harm, original}}
   return {script, ...selectorOfState(state, expected, culprit?.step)}
 }
 
@@ -32,11 +28,14 @@ function selectorOfState(state: CrashState, expected: ExpectedFinding, guilty?: 
     ...expected,
     lost: variant && (expected.lost ?? ('site' in variant ? variant.site : undefined)),
     variant: variant?.loses,
+    change: variant && 'nth' in variant ? changeOf(variant) : undefined,
     crashAt: guilty && nameOfSite(guilty) !== nameOfSite(step) ? nameOfSite(step) : undefined,
     between: neighboursOf(timeline, {node, step}),
-    occurrence: timeline.isOfCommand
-      ? timeline.ownSteps(node, step.index).filter(({site}) => site === step.site).length
-      : undefined,
+    occurrence: timeline.ownSteps(node, step.index).filter(({site}) => site === step.site).length,
   }
   return {call, file, during: timeline.phaseOf(step), fault: faultOf(state), finding}
+}
+
+function changeOf({site, nth, part, isInProgress}: SiteChange): SiteChange {
+  return {site, nth, part, isInProgress}
 }

@@ -1,5 +1,5 @@
 // Presents a finding as a verdict.
-import type {CrashFinding, KnownFinding} from '../../contracts/crash-search.ts'
+import type {CrashFinding, KnownFinding, OriginalProgram} from '../../contracts/crash-search.ts'
 import {fail, type Judgement, unknown, type VerdictLine} from '../../judge/verdict.ts'
 import {CAUSES, describeCause} from '../diagnosis/causes.ts'
 import {siteOf} from '../trace/sites.ts'
@@ -25,12 +25,13 @@ export interface TitledJudgement {
 
 export interface Presentation {
   known?: KnownFinding
+  original?: OriginalProgram
   whyWarning?: ReturnType<Findings['whyWarning']>
   /** Its folder, relative to that of the run, and the command for its lab. */
   saved?: {dir: string; rerun: string}
 }
 
-export function verdictOf(finding: Finding, {known, whyWarning, saved}: Presentation): TitledJudgement {
+export function verdictOf(finding: Finding, {known, original, whyWarning, saved}: Presentation): TitledJudgement {
   const {state, violation, culprit, repeats, fileSystems} = finding
   const first = firstCrashOf(state)
   const hasCrash = culprit !== undefined || !isCleanStop(state)
@@ -54,7 +55,7 @@ export function verdictOf(finding: Finding, {known, whyWarning, saved}: Presenta
     call: site?.call,
     file: site?.file,
     isPossibleOnExt4: fileSystems.includes('ext4'),
-    selector: selectorOf(finding),
+    selector: selectorOf(finding, original),
     harm: violation.harm,
     fileSystems,
     repeats,
@@ -88,7 +89,7 @@ export function describeFileSystems({fileSystems}: Finding): string {
 function describeWarning(why: NonNullable<Presentation['whyWarning']>, {fileSystems}: Finding): string {
   if (why === 'repaired') return 'the cluster recovers from this state, so replication repairs or hides the damage'
   return why === 'other bug'
-    ? 'this is another bug than the one that the lab tests; it fails verify crash-points'
+    ? 'this is another bug, at an operation that the original program had too; it fails verify crash-points'
     : `it fails the run with --file-system ${fileSystems.at(-1)}`
 }
 

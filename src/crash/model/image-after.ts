@@ -1,6 +1,6 @@
 import type {DiskHistory} from './disk-history.ts'
 import type {Image, Inode} from './image.ts'
-import {type Loss, NOTHING, ONLY_LAST_BLOCK, ONLY_LENGTH, type Remainder} from './loss.ts'
+import {keptRanges, type Loss, NOTHING, ONLY_LAST_BLOCK, ONLY_LENGTH, type Range, type Remainder} from './loss.ts'
 import {PAGE_BYTES, SECTOR_BYTES, type SparseFile} from './sparse-file.ts'
 import {applyStep, changesData, grows, isWrite, type Step} from './step.ts'
 
@@ -15,13 +15,11 @@ interface Survivors {
   lastResize?: Step
 }
 
-type Range = Pick<Remainder, 'from' | 'to'>
-
 /** The disk after a power loss at the cut. */
 export function imageAfter(history: DiskHistory, cut: number, loss: Loss): Image {
   const remainderOf = (step: Step): Remainder | undefined =>
     loss.get(step) ?? (step.failedAt >= cut ? undefined : step.durableAt < cut ? ONLY_LENGTH : NOTHING)
-  const survivors = survivorsAfterLoss(history, cut, step => remainderOf(step) !== undefined)
+  const survivors = survivorsAfterLoss(history, cut, remainderOf)
   const lastBlocks = new Map<Inode, Range | undefined>()
   return history.imageAt(cut, (image, step) => {
     const remainder = remainderOf(step)
@@ -38,7 +36,7 @@ export function imageAfter(history: DiskHistory, cut: number, loss: Loss): Image
       const [from, to] = [Math.max(start, at), Math.min(end, at + length)]
       if (from < to) file.write(from, data.subarray(from - at, to - at))
     }
-    keep(remainder.from, remainder.to)
+    for (const {from, to} of keptRanges(remainder)) keep(from, to)
     const block = lastBlocks.get(step.inode)
     if (block) keep(block.from, block.to)
     if (remainder.keepsSize) file.extend(at + length)
@@ -64,13 +62,19 @@ function zeroRestOfBlock(file: SparseFile, at: number): Range | undefined {
  * A write takes earlier data in its sectors to the disk. It takes the whole page if it is synced, if the block is new,
  * or if the file's length depends on it.
  */
-function survivorsAfterLoss({steps}: DiskHistory, cut: number, isLost: (step: Step) => boolean): Map<Inode, Survivors> {
+function survivorsAfterLoss(
+  {steps}: DiskHistory,
+  cut: number,
+  remainderOf: (step: Step) => Remainder | undefined,
+): Map<Inode, Survivors> {
   const files = new Map<Inode, Survivors>()
   for (const step of steps.slice(0, cut)) {
     if (!changesData(step)) continue
-    const file = files.get(step.inode)
-    if (isLost(step)) files.set(step.inode, file ?? {sectors: new Map(), journalPosition: -1})
-    else if (file) {
+    const [file, remainder] = [files.get(step.inode), remainderOf(step)]
+    if (remainder) {
+      if (file) markKeptParts(file, step, remainder)
+      else files.set(step.inode, {sectors: new Map(), journalPosition: -1})
+    } else if (file) {
       const {kind, at, length, keepsSize} = step.operation
       file.journalPosition = Math.max(file.journalPosition, step.journalPosition)
       if (isWrite(step)) markWritten(file.sectors, step, step.durableAt < cut ? 0 : step.newBlocksFrom)
@@ -82,9 +86,23 @@ function survivorsAfterLoss({steps}: DiskHistory, cut: number, isLost: (step: St
   return files
 }
 
-function markWritten(sectors: WrittenSectors, {index, operation: {at, length}}: Step, wholePagesFrom: number): void {
-  const [first, last] = [at, at + length - 1].map(offset => (offset < wholePagesFrom ? SECTOR_BYTES : PAGE_BYTES))
-  const end = Math.ceil((at + length) / last) * last
-  for (let sector = (at - (at % first)) / SECTOR_BYTES; sector * SECTOR_BYTES < end; sector++)
+function markKeptParts(file: Survivors, step: Step, remainder: Remainder): void {
+  const {at, length} = step.operation
+  const isEdge = (offset: number): boolean => offset % PAGE_BYTES === 0 || offset === at || offset === at + length
+  for (const range of keptRanges(remainder).filter(({from, to}) => from < to)) {
+    file.journalPosition = Math.max(file.journalPosition, step.journalPosition)
+    markWritten(file.sectors, step, isEdge(range.from) && isEdge(range.to) ? step.newBlocksFrom : Infinity, range)
+  }
+}
+
+function markWritten(
+  sectors: WrittenSectors,
+  {index, operation: {at, length}}: Step,
+  wholePagesFrom: number,
+  {from, to}: Range = {from: at, to: at + length},
+): void {
+  const [first, last] = [from, to - 1].map(offset => (offset < wholePagesFrom ? SECTOR_BYTES : PAGE_BYTES))
+  const end = Math.ceil(to / last) * last
+  for (let sector = (from - (from % first)) / SECTOR_BYTES; sector * SECTOR_BYTES < end; sector++)
     sectors.set(sector, Math.max(index, sectors.get(sector) ?? -1))
 }

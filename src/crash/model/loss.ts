@@ -6,11 +6,17 @@ import type {Inode} from './image.ts'
 import {PAGE_BYTES} from './sparse-file.ts'
 import {changesData, grows, isWrite, type Step} from './step.ts'
 
-/** The part of a change that reaches the disk: the bytes from `from` up to `to`, and possibly the file's new length. */
-export interface Remainder {
+/** The bytes of a file from `from` up to `to`. */
+export interface Range {
   from: number
   to: number
+}
+
+/** The part of a change that reaches the disk: a range of its bytes, and possibly the file's new length. */
+export interface Remainder extends Range {
   keepsSize: boolean
+  /** Bytes inside the range that are lost too. */
+  gap?: Range
 }
 
 /** The steps that do not survive whole, in their order. The first is the cause of the others. */
@@ -30,6 +36,33 @@ export const ONLY_LAST_BLOCK: Remainder = {from: 0, to: 0, keepsSize: false}
 /** Whether the power failed during the write. False for a completed write that is lost, even if it leaves zeros. */
 export function isTorn(remainder: Remainder): boolean {
   return remainder !== NOTHING && remainder !== ONLY_LENGTH && remainder !== ONLY_LAST_BLOCK
+}
+
+/** The ranges that a remainder keeps. */
+export function keptRanges({from, to, gap}: Remainder): Range[] {
+  return gap
+    ? [
+        {from, to: gap.from},
+        {from: gap.to, to},
+      ]
+    : [{from, to}]
+}
+
+export function keptBytes({from, to, gap}: Remainder): number {
+  return to - from - (gap ? gap.to - gap.from : 0)
+}
+
+/** What is left of a write without these bytes. Its length is kept. Undefined: it has none of them. */
+export function withoutRange(step: Step, lost: Range): Remainder | undefined {
+  const [from, to] = [step.operation.at, step.operation.at + step.operation.length]
+  if (lost.to <= from || lost.from >= to) return undefined
+  if (lost.from <= from && lost.to >= to) return grows(step) ? ONLY_LENGTH : NOTHING
+  return withGap({from, to, keepsSize: true}, lost)
+}
+
+function withGap({from, to, keepsSize}: Remainder, gap: Range): Remainder {
+  if (gap.from <= from) return {from: Math.min(to, Math.max(from, gap.to)), to, keepsSize}
+  return gap.to >= to ? {from, to: Math.min(to, gap.from), keepsSize} : {from, to, keepsSize, gap}
 }
 
 /** The index of the step from which this file system can no longer lose this one. Infinity: never. */
@@ -124,13 +157,14 @@ function withSize(remainder: Remainder, keepsSize: boolean): Remainder {
 /** A write can be torn within a block only if the block is on the disk, and no length waits for it. */
 function inWholeBlocks(step: Step, remainder: Remainder, {allowsZeroTail}: FileSystemRules): Remainder {
   const {at, length} = step.operation
-  const {keepsSize} = remainder
+  const {keepsSize, gap} = remainder
   const setsLength = grows(step) && !(keepsSize && allowsZeroTail)
   const wholeFrom = Math.min(step.newBlocksFrom, setsLength ? step.sizeBefore : Infinity)
   const align = (offset: number, round: (pages: number) => number): number =>
     offset <= Math.max(at, wholeFrom) || offset >= at + length ? offset : round(offset / PAGE_BYTES) * PAGE_BYTES
-  const [from, to] = [align(remainder.from, Math.ceil), align(remainder.to, Math.floor)]
-  return from < to ? {from, to, keepsSize} : {from: at, to: at, keepsSize}
+  const ends = {from: align(remainder.from, Math.ceil), to: align(remainder.to, Math.floor), keepsSize}
+  const rest = gap ? withGap(ends, {from: align(gap.from, Math.floor), to: align(gap.to, Math.ceil)}) : ends
+  return rest.from < rest.to ? rest : {from: at, to: at, keepsSize}
 }
 
 /** The largest allowed part of `loss` in which the steps for which `keeps` is true survive whole. It may be empty. */
@@ -145,7 +179,7 @@ export function restrictLoss(
   return allowedLoss(history, cut, fileSystem, losable, step => loss.get(step))
 }
 
-function losableOrInProgress(
+export function losableOrInProgress(
   history: DiskHistory,
   cut: number,
   fileSystem: FileSystemModel,
@@ -154,7 +188,7 @@ function losableOrInProgress(
   const losable = losableSteps(history, cut, fileSystem, survives)
   const last = history.steps[cut - 1]
   // The power can fail during a synchronous write.
-  if (last?.operation.isSynced && !survives(last)) losable.push(last)
+  if (last?.operation.isSynced && !losable.includes(last) && !survives(last)) losable.push(last)
   return losable
 }
 
@@ -168,7 +202,7 @@ export function fileSystemsOf(history: DiskHistory, cut: number, loss: Loss): Fi
     const allowed = allowedRemainders(history, cut, fileSystem, losable, step => wanted[step.index])
     return wanted.every((one, index) => {
       const other = allowed[index]
-      return !one || (other?.keepsSize === one.keepsSize && other.to - other.from === one.to - one.from)
+      return !one || (other?.keepsSize === one.keepsSize && keptBytes(other) === keptBytes(one))
     })
   })
 }

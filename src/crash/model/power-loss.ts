@@ -1,20 +1,35 @@
 // What a power loss can leave of the changes that are not durable.
 
+import type {SiteChange} from '../../contracts/crash-search.ts'
 import type {FileSystemModel} from '../../contracts/power-loss.ts'
+import {type Change, keptAlone, lostAlone} from './changes.ts'
 import type {DiskHistory} from './disk-history.ts'
 import type {Inode} from './image.ts'
-import {allowedLoss, type Loss, losableSteps, NOTHING, ONLY_LAST_BLOCK, ONLY_LENGTH, type Remainder} from './loss.ts'
+import {
+  allowedLoss,
+  type Loss,
+  losableOrInProgress,
+  losableSteps,
+  NOTHING,
+  ONLY_LAST_BLOCK,
+  ONLY_LENGTH,
+  type Remainder,
+} from './loss.ts'
 import {PAGE_BYTES, SECTOR_BYTES} from './sparse-file.ts'
 import {changesData, grows, isWrite, type Step, truncatesIntoBlock} from './step.ts'
 
 export {imageAfter} from './image-after.ts'
 export {fileSystemsOf, isTorn, type Loss, persistedAt, type Remainder, restrictLoss} from './loss.ts'
 
-/** How the last write is incomplete. */
+/** How the last write is incomplete, in the regression tests of earlier releases. */
 export const TEARS = ['prefix', 'zeros', 'hole', 'torn-page'] as const
 
-/** One choice of survivors. It names sites and not steps, so that it applies to every node. */
+/**
+ * One choice of survivors. It names sites and not steps, so that it applies to every node. The plan has `everything`,
+ * `one` and `others`. The rest serve diagnoses and regression tests.
+ */
 export type Variant = {fileSystem: FileSystemModel} & (
+  | SingleChange
   | {loses: 'everything' | (typeof TEARS)[number]}
   /**
    * `nothing`: only the pages of a failed fsync. `data`: every write, while names and truncations survive.
@@ -29,9 +44,19 @@ export type Variant = {fileSystem: FileSystemModel} & (
   | {loses: 'site' | 'write' | 'from-site'; site: string}
 )
 
-/** Does it leave the last write incomplete? */
-export function isTear({loses}: Variant): boolean {
-  return TEARS.some(how => how === loses)
+/** `one`: this change is lost alone. `others`: it is kept alone. */
+type SingleChange = {loses: 'one' | 'others'} & SiteChange
+
+/** Does the power fail during the last write? */
+export function isTear(variant: Variant): boolean {
+  return 'nth' in variant ? variant.isInProgress === true : TEARS.some(how => how === variant.loses)
+}
+
+/** Names a change by its site, for a crash at the cut. */
+export function siteChangeOf({steps}: DiskHistory, cut: number, {step, part}: Change): SiteChange {
+  let nth = 0
+  for (let index = step.index + 1; index < cut; index++) if (steps[index].site === step.site) nth++
+  return {site: step.site, nth, part}
 }
 
 export function nameOfSite(step: Step): string {
@@ -42,6 +67,7 @@ export function nameOfSite(step: Step): string {
 export function lossOf(history: DiskHistory, cut: number, variant: Variant): Loss | undefined {
   const {loses, fileSystem} = variant
   if (loses === 'nothing') return new Map()
+  if ('nth' in variant) return lossOfChange(history, cut, variant)
   const losable = isTear(variant)
     ? history.steps.slice(Math.max(0, cut - 1), cut).filter(isWrite)
     : losableSteps(history, cut, fileSystem)
@@ -49,8 +75,21 @@ export function lossOf(history: DiskHistory, cut: number, variant: Variant): Los
   return loss.size > 0 ? loss : undefined
 }
 
+function lossOfChange(history: DiskHistory, cut: number, variant: Variant & SingleChange): Loss | undefined {
+  const {loses, site, nth, part, isInProgress, fileSystem} = variant
+  const losable = (isInProgress ? losableOrInProgress : losableSteps)(history, cut, fileSystem, () => false)
+  let later = nth
+  const step = history.steps.findLast(one => one.index < cut && one.site === site && later-- === 0)
+  if (!step || !losable.includes(step)) return undefined
+  const loss = (loses === 'one' ? lostAlone : keptAlone)({history, cut, fileSystem, losable}, {step, part})
+  return loss.size > 0 ? loss : undefined
+}
+
 /** What the variant leaves of each step. Undefined: all of it. */
-function chooserOf(variant: Variant, losable: readonly Step[]): (step: Step) => Remainder | undefined {
+function chooserOf(
+  variant: Exclude<Variant, SingleChange>,
+  losable: readonly Step[],
+): (step: Step) => Remainder | undefined {
   const losing = (test: (step: Step) => boolean) => (step: Step) => (test(step) ? NOTHING : undefined)
   switch (variant.loses) {
     case 'nothing':

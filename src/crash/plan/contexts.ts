@@ -15,6 +15,10 @@ export interface Context {
   phase: string
   /** The site just before it, and the two after it. They tell apart the writes that make up one record. */
   neighbours: string[]
+  /** How many operations of the same site follow it directly, up to three. */
+  place: number
+  /** It writes more than a page. */
+  isLarge: boolean
   /** The most recent sites with changes that a power loss can still remove, the latest first. */
   unsyncedSites: string[]
   /** Some write was acknowledged before it, so a crash can do more harm. */
@@ -44,8 +48,7 @@ export function contextsOf(timeline: Timeline, fileSystem: FileSystemModel): Map
 type NameId = number
 const NO_NAME: NameId = 0
 
-interface Candidate extends Pick<Context, 'phase' | 'hasRecords' | 'suspicion' | 'occurrences'> {
-  isLarge: boolean
+interface Candidate extends Pick<Context, 'phase' | 'hasRecords' | 'suspicion' | 'isLarge' | 'occurrences'> {
   /** The nearest first. */
   before: NameId[]
   after: NameId[]
@@ -93,7 +96,18 @@ class Candidates {
     const parts = [site, phase, hasRecords, isLarge, suspicion?.cause, before, after, unsyncedSites.toSorted()]
     const key = createHash('sha1').update(parts.join('|')).digest('base64')
     const neighbours = [`-1 ${before[0]}`, `1 ${after[0]}`, `2 ${after[1]}`]
-    return {key, phase, neighbours, unsyncedSites, hasRecords, suspicion, occurrences: sampled(occurrences)}
+    const place = [...after, undefined].findIndex(other => other !== site)
+    return {
+      key,
+      phase,
+      neighbours,
+      place,
+      isLarge,
+      unsyncedSites,
+      hasRecords,
+      suspicion,
+      occurrences: sampled(occurrences),
+    }
   }
 
   #add(candidate: Candidate): void {

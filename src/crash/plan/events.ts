@@ -6,31 +6,47 @@ import {isChange} from '../model/disk-history.ts'
 import type {Variant} from '../model/power-loss.ts'
 import type {TracedEvent} from '../trace/event.ts'
 import {killAfter, killAt, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import {crashBeforeStop, momentAfter, powerLossAt, singleChange} from './crashes.ts'
 import {neighboursOf} from './regression.ts'
 import type {Crash, PlanOptions} from './task.ts'
-import {crashBeforeStop, firstModel, powerLossAt} from './tasks.ts'
 
-const OPERATIONS_MAX = 24
+const OPERATIONS = {required: 6, max: 24}
 /** How often each replica starts first. The later rounds are for those that have not won yet. */
 const ROUNDS = {min: 3, max: 8}
 
-/** `firstLeaders`: the replicas that have led first after the crashes so far. */
+export interface EventCrash extends Crash {
+  isRequired: boolean
+  /** It is a crash at an operation of one node, which that node can show alone. */
+  isLocal?: true
+}
+
+/**
+ * Required are the moments that the script has marked. Without any, they are the end of the script, the operations
+ * nearest to the event, and one start with each replica first. Those that are required come first.
+ * `firstLeaders`: the replicas that have led first after the crashes so far.
+ */
 export function* crashesDuring(
   timeline: Timeline,
   {moments, operations, correlated}: TracedEvent,
   options: PlanOptions,
   firstLeaders: ReadonlySet<NodeId>,
-): Generator<Crash> {
+): Generator<EventCrash> {
   // While one replica is away, a program that acknowledges before its fsync promises nothing after a power loss.
   const variant: Variant | undefined =
-    options.powerLoss === 'all-nodes' ? {loses: 'everything', fileSystem: firstModel(options)} : undefined
-  for (const {node, atMs} of moments) yield {kill: killAt(timeline, node, atMs), variant, orKill: true}
-  yield crashBeforeStop(timeline, options)
-  for (const at of operations ? distinctOperations(timeline, operations) : []) {
-    if (isChange(at.step)) yield {kill: killAfter(timeline, at)}
+    options.powerLoss === 'all-nodes' ? {loses: 'everything', fileSystem: options.fileSystem} : undefined
+  for (const {node, atMs} of moments) yield {kill: killAt(timeline, node, atMs), variant, isRequired: true}
+  yield {...crashBeforeStop(timeline, options), isRequired: moments.length === 0}
+  for (const [nth, at] of (operations ? distinctOperations(timeline, operations) : []).entries()) {
+    const marks = {isRequired: moments.length === 0 && nth < OPERATIONS.required, isLocal: true} as const
+    if (isChange(at.step)) yield {kill: killAfter(timeline, at), ...marks}
     if (!variant) continue
-    yield powerLossAt(timeline, at, variant)
-    if (at.step.entries.length > 0) yield powerLossAt(timeline, at, {...variant, loses: 'data'})
+    yield {...powerLossAt(timeline, at, variant), ...marks}
+    if (at.step.entries.length > 0)
+      yield {
+        ...singleChange(momentAfter(timeline, at), 'others', {step: at.step}, options),
+        onAllNodes: false,
+        ...marks,
+      }
   }
   if (correlated) yield* correlatedCrashes(timeline, correlated, variant, firstLeaders)
 }
@@ -48,7 +64,7 @@ function distinctOperations(
     const key = [step.site, ...neighboursOf(timeline, {node, step})].join('|')
     if (!distinct.has(key)) distinct.set(key, {node, step})
   }
-  return [...distinct.values()].slice(0, OPERATIONS_MAX)
+  return [...distinct.values()].slice(0, OPERATIONS.max)
 }
 
 /** All replicas lose power, then the majority that restarts first, then its first node. The others are killed. */
@@ -57,7 +73,7 @@ function* correlatedCrashes(
   {replicas, fromMs}: NonNullable<TracedEvent['correlated']>,
   variant: Variant | undefined,
   firstLeaders: ReadonlySet<NodeId>,
-): Generator<Crash> {
+): Generator<EventCrash> {
   const moments = timeline.acknowledgements().filter(({atMs}) => atMs > fromMs)
   for (let round = 0; round < ROUNDS.max; round++)
     for (const [at, node] of replicas.entries()) {
@@ -66,6 +82,7 @@ function* correlatedCrashes(
       const startsFirst = [node, ...(round % 2 === 0 ? others : others.reverse())].slice(0, majorityOf(replicas.length))
       const kill = killAt(timeline, node, moments[(round + at) % moments.length].atMs)
       const subsets = [replicas, startsFirst, [node]]
-      yield {kill: (variant && withPowerLoss(kill, variant, subsets[round % subsets.length])) ?? kill, startsFirst}
+      const state = (variant && withPowerLoss(kill, variant, subsets[round % subsets.length])) ?? kill
+      yield {kill: state, startsFirst, isRequired: round === 0}
     }
 }

@@ -2,12 +2,15 @@
 import {constants} from 'node:os'
 import type {FaultRule} from '../../io/node/file-trace/control.ts'
 import {grows, isChange, type Step} from '../model/disk-history.ts'
-import type {FaultPeriod} from '../subject.ts'
 import {isSync, pathMatcher, siteOf} from '../trace/sites.ts'
-import {endOf, type Injection, killAfter, killAt, type Occurrence, type Timeline} from '../trace/timeline.ts'
-import type {Crash, PlanOptions} from './task.ts'
+import {endOf, type Injection, killAfter, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import type {Context} from './contexts.ts'
+import {type Actions, type Distinction, seriesAt} from './each-kind.ts'
+import type {Crash, PlanOptions, Series} from './task.ts'
 
 const {EIO, ENOSPC} = constants.errno
+/** A crash follows each of so many changes after an error, which are those of its handling. */
+const CHANGES_AFTER_ERROR = 3
 
 type Action = Pick<FaultRule, 'action' | 'value'>
 
@@ -16,12 +19,26 @@ export function errorsAt(source: Timeline, at: Occurrence): Injection[] {
   return errorsFor(at.step).map(action => ({...at, source, fault: 'error', rule: ruleFor(source, at, action)}))
 }
 
-export function errorsFor(step: Step): Action[] {
+function errorsFor(step: Step): Action[] {
   const {kind, isMapped} = step.operation
   const eio = {action: 'fail', value: EIO} as const
-  if (isMapped || kind === 'sync') return []
+  // The tracer learns that these calls have made a link or a file without a name only when they return.
+  const isKnownLater = kind === 'symlink' || (kind === 'create' && step.operation.isUnnamed)
+  if (isMapped || isKnownLater || kind === 'sync') return []
   if (grows(step)) return [{action: 'fill'}, eio]
   return kind === 'create' || kind === 'mkdir' || kind === 'allocate' ? [{action: 'fail', value: ENOSPC}] : [eio]
+}
+
+/** The errors at the site of these contexts. */
+export function errorSeries(timeline: Timeline, contexts: readonly Context[], distinction?: Distinction): Series[] {
+  const actions: Actions = at => errorsFor(at.step).map((_, nth) => [`${nth}`, () => errorsAt(timeline, at)[nth]])
+  const series = {kind: 'error', fault: 'error', needsCluster: true, occurrencesOf: earliestOf} as const
+  return seriesAt(timeline, contexts, {...series, actions, distinction})
+}
+
+/** The earliest occurrence needs the shortest run, and a new run is the most likely to have it. */
+export function earliestOf({occurrences}: Context): Occurrence[] {
+  return [occurrences.reduce((a, b) => (b.step.operation.endedMs < a.step.operation.endedMs ? b : a))]
 }
 
 /** Kills each node when it reaches the site. */
@@ -46,31 +63,23 @@ function ruleFor(timeline: Timeline, {node, step}: Occurrence, action: Action, f
   return {...action, kinds: [kind], pattern, skip: earlier.length, times: 1}
 }
 
-/** The operation that has met the error of this period. */
-export function failedStep(timeline: Timeline, {injection, fromMs, untilMs}: FaultPeriod): Step | undefined {
-  const isFailed = ({operation: {isInjected, endedMs}}: Step): boolean =>
-    isInjected && endedMs > fromMs && endedMs <= untilMs
-  return timeline.ownSteps(injection.node).find(isFailed)
-}
-
-/** The crashes to try after a fault. None is later than its period, because the next error may undo its harm. */
-export function crashesAfter(timeline: Timeline, period: FaultPeriod, {powerLoss, fileSystem}: PlanOptions): Crash[] {
-  const [{fault, node}, {untilMs}] = [period.injection, period]
+/** The crashes to try after a fault, however its run has ended. None: the trace does not show the fault. */
+export function crashesAfter(timeline: Timeline, {fault, node}: Injection, options: PlanOptions): Crash[] {
+  const {powerLoss, fileSystem} = options
+  const end = endOf(timeline, node)
   if (fault === 'all-nodes') {
-    const kill = endOf(timeline, node)
     const losses = powerLoss === 'all-nodes' ? (['everything', 'data', 'prefix', 'zeros'] as const) : []
-    return [{kill}, ...losses.map(loses => ({kill, variant: {loses, fileSystem}, onAllNodes: true}))]
+    return [{kill: end}, ...losses.map(loses => ({kill: end, variant: {loses, fileSystem}, onAllNodes: true}))]
   }
-  const own = timeline.ownSteps(node, timeline.disk(node).cutAt(untilMs))
-  const failed = failedStep(timeline, period)
+  const own = timeline.ownSteps(node)
+  const failed = own.find(step => step.operation.isInjected)
   if (!failed) return []
-  const next = own.find(step => step.index > failed.index && isChange(step))
+  const later = own.filter(step => step.index > failed.index && isChange(step)).slice(0, CHANGES_AFTER_ERROR)
   // A failed fsync does harm only with a power loss, and a program may rely on one before it restarts.
   const losesPages = powerLoss && isSync(failed.operation) && !failed.operation.isDirectory
   const variant = losesPages ? ({loses: 'nothing', fileSystem} as const) : undefined
-  const steps = new Set([failed, next ?? failed, own[own.length - 1]])
-  return [...steps].map(step => {
-    const kill = killAfter(timeline, {node, step})
-    return {kill: kill.atMs > untilMs ? killAt(timeline, node, untilMs) : kill, variant}
-  })
+  const kills = [...[failed, ...later].map(step => killAfter(timeline, {node, step})), end]
+  const crashes: Crash[] = kills.map(kill => ({kill, variant}))
+  if (powerLoss !== 'all-nodes' || isSync(failed.operation)) return crashes
+  return [...crashes, {kill: end, variant: {loses: 'everything', fileSystem}}]
 }

@@ -1,20 +1,16 @@
-// The plan of a finding's lab: the few states of a new trace that are most like the one that failed.
+// The plan of a finding's lab: the states of a new trace that are most like the one that failed, and then those in
+// which a wrong fix would show.
 import type {CrashSelector, ExpectedFinding} from '../../contracts/crash-search.ts'
 import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
 import {isTear, nameOfSite, TEARS, type Variant} from '../model/power-loss.ts'
-import {siteOf} from '../trace/sites.ts'
+import {filesOf, matchesSite, siteName, siteOf} from '../trace/sites.ts'
 import {firstCrashOf, killAfter, MAIN_SCRIPT, type Occurrence, type Timeline} from '../trace/timeline.ts'
-import {contextsOf} from './contexts.ts'
+import {lastMoment, powerLossAt} from './crashes.ts'
 import {errorsAt, killsAt} from './injections.ts'
-import {matchesSite, type Plan} from './plan.ts'
-import type {Crash, PlanOptions, Series, Task} from './task.ts'
-import {firstModel, lastPowerLoss, powerLossAt, seriesAt, seriesAtAcknowledgements} from './tasks.ts'
+import type {Action, PlanOptions, Series, Task} from './task.ts'
 
-/** Finds the same crash again before any other kind is tried. */
-const RANK_SAME_CRASH = -2
-/** Added for a recovery if the bug was found in the first run, and the other way round. */
-const RANK_OTHER_RUN = 1.5
-const RECOVERIES_MAX = 4
+/** How many tasks repeat the crash of the finding. A new run may miss an occurrence, so fewer replays are required. */
+const SAME_CRASH = {tasks: 8, requiredReplays: 2}
 const OCCURRENCES_MAX = 64
 /** Earlier releases had one script, which ran all workloads in this phase, just before its clean stop. */
 const ALL_WORKLOADS = 'other workloads'
@@ -40,86 +36,92 @@ function allOf(timeline: Timeline): Occurrence[] {
   return [...timeline.disks.keys()].flatMap(node => timeline.ownSteps(node).map(step => ({node, step})))
 }
 
-export class RegressionPlan implements Plan {
-  readonly #selector: CrashSelector
-  readonly #options: PlanOptions
-  #timelines = 0
+interface RegressionOptions extends PlanOptions {
+  /** It keeps all required states of the search. */
+  isWhole: boolean
+  hasOptional: boolean
+}
 
-  constructor(selector: CrashSelector, options: PlanOptions) {
-    this.#selector = selector
-    this.#options = options
-  }
+/** `planned`: the series of a search without a selector. */
+export function regressionSeries(
+  timeline: Timeline,
+  planned: readonly Series[],
+  selector: CrashSelector,
+  options: RegressionOptions,
+): Series[] {
+  const {file, finding} = selector
+  const {after, original} = finding ?? {}
+  const isSecond = firstCrashOf({timeline}) !== undefined
+  // Work that the first run has left undone happens at the restart after its clean stop.
+  const canHaveIt = isSecond === (after?.fault !== undefined)
+  const onFile = sitesOnFile(timeline, file)
+  const isNew = (site: string): boolean => !timeline.origin && original?.sites.includes(site) === false
+  const isWanted = ({site, isEssential}: Series): boolean =>
+    options.isWhole || isEssential || ((canHaveIt || !isSecond) && onFile.has(siteName(site))) || isNew(siteName(site))
+  const others = planned
+    .filter(one => !one.isWarning && isWanted(one))
+    .map(one => (options.hasOptional ? one : {...one, optional: undefined}))
+  const firstCrashes = after?.fault && !timeline.origin ? sameCrash(timeline, after, options) : []
+  const [own, ...similar] = canHaveIt && file !== undefined ? sameCrash(timeline, selector, options) : []
+  return [...firstCrashes, ...(own ? [{...own, isOwnCrash: true}] : []), ...similar, ...others]
+}
 
-  wants(recovery: Timeline): boolean {
-    // Work that the first run has left undone happens at the restart after its clean stop.
-    const isRelevant = this.#selector.finding?.after?.fault !== undefined || !firstCrashOf({timeline: recovery})
-    return (
-      isRelevant && this.#timelines <= RECOVERIES_MAX && occurrencesOf(recovery, {file: this.#selector.file}).length > 0
+/** Does a pass in this series say something about the bug? */
+export function isEvidenceFor({file, finding}: CrashSelector, {timeline, site}: Series): boolean {
+  const isSecond = firstCrashOf({timeline}) !== undefined
+  if (file === undefined) return true
+  return (isSecond || finding?.after?.fault === undefined) && sitesOnFile(timeline, file).has(siteName(site))
+}
+
+function sitesOnFile(timeline: Timeline, file: string | undefined): Set<string> {
+  const concerns = ({step}: Occurrence): boolean => file !== undefined && filesOf(step.operation).includes(file)
+  return new Set(allOf(timeline).flatMap(one => (concerns(one) ? one.step.site : [])))
+}
+
+function sameCrash(timeline: Timeline, selector: CrashSelector, options: RegressionOptions): Series[] {
+  const {fault = 'kill', finding} = selector
+  const selected = occurrencesOf(timeline, selector)
+  if (selected.length === 0) return []
+  const at = (site: string): Occurrence[] => allOf(timeline).filter(({step}) => nameOfSite(step) === site)
+  const series = (name: string, all: Occurrence[], actions: (one: Occurrence) => Action[]): Series[] => {
+    const [kind, site] = [`the same ${name}`, siteOf(selected[0].step.operation)]
+    // Each first crash has a recovery of its own.
+    const run = [timeline.script, timeline.origin?.step?.site, timeline.origin?.variant?.loses]
+    const tasks = mostSimilar(timeline, all, selector)
+      .flatMap(actions)
+      .map((action, nth): Task => ({key: [kind, siteName(site), ...run, nth].join('|'), action: () => action}))
+    const required = tasks.slice(
+      0,
+      fault === 'error' || fault === 'all-nodes' ? SAME_CRASH.requiredReplays : SAME_CRASH.tasks,
     )
+    const optional = (): Task[] => tasks.slice(required.length, options.hasOptional ? undefined : SAME_CRASH.tasks)
+    return tasks.length > 0 ? [{kind, site, fault, timeline, required, optional, isEssential: true}] : []
   }
-
-  seriesOf(timeline: Timeline): Series[] {
-    this.#timelines++
-    const {file, fault, finding} = this.#selector
-    const isBeforeAnySite = file === undefined && timeline.isOfCommand
-    const isEarly = isBeforeAnySite || finding?.cause === 'acknowledged-before-write' || finding?.cause === 'not-synced'
-    const early = isEarly && !timeline.origin ? seriesAtAcknowledgements(timeline, this.#options) : []
-    if (file === undefined) return early
-    // A fix may have replaced the operation with others on the same file.
-    const onFile = [...contextsOf(timeline, firstModel(this.#options)).values()]
-      .filter(([{occurrences}]) => siteOf(occurrences[0].step.operation).file === file)
-      .flatMap(contexts => seriesAt(timeline, contexts, this.#options))
-      .filter(one => !one.isWarning && (one.fault === fault || one.covers))
-    const own = [
-      ...early.map(one => ({...one, rank: RANK_SAME_CRASH})),
-      ...this.#sameCrash(timeline, this.#selector),
-      ...onFile,
-    ]
-    const isOtherRun = (finding?.after === undefined) !== (timeline.origin === undefined)
-    const firstCrashes = finding?.after?.fault && !timeline.origin ? this.#sameCrash(timeline, finding.after) : []
-    return [...firstCrashes, ...own.map(one => ({...one, rank: one.rank + (isOtherRun ? RANK_OTHER_RUN : 0)}))]
-  }
-
-  #sameCrash(timeline: Timeline, selector: CrashSelector): Series[] {
-    const {fault = 'kill', finding} = selector
-    const selected = occurrencesOf(timeline, selector)
-    if (selected.length === 0) return []
-    const at = (site: string): Occurrence[] => allOf(timeline).filter(({step}) => nameOfSite(step) === site)
-    const series = (name: string, all: Occurrence[], actions: (one: Occurrence) => Array<Task['action']>): Series => {
-      const kind = `${name} ${this.#timelines}`
-      function* tasks(): Generator<Task> {
-        for (const one of mostSimilar(timeline, all, selector))
-          for (const [nth, action] of actions(one).entries())
-            yield {key: [kind, one.node, one.step.index, nth].join('|'), action}
-      }
-      return {kind, site: siteOf(selected[0].step.operation), fault, timeline, rank: RANK_SAME_CRASH, tasks: tasks()}
-    }
-    const moments = finding?.crashAt ? at(finding.crashAt) : selected
-    if (fault === 'error') return [series('error', moments, one => errorsAt(timeline, one))]
-    if (fault === 'all-nodes') return [series('all nodes', moments, one => [killsAt(timeline, one)])]
-    if (fault === 'kill')
-      return [series('kill', moments, one => [{kill: killAfter(timeline, one), writes: finding?.writes}])]
-    const variants = variantsOf(finding, this.#options)
-    const onAllNodes = this.#options.powerLoss === 'all-nodes'
-    const losses = (crash: typeof powerLossAt, one: Occurrence): Crash[] =>
-      variants.flatMap(variant => {
-        // Only the node of the site is in the middle of a write.
-        if (isTear(variant)) return crash === powerLossAt ? crash(timeline, one, variant) : []
-        return {...crash(timeline, one, variant), onAllNodes}
-      })
-    return [
-      series('power loss', moments, one => losses(powerLossAt, one)),
-      series('last moment', finding?.lost ? at(finding.lost) : [], one => losses(lastPowerLoss, one)),
-    ]
-  }
+  const moments = finding?.crashAt ? at(finding.crashAt) : selected
+  if (fault === 'error') return series('error', moments, one => errorsAt(timeline, one))
+  if (fault === 'all-nodes') return series('kill of each node', moments, one => [killsAt(timeline, one)])
+  if (fault === 'kill')
+    return series('kill', moments, one => [{kill: killAfter(timeline, one), writes: finding?.writes}])
+  const [variants, onAllNodes] = [variantsOf(finding, options), options.powerLoss === 'all-nodes']
+  const lasting = variants.filter(variant => !isTear(variant))
+  return [
+    ...series('power loss', moments, one =>
+      // Only the node of the site is in the middle of a write.
+      variants.map(variant => ({...powerLossAt(timeline, one, variant), onAllNodes: onAllNodes && !isTear(variant)})),
+    ),
+    ...series('loss at the last moment', finding?.lost ? at(finding.lost) : [], one =>
+      lasting.map(variant => ({kill: lastMoment(timeline, one, options.fileSystem), variant, onAllNodes})),
+    ),
+  ]
 }
 
 /** The kind of loss that was found, and the loss of the guilty site alone. */
 function variantsOf(finding: ExpectedFinding | undefined, {fileSystem}: PlanOptions): Variant[] {
-  const {variant = 'everything', lost: site} = finding ?? {}
+  const {variant = 'everything', lost: site, change} = finding ?? {}
+  const single = change ? (['one', 'others'] as const).map(loses => ({loses, ...change, fileSystem})) : []
   const plain = (['everything', 'data', 'zeroed', ...TEARS] as const).map(loses => ({loses, fileSystem}))
   const ofSite = site ? (['write', 'from-site', 'site'] as const).map(loses => ({loses, site, fileSystem})) : []
-  return [...plain, ...ofSite].filter(({loses}) => loses === variant || loses === 'site')
+  return [...single, ...plain, ...ofSite].filter(({loses}) => loses === variant || loses === 'site')
 }
 
 /** Those with the same neighbours and phase come first, but each other kind of occurrence follows soon. */

@@ -1,61 +1,97 @@
+// The parts of a plan, and what a subject supplies to make one.
+import type {NodeId} from '../../base/ids.ts'
+import type {CrashCoverage, CrashFault} from '../../contracts/crash-search.ts'
 import type {FileSystemModel} from '../../contracts/power-loss.ts'
-import type {Cell} from '../check/coverage.ts'
 import type {Culprit} from '../diagnosis/causes.ts'
 import {keeping, type LostStep, withPowerLoss} from '../model/crash-state.ts'
 import type {Variant} from '../model/power-loss.ts'
-import type {Durability, Scope} from '../subject.ts'
+import type {Site} from '../trace/sites.ts'
 import type {CrashState, Injection, Timeline} from '../trace/timeline.ts'
+import type {Context} from './contexts.ts'
+
+export interface Durability {
+  /** Absent: the program promises nothing after a power loss. `one-node`: it acknowledges before its fsync. */
+  powerLoss?: 'one-node' | 'all-nodes'
+  /** It does not fsync its metadata either, so a pass needs no power loss. */
+  hasUnsyncedMetadata?: boolean
+  replicas: number
+}
 
 export interface PlanOptions extends Durability {
   fileSystem: FileSystemModel
 }
 
 /** A kill, and how it becomes a power loss. The survivors are chosen when it is run, around the bugs known by then. */
-export interface Crash extends Pick<Scope, 'startsFirst'> {
+export interface Crash {
   /** Without a variant, it is checked as it is. */
   kill: CrashState
   variant?: Variant
   /** All nodes lose power, and not only the one whose site is tested. */
   onAllNodes?: boolean
-  /** If the power loss can remove nothing, it leaves the state of the kill, which is then checked in its place. */
-  orKill?: boolean
   /** How many writes follow the recovery, if more than usual. */
   writes?: number
+  /** These nodes start in this order, and elect a leader before the others start. */
+  startsFirst?: readonly NodeId[]
 }
 
+export type Action = Crash | Injection
+
 export interface Task {
-  /** The same for equal tasks of different runs. */
+  /** The same for equal tasks of different traces. */
   key: string
-  action: Crash | Injection
+  /** It is made when it is due, because that can take time in proportion to the trace. */
+  action(): Action
   suspicion?: Culprit
 }
 
-/** One kind of crash at one site of a timeline, in one context after another. A task is made when it is due. */
+/** One fault at one site. */
+export interface Cell {
+  site: Site
+  fault: CrashFault
+}
+
+/** One kind of crash at one site of a timeline. */
 export interface Series extends Cell {
   kind: string
   timeline: Timeline
-  /** Lower ranks run first. */
-  rank: number
-  /** Its first task is the one that gives the site this fault. */
-  covers?: boolean
+  /** The tasks that a pass needs. */
+  required: readonly Task[]
+  /** Those that follow as time allows. */
+  optional?(): Iterable<Task>
+  /** It precedes all other series, and no flag lets its first task stay open. */
+  isEssential?: boolean
+  /** In a regression test: its first task is the crash that has failed. */
+  isOwnCrash?: boolean
   /** A lone node cannot show its harm, which needs other nodes or a running client. */
   needsCluster?: boolean
-  /** Without a time limit from the user, a pass needs each of its tasks. */
-  isExhaustive?: boolean
   /** Its states need a weaker file system than that of the run, so they can give only a warning. */
   isWarning?: boolean
-  tasks: Iterator<Task>
 }
 
-/** `spares`: the operations that survive. Undefined: the crash has no state of its own. */
-export function stateOf(
-  {kill, variant, onAllNodes, orKill}: Crash,
-  {isWarning}: Pick<Series, 'isWarning'>,
-  spares: (lost: LostStep) => boolean,
-): CrashState | undefined {
+/** What a check belongs to. */
+export interface Purpose {
+  series?: Series
+  /** That of its item in the ledger. Absent: it is optional. */
+  key?: string
+}
+
+export interface TimelinePlan {
+  series: Series[]
+  extent: NonNullable<CrashCoverage['extent']>
+}
+
+/** It depends on the trace and the flags alone. */
+export interface Planner {
+  /** `contexts`: those of each site. */
+  plan(timeline: Timeline, contexts: readonly Context[][], options: PlanOptions): TimelinePlan
+  /** Traces and checks are so quick that a regression test repeats the whole search, and every worker takes part. */
+  isCheap: boolean
+}
+
+/** `spares`: the operations that survive. A power loss that can remove nothing leaves the state of the kill. */
+export function stateOf({kill, variant, onAllNodes}: Crash, spares: (lost: LostStep) => boolean): CrashState {
   if (!variant) return keeping(kill, spares)
   const whole = withPowerLoss(kill, variant, onAllNodes ? kill.cuts.keys() : [kill.node])
   const state = whole && keeping(whole, spares)
-  if (state && state.losses.size > 0) return state
-  return orKill && !isWarning ? kill : undefined
+  return state && state.losses.size > 0 ? state : kill
 }

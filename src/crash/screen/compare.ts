@@ -13,8 +13,11 @@ export interface Expectation {
   later?: Reading
   /** At the end of the trace. A write that neither this nor `later` shows may be stored where no reader sees it. */
   last?: Reading
-  /** The writes that were acknowledged before the crash, and whether the node's trace shows them to be durable. */
-  acknowledged: ReadonlyArray<{id: string; isDurable: boolean}>
+  /**
+   * The writes that were acknowledged before the crash. `isDurable`: the node's trace shows its fsync. `isOnDisk`: this
+   * state has the node's write of it.
+   */
+  acknowledged: ReadonlyArray<{id: string; isDurable: boolean; isOnDisk?: boolean}>
 }
 
 export function deviationOf(
@@ -38,6 +41,15 @@ export function deviationOf(
     }
   }
   return undefined
+}
+
+/**
+ * False if the node lacks an acknowledged write that it had stored, and `deviationOf` cannot tell whether that write is
+ * lost or only not applied yet.
+ */
+export function canShowLoss({ids}: Reading, {later, last, acknowledged}: Expectation): boolean {
+  const isShown = (id: string): boolean | undefined => later?.ids.has(id) || last?.ids.has(id)
+  return acknowledged.every(({id, isDurable, isOnDisk}) => ids.has(id) || !(isDurable || isOnDisk) || !isShown(id))
 }
 
 function inVote({name, term, vote}: LogReading, now: LogReading, after: LogReading): Deviation | undefined {

@@ -1,14 +1,15 @@
 // Finds out whether damage on a lone node does harm in a cluster.
+import type {Ending} from '../../contracts/work.ts'
 import type {FullCheck} from '../check/full-check.ts'
 import type {Diagnosis} from '../diagnosis/diagnose.ts'
 import {fileSystemsAllowing} from '../model/crash-state.ts'
+import {powerLossAt} from '../plan/crashes.ts'
 import {killsAt} from '../plan/injections.ts'
 import {neighboursOf, occurrencesOf} from '../plan/regression.ts'
 import {type Crash, type Series, stateOf} from '../plan/task.ts'
-import {powerLossAt} from '../plan/tasks.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Outcome, Subject} from '../subject.ts'
-import {siteOf} from '../trace/sites.ts'
+import {siteName, siteOf} from '../trace/sites.ts'
 import {type CrashState, killAfter, type Timeline} from '../trace/timeline.ts'
 
 export interface Cluster {
@@ -34,8 +35,8 @@ export async function confirmDamage(
 ): Promise<Outcome['result'] | undefined> {
   const {subject, search, full} = cluster
   const {state, violation, repeats} = damage
-  for (const one of [...sameLossOnAllNodes(damage, crash, series), {kill: state}, crash]) {
-    const result = await full.try(one, series)
+  for (const one of [...sameLossOnAllNodes(damage, crash), {kill: state}, crash]) {
+    const {result} = await full.outcomeOf(one, {series})
     if (result === 'fail' || result === 'unknown') return result
   }
   // The node has started among its peers, or the damage is not the same each time.
@@ -53,9 +54,13 @@ export async function confirmDamage(
     if (results.add(hasTime ? await attempt(cluster, state, series) : 'no time').has('fail')) return 'fail'
   }
   if (results.has('unknown')) return 'unknown'
-  if (results.has('no time') || (results.has('missed') && !results.has('pass'))) {
-    const why = results.has('no time') ? 'there was no time to try that' : 'no run reached that crash'
-    search.unknown.push(`${violation.message}, and ${why} without intact replicas`)
+  if (results.has('no time') || (isPromised && !results.has('pass'))) {
+    const [reason, why] = results.has('no time')
+      ? (['out of time', 'there was no time to try that'] as const)
+      : (['not reached', 'no run reached that crash'] as const)
+    const detail = `${violation.message}, and ${why} without intact replicas`
+    const item = {kind: 'state', name: siteName(series.site), isEssential: true} as const
+    search.ledger.note(`damage ${item.name}`, item, {result: 'open', reason, detail})
     return 'unknown'
   }
   search.findings.addRepaired({...damage, subject, scope: {skipped: []}, fileSystems: fileSystemsAllowing(state)})
@@ -63,14 +68,14 @@ export async function confirmDamage(
 }
 
 /** Whether one damaged replica does harm depends on the election, so this state is the easier one to diagnose. */
-function sameLossOnAllNodes({lost}: Diagnosis, crash: Crash, series: Series): Crash[] {
-  const state = lost && crash.onAllNodes && stateOf(crash, series, ({step}) => step.site !== lost.site)
-  return state ? [{kill: state}] : []
+function sameLossOnAllNodes({lost}: Diagnosis, crash: Crash): Crash[] {
+  const state = lost && crash.onAllNodes && stateOf(crash, ({step}) => step.site !== lost.site)
+  return state && state.losses.size > 0 ? [{kill: state}] : []
 }
 
 async function onAllNodes({full}: Cluster, {timeline, node, step}: CrashState, series: Series): Promise<Attempt> {
   if (!step || step.operation.isMapped) return 'not applicable'
-  return (await full.inject(killsAt(timeline, {node, step}), {...series, fault: 'all-nodes'})) ?? 'missed'
+  return attemptOf(await full.inject(killsAt(timeline, {node, step}), {series: {...series, fault: 'all-nodes'}}))
 }
 
 async function withOneReplica(
@@ -79,7 +84,7 @@ async function withOneReplica(
   series: Series,
 ): Promise<Attempt> {
   const {node, step, variant, losses} = state
-  const script = search.scripts.withOneReplica(state.timeline.script)
+  const script = search.options.scripts?.find(one => one.oneReplicaOf === state.timeline.script)?.name
   if (script === undefined || !step) return 'not applicable'
   const timeline = await timelineOf(script)
   if (!timeline) return 'missed'
@@ -89,5 +94,10 @@ async function withOneReplica(
   // Some files, such as a Raft log, exist only with replication.
   if (!at) return 'not applicable'
   const crash = variant && losses.size > 0 ? powerLossAt(timeline, at, variant) : {kill: killAfter(timeline, at)}
-  return (await full.try(crash, {...series, timeline})) ?? 'not applicable'
+  return attemptOf(await full.check(crash, {series: {...series, timeline}}))
+}
+
+function attemptOf(ending: Ending): Attempt {
+  if (ending.result !== 'open') return ending.result
+  return ending.reason === 'no verdict' ? 'unknown' : 'missed'
 }

@@ -1,13 +1,13 @@
 // Checks a crash state on the crashed node alone.
-import {createHash} from 'node:crypto'
 import type {NodeId} from '../../base/ids.ts'
 import type {LoneRecovery} from '../../contracts/lone-node.ts'
 import type {DiskHistory} from '../model/disk-history.ts'
 import type {Image} from '../model/image.ts'
+import {digestOf as digestOfImage} from '../model/image-digest.ts'
 import {imageAfter} from '../model/power-loss.ts'
 import type {LoneNodes, Outcome, Violation} from '../subject.ts'
 import {type CrashState, cutOf, type Timeline} from '../trace/timeline.ts'
-import {deviationOf} from './compare.ts'
+import {canShowLoss, deviationOf, type Expectation} from './compare.ts'
 import {type Reading, readingOf} from './reading.ts'
 import {acknowledgedBefore, lastIntactCut, quietCuts} from './references.ts'
 
@@ -17,6 +17,9 @@ type Recovered = Exclude<LoneRecovery, {result: 'recovered'}> | {result: 'recove
 const KEPT_ITEMS = {max: 200_000, perReading: 200}
 /** So many references are tried on each side, if the node does not start from the nearest. */
 const REFERENCE_ATTEMPTS = 3
+
+/** `hasEvidence`: a loss in this state would have shown. */
+export type LoneOutcome = Exclude<Outcome, {result: 'pass'}> | {result: 'pass'; hasEvidence: boolean}
 
 export interface LoneCheckOptions {
   /** The program acknowledges a write only after its fsync. */
@@ -46,7 +49,7 @@ export class LoneCheck {
   }
 
   /** A disk that equals an earlier one is not started again, unless that one has failed. */
-  async check(state: CrashState): Promise<Outcome> {
+  async check(state: CrashState): Promise<LoneOutcome> {
     const {timeline, node} = state
     const [disk, cut, loss] = [timeline.disk(node), cutOf(state, node), state.losses.get(node)]
     const image = loss ? imageAfter(disk, cut, loss) : disk.imageAt(cut)
@@ -55,12 +58,14 @@ export class LoneCheck {
     const recovered = await this.#recover(timeline, node, digest, () => image)
     if (recovered.result === 'not applicable') return {result: 'unknown', because: `n${node} cannot start alone`}
     if (isNew) this.#options.onNewDisk()
-    if (recovered.result === 'recovered' && loss && this.#options.hasUnsyncedMetadata) return {result: 'pass'}
-    const deviation =
-      recovered.result === 'recovered'
-        ? await this.#compare(state, recovered.reading)
-        : {harm: recovered.result, message: recovered.message, output: recovered.output}
-    if (!deviation) return {result: 'pass'}
+    let deviation: Pick<Violation, 'harm' | 'message' | 'output'> | undefined
+    if (recovered.result === 'recovered') {
+      if (loss && this.#options.hasUnsyncedMetadata) return {result: 'pass', hasEvidence: true}
+      const {expectation, isComplete} = await this.#expectationOf(state)
+      deviation = deviationOf(recovered.reading, expectation)
+      const hasEvidence = isComplete && this.seesWrites && canShowLoss(recovered.reading, expectation)
+      if (!deviation) return {result: 'pass', hasEvidence}
+    } else deviation = {harm: recovered.result, message: recovered.message, output: recovered.output}
     this.#forget(digest)
     const violation = {...deviation, message: `started alone, n${node} ${deviation.message}`, nodes: [node]}
     return {result: 'fail', violations: [{...violation, isLocal: true}], evidence: noEvidence}
@@ -72,20 +77,23 @@ export class LoneCheck {
       if (!this.seesWrites) await this.#reference({timeline, node}, [steps.length])
   }
 
-  async #compare(state: CrashState, reading: Reading): Promise<Violation | undefined> {
+  /** `isComplete`: the node has started from a reference on each side that has one. */
+  async #expectationOf(state: CrashState): Promise<{expectation: Expectation; isComplete: boolean}> {
     const {timeline, node} = state
     const [disk, intact] = [timeline.disk(node), lastIntactCut(state, this.#options.fsyncs)]
     // A recovery is short, and what it starts from has passed already.
     const cuts = timeline.origin
       ? [disk.steps.length - timeline.ownSteps(node).length, disk.steps.length]
       : this.#quietCutsOf(disk)
-    const earlier = await this.#reference(state, cuts.filter(cut => cut <= intact).reverse())
+    const before = cuts.filter(cut => cut <= intact).reverse()
+    const earlier = await this.#reference(state, before)
     const later = await this.#reference(
       state,
       cuts.filter(cut => cut > cutOf(state, node) || cut === disk.steps.length),
     )
     const last = await this.#reference(state, [disk.steps.length])
-    return deviationOf(reading, {earlier, later, last, acknowledged: acknowledgedBefore(state)})
+    const isComplete = later !== undefined && (earlier !== undefined || before.length === 0)
+    return {expectation: {earlier, later, last, acknowledged: acknowledgedBefore(state)}, isComplete}
   }
 
   #quietCutsOf(disk: DiskHistory): number[] {
@@ -144,14 +152,5 @@ function itemsOf(recovered: Recovered): number {
 }
 
 function digestOf(node: NodeId, image: Image): string {
-  const hash = createHash('sha1').update(`${node}`)
-  for (const {path, content} of [...image.walk()].sort((a, b) => (a.path < b.path ? -1 : 1))) {
-    hash.update(`\0${path}\0`)
-    if (typeof content === 'string') hash.update(`>${content}`)
-    else if (!(content instanceof Map)) {
-      hash.update(`${content.size}`)
-      for (const {at, pages} of content.extents()) for (const page of pages) hash.update(`@${at}:`).update(page)
-    }
-  }
-  return hash.digest('base64')
+  return `${node} ${digestOfImage(image)}`
 }

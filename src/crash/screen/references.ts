@@ -44,8 +44,10 @@ export function acknowledgedBefore(state: CrashState): Expectation['acknowledged
   const log = logSiteOf(timeline, node)
   const isDurable = (write: Step | undefined): boolean =>
     write !== undefined && !timeline.origin && write.durableAt < cutOf(state, node) && write.site === log
+  const isOnDisk = (write: Step | undefined): boolean =>
+    write?.site === log && write !== undefined && write.index < cutOf(state, node) && !state.losses.has(node)
   return timeline
     .acknowledgements()
     .filter(one => one.atMs <= atMs)
-    .map(({id}) => ({id, isDurable: isDurable(writes.get(id))}))
+    .map(({id}) => ({id, isDurable: isDurable(writes.get(id)), isOnDisk: isOnDisk(writes.get(id))}))
 }

@@ -1,19 +1,17 @@
 // Checks kills and power losses on the crashed node alone, and hands one state for each cause of damage to the cluster.
-import {setImmediate} from 'node:timers/promises'
+import type {Ending} from '../../contracts/work.ts'
 import {Checker} from '../check/checker.ts'
 import {keyOf} from '../diagnosis/causes.ts'
 import {type Diagnosis, diagnose} from '../diagnosis/diagnose.ts'
-import {FullPlan} from '../plan/plan.ts'
-import {TaskQueue} from '../plan/queue.ts'
 import {type Crash, type Series, stateOf, type Task} from '../plan/task.ts'
 import type {LocalDamage, SearchState} from '../search-state.ts'
 import type {Failure, LoneNodes, Outcome} from '../subject.ts'
 import {siteName} from '../trace/sites.ts'
-import type {Timeline} from '../trace/timeline.ts'
-import {LoneCheck} from './lone-check.ts'
+import type {CrashState, Timeline} from '../trace/timeline.ts'
+import {LoneCheck, type LoneOutcome} from './lone-check.ts'
 
 /** For the trace of one node. More of them show damage to records that exist only briefly. */
-const REFERENCES = {untilCovered: 6, later: 48}
+const REFERENCES = {required: 6, optional: 48}
 /** A series is left to the cluster after so many states that did not pass. */
 const SETBACKS_MAX = 2
 const SCOPE = {skipped: []}
@@ -22,79 +20,90 @@ const SCOPE = {skipped: []}
 export type Confirm = (diagnosis: Diagnosis, crash: Crash, series: Series) => Promise<Outcome['result'] | undefined>
 
 export class Screen {
-  readonly queue: TaskQueue
   readonly #search: SearchState
   readonly #nodes: LoneNodes
   readonly #confirm: Confirm
   readonly #lone: LoneCheck
-  readonly #plan: FullPlan
   readonly #setbacks = new WeakMap<Series, number>()
   #disks = 0
 
   constructor(nodes: LoneNodes, search: SearchState, confirm: Confirm) {
-    const {options, budget, coverage} = search
+    const {options, ledger} = search
     this.#search = search
     this.#nodes = nodes
     this.#confirm = confirm
-    this.#plan = new FullPlan(options)
-    this.queue = new TaskQueue(search.progress.screen, coverage)
     this.#lone = new LoneCheck(nodes, {
       fsyncs: options.powerLoss === 'all-nodes',
       hasUnsyncedMetadata: options.hasUnsyncedMetadata,
-      references: () => REFERENCES[budget.coveredAfterMs === undefined ? 'untilCovered' : 'later'],
+      references: () => REFERENCES[ledger.pending > 0 ? 'required' : 'optional'],
       onNewDisk: () => this.#disks++,
     })
   }
 
-  /** Does a state that passes here count towards the coverage? */
-  get covers(): boolean {
+  /** The number of different disks that it has started. */
+  get starts(): number {
+    return this.#disks
+  }
+
+  /** Otherwise a pass says little more than that the node starts. */
+  get showsWrites(): boolean {
     return this.#lone.seesWrites
   }
 
-  async add(timeline: Timeline): Promise<void> {
-    if (this.#nodes.accepts?.(timeline) === false) return
-    this.queue.add(this.#plan.seriesOf(timeline).filter(series => !series.needsCluster))
+  /** False: it cannot start the nodes of this timeline. */
+  async add(timeline: Timeline): Promise<boolean> {
+    if (this.#nodes.accepts?.(timeline) === false) return false
     if (!timeline.origin) await this.#lone.readEnd(timeline)
+    return true
   }
 
   accepts(series: Series): boolean {
     return (this.#setbacks.get(series) ?? 0) < SETBACKS_MAX
   }
 
-  async run(series: Series, {action, suspicion}: Task): Promise<void> {
-    const disksBefore = this.#disks
-    if ('kill' in action) await this.#try(action, series, () => this.queue.markPassed(series))
-    const hasWorked = this.#disks > disksBefore
-    this.queue.finish(series, hasWorked)
-    if (hasWorked && suspicion && !series.timeline.origin) this.#search.suspicions.set(keyOf(suspicion), suspicion)
-    // Many tasks in a row may have nothing to check, and timers must still run.
-    await setImmediate()
+  /** For a crash without a site. False: only the cluster can decide it. */
+  async passes(crash: Crash): Promise<boolean> {
+    if (!(await this.add(crash.kill.timeline)) || !this.showsWrites) return false
+    const outcome = await this.#check(stateOf(crash, lost => this.#search.spares(lost, {})))
+    return outcome.result === 'pass' && outcome.hasEvidence
   }
 
-  async #try(crash: Crash, series: Series, onPass?: () => void): Promise<void> {
-    const {coverage, findings, budget, counts} = this.#search
-    const state = stateOf({...crash, onAllNodes: false}, series, lost =>
-      this.#search.spares(lost, series, series.timeline.script),
-    )
-    if (!state) return
+  /** Undefined: only the cluster can decide it. */
+  async run(series: Series, {action: make, suspicion}: Task): Promise<Ending | undefined> {
+    const action = make()
+    if (suspicion && !series.timeline.origin) this.#search.suspicions.set(keyOf(suspicion), suspicion)
+    return 'kill' in action ? this.#try(action, series) : undefined
+  }
+
+  async #check(state: CrashState): Promise<LoneOutcome> {
     const disksBefore = this.#disks
-    const outcome = await budget.screens.time(() => this.#lone.check(state))
-    counts.screened += this.#disks - disksBefore
-    if (outcome.result === 'pass') onPass?.()
-    if (outcome.result === 'fail') {
-      const known = this.#search.localDamage.size
-      const {result, lost} = await this.#investigate(
-        {...outcome, state, violation: outcome.violations[0]},
-        crash,
-        series,
-      )
-      // That loss may have hidden another one.
-      if (lost && this.#search.localDamage.size > known && !this.#search.isOver) return this.#try(crash, series)
-      if (result && findings.isPossible(state) && (result !== 'pass' || this.covers))
-        coverage.add(series, result === 'pass' ? 'screened' : result)
+    const outcome = await this.#lone.check(state)
+    this.#search.counts.screened += this.#disks - disksBefore
+    return outcome
+  }
+
+  async #try(crash: Crash, series: Series): Promise<Ending | undefined> {
+    const search = this.#search
+    const state = stateOf({...crash, onAllNodes: false}, lost => search.spares(lost, series, series.timeline.script))
+    const outcome = await this.#check(state)
+    if (outcome.result === 'pass') {
+      if (!outcome.hasEvidence) return undefined
+      if (!series.isWarning) search.noteResult(series, 'screened')
+      return {result: 'pass'}
     }
-    if (outcome.result !== 'pass') this.#setbacks.set(series, (this.#setbacks.get(series) ?? 0) + 1)
-    else if (this.covers && !series.isWarning) coverage.add(series, 'screened')
+    let result: LocalDamage['result']
+    if (outcome.result === 'fail') {
+      const known = search.localDamage.size
+      const damage = await this.#investigate({...outcome, state, violation: outcome.violations[0]}, crash, series)
+      // That loss may have hidden another one.
+      if (damage.lost && damage.result && search.localDamage.size > known && !search.isOver)
+        return this.#try(crash, series)
+      result = damage.result
+    }
+    this.#setbacks.set(series, (this.#setbacks.get(series) ?? 0) + 1)
+    if (result !== 'fail' || !search.findings.isPossible(state)) return undefined
+    search.noteResult(series, 'fail')
+    return {result: 'open', reason: 'after a failure'}
   }
 
   /** A diagnosis on the lone node costs less than one check of the cluster, and tells known damage from new. */
@@ -110,7 +119,7 @@ export class Screen {
     const {culprit, lost, violation, state} = diagnosis
     const damage: LocalDamage = {lost, script: timeline.script, isWarning: !findings.isPossible(state)}
     // Without a cause, only damage of the same kind at the same site counts as the same.
-    const cause = culprit ? keyOf(culprit) : [series.fault, siteName(series.site), withoutNumbers(violation.message)]
+    const cause = culprit ? keyOf(culprit) : [series.fault, siteName(series.site)]
     const key = [cause, lost?.site, violation.harm, damage.isWarning, damage.script].join('|')
     const known = localDamage.get(key)
     if (known) return known
@@ -119,8 +128,4 @@ export class Screen {
     damage.result = isReported ? 'fail' : await this.#confirm(diagnosis, crash, series)
     return damage
   }
-}
-
-function withoutNumbers(message: string): string {
-  return message.replaceAll(/\d[\d,]*/g, '')
 }

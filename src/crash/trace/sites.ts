@@ -29,6 +29,17 @@ export function siteOf(operation: FileOperation): Site {
   return {kind, call: byOpen ? 'open(O_TRUNC)' : kind, file: filePattern(name)}
 }
 
+/** The patterns of the files that an operation concerns. A rename has two. */
+export function filesOf(operation: FileOperation): string[] {
+  const {path, to} = operation.generic ?? operation
+  return (operation.kind === 'symlink' ? [path] : [path, to]).filter(name => name !== '').map(filePattern)
+}
+
+/** An absent field matches all. */
+export function matchesSite({call, file}: Partial<Pick<Site, 'call' | 'file'>>, site: Site): boolean {
+  return (call ?? site.call) === site.call && (file ?? site.file) === site.file
+}
+
 /** `fsync *.log` */
 export function siteName({call, file}: Pick<Site, 'call' | 'file'>): string {
   return `${call} ${file}`

@@ -1,6 +1,7 @@
 // A traced run of a program, and the moments at which it can crash.
 
 import type {NodeId} from '../../base/ids.ts'
+import type {CrashFault} from '../../contracts/crash-search.ts'
 import type {FaultRule} from '../../io/node/file-trace/control.ts'
 import {DiskHistory, isChange, type Step} from '../model/disk-history.ts'
 import type {Image} from '../model/image.ts'
@@ -48,11 +49,8 @@ export abstract class Timeline {
   injected: Injection | undefined
   /** Present if its script is that of one of Raft's events. */
   event: TracedEvent | undefined
-  /**
-   * A command has made it. Its acknowledgements are output, which says nothing about the data that it stands for. Its
-   * operations mostly come in the same order in each run, and its checks are cheap and make no further writes.
-   */
-  isOfCommand = false
+  /** Present if the program may have made further operations after its end. */
+  whyPartial: string | undefined
   /** For each kind of operation that the program is expected to make, in words: whether this run has made one. */
   implied: ReadonlyMap<string, boolean> = new Map()
   readonly #firstSteps: ReadonlyMap<NodeId, number>
@@ -70,6 +68,12 @@ export abstract class Timeline {
 
   /** The ids of the writes that these bytes contain verbatim. */
   abstract idsIn(data: Uint8Array): string[]
+
+  /**
+   * Present if its acknowledgements are output, which says nothing about the data that it stands for. A check then
+   * gets only the disk and this output.
+   */
+  printedBy?(atMs: number): Uint8Array
 
   /** How many responses of any kind the program had given. With the disks, it determines what a check expects. */
   responsesBy(atMs: number): number {
@@ -168,6 +172,10 @@ export function killDuring(timeline: Timeline, {node, step}: Occurrence): CrashS
 /** The disks at the end of a run. */
 export function endOf(timeline: Timeline, node = [...timeline.disks.keys()][0]): CrashState {
   return killAt(timeline, node, timeline.endedAtMs)
+}
+
+export function faultOf({timeline, losses}: CrashState): CrashFault {
+  return timeline.injected?.fault ?? (losses.size > 0 ? 'power-loss' : 'kill')
 }
 
 export function isCleanStop({timeline, atMs, losses}: CrashState): boolean {

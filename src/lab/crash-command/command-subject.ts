@@ -4,20 +4,25 @@ import {stripVTControlCharacters} from 'node:util'
 import {formatBytes, formatDuration} from '../../base/units.ts'
 import type {CrashCommand} from '../../contracts/crash-search.ts'
 import type {Image} from '../../crash/model/image.ts'
+import {COMMAND_PLAN} from '../../crash/plan/command-plan.ts'
 import {
   type CheckOptions,
   type Durability,
+  type Failed,
   FailedByItself,
+  type MissedReplay,
   type Outcome,
   type Program,
   type Replay,
   type Subject,
   Untraceable,
+  type Violation,
 } from '../../crash/subject.ts'
 import type {GeneratedNames} from '../../crash/trace/generated-names.ts'
 import {endOf, type Injection} from '../../crash/trace/timeline.ts'
 import {given} from '../../io/node/given-time.ts'
 import {some} from '../../judge/words.ts'
+import {isCrash, isCrashSignal} from '../../supervisor/processes/crash.ts'
 import {type CommandState, CommandTimeline, NODE} from './command-timeline.ts'
 import {INPUT_FILE, programOf} from './program.ts'
 import {type TracedDirectory, type TracedRun, WORK} from './traced-directory.ts'
@@ -26,6 +31,7 @@ import {OUTPUT_BYTES_MAX, type ShellCall, type ShellResult} from './traced-shell
 const TIMEOUT_MS = 30_000
 /** A command that has succeeded gets this multiple of its time, unless a failure by timeout is being confirmed. */
 const USUAL_TIME = {factor: 10, minMs: 1_000}
+/** The time for processes that a command leaves behind. Those of the run get its time limit, until they exceed that. */
 const BACKGROUND_MS = {setup: 2_000, run: 2_000, check: 100}
 const AFTER_RUN = 'after a complete run'
 const EVIDENCE_LINES = 8
@@ -39,6 +45,8 @@ type Part = keyof typeof BACKGROUND_MS
 export interface Calibration {
   names: GeneratedNames
   longestMs: Record<Part, number>
+  /** A process of the run has outlasted its time limit. */
+  background: {isEndless: boolean}
 }
 
 interface SubjectOptions extends Calibration {
@@ -49,6 +57,7 @@ interface SubjectOptions extends Calibration {
 
 export class CommandSubject implements Subject {
   readonly promise: Durability = {powerLoss: 'all-nodes', replicas: 1}
+  readonly planner = COMMAND_PLAN
   readonly program: Program
   /** The paths outside the directory that the run has changed, first those that still exist. */
   outside: string[] = []
@@ -78,6 +87,9 @@ export class CommandSubject implements Subject {
     this.outside = [...paths.filter(existsSync), ...paths.filter(path => !existsSync(path))]
     const why = this.#whyUnusable(timeline, run)
     if (why !== undefined) throw new Untraceable(`the run cannot be crashed: ${why}`)
+    if (run.hasLeftProcesses)
+      timeline.whyPartial =
+        'background processes of the run did not end within --command-timeout, and were killed; let --run stop them'
     if (calibrates) {
       await this.#testCheck(endOf(timeline) as CommandState, AFTER_RUN)
       await this.#learn(endOf(timeline) as CommandState)
@@ -96,25 +108,34 @@ export class CommandSubject implements Subject {
       return {result: 'pass', recovery: isTraced ? recovery : undefined}
     }
     const message = `the check ${result.isLate ? 'does not end' : result.ending}`
-    return {
-      result: 'fail',
-      violations: [{harm: result.isLate ? 'unavailable' : 'wrong-data', message, output: lastLines(result)}],
-      evidence: () => ({[`n${NODE}.log`]: result.log, [INPUT_FILE]: Buffer.from(call.input).toString()}),
-    }
+    return failedWith({harm: result.isLate ? 'unavailable' : 'wrong-data', message}, result, call.input)
   }
 
-  async replay(injection: Injection): Promise<Replay | undefined> {
+  /** A run that takes far longer than usual is repeated with its whole time limit. */
+  async replay(injection: Injection, isHurried = true): Promise<Replay | MissedReplay> {
     this.#options.signal.throwIfAborted()
     const origin = injection.source.origin as CommandState | undefined
     const timeline = new CommandTimeline(origin ?? (await this.#setUp()))
-    const input = origin?.timeline.printedBy(origin.atMs)
-    const call = this.#call(origin ? 'check' : 'run', {isHurried: true, input})
-    const {hasMetFault, isSuccess, isLate} = await this.#directory.run(timeline, call, injection.rule)
-    if (!hasMetFault || isLate) return undefined
+    const part = origin ? 'check' : 'run'
+    const call = this.#call(part, {isHurried, input: origin?.timeline.printedBy(origin.atMs)})
+    const run = await this.#directory.run(timeline, call, injection.rule)
+    const isCutShort = run.isLate || (part === 'run' && run.hasLeftProcesses && !this.#options.background.isEndless)
+    if (isCutShort && isHurried) return this.replay(injection, false)
+    if (!run.hasMetFault) return {missed: 'not reached'}
     timeline.injected = injection
-    const replay = {timeline, periods: [{injection, fromMs: timeline.phases[0].fromMs, untilMs: Infinity}]}
-    if (injection.fault === 'error' && !isSuccess) return {...replay, isReported: true}
-    return this.#directory.whyIncomplete(timeline) === undefined ? replay : undefined
+    // A check is not expected to handle errors, but the library that it calls must not crash.
+    const hasCrashed = part === 'run' ? isCrash(run.how, () => linesOf(run)) : isCrashSignal(run.how)
+    if (injection.fault === 'error' && hasCrashed) {
+      const message = `the ${part} crashes (${run.how})`
+      return {timeline, failed: failedWith({harm: 'exit', message}, run, timeline.printedBy(Infinity))}
+    }
+    const detail = this.#directory.whyIncomplete(timeline)
+    if (detail !== undefined) return {missed: 'inexact trace', detail}
+    const limit = `${formatDuration(call.withinMs)} (--command-timeout)`
+    return {
+      timeline,
+      whyUndecided: isCutShort ? `after the error, the ${part} does not end within ${limit}` : undefined,
+    }
   }
 
   /** From the run on this disk, or from the check of this state. */
@@ -147,6 +168,7 @@ export class CommandSubject implements Subject {
     const result = await run(call)
     const {longestMs} = this.#options
     longestMs[part] = Math.max(longestMs[part], given.now() - beganMs)
+    if (part === 'run' && result.hasLeftProcesses) this.#options.background.isEndless = true
     if (result.isSuccess) return result
     const ending = result.isLate
       ? `does not end within ${formatDuration(call.withinMs)} (--command-timeout)`
@@ -188,20 +210,32 @@ export class CommandSubject implements Subject {
   ): ShellCall {
     const {timeoutMs = TIMEOUT_MS} = this.#command
     const usualMs = Math.max(USUAL_TIME.minMs, USUAL_TIME.factor * this.#options.longestMs[part])
+    const withinMs = isHurried ? Math.min(timeoutMs, usualMs) : timeoutMs
     return {
       command: this.#command[part] ?? '',
       input,
       tracesOutput: part === 'run',
-      withinMs: isHurried ? Math.min(timeoutMs, usualMs) : timeoutMs,
-      backgroundMs: BACKGROUND_MS[part],
+      withinMs,
+      backgroundMs: part === 'run' && !this.#options.background.isEndless ? withinMs : BACKGROUND_MS[part],
     }
   }
 }
 
-function lastLines({log}: ShellResult): string[] {
+function failedWith(violation: Pick<Violation, 'harm' | 'message'>, result: ShellResult, input: Uint8Array): Failed {
+  return {
+    result: 'fail',
+    violations: [{...violation, output: lastLines(result)}],
+    evidence: () => ({[`n${NODE}.log`]: result.log, [INPUT_FILE]: Buffer.from(input).toString()}),
+  }
+}
+
+function linesOf({log}: ShellResult): string[] {
   const lines = stripVTControlCharacters(log).split(/\r?\n/)
-  return lines
-    .filter(line => line.trim() !== '' && !STACK_FRAME.test(line))
+  return lines.filter(line => line.trim() !== '' && !STACK_FRAME.test(line))
+}
+
+function lastLines(result: ShellResult): string[] {
+  return linesOf(result)
     .slice(-EVIDENCE_LINES)
     .map(line => line.slice(0, LINE_CHARACTERS))
 }

@@ -16,7 +16,6 @@ interface Print extends Acknowledgement {
 }
 
 export class CommandTimeline extends Timeline {
-  override isOfCommand = true
   #output: Buffer
   #prints: Print[] = []
 
@@ -40,7 +39,7 @@ export class CommandTimeline extends Timeline {
     if (end < output.length) this.#prints.push({id: 'rest', atMs: this.endedAtMs, end: output.length})
   }
 
-  printedBy(atMs: number): Buffer {
+  override printedBy(atMs: number): Buffer {
     return this.#output.subarray(0, this.#prints[this.responsesBy(atMs) - 1]?.end ?? 0)
   }
 

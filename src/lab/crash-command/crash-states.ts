@@ -26,7 +26,11 @@ export class CommandCrashStates implements CrashStates {
   readonly #context: CommandContext
   readonly #search: CrashSearch
   readonly #directories: TracedDirectory[] = []
-  readonly #calibration: Calibration = {names: new GeneratedNames(), longestMs: {setup: 0, run: 0, check: 0}}
+  readonly #calibration: Calibration = {
+    names: new GeneratedNames(),
+    longestMs: {setup: 0, run: 0, check: 0},
+    background: {isEndless: false},
+  }
   #first: CommandSubject | undefined
 
   constructor(command: CrashCommand, context: CommandContext) {

@@ -32,6 +32,10 @@ export interface ShellCall {
 export interface ShellResult {
   isSuccess: boolean
   isLate: boolean
+  /** Processes were still running after `backgroundMs`, and were killed. */
+  hasLeftProcesses: boolean
+  /** `exit 1` or `SIGSEGV` */
+  how: string
   /** `exits with 1` */
   ending: string
   /** More than `OUTPUT_BYTES_MAX` means that it is cut short. */
@@ -74,7 +78,8 @@ export class TracedShell {
       this.#kill()
     })
     const [code, signal] = await once(child, 'exit').finally(cancel)
-    if (!(await this.#hasEnded(backgroundMs))) {
+    const hasLeftProcesses = !(await this.#hasEnded(backgroundMs))
+    if (hasLeftProcesses) {
       this.#kill()
       await this.#hasEnded(DEATH_MS)
     }
@@ -82,6 +87,8 @@ export class TracedShell {
     return {
       isSuccess: code === 0,
       isLate,
+      hasLeftProcesses,
+      how: signal ?? `exit ${code}`,
       ending: signal ? `is killed by ${signal}` : `exits with ${code}`,
       output: (await output?.read()) ?? Buffer.alloc(0),
       log: (await log.read()).toString(),

@@ -1,13 +1,15 @@
 // A cluster as the subject of the crash search.
 import {ChronikError} from '../../base/errors.ts'
 import {RAFT_EVENTS} from '../../contracts/crash-search.ts'
-import {isOptional} from '../../crash/plan/scripts.ts'
+import {CLUSTER_PLAN} from '../../crash/plan/cluster-plan.ts'
 import {
   type CheckOptions,
   type Durability,
   type EventScript,
   FailedByItself,
+  isOptional,
   type LoneNodes,
+  type MissedReplay,
   mayTraceAgain,
   type Outcome,
   type Program,
@@ -16,7 +18,7 @@ import {
   type TraceScript,
   Untraceable,
 } from '../../crash/subject.ts'
-import {type Injection, MAIN_SCRIPT} from '../../crash/trace/timeline.ts'
+import {MAIN_SCRIPT} from '../../crash/trace/timeline.ts'
 import {contractOf, engineOf} from '../../engines/index.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import type {About} from '../../judge/evidence.ts'
@@ -43,6 +45,7 @@ interface SubjectOptions extends SessionOptions {
 
 export class ClusterSubject implements Subject {
   readonly promise: Durability
+  readonly planner = CLUSTER_PLAN
   readonly program: Program
   readonly alone: LoneNodes | undefined
   scripts: readonly TraceScript[] | undefined
@@ -98,11 +101,11 @@ export class ClusterSubject implements Subject {
     return because === undefined ? outcome : {result: 'unknown', because}
   }
 
-  replay(injection: ClusterInjection, later: readonly Injection[] = []): Promise<Replay | undefined> {
+  replay(injection: ClusterInjection): Promise<Replay | MissedReplay> {
     const {source, from} = injection
     const session = this.#session(source.script, from ? {...from, timeline: source} : source.origin, true)
     const stages = source.origin ? [recoveryScript] : this.#stagesOf(source.script)
-    return new ClusterReplay(session, injection, later).run(stages)
+    return new ClusterReplay(session, injection).run(stages)
   }
 
   #requireScript(name: string): ClusterScript {

@@ -1,14 +1,13 @@
-// Runs a script again with a fault, or with several errors one after another.
+// Runs a script again with a fault.
 import type {NodeId} from '../../base/ids.ts'
 import {ruleSince} from '../../crash/plan/injections.ts'
-import type {FaultPeriod, Replay} from '../../crash/subject.ts'
+import type {MissedReplay, Replay} from '../../crash/subject.ts'
 import type {Injection} from '../../crash/trace/timeline.ts'
-import type {FaultRule, TraceControl} from '../../io/node/file-trace/control.ts'
-import {monotonicMs} from '../../io/node/file-trace/records.ts'
+import type {TraceControl} from '../../io/node/file-trace/control.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {ClusterTimeline} from './cluster-timeline.ts'
 import type {Stage} from './scenario.ts'
-import {FaultReached, type Session, Violated} from './session.ts'
+import {type Session, Violated} from './session.ts'
 
 const SLOT = 14
 /** How long the other nodes get to reach a site after the first. */
@@ -24,98 +23,61 @@ export function savedMoments({stagesFromMs, topicCreatedAtMs}: ClusterTimeline):
   return stagesFromMs.filter(ms => ms - topicCreatedAtMs > Math.max(SKIPPED_MS_MIN, startMs / 2))
 }
 
-/** One rule is set at a time, so that an error never meets the handling of another. */
 export class ClusterReplay {
   readonly #session: Session
-  readonly #first: ClusterInjection
-  readonly #periods: FaultPeriod[] = []
-  /** In the order of their operations. */
-  #waiting: readonly Injection[]
-  #armed: (Omit<FaultPeriod, 'untilMs'> & {controls: TraceControl[]}) | undefined
-  /** When the current stage ended in the source. */
-  #stageEndMs = -Infinity
+  readonly #injection: ClusterInjection
+  /** Those in which the rule is set. */
+  #controls: TraceControl[] = []
 
-  constructor(session: Session, first: ClusterInjection, later: readonly Injection[]) {
+  constructor(session: Session, injection: ClusterInjection) {
     this.#session = session
-    this.#first = first
-    this.#waiting = first.from ? [first, ...later] : later
+    this.#injection = injection
     session.hasReachedFault = () => this.#hasFired
-    session.betweenRequests = () => this.#continueAfterError()
   }
 
   /** `stages`: all those of the source. */
-  async run(stages: readonly Stage[]): Promise<Replay | undefined> {
-    const [session, periods] = [this.#session, this.#periods]
+  async run(stages: readonly Stage[]): Promise<Replay | MissedReplay> {
+    const [session, {fault, node, from}] = [this.#session, this.#injection]
     const {cluster, timeline, options} = session
+    let hasFired = false
     try {
       // A node may exit or stall after a fault. What counts is its recovery.
       await this.#runStages(stages).catch(error => {
         options.signal.throwIfAborted()
-        if (!(error instanceof Violated || this.#hasFired || periods.length > 0 || this.#first.from)) throw error
+        if (!(error instanceof Violated || this.#hasFired || from)) throw error
       })
-      if (this.#armed && this.#hasFired) {
-        const {injection, fromMs} = this.#armed
-        await (injection.fault === 'error' ? writeAfterError(session, injection.node) : writeUntilAllAreKilled(session))
-        periods.push({injection, fromMs, untilMs: Infinity})
-      }
+      hasFired = this.#hasFired
+      if (hasFired) await (fault === 'error' ? writeAfterError(session, node) : writeUntilAllAreKilled(session))
     } finally {
       await session.end()
     }
-    if (periods.length === 0) return undefined
-    timeline.injected = this.#first
-    const [crash] = periods.flatMap(({injection: {fault, node}}) => (fault === 'error' && session.crashOf(node)) || [])
-    if (crash) return {timeline, periods, failed: session.failed([crash])}
-    return cluster.whyIncomplete(timeline) === undefined ? {timeline, periods} : undefined
+    if (!hasFired) return {missed: 'not reached'}
+    timeline.injected = this.#injection
+    const crash = fault === 'error' && session.crashOf(node)
+    if (crash) return {timeline, failed: session.failed([crash])}
+    const detail = cluster.whyIncomplete(timeline)
+    return detail === undefined ? {timeline} : {missed: 'inexact trace', detail}
   }
 
   get #hasFired(): boolean {
-    return this.#armed?.controls.some(control => control.fired(SLOT) > 0) ?? false
+    return this.#controls.some(control => control.fired(SLOT) > 0)
   }
 
   async #runStages(stages: readonly Stage[]): Promise<void> {
-    const [session, {source, from, rule}] = [this.#session, this.#first]
-    const {stagesFromMs} = source
-    if (from) await restart(session)
-    else this.#arm(this.#first, rule)
-    for (let at = from ? stagesFromMs.indexOf(from.atMs) : 0; at < stages.length; at++) {
-      this.#stageEndMs = stagesFromMs[at + 1] ?? Infinity
-      this.#armNext(stagesFromMs[at])
-      await stages[at](session, source)
-      await this.#continueAfterError()
-      // Only a rule that counts from the first start can still select its operation in a later stage.
-      const isMissed = this.#armed && (from || this.#periods.length > 0)
-      if (this.#hasFired || isMissed) return
+    const [session, injection] = [this.#session, this.#injection]
+    const {source, from, fault, node} = injection
+    if (from) {
+      await restart(session)
+      session.requireNoExit()
     }
-  }
-
-  #arm(injection: Injection, rule: FaultRule): void {
-    const nodes = this.#session.cluster.nodes.filter(({id}) => injection.fault === 'all-nodes' || id === injection.node)
-    this.#armed = {injection, fromMs: monotonicMs(), controls: nodes.map(node => node.control)}
-    for (const {control} of nodes) control.setRule(SLOT, rule)
-  }
-
-  /** Sets the next rule, if its stage has begun. `sourceMs`: the moment of the source that this run has reached. */
-  #armNext(sourceMs: number): void {
-    const [next, ...others] = this.#waiting
-    if (this.#armed || !next || next.step.operation.endedMs >= this.#stageEndMs) return
-    this.#session.requireNoExit()
-    this.#waiting = others
-    this.#arm(next, ruleSince(next, sourceMs))
-  }
-
-  /** Lets the script go on to the next error, if the cluster still takes writes. */
-  async #continueAfterError(): Promise<void> {
-    const [session, armed] = [this.#session, this.#armed]
-    if (!armed || this.#waiting.length === 0 || !this.#hasFired) return
-    const {injection, fromMs} = armed
-    const isServing = await writeAfterError(session, injection.node)
-    this.#periods.push({injection, fromMs, untilMs: isServing ? monotonicMs() : Infinity})
-    this.#armed = undefined
-    if (!isServing) throw new FaultReached()
-    // The request that met the error is over, and with it the operations that it made in the source.
-    const {endedMs} = injection.step.operation
-    const response = injection.source.acknowledgements().find(({atMs}) => atMs > endedMs && atMs < this.#stageEndMs)
-    this.#armNext(response?.atMs ?? endedMs)
+    this.#controls = session.cluster.nodes.flatMap(({id, control}) =>
+      fault === 'all-nodes' || id === node ? control : [],
+    )
+    for (const control of this.#controls) control.setRule(SLOT, from ? ruleSince(injection, from.atMs) : injection.rule)
+    // Only a rule that counts from the first start can still select its operation in a later stage.
+    const first = from ? source.stagesFromMs.indexOf(from.atMs) : 0
+    for (const stage of from ? stages.slice(first, first + 1) : stages)
+      if (!this.#hasFired) await stage(session, source)
   }
 }
 
@@ -127,16 +89,15 @@ async function restart(session: Session): Promise<void> {
   if (session.cluster.lab.has('failover')) await session.cluster.lab.leader()
 }
 
-/** Before and after the disk has recovered. Returns whether the last write was acknowledged, with the node running. */
-async function writeAfterError(session: Session, node: NodeId): Promise<boolean> {
+/** Before and after the disk has recovered. */
+async function writeAfterError(session: Session, node: NodeId): Promise<void> {
   const {lab, nodes} = session.cluster
-  const isRunning = (): boolean => lab.snapshot().nodes.some(({id, state}) => id === node && state === 'up')
-  const attempt = async (isLarge: boolean): Promise<boolean> =>
-    isRunning() && (await session.append({isLarge})).result === 'ok'
+  const attempt = async (isLarge: boolean): Promise<void> => {
+    if (lab.snapshot().nodes.some(({id, state}) => id === node && state === 'up')) await session.append({isLarge})
+  }
   await attempt(true)
   for (const {control} of nodes) control.setFreeBytes(undefined)
-  for (const isLarge of [true, false]) await attempt(isLarge)
-  return (await attempt(false)) && isRunning()
+  for (const isLarge of [true, false, false]) await attempt(isLarge)
 }
 
 async function writeUntilAllAreKilled(session: Session): Promise<void> {

@@ -3,13 +3,14 @@
 import {ChronikError} from '../../base/errors.ts'
 import {
   type CheckOptions,
+  type MissedReplay,
   type Outcome,
   type Program,
   type Replay,
   type Subject,
   Untraceable,
 } from '../../crash/subject.ts'
-import {type Injection, MAIN_SCRIPT} from '../../crash/trace/timeline.ts'
+import {MAIN_SCRIPT} from '../../crash/trace/timeline.ts'
 import type {ClusterSubject} from './cluster-subject.ts'
 import type {ClusterState, ClusterTimeline} from './cluster-timeline.ts'
 import {hasNetworkFaults} from './events/index.ts'
@@ -24,6 +25,7 @@ const WITHOUT_PROXIES =
 
 export class RoutedSubject implements Subject {
   readonly promise: Subject['promise']
+  readonly planner: Subject['planner']
   readonly program: Program
   readonly alone: Subject['alone']
   readonly #usual: ClusterSubject
@@ -34,6 +36,7 @@ export class RoutedSubject implements Subject {
     this.#usual = usual
     this.#create = create
     this.promise = usual.promise
+    this.planner = usual.planner
     this.program = usual.program
     const {alone} = usual
     this.alone = alone && {
@@ -75,8 +78,8 @@ export class RoutedSubject implements Subject {
     return this.#subjectOf(state.timeline.script).check(state, options)
   }
 
-  replay(injection: ClusterInjection, later?: readonly Injection[]): Promise<Replay | undefined> {
-    return this.#subjectOf(injection.source.script).replay(injection, later)
+  replay(injection: ClusterInjection): Promise<Replay | MissedReplay> {
+    return this.#subjectOf(injection.source.script).replay(injection)
   }
 
   #variantOf(script: string): ClusterVariant | undefined {

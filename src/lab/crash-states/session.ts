@@ -41,7 +41,7 @@ export class Violated extends Error {
 }
 
 /** Ends a script early, because the fault that it was run for has been injected. */
-export class FaultReached extends Error {}
+class FaultReached extends Error {}
 
 export interface SessionOptions {
   about: About
@@ -66,8 +66,6 @@ export class Session {
   readonly options: SessionOptions
   /** Polled between operations. True throws `FaultReached`. */
   hasReachedFault: () => boolean = () => false
-  /** Called when no write of the main workload is in flight. It may deal with a fault, so that the script continues. */
-  betweenRequests: () => Promise<void> = async () => undefined
   readonly #clients: CheckedClient[] = []
   #onlyNode: NodeId | undefined
   #sent: number
@@ -211,7 +209,6 @@ export class Session {
           this.#isTopicMissing = false
           if (send.offset !== undefined) last = Math.max(last, send.offset)
           else if (this.cluster.lab.has('offsets')) await missing()
-          if (writers === 1) await this.betweenRequests()
           return send.error
         })
     }
@@ -268,7 +265,6 @@ export class Session {
   async interruptible(work: Promise<unknown>): Promise<void> {
     const done = work.then(() => true)
     while (!(await Promise.race([done, setTimeout(RETRY_MS, false)]))) {
-      await this.betweenRequests()
       this.#checkpoint()
       this.requireNoExit()
     }

@@ -12,7 +12,7 @@ export async function prepareCorrelatedCrashes(session: Session, event: TracedEv
   const fromMs = monotonicMs()
   await writeToSlowDisk(session)
   event.correlated = {replicas: [leader, ...followers], fromMs}
-  return 'each replica was the first leader after a crash'
+  return 'the replicas crashed together, and each in turn started first'
 }
 
 /** Starts a bare majority, in which the first node's election timer runs ahead. Returns the leader that it elects. */

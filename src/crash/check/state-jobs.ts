@@ -1,0 +1,118 @@
+// Enters the plan of a timeline in the ledger, and makes jobs of it for the screen and the full check.
+import type {Ending} from '../../contracts/work.ts'
+import type {Job, Jobs} from '../jobs.ts'
+import type {Requirement} from '../ledger.ts'
+import {Plan} from '../plan/plan.ts'
+import type {Planner, Series, Task} from '../plan/task.ts'
+import type {Priority} from '../schedule.ts'
+import type {Screen} from '../screen/screen.ts'
+import type {SearchState} from '../search-state.ts'
+import {siteName} from '../trace/sites.ts'
+import {firstCrashOf, type Timeline} from '../trace/timeline.ts'
+import type {FullCheck} from './full-check.ts'
+
+/** So many recoveries may wait for optional second crashes. Each keeps its timeline in memory. */
+const RECOVERIES_MAX = 16
+
+export class StateJobs {
+  readonly #plan: Plan
+  readonly #search: SearchState
+  readonly #jobs: Jobs
+  readonly #full: FullCheck
+  readonly #screen: Screen | undefined
+
+  constructor(planner: Planner, search: SearchState, jobs: Jobs, full: FullCheck, screen?: Screen) {
+    this.#plan = new Plan(planner, search.options)
+    this.#search = search
+    this.#jobs = jobs
+    this.#full = full
+    this.#screen = screen
+  }
+
+  /** Which second crashes does this recovery add? `isRequired`: its first crash is. */
+  wants(recovery: Timeline, isRequired: boolean): 'required' | 'optional' | undefined {
+    const isNew = ({required}: Series): boolean => required.some(({key}) => !this.#search.ledger.has(key))
+    if (!isRequired && !this.#hasRoom) return undefined
+    if (isRequired && this.#plan.of(recovery).series.some(isNew)) return 'required'
+    return this.#hasRoom && this.#plan.hasNewContexts(recovery) ? 'optional' : undefined
+  }
+
+  /** Without `isRequired`, it adds no required work, but helps with what other timelines have added. */
+  async add(timeline: Timeline, isRequired: boolean): Promise<void> {
+    const {ledger, coverage} = this.#search
+    const {series: all, ofOthers, extent} = this.#plan.of(timeline)
+    const hasOptional = !timeline.origin || this.#hasRoom
+    if (timeline.origin && hasOptional) this.#plan.markSeen(timeline)
+    for (const [node, disk] of timeline.disks) {
+      coverage.addTraced(timeline.ownSteps(node), isRequired)
+      disk.compact()
+    }
+    if (isRequired) {
+      if (!timeline.origin && this.#search.extent !== 'each kind of state') this.#search.extent = extent
+      for (const series of ofOthers)
+        for (const {key} of series.required) ledger.note(key, itemOf(series), {result: 'open', reason: 'other shard'})
+      for (const series of all)
+        for (const [nth, {key}] of series.required.entries())
+          ledger.require(key, {...itemOf(series), isEssential: (nth === 0 && series.isEssential) || undefined})
+      coverage.expect(all)
+    }
+    const screen = (await this.#screen?.add(timeline)) ? this.#screen : undefined
+    for (const series of all) {
+      const own = series.needsCluster ? undefined : screen
+      this.#addRequired(series, own?.showsWrites ? own : undefined)
+      if (hasOptional && series.optional) for (const one of new Set([own, undefined])) this.#addOptional(series, one)
+    }
+  }
+
+  get #hasRoom(): boolean {
+    return this.#jobs.recoveries < RECOVERIES_MAX
+  }
+
+  /** A state goes to the cluster if the lone node has no evidence about it. */
+  #addRequired(series: Series, screen: Screen | undefined): void {
+    const {ledger, budget, options} = this.#search
+    const jobOf = (task: Task): Job => ({
+      key: task.key,
+      run: () =>
+        budget.states.time(async () => {
+          const screened = await screen?.run(series, task)
+          return this.#recorded(task.key, screened ?? (await this.#full.run(series, task, true)))
+        }),
+    })
+    const priorityOf = ({key}: Task): Priority =>
+      series.isEssential ? 'first' : firstCrashOf(series) || options.record?.hasPassed(key) ? 'later' : 'required'
+    const tasks = series.required.filter(({key}) => ledger.has(key))
+    for (const priority of new Set(tasks.map(priorityOf))) {
+      const jobs = tasks.filter(task => priorityOf(task) === priority).map(jobOf)
+      this.#jobs.add({priority, lane: screen ? 'screen' : 'check', groups: groupsOf(series), series, jobs})
+    }
+  }
+
+  #addOptional(series: Series, screen: Screen | undefined): void {
+    const [lane, {record}] = [screen ? 'screen' : 'check', this.#search.options] as const
+    const run = async (task: Task): Promise<Ending | undefined> =>
+      this.#recorded(`${lane} ${task.key}`, await (screen ?? this.#full).run(series, task, false))
+    function* jobs(): Generator<Job> {
+      for (const task of series.optional?.() ?? []) {
+        if (screen && !screen.accepts(series)) return
+        if (!record?.hasPassed(`${lane} ${task.key}`)) yield {key: task.key, run: () => run(task)}
+      }
+    }
+    this.#jobs.add({priority: 'optional', lane, groups: groupsOf(series), series, jobs: jobs()})
+  }
+
+  #recorded(key: string, ending: Ending | undefined): Ending | undefined {
+    if (ending?.result === 'pass') this.#search.options.record?.addPassed(key)
+    return ending
+  }
+}
+
+function itemOf({fault, site, timeline}: Series): Requirement {
+  const name = `${siteName(site)}${firstCrashOf({timeline}) ? ' in a recovery' : ''}`
+  return {kind: fault === 'error' ? 'error' : 'state', name}
+}
+
+/** All second crashes together get as many turns as one kind of first crash. */
+function groupsOf({kind, site, timeline}: Series): string[] {
+  return [firstCrashOf({timeline}) ? 'second crash' : kind, `at ${siteName(site)}`]
+}

@@ -1,0 +1,33 @@
+// Decides which failures a regression test only warns of.
+import type {CrashSelector} from '../../contracts/crash-search.ts'
+import type {Culprit} from '../diagnosis/causes.ts'
+import type {Diagnosis} from '../diagnosis/diagnose.ts'
+import {filesOf, matchesSite, siteOf} from '../trace/sites.ts'
+import {faultOf} from '../trace/timeline.ts'
+
+/** Causes that one fix removes, if they concern the same file. */
+export const SAME_BUG: ReadonlyArray<ReadonlyArray<Culprit['cause']>> = [
+  ['created-in-place', 'rewritten-in-place'],
+  ['acknowledged-before-write', 'not-synced'],
+]
+
+/** True only if a diagnosis has shown another cause, at an operation where the original program may have had it too. */
+export function isOtherBug({culprit, violation, state}: Diagnosis, only: CrashSelector): boolean {
+  const {cause, harm, original} = only.finding ?? {}
+  if (!culprit || (cause === undefined && violation.harm === harm)) return false
+  const {operation, site} = culprit.step
+  const isOnFile = filesOf(operation).includes(only.file ?? '')
+  const isSameCause =
+    culprit.cause === cause || SAME_BUG.some(all => all.includes(culprit.cause) && all.some(one => one === cause))
+  const isSameDirectory = cause === 'directory-not-synced' && culprit.file === directoryOf(only.file)
+  if (isSameCause && (isOnFile || isSameDirectory)) return false
+  const isSameKindOfFault = (faultOf(state) === 'error') === (only.fault === 'error')
+  if (matchesSite(only, siteOf(operation)) && violation.harm === harm && isSameKindOfFault) return false
+  // The lab of an earlier release does not list the operations, so any on its file may be new.
+  if (!original) return !isOnFile
+  return (original.failing ?? original.sites).includes(site)
+}
+
+function directoryOf(file = ''): string {
+  return file.includes('/') ? file.slice(0, file.lastIndexOf('/')) : 'data'
+}

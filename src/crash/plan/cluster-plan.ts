@@ -1,0 +1,105 @@
+// The plan of a cluster or a server, whose checks take seconds.
+import {culprit} from '../diagnosis/causes.ts'
+import {partCounts} from '../model/changes.ts'
+import {isWrite} from '../model/step.ts'
+import {earlyAcknowledgements, logSiteOf} from '../trace/acknowledgements.ts'
+import {siteOf} from '../trace/sites.ts'
+import {killAfter, killAt, killDuring, type Timeline} from '../trace/timeline.ts'
+import type {Context} from './contexts.ts'
+import {everythingLost, singleChange} from './crashes.ts'
+import {type Actions, asWarnings, type Distinction, eachKind, seriesAt} from './each-kind.ts'
+import {earliestOf, errorSeries, killsAt} from './injections.ts'
+import type {Planner, PlanOptions, Series, Task} from './task.ts'
+
+const LONG_RECOVERY_WRITES_MAX = 1_000
+
+const bySuspicion: Distinction = ({suspicion}) => [suspicion?.cause]
+const byPlace: Distinction = ({place, isLarge}) => [place, isLarge]
+
+export const CLUSTER_PLAN: Planner = {
+  isCheap: false,
+  plan(timeline, sites, options) {
+    const {powerLoss, hasUnsyncedMetadata} = options
+    const single = powerLoss === 'all-nodes' && !timeline.origin ? byPlace : undefined
+    const series = [
+      ...atEarlyAcknowledgements(timeline, options),
+      ...eachKind(timeline, sites, options, {
+        kill: bySuspicion,
+        'everything lost': hasUnsyncedMetadata ? undefined : bySuspicion,
+        'one change lost': single,
+        'one change kept': single,
+      }),
+      ...sites.flatMap(contexts => onWholeCluster(timeline, contexts, options)),
+      ...asWarnings(posix => eachKind(timeline, sites, posix, {}), options),
+    ]
+    return {series, extent: 'each kind of state'}
+  },
+}
+
+function onWholeCluster(timeline: Timeline, contexts: readonly Context[], options: PlanOptions): Series[] {
+  const killEach: Actions = at =>
+    timeline.disks.size > 1 && !at.step.operation.isMapped ? [['', () => killsAt(timeline, at)]] : []
+  const ofKind = {needsCluster: true, occurrencesOf: earliestOf}
+  return [
+    ...errorSeries(timeline, contexts),
+    ...seriesAt(timeline, contexts, {...ofKind, kind: 'all nodes', fault: 'all-nodes', actions: killEach}),
+    ...(timeline.origin ? [] : [...tornLog(timeline, contexts, options), ...longRecovery(timeline, contexts)]),
+  ]
+}
+
+/** A torn tail that recovery keeps does harm only after further writes, so a lone node does not show it. */
+function tornLog(timeline: Timeline, contexts: readonly Context[], options: PlanOptions): Series[] {
+  const {powerLoss, fileSystem} = options
+  const actions: Actions = ({node, step}) =>
+    isWrite(step) && step.site === logSiteOf(timeline, node)
+      ? partCounts(step, fileSystem)
+          .filter(([, count]) => count > 1)
+          .map(([unit, count]) => [
+            unit,
+            () =>
+              singleChange(killDuring(timeline, {node, step}), 'one', {step, part: {unit, index: count - 1}}, options),
+          ])
+      : []
+  const distinction = powerLoss === 'all-nodes' ? () => [] : undefined
+  const series = {kind: 'torn log', fault: 'power-loss', needsCluster: true, actions, distinction} as const
+  return powerLoss ? seriesAt(timeline, contexts, series) : []
+}
+
+/** The files that a crash leaves behind may matter only when the same operation comes again. */
+function longRecovery(timeline: Timeline, contexts: readonly Context[]): Series[] {
+  const actions: Actions = at => {
+    const action = () => {
+      const before = timeline.acknowledgements().filter(({atMs}) => atMs <= at.step.operation.endedMs)
+      return {kill: killAfter(timeline, at), writes: Math.min(before.length + 10, LONG_RECOVERY_WRITES_MAX)}
+    }
+    return at.step.entries.length > 0 ? [['', action]] : []
+  }
+  const withRecords = contexts.filter(one => one.hasRecords)
+  return seriesAt(timeline, withRecords, {kind: 'long recovery', fault: 'kill', needsCluster: true, actions})
+}
+
+/** Crashes right after an acknowledgement that came too early: the first in each phase, and then the others. */
+function atEarlyAcknowledgements(timeline: Timeline, options: PlanOptions): Series[] {
+  const early = timeline.origin ? [] : earlyAcknowledgements(timeline, options.replicas)
+  return (options.powerLoss === 'all-nodes' ? ['written', 'synced'] : ['written']).flatMap(before => {
+    const [kind, fault] = before === 'written' ? (['acknowledged-before-write', 'kill'] as const) : NOT_SYNCED
+    const own = early.filter(one => one.before === before)
+    const taskOf = ({atMs, node, step}: (typeof own)[number], id: unknown): Task => ({
+      key: [kind, timeline.phaseOf(step), timeline.replicas, id].join('|'),
+      action: () => {
+        const kill = killAt(timeline, node, atMs)
+        return fault === 'kill' ? {kill} : everythingLost(kill, options)
+      },
+      suspicion: culprit(kind, step),
+    })
+    if (own.length === 0) return []
+    const required = own
+      .filter((one, nth) => nth === 0 || timeline.phaseOf(own[nth - 1].step) !== timeline.phaseOf(one.step))
+      .map(one => taskOf(one, 'first'))
+    const optional = (): Task[] => own.map((one, nth) => taskOf(one, `${timeline.script} ${nth}`))
+    const site = siteOf(own[0].step.operation)
+    return {kind, site, fault, timeline, required, optional, isEssential: true, needsCluster: true}
+  })
+}
+
+const NOT_SYNCED = ['not-synced', 'power-loss'] as const

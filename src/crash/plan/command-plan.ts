@@ -1,0 +1,93 @@
+// The plan of a command, whose checks take milliseconds.
+import {siteOf} from '../trace/sites.ts'
+import {killAt, type Timeline} from '../trace/timeline.ts'
+import type {Context} from './contexts.ts'
+import {everythingLost} from './crashes.ts'
+import {asWarnings, type Distinction, eachKind} from './each-kind.ts'
+import {allRequired, everyState} from './every-state.ts'
+import {errorSeries, errorsAt} from './injections.ts'
+import type {Planner, PlanOptions, Series, Task, TimelinePlan} from './task.ts'
+
+/** A trace with more states is long. */
+export const STATES_MAX = 3_000
+
+const byContext: Distinction = ({key}) => [key]
+const byUnsynced: Distinction = ({unsyncedSites}) => unsyncedSites.toSorted()
+const byPlace: Distinction = ({place, isLarge}) => [place, isLarge]
+
+export const COMMAND_PLAN: Planner = {
+  isCheap: true,
+  plan: (timeline, sites, options) => (timeline.origin ? ofRecovery : ofRun)(timeline, sites, options),
+}
+
+function ofRun(timeline: Timeline, sites: readonly Context[][], options: PlanOptions): TimelinePlan {
+  const all = everyState(timeline, options)
+  const warnings = asWarnings(posix => everyState(timeline, posix), options)
+  const small = allRequired(all, STATES_MAX)
+  if (small) return {series: [...small, ...everyError(timeline), ...warnings], extent: 'every state'}
+  const isOfWholeDisk = ({kind}: Series): boolean => kind === 'kill' || kind === 'everything lost'
+  const ofWholeDisks = allRequired(all.filter(isOfWholeDisk), STATES_MAX)
+  const whole = ofWholeDisks ? undefined : byContext
+  const kinds = {kill: whole, 'everything lost': whole, 'one change lost': byContext, 'one change kept': byContext}
+  const series = [
+    ...(ofWholeDisks ?? atAcknowledgements(timeline, options)),
+    ...eachKind(timeline, sites, options, {...kinds, isThorough: true}).map(one => ({...one, optional: undefined})),
+    ...sites.flatMap(contexts => errorSeries(timeline, contexts, ({neighbours}) => neighbours.slice(0, 2))),
+    ...all.filter(one => !ofWholeDisks || !isOfWholeDisk(one)),
+    ...warnings,
+  ]
+  return {series, extent: 'each kind of state'}
+}
+
+/** Most recoveries repeat each other, so they count as one long trace. */
+function ofRecovery(timeline: Timeline, sites: readonly Context[][], options: PlanOptions): TimelinePlan {
+  const kinds = {
+    kill: byUnsynced,
+    'everything lost': byUnsynced,
+    'one change lost': byPlace,
+    'one change kept': byPlace,
+  }
+  const series = [
+    ...eachKind(timeline, sites, options, {...kinds, isThorough: true}),
+    ...sites.flatMap(contexts => errorSeries(timeline, contexts, () => [])),
+    ...asWarnings(posix => eachKind(timeline, sites, posix, {}), options),
+  ]
+  return {series, extent: 'each kind of state'}
+}
+
+function everyError(timeline: Timeline): Series[] {
+  const bySite = new Map<string, Series & {required: Task[]}>()
+  for (const node of timeline.disks.keys())
+    for (const step of timeline.ownSteps(node))
+      for (const injection of errorsAt(timeline, {node, step})) {
+        const site = siteOf(step.operation)
+        const series = bySite.get(step.site) ?? {kind: 'error', site, fault: 'error', timeline, required: []}
+        bySite.set(step.site, series)
+        series.required.push({key: ['error', step.site, series.required.length].join('|'), action: () => injection})
+      }
+  return [...bySite.values()]
+}
+
+/** Any of them may be early. Those between the same two sites are of one kind, and its first and last are tried. */
+function atAcknowledgements(timeline: Timeline, options: PlanOptions): Series[] {
+  const [[node, disk]] = timeline.disks
+  const kinds = new Map<string, [first: number, last: number]>()
+  for (const {atMs} of timeline.acknowledgements()) {
+    const cut = disk.cutAt(atMs)
+    const kind = [disk.steps[cut - 1]?.site, disk.steps[cut]?.site].join('|')
+    kinds.set(kind, [kinds.get(kind)?.[0] ?? atMs, atMs])
+  }
+  return [...kinds].flatMap(([between, moments]) =>
+    (['kill', 'power-loss'] as const).map(fault => ({
+      kind: 'acknowledgement',
+      site: siteOf(disk.steps[Math.max(0, disk.cutAt(moments[0]) - 1)].operation),
+      fault,
+      timeline,
+      required: moments.map((atMs, nth) => {
+        const kill = killAt(timeline, node, atMs)
+        const key = ['acknowledgement', fault, between, nth].join('|')
+        return {key, action: () => (fault === 'kill' ? {kill} : everythingLost(kill, options))}
+      }),
+    })),
+  )
+}

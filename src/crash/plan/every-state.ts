@@ -1,0 +1,96 @@
+// The whole bound. At each crash point: nothing lost, everything lost, each unsynced change lost alone, and each kept
+// alone. A crash point follows each operation and each acknowledgement.
+import {createHash} from 'node:crypto'
+import {changesOf} from '../model/changes.ts'
+import {losableSteps} from '../model/loss.ts'
+import {isWrite, type Step} from '../model/step.ts'
+import {siteOf} from '../trace/sites.ts'
+import {type CrashState, cutOf, killAt, killDuring, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import {everythingLost, singleChange} from './crashes.ts'
+import type {PlanOptions, Series, Task} from './task.ts'
+
+export const STATE_KINDS = ['kill', 'everything lost', 'one change lost', 'one change kept'] as const
+export type StateKind = (typeof STATE_KINDS)[number]
+
+/** It counts for the site of the operation before it, or else for the first one. */
+interface CrashPoint extends Occurrence {
+  /** Equal in traces that have had the same sites and acknowledgements so far. */
+  key: string
+  atMs: number
+  /** A synchronous write can be incomplete only before it returns. */
+  isDuring?: true
+}
+
+/** One series for each site and kind, with all its states as optional tasks. */
+export function everyState(timeline: Timeline, options: PlanOptions): Series[] {
+  const bySite = new Map<string, CrashPoint[]>()
+  for (const point of crashPointsOf(timeline))
+    if (!bySite.get(point.step.site)?.push(point)) bySite.set(point.step.site, [point])
+  return (options.powerLoss ? STATE_KINDS : STATE_KINDS.slice(0, 1)).flatMap(kind =>
+    [...bySite.values()].map(points => ({
+      kind,
+      site: siteOf(points[0].step.operation),
+      fault: kind === 'kill' ? kind : 'power-loss',
+      timeline,
+      required: [],
+      *optional() {
+        for (const point of points) yield* statesAt(timeline, point, kind, options)
+      },
+    })),
+  )
+}
+
+/** The same series with all their tasks required. Undefined: there are more than `most`. */
+export function allRequired(all: readonly Series[], most: number): Series[] | undefined {
+  let left = most
+  const result: Series[] = []
+  for (const series of all) {
+    const required: Task[] = []
+    for (const task of series.optional?.() ?? []) {
+      if (left-- === 0) return undefined
+      required.push(task)
+    }
+    result.push({...series, required, optional: undefined})
+  }
+  return result
+}
+
+function crashPointsOf(timeline: Timeline): CrashPoint[] {
+  const acknowledgements = timeline.acknowledgements()
+  return [...timeline.disks].flatMap(([node, disk]) => {
+    const own = timeline.ownSteps(node)
+    if (own.length === 0) return []
+    const before = (atMs: number): Step => disk.steps[Math.max(own[0].index, disk.cutAt(atMs) - 1)]
+    const points = [
+      ...own.flatMap(step => {
+        const after = {step, atMs: step.operation.endedMs, name: step.site}
+        return isWrite(step) && step.operation.isSynced ? [{...after, isDuring: true as const}, after] : after
+      }),
+      ...acknowledgements.map(({atMs}) => ({step: before(atMs), atMs, name: ''})),
+    ].sort((a, b) => a.atMs - b.atMs)
+    let key = `${timeline.script} ${node}`
+    return points.map(({name, ...point}) => {
+      key = createHash('sha1').update(`${key}|${name}`).digest('base64')
+      return {...point, node, key}
+    })
+  })
+}
+
+function* statesAt(timeline: Timeline, point: CrashPoint, kind: StateKind, options: PlanOptions): Generator<Task> {
+  const {node, step, atMs, isDuring} = point
+  const key = `${kind}|${options.fileSystem}|${point.key}`
+  const kill = (): CrashState => (isDuring ? killDuring(timeline, point) : killAt(timeline, node, atMs))
+  if (kind === 'kill' || kind === 'everything lost') {
+    if (!isDuring) yield {key, action: () => (kind === 'kill' ? {kill: kill()} : everythingLost(kill(), options))}
+    return
+  }
+  const moment = kill()
+  const unsynced = isDuring ? [step] : losableSteps(timeline.disk(node), cutOf(moment, node), options.fileSystem)
+  const loses = kind === 'one change lost' ? 'one' : 'others'
+  for (const [nth, one] of unsynced.toReversed().entries())
+    for (const change of changesOf(one, options.fileSystem))
+      yield {
+        key: [key, nth, change.part?.unit, change.part?.index].join('|'),
+        action: () => singleChange(moment, loses, change, options),
+      }
+}

@@ -1,0 +1,44 @@
+// Chooses the next piece of work: required before optional, and breadth first. It is a pure function, and what it
+// chooses changes the order of the required work, never its extent.
+
+/** The kinds of activity. They get equal shares of the workers and of the time. */
+export type Lane = 'diagnosis' | 'trace' | 'event' | 'screen' | 'check'
+
+/** In order. `later`: required, but a second crash, or passed in the run that this one continues. */
+const PRIORITIES = ['first', 'required', 'later', 'optional'] as const
+export type Priority = (typeof PRIORITIES)[number]
+
+export interface Candidate {
+  priority: Priority
+  lane: Lane
+  /** Such as its kind of crash and its site. Work in groups that have had few turns comes first. */
+  groups: readonly string[]
+}
+
+export interface Progress {
+  /** Required work is waiting or running, on any worker. */
+  isRequiredPending: boolean
+  running: Readonly<Record<Lane, number>>
+  spentMs: Readonly<Record<Lane, number>>
+  turns: ReadonlyMap<string, number>
+}
+
+/** Among equals, it is the first. Optional work waits for all required work, which needs the processors. */
+export function choose<T extends Candidate>(candidates: Iterable<T>, progress: Progress): T | undefined {
+  const {isRequiredPending, running, spentMs, turns} = progress
+  let best: {candidate: T; rank: number[]} | undefined
+  for (const candidate of candidates) {
+    const {priority, lane, groups} = candidate
+    if (priority === 'optional' && isRequiredPending) continue
+    let taken = 0
+    for (const group of groups) taken += turns.get(group) ?? 0
+    const rank = [PRIORITIES.indexOf(priority), running[lane], spentMs[lane], taken]
+    if (!best || isLower(rank, best.rank)) best = {candidate, rank}
+  }
+  return best?.candidate
+}
+
+function isLower(a: readonly number[], b: readonly number[]): boolean {
+  const at = a.findIndex((value, nth) => value !== b[nth])
+  return at >= 0 && a[at] < b[at]
+}
