@@ -4,12 +4,16 @@ import {root, setUp} from './setup.mjs'
 import {runVitest} from './testing/vitest.mjs'
 
 const STAGES = {
-  quick: async () => [
-    ...(await staticChecks()),
-    await runVitest(['--project=pure', '--project=shared', '--project=isolated', '--tagsFilter=!long']),
+  quick: () => [
+    check('lint', 'biome', ['check', '.']),
+    check('types', 'npm', ['run', '--silent', 'types']),
+    runVitest(['--project=pure', '--project=shared', '--project=isolated', '--tagsFilter=!long']),
   ],
-  e2e: async () => [await runVitest(['--project=e2e', '--tagsFilter=!long'])],
-  kafka: async () => [await runVitest(['--tagsFilter=kafka-smoke', 'test/e2e/kafka.test.ts'], {CHRONIK_KAFKA: '1'})],
+  e2e: () => [
+    check('unused code', 'knip', ['--no-progress']),
+    runVitest(['--project=e2e', '--project=integration', '--tagsFilter=!long']),
+  ],
+  kafka: () => [runVitest(['--tagsFilter=kafka-smoke', 'test/e2e/kafka.test.ts'], {CHRONIK_KAFKA: '1'})],
 }
 
 const stage = process.argv.slice(2).join(' ') || 'quick'
@@ -20,23 +24,14 @@ if (!Object.hasOwn(STAGES, stage)) {
 const broken = setUp()
 // These stages download nothing. With this variable, every Node.js process parses all root certificates as it starts.
 delete process.env.NODE_EXTRA_CA_CERTS
-const results = broken ? [{passed: 0, failed: 1}] : await STAGES[stage]()
+const results = broken ? [{passed: 0, failed: 1}] : await Promise.all(STAGES[stage]())
 const [passed, failed] = ['passed', 'failed'].map(key => results.reduce((sum, result) => sum + result[key], 0))
-for (const {title, failed} of results) if (title && failed) console.log(`FAIL  ${title}: see the start of the output`)
+for (const {summary} of results) if (summary) console.log(summary)
 console.log(`${passed} passed, ${failed} failed`)
 process.exitCode = broken || (failed > 0 ? 1 : 0)
 
-function staticChecks() {
-  console.log('Checking lint, types and unused code …')
-  return Promise.all([
-    check('lint', 'biome', ['check', '.']),
-    check('types', 'npm', ['run', '--silent', 'types']),
-    check('unused code', 'knip', ['--no-progress']),
-  ])
-}
-
 /**
- * Runs a tool as one check, and shows its output only if it fails.
+ * Runs a tool as one check, at the lowest priority: it uses the CPU while tests wait. Its output is kept if it fails.
  * @param {string} title
  * @param {string} tool
  * @param {string[]} args
@@ -44,8 +39,13 @@ function staticChecks() {
 async function check(title, tool, args) {
   // Only now are the packages installed.
   const {execa} = await import('execa')
-  const done = await execa(tool, args, {cwd: root, preferLocal: true, all: true, reject: false, stdin: 'ignore'})
-  console.log(`${done.failed ? 'FAIL ' : 'ok   '} ${title} (${(done.durationMs / 1000).toFixed(1)} s)`)
-  if (done.failed) console.log(done.all || done.message)
-  return {title, passed: done.failed ? 0 : 1, failed: done.failed ? 1 : 0}
+  const done = await execa('nice', ['-n', '19', tool, ...args], {
+    cwd: root,
+    preferLocal: true,
+    all: true,
+    reject: false,
+    stdin: 'ignore',
+  })
+  if (done.failed) return {passed: 0, failed: 1, summary: `${done.all || done.message}\nFAIL  ${title}`}
+  return {passed: 1, failed: 0, summary: `ok    ${title}`}
 }
