@@ -24,7 +24,7 @@ function resultsOf({stdout, stderr}: Outcome): Record<string, string> {
 }
 
 describe('programs on trial', {timeout: 400_000}, () => {
-  it('a sound one passes, whatever dies', async () => {
+  it('a sound one passes, whatever dies', {tags: 'long'}, async () => {
     const flags = ['--duplicates', 'allowed', '--steps', 'broker,crash', '--json']
     const done = await trial(['node', 'examples/sound.js'], ...flags)
     expect([...new Set(Object.values(resultsOf(done)))]).toEqual(['pass'])

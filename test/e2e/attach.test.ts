@@ -147,7 +147,7 @@ describe('a cluster that the lab did not start', {timeout: 120_000}, () => {
     expect(execFileSync('ps', ['-ww', '-o', 'args=', '-p', `${pid}`]) + stored('events.jsonl')).not.toContain(password)
   })
 
-  it('a broker that is down is counted, and no suite runs without it', async () => {
+  it('a broker that is down is counted, and no suite runs without it', {tags: 'long'}, async () => {
     await home.ok('kill', '3', '-c', 'other')
     await home.ok('cluster', 'attach', '--bootstrap-server', bootstrap, ...verb('start'), '-c', 'short')
     expect((await status('short')).nodes).toMatchObject([{state: 'up'}, {state: 'up'}, {state: 'unknown'}])

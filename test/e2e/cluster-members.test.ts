@@ -89,7 +89,7 @@ describe('members of a cluster from the command line', {timeout: 90_000}, () => 
     expect((await status()).health).toBe('HEALTHY')
   })
 
-  it('up: an adding that the end of the supervisor cut off is finished, and said', async () => {
+  it('up: an adding that the end of the supervisor cut off is finished, and said', {tags: 'long'}, async () => {
     await home.ok('cluster', 'down')
     // What `add` leaves when its supervisor is killed before anybody was told of the node.
     const spec = readSpec(folder()) as ClusterSpec

@@ -53,7 +53,7 @@ export default lab('loads', async ({cluster, load, step, check, note}) => {
 `
 
 describe('a verification that writes to a topic that was there', {timeout: 120_000}, () => {
-  it('judges what it wrote itself, twice, and leaves the topic as it is', async () => {
+  it('judges what it wrote itself, twice, and leaves the topic as it is', {tags: 'long'}, async () => {
     const file = join(home.dir, 'loads.ts')
     writeFileSync(file, LOADS)
     await home.ok('topic', 'create', 'orders', '--partitions', '1')

@@ -104,7 +104,7 @@ describe('the consumer group protocol', {timeout: 400_000}, () => {
 
   const coordinatorOf = (name: string): Promise<number> => nodes.leader(`${OFFSETS_TOPIC}/${partitionOf(name)}`)
 
-  it.skipIf(!kafka)(`Java: members keep their partitions though all nodes die${UNLESS}`, async () => {
+  it.skipIf(!kafka)(`Java: members keep their partitions though all nodes die${UNLESS}`, {tags: 'long'}, async () => {
     group = new JavaMembers(nodes, 'orders')
     await group.createTopic()
     group.order('start a consumer', 'start b consumer')

@@ -121,7 +121,9 @@ describe('dashboard', {timeout: 120_000}, () => {
     await left(terminal)
   })
 
-  it("an isolated leader's tail is marked where wal diff finds it, and replaced after healing", async ({skip}) => {
+  it("an isolated leader's tail is marked where wal diff finds it, and replaced after healing", {tags: 'long'}, async ({
+    skip,
+  }) => {
     skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal')
     const terminal = dashboard()
     await shows(terminal, 'HEALTHY')

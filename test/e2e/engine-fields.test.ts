@@ -34,7 +34,7 @@ describe("the manual's examples", () => {
     writeFileSync(join(home.dir, 'mine'), script, {mode: 0o700})
   })
 
-  it('pass engine check', async () => {
+  it('pass engine check', {tags: 'long'}, async () => {
     const {parts, logs} = await checked('./mine.ts')
     const ok = parts.flatMap(({part, result}) => (result === 'ok' ? part : []))
     expect(ok).toEqual(expect.arrayContaining(['failover', 'restart', 'no quorum', 'state', 'disk', 'damage']))

@@ -58,7 +58,7 @@ describe('explore', {timeout: 600_000}, () => {
     expect((await home.run(['verify', './eio.ts', '--plant', 'failed-sync-tried-again'])).code).toBe(1)
   })
 
-  it('lab new --from-events replays a session by roles', async () => {
+  it('lab new --from-events replays a session by roles', {tags: 'long'}, async () => {
     await home.ok('cluster', 'up')
     expect((await home.run(['lab', 'new', 'session', '--from-events'])).code).toBe(5)
     for (const command of ['pause --follower', 'kill --leader', 'heal --start']) await home.ok(...command.split(' '))

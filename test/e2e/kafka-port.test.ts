@@ -87,7 +87,9 @@ describe('the Kafka port of real nodes', {timeout: 60_000}, () => {
     expect(await nodes.end(1, 'SIGTERM')).toBe(0)
   })
 
-  it('a topic whose logs would take the last descriptors is refused; as many as are taken survive a restart', async () => {
+  it('a topic whose logs would take the last descriptors is refused; as many as are taken survive a restart', {
+    tags: 'long',
+  }, async () => {
     nodes = await Nodes.create({count: 1})
     nodes.openFilesMax = 400
     await nodes.startAll()

@@ -243,7 +243,7 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
     expect(report().exitCode).toBe(done.code)
   })
 
-  it('hardening 47: a second Ctrl-C ends it at once, and says what is left', async () => {
+  it('hardening 47: a second Ctrl-C ends it at once, and says what is left', {tags: 'long'}, async () => {
     const done = await when_(
       printed => /PASS {2}2/.test(printed),
       child => {

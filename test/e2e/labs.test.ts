@@ -19,7 +19,7 @@ const folder = (name: string): string => {
 }
 const tsc = (cwd: string): string => {
   try {
-    return execFileSync(process.execPath, [join(projectRoot, 'node_modules/typescript/bin/tsc'), '-p', '.'], {
+    return execFileSync(process.execPath, [join(projectRoot, 'node_modules/typescript-native/bin/tsc'), '-p', '.'], {
       cwd,
       encoding: 'utf8',
     })
@@ -47,7 +47,7 @@ describe('docs/labs.md', () => {
 })
 
 describe('lab new', () => {
-  it('its starter runs and passes; nothing that is there is overwritten', async () => {
+  it('its starter runs and passes; nothing that is there is overwritten', {tags: 'long'}, async () => {
     const cwd = folder('starter')
     const made = await home.run(['lab', 'new', 'lost-follower'], {cwd})
     expect(made.stdout).toBe('lost-follower.ts\ntsconfig.json\n')
@@ -62,7 +62,7 @@ describe('lab new', () => {
     expect(done.code).toBe(0)
   })
 
-  it('its starter also runs as .mjs, in a folder where chronik is not installed', async () => {
+  it('its starter also runs as .mjs, in a folder where chronik is not installed', {tags: 'long'}, async () => {
     const cwd = folder('module')
     await home.run(['lab', 'new', 'plain'], {cwd})
     writeFileSync(join(cwd, 'plain.mjs'), readFileSync(join(cwd, 'plain.ts')))

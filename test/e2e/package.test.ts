@@ -238,7 +238,7 @@ describe.each(Object.entries(ways))('installed %s', {timeout: 180_000}, (way, in
     expect(verified.code, verified.stderr).toBe(0)
   })
 
-  it('it runs an example from its own folder', () => {
+  it('it runs an example from its own folder', {tags: 'long'}, () => {
     const checked = chronik('engine', 'check', 'node_modules/chronik/examples/server/engine.ts')
     expect(checked.code, checked.stdout + checked.stderr).toBe(0)
   })

@@ -8,7 +8,7 @@ describe('verify power-loss', () => {
   })
   afterAll(() => home.remove(), 60_000)
 
-  it('passes a sound broker, with a crowd behind its steps', async () => {
+  it('passes a sound broker, with a crowd behind its steps', {tags: 'long'}, async () => {
     const {stdout} = await home.ok('verify', 'power-loss')
     expect(stdout).toMatch(/^PASS +5 +background workload/m)
   })

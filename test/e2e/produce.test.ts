@@ -64,7 +64,7 @@ describe('with the only broker killed', {timeout: 120_000}, () => {
   beforeAll(() => home.ok('cluster', 'up', '--new-ports', '-n', '1'), 60_000)
   afterAll(() => home.remove(), 60_000)
 
-  it('load and produce say why they wait, and Ctrl-C ends them long before their timeout', async () => {
+  it('load and produce say why they wait, and Ctrl-C ends them long before their timeout', {tags: 'long'}, async () => {
     const start = (...words: string[]) => {
       const child = home.start([...words, '--timeout', '10m'])
       const seen = {child, ended: outcome(child), stderr: ''}

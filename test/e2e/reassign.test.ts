@@ -13,7 +13,7 @@ const SNAPSHOT_EVERY = 30
 
 const on = (topic: string, replicas: number[]): ITopicConfig => ({topic, replicaAssignment: [{partition: 0, replicas}]})
 
-describe('a partition that is moved to other nodes', {timeout: 240_000}, () => {
+describe('a partition that is moved to other nodes', {tags: 'long', timeout: 240_000}, () => {
   const home = new Home()
   let kafka: Kafka
   let dir: string
@@ -93,7 +93,7 @@ describe('a partition that is moved to other nodes', {timeout: 240_000}, () => {
     await expect.poll(inMemory, SOON).toMatch(/ same$/m)
   })
 
-  it('leaves logs behind for which a verification accuses nobody', {tags: 'long'}, async () => {
+  it('leaves logs behind for which a verification accuses nobody', async () => {
     await home.ok('verify', 'recovery', '-c', 'default', '--yes')
   })
 
@@ -103,7 +103,7 @@ describe('a partition that is moved to other nodes', {timeout: 240_000}, () => {
     expect(await read('three', 150)).toBe(LINES.repeat(3))
   })
 
-  it('is not begun anew by its first node when that gets an empty disk', {tags: 'long'}, async () => {
+  it('is not begun anew by its first node when that gets an empty disk', async () => {
     await asAdmin(admin => admin.createTopics({topics: [on('late', [1]), on('unmoved', [1])]}))
     await write('unmoved')
     await write('late')

@@ -26,7 +26,7 @@ describe('faults on single requests', {timeout: 180_000}, () => {
     expect(stdout).toMatch(/^PASS +1 +matched.*\n\?{4} +2 +not matched .* 1 unknown$/m)
   })
 
-  it('late requests harm transactions only where the old protocol cannot prevent it', async () => {
+  it('late requests harm transactions only where the old protocol cannot prevent it', {tags: 'long'}, async () => {
     const {stdout} = await home.ok('verify', join(projectRoot, 'examples/late-requests.ts'))
     expect(stdout).toMatch(/^n\/a .*late EndTxn, old protocol +hazard of the old protocol: aborted read/m)
     expect(stdout).toMatch(/^PASS .*late Produce, old protocol .*after its abort: INVALID_TXN_STATE/m)

@@ -29,21 +29,23 @@ const STARTS: Array<[script: string, args: string[], exitCode: number]> = [
 beforeAll(() => writeFileSync(RAFT_FILE, 'log-level none\n----\nok\n'))
 afterAll(() => home.remove())
 
-it.each(STARTS)('npm run %s starts', async (script, args, exitCode) => {
-  const env = {
-    ...home.env,
-    PATH: process.env.PATH,
-    CHROMIUM: join(home.dir, 'absent'),
-    npm_config_update_notifier: 'false',
-  }
-  const done = await execa('npm', ['run', '-s', script, '--', ...args], {
-    cwd: projectRoot,
-    env,
-    all: true,
-    reject: false,
+// test/docs.test.ts loads the same generator.
+for (const [script, args, exitCode] of STARTS)
+  it(`npm run ${script} starts`, {tags: script === 'docs' ? 'long' : []}, async () => {
+    const env = {
+      ...home.env,
+      PATH: process.env.PATH,
+      CHROMIUM: join(home.dir, 'absent'),
+      npm_config_update_notifier: 'false',
+    }
+    const done = await execa('npm', ['run', '-s', script, '--', ...args], {
+      cwd: projectRoot,
+      env,
+      all: true,
+      reject: false,
+    })
+    expect(done.exitCode, done.all).toBe(exitCode)
   })
-  expect(done.exitCode, done.all).toBe(exitCode)
-})
 
 it('every script that the manual names is started', () => {
   const manual = ['README.md', ...filesBelow('docs', /\.md$/)].map(read).join('\n')

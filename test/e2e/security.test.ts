@@ -80,7 +80,7 @@ describe('a cluster with TLS', {timeout: 120_000}, () => {
       expect([name, statSync(join(up.dir, name)).mode & 0o077]).toEqual([name, 0])
   })
 
-  it('after a stop, and with a node that joined, the certificate is the same', async () => {
+  it('after a stop, and with a node that joined, the certificate is the same', {tags: 'long'}, async () => {
     await home.ok('cluster', 'down')
     await home.ok('cluster', 'up')
     await home.ok('cluster', 'add')
@@ -160,7 +160,7 @@ describe('a cluster with SASL', {timeout: 120_000}, () => {
     for (const {password} of up.security.users) expect(text).not.toContain(password)
   })
 
-  it('users are the same after a stop, in a snapshot too, and for a node that joined', async () => {
+  it('users are the same after a stop, in a snapshot too, and for a node that joined', {tags: 'long'}, async () => {
     for (let n = 0; n < 5; n++) await home.ok('topic', 'create', `more-${n}`)
     await home.ok('cluster', 'down')
     const folder = join(up.dir, 'node1/wal/__meta/__raft_metadata/snapshots')

@@ -24,22 +24,22 @@ function nodesAtHand(): string[] {
 }
 
 describe('chronik sim', () => {
-  it('sim: the trace of a worker is that of this process, byte for byte', async () => {
+  it('sim: the trace of a worker is that of this process, byte for byte', {tags: 'long'}, async () => {
     const lines: string[] = []
     await runTask({number: 1, seed: 5, forMs: 1_500, trace: true}, line => lines.push(line))
     const typed = await home.run(['sim', '--seed', '5', '--for', '1500ms', '--trace'])
     expect(typed.code).toBe(0)
     expect(typed.stdout).toBe(`${lines.join('\n')}\n`)
     expect(lines.length).toBeGreaterThan(1_000)
-  }, 120_000)
+  })
 
-  it('sim: the trace is the same on every Node.js that is at hand, byte for byte', () => {
+  it('sim: the trace is the same on every Node.js that is at hand, byte for byte', {tags: 'long'}, () => {
     const trace = (node: string): string =>
       execFileSync(node, ['bin/run.js', 'sim', '--seed', '5', '--for', '1s', '--trace'], {encoding: 'utf8'})
     const first = trace(process.execPath)
     expect(first.split('\n').length).toBeGreaterThan(500)
     for (const node of nodesAtHand()) expect(trace(node), node).toBe(first)
-  }, 120_000)
+  })
 
   it('sim: seeds of the sound broker, exit 0 and figures', async () => {
     const typed = await home.run(['sim', '--seeds', '1..3', '--for', '1s', '--json'])

@@ -38,17 +38,18 @@ describe('docs/test-clusters.md', {timeout: 180_000}, () => {
     expect(examples.map(e => e.name.replace(/^orders/i, ''))).toEqual(Object.keys(RUN))
   })
 
-  it.each(examples)('$name runs, and leaves nothing behind', async ({name, code}) => {
-    const end = Object.keys(RUN).find(e => name.endsWith(e)) as string
-    const [program, ...args] = RUN[end].command(name)
-    if (spawnSync('which', [program], {cwd}).status !== 0) return
-    writeFileSync(join(cwd, name), code)
-    // Compilers keep their caches in the user's own home.
-    const env = {...home.env, HOME: process.env.HOME, XDG_STATE_HOME: home.dir, TMPDIR: tmp}
-    const done = await outcome(spawn(program, args, {cwd, env}))
-    expect(`${done.stdout}${done.stderr}`).toMatch(RUN[end].says)
-    expect(done.code).toBe(0)
-    const left = (): string[] => readdirSync(tmp).filter(folder => folder.startsWith('chronik-scratch-'))
-    await expect.poll(left, {timeout: 30_000}).toEqual([])
-  })
+  for (const {name, code} of examples)
+    it(`${name} runs, and leaves nothing behind`, {tags: /\.(java|go)$/.test(name) ? 'long' : []}, async () => {
+      const end = Object.keys(RUN).find(e => name.endsWith(e)) as string
+      const [program, ...args] = RUN[end].command(name)
+      if (spawnSync('which', [program], {cwd}).status !== 0) return
+      writeFileSync(join(cwd, name), code)
+      // Compilers keep their caches in the user's own home.
+      const env = {...home.env, HOME: process.env.HOME, XDG_STATE_HOME: home.dir, TMPDIR: tmp}
+      const done = await outcome(spawn(program, args, {cwd, env}))
+      expect(`${done.stdout}${done.stderr}`).toMatch(RUN[end].says)
+      expect(done.code).toBe(0)
+      const left = (): string[] => readdirSync(tmp).filter(folder => folder.startsWith('chronik-scratch-'))
+      await expect.poll(left, {timeout: 30_000}).toEqual([])
+    })
 })

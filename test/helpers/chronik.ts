@@ -1,5 +1,5 @@
 import {type ChildProcess, spawn} from 'node:child_process'
-import {mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync} from 'node:fs'
+import {existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {delimiter, dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
@@ -84,8 +84,8 @@ export class Home {
 
   /** Stops every cluster that was started here and removes everything. */
   async remove(): Promise<void> {
-    const listed = await this.run(['cluster', 'ls', '--json'])
-    for (const line of listed.stdout.split('\n').filter(Boolean))
+    const listed = existsSync(this.clusters) ? (await this.run(['cluster', 'ls', '--json'])).stdout : ''
+    for (const line of listed.split('\n').filter(Boolean))
       await this.run(['cluster', 'purge', '--yes', '-c', JSON.parse(line).name])
     rmSync(this.dir, {recursive: true, force: true})
   }
