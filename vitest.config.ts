@@ -1,5 +1,6 @@
 import {readdirSync, readFileSync} from 'node:fs'
 import {fileURLToPath} from 'node:url'
+import picomatch from 'picomatch'
 import {defineConfig} from 'vitest/config'
 import {PARTS} from './scripts/testing/long-parts.mjs'
 import {cpusAllowed} from './src/io/node/cpus-allowed.ts'
@@ -11,9 +12,22 @@ const PURE = [
   'test/{client,crash,formats,fuzz,inspect,judge}/**/*.test.ts',
   'test/embedded/{sim,raft,wal,broker,plants}/**/*.test.ts',
 ]
-/** Any other file shares its worker too, unless it replaces modules, timers or the environment, as `sample.ts` does. */
-const CHANGES_GLOBALS =
-  /\bvi\.(mock|doMock|resetModules|stub|useFakeTimers|setSystemTime)|process\.env\.\w+ = |\/sample\.ts'/
+/** Too slow for `npm test`, so they run after the end-to-end tests, where they also keep both workers busy to the end. */
+const INTEGRATION = [
+  // Simulated clusters
+  'test/embedded/sim/{at-rest,drills,faults,members,reassign,regressions,size,snapshots,starved,topics,transactions}.test.ts',
+  'test/{app/behaviours,crash/screen}.test.ts',
+  // Recorded and generated corpora
+  'test/{conformance/images,embedded/wal/rules,engines/recorded-damage,replica-logs/formats}.test.ts',
+  'test/{kafka-volume/recorded,rabbitmq-volume/verify}.test.ts',
+  // Real processes and servers
+  'test/{file-systems,io/node/file-trace,io/node/undo-journal,lab/crash-command,programs}/**/*.test.ts',
+  'test/{supervisor/faults,supervisor/processes,workload}/*.test.ts',
+  'test/{cli/wal-unsupported,engines/attached,engines/chronik-server,library/cluster,runner}.test.ts',
+]
+const NOT_QUICK = [...E2E, ...INTEGRATION, ...LONG]
+/** Any other file shares its worker too, unless it replaces modules, timers or the environment. */
+const CHANGES_GLOBALS = /\bvi\.(mock|doMock|resetModules|stub|useFakeTimers|setSystemTime)|process\.env\.\w+ = /
 const TESTS = fileURLToPath(new URL('test', import.meta.url))
 const ISOLATED = readdirSync(TESTS, {recursive: true, encoding: 'utf8'})
   .filter(file => /\.test\.tsx?$/.test(file) && CHANGES_GLOBALS.test(readFileSync(`${TESTS}/${file}`, 'utf8')))
@@ -25,21 +39,24 @@ export default defineConfig({
     maxWorkers: Math.ceil(cpusAllowed()),
     slowTestThreshold: 5_000,
     projects: [
-      {name: 'pure', include: PURE, exclude: LONG, isolate: false, restoreMocks: true},
+      {name: 'pure', include: PURE, exclude: NOT_QUICK, isolate: false, restoreMocks: true},
       {
         name: 'shared',
         include: ['test/**/*.test.{ts,tsx}'],
-        exclude: [...PURE, ...ISOLATED, ...E2E, ...LONG],
+        exclude: [...PURE, ...ISOLATED, ...NOT_QUICK],
         isolate: false,
         restoreMocks: true,
       },
-      {name: 'isolated', include: ISOLATED, exclude: [...PURE, ...E2E, ...LONG]},
-      {name: 'e2e', include: E2E, exclude: LONG},
+      {name: 'isolated', include: ISOLATED, exclude: [...PURE, ...NOT_QUICK]},
+      {name: 'e2e', include: [...E2E, ...ISOLATED.filter(file => picomatch.isMatch(file, INTEGRATION))], exclude: LONG},
+      {name: 'integration', include: INTEGRATION, exclude: [...ISOLATED, ...LONG], isolate: false, restoreMocks: true},
       {name: 'long', include: LONG, setupFiles: ['test/helpers/shard.ts']},
     ].map(project => ({
       resolve: {alias: {'chronik/lab': fileURLToPath(new URL('src/lab/entry.ts', import.meta.url))}},
       test: {
         ...project,
+        // Expected screens show times of day.
+        env: {TZ: 'UTC'},
         pool: 'forks',
         testTimeout: 180_000,
         hookTimeout: 120_000,

@@ -58,7 +58,7 @@ if (broken) {
 
 let passed = 0
 const failures = []
-const RUNNERS = {seeds, plants, busy, variants, 'self-test': selfTest}
+const RUNNERS = {seeds, plants, busy, variants, properties, 'self-test': selfTest}
 for (const part of values.part ? [values.part] : Object.keys(PARTS).filter(name => name !== 'mutants')) {
   console.log(`== ${part}: ${PARTS[part].about}`)
   const {files = [], repeats = []} = PARTS[part]
@@ -95,10 +95,18 @@ async function tests(part, args) {
 
 /** Loads only the files that mention the tag; Vitest would import all of them to find it. */
 function variants() {
-  const files = readdirSync(join(root, 'test'), {recursive: true})
+  return tests('variants', ['--tagsFilter=long', ...testFilesWith("'long'")])
+}
+
+function properties() {
+  return tests('properties', ['--tagsFilter=!long', ...testFilesWith('helpers/sweep.ts')])
+}
+
+/** @param {string} text */
+function testFilesWith(text) {
+  return readdirSync(join(root, 'test'), {recursive: true})
     .map(name => join(root, 'test', name))
-    .filter(file => /\.test\.tsx?$/.test(file) && readFileSync(file, 'utf8').includes("'long'"))
-  return tests('variants', ['--tagsFilter=long', ...files])
+    .filter(file => /\.test\.tsx?$/.test(file) && readFileSync(file, 'utf8').includes(text))
 }
 
 async function selfTest() {

@@ -16,6 +16,7 @@ export const PARTS = {
     env: {CHRONIK_SIM_SEEDS: '500'},
   },
   variants: {about: 'tests tagged "long": more sizes, seeds and suites'},
+  properties: {about: 'the seeded sweeps that other tiers only sample', env: {CHRONIK_FULL_SWEEPS: '1'}},
   releases: {about: 'clusters, runs and labs of old releases', files: ['test/e2e/compat.test.ts']},
   images: {
     about: '500,000 crash images of a log',

@@ -95,7 +95,7 @@ const arbitrary: fc.Arbitrary<Behaviour> = fc.record({
 })
 
 for (const [runs, options] of [
-  [{numRuns: 8, seed: 1}, {}],
+  [{numRuns: 3, seed: 1}, {}],
   [{numRuns: 300}, {tags: 'long', timeout: 900_000}],
 ] as const)
   describe(`${runs.numRuns} generated services`, () => {

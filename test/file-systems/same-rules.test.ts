@@ -7,7 +7,7 @@ import {UNAVAILABLE} from '../io/node/undo-journal/machine.ts'
 import {allows, summary, traced, treeOf} from './model.ts'
 import {programOf} from './programs.ts'
 
-const SEEDS = Array.from({length: Number(process.env.CHRONIK_FILE_PROGRAMS ?? 8)}, (_, seed) => seed)
+const SEEDS = Array.from({length: Number(process.env.CHRONIK_FILE_PROGRAMS ?? 4)}, (_, seed) => seed)
 
 /** The undo journal then counts the whole file as synced, so it loses less (docs/internals/power-loss.md). */
 function syncsRangeAfterTruncation(steps: readonly Step[]): boolean {

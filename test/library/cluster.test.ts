@@ -75,7 +75,7 @@ describe('startCluster', () => {
     expect(Object.fromEntries(offsets.map(o => [o.partition, o.high]))).toEqual({0: '2', 1: '1', 2: '2'})
   })
 
-  it('fails about the given share of the writes', async () => {
+  it('fails about the given share of the writes', {tags: 'long'}, async () => {
     const fault = await cluster.request({how: 'fail', api: 'Produce', error: 'MESSAGE_TOO_LARGE', probability: 0.25})
     const producer = client(cluster.brokers).producer()
     await producer.connect()

@@ -15,7 +15,7 @@ describe('ordinary uses', () => {
     expect(uses.filter(u => impossible(u)).map(inWords)).toEqual([])
   })
 
-  it('stays small enough to be run, and another seed draws others', () => {
+  it('stays small enough to be run, and another seed draws others', {tags: 'long'}, () => {
     expect(everyPair(1).length).toBeLessThan(80)
     expect(everyPair(1)).toEqual(everyPair(1))
     expect(everyPair(2)).not.toEqual(everyPair(1))

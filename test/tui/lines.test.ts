@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import {expect, it} from 'vitest'
 import {abridged, cells, cut, cutMiddle, fitted, plainText, span} from '../../src/tui/lines.ts'
+import {sweep} from '../helpers/sweep.ts'
 
 it('truncated text is never wider than the limit', () => {
   const text = fc.string({
@@ -16,7 +17,7 @@ it('truncated text is never wider than the limit', () => {
       ])
         expect(cells(result), result).toBeLessThanOrEqual(width)
     }),
-    {numRuns: 500, seed: 1},
+    {numRuns: sweep({sample: 50, full: 500}), seed: 1},
   )
 })
 

@@ -5,8 +5,6 @@ import {plainText, type Size} from '../../src/tui/lines.ts'
 import {initialModel, type Model} from '../../src/tui/model.ts'
 import {type Input, reduce} from '../../src/tui/reduce.ts'
 
-process.env.TZ = 'UTC'
-
 /** 2026-03-14 12:41:07.000 UTC */
 export const NOW = Date.UTC(2026, 2, 14, 12, 41, 7)
 

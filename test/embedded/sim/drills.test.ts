@@ -19,7 +19,7 @@ async function wrongIn(drill: Drill, differs: Partial<Schedule>, parts?: BrokerP
 
 describe('drills', () => {
   for (const nodes of [3, 5, 9])
-    it(`sim: a correct cluster of ${nodes} nodes passes all of them`, {tags: nodes > 3 ? 'long' : []}, async () => {
+    it(`sim: a correct cluster of ${nodes} nodes passes all of them`, {tags: 'long'}, async () => {
       const {reached, violations} = await runSchedule({schedule: scheduleOf(nodes), testCases: DRILLS})
       expect(violations).toEqual([])
       for (const {name} of DRILLS) expect(reached.get(`at rest: ${name}`), name).toBe(1)

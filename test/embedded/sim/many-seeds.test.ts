@@ -6,7 +6,7 @@ import {Pool} from '../../../src/embedded/sim/pool.ts'
 import {runTask} from '../../../src/embedded/sim/task.ts'
 
 /** Seeds of 20 s of simulated time in every run of the tests; `npm run test:long` takes very many more. */
-const SEEDS = Number(process.env.CHRONIK_SIM_SEEDS ?? 4)
+const SEEDS = Number(process.env.CHRONIK_SIM_SEEDS ?? 1)
 /** Seeds that are run twice, once here and once in a worker. */
 const TWICE = Math.min(20, Math.ceil(SEEDS / 5))
 

@@ -44,9 +44,9 @@ describe('members that change', () => {
     expect(result.acknowledged).toBeGreaterThan(20)
   }, 60_000)
 
-  it('sim: a node that lags gives no new topic to nodes that have left', async () => {
+  it('sim: a node that lags gives no new topic to nodes that have left', {tags: 'long'}, async () => {
     expect((await runSchedule({schedule: savedSchedule('membership-change')})).violations).toEqual([])
-  }, 120_000)
+  })
 
   it('sim: a leader that is taken out and leads on is seen (L7)', async () => {
     const plant = plantOf('M05')

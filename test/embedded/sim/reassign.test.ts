@@ -42,7 +42,7 @@ function reassigned(seed: number, lists: readonly string[]): Schedule {
 
 for (const [what, lists] of Object.entries(ORDERS))
   for (const seed of [1, 2, 3]) {
-    const tags = seed === 2 ? [] : ['long']
+    const tags = seed === 2 && what === 'moves to other nodes and back' ? [] : ['long']
     it(`sim: a partition that ${what}, among faults, loses nothing (seed ${seed})`, {tags}, async () => {
       const {acknowledged, violations} = await runSchedule({schedule: reassigned(seed, lists)})
       expect(violations).toEqual([])

@@ -1,3 +1,4 @@
+import {deepStrictEqual} from 'node:assert'
 import {readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
@@ -5,6 +6,7 @@ import {ALL_SCENARIOS} from '../../../src/embedded/sim/aimed-scenarios.ts'
 import {generate} from '../../../src/embedded/sim/generate.ts'
 import {checkedSchedule} from '../../../src/embedded/sim/schedule-file.ts'
 import {projectRoot} from '../../helpers/chronik.ts'
+import {sweep} from '../../helpers/sweep.ts'
 
 const kill = {atMs: 100, do: 'kill', who: 1, downMs: 5}
 const schedule = {...generate({seed: 1, forMs: 1_000, nodes: 3}), list: [kill]}
@@ -14,8 +16,9 @@ describe('a schedule that is read from a file', () => {
     const folder = join(projectRoot, 'test/regressions')
     const written = readdirSync(folder).map(name => JSON.parse(readFileSync(join(folder, name), 'utf8')))
     for (const scenario of ALL_SCENARIOS)
-      for (let seed = 1; seed <= 2; seed++) written.push(JSON.parse(JSON.stringify(generate({seed, scenario}))))
-    for (const one of written) expect(checkedSchedule(one)).toEqual(one)
+      for (let seed = 1; seed <= sweep({sample: 1, full: 2}); seed++)
+        written.push(JSON.parse(JSON.stringify(generate({seed, scenario}))))
+    for (const one of written) deepStrictEqual(checkedSchedule(one), one)
   })
 
   it.each([

@@ -43,12 +43,14 @@ describe('clusters of three to nine nodes', () => {
     for (const s of struck) expect(Math.min(...factors(s))).toBe(3)
   })
 
-  it('sim: six nodes, topics of one, three and five replicas; nothing is lost, and every topic is written to', async () => {
+  it('sim: six nodes, topics of one, three and five replicas; nothing is lost, and every topic is written to', {
+    tags: 'long',
+  }, async () => {
     const {history, violations} = await runSchedule({schedule: sixNodes()})
     expect(violations).toEqual([])
     const written = new Set(history.filter(o => o.do === 'send' && o.result === 'ok').map(o => o.topic))
     expect([...written].sort()).toEqual(['few', 'many', 'orders'])
-  }, 60_000)
+  })
 
   it('sim: a leader that acknowledges before its disk has it is caught on six nodes', async () => {
     const plant = plantOf('R07')

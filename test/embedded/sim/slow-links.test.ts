@@ -6,7 +6,9 @@ import type {Scheduled} from '../../../src/embedded/sim/schedule.ts'
 
 const SLOW_MS = 200
 
-it('sim: over links on which an answer takes longer than an election timeout, leaders are elected', async () => {
+it('sim: over links on which an answer takes longer than an election timeout, leaders are elected', {
+  tags: 'long',
+}, async () => {
   const drawn = generate({seed: 3, scenario: DRAWN[0], forMs: 12_000, nodes: 3})
   const slow = [1, 2, 3].flatMap(from =>
     [1, 2, 3]
@@ -23,4 +25,4 @@ it('sim: over links on which an answer takes longer than an election timeout, le
   expect(violations).toEqual([])
   const ended = history.flatMap(o => (o.do === 'send' && o.result === 'ok' ? (o.endedAtMs ?? []) : []))
   expect(ended.filter(atMs => atMs > 3_000 && atMs < 11_900)).not.toEqual([])
-}, 60_000)
+})

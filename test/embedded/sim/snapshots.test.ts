@@ -57,7 +57,9 @@ describe('compacted logs', () => {
     expect(recoveredBehind).toBe(3)
   }, 60_000)
 
-  it('sim: a replica behind the log start of its partition is sent the small snapshot and follows, producers known; the log stays short', async () => {
+  it('sim: a replica behind the log start of its partition is sent the small snapshot and follows, producers known; the log stays short', {
+    tags: 'long',
+  }, async () => {
     const installed: string[] = []
     const {violations} = await runSchedule({
       schedule: retained(2),
@@ -70,5 +72,5 @@ describe('compacted logs', () => {
     // Nobody asked for what retention took: it counts as lost here (H1) or, with nothing behind it read, as never seen
     // (H2); nothing else is wrong.
     expect(violations.map(v => v.check).filter(c => c !== 'H1' && c !== 'H2')).toEqual(['D7'])
-  }, 60_000)
+  })
 })

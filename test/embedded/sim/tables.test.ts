@@ -33,9 +33,12 @@ describe('a compacted topic', () => {
     expect(saw([one, put('late', undefined, {result: 'info'}), two], 'late', 3)[0]).toMatch(/read as late; .* 2$/)
   })
 
-  it('sim: a topic that is compacted all the time keeps the newest value of each key, whatever dies meanwhile', async () => {
+  it('sim: a topic that is compacted all the time keeps the newest value of each key, whatever dies meanwhile', {
+    tags: 'long',
+    timeout: 300_000,
+  }, async () => {
     const done = await runTask({number: 1, seed: 4, scenario: 'keys', forMs: 5_000}, () => {})
     expect(done.violations).toEqual([])
     expect(new Map(done.reached).get('compacted by key')).toBeGreaterThan(10)
-  }, 300_000)
+  })
 })

@@ -40,14 +40,17 @@ function schedule(seed: number): Schedule {
 
 describe('transactions', () => {
   for (const seed of SEEDS)
-    it(`sim: seed ${seed}: committed ones are read as a whole, aborted ones not at all, though coordinators and leaders die`, async () => {
+    it(`sim: seed ${seed}: committed ones are read as a whole, aborted ones not at all, though coordinators and leaders die`, {
+      tags: seed === SEEDS[0] ? [] : 'long',
+      timeout: 300_000,
+    }, async () => {
       const {transactions, violations} = await runSchedule({schedule: schedule(seed)})
       expect(violations).toEqual([])
       const ended = (outcome: string) => transactions.written.filter(t => t.outcome === outcome).length
       expect(ended('committed')).toBeGreaterThan(5)
       expect(ended('aborted')).toBeGreaterThan(3)
       expect(tornTransactions(transactions)).toEqual([])
-    }, 300_000)
+    })
 
   it('sim: a broker that does not show readers where an aborted transaction ends is seen', async () => {
     const served = (batches: readonly Uint8Array[]) => batches.filter(batch => !readBatchHeader(batch).control)

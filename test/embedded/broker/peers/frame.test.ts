@@ -1,3 +1,4 @@
+import {deepStrictEqual} from 'node:assert'
 import {expect, test} from 'vitest'
 import {concat, fromUtf8} from '../../../../src/base/bytes.ts'
 import {
@@ -54,7 +55,7 @@ test('peer frame: payloads of every size, the peer reads the messages that were 
   ]
   for (const [group, message] of sent) frame.add(group, message)
   const bytes = concat(frame.take())
-  for (const step of [bytes.length, 65_536, 1_000, 7]) expect(read(bytes, step).messages).toEqual(sent)
+  for (const step of [bytes.length, 65_536, 1_000, 7]) deepStrictEqual(read(bytes, step).messages, sent)
 })
 
 test('peer frame: taken, it is empty and its pieces stay as they were', () => {
