@@ -119,10 +119,17 @@ export interface GroupState extends MembersInForce {
   former?: true
   /** SHA-256 (hex) of the applied state, if the state machine has one. */
   stateHash?: string
+  /** An only voter that has restarted: its states at the last indexes of the log that it recovered. */
+  replayed?: AppliedState[]
   /** Absent for engines that report it only in their log (`LoggedState`). */
   recovery?: RecoveryReport
   /** For engines whose state is polled. */
   firstObserved?: FirstObserved
+}
+
+export interface AppliedState {
+  applied: Index
+  stateHash: string
 }
 
 /** Term and vote in the first response of a process. Since its recovery it may have voted, or learned a higher term. */

@@ -27,6 +27,7 @@ export class EqualParts {
 function shareGroup(before: GroupState | undefined, now: GroupState): GroupState {
   if (!before) return now
   if (now.recovery) now.recovery = equalOr(before.recovery, now.recovery)
+  if (now.replayed) now.replayed = equalOr(before.replayed, now.replayed)
   return equalOr(before, now)
 }
 

@@ -381,8 +381,16 @@ export class LabCluster implements Cluster {
     return {...action, who: {nodes: [(await this.leader(who.group)).id]}} as Action
   }
 
+  /** A single node has no peer, so `same-state` compares what it replays at its next start with this reading. */
+  async #observeBeforeExit(action: Action): Promise<void> {
+    const [node, ...others] = this.#snapshot.nodes
+    const mayEnd = ['kill', 'stop', 'restart', 'pause'].includes(action.do)
+    if (mayEnd && others.length === 0 && node.state === 'up' && this.has('internals')) await this.ask(node.id)
+  }
+
   async act(requested: Action): Promise<CompletedAction> {
     const action = this.#withFileSystem(this.has('raft-state') ? requested : await this.#withLeaderNamed(requested))
+    await this.#observeBeforeExit(action)
     this.nodeDisks.resetHashes()
     const starts = action.do === 'start' || action.do === 'restart'
     const recordRestart = starts ? this.logRecorder.beforeRestart() : undefined

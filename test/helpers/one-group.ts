@@ -50,7 +50,7 @@ export class OneGroup {
   static async open(
     disk: MemoryDisk,
     id: number,
-    more: {reserve?: Reserve; machine?: Attached; first?: OpenGroup['first']} = {},
+    more: {reserve?: Reserve; machine?: Attached; first?: OpenGroup['first']; voters?: number[]} = {},
   ): Promise<OneGroup> {
     const listing = await openGroupsFile(disk)
     if ('refused' in listing) throw new Error(listing.refused.why)
@@ -86,7 +86,7 @@ export class OneGroup {
       partition: 0,
       dir: DIR,
       snapshotDir: `${DIR}/snapshots`,
-      voters: [1, 2, 3],
+      voters: more.voters ?? [1, 2, 3],
       first: more.first,
       machine: more.machine ?? IDLE_MACHINE,
       compacted: false,

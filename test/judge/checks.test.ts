@@ -1830,22 +1830,51 @@ it.each([
   expect(CHECKS.get('D8')?.judge(silent, about).result).toBe(result)
 })
 
-describe.each(['L4', 'L7'])('%s on a cluster of one node', id => {
+describe('a cluster of one node', () => {
+  type State = Parameters<typeof group>[0]
   const alone = {...about, nodes: [1], quorum: 1, replicas: 1, lacks: {peers: 'the cluster has only one node'}}
-  const before = reading(1, {groups: [group({stateHash: 'aa', voters: [1]})]})
-  const afterRestart = (state: Parameters<typeof group>[0]) =>
-    reading(1, {incarnation: 'restarted', groups: [group({stateHash: 'aa', voters: [1], ...state})]})
-
-  it.each([
-    ['is not applicable if the node was never seen twice at one index', {applied: 34}, 'not applicable'],
-    ['passes the same state after a restart', {}, 'pass'],
-    ['fails another state after a restart', {stateHash: 'bb', voters: [1, 2]}, 'fail'],
-  ])('%s', (_, state, result) => {
-    expect(CHECKS.get(id)?.judge(evidence({readings: [before, afterRestart(state)]}), alone).result).toBe(result)
+  const state = (own: State) =>
+    group({applied: 30, stateHash: 'aa', voters: [1], role: 'leader', serving: true, ...own})
+  const before = reading(1, {groups: [state({})]})
+  const afterRestart = (own: State) => reading(1, {incarnation: 'restarted', groups: [state(own)]})
+  const replayed = (applied: number, stateHash: string): State => ({
+    applied: 34,
+    stateHash: 'cc',
+    replayed: [{applied, stateHash}],
   })
 
-  it('is unknown with one broker, if separate controllers could have been compared', () => {
-    const withControllers = {...alone, nodes: [1, 2, 3, 4]}
-    expect(CHECKS.get(id)?.judge(evidence({readings: [before]}), withControllers).result).toBe('unknown')
+  it.each<[string, string, string, State]>([
+    ['L4', 'has the same state at one index', 'pass', {}],
+    ['L4', 'has another state at one index', 'fail', {stateHash: 'bb'}],
+    ['L4', 'has replayed the state that it had', 'pass', replayed(30, 'aa')],
+    ['L4', 'has replayed another state', 'fail', replayed(30, 'bb')],
+    ['L4', 'was never seen twice at one index', 'unknown', replayed(33, 'bb')],
+    ['L4', 'has only a new topic of that name', 'unknown', {topicId: 'new', stateHash: 'bb'}],
+    ['L7', 'has the same members at a later index', 'pass', {applied: 34}],
+    ['L7', 'has other members at a later index', 'fail', {applied: 34, learners: [2]}],
+    ['L7', 'does not serve yet', 'unknown', {applied: 2, role: 'follower', serving: false, voters: []}],
+  ])('%s, if after a restart it %s: %s', (id, _, result, own) => {
+    expect(CHECKS.get(id)?.judge(evidence({readings: [before, afterRestart(own)]}), alone).result).toBe(result)
+  })
+
+  it('does not count the empty state as compared', () => {
+    const readings = [reading(1, {groups: [state({applied: 0})]}), afterRestart({applied: 0})]
+    expect(CHECKS.get('L4')?.judge(evidence({readings}), alone).result).toBe('unknown')
+  })
+
+  it('may have had other members before a node was removed', () => {
+    const readings = [afterRestart({applied: 20, voters: [1, 2]}), afterRestart({}), before]
+    const faults = [{what: 'remove', nodes: [2], atMs: 0, landed: true}]
+    expect(CHECKS.get('L7')?.judge(evidence({readings, faults}), alone).result).toBe('pass')
+  })
+
+  it.each(['L4', 'L7'])('%s applies only after a restart, or with separate controllers', id => {
+    const start = {node: 1, incarnation: 'restarted', previous: '', orderedAtMs: 0, readyAtMs: 1}
+    const results = [
+      CHECKS.get(id)?.judge(evidence({readings: [before]}), alone),
+      CHECKS.get(id)?.judge(evidence({readings: [before], starts: [start]}), alone),
+      CHECKS.get(id)?.judge(evidence({readings: [before]}), {...alone, nodes: [1, 2, 3, 4]}),
+    ]
+    expect(results.map(one => one?.result)).toEqual(['not applicable', 'unknown', 'unknown'])
   })
 })

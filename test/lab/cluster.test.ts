@@ -277,3 +277,20 @@ it('a wait for the effect of a bypassed partition is unknown, not a timeout', as
   expect(await cluster.seen(() => false, {withinMs: 0})).toBeUndefined()
   await expect(cluster.seen(() => false, {withinMs: 3_600_000})).rejects.toMatchObject({code: 'CHRONIK_NO_EFFECT'})
 })
+
+it.each([
+  {nodes: [1], state: 'up', calls: ['ask', 'act']},
+  {nodes: [1], state: 'paused', calls: ['act']},
+  {nodes: [1, 2, 3], state: 'up', calls: ['act']},
+])('before a kill, it reads only a single node that can respond: $nodes $state', async ({nodes, state, calls}) => {
+  const snapshot = {engine: 'embedded', group: METADATA, nodes: nodes.map(id => ({id, state}))} as ClusterSnapshot
+  const made: string[] = []
+  const client = {
+    ask: async () => made.push('ask') && [reading(1, {})],
+    act: async () => made.push('act') && {did: []},
+    snapshot: async () => snapshot,
+  } as unknown as SupervisorClient
+  const [book, {signal}] = [new EvidenceBook(() => performance.now()), new AbortController()]
+  await new LabCluster({client, snapshot, book, runDir: '/', seed: 1, signal, isTemporary: true}).kill({nodes: [1]})
+  expect(made).toEqual(calls)
+})

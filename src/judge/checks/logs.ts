@@ -269,28 +269,29 @@ export const stateEqual = defineCheck({
   id: 'L4',
   name: 'same-state',
   title: 'nodes that applied the same entries have the same state',
-  description: 'Nodes with the same applied index have the same state.',
+  description: 'Nodes with the same applied index have the same state. So has a node before and after its restart.',
   source: 'Raft state',
   needs: ['raft-state', 'internals'],
   evidence: ['readings'],
-  judge: ({readings}, about) => {
+  judge: (evidence, about) => {
     const expected = 'nodes with the same applied index have the same state hash'
     const known = new Map<string, {hash: string; reading: NodeReading}>()
     const wrong: Array<{group: GroupName; applied: number; a: NodeReading; b: NodeReading}> = []
     const twice = new Set<string>()
-    for (const reading of readings)
-      for (const g of reading.live?.groups ?? []) {
-        if (g.stateHash === undefined) continue
-        const key = `${g.group} ${g.applied}`
-        const before = known.get(key)
-        if (!before) known.set(key, {hash: g.stateHash, reading})
-        else if (before.hash !== g.stateHash)
-          wrong.push({group: g.group, applied: g.applied, a: before.reading, b: reading})
-        else if (before.reading.incarnation !== reading.incarnation) twice.add(key)
-      }
+    for (const reading of evidence.readings)
+      for (const g of reading.live?.groups ?? [])
+        for (const {applied, stateHash} of [...(g.replayed ?? []), g]) {
+          if (stateHash === undefined) continue
+          const key = `${g.group} ${g.topicId} ${applied}`
+          const before = known.get(key)
+          if (!before) known.set(key, {hash: stateHash, reading})
+          else if (before.hash !== stateHash) wrong.push({group: g.group, applied, a: before.reading, b: reading})
+          // Every process is in the same state before its first entry.
+          else if (applied > 0 && before.reading.incarnation !== reading.incarnation) twice.add(key)
+        }
     if (wrong.length > 0) {
       const words = (w: (typeof wrong)[number]): string =>
-        `${w.group} at index ${w.applied}: n${w.a.node} and n${w.b.node} differ`
+        `${w.group} at index ${w.applied}: n${w.a.node} ${w.a.node === w.b.node ? 'differs from its earlier state' : `and n${w.b.node} differ`}`
       return fail({
         expected,
         seen: some(distinct(wrong.map(words))),
@@ -300,10 +301,10 @@ export const stateEqual = defineCheck({
       })
     }
     const compared = [...twice].filter(key => key.startsWith(METADATA_GROUP)).length
-    if (twice.size === 0) return noCommonIndex(expected, about)
+    if (twice.size === 0) return noCommonIndex(expected, evidence, about)
     return pass({
       expected,
-      seen: `${count(twice.size, 'index', 'indexes')} observed on two or more nodes, ${compared} of them in ${METADATA_GROUP}`,
+      seen: `${count(twice.size, 'index', 'indexes')} observed ${about.nodes.length === 1 ? 'before and after a restart' : 'on two or more nodes'}, ${compared} of them in ${METADATA_GROUP}`,
     })
   },
 })

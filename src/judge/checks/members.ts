@@ -3,6 +3,7 @@ import type {GroupName, NodeId} from '../../base/ids.ts'
 import type {GroupChange, GroupState, MembersInForce} from '../../contracts/node-state.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import {defineCheck} from '../check.ts'
+import {mayHaveMoved} from '../node-changes.ts'
 import {fail, pass} from '../verdict.ts'
 import {count, some} from '../words.ts'
 import {distinct} from './disk.ts'
@@ -16,11 +17,13 @@ export const membersEqual = defineCheck({
   id: 'L7',
   name: 'same-members',
   title: 'nodes that applied the same entries have the same membership',
-  description: 'Nodes with the same applied index have the same voters and learners, and the leader is a voter.',
+  description:
+    'Nodes with the same applied index have the same voters and learners, and the leader is a voter. A single node keeps them across a restart.',
   source: 'Raft state',
   needs: ['raft-state'],
   evidence: ['readings'],
-  judge: ({changes, readings}, about) => {
+  judge: (evidence, about) => {
+    const {changes, readings} = evidence
     const expected = 'nodes with the same applied index have the same voters and learners, and every leader is a voter'
     const known = new Map<string, {members: string; reading: NodeReading}>()
     const wrong: Array<{words: string; nodes: NodeId[]}> = []
@@ -35,6 +38,18 @@ export const membersEqual = defineCheck({
       const words = `n${node} leads ${group} at term ${term}; its voters are ${formatMembers(members)}`
       wrong.push({words, nodes: [node]})
     }
+    const compare = (key: string, place: string, members: string, reading: NodeReading): void => {
+      const before = known.get(key)
+      if (!before) known.set(key, {members, reading})
+      else if (before.members !== members)
+        wrong.push({
+          words: `${place}: n${before.reading.node} has ${before.members}, n${reading.node} ${members}`,
+          nodes: [before.reading.node, reading.node],
+        })
+      else if (before.reading.incarnation !== reading.incarnation) twice.add(key)
+    }
+    // A serving leader has applied every change, and nothing changes the members of a node that stays alone.
+    const staysAlone = about.nodes.length === 1 && !mayHaveMoved(evidence, {fromMs: -Infinity, toMs: Infinity})
     // Such a leader often steps down before it is polled.
     for (const change of changes) if (change.members) judgeLeader(change.node, change, change.members)
     for (const reading of readings)
@@ -43,15 +58,8 @@ export const membersEqual = defineCheck({
         const all = seen.get(g.group) ?? new Set()
         seen.set(g.group, all.add(members))
         judgeLeader(reading.node, g, g)
-        const key = `${g.group} ${g.applied}`
-        const before = known.get(key)
-        if (!before) known.set(key, {members, reading})
-        else if (before.members !== members)
-          wrong.push({
-            words: `${g.group} at index ${g.applied}: n${before.reading.node} has ${before.members}, n${reading.node} ${members}`,
-            nodes: [before.reading.node, reading.node],
-          })
-        else if (before.reading.incarnation !== reading.incarnation) twice.add(key)
+        compare(`${g.group} ${g.topicId} ${g.applied}`, `${g.group} at index ${g.applied}`, members, reading)
+        if (staysAlone && g.serving) compare(g.group, `${g.group} without a change of nodes`, members, reading)
       }
     if (wrong.length > 0)
       return fail({
@@ -60,8 +68,9 @@ export const membersEqual = defineCheck({
         because: 'two active configurations can make conflicting decisions',
         nodes: distinct(wrong.flatMap(w => w.nodes)),
       })
-    if (twice.size === 0) return noCommonIndex(expected, about)
+    if (twice.size === 0) return noCommonIndex(expected, evidence, about)
     const most = Math.max(...[...seen.values()].map(all => all.size))
+    if (staysAlone) return pass({expected, seen: 'the same members before and after a restart'})
     return pass({
       expected,
       seen: `${count(twice.size, 'index', 'indexes')} observed on two or more nodes, ${count(most, 'configuration')} of one group`,

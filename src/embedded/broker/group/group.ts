@@ -20,6 +20,7 @@ import type {ElectingGroup} from './election-turns.ts'
 import {Lease} from './lease.ts'
 import {NO_MEMBERS, type QuiescentGroup} from './quiescence.ts'
 import {ReadBarrier} from './read-barrier.ts'
+import {ReplayedStates} from './replayed.ts'
 import {type GroupReport, Reporter} from './reporter.ts'
 import type {GroupRules} from './rules.ts'
 import type {StateMachine} from './state-machine.ts'
@@ -131,6 +132,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
   appliedTerm: Term = 0
   vote: NodeId
   readonly #reporter: Reporter
+  readonly #replayed: ReplayedStates
   readonly #reads: ReadBarrier
   readonly #compaction: Compaction | undefined
   #rebuild: GroupParts['rebuild']
@@ -173,6 +175,8 @@ export class Group implements QuiescentGroup, ElectingGroup {
       this.applied = begun.index
       this.appliedTerm = begun.term
     }
+    this.#replayed = new ReplayedStates(parts.log.report.lastIndex)
+    this.#recordReplayed()
     // Nothing was written before the first term of a new log.
     if (parts.firstLeader !== undefined) this.appliedTerm = this.raft.term
     this.#awaited = parts.firstLeader ?? 0
@@ -530,9 +534,11 @@ export class Group implements QuiescentGroup, ElectingGroup {
   #apply(entries: readonly Entry[]): void {
     let from = 0
     for (let at = 0; at < entries.length; at++) {
-      if (entries[at].type === EntryType.Normal) continue
+      const isChange = entries[at].type !== EntryType.Normal
+      if (!isChange && !this.#isReplayed(entries[at].index)) continue
       this.#applied(entries.slice(from, at + 1))
       from = at + 1
+      if (!isChange) continue
       this.raft.applyConfChange(decodeChange(entries[at]))
       this.#configured()
       this.#host.log(`${this.name} members: ${formatMembers(this.#configuration)}`)
@@ -545,6 +551,16 @@ export class Group implements QuiescentGroup, ElectingGroup {
     this.machine.apply(entries)
     this.applied = last.index
     this.appliedTerm = last.term
+    this.#recordReplayed()
+  }
+
+  #isReplayed(index: Index): boolean {
+    return this.#voters.length === 1 && this.#replayed.includes(index)
+  }
+
+  #recordReplayed(): void {
+    const {applied, machine} = this
+    if (this.#isReplayed(applied)) this.#replayed.states.push({applied, stateHash: machine.stateHash()})
   }
 
   /** It has everything that was committed anywhere when the rebuilding began, so it may vote again. */
@@ -663,6 +679,7 @@ export class Group implements QuiescentGroup, ElectingGroup {
       rebuilding: this.#rebuild !== undefined || undefined,
       asleep: this.asleep || undefined,
       stateHash: this.machine.stateHash(),
+      replayed: this.#replayed.states.length > 0 ? [...this.#replayed.states] : undefined,
       recovery: log.report,
     })
   }

@@ -34,7 +34,7 @@ function led(): {group: Group; core: {role: string; term: number; ticks: number}
   } as unknown as GroupHost
   const parts = {
     raft,
-    log: {syncedIndex: 0, syncedHardState: {term: 0}} as GroupLog,
+    log: {syncedIndex: 0, syncedHardState: {term: 0}, report: {lastIndex: 0}} as GroupLog,
     machine: {} as StateMachine,
     snapshotEvery: undefined,
     quorum: () => 2,

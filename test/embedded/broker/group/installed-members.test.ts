@@ -33,6 +33,7 @@ it('members: with a snapshot its own configuration comes into force, whatever ne
   const log = {
     syncedIndex: 0,
     syncedHardState: {term: 1},
+    report: {lastIndex: 0},
     append: () => new Promise<void>(done => stored.push(done)),
   } as unknown as GroupLog
   const machine = {restore: () => undefined, afterTurn: () => undefined} as unknown as StateMachine
