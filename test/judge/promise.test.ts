@@ -487,18 +487,19 @@ describe('a crash state', () => {
   })
 
   it.each([
-    [10.5, [LACKS, HAS, HAS], true, 'lost'],
+    [10.5, [LACKS, HAS, HAS], true, 'unknown'],
+    [10.5, [LACKS, LACKS, HAS], true, 'lost'],
     [10.5, [LACKS, HAS, HAS], false, 'fail'],
     [10.5, [HAS, HAS, HAS], true, 'fail'],
     [11.5, [LACKS, HAS, HAS], true, 'fail'],
-  ])('lets a minority lag briefly: at %d s, keeping %j, unlocated %s: %s', (at, kept, isUnlocated, outcome) => {
+  ])('does not assume that a minority lagged: at %d s, keeping %j, unlocated %s: %s', (at, kept, isUnlocated, outcome) => {
     expect(lost(crash(written(), at, [1], kept, isUnlocated), RAFT)).toBe(outcome)
   })
 
   it.each([
-    [11_000, 'lost'],
+    [11_000, 'unknown'],
     [9_500, 'fail'],
-  ])('lets a minority lack what was committed during a partition that is healed at %d ms: %s', (healedAtMs, outcome) => {
+  ])('cannot tell who has what was committed during a partition, healed at %d ms: %s', (healedAtMs, outcome) => {
     const incident = written().fault(9, 'partition', [2], {healedAtMs})
     expect(lost(crash(incident, 11.5, [1], [LACKS, HAS, HAS], true), RAFT)).toBe(outcome)
   })

@@ -19,6 +19,8 @@ export interface LossCause extends Period {
   by: 'damage' | 'wipe' | 'power loss'
   /** No replica ran on, so what is read afterwards has survived it. */
   stoppedAll?: boolean
+  /** It explains the loss only if other replicas had not stored the write yet, which the trace does not show. */
+  assumesLag?: boolean
 }
 
 export function requiredCopies({inSyncMin}: DurabilityPromise, replicas: number): number {
@@ -48,12 +50,13 @@ export class Copies {
     for (const fault of faults) if (this.hitsLastCopy(fault, period.fromMs, isWipe)) yield cause('wipe', fault)
     if (!this.#promise.unsynced) return
     for (const fault of faults) {
+      const loses = fault.kept && this.#crashStateLoses(fault, committedMs)
       const isCause = fault.kept
-        ? this.#crashStateLoses(fault, committedMs)
+        ? loses !== 'no'
         : this.hitsLastCopy(fault, period.fromMs, f => this.#destroys(f)) &&
           this.#removedEnough({fromMs: period.fromMs, toMs: endOf(fault)}, committedMs)
       const stoppedAll = fault.kept !== undefined || this.#timeline.replicas.every(node => fault.nodes.includes(node))
-      if (isCause) yield {...cause('power loss', fault), stoppedAll}
+      if (isCause) yield {...cause('power loss', fault), stoppedAll, assumesLag: loses === 'if others lag'}
     }
   }
 
@@ -84,18 +87,18 @@ export class Copies {
    * (KIP-966; ReplicationControlManager.handleBrokerShutdown). It then elects the last leader, which any replica may
    * have become, without comparing logs (PartitionChangeBuilder.canElectLastKnownLeader).
    */
-  #crashStateLoses({atMs, kept = [], removed = []}: FaultRecord, committedMs: number): boolean {
+  #crashStateLoses({atMs, kept = [], removed = []}: FaultRecord, committedMs: number): 'yes' | 'no' | 'if others lag' {
     const {replicas} = this.#timeline
     const lacking = kept.filter(({node, untilMs}) => replicas.includes(node) && untilMs < Math.min(committedMs, atMs))
     const byPowerLoss = lacking.filter(({node}) => removed.some(r => r.node === node && removedAnything(r)))
-    if (byPowerLoss.length < (this.#promise.survivesOneNode ? 2 : 1)) return false
-    if (this.#hasIsr) return true
+    if (byPowerLoss.length < (this.#promise.survivesOneNode ? 2 : 1)) return 'no'
     const majority = majorityOf(replicas.length)
+    if (this.#hasIsr || lacking.length >= majority) return 'yes'
     const unproven = kept.filter(one => one.isUnlocated && replicas.includes(one.node) && !lacking.includes(one))
     const wasAway = (f: FaultRecord): boolean => f.atMs <= committedMs && committedMs <= (f.healedAtMs ?? -Infinity)
     const mayLag = committedMs > atMs - FOLLOWER_LAG_MS || this.#timeline.faults.some(wasAway)
     const lagging = mayLag ? Math.min(unproven.length, replicas.length - majority) : 0
-    return lacking.length + lagging >= majority
+    return lacking.length + lagging >= majority ? 'if others lag' : 'no'
   }
 
   /**

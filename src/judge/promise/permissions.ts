@@ -203,11 +203,11 @@ export class Permissions {
   #decideBy(causes: Iterable<Cause>): Decision {
     let decision = VIOLATION
     for (const cause of causes) {
-      if (!cause.isUncertain) return {is: 'permitted loss', why: this.#explain(cause)}
-      decision = {
-        is: 'undecided',
-        why: 'faults destroyed data on some nodes, and it is not known which had the replicas',
-      }
+      if (!cause.isUncertain && !cause.assumesLag) return {is: 'permitted loss', why: this.#explain(cause)}
+      const why = cause.assumesLag
+        ? 'a power loss removed a recent write from a minority, and the trace does not show whether the others had stored it'
+        : 'faults destroyed data on some nodes, and it is not known which had the replicas'
+      decision = {is: 'undecided', why}
     }
     return decision
   }
