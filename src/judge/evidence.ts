@@ -265,6 +265,8 @@ export interface ReplicaReading {
   /** Absent if it could not be read; `unread` then says what the node does, such as `is down`. */
   source?: ReplicaSource
   unread?: string
+  /** It is unread because its node does not run, although the cluster was healed. */
+  isDown?: true
   /** It led the partition, and responded to reads with errors. */
   failedAsLeader?: true
   /** It lacks only records at its end. */

@@ -17,6 +17,7 @@ async function compare(
     hasDisks = false,
     faults = [] as object[],
     starts = [] as object[],
+    exits = [] as object[],
     down = 0,
     promise = {},
   } = {},
@@ -40,6 +41,7 @@ async function compare(
     has: (need: string) => need !== 'partition-leaders',
     node: (id: number) => nodes[id - 1],
     snapshot: () => snapshot,
+    start: async (who: {nodes: number[]}) => who.nodes.map(id => Object.assign(views[id - 1], {state: 'up'})),
     seen: async (condition: (state: object) => unknown) =>
       condition({snapshot, readings: [1, 2, 3].map(reading)}) || undefined,
     act: async () => {
@@ -47,7 +49,12 @@ async function compare(
       leader = (leader % 3) + 1
     },
   }
-  const all = evidence({history: book.operations, faults: faults as never, starts: starts as never})
+  const all = evidence({
+    history: book.operations,
+    faults: faults as never,
+    starts: starts as never,
+    exits: exits as never,
+  })
   const comparison = new ReplicaComparison({
     cluster: cluster as never,
     logs: {transferLeadership: async () => false} as never,
@@ -130,9 +137,18 @@ describe('H15', () => {
     expect((await compare([LOG, LOG, LOG], {book})).result).toBe('pass')
   })
 
-  it('counts only the replicas that were read', async () => {
-    const verdict = await compare([LOG, LOG, {}], {down: 3})
+  it.each([[[]], [[fault({what: 'flip', nodes: [2]})]]])('is unknown if an intact node is down', async faults => {
+    expect(await compare([LOG, LOG, {}], {down: 3, faults})).toMatchObject({result: 'unknown', nodes: [3]})
+  })
+
+  it('counts only the replicas that were read, if a damaged node is down', async () => {
+    const verdict = await compare([LOG, LOG, {}], {down: 3, faults: [fault({what: 'flip', nodes: [3]})]})
     expect(verdict).toMatchObject({result: 'pass', nodes: [1, 2], seen: expect.stringMatching(/^2 of 3 /)})
+  })
+
+  it('starts a node that has exited on a disk error, and reads it', async () => {
+    const exits = [{node: 3, afterDiskError: true}]
+    expect(await compare([LOG, LOG, LOG], {down: 3, exits})).toMatchObject({result: 'pass', nodes: [1, 2, 3]})
   })
 
   it('lets a wiped node stay behind, but not serve a log with a gap', async () => {

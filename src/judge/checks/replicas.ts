@@ -60,12 +60,14 @@ export const replicasAgree = defineCheck({
     )
     const violations = divergences.filter((_, at) => decisions[at].is === 'violation')
     if (violations.length > 0) return diverged(violations, terms)
-    const stuck = replicas.filter(r => r.failedAsLeader)
+    const stuck = replicas.filter(r => r.failedAsLeader || (r.isDown && !permissions.mayStayBehind(r.node, r.atMs)))
     if (stuck.length > 0)
       return unknown({
         expected: EXPECTED,
         seen: some(stuck.map(r => `n${r.node} ${r.group}: ${r.unread}`)),
-        because: `a replica that led its ${terms.part} could not be read`,
+        because: stuck.some(r => r.failedAsLeader)
+          ? `a replica that led its ${terms.part} could not be read`
+          : 'a node with intact files is down, so its replicas could not be read',
         nodes: distinct(stuck.map(r => r.node)),
       })
     if (divergences.length > 0) {

@@ -1,6 +1,7 @@
 // Reads every replica of every partition that has a final read. judge/checks/replicas.ts decides on the results.
 
 import type {GroupName, NodeId} from '../../base/ids.ts'
+import type {NodeView} from '../../contracts/supervisor-protocol.ts'
 import {lastingDamage} from '../../judge/damage.ts'
 import type {EvidenceSet, ReplicaReading, ReplicaSource} from '../../judge/evidence.ts'
 import {differencesFrom, type FinalLog, finalLogs, isBehind} from '../../judge/history/final-log.ts'
@@ -81,7 +82,11 @@ export class ReplicaComparison {
   async #heal(): Promise<void> {
     const cluster = this.#cluster
     if (cluster.snapshot().nodes.some(n => n.faults.length > 0 || n.state === 'paused')) await cluster.heal()
-    const down = cluster.snapshot().nodes.flatMap(n => (n.state === 'killed' || n.state === 'stopped' ? n.id : []))
+    const mayBeDown = ({id, state}: NodeView): boolean =>
+      state === 'killed' ||
+      state === 'stopped' ||
+      (state === 'CRASHED' && this.#context.evidence.exits.findLast(exit => exit.node === id)?.afterDiskError === true)
+    const down = cluster.snapshot().nodes.flatMap(n => (mayBeDown(n) ? n.id : []))
     if (down.length === 0) return
     await cluster.start({nodes: down}).catch((error: {code?: string}) => {
       if (error.code !== 'CHRONIK_NODE_FAILED') throw error
@@ -93,10 +98,9 @@ export class ReplicaComparison {
     const cluster = this.#cluster
     const reported =
       cluster.has('partition-leaders') && (await cluster.seen(s => replicasOf(s.readings, log.group), this.#within))
-    return (reported || cluster.brokers.map(n => n.id)).map(node => {
-      const unread = this.#isUp(node) ? 'serves no reads of its own' : 'is down'
-      return {log, node, reading: {...this.#emptyReading(log, node), unread}}
-    })
+    const unread = 'serves no reads of its own'
+    const nodes = reported || cluster.brokers.map(n => n.id)
+    return nodes.map(node => ({log, node, reading: {...this.#emptyReading(log, node), unread}}))
   }
 
   #fromNodes(replicas: readonly Replica[], source: ReplicaSource): Promise<void> {
@@ -221,7 +225,8 @@ export class ReplicaComparison {
   #discardInterrupted(replica: Replica): void {
     const {log, node, reading} = replica
     const wasAwaited = reading.isBehind || (reading.source === 'disk' && reading.differing > 0)
-    if (wasAwaited && !this.#isUp(node)) replica.reading = {...this.#emptyReading(log, node), unread: 'is down'}
+    if ((wasAwaited || reading.source === undefined) && !this.#isUp(node))
+      replica.reading = {...this.#emptyReading(log, node), unread: 'is down', isDown: true}
   }
 
   /** A wipe leaves no damaged file behind. */
