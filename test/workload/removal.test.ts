@@ -84,7 +84,7 @@ describe.concurrent('the generator', () => {
 
 describe.concurrent('the final read', () => {
   /** One topic with two records and a purge without a response. `ofReplica` changes what n2 returns. */
-  async function verdictWith(ofReplica: (offsets: number[]) => number[], isHealed = true) {
+  async function verdictWith(ofReplica: (offsets: number[]) => number[], isHealed = true, nodes = [2]) {
     const values: string[] = []
     const read = (offsets: number[]) => ({
       end: Math.max(-1, ...offsets) + 1,
@@ -95,7 +95,8 @@ describe.concurrent('the final read', () => {
       append: async ({value}) => ({offset: values.push(value ?? '') - 1}),
       purge: () => Promise.reject(new Error('timeout')),
       read: async () => read([...values.keys()].slice(1)),
-      readReplica: async () => read(brokers[0].id === 2 ? ofReplica([...values.keys()]) : [...values.keys()].slice(1)),
+      readReplica: async () =>
+        read(nodes.includes(brokers[0].id) ? ofReplica([...values.keys()]) : [...values.keys()].slice(1)),
       close() {},
     })
     const definition: typeof removal = {
@@ -109,11 +110,15 @@ describe.concurrent('the final read', () => {
       finalRead: context => removal.finalRead(Object.assign(context, {pause: () => new Promise(setImmediate)})),
     }
     const {verdict} = await runWorkload(definition, connect, {failoverTimeoutMs: 50, finalReadMs: 5_000, isHealed})
-    return [verdict.result, verdict.anomalies?.[0].kind]
+    return [verdict.result, verdict.anomalies?.[0].kind, ...verdict.nodes]
   }
 
   it('fails a replica that never gets the last record', async () => {
-    expect(await verdictWith(() => [1])).toEqual(['fail', 'behind'])
+    expect(await verdictWith(() => [1])).toEqual(['fail', 'behind', 2])
+  })
+
+  it('reads the other replicas after one that stays behind, which may be a damaged one', async () => {
+    expect(await verdictWith(() => [1], true, [1, 3])).toEqual(['fail', 'behind', 1, 3])
   })
 
   it('passes it while a fault is in force', async () => {
@@ -121,7 +126,7 @@ describe.concurrent('the final read', () => {
   })
 
   it('fails a replica that keeps what the others have purged', async () => {
-    expect(await verdictWith(offsets => offsets)).toEqual(['fail', 'returned'])
+    expect(await verdictWith(offsets => offsets)).toEqual(['fail', 'returned', 2])
   })
 
   it('passes one that applies the purge before the next record', async () => {
@@ -254,10 +259,13 @@ describe('the check', () => {
     expect([result, anomalies?.[0].kind]).toEqual([kind ? 'fail' : 'pass', kind])
   })
 
-  it('permits a replica with damaged files to stay behind', () => {
+  it.each([
+    [2, 'pass'],
+    [3, 'unknown'],
+  ])('n2 stays behind, and n%d has damaged files: %s', (damaged, result) => {
     const calls = callsOf([...puts(0, 1), overdue([0], 1), ...reads([0, 1], 2)])
-    const faults = {...effectsOf(evidence({}), about), mayStayBehind: (node: number) => node === 2}
-    expect(removal.check(calls as never, about, faults).anomalies).toEqual([])
+    const faults = [{what: 'wipe', nodes: [damaged], atMs: 0, landed: true}]
+    expect(verdictOf(removal, {calls, faults}).result).toBe(result)
   })
 
   const configure = (limits: RetentionLimits, isKnown = true): Step => [

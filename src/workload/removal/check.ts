@@ -1,11 +1,10 @@
-import type {NodeId} from '../../base/ids.ts'
 import {formatCount} from '../../base/units.ts'
 import type {About} from '../../judge/evidence.ts'
 import type {LostWrite} from '../../judge/promise/lost-write.ts'
 import {count} from '../../judge/words.ts'
 import type {Anomaly, FaultEffects, Findings} from '../calls/definition.ts'
 import type {RemovalCall} from './expected-log.ts'
-import {checkersOf, isRead, type RemovalAnomaly, type TopicChecker} from './topic-checker.ts'
+import {checkersOf, isRead, type Read, type RemovalAnomaly, type TopicChecker} from './topic-checker.ts'
 
 const REMOVALS: ReadonlySet<string> = new Set(['purge', 'purgeKey', 'keepLast', 'deleteRecord', 'rollup'])
 
@@ -25,7 +24,13 @@ export function checkRemoval(
     const changes = calls.filter(call => call.f === 'configure' && call.result === 'ok' && call.request.topic === topic)
     for (const {id, record, ...anomaly} of violations)
       anomalies.push({...anomaly, lost: lostChange(anomaly, changes, faults) ?? anomaly.lost})
-    anomalies.push(...replicasBehind(calls, checker, nodes, faults))
+    for (const read of overdueReads(calls, checker, faults)) {
+      const text = `a replica of ${topic} stays at offset ${read.value?.end} on a healed cluster (read through n${read.node})`
+      // Any replica may have served the read.
+      const damaged = nodes.find(node => faults.mayStayBehind(node, read))
+      if (damaged !== undefined) unknown = `${text}, which may be that of the damaged n${damaged}`
+      else anomalies.push({kind: 'behind', text, calls: [read], nodes: read.node === undefined ? [] : [read.node]})
+    }
     const last = calls.findLast(call => call.final && call.f === 'read' && call.request.topic === topic)
     if (last?.f !== 'read' || last.result !== 'ok' || checker.isInDoubt(last)) unknown = `${topic} could not be read`
     else if (checker.isBehind(last)) {
@@ -46,19 +51,13 @@ export function checkRemoval(
   return {anomalies, seen, unknown, insufficient: appends === 0 ? 'no record was acknowledged' : undefined}
 }
 
-/** Any replica may have served the read, so none may have a reason to stay behind. */
-function replicasBehind(
-  calls: readonly RemovalCall[],
-  checker: TopicChecker,
-  nodes: readonly NodeId[],
-  faults: FaultEffects,
-): Anomaly[] {
+/** The reads that still lack the last record after the time to catch up, apart from those through a damaged node. */
+function overdueReads(calls: readonly RemovalCall[], checker: TopicChecker, faults: FaultEffects): Read[] {
   return calls.flatMap(call => {
     if (call.f !== 'readReplica' || call.request.topic !== checker.topic || !call.request.isOverdue) return []
-    if (!call.value || !checker.lacksLastRecord(call) || nodes.some(node => faults.mayStayBehind(node, call))) return []
-    if (call.value.records.length === 0 && mayExpireEarly(checker, call, faults)) return []
-    const text = `a replica of ${checker.topic} stays at offset ${call.value.end} on a healed cluster (read through n${call.node})`
-    return {kind: 'behind', text, calls: [call], nodes: call.node === undefined ? [] : [call.node]}
+    if (!call.value || !checker.lacksLastRecord(call)) return []
+    if (call.node !== undefined && faults.mayStayBehind(call.node, call)) return []
+    return call.value.records.length === 0 && mayExpireEarly(checker, call, faults) ? [] : call
   })
 }
 

@@ -51,8 +51,8 @@ async function appendAndRead(context: Context, checker: TopicChecker): Promise<R
   for (const node of context.brokers()) {
     const last = await readReplica(context, checker, context.process(name, {node}))
     reads.push(last)
-    isOverdue = 'isOverdue' in last.request && checker.lacksLastRecord(last)
-    if (last.unsupported || isOverdue) break
+    isOverdue ||= 'isOverdue' in last.request && checker.lacksLastRecord(last)
+    if (last.unsupported) break
   }
   for await (const node of context.eachLeader({topic, partition: 0}))
     if (!(await readLeader(context.process(name, {node})))) return []
