@@ -141,11 +141,11 @@ export default lab(
     const repair = async (node: NodeHandle, kind: Kind, logs: Logs): Promise<string> => {
       const what = `${kind}: repaired from the other replicas`
       const {did, lines} = await cluster.act({do: 'repair', who: {nodes: [node.id]}})
-      if (did.every(d => d.effect === 'nothing to repair') && (await cluster.seen(s => areDeleted(logs, s), within))) {
+      if (did.every(d => d.outcome === 'unchanged') && (await cluster.seen(s => areDeleted(logs, s), within))) {
         check.notApplicable(what, DELETED)
         return DELETED
       }
-      const isRepaired = did.every(d => d.effect === 'repaired')
+      const isRepaired = did.every(d => d.outcome === 'applied')
       check.that(what, isRepaired, {
         expected: 'the damaged log is moved aside and rebuilt from the other replicas',
         seen: lines.join('; '),
@@ -172,7 +172,7 @@ export default lab(
       // A node with a damaged list of groups does not start, and says why.
       const unstarted = await node.start().then(
         () => undefined,
-        (error: Error & {next?: string}) => error,
+        (error: Error & {reason?: string}) => error,
       )
       const harmless = found.length === 0
       let hasOpened = false
@@ -189,7 +189,7 @@ export default lab(
       const where = [
         ...refused.map(r => `${r.file.slice(r.file.lastIndexOf('/') + 1)}@${r.at}`),
         // A node that crashed instead cannot be repaired.
-        ...(unstarted?.next === `chronik repair ${node.id}` ? ['its start'] : []),
+        ...(unstarted?.reason === 'refused' ? ['its start'] : []),
       ]
       const told = unstarted !== undefined || live !== undefined
       const what = `${kind}: ${how} ${file.slice(file.lastIndexOf('/') + 1)}@${at}`

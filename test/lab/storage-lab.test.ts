@@ -12,10 +12,12 @@ interface Story {
   /** Whether n2 refuses the log while its topic exists. */
   refuses: boolean
   repair: 'repaired' | 'nothing to repair'
+  /** n2 does not start. */
+  startError?: {reason?: string}
 }
 
 /** n1 leads. Zeros at the end of n2's groups.log take the line of a log away. Gives the results of the lab's checks. */
-async function judged({deleted, unasked, opens, refuses, repair}: Story): Promise<unknown[]> {
+async function judged({deleted, unasked, opens, refuses, repair, startError}: Story): Promise<unknown[]> {
   const damage = {file: 'wal/t/0/wal_0_0.log', at: 512}
   let topics = deleted === 'before the start' ? [] : [{name: 't', id: 'id of t'}]
   const log = {group: 't/0', topicId: 'id of t'}
@@ -28,17 +30,23 @@ async function judged({deleted, unasked, opens, refuses, repair}: Story): Promis
   })
   const seen = async <T>(condition: Condition<T>) => condition(state() as unknown as ClusterState) || undefined
   const nothing = async () => undefined
+  let isDamaged = false
   const node = {
     id: 2,
-    kill: nothing,
-    start: nothing,
+    kill: async () => {
+      isDamaged = false
+    },
+    start: async () => isDamaged && startError && Promise.reject(startError),
     caughtUp: () => true,
     files: {all: () => [{file: 'groups.log', bytes: 100}]},
-    disk: async () => ({groups: [{...log, damage: [damage]}]}),
+    disk: async () => {
+      isDamaged = true
+      return {groups: [{...log, damage: [damage]}]}
+    },
   }
   const act = async (action: {do: string}) => {
     if (action.do === 'repair' && deleted === 'before the repair') topics = []
-    return {did: [{effect: repair}], lines: []}
+    return {did: [{outcome: repair === 'repaired' ? 'applied' : 'unchanged'}], lines: []}
   }
   const results: unknown[] = []
   const that = (what: string, holds: unknown) => what.startsWith('list of groups') && results.push(holds)
@@ -84,6 +92,14 @@ describe('verify storage, while clients delete topics', () => {
 
   it('passes a log that is refused and repaired', async () => {
     expect(await judged({deleted: 'never', refuses: true, repair: 'repaired'})).toEqual([true, true])
+  })
+
+  it.each([
+    ['refused', true],
+    [undefined, false],
+  ])('a start that fails with the reason %s is a refusal: %s', async (reason, isRefusal) => {
+    const [refusal] = await judged({deleted: 'never', refuses: true, repair: 'repaired', startError: {reason}})
+    expect(refusal).toBe(isRefusal)
   })
 
   it('fails a node that does not refuse the log of a topic that the leader knows', async () => {

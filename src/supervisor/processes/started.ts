@@ -13,7 +13,7 @@ export function diedStarting(n: NodeHandle, reported?: {code: string; message: s
     'CHRONIK_NODE_FAILED',
     EXIT.environment,
     `n${n.config.node} ${howStartEnded(n, reported?.message)}.${n.failure ? quotedOutput(n.failure) : ''}${command}`,
-    reported?.code === 'CHRONIK_REFUSED' ? {next: `chronik repair ${n.config.node}`} : {},
+    reported?.code === 'CHRONIK_REFUSED' ? {next: `chronik repair ${n.config.node}`, reason: 'refused'} : {},
   )
 }
 
