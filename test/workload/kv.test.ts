@@ -153,3 +153,32 @@ describe.concurrent('kv', () => {
     expect((await run({}, {get: async () => undefined as never})).verdict.result).toBe('unknown')
   })
 })
+
+describe.concurrent('kv, if only n2 serves current values in the final read', () => {
+  const reject = async () => ({rejected: 'not the leader'})
+  const absent = async () => null
+
+  it.for([
+    ['both others reject reads', 'pass', reject, reject],
+    ['both others fail them', 'unknown', refuse, refuse],
+    ['one rejects them, and one serves an empty copy', 'fail', reject, absent],
+  ] as const)('and %s: %s', async ([, result, first, third]) => {
+    // A client of all nodes finds the leader.
+    const store = new Store()
+    let isFinal = false
+    const connect = (brokers: readonly Broker[]) => {
+      const id = brokers.length > 1 ? 2 : brokers[0].id
+      const own = store.client(id)
+      const get: KvClient['get'] = (...args) => (isFinal && id !== 2 ? (id === 1 ? first : third)() : own.get(...args))
+      return {...own, ...GET_AND_PUT, get}
+    }
+    const {verdict} = await runWorkload(withoutPauses, connect, {
+      failoverTimeoutMs: 500,
+      finalReadMs: 5_000,
+      beforeFinalRead() {
+        isFinal = true
+      },
+    })
+    expect(verdict.result).toBe(result)
+  })
+})

@@ -15,6 +15,8 @@ const CATCH_UP_FAILOVERS = 2
 
 /** Undefined: whichever node responds. */
 type Source = NodeId | undefined
+/** `declines`: the node has no replica, or rejects reads. `fails`: it responds with an error, or not at all. */
+type Probed = 'current' | 'behind' | 'declines' | 'fails'
 
 export async function finalRead(context: Context): Promise<void> {
   if (!(await ensureBucket(context))) return
@@ -29,15 +31,15 @@ export async function finalRead(context: Context): Promise<void> {
 async function sourcesOf(context: Context, newest: string): Promise<Source[]> {
   const nodes = context.brokers().filter(context.isUp)
   const states = await Promise.all(nodes.map(node => probe(context, node, newest)))
-  const sources = nodes.filter((_, at) => states[at] === 'current' || (states[at] === 'behind' && context.isHealed()))
+  const having = (...wanted: Probed[]): NodeId[] => nodes.filter((_, at) => wanted.includes(states[at]))
+  const isHealed = context.isHealed()
   // Only the leader serves reads, and it may change.
-  const serving = states.filter(state => state === 'current').length
-  const isLeaderOnly = serving <= 1 && states.includes('declines') && !supports(context.calls, 'readReplica')
-  return isLeaderOnly ? [undefined] : sources
+  if (having('current').length <= 1 && states.includes('declines') && !supports(context.calls, 'readReplica'))
+    return [undefined, ...(isHealed ? having('behind') : [])]
+  return isHealed ? having('current', 'behind', 'fails') : having('current')
 }
 
-/** `declines`: the node has no replica, or rejects reads. */
-async function probe(context: Context, node: NodeId, key: string): Promise<'current' | 'behind' | 'declines'> {
+async function probe(context: Context, node: NodeId, key: string): Promise<Probed> {
   const {now, pause, prefix: bucket, replicas} = context
   const prober = context.process(PROBE, {node})
   for (const untilMs = now() + Math.min(PROBE_MS, context.failoverTimeoutMs); ; await pause(POLL_MS.first)) {
@@ -45,7 +47,7 @@ async function probe(context: Context, node: NodeId, key: string): Promise<'curr
     const got = copy.unsupported && (await prober.call('get', {bucket, key}))
     if (copy.value?.[key] || got?.value) return 'current'
     const declines = got ? got.result === 'fail' : copy.value === null && replicas < context.brokers().length
-    if (now() >= untilMs) return declines ? 'declines' : 'behind'
+    if (now() >= untilMs) return declines ? 'declines' : (got || copy).result === 'ok' ? 'behind' : 'fails'
   }
 }
 
