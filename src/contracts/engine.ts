@@ -165,6 +165,8 @@ export interface QuirkRules {
   cutOffNodesMislead: boolean
   /** Kafka: a candidate that wins deletes its own vote from the disk in the same term. */
   winnerForgetsItsVote: boolean
+  /** NATS: from this release on, terms and votes are fsynced although its other metadata is not. */
+  fsyncsVotesSince?: string
   /**
    * Kafka: records whose deletion was acknowledged may reappear after a crash, because log start offsets are
    * checkpointed once a minute (`log.flush.start.offset.checkpoint.interval.ms`). See `judge/promise/permissions.ts`.

@@ -320,8 +320,8 @@ export interface Evidence extends EvidenceSet {
 export interface DurabilityPromise {
   /** The copies are on every in-sync replica, and on at least this many. */
   inSyncMin?: number
-  /** The copies are in page caches only, except in these topics. `setting` would fsync them first. */
-  unsynced?: {setting: string; exceptTopics: string[]}
+  /** The copies are in page caches only, except for these topics or for votes. `setting` would fsync them first. */
+  unsynced?: {setting: string; exceptTopics: string[]; exceptVotes?: true}
   /** When the log start offset becomes durable: periodically, but not right after a start. */
   logStartCheckpoint?: {everyMs: number; firstAfterMs: number}
   /** acks=1 promises as much as acks=all. */

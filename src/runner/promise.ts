@@ -44,6 +44,7 @@ export function promiseOf(o: {
   rules: EngineRules
   /** From `lackedForSync`. */
   lacked: string | undefined
+  release?: string
   inSyncMin: number
   survivesOneNode?: boolean
   /** The broker's settings in force. */
@@ -57,5 +58,7 @@ export function promiseOf(o: {
   if (o.survivesOneNode) promise.survivesOneNode = true
   if (o.lacked === undefined) return promise
   const synced = o.topicOrders.filter(t => sync && t.result === 'ok' && t.configs?.[sync.name] === sync.value)
-  return {...promise, unsynced: {setting: o.lacked, exceptTopics: synced.map(t => t.name)}}
+  const since = o.rules.fsyncsVotesSince
+  const exceptVotes = since && !(o.release && isOlder(o.release, since)) ? true : undefined
+  return {...promise, unsynced: {setting: o.lacked, exceptTopics: synced.map(t => t.name), exceptVotes}}
 }

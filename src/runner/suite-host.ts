@@ -233,6 +233,7 @@ async function onCluster(
       name: run.request.promise,
       rules,
       lacked,
+      release: inForce.release,
       inSyncMin: inForce.inSyncMin,
       settings: inForce.values,
       survivesOneNode: lab.about.survivesOneNode,

@@ -2,8 +2,10 @@ import {describe, expect, it} from 'vitest'
 import {describeRemoved, removedBy} from '../../src/contracts/power-loss.ts'
 import {attachedContract} from '../../src/engines/attached/contract.ts'
 import {nats} from '../../src/engines/built-in.ts'
+import {contractOf} from '../../src/engines/index.ts'
 import {readHistory} from '../../src/judge/history.ts'
 import {coordinatorPartition} from '../../src/judge/promise/coordinator-partition.ts'
+import {Permissions} from '../../src/judge/promise/permissions.ts'
 import {recordCounts, recordCountsLine} from '../../src/judge/record-counts.ts'
 import {outcomeOf} from '../../src/judge/verdict.ts'
 import {lackedForSync, promiseOf, rulesUnder} from '../../src/runner/promise.ts'
@@ -504,6 +506,15 @@ describe('a crash state', () => {
     expect(lost(crash(incident, 11.5, [1], [LACKS, HAS, HAS], true), RAFT)).toBe(outcome)
   })
 
+  it.each([
+    [[LACKS, HAS, HAS], false],
+    [[LACKS, LACKS, HAS], true],
+  ])('that keeps %j of unsynced metadata may lose a topic: %s', (kept, expected) => {
+    const engine = {...KAFKA.engine!, rules: {...KAFKA.engine!.rules, createsBeforeFsync: true}}
+    const {evidence} = crash(written(), 12, [1], kept, true)
+    expect(new Permissions(evidence, {...RAFT, engine}).mayLackTopic(HAS)).toBe(expected)
+  })
+
   it('is decided for each of two crashes', () => {
     const twice = (first: number, kept: number[]) =>
       crash(crash(written(), first, ALL, kept), 12, [2], [HAS, LACKS, HAS])
@@ -521,4 +532,15 @@ it.each([
 ])('a value that nobody sent is shown readably: %#', (value, shown) => {
   const {anomalies} = readHistory(written().final(20, ['a', value]).evidence.history)
   expect(anomalies[0].text.slice(0, shown.length)).toBe(shown)
+})
+
+it.each([
+  ['2.10.22', undefined],
+  ['2.10.23', true],
+  [undefined, true],
+])('NATS %s promises its votes without sync_interval=always: %s', (release, expected) => {
+  const {rules} = contractOf({engine: 'nats'})
+  const lacked = lackedForSync(rules, {}, release)
+  const {unsynced} = promiseOf({name: undefined, rules, lacked, release, inSyncMin: 2, topicOrders: []})
+  expect(unsynced?.exceptVotes).toBe(expected)
 })

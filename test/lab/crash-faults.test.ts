@@ -5,6 +5,8 @@ import {faultsBefore, permissionsAfter} from '../../src/lab/crash-states/crash-f
 import {FakeRun} from '../crash/fake-program.ts'
 import {KAFKA} from '../judge/incident.ts'
 
+const UNSYNCED = {setting: 'fsync', exceptTopics: []}
+
 /** An index that is never synced, and a log of which only the first two records are. */
 function run(stored = (id: string) => id) {
   const disk = new FakeRun()
@@ -45,15 +47,21 @@ it('describes a kill as a fault that removes nothing', () => {
 })
 
 it.each([
-  {why: 'it has lost power', expected: true},
-  {why: 'it was killed', isKill: true, expected: false},
-  {why: 'another node has lost power', node: 2, expected: false},
-  {why: 'the engine fsyncs its metadata', createsBeforeFsync: false, expected: false},
-  {why: 'fsync is turned on', promise: {}, expected: false},
-])('a node may lack its vote if $why: $expected', one => {
-  const {isKill, node = 1, createsBeforeFsync = true, promise = KAFKA.promise, expected} = one
-  const kill = endOf(run())
+  {why: 'it has lost power', vote: true, topic: true},
+  {why: 'it was killed', isKill: true},
+  {why: 'another node has lost power', node: 2, topic: true},
+  {why: 'the power loss has removed only later writes', isEarly: true},
+  {why: 'the engine fsyncs its metadata', createsBeforeFsync: false},
+  {why: 'the engine fsyncs its votes', unsynced: {...UNSYNCED, exceptVotes: true as const}, topic: true},
+  {why: 'fsync is turned on', unsynced: null},
+])('a node may lack its vote ($vote) or the topic ($topic) if $why', one => {
+  const {isKill, isEarly, node = 1, createsBeforeFsync = true, unsynced = UNSYNCED, vote = false, topic = false} = one
+  const disk = run()
+  const kill = endOf(disk)
   const state = isKill ? kill : withPowerLoss(kill, {loses: 'everything', fileSystem: 'ext4'}, [1])
   const engine = {...KAFKA.engine!, rules: {...KAFKA.engine!.rules, createsBeforeFsync}}
-  expect(permissionsAfter(new FakeRun(state), {...KAFKA, promise, engine}).mayLackMetadata(node)).toBe(expected)
+  const about = {...KAFKA, nodes: [1], replicas: 1, promise: {unsynced: unsynced ?? undefined}, engine}
+  const permissions = permissionsAfter(new FakeRun(state), about)
+  const atMs = isEarly ? 0 : disk.acknowledged[0].atMs
+  expect([permissions.mayForgetVote(node, atMs), permissions.mayLackTopic(atMs)]).toEqual([vote, topic])
 })

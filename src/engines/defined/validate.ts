@@ -74,6 +74,7 @@ const DEPRECATED_RULES = {
   commitOnDisk: flag,
   createsBeforeFsync: flag,
   cutOffNodesMislead: flag,
+  fsyncsVotesSince: text,
   loadAcks: oneOf('1', 'all'),
   logStartMayFall: flag,
   opaqueTopics: flag,

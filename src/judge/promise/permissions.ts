@@ -3,6 +3,7 @@
 
 import {type GroupName, type NodeId, OFFSETS_TOPIC} from '../../base/ids.ts'
 import {brokersOf} from '../../contracts/layout.ts'
+import {removedAnything} from '../../contracts/power-loss.ts'
 import {lastingDamage} from '../damage.ts'
 import {
   type About,
@@ -138,10 +139,24 @@ export class Permissions {
     return lastingDamage(this.#evidence, node, atMs).length > 0
   }
 
-  /** Can a power loss have removed metadata, such as a topic or a vote, that any node had acknowledged? */
-  mayLackMetadata(node?: NodeId): boolean {
-    if (this.#promise.unsynced === undefined || !this.#about.engine?.rules.createsBeforeFsync) return false
-    return this.#evidence.faults.some(({what, nodes}) => what === 'power loss' && nodes.includes(node ?? nodes[0]))
+  /** Can faults have destroyed every required copy of the metadata of a topic that was created at this time? */
+  mayLackTopic(createdAtMs: number): boolean {
+    const [cause] = this.causesOf({of: 'metadata', write: {endedAtMs: createdAtMs}, missedBy: {endedAtMs: Infinity}})
+    return cause !== undefined
+  }
+
+  /**
+   * A node has forgotten a term or a vote on which it had acted by this time. An engine without fsynced metadata may
+   * store them with it, and so lose them if a later power loss of that node has removed data as old as that.
+   */
+  mayForgetVote(node: NodeId, actedAtMs: number): boolean {
+    const {unsynced} = this.#promise
+    if (!unsynced || unsynced.exceptVotes || !this.#about.engine?.rules.createsBeforeFsync) return false
+    return this.#evidence.faults.some(
+      ({atMs, removed = []}) =>
+        atMs >= actedAtMs &&
+        removed.some(r => r.node === node && removedAnything(r) && atMs - (r.ageMs ?? Infinity) <= actedAtMs),
+    )
   }
 
   /** Was the wall clock of a replica changed by this time? */

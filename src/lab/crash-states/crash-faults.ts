@@ -29,9 +29,9 @@ export function faultsBefore(recovery: Timeline, data: Data): FaultRecord[] {
   ]
 }
 
-/** What the crashes before a recovery permit. */
+/** What the crashes before a recovery permit for metadata, whose place the trace does not show. */
 export function permissionsAfter(recovery: Timeline, about: About): Permissions {
-  return new Permissions({...emptyEvidence(), faults: faultsBefore(recovery, 'main workload')}, about)
+  return new Permissions({...emptyEvidence(), faults: faultsBefore(recovery, 'other workloads')}, about)
 }
 
 /** A crash ends those that are still in force. */

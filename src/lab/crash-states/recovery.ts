@@ -116,7 +116,8 @@ async function afterNextStart(session: Session, violation: Violation): Promise<V
 async function resume(session: Session, writes: number): Promise<number> {
   const {timeline, options} = session
   // If the topic is gone, the check of its records decides whether that is permitted.
-  if (timeline.topicCreatedAtMs === Infinity || permissionsAfter(timeline, options.about).mayLackMetadata())
+  const createdAtMs = timeline.topicCreatedAtMs
+  if (createdAtMs === Infinity || permissionsAfter(timeline, options.about).mayLackTopic(createdAtMs))
     await session.createTopic()
   await session.write(1)
   session.phase('writes after recovery')

@@ -17,12 +17,12 @@ export async function checkTerm(session: Session): Promise<void> {
   // A broker with an ISR becomes ready only when the controllers have a quorum.
   if (!binding || rules.acksFromIsr) return
   const {node} = binding
-  if (permissionsAfter(session.timeline, session.options.about).mayLackMetadata(node)) return
   // The screen reads the disks of the other scripts.
   const stored = origin.timeline.event && (await storedState(session, node))
   const state = (await reportedAlone(session, node)) ?? stored
   const forgotten = state && describeForgotten(binding, state, rules)
-  if (forgotten) throw new Violated('forgotten-vote', forgotten, {nodes: [node]})
+  if (forgotten && !permissionsAfter(session.timeline, session.options.about).mayForgetVote(node, binding.atMs))
+    throw new Violated('forgotten-vote', forgotten, {nodes: [node]})
 }
 
 async function reportedAlone(session: Session, node: NodeId): Promise<HardState | undefined> {
