@@ -183,6 +183,8 @@ export interface DiskFile extends FilePosition {
   summary: string
   /** False: the reader cannot tell whether it is intact, and `wal verify` lists it as NOT CHECKED. */
   checked: boolean
+  /** False: it holds nothing that clients wrote, so `wal verify --strict` accepts it unchecked. Default: true. */
+  holdsData?: boolean
 }
 
 /** A client's record, where the broker stores records apart from its Raft log. */

@@ -157,7 +157,7 @@ function* filesOf(log: DiskState, place: Place): Generator<DecodedFile> {
   for (const item of log.files ?? [])
     yield 'problem' in item
       ? problemOf(item, place)
-      : {kind: 'File', summary: item.summary, checked: item.checked, ...place(item)}
+      : {kind: 'File', summary: item.summary, checked: item.checked, holdsData: item.holdsData, ...place(item)}
 }
 
 function problemOf(item: DiskProblem, place: Place): DecodedItem & {kind: 'Problem'} {

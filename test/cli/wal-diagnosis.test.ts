@@ -8,12 +8,12 @@ import type {DecodedFile, DecodedLog} from '../../src/engines/disk-reader.ts'
 const STEP = {text: 'Replace the node. '.repeat(9), commands: ['broker remove n1'], loses: 'nothing'}
 const FILE: DecodedFile = {kind: 'File', file: 'users', at: 0, bytes: 4, summary: 'the users', checked: false}
 
-async function verified(log: Partial<DecodedLog>, asJson = true) {
+async function verified(log: Partial<DecodedLog>, asJson = true, strict = false) {
   const [lines, rows]: [string[], unknown[]] = [[], []]
   const read = () => [{group: groupName('m', 0), items: [], files: [FILE], ...log}]
   const screen = {asJson, out: (line: string) => lines.push(line), json: (row: unknown) => rows.push(row)}
   const inspection = {targets: [], cluster: '', dir: '', group: undefined, ...screen}
-  const exit = await verify(engineInspector(read, [{name: 'copy', path: '/copy'}]), inspection, false)
+  const exit = await verify(engineInspector(read, [{name: 'copy', path: '/copy'}]), inspection, strict)
   return {exit, lines, rows}
 }
 
@@ -38,8 +38,28 @@ describe('the diagnosis of a node', () => {
 
   it('ends with the next step and its loss, within 80 columns', async () => {
     expect((await verified({nextSteps: [STEP]})).rows).toMatchObject([{nextSteps: [STEP]}])
-    const {lines} = await verified({nextSteps: [STEP]}, false)
+    const {lines} = await verified({nextSteps: [STEP], files: [{...FILE, checked: true}]}, false)
     expect(lines.slice(-2)).toEqual(['    broker remove n1', '  This loses nothing.'])
     expect(lines.filter(line => line.length > 80)).toEqual([])
+  })
+})
+
+describe('a file that is not checked', () => {
+  const vote: DecodedFile = {...FILE, file: 'vote', holdsData: false}
+  const damage: DecodedFile = {kind: 'Problem', file: 'log', at: 0, bytes: 1, problem: 'corrupt', why: 'checksum'}
+
+  it.each<[string, DecodedFile[], number, number]>([
+    ['holds data', [vote, FILE], 0, 3],
+    ['holds no data', [vote], 0, 0],
+    ['lies beside a damaged one', [FILE, damage], 1, 1],
+  ])('and %s', async (_, files, usual, strict) => {
+    const exits = [await verified({files}), await verified({files}, true, true)].map(({exit}) => exit)
+    expect(exits).toEqual([usual, strict])
+  })
+
+  it('is named in the last line, and in JSON', async () => {
+    const files = [vote, FILE]
+    expect((await verified({files, nextSteps: [STEP]}, false)).lines.at(-1)).toMatch(/2 files, 1 .*\(users\)/)
+    expect((await verified({files})).rows).toMatchObject([{holdsData: false}, {holdsData: true}])
   })
 })

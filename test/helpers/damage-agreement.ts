@@ -4,7 +4,7 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {expect} from 'vitest'
 import {ChronikError, EXIT} from '../../src/base/errors.ts'
-import {diagnose} from '../../src/cli/wal/diagnosis.ts'
+import {type Diagnosis, diagnose} from '../../src/cli/wal/diagnosis.ts'
 import {detect} from '../../src/cli/wal/inspect-command.ts'
 import {exitOfDiagnoses} from '../../src/cli/wal/verdicts.ts'
 import {applyDamage, type CaseOptions, type DamageCase, type Directories, damageCases, nameOf} from './damage-cases.ts'
@@ -119,7 +119,8 @@ async function predict(path: string, {file}: DamageCase): Promise<Predicted> {
     const isDamaged = (json: {file?: string}): boolean => json.file === join(path, file)
     return {
       willStart: answers.includes(false) ? false : answers.includes(null) ? null : true,
-      isClean: exitOfDiagnoses(nodes, true) === EXIT.ok,
+      // Unchecked files are there without the damage too, so they do not report it.
+      isClean: exitOfDiagnoses(nodes.map(withoutUnchecked), true) === EXIT.ok,
       isUnchecked: files.some(({verdict, json}) => verdict === 'NOT CHECKED' && isDamaged(json)),
       hasNextStep: nodes.some(node => node.steps.length > 0),
     }
@@ -127,6 +128,10 @@ async function predict(path: string, {file}: DamageCase): Promise<Predicted> {
     if (!(error instanceof ChronikError)) throw error
     return {willStart: null, isClean: false, isUnchecked: false, hasNextStep: false}
   }
+}
+
+function withoutUnchecked(node: Diagnosis): Diagnosis {
+  return {...node, files: node.files.filter(file => file.verdict !== 'NOT CHECKED')}
 }
 
 async function onDamagedCopy<T>(dirs: Directories, one: DamageCase, use: (dir: string) => Promise<T>): Promise<T> {

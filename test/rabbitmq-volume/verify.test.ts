@@ -39,7 +39,8 @@ async function verified(path: string) {
   const named = (verdict: string): string[] =>
     files.filter(file => file.verdict === verdict).map(({json}) => relative(path, (json as {file: string}).file))
   const willStart = nodes.map(node => node.prediction?.willStart)
-  return {exit: exitOfDiagnoses(nodes, true), willStart, steps: nodes.flatMap(node => node.steps), files, named}
+  const [exit, usualExit] = [true, false].map(strict => exitOfDiagnoses(nodes, strict))
+  return {exit, usualExit, willStart, steps: nodes.flatMap(node => node.steps), files, named}
 }
 
 it('predicts what RabbitMQ did', async () => {
@@ -125,7 +126,9 @@ describe('the path', () => {
       path => [path, undefined] as const,
     ),
   ])('%s is clean, and predicts a start: %s', async (path, willStart) => {
-    expect(await verified(join(intact, path))).toMatchObject({exit: 0, willStart: [willStart], steps: []})
+    // A whole node has classic queues, whose messages have no checksum.
+    const exits = {usualExit: 0, exit: willStart ? 3 : 0}
+    expect(await verified(join(intact, path))).toMatchObject({...exits, willStart: [willStart], steps: []})
   })
 
   it.each([
@@ -157,7 +160,7 @@ describe('the path', () => {
     const path = join(mkdtempSync(join(root, 'backup-')), 'node1')
     renameSync(join(copy(), NODE), path)
     const found = await verified(path)
-    expect([found.exit, found.named('NOT CHECKED')]).toEqual([0, expect.arrayContaining([`../${FLAGS}`])])
+    expect([found.usualExit, found.named('NOT CHECKED')]).toEqual([0, expect.arrayContaining([`../${FLAGS}`])])
   })
 
   it('may hold several nodes', async () => {

@@ -97,6 +97,8 @@ export interface CheckedFile {
   range?: {first?: number; last?: number}
   verdict: Verdict
   findings: Finding[]
+  /** With NOT CHECKED: it may hold something that clients wrote. */
+  holdsData?: boolean
   /** `wal verify` only counts the file if it is OK. */
   isAuxiliary?: boolean
   /** What this file means for its node. Of the files with one label, the lowest rank counts. */

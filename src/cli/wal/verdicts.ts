@@ -1,7 +1,14 @@
 // The exit codes of the `wal` commands and `hardstate`, and the comparison with a live state, for every format.
 import {EXIT, type ExitCode} from '../../base/errors.ts'
 import type {Diagnosis} from './diagnosis.ts'
-import {type Comparison, type LiveState, type StoredState, VERDICTS, type Verdict} from './inspector.ts'
+import {
+  type CheckedFile,
+  type Comparison,
+  type LiveState,
+  type StoredState,
+  VERDICTS,
+  type Verdict,
+} from './inspector.ts'
 
 export type StateVerdict = 'same' | 'ahead' | 'DIFFERS' | 'damaged' | 'unknown'
 
@@ -20,8 +27,14 @@ export function exitOfVerdicts(verdicts: readonly Verdict[], strict: boolean): E
 export function exitOfDiagnoses(nodes: readonly Diagnosis[], strict: boolean): ExitCode {
   const predictions = nodes.map(({prediction}) => prediction?.willStart)
   if (predictions.includes(false)) return EXIT.failed
-  const verdicts = nodes.flatMap(({files}) => files.map(file => file.verdict))
-  return exitOfVerdicts(predictions.includes(null) ? [...verdicts, 'UNKNOWN'] : verdicts, strict)
+  const files = nodes.flatMap(node => node.files)
+  const verdicts = files.map(file => file.verdict)
+  const isUnknown = predictions.includes(null) || (strict && files.some(hasUncheckedData))
+  return exitOfVerdicts(isUnknown ? [...verdicts, 'UNKNOWN'] : verdicts, strict)
+}
+
+export function hasUncheckedData({verdict, holdsData}: CheckedFile): boolean {
+  return verdict === 'NOT CHECKED' && holdsData !== false
 }
 
 /** Replicas that could not be compared in full are not known to be equal. */

@@ -8,10 +8,11 @@ import {columns, terminalColumns, wrap} from '../terminal.ts'
 import {type Diagnosis, diagnose, stepLines} from './diagnosis.ts'
 import {type CheckedFile, type Finding, type Inspection, type Inspector, VERDICTS} from './inspector.ts'
 import {count, span} from './text.ts'
-import {bySeverity, exitOfDiagnoses} from './verdicts.ts'
+import {bySeverity, exitOfDiagnoses, hasUncheckedData} from './verdicts.ts'
 
 const HEADING = ['NODE', 'LOG', 'FILE', 'BYTES', 'CONTENT', 'RANGE', 'VERDICT']
 const FINDINGS_SHOWN = 10
+const NAMES_SHOWN = 3
 const INDENT = ' '.repeat(11)
 
 export async function ls(inspector: Inspector, inspection: Inspection): Promise<ExitCode> {
@@ -38,6 +39,7 @@ export async function verify(
       ...shown.flatMap(file => linesOf(file, width)),
       ...[...nodes.values()].flatMap(node => wrapWords(sanitise(summaryOf(node)), width)),
       ...stepLines([...nodes.values()]),
+      ...uncheckedLines(files, width),
     ]
     for (const line of lines) inspection.out(sanitise(line))
   }
@@ -94,6 +96,17 @@ function linesOf({verdict, label, log, name, bytes, content, findings}: CheckedF
 function findingLine(name: string, {at, bytes = 0, torn, why}: Finding): string {
   if (at === undefined) return why
   return `${basename(name)}@${at}  ${count(bytes, 'byte')}${torn && !why.startsWith('torn') ? ', torn' : ''}: ${why}`
+}
+
+/** `Not checked: 3 files, 1 with data (db).` */
+function uncheckedLines(files: readonly CheckedFile[], width?: number): string[] {
+  const unchecked = files.filter(file => file.verdict === 'NOT CHECKED')
+  if (unchecked.length === 0) return []
+  const withData = unchecked.filter(hasUncheckedData)
+  const names = [...new Set((withData.length > 0 ? withData : unchecked).map(file => basename(file.name)))]
+  const named = [...names.slice(0, NAMES_SHOWN), ...(names.length > NAMES_SHOWN ? ['…'] : [])].join(', ')
+  const data = withData.length > 0 ? `, ${formatCount(withData.length)} with data` : ' without data'
+  return ['', ...wrapWords(sanitise(`Not checked: ${count(unchecked.length, 'file')}${data} (${named}).`), width)]
 }
 
 /** `3 files: 2 OK, 1 TORN` */

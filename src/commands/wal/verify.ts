@@ -12,7 +12,7 @@ export default class WalVerify extends InspectCommand {
   static override flags = {
     ...logFlags,
     engine: readerFlag,
-    strict: Flags.boolean({summary: 'also exit 1 for TORN, AMBIGUOUS and WARNING'}),
+    strict: Flags.boolean({summary: 'exit 1 for TORN, AMBIGUOUS and WARNING, and 3 for data that is NOT CHECKED'}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof WalVerify.flags>): Promise<ExitCode> {

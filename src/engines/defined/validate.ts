@@ -175,7 +175,7 @@ const RECORD = z.object(
 )
 const NEXT_START = object({action: oneOf('refuses-to-start', 'truncates', 'repairs', 'none', 'unknown'), text}, {})
 const NEXT_STEP = object({text, loses: text}, {commands: list(text), source: text})
-const FILE = z.object({...POSITION, summary: text, checked: flag}, 'an object')
+const FILE = z.object({...POSITION, summary: text, checked: flag, holdsData: z.optional(flag)}, 'an object')
 const PROBLEM = z.object({
   ...POSITION,
   problem: oneOf('corrupt', 'torn', 'undecoded', 'warning'),

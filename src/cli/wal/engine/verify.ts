@@ -28,6 +28,7 @@ interface FileTotals {
   nextSteps?: readonly NextStep[]
   /** From `DiskLog.files`. */
   summary?: string
+  holdsData?: boolean
   isAuxiliary?: boolean
 }
 
@@ -112,6 +113,7 @@ function checkLog(disk: Disk, log: DecodedLog): FileTotals[] {
     if (item.kind === 'Problem') addProblem(totals, item)
     else {
       totals.summary = item.summary
+      if (!item.checked) totals.holdsData = item.holdsData ?? true
       if (!item.checked && totals.verdict === 'OK') totals.verdict = 'NOT CHECKED'
     }
   }
@@ -141,6 +143,7 @@ function fileOf({disk, nextSteps, isAuxiliary, ...totals}: FileTotals): CheckedF
       torn: problem.problem === 'torn',
       notes: problem.nextStart && [problem.nextStart.text],
     })),
+    holdsData: totals.holdsData,
     isAuxiliary,
     nextStart: predictionOf(totals),
     nextSteps,

@@ -1,6 +1,7 @@
 import {logDirPath} from '../../../inspect/kafka/log-dir.ts'
 import type {FileCheck, Reaction} from '../../../inspect/kafka/verify/findings.ts'
 import {verifyKafka} from '../../../inspect/kafka/verify/index.ts'
+import {REMOTE_INDEX_CACHE} from '../../../inspect/kafka/volume.ts'
 import {nodeFiles} from '../../../io/node/read-only-files.ts'
 import type {CheckedFile, Inspection} from '../inspector.ts'
 import {count} from '../text.ts'
@@ -42,6 +43,8 @@ function fileOf({label, folder, node, broker}: KafkaSource, check: FileCheck): C
   const faulty = findings.map(({at = 0, bytes = entry.bytes, why, verdict, kafka}) => {
     return {at, bytes, why, torn: verdict === 'TORN' || verdict === 'open', verdict, kafka}
   })
+  // The cache only copies indexes from remote storage.
+  const holdsData = verdict === 'NOT CHECKED' ? entry.name !== REMOTE_INDEX_CACHE : undefined
   return {
     label,
     log: logDirPath(folder) === folder.path ? undefined : folder.name,
@@ -55,8 +58,20 @@ function fileOf({label, folder, node, broker}: KafkaSource, check: FileCheck): C
       torn: finding.verdict === 'TORN',
       notes: kafka && kafka !== findings[i - 1]?.kafka ? [sentence(kafka)] : [],
     })),
+    holdsData,
     isAuxiliary: !hasBatches && folder.kind !== 'files',
-    json: {node, broker, file: entry.path, kind: entry.kind, bytes: entry.bytes, verdict, batches, records, faulty},
+    json: {
+      node,
+      broker,
+      file: entry.path,
+      kind: entry.kind,
+      bytes: entry.bytes,
+      verdict,
+      batches,
+      records,
+      faulty,
+      holdsData,
+    },
   }
 }
 

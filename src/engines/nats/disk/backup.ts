@@ -24,7 +24,12 @@ export function readBackup(path: string): DiskState | undefined {
   const file = name ? join(path, name) : path
   if (nodeFiles.stat(file)?.kind !== 'file' || !(NAME.test(file) || startsLikeBackup(file))) return undefined
   const checked = once(() => check(file))
-  const description = name && {file: join(path, 'backup.json'), summary: "the stream's configuration", checked: false}
+  const description = name && {
+    file: join(path, 'backup.json'),
+    summary: "the stream's configuration",
+    checked: false,
+    holdsData: false,
+  }
   return {
     entries: [],
     files: {[Symbol.iterator]: () => [...(description ? [described(description)] : []), checked()].values()},

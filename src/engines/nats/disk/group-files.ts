@@ -64,14 +64,15 @@ function* termFile(group: string, logTerm: number): Generator<FileItem> {
   if (term < logTerm) {
     const why = `it ${bytes ? `has term ${term}` : 'is missing or empty'}, but the log has term ${logTerm}`
     yield {file, bytes, problem: 'warning', why, nextStart: natsWill('none', 'forget its vote, and may vote twice')}
-  } else if (bytes !== undefined) yield {file, bytes, summary: 'term and vote, without a checksum', checked: false}
+  } else if (bytes !== undefined)
+    yield {file, bytes, summary: 'term and vote, without a checksum', checked: false, holdsData: false}
 }
 
 /** The size of the group u32, the number of peers u32, and their ids. */
 function peersFile(group: string): FileItem {
   const [file, bytes] = [join(group, 'peers.idx'), bytesOf(group, 'peers.idx')]
   if (bytes && bytes.length >= 8 && bytes.length >= 8 + PEER_ID_BYTES * bytes.readUInt32LE(4))
-    return {file, bytes: bytes.length, summary: 'the peers, without a checksum', checked: false}
+    return {file, bytes: bytes.length, summary: 'the peers, without a checksum', checked: false, holdsData: false}
   const source = basename(group) === META_GROUP ? 'its snapshot or its routes' : "the cluster's metadata"
   const nextStart = natsWill('repairs', `take the peers from ${source}`)
   return {file, bytes: bytes?.length, problem: 'warning', why: `it is ${bytes ? 'incomplete' : 'missing'}`, nextStart}

@@ -23,6 +23,7 @@ const IN_QUEUE_STORE = 2
 const ETS_ROW_MAGIC = 'bWLA'
 /** RabbitMQ does not read these. */
 const LABELS = /^\.(vhost|queue_name)$/
+const WITHOUT_MESSAGES = /(\.config|\.ets|clean\.dot|recovery\.dets)$/
 const SUMMARIES: ReadonlyArray<readonly [RegExp, string]> = [
   [/\.rdq$/, 'messages of classic queues'],
   [/\.(qi|idx|jif)$/, 'index of a classic queue'],
@@ -43,7 +44,7 @@ export function* virtualHostFiles(dir: string): Generator<Item> {
       const bytes = statSync(file, {throwIfNoEntry: false})?.size
       const summary = SUMMARIES.find(([pattern]) => pattern.test(name))?.[1] ?? 'unknown content'
       if (name.endsWith('.qs')) yield {file, bytes, summary: 'messages of a classic queue', checked: true}
-      else yield {file, bytes, summary, checked: false}
+      else yield {file, bytes, summary, checked: false, holdsData: bytes !== 0 && !WITHOUT_MESSAGES.test(name)}
       // A crash between the writes or the deletions of the two files leaves this too.
       if (name.endsWith('.qs') && !existsSync(file.replace(/qs$/, 'qi')))
         yield {file, problem: 'warning', why: 'its index is missing', nextStart: LOSES_CLASSIC}

@@ -39,7 +39,7 @@ export function* featureFlags(file: string, {usesKhepri, isExpected}: Context = 
   const bytes = contentOf(file)
   if (!bytes && usesKhepri && isExpected)
     return yield {file, problem: 'corrupt', why: 'the file is missing', nextStart: LOSES_FLAGS}
-  if (!bytes) return yield {file, summary: 'feature flags, not among these files', checked: false}
+  if (!bytes) return yield {file, summary: 'feature flags, not among these files', checked: false, holdsData: false}
   const place = {file, bytes: bytes.length}
   yield {...place, summary: 'feature flags', checked: true}
   const flags = flagsIn(bytes)

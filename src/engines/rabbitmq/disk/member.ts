@@ -241,7 +241,8 @@ export class Member {
   *#files(): Generator<DiskFile | DiskProblem> {
     const {file, bytes} = this.config
     const {damage} = this.config.parsed()
-    if (bytes) yield {file, bytes, summary: 'settings of a Raft member, without a checksum', checked: false}
+    if (bytes)
+      yield {file, bytes, summary: 'settings of a Raft member, without a checksum', checked: false, holdsData: false}
     const nextStart = damage?.isFatal ? this.#effects.fails : this.#effects.unnoticed
     if (damage && this.isRegistered) yield {file, bytes, problem: 'corrupt', why: damage.why, nextStart}
     for (const folder of ['checkpoints', 'recovery_checkpoint'])

@@ -30,7 +30,9 @@ const OF_MNESIA: Readonly<Record<string, TermFile>> = {
   nodes_running_at_shutdown: {summary: 'running nodes', isValid: isOneList, nextStart: REFUSES},
 }
 
-const MNESIA_FILE = /(\.(DAT|DCD|DCL|LOG)|\/(cluster_nodes\.config|nodes_running_at_shutdown|node-type\.txt))$/
+const MNESIA_TABLE = /\.(DAT|DCD|DCL|LOG)$/
+/** Mnesia's files about the nodes of the cluster. */
+const OF_NODES = /\/(cluster_nodes\.config|nodes_running_at_shutdown|node-type\.txt)$/
 
 /** The default before RabbitMQ 4.2. The migration to Khepri deletes Mnesia's files. */
 export function usesMnesia(dir: string): boolean {
@@ -43,7 +45,8 @@ export function* nodeFiles(dir: string): Generator<Item> {
     const kind = Object.hasOwn(termFiles, basename(file)) && termFiles[basename(file)]
     const bytes = kind && contentOf(file)
     if (kind && bytes) yield* termFile(file, bytes, kind)
-    else yield notChecked(file, MNESIA_FILE.test(file) ? "Mnesia's metadata" : 'unknown content')
+    else
+      yield notChecked(file, MNESIA_TABLE.test(file) || OF_NODES.test(file) ? "Mnesia's metadata" : 'unknown content')
   }
   const vhosts = join(dir, 'msg_stores/vhosts')
   for (const vhost of directoriesIn(vhosts)) yield* virtualHostFiles(join(vhosts, vhost))
@@ -62,5 +65,6 @@ function* termFile(file: string, bytes: Buffer, {summary, isValid, nextStart}: T
 }
 
 function notChecked(file: string, summary: string): DiskFile {
-  return {file, bytes: statSync(file, {throwIfNoEntry: false})?.size, summary, checked: false}
+  const holdsData = !OF_NODES.test(file)
+  return {file, bytes: statSync(file, {throwIfNoEntry: false})?.size, summary, checked: false, holdsData}
 }

@@ -49,7 +49,8 @@ export class RaSystem implements Shared {
     for (const [name, table] of Object.entries(this.#tables)) {
       const place = {file: join(this.dir, name), bytes: table?.bytes}
       if (table) yield tableFile(place.file, table.bytes)
-      else if (!isWholeSystem(this.dir)) yield {...place, summary: 'not among these files', checked: false}
+      else if (!isWholeSystem(this.dir))
+        yield {...place, summary: 'not among these files', checked: false, holdsData: false}
       if (!table?.damage) continue
       // A member looks its name up at its start, and its term is stored when it changes.
       const {fails, why} = table.damage
@@ -151,5 +152,5 @@ function isNewer(a: Member, b: Member): boolean {
 /** The damage of a table is reported separately. */
 export function tableFile(file: string, bytes: number): DiskFile {
   if (basename(file) === NAMES) return {file, bytes, summary: 'names of members', checked: true}
-  return {file, bytes, summary: 'terms and votes, whose values have no checksum', checked: false}
+  return {file, bytes, summary: 'terms and votes, whose values have no checksum', checked: false, holdsData: false}
 }
