@@ -25,16 +25,16 @@ export interface Traffic {
   hasProxiedPeers: boolean
 }
 
-type Link = Pick<LinkView, 'from' | 'to'>
+type Link = Pick<LinkView, 'from' | 'to' | 'faults'>
 
 /** What of a link's traffic no fault affects. A connection counts for both directions. */
-export function unaffected({from, to}: Link, traffic: Traffic): Pick<LinkView, 'bypassed' | 'bypass' | 'udp'> {
+export function unaffected({from, to, faults}: Link, traffic: Traffic): Pick<LinkView, 'bypassed' | 'bypass' | 'udp'> {
   const udp = from === 'clients' ? [] : udpPorts(to, traffic)
   const bypass =
     directConnection(from, to, traffic) ??
     (from === 'clients'
       ? undefined
-      : (directConnection(to, from, traffic) ?? (traffic.hasProxiedPeers ? undefined : onlyUdp(udp))))
+      : (directConnection(to, from, traffic) ?? (traffic.hasProxiedPeers ? undefined : unproxied(udp, faults))))
   return {...(bypass !== undefined && {bypassed: true, bypass}), ...(udp.length > 0 && {udp})}
 }
 
@@ -78,7 +78,10 @@ function udpPorts(of: NodeId, {ports, sockets}: Traffic): string[] {
   return [...new Set(names)].sort()
 }
 
-function onlyUdp(ports: readonly string[]): string | undefined {
-  if (ports.length === 0) return undefined
-  return `UDP on the port ${ports.join(', ')} bypasses the proxy, and the nodes have made no TCP connection; configure them to use TCP`
+/** Without a fault, the nodes may just not have had a reason to connect yet. */
+function unproxied(udp: readonly string[], faults: readonly string[]): string | undefined {
+  if (udp.length > 0)
+    return `UDP on the port ${udp.join(', ')} bypasses the proxy, and the nodes have made no TCP connection; configure them to use TCP`
+  if (faults.length === 0) return undefined
+  return 'no node has connected to another through a proxy, so their traffic may bypass it; give them the addresses of node.advertise'
 }

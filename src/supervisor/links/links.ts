@@ -13,6 +13,7 @@ import {ALL_INTERFACES} from '../files/client-host.ts'
 import {type Connection, openSockets, whoDialled} from '../processes/port-owner.ts'
 import {type BoundPort, type Traffic, unaffected} from './bypasses.ts'
 import {Diallers} from './diallers.ts'
+import {type DirectPort, directPorts, freeProxyPort, interceptedEntrance} from './direct-ports.ts'
 import type {Lane} from './lane.ts'
 import {OwnAddress, type Place} from './listener.ts'
 import {type Probed, probeHttp2, probeKafka, probePeer, probeProxy} from './probe.ts'
@@ -51,6 +52,8 @@ interface Link {
   to: NodeId
   /** With shared proxies: to the Kafka port, to the Raft port, and to the further ones. */
   relays: Relay[]
+  /** To the ports of `to` that have no proxy. */
+  direct: Map<number, Relay>
   /** `to` responds on the connections that `from` has opened. Otherwise only a close travels back. */
   hasResponses: boolean
 }
@@ -86,6 +89,9 @@ export class Links {
   readonly #holds = new Map<string, LinkHold>()
   readonly #diallers = new Diallers(connections => this.#whoDialled(connections))
   readonly #proxies = new Map<NodeId, SharedProxy[]>()
+  #directRoutes: Route[] = []
+  #routing: Promise<void> = Promise.resolve()
+  #hasInterceptedPeers = false
   #processes: () => readonly RunningNode[] = () => []
 
   /** Undefined when the nodes talk to each other directly. */
@@ -116,9 +122,9 @@ export class Links {
       else this.#byAddresses(config)
     }
     const isGone = (node: NodeId | 'clients'): boolean => node !== 'clients' && !this.#configs.has(node)
-    for (const [name, {relays, from, to}] of this.#links)
-      if (isGone(from) || isGone(to)) {
-        for (const relay of relays) relay.close()
+    for (const [name, link] of this.#links)
+      if (isGone(link.from) || isGone(link.to)) {
+        for (const relay of relaysOf(link)) relay.close()
         this.#links.delete(name)
       }
     for (const [node, relays] of this.#free)
@@ -128,18 +134,61 @@ export class Links {
         this.#relaysTo.delete(node)
         this.#proxies.delete(node)
       }
+    this.#directRoutes = this.#directRoutes.filter(({node}) => !isGone(node))
+    this.#writeRoutes()
+  }
+
+  #writeRoutes(): void {
     const {routesFile} = this.#options
-    if (routesFile)
-      writeRoutes(
-        routesFile,
-        this.#boundPorts().filter(({hasProxy}) => hasProxy),
-      )
+    if (routesFile) writeRoutes(routesFile, [...this.#boundPorts().filter(p => p.hasProxy), ...this.#directRoutes])
+  }
+
+  /** Sends the connections to the nodes' present direct ports through their links. Calls run one after the other. */
+  #routeDirectPorts(): Promise<void> {
+    const route = async (): Promise<void> => {
+      const traffic = await this.#traffic()
+      const routes = await Promise.all((traffic ? directPorts(traffic) : []).map(port => this.#routeTo(port)))
+      const links = [...this.#links.values()]
+      const added = links.flatMap(link => this.#followRoutes(link, routes))
+      await this.#apply()
+      await Promise.all(added.map(relay => relay.up()))
+      this.#directRoutes = routes
+      this.#writeRoutes()
+    }
+    if (this.#options.routesFile) this.#routing = this.#routing.then(route, route)
+    return this.#routing
+  }
+
+  async #routeTo({node, port}: DirectPort): Promise<Route> {
+    const known = this.#directRoutes.find(route => route.node === node && route.port === port)
+    return known ?? {node, port, proxyPort: await freeProxyPort()}
+  }
+
+  /** Gives a link a relay for each route to its target, and no other. Returns the new ones whose target runs. */
+  #followRoutes({from, to, direct, relays}: Link, routes: readonly Route[]): Relay[] {
+    if (from === 'clients') return []
+    const own = routes.filter(({node}) => node === to)
+    for (const [port, relay] of direct)
+      if (!own.some(route => route.port === port)) {
+        relay.close()
+        direct.delete(port)
+      }
+    const connected = (): void => {
+      this.#hasInterceptedPeers = true
+    }
+    return own.flatMap(({port, proxyPort}) => {
+      if (direct.has(port)) return []
+      const entrance = interceptedEntrance(from, proxyPort, connected)
+      const relay = new Relay(entrance, {host: LOOPBACK, port}, this.#random, {waitsForPeer: true})
+      direct.set(port, relay)
+      return relays[0].isTargetDown ? [] : relay
+    })
   }
 
   /** Existing links are kept. */
   #link(from: Link['from'], to: NodeId, relays: () => Relay[], hasResponses = true): void {
     const name = `${from}:${to}`
-    if (!this.#links.has(name)) this.#links.set(name, {from, to, relays: relays(), hasResponses})
+    if (!this.#links.has(name)) this.#links.set(name, {from, to, relays: relays(), direct: new Map(), hasResponses})
   }
 
   #byAddresses({node, kafka, kafkaListen, listenHost = kafka.host, raft, peers}: NodeConfig): void {
@@ -208,6 +257,7 @@ export class Links {
 
   async up(node: NodeId): Promise<void> {
     await Promise.all(this.#to(node).map(r => r.up()))
+    if (this.#holds.size > 0 || this.#directRoutes.length > 0) await this.#routeDirectPorts()
   }
 
   down(node: NodeId): void {
@@ -218,6 +268,7 @@ export class Links {
   async hold(hold: LinkHold): Promise<void> {
     this.#holds.set(hold.fault, hold)
     await this.#apply()
+    await this.#routeDirectPorts()
   }
 
   async release(fault: string): Promise<void> {
@@ -237,6 +288,8 @@ export class Links {
 
   close(): void {
     for (const node of this.#configs.keys()) for (const relay of this.#to(node)) relay.close()
+    // A routing that is under way must open no further relay.
+    this.#links.clear()
   }
 
   /** Probes the links of a fault, or all links. */
@@ -266,7 +319,9 @@ export class Links {
       ports,
       sockets: sockets.map(socket => ({...socket, owner: owners.get(socket.pid ?? 0) ?? 'clients'})),
       interceptions: new Map(this.#processes().map(({node, interception}) => [node, interception])),
-      hasProxiedPeers: [...this.#proxies].some(([node, proxies]) => proxies.some(proxy => isFromPeer(node, proxy))),
+      hasProxiedPeers:
+        this.#hasInterceptedPeers ||
+        [...this.#proxies].some(([node, proxies]) => proxies.some(proxy => isFromPeer(node, proxy))),
     }
   }
 
@@ -291,7 +346,7 @@ export class Links {
 
   #to(node: NodeId): Relay[] {
     const links = [...this.#links.values()].filter(link => link.to === node)
-    return [...links.flatMap(l => l.relays), ...(this.#free.get(node) ?? [])]
+    return [...links.flatMap(relaysOf), ...(this.#free.get(node) ?? [])]
   }
 
   /** Configures each lane from all active faults. Of several shapes, the newest wins. */
@@ -305,16 +360,21 @@ export class Links {
     }
     const holds = [...this.#holds.values()]
     const changed: Relay[] = []
-    for (const {relays, from, to, hasResponses: hasAnswers} of this.#links.values()) {
+    for (const link of this.#links.values()) {
+      const {from, to, hasResponses: hasAnswers} = link
       const forth = holds.filter(h => has(h, from, to))
       const back = holds.filter(h => has(h, to, from))
       // Where only a close travels back, it must not tell `to` of a crash that a cut link would hide.
       const [responses, mute] = hasAnswers ? [back, false] : [[], back.some(h => !h.shape)]
-      for (const relay of relays)
+      for (const relay of relaysOf(link))
         if ([set(relay.forth, forth), set(relay.back, responses, mute)].includes(true)) changed.push(relay)
     }
     await Promise.all(changed.map(r => r.changed()))
   }
+}
+
+function relaysOf({relays, direct}: Link): Relay[] {
+  return [...relays, ...direct.values()]
 }
 
 /** Further proxied ports have unknown protocols and are not probed; their lanes are configured with the others. */

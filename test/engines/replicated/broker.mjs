@@ -2,6 +2,7 @@
 // creating a link there. Each node copies the log, its term and its vote into its own directory.
 import * as fs from 'node:fs'
 import {createServer} from 'node:http'
+import {connect} from 'node:net'
 
 const {id, dir, shared, quorum, ports} = JSON.parse(fs.readFileSync(process.argv[2], 'utf8'))
 process.chdir(dir)
@@ -57,6 +58,14 @@ function respond({pathname, searchParams}) {
   const [role, last, lastTerm] = [leader === id ? 'leader' : 'follower', entries.length, entries.at(-1)?.term ?? 1]
   return {role, leader, term, votedFor: leader, commit: last, last, lastTerm, ends}
 }
+
+function stayConnected(port) {
+  connect(port, '127.0.0.1')
+    .on('error', () => undefined)
+    .on('close', () => setTimeout(stayConnected, 100, port))
+    .resume()
+}
+if (process.env.PEER_PORT) stayConnected(Number(process.env.PEER_PORT))
 
 // Like etcd, it accepts connections at once, but serves requests only after it has seen a quorum.
 let hasSeenQuorum = false

@@ -7,6 +7,8 @@ const fileOf = ({dir}: EngineNode<'http'>): string => `${dir}/../../shared/reque
 
 export default defineEngine<'http'>({
   ...engine,
+  // A partition is confirmed only between nodes that connect to each other.
+  env: ({peers}) => ({PEER_PORT: `${peers[0].advertise.client.port}`}),
   membership: {
     list({via}) {
       const members = new Set(['node-1', 'node-2', 'node-3'])

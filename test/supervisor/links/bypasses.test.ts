@@ -10,9 +10,9 @@ type Socket = Traffic['sockets'][number]
 const connection = (owner: Socket['owner'], remote: number): Socket => ({kind: 'connection', owner, local: 1, remote})
 const bound = (kind: Socket['kind'], local: number): Socket => ({kind, owner: 2, local, remote: 0})
 
-function of(from: 1 | 2 | 'clients', traffic: Partial<Traffic>): ReturnType<typeof unaffected> {
+function of(from: 1 | 2 | 'clients', traffic: Partial<Traffic>, faults: string[] = []): ReturnType<typeof unaffected> {
   const all = {ports, sockets: [], interceptions: new Map(), hasProxiedPeers: true, ...traffic}
-  return unaffected({from, to: from === 2 ? 1 : 2}, all)
+  return unaffected({from, to: from === 2 ? 1 : 2, faults}, all)
 }
 
 it.for([
@@ -41,4 +41,11 @@ it('UDP is reported by port, and bypasses a link if the nodes use no TCP', () =>
   expect(of(1, {sockets})).toEqual({udp: ['8301', 'election']})
   expect(of(1, {sockets, hasProxiedPeers: false})).toMatchObject({bypassed: true, udp: ['8301', 'election']})
   expect(of('clients', {sockets, hasProxiedPeers: false})).toEqual({})
+})
+
+it('a fault between nodes counts only once they have used a proxy', () => {
+  expect(of(1, {hasProxiedPeers: false}, ['f1'])).toMatchObject({bypassed: true})
+  expect([of(1, {}, ['f1']), of(1, {hasProxiedPeers: false}), of('clients', {hasProxiedPeers: false}, ['f1'])]).toEqual(
+    [{}, {}, {}],
+  )
 })

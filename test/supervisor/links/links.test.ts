@@ -1,3 +1,4 @@
+import {spawn} from 'node:child_process'
 import {once} from 'node:events'
 import {mkdtempSync, readFileSync, rmSync} from 'node:fs'
 import net from 'node:net'
@@ -21,8 +22,8 @@ it('a link whose responses are blocked names that fault, so healing another does
   onTestFinished(() => links.close())
   await links.hold({fault: 'f1', links: [[2, 1]], clientsIn: [], clientsOut: []})
   expect(await links.probe()).toMatchObject([
-    {from: 2, to: 1, seen: 'cut', faults: ['f1']},
-    {from: 1, to: 2, seen: 'cut', faults: ['f1']},
+    {from: 2, to: 1, faults: ['f1']},
+    {from: 1, to: 2, faults: ['f1']},
     {from: 'clients', faults: []},
     {from: 'clients', faults: []},
   ])
@@ -59,4 +60,41 @@ it('an intercepted connection takes the link of its origin, whichever process ow
   expect(await text(net.connect(d))).toBe('n2')
   await Promise.all([links.release('f1'), once(cut, 'close')])
   expect(cut.bytesRead).toBe(0)
+})
+
+it('a partition cuts short connections to a port without a proxy, and is confirmed by one', async ({skip}) => {
+  skip(process.platform !== 'linux', 'Linux only')
+  const dir = mkdtempSync(join(tmpdir(), 'chronik-links-'))
+  const program = `const server = net.createServer(socket => socket.end('n2'))
+    server.listen(0, '127.0.0.1', () => console.log(String(server.address().port)))`
+  const node = spawn(process.execPath, ['-e', program], {stdio: ['ignore', 'pipe', 'inherit']})
+  const [a, b, c, d] = (await freePorts(4)).map(port => ({host: '127.0.0.1', port}))
+  const doors = {listensAbove: 0, opaqueClients: true, more: []}
+  const configs = [
+    {node: 1, kafka: a, raft: b, doors, peers: [{node: 2}]},
+    {node: 2, kafka: c, raft: d, doors, peers: [{node: 1}]},
+  ] as unknown as NodeConfig[]
+  const routesFile = join(dir, 'routes')
+  const links = Links.of(configs, new SeededRandom(1), {routesFile}) as Links
+  onTestFinished(() => {
+    links.close()
+    node.kill()
+    rmSync(dir, {recursive: true})
+  })
+  const unnamed = Number((await once(node.stdout, 'data'))[0])
+  links.setProcesses(() => [{node: 2, pid: node.pid as number}])
+  await links.up(2)
+
+  const hold = {fault: 'f1', links: [[1, 2] as [number, number]], clientsIn: [], clientsOut: []}
+  await links.hold(hold)
+  const routes = readFileSync(routesFile)
+  const [to, port, proxyPort] = [6, 4, 2].map(back => routes.readUInt16BE(routes.length - back))
+  expect([to, port]).toEqual([2, unnamed])
+  expect(await links.probe(hold)).toMatchObject([{bypassed: true}])
+  const cut = net.connect(proxyPort, '127.4.0.1').on('error', () => undefined)
+  await once(cut.resume(), 'connect')
+  await expect.poll(() => links.probe(hold)).toMatchObject([{seen: 'cut'}])
+  await Promise.all([links.release('f1'), once(cut, 'close')])
+  expect(cut.bytesRead).toBe(0)
+  expect(await text(net.connect(proxyPort, '127.4.0.1'))).toBe('n2')
 })
