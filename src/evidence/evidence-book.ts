@@ -165,6 +165,11 @@ export class EvidenceBook {
     this.evidence.starts.push(s)
   }
 
+  awaitsCatchUp(node: NodeId): void {
+    const start = this.evidence.starts.findLast(s => s.node === node)
+    if (start) start.awaitedAtMs ??= this.now()
+  }
+
   caughtUp(node: NodeId, incarnation: string): void {
     for (const s of this.evidence.starts)
       if (s.node === node && s.incarnation === incarnation) s.caughtUpAtMs ??= this.now()

@@ -248,8 +248,8 @@ export function asJudged({evidence}: StoredEvidence, judged: Judged): Evidence {
   }
   const {atMs} = judged
   then.starts = then.starts.map(s => {
-    const {caughtUpAtMs, ...rest} = s
-    return caughtUpAtMs === undefined || caughtUpAtMs > atMs ? rest : s
+    const {awaitedAtMs = Infinity, caughtUpAtMs = Infinity, ...rest} = s
+    return {...rest, ...(awaitedAtMs <= atMs && {awaitedAtMs}), ...(caughtUpAtMs <= atMs && {caughtUpAtMs})}
   })
   // The times of the history are rounded to microseconds, and a busy clock may stand still between two of them.
   then.history = historyAt(evidence.history, Math.ceil(atMs * 1_000) / 1_000)

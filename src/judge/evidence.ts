@@ -110,6 +110,8 @@ export interface StartRecord {
   previous: string
   orderedAtMs: number
   readyAtMs?: number
+  /** When the lab began to wait for it to catch up. */
+  awaitedAtMs?: number
   /** When it was first observed with every entry that was committed at its start. */
   caughtUpAtMs?: number
 }

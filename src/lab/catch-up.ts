@@ -26,11 +26,19 @@ export class CatchUp {
     this.#catchesUpByIsr = o.catchesUpByIsr
   }
 
+  caughtUp(id: NodeId): Condition<ClusterState> {
+    const condition = this.#hasCaughtUp(id)
+    return state => {
+      this.#book.awaitsCatchUp(id)
+      return condition(state)
+    }
+  }
+
   /**
    * The target is the highest commit index at the first poll, because the log keeps growing under load. The node must
    * hold every group of which it is a replica, and that set can change when a topic is deleted or a replica is moved.
    */
-  caughtUp(id: NodeId): Condition<ClusterState> {
+  #hasCaughtUp(id: NodeId): Condition<ClusterState> {
     if (!this.#has('raft-state'))
       return state => {
         const own = state.readings.find(r => r.node === id)?.live

@@ -933,6 +933,15 @@ const SCENARIOS: Record<string, Trial> = {
   L8r: {
     accepts: {
       'a follower that caught up': {starts: [start(1)], readings: [reading(1)]},
+      'the lab has not waited for an earlier node': {
+        starts: [start(2, {caughtUpAtMs: undefined}), start(1)],
+        readings: [reading(1), reading(2)],
+      },
+      'an earlier node that stays behind is damaged': {
+        starts: [start(2, {awaitedAtMs: 1_100, caughtUpAtMs: undefined}), start(1)],
+        readings: [reading(1), reading(2)],
+        faults: [fault({what: 'flip', nodes: [2]})],
+      },
       'a majority has elected it before it was seen to have caught up': {
         starts: [start(1)],
         readings: [reading(1)],
@@ -947,6 +956,14 @@ const SCENARIOS: Record<string, Trial> = {
         },
         seen: /did not catch up/,
         nodes: [1],
+      },
+      'an earlier node never caught up': {
+        evidence: {
+          starts: [start(2, {awaitedAtMs: 1_100, caughtUpAtMs: undefined}), start(1)],
+          readings: [reading(1), reading(2, {groups: [group({synced: 4})]})],
+        },
+        seen: /did not catch up/,
+        nodes: [2],
       },
       'it leads before it has caught up': {
         evidence: {

@@ -64,7 +64,7 @@ function opensOneByOne(
     const check = CHECKS.get('D8')
     return check && runCheck(check, book.evidence, about, '').result
   }
-  return {cluster, node: cluster.nodes[0], d8, answered: () => responses}
+  return {book, cluster, node: cluster.nodes[0], d8, answered: () => responses}
 }
 
 describe('a node that opens its groups one after the other', () => {
@@ -293,4 +293,12 @@ it.each([
   const [book, {signal}] = [new EvidenceBook(() => performance.now()), new AbortController()]
   await new LabCluster({client, snapshot, book, runDir: '/', seed: 1, signal, isTemporary: true}).kill({nodes: [1]})
   expect(made).toEqual(calls)
+})
+
+it('records that the lab has waited for a restarted node', async () => {
+  const {book, cluster, node} = opensOneByOne()
+  const {caughtUp} = node
+  expect(book.evidence.starts[0].awaitedAtMs).toBeUndefined()
+  expect(await cluster.seen(caughtUp, {withinMs: 0})).toBeUndefined()
+  expect(book.evidence.starts[0].awaitedAtMs).toBeGreaterThan(0)
 })

@@ -11,8 +11,10 @@ import {
   type FaultRecord,
   metadataGroupOf,
   type PushedChange,
+  type StartRecord,
 } from '../evidence.ts'
 import {mayHaveMoved, wasReplaced} from '../node-changes.ts'
+import {Permissions} from '../promise/permissions.ts'
 import type {Period} from '../promise/timeline.ts'
 import {fail, type Judgement, notApplicable, pass, STALLED, unknown} from '../verdict.ts'
 import {changeCite, changeWords, count, nodeWords, some} from '../words.ts'
@@ -354,79 +356,91 @@ export const rejoinedAsFollower = defineCheck({
   name: 'rejoined-and-caught-up',
   title: 'the restarted node rejoins and catches up',
   description:
-    'A restarted node follows until elected, and has everything committed before its return. On Kafka and attached brokers, it is in the ISR of all its partitions.',
+    'The node that restarted last follows until elected, and has everything committed before its return. Every other restarted node that the lab has waited for catches up too. On Kafka and attached brokers, it is in the ISR of all its partitions.',
   source: 'processes',
   needs: ['replica-state'],
   evidence: ['starts', 'readings'],
-  judge: ({starts, readings, changes, exits}, about) => {
-    const metadata = metadataGroupOf(about)
-    const expected = 'the node follows the leader and has every entry that was committed when it restarted'
-    const start = starts[starts.length - 1]
-    if (start.caughtUpAtMs === undefined && exits.some(e => e.incarnation === start.incarnation && e.afterDamage))
-      return notApplicable(`n${start.node} refuses to run on a damaged disk`)
-    const own = readings.filter(r => r.incarnation === start.incarnation && r.live)
-    if (own.length === 0)
-      return unknown({
-        expected,
-        seen: `n${start.node} never responded`,
-        because: 'the node was not observed after its restart',
-        nodes: [start.node],
-      })
-    const led = changes.find(c => c.incarnation === start.incarnation && c.group === metadata && c.role === 'leader')
-    const group = (r: (typeof own)[number]) => r.live?.groups.find(g => g.group === metadata)
-    const last = own[own.length - 1]
-    const state = group(last)
-    const ofNode = {expected, nodes: [start.node], cites: [readingCite(last)]}
-    if (start.caughtUpAtMs === undefined && last.live && about.engine?.rules.catchesUpByIsr) {
-      const behind = outOfSync(last.live).map(p => `${p.topic}/${p.partition}`)
-      if (behind.length > 0) return fail({...ofNode, seen: `n${start.node} is outside the ISR of ${some(behind)}`})
-    }
-    if (!state && (about.lacking || about.lacks?.['raft-state']))
-      return start.caughtUpAtMs === undefined
-        ? unknown({...ofNode, seen: `n${start.node} responds`, because: 'it was not observed to catch up'})
-        : pass({...ofNode, seen: `n${start.node} is in the ISR of all its partitions again`})
-    if (!state)
-      return fail({
-        expected,
-        seen: `n${start.node} does not run ${metadata}`,
-        nodes: [start.node],
-        cites: [readingCite(last)],
-      })
-    // A leader that a majority has elected since then was a follower before, and has what was committed; L5 checks
-    // that.
-    const elected = led && (led.votes?.length ?? 0) >= about.quorum ? led : undefined
-    // An engine need not report who voted. A term above every earlier leader's then stands for the election.
-    const wonNewTerm =
-      about.engine &&
-      about.lacks &&
-      led &&
-      !led.votes &&
-      !changes.some(c => c.group === metadata && c.role === 'leader' && c.atMs < led.atMs && c.term >= led.term)
-    if (led && !elected && !wonNewTerm && led.atMs < (start.caughtUpAtMs ?? Number.POSITIVE_INFINITY))
-      return fail({expected, seen: `it leads term ${led.term}`, nodes: [start.node], cites: [changeCite(led)]})
-    if (start.caughtUpAtMs === undefined && about.lacking !== undefined && state.synced >= state.commit)
-      return unknown({
-        expected,
-        seen: `n${start.node} ${state.role} at term ${state.term}, 0 behind when it was last seen`,
-        because: 'over the Kafka protocol only the leader reports replica progress, and it did not do so in time',
-        nodes: [start.node],
-        cites: [readingCite(last)],
-      })
-    if (start.caughtUpAtMs === undefined)
-      return fail({
-        expected,
-        seen: `it is ${state.role} at term ${state.term} with its log up to ${state.synced} and commit ${state.commit}; it did not catch up in time`,
-        nodes: [start.node],
-        cites: [readingCite(last)],
-      })
-    return pass({
+  judge: (evidence, about) => {
+    const {starts, exits} = evidence
+    const staysBehind = ({node, incarnation, awaitedAtMs, caughtUpAtMs}: StartRecord): boolean =>
+      awaitedAtMs !== undefined &&
+      caughtUpAtMs === undefined &&
+      about.nodes.includes(node) &&
+      !exits.some(exit => exit.incarnation === incarnation) &&
+      !new Permissions(evidence, about).mayStayBehind(node, Infinity)
+    const newest = [...new Map(starts.map(start => [start.node, start])).values()]
+    const all = [starts[starts.length - 1], ...newest.filter(staysBehind)].map(one => judgeRejoin(one, evidence, about))
+    return all.find(one => one.result === 'fail') ?? all.find(one => one.result === 'unknown') ?? all[0]
+  },
+})
+
+function judgeRejoin(start: StartRecord, {readings, changes, exits}: Evidence, about: About): Judgement {
+  const metadata = metadataGroupOf(about)
+  const expected = 'the node follows the leader and has every entry that was committed when it restarted'
+  if (start.caughtUpAtMs === undefined && exits.some(e => e.incarnation === start.incarnation && e.afterDamage))
+    return notApplicable(`n${start.node} refuses to run on a damaged disk`)
+  const own = readings.filter(r => r.incarnation === start.incarnation && r.live)
+  if (own.length === 0)
+    return unknown({
       expected,
-      seen: `n${start.node} ${elected ? `elected in term ${elected.term} by ${nodeWords(elected.votes ?? [])}` : `${state.role} at term ${state.term}`}, caught up ${Math.round(start.caughtUpAtMs - start.orderedAtMs)} ms after the start command`,
+      seen: `n${start.node} never responded`,
+      because: 'the node was not observed after its restart',
+      nodes: [start.node],
+    })
+  const led = changes.find(c => c.incarnation === start.incarnation && c.group === metadata && c.role === 'leader')
+  const group = (r: (typeof own)[number]) => r.live?.groups.find(g => g.group === metadata)
+  const last = own[own.length - 1]
+  const state = group(last)
+  const ofNode = {expected, nodes: [start.node], cites: [readingCite(last)]}
+  if (start.caughtUpAtMs === undefined && last.live && about.engine?.rules.catchesUpByIsr) {
+    const behind = outOfSync(last.live).map(p => `${p.topic}/${p.partition}`)
+    if (behind.length > 0) return fail({...ofNode, seen: `n${start.node} is outside the ISR of ${some(behind)}`})
+  }
+  if (!state && (about.lacking || about.lacks?.['raft-state']))
+    return start.caughtUpAtMs === undefined
+      ? unknown({...ofNode, seen: `n${start.node} responds`, because: 'it was not observed to catch up'})
+      : pass({...ofNode, seen: `n${start.node} is in the ISR of all its partitions again`})
+  if (!state)
+    return fail({
+      expected,
+      seen: `n${start.node} does not run ${metadata}`,
       nodes: [start.node],
       cites: [readingCite(last)],
     })
-  },
-})
+  // A leader that a majority has elected since then was a follower before, and has what was committed; L5 checks
+  // that.
+  const elected = led && (led.votes?.length ?? 0) >= about.quorum ? led : undefined
+  // An engine need not report who voted. A term above every earlier leader's then stands for the election.
+  const wonNewTerm =
+    about.engine &&
+    about.lacks &&
+    led &&
+    !led.votes &&
+    !changes.some(c => c.group === metadata && c.role === 'leader' && c.atMs < led.atMs && c.term >= led.term)
+  if (led && !elected && !wonNewTerm && led.atMs < (start.caughtUpAtMs ?? Number.POSITIVE_INFINITY))
+    return fail({expected, seen: `it leads term ${led.term}`, nodes: [start.node], cites: [changeCite(led)]})
+  if (start.caughtUpAtMs === undefined && about.lacking !== undefined && state.synced >= state.commit)
+    return unknown({
+      expected,
+      seen: `n${start.node} ${state.role} at term ${state.term}, 0 behind when it was last seen`,
+      because: 'over the Kafka protocol only the leader reports replica progress, and it did not do so in time',
+      nodes: [start.node],
+      cites: [readingCite(last)],
+    })
+  if (start.caughtUpAtMs === undefined)
+    return fail({
+      expected,
+      seen: `it is ${state.role} at term ${state.term} with its log up to ${state.synced} and commit ${state.commit}; it did not catch up in time`,
+      nodes: [start.node],
+      cites: [readingCite(last)],
+    })
+  return pass({
+    expected,
+    seen: `n${start.node} ${elected ? `elected in term ${elected.term} by ${nodeWords(elected.votes ?? [])}` : `${state.role} at term ${state.term}`}, caught up ${Math.round(start.caughtUpAtMs - start.orderedAtMs)} ms after the start command`,
+    nodes: [start.node],
+    cites: [readingCite(last)],
+  })
+}
 
 function readingCite(r: {node: NodeId; incarnation: string; source: string; pushed: boolean}) {
   return {kind: 'reading' as const, node: r.node, incarnation: r.incarnation, source: r.source, pushed: r.pushed}
