@@ -17,13 +17,17 @@ export default lab(
     const leader = await cluster.leader(load.group())
     const others = (await cluster.replicas(load.group())).filter(n => n !== leader).map(n => n.id)
     // The fault may crash a node before it responds.
-    await cluster
+    const notInjected = await cluster
       .act({do: 'disk', who: {nodes: others}, trouble: {eio: {on: 'sync', times: 1}}})
-      .catch(error => note(`fault injection: ${(error as Error).message}`))
+      .then(
+        () => undefined,
+        (error: Error) => error,
+      )
     const dead = await cluster.seen(
       s => others.every(id => s.snapshot.nodes.some(n => n.id === id && n.state === 'CRASHED')),
       {withinMs: 3_000},
     )
+    if (notInjected && !dead) check.that('an fsync fails', undefined, {expected: 'EIO', seen: notInjected.message})
     await cluster.kill({nodes: cluster.nodes.map(n => n.id)}, {losesAll: true})
     await cluster.disks()
     await check('records-valid', 'log-without-holes', 'hard-state-fits-log', 'acknowledged-on-quorum')
