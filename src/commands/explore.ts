@@ -9,6 +9,7 @@ import {findingText, reduceFlags, reduceOptions} from '../cli/findings.ts'
 import {clearLine, showProgress, showRunEvent} from '../cli/progress.ts'
 import {rateFlag} from '../cli/rate.ts'
 import {seedFlag} from '../cli/seed.ts'
+import {strictFlag} from '../cli/strict.ts'
 import {painted} from '../cli/terminal.ts'
 import {WORKLOAD_NAMES} from '../contracts/workload-names.ts'
 import {DEFAULT_ENGINE} from '../engines/index.ts'
@@ -19,6 +20,7 @@ import {Search} from '../explore/search.ts'
 import {jobsFor, searchSpace} from '../explore/space.ts'
 import {parseWorkloads} from '../explore/workload-choice.ts'
 import {FAULT_NAMES} from '../faults/catalogue.ts'
+import {openWorkLine} from '../report/text.ts'
 import {parseShard} from '../runner/batch/schedule.ts'
 import {plantNamed} from '../runner/plants.ts'
 import {engineOptionsAsTyped} from '../runner/resolved-run.ts'
@@ -33,7 +35,7 @@ const WAIT_SHOWN_MS = 5_000
 export default class Explore extends BaseCommand {
   static override summary = 'Search for a sequence of faults that breaks a broker, and shrink it to a short lab.'
   static override usage =
-    '[-e ENGINE] [--for DUR] [--faults LIST] [--seed S] [-j N] [--shard I/N] [--fail-fast] [--out DIR]'
+    '[-e ENGINE] [--for DUR] [--faults LIST] [--seed S] [-j N] [--shard I/N] [--fail-fast] [--strict] [--out DIR]'
   static override examples = [
     'chronik explore --engine kafka@3.9.1 --for 15m',
     'chronik explore --plant acks-all-below-min-insync --fail-fast',
@@ -66,6 +68,7 @@ export default class Explore extends BaseCommand {
     shard: Flags.string({helpValue: 'I/N', summary: 'run only every Nth schedule of the seed, starting with number I'}),
     rate: rateFlag({helpValue: 'R/s', max: 100_000, summary: 'writes per second (default: 25/s, 100/s or 1000/s)'}),
     'fail-fast': Flags.boolean({summary: 'stop searching at the first finding'}),
+    strict: strictFlag(),
     ...reduceFlags,
   }
 
@@ -99,6 +102,7 @@ export default class Explore extends BaseCommand {
       forMs,
       runsMax: flags.runs ?? Number.POSITIVE_INFINITY,
       failFast: flags['fail-fast'],
+      isStrict: flags.strict,
       progress: text => {
         activity = `; ${text}`
       },
@@ -130,16 +134,25 @@ export default class Explore extends BaseCommand {
     clearInterval(timer)
     clearLine(this.screen)
     runner.close()
-    const {coverage, error, exitCode} = search
+    const {coverage, error, conclusion} = search
     if (error !== undefined && search.findings.length === 0) throw error
     if (error !== undefined) this.err(`The search ended early: ${messageOf(error)}`)
     const findings = search.findings.map(({summary}, at) => ({...summary, ...firstSeen[at]}))
     const states = [...coverage.states].sort()
     if (this.asJson)
-      this.json({seed, tookMs: elapsedMs(), exitCode, interrupted: runner.isInterrupted, findings, ...coverage, states})
+      this.json({
+        seed,
+        tookMs: elapsedMs(),
+        ...conclusion,
+        interrupted: runner.isInterrupted,
+        findings,
+        ...coverage,
+        states,
+      })
     this.#print(coverageText(search, space.faults))
-    this.#print(`${totals(search)} in ${formatDuration(elapsedMs())}${runner.isInterrupted ? ' (interrupted)' : ''}`)
-    return exitCode
+    const line = `${totals(search)} in ${formatDuration(elapsedMs())}${runner.isInterrupted ? ' (interrupted)' : ''}`
+    this.#print(conclusion.result === 'unknown' && conclusion.open?.length ? openWorkLine(conclusion, line) : line)
+    return conclusion.exitCode
   }
 
   async #subject(flags: ExploreFlags): Promise<Subject> {
@@ -184,12 +197,13 @@ function coverageText({coverage, findings}: Search, enabled: readonly string[]):
     Object.entries(counts)
       .map(([name, n]) => `${name} ${n}`)
       .join(', ') || 'none'
+  const repeated = runs.repeated > 0 ? ` (${runs.repeated} only when repeated)` : ''
   const lost = runs.permittedLoss > 0 ? `; ${runs.permittedLoss} LOST data as the promise permits` : ''
   return [
     `faults     ${list({...Object.fromEntries(enabled.map(kind => [kind, 0])), ...faults})}`,
     `triggers   ${list(triggers)}`,
     `workloads  ${list(workloads)}`,
-    `runs       ${runs.passed} passed, ${runs.failed} failed, ${runs.inconclusive} inconclusive${lost}`,
+    `runs       ${runs.passed} passed${repeated}, ${runs.failed} failed, ${runs.inconclusive} inconclusive${lost}`,
     ...findings.map(({summary}) => `           ${summary.runs} ${summary.key}`),
     ...Object.entries(reasons).map(([reason, n]) => `           ${n} ${oneLine(reason)}`),
   ].join('\n')

@@ -1,7 +1,10 @@
 // The list of work that a pass requires. docs/verdicts.md says what each command enters.
 
-/** `state`: a crash state. `error`: an injected error. `trace`: a traced run. `event`: one of Raft's events. */
-export type WorkKind = 'check' | 'suite' | 'run' | 'trace' | 'state' | 'error' | 'event'
+/**
+ * `state`: a crash state. `error`: an injected error. `trace`: a traced run. `event`: one of Raft's events. `fault`: a
+ * type of fault that `explore` draws.
+ */
+export type WorkKind = 'check' | 'suite' | 'run' | 'trace' | 'state' | 'error' | 'event' | 'fault'
 
 /** Why an item has no verdict. Every item is entered as `out of time`. */
 export const OPEN_REASONS = [

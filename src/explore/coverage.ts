@@ -12,7 +12,8 @@ const REASONS_MAX = 20
 
 /** What the runs of a search have done and seen. */
 export class Coverage {
-  readonly runs = {total: 0, passed: 0, failed: 0, inconclusive: 0, permittedLoss: 0}
+  /** A schedule counts once, with its repeats. `repeated`: it has passed only when it was repeated. */
+  readonly runs = {total: 0, passed: 0, repeated: 0, failed: 0, inconclusive: 0, permittedLoss: 0}
   /** Those that began. */
   incidents = 0
   readonly states = new Set<string>()
@@ -20,11 +21,13 @@ export class Coverage {
   readonly faults: Counts = {}
   readonly triggers: Counts = {}
   readonly workloads: Counts = {}
-  /** Why runs were inconclusive. */
+  /** Why runs were inconclusive, or had to be repeated. */
   readonly reasons: Counts = {}
 
-  add({incidents}: TestCase, {report, states, steps}: RunResult, isFinding: boolean): void {
-    const outcome = isFinding ? 'failed' : report.result === 'pass' ? 'passed' : 'inconclusive'
+  /** `last`: the run that decides the schedule, which is `first` or a repeat. */
+  add({incidents}: TestCase, first: RunResult, last: RunResult): void {
+    const outcome = last.symptoms.length > 0 ? 'failed' : last.report.result === 'pass' ? 'passed' : 'inconclusive'
+    const {report, states, steps} = outcome === 'passed' ? last : first
     this.runs.total++
     this.runs[outcome]++
     if (report.loss?.permitted) this.runs.permittedLoss++
@@ -46,7 +49,13 @@ export class Coverage {
       ...Object.fromEntries(WORKLOAD_NAMES.map(name => [name, checkIdOf(name)])),
     }))
       if (verdicts.some(v => v.check === check && !v.lacks)) count(this.workloads, name)
-    if (outcome !== 'inconclusive') return
+    if (outcome === 'failed' || first.report.result === 'pass') return
+    if (outcome === 'passed') this.runs.repeated++
+    this.#addReason(first)
+  }
+
+  #addReason({report}: RunResult): void {
+    const verdicts = verdictsOf(report)
     const open = verdicts.find(v => v.result === 'fail') ?? verdicts.find(v => v.result === 'unknown')
     const reason =
       report.error?.message ?? `${open?.result === 'fail' ? 'unconfirmed timeout' : 'unknown'}: ${open?.title}`

@@ -1,7 +1,9 @@
-import {ChronikError, EXIT, type ExitCode} from '../base/errors.ts'
+import {ChronikError, EXIT} from '../base/errors.ts'
 import {SeededRandom} from '../base/random.ts'
+import type {WorkItem} from '../contracts/work.ts'
 import type {WorkloadName} from '../contracts/workload-names.ts'
 import {verdictsOf} from '../report/report.ts'
+import {type Concluded, concluded} from '../report/run-work.ts'
 import type {Shard} from '../runner/batch/schedule.ts'
 import {Coverage} from './coverage.ts'
 import {needsLossyDisks} from './fault-kinds.ts'
@@ -27,6 +29,7 @@ export interface SearchOptions extends Omit<ReduceOptions, 'jobs'> {
   runsMax: number
   shard: Shard
   failFast: boolean
+  isStrict?: boolean
   outDir: string
   found(run: number, finding: Finding): void
   reduced(finding: Finding): void
@@ -35,6 +38,8 @@ export interface SearchOptions extends Omit<ReduceOptions, 'jobs'> {
 
 /** After this many runs in a row that did not get to their first step, the cause is not chance. */
 const FALSE_STARTS_MAX = 3
+/** How often a schedule is repeated while its runs give no verdict. */
+const REPEATS_MAX = 2
 /** The first runs are short, to report frequent bugs early. Longer ones spend less on their start and final checks. */
 const ROUNDS_MAX = 4
 
@@ -57,8 +62,6 @@ export class Search {
   #shrinkMsLeft: number
   #started = 0
   #falseStarts = 0
-  /** A run has failed, perhaps because the machine was busy, and no repeat has passed. */
-  #hasOpenFailure = false
   #keptInconclusive = false
 
   constructor(runner: Runner, options: SearchOptions) {
@@ -76,12 +79,34 @@ export class Search {
     await this.#reducing
   }
 
-  /** Without a finding, it passes only if most runs reached a verdict, and each that failed passed its repeat. */
-  get exitCode(): ExitCode {
-    const {inconclusive, passed} = this.coverage.runs
-    if (this.findings.length > 0) return EXIT.failed
-    if (this.#runner.isInterrupted) return EXIT.interrupted
-    return passed > inconclusive && !this.#hasOpenFailure ? EXIT.ok : EXIT.unknown
+  /** `--for` and `--runs` both limit the search. A finding exits 1 even after Ctrl-C, which often ends a search. */
+  get conclusion(): Concluded {
+    return concluded(this.#work, {
+      hasTimeLimit: true,
+      isStrict: this.#o.isStrict,
+      interrupted: this.#runner.isInterrupted && this.findings.length === 0,
+      error: this.error === undefined ? undefined : {exitCode: EXIT.unknown},
+    })
+  }
+
+  /** Each schedule that has started, as many as `--runs` asks for, and each type of fault. */
+  get #work(): WorkItem[] {
+    const {faults, runs} = this.coverage
+    const {runsMax} = this.#o
+    const notStarted = Number.isFinite(runsMax) ? runsMax - this.#started : 0
+    const late = this.findings.length > 0 ? 'after a failure' : 'out of time'
+    const schedules: WorkItem[] = [
+      {kind: 'run', name: 'passed', result: 'pass', count: runs.passed},
+      {kind: 'run', name: 'failed', result: 'fail', count: runs.failed},
+      {kind: 'run', name: 'inconclusive', result: 'open', reason: 'no verdict', count: runs.inconclusive},
+      {kind: 'run', name: 'not started', result: 'open', reason: late, count: notStarted},
+    ]
+    // The verdicts of its runs close a fault that took effect.
+    const missing = this.#space.faults.filter(name => !faults[name])
+    return [
+      ...schedules.filter(({count}) => count !== 0),
+      ...missing.map((name): WorkItem => ({kind: 'fault', name, result: 'open', reason: 'not reached'})),
+    ]
   }
 
   async #search(): Promise<void> {
@@ -132,10 +157,9 @@ export class Search {
     const testCase = withWorkloads(paced, this.#workloads.draw(random), this.#space, random)
     const first = await this.#runner.run(testCase, seed, result => this.#keeps(result), finish)
     if (first.report.interrupted || this.#withdrawsPowerLoss(testCase, first)) return
-    const result = await this.#confirmed(testCase, first)
-    this.coverage.add(testCase, first, result.symptoms.length > 0)
-    if (result.symptoms.length === 0) return this.#checkStarted(first)
-    this.#falseStarts = 0
+    const result = await this.#confirmed(testCase, await this.#decided(testCase, first))
+    this.coverage.add(testCase, first, result)
+    if (result.symptoms.length === 0) return
     this.#workloads.noteFailures(result.symptoms)
     this.#record(number, testCase, result)
   }
@@ -181,10 +205,26 @@ export class Search {
     })
   }
 
+  /** Repeats a schedule, with its seed, until a run passes or has a symptom. After a finding, that changes nothing. */
+  async #decided(testCase: TestCase, first: RunResult): Promise<RunResult> {
+    let last = first
+    this.#checkStarted(first)
+    for (let repeats = 0; repeats < REPEATS_MAX; repeats++) {
+      const hasVerdict = last.report.result === 'pass' || last.symptoms.length > 0
+      if (hasVerdict || this.findings.length > 0 || this.error !== undefined || this.#runner.isInterrupted) break
+      const next = await this.#runner.run(untilLastStep(testCase, first.steps), first.report.seed, run =>
+        this.#keeps(run),
+      )
+      if (next.report.interrupted) break
+      this.#checkStarted(next)
+      last = next
+    }
+    return last
+  }
+
   /** A new timeout counts only if it is the run's only new symptom, and a second run has it too. */
   async #confirmed(testCase: TestCase, first: RunResult): Promise<RunResult> {
     const symptom = this.#newSymptom(first)
-    if (first.report.result === 'fail' && first.symptoms.length === 0) this.#hasOpenFailure = true
     if (symptom?.kind !== 'timeout') return first
     const confirms = (run: RunResult): boolean => {
       const again = this.#newSymptom(run)
@@ -193,8 +233,9 @@ export class Search {
     const second = this.#runner.isInterrupted
       ? undefined
       : await this.#runner.run(untilLastStep(testCase, first.steps), first.report.seed, confirms)
-    if (second?.report.result !== 'pass') this.#hasOpenFailure = true
-    return second && confirms(second) ? second : {...first, symptoms: first.symptoms.filter(s => s.kind !== 'timeout')}
+    const symptoms = first.symptoms.filter(s => s.kind !== 'timeout')
+    const isCleared = second?.report.result === 'pass' && symptoms.length === 0
+    return second && (isCleared || confirms(second)) ? second : {...first, symptoms}
   }
 
   /** Whether a program's unsynced writes can be tracked is known only when it is started. */
@@ -231,8 +272,9 @@ export class Search {
     return this.findings.find(finding => finding.symptoms.some(symptom => symptom.key === key))
   }
 
-  #checkStarted({report, steps}: RunResult): void {
-    this.#falseStarts = steps.length > 0 ? 0 : this.#falseStarts + 1
+  #checkStarted({report, steps, symptoms}: RunResult): void {
+    this.#falseStarts = steps.length + symptoms.length > 0 ? 0 : this.#falseStarts + 1
+    if (symptoms.length > 0) return
     const {error} = report
     if (this.#falseStarts < FALSE_STARTS_MAX && error?.exitCode !== EXIT.usage) return
     if (error) throw new ChronikError(error.code, report.exitCode, error.message, {next: error.next})

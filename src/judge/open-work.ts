@@ -11,6 +11,7 @@ const NOUNS: Record<WorkKind, string> = {
   state: 'crash state',
   error: 'injected error',
   event: 'event',
+  fault: 'fault',
 }
 
 /** For a last line: `212 crash states and 5 events (out of time); 1 event (not reached)`. */

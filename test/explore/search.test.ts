@@ -46,8 +46,8 @@ describe('search', () => {
   it('groups equal failures, shrinks the first, keeps two runs and overwrites no file', async () => {
     writeFileSync(join(outDir, 'lost-records.ts'), 'mine')
     const runner = new FakeRunner(testCase => reportWith(pauses(testCase) > 0 ? [{check: 'H3'}, LOST] : []))
-    const {coverage, exitCode, findings} = await searched(runner, {jobs: {min: 3, max: 3}})
-    expect(exitCode).toBe(1)
+    const {coverage, conclusion, findings} = await searched(runner, {jobs: {min: 3, max: 3}})
+    expect(conclusion.exitCode).toBe(1)
     expect(coverage.runs.failed).toBeGreaterThan(1)
     expect(findings.map(f => f.summary)).toMatchObject([
       {key: 'lost-records', faults: 1, runs: coverage.runs.failed, replays: {failed: 5, total: 5}},
@@ -96,7 +96,7 @@ describe('search', () => {
     {timeouts: 2, keys: ['no-recovery'], exitCode: 1},
   ])('a timeout is a finding only if it recurs: $timeouts in a row', async ({exitCode, keys, timeouts}) => {
     const search = await searched(new FakeRunner((_, run) => reportWith(run <= timeouts ? [{check: 'E'}] : [])))
-    expect([search.findings.map(f => f.summary.key), search.exitCode]).toEqual([keys, exitCode])
+    expect([search.findings.map(f => f.summary.key), search.conclusion.exitCode]).toEqual([keys, exitCode])
   })
 
   it('a busy machine excuses a timeout, but not a loss', () => {
@@ -108,12 +108,60 @@ describe('search', () => {
 
   it('a timeout whose repeat is inconclusive is no pass', async () => {
     const reports = [reportWith([{check: 'E'}]), {...reportWith([]), result: 'unknown' as const}]
-    expect((await searched(new FakeRunner(() => reports.shift() ?? reportWith([])))).exitCode).toBe(3)
+    expect((await searched(new FakeRunner(() => reports.shift() ?? reportWith([])))).conclusion.exitCode).toBe(3)
   })
 
   it('inconclusive runs are no pass, and only one is kept', async () => {
     const runner = new FakeRunner(() => reportWith([{check: 'H2', result: 'unknown'}]))
-    expect([(await searched(runner)).exitCode, runner.kept]).toEqual([3, 1])
+    expect([(await searched(runner)).conclusion.exitCode, runner.kept]).toEqual([3, 1])
+  })
+
+  const UNKNOWN = reportWith([{check: 'H2', result: 'unknown'}])
+
+  it.each([
+    {unknowns: 2, exitCode: 0, runs: {total: 30, passed: 30, repeated: 1, inconclusive: 0}},
+    {unknowns: 3, exitCode: 3, runs: {total: 30, passed: 29, repeated: 0, inconclusive: 1}},
+  ])('only a verdict on the same schedule replaces an unknown: $unknowns in a row', async ({
+    unknowns,
+    exitCode,
+    runs,
+  }) => {
+    const runner = new FakeRunner((_, run) => (run <= unknowns ? UNKNOWN : reportWith([])))
+    const {conclusion, coverage} = await searched(runner)
+    expect([conclusion.exitCode, Object.values(coverage.reasons)]).toEqual([exitCode, [1]])
+    expect(coverage.runs).toMatchObject(runs)
+    expect(runner.ran.slice(1, 3)).toEqual([runner.ran[0], runner.ran[0]])
+  })
+
+  it('the repeat of an unknown run can be a finding', async () => {
+    const {conclusion} = await searched(
+      new FakeRunner((_, run) => (run === 1 ? UNKNOWN : reportWith(run === 2 ? [LOST] : []))),
+    )
+    expect(conclusion).toMatchObject({result: 'fail', exitCode: 1})
+  })
+
+  it.each([
+    [false, 0],
+    [true, 3],
+  ])('is partial until each fault has taken effect; strict: %s, exit code %i', async (isStrict, exitCode) => {
+    const space = searchSpace({who: WHO, options: {}}, 'kill,pause')
+    const fake = new FakeRunner(() => reportWith([]))
+    const run: Runner['run'] = async (testCase, seed) => {
+      const result = await fake.run(testCase, seed)
+      return {
+        ...result,
+        steps: result.steps.filter(({incident, step}) => testCase.incidents[incident][step].do !== 'pause'),
+      }
+    }
+    const {conclusion} = await searched({isInterrupted: false, command: fake.command, run}, {space, isStrict})
+    expect(conclusion).toMatchObject({partial: true, exitCode, open: [{name: 'pause', reason: 'not reached'}]})
+    expect((await searched(fake, {space, isStrict})).conclusion).toMatchObject({result: 'pass', exitCode: 0})
+  })
+
+  it('runs that --for leaves out of --runs are open', async () => {
+    const {conclusion} = await searched(new FakeRunner(() => reportWith([])), {forMs: 0, runsMax: 4})
+    expect(conclusion.exitCode).toBe(3)
+    expect(conclusion.open?.at(0)).toMatchObject({kind: 'run', reason: 'out of time', count: 4})
   })
 
   it('gives up on a cluster that does not start', async () => {
@@ -144,7 +192,7 @@ describe('search', () => {
     const found = (): void => {
       runner.isInterrupted = true
     }
-    expect([(await searched(runner, {found})).exitCode, runner.ran.length]).toEqual([1, 1])
+    expect([(await searched(runner, {found})).conclusion.exitCode, runner.ran.length]).toEqual([1, 1])
     expect(readdirSync(outDir).sort()).toEqual(['lost-records.md', 'lost-records.ts'])
   })
 
