@@ -2,6 +2,7 @@ import {existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, w
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import type {WorkItem} from '../../src/contracts/work.ts'
 import {writeManifest} from '../../src/runner/batch/manifest.ts'
 import {mergeShards} from '../../src/runner/batch/merge.ts'
 import {assignShards, defaultJobs, longestFirst, parseShard} from '../../src/runner/batch/schedule.ts'
@@ -119,6 +120,28 @@ describe('merging shards', () => {
       exitCode: 0,
       open: [{kind: 'state', count: 74}],
     })
+  })
+
+  it('closes the work that each shard of a search has left to the other', () => {
+    const shards = [1, 2].map(index => {
+      const dir = searchShard(index, [], [])
+      const work = [1, 2].map(
+        (owner): WorkItem => ({
+          kind: 'state',
+          name: `site ${owner}`,
+          ...(owner === index ? {result: 'pass'} : {result: 'open', reason: 'other shard'}),
+        }),
+      )
+      const coverage = {states: 1, covered: 0, sites: [], shard: {index, count: 2}, work}
+      const report = searchReport([{...partialSearch(), work}], {coverage})
+      expect(report).toMatchObject({partial: true, exitCode: 0})
+      writeFileSync(join(dir, 'runs', `${index}-crash-points`, 'report.json'), JSON.stringify(report))
+      return dir
+    })
+    const merged = mergeShards(shards, out, {isStrict: true})
+    expect(merged).toMatchObject({result: 'pass', exitCode: 0, open: []})
+    expect(totalsLine(merged)).toContain('2 runs: 2 passed')
+    expect(mergeShards(shards.slice(1), out)).toMatchObject({exitCode: 3, open: [{kind: 'state'}, {kind: 'run'}]})
   })
 
   it('names a missing shard of a search', () => {

@@ -47,10 +47,12 @@ export function mergeShards(dirs: readonly string[], out: string, {isStrict = fa
   }
   const searches = runs.flatMap(({report: {coverage}}) => (coverage?.shard ? coverage : []))
   const coverage = searches.length > 0 ? addShards(searches, plan.count) : undefined
+  const searched = coverage ? (coverage.work ?? workOfSites(coverage)) : []
   const work: WorkItem[] = [
     // What a partial shard of a search has left open is in the merged list.
     ...runs.flatMap(({report}) => (report.partial && report.coverage?.shard ? [] : workOfFinished(report))),
-    ...(coverage ? (coverage.work ?? workOfSites(coverage)) : []),
+    // The search lists a missing shard too.
+    ...searched.filter(({kind}) => kind !== 'run' || missing.length === 0),
     ...missing.map((name): WorkItem => ({kind: 'run', name, result: 'open', reason: 'no report'})),
   ]
   const summary: SummaryReport = {

@@ -5,6 +5,7 @@ import {withCommand, wrapText} from '../../base/wrap.ts'
 import type {WorkItem} from '../../contracts/work.ts'
 import {briefCoverage, sitesWords} from '../../crash/coverage-words.ts'
 import type {Circumstances} from '../../judge/conclusion.ts'
+import {openWords} from '../../judge/open-work.ts'
 import {type Outcome, outcomeOf, worstLoss} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
 import {type Report, type SideBySide, type SummaryReport, verdictsOf} from '../../report/report.ts'
@@ -30,7 +31,8 @@ export function workOfFinished(report: Report): WorkItem[] {
   if (wasSkipped(report)) return [{kind: 'run', name, result: 'not applicable'}]
   if (report.partial) return workOfStoredRun(verdictsOf(report), report)
   if (result === 'pass' || result === 'fail') return [{kind: 'run', name, result}]
-  return [{kind: 'run', name, result: 'open', reason: 'no verdict'}]
+  const detail = hasOpenWork(report) ? openWords(report.open ?? []) : undefined
+  return [{kind: 'run', name, result: 'open', reason: 'no verdict', detail}]
 }
 
 /** The summary for the folder `top`. `work` is all that the command requires, with or without a run. */
