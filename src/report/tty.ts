@@ -2,7 +2,7 @@ import {beforeTry} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {hanging, visibleLength, withCommand, wrapText, wrapWords} from '../base/wrap.ts'
 import {describeRemoved} from '../contracts/power-loss.ts'
-import {briefCoverage, sitesWords, statesWords} from '../crash/coverage-words.ts'
+import {briefCoverage, statesWords} from '../crash/coverage-words.ts'
 import {CHECK_IDS} from '../judge/checks/index.ts'
 import {recordCountsLine} from '../judge/record-counts.ts'
 import {isViolation, type Outcome, outcomeOf} from '../judge/verdict.ts'
@@ -303,7 +303,11 @@ export function lastLine(report: Report, look: Look): string {
   const counts = paint(`${beforeCoverage(report)}${isWhole ? '' : ` ${statesWords(coverage)} at`}`)
   return [
     ...(isClean ? based.map(wrapped) : [withCommand('rerun:', again, look.columns)]),
-    withCommand(counts, paint(isWhole ? briefCoverage(coverage) : sitesWords([coverage])) + took, look.columns),
+    withCommand(
+      counts,
+      paint(briefCoverage(isWhole ? coverage : {...coverage, screened: undefined})) + took,
+      look.columns,
+    ),
   ].join('\n')
 }
 

@@ -10,7 +10,7 @@ import {reportLines} from '../../src/report/tty.ts'
 import {summaryOf, totalsLine, workOfFinished} from '../../src/runner/batch/summary.ts'
 import {reportSchema} from './report-schema.ts'
 import {sample} from './sample-report.ts'
-import {FINDING, RECOVERED, searchReport, WARNING} from './sample-search.ts'
+import {coverageOf, FINDING, RECOVERED, searchReport, WARNING} from './sample-search.ts'
 
 const WIDTHS = [undefined, ...Array.from({length: 81}, (_, n) => 40 + n)]
 const UNKNOWN = unknown({expected: 'all sites', seen: 'some'})
@@ -39,6 +39,12 @@ describe('the coverage of a search', () => {
       expect(text).toMatch(/900 screened.* 31 cluster/)
     expect(junitReport(report)).toContain('name="coverage.screened" value="900"')
     expect(htmlReport(report, 'no-such-folder')).toContain('>screened</td>')
+  })
+
+  it('ends a pass with its extent, at any width', () => {
+    const coverage = {...coverageOf(82, 82), screened: 900, work: [], extent: 'each kind of state' as const}
+    const report = searchReport([RECOVERED], {coverage})
+    for (const columns of WIDTHS) expect(terminal(report, columns).at(-1)).toContain(coverage.extent)
   })
 
   it('is added up in the last line of several runs', () => {

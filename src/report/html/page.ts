@@ -76,7 +76,7 @@ export function htmlSummary(s: SummaryReport): string {
     .join('')
   const open = openWorkList(s).map(line => `<li>${text(line)}</li>`)
   const openWork = open.length > 0 ? `<p class="lead">${openWorkSentence(s)}</p><ul>${open.join('')}</ul>` : ''
-  const body = `<header><p class="eyebrow">chronik verify</p><h1><span class="badge big ${CLASS[outcomeOf(s)]}">${WORD[outcomeOf(s)]}</span> ${s.runs.length} runs</h1>${openWork}</header>
+  const body = `<header><p class="eyebrow">chronik verify</p><h1><span class="badge big ${CLASS[outcomeOf(s)]}">${WORD[outcomeOf(s)]}</span> ${count(s.runs.length, 'run')}</h1>${openWork}</header>
 <main><div class="scroll"><table><thead><tr><th>result</th><th>run</th><th>suite</th><th>seed</th><th>checks</th><th>took</th></tr></thead><tbody>${rows}</tbody></table></div>${s.reach ? beside({columns: ['', ''], rows: reachCells(s.reach)}) : ''}${(s.engines ?? []).map(beside).join('')}${s.coverage ? sitesSection(s.coverage) : ''}</main>`
   return page(`${s.runs.length} runs: ${outcomeOf(s)}`, body)
 }
