@@ -32,6 +32,16 @@ describe.runIf(canTrace)('verify crash-points --run', () => {
     expect((await verify([lab], '/')).code).toBe(0)
   })
 
+  it('has a problem with `strict` if its time ends first', async () => {
+    const {home} = newHome()
+    // Each check takes a third of the time, and more than three are required.
+    const slow = {run: 'echo a > f; echo b > g', check: 'sleep 1', forMs: 3_000, jobs: 1}
+    const ended = await crashCommand({...slow, strict: true, cwd: home.dir, env: home.env})
+    expect(ended).toMatchObject({result: 'unknown', exitCode: 3, problems: [expect.any(String)]})
+    expect(JSON.parse(readFileSync(join(ended.dir, 'report.json'), 'utf8')).request.strict).toBe(true)
+    expect(ended.open).toContainEqual(expect.objectContaining({kind: 'state', reason: 'out of time'}))
+  })
+
   it('gets the environment, and keeps secrets out of the run folder', async () => {
     const {home} = newHome()
     const check = 'echo "$API_TOKEN"; [ -n "$API_TOKEN" ] && PASSWORD=hunter22 test -s f'
