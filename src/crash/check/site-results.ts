@@ -81,7 +81,3 @@ function addWork(shards: readonly CrashCoverage[], missing: readonly number[]): 
 export function isOnlyScreenedSite(site: SiteCoverage): boolean {
   return isCovered(site) && Object.values(site.faults).every(result => result === 'screened' || result === 'not tried')
 }
-
-export function isComplete({sites, covered, untraced, missingShards, hasUntriedOperations}: CrashCoverage): boolean {
-  return covered === sites.length && !untraced && !missingShards && !hasUntriedOperations
-}
