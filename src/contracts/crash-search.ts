@@ -117,11 +117,24 @@ export interface ExpectedFinding {
 /** `unknown`: a state was tried, but its check gave no verdict. `screened`: it has passed on a lone node only. */
 export type FaultCoverage = 'passed' | 'screened' | 'failed' | 'unknown' | 'not tried'
 
+/** The result on disks that only a wrong program could leave. `fails`: the test has noticed. */
+export type ControlResult = 'fails' | 'passes'
+
+/** Whether the test could have failed. An absent field was not tried. */
+export interface Sensitivity {
+  /** With every file emptied at the end of the run. */
+  emptied?: ControlResult
+  /** After power losses, as if the program had made no sync. */
+  withoutSyncs?: ControlResult
+}
+
 export interface SiteCoverage {
   call: string
   file: string
   /** A fault that does not apply to the site is absent. */
   faults: Partial<Record<CrashFault, FaultCoverage>>
+  /** After power losses, as if the program had made no sync at this site. `passes`: it is redundant or not tested. */
+  withoutSync?: ControlResult
 }
 
 export interface EventCoverage {
@@ -145,6 +158,7 @@ export interface CrashCoverage {
   work?: WorkItem[]
   /** Which crash states were required. Absent in the runs of earlier releases. */
   extent?: 'every state' | 'each kind of state'
+  sensitivity?: Sensitivity
   /** The required scripts that were not traced, so that their sites are not listed. */
   untraced?: string[]
   /** The scripts that a pass does not need, and for which there was no time or no usable trace. */

@@ -8,7 +8,7 @@ const USUAL = {checks: 100, minMs: 100_000, maxMs: 300_000}
 const OVERTIME_SHARE = 0.25
 
 /** The times of one kind of work. */
-export class Timings {
+class Timings {
   firstMs: number | undefined
   readonly #now: () => number
   #count = 0

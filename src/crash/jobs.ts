@@ -1,7 +1,7 @@
 // The work that one worker can do. Data directories hold ports and paths, so it can use only its own traces.
 import type {Ending} from '../contracts/work.ts'
 import type {Series} from './plan/task.ts'
-import {type Candidate, choose} from './schedule.ts'
+import {type Candidate, choose, isRequired} from './schedule.ts'
 import type {SearchState} from './search-state.ts'
 import type {Timeline} from './trace/timeline.ts'
 
@@ -96,7 +96,7 @@ export class Jobs {
     for (let next = jobs.next(); !next.done; next = jobs.next()) {
       const {key} = next.value
       if (isPrivate) return next.value
-      if (priority === 'optional') {
+      if (!isRequired(priority)) {
         if (claimed.size < claimed.add(`${lane} ${key}`).size) return next.value
       } else if (ledger.claim(key)) {
         if (!showsKnownBugs) return next.value

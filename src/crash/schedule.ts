@@ -2,11 +2,19 @@
 // chooses changes the order of the required work, never its extent.
 
 /** The kinds of activity. They get equal shares of the workers and of the time. */
-export type Lane = 'diagnosis' | 'trace' | 'event' | 'screen' | 'check'
+export type Lane = 'diagnosis' | 'trace' | 'event' | 'screen' | 'check' | 'sensitivity'
 
-/** In order. `later`: required, but a second crash, or passed in the run that this one continues. */
-const PRIORITIES = ['first', 'required', 'later', 'optional'] as const
+/**
+ * In order. `later`: required, but a second crash, or passed in the run that this one continues. `control`: it shows
+ * whether a pass could have been a failure, and has as much time as the required work.
+ */
+const PRIORITIES = ['first', 'required', 'later', 'control', 'optional'] as const
 export type Priority = (typeof PRIORITIES)[number]
+
+/** Its work has an item in the ledger. */
+export function isRequired(priority: Priority): boolean {
+  return priority !== 'control' && priority !== 'optional'
+}
 
 export interface Candidate {
   priority: Priority
@@ -29,7 +37,7 @@ export function choose<T extends Candidate>(candidates: Iterable<T>, progress: P
   let best: {candidate: T; rank: number[]} | undefined
   for (const candidate of candidates) {
     const {priority, lane, groups} = candidate
-    if (priority === 'optional' && isRequiredPending) continue
+    if (!isRequired(priority) && isRequiredPending) continue
     let taken = 0
     for (const group of groups) taken += turns.get(group) ?? 0
     const rank = [PRIORITIES.indexOf(priority), running[lane], spentMs[lane], taken]

@@ -1,6 +1,6 @@
 // What the workers of one search share.
 
-import type {CrashCoverage} from '../contracts/crash-search.ts'
+import type {ControlResult, CrashCoverage, Sensitivity} from '../contracts/crash-search.ts'
 import {Budget} from './budget.ts'
 import type {SharedChecks} from './check/checker.ts'
 import {Coverage, type SiteResult} from './check/coverage.ts'
@@ -96,6 +96,8 @@ export class SearchState {
     /** States that timed out or gave no verdict once, and passed when they were repeated. */
     slow: 0,
   }
+  /** `syncs`: by site. */
+  readonly sensitivity: Sensitivity & {syncs: Map<string, ControlResult>} = {syncs: new Map()}
   extent: CrashCoverage['extent']
   /** A state has passed at a site. In a regression test, it was a site of the bug's file. */
   hasEvidence = false
@@ -169,5 +171,5 @@ export class SearchState {
 }
 
 function perLane(): Record<Lane, number> {
-  return {diagnosis: 0, trace: 0, event: 0, screen: 0, check: 0}
+  return {diagnosis: 0, trace: 0, event: 0, screen: 0, check: 0, sensitivity: 0}
 }

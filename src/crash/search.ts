@@ -18,6 +18,7 @@ import type {TitledJudgement} from './finding/verdict.ts'
 import {nameOfSite} from './model/power-loss.ts'
 import {occurrencesOf, scriptsFor} from './plan/regression.ts'
 import {type SearchOptions, SearchState} from './search-state.ts'
+import {weakTestWarning} from './sensitivity/verdict.ts'
 import {FailedByItself, isOptional, type Subject, type TraceScript, Untraceable} from './subject.ts'
 import {coverageOf, judgeCoverage, notesOf, originalOf} from './summary.ts'
 import {MAIN_SCRIPT, type Timeline} from './trace/timeline.ts'
@@ -129,7 +130,7 @@ export class CrashSearch {
       signal.removeEventListener('abort', reportFindings)
       if (!signal.aborted) reportFindings()
     }
-    if (!signal.aborted) this.#conclude(search)
+    if (!signal.aborted) this.#conclude(search, first.subject)
   }
 
   async #traceFirst(script?: string): Promise<Traced | undefined> {
@@ -215,7 +216,7 @@ export class CrashSearch {
     return [...found, ...(this.record?.carriedOver(found) ?? [])]
   }
 
-  #conclude(search: SearchState): void {
+  #conclude(search: SearchState, {planner}: Subject): void {
     const {judged, note, time} = this.#host
     const {findings, budget, counts, options} = search
     const tookMs = budget.elapsedMs - this.#traceMs
@@ -229,6 +230,8 @@ export class CrashSearch {
       this.#withEarlier([]).some(({judgement}) => judgement.result === 'fail')
     const isUndecided = search.ledger.items.some(item => item.result === 'open' && item.reason === 'no verdict')
     if (!hasFailed || isUndecided) judged(RECOVERS, judgeCoverage(search))
+    const warning = hasFailed ? undefined : weakTestWarning(search.sensitivity, planner.advice)
+    if (warning) judged(warning.title, warning.judgement)
     // The line of a step that fails shows no note.
     if (hasFailed) this.notes.push(`${summary}.`)
     else note(summary)

@@ -11,6 +11,7 @@ import {describeCoverage, describeEvents, gapsOf, sitesTriedWith, timeAdvice} fr
 import {describeCause} from './diagnosis/causes.ts'
 import {describeState} from './finding/describe.ts'
 import type {SearchState} from './search-state.ts'
+import {sensitivityNotes} from './sensitivity/verdict.ts'
 import {isOptional} from './subject.ts'
 import {siteName, siteOf} from './trace/sites.ts'
 
@@ -18,7 +19,8 @@ const NOTES_MAX = 5
 
 export function coverageOf(search: SearchState): CrashCoverage {
   const {coverage, counts, options, implied, traced, extent} = search
-  const [{sites}, work] = [coverage, workOf(search)]
+  const [{syncs, ...sensitivity}, work] = [search.sensitivity, workOf(search)]
+  const sites = coverage.sites.map(site => ({...site, withoutSync: syncs.get(siteName(site))}))
   const open = work.filter(item => item.result === 'open')
   const covered = sites.filter(isCovered).length
   const names = (all: string[]): string[] | undefined => (all.length > 0 ? all : undefined)
@@ -31,6 +33,7 @@ export function coverageOf(search: SearchState): CrashCoverage {
     screened: counts.screened || undefined,
     work,
     extent: options.only ? undefined : extent,
+    sensitivity: (sensitivity.emptied ?? sensitivity.withoutSyncs) ? sensitivity : undefined,
     sites,
     events: eventsOf(search, work),
     covered,
@@ -141,6 +144,7 @@ export function notesOf(search: SearchState): string[] {
       'Each site needed the whole cluster, because no lone node showed its records; see docs/internals/crash-search.md.',
     screenedOnly > 0 && `${count(screenedOnly, 'site')} passed on a lone node, and had no check of the cluster.`,
     ...describeEvents(coverage),
+    ...(findings.hasFailure ? [] : sensitivityNotes(coverage)),
     coverage.absent !== undefined && `No trace had ${coverage.absent.join('; ')}.`,
     coverage.extent === 'each kind of state' &&
       `Sites tried with each fault: ${describeFaults(coverage)}. A longer --for reaches further contexts.`,

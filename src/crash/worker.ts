@@ -7,9 +7,11 @@ import {StateJobs} from './check/state-jobs.ts'
 import type {Suspect} from './finding/findings.ts'
 import {type Job, type JobSource, Jobs} from './jobs.ts'
 import {crashBeforeStop} from './plan/crashes.ts'
+import {isRequired as isRequiredWork} from './schedule.ts'
 import {confirmDamage} from './screen/confirm.ts'
 import {Screen} from './screen/screen.ts'
 import {type SearchState, traceKey} from './search-state.ts'
+import {SensitivityCheck} from './sensitivity/sensitivity-check.ts'
 import {FailedByItself, isOptional, type Subject, symptomOf, Untraceable} from './subject.ts'
 import {MAIN_SCRIPT, type Timeline} from './trace/timeline.ts'
 
@@ -21,6 +23,7 @@ export class Worker {
   readonly #screen: Screen | undefined
   readonly #states: StateJobs
   readonly #events: EventCheck
+  readonly #sensitivity: SensitivityCheck
   /** By script. Undefined: it could not be traced. */
   readonly #timelines = new Map<string, Timeline | undefined>()
   /** Suspects for which the time has run out. */
@@ -42,6 +45,7 @@ export class Worker {
     this.#screen = screen
     this.#states = new StateJobs(subject.planner, search, this.#jobs, this.#full, screen)
     this.#events = new EventCheck(subject, search, this.#jobs, this.#full, screen)
+    this.#sensitivity = new SensitivityCheck(subject, search, this.#jobs, screen)
     for (const script of search.options.scripts ?? []) {
       const isRequired = !isOptional(script)
       const jobs = [{key: traceKey(script.name), run: () => this.#trace(script.name, isRequired)}]
@@ -84,9 +88,10 @@ export class Worker {
     const [beganMs, startsBefore] = [budget.elapsedMs, this.#starts]
     for (const group of groups) progress.turns.set(group, (progress.turns.get(group) ?? 0) + 1)
     progress.running[lane]++
+    const isOfLedger = isRequiredWork(priority)
     for (let job: Job | undefined = first; job; ) {
       const ending = await job.run()
-      if (ending && priority !== 'optional') ledger.end(job.key, ending)
+      if (ending && isOfLedger) ledger.end(job.key, ending)
       // Many jobs in a row may have nothing to check, and timers must still run.
       await setImmediate()
       job = this.#starts === startsBefore && !search.isOver ? this.#jobs.nextOf(source) : undefined
@@ -144,6 +149,7 @@ export class Worker {
         {result: 'open', reason: 'inexact trace', detail: whyPartial},
       )
     await this.#states.add(timeline, isRequired)
+    if (isRequired) this.#sensitivity.add(timeline, script === MAIN_SCRIPT)
     if (options.only) return
     // Harm that lasts is the same after every later crash, so only the workload's own check shows it.
     const key = `end of ${script}`

@@ -109,7 +109,7 @@ describe.each(PLANS)('the plan of %s', (_, planner) => {
 })
 
 describe('the scheduler', () => {
-  const idle = {diagnosis: 0, trace: 0, event: 0, screen: 0, check: 0}
+  const idle = {diagnosis: 0, trace: 0, event: 0, screen: 0, check: 0, sensitivity: 0}
   const progress = {isRequiredPending: true, running: idle, spentMs: idle, turns: new Map<string, number>()}
   const state: Candidate = {priority: 'required', lane: 'check', groups: ['kill', 'a']}
 

@@ -3,9 +3,8 @@ import {createHash} from 'node:crypto'
 import {OutOfTime, type Probe} from '../diagnosis/hypothesis.ts'
 import {isChange} from '../model/disk-history.ts'
 import {digestOf} from '../model/image-digest.ts'
-import {imageAfter} from '../model/power-loss.ts'
 import type {CheckOptions, Outcome, Scope, Subject, Violation} from '../subject.ts'
-import type {CrashState, Timeline} from '../trace/timeline.ts'
+import {type CrashState, imageOf, type Timeline} from '../trace/timeline.ts'
 
 /** The checks that all workers have begun, by the digest of the disk and the output. */
 export type SharedChecks = Map<string, Promise<SharedOutcome>>
@@ -125,14 +124,11 @@ function identityOf(
 }
 
 /** Undefined: a check depends on more than the disk and the output. */
-function contentsOf({timeline, atMs, cuts, losses, mappedWrites}: CrashState): string | undefined {
-  const printed = timeline.printedBy?.(atMs)
-  if (!printed || mappedWrites) return undefined
+function contentsOf(state: CrashState): string | undefined {
+  const printed = state.timeline.printedBy?.(state.atMs)
+  if (!printed || state.mappedWrites) return undefined
   const hash = createHash('sha1').update(printed)
-  for (const [node, cut] of cuts) {
-    const [disk, loss] = [timeline.disk(node), losses.get(node)]
-    hash.update(digestOf(loss ? imageAfter(disk, cut, loss) : disk.imageAt(cut)))
-  }
+  for (const node of state.cuts.keys()) hash.update(digestOf(imageOf(state, node)))
   return hash.digest('base64')
 }
 

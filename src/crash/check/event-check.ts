@@ -4,6 +4,7 @@ import {FILE_SYSTEM_MODELS} from '../../contracts/power-loss.ts'
 import type {Ending} from '../../contracts/work.ts'
 import type {Job, Jobs} from '../jobs.ts'
 import {crashesDuring, type EventCrash} from '../plan/events.ts'
+import {stateOf} from '../plan/task.ts'
 import type {Screen} from '../screen/screen.ts'
 import {ATTEMPTS, eventKey, type SearchState} from '../search-state.ts'
 import {type Failed, FailedByItself, type Subject, Untraceable} from '../subject.ts'
@@ -95,7 +96,8 @@ export class EventCheck {
     const check = async (crash: EventCrash, key?: string): Promise<Ending> => {
       // The states after a failure would mostly show the same bug.
       if (hasFailed && !options.only) return {result: 'open', reason: 'after a failure'}
-      const isScreened = key !== undefined && crash.isLocal && (await this.#screen?.passes(crash))
+      const screen = key !== undefined && crash.isLocal ? this.#screen : undefined
+      const isScreened = (await screen?.resultOf(stateOf(crash, lost => this.#search.spares(lost, {})))) === 'pass'
       const outcome = isScreened ? ({result: 'pass'} as const) : await this.#full.outcomeOf(crash, {key})
       if (event.isReached) result.states++
       if ('firstLeader' in outcome && outcome.firstLeader) firstLeaders.add(outcome.firstLeader)

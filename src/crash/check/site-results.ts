@@ -18,7 +18,8 @@ function addSites(all: readonly SiteCoverage[]): SiteCoverage[] {
       const result = PRECEDENCE.find(one => one === faults[fault] || one === site.faults[fault])
       if (result) faults[fault] = result
     }
-    sites.set(siteName(site), {call: site.call, file: site.file, faults})
+    const {withoutSync = site.withoutSync} = sites.get(siteName(site)) ?? {}
+    sites.set(siteName(site), {call: site.call, file: site.file, faults, ...(withoutSync && {withoutSync})})
   }
   return [...sites.values()]
 }
@@ -44,6 +45,7 @@ export function addShards(shards: readonly CrashCoverage[], count: number): Cras
     screened: sum(shard => shard.screened) || undefined,
     work: shards.every(shard => shard.work) ? addWork(shards, missing) : undefined,
     extent: (shards.find(shard => shard.extent === 'each kind of state') ?? shards.at(0))?.extent,
+    sensitivity: shards.find(shard => shard.sensitivity)?.sensitivity,
     sites,
     events: shards.some(shard => shard.events) ? shards.flatMap(shard => shard.events ?? []) : undefined,
     covered: sites.filter(isCovered).length,

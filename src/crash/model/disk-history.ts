@@ -86,6 +86,19 @@ export class DiskHistory {
     return fork
   }
 
+  /** The same changes, as if these syncs had not been made, and these writes had not been synchronous. */
+  withoutSyncs(isOmitted: (step: Step) => boolean): DiskHistory {
+    const other = new DiskHistory(this.#base.copy())
+    for (const step of this.steps) {
+      const omitted = isOmitted(step)
+      const operation = omitted ? {...step.operation, isSynced: false} : step.operation
+      const copy = {...step, operation, durableAt: step.index, committedAt: UNCOMMITTED}
+      other.steps.push(copy)
+      if (!omitted || !isSync(operation)) other.#durability.add(copy)
+    }
+    return other
+  }
+
   add(operation: FileOperation): void {
     const {kind, file, error} = operation
     const isOnNames = !isSync(operation) && !['write', 'truncate', 'allocate'].includes(kind)

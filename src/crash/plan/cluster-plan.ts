@@ -18,6 +18,8 @@ const byPlace: Distinction = ({place, isLarge}) => [place, isLarge]
 
 export const CLUSTER_PLAN: Planner = {
   isCheap: false,
+  advice:
+    'let the client read from the program itself and not from a cache, and let the program keep all its data in the directory of its node',
   plan(timeline, sites, options) {
     const {powerLoss, hasUnsyncedMetadata} = options
     const single = powerLoss === 'all-nodes' && !timeline.origin ? byPlace : undefined

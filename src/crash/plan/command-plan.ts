@@ -9,7 +9,7 @@ import {errorSeries, errorsAt} from './injections.ts'
 import type {Planner, PlanOptions, Series, Task, TimelinePlan} from './task.ts'
 
 /** A trace with more states is long. */
-export const STATES_MAX = 3_000
+const STATES_MAX = 3_000
 
 const byContext: Distinction = ({key}) => [key]
 const byUnsynced: Distinction = ({unsyncedSites}) => unsyncedSites.toSorted()
@@ -17,6 +17,8 @@ const byPlace: Distinction = ({place, isLarge}) => [place, isLarge]
 
 export const COMMAND_PLAN: Planner = {
   isCheap: true,
+  advice:
+    'let --run print a line after each change that must be durable, and let --check read those lines from its standard input and fail unless it finds each change; make sure that the run turns on the log or the syncs of the library',
   plan: (timeline, sites, options) => (timeline.origin ? ofRecovery : ofRun)(timeline, sites, options),
 }
 

@@ -69,9 +69,10 @@ function crashPointsOf(timeline: Timeline): CrashPoint[] {
       ...acknowledgements.map(({atMs}) => ({step: before(atMs), atMs, name: ''})),
     ].sort((a, b) => a.atMs - b.atMs)
     let key = `${timeline.script} ${node}`
-    return points.map(({name, ...point}) => {
+    return points.flatMap(({name, ...point}, nth) => {
       key = createHash('sha1').update(`${key}|${name}`).digest('base64')
-      return {...point, node, key}
+      // No crash lies between writes that were seen at the same time.
+      return points[nth + 1]?.atMs === point.atMs && !('isDuring' in point) ? [] : {...point, node, key}
     })
   })
 }

@@ -86,6 +86,8 @@ export interface Planner {
   plan(timeline: Timeline, contexts: readonly Context[][], options: PlanOptions): TimelinePlan
   /** Traces and checks are so quick that a regression test repeats the whole search, and every worker takes part. */
   isCheap: boolean
+  /** What to strengthen in a test that accepts a loss. */
+  advice: string
 }
 
 /** `spares`: the operations that survive. A power loss that can remove nothing leaves the state of the kill. */

@@ -4,9 +4,8 @@ import type {LoneRecovery} from '../../contracts/lone-node.ts'
 import type {DiskHistory} from '../model/disk-history.ts'
 import type {Image} from '../model/image.ts'
 import {digestOf as digestOfImage} from '../model/image-digest.ts'
-import {imageAfter} from '../model/power-loss.ts'
 import type {LoneNodes, Outcome, Violation} from '../subject.ts'
-import {type CrashState, cutOf, type Timeline} from '../trace/timeline.ts'
+import {type CrashState, cutOf, imageOf, type Timeline} from '../trace/timeline.ts'
 import {canShowLoss, deviationOf, type Expectation} from './compare.ts'
 import {type Reading, readingOf} from './reading.ts'
 import {acknowledgedBefore, lastIntactCut, quietCuts} from './references.ts'
@@ -51,8 +50,7 @@ export class LoneCheck {
   /** A disk that equals an earlier one is not started again, unless that one has failed. */
   async check(state: CrashState): Promise<LoneOutcome> {
     const {timeline, node} = state
-    const [disk, cut, loss] = [timeline.disk(node), cutOf(state, node), state.losses.get(node)]
-    const image = loss ? imageAfter(disk, cut, loss) : disk.imageAt(cut)
+    const [image, loss] = [imageOf(state, node), state.losses.get(node)]
     const digest = digestOf(node, image)
     const isNew = !this.#kept.has(digest)
     const recovered = await this.#recover(timeline, node, digest, () => image)

@@ -61,11 +61,12 @@ export class Screen {
     return (this.#setbacks.get(series) ?? 0) < SETBACKS_MAX
   }
 
-  /** For a crash without a site. False: only the cluster can decide it. */
-  async passes(crash: Crash): Promise<boolean> {
-    if (!(await this.add(crash.kill.timeline)) || !this.showsWrites) return false
-    const outcome = await this.#check(stateOf(crash, lost => this.#search.spares(lost, {})))
-    return outcome.result === 'pass' && outcome.hasEvidence
+  /** Only checks a state, and follows up nothing. Undefined: the lone node has no evidence about it. */
+  async resultOf(state: CrashState): Promise<'pass' | 'fail' | undefined> {
+    if (!(await this.add(state.timeline)) || !this.showsWrites) return undefined
+    const outcome = await this.#check(state)
+    if (outcome.result === 'pass') return outcome.hasEvidence ? 'pass' : undefined
+    return outcome.result === 'fail' ? 'fail' : undefined
   }
 
   /** Undefined: only the cluster can decide it. */

@@ -6,6 +6,7 @@ import type {FaultRule} from '../../io/node/file-trace/control.ts'
 import {DiskHistory, isChange, type Step} from '../model/disk-history.ts'
 import type {Image} from '../model/image.ts'
 import {imageAfter, type Loss, type Variant} from '../model/power-loss.ts'
+import {SparseFile} from '../model/sparse-file.ts'
 import type {TracedEvent} from './event.ts'
 
 export const MAIN_SCRIPT = 'main'
@@ -109,20 +110,32 @@ export interface CrashState<T extends Timeline = Timeline> {
   variant?: Variant
   /** For a kill: writes through mappings that the trace shows later, and that count as made already. */
   mappedWrites?: readonly Occurrence[]
+  /** Every file is empty. No crash does that; it shows whether a check notices a loss. */
+  isEmptied?: true
 }
 
 export function cutOf({cuts}: CrashState, node: NodeId): number {
   return cuts.get(node) ?? 0
 }
 
+export function imageOf(state: CrashState, node: NodeId): Image {
+  const [disk, cut, loss] = [state.timeline.disk(node), cutOf(state, node), state.losses.get(node)]
+  const image = loss ? imageAfter(disk, cut, loss) : disk.imageAt(cut)
+  if (state.isEmptied) for (const {content} of image.walk()) if (content instanceof SparseFile) content.truncate(0)
+  return image
+}
+
 /** The disks on which a recovery starts. */
 export function disksAfter(state: CrashState): Map<NodeId, DiskHistory> {
   return new Map(
     [...state.timeline.disks].map(([node, disk]) => {
-      const [cut, loss] = [cutOf(state, node), state.losses.get(node)]
+      const cut = cutOf(state, node)
       const early = state.mappedWrites?.flatMap(write => (write.node === node ? write.step : [])) ?? []
       if (early.length > 0) return [node, new DiskHistory(withMappedWrites(disk.imageAt(cut), early))]
-      return [node, loss ? new DiskHistory(imageAfter(disk, cut, loss)) : disk.killedAt(cut)]
+      return [
+        node,
+        state.losses.has(node) || state.isEmptied ? new DiskHistory(imageOf(state, node)) : disk.killedAt(cut),
+      ]
     }),
   )
 }

@@ -24,6 +24,7 @@ const CLASS: Record<FaultCoverage, string> = {
   screened: 'pass screened',
   passed: 'pass',
 }
+const WITHOUT_SYNC = {fails: 'a state fails', passes: 'none fails: redundant or not tested'}
 const SCREENED_HINT = ' A screened fault has passed on the crashed node alone, and was not tried on the whole cluster.'
 
 export function sitesSection(coverage: CrashCoverage): string {
@@ -37,11 +38,15 @@ ${coverage.sites.length > 0 ? sitesTable(coverage.sites) : ''}</section>`
 function sitesTable(sites: readonly SiteCoverage[]): string {
   const faults = CRASH_FAULTS.filter(fault => sites.some(site => site.faults[fault]))
   const head = faults.map(fault => `<th scope="col">${FAULT_WORDS[fault]}<small>${totals(sites, fault)}</small></th>`)
+  const hasSyncs = sites.some(site => site.withoutSync)
+  if (hasSyncs) head.push('<th scope="col">without this sync</th>')
+  const syncCell = ({withoutSync}: SiteCoverage): string =>
+    hasSyncs ? `<td${withoutSync ? '' : ' class="na"'}>${(withoutSync && WITHOUT_SYNC[withoutSync]) ?? '–'}</td>` : ''
   const rows = sites
     .toSorted((a, b) => rank(a) - rank(b) || a.file.localeCompare(b.file, 'en', {numeric: true}))
     .map(
       site =>
-        `<tr><th scope="row">${text(site.file)}</th><td>${text(site.call)}</td>${faults.map(fault => cell(site.faults[fault])).join('')}</tr>`,
+        `<tr><th scope="row">${text(site.file)}</th><td>${text(site.call)}</td>${faults.map(fault => cell(site.faults[fault])).join('')}${syncCell(site)}</tr>`,
     )
   return `<p id="site-filter" hidden><label>Filter <input type="search" placeholder="file, call or result"></label> <output class="hint"></output></p>
 <div class="sites" tabindex="0"><table><thead><tr><th scope="col">file</th><th scope="col">call</th>${head.join('')}</tr></thead><tbody>${rows.join('\n')}</tbody></table></div>`

@@ -1,0 +1,70 @@
+// After the required work, shows whether the test could have failed. Its states are never findings.
+import type {ControlResult} from '../../contracts/crash-search.ts'
+import type {Jobs} from '../jobs.ts'
+import type {Screen} from '../screen/screen.ts'
+import type {SearchState} from '../search-state.ts'
+import type {Subject} from '../subject.ts'
+import type {CrashState, Timeline} from '../trace/timeline.ts'
+import {emptiedState, statesWithoutSyncs, syncSitesOf} from './states.ts'
+
+/** So many states without any sync go to the whole program, if none has failed on a lone node. */
+const FULL_CHECKS_MAX = {cheap: 40, other: 3}
+
+export class SensitivityCheck {
+  readonly #subject: Subject
+  readonly #search: SearchState
+  readonly #jobs: Jobs
+  readonly #screen: Screen | undefined
+
+  constructor(subject: Subject, search: SearchState, jobs: Jobs, screen?: Screen) {
+    this.#subject = subject
+    this.#search = search
+    this.#jobs = jobs
+    this.#screen = screen
+  }
+
+  /** `isFirst`: it is the first trace of the search. */
+  add(timeline: Timeline, isFirst: boolean): void {
+    const {options, sensitivity, findings} = this.#search
+    if (options.only) return
+    // Without fsync, a program may lose data anyway.
+    const sites = options.powerLoss === 'all-nodes' ? syncSitesOf(timeline) : []
+    const afterPass = (key: string, work: () => Promise<void>) => ({
+      key,
+      run: async (): Promise<undefined> => void (findings.hasFailure || (await work())),
+    })
+    const controls = afterPass('controls', async () => {
+      sensitivity.emptied = await this.#resultOf([emptiedState(timeline, options)], true)
+      if (sites.length > 0) sensitivity.withoutSyncs = await this.#resultOf(statesWithoutSyncs(timeline, options), true)
+    })
+    if (isFirst) this.#jobs.add({priority: 'control', lane: 'check', groups: [], jobs: [controls]})
+    const jobs = sites.map(site =>
+      afterPass(`without ${site}`, async () => {
+        const result = await this.#resultOf(statesWithoutSyncs(timeline, options, site), false)
+        if (result) sensitivity.syncs.set(site, result)
+      }),
+    )
+    this.#jobs.add({priority: 'optional', lane: 'sensitivity', groups: [], jobs})
+  }
+
+  /** `confirms`: the whole program repeats a pass of the lone node. Undefined: there was no time or no verdict. */
+  async #resultOf(states: Iterable<CrashState>, confirms: boolean): Promise<ControlResult | undefined> {
+    const [search, subject] = [this.#search, this.#subject]
+    const hasTime = (): boolean => !search.isOver && search.budget.allows(confirms ? 'required' : 'optional')
+    const undecided: CrashState[] = []
+    for (const state of states) {
+      if (!hasTime()) return undefined
+      const alone = await this.#screen?.resultOf(state)
+      if (alone === 'fail') return 'fails'
+      if (alone === undefined || confirms) undecided.push(state)
+    }
+    let result: ControlResult | undefined = 'passes'
+    for (const state of undecided.slice(0, FULL_CHECKS_MAX[subject.planner.isCheap ? 'cheap' : 'other'])) {
+      if (!hasTime()) return undefined
+      const outcome = await subject.check(state, {skipped: []})
+      if (outcome.result === 'fail') return 'fails'
+      if (outcome.result === 'unknown') result = undefined
+    }
+    return result
+  }
+}

@@ -1,0 +1,75 @@
+// Disks that the program could leave only if it were wrong. A test that accepts them cannot detect a loss.
+import type {NodeId} from '../../base/ids.ts'
+import type {DiskHistory} from '../model/disk-history.ts'
+import {type Loss, lossOf, persistedAt, siteChangeOf, type Variant} from '../model/power-loss.ts'
+import {isChange, type Step} from '../model/step.ts'
+import {crashBeforeStop, lastMoment, momentAfter} from '../plan/crashes.ts'
+import type {PlanOptions} from '../plan/task.ts'
+import {isSync} from '../trace/sites.ts'
+import {type CrashState, cutOf, type Timeline} from '../trace/timeline.ts'
+
+/** The syncs of one site that are tried, and the changes on each side of one. */
+const SAMPLE = {syncs: 3, changes: 3}
+
+/** The sites of the syncs and synchronous writes that have succeeded. */
+export function syncSitesOf(timeline: Timeline): string[] {
+  const steps = [...timeline.disks.keys()].flatMap(node => timeline.ownSteps(node))
+  return [...new Set(steps.filter(makesDurable).map(({site}) => site))]
+}
+
+/** The end of the run, with every file empty. */
+export function emptiedState(timeline: Timeline, options: PlanOptions): CrashState {
+  return {...crashBeforeStop(timeline, options).kill, isEmptied: true}
+}
+
+/** Power losses of all nodes, as if the program had made no sync at this site, or at any. */
+export function* statesWithoutSyncs(timeline: Timeline, options: PlanOptions, site?: string): Generator<CrashState> {
+  const {fileSystem} = options
+  const isOmitted = (step: Step): boolean => makesDurable(step) && (site ?? step.site) === step.site
+  const disks = new Map([...timeline.disks].map(([node, disk]) => [node, disk.withoutSyncs(isOmitted)]))
+  const lossAt = (kill: CrashState, variant: Variant): CrashState[] => withLosses(kill, variant, disks)
+  const {kill: end} = crashBeforeStop(timeline, options)
+  for (const loses of ['everything', 'data'] as const) yield* lossAt(end, {loses, fileSystem})
+  const node = [...timeline.disks.keys()].find(one => timeline.ownSteps(one).some(isOmitted))
+  if (node === undefined) return
+  const [real, disk] = [timeline.disk(node), disks.get(node) as DiskHistory]
+  const single = (kill: CrashState, loses: 'one' | 'others', step: Step): CrashState[] =>
+    lossAt(kill, {loses, ...siteChangeOf(real, cutOf(kill, node), {step}), fileSystem})
+  for (const sync of spread(timeline.ownSteps(node).filter(isOmitted))) {
+    const exposed = disk.steps
+      .slice(0, sync.index + 1)
+      .filter(step => isChange(step) && persistedAt(step, fileSystem) > sync.index)
+      .filter(({index}) => persistedAt(real.steps[index], fileSystem) === sync.index)
+    for (const step of exposed.slice(-SAMPLE.changes).reverse()) {
+      const kill = lastMoment(timeline, {node, step}, fileSystem)
+      yield* [...lossAt(kill, {loses: 'everything', fileSystem}), ...single(kill, 'one', step)]
+    }
+    yield* lossAt(momentAfter(timeline, {node, step: sync}), {loses: 'everything', fileSystem})
+    for (const step of real.steps
+      .slice(sync.index + 1)
+      .filter(isChange)
+      .slice(0, SAMPLE.changes))
+      yield* single(momentAfter(timeline, {node, step}), 'others', step)
+  }
+}
+
+function makesDurable({operation}: Step): boolean {
+  // The contents of a file that is moved in count as synced, without any call.
+  return !operation.error && (isSync(operation) || (operation.isSynced && !operation.isMapped))
+}
+
+/** The last, the middle and the first. */
+function spread<T>(all: readonly T[]): T[] {
+  const positions = Array.from({length: SAMPLE.syncs}, (_, nth) => ((all.length - 1) * nth) / (SAMPLE.syncs - 1))
+  return [...new Set(positions.map(Math.round).reverse())].map(at => all[at])
+}
+
+/** The losses that the other histories allow, as those of the real steps. */
+function withLosses(kill: CrashState, variant: Variant, disks: ReadonlyMap<NodeId, DiskHistory>): CrashState[] {
+  const losses = new Map<NodeId, Loss>()
+  for (const [node, disk] of disks) {
+    const [loss, {steps}] = [lossOf(disk, cutOf(kill, node), variant), kill.timeline.disk(node)]
+    if (loss) losses.set(node, new Map([...loss].map(([{index}, remainder]) => [steps[index], remainder])))
+  }
+  return losses.size > 0 ? [{...kill, variant, losses}] : []
+}

@@ -1,0 +1,40 @@
+// Tells the user what the states of the sensitivity check have shown.
+import type {CrashCoverage, Sensitivity} from '../../contracts/crash-search.ts'
+import {fail} from '../../judge/verdict.ts'
+import {some} from '../../judge/words.ts'
+import type {TitledJudgement} from '../finding/verdict.ts'
+import {siteName} from '../trace/sites.ts'
+
+const SITES_MAX = 8
+
+/** Undefined: the test has detected a loss, or nothing shows that it cannot. `advice`: what to strengthen. */
+export function weakTestWarning(
+  {emptied, withoutSyncs}: Sensitivity = {},
+  advice: string,
+): TitledJudgement | undefined {
+  if (withoutSyncs === 'fails' || (withoutSyncs === undefined && emptied !== 'passes')) return undefined
+  const accepted = [
+    emptied === 'passes' && 'with every file emptied',
+    withoutSyncs === 'passes' && 'after power losses as if the program had made no fsync',
+  ]
+  const judgement = fail({
+    expected: 'a failure on a disk that has lost data',
+    seen: `it also passes ${accepted.filter(Boolean).join(', and ')}`,
+    lines: [{label: 'fix', text: advice}],
+  })
+  const title = `this test cannot detect ${emptied === 'fails' ? 'a missing fsync' : 'a loss'}`
+  return {title, judgement: {...judgement, result: 'not applicable', warning: true}}
+}
+
+/** Observations for the report that are no verdicts. */
+export function sensitivityNotes({sensitivity, sites, work = []}: CrashCoverage): string[] {
+  const named = (result: string): string[] => sites.filter(site => site.withoutSync === result).map(siteName)
+  const [needed, others] = [named('fails'), named('passes')]
+  const hasPassed = work.every(({result}) => result !== 'open' && result !== 'fail')
+  return [
+    hasPassed && !sensitivity && 'It was not shown that this test can fail: there was no time, or no verdict.',
+    needed.length > 0 && `A state fails without each of these syncs: ${some(needed, SITES_MAX)}.`,
+    others.length > 0 &&
+      `No state failed without these syncs, so each is either redundant or not tested: ${some(others, SITES_MAX)}.`,
+  ].filter(note => note !== false)
+}
