@@ -1,10 +1,12 @@
 // `npm run bench -- crash-command`: the checks per second of a crash search on a command, beside those of the check
-// alone on every core, and the time to a first finding. --runs N rounds (3), --seconds N for each search (10).
+// alone on every core, the time to a first finding, and a complete search beside that of the last release.
+// --runs N rounds (3), --seconds N for each search (10), --old DIR a built checkout of that release.
 import {readFileSync, writeFileSync} from 'node:fs'
 import {availableParallelism} from 'node:os'
 import {join} from 'node:path'
 import {execa} from 'execa'
 import {chronikPath, ended, inScratch, median, row} from './measure.mjs'
+import {OLD, oldRelease} from './old-release.mjs'
 
 const RUN = 'set -e; for k in $(seq 40); do echo $k > new; sync new; mv new key$k; sync .; echo $k; done'
 const CHECKS = {
@@ -13,7 +15,7 @@ const CHECKS = {
 }
 const SMALL = ['--setup', 'echo old > f', '--run', 'echo new > f && sync f', '--check', 'test -s f']
 
-export default async function crashCommand({runs = 3, seconds = 10} = {}) {
+export default async function crashCommand({runs = 3, seconds = 10, old} = {}) {
   for (const [name, check] of Object.entries(CHECKS)) {
     const [alone, searched] = [[], []]
     for (let n = 0; n < runs; n++) {
@@ -30,6 +32,16 @@ export default async function crashCommand({runs = 3, seconds = 10} = {}) {
   const times = []
   for (let n = 0; n < runs; n++) times.push((await searchedWith([...SMALL, '--fail-fast'], 1)).durationMs)
   row('to the first finding, whole command', `${(median(times) / 1_000).toFixed(1)} s`, 'under 5 s')
+  const short = ['--run', RUN.replace('seq 40', 'seq 4'), '--check', CHECKS.shell]
+  for (const [name, program] of [
+    ['', chronikPath],
+    [` with ${OLD}`, join(oldRelease({old}), 'bin/run.js')],
+  ]) {
+    const all = []
+    for (let n = 0; n < runs; n++) all.push(await searchedWith(short, 0, program))
+    const seconds = median(all.map(({durationMs}) => durationMs)) / 1_000
+    row(`a complete search of 20 operations${name}`, `${seconds.toFixed(1)} s`, name ? undefined : 'under 15 s')
+  }
 }
 
 function rateAlone(check) {
@@ -50,9 +62,9 @@ async function rateOfSearch(check, seconds) {
   return 1_000 / report.times.crashStateMs
 }
 
-function searchedWith(flags, expectedExit) {
+function searchedWith(flags, expectedExit, program = chronikPath) {
   return inScratch(async dir => {
-    const args = [chronikPath, 'verify', 'crash-points', ...flags, '--json', '--out', join(dir, 'run')]
+    const args = [program, 'verify', 'crash-points', ...flags, '--json', '--out', join(dir, 'run')]
     const {durationMs, exitCode, stdout} = await execa(process.execPath, args, {reject: false})
     if (exitCode !== expectedExit) throw new Error(`the search exits with ${exitCode}: ${stdout.slice(0, 500)}`)
     return {durationMs, report: JSON.parse(readFileSync(join(dir, 'run', 'report.json'), 'utf8'))}

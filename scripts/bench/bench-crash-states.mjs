@@ -1,8 +1,8 @@
-// `npm run bench -- crash-states`: a default run of `crash-points` on each engine, beside the release before the screen.
+// `npm run bench -- crash-states`: a default run of `crash-points` on each engine, beside one of the last release.
 //   --engines LIST  plan (synthetic traces), store, nats, etcd, kafka, rabbitmq, or engine files. Default: those six.
 //   --set K=V       a setting for both versions; it can be repeated
-//   --seconds N     the length of the old release's search (100 on the store, otherwise 300); 0 leaves it out
-//   --for N         limits this version's search to N seconds
+//   --seconds N     0 leaves the old release out
+//   --for N         limits both searches to N seconds
 //   --old DIR       a built checkout of the old release. Default: it is built from the git history, once.
 //   --user NAME     runs chronik as this user, for a program that refuses root
 //   --keep DIR      keeps the run folders and the output there
@@ -10,21 +10,20 @@
 import {execFileSync, spawn} from 'node:child_process'
 import {once} from 'node:events'
 import {appendFileSync, chownSync, existsSync, mkdirSync, mkdtempSync, readFileSync} from 'node:fs'
-import {homedir} from 'node:os'
-import {basename, join, resolve} from 'node:path'
+import {basename, join} from 'node:path'
 import {build} from 'esbuild'
 import {andUndo, ended, inScratch, root, row} from './measure.mjs'
+import {OLD, oldRelease, typedPath} from './old-release.mjs'
 import {watchMemory} from './peak-memory.mjs'
 
-const OLD = '1fc9a1e1'
 const TRACE_STEP = 'file operations traced'
 const SEARCH_STEP = 'a crash at each of them'
 const PLAN_STEPS = 20_000
 const SUBJECTS = {
-  store: {name: 'The small store', engine: 'test/engines/store/engine.ts', seconds: 100},
-  nats: {name: 'NATS', aims: {ratio: '30 x', allSites: '300 s'}},
-  etcd: {name: 'etcd', aims: {ratio: '30 x', allSites: '300 s'}},
-  kafka: {name: 'Kafka', aims: {ratio: '30 x', allSites: '600 s'}},
+  store: {name: 'The small store', engine: 'test/engines/store/engine.ts'},
+  nats: {name: 'NATS'},
+  etcd: {name: 'etcd'},
+  kafka: {name: 'Kafka'},
   rabbitmq: {name: 'RabbitMQ'},
 }
 
@@ -55,43 +54,33 @@ async function planning(dir) {
 }
 
 async function compare(word, flags, dir) {
-  const {name = basename(word), engine, seconds = 300, aims = {}} = SUBJECTS[word] ?? {}
+  const {name = basename(word), engine} = SUBJECTS[word] ?? {}
   const file = engine ? join(root, engine) : /\.[cm]?[jt]s$/.test(word) && typedPath(word)
-  const args = ['--engine', file || word, ...(flags.set ?? []).flatMap(pair => ['--set', pair])]
+  const settings = (flags.set ?? []).flatMap(pair => ['--set', pair])
+  const args = ['--engine', file || word, ...settings, ...(flags.for ? ['--for', `${flags.for}s`] : [])]
   const options = {cwd: dir, ...(flags.user && asUser(flags.user.at(-1), dir))}
-  const limit = length => (length ? ['--for', `${length}s`] : [])
-
-  const now = await search(root, [...args, ...limit(flags.for)], join(dir, 'new'), options)
-  const {coverage, result, times, error} = now.report ?? {}
-  if (!coverage) return row(name, `skipped: ${now.lastLine}`)
-  const {states, screened = 0, covered, sites} = coverage
-  row([name, ...(flags.set ?? [])].join(', '), `${error?.code ?? result}, ${covered} of ${sites.length} sites`)
-  row('  first trace, whole search', `${inSeconds(now.traceMs)}, ${inSeconds(now.ms)}`)
-  row('  every site, with the trace', times.allSitesMs ? inSeconds(times.allSitesMs) : 'not reached', aims.allSites)
-  row('  screened states a minute, with the trace', perMinute(screened, now.ms))
-  row('  cluster states a minute, with the trace', perMinute(states, now.ms))
-  // Once the sites are covered, most of the time goes to the cluster.
-  const screenedRate = times.screenedStateMs && 60_000 / times.screenedStateMs
-  if (screenedRate) row('  screened states a minute, first trace to last site', screenedRate.toFixed(1))
-  row("  peak memory of chronik's processes: RSS, PSS", memoryOf(now), '1,024 MB')
-  if (now.peaks.helperRss > 0)
-    row('  peak memory of the JVMs for lone nodes: RSS', `${now.peaks.helperRss.toFixed(0)} MB`)
+  const now = await search(root, args, join(dir, 'new'), options)
+  describe([name, ...(flags.set ?? [])].join(', '), now)
   if (flags.keep) row('  run folders', dir)
-  if (flags.seconds === 0) return
+  if (flags.seconds === 0 || !now.report?.coverage) return
+  const old = await search(oldRelease(flags), args, join(dir, 'old'), options)
+  describe(`${name} with ${OLD}`, old)
+  row('  whole search, against it', ratio(now.ms, old.ms), 'at most 1.5 x')
+}
 
-  const tree = flags.old ? typedPath(flags.old.at(-1)) : buildOldRelease()
-  const old = await search(tree, [...args, ...limit(flags.seconds ?? seconds)], join(dir, 'old'), options)
-  const done = statesOfOldRelease(old)
-  if (old.report?.error) row(`  ${OLD} ended early; counted to its last progress line`, old.report.error.code)
-  row(`  ${OLD}: peak memory: RSS, PSS`, memoryOf(old))
-  if (!done?.states) return row(`  ${OLD}: no state was checked`, old.lastLine)
-  row(`  ${OLD}: first trace, whole search`, `${inSeconds(old.traceMs)}, ${inSeconds(done.ms)}`)
-  row(`  ${OLD}: cluster states a minute, with the trace`, perMinute(done.states, done.ms))
-  const gains = (ms, oldMs) => [screened, states].map(count => ratio(count / ms, done.states / oldMs)).join(', ')
-  row('  screened, cluster: against it, with the traces', gains(now.ms, done.ms), aims.ratio)
-  row('  screened, cluster: against it, after the first traces', gains(now.ms - now.traceMs, done.ms - old.traceMs))
-  const oldRate = (60_000 * done.states) / (done.ms - old.traceMs)
-  if (screenedRate) row('  screened: against it, first trace to last site', ratio(screenedRate, oldRate), aims.ratio)
+function describe(name, run) {
+  const {coverage, result, times, error} = run.report ?? {}
+  if (!coverage) return row(name, `skipped: ${run.lastLine}`)
+  const {states, screened = 0, covered, sites, events = []} = coverage
+  const reached = events.filter(({isReached}) => isReached).length
+  row(name, `${error?.code ?? result}, ${covered} of ${sites.length} sites, ${reached} events`)
+  row('  first trace, whole search', `${inSeconds(run.traceMs)}, ${inSeconds(run.ms)}`)
+  row('  required work, with the trace', times.allSitesMs ? inSeconds(times.allSitesMs) : 'not done')
+  row('  screened states a minute, with the trace', perMinute(screened, run.ms))
+  row('  cluster states a minute, with the trace', perMinute(states, run.ms))
+  row("  peak memory of chronik's processes: RSS, PSS", memoryOf(run), '1,024 MB')
+  if (run.peaks.helperRss > 0)
+    row('  peak memory of the JVMs for lone nodes: RSS', `${run.peaks.helperRss.toFixed(0)} MB`)
 }
 
 /** A run that finds a bug, or runs out of memory, is measured too. */
@@ -99,10 +88,10 @@ async function search(tree, args, out, options) {
   const command = [join(tree, 'bin/run.js'), 'verify', 'crash-points', ...args, '--out', out]
   const child = spawn(process.execPath, command, {...options, stdio: ['ignore', 'pipe', 'pipe']})
   const stopWatching = watchMemory(child.pid)
-  const printed = []
+  let output = ''
   for (const stream of [child.stdout, child.stderr])
     stream.setEncoding('utf8').on('data', text => {
-      printed.push({text, atMs: performance.now()})
+      output += text
       appendFileSync(`${out}.log`, text)
     })
   let peaks
@@ -115,28 +104,8 @@ async function search(tree, args, out, options) {
   const report = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined
   const tookMs = title => report?.steps.find(step => step.title === title)?.tookMs ?? 0
   const traceMs = tookMs(TRACE_STEP)
-  const lastLine = printed.at(-1)?.text.trim().split('\n').at(-1) ?? ''
-  return {report, printed, peaks, lastLine, traceMs, ms: traceMs + tookMs(SEARCH_STEP)}
-}
-
-/** Its report has no count. If it died, the time in which it made no more progress does not count against it. */
-function statesOfOldRelease({report, printed, traceMs, ms}) {
-  const countIn = text => Number(/([\d,]+) crash states? at/.exec(text)?.[1].replaceAll(',', '') ?? 0)
-  const states = countIn([...(report?.steps.map(step => step.note) ?? []), ...(report?.findings ?? [])].join('\n'))
-  if (states > 0) return {states, ms}
-  const most = Math.max(...printed.map(({text}) => countIn(text)))
-  const traced = printed.find(({text}) => text.includes(TRACE_STEP) && text.includes('PASS'))
-  return traced && {states: most, ms: traceMs + printed.find(({text}) => countIn(text) === most).atMs - traced.atMs}
-}
-
-function buildOldRelease() {
-  const tree = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'chronik-bench', OLD)
-  if (existsSync(join(tree, 'dist/.built'))) return tree
-  mkdirSync(tree, {recursive: true})
-  const input = execFileSync('git', ['archive', OLD], {cwd: root, maxBuffer: 2 ** 30})
-  execFileSync('tar', ['-x', '-C', tree], {input})
-  execFileSync(process.execPath, [join(tree, 'scripts/setup.mjs')], {stdio: 'inherit'})
-  return tree
+  const lastLine = output.trim().split('\n').at(-1)
+  return {report, peaks, lastLine, traceMs, ms: traceMs + tookMs(SEARCH_STEP)}
 }
 
 /** The options of `spawn` for another user, whose home is `dir`. */
@@ -146,8 +115,6 @@ function asUser(name, dir) {
   return {uid, gid, env: {PATH: process.env.PATH, HOME: dir, LANG: 'C.UTF-8'}}
 }
 
-/** npm runs a script in the root of the package. */
-const typedPath = path => resolve(process.env.INIT_CWD ?? '.', path)
 const ratio = (a, b) => `${(a / b).toFixed(1)} x`
 const inSeconds = ms => `${(ms / 1_000).toFixed(0)} s`
 const perMinute = (count, ms) => `${((60_000 * count) / ms).toFixed(1)} (${count} in all)`
