@@ -1,8 +1,8 @@
 // Finds the operation whose loss does harm.
 import {asKill, keeping, type LostStep, lostSteps, withPowerLoss} from '../model/crash-state.ts'
-import {nameOfSite, siteChangeOf} from '../model/power-loss.ts'
+import {nameOfSite} from '../model/power-loss.ts'
 import {PAGE_BYTES} from '../model/sparse-file.ts'
-import {isWrite} from '../model/step.ts'
+import {isChange, isWrite, type Step} from '../model/step.ts'
 import type {Failure} from '../subject.ts'
 import {type CrashState, cutOf, killAt, killBefore} from '../trace/timeline.ts'
 import {culprit, emptiedBefore, renameAfter} from './causes.ts'
@@ -33,21 +33,24 @@ export async function explainPowerLoss(failure: Failure, experiments: Experiment
   return {...tested, culprit: culprit('incomplete-write', step), lost: {site, isTorn: guilty.isTorn}}
 }
 
-/** Does the write do harm when it is lost whole, while a later one survives that does not merely continue it? */
+/** Is the loss harmless until a later change survives that does not merely continue the write? */
 async function isOvertaken(state: CrashState, {node, step}: LostStep, probe: Probe): Promise<boolean> {
-  const [disk, cut] = [state.timeline.disk(node), cutOf(state, node)]
-  let last = step
-  const overtakes = disk.steps.slice(step.index + 1, cut).some(later => {
-    if (!isWrite(later) || later.inode !== step.inode) return false
-    const end = last.operation.at + last.operation.length
-    if (later.operation.at !== end || (end % PAGE_BYTES === 0 && later.newBlocksFrom === Infinity))
-      return !state.losses.get(node)?.has(later)
-    last = later
-    return false
-  })
-  const variant = {loses: 'one', ...siteChangeOf(disk, cut, {step}), fileSystem: 'posix'} as const
-  const alone = overtakes && withPowerLoss(state, variant, state.losses.keys())
-  return alone ? fails(probe, alone) : false
+  const {timeline, losses} = state
+  const later = timeline
+    .disk(node)
+    .steps.slice(step.index + 1, cutOf(state, node))
+    .filter(isChange)
+  const writes = later.filter(one => isWrite(one) && one.inode === step.inode)
+  const last = writes.reduce((previous, next) => (continues(next, previous) ? next : previous), step)
+  if (losses.size > 1 || !later.some(({index}) => index > last.index)) return false
+  const loss = new Map([...(losses.get(node) ?? [])].filter(([{index}]) => index <= last.index))
+  const kill = killAt(timeline, node, last.operation.endedMs)
+  return !(await fails(probe, {...kill, variant: state.variant, losses: new Map([[node, loss]])}))
+}
+
+/** Whole pages that are overwritten one after another are separate updates. */
+function continues({operation: {at}, newBlocksFrom}: Step, {operation: before}: Step): boolean {
+  return at === before.at + before.length && (at % PAGE_BYTES !== 0 || newBlocksFrom < Infinity)
 }
 
 /** If a kill can leave the file in the same condition, an fsync would not be enough, so the kill is reported. */
