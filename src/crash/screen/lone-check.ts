@@ -75,7 +75,7 @@ export class LoneCheck {
       if (!this.seesWrites) await this.#reference({timeline, node}, [steps.length])
   }
 
-  /** `isComplete`: the node has started from a reference on each side that has one. */
+  /** `isComplete`: it has a later reference, and an earlier one unless the node could not have started alone yet. */
   async #expectationOf(state: CrashState): Promise<{expectation: Expectation; isComplete: boolean}> {
     const {timeline, node} = state
     const [disk, intact] = [timeline.disk(node), lastIntactCut(state, this.#options.fsyncs)]
@@ -90,8 +90,9 @@ export class LoneCheck {
       cuts.filter(cut => cut > cutOf(state, node) || cut === disk.steps.length),
     )
     const last = await this.#reference(state, [disk.steps.length])
-    const isComplete = later !== undefined && (earlier !== undefined || before.length === 0)
-    return {expectation: {earlier, later, last, acknowledged: acknowledgedBefore(state)}, isComplete}
+    const readings = {earlier: earlier.reading, later: later.reading, last: last.reading}
+    const isComplete = later.reading !== undefined && (earlier.reading !== undefined || !earlier.hasFailed)
+    return {expectation: {...readings, acknowledged: acknowledgedBefore(state)}, isComplete}
   }
 
   #quietCutsOf(disk: DiskHistory): number[] {
@@ -104,17 +105,19 @@ export class LoneCheck {
   async #reference(
     {timeline, node}: Pick<CrashState, 'timeline' | 'node'>,
     cuts: number[],
-  ): Promise<Reading | undefined> {
+  ): Promise<{reading?: Reading; hasFailed?: boolean}> {
     const disk = timeline.disk(node)
+    let hasFailed = false
     const digests = this.#digests.get(disk) ?? new Map<number, string>()
     this.#digests.set(disk, digests)
     for (const cut of cuts.slice(0, REFERENCE_ATTEMPTS)) {
       const digest = digests.get(cut) ?? digestOf(node, disk.imageAt(cut))
       digests.set(cut, digest)
       const recovered = await this.#recover(timeline, node, digest, () => disk.imageAt(cut))
-      if (recovered.result === 'recovered') return recovered.reading
+      if (recovered.result === 'recovered') return {reading: recovered.reading}
+      hasFailed ||= recovered.result !== 'not applicable'
     }
-    return undefined
+    return {hasFailed}
   }
 
   async #recover(timeline: Timeline, node: NodeId, digest: string, image: () => Image): Promise<Recovered> {
