@@ -143,8 +143,7 @@ export default class Consume extends KafkaCommand {
     // Imported lazily, because it loads kafkajs.
     const {GroupMember} = await import('../workload/clients/group-member.ts')
     const {toChronikError, kafkaClient} = await import('../workload/clients/kafka-tools.ts')
-    const bootstrap = await this.inTouch(cluster)
-    const member = new GroupMember(() => kafkaClient(bootstrap, access), cluster, {
+    const member = new GroupMember(async () => kafkaClient(await this.inTouch(cluster), access), cluster, {
       topic,
       groupId,
       fromBeginning,

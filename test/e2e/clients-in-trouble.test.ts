@@ -57,11 +57,10 @@ describe('clients of a cluster in trouble', {timeout: 90_000}, () => {
     expect(slow.map(({from, to}) => `${from}-${to}`).sort()).toEqual(['1-2', '2-1', '2-3', '3-2'])
   })
 
-  // A member that kafkajs makes anew waits for the session of the one before, now and then twice. A client that asks a
-  // silent leader for ever takes too long each time.
-  it.each(['partition', 'pause'])('%s --leader: a load and a member of a group go on with the next leader', {
-    retry: 2,
-  }, async verb => {
+  it.each([
+    'partition',
+    'pause',
+  ])('%s --leader: a load and a member of a group go on with the next leader', async verb => {
     const mark = `${verb}-${++marks}`
     await home.ok('mark', mark)
     const load = home.start(['load', '--json'])

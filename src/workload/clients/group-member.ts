@@ -23,7 +23,7 @@ export interface GroupMemberOptions {
 
 /** Reads a topic as a member of a group, which resumes after the last processed record. */
 export class GroupMember {
-  readonly #kafka: () => Kafka
+  readonly #kafka: () => Promise<Kafka>
   readonly #cluster: KafkaCluster
   readonly #o: GroupMemberOptions
   /** By partition, the offset after the last processed record. */
@@ -35,8 +35,8 @@ export class GroupMember {
   /** The most recent error. */
   lastError: string | undefined
 
-  /** `kafka` is called for each attempt to join. */
-  constructor(kafka: () => Kafka, cluster: KafkaCluster, options: GroupMemberOptions) {
+  /** `kafka` is called for each attempt to join, and must give a client of the brokers that are in the majority. */
+  constructor(kafka: () => Promise<Kafka>, cluster: KafkaCluster, options: GroupMemberOptions) {
     this.#kafka = kafka
     this.#cluster = cluster
     this.#o = options
@@ -61,33 +61,39 @@ export class GroupMember {
     this.#end()
   }
 
+  /** Each attempt has a new client. kafkajs would reuse the old one, which may know only a partitioned broker. */
   async #join(): Promise<void> {
     while (!this.#over) {
-      const consumer = this.#kafka().consumer({
-        groupId: this.#o.groupId,
-        sessionTimeout: 10_000,
-        maxWaitTimeInMs: 500,
-        metadataMaxAge: 1_000,
-        allowAutoTopicCreation: false,
-        retry: {restartOnFailure: async () => true},
-      })
-      this.#consumer = consumer
       try {
-        await this.#read(consumer)
-        return
+        await this.#read(await this.#kafka())
       } catch (error) {
         this.lastError = (error as Error).message
       }
+      this.#removeFormerMember().catch(this.#end)
       await after(RETRY_MS)
     }
   }
 
-  async #read(consumer: Consumer): Promise<void> {
-    const {topic, fromBeginning} = this.#o
-    consumer.on('consumer.crash', ({payload: {error, restart}}) => {
-      this.lastError = error.message
-      if (!restart) this.#end(error)
+  /** Resolves when the consumer has crashed. A crash that is not retriable also ends the member. */
+  async #read(kafka: Kafka): Promise<void> {
+    const {topic, groupId, fromBeginning} = this.#o
+    const retriable = new Set<Error>()
+    const consumer = kafka.consumer({
+      groupId,
+      sessionTimeout: 10_000,
+      maxWaitTimeInMs: 500,
+      metadataMaxAge: 1_000,
+      allowAutoTopicCreation: false,
+      retry: {
+        // kafkajs calls this only for retriable errors.
+        restartOnFailure: async error => {
+          retriable.add(error)
+          return false
+        },
+      },
     })
+    this.#consumer = consumer
+    const crashed = new Promise<Error>(resolve => consumer.on('consumer.crash', ({payload}) => resolve(payload.error)))
     consumer.on('consumer.group_join', event => {
       this.#member = event.payload.memberId
     })
@@ -99,6 +105,28 @@ export class GroupMember {
         this.#next.set(partition, (BigInt(message.offset) + 1n).toString())
       },
     })
+    const error = await crashed
+    this.lastError = error.message
+    if (retriable.has(error)) return
+    this.#over = true
+    this.#end(error)
+  }
+
+  /**
+   * A consumer that crashes sends its LeaveGroup only to the coordinator that it knows, which may have failed. The next
+   * join would then wait until its session expires.
+   */
+  async #removeFormerMember(): Promise<void> {
+    const member = this.#member
+    this.#member = undefined
+    if (member === undefined) return
+    const group = new GroupOffsets(this.#cluster, this.#o.groupId, LEAVE_WITHIN_MS)
+    // A successful join shows that the former member is gone.
+    while (!this.#over && this.#member === undefined) {
+      const result = await group.leave(member)
+      if ('left' in result || result.error === 'UNKNOWN_MEMBER_ID') return
+      await after(RETRY_MS)
+    }
   }
 
   /**
