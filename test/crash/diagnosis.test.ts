@@ -38,7 +38,7 @@ function isAfter(state: CrashState, kind: string, path: string): boolean {
 
 describe.each(BUGS)('%j', (bugs, cause, call, file) => {
   it(`is one finding, ${cause}, and the search covers every site`, async () => {
-    const {causes, findings, search} = await searched(store(...bugs), {forMs: 400_000})
+    const {causes, findings, search} = await searched(store(...bugs), {forMs: 250_000})
     expect(causes).toEqual([cause])
     expect(findings[0].repeats).toEqual({tried: 3, failed: 3})
     expect(headlineOf(findings[0])).toContain(`${call} of ${file},`)

@@ -11,7 +11,7 @@ it.each([
   'ext4',
   'posix',
 ] as const)('passes a correct program on %s, with every fault at every site', async fileSystem => {
-  const {search, causes, subject} = await searched(store(), {fileSystem, forMs: 10_000_000})
+  const {search, causes, subject} = await searched(store(), {fileSystem, forMs: 500_000})
   expect([causes, judgeCoverage(search).result]).toEqual([[], 'pass'])
   for (const site of coverageOf(search).sites)
     expect(site.faults, siteName(site)).toEqual({kill: 'passed', 'power-loss': 'passed', error: 'passed'})
@@ -86,7 +86,7 @@ it('reports a timeout only if the whole time limit is not enough', async () => {
 })
 
 it('tries the states that only POSIX allows after the required ones, and fails for them only on request', async () => {
-  const {search, findings, causes, subject} = await searched(store('no directory fsync'), {forMs: 10_000_000})
+  const {search, findings, causes, subject} = await searched(store('no directory fsync'), {forMs: 200_000})
   expect([causes, findings[0].fileSystems]).toEqual([['directory-not-synced .'], ['posix']])
   expect([search.findings.hasFailure, judgeCoverage(search).result]).toEqual([false, 'pass'])
   const first = subject.checked.findIndex(state => !fileSystemsAllowing(state).includes('ext4'))

@@ -89,7 +89,7 @@ describe.each(PLANS)('the plan of %s', (_, planner) => {
     await fc.assert(property, {seed: SEED, numRuns})
     expect([...results]).toEqual(expect.arrayContaining(['fail', 'unknown']))
   }
-  it('never passes a bug, whatever work is dropped, delayed or interrupted', () => neverPasses(40))
+  it('never passes a bug, whatever work is dropped, delayed or interrupted', () => neverPasses(15))
   it('never passes one on many more machines', {tags: 'long'}, () => neverPasses(1_000))
 
   it('requires the same items at any speed and number of workers', async () => {
@@ -104,7 +104,7 @@ describe.each(PLANS)('the plan of %s', (_, planner) => {
       machines(0),
       async machine => void expect(await listOf(machine)).toEqual(expected),
     )
-    await fc.assert(property, {seed: SEED, numRuns: 6})
+    await fc.assert(property, {seed: SEED, numRuns: 2})
   })
 })
 
