@@ -21,7 +21,9 @@ it.each([
 it('tries every site of the first run before any gets many states', async () => {
   const {length} = coverageOf((await searched(store())).search).sites
   const {sites} = coverageOf((await searched(store(), {forMs: 2_000 * length})).search)
-  expect(sites.filter(({call, faults}) => call !== 'open(O_TRUNC)' && !Object.values(faults).includes('passed'))).toEqual([])
+  expect(
+    sites.filter(({call, faults}) => call !== 'open(O_TRUNC)' && !Object.values(faults).includes('passed')),
+  ).toEqual([])
 })
 
 it.each([

@@ -54,10 +54,13 @@ const openItem = z.strictObject({...item, result: z.literal('open'), reason: z.e
 const work = z.array(z.union([z.strictObject({...item, result: result.exclude(['unknown'])}), openItem])).optional()
 const partial = z.literal(true).optional()
 
+const control = z.enum(['fails', 'passes']).optional()
+
 const coverage = z.strictObject({
   states: count,
   work,
   extent: z.enum(['every state', 'each kind of state']).optional(),
+  sensitivity: z.strictObject({emptied: control, withoutSyncs: control}).optional(),
   screened: count.optional(),
   untraced: z.array(z.string()).optional(),
   skipped: z.array(z.string()).optional(),
@@ -79,9 +82,11 @@ const coverage = z.strictObject({
       call: z.string(),
       file: z.string(),
       faults: z.partialRecord(z.enum(CRASH_FAULTS), z.enum(['passed', 'screened', 'failed', 'unknown', 'not tried'])),
+      withoutSync: control,
     }),
   ),
   covered: count,
+  hasUntriedOperations: z.literal(true).optional(),
   neededMs: ms.optional(),
   shard: z.strictObject({index: count, count}).optional(),
   leftToOthers: z.array(z.strictObject({call: z.string(), file: z.string()})).optional(),

@@ -48,7 +48,8 @@ export async function failedCalls(root?: string): Promise<SuiteCall[]> {
     const key = JSON.stringify([call?.suite, call?.flags.engine, call?.flags.run])
     if (!report || !call || seen.has(key)) continue
     seen.add(key)
-    if (report.exitCode !== EXIT.ok && !wasSkipped(report)) failed.push(call)
+    const isAccepted = (report.result === 'pass' || report.partial) && report.exitCode === EXIT.ok
+    if ((!isAccepted && !wasSkipped(report)) || report.interrupted) failed.push(call)
   }
   return failed
 }
