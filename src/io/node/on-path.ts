@@ -10,7 +10,12 @@ export function onPath(name: string): string | undefined {
     .find(isProgram)
 }
 
+/** As for execvp, a path that cannot be resolved is none, whatever the reason. */
 export function isProgram(path: string): boolean {
-  const stat = statSync(path, {throwIfNoEntry: false})
-  return stat?.isFile() === true && (stat.mode & 0o111) !== 0
+  try {
+    const stat = statSync(path, {throwIfNoEntry: false})
+    return stat?.isFile() === true && (stat.mode & 0o111) !== 0
+  } catch {
+    return false
+  }
 }
