@@ -1,6 +1,6 @@
 // What a run was asked to do, as data. The report stores it, and the rerun command is rendered from it.
 
-import {type Redaction, redactArguments, redactText, redactWord} from '../base/secrets.ts'
+import {echoRedactor, type Redaction, redactArguments, redactText, redactWord} from '../base/secrets.ts'
 import {shellWord} from '../base/shell-word.ts'
 import {formatRate} from '../base/units.ts'
 import type {FileSystemModel} from '../contracts/power-loss.ts'
@@ -84,13 +84,21 @@ export function redactRequest(request: RunRequest): Redaction<RunRequest> {
     return shown
   }
   const set = request.set?.map(pair => take(redactWord(pair)))
-  const flags = Object.entries(request.app?.flags ?? {}).map(([name, values]) => [
-    name,
-    values.map(value => take(PAIR_FLAGS.has(name) ? redactWord(value) : redactText(value))),
-  ])
-  const app = request.app && {flags: Object.fromEntries(flags), command: take(redactArguments(request.app.command))}
+  const flags = Object.entries(request.app?.flags ?? {}).map(
+    ([name, values]) =>
+      [name, values.map(value => take(PAIR_FLAGS.has(name) ? redactWord(value) : redactText(value)))] as const,
+  )
+  const words = take(redactArguments(request.app?.command ?? []))
   const commands = COMMAND_PARTS.flatMap(part => (request[part] ? [[part, take(redactText(request[part]))]] : []))
-  return {shown: {...request, ...Object.fromEntries(commands), set, app}, secrets}
+  // A secret may be repeated where nothing marks it as one.
+  const redact = echoRedactor(secrets) ?? String
+  const app = request.app && {
+    flags: Object.fromEntries(flags.map(([name, values]) => [name, values.map(redact)])),
+    command: words.map(redact),
+  }
+  const shown = Object.fromEntries(commands.map(([part, text]) => [part, redact(text)]))
+  const inValue = (pair: string): string => pair.replace(/(?<==).*/s, value => redact(value))
+  return {shown: {...request, ...shown, set: set?.map(inValue), app}, secrets}
 }
 
 /** The command that repeats a run, without its secrets. */

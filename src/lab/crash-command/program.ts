@@ -1,6 +1,6 @@
 // Describes a command for the folder of a finding, and for a later run that continues the search.
 import {packageVersion} from '../../base/package-root.ts'
-import {redactText} from '../../base/secrets.ts'
+import {echoRedactor, redactText} from '../../base/secrets.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import type {CrashCommand} from '../../contracts/crash-search.ts'
 import type {Identity} from '../../crash/continuation/progress-file.ts'
@@ -22,7 +22,9 @@ const INSTRUCTIONS = `\`./start.sh\` runs the check on a copy of the directory, 
 | \`n${NODE}.log\` | The output of the check that failed |`
 
 function partsOf(command: CrashCommand): Array<[part: string, text: string]> {
-  return COMMAND_PARTS.flatMap(part => (command[part] === undefined ? [] : [[part, redactText(command[part]).shown]]))
+  const parts = COMMAND_PARTS.flatMap(part => (command[part] === undefined ? [] : {part, ...redactText(command[part])}))
+  const redact = echoRedactor(parts.flatMap(({secrets}) => secrets)) ?? String
+  return parts.map(({part, shown}) => [part, redact(shown)])
 }
 
 export function programOf(command: CrashCommand): Program {

@@ -46,6 +46,12 @@ describe('rerun-failed', () => {
       expect(() => mergeSettings(flags.set, given)).toThrow(expect.objectContaining({exitCode: 2}))
     expect(mergeSettings(flags.set, set.slice(1))).toEqual(set)
   })
+
+  it('does not store a secret that is repeated without its name', () => {
+    const parts = {run: 'db --password hunter2 put; echo hunter2', check: 'db login hunter2', set: ['a=hunter2']}
+    const app = {flags: {feed: ['login hunter2']}, command: ['service', 'hunter2']}
+    expect(JSON.stringify(redactRequest({suite: 'wal', seed: 'aa', ...parts, app}).shown)).not.toContain('hunter2')
+  })
 })
 
 describe('rerun-failed, on reports that have only a command', () => {
