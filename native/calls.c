@@ -5,14 +5,18 @@
  */
 #define _GNU_SOURCE
 #include "calls.h"
+#include "aio.h"
 #include "closes.h"
 #include "mappings.h"
+#include "pages.h"
+#include "paths.h"
 #include "rings.h"
 #include "system.h"
-#include <linux/aio_abi.h>
 #include <sys/mman.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/uio.h>
+#include <sys/un.h>
 
 /** Instead of an offset: that of the descriptor. */
 #define HERE (-1)
@@ -24,31 +28,31 @@
 #define KEEPS_LENGTH 1        /* FALLOC_FL_KEEP_SIZE */
 #define ZEROES_BYTES (2 | 16) /* FALLOC_FL_PUNCH_HOLE, FALLOC_FL_ZERO_RANGE */
 #define EXCHANGES 2           /* RENAME_EXCHANGE */
-#define VECTORS_MAX 1024
+#define RESOLVES_IN_ROOT 0x10 /* RESOLVE_IN_ROOT */
 
 /** Resources for `may_begin`, besides the slots of files. */
 static char all_names, all_files;
 
 static int borrow(struct call *call, int fd) { return call->borrowed = fd < 0 ? -1 : borrow_fd(call, fd); }
 
-/** Opens a path of the caller until the call has ended. */
-LARGE_FRAME static int open_path(struct call *call, int dir, long address) {
+/** Opens a path of the caller until the call has ended. `how`: of `enum resolution`. */
+LARGE_FRAME static int open_path(struct call *call, int dir, long address, int how) {
   char path[PATH_BYTES];
-  if (!read_path(call, address, path)) return -1;
-  int from = borrow_fd(call, *path == '/' ? AT_FDCWD : dir);
-  call->opened = sys(SYS_openat, from, path, O_PATH | O_CLOEXEC);
-  release_fd(from);
-  return call->opened;
+  return call->opened = read_path(call, address, path) ? open_as_caller(call, dir, path, how) : -1;
 }
 
-/** `real_path` for a path of the caller. */
-static int resolve(struct call *call, int dir, long address, char *out) {
-  char path[PATH_BYTES];
-  if (!read_path(call, address, path)) return 0;
-  int from = borrow_fd(call, *path == '/' ? AT_FDCWD : dir);
-  int is_resolved = real_path(from, path, out);
-  release_fd(from);
-  return is_resolved;
+/** The file of a call that takes AT_SYMLINK_NOFOLLOW and AT_EMPTY_PATH. */
+static int open_at(struct call *call, int dir, long address, int flags) {
+  return address ? open_path(call, dir, address, flags & AT_SYMLINK_NOFOLLOW ? 0 : FOLLOWS) : borrow(call, dir);
+}
+
+static int resolve(struct call *call, int dir, long address, int how, char *out) {
+  return read_path(call, address, out) && resolve_as_caller(call, dir, out, how);
+}
+
+static enum effect refuses(struct call *call, int error) {
+  call->fault.error = error;
+  return REFUSED;
 }
 
 static int is_inside(const char *path) { return below(path) && !holds_root(path); }
@@ -67,17 +71,33 @@ LARGE_FRAME static uint64_t vector_bytes(struct call *call, long address, unsign
   return bytes;
 }
 
+int appends(long flags, int how) { return (how & WRITE_APPENDS) || ((flags & O_APPEND) && !(how & WRITE_IN_PLACE)); }
+
+int syncs_data(long flags, int how) { return (flags & O_DSYNC) || (how & WRITE_SYNCS); }
+
+int syncs_inode(long flags, int how) { return (flags & O_SYNC) == O_SYNC || (how & WRITE_SYNCS_INODE); }
+
+/** Whatever a server sends may acknowledge a write through a mapping. A command does that by printing. */
+static enum effect sends(int own_fd) {
+  struct file file;
+  if (!watches_pages() || control()->is_command) return NO_EFFECT;
+  if (own_fd >= 0 && (look(own_fd, "", 0, &file) != 0 || !S_ISSOCK(file.mode))) return NO_EFFECT;
+  observe_pages();
+  return NO_EFFECT;
+}
+
 /** `count` is a number of bytes, or of the buffers at `vector`. `how`: the flags of pwritev2. */
 static enum effect writes(struct call *call, int fd, int64_t at, long vector, uint64_t count, int how) {
   enum effect effect = changes(call, borrow(call, fd));
   if (effect == NO_EFFECT && describe_unwatched(&call->op, call->borrowed)) return UNWATCHED;
+  if (effect == NO_EFFECT && call->borrowed >= 0) return sends(call->borrowed);
   if (effect != CHANGES) return effect;
   uint64_t offset = at;
   long flags = fd_flags(call, fd, at == HERE ? &offset : 0);
   if (flags < 0) return effect;
-  if ((how & WRITE_APPENDS) || ((flags & O_APPEND) && !(how & WRITE_IN_PLACE))) offset = call->change.size;
-  call->change.syncs = (flags & O_DSYNC) || (how & WRITE_SYNCS);
-  call->change.syncs_inode = (flags & O_SYNC) == O_SYNC || (how & WRITE_SYNCS_INODE);
+  if (appends(flags, how)) offset = call->change.size;
+  call->change.syncs = syncs_data(flags, how);
+  call->change.syncs_inode = syncs_inode(flags, how);
   uint64_t bytes = vector ? vector_bytes(call, vector, count) : count;
   will_write(&call->change, offset, bytes);
   describe_file(&call->op, WRITE, call->borrowed, offset, bytes);
@@ -96,7 +116,7 @@ static enum effect cuts(struct call *call, int own_fd, uint64_t at) {
   enum effect effect = changes(call, own_fd);
   if (effect != CHANGES) return effect;
   /* A program trims a mapped file when it is complete, and may never sync it. */
-  if (call->change.slot->mapped && at < call->change.size) record_contents(own_fd, 0, at);
+  if (call->change.slot->mapped && at < call->change.size) demand_pages(own_fd, 0, at);
   will_cut(&call->change, at);
   describe_file(&call->op, TRUNCATE, own_fd, at, 0);
   return effect;
@@ -105,15 +125,17 @@ static enum effect cuts(struct call *call, int own_fd, uint64_t at) {
 static enum effect allocates(struct call *call, int fd, int mode, uint64_t at, uint64_t bytes) {
   enum effect effect = mode & SHIFTS_BYTES ? cuts(call, borrow(call, fd), at) : changes(call, borrow(call, fd));
   if (effect != CHANGES) return effect;
-  /* The trace cannot describe shifted or cloned bytes. */
-  if (((mode & SHIFTS_BYTES) || bytes == TO_THE_END) && control()) control()->is_incomplete = 1;
-  if (mode & SHIFTS_BYTES) return effect;
+  call->shifts_bytes = mode & SHIFTS_BYTES;
+  if (call->shifts_bytes) return effect;
   call->change.resizes = 1;
   will_write(&call->change, at, bytes);
-  describe_file(&call->op, ALLOCATE, call->borrowed, at, bytes == TO_THE_END ? 0 : bytes);
+  describe_file(&call->op, ALLOCATE, call->borrowed, at, bytes);
   call->op.flags |= (mode & KEEPS_LENGTH ? KEEPS_SIZE : 0) | (mode & ZEROES_BYTES ? ZEROES : 0);
   return effect;
 }
+
+/** As on ext4. Programs then copy the bytes, which can be traced. */
+static enum effect clones(struct call *call, int fd) { return slot_of(borrow(call, fd)) ? refuses(call, EOPNOTSUPP) : NO_EFFECT; }
 
 static enum effect syncs(struct call *call, const struct extent *extents, int count) {
   int is_unchanged = count == 1 && will_sync_unchanged(call->syncs.of, extents->fd);
@@ -125,7 +147,7 @@ static enum effect syncs(struct call *call, const struct extent *extents, int co
     call->syncs.count += will_sync(call->syncs.of + call->syncs.count, extents[i].fd, extents[i].from, extents[i].to, call->number == SYS_fsync);
   if (!call->syncs.count) return NO_EFFECT;
   for (struct sync *s = call->syncs.of; s < call->syncs.of + call->syncs.count; s++)
-    if (s->slot && s->slot->mapped) record_contents(s->fd, s->from, s->to);
+    if (s->slot && s->slot->mapped) demand_pages(s->fd, s->from, s->to);
   enum kind kind = call->number == SYS_fsync ? FSYNC : call->number == SYS_fdatasync ? FDATASYNC : MSYNC;
   describe_file(&call->op, kind, call->syncs.of->fd, 0, 0);
   return SYNCS;
@@ -139,7 +161,9 @@ static int is_on_root_device(int fd) {
 static enum effect syncs_all(struct call *call, int own_fd) {
   if (!may_begin(call, &all_files, 1)) return MUST_WAIT;
   if (!will_sync_all(&call->sync_all, own_fd)) return NO_EFFECT;
-  if (own_fd < 0 || is_on_root_device(own_fd)) describe_names(&call->op, SYNC, root_directory(), 0);
+  if (own_fd >= 0 && !is_on_root_device(own_fd)) return SYNCS_ALL;
+  demand_pages(-1, 0, TO_THE_END);
+  describe_names(&call->op, SYNC, root_directory(), 0);
   return SYNCS_ALL;
 }
 
@@ -148,7 +172,9 @@ static int has_read_only_mapping;
 
 static enum effect maps(struct call *call, int protection, int flags, int fd) {
   if (!(flags & MAP_SHARED) || (flags & MAP_ANONYMOUS) || borrow(call, fd) < 0) return NO_EFFECT;
-  if ((fd_flags(call, fd, 0) & O_ACCMODE) != O_RDWR || !will_map(call->borrowed, protection & PROT_WRITE)) return NO_EFFECT;
+  if ((fd_flags(call, fd, 0) & O_ACCMODE) != O_RDWR) return NO_EFFECT;
+  if (protection & PROT_WRITE) watch_pages(call->borrowed);
+  if (!will_map(call->borrowed, protection & PROT_WRITE)) return NO_EFFECT;
   if (protection & PROT_WRITE) describe_file(&call->op, MAP, call->borrowed, 0, 0);
   else has_read_only_mapping = 1;
   return MAPS;
@@ -157,7 +183,16 @@ static enum effect maps(struct call *call, int protection, int flags, int fd) {
 static enum effect protects(struct call *call, long address, uint64_t bytes, int protection) {
   struct extent extents[EXTENTS];
   if (!has_read_only_mapping || !(protection & PROT_WRITE)) return NO_EFFECT;
-  for (int i = mapped_at(call->thread, address, bytes, extents, EXTENTS); i > 0; i--) will_map(extents[i - 1].fd, 1);
+  for (int i = mapped_at(call->thread, address, bytes, extents, EXTENTS); i > 0; i--) {
+    int fd = extents[i - 1].fd;
+    struct slot *slot = slot_of(fd);
+    int is_first = slot && !slot->mapped;
+    watch_pages(fd);
+    will_map(fd, 1);
+    if (!is_first || !control()) continue;
+    describe_file(&call->op, MAP, fd, 0, 0);
+    record_operation(&call->op, fd, 0);
+  }
   return NO_EFFECT;
 }
 
@@ -167,7 +202,7 @@ static enum effect syncs_mapping(struct call *call, long address, uint64_t bytes
   return syncs(call, extents, mapped_at(call->thread, address, bytes, extents, EXTENTS));
 }
 
-/** The kind for a letter of `will_change_name`. `opens` corrects LINK to CREATE. */
+/** The kind for a letter of `will_change_name`. `creates` corrects LINK. */
 static enum kind name_kind(char what) {
   return what == 'm' ? MKDIR : what == 'r' ? UNLINK : what == 'd' ? RMDIR : what == 'n' ? RENAME : what == 'e' ? EXCHANGE : LINK;
 }
@@ -181,17 +216,52 @@ static enum effect begin_name(struct call *call, char what, const char *from, co
   return CHANGES_NAME;
 }
 
-LARGE_FRAME static enum effect changes_name(struct call *call, char what, int dir, long address) {
-  char path[PATH_BYTES];
-  if (!resolve(call, dir, address, path)) return NO_EFFECT;
+/** `path` has PATH_BYTES. */
+static enum effect changes_path(struct call *call, char what, int dir, char *path, int how) {
+  if (!resolve_as_caller(call, dir, path, how)) return NO_EFFECT;
   if (is_inside(path)) return begin_name(call, what, path, 0);
   /* An open with O_CREAT may change nothing, and a write to the file follows if it matters. */
   return what != 'c' && describe_outside(&call->op, path) ? UNWATCHED : NO_EFFECT;
 }
 
+LARGE_FRAME static enum effect changes_name(struct call *call, char what, int dir, long address, int how) {
+  char path[PATH_BYTES];
+  return read_path(call, address, path) ? changes_path(call, what, dir, path, how) : NO_EFFECT;
+}
+
+static enum effect creates(struct call *call, enum kind kind, enum effect effect) {
+  if (call->op.kind == LINK) call->op.kind = kind;
+  return effect;
+}
+
+LARGE_FRAME static enum effect binds(struct call *call, long address, uint32_t bytes) {
+  struct sockaddr_un to = {0};
+  char path[PATH_BYTES];
+  if (bytes > sizeof to || !read_memory(call, address, &to, bytes) || to.sun_family != AF_UNIX) return NO_EFFECT;
+  memcpy(path, to.sun_path, sizeof to.sun_path);
+  path[sizeof to.sun_path] = 0;
+  return creates(call, BIND, changes_path(call, 'c', AT_FDCWD, path, 0));
+}
+
+/** Only the trace has these changes. A live power loss keeps them. */
+static enum effect changes_attributes(struct call *call, enum kind kind, int own_fd) {
+  if (own_fd < 0 || !control() || !is_below(own_fd, 1)) return NO_EFFECT;
+  if (!may_begin(call, &all_names, 1)) return MUST_WAIT;
+  notice_closes();
+  if (kind == SETXATTR) notice(SETS_ATTRIBUTES);
+  describe_file(&call->op, kind, own_fd, 0, 0);
+  return CHANGES_ATTRIBUTES;
+}
+
+static enum effect changes_mode(struct call *call, int own_fd, int mode) {
+  struct file file;
+  if (own_fd < 0 || look(own_fd, "", 0, &file) != 0 || !((file.mode ^ mode) & 07777)) return NO_EFFECT;
+  return changes_attributes(call, CHMOD, own_fd);
+}
+
 LARGE_FRAME static enum effect renames(struct call *call, int dir, long old_name, int into, long new_name, int flags) {
   char from[PATH_BYTES], to[PATH_BYTES];
-  if (!resolve(call, dir, old_name, from) || !resolve(call, into, new_name, to)) return NO_EFFECT;
+  if (!resolve(call, dir, old_name, 0, from) || !resolve(call, into, new_name, 0, to)) return NO_EFFECT;
   if (!below(from) && !below(to) && !holds_root(from) && !holds_root(to)) return describe_outside(&call->op, to) ? UNWATCHED : NO_EFFECT;
   return begin_name(call, flags & EXCHANGES ? 'e' : 'n', from, to);
 }
@@ -199,47 +269,40 @@ LARGE_FRAME static enum effect renames(struct call *call, int dir, long old_name
 /** The source matters if it is outside the directory, where its removal is not seen. One in /proc is an open file. */
 LARGE_FRAME static enum effect links(struct call *call, int dir, long old_name, int into, long new_name) {
   char from[PATH_BYTES], to[PATH_BYTES];
-  if (!resolve(call, into, new_name, to) || !is_inside(to)) return NO_EFFECT;
-  int is_outside = resolve(call, dir, old_name, from) && !below(from) && strncmp(from, "/proc/", 6) != 0;
+  if (!resolve(call, into, new_name, 0, to) || !is_inside(to)) return NO_EFFECT;
+  int is_outside = resolve(call, dir, old_name, 0, from) && !below(from) && strncmp(from, "/proc/", 6) != 0;
   return is_outside ? begin_name(call, 'l', from, to) : begin_name(call, 'c', to, 0);
 }
 
-static enum effect opens(struct call *call, int dir, long path, int flags) {
+static enum effect opens(struct call *call, int dir, long path, int flags, int how) {
   if (!(flags & OPEN_CHANGES) || (flags & O_PATH)) return NO_EFFECT;
   if ((flags & O_TMPFILE) == O_TMPFILE) return call->name = 0, CREATES;
-  enum effect effect = flags & O_CREAT ? changes_name(call, 'c', dir, path) : NO_EFFECT;
-  if (call->op.kind == LINK) call->op.kind = CREATE;
+  if (!(flags & (O_EXCL | O_NOFOLLOW))) how |= FOLLOWS;
+  enum effect effect = flags & O_CREAT ? creates(call, CREATE, changes_name(call, 'c', dir, path, how)) : NO_EFFECT;
   if (effect != NO_EFFECT) return effect == CHANGES_NAME ? CREATES : effect;
-  effect = flags & O_TRUNC ? cuts(call, open_path(call, dir, path), 0) : NO_EFFECT;
+  effect = flags & O_TRUNC ? cuts(call, open_path(call, dir, path, how), 0) : NO_EFFECT;
   call->op.flags |= BY_OPEN;
   call->emptied = RESULT_FD;
   return effect;
 }
 
-/** A program can learn from shared memory that a request is complete, so the end of an asynchronous sync is not visible. */
-static enum effect submits(struct call *call, long count, long list) {
-  struct iocb request;
-  for (long i = 0, address; i < count; i++) {
-    if (!read_memory(call, list + i * sizeof address, &address, sizeof address)) break;
-    if (!read_memory(call, address, &request, sizeof request)) break;
-    int what = request.aio_lio_opcode;
-    if (what != IOCB_CMD_PWRITE && what != IOCB_CMD_PWRITEV && what != IOCB_CMD_FSYNC && what != IOCB_CMD_FDSYNC) continue;
-    int fd = borrow_fd(call, request.aio_fildes);
-    if (slot_of(fd)) cannot_see(LINUX_AIO);
-    release_fd(fd);
-  }
-  return NO_EFFECT;
+static enum effect opens_with(struct call *call, int dir, long path, long options) {
+  struct {uint64_t flags, mode, resolve;} how;
+  if (!read_memory(call, options, &how, sizeof how)) return NO_EFFECT;
+  return opens(call, dir, path, how.flags, how.resolve & RESOLVES_IN_ROOT ? IN_ROOT : 0);
 }
 
+/** The operations of a ring need no system call. As on a kernel without io_uring, most programs then use ordinary ones. */
 static enum effect opens_ring(struct call *call, uint32_t entries, long parameters) {
   struct {uint32_t submissions, completions, flags;} ring;
   if (!read_memory(call, parameters, &ring, sizeof ring)) return NO_EFFECT;
-  return is_epoll_ring_of_node(call->thread, entries, ring.flags) ? NO_EFFECT : OPENS_RING;
+  if (is_epoll_ring_of_node(call->thread, entries, ring.flags)) return NO_EFFECT;
+  notice(REFUSED_IO_URING);
+  return refuses(call, ENOSYS);
 }
 
 static enum effect decode(struct call *call) {
   const long *a = call->args;
-  uint64_t flags;
   switch (call->number) {
     case SYS_write: return writes(call, a[0], HERE, 0, a[2], 0);
     case SYS_pwrite64: return writes(call, a[0], a[3], 0, a[2], 0);
@@ -252,11 +315,23 @@ static enum effect decode(struct call *call) {
     case SYS_ftruncate:
       if (a[1] == 0) call->emptied = a[0];
       return cuts(call, borrow(call, a[0]), a[1]);
-    case SYS_truncate: return cuts(call, open_path(call, AT_FDCWD, a[0]), a[1]);
+    case SYS_truncate: return cuts(call, open_path(call, AT_FDCWD, a[0], FOLLOWS), a[1]);
     case SYS_fallocate: return allocates(call, a[0], a[1], a[2], a[3]);
-    case SYS_ioctl: return (int)a[1] == CLONE_FILE || (int)a[1] == CLONE_RANGE ? allocates(call, a[0], 0, 0, TO_THE_END) : NO_EFFECT;
+    case SYS_ioctl: return (int)a[1] == CLONE_FILE || (int)a[1] == CLONE_RANGE ? clones(call, a[0]) : NO_EFFECT;
     /* Nothing to undo, but the new modification time must not look like a write that was missed. */
-    case SYS_utimensat: return changes(call, a[1] ? open_path(call, a[0], a[1]) : borrow(call, a[0]));
+    case SYS_utimensat: return changes(call, open_at(call, a[0], a[1], a[3]));
+
+    case SYS_fchmod: return changes_mode(call, borrow(call, a[0]), a[1]);
+    case SYS_fchmodat: return changes_mode(call, open_path(call, a[0], a[1], FOLLOWS), a[2]);
+    case NR_FCHMODAT2: return changes_mode(call, open_at(call, a[0], a[1], a[3]), a[2]);
+    case SYS_setxattr: return changes_attributes(call, SETXATTR, open_path(call, AT_FDCWD, a[0], FOLLOWS));
+    case SYS_lsetxattr: return changes_attributes(call, SETXATTR, open_path(call, AT_FDCWD, a[0], 0));
+    case SYS_fsetxattr: return changes_attributes(call, SETXATTR, borrow(call, a[0]));
+    case NR_SETXATTRAT: return changes_attributes(call, SETXATTR, open_at(call, a[0], a[1], a[2]));
+    case SYS_removexattr: return changes_attributes(call, REMOVEXATTR, open_path(call, AT_FDCWD, a[0], FOLLOWS));
+    case SYS_lremovexattr: return changes_attributes(call, REMOVEXATTR, open_path(call, AT_FDCWD, a[0], 0));
+    case SYS_fremovexattr: return changes_attributes(call, REMOVEXATTR, borrow(call, a[0]));
+    case NR_REMOVEXATTRAT: return changes_attributes(call, REMOVEXATTR, open_at(call, a[0], a[1], a[2]));
 
     case SYS_fsync:
     case SYS_fdatasync: return syncs(call, &(struct extent){borrow(call, a[0]), 0, TO_THE_END}, 1);
@@ -269,30 +344,38 @@ static enum effect decode(struct call *call) {
     case SYS_pkey_mprotect: return protects(call, a[0], a[1], a[2]);
     case SYS_msync: return syncs_mapping(call, a[0], a[1], a[2]);
 
-    case SYS_openat: return opens(call, a[0], a[1], a[2]);
-    case NR_OPENAT2: return read_memory(call, a[2], &flags, sizeof flags) ? opens(call, a[0], a[1], flags) : NO_EFFECT;
-    case SYS_unlinkat: return changes_name(call, a[2] & AT_REMOVEDIR ? 'd' : 'r', a[0], a[1]);
-    case SYS_mkdirat: return changes_name(call, 'm', a[0], a[1]);
-    case SYS_mknodat: return changes_name(call, 'c', a[0], a[1]);
+    case SYS_openat: return opens(call, a[0], a[1], a[2], 0);
+    case NR_OPENAT2: return opens_with(call, a[0], a[1], a[2]);
+    case SYS_unlinkat: return changes_name(call, a[2] & AT_REMOVEDIR ? 'd' : 'r', a[0], a[1], 0);
+    case SYS_mkdirat: return changes_name(call, 'm', a[0], a[1], 0);
+    case SYS_mknodat: return creates(call, MKNOD, changes_name(call, 'c', a[0], a[1], 0));
+    case SYS_bind: return binds(call, a[1], a[2]);
     case SYS_linkat: return links(call, a[0], a[1], a[2], a[3]);
-    case SYS_symlinkat: return changes_name(call, 'c', a[1], a[2]);
+    case SYS_symlinkat: return changes_name(call, 'c', a[1], a[2], 0);
     case SYS_renameat2: return renames(call, a[0], a[1], a[2], a[3], a[4]);
 #ifdef SYS_renameat
     case SYS_renameat: return renames(call, a[0], a[1], a[2], a[3], 0);
 #endif
 #ifdef SYS_open
-    case SYS_open: return opens(call, AT_FDCWD, a[0], a[1]);
-    case SYS_creat: return opens(call, AT_FDCWD, a[0], O_CREAT | O_TRUNC);
-    case SYS_unlink: return changes_name(call, 'r', AT_FDCWD, a[0]);
-    case SYS_rmdir: return changes_name(call, 'd', AT_FDCWD, a[0]);
-    case SYS_mkdir: return changes_name(call, 'm', AT_FDCWD, a[0]);
-    case SYS_mknod: return changes_name(call, 'c', AT_FDCWD, a[0]);
+    case SYS_open: return opens(call, AT_FDCWD, a[0], a[1], 0);
+    case SYS_creat: return opens(call, AT_FDCWD, a[0], O_CREAT | O_TRUNC, 0);
+    case SYS_unlink: return changes_name(call, 'r', AT_FDCWD, a[0], 0);
+    case SYS_rmdir: return changes_name(call, 'd', AT_FDCWD, a[0], 0);
+    case SYS_mkdir: return changes_name(call, 'm', AT_FDCWD, a[0], 0);
+    case SYS_mknod: return creates(call, MKNOD, changes_name(call, 'c', AT_FDCWD, a[0], 0));
     case SYS_link: return links(call, AT_FDCWD, a[0], AT_FDCWD, a[1]);
-    case SYS_symlink: return changes_name(call, 'c', AT_FDCWD, a[1]);
+    case SYS_symlink: return changes_name(call, 'c', AT_FDCWD, a[1], 0);
+    case SYS_chmod: return changes_mode(call, open_path(call, AT_FDCWD, a[0], FOLLOWS), a[1]);
     case SYS_rename: return renames(call, AT_FDCWD, a[0], AT_FDCWD, a[1], 0);
 #endif
 
-    case SYS_io_submit: return submits(call, a[1], a[2]);
+    case SYS_sendto:
+    case SYS_sendmsg:
+    case SYS_sendmmsg: return sends(-1);
+
+    case SYS_io_submit: return will_submit(call) ? SUBMITS : NO_EFFECT;
+    case SYS_io_getevents:
+    case NR_IO_PGETEVENTS: return will_reap(), REAPS;
     case NR_IO_URING_SETUP: return opens_ring(call, a[0], a[1]);
     default: return NO_EFFECT;
   }
@@ -321,13 +404,25 @@ static int may_omit(struct call *call) {
   return call->number == SYS_sync || !(fd_flags(call, call->args[0], 0) & O_PATH);
 }
 
+/** The writes through mappings precede the operation. */
+static void observe_before(struct call *call) {
+  if (call->op.kind == OUTSIDE || !watches_pages()) return;
+  observe_pages();
+  call->op.began_ns = monotonic_ns();
+}
+
 enum effect before_call(struct call *call) {
   call->borrowed = call->opened = call->emptied = -1;
   call->op.kind = NO_KIND;
+  call->shifts_bytes = 0;
   call->fault = (struct fault){0};
+  notice_events();
   call->effect = watching() ? decode(call) : NO_EFFECT;
   if (call->effect == NO_EFFECT || call->effect == MUST_WAIT) release(call);
-  else if (call->op.kind && call->effect != UNWATCHED) call->fault = fault_for(&call->op, call->effect == CHANGES ? call->change.size : 0);
+  else if (call->op.kind) {
+    observe_before(call);
+    if (call->effect != UNWATCHED) call->fault = fault_for(&call->op, call->effect == CHANGES ? call->change.size : 0);
+  }
   if (call->fault.short_bytes) shorten(call);
   call->is_omitted = !call->fault.error && !call->fault.kills_after && may_omit(call);
   return call->effect;
@@ -341,7 +436,9 @@ static void record_call(struct call *call, long result) {
   if (!op->kind || result == DIED || (error && !call->fault.error)) return;
   if (call->fault.error || call->fault.short_bytes) op->flags |= IS_INJECTED;
   if ((op->kind == WRITE || op->kind == PRINT) && !error) op->length = result;
-  if (call->effect != SYNCS) return record_operation(op, call->effect == CHANGES ? call->change.fd : call->borrowed, error);
+  if (call->shifts_bytes && !error) cannot_record(SHIFTED_BYTES, op->path);
+  if (call->effect == CHANGES && !error) pages_changed(call->change.slot, op->at, op->kind == TRUNCATE ? TO_THE_END : op->at + op->length);
+  if (call->effect != SYNCS) return record_operation(op, call->opened >= 0 ? call->opened : call->borrowed, error);
   for (struct sync *s = call->syncs.of; s < call->syncs.of + call->syncs.count; s++) {
     op->at = s->from;
     op->length = s->to - s->from;
@@ -369,9 +466,8 @@ void after_call(struct call *call, long result) {
       break;
     case CHANGES_NAME: name_changed(call->name, result); break;
     case MAPS: mappings_changed(); break;
-    case OPENS_RING:
-      if (result >= 0) cannot_see(IO_URING);
-      break;
+    case SUBMITS: has_submitted(call, result); break;
+    case REAPS: has_reaped(); break;
     default: break;
   }
   release(call);

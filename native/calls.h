@@ -9,6 +9,14 @@
 /* Missing from older headers. */
 #define NR_IO_URING_SETUP 425
 #define NR_OPENAT2 437
+#define NR_FCHMODAT2 452
+#define NR_SETXATTRAT 463
+#define NR_REMOVEXATTRAT 466
+#ifdef __x86_64__
+#define NR_IO_PGETEVENTS 333
+#else
+#define NR_IO_PGETEVENTS 292
+#endif
 #define CLONE_FILE 0x40049409  /* FICLONE */
 #define CLONE_RANGE 0x4020940d /* FICLONERANGE */
 /** The flags with which an open can change a file. */
@@ -16,6 +24,7 @@
 
 /** How many separate file ranges one msync or mprotect may cover. */
 #define EXTENTS 8
+#define VECTORS_MAX 1024
 
 /** The descriptor that a call returns. */
 #define RESULT_FD (-2)
@@ -24,9 +33,12 @@ struct call {
   int thread; /* 0: in this process */
   long number, args[6];
   /* The rest is set by before_call. */
-  enum effect {NO_EFFECT, MUST_WAIT, CHANGES, SYNCS, SYNCS_ALL, CHANGES_NAME, CREATES, MAPS, OPENS_RING, UNWATCHED} effect;
+  enum effect {
+    NO_EFFECT, MUST_WAIT, CHANGES, SYNCS, SYNCS_ALL, CHANGES_NAME, CHANGES_ATTRIBUTES, CREATES, MAPS, SUBMITS, REAPS, REFUSED, UNWATCHED
+  } effect;
   int borrowed, opened; /* descriptors to release after the call, or -1 */
   int emptied;          /* the caller's descriptor that it truncates to 0, RESULT_FD, or -1 */
+  int shifts_bytes;     /* it collapses or inserts a range */
   union {
     struct change change;
     struct {int count; struct sync of[EXTENTS];} syncs;
@@ -46,6 +58,11 @@ struct call {
 enum effect before_call(struct call *call);
 /** `result` is the negated error number for a failure, or DIED. */
 void after_call(struct call *call, long result);
+
+/** What a write does, by the status flags of its descriptor and the flags of pwritev2. */
+int appends(long flags, int how);
+int syncs_data(long flags, int how);
+int syncs_inode(long flags, int how);
 
 /* Access to the calling thread, which each source of calls implements. */
 

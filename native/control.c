@@ -28,6 +28,10 @@ struct control *control(void) {
 
 int is_trace_only(void) { return control() && control()->tracking == TRACE_ONLY; }
 
+void notice(enum notice what) {
+  if (control()) __atomic_or_fetch(&control()->notices, what, __ATOMIC_RELEASE);
+}
+
 uint64_t monotonic_ns(void) {
   struct timespec now;
   sys(SYS_clock_gettime, CLOCK_MONOTONIC, &now);

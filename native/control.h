@@ -19,12 +19,36 @@ enum action {
   DELAY = 5, /* by `value` milliseconds */
   HOLD = 6,  /* until the rule is removed */
   LIMIT = 7, /* the matching files can grow by `value` bytes; it fires when an operation does not fit */
+  FILL_ONCE = 8, /* as FILL, but the disk has room again once the program has given that operation up */
 };
 
 enum tracking {
   FULL_TRACKING = 0,
   TRACE_ONLY = 1, /* the disk will be discarded: syncs are recorded but not made, and no pages are saved for an undo */
   NO_TRACKING = 2, /* the next process is started without the tracer and the library */
+};
+
+/** Why the trace lacks an operation. */
+enum unrecorded {
+  NOT_STORED = 1, /* the trace could not be written */
+  LONG_PATH = 2,
+  SHIFTED_BYTES = 3, /* fallocate has collapsed or inserted a range */
+  TOO_MANY_BYTES = 4,
+  TOO_MANY_RECORDS = 5,
+  MAPPED_FILE = 6, /* it could not be read or copied */
+  ATTRIBUTES = 7,  /* they could not be read */
+};
+
+/** What a program has done, as bits. */
+enum notice {
+  REFUSED_IO_URING = 1,
+  SETS_ATTRIBUTES = 2,
+};
+
+enum space_limit {
+  UNLIMITED = 0,
+  LIMITED = 1,
+  LIMITED_ONCE = 2, /* by FILL_ONCE */
 };
 
 /** In `kinds`: only operations with the flag BY_OPEN match. */
@@ -44,19 +68,23 @@ struct control {
   uint32_t version;
   uint32_t records_data;  /* the trace holds the written bytes, and is never rotated */
   uint64_t trace_bytes;   /* the end of the last complete record */
-  uint32_t is_incomplete; /* an operation could not be recorded */
-  uint32_t is_limited;    /* files can grow only by `free_bytes` */
+  uint32_t unrecorded;    /* the first such reason, or 0 */
+  uint32_t space_limit;   /* files can grow only by `free_bytes` */
   uint64_t free_bytes;
   uint32_t kills; /* processes that rules have killed */
   uint32_t tracking;
   uint32_t is_command; /* it leads a process group, and the trace also has PRINT and OUTSIDE records */
-  char spare[212];
+  uint32_t notices;
+  uint32_t needs_whole_trace; /* the command is killed at the first operation that is not recorded */
+  uint32_t records;           /* their number, if the trace has data */
+  char unrecorded_path[200];  /* the end of that operation's path */
   struct rule rules[RULES];
 };
 
 /** Maps the file at the first call. 0 if there is none. */
 struct control *control(void);
 int is_trace_only(void);
+void notice(enum notice what);
 /** Writes the path of a file in the journal's directory to `out`, which has PATH_BYTES. */
 char *side_path(char *out, const char *name);
 uint64_t monotonic_ns(void);

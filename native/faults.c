@@ -3,7 +3,11 @@
 #include "system.h"
 #include <signal.h>
 
+#define REPEATS_MAX 3
+
 static int rules_lock;
+/** The last operation that a disk which is full once has refused. */
+static struct {uint64_t at, length; int times;} refused;
 
 /** `*` and `?` do not match a slash, and `**` does. */
 static int matches_glob(const char *pattern, const char *path) {
@@ -58,6 +62,11 @@ static int limit(struct rule *rule, const struct operation *op, uint64_t growth,
   return is_refused;
 }
 
+/** libuv hides the error that follows a short write, so a program sees it only when it repeats that call. */
+static int has_given_up(const struct operation *op) {
+  return refused.times >= REPEATS_MAX || (refused.times && (op->at != refused.at || op->length != refused.length));
+}
+
 struct fault fault_for(const struct operation *op, uint64_t size) {
   struct control *it = control();
   struct fault fault = {0};
@@ -74,10 +83,15 @@ struct fault fault_for(const struct operation *op, uint64_t size) {
     if (action == FAIL) fault.error = rule->value;
     if (action == DELAY) fault.not_before_ns = (fault.not_before_ns ?: monotonic_ns()) + rule->value * 1000000ull;
     if (action == HOLD) fault.hold = rule;
-    if (action == FILL) it->is_limited = 1, it->free_bytes = growth / 2;
-    if (action == FILL && !growth) fault.error = ENOSPC;
+    if (action != FILL && action != FILL_ONCE) continue;
+    it->space_limit = action == FILL ? LIMITED : LIMITED_ONCE;
+    it->free_bytes = growth / 2;
+    refused.times = 0;
+    if (!growth) fault.error = ENOSPC;
   }
-  if (it->is_limited && !fault.error) it->free_bytes = take_space(op, growth, it->free_bytes, &fault);
+  if (it->space_limit == LIMITED_ONCE && growth && has_given_up(op)) it->space_limit = UNLIMITED;
+  if (it->space_limit && !fault.error) it->free_bytes = take_space(op, growth, it->free_bytes, &fault);
+  if (it->space_limit == LIMITED_ONCE && fault.error == ENOSPC) refused.at = op->at, refused.length = op->length, refused.times++;
   unlock(&rules_lock);
   return fault;
 }

@@ -25,19 +25,29 @@ static struct sock_filter rules[] = {
   STOP_AT(SYS_ftruncate), STOP_AT(SYS_truncate), STOP_AT(SYS_fallocate), STOP_AT(SYS_utimensat),
   SKIP_UNLESS(BPF_JEQ, SYS_ioctl, 6), LOAD(args[1]), STOP_AT(CLONE_FILE), STOP_AT(CLONE_RANGE), PASS,
 
+  STOP_AT(SYS_fchmod), STOP_AT(SYS_fchmodat), STOP_AT(NR_FCHMODAT2),
+  STOP_AT(SYS_setxattr), STOP_AT(SYS_lsetxattr), STOP_AT(SYS_fsetxattr), STOP_AT(NR_SETXATTRAT),
+  STOP_AT(SYS_removexattr), STOP_AT(SYS_lremovexattr), STOP_AT(SYS_fremovexattr), STOP_AT(NR_REMOVEXATTRAT),
+
   STOP_AT(SYS_fsync), STOP_AT(SYS_fdatasync), STOP_AT(SYS_sync), STOP_AT(SYS_syncfs),
 
   STOP_WITH(SYS_mmap, 3, MAP_SHARED), STOP_AT(SYS_mremap), STOP_WITH(SYS_msync, 2, MS_SYNC),
   STOP_WITH(SYS_mprotect, 2, PROT_WRITE), STOP_WITH(SYS_pkey_mprotect, 2, PROT_WRITE),
 
   STOP_WITH(SYS_openat, 2, OPEN_CHANGES), STOP_AT(NR_OPENAT2), STOP_AT(SYS_unlinkat), STOP_AT(SYS_mkdirat), STOP_AT(SYS_mknodat),
-  STOP_AT(SYS_linkat), STOP_AT(SYS_symlinkat), STOP_AT(SYS_renameat), STOP_AT(SYS_renameat2),
+  STOP_AT(SYS_linkat), STOP_AT(SYS_symlinkat), STOP_AT(SYS_renameat), STOP_AT(SYS_renameat2), STOP_AT(SYS_bind),
 #ifdef SYS_open
   STOP_WITH(SYS_open, 1, OPEN_CHANGES), STOP_AT(SYS_creat), STOP_AT(SYS_unlink), STOP_AT(SYS_rmdir), STOP_AT(SYS_mkdir),
-  STOP_AT(SYS_mknod), STOP_AT(SYS_link), STOP_AT(SYS_symlink), STOP_AT(SYS_rename),
+  STOP_AT(SYS_mknod), STOP_AT(SYS_link), STOP_AT(SYS_symlink), STOP_AT(SYS_rename), STOP_AT(SYS_chmod),
 #endif
 
-  STOP_AT(SYS_io_submit), STOP_AT(NR_IO_URING_SETUP),
+  STOP_AT(SYS_io_submit), STOP_AT(SYS_io_getevents), STOP_AT(NR_IO_PGETEVENTS), STOP_AT(NR_IO_URING_SETUP),
+  PASS,
+};
+
+static struct sock_filter sends[] = {
+  LOAD(arch), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, OWN_ARCH, 1, 0), PASS,
+  LOAD(nr), STOP_AT(SYS_sendto), STOP_AT(SYS_sendmsg), STOP_AT(SYS_sendmmsg),
   PASS,
 };
 
@@ -65,6 +75,8 @@ static int install(struct sock_fprog program) {
 }
 
 int install_filter(void) { return install((struct sock_fprog){sizeof rules / sizeof *rules, rules}); }
+
+int filter_sends(void) { return install((struct sock_fprog){sizeof sends / sizeof *sends, sends}); }
 
 int filter_connections(void) { return install((struct sock_fprog){sizeof connections / sizeof *connections, connections}); }
 

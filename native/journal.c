@@ -4,6 +4,7 @@
 #include "control.h"
 #include "copy.h"
 #include "holes.h"
+#include "outside.h"
 #include "system.h"
 #include <stdlib.h>
 #include <sys/mman.h>
@@ -90,7 +91,7 @@ static struct file_id slot_id(const struct slot *slot) { return (struct file_id)
 
 int is_same(struct file_id a, struct file_id b) { return a.device == b.device && a.ino == b.ino; }
 
-static char *id_text(char *to, struct file_id id) { return number(text(number(to, id.device), "-"), id.ino); }
+char *id_text(char *to, struct file_id id) { return number(text(number(to, id.device), "-"), id.ino); }
 
 static void images_path(char *out, struct file_id id, int which) {
   *number(text(id_text(text(text(out, side), "/images/"), id), "."), which) = 0;
@@ -130,8 +131,7 @@ int holds_root(const char *path) {
   return strncmp(root, path, bytes) == 0 && (root[bytes] == '/' || root[bytes] == 0);
 }
 
-/** The path of an open file; 0 when it has none. */
-static int path_of(int fd, char *out, int even_unlinked) {
+int path_of(int fd, char *out, int even_unlinked) {
   char link[PROC_BYTES];
   long bytes = sys(SYS_readlinkat, AT_FDCWD, in_proc(link, 0, "fd/", fd), out, PATH_BYTES - 300);
   if (bytes <= 0) return 0;
@@ -141,29 +141,9 @@ static int path_of(int fd, char *out, int even_unlinked) {
   return even_unlinked || !is_gone;
 }
 
-LARGE_FRAME static int is_below(int fd, int even_unlinked) {
+LARGE_FRAME int is_below(int fd, int even_unlinked) {
   char path[PATH_BYTES];
   return path_of(fd, path, even_unlinked) && below(path);
-}
-
-int real_path(int dir, const char *path, char *out) {
-  size_t bytes = strlen(path);
-  while (bytes > 1 && path[bytes - 1] == '/') bytes--;
-  size_t name = bytes;
-  while (name > 0 && path[name - 1] != '/') name--;
-  if (bytes == 0 || bytes - name > 255 || name > PATH_BYTES - 300) return 0;
-  if (name == 0) memcpy(out, ".", 2);
-  else memcpy(out, path, name), out[name] = 0;
-  int directory = sys(SYS_openat, dir, out, O_PATH | O_DIRECTORY | O_CLOEXEC, 0);
-  if (directory < 0) return 0;
-  int has_path = path_of(directory, out, 0);
-  sys(SYS_close, directory);
-  if (!has_path) return 0;
-  char *end = out + strlen(out);
-  if (end[-1] != '/') *end++ = '/';
-  memcpy(end, path + name, bytes - name);
-  end[bytes - name] = 0;
-  return 1;
 }
 
 LARGE_FRAME int claim(void) {
@@ -434,7 +414,8 @@ static uint64_t nanoseconds(struct time time) { return time.second * SECOND_NS +
 static int has_unseen_change(struct slot *slot, const struct file *file) {
   struct local *it = local(slot);
   uint64_t modified = nanoseconds(file->modified);
-  if (table->traced || (it->is_known && !it->modified_ns)) return 0;
+  /* A write of Linux AIO changes its file between two calls. */
+  if (table->traced || slot->changing == table->pid || (it->is_known && !it->modified_ns)) return 0;
   if (it->is_known && file->size != it->size) return 1;
   /* A write sets both times alike; utimes does not. */
   if (slot->mapped || modified != nanoseconds(file->changed)) return 0;
@@ -624,27 +605,6 @@ int closed_after_truncation(struct file_id id) {
   if (has_appends) record_length(slot, CLOSED, it->size, 0, next_change());
   unlock(&it->lock);
   return has_appends;
-}
-
-/**
- * Records the fsync of a file outside the directory, from which the lab learns that the program keeps data there. The
- * entry depends on the path, so that a file that is replaced again and again needs only one.
- */
-LARGE_FRAME static void record_outside(int fd, const struct file *file) {
-  static uint64_t recorded[OUTSIDE_FILES];
-  char path[PATH_BYTES], entry[PATH_BYTES];
-  if (!path_of(fd, path, 0) || below(path)) return;
-  uint64_t hash = 0;
-  for (const char *c = path; *c; c++) hash = hash * 31 + (unsigned char)*c;
-  unsigned index = hash % OUTSIDE_FILES;
-  if (__atomic_exchange_n(recorded + index, hash + file->ino, __ATOMIC_RELAXED) == hash + file->ino) return;
-  char *end = text(text(id_text(entry, id_of(file)), " "), path);
-  *end++ = 0;
-  *text(text(path, side), "/outside") = 0;
-  int into = sys(SYS_openat, AT_FDCWD, path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-  if (into < 0) return;
-  sys(SYS_pwrite64, into, entry, end - entry, index * PATH_BYTES);
-  sys(SYS_close, into);
 }
 
 int will_sync_unchanged(struct sync *s, int fd) {
@@ -902,8 +862,16 @@ static struct file_id id_at(const char *path) {
   return look(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, &file) == 0 ? id_of(&file) : NO_FILE;
 }
 
-/** The name that the running change creates, or empty. */
-static char created_path[PATH_BYTES];
+/** The name that the running change creates, and the one that it gives a file from outside. Either may be empty. */
+static char created_path[PATH_BYTES], entered_path[PATH_BYTES];
+
+/** A file that was synced before it came in has no unsynced change. Any other stays unknown, and prevents a power loss. */
+static void file_entered(const char *path) {
+  struct file file;
+  if (look(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, &file) != 0 || !was_synced_outside(&file) || find(id_of(&file), 0)) return;
+  struct slot *slot = find(id_of(&file), 1);
+  if (slot) slot->seen_ns = now_ns();
+}
 
 uint64_t will_change_name(char what, const char *from, const char *to) {
   if (!claim()) return 0;
@@ -920,6 +888,7 @@ uint64_t will_change_name(char what, const char *from, const char *to) {
   if (id.ino) name_changes[id.ino % SLOTS] = count;
   if (other.ino) name_changes[other.ino % SLOTS] = count;
   *text(created_path, what == 'c' ? from : "") = 0;
+  *text(entered_path, to && !below(from) && below(to) ? to : "") = 0;
   if (to && !(below(from) && below(to))) table->has_outside_names = 1;
   /* A file that leaves the directory may be deleted there unseen. */
   if (what == 'r' || what == 'n') keep_file(what == 'n' && below(to) ? to : from, count);
@@ -931,6 +900,7 @@ void name_changed(uint64_t count, long result) {
   if (result < 0 && result != DIED) write_name('x', count, 0, NO_FILE, 0, NO_FILE);
   if (result >= 0 && ending.slot) forget_file(ending.slot, ending.id);
   if (result >= 0 && *created_path) name_changes[id_at(created_path).ino % SLOTS] = count;
+  if (result >= 0 && *entered_path) file_entered(entered_path);
   ending.slot = 0;
   unlock(&names_lock);
 }

@@ -42,8 +42,8 @@ enum trouble {
 
 /** What the program has used that cannot be journalled: `unseen` in the table. */
 enum unseen {
-  IO_URING = 1,
-  LINUX_AIO = 2,
+  IO_URING = 1,     /* set only by earlier versions */
+  LINUX_AIO = 2,    /* a use of it that aio.c cannot follow */
   OTHER_ABI = 3,    /* 32-bit system calls */
   NOT_READABLE = 4, /* the tracer may not inspect the process */
   MAPPING = 5,      /* a shared mapping that is not known */
@@ -153,11 +153,14 @@ const char *side_directory(void);
 int look(int fd, const char *path, int flags, struct file *found);
 struct file_id id_of(const struct file *file);
 int is_same(struct file_id a, struct file_id b);
+/** Appends an ID, and returns the new end. */
+char *id_text(char *to, struct file_id id);
 uint64_t device_number(uint64_t major, uint64_t minor);
-/** The real path of what `path` names or would name; 0 when its parent cannot be resolved. */
-int real_path(int dir, const char *path, char *out);
+/** The path of an open file, with room for one more component; 0 when it has none. */
+int path_of(int fd, char *out, int even_unlinked);
 /** Whether a real path is the watched directory or lies below it. */
 int below(const char *path);
+int is_below(int fd, int even_unlinked);
 /** Whether a real path is the watched directory or one of its ancestors. */
 int holds_root(const char *path);
 /** Makes this process the writer of the journal, as its first change does. 0 if the journal is unusable. */

@@ -2,6 +2,8 @@
  * tracer PROGRAM [ARGUMENT...]   runs the program, and journals its changes below CHRONIK_UNSYNCED_ROOT
  * tracer --no-sync PROGRAM ...   runs it without a journal, on a disk that will be discarded: its syncs do nothing
  * tracer                         only tests whether tracing is permitted
+ * tracer --print-attributes      see metadata.h
+ * tracer --restore-metadata
  *
  * With CHRONIK_ROUTES_FILE, it also redirects the program's connections (routes.h). Only the calls that it needs stop.
  *
@@ -11,6 +13,7 @@
 #define _GNU_SOURCE
 #include "control.h"
 #include "journal.h"
+#include "metadata.h"
 #include "routes.h"
 #include "system.h"
 #include "tracer.h"
@@ -98,10 +101,14 @@ static void start_tracer(char **words) {
 }
 
 int main(int count, char **words) {
+  if (count == 2 && strcmp(words[1], "--print-attributes") == 0) return print_attributes();
+  if (count == 2 && strcmp(words[1], "--restore-metadata") == 0) return restore_metadata();
   int omits_syncs = count > 2 && strcmp(words[1], "--no-sync") == 0;
   int traces_files = !omits_syncs && (watching() || !has_routes());
   if (traces_files || has_routes()) start_tracer(words);
   if ((traces_files && install_filter() != 0) || (has_routes() && filter_connections() != 0)) fail(CANNOT_TRACE, "seccomp", errno);
+  int stops_at_sends = traces_files && watching() && control() && control()->records_data && !control()->is_command;
+  if (stops_at_sends && filter_sends() != 0) fail(CANNOT_TRACE, "seccomp", errno);
   if (traces_files && (fsync(-1) != -1 || errno != EBADF)) fail(CANNOT_TRACE, "seccomp with ptrace", errno);
   if (count < 2) return 0;
   /* If these fail, the program is only slower. */

@@ -178,6 +178,40 @@ int connect_socket(int fd, const void *to, socklen_t bytes) { return routed_conn
 int get_peer(int fd, void *out, socklen_t *bytes) __asm__("getpeername");
 int get_peer(int fd, void *out, socklen_t *bytes) { return routed_getpeername(fd, (long)out, (long)bytes); }
 
+int bind_socket(int fd, const void *to, socklen_t bytes) __asm__("bind");
+int bind_socket(int fd, const void *to, socklen_t bytes) { return journalled(SYS_bind, fd, to, bytes); }
+ssize_t send_to(int fd, const void *from, size_t bytes, int flags, const void *to, socklen_t to_bytes) __asm__("sendto");
+ssize_t send_to(int fd, const void *from, size_t bytes, int flags, const void *to, socklen_t to_bytes) {
+  return journalled(SYS_sendto, fd, from, bytes, flags, to, to_bytes);
+}
+ssize_t send(int fd, const void *from, size_t bytes, int flags) { return journalled(SYS_sendto, fd, from, bytes, flags); }
+ssize_t sendmsg(int fd, const struct msghdr *message, int flags) {
+  /* musl declares these lengths with 32 bits, and its callers may leave the padding beside them unset. */
+  struct msghdr own = *message;
+  own.msg_iovlen = (uint32_t)own.msg_iovlen, own.msg_controllen = (uint32_t)own.msg_controllen;
+  return journalled(SYS_sendmsg, fd, &own, flags);
+}
+
+int fchmod(int fd, mode_t mode) { return journalled(SYS_fchmod, fd, mode); }
+int chmod(const char *path, mode_t mode) { return journalled(SYS_fchmodat, AT_FDCWD, path, mode); }
+int fchmodat(int dir, const char *path, mode_t mode, int flags) {
+  struct file file;
+  if (flags & ~AT_SYMLINK_NOFOLLOW) return journalled(NR_FCHMODAT2, dir, path, mode, flags);
+  if (flags && look(dir, path, flags, &file) == 0 && S_ISLNK(file.mode)) return errno = EOPNOTSUPP, -1;
+  return journalled(SYS_fchmodat, dir, path, mode);
+}
+int lchmod(const char *path, mode_t mode) { return fchmodat(AT_FDCWD, path, mode, AT_SYMLINK_NOFOLLOW); }
+
+/** The functions on extended attributes, by how they name their file. */
+#define ON_ATTRIBUTES(prefix, type) \
+  int prefix##setxattr(type file, const char *name, const void *value, size_t bytes, int flags) { \
+    return journalled(SYS_##prefix##setxattr, file, name, value, bytes, flags); \
+  } \
+  int prefix##removexattr(type file, const char *name) { return journalled(SYS_##prefix##removexattr, file, name); }
+ON_ATTRIBUTES(, const char *)
+ON_ATTRIBUTES(l, const char *)
+ON_ATTRIBUTES(f, int)
+
 int fsync(int fd) { return journalled(SYS_fsync, fd); }
 int fdatasync(int fd) { return journalled(SYS_fdatasync, fd); }
 void sync(void) { journalled(SYS_sync); }
@@ -200,6 +234,9 @@ int remove(const char *path) {
 int mkdirat(int dir, const char *path, mode_t mode) { return journalled(SYS_mkdirat, dir, path, mode); }
 int mkdir(const char *path, mode_t mode) { return mkdirat(AT_FDCWD, path, mode); }
 char *mkdtemp(char *name) { return make_temporary(name, 0, O_DIRECTORY) == 0 ? name : 0; }
+
+int mkfifoat(int dir, const char *path, mode_t mode) { return journalled(SYS_mknodat, dir, path, mode | S_IFIFO); }
+int mkfifo(const char *path, mode_t mode) { return mkfifoat(AT_FDCWD, path, mode); }
 
 int linkat(int dir, const char *path, int into, const char *name, int flags) { return journalled(SYS_linkat, dir, path, into, name, flags); }
 int link(const char *path, const char *name) { return linkat(AT_FDCWD, path, AT_FDCWD, name, 0); }

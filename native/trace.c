@@ -1,21 +1,41 @@
 #define _GNU_SOURCE
 #include "trace.h"
-#include "control.h"
+#include "attributes.h"
 #include "journal.h"
 #include "system.h"
+#include <signal.h>
 #include <sys/stat.h>
 #include <sys/uio.h>
 
 #define ROTATE_BYTES (4 << 20)
-#define DATA_BYTES_MAX (1 << 30)
 
 static int trace_lock;
+
+void lock_trace(void) { lock(&trace_lock); }
+
+void unlock_trace(void) { unlock(&trace_lock); }
+
+void cannot_record(enum unrecorded why, const char *path) {
+  struct control *it = control();
+  if (!it || it->unrecorded) return;
+  size_t bytes = strlen(path), room = sizeof it->unrecorded_path - 1;
+  *text(it->unrecorded_path, bytes > room ? path + bytes - room : path) = 0;
+  __atomic_store_n(&it->unrecorded, why, __ATOMIC_RELEASE);
+  if (it->needs_whole_trace) sys(SYS_kill, 0, SIGKILL);
+}
+
+LARGE_FRAME void cannot_record_file(enum unrecorded why, int fd) {
+  struct operation op;
+  if (!control()) return;
+  describe_file(&op, NO_KIND, fd, 0, 0);
+  cannot_record(why, op.path);
+}
 
 static void relative(char *out, const char *path) {
   const char *name = path && below(path) ? path + strlen(root_directory()) : "";
   if (path && below(path)) name = *name ? name + 1 : ".";
   size_t bytes = strlen(name);
-  if (bytes >= NAME_BYTES) bytes = NAME_BYTES - 1, control()->is_incomplete = 1;
+  if (bytes >= NAME_BYTES) bytes = NAME_BYTES - 1, cannot_record(LONG_PATH, name);
   memcpy(out, name, bytes);
   out[bytes] = 0;
 }
@@ -84,51 +104,103 @@ static int copy_range(int into, int fd, int64_t at, uint64_t bytes) {
 static struct record head_of(const struct operation *op) {
   size_t path_bytes = strlen(op->path), to_bytes = strlen(op->to);
   return (struct record){
-    .bytes = sizeof(struct record) + path_bytes + to_bytes, .kind = op->kind, .flags = op->flags,
+    .bytes = sizeof(struct record) + path_bytes + to_bytes, .kind = op->kind, .flags = op->flags, .more_flags = op->flags >> 8,
     .path_bytes = path_bytes, .to_bytes = to_bytes, .began_ns = op->began_ns, .at = op->at, .length = op->length,
   };
 }
 
-/** `trace_bytes` advances last, so a process that is killed here leaves no partial record. */
-LARGE_FRAME static void append(const struct operation *op, struct file_id id, int mode, int error, int fd) {
+/** What a record holds besides its operation. */
+struct details {
+  struct file_id id;
+  int mode, error;
+  int fd;            /* the file, from which attributes are read, and data unless `data` is set */
+  const void *data;
+  uint64_t ended_ns; /* 0: now */
+};
+
+static struct details details_of(int fd, int error) {
+  struct file file = {0};
+  if (fd >= 0) look(fd, "", 0, &file);
+  return (struct details){.id = id_of(&file), .mode = file.mode, .error = error, .fd = fd};
+}
+
+/** The number of bytes that follow the paths. It may set `data`. */
+static uint64_t data_bytes(const struct operation *op, struct details *of) {
+  static char block[ATTRIBUTES_BYTES];
+  char path[PROC_BYTES];
+  if (!control()->records_data || of->error) return 0;
+  if (!(op->flags & HAS_ATTRIBUTES)) return op->kind == WRITE || op->kind == CONTENTS ? op->length : 0;
+  long bytes = read_attributes(in_proc(path, 0, "fd/", of->fd), block);
+  if (bytes < 0) cannot_record(ATTRIBUTES, *op->path ? op->path : op->to);
+  if (bytes > 0) notice(SETS_ATTRIBUTES);
+  of->data = block;
+  return bytes < 0 ? 0 : bytes;
+}
+
+/** `trace_bytes` advances last, so a process that is killed here leaves no partial record. The trace is locked. */
+LARGE_FRAME static void append_locked(const struct operation *op, struct details of) {
   struct control *it = control();
   char path[PATH_BYTES], older[PATH_BYTES];
-  uint64_t data = it->records_data && !error && (op->kind == WRITE || op->kind == CONTENTS) ? op->length : 0;
+  const char *name = *op->path ? op->path : op->to;
+  uint64_t data = data_bytes(op, &of);
+  if (it->records_data && it->trace_bytes + data > TRACE_BYTES_MAX) cannot_record(TOO_MANY_BYTES, name);
+  if (it->records_data && ++it->records > RECORDS_MAX) cannot_record(TOO_MANY_RECORDS, name);
+  /* No crash state can be derived from the rest. */
+  if (it->records_data && it->unrecorded) return;
   struct record head = head_of(op);
-  head.flags |= S_ISDIR(mode) ? ON_DIRECTORY : 0;
-  head.error = error, head.mode = mode & 0777, head.device = id.device, head.ino = id.ino;
-  struct iovec parts[] = {{&head, sizeof head}, {(void *)op->path, head.path_bytes}, {(void *)op->to, head.to_bytes}};
-  long head_bytes = head.bytes;
+  int is_special = !S_ISREG(of.mode) && !S_ISDIR(of.mode) && !S_ISLNK(of.mode);
+  head.flags |= S_ISDIR(of.mode) ? ON_DIRECTORY : 0;
+  head.error = of.error, head.mode = is_special ? of.mode : of.mode & 07777, head.device = of.id.device, head.ino = of.id.ino;
+  head.ended_ns = of.ended_ns ?: monotonic_ns();
+  uint64_t in_file = of.data ? 0 : data;
+  struct iovec parts[] = {{&head, sizeof head}, {(void *)op->path, head.path_bytes}, {(void *)op->to, head.to_bytes}, {(void *)of.data, data - in_file}};
   head.bytes += data;
   side_path(path, "trace");
-  lock(&trace_lock);
-  head.ended_ns = monotonic_ns();
   if (!it->records_data && it->trace_bytes > ROTATE_BYTES) {
     sys(SYS_truncate, path, it->trace_bytes);
     it->trace_bytes = 0;
     sys(SYS_renameat2, AT_FDCWD, path, AT_FDCWD, side_path(older, "trace.1"), 0);
   }
-  int into = it->trace_bytes + data > DATA_BYTES_MAX ? -1 : sys(SYS_openat, AT_FDCWD, path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+  int into = sys(SYS_openat, AT_FDCWD, path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
   int is_written = into >= 0 && sys(SYS_lseek, into, it->trace_bytes, SEEK_SET) >= 0 &&
-                   sys(SYS_writev, into, parts, 3) == head_bytes && (!data || copy_range(into, fd, op->at, data));
+                   sys(SYS_writev, into, parts, 4) == (long)(head.bytes - in_file) && (!in_file || copy_range(into, of.fd, op->at, in_file));
   if (is_written) it->trace_bytes += head.bytes;
-  else it->is_incomplete = 1;
+  else cannot_record(NOT_STORED, name);
   if (into >= 0) sys(SYS_close, into);
-  unlock(&trace_lock);
 }
 
-LARGE_FRAME void record_contents(int fd, uint64_t from, uint64_t to) {
+static void append(const struct operation *op, struct details of) {
+  lock_trace();
+  append_locked(op, of);
+  unlock_trace();
+}
+
+LARGE_FRAME static void record_mapped(enum kind kind, int flag, int fd, uint64_t at, uint64_t bytes, const void *data, uint64_t now_ns) {
   struct operation op;
-  struct file file;
-  if (!control() || !control()->records_data || look(fd, "", 0, &file) != 0 || !S_ISREG(file.mode)) return;
-  if (to > file.size) to = file.size;
+  struct details of = details_of(fd, 0);
+  describe_file(&op, kind, fd, at, bytes);
+  op.flags |= flag;
+  op.began_ns = of.ended_ns = now_ns;
+  of.data = data;
+  append_locked(&op, of);
+}
+
+void record_pages(int fd, uint64_t at, uint64_t bytes, const void *data, uint64_t now_ns) {
+  record_mapped(CONTENTS, IS_MAPPED, fd, at, bytes, data, now_ns);
+}
+
+void record_unobserved(int fd, uint64_t now_ns) { record_mapped(MAP, IS_UNOBSERVED, fd, 0, 0, 0, now_ns); }
+
+/** Records what a file holds that has come from outside. */
+LARGE_FRAME static void record_contents(int fd) {
+  struct operation op;
+  struct details of = details_of(fd, 0);
+  if (!control()->records_data || !S_ISREG(of.mode)) return;
   int source = reopen(fd, O_RDONLY);
   /* Holes are left out. */
-  for (long at = from; (at = sys(SYS_lseek, source, at, SEEK_DATA)) >= 0 && (uint64_t)at < to;) {
-    uint64_t end = sys(SYS_lseek, source, at, SEEK_HOLE);
-    describe_file(&op, CONTENTS, fd, at, (end < to ? end : to) - at);
-    append(&op, id_of(&file), file.mode, 0, fd);
-    at += op.length;
+  for (long at = 0; (at = sys(SYS_lseek, source, at, SEEK_DATA)) >= 0; at += op.length) {
+    describe_file(&op, CONTENTS, fd, at, sys(SYS_lseek, source, at, SEEK_HOLE) - at);
+    append(&op, of);
   }
   sys(SYS_close, source);
 }
@@ -137,7 +209,7 @@ LARGE_FRAME void record_close(uint64_t device, uint64_t ino) {
   struct operation op;
   if (!control() || !control()->records_data) return;
   begin(&op, CLOSE, 0, 0);
-  append(&op, (struct file_id){device, ino}, 0, 0, -1);
+  append(&op, (struct details){.id = {device, ino}, .fd = -1});
 }
 
 /** Adds what only the result shows: the file that has the new name, and whether it is a symbolic link. */
@@ -154,17 +226,24 @@ LARGE_FRAME static void record_name(struct operation *op, int error) {
     op->kind = SYMLINK;
   }
   op->length = comes_in ? file.size : 0;
-  append(op, id_of(&file), file.mode, error, -1);
-  if (fd >= 0 && comes_in) record_contents(fd, 0, TO_THE_END);
+  /* A new file can inherit an ACL. */
+  if (fd >= 0 && (comes_in || op->kind == MKDIR)) op->flags |= HAS_ATTRIBUTES;
+  append(op, (struct details){.id = id_of(&file), .mode = file.mode, .error = error, .fd = fd});
+  if (fd >= 0 && comes_in) record_contents(fd);
   if (fd >= 0) sys(SYS_close, fd);
 }
 
 void record_operation(struct operation *op, int fd, int error) {
-  struct file file = {0};
   if (!*op->path && !*op->to) return;
-  if (op->kind <= RMDIR && fd < 0) return record_name(op, error);
-  if (fd >= 0) look(fd, "", 0, &file);
-  append(op, id_of(&file), file.mode, error, fd);
+  if ((op->kind <= RMDIR || op->kind == MKNOD || op->kind == BIND) && fd < 0) return record_name(op, error);
+  if (op->kind == CREATE || op->kind == CHMOD || op->kind == SETXATTR || op->kind == REMOVEXATTR) op->flags |= HAS_ATTRIBUTES;
+  append(op, details_of(fd, error));
+}
+
+void record_write(struct operation *op, int fd, const void *data) {
+  struct details of = details_of(fd, 0);
+  of.data = data;
+  append(op, of);
 }
 
 LARGE_FRAME void record_hit(const struct operation *op, int rule) {

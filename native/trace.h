@@ -3,10 +3,13 @@
  * of completion. Without data it is rotated to `trace.1`. src/io/node/file-trace/records.ts reads it.
  */
 #pragma once
-#include <stdint.h>
+#include "control.h"
 
 /** Longer relative paths make the trace incomplete. */
 #define NAME_BYTES 512
+/** The limits of a trace with data. */
+#define TRACE_BYTES_MAX (1 << 30)
+#define RECORDS_MAX 500000
 
 enum kind {
   NO_KIND = 0,
@@ -19,6 +22,9 @@ enum kind {
   CLOSE,    /* of a file with unsynced data, after a truncation to 0; it has no path */
   PRINT,    /* `length` bytes were written to the named pipe `output` in the journal's directory */
   OUTSIDE,  /* a change to a file outside the directory; its path is absolute */
+  MKNOD, BIND, /* a new named pipe, socket or device */
+  CHMOD, SETXATTR, REMOVEXATTR,
+  COMPLETION, /* not an operation: the write at `at` that was in flight has ended */
 };
 
 enum operation_flag {
@@ -30,6 +36,12 @@ enum operation_flag {
   IS_INJECTED = 32, /* a fault failed or shortened it */
   IS_UNNAMED = 64, /* the file has no name: it is deleted, or was opened with O_TMPFILE */
   SYNCS_INODE = 128, /* O_SYNC or the like */
+  IS_MAPPED = 0x100,       /* CONTENTS that were written through a mapping */
+  IS_UNOBSERVED = 0x200,   /* a MAP that says that the file has become unobserved (pages.h) */
+  IS_ASYNCHRONOUS = 0x400, /* a request of Linux AIO */
+  OF_RANGE = 0x800,        /* the sync with which such a write ends, for O_DSYNC or the like */
+  HAS_ATTRIBUTES = 0x1000, /* the data is the file's block of attributes (attributes.h) after the call */
+  IS_IN_FLIGHT = 0x2000,   /* an asynchronous write with O_DIRECT, which an fsync does not wait for */
 };
 
 struct operation {
@@ -46,7 +58,8 @@ struct record {
   uint8_t kind, flags;
   uint16_t error;
   uint16_t path_bytes, to_bytes;
-  uint32_t mode; /* the file's permission bits */
+  uint16_t mode;       /* the file's permission bits, and the type of a special file */
+  uint16_t more_flags; /* those from 0x100 on, shifted down */
   uint64_t began_ns, ended_ns; /* CLOCK_MONOTONIC */
   uint64_t device, ino;
   uint64_t at, length;
@@ -62,9 +75,18 @@ int describe_unwatched(struct operation *op, int fd);
 int describe_outside(struct operation *op, const char *path);
 /** Records a completed operation. `fd`: its file, or -1 for an operation on names. `error`: 0, or the error number. */
 void record_operation(struct operation *op, int fd, int error);
-/** Records what a range of a file holds now, if the trace has data. */
-void record_contents(int fd, uint64_t from, uint64_t to);
+/** The same for a write whose bytes are not in the file yet. */
+void record_write(struct operation *op, int fd, const void *data);
 void record_close(uint64_t device, uint64_t ino);
+/** The trace lacks an operation on this relative path, or on this open file. */
+void cannot_record(enum unrecorded why, const char *path);
+void cannot_record_file(enum unrecorded why, int fd);
+
+/** For pages.c. The two functions below need the lock. */
+void lock_trace(void);
+void unlock_trace(void);
+void record_pages(int fd, uint64_t at, uint64_t bytes, const void *data, uint64_t now_ns);
+void record_unobserved(int fd, uint64_t now_ns);
 
 /** The file `hits` has so many bytes for each rule. */
 #define HIT_BYTES 2048

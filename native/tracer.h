@@ -11,6 +11,8 @@
 
 /** Makes this process and its descendants stop for the tracer at each call that may change a file. 0, or -1. */
 int install_filter(void);
+/** The same for the other calls with which a server can acknowledge a write. */
+int filter_sends(void);
 /** The same for the calls of routes.h. */
 int filter_connections(void);
 /** Makes the syncs of this process and its descendants succeed without effect. It needs no tracer. 0, or -1. */

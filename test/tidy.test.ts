@@ -217,7 +217,7 @@ describe('tidy', () => {
     // It asks the system about processes in every command: execa would take longer to load than that takes.
     const asking = ['src/supervisor/processes/process-id.ts']
     // It starts hundreds of checks a second, and execa's streams and promises would cost more than a small one does.
-    const frequent = ['src/lab/crash-command/traced-shell.ts']
+    const frequent = ['src/io/node/metadata.ts', 'src/lab/crash-command/traced-shell.ts']
     const direct = files.filter(file => imports.get(file)?.includes('node:child_process'))
     expect(direct.sort()).toEqual([...frequent, ...asking])
   })

@@ -16,6 +16,7 @@ import {isEvidenceFor} from './plan/regression.ts'
 import type {PlanOptions, Series} from './plan/task.ts'
 import type {Lane} from './schedule.ts'
 import {type EventScript, isOptional, type Outcome, type TraceScript} from './subject.ts'
+import {caveatsOf} from './trace/caveats.ts'
 import {areSiblings} from './trace/sites.ts'
 import type {Timeline} from './trace/timeline.ts'
 
@@ -84,6 +85,9 @@ export class SearchState {
   readonly unconfirmed: string[] = []
   /** See `Timeline.implied`. */
   readonly implied = new Map<string, boolean>()
+  /** What the traces leave open. */
+  readonly caveats = new Set<string>()
+  hasUnobservedFiles = false
   /** The suspicious patterns that were tried. */
   readonly suspicions = new Map<string, Culprit>()
   /** The symptoms that are being diagnosed. */
@@ -155,7 +159,9 @@ export class SearchState {
     return this.findings.spares(lost, series)
   }
 
-  noteTraced({script, implied}: Timeline): void {
+  noteTraced({script, implied, caveats, disks}: Timeline): void {
+    for (const caveat of [...caveats, ...caveatsOf(disks.values())]) this.caveats.add(caveat)
+    this.hasUnobservedFiles ||= [...disks.values()].some(disk => disk.unobserved.size > 0)
     this.traced.add(script)
     this.untraceable.delete(script)
     for (const [name, hasAppeared] of implied) this.implied.set(name, hasAppeared || this.implied.get(name) === true)

@@ -13,6 +13,7 @@ import {describeState} from './finding/describe.ts'
 import type {SearchState} from './search-state.ts'
 import {sensitivityNotes} from './sensitivity/verdict.ts'
 import {isOptional} from './subject.ts'
+import {UNOBSERVED_MAPPINGS} from './trace/caveats.ts'
 import {siteName, siteOf} from './trace/sites.ts'
 
 const NOTES_MAX = 5
@@ -112,6 +113,7 @@ export function judgeCoverage(search: SearchState): Judgement {
   const work = coverage.work ?? []
   const {result, isPartial, open} = conclude(work, {hasTimeLimit: forMs !== undefined, isShard: shard !== undefined})
   const parts = {expected: 'a verdict on all required work', seen: describeCoverage(coverage)}
+  if (search.hasUnobservedFiles) parts.seen += `; ${UNOBSERVED_MAPPINGS}`
   if (result === 'pass') return {...pass(parts), source: 'client history', work}
   const advice = coverage.neededMs === undefined ? [] : [timeAdvice(coverage)]
   const because = [...openLines(open), ...advice].join('; ') || 'a state has failed'
@@ -132,6 +134,7 @@ export function notesOf(search: SearchState): string[] {
   const screenedOnly = coverage.sites.filter(isOnlyScreenedSite).length
   const undiagnosed = [...findings.suspects].filter(({violation}) => !all.some(one => one.violation === violation))
   return [
+    ...search.caveats,
     harmless.length > 0 &&
       `These patterns did no harm in the states tried: ${some(harmless.map(describeCause), NOTES_MAX)}.`,
     ...[...search.untraceable].map(([script, why]) => `A trace of ${script} could not be used: ${why}.`),

@@ -197,7 +197,7 @@ describe('an index that is written through a mapping, and never synced', () => {
       if (count !== 2) return
       disk.open('index')
       disk.call('truncate', 'index', {at: 5})
-      disk.call('map', 'index')
+      disk.call('map', 'index', {isUnobserved: true})
       disk.open('checkpoint')
     },
   }

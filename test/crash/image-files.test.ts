@@ -54,6 +54,7 @@ describe('an image in a real directory', () => {
     ['another target', 'symlink', root => fs.symlinkSync('b', removed(`${root}/symlink`))],
     ['a hard link between equal files', undefined, root => fs.linkSync(`${root}/a`, removed(`${root}/b`))],
     ['a copy in place of a hard link', undefined, root => fs.writeFileSync(removed(`${root}/linked2`), 'data')],
+    ['a name that is not UTF-8', 'caf\udce9', root => fs.mkdirSync(Buffer.from(`${root}/caf\xe9`, 'latin1'))],
     ['another mode', undefined, root => fs.chmodSync(`${root}/a`, 0o400)],
   ])('is restored after %s', (_, difference, change) => {
     const root = newDirectory()

@@ -65,7 +65,9 @@ export class TraceReader {
     const {operations, end} = trace.readFrom(isRotated ? 0 : this.#end)
     const added = [...older.filter(operation => operation.endedMs > this.#lastMs), ...operations]
     this.#end = end
-    return added.filter(({kind}) => kind !== 'contents' && kind !== 'close').map(operation => this.#add(operation))
+    return added
+      .filter(({kind}) => !['contents', 'close', 'completion'].includes(kind))
+      .map(operation => this.#add(operation))
   }
 
   #add(operation: FileOperation): TraceRow {

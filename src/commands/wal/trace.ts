@@ -50,7 +50,7 @@ export default class WalTrace extends BaseCommand {
       await printer.line(format(row))
     await printer.flush()
     for (const {node, trace} of traces)
-      if (trace.isIncomplete) this.err(`Some operations of n${node} could not be recorded.`)
+      if (trace.whyIncomplete) this.err(`Some operations of n${node} could not be recorded: ${trace.whyIncomplete}.`)
     if (flags.follow)
       return this.follow(() => {
         const rows = read().filter(isWanted)

@@ -7,6 +7,7 @@ import {nameOfSite} from '../model/power-loss.ts'
 import {killsAt} from '../plan/injections.ts'
 import type {SearchState} from '../search-state.ts'
 import {type Failed, type Replay, type Subject, symptomOf} from '../subject.ts'
+import {canMeetFault} from '../trace/sites.ts'
 import {type CrashState, endOf, type Injection} from '../trace/timeline.ts'
 import {culprit} from './causes.ts'
 import {type Diagnosis, diagnose, REPEATS} from './diagnose.ts'
@@ -24,12 +25,11 @@ export async function investigate(suspect: Suspect, checker: Checker, search: Se
     failsAfterRealKill: fsyncs ? state => failsAfterRealKill(state, subject, probe) : undefined,
   })
   const finding: Finding = {...diagnosis, subject, scope, fileSystems: fileSystemsAllowing(diagnosis.state)}
+  if (!fsyncs && mayLackMappedWrites(diagnosis)) finding.isUnconfirmed = true
   if (findings.isKnown(diagnosis) || diagnosis.undecided === 'no time') return finding
   try {
-    if (!fsyncs && mayLackMappedWrites(diagnosis)) {
-      finding.isUnconfirmed = true
+    if (finding.isUnconfirmed && diagnosis.state.losses.size === 0)
       finding.isUnconfirmed = !(await failsAfterRealKill(diagnosis.state, subject, probe))
-    }
     finding.fileSystems = await fileSystemsWithHarm(diagnosis, probe)
   } catch (error) {
     if (!(error instanceof OutOfTime)) throw error
@@ -41,19 +41,19 @@ export async function investigate(suspect: Suspect, checker: Checker, search: Se
 }
 
 /**
- * A kill state lacks what was written through a mapping since the last sync. A program that fsyncs must survive that
- * too, as in a power loss. For another one, a real kill has to do the same harm.
+ * A killed node lacks what was written to an unobserved mapped file since its last sync. A program that fsyncs must
+ * survive that too, as in a power loss. For another one, a real kill has to do the same harm.
  */
 function mayLackMappedWrites({state}: Diagnosis): boolean {
-  const {timeline, node, losses, atMs} = state
+  const {timeline, losses, atMs} = state
   const hasInjectedFault = timeline.injected?.fault === 'all-nodes' || injectedStep(state) !== undefined
-  return timeline.disk(node).mapped.size > 0 && !hasInjectedFault && losses.size === 0 && atMs < timeline.endedAtMs
+  const isLacking = [...timeline.disks].some(([node, {unobserved}]) => unobserved.size > 0 && !losses.has(node))
+  return isLacking && (timeline.origin !== undefined || (!hasInjectedFault && atMs < timeline.endedAtMs))
 }
 
 async function failsAfterRealKill(state: CrashState, subject: Subject, probe: Probe): Promise<boolean | undefined> {
   const {timeline, node} = state
-  // No system call corresponds to a write through a mapping.
-  const step = timeline.ownSteps(node, (state.step?.index ?? -1) + 1).findLast(({operation}) => !operation.isMapped)
+  const step = timeline.ownSteps(node, (state.step?.index ?? -1) + 1).findLast(({operation}) => canMeetFault(operation))
   const killed = step && (await subject.replay(killsAt(timeline, {node, step})))
   return killed && 'timeline' in killed ? fails(probe, endOf(killed.timeline, node)) : undefined
 }

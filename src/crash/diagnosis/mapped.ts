@@ -1,4 +1,4 @@
-// The trace shows a write through a mapping only at its sync, so even the state of a kill lacks it.
+// The trace shows a write to an unobserved mapped file only at its sync, so even the state of a kill lacks it.
 import type {Inode} from '../model/image.ts'
 import {nameOfSite} from '../model/power-loss.ts'
 import {isSync} from '../trace/sites.ts'
@@ -9,12 +9,12 @@ import type {Hypothesis, Probe} from './hypothesis.ts'
 /** The writes that the next sync of each existing file shows. They may have been made before the crash. */
 export function pendingMappedWrites({timeline, cuts}: CrashState): Occurrence[] {
   return [...cuts].flatMap(([node, cut]) => {
-    const {steps, mapped} = timeline.disk(node)
+    const {steps, unobserved} = timeline.disk(node)
     const excluded = new Set<Inode>()
-    return (mapped.size > 0 ? steps.slice(cut) : []).flatMap(step => {
+    return (unobserved.size > 0 ? steps.slice(cut) : []).flatMap(step => {
       const {operation, inode} = step
       if (operation.kind === 'create' || isSync(operation)) excluded.add(inode)
-      return operation.isMapped && !excluded.has(inode) ? {node, step} : []
+      return operation.isMapped && unobserved.has(inode) && !excluded.has(inode) ? {node, step} : []
     })
   })
 }

@@ -1,24 +1,38 @@
 // The changes to one node's directory, and when each became durable.
+import {constants} from 'node:fs'
 import {StringPool} from '../../base/string-pool.ts'
 import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../contracts/power-loss.ts'
-import {type FileOperation, markerRecord, parseRecords, readOnlyCopy} from '../../io/node/file-trace/records.ts'
+import {
+  type FileOperation,
+  markerRecord,
+  type OperationKind,
+  parseRecords,
+  readOnlyCopy,
+} from '../../io/node/file-trace/records.ts'
 import {isSync, siteName, siteOf} from '../trace/sites.ts'
 import {Durability} from './durability.ts'
-import {type Content, Image, type Inode, ROOT} from './image.ts'
+import {type Content, Image, type Inode, isSpecial, ROOT} from './image.ts'
 import type {InodeMap} from './image-files.ts'
 import {PAGE_BYTES, SparseFile} from './sparse-file.ts'
-import {applyStep, changesData, type Entry, partitionPoint, type Step} from './step.ts'
+import {applyStep, changesAttributes, changesData, type Entry, partitionPoint, type Step} from './step.ts'
 
 export {changesData, grows, isChange, type Step} from './step.ts'
 
 /** Shared by most steps, of which there can be hundreds of thousands. */
 const NONE: readonly never[] = []
 const UNCOMMITTED: Step['committedAt'] = {}
+const ON_FILE: readonly OperationKind[] = ['write', 'truncate', 'allocate', 'chmod', 'setxattr', 'removexattr']
+const CREATIONS: readonly OperationKind[] = ['create', 'mkdir', 'symlink', 'mknod', 'bind']
 
 export class DiskHistory {
   readonly steps: Step[] = []
-  /** The files with a writable shared mapping. Their changes are seen only when they are synced or shortened. */
+  /**
+   * The files with a writable shared mapping. Their pages are compared before each operation and acknowledgement. The
+   * writes that one comparison finds have the same time: their order is not known, so no kill lies between them.
+   */
   readonly mapped = new Set<Inode>()
+  /** Those for which that took too long, with their paths. Their changes are seen only at a sync or a truncation. */
+  readonly unobserved = new Map<Inode, string>()
   /** What was on the disk before the first step. New inodes begin empty, so that any step can be left out. */
   readonly #base: Image
   /** It is built when it is needed. */
@@ -73,7 +87,8 @@ export class DiskHistory {
     const steps = this.steps.slice(0, cut)
     for (const step of steps) if (step.entries.length > 0) apply(image, step)
     image.prune()
-    for (const step of steps) if (changesData(step) && image.get(step.inode)) apply(image, step)
+    for (const step of steps)
+      if (changesAttributes(step) || (changesData(step) && image.get(step.inode))) apply(image, step)
     return image
   }
 
@@ -82,6 +97,7 @@ export class DiskHistory {
     const fork = new DiskHistory(this.#base.copy())
     for (const step of this.steps.slice(0, cut)) fork.steps.push(step.durableAt < cut ? step : unsyncedCopy(step, cut))
     fork.#nextInode = this.#nextInode
+    for (const [inode, path] of this.unobserved) fork.unobserved.set(inode, path)
     fork.#durability.resume(this.#durability)
     return fork
   }
@@ -100,49 +116,60 @@ export class DiskHistory {
   }
 
   add(operation: FileOperation): void {
-    const {kind, file, error} = operation
-    const isOnNames = !isSync(operation) && !['write', 'truncate', 'allocate'].includes(kind)
-    // mknod: pipes and devices hold no data.
-    const isSpecialFile = kind === 'link' && !error && operation.path !== '' && !this.#inodes.has(file)
-    if (kind === 'start' || isSpecialFile) return
-    if (kind === 'power-loss') this.#durability.syncAll(this.steps.length)
+    const {kind, error, mode = 0} = operation
+    const isOnNames = !isSync(operation) && !ON_FILE.includes(kind)
+    const isDevice = kind === 'mknod' && (mode & constants.S_IFMT) !== 0 && !isSpecial(mode)
+    if (isDevice) return
+    if (kind === 'start') this.#durability.forgetCompletions()
+    else if (kind === 'completion') this.#durability.complete(operation)
+    else if (kind === 'power-loss') this.#durability.syncAll(this.steps.length)
     else if (kind === 'close') this.#durability.flush(this.#inodeOf({...operation, isUnnamed: true}), this.steps.length)
-    else if (kind === 'map') this.mapped.add(this.#inodeOf(operation))
+    else if (kind === 'map') this.#addMapping(operation)
     else if (kind === 'contents') this.#addContents(operation)
     else if (!isOnNames) this.#addStep(operation, this.#inodeOf(operation))
     else if (error) this.#addStep(operation, ROOT)
     else this.#addNameStep(operation)
   }
 
-  /** Adds what has changed in a mapped file by now. */
-  addMappedContents(inode: Inode, path: string, contents: SparseFile): void {
+  /** Adds what has changed in the mapped files since they were last compared. The program must have ended. */
+  addLastMappedWrites(contentsOf: (path: string) => SparseFile | undefined): void {
+    if (this.mapped.size === 0) return
     const [operation] = parseRecords(markerRecord('contents'))
-    for (const {at, pages} of contents.extents())
-      this.#addContents({...operation, path, at, data: Buffer.concat(pages)}, inode)
+    for (const {path, inode} of [...this.current.walk()]) {
+      const contents = this.mapped.has(inode) && contentsOf(path)
+      if (!contents) continue
+      // A page that holds only zeros is not stored.
+      const pages = new Set([...contents.storedPages(), ...this.current.file(inode).storedPages()])
+      for (const page of [...pages].sort((a, b) => a - b))
+        this.#addContents({...operation, path, at: page * PAGE_BYTES, data: contents.page(page), isMapped: true}, inode)
+    }
   }
 
-  /** Adds a write for each run of pages that has changed. */
+  #addMapping(operation: FileOperation): void {
+    const inode = this.#inodeOf(operation)
+    this.mapped.add(inode)
+    if (operation.isUnobserved) this.unobserved.set(inode, operation.path)
+  }
+
+  /** Adds a write for each page of a mapping that has changed, because an msync can cover any of them. */
   #addContents(operation: FileOperation, inode = this.#inodeOf(operation)): void {
-    const {at, data = new Uint8Array()} = operation
-    const file = this.current.file(inode)
-    const isChanged = (offset: number): boolean => {
-      const page = data.subarray(offset, offset + PAGE_BYTES)
-      return (
-        offset < data.length &&
-        !file
-          .page((at + offset) / PAGE_BYTES)
-          .subarray(0, page.length)
-          .equals(page)
-      )
+    const {at, data = new Uint8Array(), isMapped} = operation
+    if (!isMapped) {
+      // A file from outside had these contents before it got its name. They count as synced.
+      const copy = readOnlyCopy(data)
+      for (const image of [this.#base, this.current]) image.file(inode).write(at, copy, true)
+      return
     }
-    for (let from = 0, to = 0; from < data.length; from = to + PAGE_BYTES) {
-      for (to = from; isChanged(to); ) to += PAGE_BYTES
-      if (to === from) continue
-      const changed = readOnlyCopy(data.subarray(from, to))
-      // Whether a file from outside was synced there is unknown, so it counts as synced.
-      const isSynced = !this.mapped.has(inode)
-      const write = {...operation, kind: 'write', at: at + from, length: changed.length, data: changed} as const
-      this.#addStep({...write, isSynced, isMapped: true}, inode)
+    this.mapped.add(inode)
+    for (let from = 0; from < data.length; from += PAGE_BYTES) {
+      // Such a write cannot extend its file.
+      const old = this.current.file(inode).page((at + from) / PAGE_BYTES)
+      const page = data.subarray(from, from + old.length)
+      if (old.compare(page, 0, page.length, 0, page.length) !== 0)
+        this.#addStep(
+          {...operation, kind: 'write', at: at + from, length: page.length, data: readOnlyCopy(page)},
+          inode,
+        )
     }
   }
 
@@ -163,13 +190,14 @@ export class DiskHistory {
   #namedInode(operation: FileOperation): Inode {
     const {kind, path, to, file, isDirectory, length} = operation
     if (kind === 'link' && path !== '') return this.#inodeOf(operation)
-    const isNew = kind === 'create' || kind === 'mkdir' || kind === 'symlink' || path === ''
+    const isNew = CREATIONS.includes(kind) || path === ''
     const known = isNew ? undefined : this.#lookUp(path)
     if (known !== undefined) return known
     const contents = new SparseFile()
     contents.extend(length)
     const inode = this.#newInode(kind === 'symlink' ? to : isDirectory ? new Map() : contents)
     this.#inodes.set(file, inode)
+    for (const image of [this.#base, this.current]) image.setMetadata(inode, operation)
     return inode
   }
 
@@ -196,7 +224,6 @@ export class DiskHistory {
     this.steps.push(step)
     this.#durability.add(step)
     applyStep(this.current, step)
-    if (operation.mode) for (const image of [this.#base, this.current]) image.modes.set(inode, operation.mode)
   }
 
   /** A trace that does not begin with an image names files that the history has not seen. */

@@ -1,20 +1,37 @@
 // Follows the steps of a history, and records in each what it depends on and which sync makes it durable.
 import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../contracts/power-loss.ts'
 import {committedBy, type SyncedPositions} from '../../io/file-system-rules.ts'
+import type {FileOperation} from '../../io/node/file-trace/records.ts'
 import {isSync} from '../trace/sites.ts'
 import {Blocks} from './blocks.ts'
 import type {Image, Inode} from './image.ts'
 import {SparseFile} from './sparse-file.ts'
-import {changesData, type Entry, grows, isChange, isWrite, partitionPoint, type Step} from './step.ts'
+import {
+  changesAttributes,
+  changesData,
+  type Entry,
+  grows,
+  isChange,
+  isWrite,
+  partitionPoint,
+  type Step,
+} from './step.ts'
 
 /** The changes of one file or directory. Every list is in the order of the steps. */
 class InodeChanges {
   /** Its creation, and changes of its length by truncation or allocation, or of its entries. */
   readonly metadata: Step[] = []
-  /** Renames, links and unlinks of it. */
+  /** Renames, links and unlinks of it, and changes of its attributes: what fdatasync does not need. */
   readonly names: Step[] = []
   readonly writes: Step[] = []
+  /** The last change of its attributes, which follows the earlier ones. */
+  attributes?: Step
+  /** The last write through a mapping at each offset. */
+  readonly mappedWrites = new Map<number, Step>()
+  /** The writes that have changed its modification time. */
+  readonly timed: Step[] = []
   readonly unsyncedMetadata = new Set<Step>()
+  readonly unsyncedAttributes = new Set<Step>()
   readonly unsyncedWrites = new Set<Step>()
   /** The number of writes that came before the last flush. */
   flushed = 0
@@ -33,6 +50,9 @@ export class Durability {
   readonly #inodes = new Map<Inode, InodeChanges>()
   readonly #lastChangeOfName = new Map<string, number>()
   readonly #commits: Record<FileSystemModel, Commit[]> = {posix: [], ext4: [], xfs: []}
+  /** The asynchronous writes that have not ended yet, and the time at which each of the others has. */
+  readonly #inFlight = new Set<Step>()
+  readonly #completedMs = new Map<Step, number>()
   /** All steps before this one are durable. */
   #syncedCut = 0
   /** The number of first steps that are not tracked. Most forks never get a step of their own. */
@@ -56,6 +76,19 @@ export class Durability {
     this.#inherited = this.#steps.length
     this.#inodes.clear()
     this.#lastChangeOfName.clear()
+    this.forgetCompletions()
+  }
+
+  /** The oldest write in flight at this file and offset has ended. */
+  complete({file, at, endedMs}: FileOperation): void {
+    const write = [...this.#inFlight].find(({operation}) => operation.file === file && operation.at === at)
+    if (write && this.#inFlight.delete(write)) this.#completedMs.set(write, endedMs)
+  }
+
+  /** All writes have ended, because their process has. */
+  forgetCompletions(): void {
+    this.#inFlight.clear()
+    this.#completedMs.clear()
   }
 
   /** The last step that is certainly in the journal on the disk at the cut, or -1. */
@@ -91,18 +124,21 @@ export class Durability {
     const {index, inode, entries, operation} = step
     step.durableAt = Infinity
     step.journalPosition = index
+    if (operation.isInFlight) this.#inFlight.add(step)
     if (isWrite(step))
       Object.assign(
         step,
         this.#blocksOf(inode).needsOf(step, other => this.#steps[other].durableAt < index),
       )
-    const resize = lastBefore(this.#changesOf(inode).metadata, step.journalPosition + 1)
+    const {metadata, attributes} = this.#changesOf(inode)
+    const resize = lastBefore(metadata, step.journalPosition + 1)
     // The copy has no spare capacity.
     if (entries.length > 0)
       step.follows = entries
         .map(entry => this.#lastChangeOfName.get(keyOf(entry)))
         .filter(last => last !== undefined)
         .slice()
+    else if (changesAttributes(step)) step.follows = attributes ? [attributes.index] : []
     else if (resize >= 0 && changesData(this.#steps[resize])) step.follows = [resize]
     this.#track(step)
     if (step.replaces && operation.kind === 'rename') this.flush(inode, index)
@@ -119,7 +155,8 @@ export class Durability {
     const {index, inode, entries, operation} = step
     const own = this.#changesOf(inode)
     if (changesData(step)) this.#blocksOf(inode).apply(step)
-    if (isWrite(step)) own.writes.push(step)
+    if (changesAttributes(step)) own.attributes = step
+    if (isWrite(step)) trackWrite(own, step)
     else if (changesData(step) || operation.kind === 'create' || operation.kind === 'mkdir') own.metadata.push(step)
     else own.names.push(step)
     for (const entry of entries) {
@@ -131,11 +168,14 @@ export class Durability {
   }
 
   #sync(sync: Step): void {
-    const {kind, at, length, error} = sync.operation
+    const {kind, at, length, error, beganMs, isOfRange = kind === 'msync'} = sync.operation
     const cut = this.#completedBefore(sync)
     const covers = ({index, operation: write}: Step): boolean =>
-      index < cut && (kind !== 'msync' || (write.at >= at && write.at + write.length <= at + length))
-    const writes = [...this.#changesOf(sync.inode).unsyncedWrites].filter(covers)
+      index < cut && (!isOfRange || (write.at >= at && write.at + write.length <= at + length))
+    // A sync of a range is the end of its own write.
+    const hasEnded = (write: Step): boolean =>
+      isOfRange || (!this.#inFlight.has(write) && (this.#completedMs.get(write) ?? 0) <= beganMs)
+    const writes = [...this.#changesOf(sync.inode).unsyncedWrites].filter(covers).filter(hasEnded)
     if (error) for (const write of writes) write.failedAt = Math.min(write.failedAt, sync.index)
     else this.#syncInode(sync, cut, writes)
   }
@@ -145,16 +185,17 @@ export class Durability {
     const changes = this.#changesOf(inode)
     const name = lastBefore(changes.names, cut)
     const ofData = writes.reduce((last, w) => Math.max(last, w.journalPosition), lastBefore(changes.metadata, cut))
-    // Every write changes the modification time.
-    const ofInode = Math.max(ofData, name, lastBefore(changes.writes, cut))
+    const ofInode = Math.max(ofData, name, lastBefore(changes.timed, cut))
     // The position of the sync itself includes a flush just before it.
     const all = cut === index ? index : cut - 1
+    const syncsInode = operation.kind === 'fsync' || operation.syncsInode
     this.#commit({
-      inode: operation.kind === 'fsync' || operation.syncsInode ? ofInode : ofData,
+      inode: syncsInode ? ofInode : ofData,
       name,
       beforeDirectorySync: operation.isDirectory ? all : -1,
     })
-    this.#makeDurable([...writes, ...changes.unsyncedMetadata].filter(step => step.index < cut))
+    const attributes = syncsInode ? changes.unsyncedAttributes : []
+    this.#makeDurable([...writes, ...changes.unsyncedMetadata, ...attributes].filter(step => step.index < cut))
   }
 
   /** Also the steps that they follow. Empties `pending`. */
@@ -190,6 +231,7 @@ export class Durability {
 
   #unsyncedSetsOf(step: Step): Array<Set<Step>> {
     if (isWrite(step)) return [this.#changesOf(step.inode).unsyncedWrites]
+    if (changesAttributes(step)) return [this.#changesOf(step.inode).unsyncedAttributes]
     const inodes = changesData(step) ? [step.inode] : step.entries.map(entry => entry.directory)
     return inodes.map(inode => this.#changesOf(inode).unsyncedMetadata)
   }
@@ -208,6 +250,14 @@ export class Durability {
     changes.blocks ??= new Blocks(initial instanceof SparseFile ? initial : undefined)
     return changes.blocks
   }
+}
+
+/** A write through a mapping changes the modification time only if it causes a page fault: once after each sync. */
+function trackWrite({writes, timed, mappedWrites}: InodeChanges, write: Step): void {
+  const {at, isMapped} = write.operation
+  writes.push(write)
+  if (!isMapped || (mappedWrites.get(at)?.durableAt ?? -1) < write.index) timed.push(write)
+  if (isMapped) mappedWrites.set(at, write)
 }
 
 function keyOf({directory, name}: Entry): string {

@@ -1,5 +1,6 @@
 // Reads, writes and compares the contents of one real file. No process may be changing it.
-import {closeSync, fstatSync, ftruncateSync, openSync, readSync, statfsSync, writevSync} from 'node:fs'
+import {closeSync, fstatSync, ftruncateSync, lstatSync, openSync, readSync, statfsSync, writevSync} from 'node:fs'
+import {pathBytes} from '../../io/node/file-names.ts'
 import {PAGE_BYTES, SparseFile} from './sparse-file.ts'
 
 const CHUNK_BYTES = 1 << 17
@@ -11,7 +12,7 @@ const buffer = Buffer.allocUnsafe(CHUNK_BYTES)
 
 export function readFile(path: string): SparseFile {
   const file = new SparseFile()
-  const fd = openSync(path, 'r')
+  const fd = openSync(pathBytes(path), 'r')
   try {
     file.extend(fstatSync(fd).size)
     for (const {at, chunk} of chunksWithData(path, fd, file.size)) file.write(at, chunk)
@@ -21,10 +22,15 @@ export function readFile(path: string): SparseFile {
   }
 }
 
+/** Undefined: no regular file is there. */
+export function readFileIfAny(path: string): SparseFile | undefined {
+  return lstatSync(pathBytes(path), {throwIfNoEntry: false})?.isFile() ? readFile(path) : undefined
+}
+
 /** The real file must have the size of `file`. */
 export function hasContents(path: string, file: SparseFile): boolean {
   if (file.size === 0) return true
-  const fd = openSync(path, 'r')
+  const fd = openSync(pathBytes(path), 'r')
   try {
     const unread = new Set(file.storedPages())
     for (const {at, chunk} of chunksWithData(path, fd, file.size))
@@ -45,7 +51,7 @@ export function isMostlyHoles(file: SparseFile): boolean {
 }
 
 export function createFile(path: string, file: SparseFile): void {
-  const fd = openSync(path, 'wx', 0o600)
+  const fd = openSync(pathBytes(path), 'wx', 0o600)
   try {
     for (const {at, pages} of file.extents()) {
       const bytes = pages.reduce((sum, page) => sum + page.length, 0)
@@ -78,7 +84,7 @@ function* chunksWithData(path: string, fd: number, size: number): Generator<{at:
 function sparseBlocksOf(path: string, fd: number): {count: number; bytes: number} | undefined {
   const {blocks, size} = fstatSync(fd)
   if (blocks * STAT_BLOCK_BYTES >= size) return undefined
-  const {type, bsize} = statfsSync(path)
+  const {type, bsize} = statfsSync(pathBytes(path))
   const isExact = EXACT_BLOCK_COUNTS.includes(type) && CHUNK_BYTES % bsize === 0
   return isExact ? {count: (blocks * STAT_BLOCK_BYTES) / bsize, bytes: bsize} : undefined
 }

@@ -6,7 +6,9 @@ export function digestOf(image: Image): string {
   const hash = createHash('sha1')
   const firstNames = new Map<Inode, string>()
   for (const {path, inode, content} of [...image.walk()].sort((a, b) => (a.path < b.path ? -1 : 1))) {
-    hash.update(JSON.stringify([path, image.modes.get(inode), firstNames.get(inode)]))
+    hash.update(
+      JSON.stringify([path, image.modes.get(inode), image.attributes.get(inode)?.join(), firstNames.get(inode)]),
+    )
     if (!firstNames.has(inode)) firstNames.set(inode, path)
     if (typeof content === 'string') hash.update(JSON.stringify(content))
     else if (!(content instanceof Map)) {

@@ -1,3 +1,4 @@
+import {constants} from 'node:fs'
 import {SparseFile} from './sparse-file.ts'
 
 /** Identifies a file or directory across renames and restores. */
@@ -8,11 +9,19 @@ export type Directory = Map<string, Inode>
 /** A string is the target of a symbolic link. */
 export type Content = Directory | SparseFile | string
 
+/** Whether a mode is that of a socket or a named pipe. In an image, these are empty files. */
+export function isSpecial(mode = 0): boolean {
+  const type = mode & constants.S_IFMT
+  return type === constants.S_IFSOCK || type === constants.S_IFIFO
+}
+
 /** A directory tree in memory. */
 export class Image {
   readonly #inodes = new Map<Inode, Content>([[ROOT, new Map()]])
-  /** Permission bits, where they are known. */
+  /** Permission bits, where they are known, and the types of special files. */
   readonly modes = new Map<Inode, number>()
+  /** The extended attributes of the files that have any, as `FileOperation` has them. */
+  readonly attributes = new Map<Inode, Uint8Array>()
 
   copy(): Image {
     const copy = new Image()
@@ -22,6 +31,7 @@ export class Image {
         typeof content === 'string' ? content : content instanceof Map ? new Map(content) : content.copy(),
       )
     for (const [inode, mode] of this.modes) copy.modes.set(inode, mode)
+    for (const [inode, attributes] of this.attributes) copy.attributes.set(inode, attributes)
     return copy
   }
 
@@ -29,7 +39,7 @@ export class Image {
   prune(): void {
     const reachable = new Set([ROOT])
     for (const {inode} of this.walk()) reachable.add(inode)
-    for (const map of [this.#inodes, this.modes])
+    for (const map of [this.#inodes, this.modes, this.attributes])
       for (const inode of map.keys()) if (!reachable.has(inode)) map.delete(inode)
   }
 
@@ -43,6 +53,12 @@ export class Image {
 
   set(inode: Inode, content: Content): void {
     this.#inodes.set(inode, content)
+  }
+
+  setMetadata(inode: Inode, {mode, attributes}: {mode?: number; attributes?: Uint8Array}): void {
+    if (mode !== undefined) this.modes.set(inode, mode)
+    if (attributes) this.attributes.set(inode, attributes)
+    else this.attributes.delete(inode)
   }
 
   /** An inode that does not exist yet is empty: its contents may reach the disk although its name does not. */
@@ -75,7 +91,7 @@ export class Image {
     }
   }
 
-  /** The first path at which two trees differ. The contents of `ignored` files may. */
+  /** The first path at which two trees differ, apart from modes, attributes and the contents of `ignored` files. */
   differenceFrom(other: Image, ignored?: ReadonlySet<Inode>): string | undefined {
     const theirs = new Map([...other.walk()].map(({path, content}) => [path, content]))
     for (const {path, inode, content} of this.walk()) {

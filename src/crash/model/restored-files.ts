@@ -13,6 +13,8 @@ export type FilesByPath = Map<string, {ino: bigint; contents: SparseFile}>
  * file from the last tick of the file system's clock may have changed within that tick.
  */
 export class RestoredFiles {
+  /** A file there has had extended attributes. Each restore then replaces those of all files. */
+  hasAttributes = false
   #last: {files: FilesByPath; mtimeMs: number; dev: bigint; endedNs: bigint} | undefined
 
   /** `mtimeMs`: the time that all files were given. It shows a write even if the clock is set back. */

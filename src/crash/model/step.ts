@@ -24,7 +24,7 @@ export interface Step {
   sizeBefore: number
   /** A rename that replaced another file. */
   replaces: boolean
-  /** The steps that reach the disk before it on every file system: the last change of its names, or a resize. */
+  /** The steps that reach the disk before it on every file system: a resize, or a change of the same name or mode. */
   follows: readonly number[]
   /**
    * It survives only if the journal does up to this step: itself if it changes a name, a length or blocks, and for an
@@ -47,9 +47,14 @@ export function changesData({operation: {kind, error}}: Step): boolean {
   return !error && (kind === 'write' || kind === 'truncate' || kind === 'allocate')
 }
 
+/** A change of the mode or the extended attributes. */
+export function changesAttributes({operation: {kind, error}}: Pick<Step, 'operation'>): boolean {
+  return !error && (kind === 'chmod' || kind === 'setxattr' || kind === 'removexattr')
+}
+
 /** False for a sync, and for a call that failed. */
 export function isChange(step: Step): boolean {
-  return step.entries.length > 0 || changesData(step)
+  return step.entries.length > 0 || changesData(step) || changesAttributes(step)
 }
 
 export function isWrite({operation: {kind, error}}: Step): boolean {
@@ -70,6 +75,7 @@ export function applyStep(image: Image, step: Step): void {
   for (const {directory, name, inode} of step.entries)
     if (inode === undefined) image.directory(directory).delete(name)
     else image.directory(directory).set(name, inode)
+  if (changesAttributes(step)) image.setMetadata(step.inode, step.operation)
   if (!changesData(step)) return
   const file = image.file(step.inode)
   if (kind === 'truncate') file.truncate(at)

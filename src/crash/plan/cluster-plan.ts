@@ -3,7 +3,7 @@ import {culprit} from '../diagnosis/causes.ts'
 import {partCounts} from '../model/changes.ts'
 import {isWrite} from '../model/step.ts'
 import {earlyAcknowledgements, logSiteOf} from '../trace/acknowledgements.ts'
-import {siteOf} from '../trace/sites.ts'
+import {canMeetFault, siteOf} from '../trace/sites.ts'
 import {killAfter, killAt, killDuring, type Timeline} from '../trace/timeline.ts'
 import type {Context} from './contexts.ts'
 import {everythingLost, singleChange} from './crashes.ts'
@@ -40,7 +40,7 @@ export const CLUSTER_PLAN: Planner = {
 
 function onWholeCluster(timeline: Timeline, contexts: readonly Context[], options: PlanOptions): Series[] {
   const killEach: Actions = at =>
-    timeline.disks.size > 1 && !at.step.operation.isMapped ? [['', () => killsAt(timeline, at)]] : []
+    timeline.disks.size > 1 && canMeetFault(at.step.operation) ? [['', () => killsAt(timeline, at)]] : []
   const ofKind = {needsCluster: true, occurrencesOf: earliestOf}
   return [
     ...errorSeries(timeline, contexts),

@@ -2,13 +2,14 @@
 import {constants} from 'node:os'
 import type {FaultRule} from '../../io/node/file-trace/control.ts'
 import {grows, isChange, type Step} from '../model/disk-history.ts'
-import {isSync, pathMatcher, siteOf} from '../trace/sites.ts'
+import {canMeetFault, isSync, pathMatcher, siteOf} from '../trace/sites.ts'
 import {endOf, type Injection, killAfter, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import type {Context} from './contexts.ts'
 import {type Actions, type Distinction, seriesAt} from './each-kind.ts'
 import type {Crash, PlanOptions, Series} from './task.ts'
 
 const {EIO, ENOSPC} = constants.errno
+const NEED_SPACE = ['create', 'mkdir', 'allocate', 'mknod', 'bind', 'setxattr']
 /** A crash follows each of so many changes after an error, which are those of its handling. */
 const CHANGES_AFTER_ERROR = 3
 
@@ -20,13 +21,13 @@ export function errorsAt(source: Timeline, at: Occurrence): Injection[] {
 }
 
 function errorsFor(step: Step): Action[] {
-  const {kind, isMapped} = step.operation
+  const {kind} = step.operation
   const eio = {action: 'fail', value: EIO} as const
   // The tracer learns that these calls have made a link or a file without a name only when they return.
   const isKnownLater = kind === 'symlink' || (kind === 'create' && step.operation.isUnnamed)
-  if (isMapped || isKnownLater || kind === 'sync') return []
-  if (grows(step)) return [{action: 'fill'}, eio]
-  return kind === 'create' || kind === 'mkdir' || kind === 'allocate' ? [{action: 'fail', value: ENOSPC}] : [eio]
+  if (!canMeetFault(step.operation) || isKnownLater || kind === 'sync') return []
+  if (grows(step)) return [{action: 'fill'}, eio, {action: 'fill-once'}]
+  return NEED_SPACE.includes(kind) ? [{action: 'fail', value: ENOSPC}] : [eio]
 }
 
 /** The errors at the site of these contexts. */
@@ -59,7 +60,7 @@ function ruleFor(timeline: Timeline, {node, step}: Occurrence, action: Action, f
   const earlier = timeline
     .ownSteps(node, step.index)
     .filter(({operation}) => operation.endedMs > fromMs)
-    .filter(({operation}) => operation.kind === kind && matches(operation) && !operation.isMapped)
+    .filter(({operation}) => operation.kind === kind && matches(operation) && canMeetFault(operation))
   return {...action, kinds: [kind], pattern, skip: earlier.length, times: 1}
 }
 

@@ -9,7 +9,7 @@ import {neighboursOf, occurrencesOf} from '../plan/regression.ts'
 import {type Crash, type Series, stateOf} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Outcome, Subject} from '../subject.ts'
-import {siteName, siteOf} from '../trace/sites.ts'
+import {canMeetFault, siteName, siteOf} from '../trace/sites.ts'
 import {type CrashState, killAfter, type Timeline} from '../trace/timeline.ts'
 
 export interface Cluster {
@@ -74,7 +74,7 @@ function sameLossOnAllNodes({lost}: Diagnosis, crash: Crash): Crash[] {
 }
 
 async function onAllNodes({full}: Cluster, {timeline, node, step}: CrashState, series: Series): Promise<Attempt> {
-  if (!step || step.operation.isMapped) return 'not applicable'
+  if (!step || !canMeetFault(step.operation)) return 'not applicable'
   return attemptOf(await full.inject(killsAt(timeline, {node, step}), {series: {...series, fault: 'all-nodes'}}))
 }
 

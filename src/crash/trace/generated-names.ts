@@ -65,7 +65,7 @@ export class GeneratedNames {
 
 function newPathOf({kind, path, to}: FileOperation): string[] {
   if (kind === 'rename' || kind === 'link') return [to || path].filter(Boolean)
-  return kind === 'create' || kind === 'mkdir' || kind === 'symlink' ? [path] : []
+  return ['create', 'mkdir', 'symlink', 'mknod', 'bind'].includes(kind) ? [path] : []
 }
 
 function fits({prefix, suffix, length}: Template, name: string): boolean {

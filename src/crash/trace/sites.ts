@@ -17,6 +17,11 @@ export function isSync({kind}: Pick<FileOperation, 'kind'>): boolean {
   return SYNCS.has(kind)
 }
 
+/** False if no rule can give it a fault: it has no system call of its own. */
+export function canMeetFault({isMapped, isAsynchronous}: FileOperation): boolean {
+  return !isMapped && !isAsynchronous
+}
+
 export function errorName(error: number): string {
   return ERRORS[error] ?? `error ${error}`
 }
@@ -133,6 +138,8 @@ export function describeOperation(operation: FileOperation, {brief = false} = {}
   if (error) return `${text} fails with ${errorName(error)}`
   if (isInjected) return `${text} stores only ${formatCount(length)} bytes`
   if (brief) return text
-  if (kind === 'write' || kind === 'allocate') return `${text}: ${formatCount(length)} bytes at ${formatCount(at)}`
+  if (kind === 'chmod') return `${text} to ${((operation.mode ?? 0) & 0o7777).toString(8)}`
+  if (kind === 'write' || kind === 'allocate' || operation.isOfRange)
+    return `${text}: ${formatCount(length)} bytes at ${formatCount(at)}`
   return kind === 'truncate' && !operation.byOpen ? `${text} to ${formatCount(at)} bytes` : text
 }

@@ -54,6 +54,8 @@ export abstract class Timeline {
   whyPartial: string | undefined
   /** For each kind of operation that the program is expected to make, in words: whether this run has made one. */
   implied: ReadonlyMap<string, boolean> = new Map()
+  /** Sentences about the run that limit what a result shows, besides those of `caveatsOf`. */
+  readonly caveats = new Set<string>()
   readonly #firstSteps: ReadonlyMap<NodeId, number>
 
   constructor(disks: ReadonlyMap<NodeId, DiskHistory>, origin?: CrashState) {
@@ -108,7 +110,7 @@ export interface CrashState<T extends Timeline = Timeline> {
   losses: ReadonlyMap<NodeId, Loss>
   /** What the losses were derived from. */
   variant?: Variant
-  /** For a kill: writes through mappings that the trace shows later, and that count as made already. */
+  /** For a kill: writes to unobserved files that the trace shows later, and that count as made already. */
   mappedWrites?: readonly Occurrence[]
   /** Every file is empty. No crash does that; it shows whether a check notices a loss. */
   isEmptied?: true
@@ -169,7 +171,7 @@ export function killBefore(timeline: Timeline, {node, step}: Occurrence): CrashS
 export function killAfter(timeline: Timeline, {node, step}: Occurrence, isNext = isChange): CrashState {
   const {steps} = timeline.disk(node)
   let next = step.index + 1
-  // The writes that are inferred from one sync of a mapped file all have the same time.
+  // The writes that are found by one comparison of the mapped files all have the same time.
   while (next < steps.length && (!isNext(steps[next]) || steps[next].operation.endedMs <= step.operation.endedMs))
     next++
   const atMs = next < steps.length ? steps[next].operation.endedMs - MOMENT_MS : timeline.endedAtMs
@@ -179,7 +181,8 @@ export function killAfter(timeline: Timeline, {node, step}: Occurrence, isNext =
 /** A kill while a write is in progress, with all of its bytes. A variant then makes the write incomplete. */
 export function killDuring(timeline: Timeline, {node, step}: Occurrence): CrashState {
   const state = killBefore(timeline, {node, step})
-  return {...state, step, cuts: new Map(state.cuts).set(node, step.index + 1)}
+  const cut = step.operation.isMapped ? timeline.disk(node).cutAt(step.operation.endedMs) : step.index + 1
+  return {...state, step, cuts: new Map(state.cuts).set(node, cut)}
 }
 
 /** The disks at the end of a run. */

@@ -1,15 +1,12 @@
 import {existsSync} from 'node:fs'
-import {join} from 'node:path'
 import {oneLine} from '../../base/one-line.ts'
-import {packageRoot} from '../../base/package-root.ts'
+import {tracerPath} from '../../io/node/tracer-path.ts'
+
+export {tracerPath}
 
 const PROBE_MS = 30_000
 
 let isPermitted = false
-
-export function tracerPath(): string {
-  return join(packageRoot(), 'native', `tracer-${process.arch}`)
-}
 
 /** Why this process cannot trace its children; undefined if it can. Without arguments, the tracer tests that. */
 export async function whyNoTracing(): Promise<string | undefined> {

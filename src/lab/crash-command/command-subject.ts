@@ -189,7 +189,7 @@ export class CommandSubject implements Subject {
     const [{output = []}] = outcome.violations
     const why =
       `${when}, the check passes once, but not on a copy of the directory. ` +
-      'A copy lacks owners, file times, special files, the last change of a mode, and all that is outside'
+      'A copy lacks owners, file times, devices, and all that is outside'
     throw new FailedByItself('exit', [why, ...output.slice(-2)].join(': '))
   }
 

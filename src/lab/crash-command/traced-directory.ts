@@ -1,15 +1,15 @@
 // The simulated disk of a command: a temporary directory that can be set to any crash state.
-import {existsSync, mkdirSync, realpathSync} from 'node:fs'
+import {mkdirSync, realpathSync} from 'node:fs'
 import {join} from 'node:path'
 import {execaSync} from 'execa'
 import {systemCode} from '../../base/errors.ts'
-import {readFile} from '../../crash/model/file-contents.ts'
+import {readFileIfAny} from '../../crash/model/file-contents.ts'
 import type {Image} from '../../crash/model/image.ts'
 import {differenceOnDisk, type InodeMap, readImage, writeImage} from '../../crash/model/image-files.ts'
 import {RestoredFiles} from '../../crash/model/restored-files.ts'
 import type {GeneratedNames} from '../../crash/trace/generated-names.ts'
 import {shownPath} from '../../crash/trace/sites.ts'
-import {type FaultRule, TraceControl} from '../../io/node/file-trace/control.ts'
+import {type FaultRule, IO_URING_REFUSED, TraceControl} from '../../io/node/file-trace/control.ts'
 import {type FileOperation, monotonicMs} from '../../io/node/file-trace/records.ts'
 import {makeTemporaryFolder} from '../../io/node/make-folder.ts'
 import {
@@ -28,6 +28,8 @@ export const WORK = 'data'
 /** It is on the disk too, so that a file which is moved from there can be lost. */
 export const TEMPORARY = 'TMPDIR'
 const SLOT = 0
+const SAME_FILE_SYSTEM =
+  'The run moves a file from $TMPDIR or elsewhere into its directory. The result holds only if both are on one file system: otherwise rename fails with EXDEV, and mv copies without an fsync. Create the file beside its target.'
 const NO_FILES = /^\/(proc|sys|memfd:|dev\/(?!shm\/))/
 
 export interface TracedRun extends ShellResult {
@@ -43,7 +45,7 @@ export class TracedDirectory {
   readonly #shell: TracedShell
   readonly #names: GeneratedNames
   readonly #restored = new RestoredFiles()
-  /** The last trace has recorded data, and had no fault. */
+  /** The last trace was that of a check, with data and without a fault. */
   #isPlain = false
 
   constructor(env: NodeJS.ProcessEnv, names: GeneratedNames) {
@@ -60,24 +62,31 @@ export class TracedDirectory {
 
   /** Runs a command on what the last one has left, and keeps no trace. */
   runInPlace(call: ShellCall): Promise<ShellResult> {
-    this.#beginTrace(false)
-    return this.#shell.run(call)
+    this.#beginTrace({recordsData: false, needsWholeTrace: false})
+    return this.#runShell(call)
   }
 
   /** Restores the disk of a new timeline, runs a command on it, and ends the timeline. */
   async run(timeline: CommandTimeline, call: ShellCall, rule?: FaultRule): Promise<TracedRun> {
     const disk = timeline.disk(NODE)
     disk.bind(this.#restore(disk.current))
-    this.#beginTrace(true, rule)
-    const result = await this.#shell.run(call)
+    // A check need not be traced to give a verdict.
+    this.#beginTrace({recordsData: true, needsWholeTrace: call.tracesOutput}, rule)
+    const result = await this.#runShell(call)
+    const unrecorded = this.#control.whyIncomplete
+    if (unrecorded !== undefined) {
+      timeline.endedAtMs = monotonicMs()
+      const stopped = call.tracesOutput && {isSuccess: false, ending: `cannot be traced: ${unrecorded}`, log: ''}
+      return {...result, ...stopped, outside: [], hasMetFault: false}
+    }
     const {operations} = this.#control.readFrom(0)
     for (const one of operations) if (one.kind !== 'print' && one.kind !== 'outside') disk.add(this.#names.mark(one))
-    for (const {path, inode} of disk.mapped.size > 0 ? [...disk.current.walk()] : [])
-      if (disk.mapped.has(inode) && existsSync(join(this.#root, path)))
-        disk.addMappedContents(inode, path, readFile(join(this.#root, path)))
+    this.#withAccess(() => disk.addLastMappedWrites(path => readFileIfAny(join(this.#root, path))))
     timeline.endedAtMs = monotonicMs()
     const of = (kind: FileOperation['kind']): FileOperation[] => operations.filter(one => one.kind === kind)
     if (call.tracesOutput) timeline.setOutput(result.output, of('print'))
+    if (this.#control.hasRefusedIoUring) timeline.caveats.add(`${IO_URING_REFUSED}. The program ran without it.`)
+    if (operations.some(comesFromElsewhere)) timeline.caveats.add(SAME_FILE_SYSTEM)
     const outside = of('outside').filter(({path}) => !NO_FILES.test(path))
     return {...result, outside, hasMetFault: this.#control.fired(SLOT) > 0}
   }
@@ -90,7 +99,7 @@ export class TracedDirectory {
   whyIncomplete(timeline: CommandTimeline): string | undefined {
     const [{trouble}, disk] = [readHeader(this.#side), timeline.disk(NODE)]
     if (trouble !== undefined) return trouble
-    if (this.#control.isIncomplete) return 'it makes a file operation that could not be recorded'
+    if (this.#control.whyIncomplete !== undefined) return this.#control.whyIncomplete
     const path = this.#withAccess(() => differenceOnDisk(disk.current, this.#root, disk.mapped, this.#restored))
     return path && `it changes ${shownPath(path)} in a way that the trace does not show`
   }
@@ -109,6 +118,12 @@ export class TracedDirectory {
     return this.#shell.close()
   }
 
+  async #runShell(call: ShellCall): Promise<ShellResult> {
+    const result = await this.#shell.run(call)
+    this.#restored.hasAttributes ||= this.#control.hasSetAttributes
+    return this.#control.hasRefusedIoUring ? {...result, ending: `${result.ending} (${IO_URING_REFUSED})`} : result
+  }
+
   #restore(image: Image): InodeMap {
     const inodes = this.#withAccess(() => writeImage(image, this.#root, this.#restored))
     // A run may have removed it.
@@ -116,15 +131,15 @@ export class TracedDirectory {
     return inodes
   }
 
-  #beginTrace(recordsData: boolean, rule?: FaultRule): void {
-    const isPlain = recordsData && !rule
+  #beginTrace(options: {recordsData: boolean; needsWholeTrace: boolean}, rule?: FaultRule): void {
+    const isPlain = options.recordsData && !options.needsWholeTrace && !rule
     // Most checks change nothing, and replacing the journal would take longer than they do.
-    const isUnused = hasJournal(this.#side) && this.#control.traceBytes === 0 && !readHeader(this.#side).trouble
+    const isUnused = hasJournal(this.#side) && this.#control.isUnused && !readHeader(this.#side).trouble
     if (isUnused && this.#isPlain && isPlain) return
     this.#isPlain = isPlain
     if (hasJournal(this.#side)) forgetAll(this.#side)
     beginIncarnation(this.#side, 'ptrace')
-    this.#control.reset({recordsData, isCommand: true})
+    this.#control.reset({...options, isCommand: true})
     this.#control.setTracking('trace-only')
     if (rule) this.#control.setRule(SLOT, rule)
   }
@@ -139,4 +154,8 @@ export class TracedDirectory {
       return action()
     }
   }
+}
+
+function comesFromElsewhere({kind, path, to}: FileOperation): boolean {
+  return ['rename', 'exchange', 'link'].includes(kind) && to.startsWith(`${WORK}/`) && !path.startsWith(`${WORK}/`)
 }

@@ -156,6 +156,8 @@ export class ClusterSubject implements Subject {
         if (stage === stopCleanly) why = cluster.whyUntracked()
         session.timeline.stagesFromMs.push(monotonicMs())
         await stage(session)
+        const unrecorded = cluster.whyUnrecorded()
+        if (unrecorded !== undefined) throw new Untraceable(unrecorded)
         await this.#noteFeatures()
         this.#requireScript(name)
       }
@@ -178,6 +180,7 @@ export class ClusterSubject implements Subject {
     if ([...session.timeline.disks.values()].every(disk => disk.steps.length === 0))
       why ??= 'the nodes changed no file in their directories'
     if (why !== undefined) throw new Untraceable(why)
+    if (cluster.refusal) session.timeline.caveats.add(`${cluster.refusal}. The program ran without it.`)
     session.timeline.savedAtMs = savedMoments(session.timeline)
     const dirs = cluster.nodes.map(node => node.dataDir)
     session.timeline.implied = impliedSites(await engineOf(cluster.lab.snapshot()), session.timeline, dirs)

@@ -6,7 +6,7 @@ import {brokersOf} from '../../contracts/layout.ts'
 import type {LogAddress} from '../../contracts/log-client.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import {DiskHistory} from '../../crash/model/disk-history.ts'
-import {readFile} from '../../crash/model/file-contents.ts'
+import {readFileIfAny} from '../../crash/model/file-contents.ts'
 import type {Image} from '../../crash/model/image.ts'
 import {differenceOnDisk, readImage, writeImage} from '../../crash/model/image-files.ts'
 import {RestoredFiles} from '../../crash/model/restored-files.ts'
@@ -14,7 +14,7 @@ import type {Timeline} from '../../crash/trace/timeline.ts'
 import {EvidenceBook} from '../../evidence/evidence-book.ts'
 import {allCodecs} from '../../formats/kafka/codecs.ts'
 import type {Access} from '../../io/node/client-ports.ts'
-import {TraceControl, type Tracking} from '../../io/node/file-trace/control.ts'
+import {IO_URING_REFUSED, TraceControl, type Tracking} from '../../io/node/file-trace/control.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {given} from '../../io/node/given-time.ts'
 import {whyUntracked, writerHasEnded} from '../../io/node/undo-journal/completeness.ts'
@@ -169,6 +169,8 @@ export class TracedCluster {
   collect(timeline: Timeline): number {
     let count = 0
     for (const node of this.nodes) {
+      // Such a trace is not used, and may be too large for memory.
+      if (node.control.whyIncomplete !== undefined) continue
       const {operations, end} = node.control.readFrom(node.readBytes)
       for (const operation of operations) timeline.disk(node.id).add(operation)
       node.readBytes = end
@@ -177,13 +179,16 @@ export class TracedCluster {
     return count
   }
 
-  /** Adds the changes that were made through mappings, and never synced. All nodes must be down. */
+  /** Adds the last changes that were made through mappings. All nodes must be down. */
   collectMapped(timeline: Timeline): void {
-    for (const {id, dataDir} of this.nodes) {
-      const disk = timeline.disk(id)
-      for (const {path, inode} of [...disk.current.walk()].filter(({inode}) => disk.mapped.has(inode)))
-        disk.addMappedContents(inode, path, readFile(`${dataDir}/${path}`))
-    }
+    if (this.whyUnrecorded() !== undefined) return
+    for (const {id, dataDir} of this.nodes)
+      timeline.disk(id).addLastMappedWrites(path => readFileIfAny(`${dataDir}/${path}`))
+  }
+
+  /** The call that the nodes were refused since the last restore, as a clause. */
+  get refusal(): string | undefined {
+    return this.nodes.some(({control}) => control.hasRefusedIoUring) ? IO_URING_REFUSED : undefined
   }
 
   async kill(): Promise<void> {
@@ -194,14 +199,23 @@ export class TracedCluster {
 
   /** Why the running nodes' writes are not all seen; undefined if they are. */
   whyUntracked(): string | undefined {
-    const reasons = this.nodes.map(({dataDir, journalDir}) => whyUntracked(dataDir, journalDir, {isAlive: true}))
+    const reasons = this.nodes.map(({dataDir, journalDir}) =>
+      whyUntracked(dataDir, journalDir, {isAlive: true, isForTrace: true}),
+    )
     return reasons.find(reason => reason !== undefined)
+  }
+
+  /** The first operation that a trace lacks, as a clause. */
+  whyUnrecorded(): string | undefined {
+    const node = this.nodes.find(({control}) => control.whyIncomplete !== undefined)
+    return node && `n${node.id} cannot be traced: ${node.control.whyIncomplete}`
   }
 
   /** Why the timeline does not describe the disks of the stopped nodes; undefined if it does. */
   whyIncomplete(timeline: Timeline): string | undefined {
-    for (const {id, dataDir, control, restored} of this.nodes) {
-      if (control.isIncomplete) return `n${id} made a file operation that could not be recorded`
+    const unrecorded = this.whyUnrecorded()
+    if (unrecorded !== undefined) return unrecorded
+    for (const {id, dataDir, restored} of this.nodes) {
       const disk = timeline.disk(id)
       const path = differenceOnDisk(disk.current, dataDir, disk.mapped, restored)
       if (path !== undefined) return `n${id} changed ${path} in a way that the trace does not show`
@@ -216,6 +230,7 @@ export class TracedCluster {
 
 /** Also begins a new trace. */
 function replaceDisk(node: TracedNode, image: Image): ReturnType<typeof writeImage> {
+  node.restored.hasAttributes ||= node.control.hasSetAttributes
   const written = writeImage(image, node.dataDir, node.restored)
   if (hasJournal(node.journalDir)) forgetAll(node.journalDir)
   node.control.reset({recordsData: true})

@@ -4,7 +4,7 @@ import {ChronikError, EXIT} from '../../base/errors.ts'
 import {causesErrors, type DiskFaults} from '../../contracts/inside.ts'
 import {describeOperation} from '../../crash/trace/sites.ts'
 import {type FilePoint, parseFilePattern} from '../../faults/file-point.ts'
-import {type FaultRule, RULES_MAX, TraceControl} from '../../io/node/file-trace/control.ts'
+import {type FaultRule, IO_URING_REFUSED, RULES_MAX, TraceControl} from '../../io/node/file-trace/control.ts'
 import {type FileOperation, monotonicMs} from '../../io/node/file-trace/records.ts'
 
 /** The last slot belongs to `verify crash-points`. */
@@ -71,6 +71,11 @@ export class FileRules {
       killed()
     }, KILL_POLL_MS).unref()
     return () => clearInterval(polling)
+  }
+
+  /** The call that the write tracking has refused, as a clause. */
+  get refusal(): string | undefined {
+    return this.#control.hasRefusedIoUring ? IO_URING_REFUSED : undefined
   }
 
   markPowerLoss(): void {

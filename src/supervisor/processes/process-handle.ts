@@ -221,6 +221,7 @@ export class ProcessHandle extends NodeHandle {
     const first = await within(Promise.race([monitor.ready, exited]), this.#readyMs)
     if (!first || 'failed' in first) return this.#failStart(first)
     this.incarnation = first.ready.incarnation
+    if (this.fileRules?.refusal) this.events.noticed(`n${this.config.node}: ${this.fileRules.refusal}`)
     await this.events.ready()
     await Promise.race([monitor.watch(), exited])
     if (this.state === 'CRASHED') return this.#failStart(undefined)
@@ -291,7 +292,9 @@ export class ProcessHandle extends NodeHandle {
   #failure(notStarted: string | undefined): NodeFailure {
     const {temporary} = this.#created
     const log = temporary ? temporary.logDir && keptLog(temporary.logDir, this.config.node) : this.logFile
-    return {notStarted, diskError: this.fileRules?.recentError(), output: errorExcerpt(this.logFile, this.logFrom), log}
+    const output = errorExcerpt(this.logFile, this.logFrom)
+    if (this.fileRules?.refusal) output.lines.push(`chronik: ${this.fileRules.refusal}`)
+    return {notStarted, diskError: this.fileRules?.recentError(), output, log}
   }
 
   #ended(how: string): void {

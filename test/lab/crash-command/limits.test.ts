@@ -16,7 +16,11 @@ describe.runIf(canTrace)('a command', () => {
     [{check: '[ ! -e f ] || { echo has-f; exit 1; }'}, 'has-f'],
     [{run: 'echo a > f; sleep 600', timeoutMs: 500}, '--command-timeout'],
     [{run: 'echo a > f; head -c 20000000 /dev/zero'}, '16'],
-    [{run: 'mkfifo p; echo a > f', check: '[ ! -e f ] || [ -p p ] || { echo no-pipe; exit 1; }'}, 'no-pipe'],
+    [
+      {run: 'touch -d 2001-01-01 f', check: '[ -z "$(find . -name f -mtime -9)" ] || { echo is-new; exit 1; }'},
+      'is-new',
+    ],
+    [{run: `mkdir -p ${'directory/'.repeat(60)}; sleep 600`}, '511'],
     [{run: 'sync .; echo a > "$TMPDIR/f"'}, ''],
   ])('is unknown without any crash state: %j', async (parts, evidence) => {
     const {result, verdicts, coverage} = await searched({...WRITES, ...parts})

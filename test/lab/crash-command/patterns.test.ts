@@ -23,6 +23,12 @@ describe.runIf(canTrace)('a command', () => {
     ['renamed-before-fsync f', {setup, check, run: 't=$(mktemp) && echo new > $t && mv $t f && sync . && echo saved'}],
     ['directory-not-synced f', {setup, check, run: 'echo new > t && sync t && mv t f && echo saved'}],
     ['deleted-too-early f', {setup, check, run: 'echo new > t && sync t && rm f && mv t f && sync . && echo saved'}],
+    ['not-atomic f', {setup: `${setup}; chmod +x f`, check: '[ -x f ]', run: `${REPLACE} && chmod +x f`}],
+    ['not-atomic lock', {run: 'mkfifo lock && rm lock', check: '[ ! -p lock ]'}],
+    [
+      'error-ignored log',
+      {...APPEND, run: 'for k in first second; do echo $k >> log || continue; sync log || exit; echo $k; done'},
+    ],
     ['not-synced log', {...APPEND, run: 'echo a >> log && echo a'}],
     ['acknowledged-before-write log', {...APPEND, run: 'echo a; echo a >> log && sync log'}],
     [
@@ -46,6 +52,12 @@ describe.runIf(canTrace)('a command', () => {
     const {result, coverage} = await searched(command, {fileSystem: 'posix'})
     const faults = new Set(coverage!.sites.flatMap(site => Object.values(site.faults)))
     expect([result, faults]).toEqual(['pass', new Set(['passed'])])
+  })
+
+  it('says that a file from $TMPDIR must be on the same file system', async () => {
+    const run = 't=$(mktemp) && echo new > $t && sync $t && mv $t f && sync . && echo saved'
+    const {result, notes} = await searched({setup, check, run})
+    expect([result, notes]).toEqual(['pass', expect.arrayContaining([expect.stringContaining('$TMPDIR')])])
   })
 
   it.each([

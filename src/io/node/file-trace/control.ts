@@ -14,6 +14,7 @@ import {
 } from 'node:fs'
 import {join} from 'node:path'
 import {systemCode} from '../../../base/errors.ts'
+import {decodeName, encodeName} from '../file-names.ts'
 import {
   type FileOperation,
   markerRecord,
@@ -24,7 +25,7 @@ import {
 } from './records.ts'
 
 /** In the order of `enum action`, from 1. */
-const ACTIONS = ['kill-before', 'kill-after', 'fail', 'fill', 'delay', 'hold', 'limit'] as const
+const ACTIONS = ['kill-before', 'kill-after', 'fail', 'fill', 'delay', 'hold', 'limit', 'fill-once'] as const
 
 /** In the order of `enum tracking`, which describes them. */
 const TRACKING = ['full', 'trace-only', 'none'] as const
@@ -33,8 +34,9 @@ export type Tracking = (typeof TRACKING)[number]
 /** A fault for the file operations that match. */
 export interface FaultRule {
   /**
-   * `fill`: the disk becomes full in the middle of the operation. `hold`: it waits until the rule is removed. `limit`:
-   * the matching files can grow by `value` bytes, and the rule fires when an operation does not fit.
+   * `fill`: the disk becomes full in the middle of the operation. `fill-once`: the same, but it has room again once the
+   * program goes on. `hold`: the operation waits until the rule is removed. `limit`: the matching files can grow by
+   * `value` bytes, and the rule fires when an operation does not fit.
    */
   action: (typeof ACTIONS)[number]
   kinds: readonly OperationKind[]
@@ -59,13 +61,31 @@ const ONLY_BY_OPEN = 2 ** 31
 const HEAD = {
   recordsData: 4,
   traceBytes: 8,
-  isIncomplete: 16,
+  unrecorded: 16,
   isLimited: 20,
   freeBytes: 24,
   kills: 32,
   tracking: 36,
   isCommand: 40,
+  notices: 44,
+  needsWholeTrace: 48,
+  unrecordedPath: 56,
 }
+/** The bits of `enum notice`. */
+const NOTICE = {refusedIoUring: 1, setsAttributes: 2}
+/** In the order of `enum unrecorded`, from 1. */
+const UNRECORDED: ReadonlyArray<(file: string) => string> = [
+  file => `the trace could not be stored at an operation on ${file}; the disk may be full`,
+  file => `it uses a path of more than 511 bytes, which ends with ${file}`,
+  file => `it collapses or inserts a range of ${file} with fallocate, which a trace cannot describe`,
+  file => `it writes more than 1 GiB, the limit of a trace, at ${file}`,
+  file => `it makes more than 500,000 file operations, the limit of a trace, at ${file}`,
+  file => `its writes through a mapping of ${file} could not be read`,
+  file => `the extended attributes of ${file} could not be read`,
+]
+
+export const IO_URING_REFUSED =
+  'io_uring_setup was refused with ENOSYS, because chronik cannot see the writes of a ring'
 const RULE = {kinds: 4, skip: 8, times: 12, value: 16, fired: 24, pattern: 28}
 
 /** The trace and the injected faults of one node. Rules take effect at once, and outlast its process. */
@@ -83,14 +103,18 @@ export class TraceControl {
     return existsSync(this.#path)
   }
 
-  /** Discards the trace and all faults. The node must be down. */
-  reset({recordsData = false, isCommand = false} = {}): void {
+  /**
+   * Discards the trace and all faults. The node must be down. `needsWholeTrace`: a command is killed at the first
+   * operation that cannot be recorded.
+   */
+  reset({recordsData = false, isCommand = false, needsWholeTrace = false} = {}): void {
     mkdirSync(this.#side, {recursive: true, mode: 0o700})
     for (const name of ['trace', 'trace.1', 'hits']) rmSync(join(this.#side, name), {force: true})
     const page = Buffer.alloc(RULE_BYTES * (RULES_MAX + 1))
     page.writeUInt32LE(VERSION, 0)
     page.writeUInt32LE(Number(recordsData), HEAD.recordsData)
     page.writeUInt32LE(Number(isCommand), HEAD.isCommand)
+    page.writeUInt32LE(Number(needsWholeTrace), HEAD.needsWholeTrace)
     writeFileSync(this.#path, page, {mode: 0o600})
   }
 
@@ -115,9 +139,26 @@ export class TraceControl {
     return this.#number(HEAD.traceBytes, 6)
   }
 
-  /** An operation could not be recorded. */
-  get isIncomplete(): boolean {
-    return this.#number(HEAD.isIncomplete) !== 0
+  /** The first operation that the trace lacks, as a clause about the program. Undefined: it lacks none. */
+  get whyIncomplete(): string | undefined {
+    const reason = this.#number(HEAD.unrecorded)
+    if (reason === 0) return undefined
+    const path = readAt(this.#path, HEAD.unrecordedPath, RULE_BYTES - HEAD.unrecordedPath)
+    return UNRECORDED[reason - 1](decodeName(path.subarray(0, path.indexOf(0))).replace(/^data\//, '') || 'a file')
+  }
+
+  /** The program has done nothing since the last reset that this file or the trace shows. */
+  get isUnused(): boolean {
+    return this.traceBytes + this.#number(HEAD.unrecorded) + this.#number(HEAD.notices) === 0
+  }
+
+  get hasRefusedIoUring(): boolean {
+    return (this.#number(HEAD.notices) & NOTICE.refusedIoUring) !== 0
+  }
+
+  /** The program has given a file extended attributes. */
+  get hasSetAttributes(): boolean {
+    return (this.#number(HEAD.notices) & NOTICE.setsAttributes) !== 0
   }
 
   /** The operations from a byte of the current file on, and the byte after them. */
@@ -155,7 +196,7 @@ export class TraceControl {
     const kinds = rule.kinds.reduce((bits, kind) => bits | (2 << OPERATION_KINDS.indexOf(kind)), 0)
     bytes.writeUInt32LE(kinds + (rule.byOpen ? ONLY_BY_OPEN : 0), RULE.kinds)
     for (const field of ['skip', 'times', 'value'] as const) bytes.writeUInt32LE(rule[field] ?? 0, RULE[field])
-    bytes.write(rule.pattern ?? '', RULE.pattern, PATTERN_BYTES_MAX)
+    encodeName(rule.pattern ?? '').copy(bytes, RULE.pattern, 0, PATTERN_BYTES_MAX)
     writeAt(this.#path, at, bytes)
     // The action comes last, so that the program never sees half a rule.
     writeAt(this.#path, at, u32(ACTIONS.indexOf(rule.action) + 1))

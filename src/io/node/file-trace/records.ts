@@ -1,5 +1,6 @@
 // The records of the trace that native/trace.h describes.
 import {StringPool} from '../../../base/string-pool.ts'
+import {decodeName} from '../file-names.ts'
 import {type FileId, idOf} from '../undo-journal/file-id.ts'
 
 /** In the order of `enum kind`, from 1. chronik itself appends `start` and `power-loss`. */
@@ -26,6 +27,12 @@ export const OPERATION_KINDS = [
   'close',
   'print',
   'outside',
+  'mknod',
+  'bind',
+  'chmod',
+  'setxattr',
+  'removexattr',
+  'completion',
 ] as const
 export type OperationKind = (typeof OPERATION_KINDS)[number]
 
@@ -54,8 +61,10 @@ export interface FileOperation {
   isSynced: boolean
   /** A write with O_SYNC, which syncs as fsync does. */
   syncsInode?: boolean
-  /** The permission bits of the file. 0 or absent: not known. */
+  /** The file's permission bits after the call, and the type of a special file. Not known if the call has failed. */
   mode?: number
+  /** Its extended attributes, after a call that creates it or changes its mode or attributes. Absent: it has none. */
+  attributes?: Uint8Array
   /** A truncation by O_TRUNC. */
   byOpen: boolean
   /** An allocation that does not extend the file. */
@@ -66,8 +75,16 @@ export interface FileOperation {
   isInjected: boolean
   /** The file is deleted, or was opened with O_TMPFILE. */
   isUnnamed: boolean
-  /** A write that is inferred from the contents of a file, and is no system call. */
+  /** A write through a mapping. It is inferred from the contents of the file, and is no system call. */
   isMapped?: boolean
+  /** A `map` after which the file's mapped writes are seen only when it is synced or shortened. */
+  isUnobserved?: boolean
+  /** A request of Linux AIO. A write ends when it is submitted, and a sync when the program takes its event. */
+  isAsynchronous?: boolean
+  /** Such a write with O_DIRECT. An fsync covers it only after the `completion` with its file and offset. */
+  isInFlight?: boolean
+  /** A sync of `length` bytes from `at`, and not of the whole file. */
+  isOfRange?: boolean
 }
 
 const HEAD_BYTES = 64
@@ -105,32 +122,46 @@ export function parseLastRecords(bytes: Buffer, count: number): FileOperation[] 
 
 function parseRecord(record: Buffer, strings: StringPool): FileOperation {
   const number = (at: number): number => record.readUInt32LE(at + 4) * 2 ** 32 + record.readUInt32LE(at)
-  const flag = (bit: number): boolean => (record[5] & bit) !== 0
+  const flag = (bit: number): boolean => ((record[5] | (record.readUInt16LE(14) << 8)) & bit) !== 0
   const toAt = HEAD_BYTES + record.readUInt16LE(8)
   const dataAt = toAt + record.readUInt16LE(10)
   const kind = OPERATION_KINDS[record[4] - 1]
   const data = dataAt < record.length ? record.subarray(dataAt) : undefined
-  return {
+  const copy = data && kind !== 'contents' ? readOnlyCopy(data) : data
+  const operation: FileOperation = {
     kind,
-    path: strings.intern(record.toString('utf8', HEAD_BYTES, toAt)),
-    to: strings.intern(record.toString('utf8', toAt, dataAt)),
+    path: strings.intern(nameAt(record, HEAD_BYTES, toAt)),
+    to: strings.intern(nameAt(record, toAt, dataAt)),
     file: strings.intern(idOf({dev: record.readBigUInt64LE(32), ino: record.readBigUInt64LE(40)})),
     at: number(48),
     length: number(56),
-    data: data && kind !== 'contents' ? readOnlyCopy(data) : data,
+    data: flag(0x1000) ? undefined : copy,
     beganMs: number(16) / 1e6,
     endedMs: number(24) / 1e6,
     error: record.readUInt16LE(6),
     isDirectory: flag(1),
     isSynced: flag(2),
     syncsInode: flag(128),
-    mode: record.readUInt32LE(12),
+    mode: record.readUInt16LE(12),
     byOpen: flag(4),
     keepsSize: flag(8),
     zeroes: flag(16),
     isInjected: flag(32),
     isUnnamed: flag(64),
   }
+  // Few of the many operations have these fields.
+  if (flag(0x100)) operation.isMapped = true
+  if (flag(0x200)) operation.isUnobserved = true
+  if (flag(0x400)) operation.isAsynchronous = true
+  if (flag(0x800)) operation.isOfRange = true
+  if (flag(0x2000)) operation.isInFlight = true
+  if (flag(0x1000) && copy) operation.attributes = copy
+  return operation
+}
+
+function nameAt(record: Buffer, from: number, to: number): string {
+  const name = record.toString('utf8', from, to)
+  return name.includes('\ufffd') ? decodeName(record.subarray(from, to)) : name
 }
 
 /** It does not keep the rest of a trace in memory. The zeros with which a program preallocates a file take none. */

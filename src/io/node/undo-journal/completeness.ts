@@ -1,28 +1,38 @@
 import {existsSync, realpathSync} from 'node:fs'
 import {join} from 'node:path'
+import {isUtf8Name} from '../file-names.ts'
 import {filesOfProcess} from '../files-of-process.ts'
 import {given} from '../given-time.ts'
 import {kernelText} from '../kernel-text.ts'
 import {idAt} from './file-id.ts'
-import {filesBelow} from './files-below.ts'
-import {readHeader, readJournal, WRITEBACK_SECONDS} from './journal.ts'
+import {entriesBelow, filesBelow} from './files-below.ts'
+import {type NameChange, readHeader, readJournal, WRITEBACK_SECONDS} from './journal.ts'
 import {whyDataIsOutside} from './outside-data.ts'
 
 /** The resolution of file times. */
 const TICK_MS = 10
 const CLOSE_MS = 3_000
 
-/** Why the journal may lack changes, so that undoing it would prove nothing. Undefined: it is complete. */
-export function whyUntracked(root: string, side: string, o: {isAlive: boolean}): string | undefined {
+/**
+ * Why the journal may lack changes, so that undoing it would prove nothing. Undefined: it is complete. `isForTrace`: it
+ * will not be undone.
+ */
+export function whyUntracked(
+  root: string,
+  side: string,
+  o: {isAlive: boolean; isForTrace?: boolean},
+): string | undefined {
   // Listed before the journal is read, so that the journal includes any concurrent write.
   const onDisk = existsSync(root) ? filesBelow(root) : []
-  const {pid, mechanism, writer, trouble, beganMs, files} = readJournal(side)
+  const {pid, mechanism, writer, trouble, beganMs, files, names} = readJournal(side)
   const isTraced = mechanism === 'ptrace'
   if (trouble !== undefined) return trouble
   // No process has started since the last power loss.
   if (beganMs === 0) return o.isAlive ? 'it was started outside chronik, so its writes are not tracked' : undefined
   const outside = whyDataIsOutside(root, side)
   if (outside !== undefined) return outside
+  const undecodable = o.isForTrace ? undefined : pathNotInUtf8(root, names)
+  if (undecodable !== undefined) return `the name ${undecodable} is not UTF-8, which a live power loss needs`
   if (pid === 0 && !isTraced)
     return 'the preloaded library has seen no change: the program is static, or makes system calls directly, as Go does'
   if (o.isAlive && !hasJournalOpen(pid, side))
@@ -43,6 +53,12 @@ export function whyUntracked(root: string, side: string, o: {isAlive: boolean}):
   })
   const cause = isTraced ? 'a process that is not traced' : 'a call that the preloaded library cannot see'
   return unseen && `${unseen.path} was changed by ${cause}`
+}
+
+function pathNotInUtf8(root: string, names: readonly NameChange[]): string | undefined {
+  const changed = names.flatMap(({path, to = ''}) => [path, to]).find(path => !isUtf8Name(path))
+  // Node.js replaces the invalid bytes, and then does not find the file.
+  return changed ?? [...entriesBelow(root)].find(({path}) => path.includes('\ufffd') && !idAt(path))?.path
 }
 
 /**

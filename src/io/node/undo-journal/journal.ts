@@ -15,6 +15,7 @@ import {
 } from 'node:fs'
 import {join} from 'node:path'
 import {ChronikError, EXIT} from '../../../base/errors.ts'
+import {decodeName} from '../file-names.ts'
 import {nodeFiles} from '../read-only-files.ts'
 import {type FileId, idOf} from './file-id.ts'
 import type {Mechanism} from './mechanism.ts'
@@ -175,7 +176,7 @@ const TROUBLE = [
 const UNSEEN = [
   '',
   'it uses io_uring, whose writes and fsyncs chronik cannot see',
-  'it uses Linux AIO (io_submit), whose writes and fsyncs chronik cannot see',
+  'it uses Linux AIO in a way that chronik cannot follow: it appends, has over 4,096 requests pending, or takes their events without io_getevents',
   'it makes 32-bit system calls, which chronik does not decode',
   'the tracer may not inspect one of its processes, for example after PR_SET_DUMPABLE',
   'it has a shared mapping that chronik could not track',
@@ -397,20 +398,25 @@ function readNames(side: string): Pick<Journal, 'names' | 'syncedDirs'> {
     const it = {number: Number(count), second: Number(second)}
     if (what === 'x') failed.push(it.number)
     else if (what === 'a') syncedDirs.push({upTo: it.number})
-    else if (what === 's') syncedDirs.push({path: decodeURIComponent(path), upTo: it.number})
+    else if (what === 's') syncedDirs.push({path: pathIn(path), upTo: it.number})
     else
       names.set(it.number, {
         ...it,
         what: what as NameChange['what'],
-        path: decodeURIComponent(path),
+        path: pathIn(path),
         id: id as FileId,
         ...(to === undefined
           ? {}
-          : {to: decodeURIComponent(to), replaced: replaced === NO_FILE ? undefined : (replaced as FileId)}),
+          : {to: pathIn(to), replaced: replaced === NO_FILE ? undefined : (replaced as FileId)}),
       })
   }
   for (const it of failed) names.delete(it)
   return {names: [...names.values()].sort((a, b) => a.number - b.number), syncedDirs}
+}
+
+function pathIn(encoded: string): string {
+  const bytes = encoded.replace(/%(..)/g, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16)))
+  return decodeName(Buffer.from(bytes, 'latin1'))
 }
 
 /** The files outside the directory that the program has fsynced, with the paths that they had then. */

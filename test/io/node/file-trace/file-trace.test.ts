@@ -120,34 +120,6 @@ describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
     expect(history.current.differenceFrom(readImage(machine.root))).toBeUndefined()
   })
 
-  test('records the changes to a mapped file when it is synced', async () => {
-    const {machine, operations} = traced()
-    const history = historyOf(machine)
-    await machine.run(
-      `fd = rw('m', os.O_CREAT); os.ftruncate(fd, 16384); m = mmap.mmap(fd, 0); m[8192:8194] = b'hi'; m.flush()`,
-    )
-    for (const operation of operations()) history.add(operation)
-    expect(history.steps.slice(2).map(({operation: {kind, at}, durableAt}) => [kind, at, durableAt])).toEqual([
-      ['write', 8_192, 3],
-      ['msync', 0, 3],
-    ])
-    expect(history.current.differenceFrom(readImage(machine.root))).toBeUndefined()
-  })
-
-  test('records the changes to a mapped file when it is shortened, as not durable', async () => {
-    const {machine, operations} = traced()
-    const history = historyOf(machine)
-    await machine.run(
-      `fd = rw('m', os.O_CREAT); os.ftruncate(fd, 16384); m = mmap.mmap(fd, 0); m[0:2] = b'hi'; os.ftruncate(fd, 2)`,
-    )
-    for (const operation of operations()) history.add(operation)
-    expect(history.steps.slice(2).map(({operation, durableAt}) => [operation.kind, durableAt])).toEqual([
-      ['write', Infinity],
-      ['truncate', Infinity],
-    ])
-    expect(history.current.differenceFrom(readImage(machine.root))).toBeUndefined()
-  })
-
   test.for([
     ['kill-before', 'ab'],
     ['kill-after', 'abc'],
@@ -189,6 +161,14 @@ describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
       const write = (...args) => attempt(() => fs.writeSync(fd, ...args))
       print(write('0123'), write('abcdef'), write('g'), write('X', 0), attempt(() => fs.mkdirSync('d')))`)
     expect([printed, machine.tree]).toEqual([[4, 3, 'ENOSPC', 1, 'ENOSPC'], {a: 'X123abc'}])
+  })
+
+  test('a disk that is full once has room again when the program goes on', async () => {
+    const {machine, run} = traced({}, {action: 'fill-once', kinds: ['write'], times: 1})
+    const {printed} = await run(`
+      const fd = fs.openSync('a', 'w')
+      print(...['abcdef', 'def', '0123'].map(text => attempt(() => fs.writeSync(fd, text))))`)
+    expect([printed, machine.tree]).toEqual([[3, 'ENOSPC', 4], {a: 'abc0123'}])
   })
 
   test('a full disk shortens a vectored write', async () => {

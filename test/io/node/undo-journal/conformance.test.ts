@@ -1,4 +1,5 @@
 // Programs whose surviving bytes are known, under the tracer and with the preloaded library.
+
 import {
   appendFileSync,
   lstatSync,
@@ -10,11 +11,11 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs'
-import {tmpdir} from 'node:os'
+import {constants, tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {beforeEach, describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../../../src/base/random.ts'
-import {filesOfProcess} from '../../../../src/io/node/files-of-process.ts'
+import {TraceControl} from '../../../../src/io/node/file-trace/control.ts'
 import {Machine, runs, type Tree, UNAVAILABLE} from './machine.ts'
 
 const PAGE = 4_096
@@ -390,26 +391,52 @@ for n in range(2000): os.write(log, b'y' * 1000)
     expect(m.refusal()).toMatch(/is not loaded into pid \d+|does not run under the tracer/)
   })
 
-  it('is refused for io_uring, also after a restart', async ({skip}) => {
+  it('needs no io_uring, because its setup fails', async () => {
     const m = new Machine(mechanism)
-    await m.run(`c('syscall', 425, 8, ctypes.create_string_buffer(120))`, {
-      alive: pid => skip(!filesOfProcess(pid).includes('anon_inode:[io_uring]'), 'io_uring is disabled'),
-    })
-    expect(m.refusal(false)).toMatch(/uses io_uring/)
-    await m.run(`sync('.')`, {alive: () => expect(m.refusal()).toMatch(/uses io_uring/)})
+    const setUp = `c('syscall', 425, 8, ctypes.create_string_buffer(120))`
+    await m.run(`sync('.'); assert (${setUp}, ctypes.get_errno()) == (-1, ${constants.errno.ENOSYS})`)
+    expect([m.refusal(false), new TraceControl(m.side).hasRefusedIoUring]).toEqual([undefined, true])
   })
 
-  it('is refused for Linux AIO that writes, but not if it only reads', async () => {
-    const m = new Machine(mechanism, {f: 'old'})
-    const submit = (opcode: number): string => `
-sync('f'); context = ctypes.c_long(); data = ctypes.create_string_buffer(b'new')
-c('syscall', IO_SETUP, 1, ctypes.byref(context))
-request = ctypes.create_string_buffer(struct.pack('QQHhIQQ', 0, 0, ${opcode}, 0, rw('f'), ctypes.addressof(data), 3), 64)
-c('syscall', IO_SUBMIT, context, 1, struct.pack('Q', ctypes.addressof(request)))`
-    await m.run(submit(0))
+  it('keeps a write of Linux AIO once the program has taken the event of its sync', async () => {
+    const m = new Machine(mechanism, {plain: 'old', dsync: 'old', fsync: 'old', pending: 'old'})
+    await m.run(`
+submit(AIO_WRITE, rw('plain'), b'newer'); reap()
+submit(AIO_WRITE, rw('dsync', os.O_DSYNC), b'newer'); reap()
+submit(AIO_WRITE, rw('fsync'), b'newer'); reap(); submit(AIO_FSYNC, rw('fsync')); reap()
+submit(AIO_READ, rw('plain'), b'...'); reap()
+submit(AIO_WRITE, rw('pending', os.O_DSYNC), b'newer')`)
     expect(m.refusal(false)).toBeUndefined()
-    await m.run(submit(1))
+    m.cut()
+    expect(m.tree).toEqual({plain: 'old', dsync: 'newer', fsync: 'newer', pending: 'old'})
+  })
+
+  it('is refused for an append of Linux AIO, also after a restart', async () => {
+    const m = new Machine(mechanism, {f: 'old'})
+    await m.run(`submit(AIO_WRITE, rw('f', os.O_APPEND), b'new'); reap()`)
     expect(m.refusal(false)).toMatch(/uses Linux AIO/)
+    await m.run(`sync('.')`, {alive: () => expect(m.refusal()).toMatch(/uses Linux AIO/)})
+  })
+
+  it.each([
+    ['', false],
+    [`os.write(fd, b'er')`, true],
+  ])('is refused for a file from outside only if it was written after its fsync: %s', async (later, isRefused) => {
+    const m = new Machine(mechanism, {f: 'old'})
+    // The journal ignores changes within the first tick of file times.
+    const write = `import time; began = time.time()\nwhile os.fstat(fd).st_mtime < began + 0.02: os.pwrite(fd, b'new', 0)`
+    await m.run(
+      `fd = rw('../t', os.O_CREAT)\n${write}\nos.fsync(fd); os.lseek(fd, 3, 0)\n${later}\nos.rename('../t', 'f'); sync('.')`,
+      {
+        alive: () => expect(m.refusal() !== undefined).toBe(isRefused),
+      },
+    )
+  })
+
+  it('is refused for a name that is not UTF-8', async () => {
+    const m = new Machine(mechanism)
+    await m.run(`os.rename(os.mkdir(b'caf\\xe9') or b'caf\\xe9', 'cafe')`)
+    expect(m.refusal(false)).toContain('UTF-8')
   })
 
   it.each([

@@ -38,8 +38,8 @@ export const UNAVAILABLE: Record<Mechanism, string | undefined> = {
 
 const NUMBERS =
   process.arch === 'x64'
-    ? 'PWRITE, FDATASYNC, IO_SETUP, IO_SUBMIT, RENAMEAT2 = 18, 75, 206, 209, 316'
-    : 'PWRITE, FDATASYNC, IO_SETUP, IO_SUBMIT, RENAMEAT2 = 68, 83, 0, 2, 276'
+    ? 'PWRITE, FDATASYNC, IO_SETUP, IO_SUBMIT, IO_GETEVENTS, RENAMEAT2 = 18, 75, 206, 209, 208, 316'
+    : 'PWRITE, FDATASYNC, IO_SETUP, IO_SUBMIT, IO_GETEVENTS, RENAMEAT2 = 68, 83, 0, 2, 4, 276'
 
 /** Calls that Python's standard library lacks. */
 const PRELUDE = `
@@ -52,6 +52,16 @@ def c(name, *args):
 def rw(name, flags=0): return os.open(name, os.O_RDWR | flags, 0o600)
 def stdio(name, text):
   stream = c('fopen', name, b'a'); c('fputs', text, stream); c('fflush', stream)
+context = ctypes.c_long(); buffers = []
+def submit(opcode, fd, data=b'', at=0):
+  if not context.value: c('syscall', IO_SETUP, 8, ctypes.byref(context))
+  buffer = ctypes.c_char.from_buffer(data) if isinstance(data, mmap.mmap) else ctypes.create_string_buffer(data)
+  address = ctypes.addressof(buffer) if data else 0
+  request = ctypes.create_string_buffer(struct.pack('QQHhIQQq', 0, 0, opcode, 0, fd, address, len(data), at), 64)
+  buffers.extend([buffer, request])
+  assert c('syscall', IO_SUBMIT, context, 1, struct.pack('Q', ctypes.addressof(request))) == 1
+def reap(): assert c('syscall', IO_GETEVENTS, context, 1, 1, ctypes.create_string_buffer(32), 0) == 1
+AIO_READ, AIO_WRITE, AIO_FSYNC = range(3)
 def sync(*names):
   for name in names:
     fd = os.open(name, os.O_RDONLY); os.fsync(fd); os.close(fd)

@@ -6,6 +6,7 @@ import {execa} from 'execa'
 import {beforeEach, expect, it, onTestFinished} from 'vitest'
 import {programAt} from '../../../../src/engines/write-tracking/program.ts'
 import {tracerPath} from '../../../../src/engines/write-tracking/tracer.ts'
+import {TraceControl} from '../../../../src/io/node/file-trace/control.ts'
 import {kernelText} from '../../../../src/io/node/kernel-text.ts'
 import {onPath} from '../../../../src/io/node/on-path.ts'
 import {signalTree} from '../../../../src/io/node/signal-tree.ts'
@@ -120,9 +121,8 @@ it.for([
   const program = join(m.root, '..', name)
   const input = `long syscall(long, ...); char ${symbol}[120]; int main() { return syscall(425, ${entries}, ${symbol}) < 0; }`
   await execa('cc', ['-rdynamic', '-o', program, '-xc', '-'], {input})
-  const [code] = await once(await m.start([program]), 'close')
-  skip(code !== 0, 'io_uring is disabled')
-  expect(readHeader(m.side).trouble !== undefined).toBe(isRefused)
+  await once(await m.start([program]), 'close')
+  expect(new TraceControl(m.side).hasRefusedIoUring).toBe(isRefused)
 })
 
 it('a Go program that is killed at any moment keeps what it synced', {tags: 'long'}, async ({skip}) => {

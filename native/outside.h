@@ -1,0 +1,11 @@
+/* The fsyncs of files outside the watched directory. */
+#pragma once
+#include "journal.h"
+
+/**
+ * Records one, from which the lab learns that the program keeps data there. The entry depends on the path, so that a
+ * file that is replaced again and again needs only one.
+ */
+void record_outside(int fd, const struct file *file);
+/** Whether this file was among the last that were synced there, and has not been written since. */
+int was_synced_outside(const struct file *file);
