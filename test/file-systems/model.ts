@@ -2,7 +2,8 @@
 import {isDeepStrictEqual} from 'node:util'
 import type {FileSystemModel} from '../../src/contracts/power-loss.ts'
 import {DiskHistory} from '../../src/crash/model/disk-history.ts'
-import type {Image} from '../../src/crash/model/image.ts'
+import {readFile} from '../../src/crash/model/file-contents.ts'
+import {type Image, isSpecial} from '../../src/crash/model/image.ts'
 import {readImage} from '../../src/crash/model/image-files.ts'
 import {
   allowedLoss,
@@ -22,14 +23,22 @@ import type {Mechanism} from '../../src/io/node/undo-journal/mechanism.ts'
 import {Machine, runs, type Tree} from '../io/node/undo-journal/machine.ts'
 import {INITIAL} from './programs.ts'
 
+/** What loop-device.py gives a program besides the prelude of a `Machine`. */
+const PRELUDE = `
+import socket
+commit = write_back = lambda *_: None
+def poke(fd, at, data): mmap.mmap(fd, 0)[at:at + len(data)] = data
+def bind(name): socket.socket(socket.AF_UNIX).bind(name)`
+
 export async function traced(program: string, mechanism: Mechanism): Promise<{machine: Machine; history: DiskHistory}> {
   const machine = new Machine(mechanism, INITIAL)
   const control = new TraceControl(machine.side)
   control.reset({recordsData: true})
   const history = new DiskHistory(readImage(machine.root))
   history.bind(new Map([...history.current.walk()].map(({path, inode}) => [idAt(`${machine.root}/${path}`)!, inode])))
-  await machine.run(`commit = write_back = lambda *_: None\n${program}`)
+  await machine.run(`${PRELUDE}\n${program}`)
   for (const operation of inPieces(control.readAll())) history.add(operation)
+  history.addLastMappedWrites(path => readFile(`${machine.root}/${path}`))
   return {machine, history}
 }
 
@@ -49,17 +58,25 @@ function inPieces(operations: readonly FileOperation[]): FileOperation[] {
   })
 }
 
+/** An executable file, or one with an attribute, has a second entry `NAME marks`. */
 export function treeOf(image: Image): Tree {
   const textOf = (file: SparseFile): string =>
     Array.from({length: Math.ceil(file.size / PAGE_BYTES)}, (_, page) => file.page(page).toString('latin1')).join('')
   return Object.fromEntries(
-    [...image.walk()].map(({path, content}) => [path, content instanceof SparseFile ? textOf(content) : 'folder']),
+    [...image.walk()].flatMap(({path, inode, content}) => {
+      const mode = image.modes.get(inode) ?? 0
+      if (!(content instanceof SparseFile) || isSpecial(mode)) return [[path, isSpecial(mode) ? 'socket' : 'folder']]
+      const marks = (mode & 0o100 ? '+x' : '') + (image.attributes.has(inode) ? '+attribute' : '')
+      return [[path, textOf(content)], ...(marks ? [[`${path} marks`, marks]] : [])]
+    }),
   )
 }
 
 /** `A3 B1` for each file that holds `AAAB`. */
 export function summary(tree: Tree): Tree {
-  return Object.fromEntries(Object.entries(tree).map(([path, text]) => [path, text === 'folder' ? text : runs(text)]))
+  return Object.fromEntries(
+    Object.entries(tree).map(([path, text]) => [path, /^(folder|socket|\+.*)$/.test(text) ? text : runs(text)]),
+  )
 }
 
 /** For each end of the journal, asks for the loss of the writes that the tree lacks, and compares the result. */
@@ -74,7 +91,10 @@ export function allows(history: DiskHistory, fileSystem: Exclude<FileSystemModel
     const ofWrite = (step: Step): Remainder | undefined => {
       const {at, length, data} = step.operation
       const text = texts.get(step.inode) ?? ''
-      if (text.charCodeAt(at) === data?.[0]) return undefined
+      const isOnDisk = step.operation.isMapped
+        ? Buffer.from(text.slice(at, at + length), 'latin1').equals(data!)
+        : text.charCodeAt(at) === data?.[0]
+      if (isOnDisk) return undefined
       return grows(step) && at + length <= text.length ? ONLY_LENGTH : NOTHING
     }
     const lostTruncations = losable.filter(step => truncatesIntoBlock(step) && step.index >= (firstLost?.index ?? cut))

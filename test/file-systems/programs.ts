@@ -16,11 +16,12 @@ interface File {
 
 /**
  * Each write has its own letter. `commit()` and `write_back(fd, page, pages)` stand for what the kernel may do at any
- * time, and have an effect only on a real file system.
+ * time, and have an effect only on a real file system. `withMetadata` adds modes, attributes and sockets, which a live
+ * power loss does not all undo.
  */
-export function programOf(seed: number): string {
+export function programOf(seed: number, withMetadata = false): string {
   const random = new SeededRandom(seed)
-  const generator = new Generator(random)
+  const generator = new Generator(random, withMetadata)
   const operations = Array.from({length: 3 + random.below(10)}, (_, i) => generator.next(String.fromCharCode(65 + i)))
   return [`a, b, c = rw('a'), rw('b'), rw('d/c')`, ...operations].join('\n')
 }
@@ -30,9 +31,11 @@ class Generator {
   readonly #files = new Map<string, File>(
     ['a', 'b', 'd/c'].map(name => [name, {fd: name.slice(-1), size: INITIAL[name].length}]),
   )
+  readonly #withMetadata: boolean
   #lastName = 'a'
 
-  constructor(random: Random) {
+  constructor(random: Random, withMetadata: boolean) {
+    this.#withMetadata = withMetadata
     this.#random = random
   }
 
@@ -45,6 +48,8 @@ class Generator {
       this.#files.set(name, {fd: letter, size: 0})
       return `${letter} = rw('${name}', os.O_CREAT)`
     }
+    if (this.#withMetadata && random.below(3) === 0)
+      return oneOf(random, [`os.chmod('${name}', 0o700)`, `os.setxattr('${name}', 'user.a', b'')`, `bind('${letter}')`])
     const kind = oneOf(random, ['data', 'data', 'data', 'name', 'sync', 'kernel'] as const)
     if (kind === 'data') return this.#changeData(name, file, letter)
     if (kind === 'name') return this.#changeName(name, file, letter)

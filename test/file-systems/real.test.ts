@@ -5,9 +5,10 @@ import {join} from 'node:path'
 import {isDeepStrictEqual} from 'node:util'
 import {execa} from 'execa'
 import {beforeEach, describe, expect, it, onTestFinished} from 'vitest'
+import {losableSteps} from '../../src/crash/model/loss.ts'
 import {onPath} from '../../src/io/node/on-path.ts'
 import {type Tree, UNAVAILABLE} from '../io/node/undo-journal/machine.ts'
-import {allows, summary, traced} from './model.ts'
+import {allows, summary, traced, treeOf} from './model.ts'
 import {INITIAL, programOf} from './programs.ts'
 
 const PROGRAMS = Number(process.env.CHRONIK_FILE_PROGRAMS ?? 50)
@@ -27,6 +28,7 @@ async function observe(fileSystem: FileSystem, programs: string[]): Promise<Tree
 const append = `b = rw('b'); os.pwrite(b, b'X' * 4096, 8192); os.pwrite(b, b'Y' * 4096, 12288)`
 const rename = `os.rename('a', 't')`
 const create = `os.write(rw('t', os.O_CREAT), b'X' * 200000)`
+const attribute = `os.setxattr('a', 'user.a', b'')`
 const rewrite = `fd = rw('a', os.O_TRUNC); os.write(fd, b'X' * 200000)`
 /** A rule that allows a loss, a program, what it leaves of one file, and where. The other model must refuse it. */
 const LOSSES: Array<[string, string, [path: string, runs: string | undefined], readonly FileSystem[]]> = [
@@ -85,6 +87,45 @@ const LOSSES: Array<[string, string, [path: string, runs: string | undefined], r
   ],
   ['an fdatasync leaves the rename of its file', `${rename}; os.fdatasync(rw('t'))`, ['t', undefined], ['ext4']],
   ['the fsync of another directory leaves a rename', `${rename}; sync('d')`, ['t', undefined], ['xfs']],
+  [
+    'a chmod is lost after an earlier rename',
+    `${rename}; commit(); os.chmod('t', 0o700)`,
+    ['t marks', undefined],
+    BOTH,
+  ],
+  ['an attribute is lost', attribute, ['a marks', undefined], BOTH],
+  ['an fdatasync leaves a chmod', `os.chmod('a', 0o700); os.fdatasync(rw('a'))`, ['a marks', undefined], ['ext4']],
+  ['an fdatasync leaves an attribute', `${attribute}; os.fdatasync(rw('a'))`, ['a marks', undefined], ['ext4']],
+  ['a socket is lost', `bind('s')`, ['s', undefined], BOTH],
+  ['a socket stays', `bind('s'); commit(); os.unlink('s')`, ['s', 'socket'], BOTH],
+  ['a mapped write is lost', `poke(rw('a'), 0, b'X'); commit()`, ['a', '15000'], BOTH],
+  [
+    'a mapped write survives without its msync, and before an earlier one',
+    `a = rw('a'); poke(rw('b'), 0, b'X'); os.mkdir('e'); poke(a, 0, b'Y'); write_back(a, 0, 0)`,
+    ['a', 'Y1 14999'],
+    BOTH,
+  ],
+  [
+    'an fsync leaves a rename that preceded a mapped write to a dirty page',
+    `b = rw('b'); poke(b, 0, b'X'); commit(); ${rename}; poke(b, 0, b'Y'); os.fsync(b)`,
+    ['t', undefined],
+    BOTH,
+  ],
+]
+
+/** A rule that forbids a loss, a program whose changes must then all survive, and where. */
+const GUARANTEES: Array<[string, string, readonly FileSystem[]]> = [
+  ['an fsync keeps a chmod and an attribute', `os.chmod('a', 0o700); ${attribute}; sync('a')`, BOTH],
+  ['an fdatasync keeps a chmod', `os.chmod('a', 0o700); os.fdatasync(rw('a'))`, ['xfs']],
+  ['an fdatasync keeps an attribute', `${attribute}; os.fdatasync(rw('a'))`, ['xfs']],
+  ['a rename keeps an earlier chmod', `os.chmod('b', 0o700); ${attribute}; ${rename}; sync('.')`, BOTH],
+  ['the fsync of its directory keeps a socket', `bind('d/s'); sync('d')`, BOTH],
+  ['an fdatasync keeps a mapped write', `b = rw('b'); poke(b, 0, b'X'); os.fdatasync(b)`, BOTH],
+  [
+    'an fsync keeps a rename that preceded a mapped write to a clean page',
+    `b = rw('b'); poke(b, 0, b'X'); os.fsync(b); ${rename}\npoke(b, 0, b'Y'); os.fsync(b)`,
+    BOTH,
+  ],
 ]
 
 describe.each(BOTH)('real %s', fileSystem => {
@@ -107,9 +148,16 @@ describe.each(BOTH)('real %s', fileSystem => {
     expect(BOTH.filter(model => allows(history, model, tree!))).toEqual(where)
   })
 
+  it.each(GUARANTEES.filter(([, , where]) => where.includes(fileSystem)))('%s', async (_, program, where) => {
+    const {history} = await traced(program, 'preload')
+    const expected = treeOf(history.current)
+    expect(await observe(fileSystem, Array(4).fill(program))).toEqual(Array(4).fill(expected))
+    expect(BOTH.filter(model => losableSteps(history, history.steps.length, model).length === 0)).toEqual(where)
+  })
+
   const batches = Array.from({length: Math.ceil(PROGRAMS / BATCH)}, (_, i) => i * BATCH)
   it.each(batches)('leaves only states that the model allows, from seed %i', async first => {
-    const programs = Array.from({length: BATCH}, (_, i) => programOf(first + i))
+    const programs = Array.from({length: BATCH}, (_, i) => programOf(first + i, i % 2 === 1))
     let losses = 0
     for (const [i, tree] of (await observe(fileSystem, programs)).entries()) {
       const {machine, history} = await traced(programs[i], 'preload')
