@@ -35,6 +35,10 @@ export class Ledger {
     return this.#entries.has(key)
   }
 
+  isWaiting(key: string): boolean {
+    return this.#entries.get(key)?.status === 'waiting'
+  }
+
   /** An item that another trace has entered already stays as it is. */
   require(key: string, requirement: Requirement): void {
     if (this.#entries.has(key)) return

@@ -71,6 +71,8 @@ export class SearchState {
   readonly progress = {running: perLane(), spentMs: perLane(), turns: new Map<string, number>()}
   /** The optional jobs that a worker has taken. */
   readonly claimed = new Set<string>()
+  /** The required tasks of the first trace, which any worker can take once it has traced that script too. */
+  firstKeys: string[] | undefined
   readonly sharedChecks: SharedChecks = new Map()
   /** Those of this shard that apply. */
   readonly events = new Map<string, EventResult>()

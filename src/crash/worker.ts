@@ -162,11 +162,12 @@ export class Worker {
 
   /** A trace of its own lets this worker share the states of the first one, if enough of them are left. */
   #help(): JobSource[] {
-    const {budget, ledger, options} = this.#search
+    const {budget, ledger, options, firstKeys = []} = this.#search
     const script = options.only?.script ?? MAIN_SCRIPT
     if (this.#timelines.has(script)) return []
     const stateMs = budget.states.averageMs || budget.checks.averageMs
-    const isWorthIt = this.#subject.planner.isCheap || ledger.pending * stateMs > 2 * budget.traces.averageMs
+    const left = firstKeys.filter(key => ledger.isWaiting(key)).length
+    const isWorthIt = this.#subject.planner.isCheap || left * stateMs > 2 * budget.traces.averageMs
     const isRequired = ledger.pending > 0
     if ((isRequired && !isWorthIt) || !budget.allows(isRequired ? 'required' : 'optional', true)) return []
     const run = async (): Promise<undefined> => void (await this.#timelineOf(script, false))

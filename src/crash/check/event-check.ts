@@ -45,7 +45,7 @@ export class EventCheck {
 
   #offer(script: string, key: string): void {
     const run = async (): Promise<Ending | undefined> => this.#settle(script, key, await this.#trace(script, key))
-    this.#jobs.add({priority: 'required', lane: 'event', groups: [script], traces: true, jobs: [{key, run}]})
+    this.#jobs.add({priority: 'required', lane: 'event', groups: ['trace', script], traces: true, jobs: [{key, run}]})
   }
 
   /** A script may miss its event by chance, so it gets further attempts. */
@@ -106,10 +106,14 @@ export class EventCheck {
     }
     const required = [...crashesDuring(timeline, event, options, new Set(event.correlated?.replicas))]
       .filter(crash => ofEvent !== undefined && (crash.isRequired || options.only))
-      .map((crash, nth): Job => ({key: `${ofEvent} state ${nth}`, run: () => check(crash, `${ofEvent} state ${nth}`)}))
+      .map((crash, nth) => ({crash, key: `${ofEvent} state ${nth}`}))
     for (const {key} of required) ledger.require(key, {kind: 'state', name: `the event ${script}`})
-    this.#jobs.add({priority: 'required', lane: 'event', groups: [], jobs: required.slice(0, 1)})
-    this.#jobs.add({priority: 'required', lane: 'event', groups: [script], jobs: required.slice(1)})
+    // No other worker can check these, so the few that are not at an operation precede this worker's next event.
+    for (const isLocal of [undefined, true]) {
+      const own = required.filter(({crash}) => crash.isLocal === isLocal)
+      const jobs = own.map(({crash, key}): Job => ({key, run: () => check(crash, key)}))
+      this.#jobs.add({priority: 'required', lane: 'event', groups: isLocal ? [script] : [], jobs})
+    }
     if (options.only) return
     const repeat = async (): Promise<undefined> => {
       // Each run has other timings.
