@@ -126,7 +126,7 @@ export class EventCheck {
       for (const crash of crashesDuring(timeline, event, options, firstLeaders))
         if (!hasFailed && (ofEvent === undefined || !crash.isRequired || crash.isLocal))
           yield {key: `${run} ${nth++}`, run: () => check(crash)}
-      result.isExhausted ||= event.isReached
+      result.isExhausted ||= event.isReached && !hasFailed
       yield {key: `end ${run}`, run: repeat}
     }
     this.#jobs.add({priority: 'optional', lane: 'event', groups: [script], jobs: optional()})
