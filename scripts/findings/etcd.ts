@@ -67,6 +67,14 @@ export const ETCD: readonly Finding[] = [
     },
   },
   {
+    id: 'etcd-torn-database',
+    program: 'etcd 3.7.5',
+    kind: 'documented',
+    text: 'A member cannot start again if the power fails while bbolt writes the first pages of its database.',
+    upstream: "bbolt's README, and etcd 16596",
+    reproduction: {command: 'verify crash-points -e etcd@3.7.5', shows: /^ +known .*while it is created/m},
+  },
+  {
     id: 'etcd-flipped-bit',
     program: 'etcd 3.7.5',
     kind: 'documented',

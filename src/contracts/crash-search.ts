@@ -231,6 +231,8 @@ export interface KnownFinding {
   causes?: readonly string[]
   /** A glob for the file of the guilty operation. */
   file?: string
+  /** The phase of that operation. */
+  during?: string
   workload?: string
   /** The kinds of anomaly that it causes in that workload. */
   anomalies?: readonly string[]

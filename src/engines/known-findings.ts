@@ -49,6 +49,14 @@ export const KNOWN_FINDINGS: readonly KnownFinding[] = [
     file: 'member/wal.tmp',
   },
   {
+    id: 'etcd-torn-database',
+    title: "etcd's database can be torn while it is created (etcd 16596)",
+    programWrites: ETCD,
+    causes: ['incomplete-write'],
+    file: ETCD,
+    during: 'first start',
+  },
+  {
     id: 'etcd-directories',
     title: 'a new etcd member does not fsync its directories',
     programWrites: ETCD,

@@ -70,6 +70,7 @@ it.each([
   [{programWrites: 'another-program'}, undefined],
   [{causes: ['not-synced']}, undefined],
   [{file: 'log'}, undefined],
+  [{during: 'another phase'}, undefined],
 ])('with the entry %j, marks a finding as %s, and fails', async (change, id) => {
   const known = [
     {id: 'listed', title: '', programWrites: 'notes', causes: ['rewritten-in-place'], file: 'manifest', ...change},

@@ -8,9 +8,10 @@ export function knownAs(
   {state, culprit, violation}: Finding,
   table: readonly KnownFinding[],
 ): KnownFinding | undefined {
-  const matches = ({causes, file, workload, anomalies}: KnownFinding): boolean =>
+  const matches = ({causes, file, during, workload, anomalies}: KnownFinding): boolean =>
     (!causes || causes.includes(culprit?.cause ?? '')) &&
     (!file || (culprit !== undefined && pathMatcher(file)(culprit.step.operation))) &&
+    (!during || (culprit !== undefined && state.timeline.phaseOf(culprit.step) === during)) &&
     (!workload || workload === violation.workload) &&
     (!anomalies || violation.anomalies?.every(kind => anomalies.includes(kind)) === true)
   return table.find(known => matches(known) && writes(firstRunOf(state.timeline), known.programWrites))
