@@ -7,6 +7,7 @@ import {canTrace, searched, temporaryFolder} from './search.ts'
 
 const FILE = {setup: 'echo old > f', check: 'v=$(cat f); [ "$v" = new ] || { [ "$v" = old ] && ! grep -q saved; }'}
 const COMMIT = 'sync t && mv t f && sync . && echo saved'
+const TESTS_OF_THE_CHECK = 5
 const ERRORS = {only: {fault: 'error'}} as const
 const put = (page: number, text: string) => `printf ${text} | dd of=db bs=4096 seek=${page} conv=notrunc status=none`
 const openOf = ({coverage}: Awaited<ReturnType<typeof searched>>) =>
@@ -67,8 +68,8 @@ describe.runIf(canTrace)('a command', () => {
       {jobs: 2, fileSystem: 'posix'},
     )
     const lines = readFileSync(log, 'utf8').trim().split('\n')
-    // The check is tested before the search, on the disks of the setup and of the whole run.
-    const searchedLines = lines.slice(-coverage!.states)
+    // The check is tested before the search, on the disks of the setup and of the whole run, and again after it.
+    const searchedLines = lines.slice(TESTS_OF_THE_CHECK, TESTS_OF_THE_CHECK + coverage!.states)
     expect([coverage?.extent, new Set(searchedLines).size]).toEqual(['every state', searchedLines.length])
   })
 
