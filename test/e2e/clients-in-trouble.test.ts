@@ -22,7 +22,9 @@ describe('clients of a cluster in trouble', {timeout: 90_000}, () => {
 
   afterAll(() => home.remove(), 60_000)
 
-  it('one node that is cut off is named by status, and stops no command: another one is asked', async () => {
+  it('one node that is cut off is named by status, and stops no command: another one is asked', {
+    tags: 'long',
+  }, async () => {
     for (const node of ['1', '2']) {
       await home.ok('partition', node)
       // It may have led the metadata group: then the others need a moment to elect another leader.
@@ -57,10 +59,9 @@ describe('clients of a cluster in trouble', {timeout: 90_000}, () => {
     expect(slow.map(({from, to}) => `${from}-${to}`).sort()).toEqual(['1-2', '2-1', '2-3', '3-2'])
   })
 
-  it.each([
-    'partition',
-    'pause',
-  ])('%s --leader: a load and a member of a group go on with the next leader', async verb => {
+  it.each(['partition', 'pause'])('%s --leader: a load and a member of a group go on with the next leader', {
+    tags: 'long',
+  }, async verb => {
     const mark = `${verb}-${++marks}`
     await home.ok('mark', mark)
     const load = home.start(['load', '--json'])

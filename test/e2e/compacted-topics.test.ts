@@ -44,7 +44,9 @@ describe('a compacted topic of three node programs', {timeout: 300_000}, () => {
     return found
   }
 
-  it('kafkajs: reads the newest value of each key at its offset, from whichever node leads, and all disks are sound', async () => {
+  it('kafkajs: reads the newest value of each key at its offset, from whichever node leads, and all disks are sound', {
+    tags: 'long',
+  }, async () => {
     const admin = kafka.admin()
     await admin.connect()
     const configs = {'cleanup.policy': 'compact', 'segment.bytes': '4096', 'min.cleanable.dirty.ratio': '0.01'}

@@ -25,7 +25,7 @@ describe.runIf(process.platform === 'linux')('crash-points', () => {
     expect(await verify(lab, ...STORE, ...bug)).toMatchObject({code: 1, bugs: [{cause: 'rewritten-in-place'}]})
   })
 
-  it('ends verify all at the first failure, and says what it has reached', async () => {
+  it('ends verify all at the first failure, and says what it has reached', {tags: 'long'}, async () => {
     const out = join(home.dir, 'all')
     const words = ['all', ...STORE, '--set', 'mode=no-fsync', '--for', '5m', '--fail-fast', '--out', out]
     const {code, stdout} = await home.run(['verify', ...words])

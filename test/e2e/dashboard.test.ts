@@ -179,7 +179,7 @@ describe('dashboard', {timeout: 120_000}, () => {
     await left(terminal)
   })
 
-  it('as npm start shows it: leaving asks, d stops the cluster', async ({skip}) => {
+  it('as npm start shows it: leaving asks, d stops the cluster', {tags: 'long'}, async ({skip}) => {
     skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal')
     await home.ok('cluster', 'up', '-c', 'asked', '--new-ports')
     const terminal = dashboard(80, 24, '-c', 'asked', '--from-start')

@@ -49,7 +49,9 @@ it('engine check tries every part', async () => {
   expect(code).toBe(1)
 })
 
-it('a stored cluster shows its disk, and can be stopped and purged without its engine file', async () => {
+it('a stored cluster shows its disk, and can be stopped and purged without its engine file', {
+  tags: 'long',
+}, async () => {
   await home.ok('cluster', 'up', '--new-ports', '--engine', './full.ts')
   await home.ok('topic', 'create', 'orders')
   expect((await home.run(['produce', 'orders'], {input: 'hello\n'})).code).toBe(0)

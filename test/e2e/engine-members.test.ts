@@ -14,7 +14,7 @@ afterEach(() => home.remove())
 const ok = async (command: string): Promise<string> => (await home.ok(...command.split(' '))).stdout
 const json = async (command: string) => JSON.parse(await ok(`${command} --json`))
 
-it('a new node has proxied links, and the members survive a restart', async () => {
+it('a new node has proxied links, and the members survive a restart', {tags: 'long'}, async () => {
   const {dir} = await json('cluster up -e ./members.ts --new-ports')
   expect((await json('cluster add')).did).toMatchObject([{node: 4, effect: 'added'}])
   expect((await json('partition 4')).did).toMatchObject([{node: 4, outcome: 'applied'}])

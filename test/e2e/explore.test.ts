@@ -16,7 +16,13 @@ beforeEach(() => {
 afterEach(() => home.remove())
 
 describe('explore', {timeout: 600_000}, () => {
-  it('finds a planted bug, and writes a lab that fails with it and passes without it', async () => {
+  it('finds a planted bug', async () => {
+    const args = ['--faults', 'kill', '--runs', '1', '--shrink-for', '0s', '--replays', '0', '--json']
+    const {code, stdout} = await home.run(['explore', ...PLANTED, ...args])
+    expect({code, findings: JSON.parse(stdout).findings.length}).toEqual({code: 1, findings: 1})
+  })
+
+  it('writes a lab that fails with the bug and passes without it', LONG, async () => {
     const args = ['--faults', 'kill', '--runs', '1', '--shrink-for', '0s', '--replays', '1', '--json']
     const {code, stdout} = await home.run(['explore', ...PLANTED, ...args])
     const {findings} = JSON.parse(stdout)

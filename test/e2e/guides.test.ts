@@ -87,7 +87,7 @@ function hasGitWithFsync(): boolean {
 const isLinux = process.platform === 'linux'
 
 describe('guides', {timeout: 900_000}, () => {
-  it('README.md: a cluster', () => follow('README.md', 'Four commands'))
+  it('README.md: a cluster', {tags: 'long'}, () => follow('README.md', 'Four commands'))
   it('README.md: Git', async ({skip}) => {
     skip(!isLinux || !hasGitWithFsync(), 'needs Linux and Git 2.36')
     await follow('README.md', 'Without a server')
@@ -97,7 +97,7 @@ describe('guides', {timeout: 900_000}, () => {
     await follow('README.md', 'A real bug in two commands')
   })
   it('break-a-cluster.md', () => follow('docs/break-a-cluster.md'))
-  it('labs.md', () => follow('docs/labs.md'))
+  it('labs.md', {tags: 'long'}, () => follow('docs/labs.md'))
   it.runIf(isLinux)('your-program.md: a script', () => follow('docs/your-program.md', 'A library or a script'))
   it.runIf(isLinux)('your-program.md: a server', {tags: 'long'}, () =>
     follow('docs/your-program.md', 'A single server'),

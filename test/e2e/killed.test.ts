@@ -97,7 +97,9 @@ describe('cluster up, killed at any moment', {timeout: 240_000}, () => {
       expect(readdirSync(dir)).toEqual(['notes.txt'])
     })
 
-  it('hardening 14: a paused node outlives its supervisor, is told by doctor and ended by the next up', async () => {
+  it('hardening 14: a paused node outlives its supervisor, is told by doctor and ended by the next up', {
+    tags: 'long',
+  }, async () => {
     await home.ok('cluster', 'up', '--new-ports')
     await home.ok('pause', '2')
     const dir = join(home.clusters, 'default')
@@ -271,7 +273,9 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
     })
   })
 
-  it('hardening 47: kill -9 of the suite host alone: no verdict, nothing left running, and the report tells its story', async () => {
+  it('hardening 47: kill -9 of the suite host alone: no verdict, nothing left running, and the report tells its story', {
+    tags: 'long',
+  }, async () => {
     const done = await when_(
       printed => /PASS {2}1/.test(printed),
       child => {

@@ -70,7 +70,7 @@ describe('lab new', () => {
     expect(done.code, done.stderr).toBe(0)
   })
 
-  it('with the line that its comment names it fails, and says why', {timeout: 240_000}, async () => {
+  it('with the line that its comment names it fails, and says why', {tags: 'long', timeout: 240_000}, async () => {
     const cwd = folder('starter')
     const path = join(cwd, 'no-majority.ts')
     await home.run(['lab', 'new', 'no-majority'], {cwd})

@@ -28,7 +28,9 @@ async function trial(steps: string, program: readonly string[], cwd = home.dir):
 }
 
 describe('programs on trial, however they are started', {timeout: 400_000}, () => {
-  it('npm start, a shell script and the service behind it: killed, started again and ended as one', async () => {
+  it('npm start, a shell script and the service behind it: killed, started again and ended as one', {
+    tags: 'long',
+  }, async () => {
     const dir = join(home.dir, 'billing')
     mkdirSync(dir)
     symlinkSync(join(projectRoot, 'node_modules'), join(dir, 'node_modules'))

@@ -19,7 +19,9 @@ it('a port that is taken while its node is down accuses nobody', async () => {
 })
 
 describe('the ports of a stored cluster', () => {
-  it('stay while they are free; when one is taken, --new-ports moves the cluster with its records', async () => {
+  it('stay while they are free; when one is taken, --new-ports moves the cluster with its records', {
+    tags: 'long',
+  }, async () => {
     const before = await up('--new-ports')
     await home.ok('topic', 'create', 'orders')
     await home.run(['produce', 'orders'], {input: 'kept\n'})

@@ -46,7 +46,7 @@ describe('secrets', {timeout: 120_000}, () => {
     expect([...marksIn(stdout + stderr), ...(await leaksOfRun(out))]).toEqual([])
   })
 
-  it('of a broker, which rerun-failed asks for again', async () => {
+  it('of a broker, which rerun-failed asks for again', {tags: 'long'}, async () => {
     const server = join(released, '455a41d8', 'user-server.mjs')
     const engine = readFileSync(join(released, '455a41d8', 'user-engine.ts'), 'utf8').replace(
       /command: .*/,

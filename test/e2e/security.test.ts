@@ -137,7 +137,9 @@ describe('a cluster with SASL', {timeout: 120_000}, () => {
     await expect(listed('wrong')).rejects.toThrow()
   })
 
-  it('the commands of the lab go on working, transactions and groups too; no log has a password', async () => {
+  it('the commands of the lab go on working, transactions and groups too; no log has a password', {
+    tags: 'long',
+  }, async () => {
     await home.run(['produce', 'orders'], {input: 'a\nb\n'})
     const read = await home.ok('consume', 'orders', '--from-beginning', '--max', '2', '--group', 'g')
     expect(read.stdout.trimEnd().split('\n').sort()).toEqual(['a', 'b'])
@@ -275,7 +277,7 @@ describe('clusters without TLS', {timeout: 120_000}, () => {
   const home = new Home()
   afterAll(() => home.remove(), 60_000)
 
-  it('--no-tls: clients log in over plain connections, and the lab does too', async () => {
+  it('--no-tls: clients log in over plain connections, and the lab does too', {tags: 'long'}, async () => {
     const up: Up = JSON.parse((await home.ok(...UP, '--security', 'sasl', '--no-tls')).stdout)
     expect(Object.keys(up.security.kafkajs)).toEqual(['sasl'])
     expect(readFileSync(up.security.propertiesFile, 'utf8')).toMatch(/^security.protocol=SASL_PLAINTEXT\nsasl/)

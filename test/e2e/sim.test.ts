@@ -52,7 +52,10 @@ describe('chronik sim', () => {
     expect(seeds.every(s => s.violations.length === 0 && s.steps > 500)).toBe(true)
   }, 120_000)
 
-  it('sim: a planted bug is found, shrunk, and repeated from the schedule that was written', async () => {
+  it('sim: a planted bug is found, shrunk, and repeated from the schedule that was written', {
+    tags: 'long',
+    timeout: 240_000,
+  }, async () => {
     const found = await home.run(['sim', '--plant', 'ignore-hardstate', '--shrink'])
     expect(found.code).toBe(1)
     expect(found.stdout).toMatch(/FAIL {2}seed \d+ \(\w+\) {2}(L2|D8) at event/)
@@ -63,7 +66,7 @@ describe('chronik sim', () => {
     const sound = await home.run(['sim', '--schedule', schedule])
     expect(sound.code).toBe(0)
     expect(sound.stdout).toContain('PASS')
-  }, 240_000)
+  })
 
   it('sim: what is no seed, fault, plant or schedule is refused with 2', async () => {
     for (const words of [

@@ -59,7 +59,7 @@ describe('topics, produce and consume from the command line', {timeout: 60_000},
     expect(lines[1].split('\t')[1]).toMatch(/^[\w-]{22}$/)
   })
 
-  it('a topic that is deleted is gone from the list, and its name can be used again', async () => {
+  it('a topic that is deleted is gone from the list, and its name can be used again', {tags: 'long'}, async () => {
     await home.ok('topic', 'create', 'short')
     await home.ok('topic', 'delete', 'short')
     expect((await home.ok('topic', 'ls')).stdout).not.toContain('short')

@@ -45,7 +45,9 @@ describe('transactions of three node programs', {timeout: 300_000}, () => {
     return values.sort()
   }
 
-  it('kafkajs: whole or not at all, with the offsets of a group, though coordinators and leaders die between the calls', async () => {
+  it('kafkajs: whole or not at all, with the offsets of a group, though coordinators and leaders die between the calls', {
+    tags: 'long',
+  }, async () => {
     const admin = kafka.admin()
     await admin.connect()
     const topics = [
