@@ -1,7 +1,7 @@
 // Bugs that show only if every required state and error is really checked.
-import {readFileSync} from 'node:fs'
+import {readFileSync, symlinkSync} from 'node:fs'
 import {join} from 'node:path'
-import {describe, expect, it} from 'vitest'
+import {describe, expect, it, onTestFinished, vi} from 'vitest'
 import type {CrashCommand} from '../../../src/contracts/crash-search.ts'
 import {canTrace, searched, temporaryFolder} from './search.ts'
 
@@ -58,6 +58,14 @@ describe.runIf(canTrace)('a command', () => {
       searched({...FILE, timeoutMs, run: `echo new > t && ${COMMIT} && { ${work} & }`}, {only: {fault: 'kill'}})
     expect((await later('{ sleep 0.3; echo new > f; }', 5_000)).causes).toEqual(['rewritten-in-place f'])
     expect(openOf(await later('sleep 600', 300))).toEqual(['trace inexact trace'])
+  })
+
+  it('is not hindered by a directory on PATH that cannot be searched', async () => {
+    const loop = join(temporaryFolder(), 'loop')
+    symlinkSync(loop, loop)
+    vi.stubEnv('PATH', `${loop}:${process.env.PATH}`)
+    onTestFinished(() => void vi.unstubAllEnvs())
+    expect((await searched({...FILE, run: `echo new > t && ${COMMIT}`})).result).toBe('pass')
   })
 
   it('checks equal disks with equal output once, also with several workers', async () => {
