@@ -1,7 +1,7 @@
 // Says which work still fits the time of a search.
 
 /** Without a limit from the user, required work may take this long. */
-const DEFAULT_LIMIT_MS = 900_000
+const DEFAULT_LIMIT_MS = 2_700_000
 /** Without one, optional work fills the time of so many checks, within these bounds. */
 const USUAL = {checks: 100, minMs: 100_000, maxMs: 300_000}
 /** A diagnosis may exceed the time limit by this share of it. */

@@ -32,7 +32,7 @@ it.each([
   [{shard: {index: 1, count: 1}}, 'partial'],
   [{forMs: 60_000}, 'unknown'],
 ])('a search with %j that runs out of time is %s, and says what time it needs', async (options, result) => {
-  const {search} = await searched(store(), options, 60_000)
+  const {search} = await searched(store(), options, 'forMs' in options ? 60_000 : 180_000)
   expect(resultOf(search)).toBe(result)
   expect(coverageOf(search).neededMs).toBeGreaterThan(900_000)
 })

@@ -31,7 +31,7 @@ async function searchedOn(machine: Machine, planner: Subject['planner'], bugs: s
   const isDropped = async () => {
     const mishap = machine.mishaps.find(({at, calls: length}) => calls >= at && calls < at + length)?.what
     calls++
-    nowMs += mishap === 'delay' ? 200_000 : machine.checkMs
+    nowMs += mishap === 'delay' ? 600_000 : machine.checkMs
     if (mishap === 'interrupt') abort.abort()
     // Optional work adds nothing to the list.
     if (search?.budget.requiredDoneMs !== undefined) search.isStopped = true
@@ -55,7 +55,7 @@ async function searchedOn(machine: Machine, planner: Subject['planner'], bugs: s
     }
   })
   const further = planner.isCheap ? {} : {scripts: [{name: 'kv'}], events: [{name: 'vote'}]}
-  const options = {...further, signal: abort.signal, failFast: true, forMs: machine.hasLimit ? 800_000 : undefined}
+  const options = {...further, signal: abort.signal, failFast: true, forMs: machine.hasLimit ? 2_400_000 : undefined}
   return searchOn(
     subjects,
     options,

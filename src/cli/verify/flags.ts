@@ -66,7 +66,7 @@ export const runFlags = {
     for: Flags.string({
       helpValue: 'DUR',
       summary:
-        'time for the search, for the lab of a finding, or for the whole of verify all (default: until every site is covered, at most 15m)',
+        'time for the search, for the lab of a finding, or for the whole of verify all (default: until the required work is done, at most 45m)',
       parse: async text => {
         flagValue('for', () => parseDuration(text))
         return text
