@@ -43,6 +43,11 @@ describe.runIf(canTrace)('a command', () => {
     expect((await searched({...FILE, run}, {only: {...ERRORS.only, call: 'write'}})).result).toBe('fail')
   })
 
+  it('fails if it ignores an error of mv, which first tries a rename that does not replace', async () => {
+    const run = 'echo new > t && sync t || exit 1; mv t f; sync . && echo saved'
+    expect((await searched({...FILE, run}, {only: {...ERRORS.only, call: 'rename'}})).result).toBe('fail')
+  })
+
   it('passes if it aborts after an error, and is unknown if it hangs', async () => {
     const after = (reaction: string) =>
       searched(
