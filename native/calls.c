@@ -27,7 +27,6 @@
 #define SHIFTS_BYTES (8 | 32) /* FALLOC_FL_COLLAPSE_RANGE, FALLOC_FL_INSERT_RANGE */
 #define KEEPS_LENGTH 1        /* FALLOC_FL_KEEP_SIZE */
 #define ZEROES_BYTES (2 | 16) /* FALLOC_FL_PUNCH_HOLE, FALLOC_FL_ZERO_RANGE */
-#define NEVER_REPLACES 1      /* RENAME_NOREPLACE */
 #define EXCHANGES 2           /* RENAME_EXCHANGE */
 #define RESOLVES_IN_ROOT 0x10 /* RESOLVE_IN_ROOT */
 
@@ -264,9 +263,6 @@ LARGE_FRAME static enum effect renames(struct call *call, int dir, long old_name
   char from[PATH_BYTES], to[PATH_BYTES];
   if (!resolve(call, dir, old_name, 0, from) || !resolve(call, into, new_name, 0, to)) return NO_EFFECT;
   if (!below(from) && !below(to) && !holds_root(from) && !holds_root(to)) return describe_outside(&call->op, to) ? UNWATCHED : NO_EFFECT;
-  /* mv tries this first, and then renames again whatever the error was. */
-  struct file target;
-  call->must_fail = (flags & NEVER_REPLACES) && look(AT_FDCWD, to, AT_SYMLINK_NOFOLLOW, &target) == 0;
   return begin_name(call, flags & EXCHANGES ? 'e' : 'n', from, to);
 }
 
@@ -418,14 +414,14 @@ static void observe_before(struct call *call) {
 enum effect before_call(struct call *call) {
   call->borrowed = call->opened = call->emptied = -1;
   call->op.kind = NO_KIND;
-  call->shifts_bytes = call->must_fail = 0;
+  call->shifts_bytes = 0;
   call->fault = (struct fault){0};
   notice_events();
   call->effect = watching() ? decode(call) : NO_EFFECT;
   if (call->effect == NO_EFFECT || call->effect == MUST_WAIT) release(call);
   else if (call->op.kind) {
     observe_before(call);
-    if (call->effect != UNWATCHED && !call->must_fail) call->fault = fault_for(&call->op, call->effect == CHANGES ? call->change.size : 0);
+    if (call->effect != UNWATCHED) call->fault = fault_for(&call->op, call->effect == CHANGES ? call->change.size : 0);
   }
   if (call->fault.short_bytes) shorten(call);
   call->is_omitted = !call->fault.error && !call->fault.kills_after && may_omit(call);
@@ -437,7 +433,12 @@ static void record_call(struct call *call, long result) {
   struct operation *op = &call->op;
   int error = result < 0 && result > -PAGE ? -result : 0;
   if (call->effect == CREATES && !call->name && !error) describe_file(op, CREATE, call->borrowed, 0, 0);
-  if (!op->kind || result == DIED || (error && !call->fault.error)) return;
+  if (!op->kind || result == DIED) return;
+  if (error && !call->fault.error) {
+    /* The rules have counted it, so a rule that selects a later call in a new run has to skip it. */
+    if (call->effect != UNWATCHED && control()->records_data) record_operation(op, -1, error);
+    return;
+  }
   if (call->fault.error || call->fault.short_bytes) op->flags |= IS_INJECTED;
   if ((op->kind == WRITE || op->kind == PRINT) && !error) op->length = result;
   if (call->shifts_bytes && !error) cannot_record(SHIFTED_BYTES, op->path);

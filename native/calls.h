@@ -38,7 +38,6 @@ struct call {
   } effect;
   int borrowed, opened; /* descriptors to release after the call, or -1 */
   int emptied;          /* the caller's descriptor that it truncates to 0, RESULT_FD, or -1 */
-  int must_fail;        /* it is going to fail by itself, so no fault applies to it */
   int shifts_bytes;     /* it collapses or inserts a range */
   union {
     struct change change;

@@ -26,6 +26,8 @@ const CREATIONS: readonly OperationKind[] = ['create', 'mkdir', 'symlink', 'mkno
 
 export class DiskHistory {
   readonly steps: Step[] = []
+  /** The calls of the last run that have failed by themselves. They change nothing, but a fault rule counts them. */
+  readonly failedCalls: FileOperation[] = []
   /**
    * The files with a writable shared mapping. Their pages are compared before each operation and acknowledgement. The
    * writes that one comparison finds have the same time: their order is not known, so no kill lies between them.

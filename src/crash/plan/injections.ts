@@ -1,6 +1,7 @@
 // Crash states that no trace contains: the program runs again, with a fault at one site.
 import {constants} from 'node:os'
 import type {FaultRule} from '../../io/node/file-trace/control.ts'
+import type {FileOperation} from '../../io/node/file-trace/records.ts'
 import {grows, isChange, type Step} from '../model/disk-history.ts'
 import {canMeetFault, isSync, pathMatcher, siteOf} from '../trace/sites.ts'
 import {endOf, type Injection, killAfter, type Occurrence, type Timeline} from '../trace/timeline.ts'
@@ -54,14 +55,52 @@ export function ruleSince(injection: Injection, fromMs: number): FaultRule {
 }
 
 /** Selects the same occurrence of the step's site in a new run. */
-function ruleFor(timeline: Timeline, {node, step}: Occurrence, action: Action, fromMs = -Infinity): FaultRule {
-  const {kind, file: pattern} = siteOf(step.operation)
+function ruleFor(timeline: Timeline, at: Occurrence, action: Action, fromMs = -Infinity): FaultRule {
+  const {kind, file: pattern} = siteOf(at.step.operation)
+  const skip = countedBefore(timeline, at, pattern).filter(({endedMs}) => endedMs > fromMs).length
+  return {...action, kinds: [kind], pattern, skip, times: 1}
+}
+
+/** The earlier calls that a rule for this step counts, including those that have failed by themselves. */
+function countedBefore(timeline: Timeline, {node, step}: Occurrence, pattern: string): FileOperation[] {
   const matches = pathMatcher(pattern)
-  const earlier = timeline
+  const failed = timeline.disk(node).failedCalls.filter(({endedMs}) => endedMs <= step.operation.endedMs)
+  return [...timeline.ownSteps(node, step.index).map(({operation}) => operation), ...failed]
+    .flatMap(asRulesSee)
+    .filter(call => call.kind === step.operation.kind && matches(call))
+}
+
+/** Rules apply before a call is made, when a symbolic link is like any link, and O_TMPFILE has created no file. */
+function asRulesSee(operation: FileOperation): FileOperation[] {
+  if (!canMeetFault(operation) || (operation.kind === 'create' && operation.isUnnamed)) return []
+  return [operation.kind === 'symlink' ? {...operation, kind: 'link', to: ''} : operation]
+}
+
+/**
+ * Whether the error of a replay has hit another call than the planned one, because the number of calls that fail by
+ * themselves differs between runs. The call that it hits is not made, so only what precedes it can show that.
+ */
+export function hasHitOtherCall(replay: Timeline, injection: Injection): boolean {
+  const {source, node, rule} = injection
+  const step = replay.ownSteps(node).find(({operation}) => operation.isInjected)
+  if (step?.operation.kind !== injection.step.operation.kind) return false
+  const hit = {...injection, step}
+  const [planned, actual] = [
+    countedBefore(source, injection, rule.pattern ?? ''),
+    countedBefore(replay, hit, rule.pattern ?? ''),
+  ]
+  const failures = (calls: FileOperation[]): number => calls.filter(({error}) => error !== 0).length
+  if (failures(planned) !== failures(actual)) return true
+  return failures(planned) > 0 && nameChangesBefore(replay, hit) < nameChangesBefore(source, injection)
+}
+
+/** Those at or below the paths of the step, which decide whether its call can succeed. */
+function nameChangesBefore(timeline: Timeline, {node, step}: Occurrence): number {
+  const own = [step.operation.path, step.operation.to].filter(Boolean)
+  const isConcerned = (path: string): boolean => own.some(one => path === one || path.startsWith(`${one}/`))
+  return timeline
     .ownSteps(node, step.index)
-    .filter(({operation}) => operation.endedMs > fromMs)
-    .filter(({operation}) => operation.kind === kind && matches(operation) && canMeetFault(operation))
-  return {...action, kinds: [kind], pattern, skip: earlier.length, times: 1}
+    .filter(({entries, operation: {path, to}}) => entries.length > 0 && [path, to].some(isConcerned)).length
 }
 
 /** The crashes to try after a fault, however its run has ended. None: the trace does not show the fault. */

@@ -5,6 +5,7 @@ import {formatBytes, formatDuration} from '../../base/units.ts'
 import type {CrashCommand} from '../../contracts/crash-search.ts'
 import type {Image} from '../../crash/model/image.ts'
 import {COMMAND_PLAN} from '../../crash/plan/command-plan.ts'
+import {hasHitOtherCall} from '../../crash/plan/injections.ts'
 import {
   type CheckOptions,
   type Durability,
@@ -121,7 +122,7 @@ export class CommandSubject implements Subject {
     const run = await this.#directory.run(timeline, call, injection.rule)
     const isCutShort = run.isLate || (part === 'run' && run.hasLeftProcesses && !this.#options.background.isEndless)
     if (isCutShort && isHurried) return this.replay(injection, false)
-    if (!run.hasMetFault) return {missed: 'not reached'}
+    if (!run.hasMetFault || hasHitOtherCall(timeline, injection)) return {missed: 'not reached'}
     timeline.injected = injection
     // A check is not expected to handle errors, but the library that it calls must not crash.
     const hasCrashed = part === 'run' ? isCrash(run.how, () => linesOf(run)) : isCrashSignal(run.how)

@@ -79,7 +79,8 @@ export class TracedDirectory {
       const stopped = call.tracesOutput && {isSuccess: false, ending: `cannot be traced: ${unrecorded}`, log: ''}
       return {...result, ...stopped, outside: [], hasMetFault: false}
     }
-    const {operations} = this.#control.readFrom(0)
+    const {operations, failedCalls} = this.#control.readFrom(0)
+    for (const call of failedCalls) disk.failedCalls.push(call)
     for (const one of operations) if (one.kind !== 'print' && one.kind !== 'outside') disk.add(this.#names.mark(one))
     this.#withAccess(() => disk.addLastMappedWrites(path => readFileIfAny(join(this.#root, path))))
     timeline.endedAtMs = monotonicMs()

@@ -171,8 +171,9 @@ export class TracedCluster {
     for (const node of this.nodes) {
       // Such a trace is not used, and may be too large for memory.
       if (node.control.whyIncomplete !== undefined) continue
-      const {operations, end} = node.control.readFrom(node.readBytes)
+      const {operations, failedCalls, end} = node.control.readFrom(node.readBytes)
       for (const operation of operations) timeline.disk(node.id).add(operation)
+      for (const call of failedCalls) timeline.disk(node.id).failedCalls.push(call)
       node.readBytes = end
       count += operations.length
     }

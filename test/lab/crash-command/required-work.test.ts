@@ -48,6 +48,33 @@ describe.runIf(canTrace)('a command', () => {
     expect((await searched({...FILE, run}, {only: {...ERRORS.only, call: 'rename'}})).result).toBe('fail')
   })
 
+  describe('with a call that fails by itself', () => {
+    const REMOVAL = {setup: 'mkdir d && touch d/x', check: '! grep -q removed || [ ! -e d ]'}
+    const withErrorIn = (call: string, command: CrashCommand) => searched(command, {only: {...ERRORS.only, call}})
+
+    it.each([
+      [';', 'fail'],
+      ['&&', 'pass'],
+    ])('gets the error in the later rmdir that works: `rmdir d %s` must %s', async (then, result) => {
+      const run = `rmdir d; rm d/x || exit 1; rmdir d ${then} sync . && echo removed`
+      expect((await withErrorIn('rmdir', {...REMOVAL, run})).result).toBe(result)
+    })
+
+    it('is unknown if further such calls take the error in a new run', async () => {
+      // Each run makes one more of them.
+      const log = join(temporaryFolder(), 'runs')
+      const attempts = `echo 1 >> ${log}; for n in $(cat ${log}); do rmdir d; done`
+      const run = `${attempts}; rm d/x || exit 1; rmdir d; sync . && echo removed`
+      expect(openOf(await withErrorIn('rmdir', {...REMOVAL, run}))).toContain('error not reached')
+    })
+  })
+
+  it('fails if it ignores an error of a hard link that replaces a symbolic one', async () => {
+    const run = 'ln -s f l && rm l || exit 1; ln f l; sync . && echo linked'
+    const command = {setup: 'echo old > f', run, check: '! grep -q linked || [ -e l ]'}
+    expect((await searched(command, {only: {...ERRORS.only, call: 'link'}})).result).toBe('fail')
+  })
+
   it('passes if it aborts after an error, and is unknown if it hangs', async () => {
     const after = (reaction: string) =>
       searched(

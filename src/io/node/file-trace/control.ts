@@ -161,11 +161,14 @@ export class TraceControl {
     return (this.#number(HEAD.notices) & NOTICE.setsAttributes) !== 0
   }
 
-  /** The operations from a byte of the current file on, and the byte after them. */
-  readFrom(from: number): {operations: FileOperation[]; end: number} {
+  /**
+   * The operations from a byte of the current file on, and the byte after them. `failedCalls`: those that have failed
+   * by themselves, if the trace records data.
+   */
+  readFrom(from: number): {operations: FileOperation[]; failedCalls: FileOperation[]; end: number} {
     const end = this.traceBytes
-    const operations = end > from ? parseRecords(readAt(join(this.#side, 'trace'), from, end - from)) : []
-    return {operations, end}
+    const records = end > from ? parseRecords(readAt(join(this.#side, 'trace'), from, end - from)) : []
+    return {operations: records.filter(isOperation), failedCalls: records.filter(one => !isOperation(one)), end}
   }
 
   /** The operations that precede those of the current file. */
@@ -178,7 +181,7 @@ export class TraceControl {
   readLast(count: number): FileOperation[] {
     const last = parseLastRecords(readAt(join(this.#side, 'trace'), 0, this.traceBytes), count)
     const older = join(this.#side, 'trace.1')
-    if (last.length === count || !existsSync(older)) return last
+    if (last.length === count || !existsSync(older)) return last.filter(isOperation)
     return [...parseLastRecords(readFileSync(older), count - last.length), ...last]
   }
 
@@ -229,6 +232,10 @@ export class TraceControl {
     const bytes = readAt(this.#path, at, length)
     return bytes.length < length ? 0 : bytes.readUIntLE(0, length)
   }
+}
+
+function isOperation({error, isInjected}: FileOperation): boolean {
+  return error === 0 || isInjected
 }
 
 function u32(value: number): Buffer {

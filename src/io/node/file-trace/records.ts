@@ -54,7 +54,7 @@ export interface FileOperation {
   /** On the clock of `monotonicMs`. */
   beganMs: number
   endedMs: number
-  /** The error number of an injected failure, or 0. Calls that fail by themselves are not recorded. */
+  /** The error number, or 0. Without `isInjected`, the call has failed by itself. */
   error: number
   isDirectory: boolean
   /** A write with O_DSYNC or the like. */
