@@ -13,12 +13,18 @@ function worker(what: string): string {
   writeFileSync(
     path,
     `import {parentPort, workerData} from 'node:worker_threads'
+function spin() {
+  for (;;) {
+    parentPort.postMessage({trace: []})
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10)
+  }
+}
 parentPort.on('message', task => {
   if (task.seed === 2) {
     Atomics.store(workerData.pulse, 0, 48_000)
     return parentPort.postMessage({done: {...task, violations: []}})
   }
-  if (task.seed === 3) for (;;) {}
+  if (task.seed === 3) spin()
   Atomics.store(workerData.pulse, 0, 7)
   ${what}
 })`,
@@ -26,16 +32,21 @@ parentPort.on('message', task => {
   return path
 }
 
+/** Its clock advances only while a worker is in `spin`, so a worker can take any time to start. */
+function timedPool(what: string): {pool: Pool; run(seed: number): ReturnType<Pool['run']>} {
+  let nowMs = 0
+  const pool = new Pool(worker(what), 1, 500, {now: () => nowMs, watch: () => () => undefined})
+  const advance = (): void => {
+    nowMs += 100
+  }
+  return {pool, run: seed => pool.run({seed}, advance)}
+}
+
 it('a run of which one event never ends fails, and the next one gets another worker', async () => {
-  const pool = new Pool(worker('for (;;) {}'), 1, 500)
-  const [spins, next] = await Promise.all([pool.run({seed: 1}), pool.run({seed: 2})])
+  const {pool, run} = timedPool('spin()')
+  const [spins, next] = await Promise.all([run(1), run(2)])
   await pool.close()
-  const [{check, text}] = spins.violations
-  // A worker that is slow to start is ended before its first event.
-  expect([check, text]).toEqual([
-    'P5',
-    expect.stringMatching(/^event [18] has not finished after 500 ms: a node is in an endless loop$/),
-  ])
+  expect(spins.violations).toMatchObject([{check: 'P5', event: 8}])
   expect([spins.seed, spins.schedule.format]).toEqual([1, 'chronik-schedule-1'])
   expect(next.violations).toEqual([])
 })
@@ -48,8 +59,8 @@ it('a run that gets no CPU is not taken for one that never ends', async () => {
 })
 
 it('the events of a run are counted from its own beginning', async () => {
-  const pool = new Pool(worker(''), 1, 500)
-  const [, spins] = await Promise.all([pool.run({seed: 2}), pool.run({seed: 3})])
+  const {pool, run} = timedPool('')
+  const [, spins] = await Promise.all([run(2), run(3)])
   await pool.close()
   expect(spins.violations[0].event).toBe(1)
 })
