@@ -8,7 +8,7 @@ import {PORT_TAKEN} from '../../src/engines/kafka/log.ts'
 import {LOG4J2} from '../../src/engines/kafka/logging.ts'
 import {SharedJvm} from '../../src/engines/kafka/lone/shared-jvm.ts'
 import {given} from '../../src/io/node/given-time.ts'
-import {freePorts} from '../../src/supervisor/files/ports.ts'
+import {takeAny} from '../../src/supervisor/files/ports.ts'
 
 const JVM = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData']
 const SETTINGS = {
@@ -171,7 +171,8 @@ export class RealKafka {
   }
 
   async #configure(logDir: string, settings: object): Promise<{properties: string; address: string}> {
-    const [address, controller] = (await freePorts(2)).map(port => `127.0.0.1:${port}`)
+    // Claimed, so that no other test picks them while the JVM starts.
+    const [address, controller] = (await takeAny(2)).map(port => `127.0.0.1:${port}`)
     const all = {
       ...SETTINGS,
       'log.dirs': logDir,

@@ -26,8 +26,7 @@ const DUMP_LOG_MISSES: Record<string, string> = {
 const DUMPABLE = /\.(log|index|timeindex|txnindex|snapshot|checkpoint)$/
 const COMPLAINT = /isvalid: false|invalid bytes|mismatch|corrupt|Exception/i
 
-/** Another process can take a free port while the JVM starts. */
-const OPTIONS = {timeout: 300_000, retry: {count: 2, condition: /Address already in use/}}
+const OPTIONS = {timeout: 300_000}
 
 const install = installedKafka()
 const skipped = install ? '' : ' (skipped: chronik engine install kafka)'
