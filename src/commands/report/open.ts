@@ -5,6 +5,7 @@ import {EXIT, type ExitCode} from '../../base/errors.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {reportedRun} from '../../cli/reported-run.ts'
 import {tildePath} from '../../cli/status-table.ts'
+import {executable} from '../../io/node/on-path.ts'
 import {writeReports} from '../../report/json.ts'
 
 export default class ReportOpen extends BaseCommand {
@@ -33,7 +34,7 @@ function openerOf(platform: string, env: NodeJS.ProcessEnv): string | undefined 
 
 async function started(opener: string, page: string): Promise<boolean> {
   const {execa} = await import('execa')
-  const child = execa(opener, [page], {detached: true, stdio: 'ignore', cleanup: false, reject: false})
+  const child = execa(executable(opener), [page], {detached: true, stdio: 'ignore', cleanup: false, reject: false})
   try {
     await once(child, 'spawn')
     child.unref()

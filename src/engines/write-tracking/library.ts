@@ -2,6 +2,7 @@ import {copyFileSync, existsSync, mkdirSync} from 'node:fs'
 import {basename, join} from 'node:path'
 import {oneLine} from '../../base/one-line.ts'
 import {packageRoot} from '../../base/package-root.ts'
+import {executable} from '../../io/node/on-path.ts'
 import {cannotTrack} from './mechanism.ts'
 import type {Program} from './program.ts'
 
@@ -48,7 +49,7 @@ export async function compileLibrary(into: string): Promise<void> {
   const {execa} = await import('execa')
   const flags = ['-shared', '-fPIC', '-O2', '-nostdlib', '-fno-stack-protector', '-fvisibility=hidden']
   const sources = SOURCES.map(name => join(packageRoot(), 'native', name))
-  const done = await execa('cc', [...flags, '-o', into, ...sources], {reject: false, timeout: COMPILE_MS})
+  const done = await execa(executable('cc'), [...flags, '-o', into, ...sources], {reject: false, timeout: COMPILE_MS})
   if (done.exitCode === 0) return
   const why = done.stderr?.split('\n')[0] || done.shortMessage
   throw cannotTrack(`there is no library for ${process.arch}, and cc could not build one (${oneLine(why ?? '')})`)

@@ -1,6 +1,6 @@
 import {closeSync, openSync, readSync} from 'node:fs'
 import {basename} from 'node:path'
-import {isProgram, onPath} from '../../io/node/on-path.ts'
+import {executable, isProgram} from '../../io/node/on-path.ts'
 
 /** What decides how the writes of a program can be tracked. */
 export interface Program {
@@ -20,7 +20,7 @@ const GO_NOTE = '\x04\0\0\0Go\0\0'
 const PT_INTERP = 3
 
 export function programAt(command: string): Program {
-  const path = command.includes('/') ? command : (onPath(command) ?? command)
+  const path = executable(command)
   const head = headOf(path)
   const named = JAVA.test(basename(path)) ? 'Java' : 'other'
   if (head.toString('latin1', 0, ELF.length) !== ELF) return {path, kind: named, arch: process.arch}

@@ -10,6 +10,14 @@ export function onPath(name: string): string | undefined {
     .find(isProgram)
 }
 
+/**
+ * What to start for a command. Node.js gives up its own search at a directory on PATH that cannot be resolved, such as
+ * a loop of links. A program that is not found keeps its name, and fails to start.
+ */
+export function executable(command: string): string {
+  return command.includes('/') ? command : (onPath(command) ?? command)
+}
+
 /** As for execvp, a path that cannot be resolved is none, whatever the reason. */
 export function isProgram(path: string): boolean {
   try {

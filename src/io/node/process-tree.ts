@@ -1,5 +1,6 @@
 import {readdirSync} from 'node:fs'
 import {kernelText} from './kernel-text.ts'
+import {executable} from './on-path.ts'
 
 /** Lists the direct children of a process. */
 export type Children = (pid: number) => readonly number[]
@@ -25,7 +26,7 @@ export function childrenByProc(): Children {
 /** A snapshot of the process table, where there is no /proc. */
 export async function childrenByPs(): Promise<Children> {
   const {execa} = await import('execa')
-  const {stdout} = await execa('ps', ['-A', '-o', 'pid=', '-o', 'ppid='], {stdin: 'ignore', lines: true})
+  const {stdout} = await execa(executable('ps'), ['-A', '-o', 'pid=', '-o', 'ppid='], {stdin: 'ignore', lines: true})
   return childrenIn(stdout.map(line => line.trim().split(/\s+/).map(Number)))
 }
 

@@ -12,6 +12,7 @@ import {shownPath} from '../../crash/trace/sites.ts'
 import {type FaultRule, IO_URING_REFUSED, TraceControl} from '../../io/node/file-trace/control.ts'
 import {type FileOperation, monotonicMs} from '../../io/node/file-trace/records.ts'
 import {makeTemporaryFolder} from '../../io/node/make-folder.ts'
+import {executable} from '../../io/node/on-path.ts'
 import {
   beginIncarnation,
   forgetAll,
@@ -151,7 +152,7 @@ export class TracedDirectory {
       return action()
     } catch (error) {
       if (systemCode(error) !== 'EACCES') throw error
-      execaSync('chmod', ['-R', 'u+rwX', this.#root])
+      execaSync(executable('chmod'), ['-R', 'u+rwX', this.#root])
       return action()
     }
   }

@@ -9,7 +9,7 @@ import {setImmediate} from 'node:timers/promises'
 import {invariant} from '../../base/invariant.ts'
 import {tracerPath} from '../../engines/write-tracking/tracer.ts'
 import {given} from '../../io/node/given-time.ts'
-import {onPath} from '../../io/node/on-path.ts'
+import {executable} from '../../io/node/on-path.ts'
 import {hasJournalOpen} from '../../io/node/undo-journal/completeness.ts'
 import {readHeader} from '../../io/node/undo-journal/journal.ts'
 
@@ -62,7 +62,7 @@ export class TracedShell {
     })
     this.#guard.stdin?.on('error', () => undefined)
     // The pipes of Node.js are sockets, which a program cannot open as /dev/stdout.
-    execFileSync(onPath('mkfifo') ?? 'mkfifo', ['output', 'log'], {cwd: o.side})
+    execFileSync(executable('mkfifo'), ['output', 'log'], {cwd: o.side})
   }
 
   async run({command, input, tracesOutput, withinMs, backgroundMs}: ShellCall): Promise<ShellResult> {

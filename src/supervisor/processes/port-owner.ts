@@ -2,6 +2,7 @@ import {readdirSync} from 'node:fs'
 import {execa, execaSync} from 'execa'
 import {filesOfProcess} from '../../io/node/files-of-process.ts'
 import {kernelText} from '../../io/node/kernel-text.ts'
+import {executable} from '../../io/node/on-path.ts'
 
 export interface PortOwner {
   pid: number
@@ -111,7 +112,7 @@ function holds(pid: number, sockets: readonly SocketRow[]): boolean {
 
 function listenerByLsof(port: number): PortOwner | undefined {
   const args = ['-nP', `-iTCP:${port}`, '-sTCP:LISTEN', '-Fpc']
-  const text = execaSync('lsof', args, LSOF).stdout
+  const text = execaSync(executable('lsof'), args, LSOF).stdout
   const pid = /^p(\d+)$/m.exec(text)?.[1]
   return pid === undefined ? undefined : {pid: Number(pid), command: /^c(.*)$/m.exec(text)?.[1] ?? ''}
 }
@@ -126,7 +127,7 @@ async function diallersByLsof(
 
 async function socketsByLsof(pids: readonly number[]): Promise<OpenSocket[]> {
   const args = ['-nPw', '-a', '-p', pids.join(','), '-i', '-FpPn']
-  const result = await execa('lsof', args, {...LSOF, timeout: DIALLERS_MS, reject: false})
+  const result = await execa(executable('lsof'), args, {...LSOF, timeout: DIALLERS_MS, reject: false})
   // A silent exit 1 means that one of the processes has ended or has no connection.
   if (result.failed && (result.exitCode !== 1 || result.stderr !== '')) throw result
   const sockets: OpenSocket[] = []

@@ -1,5 +1,6 @@
 import {spawnSync} from 'node:child_process'
 import {readdirSync, readFileSync} from 'node:fs'
+import {executable} from '../../io/node/on-path.ts'
 
 /** Identifies a process by pid and start time, because pids are reused. */
 export interface ProcessId {
@@ -54,7 +55,7 @@ export function isStopped({pid}: Pick<ProcessId, 'pid'>): boolean {
 /** Where there is no /proc. Without execa, because every command loads this file, and most start no process. */
 function askPs(fields: readonly string[], pid: number, env: NodeJS.ProcessEnv = {}): string | undefined {
   const args = [...fields.flatMap(field => ['-o', `${field}=`]), '-p', String(pid)]
-  const {status, stdout, stderr} = spawnSync('ps', args, {encoding: 'utf8', env: {...process.env, ...env}})
+  const {status, stdout, stderr} = spawnSync(executable('ps'), args, {encoding: 'utf8', env: {...process.env, ...env}})
   // A silent exit 1 means that no process matched.
   return status === 0 || (status === 1 && stderr === '') ? stdout.trim() : undefined
 }

@@ -2,6 +2,7 @@ import {readdirSync} from 'node:fs'
 import {basename} from 'node:path'
 import {execaSync} from 'execa'
 import {kernelText} from '../../io/node/kernel-text.ts'
+import {executable} from '../../io/node/on-path.ts'
 
 export interface ProcessRow {
   pid: number
@@ -49,7 +50,7 @@ function rowByProc(pid: number): ProcessRow[] {
 
 function tableByPs(): ProcessRow[] {
   const fields = ['pid', 'ppid', 'stat', 'lstart', 'comm'].flatMap(field => ['-o', `${field}=`])
-  const {stdout} = execaSync('ps', ['-A', ...fields], {env: {LC_ALL: 'C'}, reject: false})
+  const {stdout} = execaSync(executable('ps'), ['-A', ...fields], {env: {LC_ALL: 'C'}, reject: false})
   return (stdout ?? '').split('\n').flatMap(line => {
     const [pid, parent, state, ...rest] = line.trim().split(/\s+/)
     if (!state || state.startsWith('Z')) return []

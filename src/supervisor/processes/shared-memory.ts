@@ -1,6 +1,7 @@
 import {readdirSync, rmSync, statSync} from 'node:fs'
 import {execa} from 'execa'
 import {kernelText} from '../../io/node/kernel-text.ts'
+import {executable} from '../../io/node/on-path.ts'
 import {processTable} from './process-table.ts'
 
 const POSIX_DIR = '/dev/shm'
@@ -28,7 +29,7 @@ export class SharedMemory {
     const unused = segments().filter(({id, creator, users}) => this.#segments.get(id) === creator && users === 0)
     if (unused.length > 0)
       await execa(
-        'ipcrm',
+        executable('ipcrm'),
         unused.flatMap(({id}) => ['-m', id]),
         {reject: false, stdio: 'ignore'},
       )

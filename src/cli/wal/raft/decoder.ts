@@ -1,5 +1,6 @@
 import {createInterface} from 'node:readline'
 import {ChronikError, EXIT, UsageError} from '../../../base/errors.ts'
+import {executable} from '../../../io/node/on-path.ts'
 import {signalTree} from '../../../io/node/signal-tree.ts'
 
 const RESPONSE_TIMEOUT_MS = 10_000
@@ -59,7 +60,7 @@ export class Decoder {
 }
 
 function startProgram(execa: typeof import('execa').execa, file: string, args: string[]) {
-  return execa(file, args, {stderr: 'inherit', buffer: false, cleanup: false, reject: false})
+  return execa(executable(file), args, {stderr: 'inherit', buffer: false, cleanup: false, reject: false})
 }
 
 /** Splits a command line at spaces outside quotes. There is no shell expansion. */
