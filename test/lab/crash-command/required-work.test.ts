@@ -7,7 +7,6 @@ import {canTrace, searched, temporaryFolder} from './search.ts'
 
 const FILE = {setup: 'echo old > f', check: 'v=$(cat f); [ "$v" = new ] || { [ "$v" = old ] && ! grep -q saved; }'}
 const COMMIT = 'sync t && mv t f && sync . && echo saved'
-const TESTS_OF_THE_CHECK = 5
 const ERRORS = {only: {fault: 'error'}} as const
 const put = (page: number, text: string) => `printf ${text} | dd of=db bs=4096 seek=${page} conv=notrunc status=none`
 const openOf = ({coverage}: Awaited<ReturnType<typeof searched>>) =>
@@ -108,9 +107,10 @@ describe.runIf(canTrace)('a command', () => {
       {jobs: 2, fileSystem: 'posix'},
     )
     const lines = readFileSync(log, 'utf8').trim().split('\n')
-    // The check is tested before the search, on the disks of the setup and of the whole run, and again after it.
-    const searchedLines = lines.slice(TESTS_OF_THE_CHECK, TESTS_OF_THE_CHECK + coverage!.states)
-    expect([coverage?.extent, new Set(searchedLines).size]).toEqual(['every state', searchedLines.length])
+    // The tests of the check, before and after the search, repeat other disks than those with an unfinished save.
+    const unfinished = lines.filter(line => line.startsWith(' f t '))
+    expect(unfinished.length).toBeGreaterThan(1)
+    expect([coverage?.extent, unfinished]).toEqual(['every state', [...new Set(unfinished)]])
   })
 
   describe('in a regression test', () => {
