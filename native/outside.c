@@ -25,6 +25,11 @@ LARGE_FRAME void record_outside(int fd, const struct file *file) {
   sys(SYS_close, into);
 }
 
+void will_write_outside(const struct file *file) {
+  for (struct version *it = recent; it < recent + RECENT; it++)
+    if (is_same(it->id, id_of(file))) *it = (struct version){0};
+}
+
 int was_synced_outside(const struct file *file) {
   for (const struct version *it = recent; it < recent + RECENT; it++)
     if (is_same(it->id, id_of(file)) && it->size == file->size && it->modified.second == file->modified.second && it->modified.ns == file->modified.ns)

@@ -2,6 +2,7 @@
 #include "trace.h"
 #include "attributes.h"
 #include "journal.h"
+#include "outside.h"
 #include "system.h"
 #include <signal.h>
 #include <sys/stat.h>
@@ -89,6 +90,7 @@ LARGE_FRAME int describe_unwatched(struct operation *op, int fd) {
     *text(op->path, "output") = 0;
     return 1;
   }
+  if (S_ISREG(file.mode)) will_write_outside(&file);
   long bytes = S_ISREG(file.mode) ? sys(SYS_readlinkat, AT_FDCWD, in_proc(link, 0, "fd/", fd), path, sizeof path - 1) : 0;
   path[bytes > 0 ? bytes : 0] = 0;
   return *path == '/' && describe_outside(op, path);
@@ -226,6 +228,7 @@ LARGE_FRAME static void record_name(struct operation *op, int error) {
     op->kind = SYMLINK;
   }
   op->length = comes_in ? file.size : 0;
+  if (fd >= 0 && comes_in && was_synced_outside(&file)) op->flags |= WAS_SYNCED_OUTSIDE;
   /* A new file can inherit an ACL. */
   if (fd >= 0 && (comes_in || op->kind == MKDIR)) op->flags |= HAS_ATTRIBUTES;
   append(op, (struct details){.id = id_of(&file), .mode = file.mode, .error = error, .fd = fd});

@@ -43,6 +43,7 @@ enum operation_flag {
   OF_RANGE = 0x800,        /* the sync with which such a write ends, for O_DSYNC or the like */
   HAS_ATTRIBUTES = 0x1000, /* the data is the file's block of attributes (attributes.h) after the call */
   IS_IN_FLIGHT = 0x2000,   /* an asynchronous write with O_DIRECT, which an fsync does not wait for */
+  WAS_SYNCED_OUTSIDE = 0x4000, /* the file that comes in has not been written since its fsync */
 };
 
 struct operation {

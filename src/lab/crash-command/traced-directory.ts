@@ -13,13 +13,7 @@ import {type FaultRule, IO_URING_REFUSED, TraceControl} from '../../io/node/file
 import {type FileOperation, monotonicMs} from '../../io/node/file-trace/records.ts'
 import {makeTemporaryFolder} from '../../io/node/make-folder.ts'
 import {executable} from '../../io/node/on-path.ts'
-import {
-  beginIncarnation,
-  forgetAll,
-  hasJournal,
-  readHeader,
-  readOutsideSyncs,
-} from '../../io/node/undo-journal/journal.ts'
+import {beginIncarnation, forgetAll, hasJournal, readHeader} from '../../io/node/undo-journal/journal.ts'
 import {whyDataIsOutside} from '../../io/node/undo-journal/outside-data.ts'
 import {type CommandTimeline, NODE} from './command-timeline.ts'
 import {type ShellCall, type ShellResult, TracedShell} from './traced-shell.ts'
@@ -108,10 +102,11 @@ export class TracedDirectory {
 
   /** Why a power loss would miss data of the last run; undefined if nothing suggests that. */
   whyDataIsOutside(timeline: CommandTimeline, {outside}: TracedRun): string | undefined {
-    const synced = new Set(readOutsideSyncs(this.#side).map(({id}) => id))
-    const movedIn = new Set(timeline.ownSteps(NODE).flatMap(({operation: {path, file}}) => (path === '' ? file : [])))
-    const moved = outside.find(({file}) => movedIn.has(file) && !synced.has(file))
-    if (moved) return `it moves ${moved.path} into the directory without an fsync; to test that, create it in $TMPDIR`
+    const operations = timeline.ownSteps(NODE).map(({operation}) => operation)
+    const unsynced = new Set(operations.flatMap(one => (one.path === '' && !one.wasSyncedOutside ? one.file : [])))
+    const moved = outside.find(({file}) => unsynced.has(file))
+    if (moved)
+      return `it moves ${moved.path} into the directory without an fsync after its last write; to test that, create it in $TMPDIR`
     return whyDataIsOutside(this.#root, this.#side)
   }
 

@@ -74,6 +74,15 @@ describe.runIf(canTrace)('a command', () => {
     expect((await searched(command, {only: {...ERRORS.only, call: 'link'}})).result).toBe('fail')
   })
 
+  it.each([
+    ['echo new > $t && sync $t', 'pass'],
+    ['echo old > $t && sync $t && printf new | dd of=$t conv=notrunc status=none', 'unknown'],
+    ['echo newer > $t && sync $t && truncate -s 3 $t', 'unknown'],
+  ])('that moves a file in from outside after `%s` is %s', async (prepare, result) => {
+    const run = `t=${temporaryFolder()}/t; ${prepare} && mv $t f && sync . && echo saved`
+    expect((await searched({...FILE, run})).result).toBe(result)
+  })
+
   it('passes if it aborts after an error, and is unknown if it hangs', async () => {
     const after = (reaction: string) =>
       searched(

@@ -85,6 +85,8 @@ export interface FileOperation {
   isInFlight?: boolean
   /** A sync of `length` bytes from `at`, and not of the whole file. */
   isOfRange?: boolean
+  /** The file comes from outside the directory, and has not been written since an fsync there. */
+  wasSyncedOutside?: boolean
 }
 
 const HEAD_BYTES = 64
@@ -155,6 +157,7 @@ function parseRecord(record: Buffer, strings: StringPool): FileOperation {
   if (flag(0x400)) operation.isAsynchronous = true
   if (flag(0x800)) operation.isOfRange = true
   if (flag(0x2000)) operation.isInFlight = true
+  if (flag(0x4000)) operation.wasSyncedOutside = true
   if (flag(0x1000) && copy) operation.attributes = copy
   return operation
 }
