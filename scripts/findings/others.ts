@@ -74,6 +74,12 @@ export const OTHERS: readonly Finding[] = [
     control: {text: 'steno with an fsync of the file and its directory'},
   },
   {
+    id: 'dqlite-first-start',
+    program: 'go-dqlite 1.11.5',
+    kind: 'new',
+    text: 'A new node writes `info.yaml` before `cluster.yaml`. After a kill between them, it refuses every start.',
+  },
+  {
     id: 'consul-node-id',
     program: 'Consul 1.7.3',
     kind: 'known',
