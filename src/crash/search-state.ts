@@ -4,6 +4,7 @@ import type {ControlResult, CrashCoverage, Sensitivity} from '../contracts/crash
 import {Budget} from './budget.ts'
 import type {SharedChecks} from './check/checker.ts'
 import {Coverage, type SiteResult} from './check/coverage.ts'
+import {SecondStarts} from './check/second-starts.ts'
 import type {SearchRecord} from './continuation/search-record.ts'
 import {Crew} from './crew.ts'
 import type {Culprit} from './diagnosis/causes.ts'
@@ -67,6 +68,7 @@ export class SearchState {
   readonly ledger = new Ledger()
   readonly coverage = new Coverage()
   readonly crew = new Crew()
+  readonly secondStarts = new SecondStarts()
   /** What the scheduler balances. */
   readonly progress = {running: perLane(), spentMs: perLane(), turns: new Map<string, number>()}
   /** The optional jobs that a worker has taken. */

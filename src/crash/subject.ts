@@ -101,6 +101,8 @@ export interface Scope {
   writes?: number
   /** These nodes start in this order, and elect a leader before the others start. */
   startsFirst?: readonly NodeId[]
+  /** A cluster is not started a second time. */
+  startsOnce?: boolean
 }
 
 export interface CheckOptions extends Scope {

@@ -107,7 +107,7 @@ export class Checker {
 /** Equal for states of one timeline with the same disks and responses. */
 function identityOf(
   {timeline, atMs, cuts, losses, mappedWrites = []}: CrashState,
-  {skipped, writes, startsFirst}: Scope,
+  {skipped, writes, startsFirst, startsOnce}: Scope,
 ): string {
   const disks = [...cuts].map(([node, cut]) => {
     const loss = losses.get(node)
@@ -119,7 +119,7 @@ function identityOf(
     return [changed, timeline.origin ? 0 : disk.unsyncedAt(cut).length]
   })
   const early = mappedWrites.map(({node, step}) => [node, step.index])
-  const parts = [disks, early, timeline.responsesBy(atMs), skipped, writes, startsFirst]
+  const parts = [disks, early, timeline.responsesBy(atMs), skipped, writes, startsFirst, startsOnce]
   return createHash('sha1').update(JSON.stringify(parts)).digest('base64')
 }
 

@@ -83,7 +83,8 @@ export class FullCheck {
   /** Adds the outcome to the coverage, and makes a failure a suspect. */
   async outcomeOf(crash: Crash, purpose: Purpose): Promise<Outcome> {
     const [{findings, ledger}, {series, key}] = [this.#search, purpose]
-    const [state, scope] = [this.#stateOf(crash, series), this.#scopeOf(crash)]
+    const state = this.#stateOf(crash, series)
+    const scope = this.#scopeOf(crash, state, purpose)
     const outcome = await this.#check(state, scope, key !== undefined)
     const isPossible = !series?.isWarning || findings.isPossible(state)
     if (series && isPossible) this.#search.noteResult(series, outcome.result)
@@ -110,10 +111,12 @@ export class FullCheck {
     return stateOf(crash, lost => this.#search.spares(lost, series))
   }
 
-  #scopeOf({writes, startsFirst}: Crash): Scope {
-    const skipped = this.#search.findings.skippedWorkloads
-    for (const name of skipped) this.#search.skippedWorkloads.add(name)
-    return {skipped, writes, startsFirst}
+  #scopeOf(crash: Crash, state: CrashState, purpose: Purpose): Scope {
+    const {findings, skippedWorkloads, secondStarts, options} = this.#search
+    const [{writes, startsFirst}, skipped] = [crash, findings.skippedWorkloads]
+    for (const name of skipped) skippedWorkloads.add(name)
+    const isThorough = this.#subject.planner.isCheap || options.only || secondStarts.wants(crash, state, purpose)
+    return {skipped, writes, startsFirst, ...(!isThorough && {startsOnce: true})}
   }
 
   /** Also plans second crashes, during this recovery. */

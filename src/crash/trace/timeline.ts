@@ -38,7 +38,7 @@ export interface Injection extends Occurrence {
 export abstract class Timeline {
   /** The state that it starts from. Undefined: the disks before the first start. */
   readonly origin: CrashState | undefined
-  readonly disks: ReadonlyMap<NodeId, DiskHistory>
+  disks: ReadonlyMap<NodeId, DiskHistory>
   readonly phases: Array<{name: string; fromMs: number}> = []
   /** The script that it has run, or that its origin has. */
   script: string
@@ -90,6 +90,12 @@ export abstract class Timeline {
   /** The steps of a node before the cut, without those that it has inherited from the origin. */
   ownSteps(node: NodeId, cut?: number): Step[] {
     return this.disk(node).steps.slice(this.#firstSteps.get(node), cut)
+  }
+
+  /** Makes it the timeline of a run that was killed at this earlier moment. */
+  endAt(atMs: number): void {
+    this.disks = new Map([...this.disks].map(([node, disk]) => [node, disk.killedAt(disk.cutAt(atMs))]))
+    this.endedAtMs = atMs
   }
 
   phaseOf({operation}: Step): string {

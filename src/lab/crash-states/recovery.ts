@@ -45,7 +45,7 @@ export const recoveryScript: Script = async session => {
   await resume(session, WRITES)
 }
 
-/** Restarts, writes, reads, lets background work run, kills, restarts again, and reads every replica. */
+/** Restarts, writes, reads, lets background work run, perhaps kills and restarts again, and reads every replica. */
 export async function recover(session: Session, options: CheckOptions): Promise<Outcome> {
   const {timeline, cluster} = session
   const beganMs = monotonicMs()
@@ -59,22 +59,34 @@ export async function recover(session: Session, options: CheckOptions): Promise<
     const last = await resume(session, options.writes ?? WRITES)
     const startMs = monotonicMs() - beganMs
     cluster.fastestRecoveryMs = Math.min(cluster.fastestRecoveryMs, startMs)
-    if (cluster.lab.has('repeatable-reads')) await checkRecords(session, last)
+    const ofFirstStart = cluster.lab.has('repeatable-reads') ? await checkRecords(session, last) : undefined
     await session.settle(Math.min(200, startMs / 20), Math.min(1_000, startMs / 4))
     session.requireNoExit()
-    await session.end()
-    const isTraced = options.wantsTrace?.(timeline) && cluster.whyIncomplete(timeline) === undefined
-    cluster.setTracking('none')
-    await session.start()
-    const ofRecords = await checkRecords(session, await session.write(1))
+    const recoveredAtMs = monotonicMs()
+    const endTrace = async (): Promise<boolean> => {
+      await session.end()
+      const whole = {disks: timeline.disks}
+      // A final read may consume what it reads, so no second crash follows one.
+      if (options.startsOnce) timeline.endAt(recoveredAtMs)
+      return options.wantsTrace?.(timeline) === true && cluster.whyIncomplete(whole) === undefined
+    }
+    let isTraced = false
+    if (!options.startsOnce) {
+      isTraced = await endTrace()
+      cluster.setTracking('none')
+      await session.start()
+    }
+    const ofRecords = options.startsOnce
+      ? (ofFirstStart ?? (await checkRecords(session, last)))
+      : await checkRecords(session, await session.write(1))
     await session.requireNoRefusal()
     const ofReplicas = await checkReplicas(session)
-    // After the end of the timeline, because a final read may consume what it reads.
     const ofWorkloads = [...(await checkWorkloads(session, options.skipped))]
     session.requireNoExit()
     const named = ofWorkloads.map(([name, verdict]) => ({...verdict, because: `${name}: ${verdict.because}`}))
     const all = [ofRecords, ...ofReplicas, ...named]
     const {result} = conclude(workOf(all))
+    if (result === 'pass' && options.startsOnce) isTraced = await endTrace()
     if (result === 'pass') return {result, recovery: isTraced ? timeline : undefined, firstLeader}
     if (result === 'fail') return session.failed(ofWorkloads.flatMap(([name, verdict]) => violationsIn(name, verdict)))
     return {result: 'unknown', because: all.find(one => one.result === 'unknown')?.because ?? ''}

@@ -213,11 +213,11 @@ export class TracedCluster {
   }
 
   /** Why the timeline does not describe the disks of the stopped nodes; undefined if it does. */
-  whyIncomplete(timeline: Timeline): string | undefined {
+  whyIncomplete({disks}: Pick<Timeline, 'disks'>): string | undefined {
     const unrecorded = this.whyUnrecorded()
     if (unrecorded !== undefined) return unrecorded
     for (const {id, dataDir, restored} of this.nodes) {
-      const disk = timeline.disk(id)
+      const disk = disks.get(id) as DiskHistory
       const path = differenceOnDisk(disk.current, dataDir, disk.mapped, restored)
       if (path !== undefined) return `n${id} changed ${path} in a way that the trace does not show`
     }

@@ -1,0 +1,27 @@
+// Chooses the checks that start the program a second time, which shows whether the writes after a recovery survive.
+import {lostSteps} from '../model/crash-state.ts'
+import {isWrite} from '../model/step.ts'
+import type {Crash, Purpose} from '../plan/task.ts'
+import {siteName} from '../trace/sites.ts'
+import {type CrashState, isCleanStop} from '../trace/timeline.ts'
+
+/** Of the other optional states, one in so many has it. */
+const SAMPLE = 4
+
+export class SecondStarts {
+  /** The crash that has it, for each site and each way to leave a partial record there. */
+  readonly #chosen = new Map<string, Crash>()
+  #optional = 0
+
+  /** A recovery that keeps a partial record loses what it appends, so the first such state of each site has one. */
+  wants(crash: Crash, state: CrashState, {series, key}: Purpose): boolean {
+    if (isCleanStop(state) || state.timeline.injected || crash.writes !== undefined) return true
+    const isKillAfterWrite = state.losses.size === 0 && state.step !== undefined && isWrite(state.step)
+    if (series && (isKillAfterWrite || lostSteps(state).some(({isTorn}) => isTorn))) {
+      const kind = [siteName(series.site), isKillAfterWrite, series.needsCluster].join('|')
+      if (!this.#chosen.has(kind)) this.#chosen.set(kind, crash)
+      if (this.#chosen.get(kind) === crash) return true
+    }
+    return key === undefined && this.#optional++ % SAMPLE === 0
+  }
+}
