@@ -120,13 +120,13 @@ export class SearchState {
     this.findings = new Findings(options.fileSystem, only)
     for (const {name} of scripts.filter(one => !isOptional(one)))
       this.ledger.require(traceKey(name), {kind: 'trace', name})
-    for (const [at, {name, whyUnreachable: detail}] of events.entries()) {
+    for (const [at, {name, isOptional, whyUnreachable: detail}] of events.entries()) {
       const [key, item] = [eventKey(name), {kind: 'event', name} as const]
       if (at % shard.count !== shard.index - 1) {
-        if (detail === undefined) this.ledger.note(key, item, {result: 'open', reason: 'other shard'})
+        if (detail === undefined && !isOptional) this.ledger.note(key, item, {result: 'open', reason: 'other shard'})
       } else if (detail !== undefined) this.ledger.note(key, item, {result: 'not applicable', detail})
       else {
-        this.ledger.require(key, item)
+        if (!isOptional) this.ledger.require(key, item)
         this.eventResult(name)
       }
     }

@@ -51,8 +51,7 @@ export function isOptional(script: TraceScript): boolean {
   return script.isOptional === true || script.oneReplicaOf !== undefined
 }
 
-export interface EventScript {
-  name: string
+export interface EventScript extends Pick<TraceScript, 'name' | 'isOptional'> {
   /** Present if the script cannot run on this program. */
   whyUnreachable?: string
 }

@@ -84,14 +84,15 @@ function neededMsOf({budget, workers}: SearchState, open: readonly OpenItem[]): 
 /** An event without a checked state is not reached. */
 function eventsOf({events}: SearchState, work: readonly WorkItem[]): EventCoverage[] | undefined {
   const items = work.filter(item => item.kind === 'event' && !(item.result === 'open' && item.reason === 'other shard'))
-  const all = [...new Set(items.map(({name}) => name))].map((name): EventCoverage => {
+  const all = [...new Set([...items.map(({name}) => name), ...events.keys()])].map((name): EventCoverage => {
     const {confirmedBy, states = 0, isExhausted = false} = events.get(name) ?? {}
     const own = items.filter(item => item.name === name)
     if (confirmedBy !== undefined && (states > 0 || own.some(({result}) => result === 'fail')))
       return {name, isReached: true, detail: confirmedBy, states, ...(!isExhausted && {isCutShort: true})}
-    const [item] = own
+    const [item = {result: 'open', reason: 'out of time', detail: 'it is optional; a longer --for gets there'}] = own
     const reason = item.result === 'open' ? item.reason : item.result === 'not applicable' ? item.result : 'out of time'
-    const detail = ('detail' in item && item.detail) || 'the search ended first; a longer --for gets there'
+    const late = confirmedBy === undefined ? 'the search ended first' : 'it happened, but no crash in it was checked'
+    const detail = ('detail' in item && item.detail) || `${late}; a longer --for gets there`
     return {name, isReached: false, reason, detail, states}
   })
   return all.length > 0 ? all : undefined

@@ -25,7 +25,9 @@ export class EventCheck {
     this.#jobs = jobs
     this.#full = full
     this.#screen = screen
-    for (const script of search.events.keys()) this.#offer(script, eventKey(script))
+    for (const script of search.events.keys())
+      if (search.ledger.has(eventKey(script))) this.#offer(script, eventKey(script))
+      else this.#offerOptional(script, eventKey(script))
   }
 
   /** For a selector that names the script of an event. Unless it names only a site, all its states are required. */
@@ -46,6 +48,11 @@ export class EventCheck {
   #offer(script: string, key: string): void {
     const run = async (): Promise<Ending | undefined> => this.#settle(script, key, await this.#trace(script, key))
     this.#jobs.add({priority: 'required', lane: 'event', groups: ['trace', script], traces: true, jobs: [{key, run}]})
+  }
+
+  #offerOptional(script: string, key: string): void {
+    const jobs = [{key, run: () => this.#trace(script)}]
+    this.#jobs.add({priority: 'optional', lane: 'event', groups: [script], traces: true, jobs})
   }
 
   /** A script may miss its event by chance, so it gets further attempts. */
@@ -117,9 +124,8 @@ export class EventCheck {
     if (options.only) return
     const repeat = async (): Promise<undefined> => {
       // Each run has other timings.
-      const jobs = [{key: `repeat ${run}`, run: () => this.#trace(script)}]
       if (options.forMs !== undefined && (result.confirmedBy !== undefined || result.runs < ATTEMPTS) && !hasFailed)
-        this.#jobs.add({priority: 'optional', lane: 'event', groups: [script], traces: true, jobs})
+        this.#offerOptional(script, `repeat ${run}`)
     }
     function* optional(): Generator<Job> {
       let nth = 0

@@ -23,7 +23,7 @@ import {contractOf, engineOf} from '../../engines/index.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import type {About} from '../../judge/evidence.ts'
 import type {ClusterState, ClusterTimeline} from './cluster-timeline.ts'
-import {whyUnreachable} from './events/index.ts'
+import {isOptionalEvent, whyUnreachable} from './events/index.ts'
 import {impliedSites} from './implied-sites.ts'
 import {withOneReplica} from './one-replica.ts'
 import {recover, recoveryScript} from './recovery.ts'
@@ -68,7 +68,11 @@ export class ClusterSubject implements Subject {
     const {lab} = this.#cluster
     const hasWorkloads = this.scripts?.some(one => !isOptional(one)) ?? true
     if (!lab.has('peers')) return []
-    return RAFT_EVENTS.map(name => ({name, whyUnreachable: whyUnreachable(lab, name, hasWorkloads)}))
+    return RAFT_EVENTS.map(name => ({
+      name,
+      isOptional: isOptionalEvent(lab, name),
+      whyUnreachable: whyUnreachable(lab, name, hasWorkloads),
+    }))
   }
 
   get #ownNames(): string[] {

@@ -42,6 +42,11 @@ export function hasNetworkFaults(script: string): boolean {
   return Object.entries(EVENTS).some(([name, {needs}]) => name === script && needs.includes('links'))
 }
 
+/** A follower of an ISR catches up by fetching however long it was away, and the main script has such a catch-up. */
+export function isOptionalEvent(lab: LabCluster, name: RaftEvent): boolean {
+  return name === 'absent follower' && contractOf(lab.snapshot()).rules.acksFromIsr === true
+}
+
 export function whyUnreachable(lab: LabCluster, name: RaftEvent, hasWorkloads: boolean): string | undefined {
   if (!lab.has('failover')) return lab.whyNot('failover')
   if (name === 'absent follower' && !hasWorkloads) return 'only the basic workload applies; the engine needs workloads'
