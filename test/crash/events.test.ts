@@ -101,3 +101,9 @@ it('gives a missed event three attempts', async () => {
   expect(await timedSearch({}, 4)).toMatchObject({result: 'unknown', checksAtEvents: {length: 3}})
   expect((await timedSearch({forMs: 500_000}, Infinity)).result).toBe('partial')
 })
+
+it('passes without an optional event, and runs it once after the required work', async () => {
+  const events = [{name: 'vote', isOptional: true}]
+  const {result, checksAtEvents} = await timedSearch({events}, Infinity)
+  expect([result, checksAtEvents.length, checksAtEvents[0] > 4]).toEqual(['pass', 1, true])
+})
