@@ -13,6 +13,7 @@ import type {
   FsyncSetting,
   SafeSetting,
 } from '../contracts/engine.ts'
+import type {GeneratedCalls} from '../contracts/generated-calls.ts'
 import type {ProcessRole} from '../contracts/layout.ts'
 import type {Broker, LogAddress, LogClient} from '../contracts/log-client.ts'
 import type {RecoveredLog} from '../contracts/lone-node.ts'
@@ -22,6 +23,7 @@ import type {WorkloadClients} from '../workload/client-interfaces.ts'
 import type {DeprecatedFields} from './deprecated-fields.ts'
 
 export {NODE_NUMBER_MAX} from '../contracts/first-members.ts'
+export * from '../contracts/generated-calls.ts'
 export type * from '../contracts/log-client.ts'
 export {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
 export type * from '../workload/client-interfaces.ts'
@@ -389,6 +391,9 @@ export interface EngineDefinition<Port extends string = never> extends Deprecate
    * place of `client`.
    */
   workloads?: {[Name in keyof WorkloadClients]: EngineClientFactory<ClientOf<Name>, NoInfer<Port>>}
+  /** Enables `verify restart`. It is loaded when that suite begins. */
+  // biome-ignore lint/suspicious/noExplicitAny: only the engine uses its client
+  generatedCalls?(): Awaitable<GeneratedCalls<any, EngineNode<NoInfer<Port>>>>
   /** Features that suites must not use although ApiVersions lists them, each with the reason for the report. */
   unsupported?: Partial<Record<KafkaFeature, string>>
 

@@ -112,6 +112,7 @@ const DEFINITION = object({command: func}, {
   workloads: object({}, Object.fromEntries(WORKLOAD_NAMES.map(name => [name, func]))),
   unsupported: object({}, Object.fromEntries(KAFKA_FEATURES.map(feature => [feature, text]))),
   maintenanceSettings: z.record(text, text),
+  generatedCalls: func,
   accepts: list(oneOf('binary', 'kafkaHome', 'properties', 'release')),
   latestRelease: text,
   release: func,
