@@ -62,7 +62,7 @@ export interface Call<Client> {
   needs?: string
   /**
    * It changes what belongs to no scope: authentication, compaction, a broker's settings. Only the sequence that
-   * `ownsServer` makes it, while no other makes calls. It must leave the other scopes readable and writable.
+   * `ownsServer` makes it, while no other makes calls. It must leave the other scopes readable.
    */
   serverWide?: boolean
   /** It is generated only for this number of nodes. */

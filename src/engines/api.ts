@@ -393,7 +393,7 @@ export interface EngineDefinition<Port extends string = never> extends Deprecate
   workloads?: {[Name in keyof WorkloadClients]: EngineClientFactory<ClientOf<Name>, NoInfer<Port>>}
   /** Enables `verify restart`. It is loaded when that suite begins. */
   // biome-ignore lint/suspicious/noExplicitAny: only the engine uses its client
-  generatedCalls?(): Awaitable<GeneratedCalls<any, EngineNode<NoInfer<Port>>>>
+  generatedCalls?(options: EngineOptions): Awaitable<GeneratedCalls<any, EngineNode<NoInfer<Port>>>>
   /** Features that suites must not use although ApiVersions lists them, each with the reason for the report. */
   unsupported?: Partial<Record<KafkaFeature, string>>
 
