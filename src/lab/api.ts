@@ -510,7 +510,7 @@ export interface Load {
   leaveOpen(): Promise<boolean>
   /** Waits for `n` more committed transactions, and returns how many were committed in time. */
   committed(n: number, o: {withinMs: number}): Promise<number>
-  /** The time from `sinceMs` until every partition had acknowledged a write again; undefined if one has not. */
+  /** The time from `sinceMs` until every partition had acknowledged a later write; undefined if one has not. */
   unavailableMs(sinceMs: number): number | undefined
   /** @deprecated Use `unavailableMs`. */
   stoodMs: Load['unavailableMs']

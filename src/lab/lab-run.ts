@@ -38,6 +38,7 @@ import type {
 import {NotSeen} from './cluster-observer.ts'
 import {hasLeader, isClusterError, restoreCluster} from './continue-on-failure.ts'
 import type {CrashStates} from './crash-states/api.ts'
+import type {FailureContext} from './failure-context.ts'
 import {historyVerdict} from './history-verdict.ts'
 import type {KillTraces} from './kill-traces.ts'
 import {LoadNotStarted} from './load.ts'
@@ -119,6 +120,7 @@ export class LabRun implements LabContext {
   readonly #writeWaits = new WriteWaits()
   readonly #replicas: Replicas | undefined
   readonly #killTraces: KillTraces | undefined
+  readonly #failureContext: FailureContext | undefined
   readonly #workloadChecks: () => readonly CheckDefinition[]
   readonly #emit: (line: HostLine) => void
   readonly #stepOver: ((step: {passed: boolean}) => void) | undefined
@@ -162,6 +164,7 @@ export class LabRun implements LabContext {
     waits?: Pick<WaitLimits, 'busy' | 'stepBegins'>
     replicas?: Replicas
     killTraces?: KillTraces
+    failureContext?: FailureContext
     /** The checks of the defined workloads whose final read has not been checked yet. */
     workloadChecks?: () => readonly CheckDefinition[]
     emit: (line: HostLine) => void
@@ -188,6 +191,7 @@ export class LabRun implements LabContext {
     this.#waits = o.waits
     this.#replicas = o.replicas
     this.#killTraces = o.killTraces
+    this.#failureContext = o.failureContext
     this.#workloadChecks = o.workloadChecks ?? (() => [])
     this.#title = o.title
     this.#beganMs = o.book.now()
@@ -564,6 +568,7 @@ export class LabRun implements LabContext {
     const mayHaveCause = found.result === 'unknown' && !onAnyMachine && found.because !== STALLED
     const why = mayHaveCause ? this.#causeOfUnknown(found.check) : undefined
     const verdict = why === undefined ? found : {cause: found.because, ...found, because: `${found.because}; ${why}`}
+    if (!onAnyMachine) verdict.lines = [...verdict.lines, ...(this.#failureContext?.linesFor(verdict) ?? [])]
     if (verdict.result === 'fail' && !verdict.crash) verdict.lines = [...verdict.lines, ...this.#contextLines()]
     if (this.#over) return verdict
     if (showsLoss(verdict) && !verdict.crash) this.#addKills(verdict)
@@ -599,7 +604,7 @@ export class LabRun implements LabContext {
 
   #begin({id, title}: StepName, betweenSteps = false): OpenStep {
     const number = this.#steps.length + 1
-    if (!betweenSteps) this.#waits?.stepBegins()
+    if (!betweenSteps) for (const part of [this.#waits, this.#failureContext]) part?.stepBegins()
     const step = {
       number,
       id,

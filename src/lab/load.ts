@@ -3,7 +3,7 @@ import type {GroupName, NodeId} from '../base/ids.ts'
 import {SeededRandom} from '../base/random.ts'
 import {lacks} from '../evidence/lacking.ts'
 import type {Check} from '../judge/check.ts'
-import type {Call, Operation, WindowRecord} from '../judge/evidence.ts'
+import type {Call, FaultRecord, Operation, WindowRecord} from '../judge/evidence.ts'
 import {readHistory} from '../judge/history.ts'
 import type {LoadReport} from '../report/results.ts'
 import {after} from '../workload/after.ts'
@@ -27,6 +27,7 @@ import {labHistory} from './history-verdict.ts'
 import {ClusterUnusable, whyNoWrites} from './unusable.ts'
 import type {Limit, WaitLimits} from './wait-limits.ts'
 import {definedWorkloads} from './workloads.ts'
+import {writesBlockedMs} from './writes-blocked.ts'
 
 /** No client of the load was served, or its topic could not be created. */
 export class LoadNotStarted extends ChronikError {
@@ -66,6 +67,7 @@ export interface LoadContext {
   waits: WaitLimits
   /** Has the lab injected a fault yet? */
   wasDisturbed(): boolean
+  faults(): readonly FaultRecord[]
   /** Where the defined workloads record their calls. */
   calls: CallHistory
   eachLeader: WorkloadEnvironment['eachLeader']
@@ -398,22 +400,9 @@ export class LabLoad implements Load {
   }
 
   unavailableMs(sinceMs: number): number | undefined {
-    const first: Array<number | undefined> = this.#acknowledgedOn.map(() => undefined)
-    for (const o of this.#context.history.operations)
-      if (
-        o.do === 'send' &&
-        o.result === 'ok' &&
-        o.endedAtMs !== undefined &&
-        o.endedAtMs > sinceMs &&
-        o.topic === this.#topic
-      )
-        first[o.partition] = Math.min(first[o.partition] ?? Number.POSITIVE_INFINITY, o.endedAtMs)
-    let longest = 0
-    for (const at of first) {
-      if (at === undefined) return undefined
-      longest = Math.max(longest, at - sinceMs)
-    }
-    return longest
+    const {faults, history} = this.#context
+    const partitions = this.#acknowledgedOn.length
+    return writesBlockedMs({history: history.operations, faults: faults()}, {topic: this.#topic, partitions}, sinceMs)
   }
 
   stopSteady(): Promise<void> {

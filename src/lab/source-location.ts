@@ -2,7 +2,6 @@ import {basename, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
 import {messageOf} from '../base/errors.ts'
 import {packageRoot} from '../base/package-root.ts'
-import {withSourceLines} from '../base/source-lines.ts'
 
 /** `at run (file:///home/me/my-lab.ts:12:5)`, `at async /home/me/my-lab.ts:12:5` */
 const CALL = /^ +at (?:.*? \()?(?:async )?((?:file:\/\/)?\/.*?):(\d+):\d+\)?$/gm
@@ -31,12 +30,8 @@ export function labLine(error = new Error()): string | undefined {
 
 /** The innermost frame that belongs to a lab. */
 function callOfLab({stack}: Error): {file: string; line: number} | undefined {
-  for (const [frame, name] of `${stack}`.matchAll(CALL)) {
-    if (!isLab(pathOf(name))) continue
-    // Built-in suites are bundled.
-    const [[, file, line]] = withSourceLines(frame).matchAll(CALL)
-    return {file: pathOf(file), line: Number(line)}
-  }
+  for (const [, name, line] of `${stack}`.matchAll(CALL))
+    if (isLab(pathOf(name))) return {file: pathOf(name), line: Number(line)}
   return undefined
 }
 
@@ -61,9 +56,8 @@ export function enableSourceLocations(): void {
   Error.stackTraceLimit = CALLS_MAX
 }
 
-/** Anything but chronik itself and packages; the built-in suites are labs too. */
+/** Anything but packages and chronik itself, which includes the built-in suites. */
 function isLab(file: string): boolean {
-  const own = (...folders: string[]): boolean => file.startsWith(`${join(packageRoot(), ...folders)}/`)
-  if (own('dist', 'labs')) return true
+  const own = (folder: string): boolean => file.startsWith(`${join(packageRoot(), folder)}/`)
   return !own('dist') && !own('src') && !file.includes('/node_modules/')
 }

@@ -5,7 +5,7 @@ import {describeRemoved} from '../contracts/power-loss.ts'
 import {briefCoverage, statesWords} from '../crash/coverage-words.ts'
 import {CHECK_IDS} from '../judge/checks/index.ts'
 import {recordCountsLine} from '../judge/record-counts.ts'
-import {isViolation, type Outcome, outcomeOf} from '../judge/verdict.ts'
+import {isViolation, type Outcome, outcomeOf, type VerdictLine} from '../judge/verdict.ts'
 import {count, hardStateWords} from '../judge/words.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {causeOf, type Finding, failuresIn, fixOf, notOfferedIn, unknownsIn} from './findings.ts'
@@ -93,7 +93,7 @@ export function stepLines(step: StepReport, look: Look): string[] {
 }
 
 /**
- * Each distinct finding once. Lost records, diverged replicas, failures with a known fix and the first failure of the
+ * Each distinct finding once. Lost records, anomalies, diverged replicas, failures with a known fix and the first failure of the
  * run come with their evidence. A crash does not say why it happened, so the other failures of its step do, too.
  */
 function findingLines(report: Report, look: Look): string[] {
@@ -101,22 +101,43 @@ function findingLines(report: Report, look: Look): string[] {
   const first = verdicts.find(v => v.result === 'fail')
   const isCrash = first?.check === CHECK_IDS['no-unexpected-exit']
   const inFull = (isCrash && report.steps.find(s => s.checks.includes(first))?.checks) || [first]
+  const shown = new Set<string>()
+  const withNewSymptoms = (v: NumberedVerdict): NumberedVerdict => {
+    const isNew = ({text}: VerdictLine): boolean => !shown.has(symptomKey(text)) && Boolean(shown.add(symptomKey(text)))
+    return {...v, lines: v.lines.filter(line => !isSymptom(line) || isNew(line))}
+  }
   const failures = failuresIn(verdicts).flatMap(finding => {
     const [v] = finding
     // Several checks report the same loss.
     const times = finding.filter(other => other.check === v.check).length
     const title = `${v.title}${v.loss && !v.crash ? `: ${v.loss.summary}` : ''}${times > 1 ? ` (${times} times)` : ''}`
-    if (v.loss || v.crash || v.warning || inFull.includes(v) || fixOf(v) || v.check === CHECK_IDS['replicas-agree'])
-      return verdictLines({...v, title}, look)
-    const damage = v.lines.filter(line => line.label === 'damage').flatMap(line => detailLines(line, look))
-    return [...verdictLine({...v, title}, look, true), ...damage]
+    const titled = withNewSymptoms({...v, title})
+    const isOfData = v.loss || v.anomalies || v.check === CHECK_IDS['replicas-agree']
+    if (isOfData || v.crash || v.warning || inFull.includes(v) || fixOf(v)) return verdictLines(titled, look)
+    const context = titled.lines.filter(line => line.label === 'damage' || isSymptom(line))
+    return [...verdictLine(titled, look, true), ...context.flatMap(line => detailLines(line, look))]
   })
   // A service's set-up error is also recorded as an unknown verdict. `errorLine` prints it.
   const setUpError = report.error?.code === 'CHRONIK_APP_NOT_READY' ? report.error.code : undefined
   const unknowns = unknownsIn(
     verdicts.filter(v => !v.partial && (setUpError === undefined || v.errorCode !== setUpError)),
   )
-  return [...failures, ...unknowns.flatMap(finding => unknownLines(finding, look, first !== undefined))]
+  const undecided = unknowns.flatMap(finding => [
+    ...unknownLines(finding, look, first !== undefined),
+    ...withNewSymptoms(finding[0])
+      .lines.filter(isSymptom)
+      .flatMap(line => detailLines(line, look)),
+  ])
+  return [...failures, ...undecided]
+}
+
+/** What the nodes printed or the clients got. Many verdicts have the same, and the terminal shows each once. */
+function isSymptom({context, label}: VerdictLine): boolean {
+  return context === true && ['panic', 'error', 'terms'].includes(label)
+}
+
+function symptomKey(text: string): string {
+  return text.replace(', before this step', '').replace(/(?<!^n)\d[\d,.]*/g, '#')
 }
 
 /** One line for each thing that the cluster lacks, with the checks that need it. */

@@ -34,6 +34,7 @@ import {LabConformanceClient} from '../lab/conformance.ts'
 import {LabCrashStates, loadTracedWorkloads} from '../lab/crash-states/crash-states.ts'
 import type {ClusterVariant} from '../lab/crash-states/routed-subject.ts'
 import {CreatedTopics} from '../lab/created-topics.ts'
+import {FailureContext} from '../lab/failure-context.ts'
 import {KillTraces} from '../lab/kill-traces.ts'
 import {LabRun, LabStopped} from '../lab/lab-run.ts'
 import {LabLateRequests} from '../lab/late-requests.ts'
@@ -185,6 +186,7 @@ async function onCluster(
     window: (window, mayTimeOut) => context.waited(window, mayTimeOut),
     waits: labCluster.waits,
     wasDisturbed: () => book.wasDisturbed,
+    faults: () => book.evidence.faults,
     search: () => labCluster.nodeDisks.search(),
     calls: new CallHistory(book.evidence.calls, now),
     mayDelete: topic => topics.leaveToWorkload(topic),
@@ -292,6 +294,10 @@ async function onCluster(
     waits: labCluster.waits,
     replicas,
     killTraces,
+    failureContext: new FailureContext(
+      {logFiles: () => labCluster.snapshot().nodes.map(n => [n.id, n.logFile]), evidence: book.evidence, now},
+      {isNewCluster: !run.cluster},
+    ),
     workloadChecks: () => load.workloadChecks(),
     emit: line => {
       // A step's evidence is on disk before the step is reported.

@@ -10,6 +10,7 @@ import type {Failed, Violation} from '../../crash/subject.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {About, Call, Operation} from '../../judge/evidence.ts'
+import {describePanic, panicIn} from '../../supervisor/processes/node-panics.ts'
 import {signalProcess} from '../../supervisor/processes/process-id.ts'
 import type {AnyWorkload} from '../../workload/calls/definition.ts'
 import {type CheckedClient, TOPIC_MISSING} from '../../workload/clients/checked-client.ts'
@@ -330,8 +331,17 @@ export class Session {
       if (tookMs <= limitMs || (tookMs <= this.limitMs && this.#isUndecided(tookMs))) continue
       if (tookMs > this.limitMs) timeouts.expired(this.#hasRefusal ? REFUSED : error)
       this.#requireNone(isFailed)
-      throw new Violated('unavailable', `${failure} for ${formatDuration(limitMs)}: ${error}`)
+      throw new Violated('unavailable', `${failure} for ${formatDuration(limitMs)}: ${error}`, this.#panic())
     }
+  }
+
+  /** A thread may panic while its process lives on. */
+  #panic(): Partial<Violation> {
+    for (const {id, logFile} of this.cluster.lab.snapshot().nodes) {
+      const panic = panicIn(logFile, 0)
+      if (panic) return {output: [`n${id}: ${describePanic(panic)}`]}
+    }
+    return {}
   }
 
   get #hasRefusal(): boolean {

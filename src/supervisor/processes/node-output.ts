@@ -14,11 +14,13 @@ const LAST_LINES = 8
 const RECENT_LINES = 60
 /** A stack frame of Java, JavaScript or Rust. */
 const FRAME = /^\s+(at |\.\.\. \d+ (more|common frames)|\d+: )/
-const EXCEPTION =
+export const EXCEPTION =
   /^(Exception in thread ".*" |Uncaught |Unhandled exception\. )?[\w.$]*(Exception|Error)( \[\w+\])?(:|$)/
+export const FATAL_LEVEL =
+  /\b(FATAL|FTL|PANIC|CRITICAL)\b|level"?[=:] ?"?(fatal|panic)|^(fatal|Fatal)\b| C \| |^F\d{4} /
 const LOGGED_ERROR = /\b(ERROR|ERR|SEVERE)\b|\[error\]|level"?[=:] ?"?error|^(error|Error)\b| E \| |^E\d{4} /
 
-interface Line {
+export interface Line {
   at: number
   text: string
 }
@@ -50,11 +52,7 @@ const FORMATS: readonly ErrorFormat[] = [
   // C and C++
   {begins: /^terminate called /, quote: lines => lines.slice(0, 2)},
   {begins: /Assertion .*failed|^==\d+==ERROR: |^# +SIG[A-Z]+ \(0x|^Segmentation fault/},
-  // The fatal level of a logger.
-  {
-    begins: /\b(FATAL|FTL|PANIC|CRITICAL)\b|level"?[=:] ?"?(fatal|panic)|^(fatal|Fatal)\b| C \| |^F\d{4} /,
-    quote: withCause,
-  },
+  {begins: FATAL_LEVEL, quote: withCause},
   // Java, JavaScript and .NET
   {begins: EXCEPTION, quote: withCause},
   {begins: LOGGED_ERROR},
@@ -99,13 +97,17 @@ export function lastLine(logFile: string, from: number): string | undefined {
 
 /** The end of a log, without colours, empty lines and stack frames. */
 function linesOf(logFile: string, from: number, bytesMax: number): Line[] {
+  return linesWithFrames(logFile, from, bytesMax).filter(({text}) => !FRAME.test(text))
+}
+
+export function linesWithFrames(logFile: string, from: number, bytesMax = READ_BYTES): Line[] {
   const {start, bytes} = readEnd(logFile, from, bytesMax)
   const lines: Line[] = []
   for (let at = 0; at < bytes.length; ) {
     const newline = bytes.indexOf('\n', at)
     const end = newline < 0 ? bytes.length : newline
     const text = stripVTControlCharacters(bytes.toString('utf8', at, Math.min(end, at + 4 * LINE_MAX))).trimEnd()
-    if (text !== '' && !FRAME.test(text)) lines.push({at: start + at, text})
+    if (text !== '') lines.push({at: start + at, text})
     at = end + 1
   }
   return lines

@@ -1,0 +1,94 @@
+// What the nodes printed and what the clients were told, for a verdict that is not a pass.
+import {statSync} from 'node:fs'
+import type {NodeId} from '../base/ids.ts'
+import {formatCount} from '../base/units.ts'
+import type {Evidence} from '../judge/evidence.ts'
+import type {Verdict, VerdictLine} from '../judge/verdict.ts'
+import {describePanic, type Panic, panicIn, quoted} from '../supervisor/processes/node-panics.ts'
+
+const NODES_SHOWN = 3
+/** The checks that are unknown when the cluster makes no progress: those of waits, and of the final read. */
+const NEEDS_PROGRESS = /^(E$|L8|L9|H|W-)/
+
+export interface FailureSources {
+  logFiles(): Iterable<readonly [NodeId, string]>
+  evidence: Pick<Evidence, 'history' | 'calls'>
+  now(): number
+}
+
+export class FailureContext {
+  readonly #sources: FailureSources
+  /** The size of each log when the run began. An existing cluster has older output. */
+  readonly #runFrom: ReadonlyMap<NodeId, number>
+  #stepFrom: ReadonlyMap<NodeId, number>
+  #stepFromMs = -Infinity
+  /** By log and position: the last search, which holds while the log has that size. */
+  readonly #searched = new Map<string, {size: number; panic: Panic | undefined}>()
+
+  constructor(sources: FailureSources, {isNewCluster}: {isNewCluster: boolean}) {
+    this.#sources = sources
+    this.#runFrom = isNewCluster ? new Map() : this.#sizes()
+    this.#stepFrom = this.#runFrom
+  }
+
+  stepBegins(): void {
+    this.#stepFrom = this.#sizes()
+    this.#stepFromMs = this.#sources.now()
+  }
+
+  /** Empty for a verdict of a crash search, which is about other clusters. */
+  linesFor({check, crash, lines, result, work}: Verdict): VerdictLine[] {
+    if (crash || work || !(result === 'fail' || (result === 'unknown' && NEEDS_PROGRESS.test(check)))) return []
+    const isNew = ({message, location}: Panic): boolean => !lines.some(({text}) => text.includes(location ?? message))
+    const panics = [...this.#sources.logFiles()].flatMap(([node, file]) => {
+      const inStep = this.#panic(file, this.#stepFrom.get(node))
+      const panic = inStep ?? this.#panic(file, this.#runFrom.get(node))
+      if (!panic || !isNew(panic)) return []
+      return {label: 'panic', text: `n${node}${inStep ? '' : ', before this step'}: ${describePanic(panic)}`}
+    })
+    const error = this.#commonestError()
+    const errors = error === undefined ? [] : [{label: 'error', text: error}]
+    return [...panics.slice(0, NODES_SHOWN), ...errors].map(line => ({...line, context: true}))
+  }
+
+  #panic(file: string, from = 0): Panic | undefined {
+    const [key, size] = [`${file}@${from}`, sizeOf(file)]
+    const known = this.#searched.get(key)
+    if (known?.size === size) return known.panic
+    // A log that grows too long is emptied.
+    const panic = panicIn(file, from > size ? 0 : from)
+    this.#searched.set(key, {size, panic})
+    return panic
+  }
+
+  /** Errors that differ only in numbers, such as ports and keys, count as one. */
+  #commonestError(): string | undefined {
+    const {history, calls} = this.#sources.evidence
+    const ended = [...history, ...calls.filter(call => !call.unsupported)].filter(
+      ({endedAtMs}) => endedAtMs !== undefined && endedAtMs >= this.#stepFromMs,
+    )
+    const kinds = new Map<string, {error: string; count: number}>()
+    for (const {error} of ended) {
+      if (!error) continue
+      const key = error.replace(/\d+/g, '#')
+      const kind = kinds.get(key) ?? {error, count: 0}
+      kind.count++
+      kinds.set(key, kind)
+    }
+    const [most] = [...kinds.values()].sort((a, b) => b.count - a.count)
+    return most && `${formatCount(most.count)} of ${formatCount(ended.length)} requests got: ${quoted(most.error)}`
+  }
+
+  #sizes(): Map<NodeId, number> {
+    return new Map([...this.#sources.logFiles()].map(([node, file]) => [node, sizeOf(file)]))
+  }
+}
+
+function sizeOf(file: string): number {
+  try {
+    return statSync(file).size
+  } catch {
+    // The nodes of an attached cluster may have no log here.
+    return 0
+  }
+}
