@@ -4,6 +4,7 @@
  * tracer                         only tests whether tracing is permitted
  * tracer --print-attributes      see metadata.h
  * tracer --restore-metadata
+ * tracer --print-unix-peers      see unix-peers.h
  *
  * With CHRONIK_ROUTES_FILE, it also redirects the program's connections (routes.h). Only the calls that it needs stop.
  *
@@ -17,6 +18,7 @@
 #include "routes.h"
 #include "system.h"
 #include "tracer.h"
+#include "unix-peers.h"
 #include <dirent.h>
 #include <signal.h>
 #include <stdio.h>
@@ -103,6 +105,7 @@ static void start_tracer(char **words) {
 int main(int count, char **words) {
   if (count == 2 && strcmp(words[1], "--print-attributes") == 0) return print_attributes();
   if (count == 2 && strcmp(words[1], "--restore-metadata") == 0) return restore_metadata();
+  if (count == 2 && strcmp(words[1], "--print-unix-peers") == 0) return print_unix_peers();
   int omits_syncs = count > 2 && strcmp(words[1], "--no-sync") == 0;
   int traces_files = !omits_syncs && (watching() || !has_routes());
   if (traces_files || has_routes()) start_tracer(words);

@@ -75,10 +75,11 @@ static long journalled_call(long number, long a, long b, long c, long d, long e,
 
 static long routed_connect(long fd, long address, long bytes) {
   union address to;
-  int error = errno, new_bytes = redirected(&(struct call){.args = {fd, address, bytes}}, &to);
+  struct call call = {.args = {fd, address, bytes}};
+  int error = errno, new_bytes = redirected(&call, &to);
   errno = error;
   long result = new_bytes ? sys(SYS_connect, fd, &to, new_bytes) : -1;
-  return new_bytes && (result == 0 || !must_repeat(-errno)) ? result : sys(SYS_connect, fd, address, bytes);
+  return new_bytes && (result == 0 || !must_repeat(&call, -errno)) ? result : sys(SYS_connect, fd, address, bytes);
 }
 
 static long routed_getpeername(long fd, long address, long bytes) {

@@ -76,7 +76,19 @@ int redirected(struct call *call, union address *to) {
   return bytes;
 }
 
-int must_repeat(long result) { return result == -ENETUNREACH; }
+LARGE_FRAME static void note_bypass(uint16_t port) {
+  char path[sizeof file + 32];
+  *number(text(number(text(text(path, file), ".direct."), node), "."), port) = 0;
+  int fd = sys(SYS_openat, AT_FDCWD, path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+  if (fd >= 0) sys(SYS_close, fd);
+}
+
+int must_repeat(struct call *call, long result) {
+  union address to;
+  if (result != -ENETUNREACH) return 0;
+  if (read_address(call, call->args[2], &to)) note_bypass(__builtin_bswap16(to.v4.sin_port));
+  return 1;
+}
 
 uint32_t peer_capacity(struct call *call) {
   uint32_t bytes;

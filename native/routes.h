@@ -26,8 +26,11 @@ union address {
 int has_routes(void);
 /** Before a connect: the length of the address to use instead, or 0 if the call stays as it is. */
 int redirected(struct call *call, union address *to);
-/** Whether a redirected connect must be repeated with the program's address: an IPv6-only socket cannot reach 127/8. */
-int must_repeat(long result);
+/**
+ * Whether a redirected connect must be repeated with the program's address: a socket that is IPv6-only, or bound to
+ * ::1, cannot reach 127/8. It then creates the file CHRONIK_ROUTES_FILE.direct.NODE.PORT, which shows the bypass.
+ */
+int must_repeat(struct call *call, long result);
 /** Before a getpeername: the size of the program's buffer. */
 uint32_t peer_capacity(struct call *call);
 /** After a successful one: replaces the address of a proxy with the one that the program has connected to. */

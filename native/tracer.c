@@ -168,7 +168,7 @@ static void end_on_socket(struct pending *it, long result) {
   struct call *call = &it->call;
   if (call->number == SYS_connect && result != DIED) set_arguments(call->thread, call->args[1], call->args[2]);
   if (call->number == SYS_getpeername && result == 0) restore_peer(call, it->capacity);
-  it->is_repeated = call->number == SYS_connect && must_repeat(result);
+  it->is_repeated = call->number == SYS_connect && must_repeat(call, result);
   if (it->is_repeated) repeat_call(call->thread, call->number, call->args[0]);
   else drop(it);
 }

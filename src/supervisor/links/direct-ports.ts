@@ -33,8 +33,10 @@ export async function freeProxyPort(): Promise<number> {
 /** Where the intercepted connections of one node arrive. */
 export function interceptedEntrance(from: NodeId, port: number, connected: () => void): Entrance {
   const addresses = interceptedHosts(from).map(host => new OwnAddress({host, port}))
+  let isRefused = false
   return {
     async open(take) {
+      if (isRefused) return
       const accept = (socket: net.Socket): void => {
         connected()
         take(socket)
@@ -43,6 +45,10 @@ export function interceptedEntrance(from: NodeId, port: number, connected: () =>
     },
     close() {
       for (const address of addresses) address.close()
+    },
+    refuseIntercepted(is) {
+      isRefused = is
+      if (is) this.close()
     },
     dial: () => addresses[0].dial(),
   }

@@ -11,6 +11,7 @@ import {childrenOf} from '../../io/node/cpu-time.ts'
 import {childrenByPs, processTree} from '../../io/node/process-tree.ts'
 import {ALL_INTERFACES} from '../files/client-host.ts'
 import {type Connection, openSockets, whoDialled} from '../processes/port-owner.ts'
+import {unixSockets} from '../processes/unix-sockets.ts'
 import {type BoundPort, type Traffic, unaffected} from './bypasses.ts'
 import {Diallers} from './diallers.ts'
 import {type DirectPort, directPorts, freeProxyPort, interceptedEntrance} from './direct-ports.ts'
@@ -18,7 +19,7 @@ import type {Lane} from './lane.ts'
 import {OwnAddress, type Place} from './listener.ts'
 import {type Probed, probeHttp2, probeKafka, probePeer, probeProxy} from './probe.ts'
 import {Relay} from './relay.ts'
-import {interceptedHosts, type Route, writeRoutes} from './routes.ts'
+import {directConnects, forgetDirectConnects, interceptedHosts, type Route, writeRoutes} from './routes.ts'
 import {type Dialler, SharedProxy} from './shared-proxy.ts'
 
 const PEER_PROBES = {kafka: probeKafka, http2: probeHttp2}
@@ -107,6 +108,7 @@ export class Links {
     this.#options = process.platform === 'linux' ? options : {...options, routesFile: undefined}
     this.#random = random
     this.nodes(configs)
+    if (this.#options.routesFile) forgetDirectConnects(this.#options.routesFile)
   }
 
   setProcesses(running: () => readonly RunningNode[]): void {
@@ -313,16 +315,24 @@ export class Links {
     const owners = await this.#owners()
     const watched = ports.flatMap(({port, hasProxy}) => (hasProxy ? [port] : []))
     const sockets = await openSockets([...owners.keys()], watched)
-    const isFromPeer = (node: NodeId, {origins}: SharedProxy): boolean =>
-      [...origins].some(who => typeof who === 'number' && who !== node)
+    const {routesFile} = this.#options
     return {
       ports,
       sockets: sockets.map(socket => ({...socket, owner: owners.get(socket.pid ?? 0) ?? 'clients'})),
       interceptions: new Map(this.#processes().map(({node, interception}) => [node, interception])),
-      hasProxiedPeers:
-        this.#hasInterceptedPeers ||
-        [...this.#proxies].some(([node, proxies]) => proxies.some(proxy => isFromPeer(node, proxy))),
+      unixSockets: await unixSockets(new Map([...owners].filter(([, owner]) => owner !== 'lab'))),
+      directConnects: routesFile ? directConnects(routesFile) : [],
+      hasProxiedPeers: this.#hasProxiedPeers,
     }
+  }
+
+  get #hasProxiedPeers(): boolean {
+    const isFromPeer = (node: NodeId, {origins}: SharedProxy): boolean =>
+      [...origins].some(who => typeof who === 'number' && who !== node)
+    return (
+      this.#hasInterceptedPeers ||
+      [...this.#proxies].some(([node, proxies]) => proxies.some(proxy => isFromPeer(node, proxy)))
+    )
   }
 
   #boundPorts(): Array<BoundPort & Route> {
@@ -369,7 +379,13 @@ export class Links {
       for (const relay of relaysOf(link))
         if ([set(relay.forth, forth), set(relay.back, responses, mute)].includes(true)) changed.push(relay)
     }
-    await Promise.all(changed.map(r => r.changed()))
+    // Only a connection that is accepted can show that the nodes use the proxies at all.
+    const mayRefuse = this.#hasProxiedPeers
+    const relays = [...this.#links.values()].flatMap(relaysOf)
+    await Promise.all([
+      ...changed.map(r => r.changed()),
+      ...relays.map(r => r.refuseIntercepted(mayRefuse && r.forth.cut)),
+    ])
   }
 }
 

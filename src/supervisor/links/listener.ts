@@ -11,6 +11,8 @@ export interface Entrance {
   open(take: (socket: net.Socket) => void): Promise<void>
   /** Refuses new connections. Open ones stay. */
   close(): void
+  /** While it is set, connects fail at the addresses that only intercepted connections use. */
+  refuseIntercepted?(isRefused: boolean): void
   /** Connects as one of its regular clients would. */
   dial(): net.Socket
 }

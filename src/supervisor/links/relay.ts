@@ -18,7 +18,7 @@ const BUSY_MS = 20
 /**
  * A proxy in front of one target. Each direction is a lane that can be cut or shaped, for open and new connections
  * alike. While the target is down, connections are refused, as the target would refuse them. While a lane is cut, they
- * are accepted and get no data, so clients cannot tell whether the target is down.
+ * are accepted and get no data, or refused if they are intercepted, so clients cannot tell whether the target is down.
  */
 export class Relay {
   readonly #entrance: Entrance
@@ -34,6 +34,7 @@ export class Relay {
   #again: NodeJS.Timeout | undefined
   #againMs = AGAIN_MS_FIRST
   #closed = false
+  #isRefusing = false
 
   /**
    * A refusal means that the target is still starting, so connections wait. For brokers that do not report when a port
@@ -105,6 +106,14 @@ export class Relay {
     clearTimeout(this.#again)
     if (!this.#cut) this.#entrance.close()
     for (const pair of [...this.#pairs]) pair.targetGone()
+  }
+
+  /** Makes intercepted connects fail, as a firewall that rejects them does. Open connections stay. */
+  async refuseIntercepted(isRefused: boolean): Promise<void> {
+    if (isRefused === this.#isRefusing) return
+    this.#isRefusing = isRefused
+    this.#entrance.refuseIntercepted?.(isRefused)
+    if (!isRefused && (this.#cut || this.#target !== 'down')) await this.#open()
   }
 
   /** Called after a change of `forth` or `back`. Once nothing is cut, connections that lost bytes are reset. */
@@ -218,7 +227,7 @@ class Pair {
     if (this.#far || this.#over || this.#dialling || this.#relay.forth.cut || this.#forth.lost) return
     this.#dialling = true
     const far = new net.Socket({allowHalfOpen: true})
-    far.connect(to).setNoDelay(true)
+    far.connect({...to, ...this.#sourceFor(to)}).setNoDelay(true)
     const failed = (error: Error): void => {
       this.#dialling = false
       if (this.#over) return
@@ -238,6 +247,13 @@ class Pair {
       if (this.#over) far.destroy()
       else this.#join(far)
     })
+  }
+
+  /** A node may know its peers by the loopback address that each has bound. */
+  #sourceFor(to: Place): {localAddress: string} | undefined {
+    const {remoteAddress: source = '', localAddress} = this.#near
+    const isBound = source.startsWith('127.') && source !== LOOPBACK && source !== localAddress
+    return isBound && 'host' in to && to.host === LOOPBACK ? {localAddress: source} : undefined
   }
 
   /** If a connection to ::1 was intercepted, its target may listen on either loopback address. */

@@ -1,5 +1,6 @@
 // The supervisor's side of native/routes.h: where a node's connections to the bound ports of other nodes are sent.
-import {renameSync, writeFileSync} from 'node:fs'
+import {readdirSync, renameSync, rmSync, writeFileSync} from 'node:fs'
+import {basename, dirname, join} from 'node:path'
 import type {NodeId} from '../../base/ids.ts'
 
 const ROUTE_BYTES = 6
@@ -20,6 +21,28 @@ export function writeRoutes(file: string, routes: readonly Route[]): void {
       bytes.writeUInt16BE(value, ROUTE_BYTES * i + 2 * field)
   writeFileSync(`${file}.tmp`, bytes, {mode: 0o600})
   renameSync(`${file}.tmp`, file)
+}
+
+/** A connect of a node that could not be redirected, to a bound port of another. */
+export interface DirectConnect {
+  from: NodeId
+  port: number
+}
+
+export function directConnects(routesFile: string): DirectConnect[] {
+  return notesOf(routesFile).map(name => {
+    const [from, port] = name.split('.').slice(-2).map(Number)
+    return {from, port}
+  })
+}
+
+/** For a new start of the cluster, whose program may have changed. */
+export function forgetDirectConnects(routesFile: string): void {
+  for (const name of notesOf(routesFile)) rmSync(join(dirname(routesFile), name), {force: true})
+}
+
+function notesOf(routesFile: string): string[] {
+  return readdirSync(dirname(routesFile)).filter(name => name.startsWith(`${basename(routesFile)}.direct.`))
 }
 
 /** The hosts at which the intercepted connections of a node arrive. */

@@ -29,15 +29,21 @@ export class SharedProxy {
   /** The entrance for one origin. `intercepted`: further addresses, at which its intercepted connections arrive. */
   for(who: Dialler, intercepted: readonly Place[] = []): Entrance {
     const own = intercepted.map(at => new OwnAddress(at))
+    let isRefused = false
     return {
       open: async take => {
         this.#entrances.set(who, take)
-        await Promise.all([this.#address, ...own].map(address => address.open(socket => void this.#accept(socket))))
+        const addresses = [this.#address, ...(isRefused ? [] : own)]
+        await Promise.all(addresses.map(address => address.open(socket => void this.#accept(socket))))
       },
       close: () => {
         for (const address of own) address.close()
         this.#entrances.delete(who)
         if (this.#entrances.size === 0) this.#address.close()
+      },
+      refuseIntercepted: is => {
+        isRefused = is
+        if (is) for (const address of own) address.close()
       },
       dial: () => this.#dialAs(who),
     }

@@ -58,6 +58,8 @@ export interface OpenSocket {
   local: number
   remote: number
   pid: number | undefined
+  /** Known only on Linux. */
+  isIpv6?: boolean
 }
 
 /** The sockets of these processes. Linux adds the connections of all others to the `watched` ports, without a pid. */
@@ -69,9 +71,11 @@ export async function openSockets(pids: readonly number[], watched: readonly num
   const others = new Set(tcp.filter(s => !owners.has(s.name) && watched.includes(s.remote)).map(({name}) => name))
   // A connection that has closed meanwhile has no owner either.
   const stillOpen = others.size > 0 ? tcpSockets().filter(s => others.has(s.name) && s.state === ESTABLISHED) : []
-  return [...[...tcp, ...udp].filter(({name}) => owners.has(name)), ...stillOpen].map(
-    ({name, local, remote, state}) => ({kind: KINDS[state] ?? 'udp', local, remote, pid: owners.get(name)}),
-  )
+  return [...[...tcp, ...udp].filter(({name}) => owners.has(name)), ...stillOpen].map(({name, state, ...address}) => ({
+    kind: KINDS[state] ?? 'udp',
+    ...address,
+    pid: owners.get(name),
+  }))
 }
 
 /** Processes by the names of their open files. */
@@ -91,6 +95,7 @@ interface SocketRow {
   local: number
   remote: number
   state: string
+  isIpv6: boolean
 }
 
 function tcpSockets(): SocketRow[] {
@@ -103,6 +108,7 @@ function socketsIn(table: 'tcp' | 'tcp6' | 'udp' | 'udp6'): SocketRow[] {
     local: Number.parseInt(local, 16),
     remote: Number.parseInt(remote, 16),
     state,
+    isIpv6: table.endsWith('6'),
   }))
 }
 

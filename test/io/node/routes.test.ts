@@ -11,7 +11,7 @@ import type {NodeConfig} from '../../../src/contracts/node-config.ts'
 import {trackingPrefix} from '../../../src/engines/write-tracking/index.ts'
 import {TraceControl} from '../../../src/io/node/file-trace/control.ts'
 import {WRITE_TRACKING} from '../../../src/io/node/undo-journal/mechanism.ts'
-import {interceptedHosts, writeRoutes} from '../../../src/supervisor/links/routes.ts'
+import {directConnects, interceptedHosts, writeRoutes} from '../../../src/supervisor/links/routes.ts'
 import {PYTHON, UNAVAILABLE} from './undo-journal/machine.ts'
 
 const HAS_IPV6 =
@@ -91,13 +91,16 @@ result.append(s.getpeername())`
     const code = `
 result = [dial(host, PEER, AF_INET6) for host in ('::ffff:127.0.0.1', '::1')]
 s = socket(AF_INET6); s.setsockopt(IPPROTO_IPV6, IPV6_V6ONLY, 1); s.connect(('::1', PEER))
-result += [arrived(s), dial('127.0.0.1', PEER)]`
+t = socket(AF_INET6); t.bind(('::1', 0)); t.connect(('::1', PEER))
+result += [arrived(s), arrived(t), dial('127.0.0.1', PEER)]`
     expect(await run(code)).toEqual([
       ['127.4.0.12', '::ffff:127.0.0.1', true],
       ['127.6.0.12', '::1', true],
       ['peer', '::1', true],
+      ['peer', '::1', true],
       VIA_PROXY,
     ])
+    expect(directConnects(join(dir, 'routes'))).toEqual([{from: 12, port: ports.PEER}])
   })
 
   it('redirects a read-only address, a non-blocking connect and a child process, and rereads the routes', async () => {

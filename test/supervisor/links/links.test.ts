@@ -32,7 +32,13 @@ it('a link whose responses are blocked names that fault, so healing another does
 it('an intercepted connection takes the link of its origin, whichever process owns it', async ({skip}) => {
   skip(process.platform !== 'linux', 'Linux only')
   const dir = mkdtempSync(join(tmpdir(), 'chronik-links-'))
-  const target = net.createServer(socket => socket.end('n2')).listen(0, '127.0.0.1')
+  const sources: unknown[] = []
+  const target = net
+    .createServer(socket => {
+      sources.push(socket.remoteAddress)
+      socket.end('n2')
+    })
+    .listen(0, '127.0.0.1')
   await once(target, 'listening')
   const [a, b, c, d] = (await freePorts(4)).map(port => ({host: '127.0.0.1', port}))
   const bound = (target.address() as net.AddressInfo).port
@@ -53,13 +59,14 @@ it('an intercepted connection takes the link of its origin, whichever process ow
   await expect(text(net.connect(d.port, '127.4.0.1'))).rejects.toMatchObject({code: 'ECONNREFUSED'})
   await links.up(2)
   for (const host of ['127.4.0.1', '127.6.0.1']) expect(await text(net.connect(d.port, host))).toBe('n2')
+  await text(net.connect({host: '127.4.0.1', port: d.port, localAddress: '127.0.0.2'}))
+  expect(sources).toEqual(['127.0.0.1', '127.0.0.1', '127.0.0.2'])
 
   await links.hold({fault: 'f1', links: [[1, 2]], clientsIn: [], clientsOut: []})
-  const cut = net.connect(d.port, '127.4.0.1').on('error', () => undefined)
-  await once(cut.resume(), 'connect')
+  await expect(text(net.connect(d.port, '127.4.0.1'))).rejects.toMatchObject({code: 'ECONNREFUSED'})
   expect(await text(net.connect(d))).toBe('n2')
-  await Promise.all([links.release('f1'), once(cut, 'close')])
-  expect(cut.bytesRead).toBe(0)
+  await links.release('f1')
+  expect(await text(net.connect(d.port, '127.4.0.1'))).toBe('n2')
 })
 
 it('a partition cuts short connections to a port without a proxy, and is confirmed by one', async ({skip}) => {
