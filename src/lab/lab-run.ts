@@ -38,6 +38,7 @@ import type {
 import {NotSeen} from './cluster-observer.ts'
 import {hasLeader, isClusterError, restoreCluster} from './continue-on-failure.ts'
 import type {CrashStates} from './crash-states/api.ts'
+import type {StormWatch} from './elections/storm-watch.ts'
 import type {FailureContext} from './failure-context.ts'
 import {historyVerdict} from './history-verdict.ts'
 import type {KillTraces} from './kill-traces.ts'
@@ -121,6 +122,7 @@ export class LabRun implements LabContext {
   readonly #replicas: Replicas | undefined
   readonly #killTraces: KillTraces | undefined
   readonly #failureContext: FailureContext | undefined
+  readonly #storms: StormWatch | undefined
   readonly #workloadChecks: () => readonly CheckDefinition[]
   readonly #emit: (line: HostLine) => void
   readonly #stepOver: ((step: {passed: boolean}) => void) | undefined
@@ -165,6 +167,7 @@ export class LabRun implements LabContext {
     replicas?: Replicas
     killTraces?: KillTraces
     failureContext?: FailureContext
+    storms?: StormWatch
     /** The checks of the defined workloads whose final read has not been checked yet. */
     workloadChecks?: () => readonly CheckDefinition[]
     emit: (line: HostLine) => void
@@ -191,6 +194,7 @@ export class LabRun implements LabContext {
     this.#waits = o.waits
     this.#replicas = o.replicas
     this.#killTraces = o.killTraces
+    this.#storms = o.storms
     this.#failureContext = o.failureContext
     this.#workloadChecks = o.workloadChecks ?? (() => [])
     this.#title = o.title
@@ -563,6 +567,7 @@ export class LabRun implements LabContext {
 
   /** `onAnyMachine`: a busy machine is not why it is unknown. A mistake in the lab is such a case. */
   #add({onAnyMachine = false, ...found}: Verdict & {onAnyMachine?: boolean}): Verdict {
+    if (!onAnyMachine) Object.assign(found, this.#storms?.explain(found))
     if (this.#isPremature(found)) Object.assign(found, {result: 'unknown', because: STALLED})
     if (found.result === 'fail') this.#limits?.checkFailed()
     const mayHaveCause = found.result === 'unknown' && !onAnyMachine && found.because !== STALLED
@@ -629,6 +634,8 @@ export class LabRun implements LabContext {
 
   #finish(step: OpenStep): void {
     if (this.#open !== step) return
+    const paused = this.#storms?.stepEnds()
+    if (paused) this.found('the cluster keeps up with the load', paused)
     this.#open = undefined
     this.#killTraces?.inStep(undefined)
     const {beganMs, beganWallMs, mark: _, betweenSteps: __, ranOut: ___, ...rest} = step

@@ -19,6 +19,7 @@ import {CompactionWorkload} from '../workload/compaction.ts'
 import {GroupWorkload} from '../workload/groups/group.ts'
 import type {Recorder} from '../workload/recorder.ts'
 import type {Unsupported, WorkloadFeature} from '../workload/support.ts'
+import type {Throttle} from '../workload/throttle.ts'
 import {TransactionWorkload} from '../workload/transactions/transactions.ts'
 import {Workloads} from '../workload/workload.ts'
 import type {History, Load, LoadSpec, NodeHandle, OperationType, TransactionCall, TransactionHeld} from './api.ts'
@@ -65,9 +66,10 @@ export interface LoadContext {
   background: Pick<BackgroundContext, 'topics' | 'addresses' | 'askTopics'>
   window(w: WindowRecord, mayTimeOut: boolean): void
   waits: WaitLimits
+  throttle: Throttle
   /** Has the lab injected a fault yet? */
   wasDisturbed(): boolean
-  faults(): readonly FaultRecord[]
+  faults(): FaultRecord[]
   /** Where the defined workloads record their calls. */
   calls: CallHistory
   eachLeader: WorkloadEnvironment['eachLeader']
@@ -134,6 +136,11 @@ export class LabLoad implements Load {
     return Math.min(this.#replicas ?? this.#context.defaultReplicas, this.#context.replicas())
   }
 
+  /** 0 unless the load runs, and `throttle` controls all of it: the workloads for Kafka's protocol have more clients. */
+  get pausablePartitions(): number {
+    return this.#stopping || this.#driver instanceof KafkaDriver ? 0 : this.#acknowledgedOn.length
+  }
+
   get #acknowledgedOn(): readonly number[] {
     return this.#basic?.acknowledged ?? []
   }
@@ -155,6 +162,7 @@ export class LabLoad implements Load {
       producers: producersOf(spec, this.#unsupported),
       secondClient: clients.platformatic,
       tag,
+      throttle: this.#context.throttle,
       progressed: () => this.#wake(),
     })
     try {
@@ -339,22 +347,30 @@ export class LabLoad implements Load {
   async acknowledged(n: number, o: Parameters<Load['acknowledged']>[1]): Promise<number> {
     const fromMs = this.#context.now()
     const before = [...this.#acknowledgedOn]
-    const seen = (): number => this.#acknowledgedOn.reduce((sum, have, p) => sum + have - before[p], 0)
-    const enough = (): boolean => seen() >= n && this.#acknowledgedOn.every((have, p) => have > before[p])
+    let counts = this.#acknowledgedOn
+    const seen = (): number => counts.reduce((sum, have, p) => sum + have - before[p], 0)
+    const enough = (): boolean => seen() >= n && counts.every((have, p) => have > before[p])
     const {history, signal, waits} = this.#context
-    const limitMs = await waits.wait(o.withinMs, limit => this.#waitFor(enough, limit).then(() => limit.ms), enough)
+    const wait = async (limit: Limit): Promise<{limitMs: number; toMs: number}> => {
+      await this.#waitFor(enough, limit)
+      // A timeout may be followed by writes without load, which do not count.
+      counts = [...counts]
+      if (seen() > 0 && !enough()) limit.wasSlow?.()
+      return {limitMs: limit.ms, toMs: this.#context.now()}
+    }
+    const {limitMs, toMs} = await waits.wait(o.withinMs, wait, enough)
     // The total is not enough if one partition acknowledged nothing.
     const acknowledged = enough() ? seen() : Math.min(seen(), n - 1)
-    const idle = this.#acknowledgedOn.flatMap((have, p) => (have > before[p] ? [] : `${this.#topic}/${p}`))
-    const unserved = this.#acknowledgedOn.flatMap((have, p) => (have > 0 ? [] : this.group(p)))
+    const idle = counts.flatMap((have, p) => (have > before[p] ? [] : `${this.#topic}/${p}`))
+    const unserved = counts.flatMap((have, p) => (have > 0 ? [] : this.group(p)))
     const awaitsAcks = this.#basic?.spec.producers[0]?.acks !== 0
-    const isUnserved = awaitsAcks && unserved.length > 0 && this.#context.now() - fromMs >= UNUSABLE_AFTER_MS
+    const isUnserved = awaitsAcks && unserved.length > 0 && toMs - fromMs >= UNUSABLE_AFTER_MS
     if (isUnserved && !this.#context.wasDisturbed() && !signal.aborted)
       throw new ClusterUnusable(whyNoWrites(history.operations, unserved))
     const window: WindowRecord = {
       what: o.what ?? 'in the window',
       fromMs,
-      toMs: this.#context.now(),
+      toMs,
       acknowledged,
       wanted: n,
     }

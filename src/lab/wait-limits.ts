@@ -17,6 +17,8 @@ export interface Limit {
   ms: number
   /** Poll this, and give up when it returns a reason. */
   whyImpossible: WhyImpossible
+  /** Call this if the wait saw progress, but too little. */
+  wasSlow?(): void
 }
 
 /**
@@ -28,6 +30,8 @@ export interface Limit {
  * unknown.
  */
 export class WaitLimits {
+  /** Runs after a wait has timed out, before the lab goes on. */
+  onTimeout: ((wait: {wasSlow: boolean}) => Promise<void>) | undefined
   readonly #electionMs: number
   readonly #whyClusterIsDown: WhyImpossible
   #hasFailed = false
@@ -79,10 +83,18 @@ export class WaitLimits {
     const limitMs = this.#hasFailed ? Math.min(wantedMs, share * this.#electionMs) : wantedMs
     this.#wasRestarted = false
     const began = {ms: given.now(), wallMs: performance.now()}
-    const result = await run({ms: limitMs, whyImpossible: lasting(() => whyImpossible?.() ?? this.#whyClusterIsDown())})
+    let wasSlow = false
+    const result = await run({
+      ms: limitMs,
+      whyImpossible: lasting(() => whyImpossible?.() ?? this.#whyClusterIsDown()),
+      wasSlow: () => {
+        wasSlow = true
+      },
+    })
     const [givenMs, tookMs] = [given.now() - began.ms, performance.now() - began.wallMs]
     const wasStarved = givenMs >= limitMs && givenMs < STARVED_BELOW * tookMs
     if (!isMet(result) && limitMs > 0) this.#busy = wasStarved ? describeCpuShare(tookMs, tookMs - givenMs) : undefined
+    if (!isMet(result) && limitMs > 0 && !this.#isStalled) await this.onTimeout?.({wasSlow})
     if (!this.#hasFailed || isMet(result)) return result
     this.ranOut[limitMs < wantedMs ? 'shortened' : 'full']++
     if (limitMs >= this.#electionMs) this.#isStalled = true

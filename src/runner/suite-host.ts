@@ -34,6 +34,7 @@ import {LabConformanceClient} from '../lab/conformance.ts'
 import {LabCrashStates, loadTracedWorkloads} from '../lab/crash-states/crash-states.ts'
 import type {ClusterVariant} from '../lab/crash-states/routed-subject.ts'
 import {CreatedTopics} from '../lab/created-topics.ts'
+import {StormWatch} from '../lab/elections/storm-watch.ts'
 import {FailureContext} from '../lab/failure-context.ts'
 import {KillTraces} from '../lab/kill-traces.ts'
 import {LabRun, LabStopped} from '../lab/lab-run.ts'
@@ -53,6 +54,7 @@ import {scratch} from '../supervisor/up.ts'
 import {CallHistory} from '../workload/calls/call-history.ts'
 import {KafkaClients} from '../workload/clients/kafkajs.ts'
 import {HistoryFile} from '../workload/history-file.ts'
+import {Throttle} from '../workload/throttle.ts'
 import {commandOf, onCommand} from './command-host.ts'
 import {withDisks} from './disks.ts'
 import {aborted, emit, errorOf, type HostEnd, isVerdict, searchHostOf} from './hosting.ts'
@@ -166,7 +168,19 @@ async function onCluster(
     history,
     signal,
   })
+  const throttle = new Throttle()
+  const storms: StormWatch = new StormWatch({
+    snapshot: () => labCluster.snapshot(),
+    evidence: book.evidence,
+    failoverTimeoutMs: labCluster.failoverTimeoutMs,
+    throttle,
+    pausablePartitions: () => load.pausablePartitions,
+    signal,
+  })
+  book.onChange = change => storms.observe(change)
+  labCluster.waits.onTimeout = wait => storms.timedOut(wait)
   const load = new LabLoad({
+    throttle,
     history,
     tag: `${run.request.seed}-${Math.floor(Date.now() / 1_000).toString(36)}`,
     rate: run.request.rate,
@@ -294,6 +308,7 @@ async function onCluster(
     waits: labCluster.waits,
     replicas,
     killTraces,
+    storms,
     failureContext: new FailureContext(
       {logFiles: () => labCluster.snapshot().nodes.map(n => [n.id, n.logFile]), evidence: book.evidence, now},
       {isNewCluster: !run.cluster},
@@ -412,6 +427,7 @@ async function onCluster(
     loss,
     remedies: {unsafe: inForce.unsafe, fsync: lacked && sync && `${sync.brokerName ?? sync.name}=${sync.value}`},
     findings: [
+      ...storms.findings,
       ...app.findings,
       ...lateRequests.findings,
       ...crashStates.findings,

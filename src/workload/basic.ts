@@ -6,6 +6,7 @@ import type {LogReader} from './clients/driver.ts'
 import {connectWithRetry} from './connect-with-retry.ts'
 import {type DrainContext, drain} from './drain.ts'
 import {rest} from './rest.ts'
+import type {Throttle} from './throttle.ts'
 import type {Workload} from './workload.ts'
 
 const FETCH_WAIT_MS = 100
@@ -29,6 +30,7 @@ export interface BasicSpec {
   readsOnlyAtEnd?: boolean
   /** Part of every value, so that values differ between runs. */
   tag: string
+  throttle: Throttle
   /** Called when `tried` or `acknowledged` may have changed. */
   progressed(): void
 }
@@ -94,7 +96,7 @@ export class BasicWorkload implements Workload {
 
   async #produce(appender: Appender, place: number, stop: AbortSignal): Promise<void> {
     const {now} = this.#context
-    const {producers, progressed, rate, tag} = this.spec
+    const {producers, progressed, rate, tag, throttle} = this.spec
     const {acks, kind, partition} = appender.spec
     const everyMs = (1_000 * this.#appenders.length) / rate
     const invoked = (): void => {
@@ -105,13 +107,14 @@ export class BasicWorkload implements Workload {
       // A client may respond without any I/O, and timers must still get their turn.
       await (next > now() ? after(next - now()) : new Promise(setImmediate))
       if (stop.aborted) return
-      next = Math.max(now(), next + everyMs)
+      next = Math.max(now(), next + everyMs / throttle.share)
       if (this.#unpaced[place] > 0) {
         this.#unpaced[place]--
         next = now()
       }
       const value = `${tag}.${kind === 'idempotent' ? 'i' : 'p'}${partition}.${++this.#sequence}`
-      if (!(await appender.append(value, invoked))) next = now() + SEND_RETRY_MS
+      const sent = await throttle.write(partition, () => appender.append(value, invoked), stop)
+      if (!sent) next = Math.max(now() + SEND_RETRY_MS, throttle.isLowered ? next : 0)
       else if (acks !== 0 && acks === producers[0].acks) this.acknowledged[partition]++
       progressed()
     }
@@ -120,10 +123,12 @@ export class BasicWorkload implements Workload {
   /** What a reader has seen before a crash must still be there afterwards. */
   async #follow(reader: LogReader, partition: number, stop: AbortSignal): Promise<void> {
     const {history} = this.#context
-    const {partitions, rate, topic} = this.spec
+    const {partitions, rate, throttle, topic} = this.spec
     // Reads that are more frequent than writes find nothing new.
     const everyMs = Math.min(Math.max(READ_EVERY_MS.min, (1_000 * partitions) / rate), READ_EVERY_MS.max)
     for (let from = this.begins[partition]; !stop.aborted; ) {
+      await throttle.beforeCall(stop)
+      if (stop.aborted) return
       const read = history.invoke({process: `reader-${partition}`, do: 'read', topic, partition, from})
       try {
         const {records, highWatermark} = await reader.fetch(topic, partition, from, FETCH_WAIT_MS)

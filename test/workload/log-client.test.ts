@@ -5,6 +5,7 @@ import {BasicWorkload} from '../../src/workload/basic.ts'
 import {LogClientSource} from '../../src/workload/clients/checked-client.ts'
 import {LogClientDriver} from '../../src/workload/clients/log-client-driver.ts'
 import {Recorder} from '../../src/workload/recorder.ts'
+import {Throttle} from '../../src/workload/throttle.ts'
 import {Workloads} from '../../src/workload/workload.ts'
 
 const LOG = {topic: 't', partition: 0}
@@ -98,7 +99,11 @@ describe('the basic workload over a log client', () => {
     const producers = [{acks: -1, idempotent: false}] as const
     const spec = {topic: 't', partitions: 1, replicas: 1, rate: 1_000, producers, secondClient: false, tag: 'x'}
     const workloads = new Workloads()
-    const workload = new BasicWorkload(world, {...spec, progressed: () => log.length > 10 && workloads.close()})
+    const workload = new BasicWorkload(world, {
+      ...spec,
+      throttle: new Throttle(),
+      progressed: () => log.length > 10 && workloads.close(),
+    })
     await workloads.start(workload)
     await expect.poll(() => log.length, {timeout: 20_000}).toBe(11)
     await workloads.stop(workload)

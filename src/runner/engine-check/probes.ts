@@ -13,6 +13,7 @@ import {given} from '../../io/node/given-time.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
 import {hasJournal, readHeader} from '../../io/node/undo-journal/journal.ts'
 import {count, hardStateWords} from '../../judge/words.ts'
+import {describeStorm, LONGER_TIMEOUTS, type Storm, TermRises} from '../../lab/elections/storm.ts'
 import {engineClientsOf} from '../../lab/engine-clients.ts'
 import {MalformedResponses} from '../../lab/malformed-responses.ts'
 import {accessTo} from '../../supervisor/access.ts'
@@ -28,6 +29,8 @@ const ALL = {role: 'all'} as const
 const RETRY_MS = 100
 /** With this delay in each direction, a new leader needs longer than one poll of `state` to commit its first entry. */
 const FAILOVER_DELAY_MS = 60
+/** A probe gives up after an election storm of this length, by the wall clock, which the program's timeouts follow. */
+const STORM_MS_MAX = 15_000
 
 /** Each probe returns what it observed, or throws the reason why the part does not work. */
 export class EngineProbes {
@@ -36,6 +39,7 @@ export class EngineProbes {
   readonly #contract: EngineContract
   readonly #malformed = new MalformedResponses()
   readonly #trace = new StateTrace()
+  readonly #rises = new TermRises()
   #source: LogClientSource | undefined
   #written: {client: CheckedClient; offset: number; value: string} | undefined
 
@@ -46,7 +50,12 @@ export class EngineProbes {
   }
 
   async open(): Promise<void> {
-    const {nodes} = await this.#supervisor.subscribe({group: change => this.#trace.add(change)})
+    const {nodes} = await this.#supervisor.subscribe({
+      group: change => {
+        this.#trace.add(change)
+        if (change.group === this.#cluster.group) this.#rises.observe(change.term, performance.now())
+      },
+    })
     for (const {id, live} of nodes)
       for (const group of live?.groups ?? [])
         this.#trace.add({
@@ -76,7 +85,9 @@ export class EngineProbes {
     await this.#readBack()
     const kv = this.#cluster.engineFile && workloads.kv
     const warning = kv && (await failedNodeReads(kv, brokers, this.#contract.rules.leaderWithinMs))
-    const findings = [...this.#malformed.findings, ...(warning ? [warning] : [])].join(' ')
+    const storm = this.#rises.storm(0, performance.now())
+    const stormWarning = storm && `Warning: ${stormWords(storm)}`
+    const findings = [...this.#malformed.findings, warning, stormWarning].filter(Boolean).join(' ')
     return `create, ${this.#contract.lacks?.offsets ? 'write' : 'append'} and read over ${own ? "the engine's client" : "Kafka's protocol"}${findings && `. ${findings}`}`
   }
 
@@ -247,14 +258,22 @@ export class EngineProbes {
   /** `attempt` returns its error, or undefined on success. */
   async #retry(what: string, attempt: () => Promise<string | undefined>): Promise<void> {
     let error: string | undefined
+    const beganMs = performance.now()
+    const storm = (): Storm | undefined => this.#rises.storm(beganMs, performance.now())
     const isOver = async (): Promise<boolean> => {
       error = await attempt()
       if (error === undefined || this.#source?.violation !== undefined) return true
       const {id, state, detail, failure} = (await this.#supervisor.snapshot()).nodes.find(n => n.failure) ?? {}
       if (failure) error = `n${id} ${state} (${detail}).${quotedOutput(failure)}`
-      return failure !== undefined
+      return failure !== undefined || (storm()?.tookMs ?? 0) >= STORM_MS_MAX
     }
     await given.until(isOver, {withinMs: this.#contract.rules.leaderWithinMs, everyMs: RETRY_MS})
-    if (error !== undefined) throw new Error(`${what} failed: ${error}`)
+    if (error === undefined) return
+    const elections = storm()
+    throw new Error(`${what} failed: ${error}${elections ? `; ${stormWords(elections)}` : ''}`)
   }
+}
+
+function stormWords(storm: Storm): string {
+  return `${describeStorm(storm)}. chronik's proxies or a busy machine can cause that. ${LONGER_TIMEOUTS}`
 }

@@ -6,6 +6,7 @@ import {within} from '../../io/node/within.ts'
 import type {Call} from '../../judge/evidence.ts'
 import type {ClientSource} from '../clients/guarded-client.ts'
 import {rest} from '../rest.ts'
+import type {Throttle} from '../throttle.ts'
 import type {Workload} from '../workload.ts'
 import type {CallHistory} from './call-history.ts'
 import type {AnyWorkload, WorkloadClient, WorkloadContext} from './definition.ts'
@@ -28,6 +29,8 @@ export interface WorkloadEnvironment
   seed: number
   /** Aborted when the run is interrupted. */
   signal: AbortSignal
+  /** Applies to `run`. */
+  throttle?: Throttle
   isHealed(): boolean
   isUp?(node: NodeId): boolean
   mayDelete?(topic: string): void
@@ -105,6 +108,7 @@ export class DefinedWorkload implements Workload {
       isHealed,
       signal,
       isFinal: phase === 'finalRead',
+      throttle: phase === 'run' ? this.#environment.throttle : undefined,
     }
     const process = (name: string, {node, leader}: Pick<Call, 'node' | 'leader'> = {}): RecordingProcess => {
       signal.throwIfAborted()

@@ -1,6 +1,7 @@
 import type {Call} from '../../judge/evidence.ts'
 import {brief, type ClientSource, fieldsOf, type GuardedClient, InvalidResult} from '../clients/guarded-client.ts'
 import {rest} from '../rest.ts'
+import type {Throttle} from '../throttle.ts'
 import type {CallHistory, Completion} from './call-history.ts'
 import type {AnyWorkload, WorkloadClient} from './definition.ts'
 
@@ -16,6 +17,7 @@ export interface ProcessContext {
   /** Aborted when the phase has to end. */
   signal: AbortSignal
   isFinal: boolean
+  throttle?: Throttle
   /** All nodes run, and no fault is in force. */
   isHealed(): boolean
 }
@@ -61,7 +63,8 @@ export class RecordingProcess {
   }
 
   async #record(f: string, request: unknown, amend: (completion: Completion) => Completion): Promise<Call> {
-    const {definition, history, signal} = this.#context
+    const {definition, history, signal, throttle} = this.#context
+    if (throttle?.isLowered) await throttle.beforeCall(signal)
     // This ends a generator that ignores its signal.
     if (this.#client.isClosed) signal.throwIfAborted()
     const final = this.#context.isFinal || undefined
