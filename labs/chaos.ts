@@ -24,7 +24,7 @@ export default lab(
     proves:
       'Random faults under load cause no lost, duplicated, reordered or phantom records, and the cluster recovers soon after the last one.',
   },
-  async ({cluster, load, check, step, note, time, now}) => {
+  async ({cluster, load, check, step, note, time, now, fitting}) => {
     /**
      * After healing, how long it may take until every node has everything committed, and writes are acknowledged on
      * every partition.
@@ -42,13 +42,16 @@ export default lab(
     await step('random faults under load', async () => {
       const pacedMs = PACE * cluster.failoverTimeoutMs
       const everyMs = cluster.nodes.length > 1 ? pacedMs : Math.min(pacedMs, SINGLE_NODE_EVERY_MS)
-      const {faults, healed} = await cluster.nemesis({faults: FAULTS, everyMs, forMs: FAULTS_DRAWN * everyMs})
+      const drawn = fitting(FAULTS_DRAWN, everyMs)
+      const {faults, healed} = await cluster.nemesis({faults: FAULTS, everyMs, forMs: drawn * everyMs})
       const applied = faults.filter(f => f.applied)
       const kinds = new Set(applied.map(f => f.fault))
-      check.that('enough faults took effect', applied.length >= APPLIED_MIN && kinds.size > 1 ? true : undefined, {
-        expected: `${APPLIED_MIN} faults or more, of at least two kinds`,
-        seen: `${applied.length} of ${faults.length}: ${faults.map(f => `${f.command.replace('chronik ', '')}${f.applied ? '' : ' (not seen)'}`).join(', ')}`,
-      })
+      // A shortened run is partial anyway.
+      if (drawn === FAULTS_DRAWN)
+        check.that('enough faults took effect', applied.length >= APPLIED_MIN && kinds.size > 1 ? true : undefined, {
+          expected: `${APPLIED_MIN} faults or more, of at least two kinds`,
+          seen: `${applied.length} of ${faults.length}: ${faults.map(f => `${f.command.replace('chronik ', '')}${f.applied ? '' : ' (not seen)'}`).join(', ')}`,
+        })
       const healedMs = now()
       // Where the metadata leader cannot be observed, catching up shows that every partition has a leader.
       const leaderless = cluster.has('raft-state') && !(await cluster.seen(oneServes, within))
@@ -97,7 +100,7 @@ export default lab(
       )
     })
 
-    await step({title: 'every acknowledged write', needsLeader: false}, async () => {
+    await step({title: 'every acknowledged write', needsLeader: false, isFinalRead: true}, async () => {
       const history = await load.stop()
       await check(...HISTORY_CHECKS, ...history.backgroundChecks)
       check.workloads()

@@ -114,7 +114,7 @@ export default lab(
       })
     }
 
-    await step('latest value of each key', async () => {
+    await step({title: 'latest value of each key', isFinalRead: true}, async () => {
       const history = await load.stop()
       await check('newest-value-stays', ...HISTORY_CHECKS, ...history.backgroundChecks)
       check.workloads()

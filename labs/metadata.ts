@@ -390,7 +390,7 @@ export default lab(
       }
     })
 
-    await step('every acknowledged write', async () => {
+    await step({title: 'every acknowledged write', isFinalRead: true}, async () => {
       if (!cluster.isTemporary) {
         check.notApplicable('no acknowledged write is lost', 'this suite runs a workload only on a scratch cluster')
         return

@@ -10,6 +10,7 @@ import {
   type NodeHandle,
   type Undoable,
 } from 'chronik/lab'
+import {briefRate} from './parts/brief.ts'
 
 const LEADS_ON = 'this engine does not promise that a leader without a quorum steps down'
 const STEPS_DOWN = 'the isolated leader steps down'
@@ -18,6 +19,8 @@ const NO_LEADER = 'no node leads without a quorum'
 /** Where elections cannot be observed, a partition lasts this share of the time that one may take. */
 const UNOBSERVED_CUT = 0.5
 const MAJORITY_PUTS = 5
+/** So many writes to a partition may have been acknowledged before a cut, and be counted after it. */
+const IN_FLIGHT_MAX = 2
 
 /** Does this node report that it no longer leads? It may have been so before it was cut off. */
 function steppedDown(node: number) {
@@ -39,12 +42,13 @@ export default lab(
   {
     name: 'network',
     needs: ['links', 'peers'],
+    hasBriefForm: true,
     continueOnFailure: true,
     withinMs: 600_000,
     proves:
       'Network partitions lose no acknowledged write and cause no split brain, and the cluster recovers when they heal.',
   },
-  async ({cluster, load, check, step, note, time}) => {
+  async ({cluster, load, check, step, note, time, isBrief}) => {
     /**
      * After a cut, and after healing, how long it may take until a leader serves and writes are acknowledged on every
      * partition.
@@ -52,8 +56,14 @@ export default lab(
     const within = {withinMs: cluster.failoverTimeoutMs}
     const unobserved = {withinMs: UNOBSERVED_CUT * cluster.failoverTimeoutMs}
     const hasRaftState = cluster.has('raft-state')
-    await load.start({acks: cluster.acks, background: true, workloads: cluster.isTemporary ? ['retries', 'queue'] : []})
-    await load.acknowledged(60, {withinMs: 10_000, what: 'before any fault'})
+    const some = isBrief ? 20 : 60
+    await load.start({
+      acks: cluster.acks,
+      rate: briefRate({cluster, isBrief}),
+      background: true,
+      workloads: cluster.isTemporary ? ['retries', 'queue'] : [],
+    })
+    await load.acknowledged(some, {withinMs: 10_000, what: 'before any fault'})
 
     const udpPorts = new Set<string>()
     const noteUdp = (): void => {
@@ -66,7 +76,7 @@ export default lab(
     const healed = async (cut: Undoable, nodes: readonly NodeHandle[]): Promise<void> => {
       noteUdp()
       const over = await cut.undo()
-      await load.acknowledged(60, {...within, what: 'after healing'})
+      await load.acknowledged(some, {...within, what: 'after healing'})
       for (const node of nodes) await cluster.until(node.caughtUp, within)
       note(`reachable after ${Math.round(over.doneAtMs - over.atMs)} ms`)
     }
@@ -84,7 +94,10 @@ export default lab(
     /** A stale read or a split brain shows only once the majority has moved on. A timeout is no failure. */
     const majorityWrites = async (old: NodeHandle): Promise<void> => {
       const before = load.progress()
-      await cluster.seen(() => load.progress().every((writes, at) => writes > before[at]), unobserved)
+      const hasMovedOn = (writes: number, at: number): boolean => writes > before[at] + IN_FLIGHT_MAX
+      // A client that waits for the isolated node needs its own timeout to move on.
+      const isOver = (): boolean => load.progress()[isBrief ? 'some' : 'every'](hasMovedOn)
+      await cluster.seen(isOver, unobserved)
       let puts = 0
       const when = ({node = old.id}: Call): boolean => node !== old.id && ++puts >= MAJORITY_PUTS
       await load.afterCall('kv.put', async () => {}, {...unobserved, when})
@@ -104,13 +117,13 @@ export default lab(
       const elected = hasRaftState ? await cluster.seen(electedAfter(cut, [old.id]), within) : undefined
       if (!hasRaftState) {
         // Clients must write during the partition for a split brain to show in their history.
-        await cluster.seen(replacedInMetadata(old.id), unobserved)
-        if (!writes) await load.attempted(60, unobserved)
+        if (!isBrief || cluster.has('partition-leaders')) await cluster.seen(replacedInMetadata(old.id), unobserved)
+        if (!writes && !isBrief) await load.attempted(60, unobserved)
         note(`n${old.id} isolated`)
       } else if (cluster.checksQuorum) await checkStepsDown(old, cut)
       else check.notApplicable(STEPS_DOWN, LEADS_ON)
-      if (writes) await load.acknowledged(60, {...within, what: `without n${old.id}`})
-      else if (!cluster.has('offsets')) await majorityWrites(old)
+      if (writes) await load.acknowledged(some, {...within, what: `without n${old.id}`})
+      else if (isBrief || !cluster.has('offsets')) await majorityWrites(old)
       await check('leader-elected')
       if (elected) note(`new leader after ${Math.round(elected.atMs - cut.atMs)} ms`)
       time(`${name}Ms`, elected && elected.atMs - cut.atMs)
@@ -118,9 +131,50 @@ export default lab(
       await check('fault-happened', 'one-leader-per-term', 'term-monotonic', 'writes-resume')
     }
 
+    const isolateEveryNode = (): Promise<void> =>
+      step('every node isolated', async () => {
+        const cut = await cluster.partition(cluster.nodes.map(n => [n.id]))
+        if (!hasRaftState) await cluster.seen(() => false, unobserved)
+        else if (cluster.controllers.length === 1) {
+          await cluster.seen(() => false, unobserved)
+          check.notApplicable(NO_LEADER, 'a single controller is a quorum by itself')
+        } else if (cluster.checksQuorum) {
+          const led = await cluster.seen(s => s.readings.length === cluster.nodes.length && hasNoLeader(s), within)
+          check.that(NO_LEADER, led !== undefined, {
+            expected: `within ${within.withinMs} ms no node serves as leader of the metadata`,
+            seen: led ? 'no leader' : 'a node still leads',
+          })
+        } else {
+          // So that the cut lasts as long as an election timeout.
+          await cluster.seen(s => s.changes.some(c => c.role.endsWith('candidate') && c.atMs > cut.atMs), within)
+          check.notApplicable(NO_LEADER, LEADS_ON)
+        }
+        await healed(cut, cluster.nodes)
+        await cluster.topics()
+        // A single controller keeps its quorum, so there is no change of Raft state to check.
+        const raft =
+          cluster.controllers.length === 1
+            ? []
+            : (['one-leader-per-term', 'term-monotonic', 'commit-monotonic'] as const)
+        await check('fault-happened', ...raft, 'writes-resume', 'same-topics')
+      })
+
+    const finalRead = (): Promise<void> =>
+      step({title: 'every acknowledged write', needsLeader: false, isFinalRead: true}, async () => {
+        const history = await load.stop()
+        await check(...HISTORY_CHECKS, ...history.backgroundChecks)
+        check.workloads()
+        note(history.summary)
+      })
+
     await step({title: 'leader isolated from peers', needs: ['failover']}, () =>
       leaderCut('isolated', leader => leader.isolate()),
     )
+
+    if (isBrief) {
+      if (!cluster.has('failover')) await isolateEveryNode()
+      return finalRead()
+    }
 
     // The others receive its heartbeats, so they hold no election until it steps down.
     await step({title: 'leader cannot receive', needs: ['failover']}, async () => {
@@ -155,30 +209,7 @@ export default lab(
       await check('fault-happened', 'one-leader-per-term', 'term-monotonic', 'writes-resume')
     })
 
-    await step('every node isolated', async () => {
-      const cut = await cluster.partition(cluster.nodes.map(n => [n.id]))
-      if (!hasRaftState) await cluster.seen(() => false, unobserved)
-      else if (cluster.controllers.length === 1) {
-        await cluster.seen(() => false, unobserved)
-        check.notApplicable(NO_LEADER, 'a single controller is a quorum by itself')
-      } else if (cluster.checksQuorum) {
-        const led = await cluster.seen(s => s.readings.length === cluster.nodes.length && hasNoLeader(s), within)
-        check.that(NO_LEADER, led !== undefined, {
-          expected: `within ${within.withinMs} ms no node serves as leader of the metadata`,
-          seen: led ? 'no leader' : 'a node still leads',
-        })
-      } else {
-        // So that the cut lasts as long as an election timeout.
-        await cluster.seen(s => s.changes.some(c => c.role.endsWith('candidate') && c.atMs > cut.atMs), within)
-        check.notApplicable(NO_LEADER, LEADS_ON)
-      }
-      await healed(cut, cluster.nodes)
-      await cluster.topics()
-      // A single controller keeps its quorum, so there is no change of Raft state to check.
-      const raft =
-        cluster.controllers.length === 1 ? [] : (['one-leader-per-term', 'term-monotonic', 'commit-monotonic'] as const)
-      await check('fault-happened', ...raft, 'writes-resume', 'same-topics')
-    })
+    await isolateEveryNode()
 
     // The steps above isolate the metadata leader, which need not lead any partition.
     if (load.workloads().includes('retries'))
@@ -201,12 +232,7 @@ export default lab(
         },
       )
 
-    await step({title: 'every acknowledged write', needsLeader: false}, async () => {
-      const history = await load.stop()
-      await check(...HISTORY_CHECKS, ...history.backgroundChecks)
-      check.workloads()
-      note(history.summary)
-    })
+    await finalRead()
   },
 )
 

@@ -1,10 +1,12 @@
 // Which acknowledged records can be read back after nodes were killed, after one lost its power, and after all lost it
 // at once: in a topic with the cluster's defaults, and in one that fsyncs every record.
 import {type CompletedAction, HISTORY_CHECKS, lab} from 'chronik/lab'
+import {briefRate} from './parts/brief.ts'
 
 const RECORDS = 2_000
 /** Without a log, each is written and read with a request of its own. */
 const SET_RECORDS = 500
+const BRIEF_DIVISOR = 20
 const SURVIVE = 'acknowledged records survive'
 const SYNCED = {'flush.messages': '1'}
 
@@ -12,14 +14,15 @@ export default lab(
   {
     name: 'power-loss',
     needs: ['acks-all', 'power-loss'],
+    hasBriefForm: true,
     withinMs: 600_000,
     proves: 'Acknowledged records survive crashes and power loss, as far as the engine promises.',
     // No link fault is injected, and on a busy machine Apache Kafka starts sooner without proxies.
     cluster: {disk: 'lossy', settings: {links: 'direct'}},
   },
-  async ({cluster, load, topics, check, step, note, seed}) => {
+  async ({cluster, load, topics, check, step, note, seed, isBrief}) => {
     const within = {withinMs: 6 * cluster.failoverTimeoutMs}
-    const records = cluster.has('offsets') ? RECORDS : SET_RECORDS
+    const records = (cluster.has('offsets') ? RECORDS : SET_RECORDS) / (isBrief ? BRIEF_DIVISOR : 1)
     // A topic for each step, so that each count belongs to one fault.
     const [killed, one, all, synced] = ['killed', 'one', 'all', 'synced'].map(n => `power-${seed.toString(36)}-${n}`)
 
@@ -40,41 +43,50 @@ export default lab(
     }
 
     const [through] = cluster.nodes
-    for (const name of [killed, one, all]) await topics.create(name, through)
+    for (const name of isBrief ? [all] : [killed, one, all]) await topics.create(name, through)
     // A broker that always fsyncs need not know Kafka's setting for it.
     const hasSynced =
+      !isBrief &&
       cluster.has('kafka-protocol') &&
       ((await topics.create(synced, through, {configs: SYNCED})) || cluster.syncsOnlyWith !== undefined)
-    const hasBackground = load.whyNoBackground === undefined || !cluster.has('offsets')
-    if (hasBackground) await load.start({acks: 'all', rate: 100, background: true})
+    const hasBackground =
+      load.whyNoBackground === undefined || !cluster.has('offsets') || (isBrief && cluster.syncsOnlyWith === undefined)
+    if (hasBackground) await load.start({acks: 'all', rate: briefRate({cluster, isBrief}) ?? 100, background: true})
+    // The first writes may show that they cannot be tracked.
+    if (hasBackground && isBrief) await load.acknowledged(20, {...within, what: 'before any fault'})
 
-    await step('all nodes killed', async () => {
-      await writeBefore([killed], () => cluster.act({do: 'kill', who: {role: 'all'}}))
-      await readBack(killed)
-    })
-    await step({title: 'power loss on the leader', needs: ['peers']}, async () => {
-      await writeBefore([one], async () => {
-        const leader = await cluster.leader(`${one}/0`)
-        return cluster.kill({nodes: [leader.id]}, {losesAll: true})
+    if (!isBrief) {
+      await step('all nodes killed', async () => {
+        await writeBefore([killed], () => cluster.act({do: 'kill', who: {role: 'all'}}))
+        await readBack(killed)
       })
-      await readBack(one)
-    })
-    await step('power loss on all nodes', async () => {
+      await step({title: 'power loss on the leader', needs: ['peers']}, async () => {
+        await writeBefore([one], async () => {
+          const leader = await cluster.leader(`${one}/0`)
+          return cluster.kill({nodes: [leader.id]}, {losesAll: true})
+        })
+        await readBack(one)
+      })
+    }
+    await step({title: 'power loss on all nodes', needs: ['power-loss']}, async () => {
       await writeBefore(hasSynced ? [synced, all] : [all], () => cluster.kill({role: 'all'}, {losesAll: true}))
       await readBack(all)
     })
-    await step(
-      {
-        title: `the same, ${cluster.has('kafka-protocol') ? 'flush.messages=1' : 'with an fsync for each write'}`,
-        needs: ['kafka-protocol'],
-      },
-      async () => {
-        if (hasSynced) await readBack(synced)
-        else check.notApplicable(SURVIVE, 'the broker did not create a topic with flush.messages=1')
-      },
-    )
+    if (!cluster.has('power-loss')) return
+    if (!isBrief)
+      await step(
+        {
+          title: `the same, ${cluster.has('kafka-protocol') ? 'flush.messages=1' : 'with an fsync for each write'}`,
+          needs: ['kafka-protocol'],
+          isFinalRead: true,
+        },
+        async () => {
+          if (hasSynced) await readBack(synced)
+          else check.notApplicable(SURVIVE, 'the broker did not create a topic with flush.messages=1')
+        },
+      )
     if (!hasBackground) return
-    await step('background workload', async () => {
+    await step({title: 'background workload', isFinalRead: true}, async () => {
       await load.acknowledged(20, {...within, what: 'after the power loss'})
       const history = await load.stop()
       await check('writes-resume', ...HISTORY_CHECKS, ...history.backgroundChecks)

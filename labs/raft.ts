@@ -134,7 +134,7 @@ export default lab(
       )
     })
 
-    await step('every acknowledged write', async () => {
+    await step({title: 'every acknowledged write', isFinalRead: true}, async () => {
       const history = await load.stop()
       await check(...HISTORY_CHECKS, ...history.backgroundChecks)
       check.workloads()

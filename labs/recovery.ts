@@ -12,6 +12,7 @@ import {
   type LabContext,
   lab,
 } from 'chronik/lab'
+import {briefRate} from './parts/brief.ts'
 
 export default lab(
   {
@@ -19,6 +20,7 @@ export default lab(
     phase: 4,
     // For the dashboard, which runs this suite.
     steps: 9,
+    hasBriefForm: true,
     continueOnFailure: true,
     // On a broken cluster, most waits time out.
     withinMs: 600_000,
@@ -27,17 +29,19 @@ export default lab(
     proves: 'Killed nodes recover from their disks, and no acknowledged record is lost.',
   },
   async context => {
-    const {step} = context
+    const {step, isBrief} = context
     const run = await startLoad(context)
-    await step({title: 'follower killed, rejoins', needs: ['broker-failover']}, () => killFollower(run))
+    if (!isBrief) await step({title: 'follower killed, rejoins', needs: ['broker-failover']}, () => killFollower(run))
     await step({title: 'leader failover', needs: ['failover']}, () => killLeader(run))
-    await step('repeated leader crashes', () => killEachNewLeader(run))
-    await step('rolling restart', () => restartInTurn(run))
-    await step({title: 'crash during an election', needs: ['failover', 'raft-state']}, () => killCandidate(run))
-    await step({title: 'crash during a snapshot', needs: ['failover', 'crash-points']}, () => crashInSnapshot(run))
+    if (!isBrief) {
+      await step('repeated leader crashes', () => killEachNewLeader(run))
+      await step('rolling restart', () => restartInTurn(run))
+      await step({title: 'crash during an election', needs: ['failover', 'raft-state']}, () => killCandidate(run))
+      await step({title: 'crash during a snapshot', needs: ['failover', 'crash-points']}, () => crashInSnapshot(run))
+    }
     await step({id: 'kill-all', title: 'all killed, all restarted', needsLeader: false}, () => killAll(run))
-    await step({title: 'all killed during recovery', needs: ['acks-all']}, () => killAllInRecovery(run))
-    await step({title: 'every acknowledged write', needsLeader: false}, () => checkHistory(run))
+    if (!isBrief) await step({title: 'all killed during recovery', needs: ['acks-all']}, () => killAllInRecovery(run))
+    await step({title: 'every acknowledged write', needsLeader: false, isFinalRead: true}, () => checkHistory(run))
   },
 )
 
@@ -211,7 +215,7 @@ async function killAll(run: Run): Promise<void> {
   const [onQuorum] = await check('acknowledged-on-quorum', 'leader-elected', ...TERMS, 'no-unexpected-exit')
   if (run.hasLeader) await check('writes-resume', 'same-topics')
   if (!cluster.has('disk-entries') || disks.some(d => d.groups.some(g => g.sums))) await check('logs-match')
-  if (cluster.isTemporary && cluster.has('disk-reader') && !cluster.has('recovered-state'))
+  if (!run.isBrief && cluster.isTemporary && cluster.has('disk-reader') && !cluster.has('recovered-state'))
     await compareWithSecondCopy(run, disks)
   if (onQuorum.result === 'not applicable' && !onQuorum.lacks && !onQuorum.loss) note(onQuorum.because)
   if (elected) note(`leader after ${((elected.atMs - started.atMs) / 1_000).toFixed(1)} s`)
@@ -277,6 +281,7 @@ async function startLoad(context: LabContext): Promise<Run> {
   const run = {...context, within, noGroups, noTransactions, hasLeader: true, startMs: 0}
   await load.start({
     acks: cluster.acks,
+    rate: briefRate(context),
     groups: noGroups === undefined ? 1 : 0,
     transactions: noTransactions === undefined ? 1 : 0,
     // Most kills then find a transaction open.
@@ -286,7 +291,10 @@ async function startLoad(context: LabContext): Promise<Run> {
     workloads: cluster.isTemporary && !cluster.has('kafka-protocol') ? ['queue'] : [],
   })
   // About thirty on each partition, so that a log that loses its end is noticed.
-  await Promise.all([load.acknowledged(90, {withinMs: 10_000, what: 'before any fault'}), commitsTransaction(run)])
+  await Promise.all([
+    load.acknowledged(context.isBrief ? 30 : 90, {withinMs: 10_000, what: 'before any fault'}),
+    commitsTransaction(run),
+  ])
   return run
 }
 

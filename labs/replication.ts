@@ -262,7 +262,7 @@ export default lab(
       },
     )
 
-    await step('every acknowledged write, logs compared', async () => {
+    await step({title: 'every acknowledged write, logs compared', isFinalRead: true}, async () => {
       const history = await load.stop()
       await check(...HISTORY_CHECKS, ...history.backgroundChecks)
       check.workloads()

@@ -113,7 +113,7 @@ export default lab(
       await commitsResume('after the full restart')
     })
 
-    await step('every transaction', async () => {
+    await step({title: 'every transaction', isFinalRead: true}, async () => {
       const history = await load.stop()
       await check(...new Set([...HISTORY_CHECKS, ...TRANSACTION_CHECKS, ...history.backgroundChecks]))
     })

@@ -118,7 +118,7 @@ export default lab(
       await clientsContinue('at the new feature levels')
     })
 
-    await step('every acknowledged write', async () => {
+    await step({title: 'every acknowledged write', isFinalRead: true}, async () => {
       const history = await load.stop()
       await check(
         ...new Set([

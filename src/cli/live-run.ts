@@ -1,6 +1,6 @@
 import {join} from 'node:path'
 import {wrapWords} from '../base/wrap.ts'
-import type {Report} from '../report/report.ts'
+import {type Report, runName} from '../report/report.ts'
 import type {RunRequest} from '../report/request.ts'
 import type {HostLine} from '../report/run-events.ts'
 import {
@@ -14,6 +14,7 @@ import {
   settingLines,
   stepLines,
 } from '../report/tty.ts'
+import {progressOf} from '../runner/batch/required-suites.ts'
 import {runsRoot} from '../supervisor/registry.ts'
 import {withInvocation} from './invocation.ts'
 import {clearLine, showProgress, showRunEvent} from './progress.ts'
@@ -30,7 +31,7 @@ export interface Screen {
 }
 
 /** The part of a request that is printed. */
-type Shown = Pick<RunRequest, 'suite' | 'seed' | 'plant' | 'powerLoss'> & {out?: string}
+type Shown = Pick<RunRequest, 'suite' | 'seed' | 'plant' | 'powerLoss' | 'brief'> & {out?: string}
 
 /**
  * Prints a run: each step as it ends, then the state table and the totals. With `beside`, other runs are in progress,
@@ -77,6 +78,11 @@ export class LiveRun {
     if (!report.interrupted) this.#print([reportWords(look)])
     if (report.interrupted) process.stderr.write(`${interruptedLine(report, onStderr)}\n`)
     if (!report.interrupted || report.coverage) this.#print([lastLine(report, look)])
+  }
+
+  /** For a run that its command has ended, and that has not failed. */
+  stopped(report: Report): void {
+    this.#print([...this.#kept, ...wrapWords(`${runName(report)}: ${progressOf(report)}.`, terminalColumns())])
   }
 
   get #look(): Look {

@@ -52,6 +52,11 @@ export function conclude(items: readonly WorkItem[], circumstances: Circumstance
   return ended('unknown', isPartial && !isStrict ? EXIT.ok : EXIT.unknown, isPartial)
 }
 
+/** Would `--for` let this item stay open? */
+export function isAcceptedWithTimeLimit({reason, isEssential}: OpenItem): boolean {
+  return WITH_TIME_LIMIT.includes(reason) && !isEssential
+}
+
 export function totalOf(items: readonly WorkItem[]): number {
   return items.reduce((sum, {count = 1}) => sum + count, 0)
 }

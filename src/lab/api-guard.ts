@@ -75,9 +75,9 @@ export class ApiGuard {
   /** The context's own fields and its methods, which labs destructure. */
   #methodsOf(context: LabContext): LabContext {
     const {cluster, app, load, logs, topics, conformance, visitor, check, seed, signal} = context
-    const {crashStates, lateRequests, step, note, missed, impact, time, now} = context
+    const {crashStates, lateRequests, step, isBrief, fitting, note, missed, impact, time, now} = context
     const parts = {cluster, app, load, logs, topics, conformance, visitor, crashStates, lateRequests}
-    return {...parts, check, seed, signal, step, note, missed, impact, time, now}
+    return {...parts, check, seed, signal, step, isBrief, fitting, note, missed, impact, time, now}
   }
 
   #guarded<T extends object>(target: T, kind: Kind, name: string): T {

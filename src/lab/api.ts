@@ -120,6 +120,8 @@ export interface LabOptions {
   withinMs?: number
   /** Roughly how long a built-in suite takes. Long suites start first, and shards are balanced by it. */
   typicalMs?: number
+  /** With `--brief`, the lab injects each kind of its faults only once. It sees that in `isBrief`. */
+  hasBriefForm?: boolean
   /** The cluster to create. Command-line flags take precedence. */
   cluster?: {
     nodes?: number
@@ -688,9 +690,18 @@ export interface LabContext {
           /** If the cluster lacks one of these, the step is reported as n/a and does not run. */
           needs?: readonly Need[]
           needsLeader?: boolean
+          /** It reads back what earlier steps wrote, so it runs even when the time of `verify all --for` is over. */
+          isFinalRead?: boolean
         },
     run: () => Promise<unknown>,
   ): Promise<void>
+  /** True with `--brief`. */
+  isBrief: boolean
+  /**
+   * How many of `wanted` repetitions of `eachMs` fit the time that `verify all --for` has left for this lab; at least
+   * one. With fewer than `wanted`, the run is partial.
+   */
+  fitting(wanted: number, eachMs: number): number
   /** Derived from `--seed`. */
   seed: number
   /** Aborted when the run is interrupted. */

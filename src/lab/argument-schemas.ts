@@ -81,6 +81,7 @@ export const LAB_OPTIONS = z.strictObject({
   continueOnFailure: flag.optional(),
   steps: count.optional(),
   typicalMs: ms.optional(),
+  hasBriefForm: flag.optional(),
   withinMs: ms.optional(),
   cluster: z
     .strictObject({
@@ -334,10 +335,14 @@ const context: Omit<Rules<LabContext>, 'check'> = {
   step: {
     title: z.preprocess(
       given => (typeof given === 'string' ? {title: given} : given),
-      z.strictObject({id: text.optional(), title: text, needs, needsLeader: flag.optional()}, 'must be a string'),
+      z.strictObject(
+        {id: text.optional(), title: text, needs, needsLeader: flag.optional(), isFinalRead: flag.optional()},
+        'must be a string',
+      ),
     ),
     run: call,
   },
+  fitting: {wanted: some, eachMs: ms},
   note: {text},
   missed: {why: text},
   impact: {

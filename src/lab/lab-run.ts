@@ -1,5 +1,6 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {type Need, type UnmetNeed, unmetNeed} from '../contracts/capabilities.ts'
+import type {OpenItem} from '../contracts/work.ts'
 import type {EvidenceBook, Mark} from '../evidence/evidence-book.ts'
 import {LACKS} from '../evidence/lacking.ts'
 import {countsOfKinds, type Judged} from '../evidence/stored-evidence.ts'
@@ -21,6 +22,7 @@ import {
   worstOfStep,
 } from '../judge/verdict.ts'
 import {showsLoss} from '../report/findings.ts'
+import {runName} from '../report/report.ts'
 import type {NumberedVerdict, StepReport} from '../report/results.ts'
 import type {HostLine} from '../report/run-events.ts'
 import type {
@@ -38,6 +40,7 @@ import type {
 import {NotSeen} from './cluster-observer.ts'
 import {hasLeader, isClusterError, restoreCluster} from './continue-on-failure.ts'
 import type {CrashStates} from './crash-states/api.ts'
+import type {Deadline} from './deadline.ts'
 import type {StormWatch} from './elections/storm-watch.ts'
 import type {FailureContext} from './failure-context.ts'
 import {historyVerdict} from './history-verdict.ts'
@@ -51,12 +54,20 @@ import type {WaitLimits} from './wait-limits.ts'
 import {judgeTimeout, WriteWaits} from './write-waits.ts'
 
 type Replicas = Pick<ReplicaComparison, 'pending' | 'read'>
+type StepOptions = {needs: readonly Need[]; needsLeader: boolean; isFinalRead: boolean}
 type StepName = Pick<StepReport, 'id' | 'title'>
 
 /** The lab was ended early, by an interrupt or by `--fail-fast`. */
 export class LabStopped extends ChronikError {
   constructor(why: string) {
     super('CHRONIK_LAB_STOPPED', EXIT.interrupted, why)
+  }
+}
+
+/** The lab's time does not suffice for its next step. */
+export class OutOfTime extends LabStopped {
+  constructor() {
+    super('out of time')
   }
 }
 
@@ -105,6 +116,9 @@ export class LabRun implements LabContext {
   readonly visitor: ConformanceClient
   readonly seed: number
   readonly signal: AbortSignal
+  readonly isBrief: boolean
+  /** The work that the lab has not done, although none of its checks shows that. */
+  readonly leftOpen: OpenItem[] = []
   readonly times: Record<string, number> = {}
   readonly check: Check
   readonly judged: Judged[] = []
@@ -126,6 +140,8 @@ export class LabRun implements LabContext {
   readonly #workloadChecks: () => readonly CheckDefinition[]
   readonly #emit: (line: HostLine) => void
   readonly #stepOver: ((step: {passed: boolean}) => void) | undefined
+  readonly #deadline: Deadline | undefined
+  readonly #beforeStep: (() => void) | undefined
   readonly #steps: StepReport[] = []
   #over = false
   #only: readonly string[] | undefined
@@ -170,6 +186,9 @@ export class LabRun implements LabContext {
     storms?: StormWatch
     /** The checks of the defined workloads whose final read has not been checked yet. */
     workloadChecks?: () => readonly CheckDefinition[]
+    isBrief?: boolean
+    deadline?: Deadline
+    beforeStep?: () => void
     emit: (line: HostLine) => void
     stepOver?: (step: {passed: boolean}) => void
   }) {
@@ -184,6 +203,9 @@ export class LabRun implements LabContext {
     this.visitor = o.conformance
     this.seed = o.seed
     this.signal = o.signal
+    this.isBrief = o.isBrief ?? false
+    this.#deadline = o.deadline
+    this.#beforeStep = o.beforeStep
     this.#book = o.book
     this.#about = o.about
     this.#again = o.again
@@ -204,6 +226,7 @@ export class LabRun implements LabContext {
     this.check = this.#checks()
     // Labs destructure the context: `async ({step, note}) => …`.
     this.step = this.step.bind(this)
+    this.fitting = this.fitting.bind(this)
     this.note = this.note.bind(this)
     this.missed = this.missed.bind(this)
     this.impact = this.impact.bind(this)
@@ -221,18 +244,30 @@ export class LabRun implements LabContext {
   }
 
   step(named: Parameters<LabContext['step']>[0], run: () => Promise<unknown>): Promise<void> {
-    const {id, title, needs = [], needsLeader = true} = typeof named === 'string' ? {title: named} : named
+    const {
+      id,
+      title,
+      needs = [],
+      needsLeader = true,
+      isFinalRead = false,
+    } = typeof named === 'string' ? {title: named} : named
     if (this.#open?.betweenSteps) this.#finish(this.#open)
-    if (!this.#open) return this.#run({id, title}, run, needs, needsLeader)
+    if (!this.#open) return this.#run({id, title}, run, {needs, needsLeader, isFinalRead})
     const open = `"${this.#open.title}" is still running`
     throw new ChronikError('CHRONIK_LAB', EXIT.usage, `step "${title}" was started while ${open}: await each step`)
   }
 
-  async #run(name: StepName, run: () => Promise<unknown>, needs: readonly Need[], needsLeader: boolean): Promise<void> {
+  async #run(
+    name: StepName,
+    run: () => Promise<unknown>,
+    {needs, needsLeader, isFinalRead}: StepOptions,
+  ): Promise<void> {
     this.#throwIfStopped()
     if (this.#only && !this.#only.some(id => id === name.id)) return
+    this.#beforeStep?.()
     const unmet = unmetNeed(this.#about().lacks, needs)
     if (unmet) return this.skip(name, unmet)
+    if (!isFinalRead) this.#requireTimeFor(name)
     if (this.#limits?.isStalled && needsLeader) return this.#skipAsUnknown(name, 'the step was skipped', STALLED)
     const failed =
       this.#continueOnFailure && (this.#lastRun?.result === 'fail' || this.#limits?.isStalled)
@@ -256,6 +291,26 @@ export class LabRun implements LabContext {
       this.#finish(step)
       this.#lastRun = this.#steps.at(-1)
     }
+  }
+
+  #requireTimeFor({title}: StepName): void {
+    const tookMs = this.#steps.flatMap(step => (step.checks.every(c => c.lacks) ? [] : step.tookMs))
+    if (!this.#deadline || this.#deadline.allowsStep(tookMs)) return
+    this.#outOfTime(`stopped before step ${this.#steps.length + 1} (${title})`)
+    throw new OutOfTime()
+  }
+
+  fitting(wanted: number, eachMs: number): number {
+    const fits = Math.max(1, Math.floor((this.#deadline?.leftMs ?? Infinity) / eachMs))
+    if (fits < wanted) this.#outOfTime(`${this.#open?.title ?? 'a step'} shortened to ${fits} of ${wanted}`)
+    return fits < wanted ? fits : wanted
+  }
+
+  #outOfTime(detail: string): void {
+    const name = runName({suite: this.#title, request: {brief: this.isBrief}})
+    const earlier = this.leftOpen.find(({kind}) => kind === 'suite')
+    if (earlier) earlier.detail += `, ${detail}`
+    else this.leftOpen.push({kind: 'suite', name, result: 'open', reason: 'out of time', detail})
   }
 
   /** Prepares the cluster for the step after a failed one. False: that step would have no leader. */
@@ -352,14 +407,17 @@ export class LabRun implements LabContext {
     if (this.#lacks('disk-reader') && this.#lacks('raft-state')) return
     const since = this.#steps.slice(this.#failedStep).flatMap(s => s.checks)
     if (since.some(c => c.check === CHECK_IDS['records-valid'])) return
-    await this.step({title: 'disks checked after the lab was aborted', needsLeader: false}, async () => {
-      await this.cluster.kill({role: 'all'})
-      await this.cluster.disks()
-      const wasLoaded = this.#book.evidence.history.some(o => o.do === 'send' && o.result === 'ok')
-      await this.check(...DISKS_HOLD, ...(wasLoaded ? (['acknowledged-on-quorum'] as const) : []))
-      // An external broker may fail so early that the lab never reaches its full restart.
-      if (this.#about().engine) await this.#judgeRestart()
-    })
+    await this.step(
+      {title: 'disks checked after the lab was aborted', needsLeader: false, isFinalRead: true},
+      async () => {
+        await this.cluster.kill({role: 'all'})
+        await this.cluster.disks()
+        const wasLoaded = this.#book.evidence.history.some(o => o.do === 'send' && o.result === 'ok')
+        await this.check(...DISKS_HOLD, ...(wasLoaded ? (['acknowledged-on-quorum'] as const) : []))
+        // An external broker may fail so early that the lab never reaches its full restart.
+        if (this.#about().engine) await this.#judgeRestart()
+      },
+    )
   }
 
   async #judgeRestart(): Promise<void> {
@@ -505,7 +563,7 @@ export class LabRun implements LabContext {
     if (this.#open) this.#judgeWaits()
     if (this.#open) this.#finish(this.#open)
     this.#only = undefined
-    await this.step({id: 'replicas', title: 'replicas compared', needsLeader: false}, async () => {
+    await this.step({id: 'replicas', title: 'replicas compared', needsLeader: false, isFinalRead: true}, async () => {
       const verdict = await this.#compareReplicas()
       if (verdict?.result === 'pass') this.note(verdict.seen)
     })

@@ -102,6 +102,8 @@ export class LabLoad implements Load {
   readonly whyNoCrowd: string | undefined
   /** What `start` was called with. */
   spec: LoadSpec | undefined
+  /** `stop` has been called. */
+  isReadBack = false
   readonly #context: LoadContext
   readonly #driver: LogDriver
   readonly #workloads = new Workloads()
@@ -435,6 +437,7 @@ export class LabLoad implements Load {
     const {history, failoverTimeoutMs, waits} = this.#context
     const withinMs = waits.forFinalRead(o?.withinMs ?? Math.max(DRAIN_WITHIN_MS, failoverTimeoutMs))
     const endMs = waits.forCleanup(withinMs)
+    this.isReadBack = true
     const workloads = this.#workloads
     await Promise.all([
       workloads.stop(this.#basic, 0),

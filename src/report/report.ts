@@ -29,6 +29,10 @@ export interface Report {
   closed?: number
   /** The others, each with its reason. With any, the result is not a pass. */
   open?: OpenItem[]
+  /** What the lab itself has left open, such as the steps for which its time did not suffice. `open` includes it. */
+  leftOpen?: OpenItem[]
+  /** The time that `verify all --for` gave to this run. */
+  timeLimitMs?: number
   /** Data was lost. If the promise permits that, `result` and `exitCode` are those of a promise that was kept. */
   loss?: DataLoss
   /** What became of the records that clients wrote. */
@@ -87,7 +91,7 @@ export interface ReachRow {
   of: 'events' | 'faults' | 'sites' | 'steps' | 'suites'
   isReached: boolean
   what: string[]
-  /** Why it was not reached, or what the engine needs for that. */
+  /** Why it was not reached, or what the engine needs for that. If it was reached: what limits that. */
   why?: string
 }
 
@@ -112,6 +116,10 @@ export interface SummaryReport {
   runs: Array<{
     dir: string
     suite: string
+    /** It was the brief form of the suite. */
+    brief?: true
+    /** `verify all --for` does not require it. Only a failure or a check without a verdict counts. */
+    optional?: true
     seed: string
     result: Result
     partial?: true
@@ -127,6 +135,8 @@ export interface SummaryReport {
   coverage?: CrashCoverage
   /** Of `verify all --for`: what was reached in that time, and what was not. */
   reach?: ReachRow[]
+  /** Of `verify all --for`: after how long all required work had a verdict. Absent if some is open. */
+  requiredDoneMs?: number
   /** Planned runs without a report. With any, the result is not a pass. */
   missing?: string[]
   /** Where several engines were asked for: one for each suite. */
@@ -135,6 +145,11 @@ export interface SummaryReport {
 
 export function verdictsOf(report: Pick<Report, 'steps'>): NumberedVerdict[] {
   return report.steps.flatMap(s => s.checks)
+}
+
+/** `recovery`, or `recovery --brief` */
+export function runName({suite, request}: {suite: string; request?: Pick<RunRequest, 'brief'>}): string {
+  return request?.brief ? `${suite} --brief` : suite
 }
 
 export function countsOf(verdicts: readonly WithResult[]): Report['counts'] {

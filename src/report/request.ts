@@ -32,6 +32,8 @@ export interface RunOptions {
   run?: string
   check?: string
   commandTimeout?: string
+  /** Only the brief form of the suite. */
+  brief?: boolean
   plant?: string
   powerLoss?: boolean
   /** The model of every power loss of the run. */

@@ -1,5 +1,6 @@
 import type {CrashCoverage} from '../contracts/crash-search.ts'
 import type {SafeSetting} from '../contracts/engine.ts'
+import type {OpenItem} from '../contracts/work.ts'
 import type {RecordCounts} from '../judge/record-counts.ts'
 import type {DataLoss, Judgement} from '../judge/verdict.ts'
 import type {BeforeAfter, ClusterReport, GivenSettings, LoadReport, NumberedVerdict, StepReport} from './results.ts'
@@ -27,6 +28,7 @@ export type HostLine =
       times: Record<string, number>
       load?: LoadReport
       faults?: string[]
+      leftOpen?: OpenItem[]
       records?: RecordCounts
       loss?: DataLoss
       /** The settings that could be changed to prevent a loss. */

@@ -8,7 +8,7 @@ import type {Report} from './report.ts'
 
 export type Concluded = Pick<Report, 'result' | 'partial' | 'exitCode' | 'required' | 'closed' | 'open'>
 
-type Run = Partial<Pick<Report, 'coverage' | 'request' | 'interrupted' | 'error'>>
+type Run = Partial<Pick<Report, 'coverage' | 'request' | 'interrupted' | 'error' | 'leftOpen' | 'timeLimitMs'>>
 
 export function concluded(work: readonly WorkItem[], circumstances: Circumstances): Concluded {
   const {result, isPartial, exitCode, required, closed, open} = conclude(work, circumstances)
@@ -16,14 +16,14 @@ export function concluded(work: readonly WorkItem[], circumstances: Circumstance
 }
 
 /** A search that has failed or was interrupted may have no verdict that lists its work. */
-export function workOfRun(verdicts: readonly Verdict[], {coverage}: Run): WorkItem[] {
+export function workOfRun(verdicts: readonly Verdict[], {coverage, leftOpen = []}: Run): WorkItem[] {
   const unlisted = verdicts.some(verdict => verdict.work) ? [] : (coverage?.work ?? [])
-  return [...workOf(verdicts), ...unlisted.filter(item => item.result === 'open')]
+  return [...workOf(verdicts), ...unlisted.filter(item => item.result === 'open'), ...leftOpen]
 }
 
-export function circumstancesOf({coverage, request, interrupted, error}: Run): Circumstances {
+export function circumstancesOf({coverage, request, interrupted, error, timeLimitMs}: Run): Circumstances {
   return {
-    hasTimeLimit: request?.for !== undefined,
+    hasTimeLimit: request?.for !== undefined || timeLimitMs !== undefined,
     isShard: coverage?.shard !== undefined,
     isStrict: request?.strict,
     interrupted,

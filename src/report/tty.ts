@@ -10,7 +10,7 @@ import {count, hardStateWords} from '../judge/words.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {causeOf, type Finding, failuresIn, fixOf, notOfferedIn, unknownsIn} from './findings.ts'
 import {briefKillLines} from './kill-traces.ts'
-import {countsOf, type Report, verdictsOf} from './report.ts'
+import {countsOf, type Report, runName, verdictsOf} from './report.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from './results.ts'
 import type {Concluded} from './run-work.ts'
 import {topicsOfService} from './service-name.ts'
@@ -51,10 +51,11 @@ export function headLine(o: {
   seed: string
   plant?: string
   powerLoss?: boolean
+  brief?: boolean
 }): string {
   const {cluster} = o
   const [where, ...what] = clusterWords(cluster)
-  const head = `${o.suite} on ${where}: ${what.join(', ')}`
+  const head = `${runName({suite: o.suite, request: o})} on ${where}: ${what.join(', ')}`
   if (cluster.directories || cluster.command) return oneLine(head)
   const planted = o.plant ? `, planted ${o.plant}` : ''
   const {program} = cluster
@@ -352,7 +353,8 @@ export function interruptedLine(report: Report, look: Look): string {
 /** The whole report, as it looked when it ran. */
 export function reportLines(report: Report, look: Look): string[] {
   const lines: string[] = []
-  if (report.cluster) lines.push(...wrapWords(headLine({...report, cluster: report.cluster}), look.columns))
+  if (report.cluster)
+    lines.push(...wrapWords(headLine({...report, brief: report.request?.brief, cluster: report.cluster}), look.columns))
   if (report.cluster) lines.push(...settingLines(report.cluster, look))
   for (const step of report.steps) lines.push(...stepLines(step, look))
   lines.push(...afterSteps(report, look))

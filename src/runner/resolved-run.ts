@@ -25,8 +25,10 @@ export interface ResolvedRun extends Partial<EngineChoice> {
   jobs?: number
   shard?: Shard
   continuation?: Continuation
-  /** When its crash search has to end, if that is part of `verify all --for`. */
+  /** When it has to end, if it is part of `verify all --for`. */
   endsAtWallMs?: number
+  /** What an earlier run of that command has found out about the program. */
+  whyNoPowerLoss?: string
   failFast?: boolean
   /** Keep the data and logs of the nodes even if the run passes. */
   keepAlways?: boolean

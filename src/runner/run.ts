@@ -253,6 +253,10 @@ export function assemble(
   }))
   const verdicts = steps.flatMap(s => s.checks)
   const coverage = events.search?.coverage
+  const unfinished = {
+    leftOpen: events.end?.leftOpen?.length ? events.end.leftOpen : undefined,
+    timeLimitMs: run.endsAtWallMs && Math.max(0, Math.round(run.endsAtWallMs - o.startedWallMs)),
+  }
   return {
     schema: 1,
     ...machine(events.withheldMs),
@@ -263,7 +267,14 @@ export function assemble(
     proves: events.lab?.proves ?? '',
     startedAt: new Date(o.startedWallMs).toISOString(),
     tookMs: o.tookMs,
-    ...concludeRun(verdicts, {coverage, request: run.request, interrupted: o.interrupted, error: o.error}),
+    ...concludeRun(verdicts, {
+      coverage,
+      request: run.request,
+      interrupted: o.interrupted,
+      error: o.error,
+      ...unfinished,
+    }),
+    ...unfinished,
     loss: worstLoss([events.end ?? {}, ...verdicts]),
     counts: countsOf(verdicts),
     coverage,

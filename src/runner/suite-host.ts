@@ -34,10 +34,11 @@ import {LabConformanceClient} from '../lab/conformance.ts'
 import {LabCrashStates, loadTracedWorkloads} from '../lab/crash-states/crash-states.ts'
 import type {ClusterVariant} from '../lab/crash-states/routed-subject.ts'
 import {CreatedTopics} from '../lab/created-topics.ts'
+import {Deadline} from '../lab/deadline.ts'
 import {StormWatch} from '../lab/elections/storm-watch.ts'
 import {FailureContext} from '../lab/failure-context.ts'
 import {KillTraces} from '../lab/kill-traces.ts'
-import {LabRun, LabStopped} from '../lab/lab-run.ts'
+import {LabRun, LabStopped, OutOfTime} from '../lab/lab-run.ts'
 import {LabLateRequests} from '../lab/late-requests.ts'
 import {LabLoad} from '../lab/load.ts'
 import {LabLogs} from '../lab/logs.ts'
@@ -56,7 +57,8 @@ import {KafkaClients} from '../workload/clients/kafkajs.ts'
 import {HistoryFile} from '../workload/history-file.ts'
 import {Throttle} from '../workload/throttle.ts'
 import {commandOf, onCommand} from './command-host.ts'
-import {withDisks} from './disks.ts'
+import {whyWritesAreUntracked, withDisks} from './disks.ts'
+import {finalRead} from './final-read.ts'
 import {aborted, emit, errorOf, type HostEnd, isVerdict, searchHostOf} from './hosting.ts'
 import {lackedForSync, promiseOf, rulesUnder} from './promise.ts'
 import type {HostedRun} from './resolved-run.ts'
@@ -81,6 +83,8 @@ export async function runSuite(run: HostedRun, signal: AbortSignal): Promise<voi
     emit({say: 'lab', ...lab.about})
     if (run.cluster && lab.about.damages)
       throw new UsageError(`${lab.about.name} damages files, so it needs a temporary cluster: omit -c`)
+    if (run.request.brief && !lab.about.hasBriefForm)
+      throw new UsageError(`${lab.about.name} has no brief form: omit --brief`)
     const command = commandOf(run, lab)
     end =
       (command ? await onCommand(run, lab, command, signal) : await onFittingCluster(run, lab, signal, times)) ?? end
@@ -274,9 +278,18 @@ async function onCluster(
       run.lab.typed === CRASH_POINTS ? {continuation: run.continuation, promise: run.request.promise} : undefined,
   })
   const logs: LabLogs = new LabLogs({...clients, cluster: labCluster, now, signal})
+  const {endsAtWallMs} = run
+  // The crash search keeps to its time by itself.
+  const deadline = endsAtWallMs === undefined || run.lab.typed === CRASH_POINTS ? undefined : new Deadline(endsAtWallMs)
+  // Alone, a suite ends with the error of its first power loss.
+  const notePowerLoss = (): void => {
+    if (endsAtWallMs !== undefined && killTraces)
+      labCluster.addLacks({'power-loss': whyWritesAreUntracked(labCluster.snapshot())})
+  }
   const replicas = new ReplicaComparison({
     cluster: labCluster,
     logs,
+    mayFailOver: () => !run.request.brief && (deadline?.leftMs ?? Infinity) > 0,
     signal,
     now,
     evidence: book.evidence,
@@ -305,6 +318,9 @@ async function onCluster(
     continueOnFailure: lab.about.continueOnFailure === true && !run.cluster,
     limits: lab.about.continueOnFailure ? labCluster.waits : undefined,
     only: run.only,
+    isBrief: run.request.brief,
+    deadline,
+    beforeStep: notePowerLoss,
     waits: labCluster.waits,
     replicas,
     killTraces,
@@ -375,9 +391,15 @@ async function onCluster(
     if (signal.aborted) throw new LabStopped('interrupted')
     const slowCalls = new SlowCalls(text => emit({say: 'waiting', text}))
     const guard = new ApiGuard(slowCalls)
+    const runLab = (): Promise<void> =>
+      lab.run(guard.guard(context)).catch(thrown => {
+        if (!(thrown instanceof OutOfTime)) throw thrown
+        return finalRead(context, load)
+      })
+    notePowerLoss()
     const unmet = unmetNeed(labCluster.lacks, lab.about.needs)
     if (unmet) context.skip({title: lab.about.name}, unmet)
-    else await Promise.race([lab.run(guard.guard(context)), aborted(signal)])
+    else await Promise.race([runLab(), aborted(signal)])
     context.notAwaited(guard.notAwaited())
     emit({say: 'extend', ms: COMPARISON_FAILOVERS * labCluster.failoverTimeoutMs})
     await Promise.race([slowCalls.watch('the replicas to be read', context.finishWithReplicas()), aborted(signal)])
@@ -399,8 +421,11 @@ async function onCluster(
   const loss = lostRecords(book.evidence, about())
   await load.abandon().catch(() => undefined)
   await app.end().catch(() => undefined)
-  const flags = {hasTimeLimit: run.request.for !== undefined, isShard: run.shard !== undefined}
-  const {result, isPartial} = conclude(workOf(context.verdicts), flags)
+  const flags = {
+    hasTimeLimit: run.request.for !== undefined || endsAtWallMs !== undefined,
+    isShard: run.shard !== undefined,
+  }
+  const {result, isPartial} = conclude([...workOf(context.verdicts), ...context.leftOpen], flags)
   const left = run.cluster
     ? // After a failure the topics stay for inspection, until the next run on this cluster.
       await releaseCluster(client, result === 'fail' ? undefined : createdTopics)
@@ -423,6 +448,7 @@ async function onCluster(
     withheldMs: Math.round(given.withheldMs),
     load: load.report(),
     faults: [...new Set(book.evidence.faults.flatMap(({what, landed}) => (landed ? what : [])))],
+    leftOpen: context.leftOpen,
     records,
     loss,
     remedies: {unsafe: inForce.unsafe, fsync: lacked && sync && `${sync.brokerName ?? sync.name}=${sync.value}`},

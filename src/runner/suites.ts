@@ -9,7 +9,8 @@ import {ALL_VOTE_MAX} from '../contracts/first-members.ts'
 import type {LabOptions} from '../lab/api.ts'
 import {SELF_TEST_CASES} from './self-test-plan.ts'
 
-export interface Suite extends Pick<LabOptions, 'name' | 'phase' | 'proves' | 'damages' | 'cluster' | 'typicalMs'> {
+export interface Suite
+  extends Pick<LabOptions, 'name' | 'phase' | 'proves' | 'damages' | 'cluster' | 'typicalMs' | 'hasBriefForm'> {
   /** The lab's `needs`: without these, the suite proves nothing. Its steps may need more. */
   requires?: readonly Need[]
 }
@@ -46,9 +47,11 @@ function readSuites(): Suite[] {
   const file = join(LABS, 'index.json')
   if (!existsSync(file)) return []
   const index = JSON.parse(readFileSync(file, 'utf8')) as Record<string, LabOptions>
-  const suites = Object.entries(index).map(([name, {phase, proves, damages, cluster, typicalMs, needs}]): Suite => {
-    return {name, phase, proves, damages, cluster, typicalMs, requires: needs}
-  })
+  const suites = Object.entries(index).map(
+    ([name, {phase, proves, damages, cluster, typicalMs, hasBriefForm, needs}]): Suite => {
+      return {name, phase, proves, damages, cluster, typicalMs, hasBriefForm, requires: needs}
+    },
+  )
   const rank = ({phase}: Suite): number => phase ?? Number.MAX_SAFE_INTEGER
   return [
     ...suites.filter(suite => suite.name !== APP).sort((a, b) => rank(a) - rank(b)),
@@ -123,7 +126,7 @@ export function appLab(): LabModule {
   return {name: APP, path: builtInPath(APP), typed: APP}
 }
 
-export interface LabModule extends Pick<Suite, 'requires' | 'cluster' | 'typicalMs'> {
+export interface LabModule extends Pick<Suite, 'requires' | 'cluster' | 'typicalMs' | 'hasBriefForm'> {
   /** The suite's name, or the file name without its extension. */
   name: string
   path: string

@@ -245,6 +245,8 @@ export const reportSchema = z.strictObject({
   coverage: coverage.optional(),
   interrupted: z.boolean(),
   interruptedIn: count.optional(),
+  leftOpen: z.array(openItem).optional(),
+  timeLimitMs: ms.optional(),
   basis: z.strictObject({evidence: z.array(z.string()), lacks: z.array(z.string()), summary: z.string()}).optional(),
   findings: z.array(z.string()).optional(),
   cluster: z

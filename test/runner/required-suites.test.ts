@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
+import type {OpenItem} from '../../src/contracts/work.ts'
 import {type Judgement, unknown} from '../../src/judge/verdict.ts'
 import type {Report} from '../../src/report/report.ts'
 import {reachOf} from '../../src/runner/batch/reach.ts'
@@ -47,11 +48,55 @@ describe('a suite that is stopped at the deadline', () => {
   })
 })
 
+describe('an optional suite', () => {
+  const CUT: OpenItem[] = [{kind: 'suite', name: 'chaos', result: 'open', reason: 'out of time', detail: 'step 2'}]
+
+  function summaryWith(report: Report) {
+    const required = new RequiredSuites([SUITES[2]], {...COMMAND, isStrict: true})
+    required.ended(SUITES[2], {dir: 'a', report: reportOf('network', [RECOVERED])})
+    required.ended(SUITES[4], {dir: 'b', report})
+    return required.summary('.')
+  }
+
+  it.each([
+    ['no check', [], 'pass', 0],
+    ['a passed check', [RECOVERED], 'pass', 0],
+    ['an unknown check', [RECOVERED, UNKNOWN], 'unknown', 3],
+    ['a failed check', [FINDING], 'fail', 1],
+  ])('that is cut short or stopped after %s gives %s', (_, verdicts, result, exitCode) => {
+    for (const report of [{...reportOf('chaos', verdicts), leftOpen: CUT}, reportOf('chaos', verdicts, true)])
+      expect(summaryWith(report)).toMatchObject({result, exitCode, runs: [{optional: undefined}, {optional: true}]})
+  })
+
+  it('that ends with an error is no pass', () => {
+    const error = {code: 'CHRONIK_HOST_KILLED', message: '', exitCode: 3}
+    const report: Report = {...reportOf('chaos', [RECOVERED]), result: 'unknown', leftOpen: CUT, error}
+    expect(summaryWith(report).exitCode).toBe(3)
+  })
+})
+
+describe('a required suite that turns out not to apply', () => {
+  it.each([
+    ['has not run', undefined, 'pass'],
+    ['has found the same reason', [unknown({expected: 'a trace', seen: 'n1: io_uring'})], 'pass'],
+    ['is unknown for another reason', [UNKNOWN], 'unknown'],
+    ['has failed', [FINDING], 'fail'],
+  ])('and %s', (_, verdicts, result) => {
+    const required = new RequiredSuites(SUITES.slice(1, 3), COMMAND)
+    required.ended(SUITES[2], {dir: 'a', report: reportOf('network', [RECOVERED])})
+    if (verdicts) required.ended(SUITES[1], {dir: 'b', report: reportOf('crash-points', verdicts)})
+    required.ruleOut(SUITES[1], 'io_uring')
+    expect(required.summary('.').result).toBe(result)
+  })
+})
+
 describe('at any speed, with any number of jobs, and whichever suites are stopped', () => {
+  const [, search, ...brief] = SUITES.slice(0, 4)
+  const whole = [SUITES[0], SUITES[4]]
+  const REQUIRED = [search, ...brief].map(({lab}) => lab.name)
   const machines = fc.record({
-    forMs: fc.integer({min: 1, max: 200}),
+    endsAtMs: fc.integer({min: 1, max: 200}),
     width: fc.integer({min: 1, max: 2}),
-    slowness: fc.constantFrom(1, 6),
     tookMs: fc.array(fc.integer({min: 0, max: 60}), {minLength: NAMES.length, maxLength: NAMES.length}),
     stopped: fc.subarray(NAMES, {maxLength: 2}),
     interruptedAtMs: fc.option(fc.integer({min: 0, max: 200}), {freq: 2}),
@@ -63,25 +108,31 @@ describe('at any speed, with any number of jobs, and whichever suites are stoppe
   async function verifyAll(machine: Machine, faulty?: string) {
     let nowMs = 0
     const isInterrupted = (): boolean => nowMs > (machine.interruptedAtMs ?? Infinity)
-    const required = new RequiredSuites(SUITES, {...COMMAND, isInterrupted, isStrict: machine.isStrict})
-    await runTimed(SUITES, {
-      ...machine,
-      now: () => nowMs,
-      isStopped: isInterrupted,
-      async run(suite) {
-        const {name} = suite.lab
-        await Promise.resolve()
-        nowMs += machine.tookMs[NAMES.indexOf(name)]
-        const isStopped = machine.stopped.includes(name) || isInterrupted()
-        const last = isStopped ? [] : [name === faulty ? FINDING : RECOVERED]
-        required.ended(suite, {dir: name, report: reportOf(name, [RECOVERED, ...last], isStopped)})
+    const required = new RequiredSuites([search, ...brief], {...COMMAND, isInterrupted, isStrict: machine.isStrict})
+    await runTimed(
+      {search, brief, whole},
+      {
+        ...machine,
+        now: () => nowMs,
+        isStopped: isInterrupted,
+        applies: () => true,
+        searched: async () => {},
+        async run(suite) {
+          const {name} = suite.lab
+          await Promise.resolve()
+          nowMs += machine.tookMs[NAMES.indexOf(name)]
+          const isStopped = machine.stopped.includes(name) || isInterrupted()
+          const last = isStopped ? [] : [name === faulty ? FINDING : RECOVERED]
+          required.ended(suite, {dir: name, report: reportOf(name, [RECOVERED, ...last], isStopped)})
+          return {isCutShort: isStopped}
+        },
       },
-    })
-    return required.summary('.')
+    )
+    return {...required.summary('.'), isInterrupted: isInterrupted()}
   }
 
-  it('a failing suite never gives a pass, nor exit code 0 with --strict', async () => {
-    const property = fc.asyncProperty(machines, fc.constantFrom(...NAMES), async (machine, faulty) => {
+  it('a failing required suite never gives a pass, nor exit code 0 with --strict', async () => {
+    const property = fc.asyncProperty(machines, fc.constantFrom(...REQUIRED), async (machine, faulty) => {
       const {result, exitCode, open = []} = await verifyAll(machine, faulty)
       expect(result === 'fail' || (result === 'unknown' && open.some(item => item.name === faulty))).toBe(true)
       if (machine.isStrict) expect(exitCode).not.toBe(0)
@@ -89,13 +140,21 @@ describe('at any speed, with any number of jobs, and whichever suites are stoppe
     await fc.assert(property, {seed: 1, numRuns: 300})
   })
 
-  it('each suite has either passed or is open', async () => {
+  it('the command fails exactly if any run has, required or not', async () => {
+    const property = fc.asyncProperty(machines, fc.constantFrom(...NAMES), async (machine, faulty) => {
+      const {result, runs} = await verifyAll(machine, faulty)
+      expect(result === 'fail').toBe(runs.some(run => run.result === 'fail'))
+    })
+    await fc.assert(property, {seed: 1, numRuns: 300})
+  })
+
+  it('each required suite has either passed or is open, and no optional one is', async () => {
     const results = new Set<string>()
     const property = fc.asyncProperty(machines, async machine => {
-      const {result, runs, open = []} = await verifyAll(machine)
-      const passed = runs.filter(run => run.result === 'pass').map(run => run.suite)
-      expect([...passed, ...open.map(item => item.name)].sort()).toEqual(NAMES.toSorted())
-      expect(result === 'pass').toBe(open.length === 0)
+      const {result, runs, open = [], isInterrupted} = await verifyAll(machine)
+      const passed = runs.filter(run => run.result === 'pass' && !run.optional).map(run => run.suite)
+      expect([...passed, ...open.map(item => item.name)].sort()).toEqual(REQUIRED.toSorted())
+      expect(result === 'pass').toBe(open.length === 0 && !isInterrupted)
       results.add(result)
     })
     await fc.assert(property, {seed: 1, numRuns: 300})

@@ -1,55 +1,84 @@
 import {describe, expect, it} from 'vitest'
 import type {CrashCoverage} from '../../src/contracts/crash-search.ts'
+import {Deadline} from '../../src/lab/deadline.ts'
 import {reachLines} from '../../src/report/reach.ts'
 import {reachOf, type TimedRuns} from '../../src/runner/batch/reach.ts'
 import {runTimed} from '../../src/runner/batch/timed.ts'
 
-const SUITES = ['wal', 'crash-points', 'network', 'recovery', 'chaos'].map(name => ({
-  lab: {name, typicalMs: name === 'chaos' ? 40 : 10},
-}))
+const task = (name: string, label = name) => ({lab: {name}, label})
+const TASKS = {
+  search: task('crash-points'),
+  brief: ['power-loss', 'recovery', 'network'].map(name => task(name, `${name} --brief`)),
+  whole: ['wal', 'network', 'recovery'].map(name => task(name)),
+}
 
-/** A suite takes `slower` times its typical time, and the search lasts until no suite is left that fits. */
-async function timed(forMs: number, {width = 2, slower = 1, stopsAfter = ''} = {}) {
-  const started: string[] = []
+/** A brief form takes 10 ms. The search lasts until no suite runs any more. */
+async function timed(
+  endsAtMs: number,
+  {width = 2, isSearched = true, needsMs = {}, stopsAfter = '', ruledOut = ''} = {},
+) {
+  const [started, shares]: [string[], number[]] = [[], []]
   let nowMs = 0
-  const late = await runTimed(SUITES, {
-    forMs,
+  await runTimed(TASKS, {
+    endsAtMs,
     width,
-    slowness: 1,
     now: () => nowMs,
     isStopped: () => started.includes(stopsAfter),
-    async run({lab}) {
-      started.push(lab.name)
-      if (lab.name !== 'crash-points') nowMs += slower * lab.typicalMs
-      else {
+    applies: ({lab}) => lab.name !== ruledOut,
+    searched: () => new Promise(resolve => isSearched && resolve()),
+    async run({label}, untilMs) {
+      started.push(label)
+      if (label === 'crash-points') {
         await new Promise(setImmediate)
-        nowMs = Math.max(nowMs, forMs)
+        nowMs = Math.max(nowMs, endsAtMs)
+        return {isCutShort: false}
       }
+      const [wantedMs, shareMs] = [(needsMs as Record<string, number>)[label] ?? 10, untilMs - nowMs]
+      if (!label.endsWith('--brief')) shares.push(shareMs)
+      nowMs += Math.min(wantedMs, shareMs)
+      return {isCutShort: wantedMs > shareMs}
     },
   })
-  return {started, late: late.map(({lab}) => lab.name)}
+  return {started, shares}
 }
 
 describe('the time of verify all', () => {
-  it('goes to the search at once, and to the most useful suites beside it', async () => {
-    expect(await timed(100)).toEqual({started: ['crash-points', 'recovery', 'network', 'chaos', 'wal'], late: []})
+  const BRIEF = ['network --brief', 'recovery --brief', 'power-loss --brief']
+
+  it('goes to the search and the brief forms, the partition first, and then to the whole suites', async () => {
+    expect((await timed(330)).started).toEqual(['crash-points', ...BRIEF, 'recovery', 'network', 'wal'])
   })
 
-  it('leaves out a suite that would not end in time, at the speed of those before it', async () => {
-    expect((await timed(100, {slower: 3})).late).toEqual(['chaos'])
+  it('goes to no whole suite while the search has required work left', async () => {
+    expect((await timed(330, {isSearched: false})).started).toEqual(['crash-points', ...BRIEF])
   })
 
-  it('gives the suites a third with one job', async () => {
-    expect((await timed(60, {width: 1})).started).toEqual(['recovery', 'network', 'crash-points'])
+  it('is shared equally among slow suites', async () => {
+    expect((await timed(330, {needsMs: {recovery: 999, network: 999, wal: 999}})).shares).toEqual([100, 100, 100])
   })
 
-  it('starts nothing after a stop', async () => {
-    expect((await timed(600, {width: 1, stopsAfter: 'recovery'})).late).toEqual([
-      'crash-points',
-      'network',
-      'chaos',
-      'wal',
-    ])
+  it('goes to a suite that was cut short again, if the others have left enough', async () => {
+    const {started, shares} = await timed(330, {needsMs: {recovery: 150}})
+    expect([started.at(-1), shares.at(0), shares.at(-1)]).toEqual(['recovery', 100, 180])
+  })
+
+  it('goes to the brief forms first with one job', async () => {
+    expect((await timed(330, {width: 1})).started).toEqual([...BRIEF, 'crash-points'])
+  })
+
+  it('goes to nothing that is ruled out, or after a stop', async () => {
+    expect((await timed(330, {ruledOut: 'network'})).started.join()).not.toContain('network')
+    expect((await timed(330, {width: 1, stopsAfter: BRIEF[0]})).started).toEqual([BRIEF[0]])
+  })
+})
+
+describe('the deadline of a suite', () => {
+  it('allows a step only if an average one leaves time for the final read', () => {
+    let nowMs = 0
+    const deadline = new Deadline(62_000, () => nowMs)
+    expect([deadline.leftMs, deadline.allowsStep([])]).toEqual([50_000, true])
+    nowMs = 35_000
+    expect([deadline.allowsStep([5_000, 20_000]), deadline.allowsStep([15_000, 20_000])]).toEqual([true, false])
   })
 })
 
@@ -78,7 +107,7 @@ describe('what was reached', () => {
         steps: [{title: 'an election', result: 'pass', missed: 'n2 had won', checks}],
       },
     ],
-    late: ['scenarios/a', 'scenarios/b'],
+    late: [{suite: 'scenarios/a'}, {suite: 'scenarios/b'}],
     ruledOut: [{suite: 'raft', unmet: {need: 'raft-state', reason: 'no state'}}],
     lacks: {damage: 'no files'},
     isStopped: false,
@@ -99,6 +128,19 @@ describe('what was reached', () => {
   it('names the fields that an engine file needs, and none for a built-in engine', () => {
     const fields = (all: TimedRuns) => reachOf(all).flatMap(row => /`(\w+)`/.exec(row.why ?? '')?.[1] ?? [])
     expect([fields(runs), fields({...runs, hasEngineFile: false})]).toEqual([['damage', 'state', 'disk'], []])
+  })
+
+  it('gives the reason of a search that has tried no state, and of a power loss that does not apply', () => {
+    const trace = {title: 'trace', result: 'unknown', checks: [{result: 'unknown', seen: 'io_uring'}]}
+    const untracked = {
+      ...runs,
+      reports: [{suite: 'crash-points', steps: [trace]}],
+      ruledOut: [{suite: 'power-loss', unmet: {need: 'power-loss', reason: 'io_uring'}}],
+      lacks: {'power-loss': 'io_uring'},
+    } as unknown as TimedRuns
+    const explained = reachOf(untracked).flatMap(row => (row.why === 'io_uring' && !row.isReached ? row.what : []))
+    expect(explained).toEqual(['power loss under load', 'all', 'crash-points', 'power-loss'])
+    expect(listed('suites', true, untracked)).toEqual([])
   })
 
   it('fits 80 columns', () => {

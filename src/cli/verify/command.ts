@@ -5,6 +5,7 @@ import {contractOf, DEFAULT_ENGINE} from '../../engines/index.ts'
 import {fileSummary} from '../../engines/settings.ts'
 import {writeSummary} from '../../report/json.ts'
 import {reachLines} from '../../report/reach.ts'
+import type {HostLine} from '../../report/run-events.ts'
 import {writeManifest} from '../../runner/batch/manifest.ts'
 import {assignShards, defaultJobs, longestFirst, parseShard} from '../../runner/batch/schedule.ts'
 import {engineTables, type FinishedRun, summaryOf, totalsLine, workOfFinished} from '../../runner/batch/summary.ts'
@@ -110,13 +111,18 @@ export abstract class VerifyCommand extends BaseCommand {
   }
 
   async #runTimed(planned: PlannedRun[], applicable: PlannedRun[], flags: VerifyFlags): Promise<ExitCode> {
-    if (flags.jobs !== 1) this.note('The crash search runs beside the other suites. Each is printed when it ends.')
+    if (flags.jobs !== 1)
+      this.note('Each kind of fault is tried once, beside the crash search. Runs are printed when they end.')
     const {dir, summary} = await verifyWithin({
       planned,
       applicable,
       flags,
       isInterrupted: () => this.#interrupts > 0,
-      run: (run, {beside, stop}) => this.runOne(this.#resolved(run, flags), {several: true, beside}, stop),
+      note: text => {
+        clearLine(this.screen)
+        this.note(text)
+      },
+      run: (run, {beside, ...control}) => this.runOne(this.#resolved(run, flags), {several: true, beside}, control),
     })
     if (this.asJson) return summary.exitCode
     for (const line of ['', ...reachLines(summary.reach ?? [], terminalColumns())]) this.verbatim(line)
@@ -135,20 +141,23 @@ export abstract class VerifyCommand extends BaseCommand {
     }
   }
 
-  /** Runs one lab and prints it. A run that `stop` has ended is printed only if it has failed. */
+  /** Runs one lab and prints it. `stop` ends it early. */
   protected async runOne(
     run: Omit<ResolvedRun, 'who'>,
     layout = {several: false, beside: false},
-    stop?: AbortSignal,
+    {stop, onEvent}: {stop?: AbortSignal; onEvent?(line: HostLine): void} = {},
   ): Promise<FinishedRun> {
     const live = new LiveRun(this.screen, {...run.request, suite: run.lab.name, out: run.out}, layout)
     const withinMs = this.typed.has('timeout') ? this.timeoutMs : undefined
-    const running = startSuite({...run, withinMs, who: this.requester}, line => live.report(line))
+    const running = startSuite({...run, withinMs, who: this.requester}, line => {
+      live.report(line)
+      onEvent?.(line)
+    })
     live.dir = running.dir
     this.#track(running)
     stop?.addEventListener('abort', running.interrupt)
     const report = await running.done.finally(() => stop?.removeEventListener('abort', running.interrupt))
-    if (stop?.aborted && report.interrupted && report.result !== 'fail') clearLine(this.screen)
+    if (stop?.aborted && report.interrupted && report.result !== 'fail') live.stopped(report)
     else live.end(report)
     return {dir: running.dir, report}
   }

@@ -94,6 +94,7 @@ export const runFlags = {
     }),
   }),
   ...group('Faults and workload', {
+    brief: Flags.boolean({summary: 'inject each kind of fault only once; for network, recovery and power-loss'}),
     plant: Flags.string({
       helpValue: 'NAME',
       summary: 'enable a planted bug that the checks should catch (see verify ls --plants)',

@@ -38,7 +38,10 @@ export function selectedCalls(words: readonly string[], flags: VerifyFlags, isNa
       'chronik verify ls',
     )
   const all = names.filter(name => (name !== SCENARIOS || !clusterFlag) && (name !== UPGRADE || flags.to !== undefined))
-  const named = words.flatMap(word => (word === 'all' ? all : [word]))
+  const brief = SUITES.flatMap(suite => (suite.hasBriefForm ? suite.name : []))
+  const named = words.flatMap(word => (word === 'all' ? (flags.brief ? brief : all) : [word]))
+  if (flags.brief && flags.for !== undefined)
+    throw new UsageError('--brief and --for exclude each other: verify all --for begins with the brief forms.')
   const ofPhase = SUITES.filter(suite => phase !== undefined && suite.phase === phase).map(suite => suite.name)
   if (phase !== undefined && ofPhase.length === 0)
     throw new UsageError(`Phase ${phase} has no suites.`, 'chronik verify ls')
@@ -48,9 +51,13 @@ export function selectedCalls(words: readonly string[], flags: VerifyFlags, isNa
       `${oneLine(other)} is not in phase ${phase}, which has: ${ofPhase.join(', ')}`,
       'chronik verify ls',
     )
-  return [...new Set(named.length > 0 ? named : ofPhase)]
-    .flatMap(findRuns)
-    .map(({lab, powerLoss}) => ({suite: lab.typed, flags: {...flags, 'power-loss': powerLoss ?? flags['power-loss']}}))
+  const runs = [...new Set(named.length > 0 ? named : ofPhase)].flatMap(findRuns)
+  const whole = flags.brief && runs.find(({lab}) => !lab.foreign && !lab.hasBriefForm)
+  if (whole) throw new UsageError(`${whole.lab.typed} has no brief form. These have one: ${brief.join(', ')}.`)
+  return runs.map(({lab, powerLoss}) => ({
+    suite: lab.typed,
+    flags: {...flags, 'power-loss': powerLoss ?? flags['power-loss']},
+  }))
 }
 
 /** A given flag that configures the temporary cluster, if there is one. */

@@ -21,6 +21,8 @@ const FAILOVERS_PER_BROKER = 2
 export interface ComparisonContext extends Pick<LabContext, 'cluster' | 'signal' | 'now'> {
   /** Absent: no leader is moved to read its replica. */
   logs?: LabContext['logs']
+  /** False: no leader is killed any more to read another replica. Default: true. */
+  mayFailOver?(): boolean
   evidence: EvidenceSet
   fetcher(node: NodeId): NodeFetcher
   replicationFactor(): number
@@ -141,6 +143,7 @@ export class ReplicaComparison {
     }
     await Promise.all([...new Set(open().map(r => r.log.group))].map(transfer))
     for (let left = FAILOVERS_PER_BROKER * cluster.brokers.length; left > 0 && !this.#context.signal.aborted; left--) {
+      if (this.#context.mayFailOver?.() === false) return
       const [next] = open()
       if (!next || !cluster.has('failover') || !cluster.nodes.every(n => this.#isIntact(n.id))) return
       const leader = await this.#leader(next.log)

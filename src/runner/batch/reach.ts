@@ -4,15 +4,17 @@ import {CRASH_FAULTS, type CrashCoverage, type CrashFault} from '../../contracts
 import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
 import {isOnlyScreenedSite} from '../../crash/check/site-results.ts'
 import {sitesTriedWith, sitesWords, timeAdvice} from '../../crash/coverage-words.ts'
+import {AIO_CAVEAT} from '../../crash/trace/caveats.ts'
 import {count} from '../../judge/words.ts'
-import type {ReachRow, Report} from '../../report/report.ts'
-import {progressOf} from './required-suites.ts'
+import {type ReachRow, type Report, runName, verdictsOf} from '../../report/report.ts'
+import {CRASH_POINTS} from '../suites.ts'
+import {isCutShort, progressOf} from './required-suites.ts'
 import {wasSkipped} from './summary.ts'
 
 export interface TimedRuns {
   reports: readonly Report[]
   /** The suites that were not started. */
-  late: readonly string[]
+  late: ReadonlyArray<Parameters<typeof runName>[0]>
   /** The suites that do not apply to the engine. */
   ruledOut: ReadonlyArray<{suite: string; unmet?: UnmetNeed}>
   /** A failure or the user has ended the command before its time. */
@@ -51,6 +53,8 @@ const AT_SITES: Record<CrashFault, string> = {
   error: 'I/O error',
   'all-nodes': 'kill of each node',
 }
+
+const AIO_WORDS = 'Linux AIO is tracked, but gets no I/O errors'
 
 export function reachOf(runs: TimedRuns): ReachRow[] {
   const coverage = runs.reports.find(report => report.coverage)?.coverage
@@ -95,11 +99,14 @@ function eventRows(coverage: CrashCoverage | undefined, noTime: string): ReachRo
 function faultRows(runs: TimedRuns, coverage: CrashCoverage | undefined, noTime: string): ReachRow[] {
   const kinds = new Set(runs.reports.flatMap(report => report.faults ?? []))
   const lacks = new Map(unmetNeeds(runs).map(({need, reason}) => [need, remedyOf({need, reason}, runs) ?? reason]))
-  const wasShort = runs.late.length > 0 || runs.reports.some(report => report.interrupted)
+  const wasShort = runs.late.length > 0 || runs.reports.some(isCutShort)
+  const usesAio = runs.reports.some(({findings}) => findings?.includes(AIO_CAVEAT))
   const rows = FAULTS.map(({name, kinds: own, needs = []}) => {
-    if (own.some(kind => kinds.has(kind))) return reached('faults', [name])
-    const why = needs.map(need => lacks.get(need)).find(Boolean)
-    return missed('faults', [name], why ?? (wasShort ? noTime : 'no suite could inject it'))
+    const limit = usesAio && needs.includes('power-loss') ? AIO_WORDS : undefined
+    if (own.some(kind => kinds.has(kind))) return {...reached('faults', [name]), why: limit}
+    const lacked = needs.map(need => lacks.get(need)).find(Boolean)
+    const why = wasShort ? noTime : 'no suite could inject it'
+    return missed('faults', [name], lacked ?? (limit ? `${why}; ${limit}` : why))
   })
   const atSites = CRASH_FAULTS.flatMap(fault => {
     const {tried = 0, of = 0} = coverage ? sitesTriedWith(coverage, fault) : {}
@@ -112,8 +119,9 @@ function faultRows(runs: TimedRuns, coverage: CrashCoverage | undefined, noTime:
 
 function siteRows(runs: TimedRuns, coverage: CrashCoverage | undefined, noTime: string): ReachRow[] {
   if (!coverage) {
-    const trace = runs.reports.flatMap(({steps}) => steps).find(({id}) => id === 'trace')
-    return [missed('sites', ['all'], trace?.checks.at(0)?.seen || trace?.checks.at(0)?.because || noTime)]
+    const search = runs.reports.find(({suite}) => suite === CRASH_POINTS)
+    const ruledOut = runs.ruledOut.find(({suite}) => suite === CRASH_POINTS)?.unmet?.reason
+    return [missed('sites', ['all'], (search && whyNothing(search, runs)) ?? ruledOut ?? noTime)]
   }
   const {sites, covered, untraced = [], skipped = [], absent} = coverage
   const screened = sites.filter(isOnlyScreenedSite).length
@@ -121,7 +129,7 @@ function siteRows(runs: TimedRuns, coverage: CrashCoverage | undefined, noTime: 
   const advice =
     runs.isStopped || coverage.neededMs === undefined ? noTime : `verify crash-points: ${timeAdvice(coverage)}`
   return [
-    reached('sites', [screened > 0 ? `${all}, ${screened} of them only on a lone node` : all]),
+    reached('sites', covered === 0 ? [] : [screened > 0 ? `${all}, ${screened} of them only on a lone node` : all]),
     missed('sites', covered < sites.length ? [count(sites.length - covered, 'site')] : [], advice),
     missed('sites', untraced.map(scriptWords), 'no time, or no usable trace; plain writes and reads were traced'),
     missed(
@@ -143,31 +151,60 @@ function stepRows(runs: TimedRuns): ReachRow[] {
   )
 }
 
+/** What the crash search has reached is in the rows above, so it is listed only if it has tried no state. */
 function suiteRows(runs: TimedRuns, noTime: string): ReachRow[] {
-  const ran = runs.reports.filter(report => !wasSkipped(report) && !report.interrupted)
-  const stopped = runs.reports.filter(report => report.interrupted)
+  // A suite that was cut short may have been repeated.
+  const latest = [...new Map(runs.reports.map(report => [runName(report), report])).values()]
+  const [searches, suites] = [true, false].map(is => latest.filter(({suite}) => (suite === CRASH_POINTS) === is))
+  const ran = suites.filter(report => !wasSkipped(report))
   const partial = ran.flatMap(({suite, steps}) =>
     steps.flatMap(({checks}) =>
       checks.map(({lacks: need, because: reason}) => ({what: `part of ${suite}`, unmet: need && {need, reason}})),
     ),
   )
   const lacking = [...runs.ruledOut.map(({suite, unmet}) => ({what: suite, unmet})), ...partial]
+  const untried = searches.filter(({coverage}) => !coverage || coverage.states + (coverage.screened ?? 0) === 0)
+  const hasEnded = (report: Report): boolean => !isCutShort(report) && !report.error
+  const [required, optional] = [true, false].map(is =>
+    runs.late.filter(({suite, request}) => (request?.brief === true || suite === CRASH_POINTS) === is).map(runName),
+  )
   return [
-    reached(
-      'suites',
-      ran.map(({suite}) => suite),
+    reached('suites', ran.filter(hasEnded).map(runName)),
+    ...ran.flatMap(report =>
+      hasEnded(report)
+        ? []
+        : missed('suites', [`the end of ${runName(report)}`], report.error?.message ?? progressOf(report)),
     ),
-    ...stopped.map(report => missed('suites', [`the end of ${report.suite}`], progressOf(report))),
-    missed('suites', brief(runs.late), noTime),
+    ...[...untried, ...suites.filter(wasSkipped)].map(report =>
+      missed('suites', [runName(report)], whyNothing(report, runs) ?? noTime),
+    ),
+    missed('suites', required, noTime),
+    missed('suites', withoutScenarios(optional), `optional; ${noTime}`),
     ...lacking.flatMap(({what, unmet}) => {
-      const why = unmet && remedyOf(unmet, runs)
+      const isOfProgram = unmet?.need === 'power-loss' && !what.startsWith('part of')
+      const why = unmet && (remedyOf(unmet, runs) ?? (isOfProgram ? unmet.reason : undefined))
       return why === undefined ? [] : missed('suites', [what], why)
     }),
   ]
 }
 
+/** Why a run has tried nothing, unless it was for lack of time. */
+function whyNothing(report: Report, {lacks}: TimedRuns): string | undefined {
+  if (report.suite === CRASH_POINTS && lacks['power-loss']) return lacks['power-loss']
+  const first = verdictsOf(report).find(({result}) => result !== 'pass')
+  return (
+    report.error?.message ??
+    (report.coverage ? undefined : first && (first.result === 'not applicable' ? first.because : first.seen))
+  )
+}
+
+/** What this run has found out about the program. Only a suite that needs a power loss has tried to get one. */
+export function whyNoPowerLossIn(report: Report): string | undefined {
+  return wasSkipped(report) ? verdictsOf(report).find(({lacks}) => lacks === 'power-loss')?.because : undefined
+}
+
 /** The scenarios of one suite have a run each. */
-function brief(suites: readonly string[]): string[] {
+function withoutScenarios(suites: readonly string[]): string[] {
   return [...new Set(suites.map(suite => suite.replace(/\/.*/, '')))]
 }
 

@@ -1,8 +1,10 @@
-// The required work of `verify all --for`: every suite that applies, whatever the time.
+// The required work of `verify all --for`, whatever the time: the crash search, and the brief form of each suite that
+// has one. Every other run is optional.
 import type {OpenItem, WorkItem} from '../../contracts/work.ts'
-import type {Circumstances} from '../../judge/conclusion.ts'
+import {type Circumstances, isAcceptedWithTimeLimit} from '../../judge/conclusion.ts'
+import type {Verdict} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
-import {type Report, type SummaryReport, verdictsOf} from '../../report/report.ts'
+import {type Report, runName, type SummaryReport, verdictsOf} from '../../report/report.ts'
 import {concluded, workOfRun} from '../../report/run-work.ts'
 import {type FinishedRun, summaryOf, workOfFinished} from './summary.ts'
 
@@ -14,33 +16,65 @@ interface Command {
   isEndedByFailure(): boolean
 }
 
-export class RequiredSuites<Suite extends {lab: {typed: string}}> {
+interface Planned {
+  lab: {typed: string}
+  options?: {brief?: boolean}
+}
+
+export class RequiredSuites<Suite extends Planned> {
   /** The runs that have ended or were stopped. */
   readonly runs: FinishedRun[] = []
   readonly #work: Map<Suite, WorkItem[]>
+  /** What optional runs have failed, or have left without a verdict. */
+  readonly #ofOptional: WorkItem[] = []
   readonly #command: Command
 
-  constructor(suites: readonly Suite[], command: Command) {
-    this.#work = new Map(suites.map(suite => [suite, [openItem(suite.lab.typed)]]))
+  constructor(required: readonly Suite[], command: Command) {
+    this.#work = new Map(required.map(suite => [suite, [openItem(suite)]]))
     this.#command = command
   }
 
-  /** A suite that was stopped stays open, and what it had failed or left unknown counts. */
+  /** A required suite that was stopped stays open. What any suite has failed or left unknown counts. */
   ended(suite: Suite, {dir, report}: FinishedRun): void {
-    const work = report.interrupted
-      ? [...workOfRun(verdictsOf(report), report), {...openItem(suite.lab.typed), detail: progressOf(report)}]
-      : workOfFinished(report)
-    this.#work.set(suite, work)
-    this.runs.push({dir, report: report.interrupted ? {...report, ...concluded(work, this.#circumstances)} : report})
+    const isOptional = !this.#work.has(suite)
+    const work = workOf(suite, report)
+    if (!isOptional) this.#work.set(suite, work)
+    else this.#ofOptional.push(...work.filter(counts))
+    const circumstances = {...this.#circumstances, ...(isOptional && {isStrict: false})}
+    const stored = report.interrupted ? {...report, ...concluded(work, circumstances)} : report
+    this.runs.push({dir, report: stored, isOptional})
+  }
+
+  /**
+   * Another run has shown that a required suite does not apply to the program. If the suite has run meanwhile, that
+   * holds only where it has found nothing but the same reason.
+   */
+  ruleOut(suite: Suite, why: string): void {
+    const name = nameOf(suite)
+    const run = this.runs.find(({report}) => runName(report) === name)
+    const verdicts = run ? verdictsOf(run.report) : []
+    const isSameReason = ({result, seen}: Verdict): boolean => result === 'unknown' && seen.includes(why)
+    if (!this.#work.has(suite) || run?.report.error || !verdicts.every(isSameReason)) return
+    this.#work.set(suite, [{kind: 'suite', name, result: 'not applicable', detail: why}])
+    if (run) run.report = {...run.report, result: 'not applicable', open: undefined}
+  }
+
+  /** Has all the work of this required suite a verdict? */
+  isDone(suite: Suite): boolean {
+    return this.#work.get(suite)?.every(item => item.result !== 'open') ?? false
   }
 
   summary(top: string): SummaryReport {
-    const reason = this.#command.isEndedByFailure() ? 'after a failure' : 'out of time'
-    const work = [...this.#work.values()].flat()
-    const explained = work.map(
-      (item): WorkItem => (item.kind === 'suite' && item.result === 'open' ? {...item, reason} : item),
-    )
-    return summaryOf(top, this.runs, explained, this.#circumstances)
+    const isEndedByFailure = this.#command.isEndedByFailure()
+    const explained = [...this.#work.values()]
+      .flat()
+      .map(
+        (item): WorkItem =>
+          isEndedByFailure && item.kind === 'suite' && item.result === 'open'
+            ? {...item, reason: 'after a failure'}
+            : item,
+      )
+    return summaryOf(top, this.runs, [...explained, ...this.#ofOptional], this.#circumstances)
   }
 
   get #circumstances(): Circumstances {
@@ -48,14 +82,37 @@ export class RequiredSuites<Suite extends {lab: {typed: string}}> {
   }
 }
 
-function openItem(name: string): OpenItem {
-  return {kind: 'suite', name, result: 'open', reason: 'out of time'}
+function workOf(suite: Planned, report: Report): WorkItem[] {
+  const own = (): WorkItem[] => workOfRun(verdictsOf(report), report)
+  if (report.interrupted) return [...own(), {...openItem(suite), detail: progressOf(report)}]
+  // Without a passed check it is not partial by itself, but the other runs may have some.
+  return report.leftOpen && !report.error ? own() : workOfFinished(report)
 }
 
-/** `recovery was stopped in step 3 (leader killed), after 52 checks` */
-export function progressOf({suite, steps, interruptedIn, counts}: Report): string {
-  const step = steps.find(({number}) => number === interruptedIn)
-  if (!step) return `${suite} was stopped before its first step`
+function counts(item: WorkItem): boolean {
+  return item.result === 'fail' || (item.result === 'open' && !isAcceptedWithTimeLimit(item))
+}
+
+function nameOf({lab, options}: Planned): string {
+  return runName({suite: lab.typed, request: options})
+}
+
+function openItem(suite: Planned): OpenItem {
+  return {kind: 'suite', name: nameOf(suite), result: 'open', reason: 'out of time'}
+}
+
+/** Its time has ended, or it was stopped, before its last step. */
+export function isCutShort({interrupted, leftOpen = []}: Report): boolean {
+  return interrupted || leftOpen.some(({reason}) => reason === 'out of time')
+}
+
+/** `stopped in step 3 (leader killed), after 52 checks` */
+export function progressOf({steps, interrupted, interruptedIn, counts, leftOpen = [], load}: Report): string {
   const checks = count(counts.passed + counts.failed + counts.unknown, 'check')
-  return `${suite} was stopped in step ${step.number} (${step.title}), after ${checks}`
+  if (!interrupted) {
+    const read = load && load.readBack > 0 ? `, and ${count(load.readBack, 'write')} read back` : ''
+    return `${leftOpen.findLast(({reason}) => reason === 'out of time')?.detail}; ${checks}${read}`
+  }
+  const step = steps.find(({number}) => number === interruptedIn)
+  return step ? `stopped in step ${step.number} (${step.title}), after ${checks}` : 'stopped before its first step'
 }

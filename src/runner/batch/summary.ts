@@ -1,6 +1,7 @@
 import {relative} from 'node:path'
 import {EXIT} from '../../base/errors.ts'
 import {packageVersion} from '../../base/package-root.ts'
+import {formatDuration} from '../../base/units.ts'
 import {withCommand, wrapText} from '../../base/wrap.ts'
 import type {WorkItem} from '../../contracts/work.ts'
 import {briefCoverage, sitesWords} from '../../crash/coverage-words.ts'
@@ -8,7 +9,7 @@ import type {Circumstances} from '../../judge/conclusion.ts'
 import {openWords} from '../../judge/open-work.ts'
 import {type Outcome, outcomeOf, worstLoss} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
-import {type Report, type SideBySide, type SummaryReport, verdictsOf} from '../../report/report.ts'
+import {type Report, runName, type SideBySide, type SummaryReport, verdictsOf} from '../../report/report.ts'
 import {concluded, workOfStoredRun} from '../../report/run-work.ts'
 import {sideBySide} from '../../report/side-by-side.ts'
 import {hasOpenWork, openWorkLine} from '../../report/text.ts'
@@ -16,6 +17,7 @@ import {hasOpenWork, openWorkLine} from '../../report/text.ts'
 export interface FinishedRun {
   dir: string
   report: Report
+  isOptional?: boolean
 }
 
 /** No step of the suite applied to its cluster. A permitted loss has the same result, but is an outcome. */
@@ -27,7 +29,7 @@ export function wasSkipped({steps, error, interrupted, loss}: Report): boolean {
 
 /** A run is one item, unless it is partial. So no flag of a batch accepts what the run itself has not accepted. */
 export function workOfFinished(report: Report): WorkItem[] {
-  const {suite: name, result} = report
+  const [name, {result}] = [runName(report), report]
   if (wasSkipped(report)) return [{kind: 'run', name, result: 'not applicable'}]
   if (report.partial) return workOfStoredRun(verdictsOf(report), report)
   if (result === 'pass' || result === 'fail') return [{kind: 'run', name, result}]
@@ -55,9 +57,11 @@ export function summaryOf(
       error: reports.find(({error, exitCode}) => error && exitCode !== EXIT.unknown),
     }),
     loss: worstLoss(reports),
-    runs: runs.map(({dir, report}) => ({
+    runs: runs.map(({dir, report, isOptional}) => ({
       dir: relative(top, dir),
       suite: report.suite,
+      brief: report.request?.brief || undefined,
+      optional: isOptional || undefined,
       seed: report.seed,
       result: wasSkipped(report) ? 'not applicable' : report.result,
       partial: report.partial,
@@ -81,23 +85,25 @@ export function engineTables(runs: readonly FinishedRun[]): SideBySide[] {
 
 /** `36 runs: 35 passed, 1 failed, 0 unknown`. `ruledOut`: suites that were known not to apply. */
 export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: number): string {
-  const {runs, missing, coverage} = summary
+  const {runs, missing, coverage, requiredDoneMs} = summary
   const of = (outcome: Outcome): number => runs.filter(run => outcomeOf(run) === outcome).length
   const ifAny = (outcome: Outcome, words: string): string[] => (of(outcome) > 0 ? [`${of(outcome)} ${words}`] : [])
+  const isComplete = summary.result === 'pass' && requiredDoneMs !== undefined
+  const done = isComplete && `PASS: required work complete after ${formatDuration(requiredDoneMs)}`
   const lost = ifAny('lost', 'LOST data (permitted)')
   const warningCount = runs.reduce((sum, run) => sum + (run.counts.warnings ?? 0), 0)
   const warnings = warningCount > 0 ? [count(warningCount, 'warning')] : []
   const counts = [
     ...lost,
     `${of('pass')} passed, ${of('fail')} failed, ${of('unknown')} unknown`,
-    ...ifAny('partial', 'partial'),
+    ...ifAny('partial', isComplete ? 'optional and cut short' : 'partial'),
     ...ifAny('not applicable', 'n/a'),
   ]
   const more = [missing && `${missing.length} more without a report`, ruledOut > 0 && `${ruledOut} more n/a`]
   const isOpen = hasOpenWork(summary)
   const line = isOpen
     ? openWorkLine(summary, [count(runs.length, 'run'), ...lost, '0 failed', ...warnings].join(', '))
-    : [`${count(runs.length, 'run')}: ${counts.join(', ')}`, ...more, ...warnings].filter(Boolean).join('; ')
+    : [done, `${count(runs.length, 'run')}: ${counts.join(', ')}`, ...more, ...warnings].filter(Boolean).join('; ')
   const searches = coverage ? [coverage] : runs.flatMap(run => run.coverage ?? [])
   if (searches.length === 0) return wrapText(line, columns)
   const covered = searches.length === 1 ? briefCoverage(searches[0]) : sitesWords(searches)

@@ -1,50 +1,74 @@
-// Divides the time of `verify all --for`. The crash search, which finds most bugs, has all of it. Beside it the other
-// suites run one at a time, each only if it is likely to end in time.
-import {CRASH_POINTS} from '../suites.ts'
-import {durationOf, type Run} from './schedule.ts'
+// Divides the time of `verify all --for`. The required work comes first: the crash search, and beside it the brief
+// forms of the suites, one at a time. The whole suites share the time that is left after both.
+import type {Run} from './schedule.ts'
 
-/** The others follow these. `chaos` is late because it waits for six failover timeouts. */
-const ORDER = ['recovery', 'network', 'raft', 'replication', 'snapshots', 'metadata', 'power-loss', 'storage', 'chaos']
-/** With one job, the suites get this part of the time, and the search follows them. */
-const SUITES_SHARE = 1 / 3
+/** The others follow these. */
+const BRIEF_ORDER = ['network', 'recovery', 'power-loss']
+const WHOLE_ORDER = ['recovery', 'network', 'raft', 'replication', 'snapshots', 'metadata', 'power-loss', 'storage']
+/** In multiples of an average brief form, which also has to start a cluster and to read it back. */
+const SHARE_MIN = 2
+/** A suite that was cut short is repeated only with so many times its earlier share. */
+const REPEAT_GROWTH = 1.5
 
-export interface TimedOptions<T> {
-  forMs: number
-  /** How many runs may be in progress at once. */
-  width: number
-  /** Until one has ended: how many times as long as on the embedded broker a suite takes. */
-  slowness: number
-  now(): number
-  isStopped(): boolean
-  run(task: T): Promise<unknown>
+export interface TimedTasks<T> {
+  search?: T
+  brief: readonly T[]
+  whole: readonly T[]
 }
 
-/** Returns the runs that were not started. */
-export async function runTimed<T extends Run>(tasks: readonly T[], options: TimedOptions<T>): Promise<T[]> {
-  const {forMs, width, now, isStopped, run} = options
-  const rank = ({lab}: T): number => (ORDER.includes(lab.name) ? ORDER.indexOf(lab.name) : ORDER.length)
-  const search = tasks.find(({lab}) => lab.name === CRASH_POINTS)
-  const waiting = tasks.filter(task => task !== search).sort((a, b) => rank(a) - rank(b))
-  const [beganMs, ended] = [now(), {tookMs: 0, typicalMs: 0}]
-  const runSuites = async (withinMs: number): Promise<void> => {
-    while (!isStopped()) {
-      const slowness = ended.typicalMs > 0 ? ended.tookMs / ended.typicalMs : options.slowness
-      const at = waiting.findIndex(task => now() + slowness * durationOf(task) <= beganMs + withinMs)
-      if (at < 0) return
-      const [[task], startedMs] = [waiting.splice(at, 1), now()]
-      await run(task)
-      ended.tookMs += now() - startedMs
-      ended.typicalMs += durationOf(task)
+export interface TimedOptions<T> {
+  endsAtMs: number
+  /** How many runs may be in progress at once. */
+  width: number
+  now(): number
+  isStopped(): boolean
+  /** False: an earlier run has shown that it does not apply. */
+  applies(task: T): boolean
+  /** Resolves once the search that is in progress has no required work left. It may never do so. */
+  searched(): Promise<void>
+  run(task: T, endsAtMs: number): Promise<{isCutShort: boolean}>
+}
+
+export async function runTimed<T extends Run>(tasks: TimedTasks<T>, options: TimedOptions<T>): Promise<void> {
+  const {endsAtMs, width, now, isStopped, applies, searched, run} = options
+  const briefMs: number[] = []
+  const waiting = inOrder(tasks.whole, WHOLE_ORDER).map(task => ({task, hadMs: 0}))
+  let lanes = 0
+  const runBrief = async (): Promise<void> => {
+    for (const task of inOrder(tasks.brief, BRIEF_ORDER)) {
+      const beganMs = now()
+      if (isStopped() || beganMs >= endsAtMs || !applies(task)) continue
+      await run(task, endsAtMs)
+      briefMs.push(now() - beganMs)
     }
   }
-  let isSearched = false
-  const runSearchAndSuites = async (): Promise<void> => {
-    if (search && width === 1) await runSuites(SUITES_SHARE * forMs)
-    isSearched = !isStopped()
-    if (search && isSearched) await run(search)
-    await runSuites(forMs)
+  const runSearch = async (): Promise<void> => {
+    if (tasks.search && !isStopped() && now() < endsAtMs && applies(tasks.search)) await run(tasks.search, endsAtMs)
   }
-  const ends = await Promise.allSettled([runSearchAndSuites(), ...(width > 1 ? [runSuites(forMs)] : [])])
+  const runWhole = async (): Promise<void> => {
+    lanes++
+    const averageMs = briefMs.reduce((sum, ms) => sum + ms, 0) / Math.max(1, briefMs.length)
+    for (let next = waiting.shift(); next && !isStopped(); next = waiting.shift()) {
+      const {task, hadMs} = next
+      const leftMs = endsAtMs - now()
+      const sharing = 1 + waiting.filter(other => applies(other.task) && (hadMs > 0 || other.hadMs === 0)).length
+      const shareMs = Math.min(leftMs, Math.max((lanes * leftMs) / sharing, SHARE_MIN * averageMs))
+      if (!applies(task) || leftMs <= averageMs || shareMs < REPEAT_GROWTH * hadMs) continue
+      const {isCutShort} = await run(task, now() + shareMs)
+      if (isCutShort) waiting.push({task, hadMs: shareMs})
+    }
+  }
+  if (width === 1) return runBrief().then(runSearch).then(runWhole)
+  const [search, brief] = [runSearch(), runBrief()]
+  const ends = await Promise.allSettled([
+    search,
+    brief.then(() => Promise.race([search, searched()])).then(runWhole),
+    Promise.all([search, brief]).then(runWhole),
+  ])
   for (const end of ends) if (end.status === 'rejected') throw end.reason
-  return search && !isSearched ? [search, ...waiting] : waiting
+}
+
+function inOrder<T extends Run>(tasks: readonly T[], order: readonly string[]): T[] {
+  const rank = ({lab}: T): number => (order.includes(lab.name) ? order.indexOf(lab.name) : order.length)
+  return tasks.toSorted((a, b) => rank(a) - rank(b))
 }
