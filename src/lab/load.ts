@@ -138,7 +138,7 @@ export class LabLoad implements Load {
     return Math.min(this.#replicas ?? this.#context.defaultReplicas, this.#context.replicas())
   }
 
-  /** 0 unless the load runs, and `throttle` controls all of it: the workloads for Kafka's protocol have more clients. */
+  /** 0 unless the load runs and `throttle` controls all of it, which it does not with Kafka's protocol. */
   get pausablePartitions(): number {
     return this.#stopping || this.#driver instanceof KafkaDriver ? 0 : this.#acknowledgedOn.length
   }

@@ -94,8 +94,9 @@ export function stepLines(step: StepReport, look: Look): string[] {
 }
 
 /**
- * Each distinct finding once. Lost records, anomalies, diverged replicas, failures with a known fix and the first failure of the
- * run come with their evidence. A crash does not say why it happened, so the other failures of its step do, too.
+ * Each distinct finding once. Lost records, anomalies, diverged replicas, failures with a known fix and the
+ * first failure of the run come with their evidence. A crash does not say why it happened, so the other failures of its
+ * step do, too.
  */
 function findingLines(report: Report, look: Look): string[] {
   const verdicts = verdictsOf(report)

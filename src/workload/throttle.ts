@@ -1,6 +1,6 @@
 import {rest} from './rest.ts'
 
-/** A lowered load writes at this fraction of its rate, and the clients of the other workloads pause before each call. */
+/** A lowered load writes at this share of its rate, and the other workloads pause before each call. */
 const LOWERED = {share: 1 / 4, pauseMs: 500}
 const SINGLE_WRITE_GAP_MS = 100
 const POLL_MS = 50
