@@ -88,6 +88,8 @@ export interface EngineContract {
   damage?: readonly string[]
   /** Broker settings that make rolls, snapshots and other maintenance frequent. */
   maintenanceSettings?: Readonly<Record<string, string>>
+  /** They also make it fsync more often, so the crash search traces one script without them. */
+  maintenanceAddsFsyncs?: boolean
   /** The most nodes of a new cluster. Absent: 9. */
   maxNodes?: number
   minNodes?: number

@@ -49,7 +49,7 @@ export function tracedCluster(
   const {name, brokerName = ''} = rules.syncsOnlyWith ?? {}
   // The user may have given the fsync setting by its other name.
   const isGiven = (key: string): boolean => key === name && brokerName in (run.engineOptions?.properties ?? {})
-  const defaults = Object.entries(maintenanceSettings).filter(([key]) => !isGiven(key))
+  const defaults = Object.entries(variant === 'own timing' ? {} : maintenanceSettings).filter(([key]) => !isGiven(key))
   const request = scratchRequest(run, lab, true, defaults.length > 0 ? Object.fromEntries(defaults) : undefined)
   const links = variant === 'proxies' ? 'relay' : 'direct'
   const size = variant === 'single node' && {nodes: 1, controllers: 0}

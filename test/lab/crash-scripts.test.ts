@@ -1,7 +1,10 @@
 import {expect, test} from 'vitest'
 import type {CrashSelector} from '../../src/contracts/crash-search.ts'
 import {scriptsFor} from '../../src/crash/plan/regression.ts'
-import {scriptsOf} from '../../src/lab/crash-states/scripts.ts'
+import {contractFor} from '../../src/engines/defined/contract.ts'
+import type {Definition} from '../../src/engines/defined/definition.ts'
+import {natsDefinition} from '../../src/engines/nats/index.ts'
+import {OWN_TIMING_SCRIPT, scriptsOf} from '../../src/lab/crash-states/scripts.ts'
 import {crashSelector} from '../../src/lab/crash-states/selector-schema.ts'
 
 const unsupported = {administration: 'no', removal: 'no', retries: 'no', kv: 'no', watch: 'no'}
@@ -15,6 +18,12 @@ test.each([
   const required = scripts.filter(one => !one.oneReplicaOf && !one.isOptional)
   expect(required.map(one => one.name)).toEqual(['mine', 'membership', 'queue'])
   expect(scripts.flatMap(one => one.oneReplicaOf ?? [])).toEqual(repeated)
+})
+
+test('NATS must also be traced with its own sync timing', () => {
+  const {maintenanceAddsFsyncs} = contractFor(natsDefinition as Definition)
+  const scripts = scriptsOf({unsupported, hasOwnClient: true, oneReplica: 'topics', maintenanceAddsFsyncs})
+  expect(scripts.filter(one => one.name.startsWith(OWN_TIMING_SCRIPT))).toEqual([{name: OWN_TIMING_SCRIPT}])
 })
 
 const finding = {harm: 'loss'} as const

@@ -29,7 +29,8 @@ export interface Change {
 }
 
 /** What one broker needs beyond the public fields. Each value replaces the one that chronik derives. */
-export interface Quirks extends Partial<Pick<EngineContract, 'acknowledged' | 'cannot' | 'lacks' | 'damage'>> {
+export interface Quirks
+  extends Partial<Pick<EngineContract, 'acknowledged' | 'cannot' | 'lacks' | 'damage' | 'maintenanceAddsFsyncs'>> {
   rules?: Partial<QuirkRules>
 }
 

@@ -25,8 +25,12 @@ export const natsDefinition: Definition<'http'> = {
     // A node that leads, or sees no leader, reports its local end (jsStreamInfoRequest in jetstream_api.go).
     highWatermarkMayLag: true,
   },
-  // `tav.idx` is written with O_SYNC, whatever the interval (writeTermVote in raft.go, nats-server 5848).
-  quirks: {rules: {fsyncsVotesSince: '2.10.23'}},
+  quirks: {
+    // `tav.idx` is written with O_SYNC, whatever the interval (writeTermVote in raft.go, nats-server 5848).
+    rules: {fsyncsVotesSince: '2.10.23'},
+    // Each compaction fsyncs a stream's blocks (`syncBlocks` in filestore.go), which its writes may not have done.
+    maintenanceAddsFsyncs: true,
+  },
   metadataGroup: `${META_GROUP}/0`,
   lightweight: true,
   // A poll takes three HTTP requests, and an election takes seconds.

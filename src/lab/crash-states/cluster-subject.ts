@@ -143,11 +143,11 @@ export class ClusterSubject implements Subject {
   async #features(): Promise<Features> {
     const {lab, hasOwnClient} = this.#cluster
     const {unsupported} = await this.#cluster.workloadAccess()
-    const features = {unsupported, hasOwnClient, oneReplica: undefined}
+    const {minNodes = 1, maintenanceAddsFsyncs} = contractOf(lab.snapshot())
+    const features = {unsupported, hasOwnClient, maintenanceAddsFsyncs, oneReplica: undefined}
     if (this.#options.isSingleNode) return {...features, oneReplica: 'single node'}
     if (this.promise.replicas === 1) return features
     if (lab.has('partition-leaders') && !unsupported['create-topics']) return {...features, oneReplica: 'topics'}
-    const {minNodes = 1} = contractOf(lab.snapshot())
     return minNodes === 1 ? {...features, oneReplica: 'single node'} : features
   }
 

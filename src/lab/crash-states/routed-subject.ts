@@ -1,5 +1,5 @@
 // Some scripts run on another cluster, which is created on demand: those with network faults, because proxies slow down
-// every recovery, and those with one replica, if every node holds all data.
+// every recovery, those with one replica, if every node holds all data, and the one without maintenance settings.
 import {ChronikError} from '../../base/errors.ts'
 import {
   type CheckOptions,
@@ -15,10 +15,10 @@ import type {ClusterSubject} from './cluster-subject.ts'
 import type {ClusterState, ClusterTimeline} from './cluster-timeline.ts'
 import {hasNetworkFaults} from './events/index.ts'
 import type {ClusterInjection} from './replay.ts'
-import {hasOneReplica} from './scripts.ts'
+import {hasOneReplica, OWN_TIMING_SCRIPT} from './scripts.ts'
 
 /** The clusters besides the usual one. */
-export type ClusterVariant = 'proxies' | 'single node'
+export type ClusterVariant = 'proxies' | 'single node' | 'own timing'
 
 const WITHOUT_PROXIES =
   "These nodes ran behind chronik's proxies. Under `start.sh` they recover, but if they were given advertised addresses, they reach each other only if those ports are forwarded."
@@ -84,6 +84,7 @@ export class RoutedSubject implements Subject {
 
   #variantOf(script: string): ClusterVariant | undefined {
     if (hasNetworkFaults(script)) return 'proxies'
+    if (script === OWN_TIMING_SCRIPT) return 'own timing'
     return hasOneReplica(script) && this.#usual.features?.oneReplica === 'single node' ? 'single node' : undefined
   }
 

@@ -22,6 +22,7 @@ import {runWorkload} from './workloads.ts'
 export interface Features {
   unsupported: Unsupported
   hasOwnClient: boolean
+  maintenanceAddsFsyncs?: boolean
   /** How the scripts can run with one replica: as topics of the cluster, or on a cluster of one node. */
   oneReplica: 'topics' | 'single node' | undefined
 }
@@ -37,6 +38,8 @@ interface Row extends ClusterScript {
 }
 
 const VARIED_SCRIPT = 'varied writes'
+/** It runs without the engine's maintenance settings, whose fsyncs could hide a missing one. */
+export const OWN_TIMING_SCRIPT = 'own sync timing'
 const ONE_REPLICA = ' with one replica'
 
 /** All that any cluster can have. `own`: the names of the user's workloads. */
@@ -48,7 +51,13 @@ export function allScripts(own: readonly string[] = []): ClusterScript[] {
     ...WORKLOAD_NAMES.map(workloadRow),
     {...always, name: VARIED_SCRIPT, isOptional: true, stages: [firstStart, createTopic, writeFew, varyWrites]},
   ]
-  return [...rows, ...rows.map(oneReplicaVersion)]
+  const ownTiming: ClusterScript = {
+    name: OWN_TIMING_SCRIPT,
+    // A node that stops compacts its Raft log.
+    stages: [firstStart, createTopic, writeMany, catchUp],
+    applies: features => features.maintenanceAddsFsyncs === true,
+  }
+  return [...rows, ownTiming, ...rows.map(oneReplicaVersion)]
 }
 
 export const EVENT_SCRIPTS: readonly ClusterScript[] = RAFT_EVENTS.map(eventScript)
