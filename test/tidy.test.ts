@@ -23,6 +23,7 @@ const MODULES: Record<string, readonly string[]> = {
   inspect: list('formats io'),
   judge: list('inspect contracts'),
   crash: list('judge io contracts'),
+  restart: list('judge io contracts'),
   workload: list('client judge contracts formats io'),
   engines: list('workload inspect client contracts io formats'),
   faults: list('crash contracts formats io'),
@@ -31,9 +32,11 @@ const MODULES: Record<string, readonly string[]> = {
   app: list('faults workload judge client io formats'),
   evidence: list('replica-logs faults supervisor engines inspect judge contracts io formats'),
   report: list('evidence replica-logs engines crash inspect judge contracts io'),
-  lab: list('report evidence app workload faults supervisor engines crash inspect judge client contracts io formats'),
+  lab: list(
+    'report evidence app workload faults supervisor engines restart crash inspect judge client contracts io formats',
+  ),
   runner: list(
-    'lab report evidence app workload faults supervisor engines crash inspect judge client contracts io formats',
+    'lab report evidence app workload faults supervisor engines restart crash inspect judge client contracts io formats',
   ),
   explore: list('runner lab report evidence workload faults supervisor engines judge contracts io'),
   library: list('faults supervisor engines client contracts io'),

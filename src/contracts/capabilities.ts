@@ -41,6 +41,7 @@ export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly N
   'delete-records': {absent: 'no DeleteRecords', requires: ['kafka-protocol']},
   internals: {absent: 'no broker internals'},
   conformance: {absent: 'no exact responses', requires: ['kafka-protocol']},
+  'generated-calls': {absent: 'no generated calls'},
   peers: {absent: 'single node'},
   'broker-failover': {absent: 'no failover', requires: ['peers']},
   failover: {absent: 'no failover', requires: ['peers']},
@@ -78,8 +79,9 @@ export function unmetNeed(lacks: Lacks | undefined, needs: readonly Need[] = [])
 }
 
 /** What an engine lacks on every cluster: what its contract lists, and what follows from its rules. */
-export function lacksOfEngine({cannot, lacks: listed, rules}: EngineContract): Lacks {
+export function lacksOfEngine({cannot, hasGeneratedCalls, lacks: listed, rules}: EngineContract): Lacks {
   const lacks: Lacks = {...cannot, ...listed}
+  if (!hasGeneratedCalls) lacks['generated-calls'] ??= 'the engine has no generatedCalls'
   if (rules.opaqueTopics) lacks['partition-raft'] ??= 'the nodes do not report partitions as Raft groups'
   if (rules.loadAcks !== 'all') lacks['acks-all'] ??= 'this engine is tested with acks=1 only'
   if (lacks['kafka-protocol'] === undefined)

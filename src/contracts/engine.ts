@@ -63,6 +63,8 @@ export type Capability =
   | 'internals'
   /** The exact response to every request is known: that of Apache Kafka. */
   | 'conformance'
+  /** The engine describes its calls and its state, for `verify restart`. */
+  | 'generated-calls'
   /** At least two brokers. */
   | 'peers'
   /** At least three brokers, so that partitions stay writable when one fails. */
@@ -90,6 +92,7 @@ export interface EngineContract {
   maintenanceSettings?: Readonly<Record<string, string>>
   /** They also make it fsync more often, so the crash search traces one script without them. */
   maintenanceAddsFsyncs?: boolean
+  hasGeneratedCalls?: boolean
   /** The most nodes of a new cluster. Absent: 9. */
   maxNodes?: number
   minNodes?: number

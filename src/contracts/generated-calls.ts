@@ -11,6 +11,8 @@ export interface ArgumentSchema {
   type?: 'object' | 'array' | 'integer' | 'boolean' | 'string'
   /** The only values that are generated; repeat one to make it more likely. Shrinking prefers the first. */
   enum?: readonly Json[]
+  /** Further values, which start a timer that ends within `expiryMs`. Only some servers get them, and wait. */
+  expiring?: readonly Json[]
   oneOf?: readonly ArgumentSchema[]
   properties?: Readonly<Record<string, ArgumentSchema>>
   /** The other properties are options: a call has a few, and loses them if the broker refuses it, or by shrinking. */
@@ -130,10 +132,14 @@ export interface GeneratedCalls<Client, Node> {
    * is usually `{}`. A list of one is always in force. The user's own settings take precedence.
    */
   settings?: ReadonlyArray<ReadonlyArray<Readonly<Record<string, string>>>>
-  /** Makes the running nodes discard their logs, so that a node that is down will need a snapshot. */
+  /** Makes the running nodes discard their logs, so that a node that is down will need a snapshot. Default: a clean restart. */
   snapshot?(clients: readonly Client[], scopes: readonly Scope[], options: {signal: AbortSignal}): Promise<void>
   /** A state has settled when it is unchanged for this long. Default: 150; five times as long on three nodes. */
   quietMs?: number
+  /** How long after the last call `expiring` values may change the state. Default: 2,500. */
+  expiryMs?: number
+  /** One node can run by itself, although `minNodes` is higher. */
+  standalone?: boolean
   /** Default: 40. Use more if a restart is slow. */
   sequencesPerServer?: number
   script?: StandaloneScript

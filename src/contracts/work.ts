@@ -2,9 +2,19 @@
 
 /**
  * `state`: a crash state. `error`: an injected error. `trace`: a traced run. `event`: one of Raft's events. `fault`: a
- * type of fault that `explore` draws.
+ * type of fault that `explore` draws. `comparison` and `difference`: of states, in `verify restart`.
  */
-export type WorkKind = 'check' | 'suite' | 'run' | 'trace' | 'state' | 'error' | 'event' | 'fault'
+export type WorkKind =
+  | 'check'
+  | 'suite'
+  | 'run'
+  | 'trace'
+  | 'state'
+  | 'error'
+  | 'event'
+  | 'fault'
+  | 'comparison'
+  | 'difference'
 
 /** Why an item has no verdict. Every item is entered as `out of time`. */
 export const OPEN_REASONS = [

@@ -5,6 +5,8 @@ import {contractOf, DEFAULT_ENGINE, ENGINES, type EngineRef, maxNodesOf} from '.
 export interface LayoutRequest extends EngineRef {
   nodes?: number
   controllers?: number
+  /** One node may run by itself, although that is below `minNodes`. */
+  standalone?: boolean
 }
 
 /** The size of a new cluster. Throws if its engine cannot run it. */
@@ -22,6 +24,7 @@ export function plannedSize(request: LayoutRequest): {brokers: number; controlle
     const limit = `${most} ${most === 1 ? 'node' : 'nodes'}${controllers > 0 ? ', including its controllers' : ''}`
     throw new UsageError(`A new cluster of --engine ${engine} has at most ${limit}.`)
   }
-  if (brokers < minNodes) throw new UsageError(`A cluster of --engine ${engine} needs at least ${minNodes} nodes.`)
+  if (brokers < minNodes && !request.standalone)
+    throw new UsageError(`A cluster of --engine ${engine} needs at least ${minNodes} nodes.`)
   return {brokers, controllers}
 }

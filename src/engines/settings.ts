@@ -8,6 +8,7 @@ import {readUserBytes} from '../io/node/user-bytes.ts'
 import type {Configuration} from './api.ts'
 import type {FileConfiguration, FileRequest} from './deployment/index.ts'
 import type {Layout} from './deployment/reader.ts'
+import type {Engine} from './engine.ts'
 import {accepts, chooseEngine, resolveEngine, type UserOptions, withRelease} from './index.ts'
 
 const CONFIG_MEGABYTES_MAX = 1
@@ -82,6 +83,16 @@ export async function configuredEngine(
   const origin = {set: Object.keys(set), file: config, notes: [...(read?.notes ?? []), ...notes], ...read?.origin}
   if (chosen.engineOptions && (file || (configure && pairs.length > 0))) chosen.engineOptions.origin = origin
   return {...chosen, settings, layout: read?.layout}
+}
+
+/** Settings as for `--set`, divided into the broker's own and chronik's. */
+export function splitSettings(
+  engine: Engine,
+  set: Readonly<Record<string, string>>,
+): {properties: Record<string, string>; settings: Partial<NodeSettings>} {
+  const {properties, settings = {}} = engine.definition?.configure?.({set}) ?? split(set, true)
+  const own = Object.entries(settings).map(([name, value]) => [name, typed(name, value, 'settings:')])
+  return {properties, settings: Object.fromEntries(own)}
 }
 
 async function readFile(

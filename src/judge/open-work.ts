@@ -12,6 +12,8 @@ const NOUNS: Record<WorkKind, string> = {
   error: 'injected error',
   event: 'event',
   fault: 'fault',
+  comparison: 'comparison',
+  difference: 'difference',
 }
 
 /** For a last line: `212 crash states and 5 events (out of time); 1 event (not reached)`. */

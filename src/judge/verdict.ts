@@ -1,6 +1,7 @@
 import type {Need, UnmetNeed} from '../contracts/capabilities.ts'
 import type {CrashFinding} from '../contracts/crash-search.ts'
 import type {KillTrace} from '../contracts/kill-trace.ts'
+import type {RestartCounts, RestartFinding} from '../contracts/restart-case.ts'
 import type {WorkItem} from '../contracts/work.ts'
 import type {EventNumber} from './evidence.ts'
 
@@ -70,6 +71,9 @@ export interface Verdict {
   errorCode?: string
   /** For a bug that `crash-points` found: its class, the site to blame, and what selects its crash states. */
   crash?: CrashFinding
+  /** For `verify restart`: a bug that it found, or the totals of its search. */
+  restart?: RestartFinding
+  restartCounts?: RestartCounts
   /** With `not applicable`: it would be a failure on another file system than the run's, and is shown as WARN. */
   warning?: true
   /** For a loss on tracked disks: the kills that may have caused it. */

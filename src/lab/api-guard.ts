@@ -29,6 +29,7 @@ const PARTS: Partial<Record<string, Kind>> = {
   load: 'load',
   logs: 'logs',
   crashStates: 'crashStates',
+  restarts: 'restarts',
   lateRequests: 'lateRequests',
   topics: 'topics',
   conformance: 'conformance',
@@ -75,8 +76,8 @@ export class ApiGuard {
   /** The context's own fields and its methods, which labs destructure. */
   #methodsOf(context: LabContext): LabContext {
     const {cluster, app, load, logs, topics, conformance, visitor, check, seed, signal} = context
-    const {crashStates, lateRequests, step, isBrief, fitting, note, missed, impact, time, now} = context
-    const parts = {cluster, app, load, logs, topics, conformance, visitor, crashStates, lateRequests}
+    const {crashStates, restarts, lateRequests, step, isBrief, fitting, note, missed, impact, time, now} = context
+    const parts = {cluster, app, load, logs, topics, conformance, visitor, crashStates, restarts, lateRequests}
     return {...parts, check, seed, signal, step, isBrief, fitting, note, missed, impact, time, now}
   }
 

@@ -25,6 +25,7 @@ import type {TransactionCall, TransactionHeld} from '../workload/transactions/ca
 import type {CrashCommand, CrashSelector, CrashStates} from './crash-states/api.ts'
 import type {LogExtent, Logs} from './logs-api.ts'
 import type {LateRequests} from './requests-api.ts'
+import type {Restarts} from './restart/api.ts'
 import type {Writer} from './writer-api.ts'
 
 export type {
@@ -672,6 +673,7 @@ export interface LabContext {
   /** @deprecated Use `conformance`. */
   visitor: ConformanceClient
   crashStates: CrashStates
+  restarts: Restarts
   lateRequests: LateRequests
   logs: Logs
   load: Load

@@ -2,6 +2,7 @@ import * as z from 'zod'
 import {SELECTOR_ROLES} from '../contracts/action.ts'
 import {NEED_NAMES} from '../contracts/capabilities.ts'
 import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
+import {RESTARTS} from '../contracts/restart-case.ts'
 import {SHARED_WORKLOAD_NAMES, WORKLOAD_NAMES} from '../contracts/workload-names.ts'
 import {NEMESIS_FAULTS} from '../faults/nemesis.ts'
 import {OPERATION_TYPES} from '../workload/background/operation-types.ts'
@@ -25,6 +26,7 @@ import type {
 } from './api.ts'
 import type {CrashStates} from './crash-states/api.ts'
 import {crashSelector} from './crash-states/selector-schema.ts'
+import type {Restarts} from './restart/api.ts'
 
 /** The arguments of a `chronik/lab` method, by name and in order. */
 export type Arguments = Readonly<Record<string, z.ZodType>>
@@ -376,6 +378,18 @@ export const RULES = {
     trace: {},
     check: {only: crashSelector.optional()},
   } satisfies Rules<CrashStates>,
+  restarts: {
+    search: {},
+    check: {
+      one: z.strictObject({
+        nodes: z.literal([1, 3], 'must be 1 or 3'),
+        settings: z.record(text, text),
+        restarts: z.array(z.enum(RESTARTS)).min(1, 'must not be empty'),
+        steps: z.array(z.strictObject({call: text, args: z.json(), round: count})),
+        ownsServer: flag.optional(),
+      }),
+    },
+  } satisfies Rules<Restarts>,
   conformance: {run: {testCase}, visit: {testCase}} satisfies Rules<ConformanceClient>,
   writer: {
     acknowledged: {count, options: within},

@@ -47,6 +47,7 @@ import {historyVerdict} from './history-verdict.ts'
 import type {KillTraces} from './kill-traces.ts'
 import {LoadNotStarted} from './load.ts'
 import type {ReplicaComparison} from './replicas/comparison.ts'
+import type {Restarts} from './restart/api.ts'
 import {inPlace, labLine, messageInPlace} from './source-location.ts'
 import {ClusterUnusable} from './unusable.ts'
 import {compared, notAValue, shown} from './values.ts'
@@ -113,6 +114,7 @@ export class LabRun implements LabContext {
   readonly logs: Logs
   readonly lateRequests: LateRequests
   readonly crashStates: CrashStates
+  readonly restarts: Restarts
   readonly visitor: ConformanceClient
   readonly seed: number
   readonly signal: AbortSignal
@@ -165,6 +167,7 @@ export class LabRun implements LabContext {
     logs: Logs
     lateRequests: LateRequests
     crashStates: CrashStates
+    restarts?: Restarts
     conformance: ConformanceClient
     seed: number
     signal: AbortSignal
@@ -200,6 +203,7 @@ export class LabRun implements LabContext {
     this.logs = o.logs
     this.lateRequests = o.lateRequests
     this.crashStates = o.crashStates
+    this.restarts = o.restarts ?? {search: needsOwnServers, check: needsOwnServers}
     this.visitor = o.conformance
     this.seed = o.seed
     this.signal = o.signal
@@ -714,6 +718,10 @@ export class LabRun implements LabContext {
     if (this.signal.aborted || this.#over) throw new LabStopped('interrupted')
     if (this.#failFast && this.verdicts.some(v => v.result === 'fail')) throw new LabStopped('a check failed')
   }
+}
+
+function needsOwnServers(): never {
+  throw new ChronikError('CHRONIK_LAB', EXIT.usage, "restarts needs a lab with needs: ['generated-calls'], and no -c")
 }
 
 /** Checks look at the faults, copies, restarts and windows of their step, and at everything else of the whole run. */

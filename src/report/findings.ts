@@ -18,8 +18,8 @@ export function showsLoss({anomalies, check, loss, result}: Verdict): boolean {
 /** The distinct failures: data loss first, then in the order of the run. Warnings come last. */
 export function failuresIn(verdicts: readonly NumberedVerdict[]): Finding[] {
   // A lab may use one title for different things, so its own checks differ by what was seen, numbers aside.
-  const keyOf = ({check, crash, loss, number, seen, title}: NumberedVerdict): string =>
-    (crash && number) ??
+  const keyOf = ({check, crash, loss, number, restart, seen, title}: NumberedVerdict): string =>
+    ((crash ?? restart) && number) ??
     loss?.summary ??
     (check === 'E' ? `${title} ${seen.replace(/\d+/g, '#')}` : `${check} ${title}`)
   const rank = ([{check, loss, warning}]: Finding): number => (warning ? 3 : loss ? 0 : DATA_IS_GONE.has(check) ? 1 : 2)

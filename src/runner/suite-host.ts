@@ -62,6 +62,7 @@ import {finalRead} from './final-read.ts'
 import {aborted, emit, errorOf, type HostEnd, isVerdict, searchHostOf} from './hosting.ts'
 import {lackedForSync, promiseOf, rulesUnder} from './promise.ts'
 import type {HostedRun} from './resolved-run.ts'
+import {onOwnServers} from './restart-host.ts'
 import {lacksOfSettings, searchSettings, settingsInForce, settingsReport} from './settings-in-force.ts'
 import {type ClusterSize, CRASH_POINTS, scratchSize, tooFewNodes} from './suites.ts'
 import {scratchRequest, tracedCluster} from './temporary-cluster.ts'
@@ -86,8 +87,9 @@ export async function runSuite(run: HostedRun, signal: AbortSignal): Promise<voi
     if (run.request.brief && !lab.about.hasBriefForm)
       throw new UsageError(`${lab.about.name} has no brief form: omit --brief`)
     const command = commandOf(run, lab)
-    end =
-      (command ? await onCommand(run, lab, command, signal) : await onFittingCluster(run, lab, signal, times)) ?? end
+    if (command) end = await onCommand(run, lab, command, signal)
+    else if (lab.about.needs?.includes('generated-calls') && !run.cluster) end = await onOwnServers(run, lab, signal)
+    else end = (await onFittingCluster(run, lab, signal, times)) ?? end
   } catch (thrown) {
     end = {...end, error: errorOf(thrown)}
   }

@@ -35,6 +35,8 @@ export const UPGRADE = 'upgrade'
 
 /** Alone, this suite divides its crash states among `--jobs` and `--shard`. */
 export const CRASH_POINTS = 'crash-points'
+/** This suite takes `--for` too. */
+export const RESTART = 'restart'
 /** The lab behind `verify app`. It needs a service, so it is not a suite. */
 const APP = 'app'
 

@@ -154,6 +154,7 @@ function supervisorOptionsOf(r: UpRequest, dir: string): SupervisorOptions {
       name: r.place.name,
       nodes,
       controllers: r.controllers,
+      standalone: r.standalone,
       engine,
       engineOptions,
       plant,

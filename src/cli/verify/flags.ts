@@ -7,7 +7,7 @@ import {ENGINE_NAMES} from '../../engines/index.ts'
 import {PROMISES} from '../../judge/promise/names.ts'
 import {INCIDENTS} from '../../lab/incidents.ts'
 import type {RunOptions} from '../../report/request.ts'
-import {CRASH_POINTS, isLabFile} from '../../runner/suites.ts'
+import {CRASH_POINTS, isLabFile, RESTART} from '../../runner/suites.ts'
 import {integer} from '../base.ts'
 import {controllersFlag, engineFlags, settingFlags} from '../engine-choice.ts'
 import {flagValue} from '../errors.ts'
@@ -66,7 +66,7 @@ export const runFlags = {
     for: Flags.string({
       helpValue: 'DUR',
       summary:
-        'time for the search, for the lab of a finding, or for the whole of verify all (default: until the required work is done, at most 45m)',
+        'time for the search, for verify restart, for the lab of a finding, or for the whole of verify all (default: until the required work is done, at most 45m)',
       parse: async text => {
         flagValue('for', () => parseDuration(text))
         return text
@@ -174,6 +174,7 @@ function suiteOf(flag: string): string | undefined {
 /** A user's lab may search crash states too. */
 function takes(suite: string, flag: string): boolean {
   const own = suiteOf(flag) ?? suite
+  if (flag === 'for' && suite === RESTART) return true
   return own === suite || (own === CRASH_POINTS && isLabFile(suite))
 }
 

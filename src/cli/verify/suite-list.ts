@@ -12,6 +12,7 @@ export const PURPOSES: readonly Purpose[] = [
     heading: 'Crashes and replication (start with recovery)',
     suites: {
       recovery: 'kills nodes, one at a time and all together',
+      restart: 'makes generated calls; a restart must change nothing',
       raft: 'forces elections; checks terms, votes and logs',
       replication: 'checks that an acknowledged write has reached a quorum',
       snapshots: 'crashes nodes while they take and receive snapshots',

@@ -36,6 +36,7 @@ export function contractFor(definition: Definition): EngineContract {
     lacks: lackedBy(definition),
     damage: damage?.map(pattern => `${DATA}/${pattern.replace(/^\.\//, '')}`),
     maintenanceSettings: definition.maintenanceSettings,
+    hasGeneratedCalls: definition.generatedCalls && true,
     maxNodes,
     minNodes: definition.minNodes,
     separateControllers: definition.separateControllers,

@@ -83,7 +83,8 @@ export function serverConfig({
     ...(!hasOwnUsers && {accounts: {$SYS: {users: [systemUser(clusterId)]}}}),
   }
   const own = Object.entries(assigned)
-    .filter(([name]) => !given.has(name))
+    // A single server runs JetStream without Raft.
+    .filter(([name]) => !given.has(name) && (members.length > 1 || !name.startsWith('cluster.')))
     .map(([name, value]): Setting => [name, JSON.stringify(value)])
   return block([...own, ...given], '')
 }

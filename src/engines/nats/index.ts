@@ -63,6 +63,7 @@ export const natsDefinition: Definition<'http'> = {
   maintenanceSettings: {[COMPACTION_INTERVAL]: '1s'},
   damage: ['jetstream/*/streams/*/msgs/*.blk', 'jetstream/*/_js_/*/msgs/*.blk', 'jetstream/*/_js_/*/snapshots/snap.*'],
   client: async brokers => (await import('./client.ts')).connectStreams(brokers),
+  generatedCalls: async () => (await import('./calls-client.ts')).natsCalls,
   workloads: {
     kv: async brokers => (await import('./kv-client.ts')).connectKv(brokers),
     queue: async brokers => (await import('./queue-client.ts')).connectQueue(brokers),

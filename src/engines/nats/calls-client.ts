@@ -1,0 +1,53 @@
+// What NATS gives `verify restart`.
+import type {EngineNode, GeneratedCalls} from '../api.ts'
+import {CALLS} from './calls/calls.ts'
+import {Connection} from './calls/connection.ts'
+import {IGNORED} from './calls/ignored.ts'
+import {SCRIPT} from './calls/script.ts'
+import {readReplica, readScope} from './calls/state.ts'
+
+const READY_MS = 1_000
+/** A user of an account with limits, whose usage the server has to recover. */
+const ACCOUNTS = '{APP: {jetstream: {max_file: 1GB, max_streams: 500}, users: [{user: app, password: app}]}}'
+
+export const natsCalls: GeneratedCalls<Connection, EngineNode<'http'>> = {
+  async connect(node, {running, signal}) {
+    // It fails until the server has recovered its streams, and has caught up with their leaders.
+    const health = await fetch(
+      `http://${node.listen.http}/healthz${running.length > 1 ? '' : '?js-enabled-only=true'}`,
+      {signal},
+    )
+    const status = await health.text()
+    if (!health.ok) throw new Error(status)
+    const connection = await Connection.open(node)
+    try {
+      const {error} = await connection.api('STREAM.NAMES', undefined, READY_MS)
+      if (error) throw new Error(error.description)
+      return connection
+    } catch (error) {
+      await connection.close()
+      throw error
+    }
+  },
+  close: connection => connection.close(),
+  calls: CALLS,
+  state: readScope,
+  replicaState: readReplica,
+  ignored: IGNORED,
+  settings: [
+    [{}, {}, {}, {sync_interval: 'always'}, {sync_interval: '200ms'}],
+    [
+      {},
+      {},
+      {},
+      {'jetstream.cipher': 'aes', 'jetstream.key': 'chronik'},
+      {'jetstream.cipher': 'chacha', 'jetstream.key': 'chronik'},
+    ],
+    [{}, {}, {}, {accounts: ACCOUNTS, no_auth_user: 'app'}],
+    [{}, {}, {}, {max_file_store: '1GB'}],
+  ],
+  // A consumer writes its state at most every 100 ms (flushLoop in filestore.go).
+  quietMs: 200,
+  standalone: true,
+  script: SCRIPT,
+}

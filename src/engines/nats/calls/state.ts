@@ -1,0 +1,80 @@
+// Reads all that the JetStream API shows of a scope.
+import {createHash} from 'node:crypto'
+import type {Json, Scope} from '../../api.ts'
+import type {Stream} from '../state.ts'
+import {STREAMS} from './arguments.ts'
+import type {Connection, Response} from './connection.ts'
+
+const NO_STREAM = 10_059
+const NO_MESSAGE = 10_037
+/** Temporarily unavailable, and a stream that is offline. */
+const NOT_READY: ReadonlySet<number | undefined> = new Set([10_008, 10_118, undefined])
+/** A group without a leader does not respond. */
+const READ_MS = 3_000
+const MESSAGES_MAX = 150
+
+const reports = new WeakMap<Connection, Promise<Stream[]>>()
+
+export async function readScope(connection: Connection, {name}: Scope): Promise<Json> {
+  const streams = await Promise.all(STREAMS.map(letter => readStream(connection, name + letter)))
+  return Object.fromEntries(STREAMS.map((letter, at) => [letter, streams[at]]))
+}
+
+async function readStream(connection: Connection, stream: string): Promise<Json | undefined> {
+  const api = async (subject: string, body?: Json): Promise<Response> => {
+    const response = await connection.api(subject, body, READ_MS)
+    if (response.error && NOT_READY.has(response.error.err_code)) throw new Error(response.error.description)
+    return response
+  }
+  const {error, sources, ...info} = await api(`STREAM.INFO.${stream}`, {deleted_details: true, subjects_filter: '>'})
+  if (error) return error.err_code === NO_STREAM ? undefined : {error: error.description}
+  if (info.cluster && !info.cluster.leader) throw new Error('the stream has no leader')
+  const read = async (key: string | number, query: Json): Promise<[string | number, string | undefined]> => {
+    const {message, error: failure} = await api(`STREAM.MSG.GET.${stream}`, query)
+    return [key, message ? describe(message) : failure?.err_code === NO_MESSAGE ? undefined : failure?.description]
+  }
+  const {first_seq, last_seq, subjects = {}, consumer_count} = info.state
+  const from = Math.max(1, first_seq - 1)
+  const sequences = Array.from({length: Math.min(MESSAGES_MAX, last_seq + 2 - from)}, (_, at) => from + at)
+  const [messages, last, list] = await Promise.all([
+    Promise.all(sequences.map(seq => read(seq, {seq}))),
+    Promise.all(Object.keys(subjects).map(subject => read(subject, {last_by_subj: subject}))),
+    consumer_count > 0 ? api(`CONSUMER.LIST.${stream}`) : undefined,
+  ])
+  if (list?.missing?.length > 0) throw new Error('a consumer does not respond')
+  return {
+    ...info,
+    sources: byName(sources),
+    messages: Object.fromEntries(messages),
+    last_by_subject: Object.fromEntries(last),
+    consumers: byName(list?.consumers),
+  }
+}
+
+function describe({seq, subject, time, hdrs = '', data = ''}: Response): string {
+  return `${seq} ${subject} ${time} ${createHash('sha1').update(`${hdrs} ${data}`).digest('hex').slice(0, 8)}`
+}
+
+function byName(list: Array<{name: string}> = []): Json {
+  return Object.fromEntries(list.map(one => [one.name, one]))
+}
+
+/** Only a leader answers the API, so replicas are compared by their monitoring ports. */
+export async function readReplica(connection: Connection, {name}: Scope): Promise<Json> {
+  const report = reports.get(connection) ?? streamsOn(connection).finally(() => reports.delete(connection))
+  reports.set(connection, report)
+  const own = (await report).filter(stream => stream.name.startsWith(name))
+  return Object.fromEntries(
+    own.map(({name: stream, config, state: {messages, first_seq, last_seq}, consumer_detail = []}) => {
+      const consumers = consumer_detail.map(({name: consumer, num_ack_pending}) => [consumer, {num_ack_pending}])
+      const shown = {config, state: {messages, first_seq, last_seq}, consumers: Object.fromEntries(consumers)}
+      return [stream.slice(name.length), shown as unknown as Json]
+    }),
+  )
+}
+
+async function streamsOn({node}: Connection): Promise<Stream[]> {
+  const response = await fetch(`http://${node.listen.http}/jsz?consumers=true&config=true`)
+  const {account_details = []} = (await response.json()) as {account_details?: Array<{stream_detail?: Stream[]}>}
+  return account_details.flatMap(account => account.stream_detail ?? [])
+}

@@ -1,0 +1,314 @@
+// Runs many sequences on one server, and compares the state of each across every restart.
+import {setTimeout} from 'node:timers/promises'
+import pMap from 'p-map'
+import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
+import type {FlatState, IgnoredField, Scope, Transition} from '../contracts/generated-calls.ts'
+import type {CallSequence, Restart, ServerPlan} from '../contracts/restart-case.ts'
+import {given} from '../io/node/given-time.ts'
+import {hasTimer} from './arguments.ts'
+import {Catalogue} from './catalogue.ts'
+import {type Comparison, compare, flatten} from './differences.ts'
+import {SequenceRun} from './sequence-run.ts'
+import type {EngineCalls, Exit, Server, Servers} from './server.ts'
+import {limited, retried} from './time-limit.ts'
+
+const CONCURRENCY = 20
+const QUIET_MS = 150
+const EXPIRY_MS = 2_500
+const CLUSTER_SLOWNESS = 5
+/** A state that still changes after so many quiet periods is unknown. */
+const READS_MAX = 8
+/** A difference must last for so many quiet periods. A replica may lag for longer. */
+const LASTS = {restart: 3, replica: 12}
+const READ_MS = 10_000
+/** The field of a state that stands for an error of its read. */
+const UNREADABLE = 'read error'
+/** A control takes at least as long as a restart, for changes that only need time. */
+const CONTROL_MS = 1_000
+
+export interface BatchOptions {
+  /** Refused calls are repeated with fewer options. */
+  repairs?: boolean
+  /** In place of each restart, it waits this long. */
+  controlMs?: number
+  /** Called before the server is removed. */
+  inspect?(server: Server, result: BatchResult): Promise<void>
+}
+
+export interface Compared {
+  run: SequenceRun
+  what: Restart | 'replica'
+  /** Its state differs from that of a scope without calls. */
+  hasState: boolean
+  ignored: ReadonlySet<IgnoredField>
+}
+
+export interface BatchResult {
+  runs: SequenceRun[]
+  compared: Compared[]
+  exit?: Exit & {round: number}
+  /** The longest restart. */
+  restartMs: number
+}
+
+class Exited extends Error {
+  readonly exit: Exit
+
+  constructor(exit: Exit) {
+    super(exit.message)
+    this.exit = exit
+  }
+}
+
+export class Batches {
+  readonly servers: Servers
+  readonly #signal: AbortSignal
+  #catalogue: Catalogue | undefined
+
+  constructor(servers: Servers, signal: AbortSignal) {
+    this.servers = servers
+    this.#signal = signal
+  }
+
+  /** Known once a server has started. */
+  get catalogue(): Catalogue {
+    return this.#catalogue as Catalogue
+  }
+
+  async run(
+    plan: ServerPlan,
+    sequences: () => readonly CallSequence[],
+    options: BatchOptions = {},
+  ): Promise<BatchResult> {
+    const server = await this.servers.open(plan, this.#signal)
+    const batch = new Batch(this.servers, server, plan, options, this.#signal)
+    try {
+      const client = await batch.connectFirst()
+      const {calls} = this.servers.calls
+      this.#catalogue ??= new Catalogue(typeof calls === 'function' ? await calls(client) : calls)
+      const result = await batch.run(sequences(), this.#catalogue)
+      await options.inspect?.(server, result)
+      return result
+    } finally {
+      await batch.disconnect()
+      await server.close()
+    }
+  }
+}
+
+class Batch {
+  readonly #calls: EngineCalls
+  readonly #servesWithinMs: number
+  readonly #server: Server
+  readonly #plan: ServerPlan
+  readonly #options: BatchOptions
+  readonly #signal: AbortSignal
+  readonly #quietMs: number
+  readonly #result: BatchResult = {runs: [], compared: [], restartMs: 0}
+  #clients: unknown[] = []
+
+  constructor(servers: Servers, server: Server, plan: ServerPlan, options: BatchOptions, signal: AbortSignal) {
+    this.#calls = servers.calls
+    this.#servesWithinMs = servers.servesWithinMs
+    this.#server = server
+    this.#plan = plan
+    this.#options = options
+    this.#signal = signal
+    this.#quietMs = (servers.calls.quietMs ?? QUIET_MS) * (plan.nodes > 1 ? CLUSTER_SLOWNESS : 1)
+  }
+
+  /** No call has been made yet, so a failure here is no finding. */
+  async connectFirst(): Promise<unknown> {
+    try {
+      await this.#connect(this.#server.nodes)
+      return this.#clients[0]
+    } catch (error) {
+      if (!(error instanceof Exited)) throw error
+      const message = [`On empty disks, ${error.message}`, ...error.exit.output].join('\n')
+      throw new ChronikError('CHRONIK_NODE_FAILED', EXIT.environment, message)
+    }
+  }
+
+  async disconnect(): Promise<void> {
+    await Promise.allSettled(this.#clients.splice(0).map(async client => this.#calls.close?.(client)))
+  }
+
+  async run(sequences: readonly CallSequence[], catalogue: Catalogue): Promise<BatchResult> {
+    this.#result.runs = sequences.map((sequence, at) => new SequenceRun(sequence, at + 1, this.#plan.nodes))
+    for (const [round, restart] of this.#plan.restarts.entries())
+      try {
+        if (this.#live.length > 0) await this.#runRound(round, restart, catalogue)
+      } catch (error) {
+        if (!(error instanceof Exited)) throw error
+        return {...this.#result, exit: {...error.exit, round}}
+      }
+    return this.#result
+  }
+
+  get #live(): SequenceRun[] {
+    return this.#result.runs.filter(run => run.isLive)
+  }
+
+  async #runRound(round: number, restart: Restart, catalogue: Catalogue): Promise<void> {
+    const {controlMs, repairs = false} = this.#options
+    if (restart === 'absence' && controlMs === undefined) {
+      await this.disconnect()
+      await this.#server.end(restart)
+      await this.#connect(this.#server.nodes.slice(0, -1))
+    }
+    const making = {client: this.#clients[0], catalogue, repairs, signal: this.#signal}
+    for (const owns of [false, true])
+      await this.#each(
+        this.#live.filter(run => run.scope.ownsServer === owns),
+        run => run.makeRound(round, making),
+      )
+    await this.#requireNoExit()
+    if (this.#live.some(run => run.made.some(({args}) => hasTimer(args))))
+      await this.#pause(this.#calls.expiryMs ?? EXPIRY_MS)
+    const before = await this.#settledStates()
+    const unused = new SequenceRun({steps: []}, 0, this.#plan.nodes).scope
+    const empty = anonymous(await this.#read(unused), unused)
+    const hasState = (run: SequenceRun): boolean =>
+      compare(empty, anonymous(before.get(run) ?? {}, run.scope), this.#calls.ignored ?? []).differences.length > 0
+    if (controlMs === undefined) await this.#restart(restart)
+    else await this.#pause(Math.max(CONTROL_MS, controlMs))
+    const across = restart === 'absence' ? 'stop' : restart
+    await this.#compare({round, across, what: restart, hasState}, async run => [
+      before.get(run) as FlatState,
+      await this.#read(run.scope),
+    ])
+    if (this.#plan.nodes > 1)
+      await this.#compare({round, across: 'replica', what: 'replica', hasState}, run =>
+        Promise.all(this.#clients.map(client => this.#read(run.scope, client))),
+      )
+  }
+
+  async #restart(restart: Restart): Promise<void> {
+    const beganMs = performance.now()
+    const needsStop = restart !== 'absence' || !this.#calls.snapshot
+    if (!needsStop) {
+      const scopes = this.#live.map(run => run.scope)
+      await this.#retried(async signal => this.#calls.snapshot?.(this.#clients, scopes, {signal}))
+    }
+    await this.disconnect()
+    if (needsStop) await this.#server.end(restart === 'absence' ? 'stop' : restart)
+    await this.#requireNoExit()
+    await this.#server.start()
+    await this.#requireNoExit()
+    await this.#connect(this.#server.nodes)
+    this.#result.restartMs = Math.max(this.#result.restartMs, performance.now() - beganMs)
+  }
+
+  async #connect(running: readonly unknown[]): Promise<void> {
+    for (const node of running)
+      this.#clients.push(await this.#retried(signal => this.#calls.connect(node, {running, signal})))
+  }
+
+  async #retried<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    try {
+      return await retried(this.#servesWithinMs, this.#signal, work, () => this.#requireNoExit())
+    } catch (error) {
+      if (error instanceof Exited || this.#signal.aborted) throw error
+      throw new Exited({message: 'the server does not serve', output: [messageOf(error)], isCrash: false})
+    }
+  }
+
+  /** Reads each state until it is the same twice in a row. */
+  async #settledStates(): Promise<Map<SequenceRun, FlatState>> {
+    const states = new Map<SequenceRun, FlatState>()
+    let moving = this.#live
+    for (let reads = 0; moving.length > 0 && reads < READS_MAX; reads++) {
+      if (reads > 0) await this.#pause(this.#quietMs)
+      moving = await this.#filter(moving, async run => {
+        const [last, now] = [states.get(run), await this.#read(run.scope)]
+        states.set(run, now)
+        return !last || UNREADABLE in now || !this.#isSame(last, now)
+      })
+    }
+    for (const run of moving) run.unknown = `${states.get(run)?.[UNREADABLE] ?? 'the state does not settle'}`
+    return states
+  }
+
+  /** Compares the first of a sequence's states with the others, until they are equal or stay different. */
+  async #compare(
+    {
+      round,
+      across,
+      what,
+      hasState,
+    }: {round: number; across: Transition; what: Compared['what']; hasState(run: SequenceRun): boolean},
+    statesOf: (run: SequenceRun) => Promise<FlatState[]>,
+  ): Promise<void> {
+    const lasts = across === 'replica' ? LASTS.replica : LASTS.restart
+    const last = new Map<SequenceRun, {states: FlatState[]; times: number}>()
+    let undecided = this.#live
+    for (let reads = 0; undecided.length > 0 && reads < READS_MAX + lasts; reads++) {
+      if (reads > 0) await this.#pause(this.#quietMs)
+      undecided = await this.#filter(undecided, async run => {
+        const states = await statesOf(run)
+        const all = states.slice(1).map(state => this.#comparison(states[0], state, across))
+        const {differences} = all.find(one => one.differences.length > 0) ?? all[0]
+        const earlier = last.get(run)
+        const times = earlier?.states.every((state, at) => this.#isSame(state, states[at])) ? earlier.times + 1 : 0
+        last.set(run, {states, times})
+        if (differences.length > 0 && times < lasts) return true
+        if (differences.length > 0) run.failure = {round, across, differences}
+        const ignored = new Set(all.flatMap(one => [...one.ignored]))
+        this.#result.compared.push({run, what, hasState: hasState(run), ignored})
+        return false
+      })
+    }
+    for (const run of undecided) run.unknown = 'the state does not settle after the restart'
+  }
+
+  #comparison(before: FlatState, after: FlatState, across: Transition): Comparison {
+    const error = after[UNREADABLE] ?? before[UNREADABLE]
+    if (error !== undefined) return {differences: [{path: UNREADABLE, after: error}], ignored: new Set()}
+    return compare(before, after, this.#calls.ignored ?? [], across)
+  }
+
+  #isSame(a: FlatState, b: FlatState): boolean {
+    return compare(a, b, this.#calls.ignored ?? []).differences.length === 0
+  }
+
+  /** With `replica`, it reads what is compared between replicas, from that client. */
+  async #read(scope: Scope, replica?: unknown): Promise<FlatState> {
+    const read = (replica !== undefined && this.#calls.replicaState) || this.#calls.state
+    const once = (signal: AbortSignal): ReturnType<typeof read> =>
+      limited(READ_MS, signal, limit => read.call(this.#calls, replica ?? this.#clients[0], scope, {signal: limit}))
+    const withinMs = this.#plan.nodes > 1 ? this.#servesWithinMs : READ_MS
+    try {
+      return flatten(await retried(withinMs, this.#signal, once, () => this.#requireNoExit()))
+    } catch (error) {
+      if (error instanceof Exited || this.#signal.aborted) throw error
+      return {[UNREADABLE]: messageOf(error)}
+    }
+  }
+
+  async #filter(runs: readonly SequenceRun[], test: (run: SequenceRun) => Promise<boolean>): Promise<SequenceRun[]> {
+    const results = await this.#each(runs, test)
+    await this.#requireNoExit()
+    return runs.filter((_, at) => results[at])
+  }
+
+  #each<T>(runs: readonly SequenceRun[], work: (run: SequenceRun) => Promise<T>): Promise<T[]> {
+    return pMap(runs, work, {concurrency: CONCURRENCY * this.#plan.nodes})
+  }
+
+  async #requireNoExit(): Promise<void> {
+    this.#signal.throwIfAborted()
+    const exit = await this.#server.exit()
+    if (exit) throw new Exited(exit)
+  }
+
+  /** On a busy machine it waits longer, but at most three times as long. */
+  async #pause(ms: number): Promise<void> {
+    const untilMs = given.now() + ms
+    await setTimeout(ms, undefined, {signal: this.#signal})
+    await setTimeout(Math.min(2 * ms, Math.max(0, untilMs - given.now())), undefined, {signal: this.#signal})
+  }
+}
+
+function anonymous(state: FlatState, {name}: Scope): FlatState {
+  return JSON.parse(JSON.stringify(state).replaceAll(name, ''))
+}

@@ -1,0 +1,211 @@
+// Gives each bug one verdict and one folder, and the search its summary.
+import {appendFileSync, mkdirSync, writeFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {codeBlock, text} from '../../base/markdown-text.ts'
+import {formatCount} from '../../base/units.ts'
+import type {RestartCase, RestartCounts, ServerPlan} from '../../contracts/restart-case.ts'
+import type {WorkItem} from '../../contracts/work.ts'
+import {conclude} from '../../judge/conclusion.ts'
+import {fail, type Judgement, pass, unknown, type VerdictLine} from '../../judge/verdict.ts'
+import type {Batches, BatchResult} from '../batch.ts'
+import {type Diagnosis, type Evidence, kindOfExit, kindsOf, type Repeated, type Suspect} from '../investigation.ts'
+import type {Exit} from '../server.ts'
+import type {Trigger} from '../triggers.ts'
+import {describeCalls, describeEvidence, describeServer, titleOf} from './describe.ts'
+import {scriptOf, whyNoScript} from './script.ts'
+
+const FINDINGS = 'findings'
+const EXPECTED = 'no difference'
+
+export interface ReportingHost {
+  runDir: string
+  /** Absent: until the required work is done. */
+  forMs?: number
+  note(text: string): void
+  judged(title: string, judgement: Judgement): void
+  /** The command that runs this lab with the run's engine. */
+  rerun(lab: string): string
+}
+
+type Found = Extract<Diagnosis, {repeated: Repeated}>
+
+export class Reporter {
+  readonly #batches: Batches
+  readonly #host: ReportingHost
+  readonly #findings: Array<{kind: string; triggers: Trigger[]; dir: string}> = []
+
+  constructor(batches: Batches, host: ReportingHost) {
+    this.#batches = batches
+    this.#host = host
+  }
+
+  get count(): number {
+    return this.#findings.length
+  }
+
+  async report(kind: string, {repeated, isShrunk, needsRestart}: Found, trigger: Trigger): Promise<void> {
+    const same = this.#findings.find(one => one.kind === kind && one.triggers.some(other => other.resembles(trigger)))
+    if (same) {
+      same.triggers.push(trigger)
+      return this.#append(join(same.dir, 'report.md'), 'A similar case', repeated.case, repeated)
+    }
+    const name = `restart-${this.#findings.length + 1}`
+    const dir = join(FINDINGS, name)
+    this.#findings.push({kind, triggers: [trigger], dir})
+    const lab = join(this.#host.runDir, `${dir}.ts`)
+    const rerun = this.#host.rerun(lab)
+    const control = needsRestart ? 'and in none without a restart' : 'and also without a restart'
+    const repeats = `it shows in ${repeated.failed} of ${repeated.tried} copies on a fresh server, ${control}${isShrunk ? '' : '; it is not fully shrunk'}`
+    this.#append(join(dir, 'report.md'), `${titleOf(repeated.case, repeated)}: violated`, repeated.case, repeated)
+    appendFileSync(
+      join(this.#host.runDir, dir, 'report.md'),
+      `${text(`Checked again: ${repeats}.`)} This test passes once the bug is fixed:\n\n${codeBlock([rerun])}\n\n`,
+    )
+    writeFileSync(lab, labSource(name, repeated.case), {mode: 0o600})
+    const script = await this.#writeScript(join(this.#host.runDir, dir), repeated)
+    const lines = [...labelled('state', [repeats]), ...labelled('script', [script]), ...labelled('see', [rerun])]
+    this.#fail(kind, repeated, lines, dir)
+  }
+
+  /** A crash is a failure even if its cause is unknown. */
+  unshrunkCrash(kind: string, exit: Exit, plan: ServerPlan): void {
+    if (this.#findings.some(one => one.kind === kind)) return
+    this.#findings.push({kind, triggers: [], dir: FINDINGS})
+    const lines = labelled('state', ['no single sequence was shown to cause it'])
+    this.#fail(kind, {exit, case: {...plan, steps: []}, failed: 1, tried: 1}, lines)
+  }
+
+  undecided({kind, plan, seen}: Suspect): void {
+    this.#append(join(FINDINGS, 'undecided.md'), kind, plan, seen)
+  }
+
+  dismissed(kind: string, repeated: Repeated): void {
+    this.#append(join(FINDINGS, 'without-restart.md'), kind, repeated.case, repeated)
+  }
+
+  summarise(work: WorkItem[], counts: RestartCounts): void {
+    const {result, open, isPartial} = conclude(work, {hasTimeLimit: this.#host.forMs !== undefined})
+    const seen = describeCounts(counts)
+    if (result === 'pass') this.#host.note(seen)
+    const because = open
+      .map(({name, detail}) => `${name}: ${detail}`)
+      .slice(0, 4)
+      .join('; ')
+    const hasUndecided = open.some(({kind}) => kind === 'difference')
+    const lines = labelled('see', hasUndecided ? [join(this.#host.runDir, FINDINGS, 'undecided.md')] : [])
+    const parts = {expected: 'the required comparisons', seen, lines}
+    const judgement =
+      result === 'pass' ? pass(parts) : {...unknown({...parts, because}), ...(isPartial && {partial: true as const})}
+    this.#host.judged('enough sequences were compared', {...judgement, work, restartCounts: counts})
+  }
+
+  /** A case passes only if every copy was compared to its end, and had a state. */
+  judgeCase(one: RestartCase, {runs, exit, compared}: BatchResult): void {
+    const failed = runs.filter(run => run.failure)
+    const [run = runs[0]] = failed
+    const kind = exit ? kindOfExit(exit) : run.failure && kindsOf(run.failure)[0]
+    if (kind !== undefined) {
+      this.#fail(kind, {run, exit, case: one, failed: failed.length || runs.length, tried: runs.length}, [])
+      return
+    }
+    const because =
+      runs.find(each => each.unknown)?.unknown ??
+      (compared.some(each => each.hasState) ? undefined : 'the calls left no state to compare')
+    const parts = {expected: EXPECTED, seen: EXPECTED, lines: labelled('calls', describeCalls(one, run))}
+    this.#host.judged(
+      titleOf(one, {}),
+      because === undefined ? pass(parts) : unknown({...parts, seen: 'no comparison', because}),
+    )
+  }
+
+  #fail(kind: string, repeated: Omit<Repeated, 'restartMs'>, more: VerdictLine[], dir?: string): void {
+    const {case: one, run, failed, tried} = repeated
+    const [seen, ...rest] = describeEvidence(repeated)
+    const lines = [
+      ...labelled('also', rest),
+      ...labelled('server', [describeServer(one)]),
+      ...labelled('calls', run ? describeCalls(one, run) : []),
+      ...more,
+    ]
+    const restart = {...one, kind, differences: run?.failure?.differences ?? [], repeats: {failed, tried}, dir}
+    this.#host.judged(titleOf(one, repeated), {...fail({expected: EXPECTED, seen, lines}), restart})
+  }
+
+  #append(file: string, heading: string, plan: ServerPlan, evidence: Evidence): void {
+    const path = join(this.#host.runDir, file)
+    const calls = evidence.run ? [codeBlock(describeCalls(plan, evidence.run))] : []
+    const parts = [
+      `# ${text(heading)}`,
+      text(`On ${describeServer(plan)}:`),
+      ...calls,
+      codeBlock(describeEvidence(evidence)),
+    ]
+    mkdirSync(join(path, '..'), {recursive: true, mode: 0o700})
+    appendFileSync(path, `${parts.join('\n\n')}\n\n`, {mode: 0o600})
+  }
+
+  /** Runs the case alone once more, for the nodes' output and launch. Returns how to run the script, or why not. */
+  async #writeScript(dir: string, {case: one, run}: Repeated): Promise<string> {
+    const {script} = this.#batches.servers.calls
+    const whyNot = run && whyNoScript(script, one, run)
+    const path = join(dir, 'repeat.mjs')
+    try {
+      await this.#batches.run(one, () => [one], {
+        async inspect(server) {
+          for (const [at, output] of server.output().entries())
+            writeFileSync(join(dir, `n${at + 1}.log`), output, {mode: 0o600})
+          if (script && run && whyNot === undefined)
+            writeFileSync(path, scriptOf(script, one, run, await server.export(dir)), {mode: 0o600})
+        },
+      })
+    } catch {
+      // The verdict must not be lost.
+      return 'none, because the search ended first'
+    }
+    return whyNot === undefined ? `node ${path}` : `none, because ${whyNot}`
+  }
+}
+
+function describeCounts({
+  sequences,
+  calls,
+  refused,
+  comparisons,
+  unknown: unsure,
+  ignored,
+  changeByThemselves,
+}: RestartCounts): string {
+  const counts = {
+    sequences,
+    calls,
+    refused,
+    comparisons,
+    'sequences unknown': unsure,
+    'change without a restart': changeByThemselves,
+    'fields ignored': ignored.reduce((sum, {count}) => sum + count, 0),
+  }
+  return Object.entries(counts)
+    .flatMap(([name, count]) => (count > 0 || name === 'sequences' ? `${formatCount(count)} ${name}` : []))
+    .join(', ')
+}
+
+function labelled(label: string, texts: readonly string[]): VerdictLine[] {
+  return texts.map((line, at) => ({label: at === 0 ? label : '', text: line}))
+}
+
+function labSource(name: string, {steps, ...server}: RestartCase): string {
+  const fields = Object.entries(server).flatMap(([key, value]) =>
+    value === undefined ? [] : `      ${key}: ${JSON.stringify(value)},\n`,
+  )
+  return `import {lab} from 'chronik/lab'
+
+export default lab(
+  {name: '${name}', proves: 'A restart after these calls changes nothing.', needs: ['generated-calls'], damages: true},
+  ({restarts}) =>
+    restarts.check({
+${fields.join('')}      steps: [
+${steps.map(step => `        ${JSON.stringify(step)},\n`).join('')}      ],
+    }),
+)
+`
+}

@@ -1,0 +1,56 @@
+// Runs a lab that needs `generated-calls`. It starts servers of its own, so the lab has only `restarts` and its checks.
+import {parseDuration} from '../base/units.ts'
+import {lacksOfEngine, unmetNeed} from '../contracts/capabilities.ts'
+import {contractOf, DEFAULT_ENGINE} from '../engines/index.ts'
+import type {Lab} from '../lab/api.ts'
+import {DEFAULT_LIMIT_MS, RestartSearch} from '../restart/search.ts'
+import {emit, type HostEnd, searchHostOf} from './hosting.ts'
+import type {HostedRun} from './resolved-run.ts'
+import {RestartServers} from './restart-servers.ts'
+import {contextWithoutCluster, runWithoutCluster} from './without-cluster.ts'
+
+/** A server mostly waits, for quiet and for restarts. */
+const WORKERS = {lightweight: 3, other: 1}
+
+export async function onOwnServers(run: HostedRun, lab: Lab, signal: AbortSignal): Promise<HostEnd> {
+  const contract = contractOf(run)
+  const unmet = unmetNeed(lacksOfEngine(contract), lab.about.needs)
+  const servers = unmet ? undefined : await RestartServers.of(run, lab)
+  const {judged, note, rerun} = searchHostOf(run, signal, () => context)
+  const forMs = timeOf(run)
+  const workers = run.jobs ?? WORKERS[contract.lightweight ? 'lightweight' : 'other']
+  const progress = (text: string): void => emit({say: 'progress', text})
+  const {runDir, failFast, request} = run
+  const search =
+    servers &&
+    new RestartSearch(servers, {
+      seed: request.seed,
+      signal,
+      forMs,
+      workers,
+      failFast,
+      runDir,
+      judged,
+      note,
+      rerun,
+      progress,
+    })
+  const restarts = search && {
+    search(): Promise<void> {
+      emit({say: 'extend', ms: forMs ?? DEFAULT_LIMIT_MS})
+      return search.search()
+    },
+    check: search.check.bind(search),
+  }
+  const context = contextWithoutCluster(run, lab, signal, 'has servers of its own', {restarts})
+  const nodes = Math.max(...(servers?.sizes ?? [1]))
+  const engine = run.engine ?? DEFAULT_ENGINE
+  emit({say: 'cluster', cluster: {scratch: true, name: 'scratch', nodes, engine, release: servers?.release}})
+  const skipped = {...lab, run: async () => unmet && context.skip({title: lab.about.name}, unmet)}
+  const end = await runWithoutCluster(unmet ? skipped : lab, context, signal, async () => servers?.close())
+  return {...end, findings: search?.tally.notes}
+}
+
+function timeOf({request, endsAtWallMs = Infinity}: HostedRun): number | undefined {
+  return request.for === undefined ? undefined : Math.min(parseDuration(request.for), endsAtWallMs - Date.now())
+}
