@@ -27,7 +27,7 @@ export function sitesWords(searches: readonly CrashCoverage[]): string {
     totals,
     shard && ` in shard ${shard.index}/${shard.count}`,
     earlier && ` with ${count(earlier.runs, 'earlier run')}`,
-    untraced && `, ${count(untraced.length, 'workload')} not traced`,
+    untraced && `, ${count(untraced.length, 'further trace')} not made`,
     missingShards && `, ${count(missingShards.length, 'shard')} missing`,
     partial,
   ].join('')
@@ -70,7 +70,7 @@ export function gapsOf(coverage: CrashCoverage): string[] {
   return [
     missingShards !== undefined && `These shards have no coverage: ${missingShards.join(', ')}.`,
     untraced !== undefined &&
-      `These workloads were not traced: ${untraced.join(', ')}. The sites above come from the other traces, such as that of plain writes and reads.`,
+      `Plain writes and reads were traced. These further traces, which may have more sites, were not made: ${untraced.join(', ')}.`,
     untried.length > 0 &&
       `${count(untried.length, 'site')} without a kill and a power loss: ${some(untried, SITES_MAX)}${advice}.`,
     hasUntriedOperations === true &&

@@ -200,7 +200,7 @@ export class CrashSearch {
       const [coverage, pending] = [coverageOf(search), reporter.update(originalOf(search))]
       const leftMs = (coverage.neededMs ?? 0) - search.budget.elapsedMs
       const estimate = leftMs >= PROGRESS_MS.terminal ? `, about ${formatDuration(leftMs)} for the required work` : ''
-      text = `${describeCoverage(coverage)}, ${count(pending.length, 'finding')}${estimate}`
+      text = `${describeCoverage(coverage)}, ${findingWords(pending)}${estimate}`
       emit({say: 'progress', text})
       emit({say: 'search', coverage, pending: this.#withEarlier(pending)})
       this.record?.update(coverage, pending)
@@ -237,6 +237,12 @@ export class CrashSearch {
     else note(summary)
     if (!options.only && !search.isOver) this.notes.push(...notesOf(search))
   }
+}
+
+/** `2 findings (first: TITLE)`. A failure is named before a warning. */
+function findingWords(found: readonly TitledJudgement[]): string {
+  const first = found.find(({judgement}) => judgement.result === 'fail') ?? found.at(0)
+  return count(found.length, 'finding') + (first ? ` (${found.length > 1 ? 'first: ' : ''}${first.title})` : '')
 }
 
 /** Those that follow the first trace. A regression test whose operation is not in its script looks in the others. */

@@ -42,12 +42,6 @@ export function unknownsIn(verdicts: readonly NumberedVerdict[]): Finding[] {
   return grouped(unknown, causeOf)
 }
 
-/** The checks that need something that the cluster lacks, by reason. A skipped step gives its reason itself. */
-export function notOfferedIn(verdicts: readonly NumberedVerdict[]): Finding[] {
-  const checks = verdicts.filter(v => v.lacks && v.check !== 'E')
-  return grouped(checks, v => v.because)
-}
-
 /** The change that a verdict advises; empty if it advises none. */
 export function fixOf({lines}: NumberedVerdict): string {
   return lines.find(line => line.label === 'fix')?.text ?? ''

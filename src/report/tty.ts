@@ -8,7 +8,7 @@ import {recordCountsLine} from '../judge/record-counts.ts'
 import {isViolation, type Outcome, outcomeOf, type VerdictLine} from '../judge/verdict.ts'
 import {count, hardStateWords} from '../judge/words.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
-import {causeOf, type Finding, failuresIn, fixOf, notOfferedIn, unknownsIn} from './findings.ts'
+import {causeOf, type Finding, failuresIn, fixOf, unknownsIn} from './findings.ts'
 import {briefKillLines} from './kill-traces.ts'
 import {countsOf, type Report, runName, verdictsOf} from './report.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from './results.ts'
@@ -142,13 +142,11 @@ function symptomKey(text: string): string {
   return text.replace(', before this step', '').replace(/(?<!^n)\d[\d,.]*/g, '#')
 }
 
-/** One line for each thing that the cluster lacks, with the checks that need it. */
+/** One line for all checks that need something that the cluster lacks. */
 function notOfferedLines(report: Report, look: Look): string[] {
-  return notOfferedIn(verdictsOf(report)).flatMap(finding => {
-    const ids = Object.values(CHECK_IDS).filter(id => finding.some(v => v.check === id))
-    const head = `${look.paint(...WORD['not applicable'])}  `
-    return hanging(head, `${ids.join(' ')}: ${oneLine(finding[0].because)}`, look.columns)
-  })
+  const {length} = verdictsOf(report).filter(v => v.lacks && v.check !== 'E')
+  const text = `${count(length, 'check')} did not apply; the report says why`
+  return length === 0 ? [] : hanging(`${look.paint(...WORD['not applicable'])}  `, text, look.columns)
 }
 
 function unknownLines([v, ...others]: Finding, look: Look, isShort: boolean): string[] {

@@ -30,10 +30,10 @@ it('the basis lists only evidence on which a check reached a verdict', () => {
   expect(summary(verdict('D8', 'disk-reader'))).toBeUndefined()
 })
 
-it('every format states the basis, and the terminal gives each reason once', () => {
+it('every format states the basis, and the terminal only counts the checks that do not apply', () => {
   const report = reportOf(verdict('H1'), ...(['D8', 'D1', 'D8'] as const).map(id => verdict(id, 'disk-reader')))
   const lines = reportLines(report, {paint: text => text, runPath: 'run'})
-  expect(lines.filter(line => line.includes('reason for'))).toEqual(['n/a   D1 D8: reason for disk-reader'])
+  expect(lines.filter(line => /^n\/a|D8/.test(line))).toEqual([expect.stringMatching(/^n\/a +3 checks/)])
   expect(lines[1]).toContain(' 1 check ')
   const html = htmlReport(report, join(tmpdir(), 'chronik-no-such-run'))
   for (const text of [lines.at(-1), markdownReport(report), html])

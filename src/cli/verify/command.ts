@@ -3,8 +3,10 @@ import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.t
 import type {WorkItem} from '../../contracts/work.ts'
 import {contractOf, DEFAULT_ENGINE} from '../../engines/index.ts'
 import {fileSummary} from '../../engines/settings.ts'
+import {count} from '../../judge/words.ts'
 import {writeSummary} from '../../report/json.ts'
 import {reachLines} from '../../report/reach.ts'
+import {optionArguments, shellArgument} from '../../report/request.ts'
 import type {HostLine} from '../../report/run-events.ts'
 import {writeManifest} from '../../runner/batch/manifest.ts'
 import {assignShards, defaultJobs, longestFirst, parseShard} from '../../runner/batch/schedule.ts'
@@ -232,7 +234,14 @@ export abstract class VerifyCommand extends BaseCommand {
       .join('\n')
     if (applies.length === 0)
       throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, why, {next: 'chronik verify ls'})
-    if (!this.quiet && !this.asJson) this.err(why)
+    const [engine, ...others] = new Set(runs.map(({options}) => options.engine))
+    // A suite that was named gets its reason.
+    if (!this.words.includes('all') || others.length > 0) this.inform([why])
+    else {
+      const {nodes} = runs[0].options
+      const ls = ['chronik verify ls', ...optionArguments({engine, nodes}).map(shellArgument)].join(' ')
+      this.inform([`n/a: ${count(runs.length - applies.length, 'suite')}. To see why: ${ls}`])
+    }
     return applies
   }
 

@@ -142,7 +142,7 @@ function siteRows(runs: TimedRuns, coverage: CrashCoverage | undefined, noTime: 
 }
 
 function scriptWords(script: string): string {
-  return `those of ${script}`
+  return `any that only a further trace of ${script} has`
 }
 
 function stepRows(runs: TimedRuns): ReachRow[] {
