@@ -25,8 +25,9 @@ async function compare(
   let leader = 1
   let ms = 1_000
   const killed: number[] = []
+  const actions: string[] = []
   const views = [1, 2, 3].map(id => ({id, state: id === down ? 'CRASHED' : 'up', faults: [], dataDir: `${id}`}))
-  const nodes = views.map(({id}) => ({id, start: async () => undefined, caughtUp: () => true}))
+  const nodes = views.map(({id}) => ({id, start: async () => actions.push(`start ${id}`), caughtUp: () => true}))
   const recordsOf = (id: number) => Object.entries(copies[id - 1]).map(([at, value]) => ({offset: Number(at), value}))
   const reading = (node: number) => {
     const groups = [{group: 'meta/0', role: node === leader ? 'leader' : 'follower', serving: node === leader, term: 1}]
@@ -46,6 +47,7 @@ async function compare(
       condition({snapshot, readings: [1, 2, 3].map(reading)}) || undefined,
     act: async () => {
       killed.push(leader)
+      actions.push(`kill ${leader}`)
       leader = (leader % 3) + 1
     },
   }
@@ -76,7 +78,7 @@ async function compare(
   })
   const replicas = await comparison.read()
   const verdict = runCheck(replicasAgree, {...all, replicas}, {...about, promise}, '')
-  return {...verdict, killed, sources: replicas.map(r => r.source), left: comparison.pending()}
+  return {...verdict, killed, actions, sources: replicas.map(r => r.source), left: comparison.pending()}
 }
 
 describe('the way to read a replica', () => {
@@ -89,6 +91,11 @@ describe('the way to read a replica', () => {
     expect(await compare([LOG, LOG, LOG], {reads, hasDisks})).toMatchObject({result: 'pass', sources, killed, left: []})
     const lacking = await compare([LOG, LOG, {0: 'a', 2: 'c'}], {reads, hasDisks})
     expect(lacking).toMatchObject({result: 'fail', nodes: [3], seen: expect.stringContaining('t/0 offset 1')})
+  })
+
+  it('starts a killed leader only after the next kill, so that it does not win again', async () => {
+    const {actions} = await compare([LOG, LOG, LOG], {reads: 'forwards'})
+    expect(actions).toEqual(['kill 1', 'kill 2', 'start 1', 'start 2'])
   })
 })
 

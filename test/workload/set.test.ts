@@ -9,6 +9,7 @@ import type {KvClient} from '../../src/workload/kv/client.ts'
 import {Recorder} from '../../src/workload/recorder.ts'
 import {setsInQueue} from '../../src/workload/set/in-queue.ts'
 import {setsInStore} from '../../src/workload/set/in-store.ts'
+import {StoreReader} from '../../src/workload/set/store-reader.ts'
 import {ValueSets} from '../../src/workload/set/value-set.ts'
 
 const LOG = {topic: 't', partition: 0}
@@ -152,6 +153,31 @@ it('reads a slow store through several clients, one call at a time on each', asy
   expect(await log.read(LOG, 0, options)).toEqual({records: records.toSpliced(45, 1), next: 50, end: 50})
   await log.close()
   expect(clients).toEqual(Array(4).fill({calls: 0, most: 1, isOpen: false}))
+})
+
+it.each([
+  ['in parallel', 16, (_: number) => 100],
+  ['one at a time', 4, (calls: number) => 100 * calls],
+])('reads a store that serves calls %s through %i clients', async (_, wanted, batchMs) => {
+  let [nowMs, calls, opened] = [0, 0, 0]
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
+  onTestFinished(() => clock.mockRestore())
+  const open = async (): Promise<KvClient> => {
+    opened++
+    const get = async ({key}: {key: string}): Promise<string> => {
+      await Promise.resolve(calls++)
+      if (calls > 0) nowMs += batchMs(calls)
+      calls = 0
+      return key
+    }
+    return {get, put: async () => {}, close() {}}
+  }
+  const reader = new StoreReader(await open(), open)
+  for (let batch = 0; batch < 20; batch++) {
+    const keys = Array.from({length: reader.batchSize}, (_, at) => `k${at}`)
+    expect(await reader.read('b', keys, AbortSignal.any([]))).toEqual(keys)
+  }
+  expect(opened).toBe(wanted)
 })
 
 it('gives all pages of a read one grace period, and the next read another', async () => {

@@ -9,7 +9,7 @@ import {replicasOf} from '../../judge/replicas.ts'
 import {wasDeleted} from '../../judge/topic-orders.ts'
 import {after} from '../../workload/after.ts'
 import type {NodeFetcher} from '../../workload/clients/node-reader.ts'
-import type {Cluster, LabContext} from '../api.ts'
+import type {Cluster, LabContext, NodeHandle} from '../api.ts'
 import {leaderIn, without} from '../damage/serve.ts'
 import {type DiskRecords, type ReplicaContent, readFromNode} from './readers.ts'
 
@@ -130,7 +130,6 @@ export class ReplicaComparison {
 
   /** Transfers leadership where the brokers can do that. Otherwise it kills leaders, and starts them again. */
   async #fromLeaders(all: readonly Replica[]): Promise<void> {
-    const cluster = this.#cluster
     const open = (): Replica[] =>
       all.filter(r => this.#needsToLead(r) && !r.reading.failedAsLeader && this.#isUp(r.node))
     const {logs} = this.#context
@@ -142,15 +141,37 @@ export class ReplicaComparison {
           await this.#readLeaders([replica], replica.node)
     }
     await Promise.all([...new Set(open().map(r => r.log.group))].map(transfer))
-    for (let left = FAILOVERS_PER_BROKER * cluster.brokers.length; left > 0 && !this.#context.signal.aborted; left--) {
-      if (this.#context.mayFailOver?.() === false) return
+    await this.#failOver(open)
+  }
+
+  /**
+   * In a single Raft group, a killed leader is started only after its successor was killed too. It then lacks the
+   * entries of a term and loses the election, so that a third node leads.
+   */
+  async #failOver(open: () => Replica[]): Promise<void> {
+    const cluster = this.#cluster
+    const {mayFailOver = () => true, signal} = this.#context
+    const killed = new Set<NodeHandle>()
+    let down: NodeHandle | undefined
+    for (let left = FAILOVERS_PER_BROKER * cluster.brokers.length; left > 0 && !signal.aborted; left--) {
       const [next] = open()
-      if (!next || !cluster.has('failover') || !cluster.nodes.every(n => this.#isIntact(n.id))) return
+      const areIntact = cluster.nodes.every(n => n === down || this.#isIntact(n.id))
+      if (!next || !mayFailOver() || !cluster.has('failover') || !areIntact) break
       const leader = await this.#leader(next.log)
-      if (leader === undefined) return
+      if (leader === undefined) break
       if (leader === next.node) await this.#readLeaders(open())
-      else await without(this.#context, cluster.node(leader), () => this.#readLeaders(open()))
+      else if (cluster.has('partition-leaders'))
+        await without(this.#context, cluster.node(leader), () => this.#readLeaders(open()))
+      else {
+        await cluster.act({do: 'kill', who: {nodes: [leader]}, timeoutMs: 0})
+        await down?.start()
+        down = cluster.node(leader)
+        killed.add(down)
+        await this.#readLeaders(open())
+      }
     }
+    await down?.start()
+    await Promise.all([...killed].map(node => cluster.seen(node.caughtUp, this.#within)))
   }
 
   /** Reads those of the replicas that lead their partitions. A result counts only if the node still leads. */

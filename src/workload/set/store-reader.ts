@@ -3,9 +3,11 @@ import type {KvClient} from '../kv/client.ts'
 import {accepted} from './results.ts'
 
 const KEYS_MAX = 128
-const EXTRA_CLIENTS = 3
-/** More clients are opened after so many reads in a row have each taken so long. */
-const SLOW = {reads: 20, ms: 1}
+/** The numbers of clients. It goes on to the next while that makes reads faster by `SPEEDUP_MIN`. */
+const CLIENTS = [1, 4, 8, 16]
+const SPEEDUP_MIN = 1.4
+/** A store is slow once each read in a row has taken `ms`, and there were `reads` of them, or they took `totalMs`. */
+const SLOW = {reads: 20, ms: 1, totalMs: 250}
 
 /**
  * Reads several keys at once: with `getMany`, or else through several clients, because each takes one call at a time.
@@ -13,7 +15,10 @@ const SLOW = {reads: 20, ms: 1}
 export class StoreReader {
   readonly #clients: KvClient[]
   #open: (() => Promise<KvClient>) | undefined
-  #slowReads = 0
+  #slow = {reads: 0, keys: 0, ms: 0}
+  #level = 0
+  /** The time for a key with the previous number of clients. */
+  #keyMs = Infinity
   #isClosed = false
 
   constructor(store: KvClient, open?: () => Promise<KvClient>) {
@@ -35,8 +40,7 @@ export class StoreReader {
     }
     const beganMs = performance.now()
     const values = await Promise.all(keys.map((key, at) => get(this.#clients[at], bucket, key, signal)))
-    this.#slowReads = performance.now() - beganMs >= SLOW.ms ? this.#slowReads + 1 : 0
-    if (this.#slowReads >= SLOW.reads) this.#addClients()
+    if (keys.length === CLIENTS[this.#level]) this.#measured(keys.length, performance.now() - beganMs)
     return values
   }
 
@@ -46,11 +50,21 @@ export class StoreReader {
     for (const client of this.#clients.splice(1)) void closeQuietly(client)
   }
 
+  #measured(keys: number, ms: number): void {
+    const slow = {reads: this.#slow.reads + 1, keys: this.#slow.keys + keys, ms: this.#slow.ms + ms}
+    const isSlow = ms >= SLOW.ms && (slow.reads >= SLOW.reads || (slow.reads > 1 && slow.ms >= SLOW.totalMs))
+    this.#slow = isSlow || ms < SLOW.ms ? {reads: 0, keys: 0, ms: 0} : slow
+    if (!isSlow) return
+    const keyMs = slow.ms / slow.keys
+    if (keyMs * SPEEDUP_MIN > this.#keyMs || this.#level === CLIENTS.length - 1) this.#open = undefined
+    else this.#addClients(CLIENTS[++this.#level] - this.#clients.length)
+    this.#keyMs = keyMs
+  }
+
   /** A store may refuse them, and is then read with those that it has. */
-  #addClients(): void {
+  #addClients(wanted: number): void {
     const add = (client: KvClient): unknown => (this.#isClosed ? closeQuietly(client) : this.#clients.push(client))
-    for (let n = 0; n < EXTRA_CLIENTS; n++) this.#open?.().then(add, () => undefined)
-    this.#open = undefined
+    for (let n = 0; n < wanted; n++) this.#open?.().then(add, () => undefined)
   }
 }
 
