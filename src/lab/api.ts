@@ -699,10 +699,7 @@ export interface LabContext {
   ): Promise<void>
   /** True with `--brief`. */
   isBrief: boolean
-  /**
-   * How many of `wanted` repetitions of `eachMs` fit the time that `verify all --for` has left for this lab; at least
-   * one. With fewer than `wanted`, the run is partial.
-   */
+  /** How many of `wanted` repetitions fit the time of `verify all --for`: one or more. Fewer make it partial. */
   fitting(wanted: number, eachMs: number): number
   /** Derived from `--seed`. */
   seed: number

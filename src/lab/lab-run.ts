@@ -46,6 +46,7 @@ import type {FailureContext} from './failure-context.ts'
 import {historyVerdict} from './history-verdict.ts'
 import type {KillTraces} from './kill-traces.ts'
 import {LoadNotStarted} from './load.ts'
+import {emptyMark, fromOf} from './marks.ts'
 import type {ReplicaComparison} from './replicas/comparison.ts'
 import type {Restarts} from './restart/api.ts'
 import {inPlace, labLine, messageInPlace} from './source-location.ts'
@@ -722,30 +723,6 @@ export class LabRun implements LabContext {
 
 function needsOwnServers(): never {
   throw new ChronikError('CHRONIK_LAB', EXIT.usage, "restarts needs a lab with needs: ['generated-calls'], and no -c")
-}
-
-/** Checks look at the faults, copies, restarts and windows of their step, and at everything else of the whole run. */
-function fromOf(mark: Mark): Judged['from'] {
-  const {disks, faults, starts, windows, metadata, replicas} = mark
-  return {
-    disks,
-    faults,
-    starts,
-    windows,
-    metadata,
-    replicas,
-    topicOrders: 0,
-    calls: 0,
-    readings: 0,
-    changes: 0,
-    events: 0,
-    exits: 0,
-  }
-}
-
-function emptyMark(mark: Mark): Mark {
-  for (const key of Object.keys(mark) as Array<keyof Mark>) mark[key] = 0
-  return mark
 }
 
 /** An invalid action, or a mistake in the lab's code. The cluster did not cause it. */
