@@ -31,6 +31,7 @@ export const etcdDefinition: Definition<never> = {
   alone,
   maintenanceSettings: {'auto-compaction-retention': '1s', 'max-wals': '1'},
   damage: ['member/wal/*.wal', 'member/snap/*.snap', 'member/snap/db'],
+  generatedCalls: async options => (await import('./calls/index.ts')).etcdCalls(options),
   workloads: {
     kv: async (brokers, {options}) => (await import('./client.ts')).connectKv(brokers, hasSerializableReads(options)),
     watch: async brokers => (await import('./watch-client.ts')).connectWatch(brokers),

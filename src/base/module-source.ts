@@ -1,0 +1,9 @@
+/**
+ * An expression that evaluates to a copy of a module, for a script that runs without chronik. The module must import
+ * only types, and declare nothing but exported functions. A bundler may rename them, which this follows.
+ */
+export function sourceOfModule(module: Readonly<Record<string, (...args: never[]) => unknown>>): string {
+  const functions = Object.entries(module)
+  const exported = functions.map(([name, declared]) => `${name}: ${declared.name}`).join(', ')
+  return `(() => {\n${functions.map(([, declared]) => String(declared)).join('\n')}\nreturn {${exported}}\n})()`
+}

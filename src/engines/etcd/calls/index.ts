@@ -1,0 +1,82 @@
+// etcd's part of `verify restart`.
+import {readFile} from 'node:fs/promises'
+import http from 'node:http'
+import {execa} from 'execa'
+import {sourceOfModule} from '../../../base/module-source.ts'
+import {
+  type EngineNode,
+  type EngineOptions,
+  type GeneratedCalls,
+  type IgnoredField,
+  SCOPE,
+  type Scope,
+} from '../../api.ts'
+import {findProgram} from '../../go-program.ts'
+import {ETCD} from '../program.ts'
+import {KEYS, leasesOf} from './arguments.ts'
+import {apiOf} from './descriptor.ts'
+import {callsOf, revisionsOf} from './methods.ts'
+import * as gateway from './session.ts'
+import {compactsItself, settingsOf} from './settings.ts'
+
+interface Client extends gateway.Session {
+  /** The node's snapshot count, which is also the number of entries that it keeps for followers. */
+  snapshotEntries: number
+}
+
+export const IGNORED: readonly IgnoredField[] = [
+  {
+    path: /^leases\/[^/]+\/TTL$/,
+    reason: "A lease's remaining time counts down, and a new leader renews it (Promote in server/lease/lessor.go).",
+  },
+]
+
+const ENTRIES_AT_ONCE = 50
+
+const PRELUDE = `const etcd = ${sourceOfModule(gateway)}
+const http = await import('node:http')
+const revisions = []
+let session
+async function connect() {
+  session = etcd.openSession(http, host, port, false)
+  await etcd.read(session, 'kv/range', {key: 'AA=='})
+}
+const {base64} = etcd
+const call = (path, body, options) => etcd.make(session, revisions, path, body, options)
+const revision = back => etcd.revisionOf(revisions, back)
+const member = index => etcd.memberId(session, index)`
+
+export async function etcdCalls(options: EngineOptions): Promise<GeneratedCalls<Client, EngineNode>> {
+  const program = findProgram(ETCD, options)
+  const {all: help} = await execa(program, ['--help'], {all: true, stdin: 'ignore', reject: false})
+  return {
+    async connect(node, {signal}) {
+      const {host, port} = node.listen.client
+      const session = gateway.openSession(http, host, port, compactsItself(node.options))
+      await gateway.read(session, 'kv/range', {key: 'AA=='}, signal).catch((error: unknown) => {
+        session.agent.destroy()
+        throw error
+      })
+      return {...session, snapshotEntries: node.settings['snapshot.interval.entries']}
+    },
+    close: client => client.agent.destroy(),
+    calls: callsOf(apiOf(await readFile(program))),
+    state: (client, scope, {signal}) => gateway.readState(client, namesOf(scope), revisionsOf(scope), signal),
+    ignored: IGNORED,
+    settings: settingsOf(help),
+    // A request for the alarms is a Raft entry that changes nothing.
+    async snapshot([client], _, {signal}) {
+      const append = (): Promise<unknown> => gateway.read(client, 'maintenance/alarm', {action: 'GET'}, signal)
+      for (let entries = 0; entries <= 2 * client.snapshotEntries; entries += ENTRIES_AT_ONCE)
+        await Promise.all(Array.from({length: ENTRIES_AT_ONCE}, append))
+    },
+    script: {
+      prelude: PRELUDE,
+      state: scope => `await etcd.readState(session, ${JSON.stringify(namesOf(scope))}, revisions)`,
+    },
+  }
+}
+
+function namesOf({name, ownsServer}: Scope): Parameters<typeof gateway.readState>[1] {
+  return {name, ownsServer, leases: leasesOf(name), keys: KEYS.map(key => key.replace(SCOPE, name))}
+}

@@ -1,0 +1,270 @@
+// A client of etcd's JSON gateway that logs in when it has to. Scripts contain a copy: see `sourceOfModule`.
+import type Http from 'node:http'
+
+// biome-ignore lint/suspicious/noExplicitAny: the installed release defines the messages
+export type Body = Record<string, any>
+
+export interface Session {
+  http: typeof Http
+  host: string
+  port: number
+  agent: Http.Agent
+  /** Of the user root. */
+  token?: string
+  /** The server compacts its history within seconds of each write. */
+  compactsItself: boolean
+  /** The events that were last read, which all scopes share. */
+  watched?: {range: string; events: Promise<Body[]>}
+}
+
+export interface RequestOptions {
+  signal?: AbortSignal
+  token?: string
+}
+
+export function openSession(http: typeof Http, host: string, port: number, compactsItself: boolean): Session {
+  return {http, host, port, agent: new http.Agent({keepAlive: true}), compactsItself}
+}
+
+export function base64(text: string): string {
+  return Buffer.from(text).toString('base64')
+}
+
+export function passwords(): string[] {
+  return ['first', 'second']
+}
+
+/** Yields each message of the response. A refusal is `{refused}`; an unknown outcome throws. */
+export async function* responses(
+  {http, host, port, agent}: Session,
+  path: string,
+  body: Body,
+  {signal, token}: RequestOptions,
+): AsyncGenerator<Body> {
+  const headers = token ? {authorization: token} : {}
+  const response = await new Promise<Http.IncomingMessage>((resolve, reject) =>
+    http
+      .request({host, port, agent, signal, headers, method: 'POST', path: `/v3/${path}`}, resolve)
+      .on('error', reject)
+      .end(JSON.stringify(body)),
+  )
+  let rest = ''
+  for await (const chunk of response.setEncoding('utf8')) {
+    const lines = chunk.split('\n')
+    lines[0] = rest + lines[0]
+    rest = lines.pop()
+    for (const line of lines) if (line) yield messageIn(line)
+  }
+  if (rest) yield messageIn(rest)
+}
+
+export function messageIn(line: string): Body {
+  const parsed = JSON.parse(line)
+  const status = typeof parsed.error === 'object' ? parsed.error : parsed
+  const code = status.code ?? status.grpc_code
+  if (code === undefined) return parsed.result ?? parsed
+  // gRPC's Canceled, DeadlineExceeded and Unavailable.
+  if ([1, 4, 14].includes(code) || /timed out|deadline exceeded/.test(status.message)) throw new Error(status.message)
+  return {refused: status.message}
+}
+
+export async function post(session: Session, path: string, body: Body, options: RequestOptions): Promise<Body> {
+  let last: Body | undefined
+  for await (const message of responses(session, path, body, options)) last = message
+  if (!last) throw new Error(`${path} has an empty response`)
+  return last
+}
+
+/** Sends a request as root, or as `user` if that user can log in. */
+export async function send(
+  session: Session,
+  path: string,
+  body: Body,
+  {signal, user}: {signal?: AbortSignal; user?: string} = {},
+): Promise<Body> {
+  const token = user && (await logIn(session, user, signal)).token
+  for (;;) {
+    const response = await post(session, path, body, {signal, token: token || session.token})
+    // Another scope has changed a user or role since the request was admitted.
+    if (/revision of auth store is old/.test(response.refused)) continue
+    if (token || !/user name is empty|invalid auth token/.test(response.refused) || path === 'auth/authenticate')
+      return response
+    const root = await logIn(session, 'root', signal)
+    if (!root.token) return response
+    session.token = root.token
+  }
+}
+
+/** Tries each password. */
+export async function logIn(
+  session: Session,
+  name: string,
+  signal?: AbortSignal,
+): Promise<{password?: string; token?: string}> {
+  for (const password of passwords()) {
+    const {token} = await post(session, 'auth/authenticate', {name, password}, {signal})
+    if (token) return {password, token}
+  }
+  return {}
+}
+
+/** As `send`, but a refusal throws. */
+export async function read(session: Session, path: string, body: Body, signal?: AbortSignal): Promise<Body> {
+  const response = await send(session, path, body, {signal})
+  if (response.refused) throw new Error(`${path}: ${response.refused}`)
+  return response
+}
+
+/** Sends a generated request, and adds the revision of a write to `revisions`. */
+export async function make(
+  session: Session,
+  revisions: string[],
+  path: string,
+  body: Body,
+  options: {signal?: AbortSignal; user?: string} = {},
+): Promise<Body> {
+  const response = await send(session, path, body, options)
+  const revision = response.header?.revision
+  if (/^kv\/(put|deleterange|txn)|revoke$/.test(path) && revision && revision !== revisions.at(-1))
+    revisions.push(revision)
+  return response
+}
+
+/** The revision of a scope's last write but `back`. */
+export function revisionOf(revisions: readonly string[], back: number): string {
+  return revisions[Math.max(0, revisions.length - 1 - back)] ?? '1'
+}
+
+/** The id of a member, by the order of names. */
+export async function memberId(session: Session, index: number): Promise<string> {
+  const {members} = await read(session, 'cluster/member/list', {})
+  members.sort((a: Body, b: Body) => (a.name < b.name ? -1 : 1))
+  return members[index % members.length].ID
+}
+
+/** All that the API shows of a scope. It is in this module because it uses the client. */
+export async function readState(
+  session: Session,
+  scope: {name: string; ownsServer: boolean; leases: readonly string[]; keys: readonly string[]},
+  revisions: readonly string[],
+  signal?: AbortSignal,
+): Promise<Body> {
+  const get = (path: string, body: Body = {}): Promise<Body> => read(session, path, body, signal)
+  const range = {key: base64(`${scope.name}/`), range_end: base64(`${scope.name}0`)}
+  // This read is linearizable, so the node has applied every earlier write when the others begin.
+  const current = await get('kv/range', range)
+  const store = await compactedStore(session, signal)
+  const state: Body = {keys: byKey(current.kvs), history: {}, events: {}, leases: {}, users: {}, roles: {}}
+
+  // Revisions are named by their order, which is the same on another server.
+  for (const [index, revision] of revisions.entries()) {
+    const {refused, kvs} = await send(session, 'kv/range', {...range, revision, serializable: true}, {signal})
+    state.history[index] = refused ?? byKey(kvs)
+  }
+  for (const {type = 'PUT', kv} of await allEvents(session, store, signal)) {
+    const [[key, entry]] = Object.entries(byKey([kv]))
+    if (key.startsWith(`${scope.name}/`)) state.events[`${kv.mod_revision} ${key}`] = {type, ...entry}
+  }
+
+  const listed = ((await get('lease/leases')).leases ?? []).map((lease: Body) => lease.ID)
+  for (const ID of scope.leases.filter(id => listed.includes(id))) {
+    const {header: _, keys = [], ...lease} = await get('lease/timetolive', {ID, keys: true})
+    state.leases[ID] = {...lease, keys: keys.map(printable).sort()}
+  }
+
+  // etcd 3.4 has no AuthStatus.
+  const {header: _, ...auth} = await send(session, 'auth/status', {}, {signal}).catch(error => {
+    if (error instanceof SyntaxError) return {} as Body
+    throw error
+  })
+  const isOwn = (name: string): boolean => name.startsWith(scope.name) || (scope.ownsServer && name === 'root')
+  for (const role of ((await get('auth/role/list')).roles ?? []).filter(isOwn)) {
+    const {perm = []} = await get('auth/role/get', {role})
+    const lineOf = (one: Body): string => `${one.permType ?? 'READ'} ${printable(one.key)} ${printable(one.range_end)}`
+    state.roles[role] = perm.map(lineOf).sort()
+  }
+  for (const name of ((await get('auth/user/list')).users ?? []).filter(isOwn)) {
+    const {roles = []} = await get('auth/user/get', {name})
+    state.users[name] = {roles, ...(auth.enabled && (await accessOf(session, name, scope.keys, signal)))}
+  }
+
+  if (scope.ownsServer) {
+    const {alarms = []} = await get('maintenance/alarm', {action: 'GET'})
+    const {members} = await get('cluster/member/list')
+    state.server = {
+      ...store,
+      auth,
+      cluster: current.header.cluster_id,
+      alarms: alarms.map((one: Body) => `${one.alarm} ${one.memberID ?? 0}`).sort(),
+      members: Object.fromEntries(members.map((member: Body) => [member.name, member])),
+    }
+  }
+  return state
+}
+
+/** Waits for an automatic compaction that is due. */
+export async function compactedStore(
+  session: Session,
+  signal?: AbortSignal,
+): Promise<{revision: number; compacted: number; hash: number}> {
+  for (;;) {
+    const {header, compact_revision, hash} = await read(session, 'maintenance/hashkv', {}, signal)
+    const [revision, compacted] = [Number(header.revision), Math.max(0, Number(compact_revision ?? 0))]
+    if (!session.compactsItself || compacted === revision) return {revision, compacted, hash}
+    await new Promise(resolve => setTimeout(resolve, 250))
+  }
+}
+
+/** Watches all keys, because only then does the last event have a revision that is known beforehand. */
+export function allEvents(
+  session: Session,
+  {revision, compacted, hash}: {revision: number; compacted: number; hash: number},
+  signal?: AbortSignal,
+): Promise<Body[]> {
+  const watch = async (): Promise<Body[]> => {
+    const events: Body[] = []
+    if (revision <= Math.max(compacted, 1)) return events
+    const body = {create_request: {key: 'AA==', range_end: 'AA==', start_revision: Math.max(compacted, 1)}}
+    for await (const message of responses(session, 'watch', body, {signal, token: session.token})) {
+      if (message.refused || message.canceled) break
+      events.push(...(message.events ?? []))
+      if (Number(events.at(-1)?.kv.mod_revision) >= revision) return events
+    }
+    throw new Error(`a watch from revision ${compacted} has ended before revision ${revision}`)
+  }
+  const range = `${compacted} ${revision} ${hash}`
+  if (session.watched?.range !== range) {
+    session.watched = {range, events: watch()}
+    session.watched.events.catch(() => {
+      session.watched = undefined
+    })
+  }
+  return session.watched.events
+}
+
+/** The password with which a user logs in, and the keys that it may read. */
+export async function accessOf(
+  session: Session,
+  name: string,
+  keys: readonly string[],
+  signal?: AbortSignal,
+): Promise<Body> {
+  const {password = null, token} = await logIn(session, name, signal)
+  const reads: string[] = []
+  for (const key of token ? keys : []) {
+    const {refused} = await post(session, 'kv/range', {key: base64(key), serializable: true}, {signal, token})
+    if (!refused) reads.push(key)
+    else if (!/permission denied/.test(refused)) throw new Error(refused)
+  }
+  return {password, reads}
+}
+
+export function byKey(kvs: Body[] = []): Record<string, Body> {
+  return Object.fromEntries(kvs.map(({key, value, ...rest}) => [printable(key), {...rest, value: printable(value)}]))
+}
+
+/** Decodes Base64, and shortens each long run of one character without losing its length. */
+export function printable(encoded = ''): string {
+  const text = Buffer.from(encoded, 'base64').toString('latin1')
+  return text.replace(/x{20,}/g, run => `x*${run.length}`)
+}
