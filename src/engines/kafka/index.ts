@@ -45,6 +45,7 @@ export const kafkaDefinition: Definition<never> = {
   },
   monitor: (node, process) => new KafkaMonitor(node, process),
   loneRunner: async node => (await import('./lone/runner.ts')).loneRunner(node),
+  generatedCalls: async options => (await import('./calls/index.ts')).kafkaCalls(options),
   maintenanceSettings: {
     'log.roll.ms': '1500',
     'log.initial.task.delay.ms': '500',

@@ -1,0 +1,45 @@
+// The fields of Kafka's state that a restart may change.
+import type {FieldDifference, FlatState, IgnoredField} from '../../api.ts'
+
+const RESTARTS = ['stop', 'kill', 'power loss'] as const
+const PARTITION = /^topics\/[^/]+\/partitions\/\d+/
+
+function inPartition(fields: string): RegExp {
+  return new RegExp(`${PARTITION.source}/(${fields})$`)
+}
+
+/** Whether this is a result of a log start offset that has fallen. */
+function isBelowFormerStart(
+  {path, before, after}: FieldDifference,
+  states: {before: FlatState; after: FlatState},
+): boolean {
+  const partition = PARTITION.exec(path)?.[0] ?? ''
+  const [former, now] = [states.before, states.after].map(state => Number(state[`${partition}/start`]))
+  if (!(now < former)) return false
+  const [field, key] = path.slice(partition.length + 1).split('/')
+  if (field === 'start') return true
+  if (field === 'byTime') return after !== undefined && Number(after) >= 0 && Number(after) < former
+  return before === undefined && Number.parseInt(key, 10) < former
+}
+
+export const IGNORED: readonly IgnoredField[] = [
+  {
+    path: inPartition('LeaderEpoch'),
+    reason: 'A broker that stops gives up its partitions, and each new leader gets a higher epoch (KIP-101, KIP-631).',
+    across: RESTARTS,
+    when: ({before, after}) => Number(after) > Number(before),
+  },
+  {
+    path: inPartition('LeaderId'),
+    reason: 'Any replica in the ISR can be elected (Design, "Replicated Logs").',
+    across: RESTARTS,
+    when: ({before, after}) => before !== undefined && Number(after) >= 0,
+  },
+  {
+    path: inPartition('start|(batches|aborted|byTime)/[^/]+'),
+    reason:
+      'The log start offset is stored once in log.flush.start.offset.checkpoint.interval.ms, so a crash can undo DeleteRecords.',
+    across: ['kill', 'power loss'],
+    when: isBelowFormerStart,
+  },
+]
