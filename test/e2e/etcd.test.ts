@@ -1,10 +1,14 @@
 // Real etcd clusters. Installs the newest release, which needs Go.
-import {dirname} from 'node:path'
+import {cpSync} from 'node:fs'
+import {dirname, join} from 'node:path'
 import {afterEach, beforeAll, beforeEach, expect, it} from 'vitest'
-import {cacheDir} from '../../src/engines/api.ts'
+import {cacheDir, type EngineNode} from '../../src/engines/api.ts'
+import {etcdCalls} from '../../src/engines/etcd/calls/index.ts'
 import {ETCD} from '../../src/engines/etcd/program.ts'
-import {installProgram} from '../../src/engines/go-program.ts'
+import {findProgram, installProgram} from '../../src/engines/go-program.ts'
 import type {Report} from '../../src/report/report.ts'
+import {compare, flatten} from '../../src/restart/differences.ts'
+import {runEtcd} from '../engines/etcd/real-etcd.ts'
 import {Home} from '../helpers/chronik.ts'
 
 const ENGINE = `--engine etcd@${ETCD.latest}`
@@ -54,4 +58,46 @@ it('finds a member of 3.5.2 that has skipped an entry', {timeout: 20 * MINUTES},
   const load = '--workloads kv --rate 1000/s --set auto-compaction-retention=100ms'
   const search = `--faults kill --for 12m --fail-fast --shrink-for 0s --replays 0 --out ${home.dir}`
   expect(await run(`explore -e etcd@3.5.2 ${load} ${search}`, 1)).toMatch(/n\d differs in|is absent on n\d and/)
+})
+
+it('reads the same state after a kill, and each loss of an older directory', {timeout: 2 * MINUTES}, async () => {
+  const options = {release: ETCD.latest}
+  const etcd = await etcdCalls(options)
+  const signal = AbortSignal.timeout(2 * MINUTES)
+  const scope = {name: 's', ownsServer: true, nodes: 1, memory: new Map(), signal, record() {}}
+  const stateAfter = async (dir: string, steps: Record<string, object> = {}) => {
+    let state = {}
+    await runEtcd(findProgram(ETCD, options), join(home.dir, dir), async (_, port) => {
+      const node = {listen: {client: {host: '127.0.0.1', port}}, options, settings: {}} as EngineNode
+      const client = await etcd.connect(node, {running: [node], signal})
+      const calls = typeof etcd.calls === 'function' ? await etcd.calls(client) : etcd.calls
+      for (const [name, args] of Object.entries(steps)) {
+        const call = calls.find(one => one.name === name) ?? expect.fail(name)
+        expect(await call.make(client, args, scope), name).toBeUndefined()
+      }
+      state = flatten(await etcd.state(client, scope, {signal}))
+      etcd.close?.(client)
+    })
+    return state
+  }
+  await stateAfter('new', {Put: {key: 's/a', value: 'v1'}})
+  cpSync(join(home.dir, 'new'), join(home.dir, 'old'), {recursive: true})
+  const before = await stateAfter('new', {
+    LeaseGrant: {ID: 1, TTL: 3600},
+    Put: {key: 's/a', value: 'v2', lease: 1},
+    UserAdd: {name: 's-u1', password: 'first'},
+    RoleAdd: {name: 's-r1'},
+    Alarm: {action: 'ACTIVATE', alarm: 'NOSPACE', memberID: 0},
+  })
+  const changed = async (dir: string) => {
+    const {differences} = compare(before, await stateAfter(dir), etcd.ignored ?? [], 'kill')
+    return [...new Set(differences.map(({path}) => path.split('/')[0]))].sort()
+  }
+  expect(await changed('new')).toEqual([])
+  expect(await changed('old')).toEqual(['events', 'history', 'keys', 'leases', 'roles', 'server', 'users'])
+})
+
+it('fails restart without fsync', {timeout: 10 * MINUTES}, async () => {
+  const flags = '-n 1 --set unsafe-no-fsync=true --for 5m --fail-fast'
+  expect(await run(`verify restart ${ENGINE} ${flags}`, 1)).toContain('power loss')
 })

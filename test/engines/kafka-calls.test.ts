@@ -28,7 +28,14 @@ for (const file of readdirSync(FOLDER).filter(name => /(Request|Response)\.json$
 
 /** A message in which every field has a value. */
 function filled(fields: readonly protocol.Field[]): protocol.Body {
-  const values: protocol.Body = {string: 'é', bool: true, uuid: '01'.repeat(16), bytes: '0a', records: '0b', float64: 1.5}
+  const values: protocol.Body = {
+    string: 'é',
+    bool: true,
+    uuid: '01'.repeat(16),
+    bytes: '0a',
+    records: '0b',
+    float64: 1.5,
+  }
   const one = ({type, fields: inner}: protocol.Field) => (inner ? filled(inner) : (values[type.replace('[]', '')] ?? 7))
   return Object.fromEntries(fields.map(field => [field.name, field.type.startsWith('[]') ? [one(field)] : one(field)]))
 }
@@ -46,7 +53,9 @@ describe("the codec of Kafka's generated calls", () => {
         codec.write(again, codec.read(new WireReader(bytes), version), version)
         const header = Buffer.alloc(isFlexible && schema.name !== 'ApiVersionsResponse' ? 5 : 4)
         const decoded = copy.decodeResponse(schema, version, Buffer.concat([header, again.written()]))
-        expect(copy.encodeStruct(schema.fields, decoded, version, isFlexible), `${schema.name} v${version}`).toEqual(bytes)
+        expect(copy.encodeStruct(schema.fields, decoded, version, isFlexible), `${schema.name} v${version}`).toEqual(
+          bytes,
+        )
       }
     }
   })
@@ -70,7 +79,11 @@ describe("Kafka's generated calls", () => {
   const calls = callsOf(broker)
   const valuesIn = (schema: ArgumentSchema = {}): unknown[] => [
     ...(schema.enum ?? []),
-    ...[...Object.values(schema.properties ?? {}), ...(schema.oneOf ?? []), ...(schema.items ? [schema.items] : [])].flatMap(valuesIn),
+    ...[
+      ...Object.values(schema.properties ?? {}),
+      ...(schema.oneOf ?? []),
+      ...(schema.items ? [schema.items] : []),
+    ].flatMap(valuesIn),
   ]
 
   it('names a scope in every call that is not server-wide', () => {
@@ -81,7 +94,10 @@ describe("Kafka's generated calls", () => {
   })
 
   it('generates an API that it has never seen, for the owner of the server', () => {
-    const NovelRequest = {...schemas.EndTxnRequest, fields: [{name: 'Flag', type: 'bool', versions: '0+', default: false}]}
+    const NovelRequest = {
+      ...schemas.EndTxnRequest,
+      fields: [{name: 'Flag', type: 'bool', versions: '0+', default: false}],
+    }
     const novel = callsOf({...broker, schemas: {...schemas, NovelRequest}, versions: {...versions, Novel: [0, 0]}})
     expect(novel.find(call => call.name === 'Novel')).toMatchObject({
       serverWide: true,
@@ -102,7 +118,10 @@ describe("Kafka's generated calls", () => {
 
   it('fills in the ids, epochs and sequence numbers that the broker has given', async () => {
     const produced: protocol.Body[] = []
-    const responses: protocol.Body = {Metadata: {Topics: [{Name: 't', TopicId: 'ab'}]}, InitProducerId: {ProducerId: 5, ProducerEpoch: 2}}
+    const responses: protocol.Body = {
+      Metadata: {Topics: [{Name: 't', TopicId: 'ab'}]},
+      InitProducerId: {ProducerId: 5, ProducerEpoch: 2},
+    }
     const send: Session['send'] = async (api, body) => {
       if (api === 'Produce') produced.push(body.TopicData[0])
       return responses[api] ?? {}
@@ -135,13 +154,26 @@ describe("Kafka's state", () => {
     const states = {before: inPartition(before), after: inPartition(after)}
     return Object.keys({...before, ...after}).filter(name => {
       const difference = {path: `topics/t/partitions/0/${name}`, before: before[name], after: after[name]}
-      return IGNORED.some(rule => rule.path.test(difference.path) && rule.across?.includes(across) && rule.when?.(difference, states))
+      return IGNORED.some(
+        rule => rule.path.test(difference.path) && rule.across?.includes(across) && rule.when?.(difference, states),
+      )
     })
   }
 
   it('may have a higher leader epoch, but not a lower one', () => {
     expect(ignored('stop', {LeaderEpoch: 1, LeaderId: 1}, {LeaderEpoch: 3, LeaderId: -1})).toEqual(['LeaderEpoch'])
     expect(ignored('stop', {LeaderEpoch: 3}, {LeaderEpoch: 1})).toEqual([])
+  })
+
+  it.each([
+    [{}, true],
+    [{'groups/g/offsets/t/Partitions/0/CommittedOffset': 1}, false],
+    [{'groups/g/classic/ProtocolType': 'consumer'}, false],
+  ])('may lack an empty group that had %j: %s', (more, isIgnored) => {
+    const path = 'groups/g/classic/GroupState'
+    const before = {[path]: 'Empty', 'groups/g/classic/ProtocolType': '', ...more}
+    const rule = IGNORED.find(one => one.path.test(path))
+    expect(rule?.when?.({path, before: 'Empty'}, {before, after: {}})).toBe(isIgnored)
   })
 
   it('may show deleted records again after a kill, but lose none', () => {

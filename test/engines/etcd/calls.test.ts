@@ -34,18 +34,38 @@ const FILES = [
   encoded(
     [1, 'rpc.proto'],
     [2, 'etcdserverpb'],
-    [4, encoded([1, 'PutRequest'], field('key', BYTES), field('value', BYTES), field('lease', INT64), field('novel', BOOL))],
+    [
+      4,
+      encoded(
+        [1, 'PutRequest'],
+        field('key', BYTES),
+        field('value', BYTES),
+        field('lease', INT64),
+        field('novel', BOOL),
+      ),
+    ],
     [4, encoded([1, 'TxnRequest'], field('success', MESSAGE, [4, 3], [6, '.etcdserverpb.RequestOp']))],
     [4, encoded([1, 'RequestOp'], field('put', MESSAGE, [6, PUT], [9, 0]), field('txn', MESSAGE, [6, TXN], [9, 0]))],
     [4, encoded([1, 'CompactionRequest'], field('revision', INT64))],
-    [6, encoded([1, 'KV'], method('Txn', 'TxnRequest', 'kv/txn'), method('Compact', 'CompactionRequest', 'kv/compaction'))],
-    [6, encoded([1, 'Novel'], method('Rotate', 'PutRequest', 'rotate'), method('MemberRemove', 'PutRequest', 'remove'))],
+    [
+      6,
+      encoded(
+        [1, 'KV'],
+        method('Txn', 'TxnRequest', 'kv/txn'),
+        method('Compact', 'CompactionRequest', 'kv/compaction'),
+      ),
+    ],
+    [
+      6,
+      encoded([1, 'Novel'], method('Rotate', 'PutRequest', 'rotate'), method('MemberRemove', 'PutRequest', 'remove')),
+    ],
     [12, 'proto3'],
   ),
   encoded([1, 'auth.proto'], [2, 'authpb'], [12, 'proto3']),
   encoded([1, 'kv.proto'], [2, 'mvccpb'], [12, 'proto3']),
 ]
-const programOf = (files: Uint8Array[]) => Buffer.concat(files.flatMap(file => [Buffer.from('code'), file, Buffer.from('data')]))
+const programOf = (files: Uint8Array[]) =>
+  Buffer.concat(files.flatMap(file => [Buffer.from('code'), file, Buffer.from('data')]))
 const api = apiOf(programOf(FILES))
 
 describe("etcd's generated calls", () => {
@@ -90,15 +110,24 @@ describe("etcd's generated calls", () => {
   it('keeps all metadata of a key, and the length of a long value, also in the copy for scripts', () => {
     const copy: typeof gateway = new Function(`return ${sourceOfModule(gateway)}`)()
     const kvs = [{key: gateway.base64('s1/a'), value: gateway.base64(`${'x'.repeat(99)}y`), version: '2', novel: true}]
-    for (const {byKey} of [gateway, copy]) expect(byKey(kvs)).toEqual({'s1/a': {value: 'x*99y', version: '2', novel: true}})
+    for (const {byKey} of [gateway, copy])
+      expect(byKey(kvs)).toEqual({'s1/a': {value: 'x*99y', version: '2', novel: true}})
   })
 
   it('uses only the flags and feature gates of the release', () => {
-    const names = (help: string) => settingsOf(help).flat().flatMap(Object.entries).map(entry => entry.join('='))
+    const names = (help: string) =>
+      settingsOf(help)
+        .flat()
+        .flatMap(Object.entries)
+        .map(entry => entry.join('='))
     const old = names("  --experimental-compaction-batch-limit 1000\n  --experimental-enable-lease-checkpoint 'false'")
-    expect(old).toEqual(expect.arrayContaining(['experimental-compaction-batch-limit=2', 'experimental-enable-lease-checkpoint=true']))
+    expect(old).toEqual(
+      expect.arrayContaining(['experimental-compaction-batch-limit=2', 'experimental-enable-lease-checkpoint=true']),
+    )
     expect(old.join()).not.toMatch(/feature-gates|defrag/)
-    expect(names("  --feature-gates ''\n    Novel=true|false (BETA - default=true)")).toContain('feature-gates=Novel=false')
+    expect(names("  --feature-gates ''\n    Novel=true|false (BETA - default=true)")).toContain(
+      'feature-gates=Novel=false',
+    )
   })
 
   it.each([

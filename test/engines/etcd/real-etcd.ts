@@ -13,7 +13,7 @@ const base64 = (text: string) => Buffer.from(text).toString('base64')
 export async function runEtcd(
   program: string,
   dir: string,
-  use?: (send: Send) => Promise<void>,
+  use?: (send: Send, port: number) => Promise<void>,
 ): Promise<{hasStarted: boolean; log: string}> {
   const ports = await freePorts(2)
   const at = {host: '127.0.0.1', port: ports[0]}
@@ -37,7 +37,7 @@ export async function runEtcd(
   try {
     while (!hasStarted && !isStuck && etcd.exitCode === null && etcd.signalCode === null)
       hasStarted = await send('maintenance/status', {}).then(Boolean, () => delay(50, false))
-    if (hasStarted) await use?.(send)
+    if (hasStarted) await use?.(send, at.port)
   } finally {
     etcd.kill('SIGKILL')
   }

@@ -22,7 +22,20 @@ function isBelowFormerStart(
   return before === undefined && Number.parseInt(key, 10) < former
 }
 
+/** Whether a group has vanished that had never had a member, and no longer had an offset. */
+function wasEmptySimpleGroup({path, after}: FieldDifference, {before}: {before: FlatState}): boolean {
+  const group = path.slice(0, path.indexOf('/classic/'))
+  const isSimple = before[`${group}/classic/GroupState`] === 'Empty' && before[`${group}/classic/ProtocolType`] === ''
+  return after === undefined && isSimple && !Object.keys(before).some(one => one.startsWith(`${group}/offsets/`))
+}
+
 export const IGNORED: readonly IgnoredField[] = [
+  {
+    path: /^groups\/[^/]+\/classic\//,
+    reason: 'A group that only commits offsets has no record of its own (OffsetMetadataManager.replay).',
+    across: RESTARTS,
+    when: wasEmptySimpleGroup,
+  },
   {
     path: inPartition('LeaderEpoch'),
     reason: 'A broker that stops gives up its partitions, and each new leader gets a higher epoch (KIP-101, KIP-631).',

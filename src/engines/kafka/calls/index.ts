@@ -8,7 +8,7 @@ import {sourceOfModule} from '../../../base/module-source.ts'
 import {type EngineNode, type EngineOptions, type GeneratedCalls, SCOPE, type Scope} from '../../api.ts'
 import {findKafka} from '../find.ts'
 import {callsOf} from './apis.ts'
-import {GROUPS, TRANSACTIONAL_IDS} from './arguments.ts'
+import {GROUPS, TOPICS, TRANSACTIONAL_IDS} from './arguments.ts'
 import {configValues} from './configs.ts'
 import {IGNORED} from './ignored.ts'
 import * as protocol from './protocol.ts'
@@ -56,8 +56,15 @@ export function kafkaCalls(options: EngineOptions): GeneratedCalls<sessions.Sess
 }
 
 function namesOf({name, ownsServer, nodes}: Scope): state.Names {
-  const scoped = (names: string[]): string[] => names.map(one => one.replace(SCOPE, name))
-  return {name, ownsServer, nodes, groups: scoped(GROUPS), transactionalIds: scoped(TRANSACTIONAL_IDS)}
+  const scoped = (names: string[]): string[] => [...new Set(names)].map(one => one.replace(SCOPE, name))
+  return {
+    name,
+    ownsServer,
+    nodes,
+    topics: scoped(TOPICS),
+    groups: scoped(GROUPS),
+    transactionalIds: scoped(TRANSACTIONAL_IDS),
+  }
 }
 
 function preludeOf(jar: string): string {
@@ -70,6 +77,9 @@ let session
 async function connect() {
   session?.close()
   session = await kafka.sessions.openSession(platform, [{host, port}])
+  const {Brokers} = await session.send('Metadata', {Topics: []})
+  session.close()
+  session = await kafka.sessions.openSession(platform, Brokers.map(one => ({host: one.Host, port: one.Port})))
 }
 const call = (api, args) => kafka.requests.make(session, learned, api, args)`
 }

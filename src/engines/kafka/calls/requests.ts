@@ -31,7 +31,9 @@ export async function make(
   const version = Math.max(oldest, newest - (args.version ?? 0))
   const group: string | undefined = args.GroupId
   const transactionalId: string = args.TransactionalId ?? args.V3AndBelowTransactionalId ?? ''
-  const {Topics} = await session.send('Metadata', {Topics: null}, {signal})
+  const schema = session.schemas[`${api}Request`]
+  const named = {Topics: topicsIn(schema.fields, args).map(Name => ({Name})), AllowAutoTopicCreation: false}
+  const {Topics} = named.Topics.length > 0 ? await session.send('Metadata', named, {signal}) : named
   const advances: Array<[key: string, next: number]> = []
 
   const recordsOf = (batch: Body, partition: string): Buffer => {
@@ -66,7 +68,7 @@ export async function make(
     return Object.fromEntries(fields.map(field => [field.name, completed(field, given[field.name])]))
   }
 
-  const request = complete(session.schemas[`${api}Request`].fields, args)
+  const request = complete(schema.fields, args)
   if (request.MemberEpoch === undefined || request.MemberEpoch === 0) addJoinFields(api, request)
   let response = await session.send(api, request, {signal, version})
   // MEMBER_ID_REQUIRED
@@ -89,6 +91,13 @@ export async function make(
   const {ProtocolType = args.ProtocolType, ProtocolName} = response
   const Assignments = [{Assignment: args.Protocols[0].Metadata}]
   return make(session, learned, 'SyncGroup', {GroupId: group, ProtocolType, ProtocolName, Assignments}, signal)
+}
+
+export function topicsIn(fields: readonly Field[], args: Body): string[] {
+  const names = fields.flatMap(({name, entityType, fields: inner}) =>
+    [args[name] ?? []].flat().flatMap(one => (inner ? topicsIn(inner, one) : entityType === 'topicName' ? [one] : [])),
+  )
+  return [...new Set(names)]
 }
 
 /** The versions that clients may use. */

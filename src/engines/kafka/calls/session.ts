@@ -79,7 +79,8 @@ export async function openSession(
       if (schema) session.versions[schema.name.replace(/Request$/, '')] = [oldest, MaxVersion]
     }
     const {Brokers} = await session.send('Metadata', {Topics: []}, {signal})
-    if (Brokers.length !== brokers.length) throw new Error(`${Brokers.length} of ${brokers.length} brokers serve`)
+    if (Brokers.length === 0 || (brokers.length > 1 && Brokers.length !== brokers.length))
+      throw new Error(`${Brokers.length} of ${brokers.length} brokers serve`)
     session.running = Brokers.map((broker: Body) => broker.NodeId).sort()
     await prepareCoordinators(session, signal)
     return session

@@ -6,6 +6,7 @@ export interface Names {
   name: string
   ownsServer: boolean
   nodes: number
+  topics: readonly string[]
   groups: readonly string[]
   transactionalIds: readonly string[]
 }
@@ -24,8 +25,10 @@ export async function readState(session: Session, scope: Names, signal?: AbortSi
   const isOwn = (name: string | null): boolean => (name === null ? scope.ownsServer : name.startsWith(scope.name))
   const state: Body = {topics: {}, groups: {}, quotas: {}, clientMetrics: {}}
 
-  for (const {Partitions, ...topic} of (await read('Metadata', {Topics: null})).Topics) {
-    if (!isOwn(topic.Name)) continue
+  const named = {Topics: scope.topics.map(Name => ({Name})), AllowAutoTopicCreation: false}
+  for (const {Partitions, ...topic} of (await read('Metadata', named)).Topics) {
+    if (topic.ErrorCode === 3) continue
+    if (topic.ErrorCode) throw new Error(`${topic.Name} has error ${topic.ErrorCode}`)
     const partitions: Body = {}
     for (const partition of Partitions) {
       if (partition.ReplicaNodes.some((id: number) => session.running.includes(id) && !partition.IsrNodes.includes(id)))
