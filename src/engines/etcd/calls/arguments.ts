@@ -19,7 +19,7 @@ const VALUES: ReadonlyArray<[RegExp, ArgumentSchema['enum']]> = [
   [/\.range_end$/, [`${SCOPE}0`, `${SCOPE}0`, ...KEYS]],
   [/\.value$/, ['v1', 'v2', 'v3', '', 5000, 70_000]],
   [/\.lease$|^Lease.*\.ID$/, LEASES],
-  // No lease expires during a run. The last is etcd's maximum.
+  // These do not expire during a run. The last is etcd's maximum.
   [/\.TTL$/, [3600, 86_400, 9_000_000_000]],
   [/revision$/, [0, 1, 2, 4]],
   [/\.(member|target)ID$/, [0, 1, 2]],
@@ -60,7 +60,7 @@ export function schemaOf(api: Api, message: string, parents: readonly string[] =
 function fieldSchema(api: Api, field: Field, within: readonly string[]): ArgumentSchema {
   const path = pathOf(within[within.length - 1], field)
   const hinted = VALUES.find(([pattern]) => pattern.test(path))?.[1]
-  const one = hinted ? {enum: hinted} : schemaByKind(api, field, within)
+  const one = hinted ? {enum: hinted, expiring: path.endsWith('.TTL') ? [1] : undefined} : schemaByKind(api, field, within)
   const probability = SELDOM.test(path) ? 0.08 : FREQUENT.test(path) ? 0.4 : undefined
   return {...(field.isRepeated ? {type: 'array', items: one, maxItems: 3} : one), probability}
 }

@@ -64,6 +64,8 @@ export async function etcdCalls(options: EngineOptions): Promise<GeneratedCalls<
     state: (client, scope, {signal}) => gateway.readState(client, namesOf(scope), revisionsOf(scope), signal),
     ignored: IGNORED,
     settings: settingsOf(help),
+    // A lease lasts at least 1.5 election timeouts, and etcd looks for expired ones every 500 ms.
+    expiryMs: 3000,
     // A request for the alarms is a Raft entry that changes nothing.
     async snapshot([client], _, {signal}) {
       const append = (): Promise<unknown> => gateway.read(client, 'maintenance/alarm', {action: 'GET'}, signal)
