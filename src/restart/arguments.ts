@@ -97,7 +97,10 @@ function fits({enum: values, type = 'object', properties = {}, required = []}: A
   if (values) return values.some(one => sameJson(one, value))
   if (Array.isArray(value)) return type === 'array'
   if (!isObject(value)) return typeof value === (type === 'integer' ? 'number' : type)
-  return type === 'object' && required.every(key => key in value) && Object.keys(value).every(key => key in properties)
+  // Alternatives with the same fields differ in a constant, such as the name of a setting.
+  const isKnown = ([key, field = null]: [string, Json | undefined]): boolean =>
+    key in properties && (properties[key].enum?.length !== 1 || !required.includes(key) || fits(properties[key], field))
+  return type === 'object' && required.every(key => key in value) && Object.entries(value).every(isKnown)
 }
 
 /** It changes nothing if the path is gone. */

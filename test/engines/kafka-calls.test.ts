@@ -14,6 +14,7 @@ import {BROKER, TOPIC} from '../../src/formats/kafka/config-resources.ts'
 import {API_CODECS} from '../../src/formats/kafka/generated/apis.ts'
 import {WireReader, WireWriter} from '../../src/formats/kafka/wire.ts'
 import {checkBatch, iterateRecords} from '../../src/formats/record-batch.ts'
+import {simplificationsOf} from '../../src/restart/arguments.ts'
 
 const FOLDER = new URL('../../src/formats/kafka/schemas/', import.meta.url)
 const schemas: protocol.Schemas = {}
@@ -91,6 +92,13 @@ describe("Kafka's generated calls", () => {
     expect(unscoped).toEqual([])
     const ofBrokers = calls.filter(call => valuesIn(call.arguments).includes(`setting.${BROKER}`))
     expect(ofBrokers.map(call => call.serverWide)).toEqual([true, true, true, true])
+  })
+
+  it('shrinks the value of a setting to another value of the same setting', () => {
+    const values = new Map(Object.entries({'segment.ms': ['9'], 'segment.bytes': ['1', '2']}))
+    const create = callsOf({...broker, configs: new Map([[TOPIC, values]])}).find(call => call.name === 'CreateTopics')
+    const config = create?.arguments?.properties?.Topics.items?.properties?.Configs.items ?? {}
+    expect(simplificationsOf(config, {Name: 'segment.bytes', Value: '2'})).toMatchObject([{path: ['Value'], value: '1'}])
   })
 
   it('generates an API that it has never seen, for the owner of the server', () => {
