@@ -62,7 +62,7 @@ const LEARNED =
   /(?<!GroupHeartbeat)\.MemberId$|\.(TopicId|GenerationId\w*|[tT]imeoutMs)$|Producer(Id|Epoch)$|(Commit|LeaveGroup.*)\.GroupInstanceId$/
 /** They have a default or can be null, but without them a call is refused, or acts on all scopes. */
 const REQUIRED =
-  /\.(PrincipalFilter|EntityName|SubscribedTopicNames|Replicas)$|^ElectLeaders\.TopicPartitions$|^DeleteTopics\.Topics\.Name$/
+  /\.(PrincipalFilter|EntityName|SubscribedTopicNames|Replicas)$|^JoinGroup\.RebalanceTimeoutMs$|^ElectLeaders\.TopicPartitions$|^DeleteTopics\.Topics\.Name$/
 const OPTIONAL = /^CreateTopics.*\.(Assignments|Configs)$|\.(MemberEpoch|Deletions|Remove)$/
 const PROBABILITIES: ReadonlyArray<[RegExp, number]> = [
   [/\.[vV]alidateOnly$|^Create.*\.Assignments$|\.(Enable2Pc|KeepPreparedTxn)$/, 0.03],
