@@ -37,6 +37,14 @@ export const KAFKA: readonly Finding[] = [
     },
   },
   {
+    id: 'kafka-recreated-topic',
+    program: 'Kafka 4.4.0',
+    kind: 'known',
+    text: 'After a clean restart, a topic has the settings of a deleted topic of the same name. A shorter retention then deletes its records.',
+    upstream: 'AutoMQ 3556 (1sonofqiu), fixed only in that fork',
+    reproduction: {command: 'verify examples/recreated-topic.ts -e kafka@4.4.0', shows: /configs\/retention\.ms/},
+  },
+  {
     id: 'kafka-time-index',
     program: 'Kafka 4.4.0',
     kind: 'new',

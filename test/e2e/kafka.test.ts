@@ -48,6 +48,12 @@ describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 1_200_000}, () 
     expect(report(out).cluster).toMatchObject({scratch: true, nodes: 3, engine: 'kafka'})
   })
 
+  it('verify restart reports the settings that a recreated topic gets back, and nothing else', async () => {
+    const run = await chronik('verify', join(projectRoot, 'examples/recreated-topic.ts'), '--engine', 'kafka@4.4.0')
+    expect(run.code, run.stdout + run.stderr).toBe(1)
+    expect([...new Set(run.stdout.match(/(?<=-t1\/)[\w./]+\w/g))]).toEqual(['configs/retention.ms'])
+  })
+
   it('lone nodes share a JVM, and each shows the damage of its own disk', {tags: 'kafka-smoke'}, async () => {
     const recover = async (name: string, damage: Record<string, Uint8Array> = {}): Promise<LoneRecovery> => {
       const node = await volumeNode(join(home.dir, name))
