@@ -4,7 +4,7 @@ import {lab} from 'chronik/lab'
 export default lab(
   {
     name: 'restart',
-    typicalMs: 12_000,
+    typicalMs: 60_000,
     proves: 'After any sequence of calls, a restart changes nothing that the API shows, and the replicas are equal.',
     needs: ['generated-calls'],
     damages: true,

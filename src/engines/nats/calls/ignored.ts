@@ -36,7 +36,7 @@ export const IGNORED: readonly IgnoredField[] = [
   },
   {
     path: /^A\/state\/consumer_count$/,
-    reason: 'It counts the consumers of a mirror or source too (numPublicConsumers in stream.go). The others are listed.',
+    reason: 'It counts the consumers of a mirror or source too (numConsumers in filestore.go). The others are listed.',
     when: (_, {before}) => 'B/config/name' in before,
   },
   {

@@ -1,0 +1,108 @@
+import {mkdtempSync, rmSync} from 'node:fs'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {expect, it} from 'vitest'
+import type {GeneratedCalls} from '../../src/contracts/generated-calls.ts'
+import {conclude} from '../../src/judge/conclusion.ts'
+import type {Judgement} from '../../src/judge/verdict.ts'
+import {workOf} from '../../src/judge/work-of-verdicts.ts'
+import {RestartSearch} from '../../src/restart/search.ts'
+import type {EngineCalls, Exit, Servers} from '../../src/restart/server.ts'
+
+type Item = {value: number; sealed?: boolean; pinned?: boolean}
+type Store = Map<string, Record<string, Item>>
+
+interface Program {
+  calls?: Partial<GeneratedCalls<Store, Store>>
+  /** What a restart does to each item. */
+  recover?(item: Item, server: number): Item | 'exit'
+}
+
+const OPTIONS = {key: {enum: ['a', 'b']}, value: {type: 'integer'}, sealed: {enum: [true]}, pinned: {enum: [true]}} as const
+
+function serversOf({calls, recover = item => item}: Program): Servers {
+  const all: GeneratedCalls<Store, Store> = {
+    connect: async store => store,
+    calls: [
+      {
+        name: 'put',
+        arguments: {properties: OPTIONS, required: ['key', 'value']},
+        make: async (store, {key, ...item}, {name}) => void store.set(name, {...store.get(name), [key]: item}),
+      },
+    ],
+    state: async (store, {name}) => store.get(name) ?? {},
+    quietMs: 1,
+    sequencesPerServer: 10,
+    ...calls,
+  }
+  let opened = 0
+  return {
+    calls: all as EngineCalls,
+    sizes: [1],
+    servesWithinMs: 1_000,
+    whyNoPowerLoss: 'it has no disk',
+    async open() {
+      const [store, number] = [new Map() as Store, ++opened]
+      let exit: Exit | undefined
+      const start = async (): Promise<void> => {
+        for (const items of store.values())
+          for (const [key, item] of Object.entries(items)) {
+            const recovered = recover(item, number)
+            if (recovered === 'exit') exit = {message: 'n1 exits', output: [], isCrash: true}
+            else items[key] = recovered
+          }
+      }
+      const nothing = async (): Promise<void> => undefined
+      return {nodes: [store], start, end: nothing, close: nothing, exit: async () => exit, output: () => [], export: async () => []}
+    },
+  }
+}
+
+async function searched(program: Program) {
+  const runDir = mkdtempSync(join(tmpdir(), 'chronik-test-'))
+  const verdicts: Judgement[] = []
+  const host = {runDir, seed: '1', workers: 1, signal: new AbortController().signal, rerun: String, note() {}, progress() {}}
+  try {
+    await new RestartSearch(serversOf(program), {...host, judged: (_, one) => verdicts.push(one)}).search()
+  } finally {
+    rmSync(runDir, {recursive: true})
+  }
+  const {exitCode} = conclude(workOf(verdicts), {hasTimeLimit: true})
+  return {exitCode, findings: verdicts.flatMap(one => one.restart ?? []), counts: verdicts.at(-1)?.restartCounts}
+}
+
+const losesSealed = (item: Item): Item => (item.sealed && item.pinned ? {...item, value: -1} : item)
+
+it('passes a program that recovers everything', async () => {
+  expect(await searched({})).toMatchObject({exitCode: 0, findings: []})
+})
+
+it('reports one bug once, with only the options that it needs', async () => {
+  const {exitCode, findings} = await searched({recover: losesSealed})
+  expect(exitCode).toBe(1)
+  expect(findings.map(({steps}) => steps)).toEqual([
+    [{call: 'put', round: 0, args: {key: 'a', value: 0, sealed: true, pinned: true}}],
+  ])
+})
+
+it('finds the call after which a server does not start', async () => {
+  const {findings} = await searched({recover: item => (item.sealed ? 'exit' : item)})
+  expect(findings).toMatchObject([{steps: [{args: {sealed: true}}]}])
+})
+
+it('counts what it ignores', async () => {
+  const ignored = [{path: /value$/, reason: 'documented', across: ['stop', 'kill'] as const}]
+  const {exitCode, counts} = await searched({recover: losesSealed, calls: {ignored}})
+  expect(exitCode).toBe(0)
+  expect(counts?.ignored[0].count).toBeGreaterThan(0)
+})
+
+let reads = 0
+it.each<[string, Program]>([
+  ['refuses every call', {calls: {calls: [{name: 'put', make: async () => ({refused: 'no'})}]}}],
+  ['shows no state', {calls: {state: async () => ({version: 1})}}],
+  ['never settles', {calls: {state: async () => ({reads: reads++})}}],
+  ['differs only on its first server', {recover: (item, server) => (server === 1 ? losesSealed(item) : item)}],
+])('is unknown for a program that %s', async (_, program) => {
+  expect(await searched(program)).toMatchObject({exitCode: 3, findings: []})
+})
