@@ -1,6 +1,46 @@
 import type {Finding} from './finding.ts'
 
+const RESTART = 'verify restart -e nats@2.15.3 -n 1 --for 5m'
+
 export const NATS: readonly Finding[] = [
+  {
+    id: 'nats-updated-first-seq',
+    program: 'NATS 2.15.3',
+    kind: 'new',
+    text: 'After an update of `first_seq` to a value above the first message, a clean restart deletes the messages of the stream.',
+    upstream: 'Like nats-server 6753 (Maurice van Veen)',
+    reproduction: {command: RESTART, shows: /updateStream\(.*"first_seq"/, isIntermittent: true},
+  },
+  {
+    id: 'nats-sealed-stream',
+    program: 'NATS 2.15.3',
+    kind: 'new',
+    text: 'A stream with `allow_msg_schedules` that has been sealed does not load after a clean restart.',
+    upstream: 'The check is from nats-server 8240',
+    reproduction: {command: RESTART, shows: /updateStream\(.*"sealed":true/, isIntermittent: true},
+  },
+  {
+    id: 'nats-counter-markers',
+    program: 'NATS 2.15.3',
+    kind: 'new',
+    text: 'A counter stream with `subject_delete_marker_ttl` is created, but does not load after a clean restart.',
+    upstream: 'Like nats-server 8240',
+    reproduction: {command: RESTART, shows: /"subject_delete_marker_ttl"/, isIntermittent: true},
+  },
+  {
+    id: 'nats-late-interest',
+    program: 'NATS 2.15.3',
+    kind: 'new',
+    text: 'After a change to interest retention, a message that an older consumer without acknowledgements has received stays until a restart.',
+    reproduction: {command: RESTART, shows: /updateStream\(.*"retention":"interest"/, isIntermittent: true},
+  },
+  {
+    id: 'nats-mirror-window',
+    program: 'NATS 2.15.3',
+    kind: 'new',
+    text: 'A mirror loses its `duplicate_window` at a restart.',
+    reproduction: {command: RESTART, shows: /config\/duplicate_window: \d+ before, absent after/, isIntermittent: true},
+  },
   {
     id: 'nats-purge-not-replayed',
     program: 'NATS 2.15.3',

@@ -132,7 +132,7 @@ export interface GeneratedCalls<Client, Node> {
    * is usually `{}`. A list of one is always in force. The user's own settings take precedence.
    */
   settings?: ReadonlyArray<ReadonlyArray<Readonly<Record<string, string>>>>
-  /** Makes the running nodes discard their logs, so that a node that is down will need a snapshot. Default: a clean restart. */
+  /** Makes the running nodes discard their logs, so that an absent one needs a snapshot. Default: a clean restart. */
   snapshot?(clients: readonly Client[], scopes: readonly Scope[], options: {signal: AbortSignal}): Promise<void>
   /** A state has settled when it is unchanged for this long. Default: 150; five times as long on three nodes. */
   quietMs?: number

@@ -1,6 +1,9 @@
 // The cases and results of `verify restart`, as labs and reports store them.
 import type {FieldDifference, Json} from './generated-calls.ts'
 
+/** In the folder of a run. */
+export const FINDINGS_DIR = 'findings'
+
 export const RESTARTS = ['stop', 'kill', 'power loss', 'absence'] as const
 
 /** What ends a round of calls. `absence`: one node was stopped during the round, and now catches up. */

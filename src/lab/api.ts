@@ -678,10 +678,7 @@ export interface LabContext {
   logs: Logs
   load: Load
   check: Check
-  /**
-   * Runs a numbered step, which groups the checks made inside it. With `continueOnFailure`, the step is skipped if an
-   * earlier failure left the cluster without a leader, unless `needsLeader` is false.
-   */
+  /** Runs a numbered step, which groups the checks made inside it. */
   step(
     title:
       | string
@@ -691,6 +688,7 @@ export interface LabContext {
           title: string
           /** If the cluster lacks one of these, the step is reported as n/a and does not run. */
           needs?: readonly Need[]
+          /** Unless it is false, `continueOnFailure` skips the step if an earlier failure left no leader. */
           needsLeader?: boolean
           /** It reads back what earlier steps wrote, so it runs even when the time of `verify all --for` is over. */
           isFinalRead?: boolean

@@ -222,10 +222,11 @@ class Batch {
       moving = await this.#filter(moving, async run => {
         const [last, now] = [states.get(run), await this.#read(run.scope)]
         states.set(run, now)
-        return !last || UNREADABLE in now || !this.#isSame(last, now)
+        if (UNREADABLE in now) run.unknown = `${now[UNREADABLE]}`
+        return run.isLive && (!last || !this.#isSame(last, now))
       })
     }
-    for (const run of moving) run.unknown = `${states.get(run)?.[UNREADABLE] ?? 'the state does not settle'}`
+    for (const run of moving) run.unknown = 'the state does not settle'
     return states
   }
 
@@ -251,7 +252,8 @@ class Batch {
         const earlier = last.get(run)
         const times = earlier?.states.every((state, at) => this.#isSame(state, states[at])) ? earlier.times + 1 : 0
         last.set(run, {states, times})
-        if (differences.length > 0 && times < lasts) return true
+        // A read that fails has been repeated already.
+        if (differences.length > 0 && times < lasts && differences[0].path !== UNREADABLE) return true
         if (differences.length > 0) run.failure = {round, across, differences}
         const ignored = new Set(all.flatMap(one => [...one.ignored]))
         this.#result.compared.push({run, what, hasState: hasState(run), ignored})

@@ -55,7 +55,7 @@ export class Investigation {
   readonly #batches: Batches
   readonly #suspect: Suspect
   readonly #leftMs: () => number
-  #slowestMs = 0
+  #runs = {count: 0, ms: 0}
 
   constructor(batches: Batches, suspect: Suspect, leftMs: () => number) {
     this.#batches = batches
@@ -81,7 +81,7 @@ export class Investigation {
 
   /** The time for the last repeat, the control and the finding's files is kept. */
   #isOver(): boolean {
-    return this.#leftMs() < 4 * this.#slowestMs
+    return this.#leftMs() < (4 * this.#runs.ms) / Math.max(1, this.#runs.count)
   }
 
   async #firstRepeat(): Promise<Repeated | undefined> {
@@ -191,7 +191,7 @@ export class Investigation {
   async #run(plan: ServerPlan, sequences: readonly CallSequence[], options?: BatchOptions): Promise<BatchResult> {
     const beganMs = performance.now()
     const result = await this.#batches.run(plan, () => sequences, options)
-    this.#slowestMs = Math.max(this.#slowestMs, performance.now() - beganMs)
+    this.#runs = {count: this.#runs.count + 1, ms: this.#runs.ms + performance.now() - beganMs}
     return result
   }
 }

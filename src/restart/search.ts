@@ -40,8 +40,7 @@ export class RestartSearch {
   readonly #reporter: Reporter
   readonly #beganMs = performance.now()
   readonly #triggers: Trigger[] = []
-  /** Waiting, being investigated, or not repeated. */
-  readonly #suspects = new Map<Suspect, 'waiting' | 'active' | 'not repeated'>()
+  readonly #suspects = new Map<Suspect, 'waiting' | 'active' | 'not repeated' | 'not shrunk'>()
   /** How often each kind of difference was investigated. */
   readonly #attempts = new Map<string, number>()
   readonly #started: Record<number, number> = {1: 0, 3: 0}
@@ -164,6 +163,11 @@ export class RestartSearch {
       this.#suspects.set(suspect, 'not repeated')
       return
     }
+    // The run has failed already, and a long sequence may well contain a known bug.
+    if (diagnosis.result === 'finding' && !diagnosis.isShrunk && this.#reporter.count > 0) {
+      this.#suspects.set(suspect, 'not shrunk')
+      return
+    }
     this.#suspects.delete(suspect)
     if (diagnosis.result === 'changes by itself') {
       this.tally.counts.changeByThemselves++
@@ -192,7 +196,7 @@ export class RestartSearch {
   #undecided(): WorkItem[] {
     const items = new Map<string, WorkItem>()
     for (const [suspect, state] of this.#suspects) {
-      const detail = state === 'not repeated' ? 'it was not repeated' : 'the search ended before it was confirmed'
+      const detail = state.startsWith('not ') ? `it was ${state}` : 'the search ended before it was confirmed'
       const key = `${suspect.kind} ${detail}`
       const count = (items.get(key)?.count ?? 0) + 1
       if (count === 1) this.#reporter.undecided(suspect)

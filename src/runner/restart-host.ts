@@ -52,5 +52,6 @@ export async function onOwnServers(run: HostedRun, lab: Lab, signal: AbortSignal
 }
 
 function timeOf({request, endsAtWallMs = Infinity}: HostedRun): number | undefined {
-  return request.for === undefined ? undefined : Math.min(parseDuration(request.for), endsAtWallMs - Date.now())
+  const ms = Math.min(request.for === undefined ? Infinity : parseDuration(request.for), endsAtWallMs - Date.now())
+  return ms < Infinity ? ms : undefined
 }

@@ -15,6 +15,7 @@ import {basename, dirname, join, resolve, sep} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {savedText} from '../base/saved-text.ts'
 import {CRASH_STATES_DIR, PROGRESS_FILE} from '../contracts/crash-search.ts'
+import {FINDINGS_DIR} from '../contracts/restart-case.ts'
 import {LOG_CAPTURES_FILE} from '../evidence/log-captures/file.ts'
 import {makeFolder} from '../io/node/make-folder.ts'
 import type {Report, SummaryReport} from '../report/report.ts'
@@ -48,6 +49,7 @@ const RUN_FILES = new Set([
   SCHEDULE_FILE,
   SCHEDULE_LAB,
   CRASH_STATES_DIR,
+  FINDINGS_DIR,
   PROGRESS_FILE,
   `${PROGRESS_FILE}.tmp`,
   'suite-host.log',

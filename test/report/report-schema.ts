@@ -1,6 +1,7 @@
 import {z} from 'zod'
 import {CRASH_FAULTS, HARMS} from '../../src/contracts/crash-search.ts'
 import {FILE_SYSTEM_MODELS} from '../../src/contracts/power-loss.ts'
+import {RESTARTS} from '../../src/contracts/restart-case.ts'
 import {OPEN_REASONS} from '../../src/contracts/work.ts'
 
 // `report.json`, schema 1, field by field. docs/report.schema.json is made from this; strict, so that a field that is
@@ -44,7 +45,7 @@ const operationAtCrash = z.strictObject({
 })
 
 const item = {
-  kind: z.enum(['check', 'suite', 'run', 'trace', 'state', 'error', 'event']),
+  kind: z.enum(['check', 'suite', 'run', 'trace', 'state', 'error', 'event', 'comparison', 'difference']),
   name: z.string(),
   count: count.optional(),
   isEssential: z.literal(true).optional(),
@@ -153,6 +154,35 @@ const check = z.strictObject({
         ),
       }),
     )
+    .optional(),
+  restart: z
+    .strictObject({
+      nodes: count,
+      settings: z.record(z.string(), z.string()),
+      restarts: z.array(z.enum(RESTARTS)),
+      steps: z.array(z.strictObject({call: z.string(), args: z.unknown(), round: count})),
+      ownsServer: z.boolean().optional(),
+      kind: z.string(),
+      differences: z.array(
+        z.strictObject({path: z.string(), before: z.unknown().optional(), after: z.unknown().optional()}),
+      ),
+      repeats: z.strictObject({failed: count, tried: count}),
+      dir: z.string().optional(),
+    })
+    .optional(),
+  restartCounts: z
+    .strictObject({
+      servers: count,
+      sequences: count,
+      calls: count,
+      refused: count,
+      comparisons: count,
+      unknown: count,
+      differing: count,
+      explained: count,
+      changeByThemselves: count,
+      ignored: z.array(z.strictObject({field: z.string(), reason: z.string(), count})),
+    })
     .optional(),
   warning: z.literal(true).optional(),
   work,

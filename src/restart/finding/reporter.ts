@@ -3,7 +3,7 @@ import {appendFileSync, mkdirSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {codeBlock, text} from '../../base/markdown-text.ts'
 import {formatCount} from '../../base/units.ts'
-import type {RestartCase, RestartCounts, ServerPlan} from '../../contracts/restart-case.ts'
+import {FINDINGS_DIR, type RestartCase, type RestartCounts, type ServerPlan} from '../../contracts/restart-case.ts'
 import type {WorkItem} from '../../contracts/work.ts'
 import {conclude} from '../../judge/conclusion.ts'
 import {fail, type Judgement, pass, unknown, type VerdictLine} from '../../judge/verdict.ts'
@@ -14,7 +14,6 @@ import type {Trigger} from '../triggers.ts'
 import {describeCalls, describeEvidence, describeServer, titleOf} from './describe.ts'
 import {scriptOf, whyNoScript} from './script.ts'
 
-const FINDINGS = 'findings'
 const EXPECTED = 'no difference'
 
 export interface ReportingHost {
@@ -50,13 +49,13 @@ export class Reporter {
       return this.#append(join(same.dir, 'report.md'), 'A similar case', repeated.case, repeated)
     }
     const name = `restart-${this.#findings.length + 1}`
-    const dir = join(FINDINGS, name)
+    const dir = join(FINDINGS_DIR, name)
     this.#findings.push({kind, triggers: [trigger], dir})
     const lab = join(this.#host.runDir, `${dir}.ts`)
     const rerun = this.#host.rerun(lab)
     const control = needsRestart ? 'and in none without a restart' : 'and also without a restart'
     const repeats = `it shows in ${repeated.failed} of ${repeated.tried} copies on a fresh server, ${control}${isShrunk ? '' : '; it is not fully shrunk'}`
-    this.#append(join(dir, 'report.md'), `${titleOf(repeated.case, repeated)}: violated`, repeated.case, repeated)
+    this.#append(join(dir, 'report.md'), `Failed: ${titleOf(repeated.case, repeated)}`, repeated.case, repeated)
     appendFileSync(
       join(this.#host.runDir, dir, 'report.md'),
       `${text(`Checked again: ${repeats}.`)} This test passes once the bug is fixed:\n\n${codeBlock([rerun])}\n\n`,
@@ -70,17 +69,17 @@ export class Reporter {
   /** A crash is a failure even if its cause is unknown. */
   unshrunkCrash(kind: string, exit: Exit, plan: ServerPlan): void {
     if (this.#findings.some(one => one.kind === kind)) return
-    this.#findings.push({kind, triggers: [], dir: FINDINGS})
+    this.#findings.push({kind, triggers: [], dir: FINDINGS_DIR})
     const lines = labelled('state', ['no single sequence was shown to cause it'])
     this.#fail(kind, {exit, case: {...plan, steps: []}, failed: 1, tried: 1}, lines)
   }
 
   undecided({kind, plan, seen}: Suspect): void {
-    this.#append(join(FINDINGS, 'undecided.md'), kind, plan, seen)
+    this.#append(join(FINDINGS_DIR, 'undecided.md'), kind, plan, seen)
   }
 
   dismissed(kind: string, repeated: Repeated): void {
-    this.#append(join(FINDINGS, 'without-restart.md'), kind, repeated.case, repeated)
+    this.#append(join(FINDINGS_DIR, 'without-restart.md'), kind, repeated.case, repeated)
   }
 
   summarise(work: WorkItem[], counts: RestartCounts): void {
@@ -92,7 +91,7 @@ export class Reporter {
       .slice(0, 4)
       .join('; ')
     const hasUndecided = open.some(({kind}) => kind === 'difference')
-    const lines = labelled('see', hasUndecided ? [join(this.#host.runDir, FINDINGS, 'undecided.md')] : [])
+    const lines = labelled('see', hasUndecided ? [join(this.#host.runDir, FINDINGS_DIR, 'undecided.md')] : [])
     const parts = {expected: 'the required comparisons', seen, lines}
     const judgement =
       result === 'pass' ? pass(parts) : {...unknown({...parts, because}), ...(isPartial && {partial: true as const})}

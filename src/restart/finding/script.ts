@@ -5,10 +5,13 @@ import {hasTimer} from '../arguments.ts'
 import type {SequenceRun} from '../sequence-run.ts'
 import type {NodeLaunch} from '../server.ts'
 
+/** The build renames each dynamic import of the suite host, also in strings. */
+const BUNDLED_IMPORT = 'await __load('
+
 /** Its names begin with `$`, so that they differ from those of the engine's prelude. */
 const HARNESS = `const $fs = await import('node:fs')
 const $path = await import('node:path')
-const {spawn: $spawn} = await import('node:child_process')
+const {spawn: $spawn} = process.getBuiltinModule('node:child_process')
 const {setTimeout: $sleep} = await import('node:timers/promises')
 const $dir = $fs.mkdtempSync($path.join((await import('node:os')).tmpdir(), 'restart-'))
 const $here = $path.dirname((await import('node:url')).fileURLToPath(import.meta.url))
@@ -72,7 +75,8 @@ function $compare(...states) {
   const [before, after] = states.map(state => new Map($leaves(state)))
   const all = [...new Set([...before.keys(), ...after.keys()])]
   const named = all.filter(path => $paths.some(one => \`\${path}/\`.startsWith(\`\${one}/\`)))
-  const changed = (named.length > 0 ? named : all).filter(path => before.get(path) !== after.get(path))
+  const hasLayout = $paths.some(path => states.some(state => path.split('/')[0] in Object(state)))
+  const changed = (hasLayout ? named : all).filter(path => before.get(path) !== after.get(path))
   for (const path of changed) console.log(\`\${path}: \${before.get(path) ?? 'absent'} before, \${after.get(path) ?? 'absent'} after\`)
   if (changed.length === 0) console.log('The state is the same.')
   process.exit(changed.length > 0 ? 1 : 0)
@@ -112,7 +116,7 @@ export function scriptOf(
     JSON.parse(JSON.stringify(launch).replaceAll(dir, '{dir}')),
   )
   return `${[
-    '// Run it with Node.js 20 or later. It exits with 1 if the restart changes the state. The calls are at the end.',
+    '// Run it with Node.js 20.16 or later. It exits with 1 if the restart changes the state. The calls are at the end.',
     `const $nodes = ${JSON.stringify(portable, null, 2)}`,
     `const $paths = ${JSON.stringify(paths)}`,
     `const {host, port} = ${JSON.stringify(launches[0].client)}`,
@@ -125,5 +129,5 @@ export function scriptOf(
     ...rounds,
     `await $sleep(${waitMs})`,
     '$compare($before, await $retry($state))',
-  ].join('\n')}\n`
+  ].join('\n')}\n`.replaceAll(BUNDLED_IMPORT, 'process.getBuiltinModule(')
 }

@@ -17,7 +17,7 @@ export const IGNORED: readonly IgnoredField[] = [
   {path: /\/ts$/, reason: 'It is the time of the response (TimeStamp in stream.go and consumer.go).'},
   {path: /\/cluster\//, reason: 'It describes the current leader and its peers (ClusterInfo in stream.go).'},
   {
-    path: /^.\/(mirror|sources\/\w+)\/(active|lag|error)/,
+    path: /^.\/(mirror|sources\/\w+)\/(active|lag|error|seq)/,
     reason: 'It describes the current connection to the origin (sourceInfo in stream.go).',
   },
   {
