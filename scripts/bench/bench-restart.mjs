@@ -10,7 +10,9 @@ export default async function restart({seconds = 60, engines = ['nats']} = {}) {
     await inScratch(async dir => {
       const out = join(dir, 'run')
       const flags = ['-e', engine, '-n', '1', '--for', `${seconds}s`, '--seed', '1', '--out', out]
-      const {exitCode, stderr} = await execa(process.execPath, [chronikPath, 'verify', 'restart', ...flags], {reject: false})
+      const {exitCode, stderr} = await execa(process.execPath, [chronikPath, 'verify', 'restart', ...flags], {
+        reject: false,
+      })
       if (![0, 1, 3].includes(exitCode)) return row(engine, `not run: ${stderr.split('\n')[0]}`)
       const {steps, tookMs} = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
       const checks = steps.flatMap(step => step.checks)

@@ -28,7 +28,10 @@ createServer(async (request, response) => {
 function engineFile(name: string, fields: string): string {
   const file = join(home.dir, name)
   const calls = 'generatedCalls: () => ({...example.generatedCalls(), sequencesPerServer: 6, quietMs: 30})'
-  writeFileSync(file, `import example from ${JSON.stringify(EXAMPLE)}\nexport default {...example, ${calls}, ${fields}}`)
+  writeFileSync(
+    file,
+    `import example from ${JSON.stringify(EXAMPLE)}\nexport default {...example, ${calls}, ${fields}}`,
+  )
   return file
 }
 
@@ -52,5 +55,8 @@ it('finds a planted bug, with a test that passes on the correct server', {timeou
     home.run(['verify', test, '-e', correct]),
     home.run(['verify', 'restart', '-e', correct, '--seed', '1']),
   ])
-  expect(runs.map(run => run.code), runs.map(run => run.stdout + run.stderr).join('\n')).toEqual([1, 0, 0])
+  expect(
+    runs.map(run => run.code),
+    runs.map(run => run.stdout + run.stderr).join('\n'),
+  ).toEqual([1, 0, 0])
 })

@@ -18,7 +18,12 @@ interface Program {
   recover?(item: Item, server: number): Item | 'exit'
 }
 
-const OPTIONS = {key: {enum: ['a', 'b']}, value: {type: 'integer'}, sealed: {enum: [true]}, pinned: {enum: [true]}} as const
+const OPTIONS = {
+  key: {enum: ['a', 'b']},
+  value: {type: 'integer'},
+  sealed: {enum: [true]},
+  pinned: {enum: [true]},
+} as const
 
 function serversOf({calls, recover = item => item}: Program): Servers {
   const all: GeneratedCalls<Store, Store> = {
@@ -53,7 +58,15 @@ function serversOf({calls, recover = item => item}: Program): Servers {
           }
       }
       const nothing = async (): Promise<void> => undefined
-      return {nodes: [store], start, end: nothing, close: nothing, exit: async () => exit, output: () => [], export: async () => []}
+      return {
+        nodes: [store],
+        start,
+        end: nothing,
+        close: nothing,
+        exit: async () => exit,
+        output: () => [],
+        export: async () => [],
+      }
     },
   }
 }
@@ -61,7 +74,15 @@ function serversOf({calls, recover = item => item}: Program): Servers {
 async function searched(program: Program) {
   const runDir = mkdtempSync(join(tmpdir(), 'chronik-test-'))
   const verdicts: Judgement[] = []
-  const host = {runDir, seed: '1', workers: 1, signal: new AbortController().signal, rerun: String, note() {}, progress() {}}
+  const host = {
+    runDir,
+    seed: '1',
+    workers: 1,
+    signal: new AbortController().signal,
+    rerun: String,
+    note() {},
+    progress() {},
+  }
   try {
     await new RestartSearch(serversOf(program), {...host, judged: (_, one) => verdicts.push(one)}).search()
   } finally {

@@ -4,7 +4,17 @@ import type {Run} from './schedule.ts'
 
 /** The others follow these. */
 const BRIEF_ORDER = ['network', 'recovery', 'power-loss']
-const WHOLE_ORDER = ['restart', 'recovery', 'network', 'raft', 'replication', 'snapshots', 'metadata', 'power-loss', 'storage']
+const WHOLE_ORDER = [
+  'restart',
+  'recovery',
+  'network',
+  'raft',
+  'replication',
+  'snapshots',
+  'metadata',
+  'power-loss',
+  'storage',
+]
 /** In multiples of an average brief form, which also has to start a cluster and to read it back. */
 const SHARE_MIN = 2
 /** A suite that was cut short is repeated only with so many times its earlier share. */
