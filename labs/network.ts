@@ -167,8 +167,9 @@ export default lab(
         note(history.summary)
       })
 
-    await step({title: 'leader isolated from peers', needs: ['failover']}, () =>
-      leaderCut('isolated', leader => leader.isolate()),
+    await step(
+      {title: 'leader isolated from peers', titleIfGuessed: 'a node isolated from peers', needs: ['failover']},
+      () => leaderCut('isolated', leader => leader.isolate()),
     )
 
     if (isBrief) {
@@ -177,21 +178,25 @@ export default lab(
     }
 
     // The others receive its heartbeats, so they hold no election until it steps down.
-    await step({title: 'leader cannot receive', needs: ['failover']}, async () => {
-      const blockInbound = (leader: NodeHandle): Promise<Undoable> => leader.isolate({oneWay: 'in'})
-      if (cluster.checksQuorum) await leaderCut('deaf', blockInbound)
-      else if (!hasRaftState) await leaderCut('deaf', blockInbound, false)
-      else check.notApplicable(STEPS_DOWN, LEADS_ON)
-    })
+    await step(
+      {title: 'leader cannot receive', titleIfGuessed: 'a node cannot receive', needs: ['failover']},
+      async () => {
+        const blockInbound = (leader: NodeHandle): Promise<Undoable> => leader.isolate({oneWay: 'in'})
+        if (cluster.checksQuorum) await leaderCut('deaf', blockInbound)
+        else if (!hasRaftState) await leaderCut('deaf', blockInbound, false)
+        else check.notApplicable(STEPS_DOWN, LEADS_ON)
+      },
+    )
 
-    await step({title: 'leader cannot send', needs: ['failover']}, () =>
+    await step({title: 'leader cannot send', titleIfGuessed: 'a node cannot send', needs: ['failover']}, () =>
       leaderCut('mute', leader => leader.isolate({oneWay: 'out'})),
     )
 
     // A client that was connected to it waits for responses until its own timeout, so writes are counted only after
     // healing.
-    await step({title: 'leader fully isolated', needs: ['failover', 'client-links']}, () =>
-      leaderCut('alone', leader => leader.isolate({clients: true}), false),
+    await step(
+      {title: 'leader fully isolated', titleIfGuessed: 'a node fully isolated', needs: ['failover', 'client-links']},
+      () => leaderCut('alone', leader => leader.isolate({clients: true}), false),
     )
 
     // Raft permits a returning voter to force an election, so that is reported and does not fail.

@@ -60,13 +60,16 @@ export default lab(
         await writeBefore([killed], () => cluster.act({do: 'kill', who: {role: 'all'}}))
         await readBack(killed)
       })
-      await step({title: 'power loss on the leader', needs: ['peers']}, async () => {
-        await writeBefore([one], async () => {
-          const leader = await cluster.leader(`${one}/0`)
-          return cluster.kill({nodes: [leader.id]}, {losesAll: true})
-        })
-        await readBack(one)
-      })
+      await step(
+        {title: 'power loss on the leader', titleIfGuessed: 'power loss on one node', needs: ['peers']},
+        async () => {
+          await writeBefore([one], async () => {
+            const leader = await cluster.leader(`${one}/0`)
+            return cluster.kill({nodes: [leader.id]}, {losesAll: true})
+          })
+          await readBack(one)
+        },
+      )
     }
     await step({title: 'power loss on all nodes', needs: ['power-loss']}, async () => {
       await writeBefore(hasSynced ? [synced, all] : [all], () => cluster.kill({role: 'all'}, {losesAll: true}))

@@ -32,9 +32,11 @@ export default lab(
     const {step, isBrief} = context
     const run = await startLoad(context)
     if (!isBrief) await step({title: 'follower killed, rejoins', needs: ['broker-failover']}, () => killFollower(run))
-    await step({title: 'leader failover', needs: ['failover']}, () => killLeader(run))
+    await step({title: 'leader failover', titleIfGuessed: 'a node killed, writes go on', needs: ['failover']}, () =>
+      killLeader(run),
+    )
     if (!isBrief) {
-      await step('repeated leader crashes', () => killEachNewLeader(run))
+      await step({title: 'repeated leader crashes', titleIfGuessed: 'repeated crashes'}, () => killEachNewLeader(run))
       await step('rolling restart', () => restartInTurn(run))
       await step({title: 'crash during an election', needs: ['failover', 'raft-state']}, () => killCandidate(run))
       await step({title: 'crash during a snapshot', needs: ['failover', 'crash-points']}, () => crashInSnapshot(run))

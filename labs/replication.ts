@@ -136,50 +136,59 @@ export default lab(
       )
     })
 
-    await step('a leader without followers acknowledges nothing', async () => {
-      const leader = await leaderOfRecords()
-      const others = cluster.brokers.filter(n => n.id !== leader.id).map(n => n.id)
-      await cluster.act({do: 'kill', who: {nodes: others}, timeoutMs: 0})
-      const tried = await load.attempted(12, within)
-      await cluster.start({nodes: others})
-      await Promise.all(others.map(id => cluster.seen(cluster.node(id).caughtUp, within)))
-      await load.acknowledged(40, {...within, what: 'with all nodes again'})
-      await check(
-        'fault-happened',
-        'nothing-without-quorum',
-        'writes-resume',
-        'one-leader-per-term',
-        'commit-monotonic',
-        'leader-has-committed',
-      )
-      note(`${tried} writes attempted`)
-    })
+    await step(
+      {
+        title: 'a leader without followers acknowledges nothing',
+        titleIfGuessed: 'a node without its peers acknowledges nothing',
+      },
+      async () => {
+        const leader = await leaderOfRecords()
+        const others = cluster.brokers.filter(n => n.id !== leader.id).map(n => n.id)
+        await cluster.act({do: 'kill', who: {nodes: others}, timeoutMs: 0})
+        const tried = await load.attempted(12, within)
+        await cluster.start({nodes: others})
+        await Promise.all(others.map(id => cluster.seen(cluster.node(id).caughtUp, within)))
+        await load.acknowledged(40, {...within, what: 'with all nodes again'})
+        await check(
+          'fault-happened',
+          'nothing-without-quorum',
+          'writes-resume',
+          'one-leader-per-term',
+          'commit-monotonic',
+          'leader-has-committed',
+        )
+        note(`${tried} writes attempted`)
+      },
+    )
 
-    await step('follower catches up, then leader killed', async () => {
-      const away = await cluster.follower()
-      await away.kill()
-      await load.acknowledged(60, {...within, what: 'without the follower'})
-      await away.disk()
-      await away.start()
-      await cluster.seen(away.caughtUp, within)
-      const old = await leaderOfRecords()
-      await old.kill()
-      await load.acknowledged(40, {...within, what: 'under the new leader'})
-      await old.disk()
-      await old.start()
-      await cluster.seen(old.caughtUp, within)
-      await check(
-        'fault-happened',
-        ...(isCombined ? (['leader-elected'] as const) : []),
-        'writes-resume',
-        'rejoined-and-caught-up',
-        'hard-state-recovered',
-        'entries-recovered',
-        'one-leader-per-term',
-        'commit-monotonic',
-        'leader-has-committed',
-      )
-    })
+    await step(
+      {title: 'follower catches up, then leader killed', titleIfGuessed: 'a node catches up, then another is killed'},
+      async () => {
+        const away = await cluster.follower()
+        await away.kill()
+        await load.acknowledged(60, {...within, what: 'without the follower'})
+        await away.disk()
+        await away.start()
+        await cluster.seen(away.caughtUp, within)
+        const old = await leaderOfRecords()
+        await old.kill()
+        await load.acknowledged(40, {...within, what: 'under the new leader'})
+        await old.disk()
+        await old.start()
+        await cluster.seen(old.caughtUp, within)
+        await check(
+          'fault-happened',
+          ...(isCombined ? (['leader-elected'] as const) : []),
+          'writes-resume',
+          'rejoined-and-caught-up',
+          'hard-state-recovered',
+          'entries-recovered',
+          'one-leader-per-term',
+          'commit-monotonic',
+          'leader-has-committed',
+        )
+      },
+    )
 
     await step('nodes killed right after they acknowledge', async () => {
       if (load.whyNoBackground !== undefined) {

@@ -76,6 +76,12 @@ function describe(name, run) {
   row(name, `${error?.code ?? result}, ${covered} of ${sites.length} sites, ${reached} events`)
   row('  first trace, whole search', `${inSeconds(run.traceMs)}, ${inSeconds(run.ms)}`)
   row('  required work, with the trace', times.allSitesMs ? inSeconds(times.allSitesMs) : 'not done')
+  if (times.meanRecoveryMs)
+    row(
+      '  a full check, against a start up to the first writes',
+      ratio(times.fullCheckMs, times.meanRecoveryMs),
+      'at most 1.5 x',
+    )
   row('  screened states a minute, with the trace', perMinute(screened, run.ms))
   row('  cluster states a minute, with the trace', perMinute(states, run.ms))
   row("  peak memory of chronik's processes: RSS, PSS", memoryOf(run), '1,024 MB')

@@ -17,6 +17,7 @@ export interface UnmetNeed {
 /** `absent` names the lack in a few words. A need is unmet if one that it `requires` is, or all of `anyOf`. */
 export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly Need[]; anyOf?: readonly Need[]}>> = {
   'raft-state': {absent: 'no Raft state'},
+  leader: {absent: 'no known leader'},
   'per-node-state': {absent: 'no per-node Raft state', requires: ['raft-state']},
   'partition-raft': {absent: 'no Raft state of partitions', requires: ['raft-state']},
   'partition-leaders': {absent: 'no partition leaders'},

@@ -23,6 +23,8 @@ export type EngineFault =
 export type Capability =
   /** Role and term of each node in the metadata group, while it runs. */
   | 'raft-state'
+  /** Which node leads that group, from its state, its own claim or the traffic. Otherwise the leader is guessed. */
+  | 'leader'
   /** Each node reports that state itself, rather than the leader for all of them. */
   | 'per-node-state'
   /** Every partition is a Raft group whose state the nodes report. */
@@ -130,6 +132,8 @@ export interface BrokerRules {
   highWatermarkMayLag: boolean
   /** A read returns every record that was acknowledged before it began, so a stale read fails H10. */
   linearizableReads?: boolean
+  /** False: a follower always catches up from the log, so the crash search needs no snapshot. Default: true. */
+  sendsSnapshots?: boolean
   /**
    * A node serves reads from its own copy. Otherwise it may forward them, so chronik also makes each node the leader
    * when it compares the replicas.

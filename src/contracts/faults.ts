@@ -49,6 +49,13 @@ export interface LinkView {
   faults: string[]
 }
 
+/** The bytes that have passed, in both directions, on the connections that one node has opened to another. */
+export interface LinkTraffic {
+  from: NodeId
+  to: NodeId
+  bytes: number
+}
+
 export function udpPortsOf(views: ReadonlyArray<{udp?: string[]}>): string[] {
   return [...new Set(views.flatMap(({udp}) => udp ?? []))]
 }

@@ -197,6 +197,8 @@ export interface NodeLive {
   heardMs?: Record<number, number>
   /** The number of brokers in its Metadata response; see the rule `brokersStandAlone`. */
   brokersNamed?: number
+  /** Present if its engine reports only this, and no Raft state. */
+  isLeader?: boolean
   residentBytes: number
 }
 

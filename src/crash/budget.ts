@@ -8,10 +8,10 @@ const USUAL = {checks: 100, minMs: 100_000, maxMs: 300_000}
 const OVERTIME_SHARE = 0.25
 
 /** The times of one kind of work. */
-class Timings {
+export class Timings {
   firstMs: number | undefined
+  count = 0
   readonly #now: () => number
-  #count = 0
   #totalMs = 0
 
   constructor(now: () => number) {
@@ -19,12 +19,12 @@ class Timings {
   }
 
   get averageMs(): number {
-    return this.#totalMs / Math.max(1, this.#count)
+    return this.#totalMs / Math.max(1, this.count)
   }
 
   add(ms: number): void {
     this.firstMs ??= ms
-    this.#count++
+    this.count++
     this.#totalMs += ms
   }
 
@@ -39,7 +39,8 @@ class Timings {
 export class Budget {
   readonly traces: Timings
   readonly checks: Timings
-  /** Of the required crash states, however they were checked. */
+  /** Of the required crash states that went to a lone node first, and of the others. */
+  readonly screens: Timings
   readonly states: Timings
   readonly limitMs: number
   /** When no required work was left. */
@@ -56,6 +57,7 @@ export class Budget {
     this.#beganMs = now() - spentMs
     this.traces = new Timings(now)
     this.checks = new Timings(now)
+    this.screens = new Timings(now)
     this.states = new Timings(now)
     this.traces.add(spentMs)
   }
@@ -70,6 +72,9 @@ export class Budget {
     const usualMs = Math.min(Math.max(USUAL.checks * (this.checks.firstMs ?? 0), USUAL.minMs), USUAL.maxMs)
     return endMs <= (work === 'required' || this.#fillsLimit ? this.limitMs : usualMs)
   }
+
+  /** A trace that is still running is given up. */
+  readonly isOver = (): boolean => this.elapsedMs > this.limitMs
 
   get canDiagnose(): boolean {
     return this.elapsedMs + this.checks.averageMs < this.limitMs * (1 + OVERTIME_SHARE)

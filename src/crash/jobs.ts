@@ -19,6 +19,8 @@ export interface JobSource extends Candidate {
   series?: Series
   /** No other worker has its jobs, so they are not claimed. */
   isPrivate?: true
+  /** Its jobs can fail the search, but have no item in the ledger. */
+  isUnlisted?: true
 }
 
 /** The sources that the scheduler cannot tell apart. They take turns. */
@@ -89,14 +91,14 @@ export class Jobs {
       allowed[Number(traces)][Number(priority === 'optional')] && !(series && isWaiting(series))
   }
 
-  #claim({jobs, priority, lane, series, isPrivate}: JobSource): Job | undefined {
+  #claim({jobs, priority, lane, series, isPrivate, isUnlisted}: JobSource): Job | undefined {
     const {ledger, findings, claimed} = this.#search
     const showsKnownBugs = series !== undefined && findings.showsOnlyKnownBugs(series)
-    if (priority === 'optional' && showsKnownBugs) return undefined
+    if ((priority === 'optional' || isUnlisted) && showsKnownBugs) return undefined
     for (let next = jobs.next(); !next.done; next = jobs.next()) {
       const {key} = next.value
       if (isPrivate) return next.value
-      if (!isRequired(priority)) {
+      if (!isRequired(priority) || isUnlisted) {
         if (claimed.size < claimed.add(`${lane} ${key}`).size) return next.value
       } else if (ledger.claim(key)) {
         if (!showsKnownBugs) return next.value

@@ -31,6 +31,11 @@ export class Ledger {
     return [...items.values()]
   }
 
+  /** The items that are waiting or running. */
+  *unfinished(): Generator<[key: string, kind: Requirement['kind']]> {
+    for (const [key, {status, kind}] of this.#entries) if (status !== 'ended') yield [key, kind]
+  }
+
   has(key: string): boolean {
     return this.#entries.has(key)
   }

@@ -5,13 +5,14 @@
 export type Lane = 'diagnosis' | 'trace' | 'event' | 'screen' | 'check' | 'sensitivity'
 
 /**
- * In order. `later`: required, but a second crash, or passed in the run that this one continues. `control`: it shows
- * whether a pass could have been a failure, and has as much time as the required work.
+ * In order. `broad`: a new script or event, or a state on a lone node. `later`: required, but a single change on the
+ * whole cluster, a second crash, or passed in the run that this one continues. `control`: it shows whether a pass could
+ * have been a failure, and has as much time as the required work.
  */
-const PRIORITIES = ['first', 'required', 'later', 'control', 'optional'] as const
+const PRIORITIES = ['first', 'broad', 'required', 'later', 'control', 'optional'] as const
 export type Priority = (typeof PRIORITIES)[number]
 
-/** Its work has an item in the ledger. */
+/** Its work precedes all that is optional. */
 export function isRequired(priority: Priority): boolean {
   return priority !== 'control' && priority !== 'optional'
 }

@@ -1,7 +1,7 @@
 // What the workers of one search share.
 
 import type {ControlResult, CrashCoverage, Sensitivity} from '../contracts/crash-search.ts'
-import {Budget} from './budget.ts'
+import {Budget, type Timings} from './budget.ts'
 import type {SharedChecks} from './check/checker.ts'
 import {Coverage, type SiteResult} from './check/coverage.ts'
 import {SecondStarts} from './check/second-starts.ts'
@@ -59,6 +59,8 @@ export interface EventResult {
   states: number
   /** One of those runs has no state left. */
   isExhausted: boolean
+  /** Its last run has shown that no run reaches it. */
+  isUnreachable?: true
 }
 
 export class SearchState {
@@ -75,6 +77,8 @@ export class SearchState {
   readonly claimed = new Set<string>()
   /** The required tasks of the first trace, which any worker can take once it has traced that script too. */
   firstKeys: string[] | undefined
+  /** For each required task at a site, the times of its like. */
+  readonly timingsOf = new Map<string, Timings>()
   readonly sharedChecks: SharedChecks = new Map()
   /** Those of this shard that apply. */
   readonly events = new Map<string, EventResult>()
@@ -100,6 +104,8 @@ export class SearchState {
   readonly counts = {
     states: 0,
     screened: 0,
+    /** Disks on which a lone node was only started. */
+    started: 0,
     screenedUntilDone: undefined as number | undefined,
     /** States that timed out or gave no verdict once, and passed when they were repeated. */
     slow: 0,
@@ -169,6 +175,12 @@ export class SearchState {
     this.traced.add(script)
     this.untraceable.delete(script)
     for (const [name, hasAppeared] of implied) this.implied.set(name, hasAppeared || this.implied.get(name) === true)
+  }
+
+  /** The likely time of a required state. */
+  stateMs(key: string): number {
+    const timings = this.timingsOf.get(key)
+    return (timings?.count ? timings : this.budget.checks).averageMs
   }
 
   get endsAtFirstBug(): boolean {

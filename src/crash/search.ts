@@ -1,12 +1,9 @@
 // The entry point of the crash search: traces a subject, runs workers on several instances of it, and reports.
 // docs/internals/crash-search.md explains the stages.
-import {freemem} from 'node:os'
 import {ChronikError} from '../base/errors.ts'
 import {formatDuration} from '../base/units.ts'
 import type {Continuation, CrashCoverage, CrashSelector} from '../contracts/crash-search.ts'
 import {DEFAULT_FILE_SYSTEM} from '../contracts/power-loss.ts'
-import {cpusAllowed} from '../io/node/cpus-allowed.ts'
-import {given} from '../io/node/given-time.ts'
 import {type Judgement, notApplicable, pass, unknown} from '../judge/verdict.ts'
 import {count} from '../judge/words.ts'
 import {earlierProgress} from './continuation/earlier-runs.ts'
@@ -21,8 +18,9 @@ import {type SearchOptions, SearchState} from './search-state.ts'
 import {weakTestWarning} from './sensitivity/verdict.ts'
 import {FailedByItself, isOptional, type Subject, type TraceScript, Untraceable} from './subject.ts'
 import {coverageOf, judgeCoverage, notesOf, originalOf} from './summary.ts'
+import {timeLeft} from './time-left.ts'
 import {MAIN_SCRIPT, type Timeline} from './trace/timeline.ts'
-import {Worker} from './worker.ts'
+import {runWorkers} from './workers.ts'
 
 /** The run that a search is part of: the user's choices, and where its results go. */
 export interface SearchHost
@@ -54,12 +52,6 @@ const WORKS = 'a run without faults succeeds'
 const RECOVERS = 'the program recovers from each crash state'
 const TRACE_MS = 300_000
 const PROGRESS_MS = {terminal: 1_000, pipe: 30_000}
-const JOB_BYTES = 2 ** 31
-const JOBS_PER_CPU_MAX = 2
-/** Each worker has a supervisor and traces of its own, and more would take chronik's memory beyond 1 GB. */
-const JOBS_MAX = 6
-/** The CPU use of an average recovery, relative to the first one, which has the most data. */
-const AVERAGE_LOAD = 0.6
 
 export class CrashSearch {
   /** Observations for the report that are no verdicts. */
@@ -125,7 +117,7 @@ export class CrashSearch {
     }
     signal.addEventListener('abort', reportFindings, {once: true})
     try {
-      await this.#runWorkers({...first, timeline}, search)
+      await runWorkers(search, {...first, timeline}, this.#newSubject, {jobs: this.#host.jobs, traceMs: this.#traceMs})
     } finally {
       signal.removeEventListener('abort', reportFindings)
       if (!signal.aborted) reportFindings()
@@ -161,28 +153,6 @@ export class CrashSearch {
     }
   }
 
-  async #runWorkers(first: Traced, search: SearchState): Promise<void> {
-    const {only} = search.options
-    const [worker, {isCheap}] = [new Worker(first.subject, search), first.subject.planner]
-    const before = {ms: given.now(), cpuMs: given.ranMs}
-    await worker.begin(first.timeline)
-    const busyCpus = (given.ranMs - before.cpuMs) / (given.now() - before.ms)
-    const {limitMs, checks} = search.budget
-    // Each further worker needs a trace.
-    const isShort = !isCheap && (only !== undefined || limitMs < 4 * this.#traceMs)
-    const fitting = isShort ? 1 : defaultJobs(checks.averageMs, busyCpus, first.subject.alone !== undefined)
-    search.workers = !isCheap && (only?.finding || only?.script) ? 1 : (this.#host.jobs ?? fitting)
-    const others = Array.from({length: search.workers - 1}, async () =>
-      new Worker(await this.#newSubject(), search).run(),
-    )
-    const stop = (error: unknown): never => {
-      search.isStopped = true
-      throw error
-    }
-    const ended = await Promise.allSettled([worker.run(), ...others].map(running => running.catch(stop)))
-    for (const one of ended) if (one.status === 'rejected') throw one.reason
-  }
-
   /** Background work can be missing from one trace by chance, which must not pass for a fix. */
   async #traceFor({subject, timeline: first}: Traced, only: CrashSelector | undefined): Promise<Timeline> {
     const [script = MAIN_SCRIPT] = (only && scriptsFor(only)) ?? []
@@ -198,8 +168,9 @@ export class CrashSearch {
     let text = ''
     const update = (): void => {
       const [coverage, pending] = [coverageOf(search), reporter.update(originalOf(search))]
-      const leftMs = (coverage.neededMs ?? 0) - search.budget.elapsedMs
-      const estimate = leftMs >= PROGRESS_MS.terminal ? `, about ${formatDuration(leftMs)} for the required work` : ''
+      const {ms, isReliable} = timeLeft(search)
+      const estimate =
+        isReliable && ms >= PROGRESS_MS.terminal ? `, about ${formatDuration(ms)} for the required work` : ''
       text = `${describeCoverage(coverage)}, ${findingWords(pending)}${estimate}`
       emit({say: 'progress', text})
       emit({say: 'search', coverage, pending: this.#withEarlier(pending)})
@@ -221,6 +192,7 @@ export class CrashSearch {
     const {findings, budget, counts, options} = search
     const tookMs = budget.elapsedMs - this.#traceMs
     const summary = `${describeCoverage(coverageOf(search))} in ${Math.round(tookMs / 1_000)} s`
+    time('fullCheckMs', budget.checks.averageMs)
     time('crashStateMs', tookMs / counts.states)
     if (budget.requiredDoneMs !== undefined) time('allSitesMs', budget.requiredDoneMs)
     if (budget.requiredDoneMs !== undefined && counts.screenedUntilDone)
@@ -251,14 +223,4 @@ function scriptsOf({scripts = []}: Subject, first: Timeline, only: CrashSelector
   const isAbsent = only.finding && !only.finding.after && !first.event && occurrencesOf(first, only).length === 0
   if (scriptsFor(only) && !isAbsent) return []
   return [{name: MAIN_SCRIPT}, ...scripts].filter(one => !isOptional(one) && one.name !== first.script)
-}
-
-/** A program that mostly waits for its own timeouts leaves room for more workers. `busyCpus`: what one of them uses. */
-function defaultJobs(checkMs: number, busyCpus: number, isScreened: boolean): number {
-  const allowed = cpusAllowed()
-  const fitting = checkMs < 2_000 ? 2 * allowed : allowed / Math.max(AVERAGE_LOAD * busyCpus, 1 / JOBS_PER_CPU_MAX)
-  return Math.max(
-    1,
-    Math.min(Math.round(Math.max(fitting, isScreened ? allowed : 1)), JOBS_MAX, 1 + Math.floor(freemem() / JOB_BYTES)),
-  )
 }

@@ -23,8 +23,11 @@ export interface Subject {
   readonly scripts?: readonly TraceScript[]
   /** The scripts of Raft's events. Their timelines have an `event`. */
   readonly events?: readonly EventScript[]
-  /** Runs the program from its first start to a clean stop, by default with the main script. Throws `Untraceable`. */
-  trace(script?: string): Promise<Timeline>
+  /**
+   * Runs the program from its first start to a clean stop, by default with the main script. Throws `Untraceable`, or
+   * `OutOfTime` if it gives up once `isLate`.
+   */
+  trace(script?: string, isLate?: () => boolean): Promise<Timeline>
   /** Starts the program from a state of one of its own timelines, and checks what it has recovered. */
   check(state: CrashState, options: CheckOptions): Promise<Outcome>
   /** Repeats a run with a fault. */
@@ -34,6 +37,8 @@ export interface Subject {
 export interface LoneNodes {
   /** Starts one node on a disk of this timeline, without its peers, and reads it. */
   recover(node: NodeId, disk: Image, timeline: Timeline): Promise<LoneRecovery>
+  /** False: no start will show a record. */
+  readonly mayShowRecords?: boolean
   /** Default: it can start the nodes of every timeline. */
   accepts?(timeline: Timeline): boolean
 }
@@ -52,6 +57,8 @@ export function isOptional(script: TraceScript): boolean {
 }
 
 export interface EventScript extends Pick<TraceScript, 'name' | 'isOptional'> {
+  /** It follows the other events. */
+  isSlow?: boolean
   /** Present if the script cannot run on this program. */
   whyUnreachable?: string
 }
@@ -102,6 +109,8 @@ export interface Scope {
   startsFirst?: readonly NodeId[]
   /** A cluster is not started a second time. */
   startsOnce?: boolean
+  /** Where each key costs a request: a `sample` of them is read, or all of them `once` and a sample of each replica. */
+  keys?: 'sample' | 'once'
 }
 
 export interface CheckOptions extends Scope {

@@ -1,7 +1,7 @@
 // What a search can claim: its coverage, its list of work, and what it has left out.
 import {CRASH_FAULTS, type CrashCoverage, type EventCoverage, type OriginalProgram} from '../contracts/crash-search.ts'
 import type {OpenItem, WorkItem} from '../contracts/work.ts'
-import {conclude, totalOf} from '../judge/conclusion.ts'
+import {conclude} from '../judge/conclusion.ts'
 import {openLines} from '../judge/open-work.ts'
 import {type Judgement, pass, unknown} from '../judge/verdict.ts'
 import {count, some} from '../judge/words.ts'
@@ -13,6 +13,7 @@ import {describeState} from './finding/describe.ts'
 import type {SearchState} from './search-state.ts'
 import {sensitivityNotes} from './sensitivity/verdict.ts'
 import {isOptional} from './subject.ts'
+import {timeLeft} from './time-left.ts'
 import {UNOBSERVED_MAPPINGS} from './trace/caveats.ts'
 import {siteName, siteOf} from './trace/sites.ts'
 
@@ -72,13 +73,8 @@ function isLate(item: WorkItem): item is OpenItem {
   return item.result === 'open' && item.reason === 'out of time'
 }
 
-function neededMsOf({budget, workers}: SearchState, open: readonly OpenItem[]): number | undefined {
-  const late = open.filter(isLate)
-  const {traces, checks, states} = budget
-  const runs = totalOf(late.filter(({kind}) => kind === 'trace' || kind === 'event'))
-  const leftMs =
-    runs * (traces.averageMs + checks.averageMs) + (totalOf(late) - runs) * (states.averageMs || checks.averageMs)
-  return late.length > 0 ? Math.round(budget.elapsedMs + leftMs / workers) : undefined
+function neededMsOf(search: SearchState, open: readonly OpenItem[]): number | undefined {
+  return open.some(isLate) ? Math.round(search.budget.elapsedMs + timeLeft(search).ms) : undefined
 }
 
 /** An event without a checked state is not reached. */
@@ -142,10 +138,8 @@ export function notesOf(search: SearchState): string[] {
     unconfirmed.length > 0 &&
       `${count(unconfirmed.length, 'state')} failed on a lone node, and passed on the cluster. The first: ${unconfirmed[0]}.`,
     ...gapsOf(coverage),
-    coverage.neededMs !== undefined &&
-      search.options.replicas > 1 &&
-      screenedOnly === 0 &&
-      'Each site needed the whole cluster, because no lone node showed its records; see docs/internals/crash-search.md.',
+    counts.started > 0 &&
+      `The crashed node was also started alone on ${count(counts.started, 'disk')}, which does not check its data. With \`disk\` or \`alone\` in the engine file, it could, and the search would be faster.`,
     screenedOnly > 0 && `${count(screenedOnly, 'site')} passed on a lone node, and had no check of the cluster.`,
     ...describeEvents(coverage),
     ...(findings.hasFailure ? [] : sensitivityNotes(coverage)),

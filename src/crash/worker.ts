@@ -4,6 +4,7 @@ import type {Ending} from '../contracts/work.ts'
 import {EventCheck} from './check/event-check.ts'
 import {FullCheck} from './check/full-check.ts'
 import {StateJobs} from './check/state-jobs.ts'
+import {OutOfTime} from './diagnosis/hypothesis.ts'
 import type {Suspect} from './finding/findings.ts'
 import {type Job, type JobSource, Jobs} from './jobs.ts'
 import {crashBeforeStop} from './plan/crashes.ts'
@@ -49,12 +50,12 @@ export class Worker {
     for (const script of search.options.scripts ?? []) {
       const isRequired = !isOptional(script)
       const jobs = [{key: traceKey(script.name), run: () => this.#trace(script.name, isRequired)}]
-      this.#jobs.add({priority: isRequired ? 'required' : 'optional', lane: 'trace', groups: [], traces: true, jobs})
+      this.#jobs.add({priority: isRequired ? 'broad' : 'optional', lane: 'trace', groups: [], traces: true, jobs})
     }
   }
 
-  /** Takes the first trace of the search, and checks the restart after it. */
-  async begin(timeline: Timeline): Promise<void> {
+  /** Takes the first trace of the search, and checks the restart after it. `onPlanned`: other workers can start. */
+  async begin(timeline: Timeline, onPlanned?: () => void): Promise<void> {
     if (timeline.event) this.#events.addSelected(timeline)
     if (timeline.event?.failed) return
     this.#timelines.set(timeline.script, timeline)
@@ -62,6 +63,7 @@ export class Worker {
     const key = `restart ${timeline.script}`
     this.#search.ledger.require(key, {kind: 'state', name: 'the restart after a clean stop'})
     this.#search.ledger.claim(key)
+    onPlanned?.()
     this.#search.ledger.end(key, await this.#full.tryCleanRestart(timeline, key))
   }
 
@@ -88,7 +90,7 @@ export class Worker {
     const [beganMs, startsBefore] = [budget.elapsedMs, this.#starts]
     for (const group of groups) progress.turns.set(group, (progress.turns.get(group) ?? 0) + 1)
     progress.running[lane]++
-    const isOfLedger = isRequiredWork(priority)
+    const isOfLedger = isRequiredWork(priority) && !source.isUnlisted
     for (let job: Job | undefined = first; job; ) {
       const ending = await job.run()
       if (ending && isOfLedger) ledger.end(job.key, ending)
@@ -111,9 +113,9 @@ export class Worker {
 
   async #trace(script: string, isRequired: boolean): Promise<Ending> {
     const timeline = await this.#timelineOf(script, isRequired)
-    return timeline
-      ? {result: 'pass'}
-      : {result: 'open', reason: 'inexact trace', detail: this.#search.untraceable.get(script)}
+    if (timeline) return {result: 'pass'}
+    const detail = this.#search.untraceable.get(script)
+    return {result: 'open', reason: detail === undefined ? 'out of time' : 'inexact trace', detail}
   }
 
   /** Only the first trace of a required script adds required work. Another one can help with it. */
@@ -122,8 +124,9 @@ export class Worker {
     if (this.#timelines.has(script) && !isRequired) return this.#timelines.get(script)
     this.#timelines.set(script, undefined)
     const timeline = await budget.traces
-      .time(() => this.#subject.trace(script))
+      .time(() => this.#subject.trace(script, budget.isOver))
       .catch(error => {
+        if (error instanceof OutOfTime) return undefined
         if (!(error instanceof Untraceable)) throw error
         untraceable.set(script, error.message)
         const ending = {result: 'open', reason: 'no verdict', detail: error.message} as const
@@ -165,9 +168,8 @@ export class Worker {
     const {budget, ledger, options, firstKeys = []} = this.#search
     const script = options.only?.script ?? MAIN_SCRIPT
     if (this.#timelines.has(script)) return []
-    const stateMs = budget.states.averageMs || budget.checks.averageMs
-    const left = firstKeys.filter(key => ledger.isWaiting(key)).length
-    const isWorthIt = this.#subject.planner.isCheap || left * stateMs > 2 * budget.traces.averageMs
+    const leftMs = firstKeys.reduce((ms, key) => (ledger.isWaiting(key) ? ms + this.#search.stateMs(key) : ms), 0)
+    const isWorthIt = this.#subject.planner.isCheap || leftMs > 2 * budget.traces.averageMs
     const isRequired = ledger.pending > 0
     if ((isRequired && !isWorthIt) || !budget.allows(isRequired ? 'required' : 'optional', true)) return []
     const run = async (): Promise<undefined> => void (await this.#timelineOf(script, false))

@@ -366,6 +366,11 @@ export interface EngineDefinition<Port extends string = never> extends Deprecate
    */
   state?(node: EngineNode<Port>, options: {signal: AbortSignal}): Awaitable<RaftState>
   /**
+   * Polled in place of `state`, for a program that shows no term: whether the node considers itself the leader. Default:
+   * the leader is inferred from the traffic between the nodes.
+   */
+  isLeader?(node: EngineNode<Port>, options: {signal: AbortSignal}): Awaitable<boolean>
+  /**
    * Polled in place of Kafka's Metadata, for an engine with its own `client`. Adds partition leaders and ISRs. Without
    * it, commands use only partition 0 of a topic that they did not create.
    */
@@ -486,6 +491,8 @@ export interface NodeStatus {
   replicas?: {partitions: PartitionState[]; groups: GroupState[]}
   /** How many brokers it names to clients. */
   brokers?: number
+  /** In place of `group`. */
+  isLeader?: boolean
 }
 
 /** Follows one process of a node. */

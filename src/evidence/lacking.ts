@@ -31,6 +31,7 @@ export function lacksOfAttached(attached: ClusterSnapshot['attached'], onlyUnkno
     found['raft-state'] = attached.separateControllers
       ? 'the controllers are not among the brokers'
       : 'the brokers report no Raft quorum that chronik recognises'
+  if (found['raft-state']) found.leader = found['raft-state']
   if (attached.files.length === 0) found['disk-reader'] = `no data directories were given (${GIVE_FILES})`
   // A broker that chronik recognises must have files that it can decode.
   else if (onlyUnknownFiles && attached.runs === undefined)

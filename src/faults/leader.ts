@@ -4,7 +4,7 @@ import type {GroupState, NodeLive, PartitionState} from '../contracts/node-state
 /** What a node reports about itself. */
 export interface NodeReport {
   node: NodeId
-  live?: Pick<NodeLive, 'groups' | 'partitions'>
+  live?: Pick<NodeLive, 'groups' | 'partitions' | 'isLeader'>
   /** A faster way to find a group in `live`. */
   group?(name: GroupName): GroupState | undefined
 }
@@ -14,7 +14,7 @@ export interface NodeReport {
  * - `serving`: the same, among those that already serve clients.
  * - `metadata`: for partitions that are not Raft groups, the broker that names itself, with the highest epoch.
  * - `undisputed`: the only node that is a leader by `serving` or `metadata`.
- * - `presumed`: where no leader is visible, the node that leads most partitions.
+ * - `presumed`: without Raft state, the node that says that it leads, or else the one that leads most partitions.
  */
 export type LeaderRule = 'elected' | 'serving' | 'metadata' | 'undisputed' | 'presumed'
 
@@ -45,6 +45,6 @@ function claimOf(report: NodeReport, group: GroupName, rule: LeaderRule): number
     case 'undisputed':
       return claimOf(report, group, 'serving') ?? claimOf(report, group, 'metadata')
     case 'presumed':
-      return led().length
+      return live?.isLeader ? Infinity : led().length
   }
 }

@@ -320,9 +320,12 @@ export interface Cluster {
   node(id: NodeId): NodeHandle
   /**
    * Waits for a serving leader of a group (default: `__raft_metadata/0`) that is not in `except`. If the engine does
-   * not report it, returns the node that leads most partitions; among equals, the one longest without a fault.
+   * not report it and the traffic does not show it, returns the node that leads most partitions; among equals, the one
+   * longest without a fault.
    */
   leader(group?: GroupName, except?: readonly NodeHandle[]): Promise<NodeHandle>
+  /** False: `leader()` would guess now. */
+  showsLeader(): Promise<boolean>
   /**
    * Picks a broker that follows, using the seed; never a separate controller. If clients have only one bootstrap node,
    * that node is not picked.
@@ -692,6 +695,8 @@ export interface LabContext {
           needsLeader?: boolean
           /** It reads back what earlier steps wrote, so it runs even when the time of `verify all --for` is over. */
           isFinalRead?: boolean
+          /** Its title if neither the nodes nor their traffic show who leads, so that `cluster.leader()` guesses. */
+          titleIfGuessed?: string
         },
     run: () => Promise<unknown>,
   ): Promise<void>

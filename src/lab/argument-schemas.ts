@@ -113,6 +113,7 @@ const cluster: Rules<Cluster> = {
   whyNot: {need},
   node: {id: nodeId},
   leader: {group: text.optional(), except: z.array(handle, 'must be an array of nodes').optional()},
+  showsLeader: {},
   follower: {group: text.optional()},
   replicas: {group: text.optional()},
   act: {action: z.looseObject({do: text}, 'must be an action, such as {do: "kill", who: {role: "leader"}}')},
@@ -338,7 +339,14 @@ const context: Omit<Rules<LabContext>, 'check'> = {
     title: z.preprocess(
       given => (typeof given === 'string' ? {title: given} : given),
       z.strictObject(
-        {id: text.optional(), title: text, needs, needsLeader: flag.optional(), isFinalRead: flag.optional()},
+        {
+          id: text.optional(),
+          title: text,
+          needs,
+          needsLeader: flag.optional(),
+          isFinalRead: flag.optional(),
+          titleIfGuessed: text.optional(),
+        },
         'must be a string',
       ),
     ),

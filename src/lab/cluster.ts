@@ -12,7 +12,7 @@ import {
   unmetNeed,
   withDisksOf,
 } from '../contracts/capabilities.ts'
-import type {LinkView} from '../contracts/faults.ts'
+import type {LinkTraffic, LinkView} from '../contracts/faults.ts'
 import {brokersOf, controllersOf} from '../contracts/layout.ts'
 import type {NodeLive} from '../contracts/node-state.ts'
 import type {FileSystemModel} from '../contracts/power-loss.ts'
@@ -52,11 +52,15 @@ import {CatchUp} from './catch-up.ts'
 import {ClusterObserver, NotSeen, POLL_MS} from './cluster-observer.ts'
 import {described} from './condition-info.ts'
 import type {KillTraces} from './kill-traces.ts'
+import {watchForLeader} from './leader-by-traffic.ts'
 import {leaderOf, leaderOfPartition, majorityCrashed, presumedLeader} from './leaders.ts'
 import {nemesis} from './nemesis.ts'
 import {NodeDisks} from './node-disks.ts'
 import {ClusterUnusable} from './unusable.ts'
 import {type Limit, WaitLimits} from './wait-limits.ts'
+
+const FIRST_OBSERVATION_MS = 8_000
+const NO_LEADER_SEEN = 'neither the nodes nor their traffic show a leader'
 
 /** The cluster as a lab sees it: actions go to the supervisor, and their results become evidence. */
 export class LabCluster implements Cluster {
@@ -90,6 +94,7 @@ export class LabCluster implements Cluster {
   readonly #killTraces: KillTraces | undefined
   readonly #brokerLacks: Lacks
   readonly #fileSystem: FileSystemModel | undefined
+  #hasShownLeader = false
 
   constructor(o: {
     client: SupervisorClient
@@ -223,6 +228,9 @@ export class LabCluster implements Cluster {
 
   async leader(group?: GroupName, except: readonly NodeHandle[] = []): Promise<NodeHandle> {
     const others = (r: NodeReading): boolean => !except.some(n => n.id === r.node)
+    const hasOneGroup = (group ?? this.#snapshot.group) === this.#snapshot.group || !this.has('partition-leaders')
+    const observed = hasOneGroup ? await this.observedLeader(except.map(({id}) => id)) : undefined
+    if (observed !== undefined) return this.node(observed)
     const find = this.#leaderFinder(group ?? this.#snapshot.group)
     const awaited = `a leader of ${group ?? this.#snapshot.group}`
     try {
@@ -232,6 +240,40 @@ export class LabCluster implements Cluster {
       if (!(error instanceof NotSeen) || this.#book.wasDisturbed || except.length > 0) throw error
       throw new ClusterUnusable(error.message)
     }
+  }
+
+  async showsLeader(): Promise<boolean> {
+    return this.has('raft-state') || this.has('partition-leaders') || (await this.observedLeader()) !== undefined
+  }
+
+  /**
+   * Without Raft state: the node that says that it leads, or else the one that the traffic shows. If that fails on a
+   * cluster that has never shown a leader, it lacks `leader` from then on.
+   */
+  async observedLeader(except: readonly NodeId[] = []): Promise<NodeId | undefined> {
+    if (this.has('raft-state') || !this.has('leader')) return undefined
+    const isConnected = ({state, faults}: NodeView): boolean => state === 'up' && faults.length === 0
+    const nodes = this.#snapshot.nodes.filter(isConnected).map(({id}) => id)
+    const isAsked = this.#snapshot.nodes.some(({live}) => live?.isLeader !== undefined)
+    if (this.#snapshot.nodes.length === 1 || nodes.length < (isAsked ? this.#snapshot.quorum : 3)) {
+      if (!isAsked && this.#snapshot.nodes.length === 2) this.addLacks({leader: NO_LEADER_SEEN})
+      return undefined
+    }
+    const withinMs = this.#hasShownLeader || isAsked ? this.failoverTimeoutMs : FIRST_OBSERVATION_MS
+    const accepts = (node: NodeId): boolean => nodes.includes(node) && !except.includes(node)
+    const claimed = ({readings}: ClusterState): NodeId | undefined => {
+      const claims = readings.filter(({node, live}) => live?.isLeader && accepts(node))
+      return claims.length === 1 ? claims[0].node : undefined
+    }
+    // The supervisor of an earlier release does not count the traffic.
+    const traffic = (): Promise<LinkTraffic[]> => this.#client.traffic().catch(() => [])
+    let leader: NodeId | undefined
+    if (isAsked) leader = await this.seen(claimed, {withinMs})
+    else if ((await traffic()).length > 0)
+      leader = await watchForLeader(traffic, {nodes, accepts, withinMs, signal: this.#signal})
+    this.#hasShownLeader ||= leader !== undefined
+    if (!this.#hasShownLeader) this.addLacks({leader: NO_LEADER_SEEN})
+    return leader
   }
 
   /** Uses the best source that the engine offers: Raft state, then partition metadata, then a guess. */

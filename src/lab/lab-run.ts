@@ -56,7 +56,7 @@ import type {WaitLimits} from './wait-limits.ts'
 import {judgeTimeout, WriteWaits} from './write-waits.ts'
 
 type Replicas = Pick<ReplicaComparison, 'pending' | 'read'>
-type StepOptions = {needs: readonly Need[]; needsLeader: boolean; isFinalRead: boolean}
+type StepOptions = {needs: readonly Need[]; needsLeader: boolean; isFinalRead: boolean; titleIfGuessed?: string}
 type StepName = Pick<StepReport, 'id' | 'title'>
 
 /** The lab was ended early, by an interrupt or by `--fail-fast`. */
@@ -255,9 +255,10 @@ export class LabRun implements LabContext {
       needs = [],
       needsLeader = true,
       isFinalRead = false,
+      titleIfGuessed,
     } = typeof named === 'string' ? {title: named} : named
     if (this.#open?.betweenSteps) this.#finish(this.#open)
-    if (!this.#open) return this.#run({id, title}, run, {needs, needsLeader, isFinalRead})
+    if (!this.#open) return this.#run({id, title}, run, {needs, needsLeader, isFinalRead, titleIfGuessed})
     const open = `"${this.#open.title}" is still running`
     throw new ChronikError('CHRONIK_LAB', EXIT.usage, `step "${title}" was started while ${open}: await each step`)
   }
@@ -265,7 +266,7 @@ export class LabRun implements LabContext {
   async #run(
     name: StepName,
     run: () => Promise<unknown>,
-    {needs, needsLeader, isFinalRead}: StepOptions,
+    {needs, needsLeader, isFinalRead, titleIfGuessed}: StepOptions,
   ): Promise<void> {
     this.#throwIfStopped()
     if (this.#only && !this.#only.some(id => id === name.id)) return
@@ -280,7 +281,8 @@ export class LabRun implements LabContext {
         : undefined
     if (failed && !(await this.#mayFollow(failed, needsLeader)))
       return this.#skipAsUnknown(name, `no leader since step ${failed.number}`, 'the step was skipped')
-    const step = this.#begin(name)
+    const isGuessed = titleIfGuessed !== undefined && !(await this.cluster.showsLeader())
+    const step = this.#begin(isGuessed ? {...name, title: titleIfGuessed} : name)
     try {
       await run()
     } catch (thrown) {

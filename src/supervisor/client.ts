@@ -4,7 +4,7 @@ import {packageVersion} from '../base/package-root.ts'
 import type {ActionResult, NodeEffect, Requester} from '../contracts/action.ts'
 import {describeFact} from '../contracts/describe-facts.ts'
 import type {Fact, Outcome} from '../contracts/fact.ts'
-import type {LinkView} from '../contracts/faults.ts'
+import type {LinkTraffic, LinkView} from '../contracts/faults.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import type {GroupChange} from '../contracts/node-state.ts'
 import {RESPONSE_BYTES_MAX, SUPERVISOR_PROTOCOL} from '../contracts/rpc.ts'
@@ -103,6 +103,10 @@ export class SupervisorClient {
     const {facts} = outcome
     const next = definitionOf(action)?.next?.(action, facts) ?? []
     return {did: outcome.did.map(withOutcome), facts, lines: facts.flatMap(describeFact), next}
+  }
+
+  traffic(): Promise<LinkTraffic[]> {
+    return this.#call({call: 'traffic'}) as Promise<LinkTraffic[]>
   }
 
   links(): Promise<LinkView[]> {

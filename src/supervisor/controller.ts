@@ -7,7 +7,7 @@ import {formatAge} from '../base/units.ts'
 import type {Requester, Selector} from '../contracts/action.ts'
 import {type Lacks, type Need, withDisksOf} from '../contracts/capabilities.ts'
 import type {Fact, Outcome} from '../contracts/fact.ts'
-import type {LinkView} from '../contracts/faults.ts'
+import type {LinkTraffic, LinkView} from '../contracts/faults.ts'
 import {isObserver} from '../contracts/first-members.ts'
 import type {NodeConfig, ReadyLine} from '../contracts/node-config.ts'
 import type {GroupChange} from '../contracts/node-state.ts'
@@ -328,6 +328,10 @@ export class Controller implements Cluster {
   async links(): Promise<LinkView[]> {
     if (this.#links) return this.#links.probe()
     throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, this.#noLinks)
+  }
+
+  traffic(): LinkTraffic[] {
+    return this.#links?.passed() ?? []
   }
 
   /** `No leader of __raft_metadata/0 for 30 s: n1 candidate at term 9, n2 n3 killed. Quorum needs 2` */

@@ -16,6 +16,8 @@ export type SupervisorRequest = {id: number} & (
   | {call: 'act'; action: Action}
   /** Probes every link. */
   | {call: 'links'}
+  /** Counts the bytes between the nodes. Without proxies, the list is empty. */
+  | {call: 'traffic'}
   /** A line for the journal, from a command that the user runs (load, verify). */
   | {call: 'report'; kind: 'load' | 'verify' | 'mark'; text: string; data?: Record<string, unknown>}
   /**
@@ -39,6 +41,7 @@ const CALLS: Record<SupervisorRequest['call'], z.ZodMiniType> = {
   ask: z.strictObject({...header, nodes: z.optional(nodes)}),
   act: z.strictObject({...header, action}),
   links: z.strictObject(header),
+  traffic: z.strictObject(header),
   report: z.strictObject({...header, kind: z.enum(['load', 'verify', 'mark']), text, data: z.optional(anyObject)}),
   hold: z.strictObject({...header, why: text}),
   release: z.strictObject(header),

@@ -219,6 +219,8 @@ export class Server {
       }
       case 'links':
         return c.links()
+      case 'traffic':
+        return c.traffic()
       case 'report':
         return {number: c.journal.add(request.kind, request.text, {data: request.data}).number}
       case 'hold':

@@ -1,4 +1,5 @@
 import {expect, it} from 'vitest'
+import {OutOfTime} from '../../src/crash/diagnosis/hypothesis.ts'
 import {selectorOf} from '../../src/crash/finding/selector.ts'
 import {crashesDuring} from '../../src/crash/plan/events.ts'
 import type {SearchOptions} from '../../src/crash/search-state.ts'
@@ -106,4 +107,22 @@ it('passes without an optional event, and runs it once after the required work',
   const events = [{name: 'vote', isOptional: true}]
   const {result, checksAtEvents} = await timedSearch({events}, Infinity)
   expect([result, checksAtEvents.length, checksAtEvents[0] > 4]).toEqual(['pass', 1, true])
+})
+
+it.each([
+  ['no run can reach it', {isReached: false, isUnreachable: true}, 'event not reached'],
+  ['the time ends during it', undefined, 'event out of time'],
+])('does not try an event again if %s', async (_, event, open) => {
+  let runs = 0
+  const subject = Object.assign(new FakeSubject(store(), 3), {
+    async trace(script?: string) {
+      const run = await new FakeSubject(store(), 3).trace()
+      if (script === undefined) return run
+      runs++
+      if (!event) throw new OutOfTime()
+      return Object.assign(run, {script, event: {...REACHED, ...event}})
+    },
+  })
+  const search = await searchOn([subject], {events: [{name: 'snapshot'}]}, () => 10_000 * subject.checked.length)
+  expect([runs, openOf(search)]).toEqual([1, [open]])
 })

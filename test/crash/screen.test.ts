@@ -5,6 +5,7 @@ import type {Image} from '../../src/crash/model/image.ts'
 import type {SearchOptions, SearchState} from '../../src/crash/search-state.ts'
 import {FailedByItself, Untraceable} from '../../src/crash/subject.ts'
 import {coverageOf, judgeCoverage} from '../../src/crash/summary.ts'
+import {timeLeft} from '../../src/crash/time-left.ts'
 import {isCleanStop} from '../../src/crash/trace/timeline.ts'
 import {type FakeProgram, FakeRun, FakeSubject, failedWith, openOf, searchOn, store} from './fake-program.ts'
 
@@ -231,4 +232,37 @@ it.each([
   const options = {scripts: [{name, isOptional: true}], forMs: 2_000_000}
   const {result, search} = await screened(new ScreenedSubject(store()), options)
   expect([result, [...search.untraceable.keys()]]).toEqual([expected, [name]])
+})
+
+describe('a lone node that shows no records', () => {
+  const withoutRecords = (recovery: LoneRecovery): LoneRecovery =>
+    recovery.result === 'recovered' ? {...recovery, logs: []} : recovery
+
+  it('is started first, and so finds a node that cannot start with few checks of the cluster', async () => {
+    const subject = new ScreenedSubject(store('id in place'), withoutRecords)
+    const {findings} = await screened(subject, {failFast: true})
+    // The restart after a clean stop and the end of the script come before it.
+    expect([findings[0], subject.checked[2].step?.site]).toEqual([['created-in-place', undefined], 'create id'])
+  })
+
+  it('closes no item by starting', async () => {
+    const {search, coverage} = await screened(new ScreenedSubject(store(), withoutRecords), {forMs: 4 * MS.cluster})
+    expect([search.counts.started > 10, coverage.covered, coverage.screened]).toEqual([true, 0, undefined])
+  })
+})
+
+it('gives no estimate until it has timed the work that is left, and then one that holds', async () => {
+  const subject = new ScreenedSubject(store())
+  const estimates: Array<{endMs: number; isReliable: boolean}> = []
+  const {search} = await screened(subject, {}, one => {
+    const end = one.ledger.end.bind(one.ledger)
+    one.ledger.end = (...args) => {
+      end(...args)
+      const {ms, isReliable} = timeLeft(one)
+      if (one.ledger.pending > 0) estimates.push({endMs: one.budget.elapsedMs + ms, isReliable})
+    }
+  })
+  const ratios = estimates.flatMap(({endMs, isReliable}) => (isReliable ? endMs / search.budget.requiredDoneMs! : []))
+  expect([estimates[0].isReliable, ratios.length > 10]).toEqual([false, true])
+  expect([Math.min(...ratios) > 0.5, Math.max(...ratios) < 2]).toEqual([true, true])
 })

@@ -4,7 +4,7 @@ import {OutOfTime, type Probe} from '../diagnosis/hypothesis.ts'
 import {isChange} from '../model/disk-history.ts'
 import {digestOf} from '../model/image-digest.ts'
 import type {CheckOptions, Outcome, Scope, Subject, Violation} from '../subject.ts'
-import {type CrashState, imageOf, type Timeline} from '../trace/timeline.ts'
+import {type CrashState, imageOf, isCleanStop, type Timeline} from '../trace/timeline.ts'
 
 /** The checks that all workers have begun, by the digest of the disk and the output. */
 export type SharedChecks = Map<string, Promise<SharedOutcome>>
@@ -23,6 +23,7 @@ export class Checker {
   readonly #onNewState: () => void
   readonly #shared: SharedChecks | undefined
   readonly #outcomes = new WeakMap<Timeline, Map<string, Outcome[]>>()
+  readonly #passed = new WeakMap<Timeline, Set<string>>()
 
   constructor(check: Subject['check'], onNewState: () => void = () => undefined, shared?: SharedChecks) {
     this.#check = check
@@ -37,6 +38,8 @@ export class Checker {
     const digest = options.wantsTrace && this.#shared && contentsOf(state)
     const earlier = digest ? this.#shared?.get(digest) : undefined
     if (earlier && passesLike(state, await earlier)) return {result: 'pass'}
+    const own = options.wantsTrace && ownDiskOf(state, options)
+    if (own && this.#passedOf(state.timeline).has(own)) return {result: 'pass'}
     this.states++
     this.#onNewState()
     let changesDisk = false
@@ -49,6 +52,7 @@ export class Checker {
       ({result}) => result === 'pass',
       () => false,
     )
+    if (own && (await isPass)) this.#passedOf(state.timeline).add(own)
     if (digest)
       this.#shared?.set(
         digest,
@@ -60,6 +64,7 @@ export class Checker {
   forget(state: CrashState, scope: Scope): void {
     this.#outcomesOf(state, scope).length = 0
     this.#shared?.delete(contentsOf(state) ?? '')
+    this.#passedOf(state.timeline).delete(ownDiskOf(state, scope) ?? '')
   }
 
   /** Replaces the first outcome of a state with one for which the program has had its whole time limit. */
@@ -95,6 +100,12 @@ export class Checker {
     return outcome
   }
 
+  #passedOf(timeline: Timeline): Set<string> {
+    const passed = this.#passed.get(timeline) ?? new Set()
+    this.#passed.set(timeline, passed)
+    return passed
+  }
+
   #outcomesOf(state: CrashState, scope: Scope): Outcome[] {
     const ofTimeline = this.#outcomes.get(state.timeline) ?? new Map<string, Outcome[]>()
     const identity = identityOf(state, scope)
@@ -107,7 +118,7 @@ export class Checker {
 /** Equal for states of one timeline with the same disks and responses. */
 function identityOf(
   {timeline, atMs, cuts, losses, mappedWrites = []}: CrashState,
-  {skipped, writes, startsFirst, startsOnce}: Scope,
+  {skipped, writes, startsFirst, startsOnce, keys}: Scope,
 ): string {
   const disks = [...cuts].map(([node, cut]) => {
     const loss = losses.get(node)
@@ -119,8 +130,23 @@ function identityOf(
     return [changed, timeline.origin ? 0 : disk.unsyncedAt(cut).length]
   })
   const early = mappedWrites.map(({node, step}) => [node, step.index])
-  const parts = [disks, early, timeline.responsesBy(atMs), skipped, writes, startsFirst, startsOnce]
+  const parts = [disks, early, timeline.responsesBy(atMs), skipped, writes, startsFirst, startsOnce, keys]
   return createHash('sha1').update(JSON.stringify(parts)).digest('base64')
+}
+
+/**
+ * Equal for the states of a cluster that test the same: the crashed node has the same disk, the clients have had the
+ * same responses, and the other nodes have lost changes at the same sites.
+ * Undefined: the other nodes are part of what is tested.
+ */
+function ownDiskOf(state: CrashState, {skipped, writes, startsFirst, startsOnce, keys}: Scope): string | undefined {
+  const {timeline, node, atMs, losses, cuts, mappedWrites} = state
+  if (cuts.size === 1 || timeline.event || timeline.injected || startsFirst || writes || mappedWrites) return undefined
+  if (keys !== 'sample' || isCleanStop(state)) return undefined
+  const others = [...losses].flatMap(([id, loss]) =>
+    id === node ? [] : [[id, [...new Set([...loss.keys()].map(({site}) => site))]]],
+  )
+  return JSON.stringify([node, digestOf(imageOf(state, node)), timeline.responsesBy(atMs), others, skipped, startsOnce])
 }
 
 /** Undefined: a check depends on more than the disk and the output. */

@@ -2,6 +2,7 @@
 import type {NodeId} from '../../base/ids.ts'
 import {FILE_SYSTEM_MODELS} from '../../contracts/power-loss.ts'
 import type {Ending} from '../../contracts/work.ts'
+import {OutOfTime} from '../diagnosis/hypothesis.ts'
 import type {Job, Jobs} from '../jobs.ts'
 import {crashesDuring, type EventCrash} from '../plan/events.ts'
 import {stateOf} from '../plan/task.ts'
@@ -47,7 +48,8 @@ export class EventCheck {
 
   #offer(script: string, key: string): void {
     const run = async (): Promise<Ending | undefined> => this.#settle(script, key, await this.#trace(script, key))
-    this.#jobs.add({priority: 'required', lane: 'event', groups: ['trace', script], traces: true, jobs: [{key, run}]})
+    const priority = this.#search.options.events?.some(one => one.name === script && one.isSlow) ? 'required' : 'broad'
+    this.#jobs.add({priority, lane: 'event', groups: ['trace', script], traces: true, jobs: [{key, run}]})
   }
 
   #offerOptional(script: string, key: string): void {
@@ -58,9 +60,9 @@ export class EventCheck {
   /** A script may miss its event by chance, so it gets further attempts. */
   #settle(script: string, key: string, ending: Ending): Ending | undefined {
     const {ledger, misses} = this.#search
-    if (ending.result !== 'open' || ending.reason === 'no verdict') return ending
+    if (ending.result !== 'open' || ending.reason !== 'not reached') return ending
     misses.set(key, (misses.get(key) ?? 0) + 1)
-    if (misses.get(key) === ATTEMPTS) return ending
+    if (misses.get(key) === ATTEMPTS || this.#search.eventResult(script).isUnreachable) return ending
     ledger.release(key, ending)
     this.#offer(script, key)
     return undefined
@@ -69,8 +71,10 @@ export class EventCheck {
   /** `key`: that of the event in the ledger. Absent: this run is a repeat. */
   async #trace(script: string, key?: string): Promise<Ending> {
     try {
-      return this.#add(await this.#search.budget.traces.time(() => this.#subject.trace(script)), key)
+      const {traces, isOver} = this.#search.budget
+      return this.#add(await traces.time(() => this.#subject.trace(script, isOver)), key)
     } catch (error) {
+      if (error instanceof OutOfTime) return {result: 'open', reason: 'out of time'}
       if (!(error instanceof Untraceable)) throw error
       const reason = error instanceof FailedByItself ? 'no verdict' : 'not reached'
       const ending = {result: 'open', reason, detail: error.message} as const
@@ -91,6 +95,7 @@ export class EventCheck {
     for (const disk of timeline.disks.values()) disk.compact()
     this.#search.noteTraced(timeline)
     if (event.isReached) result.confirmedBy ??= event.detail
+    result.isUnreachable = event.isUnreachable
     this.#addCrashes(timeline, event, event.isReached ? key : undefined)
     return event.isReached ? {result: 'pass'} : {result: 'open', reason: 'not reached', detail: event.detail}
   }
@@ -115,16 +120,15 @@ export class EventCheck {
       .filter(crash => ofEvent !== undefined && (crash.isRequired || options.only))
       .map((crash, nth) => ({crash, key: `${ofEvent} state ${nth}`}))
     for (const {key} of required) ledger.require(key, {kind: 'state', name: `the event ${script}`})
-    // No other worker can check these, so the few that are not at an operation precede this worker's next event.
-    for (const isLocal of [undefined, true]) {
-      const own = required.filter(({crash}) => crash.isLocal === isLocal)
-      const jobs = own.map(({crash, key}): Job => ({key, run: () => check(crash, key)}))
-      this.#jobs.add({priority: 'required', lane: 'event', groups: isLocal ? [script] : [], jobs})
-    }
+    // No other worker can check these, so the first precedes this worker's next event, and the others its sites.
+    const jobs = required.map(({crash, key}): Job => ({key, run: () => check(crash, key)}))
+    this.#jobs.add({priority: 'first', lane: 'event', groups: [], jobs: jobs.slice(0, 1)})
+    this.#jobs.add({priority: 'required', lane: 'event', groups: [script], jobs: jobs.slice(1)})
     if (options.only) return
+    const mayReach = (): boolean => result.runs < ATTEMPTS && !result.isUnreachable
     const repeat = async (): Promise<undefined> => {
       // Each run has other timings.
-      if (options.forMs !== undefined && (result.confirmedBy !== undefined || result.runs < ATTEMPTS) && !hasFailed)
+      if (options.forMs !== undefined && (result.confirmedBy !== undefined || mayReach()) && !hasFailed)
         this.#offerOptional(script, `repeat ${run}`)
     }
     function* optional(): Generator<Job> {

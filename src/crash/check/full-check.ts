@@ -115,8 +115,9 @@ export class FullCheck {
     const {findings, skippedWorkloads, secondStarts, options} = this.#search
     const [{writes, startsFirst}, skipped] = [crash, findings.skippedWorkloads]
     for (const name of skipped) skippedWorkloads.add(name)
-    const isThorough = this.#subject.planner.isCheap || options.only || secondStarts.wants(crash, state, purpose)
-    return {skipped, writes, startsFirst, ...(!isThorough && {startsOnce: true})}
+    if (this.#subject.planner.isCheap || options.only) return {skipped, writes, startsFirst}
+    const startsOnce = !secondStarts.wants(crash, state, purpose) || undefined
+    return {skipped, writes, startsFirst, startsOnce, keys: crash.isAtEnd ? 'once' : 'sample'}
   }
 
   /** Also plans second crashes, during this recovery. */

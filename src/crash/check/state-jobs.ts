@@ -16,6 +16,7 @@ const RECOVERIES_MAX = 16
 
 export class StateJobs {
   readonly #plan: Plan
+  readonly #isCheap: boolean
   readonly #search: SearchState
   readonly #jobs: Jobs
   readonly #full: FullCheck
@@ -23,6 +24,7 @@ export class StateJobs {
 
   constructor(planner: Planner, search: SearchState, jobs: Jobs, full: FullCheck, screen?: Screen) {
     this.#plan = new Plan(planner, search.options)
+    this.#isCheap = planner.isCheap
     this.#search = search
     this.#jobs = jobs
     this.#full = full
@@ -61,6 +63,7 @@ export class StateJobs {
     for (const series of all) {
       const own = series.needsCluster ? undefined : screen
       this.#addRequired(series, own?.showsWrites ? own : undefined)
+      if (isRequired && own && !own.showsWrites && isSimple(series) && !timeline.origin) this.#addStarts(series, own)
       if (hasOptional && series.optional) for (const one of new Set([own, undefined])) this.#addOptional(series, one)
     }
   }
@@ -72,21 +75,44 @@ export class StateJobs {
   /** A state goes to the cluster if the lone node has no evidence about it. */
   #addRequired(series: Series, screen: Screen | undefined): void {
     const {ledger, budget, options} = this.#search
+    const timings = screen ? budget.screens : budget.states
     const jobOf = (task: Task): Job => ({
       key: task.key,
       run: () =>
-        budget.states.time(async () => {
+        timings.time(async () => {
           const screened = await screen?.run(series, task)
           return this.#recorded(task.key, screened ?? (await this.#full.run(series, task, true)))
         }),
     })
-    const priorityOf = ({key}: Task): Priority =>
-      series.isEssential ? 'first' : firstCrashOf(series) || options.record?.hasPassed(key) ? 'later' : 'required'
+    const priorityOf = ({key}: Task): Priority => {
+      if (series.isEssential) return 'first'
+      if (firstCrashOf(series) || options.record?.hasPassed(key)) return 'later'
+      if (screen) return isSimple(series) ? 'broad' : 'required'
+      return isSimple(series) || series.needsCluster || this.#isCheap ? 'required' : 'later'
+    }
     const tasks = series.required.filter(({key}) => ledger.has(key))
+    for (const {key} of tasks) this.#search.timingsOf.set(key, timings)
     for (const priority of new Set(tasks.map(priorityOf))) {
       const jobs = tasks.filter(task => priorityOf(task) === priority).map(jobOf)
       this.#jobs.add({priority, lane: screen ? 'screen' : 'check', groups: groupsOf(series), series, jobs})
     }
+  }
+
+  /**
+   * A node that cannot start is the most common bug, and the cheapest to find. A start says nothing about its data, so
+   * it closes no item. If it fails, the cluster checks that state at once.
+   */
+  #addStarts(series: Series, screen: Screen): void {
+    const {ledger} = this.#search
+    const run = async (task: Task): Promise<undefined> => {
+      if (!ledger.isWaiting(task.key) || (await screen.startsAlone(series, task)) !== false) return
+      if (!ledger.claim(task.key)) return
+      const ending = this.#recorded(task.key, await this.#full.run(series, task, true))
+      if (ending) ledger.end(task.key, ending)
+      if (ending?.result === 'pass') screen.noteNeededPeers(task)
+    }
+    const jobs = series.required.map((task): Job => ({key: `start ${task.key}`, run: () => run(task)}))
+    this.#jobs.add({priority: 'broad', lane: 'screen', groups: groupsOf(series), series, jobs, isUnlisted: true})
   }
 
   #addOptional(series: Series, screen: Screen | undefined): void {
@@ -106,6 +132,11 @@ export class StateJobs {
     if (ending?.result === 'pass') this.#search.options.record?.addPassed(key)
     return ending
   }
+}
+
+/** These two cover a site. */
+function isSimple({kind}: Series): boolean {
+  return kind === 'kill' || kind === 'everything lost'
 }
 
 function itemOf({fault, site, timeline}: Series): Requirement {

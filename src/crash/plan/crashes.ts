@@ -20,7 +20,11 @@ export function crashBeforeStop(timeline: Timeline, {powerLoss, fileSystem}: Pla
   const kill = killAt(timeline, endOf(timeline).node, timeline.phases.at(-1)?.fromMs ?? timeline.endedAtMs)
   const isAtStop = timeline.phases.length > 1
   const variant = {loses: 'everything', fileSystem} as const
-  return {kill: isAtStop ? kill : endOf(timeline), ...(powerLoss === 'all-nodes' && {variant, onAllNodes: true})}
+  return {
+    kill: isAtStop ? kill : endOf(timeline),
+    isAtEnd: true,
+    ...(powerLoss === 'all-nodes' && {variant, onAllNodes: true}),
+  }
 }
 
 export function powerLossAt(timeline: Timeline, at: Occurrence, variant: Variant): Crash {

@@ -30,6 +30,8 @@ export interface Crash {
   onAllNodes?: boolean
   /** How many writes follow the recovery, if more than usual. */
   writes?: number
+  /** It follows all the work of a script, so it shows any loss that lasts. */
+  isAtEnd?: true
   /** These nodes start in this order, and elect a leader before the others start. */
   startsFirst?: readonly NodeId[]
 }

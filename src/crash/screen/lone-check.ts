@@ -69,6 +69,15 @@ export class LoneCheck {
     return {result: 'fail', violations: [{...violation, isLocal: true}], evidence: noEvidence}
   }
 
+  /** False: the node exits or hangs. */
+  async starts(state: CrashState): Promise<boolean> {
+    const image = imageOf(state, state.node)
+    const digest = digestOf(state.node, image)
+    if (!this.#kept.has(digest)) this.#options.onNewDisk()
+    const {result} = await this.#recover(state.timeline, state.node, digest, () => image)
+    return result === 'recovered' || result === 'not applicable'
+  }
+
   /** Reads the end of a trace, which shows whether a lone node shows the writes at all. */
   async readEnd(timeline: Timeline): Promise<void> {
     for (const [node, {steps}] of timeline.disks)

@@ -1,4 +1,5 @@
 // Checks kills and power losses on the crashed node alone, and hands one state for each cause of damage to the cluster.
+import type {NodeId} from '../../base/ids.ts'
 import type {Ending} from '../../contracts/work.ts'
 import {Checker} from '../check/checker.ts'
 import {keyOf} from '../diagnosis/causes.ts'
@@ -25,6 +26,7 @@ export class Screen {
   readonly #confirm: Confirm
   readonly #lone: LoneCheck
   readonly #setbacks = new WeakMap<Series, number>()
+  readonly #neededPeers = new Map<NodeId, number>()
   #disks = 0
 
   constructor(nodes: LoneNodes, search: SearchState, confirm: Confirm) {
@@ -53,7 +55,7 @@ export class Screen {
   /** False: it cannot start the nodes of this timeline. */
   async add(timeline: Timeline): Promise<boolean> {
     if (this.#nodes.accepts?.(timeline) === false) return false
-    if (!timeline.origin) await this.#lone.readEnd(timeline)
+    if (!timeline.origin && this.#nodes.mayShowRecords !== false) await this.#lone.readEnd(timeline)
     return true
   }
 
@@ -74,6 +76,23 @@ export class Screen {
     const action = make()
     if (suspicion && !series.timeline.origin) this.#search.suspicions.set(keyOf(suspicion), suspicion)
     return 'kill' in action ? this.#try(action, series) : undefined
+  }
+
+  /** Only starts the crashed node. False: it does not start. Undefined: it often needs its peers for that. */
+  async startsAlone(series: Series, task: Task): Promise<boolean | undefined> {
+    const crash = task.action()
+    if (!('kill' in crash) || (this.#neededPeers.get(crash.kill.node) ?? 0) >= SETBACKS_MAX) return undefined
+    const state = stateOf({...crash, onAllNodes: false}, lost => this.#search.spares(lost, series))
+    const disksBefore = this.#disks
+    const starts = await this.#lone.starts(state)
+    this.#search.counts.started += this.#disks - disksBefore
+    return starts
+  }
+
+  /** The node of this task has started among its peers, but not alone. */
+  noteNeededPeers({action}: Task): void {
+    const crash = action()
+    if ('kill' in crash) this.#neededPeers.set(crash.kill.node, (this.#neededPeers.get(crash.kill.node) ?? 0) + 1)
   }
 
   async #check(state: CrashState): Promise<LoneOutcome> {

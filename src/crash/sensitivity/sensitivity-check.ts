@@ -61,7 +61,7 @@ export class SensitivityCheck {
     let result: ControlResult | undefined = 'passes'
     for (const state of undecided.slice(0, FULL_CHECKS_MAX[subject.planner.isCheap ? 'cheap' : 'other'])) {
       if (!hasTime()) return undefined
-      const outcome = await subject.check(state, {skipped: []})
+      const outcome = await subject.check(state, {skipped: [], startsOnce: true, keys: 'sample'})
       if (outcome.result === 'fail') return 'fails'
       if (outcome.result === 'unknown') result = undefined
     }

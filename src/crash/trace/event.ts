@@ -4,6 +4,8 @@ import type {Failed} from '../violation.ts'
 
 export interface TracedEvent {
   isReached: boolean
+  /** Another run would miss it too. */
+  isUnreachable?: true
   /** What has confirmed it, or why it was missed. */
   detail: string
   moments: Array<{node: NodeId; atMs: number}>

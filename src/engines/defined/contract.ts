@@ -72,7 +72,7 @@ function describeDurability({acknowledged, replicas, fsyncSetting: setting}: Dur
 }
 
 function lackedBy(definition: Definition): EngineContract['lacks'] {
-  const {state, partitions, monitor, disk, damage, client, workloads, unsupported} = definition
+  const {state, isLeader, partitions, monitor, disk, damage, client, workloads, unsupported} = definition
   const isOwn = hasOwnClient(definition)
   const hasLog = !isOwn || client !== undefined
   const withoutClient = isOwn ? WORKLOAD_NAMES.filter(name => !workloads?.[name]) : []
@@ -85,6 +85,8 @@ function lackedBy(definition: Definition): EngineContract['lacks'] {
     administration: isOwn ? undefined : (unsupported?.['delete-topics'] ?? unsupported?.groups),
     ...Object.fromEntries(withoutClient.map(name => [name, `the engine has no client for the ${name} workload`])),
     'raft-state': noState,
+    // The traffic shows a leader only if there is one Raft group.
+    leader: isLeader || (isOwn && !partitions) ? undefined : noState,
     'partition-raft': noState ?? (partitions ? 'not every partition is a Raft group' : 'no Raft state of partitions'),
     'partition-leaders': isOwn && !partitions ? 'no partition leaders' : undefined,
     'recovered-state': noState,

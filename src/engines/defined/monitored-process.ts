@@ -93,7 +93,8 @@ export class MonitoredProcess implements IncarnationMonitor {
   #live(): NodeLive | undefined {
     const status = this.#monitor.status()
     if (!status) return undefined
-    const live = {...this.#reporter.live(status.group, status.topics), brokersNamed: status.brokers}
+    const {brokers: brokersNamed, isLeader} = status
+    const live = {...this.#reporter.live(status.group, status.topics), brokersNamed, isLeader}
     if (!status.replicas) return live
     const {groups, partitions} = status.replicas
     const counts = new Map<string, number>()

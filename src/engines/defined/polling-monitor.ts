@@ -141,7 +141,8 @@ export class PollingMonitor implements NodeMonitor {
   }
 
   async #readState(): Promise<void> {
-    const {state} = this.#definition
+    const {state, isLeader} = this.#definition
+    if (isLeader && !state) await this.#readLeadership(isLeader)
     const now = state && (await this.#call('state', state))
     this.#responds = true
     if (!now) return
@@ -154,6 +155,14 @@ export class PollingMonitor implements NodeMonitor {
       voters.map(member => member.number),
     )
     this.#process.publish()
+  }
+
+  /** A program may answer only with a quorum, so a node that does not respond is up, and makes no claim. */
+  async #readLeadership(isLeader: NonNullable<Definition['isLeader']>): Promise<void> {
+    const before = this.#status.isLeader
+    const claim = this.#call('isLeader', isLeader).catch(error => this.#logMistake(error))
+    this.#status.isLeader = (await within(claim, SILENT_MS)) === true
+    if (this.#status.isLeader !== before) this.#process.publish()
   }
 
   #stateFailed(error: unknown): Promise<void> {

@@ -63,6 +63,7 @@ const RULES = {
   leadsWithoutQuorum: flag,
   linearizableReads: flag,
   localReads: flag,
+  sendsSnapshots: flag,
 } satisfies Record<keyof BrokerRules, z.ZodMiniType>
 
 const DEPRECATED_RULES = {
@@ -104,6 +105,7 @@ const DEFINITION = object({command: func}, {
   format: func,
   ready: func,
   state: func,
+  isLeader: func,
   partitions: func,
   disk: func,
   alone: object({read: func}, {command: func}),
@@ -203,6 +205,7 @@ const MAY_BE_ASYNC: ReadonlySet<string> = new Set([
   'format',
   'ready',
   'state',
+  'isLeader',
   'partitions',
   'client',
   'locate',
@@ -254,6 +257,7 @@ function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.Z
     files: z.record(fileName, text, 'an object whose keys are file names without a slash'),
     format: z.unknown(),
     ready: flag,
+    isLeader: flag,
     state,
     partitions: list(
       object(

@@ -23,6 +23,11 @@ export class AdaptiveTimeouts {
     return Math.min(fullMs, Math.max(this.#minMs, Math.ceil(SHORT.factor * (this.#longestMs.get(wait) ?? Infinity))))
   }
 
+  /** For a wait that includes no election. */
+  withoutElectionMs(wait: Wait): number {
+    return Math.max(2 * SHORT.minMs, Math.ceil(SHORT.factor * (this.#longestMs.get(wait) ?? Infinity)))
+  }
+
   /** `errors`: those of the attempts before the successful one. */
   succeeded(wait: Wait, tookMs: number, errors: Iterable<string> = []): void {
     this.#longestMs.set(wait, Math.max(tookMs, this.#longestMs.get(wait) ?? 0))

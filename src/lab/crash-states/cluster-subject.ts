@@ -70,6 +70,7 @@ export class ClusterSubject implements Subject {
     if (!lab.has('peers')) return []
     return RAFT_EVENTS.map(name => ({
       name,
+      isSlow: name === 'snapshot',
       isOptional: isOptionalEvent(lab, name),
       whyUnreachable: whyUnreachable(lab, name, hasWorkloads),
     }))
@@ -80,8 +81,8 @@ export class ClusterSubject implements Subject {
   }
 
   /** A process that ignores its stop signal is killed, perhaps between an operation and its record. */
-  async trace(name = MAIN_SCRIPT): Promise<ClusterTimeline> {
-    const once = (): Promise<ClusterTimeline> => this.#traceOnce(this.#requireScript(name))
+  async trace(name = MAIN_SCRIPT, isLate?: () => boolean): Promise<ClusterTimeline> {
+    const once = (): Promise<ClusterTimeline> => this.#traceOnce(this.#requireScript(name), isLate)
     return once().catch(error => (mayTraceAgain(error) ? once() : Promise.reject(error)))
   }
 
@@ -100,7 +101,8 @@ export class ClusterSubject implements Subject {
   }
 
   async check(state: ClusterState, options: CheckOptions): Promise<Outcome> {
-    const outcome = await recover(this.#session(state.timeline.script, state, !options.isThorough), options)
+    const session = this.#session(state.timeline.script, state, !options.isThorough, options.keys === 'sample')
+    const outcome = await recover(session, options)
     const because = this.#cluster.clients.violation
     return because === undefined ? outcome : {result: 'unknown', because}
   }
@@ -121,10 +123,10 @@ export class ClusterSubject implements Subject {
     return script
   }
 
-  #session(script: string, origin: ClusterState | undefined, isHurried: boolean): Session {
+  #session(script: string, origin: ClusterState | undefined, isHurried: boolean, isSampled = false): Session {
     const hasOneReplica = this.#requireScript(script).oneReplicaOf !== undefined
     const about = hasOneReplica ? withOneReplica(this.#options.about) : this.#options.about
-    const session = new Session(this.#cluster, origin, {...this.#options, about, isHurried})
+    const session = new Session(this.#cluster, origin, {...this.#options, about, isHurried, isSampled})
     session.timeline.script = script
     if (hasOneReplica) session.timeline.replicas = 1
     return session
@@ -151,9 +153,10 @@ export class ClusterSubject implements Subject {
     return minNodes === 1 ? {...features, oneReplica: 'single node'} : features
   }
 
-  async #traceOnce({name}: ClusterScript): Promise<ClusterTimeline> {
+  async #traceOnce({name}: ClusterScript, isLate?: () => boolean): Promise<ClusterTimeline> {
     const cluster = this.#cluster
     const session = this.#session(name, undefined, false)
+    session.isLate = isLate
     let why: string | undefined
     try {
       for (const stage of this.#stagesOf(name)) {

@@ -5,6 +5,7 @@ import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import type {Call, FaultRecord, Operation} from '../../judge/evidence.ts'
 import {callsAt} from '../../workload/calls/call-history.ts'
 import {Recorder} from '../../workload/recorder.ts'
+import {sampleOfWrites} from './key-sample.ts'
 import {Terms} from './terms.ts'
 
 /** Finds the numbers of the main workload's values in written bytes. */
@@ -16,6 +17,10 @@ export function markedValue(number: number, bytes: number): string {
 
 export function idOfValue(value = ''): string {
   return String(Number.parseInt(value.slice('crash'.length), 10))
+}
+
+function idOfSend({value}: Operation): string {
+  return idOfValue(value)
 }
 
 export type ClusterState = CrashState<ClusterTimeline>
@@ -36,11 +41,12 @@ export class ClusterTimeline extends Timeline {
   /** When each stage of its script began. */
   readonly stagesFromMs: number[] = []
 
-  /** The timeline that continues from a crash state. */
-  static after(state: ClusterState): ClusterTimeline {
+  /** The timeline that continues from a crash state. `isSampled`: it knows only a sample of the writes before it. */
+  static after(state: ClusterState, isSampled = false): ClusterTimeline {
     const {timeline: parent, atMs} = state
     const timeline = new ClusterTimeline(disksAfter(state), state)
-    for (const send of parent.history.operations.filter(o => o.do === 'send' && o.invokedAtMs <= atMs)) {
+    const sends = parent.history.operations.filter(o => o.do === 'send' && o.invokedAtMs <= atMs)
+    for (const send of isSampled ? sampleOfWrites(sends, idOfSend, state) : sends) {
       const number = timeline.history.operations.length + 1
       const unknown = {result: 'info', offset: undefined, endedAtMs: atMs} as const
       timeline.history.operations.push({...send, number, ...((send.endedAtMs ?? Infinity) > atMs && unknown)})
@@ -49,6 +55,16 @@ export class ClusterTimeline extends Timeline {
     for (const term of parent.terms.until(atMs)) timeline.terms.bind(term)
     if (parent.topicCreatedAtMs <= atMs) timeline.topicCreatedAtMs = parent.topicCreatedAtMs
     return timeline
+  }
+
+  /** Leaves only a sample of the writes in the history, and no read. False: the sample would be most of them. */
+  forgetMostWrites(): boolean {
+    const {operations} = this.history
+    const sends = operations.filter(o => o.do === 'send')
+    const sample = sampleOfWrites(sends, idOfSend)
+    if (2 * sample.length > sends.length) return false
+    operations.splice(0, Infinity, ...sample.map((send, at) => ({...send, number: at + 1})))
+    return true
   }
 
   acknowledgedBy(atMs: number): Operation[] {

@@ -60,8 +60,11 @@ export class LabCrashStates implements CrashStates {
 
   async check(only?: CrashSelector): Promise<void> {
     await this.#search.check(only)
-    const recoveryMs = Math.min(...[...this.#clusters].map(cluster => cluster.fastestRecoveryMs))
-    if (recoveryMs < Infinity) this.#context.time('recoveryMs', recoveryMs)
+    const recoveriesMs = [...this.#clusters].flatMap(cluster => cluster.recoveriesMs).sort((a, b) => a - b)
+    if (recoveriesMs.length > 0) {
+      this.#context.time('recoveryMs', recoveriesMs[0])
+      this.#context.time('meanRecoveryMs', recoveriesMs.reduce((sum, ms) => sum + ms) / recoveriesMs.length)
+    }
     const about = this.#context.about()
     const [{powerLoss, hasUnsyncedMetadata}, setting] = [durabilityOf(about), about.promise?.unsynced?.setting]
     if (only || powerLoss === 'all-nodes') return

@@ -58,7 +58,7 @@ export async function recover(session: Session, options: CheckOptions): Promise<
     await session.start()
     const last = await resume(session, options.writes ?? WRITES)
     const startMs = monotonicMs() - beganMs
-    cluster.fastestRecoveryMs = Math.min(cluster.fastestRecoveryMs, startMs)
+    cluster.recoveriesMs.push(startMs)
     const ofFirstStart = cluster.lab.has('repeatable-reads') ? await checkRecords(session, last) : undefined
     await session.settle(Math.min(200, startMs / 20), Math.min(1_000, startMs / 4))
     session.requireNoExit()
@@ -80,7 +80,9 @@ export async function recover(session: Session, options: CheckOptions): Promise<
       ? (ofFirstStart ?? (await checkRecords(session, last)))
       : await checkRecords(session, await session.write(1))
     await session.requireNoRefusal()
-    const ofReplicas = await checkReplicas(session)
+    const ofSample =
+      options.keys === 'once' && cluster.forgetMostKeys(timeline) ? [await checkRecords(session, last)] : []
+    const ofReplicas = [...ofSample, ...(await checkReplicas(session))]
     const ofWorkloads = [...(await checkWorkloads(session, options.skipped))]
     session.requireNoExit()
     const named = ofWorkloads.map(([name, verdict]) => ({...verdict, because: `${name}: ${verdict.because}`}))

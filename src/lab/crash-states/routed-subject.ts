@@ -41,6 +41,7 @@ export class RoutedSubject implements Subject {
     const {alone} = usual
     this.alone = alone && {
       recover: (...args) => alone.recover(...args),
+      mayShowRecords: alone.mayShowRecords,
       accepts: ({script}) => this.#subjectOf(script) === usual,
     }
   }
@@ -61,13 +62,13 @@ export class RoutedSubject implements Subject {
       : program
   }
 
-  async trace(script = MAIN_SCRIPT): Promise<ClusterTimeline> {
+  async trace(script = MAIN_SCRIPT, isLate?: () => boolean): Promise<ClusterTimeline> {
     if (hasOneReplica(script)) await this.#usual.learnFeatures()
     const variant = this.#variantOf(script)
-    if (variant === undefined) return this.#usual.trace(script)
+    if (variant === undefined) return this.#usual.trace(script, isLate)
     try {
       this.#others.set(variant, this.#others.get(variant) ?? (await this.#create(variant)))
-      return await this.#subjectOf(script).trace(script)
+      return await this.#subjectOf(script).trace(script, isLate)
     } catch (error) {
       // The engine may not work in this variant, which the user has not asked for.
       throw error instanceof ChronikError ? new Untraceable(error.message) : error

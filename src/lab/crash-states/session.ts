@@ -6,12 +6,12 @@ import type {NodeId} from '../../base/ids.ts'
 import {formatCount, formatDuration} from '../../base/units.ts'
 import type {NodeView} from '../../contracts/supervisor-protocol.ts'
 import {type Terms, termsOf} from '../../contracts/terms.ts'
+import {OutOfTime} from '../../crash/diagnosis/hypothesis.ts'
 import type {Failed, Violation} from '../../crash/subject.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {About, Call, Operation} from '../../judge/evidence.ts'
 import {describePanic, panicIn} from '../../supervisor/processes/node-panics.ts'
-import {signalProcess} from '../../supervisor/processes/process-id.ts'
 import type {AnyWorkload} from '../../workload/calls/definition.ts'
 import {type CheckedClient, TOPIC_MISSING} from '../../workload/clients/checked-client.ts'
 import {isTimeout} from '../../workload/clients/guarded-client.ts'
@@ -51,6 +51,8 @@ export interface SessionOptions {
   workloads: readonly AnyWorkload[]
   /** A wait may end once it is far longer than usual. */
   isHurried?: boolean
+  /** It knows only a sample of the keys that were written before its origin. */
+  isSampled?: boolean
 }
 
 interface AppendOptions {
@@ -67,8 +69,10 @@ export class Session {
   readonly options: SessionOptions
   /** Polled between operations. True throws `FaultReached`. */
   hasReachedFault: () => boolean = () => false
+  /** Polled between operations. True throws `OutOfTime`. */
+  isLate: (() => boolean) | undefined
   readonly #clients: CheckedClient[] = []
-  #onlyNode: NodeId | undefined
+  #onlyNodes: readonly NodeId[] | undefined
   #sent: number
   #acceptsLarge = true
   #isTopicMissing = false
@@ -77,8 +81,8 @@ export class Session {
   constructor(cluster: TracedCluster, origin: ClusterState | undefined, options: SessionOptions) {
     this.cluster = cluster
     this.options = options
-    this.timeline = cluster.restore(origin)
-    this.#sent = this.timeline.history.operations.length
+    this.timeline = cluster.restore(origin, options.isSampled)
+    this.#sent = this.timeline.history.operations.reduce((last, {value}) => Math.max(last, +idOfValue(value)), 0)
   }
 
   /** Aborted at the next kill, so that no client reaches the nodes of a later session. */
@@ -108,7 +112,7 @@ export class Session {
     const [beganMs, limitMs] = [given.now(), this.#startLimitMs]
     let late: NodeId[] = []
     const giveUp = (): void => {
-      late = this.#killStarting()
+      late = this.cluster.killStarting()
     }
     const cancel = limitMs < Infinity ? given.after(limitMs, giveUp) : undefined
     try {
@@ -133,14 +137,6 @@ export class Session {
     const {timeouts} = this.cluster
     if (!this.options.isHurried) return Infinity
     return Math.max(timeouts.shortMs('start'), timeouts.hasExpired(NOT_READY) ? 0 : this.limitMs)
-  }
-
-  /** It sends the signal itself, because the supervisor runs no other action during a start. */
-  #killStarting(): NodeId[] {
-    const starting = this.cluster.lab.snapshot().nodes.filter(({state}) => state === 'starting')
-    return starting.flatMap(({id, pid, startTime = ''}) =>
-      pid && signalProcess({pid, startTime}, 'SIGKILL') ? id : [],
-    )
   }
 
   /** Throws if a node has exited by itself. */
@@ -288,13 +284,13 @@ export class Session {
   }
 
   client(number = 0): CheckedClient {
-    this.#clients[number] ??= this.cluster.clients.open(this.#onlyNode)
+    this.#clients[number] ??= this.cluster.clients.open(this.#onlyNodes)
     return this.#clients[number]
   }
 
-  /** From now on its clients know only this node. Undefined: all nodes. */
-  async connectTo(node: NodeId | undefined): Promise<void> {
-    this.#onlyNode = node
+  /** From now on its clients know only these nodes. Undefined: all nodes. */
+  async connectTo(nodes: readonly NodeId[] | undefined): Promise<void> {
+    this.#onlyNodes = nodes
     await this.#closeClients()
   }
 
@@ -304,6 +300,7 @@ export class Session {
 
   #checkpoint(): void {
     this.options.signal.throwIfAborted()
+    if (this.isLate?.()) throw new OutOfTime()
     if (this.hasReachedFault()) throw new FaultReached()
   }
 

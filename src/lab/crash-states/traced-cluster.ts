@@ -21,6 +21,7 @@ import {whyUntracked, writerHasEnded} from '../../io/node/undo-journal/completen
 import {forgetAll, hasJournal} from '../../io/node/undo-journal/journal.ts'
 import {accessTo} from '../../supervisor/access.ts'
 import type {SupervisorClient} from '../../supervisor/client.ts'
+import {signalProcess} from '../../supervisor/processes/process-id.ts'
 import {takeDown} from '../../supervisor/take-down.ts'
 import {LogClientSource} from '../../workload/clients/checked-client.ts'
 import {kafkaLogClient} from '../../workload/clients/kafka-log-client.ts'
@@ -59,7 +60,8 @@ export class TracedCluster {
   readonly timeouts: AdaptiveTimeouts
   /** In how many recoveries no node has reported its term without its peers. -Infinity once one has. */
   recoveriesWithoutTerm = 0
-  fastestRecoveryMs = Infinity
+  /** For each check, the time from its start to its first writes. */
+  readonly recoveriesMs: number[] = []
   readonly #supervisor: SupervisorClient
   readonly #book: EvidenceBook
   readonly #sets: EngineClients['sets']
@@ -111,10 +113,12 @@ export class TracedCluster {
   }
 
   /** Replaces the disks with a crash state, or with those of the new cluster. All nodes must be down. */
-  restore(state: ClusterState | undefined): ClusterTimeline {
+  restore(state: ClusterState | undefined, isSampled = false): ClusterTimeline {
     const formatted = (): Map<NodeId, DiskHistory> =>
       new Map([...this.#formatted].map(([id, image]) => [id, new DiskHistory(image.copy())]))
-    const timeline = state ? ClusterTimeline.after(state) : new ClusterTimeline(formatted())
+    const timeline = state
+      ? ClusterTimeline.after(state, isSampled && this.#readsKeys)
+      : new ClusterTimeline(formatted())
     this.#followTerms(timeline)
     this.#forgetEarlierRuns()
     this.#sets?.restore(timeline.history.operations)
@@ -123,6 +127,18 @@ export class TracedCluster {
       disk.bind(replaceDisk(node, disk.current))
     }
     return timeline
+  }
+
+  /** Each record costs a request to read. A queue is read whole, because it delivers what it has. */
+  get #readsKeys(): boolean {
+    return !this.lab.has('offsets') && this.lab.has('repeatable-reads')
+  }
+
+  /** Later reads skip most of the older keys. True: there were such keys, and the history now has no read. */
+  forgetMostKeys(timeline: ClusterTimeline): boolean {
+    if (!this.#readsKeys || !timeline.forgetMostWrites()) return false
+    this.#sets?.restore(timeline.history.operations)
+    return true
   }
 
   #followTerms(timeline: ClusterTimeline): void {
@@ -196,6 +212,14 @@ export class TracedCluster {
     await this.lab.actUnrecorded({do: 'kill', who: {role: 'all'}, timeoutMs: 0})
     // A tracer outlives its program by a moment, and may still append to the trace.
     await Promise.all(this.nodes.map(({journalDir}) => hasJournal(journalDir) && writerHasEnded(journalDir)))
+  }
+
+  /** It sends the signal itself, because the supervisor runs no other action during a start. */
+  killStarting(): NodeId[] {
+    const starting = this.lab.snapshot().nodes.filter(({state}) => state === 'starting')
+    return starting.flatMap(({id, pid, startTime = ''}) =>
+      pid && signalProcess({pid, startTime}, 'SIGKILL') ? id : [],
+    )
   }
 
   /** Why the running nodes' writes are not all seen; undefined if they are. */

@@ -1,7 +1,7 @@
 import type {NodeId} from '../../base/ids.ts'
 import type {Random} from '../../base/random.ts'
 import type {LinkShape} from '../../contracts/action.ts'
-import type {LinkView} from '../../contracts/faults.ts'
+import type {LinkTraffic, LinkView} from '../../contracts/faults.ts'
 import {rolesOf} from '../../contracts/layout.ts'
 import {LOOPBACK, type NodeConfig, type SharedProxies} from '../../contracts/node-config.ts'
 import {tlsOf} from '../../contracts/security.ts'
@@ -113,6 +113,13 @@ export class Links {
 
   setProcesses(running: () => readonly RunningNode[]): void {
     this.#processes = running
+  }
+
+  passed(): LinkTraffic[] {
+    return [...this.#links.values()].flatMap(link => {
+      const bytes = relaysOf(link).reduce((sum, {forth, back}) => sum + forth.passedBytes + back.passedBytes, 0)
+      return link.from === 'clients' ? [] : {from: link.from, to: link.to, bytes}
+    })
   }
 
   /** Opens the links of new nodes, and closes those of removed ones. */

@@ -22,8 +22,8 @@ export class LogClientSource extends ClientSource<LogClient> {
     this.deadlinesMs = deadlinesMs
   }
 
-  /** `only` restricts it to one broker. */
-  open(only?: number): CheckedClient {
+  /** `only` restricts it to these brokers. */
+  open(only?: number | readonly number[]): CheckedClient {
     return new CheckedClient(this, this.guarded(only, this.deadlinesMs.close))
   }
 }

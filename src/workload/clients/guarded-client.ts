@@ -53,11 +53,11 @@ export class ClientSource<Client extends Closeable> {
     this.#required = required
   }
 
-  /** The broker list is rotated for each client and each replacement. `only` restricts it to one broker. */
-  guarded(only?: number, closeMs = CLOSE_MS): GuardedClient<Client> {
+  /** The broker list is rotated for each client and each replacement. `only` restricts it to these brokers. */
+  guarded(only?: number | readonly number[], closeMs = CLOSE_MS): GuardedClient<Client> {
     let turn = this.#opened++
     const connect = async (): Promise<Client> => {
-      const brokers = this.#brokers().filter(({id}) => only === undefined || id === only)
+      const brokers = this.#brokers().filter(({id}) => only === undefined || [only].flat().includes(id))
       const first = turn++ % brokers.length
       const client = await this.#factory([...brokers.slice(first), ...brokers.slice(0, first)])
       requireMethods(client, this.#required)

@@ -16,7 +16,7 @@ export async function missWorkloads(session: Session, event: TracedEvent): Promi
   const {
     leader,
     followers: [node, ...others],
-  } = await group.roles()
+  } = await group.roles({mayGuess: true})
   let [start, leftAtMs] = [async (): Promise<void> => undefined, Infinity]
   session.phase('all workloads')
   await whileRunning(session, workloads, async () => {

@@ -105,9 +105,7 @@ async function loseAndRegain(session: Session, event: TracedEvent): Promise<stri
     session.phase('the loss and return of leadership')
     const beganMs = monotonicMs()
     const healOld = await requests.writeDuring(group.isolate([node]))
-    const next = await group.leader([node])
-    await healOld()
-    await group.awaitFollowing(node, next)
+    const next = await group.replace(node, healOld)
     waiting.asFollower = requests.waitingWrites
     const ranked = [next, ...followers.filter(other => other !== next)]
     const [ahead, behind] = [ranked.slice(0, tolerated), ranked.slice(-tolerated)]
@@ -115,7 +113,7 @@ async function loseAndRegain(session: Session, event: TracedEvent): Promise<stri
     requests.read(await group.write(1, {except: behind}))
     const healAhead = await group.isolate(ahead)
     await healBehind()
-    isBack = (await group.leader(ahead)) === node
+    isBack = await group.leadsWithout(node, ahead)
     event.moments = [{node, atMs: monotonicMs()}]
     ;[waiting.asLeader, tookMs] = [requests.waitingWrites, monotonicMs() - beganMs]
     // A write that a follower has forwarded can take the index of a waiting one without replacing it as a request.

@@ -1,5 +1,6 @@
 // The scripts that make Raft's events happen, and what each needs from an engine.
 import {ChronikError} from '../../../base/errors.ts'
+import {lacksOfEngine, unmetNeed} from '../../../contracts/capabilities.ts'
 import type {RaftEvent} from '../../../contracts/crash-search.ts'
 import type {TracedEvent} from '../../../crash/trace/event.ts'
 import {contractOf} from '../../../engines/index.ts'
@@ -9,7 +10,7 @@ import {type Session, Violated} from '../session.ts'
 import {missWorkloads} from './absent-follower.ts'
 import {prepareCorrelatedCrashes} from './correlated-crash.ts'
 import {overwriteEntries, pauseLeader, returnLeadership} from './deposed-leader.ts'
-import {Missed} from './raft-group.ts'
+import {Missed, Unreachable} from './raft-group.ts'
 import {installSnapshot} from './snapshot.ts'
 import {grantVote} from './vote.ts'
 
@@ -23,6 +24,7 @@ interface EventScript {
 
 const REMEDIES = {
   'per-node-state': 'the engine needs state()',
+  leader: 'the engine needs isLeader() or state()',
   links: 'the connections between nodes need to pass through the proxies',
 } as const
 
@@ -31,10 +33,10 @@ const CHOSEN = 'a controller chooses the leaders of partitions'
 const EVENTS: Record<RaftEvent, EventScript> = {
   vote: {run: grantVote, needs: ['per-node-state', 'links'], withIsr: 'partitions hold no elections'},
   snapshot: {run: installSnapshot, needs: [], withIsr: 'partitions have no snapshots'},
-  'log conflict': {run: overwriteEntries, needs: ['per-node-state', 'links']},
-  'paused leader': {run: pauseLeader, needs: ['per-node-state', 'links']},
-  'returning leader': {run: returnLeadership, needs: ['per-node-state', 'links'], withIsr: CHOSEN},
-  'correlated crash': {run: prepareCorrelatedCrashes, needs: ['per-node-state'], withIsr: CHOSEN},
+  'log conflict': {run: overwriteEntries, needs: ['leader', 'links']},
+  'paused leader': {run: pauseLeader, needs: ['leader', 'links']},
+  'returning leader': {run: returnLeadership, needs: ['leader', 'links'], withIsr: CHOSEN},
+  'correlated crash': {run: prepareCorrelatedCrashes, needs: [], withIsr: CHOSEN},
   'absent follower': {run: missWorkloads, needs: []},
 }
 
@@ -51,10 +53,13 @@ export function whyUnreachable(lab: LabCluster, name: RaftEvent, hasWorkloads: b
   if (!lab.has('failover')) return lab.whyNot('failover')
   if (name === 'absent follower' && !hasWorkloads) return 'only the basic workload applies; the engine needs workloads'
   const {needs, withIsr} = EVENTS[name]
-  const hasIsr = contractOf(lab.snapshot()).rules.acksFromIsr
+  const {acksFromIsr: hasIsr, sendsSnapshots} = contractOf(lab.snapshot()).rules
+  if (name === 'snapshot' && sendsSnapshots === false) return 'the engine declares that it sends no snapshots'
   if (hasIsr && withIsr) return withIsr
   // The leader of an ISR is in the metadata.
-  const unmet = needs.find(need => !lab.has(hasIsr && need === 'per-node-state' ? 'partition-leaders' : need))
+  // The usual cluster has no proxies, and so may not show a leader that the cluster of the event does.
+  const lacks = {...lab.lacks, leader: lacksOfEngine(contractOf(lab.snapshot())).leader}
+  const unmet = needs.find(need => unmetNeed(lacks, [hasIsr && need === 'leader' ? 'partition-leaders' : need]))
   return unmet && `${lab.whyNot(unmet)}; ${REMEDIES[unmet]}`
 }
 
@@ -69,6 +74,7 @@ export async function runEvent(session: Session, name: RaftEvent): Promise<void>
     } catch (error) {
       if (!isMiss(error)) throw error
       event.detail ||= error.message
+      if (error instanceof Unreachable) event.isUnreachable = true
     }
     session.requireNoExit()
   }
@@ -83,6 +89,7 @@ export async function runEvent(session: Session, name: RaftEvent): Promise<void>
     await session.connectTo(undefined)
   }
   if (!lab.has('repeatable-reads')) return
+  if (name === 'snapshot') session.cluster.forgetMostKeys(session.timeline)
   await attempt(async () => {
     await checkRecords(session, await session.write(1))
     // After a miss, a replica may still be catching up.

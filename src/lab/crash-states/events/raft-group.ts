@@ -10,12 +10,17 @@ import {given} from '../../../io/node/given-time.ts'
 import type {FaultRecord} from '../../../judge/evidence.ts'
 import type {LabCluster} from '../../cluster.ts'
 import {leaderOf, leaderOfPartition} from '../../leaders.ts'
+import {idOfValue} from '../cluster-timeline.ts'
 import {LOG, type Session} from '../session.ts'
 
 /** The event did not happen, which is no failure of the program. */
 export class Missed extends Error {}
 
+/** Another attempt would miss it too. */
+export class Unreachable extends Missed {}
+
 const POLL_MS = 10
+const COPY_MS = 100
 const FORWARDING_MS = 500
 
 type Heal = () => Promise<void>
@@ -36,6 +41,11 @@ export class RaftGroup {
     this.#hasIsr = this.#name !== lab.snapshot().group && contractOf(lab.snapshot()).rules.acksFromIsr === true
   }
 
+  /** The nodes say who leads, and how far each has caught up. */
+  get showsState(): boolean {
+    return this.#hasIsr || this.#lab.has('raft-state')
+  }
+
   async stateOf(node: NodeId): Promise<GroupState | undefined> {
     return (await this.#lab.ask(node)).live?.groups.find(({group}) => group === this.#name)
   }
@@ -43,7 +53,12 @@ export class RaftGroup {
   /** Waits for a leader other than these. */
   async leader(except: readonly NodeId[] = []): Promise<NodeId> {
     const lab = this.#lab
-    if (!this.#hasIsr && !lab.has('raft-state')) return (await lab.leader()).id
+    if (!this.showsState) {
+      const observed = await lab.observedLeader(except)
+      if (observed !== undefined) return observed
+      if (lab.has('leader')) throw new Missed('no leader was seen in time')
+      throw new Unreachable(`${lab.whyNot('leader')}; the engine needs isLeader() or state()`)
+    }
     const find = this.#hasIsr ? leaderOfPartition : leaderOf
     const leader = await lab.seen(
       ({readings}) =>
@@ -57,12 +72,12 @@ export class RaftGroup {
     return leader
   }
 
-  /** `tolerated`: how many voters may fail. */
-  async roles(): Promise<{leader: NodeId; followers: NodeId[]; tolerated: number}> {
+  /** `tolerated`: how many voters may fail. `mayGuess`: the event also happens if a follower turns out to lead. */
+  async roles({mayGuess = false} = {}): Promise<{leader: NodeId; followers: NodeId[]; tolerated: number}> {
     const states = await Promise.all(this.#lab.nodes.map(({id}) => this.stateOf(id)))
     if (!this.#hasIsr && this.#lab.has('raft-state') && !states.some(Boolean))
       throw new Missed(`no node reports the Raft state of ${this.#name}; the engine needs partitions() with that state`)
-    const leader = await this.leader()
+    const leader = mayGuess && !this.showsState ? (await this.#lab.leader()).id : await this.leader()
     const voters = (await this.stateOf(leader))?.voters ?? this.#lab.brokers.map(({id}) => id)
     const tolerated = voters.length - majorityOf(voters.length)
     if (tolerated < 1) throw new Missed('the group has fewer than three voters')
@@ -73,10 +88,58 @@ export class RaftGroup {
     const lab = this.#lab
     if (!(await lab.seen(lab.node(node).caughtUp, {withinMs: lab.failoverTimeoutMs})))
       throw new Missed(`n${node} did not catch up in time`)
+    if (!this.showsState) await this.#awaitCopy(node)
   }
 
-  /** Waits until the node is in the leader's term. That is quicker than catching up, which involves all its groups. */
-  async awaitFollowing(node: NodeId, leader: NodeId): Promise<void> {
+  /** A node has caught up once a new write reaches its disk. That shows only if values are stored verbatim. */
+  async #awaitCopy(node: NodeId): Promise<void> {
+    const {cluster, timeline} = this.#session
+    cluster.collect(timeline)
+    const [scanned, holders] = [
+      new Map([...timeline.disks].map(([id, {steps}]) => [id, steps.length])),
+      new Set<NodeId>(),
+    ]
+    const written = new Set<string>()
+    const hasCopy = async (): Promise<boolean> => {
+      // A write that comes with a snapshot may be compressed, so there is a new one each time.
+      await this.#session.write(1)
+      written.add(idOfValue(timeline.acknowledgedBy(Infinity).at(-1)?.value))
+      await this.#session.settle(COPY_MS, COPY_MS)
+      for (const [id, {steps}] of timeline.disks) {
+        for (const {operation} of steps.slice(scanned.get(id)))
+          if (operation.data && timeline.idsIn(operation.data).some(one => written.has(one))) holders.add(id)
+        scanned.set(id, steps.length)
+      }
+      return holders.has(node) || holders.size === 0
+    }
+    if (!(await given.until(hasCopy, {withinMs: this.#lab.failoverTimeoutMs, everyMs: COPY_MS})))
+      throw new Missed(`no new write reached the disk of n${node} in time`)
+    if (holders.size === 0) await this.#session.settle(1_000, 3_000)
+  }
+
+  /** Waits for the successor of an isolated leader, ends the isolation, and waits until the old leader follows. */
+  async replace(node: NodeId, heal: Heal): Promise<NodeId> {
+    if (!this.showsState) {
+      await this.write(1, {except: [node]})
+      await heal()
+      return this.leader([node])
+    }
+    const next = await this.leader([node])
+    await heal()
+    await this.#awaitFollowing(node, next)
+    return next
+  }
+
+  /** Does the node lead, now that it has the longest log of the nodes that are left? */
+  async leadsWithout(node: NodeId, isolated: readonly NodeId[]): Promise<boolean> {
+    if (this.showsState) return (await this.leader(isolated)) === node
+    // No other node can have won, so a write shows that it has.
+    await this.write(1, {except: isolated})
+    return true
+  }
+
+  /** Being in the leader's term is quicker than catching up, which involves all its groups. */
+  async #awaitFollowing(node: NodeId, leader: NodeId): Promise<void> {
     const {term = 0} = (await this.stateOf(leader)) ?? {}
     const isFollowing = async (): Promise<boolean> => {
       const state = await this.stateOf(node)
@@ -88,7 +151,8 @@ export class RaftGroup {
 
   /** Writes through the leader, so that no request waits at a node that is cut off. Returns the last offset. */
   async write(count: number, {except = [] as readonly NodeId[], writers = 1} = {}): Promise<number> {
-    await this.#session.connectTo(this.#hasIsr || this.#lab.has('raft-state') ? await this.leader(except) : undefined)
+    const others = this.#lab.brokers.flatMap(({id}) => (except.includes(id) ? [] : id))
+    await this.#session.connectTo(this.showsState ? [await this.leader(except)] : others)
     const last = await this.#session.write(count, {writers})
     await this.#session.connectTo(undefined)
     return last

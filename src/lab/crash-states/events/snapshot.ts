@@ -7,7 +7,7 @@ import {snapshotWrite} from '../../../crash/trace/snapshot.ts'
 import {monotonicMs} from '../../../io/node/file-trace/records.ts'
 import {given} from '../../../io/node/given-time.ts'
 import type {Session} from '../session.ts'
-import {Missed, RaftGroup} from './raft-group.ts'
+import {RaftGroup, Unreachable} from './raft-group.ts'
 
 /**
  * Only the follower's return shows whether its peers still had the entries, so each absence is longer than the last.
@@ -19,26 +19,29 @@ const ABSENCES = [
   {writes: 12_000, restartsPeers: false},
 ]
 const ABSENCE_MS_MAX = 20_000
-const BATCH = {writes: 250, writers: 8}
+const BATCH = {writes: 100, writers: 8}
 
 export async function installSnapshot(session: Session, event: TracedEvent): Promise<string> {
   const [group, {timeline}] = [new RaftGroup(session), session]
-  let longest = 0
+  let [longest, writeMs] = [0, 0]
   // The log of a partition may be its data, which no number of writes compacts.
   const absences = session.cluster.lab.has('partition-leaders') ? ABSENCES.slice(0, -1) : ABSENCES
   for (const {writes, restartsPeers} of absences) {
+    // An absence that the time limit would end long before its last write shows no more than the one before it.
+    if (!restartsPeers && writes * writeMs > 2 * ABSENCE_MS_MAX) break
     const {
       leader,
       followers: [node, ...others],
-    } = await group.roles()
+    } = await group.roles({mayGuess: true})
     await group.awaitCatchUp(node)
     session.phase('the absence of a follower')
     const start = await group.stop([node])
     const leftAtMs = monotonicMs()
     let missed = 0
-    for (const untilMs = given.now() + ABSENCE_MS_MAX; missed < writes && given.now() < untilMs; missed += BATCH.writes)
+    const beganMs = given.now()
+    for (; missed < writes && given.now() < beganMs + ABSENCE_MS_MAX; missed += BATCH.writes)
       await group.write(BATCH.writes, {writers: BATCH.writers})
-    longest = Math.max(longest, missed)
+    ;[longest, writeMs] = [Math.max(longest, missed), (given.now() - beganMs) / missed]
     if (restartsPeers) {
       const startPeers = await group.stop([leader, ...others])
       await startPeers()
@@ -59,9 +62,9 @@ export async function installSnapshot(session: Session, event: TracedEvent): Pro
       return `n${node} missed ${formatCount(missed)} writes, and received them in ${shownPath(write.operation.path)} instead of its log`
     }
     if (restartsPeers && firstWritesSoFar(timeline, node).size === 0)
-      throw new Missed('records are not stored verbatim, so the trace cannot tell a snapshot from entries')
+      throw new Unreachable('records are not stored verbatim, so the trace cannot tell a snapshot from entries')
   }
-  throw new Missed(
-    `a follower that had missed ${formatCount(longest)} writes was not seen to get a snapshot; the engine needs maintenanceSettings that compact its log sooner`,
+  throw new Unreachable(
+    `a follower that had missed ${formatCount(longest)} writes was not seen to get a snapshot; let the program compact its log sooner, or declare rules: {sendsSnapshots: false}`,
   )
 }

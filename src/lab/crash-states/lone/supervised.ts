@@ -1,15 +1,18 @@
 // Starts a node alone in the usual way, and reads it with what its engine has: `state`, local reads and `disk`.
 import {ChronikError} from '../../../base/errors.ts'
 import {groupName, type NodeId} from '../../../base/ids.ts'
+import {formatDuration} from '../../../base/units.ts'
 import type {LoneRecovery, RecoveredLog} from '../../../contracts/lone-node.ts'
 import type {Image} from '../../../crash/model/image.ts'
 import type {LoneNodes} from '../../../crash/subject.ts'
 import {type DiskReader, diskReaderOf} from '../../../engines/disk-reader.ts'
 import type {Engine} from '../../../engines/engine.ts'
+import {given} from '../../../io/node/given-time.ts'
 import type {ClusterTimeline} from '../cluster-timeline.ts'
 import {describeFailure, LOG} from '../session.ts'
 import type {TracedCluster} from '../traced-cluster.ts'
 
+const START_MS_MAX = 60_000
 const READ_MS = 1_000
 /** If its first reads all fail, a program needs a quorum for them. */
 const FIRST_READS = 3
@@ -26,19 +29,31 @@ export class SupervisedNodes implements LoneNodes {
     this.#readsLeft = readsLocally ? FIRST_READS : 0
   }
 
+  get mayShowRecords(): boolean {
+    return this.#readsLeft > 0 || this.#disk !== undefined || this.#cluster.lab.nodeDisks.records !== undefined
+  }
+
   async recover(node: NodeId, disk: Image, timeline: ClusterTimeline): Promise<LoneRecovery> {
     const {lab} = this.#cluster
     const {dataDir} = this.#cluster.restoreAlone(node, disk, timeline)
     let groups: RecoveredLog[]
     let records: RecoveredLog['records']
+    // A node that joins its cluster at its start may wait for its peers.
+    const limitMs = Math.min(START_MS_MAX, this.#cluster.timeouts.withoutElectionMs('start'))
+    let isLate = false
+    const cancel = given.after(limitMs, () => {
+      isLate = this.#cluster.killStarting().length > 0
+    })
     try {
       this.#cluster.setTracking('none')
-      await lab.actUnrecorded({do: 'start', who: {nodes: [node]}, timeoutMs: 0})
+      await lab.actUnrecorded({do: 'start', who: {nodes: [node]}, timeoutMs: 0}).finally(cancel)
       groups = await this.#groups(node)
       records = await this.#read(node)
       const failure = this.#failure(node)
       if (failure) return failure
     } catch (error) {
+      if (isLate && error instanceof ChronikError)
+        return {result: 'unavailable', message: `is not ready within ${formatDuration(limitMs)}`, output: []}
       const failure = error instanceof ChronikError && this.#failure(node)
       if (failure) return failure
       throw error
