@@ -156,10 +156,13 @@ export async function readState(
   const store = await compactedStore(session, signal)
   const state: Body = {keys: byKey(current.kvs), history: {}, events: {}, leases: {}, users: {}, roles: {}}
 
+  const kept = revisions.filter(one => Number(one) >= store.compacted && Number(one) <= store.revision)
+  const success = kept.map(revision => ({request_range: {...range, revision, serializable: true}}))
+  const {responses: ranges} = kept.length > 0 ? await get('kv/txn', {success}) : {responses: []}
   // Revisions are named by their order, which is the same on another server.
   for (const [index, revision] of revisions.entries()) {
-    const {refused, kvs} = await send(session, 'kv/range', {...range, revision, serializable: true}, {signal})
-    state.history[index] = refused ?? byKey(kvs)
+    const absence = Number(revision) < store.compacted ? 'compacted' : 'a future revision'
+    state.history[index] = kept.includes(revision) ? byKey(ranges[kept.indexOf(revision)].response_range.kvs) : absence
   }
   for (const {type = 'PUT', kv} of await allEvents(session, store, signal)) {
     const [[key, entry]] = Object.entries(byKey([kv]))
