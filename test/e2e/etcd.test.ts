@@ -91,7 +91,9 @@ it('reads the same state after a kill, and each loss of an older directory', {ti
   })
   const changed = async (dir: string) => {
     const {differences} = compare(before, await stateAfter(dir), etcd.ignored ?? [], 'kill')
-    return [...new Set(differences.map(({path}) => path.split('/')[0]))].sort()
+    // Each start of this test has other ports.
+    const paths = differences.map(({path}) => path).filter(path => path !== 'server/members/infra/clientURLs')
+    return [...new Set(paths.map(path => path.split('/')[0]))].sort()
   }
   expect(await changed('new')).toEqual([])
   expect(await changed('old')).toEqual(['events', 'history', 'keys', 'leases', 'roles', 'server', 'users'])

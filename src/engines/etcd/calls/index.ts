@@ -24,7 +24,7 @@ interface Client extends gateway.Session {
   snapshotEntries: number
 }
 
-export const IGNORED: readonly IgnoredField[] = [
+const IGNORED: readonly IgnoredField[] = [
   {
     path: /^leases\/[^/]+\/TTL$/,
     reason: "A lease's remaining time counts down, and a new leader renews it (Promote in server/lease/lessor.go).",

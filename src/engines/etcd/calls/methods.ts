@@ -5,7 +5,7 @@ import type {Api, Method} from './descriptor.ts'
 import {type Body, make, memberId, passwords, type Session} from './session.ts'
 
 /** The methods that are not generated, and why. */
-export const LEFT_OUT: ReadonlyArray<[methods: RegExp, why: string]> = [
+const LEFT_OUT: ReadonlyArray<[methods: RegExp, why: string]> = [
   [/^Member(Add|Remove|Update|Promote)$/, 'it can stop a member, or leave the cluster without a quorum'],
   [/^Downgrade$/, 'the members then change their versions by themselves'],
   [/^Watch$/, 'it does not end; the state reader watches'],

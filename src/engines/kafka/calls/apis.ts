@@ -8,7 +8,7 @@ import {type Learned, make, nothingLearned, versionsOf} from './requests.ts'
 import type {Session} from './session.ts'
 
 /** The APIs that are not generated, and why. */
-export const LEFT_OUT: ReadonlyArray<[apis: RegExp, why: string]> = [
+const LEFT_OUT: ReadonlyArray<[apis: RegExp, why: string]> = [
   [
     /Describe|^List|^(Fetch|OffsetFetch|OffsetForLeaderEpoch|Metadata|ApiVersions|FindCoordinator|Heartbeat)$/,
     'it stores nothing',
