@@ -98,7 +98,9 @@ describe("Kafka's generated calls", () => {
     const values = new Map(Object.entries({'segment.ms': ['9'], 'segment.bytes': ['1', '2']}))
     const create = callsOf({...broker, configs: new Map([[TOPIC, values]])}).find(call => call.name === 'CreateTopics')
     const config = create?.arguments?.properties?.Topics.items?.properties?.Configs.items ?? {}
-    expect(simplificationsOf(config, {Name: 'segment.bytes', Value: '2'})).toMatchObject([{path: ['Value'], value: '1'}])
+    expect(simplificationsOf(config, {Name: 'segment.bytes', Value: '2'})).toMatchObject([
+      {path: ['Value'], value: '1'},
+    ])
   })
 
   it('generates an API that it has never seen, for the owner of the server', () => {

@@ -60,7 +60,9 @@ export function schemaOf(api: Api, message: string, parents: readonly string[] =
 function fieldSchema(api: Api, field: Field, within: readonly string[]): ArgumentSchema {
   const path = pathOf(within[within.length - 1], field)
   const hinted = VALUES.find(([pattern]) => pattern.test(path))?.[1]
-  const one = hinted ? {enum: hinted, expiring: path.endsWith('.TTL') ? [1] : undefined} : schemaByKind(api, field, within)
+  const one = hinted
+    ? {enum: hinted, expiring: path.endsWith('.TTL') ? [1] : undefined}
+    : schemaByKind(api, field, within)
   const probability = SELDOM.test(path) ? 0.08 : FREQUENT.test(path) ? 0.4 : undefined
   return {...(field.isRepeated ? {type: 'array', items: one, maxItems: 3} : one), probability}
 }
