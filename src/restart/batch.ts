@@ -278,7 +278,7 @@ class Batch {
     const read = (replica !== undefined && this.#calls.replicaState) || this.#calls.state
     const once = (signal: AbortSignal): ReturnType<typeof read> =>
       limited(READ_MS, signal, limit => read.call(this.#calls, replica ?? this.#clients[0], scope, {signal: limit}))
-    const withinMs = this.#plan.nodes > 1 ? this.#servesWithinMs : READ_MS
+    const withinMs = this.#plan.nodes > 1 ? this.#servesWithinMs / 2 : READ_MS
     try {
       return flatten(await retried(withinMs, this.#signal, once, () => this.#requireNoExit()))
     } catch (error) {

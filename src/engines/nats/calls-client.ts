@@ -11,12 +11,9 @@ const READY_MS = 1_000
 const ACCOUNTS = '{APP: {jetstream: {max_file: 1GB, max_streams: 500}, users: [{user: app, password: app}]}}'
 
 export const natsCalls: GeneratedCalls<Connection, EngineNode<'http'>> = {
-  async connect(node, {running, signal}) {
-    // It fails until the server has recovered its streams, and has caught up with their leaders.
-    const health = await fetch(
-      `http://${node.listen.http}/healthz${running.length > 1 ? '' : '?js-enabled-only=true'}`,
-      {signal},
-    )
+  async connect(node, {signal}) {
+    // The full check would fail for as long as one stream does not load, which is a difference of that scope only.
+    const health = await fetch(`http://${node.listen.http}/healthz?js-server-only=true`, {signal})
     const status = await health.text()
     if (!health.ok) throw new Error(status)
     const connection = await Connection.open(node)

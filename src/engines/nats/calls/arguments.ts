@@ -18,7 +18,7 @@ export const CONSUMERS = ['x', 'y'] as const
 /** In a string, it stands for the subject prefix of the call's stream. */
 export const OWN = '{stream}'
 export const SUBJECT: ArgumentSchema = {enum: ['a', 'a', 'b', 'c', 'd.e'].map(leaf => `${OWN}.${leaf}`)}
-export const SEQUENCE: ArgumentSchema = {enum: [1, 2, 2, 3, 3, 4, 5, 6, 8, 12, 1_000]}
+const SEQUENCE: ArgumentSchema = {enum: [1, 2, 2, 3, 3, 4, 5, 6, 8, 12, 1_000]}
 
 const SECOND = 1e9
 const FILTERS = ['a', 'b', 'c', '*', '>', '*.e']
