@@ -80,6 +80,18 @@ export const OTHERS: readonly Finding[] = [
     text: 'A new node writes `info.yaml` before `cluster.yaml`. After a kill between them, it refuses every start.',
   },
   {
+    id: 'pysyncobj-empty-journal',
+    program: 'PySyncObj 0.3.17',
+    kind: 'new',
+    text: 'A kill just after the creation of the journal leaves it empty. Every later start fails, because an empty file cannot be mapped.',
+  },
+  {
+    id: 'seaweedfs-raft-single-node',
+    program: 'seaweedfs/raft 1.2.4',
+    kind: 'new',
+    text: 'A node without peers commits entries without an fsync, so a power loss removes acknowledged writes.',
+  },
+  {
     id: 'consul-node-id',
     program: 'Consul 1.7.3',
     kind: 'known',
