@@ -87,8 +87,17 @@ export class RaftGroup {
   async awaitCatchUp(node: NodeId): Promise<void> {
     const lab = this.#lab
     if (!(await lab.seen(lab.node(node).caughtUp, {withinMs: lab.failoverTimeoutMs})))
-      throw new Missed(`n${node} did not catch up in time`)
+      throw new Missed(`n${node} did not catch up in time${await this.#positions()}`)
     if (!this.showsState) await this.#awaitCopy(node)
+  }
+
+  async #positions(): Promise<string> {
+    const words = async ({id}: {id: NodeId}): Promise<string[]> => {
+      const state = await this.stateOf(id)
+      return state ? [`n${id} is ${state.role} in term ${state.term}, and has applied ${state.applied} of ${state.lastIndex}`] : []
+    }
+    const all = (await Promise.all(this.#lab.nodes.map(words))).flat()
+    return all.length > 0 ? `: ${all.join('; ')}` : ''
   }
 
   /** A node has caught up once a new write reaches its disk. That shows only if values are stored verbatim. */
