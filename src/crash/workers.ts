@@ -10,7 +10,7 @@ import {Worker} from './worker.ts'
 const JOB_BYTES = 2 ** 31
 /** Each worker has a supervisor and traces of its own, and more would take chronik's memory beyond 1 GB. */
 const JOBS_MAX = 6
-/** A worker is added after an interval in which the search has used, or waited for, less than this share of the CPUs. */
+/** A worker is added after an interval in which less than this share of the CPUs was used or waited for. */
 const IDLE = {intervalMs: 4_000, share: 0.65}
 
 /** `jobs`: the user's number of workers. */

@@ -366,8 +366,8 @@ export interface EngineDefinition<Port extends string = never> extends Deprecate
    */
   state?(node: EngineNode<Port>, options: {signal: AbortSignal}): Awaitable<RaftState>
   /**
-   * Polled in place of `state`, for a program that shows no term: whether the node considers itself the leader. Default:
-   * the leader is inferred from the traffic between the nodes.
+   * Polled in place of `state`, for a program that shows no term: whether the node considers itself the leader.
+   * Default: the leader is inferred from the traffic between the nodes.
    */
   isLeader?(node: EngineNode<Port>, options: {signal: AbortSignal}): Awaitable<boolean>
   /**

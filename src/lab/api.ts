@@ -22,6 +22,7 @@ import type {Impact} from '../report/results.ts'
 import {OPERATION_TYPES, type OperationType} from '../workload/background/operation-types.ts'
 import type {AnyWorkload} from '../workload/calls/definition.ts'
 import type {TransactionCall, TransactionHeld} from '../workload/transactions/calls.ts'
+import type {ConformanceClient} from './conformance-api.ts'
 import type {CrashCommand, CrashSelector, CrashStates} from './crash-states/api.ts'
 import type {LogExtent, Logs} from './logs-api.ts'
 import type {LateRequests} from './requests-api.ts'
@@ -34,6 +35,7 @@ export type {
   Call,
   CheckName,
   ClusterSnapshot,
+  ConformanceClient,
   CrashCommand,
   CrashSelector,
   CrashStates,
@@ -597,23 +599,6 @@ export interface Topics {
   listedBy(node: NodeHandle, name: string): Promise<boolean | undefined>
   /** @deprecated Use `listedBy`. */
   toldBy(node: NodeHandle, name: string): Promise<boolean | undefined>
-}
-
-/**
- * Tests protocol conformance. It creates its own topics, groups and transactions, sends valid and invalid requests, and
- * compares each response with the expected one.
- */
-export interface ConformanceClient {
-  /** Why it cannot test this cluster; undefined if it can. */
-  readonly whyNot: string | undefined
-  /** The names of its test cases. Some of them kill and restart nodes. */
-  readonly testCases: readonly string[]
-  /** Starts stopped nodes, waits until all have caught up, runs the test case, and records its verdict. */
-  run(testCase: string): Promise<void>
-  /** @deprecated Use `testCases`. */
-  readonly scenes: readonly string[]
-  /** @deprecated Use `run`. */
-  visit(testCase: string): Promise<void>
 }
 
 /** The service that `chronik verify app` tests. */

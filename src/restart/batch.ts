@@ -26,6 +26,9 @@ const UNREADABLE = 'read error'
 /** A control takes at least as long as a restart, for changes that only need time. */
 const CONTROL_MS = 1_000
 
+/** The state was quiet before the restart, and has differed from that in every read since. */
+export const UNSETTLED_AFTER_RESTART = 'the state does not settle after the restart'
+
 export interface BatchOptions {
   /** Refused calls are repeated with fewer options. */
   repairs?: boolean
@@ -260,7 +263,7 @@ class Batch {
         return false
       })
     }
-    for (const run of undecided) run.unknown = 'the state does not settle after the restart'
+    for (const run of undecided) run.unknown = UNSETTLED_AFTER_RESTART
   }
 
   #comparison(before: FlatState, after: FlatState, across: Transition): Comparison {

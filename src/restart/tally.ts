@@ -3,7 +3,7 @@ import {formatCount} from '../base/units.ts'
 import type {IgnoredField} from '../contracts/generated-calls.ts'
 import type {RestartCounts, ServerPlan} from '../contracts/restart-case.ts'
 import type {WorkItem} from '../contracts/work.ts'
-import type {BatchResult, Compared} from './batch.ts'
+import {type BatchResult, type Compared, UNSETTLED_AFTER_RESTART} from './batch.ts'
 import type {Servers} from './server.ts'
 
 /** The comparisons of each kind that a pass requires, for each sequence that a server holds. */
@@ -81,6 +81,9 @@ export class Tally {
     })
     const {whyNoPowerLoss: detail} = this.#servers
     if (detail !== undefined) items.push({kind: 'comparison', name: 'power loss', result: 'not applicable', detail})
+    const count = this.#unknown.get(UNSETTLED_AFTER_RESTART)
+    if (count)
+      items.push({kind: 'difference', name: UNSETTLED_AFTER_RESTART, result: 'open', reason: 'no verdict', count})
     const essential = (name: string, part: number, all: number, share: number): WorkItem =>
       all > 0 && part >= share * all
         ? {kind: 'check', name, result: 'pass'}

@@ -118,6 +118,21 @@ it('counts what it ignores', async () => {
   expect(counts?.ignored[0].count).toBeGreaterThan(0)
 })
 
+it('is unknown if a few states begin to change after a restart, and never settle', async () => {
+  let [changes, servers] = [0, 0]
+  const unsettled = new Set<Item>()
+  const recover = (item: Item, server: number): Item => {
+    if (server > servers) unsettled.add(item)
+    servers = server
+    return item
+  }
+  const state = async (store: Store, {name}: {name: string}) => {
+    const items = store.get(name) ?? {}
+    return Object.values(items).some(item => unsettled.has(item)) ? {changes: changes++} : items
+  }
+  expect(await searched({recover, calls: {state}})).toMatchObject({exitCode: 3, findings: []})
+})
+
 let reads = 0
 it.each<[string, Program]>([
   ['refuses every call', {calls: {calls: [{name: 'put', make: async () => ({refused: 'no'})}]}}],

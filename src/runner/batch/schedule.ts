@@ -61,6 +61,6 @@ export function assignShards(runs: readonly Run[], count: number): number[] {
   return shards
 }
 
-export function durationOf({lab}: Run): number {
+function durationOf({lab}: Run): number {
   return lab.typicalMs ?? TYPICAL_MS
 }
