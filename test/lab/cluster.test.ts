@@ -232,7 +232,7 @@ describe('a foreign broker', () => {
 })
 
 describe('an engine with its own protocol, no Raft state and no disk reader', () => {
-  function smallest() {
+  function smallest(traffic = async (): Promise<unknown[]> => []) {
     const contract = contractFor({
       command: () => [],
       durability: {acknowledged: 'fsynced'},
@@ -249,6 +249,7 @@ describe('an engine with its own protocol, no Raft state and no disk reader', ()
       ask: async (ids: number[]) => ids.map(id => reading(id, {groups: [], topics: [], partitions: []})),
       act: async ({who}: {who: {nodes: number[]}}) => ({did: who.nodes.map(node => ({node, effect: 'killed'}))}),
       snapshot: async () => snapshot,
+      traffic,
     } as unknown as SupervisorClient
     const book = new EvidenceBook(() => performance.now())
     const {signal} = new AbortController()
@@ -259,6 +260,14 @@ describe('an engine with its own protocol, no Raft state and no disk reader', ()
     const cluster = smallest()
     const victim = async () => (await cluster.kill({role: 'leader'})).did[0].node
     expect([await victim(), await victim(), await victim(), await victim()]).toEqual([1, 2, 3, 1])
+    expect([await cluster.showsLeader(), cluster.has('leader')]).toEqual([false, false])
+  })
+
+  it('gets them on the node that its traffic shows to lead', async () => {
+    let bytes = 0
+    const cluster = smallest(async () => [1, 3].map(to => ({from: 2, to, bytes: ++bytes})))
+    const victim = async () => (await cluster.kill({role: 'leader'})).did[0].node
+    expect([await victim(), await victim(), await cluster.showsLeader()]).toEqual([2, 2, true])
   })
 
   it('is not waited for, and its empty topic list is no evidence of a missing topic', async () => {

@@ -8,7 +8,8 @@ describe('a suite', () => {
   it('is run on every broker of which it says something', () => {
     const on = (engine: string) =>
       SUITES.filter(s => !whyNotFor(findLab(s.name), contractOf({engine}))).map(s => s.name)
-    expect(on('embedded')).toEqual(SUITES.map(s => s.name))
+    expect(on('embedded')).toEqual(SUITES.map(s => s.name).filter(name => name !== 'restart'))
+    for (const engine of ['nats', 'etcd', 'kafka']) expect(on(engine)).toContain('restart')
     expect(on('embedded').filter(name => !on('kafka').includes(name))).toEqual(['cut-points', 'scenarios'])
     expect(on('etcd')).not.toContain('compaction')
     expect(on('nats')).toContain('compaction')
@@ -58,5 +59,5 @@ it('every suite and scenario starts the background workload, unless it counts th
   labs[labs.indexOf('labs/crash-points.ts')] = 'labs/parts/named-points.ts'
   expect(
     labs.filter(file => !/(crowd|background): true|startWith(Crowd|Background)\(/.test(readFileSync(file, 'utf8'))),
-  ).toEqual(['labs/durability.ts'])
+  ).toEqual(['labs/durability.ts', 'labs/restart.ts'])
 })

@@ -16,7 +16,7 @@ import type {AnyWorkload} from '../../workload/calls/definition.ts'
 import {type CheckedClient, TOPIC_MISSING} from '../../workload/clients/checked-client.ts'
 import {isTimeout} from '../../workload/clients/guarded-client.ts'
 import {type ClusterState, type ClusterTimeline, idOfValue, markedValue} from './cluster-timeline.ts'
-import type {TracedCluster} from './traced-cluster.ts'
+import {killStarting, type TracedCluster} from './traced-cluster.ts'
 
 export const LOG = {topic: 'crash-states', partition: 0}
 
@@ -112,7 +112,7 @@ export class Session {
     const [beganMs, limitMs] = [given.now(), this.#startLimitMs]
     let late: NodeId[] = []
     const giveUp = (): void => {
-      late = this.cluster.killStarting()
+      late = killStarting(lab)
     }
     const cancel = limitMs < Infinity ? given.after(limitMs, giveUp) : undefined
     try {

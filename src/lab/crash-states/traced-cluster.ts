@@ -214,14 +214,6 @@ export class TracedCluster {
     await Promise.all(this.nodes.map(({journalDir}) => hasJournal(journalDir) && writerHasEnded(journalDir)))
   }
 
-  /** It sends the signal itself, because the supervisor runs no other action during a start. */
-  killStarting(): NodeId[] {
-    const starting = this.lab.snapshot().nodes.filter(({state}) => state === 'starting')
-    return starting.flatMap(({id, pid, startTime = ''}) =>
-      pid && signalProcess({pid, startTime}, 'SIGKILL') ? id : [],
-    )
-  }
-
   /** Why the running nodes' writes are not all seen; undefined if they are. */
   whyUntracked(): string | undefined {
     const reasons = this.nodes.map(({dataDir, journalDir}) =>
@@ -251,6 +243,12 @@ export class TracedCluster {
   async close(): Promise<void> {
     await takeDown(this.#supervisor, 'kill', CLOSE_MS).catch(() => this.#supervisor.close())
   }
+}
+
+/** It sends the signal itself, because the supervisor runs no other action during a start. */
+export function killStarting(lab: LabCluster): NodeId[] {
+  const starting = lab.snapshot().nodes.filter(({state}) => state === 'starting')
+  return starting.flatMap(({id, pid, startTime = ''}) => (pid && signalProcess({pid, startTime}, 'SIGKILL') ? id : []))
 }
 
 /** Also begins a new trace. */

@@ -10,7 +10,7 @@ import type {Engine} from '../../../engines/engine.ts'
 import {given} from '../../../io/node/given-time.ts'
 import type {ClusterTimeline} from '../cluster-timeline.ts'
 import {describeFailure, LOG} from '../session.ts'
-import type {TracedCluster} from '../traced-cluster.ts'
+import {killStarting, type TracedCluster} from '../traced-cluster.ts'
 
 const START_MS_MAX = 60_000
 const READ_MS = 1_000
@@ -42,7 +42,7 @@ export class SupervisedNodes implements LoneNodes {
     const limitMs = Math.min(START_MS_MAX, this.#cluster.timeouts.withoutElectionMs('start'))
     let isLate = false
     const cancel = given.after(limitMs, () => {
-      isLate = this.#cluster.killStarting().length > 0
+      isLate = killStarting(lab).length > 0
     })
     try {
       this.#cluster.setTracking('none')
