@@ -33,7 +33,7 @@ describe('the configuration', () => {
       node: 1,
       kafka,
       doors: nats.ports.doors,
-      peers: [],
+      peers: [{node: 2, kafka: {...kafka, port: 200}}],
       dataDir: '/a "b',
       clusterId: 'c',
       settings: DEFAULT_SETTINGS,
@@ -56,7 +56,7 @@ cluster {
   name: "chronik-c"
   listen: "127.0.0.1:104"
   advertise: "127.0.0.1:101"
-  routes: ["nats://127.0.0.1:101"]
+  routes: ["nats://127.0.0.1:101","nats://127.0.0.1:201"]
   pool_size: -1
 }
 `)

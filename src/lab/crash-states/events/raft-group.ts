@@ -94,7 +94,9 @@ export class RaftGroup {
   async #positions(): Promise<string> {
     const words = async ({id}: {id: NodeId}): Promise<string[]> => {
       const state = await this.stateOf(id)
-      return state ? [`n${id} is ${state.role} in term ${state.term}, and has applied ${state.applied} of ${state.lastIndex}`] : []
+      return state
+        ? [`n${id} is ${state.role} in term ${state.term}, and has applied ${state.applied} of ${state.lastIndex}`]
+        : []
     }
     const all = (await Promise.all(this.#lab.nodes.map(words))).flat()
     return all.length > 0 ? `: ${all.join('; ')}` : ''
