@@ -238,7 +238,7 @@ describe('an engine with its own protocol, no Raft state and no disk reader', ()
       durability: {acknowledged: 'fsynced'},
       client: () => expect.unreachable(),
     })
-    const nodes = [1, 2, 3].map(id => ({id, state: 'up'}))
+    const nodes = [1, 2, 3].map(id => ({id, state: 'up', faults: [] as string[]}))
     const snapshot = {
       engineFile: {contract},
       group: contract.metadataGroup,
