@@ -12,7 +12,7 @@ afterEach(() => {
   for (const monitor of monitors.splice(0)) monitor.close()
 })
 
-function monitored(number: number, state: () => RaftState, leaders = new LeaderReports()) {
+function monitored(number: number, state?: () => RaftState, leaders = new LeaderReports(), isLeader?: () => boolean) {
   const process = {ready: vi.fn(), failed: vi.fn(), changed: vi.fn(), publish: vi.fn()}
   const incarnation = {stateFailed: vi.fn()}
   const definition = {
@@ -20,6 +20,7 @@ function monitored(number: number, state: () => RaftState, leaders = new LeaderR
     durability: {acknowledged: 'fsynced'},
     ready: () => true,
     state,
+    isLeader,
     client: vi.fn(),
   } as const
   const monitor = new PollingMonitor(
@@ -40,6 +41,20 @@ it('a node is ready although state() fails, and the reason is reported', async (
   await monitor.start()
   expect(monitor.status()).toBeUndefined()
   expect(life.stateFailed).toHaveBeenCalledExactlyOnceWith({message: 'no quorum', isMistake: false})
+})
+
+it('reports the claim of isLeader(), and no claim while that fails', async () => {
+  const answers = [true, 'fails', false, true]
+  const {monitor} = monitored(1, undefined, undefined, () => {
+    if (answers[0] === 'fails') throw new Error('no quorum')
+    return answers[0] === true
+  })
+  const claims = []
+  for (await monitor.start(); answers.length > 0; answers.shift()) {
+    await monitor.refresh()
+    claims.push(monitor.status()?.isLeader)
+  }
+  expect(claims).toEqual([true, false, false, true])
 })
 
 it.each<[Partial<RaftState>, number]>([
