@@ -566,6 +566,9 @@ export class LabRun implements LabContext {
 
   /** The last step of every lab, unless it has left no partition to compare. */
   async finishWithReplicas(): Promise<void> {
+    // The steps that were left out would have checked these.
+    const isShortened = this.isBrief || this.leftOpen.length > 0
+    if (isShortened && !this.verdicts.some(({result}) => result === 'fail')) this.#addFailed(ALWAYS_HOLD)
     if (!this.#replicas?.pending().length || this.#limits?.isStalled) return
     if (this.#open) this.#judgeWaits()
     if (this.#open) this.#finish(this.#open)

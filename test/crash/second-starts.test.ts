@@ -2,7 +2,7 @@ import {expect, it} from 'vitest'
 import {isWrite} from '../../src/crash/model/step.ts'
 import type {CheckOptions} from '../../src/crash/subject.ts'
 import {type CrashState, isCleanStop} from '../../src/crash/trace/timeline.ts'
-import {FakeSubject, failedWith, resultOf, searchOn, store} from './fake-program.ts'
+import {type FakeProgram, FakeSubject, failedWith, resultOf, searchOn, store} from './fake-program.ts'
 
 /** The program loses its writes only at a second start from these states. */
 async function searchWith(isHarmful: (state: CrashState) => boolean) {
@@ -28,4 +28,21 @@ it.each([
   ['a kill after a write', ({step, losses}: CrashState) => losses.size === 0 && step !== undefined && isWrite(step)],
 ])('finds harm that needs a second start: %s', async (_, isHarmful) => {
   expect((await searchWith(isHarmful)).result).toBe('fail')
+})
+
+it('finds a header without its body, which only a second start shows', async () => {
+  const put: FakeProgram['put'] = (disk, value, count) => {
+    for (const part of count > 2 ? ['>', value] : [`>${value}`]) disk.write('log', part)
+    disk.call('fsync', 'log')
+    disk.acknowledge(value)
+  }
+  const isHeaderAlone = ({step, losses}: CrashState) => losses.size === 0 && step?.operation.length === 1
+  const outcome = (state: CrashState, {startsOnce}: CheckOptions) =>
+    !startsOnce && isHeaderAlone(state) ? failedWith({harm: 'loss'}) : undefined
+  const results = []
+  for (const writes of [3, 4, 5]) {
+    const subject = new FakeSubject({...store(), put, outcome}, writes)
+    results.push(resultOf(await searchOn([subject], {failFast: true}, () => 10_000 * subject.checked.length)))
+  }
+  expect(results).toEqual(['fail', 'fail', 'fail'])
 })

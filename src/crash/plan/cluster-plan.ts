@@ -4,7 +4,7 @@ import {partCounts} from '../model/changes.ts'
 import {isWrite} from '../model/step.ts'
 import {earlyAcknowledgements, logSiteOf} from '../trace/acknowledgements.ts'
 import {canMeetFault, siteOf} from '../trace/sites.ts'
-import {killAfter, killAt, killDuring, type Timeline} from '../trace/timeline.ts'
+import {killAfter, killAt, killDuring, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import type {Context} from './contexts.ts'
 import {everythingLost, singleChange} from './crashes.ts'
 import {type Actions, asWarnings, type Distinction, eachKind, seriesAt} from './each-kind.ts'
@@ -12,6 +12,7 @@ import {earliestOf, errorSeries, killsAt} from './injections.ts'
 import type {Planner, PlanOptions, Series, Task} from './task.ts'
 
 const LONG_RECOVERY_WRITES_MAX = 1_000
+const HEADER_BYTES_MAX = 32
 
 const bySuspicion: Distinction = ({suspicion}) => [suspicion?.cause]
 const byPlace: Distinction = ({place, isLarge}) => [place, isLarge]
@@ -45,7 +46,13 @@ function onWholeCluster(timeline: Timeline, contexts: readonly Context[], option
   return [
     ...errorSeries(timeline, contexts),
     ...seriesAt(timeline, contexts, {...ofKind, kind: 'all nodes', fault: 'all-nodes', actions: killEach}),
-    ...(timeline.origin ? [] : [...tornLog(timeline, contexts, options), ...longRecovery(timeline, contexts)]),
+    ...(timeline.origin
+      ? []
+      : [
+          ...tornLog(timeline, contexts, options),
+          ...headerAlone(timeline, contexts),
+          ...longRecovery(timeline, contexts),
+        ]),
   ]
 }
 
@@ -65,6 +72,26 @@ function tornLog(timeline: Timeline, contexts: readonly Context[], options: Plan
   const distinction = powerLoss === 'all-nodes' ? () => [] : undefined
   const series = {kind: 'torn log', fault: 'power-loss', needsCluster: true, actions, distinction} as const
   return powerLoss ? seriesAt(timeline, contexts, series) : []
+}
+
+/**
+ * A kill between the header of a record and its body leaves such a tail too. Where the log is not known, any file that
+ * is written like that may be it.
+ */
+function headerAlone(timeline: Timeline, contexts: readonly Context[]): Series[] {
+  const isHeader = ({node, step}: Occurrence): boolean => {
+    const [next, {at, length}] = [timeline.disk(node).steps.at(step.index + 1), step.operation]
+    if (!next || !isWrite(step) || length > HEADER_BYTES_MAX || step.operation.isMapped) return false
+    const isContinued = isWrite(next) && next.inode === step.inode && next.operation.at === at + length
+    return isContinued && step.site === (logSiteOf(timeline, node) ?? step.site)
+  }
+  const own = contexts.flatMap(one => {
+    const occurrences = one.occurrences.filter(isHeader)
+    return occurrences.length > 0 ? {...one, occurrences} : []
+  })
+  const actions: Actions = at => [['', () => ({kill: killAfter(timeline, at)})]]
+  const distinction: Distinction = ({place}) => [place]
+  return seriesAt(timeline, own, {kind: 'header alone', fault: 'kill', needsCluster: true, actions, distinction})
 }
 
 /** The files that a crash leaves behind may matter only when the same operation comes again. */

@@ -13,6 +13,7 @@ import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {ClusterTimeline} from './cluster-timeline.ts'
 import {LOG, type Session} from './session.ts'
+import type {TracedNode} from './traced-cluster.ts'
 
 export type Script = (session: Session) => Promise<void>
 /** A part of a script. `source`: the run that is being repeated. */
@@ -23,7 +24,7 @@ const FEW_WRITES = 5
 /** The limits of the main write phase. Within them it ends when no site is new. */
 const WRITES = {min: 300, usual: 1_100, max: 2_500}
 const WRITES_MS = {min: 2_500, max: 15_000}
-const SLOW_DISK = {slot: 13, ms: 20, writes: 12}
+const SLOW_DISK = {slot: 13, ms: 20, writes: 12, writesWithOneFast: 3}
 const MAINTENANCE_MS = 4_000
 const REQUEST_MS = 5_000
 const AT_ONCE = {'segment.ms': '300', 'file.delete.delay.ms': '200'}
@@ -98,17 +99,30 @@ async function writeWhileSitesAreNew(session: Session): Promise<number> {
   return writes
 }
 
-/** Widens the gap between a write and its fsync, so that an acknowledgement that comes too early is seen. */
+/**
+ * Widens the gap between a write and its fsync, so that an acknowledgement that comes too early is seen. A slow leader
+ * would hide that of a follower, so each node in turn also has the only fast disk.
+ */
 export async function writeToSlowDisk(session: Session): Promise<void> {
+  const {nodes} = session.cluster
   session.phase('writes to a slow disk')
+  await writeWhileSlow(session, nodes, SLOW_DISK.writes)
+  for (const fast of nodes.length > 1 ? nodes : [])
+    await writeWhileSlow(
+      session,
+      nodes.filter(node => node !== fast),
+      SLOW_DISK.writesWithOneFast,
+    )
+}
+
+async function writeWhileSlow(session: Session, nodes: readonly TracedNode[], writes: number): Promise<void> {
   const rule = {action: 'delay', kinds: ['write', 'fsync', 'fdatasync', 'msync'], value: SLOW_DISK.ms} as const
-  const controls = session.cluster.nodes.map(node => node.control)
-  for (const control of controls) control.setRule(SLOW_DISK.slot, rule)
+  for (const {control} of nodes) control.setRule(SLOW_DISK.slot, rule)
   try {
-    await session.write(SLOW_DISK.writes)
+    await session.write(writes)
     await session.settle(3 * SLOW_DISK.ms, 500)
   } finally {
-    for (const control of controls) control.setRule(SLOW_DISK.slot, undefined)
+    for (const {control} of nodes) control.setRule(SLOW_DISK.slot, undefined)
   }
 }
 

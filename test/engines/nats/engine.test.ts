@@ -33,7 +33,7 @@ describe('the configuration', () => {
       node: 1,
       kafka,
       doors: nats.ports.doors,
-      peers: [{node: 2, kafka: {...kafka, port: 200}}],
+      peers: [{node: 2, kafka: {...kafka, port: 200}, raft: {...kafka, port: 201}}],
       dataDir: '/a "b',
       clusterId: 'c',
       settings: DEFAULT_SETTINGS,
