@@ -24,7 +24,7 @@ const FEW_WRITES = 5
 /** The limits of the main write phase. Within them it ends when no site is new. */
 const WRITES = {min: 300, usual: 1_100, max: 2_500}
 const WRITES_MS = {min: 2_500, max: 15_000}
-const SLOW_DISK = {slot: 13, ms: 20, writes: 12, writesWithOneFast: 3}
+const SLOW_DISK = {slot: 13, ms: 20, writes: 12, writesWithOneFast: 6}
 const MAINTENANCE_MS = 4_000
 const REQUEST_MS = 5_000
 const AT_ONCE = {'segment.ms': '300', 'file.delete.delay.ms': '200'}
