@@ -5,16 +5,16 @@ import {hasTimer} from '../arguments.ts'
 import type {SequenceRun} from '../sequence-run.ts'
 import type {NodeLaunch} from '../server.ts'
 
-/** The build renames each dynamic import of the suite host, also in strings. */
-const BUNDLED_IMPORT = 'await __load('
-
-/** Its names begin with `$`, so that they differ from those of the engine's prelude. */
-const HARNESS = `const $fs = await import('node:fs')
-const $path = await import('node:path')
+/**
+ * Its names begin with `$`, so that they differ from those of the engine's prelude. It has no dynamic import, because
+ * the build renames those, also in strings.
+ */
+const HARNESS = `const $fs = process.getBuiltinModule('node:fs')
+const $path = process.getBuiltinModule('node:path')
 const {spawn: $spawn} = process.getBuiltinModule('node:child_process')
-const {setTimeout: $sleep} = await import('node:timers/promises')
-const $dir = $fs.mkdtempSync($path.join((await import('node:os')).tmpdir(), 'restart-'))
-const $here = $path.dirname((await import('node:url')).fileURLToPath(import.meta.url))
+const {setTimeout: $sleep} = process.getBuiltinModule('node:timers/promises')
+const $dir = $fs.mkdtempSync($path.join(process.getBuiltinModule('node:os').tmpdir(), 'restart-'))
+const $here = $path.dirname(process.getBuiltinModule('node:url').fileURLToPath(import.meta.url))
 for (const [at, node] of $nodes.entries()) {
   const place = text => text.replaceAll('{dir}', $dir)
   for (const [file, text] of Object.entries(node.files)) {
@@ -129,5 +129,5 @@ export function scriptOf(
     ...rounds,
     `await $sleep(${waitMs})`,
     '$compare($before, await $retry($state))',
-  ].join('\n')}\n`.replaceAll(BUNDLED_IMPORT, 'process.getBuiltinModule(')
+  ].join('\n')}\n`
 }

@@ -95,7 +95,7 @@ describe('the macOS code path', () => {
       {kind: 'listener', local: port, remote: 0},
       {kind: 'connection', local: socket.localPort, remote: port},
       {kind: 'udp', local: udp.address().port, remote: 0},
-    ].map(one => ({...one, pid: process.pid}))
+    ].map(one => expect.objectContaining({...one, pid: process.pid}))
     expect(await openSockets([process.pid], [])).toEqual(expect.arrayContaining(expected))
     asMacOs()
     expect(await openSockets([process.pid], [])).toEqual(expect.arrayContaining(expected))

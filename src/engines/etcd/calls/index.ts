@@ -34,7 +34,7 @@ const IGNORED: readonly IgnoredField[] = [
 const ENTRIES_AT_ONCE = 50
 
 const PRELUDE = `const etcd = ${sourceOfModule(gateway)}
-const http = await import('node:http')
+const http = process.getBuiltinModule('node:http')
 const revisions = []
 let session
 async function connect() {

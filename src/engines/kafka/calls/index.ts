@@ -70,8 +70,8 @@ function namesOf({name, ownsServer, nodes}: Scope): state.Names {
 function preludeOf(jar: string): string {
   const modules = Object.entries({protocol, sessions, requests, state})
   return `const kafka = {${modules.map(([name, module]) => `${name}: ${sourceOfModule(module)}`).join(',\n')}}
-const platform = {net: await import('node:net'), zlib: await import('node:zlib'), protocol: kafka.protocol}
-platform.schemas = kafka.protocol.schemasIn((await import('node:fs')).readFileSync(${JSON.stringify(jar)}), platform.zlib)
+const platform = {net: process.getBuiltinModule('node:net'), zlib: process.getBuiltinModule('node:zlib'), protocol: kafka.protocol}
+platform.schemas = kafka.protocol.schemasIn(process.getBuiltinModule('node:fs').readFileSync(${JSON.stringify(jar)}), platform.zlib)
 const learned = kafka.requests.nothingLearned()
 let session
 async function connect() {

@@ -2,7 +2,7 @@
 import type {StandaloneScript} from '../../api.ts'
 import {STREAMS} from './arguments.ts'
 
-const prelude = String.raw`const net = await import('node:net')
+const prelude = String.raw`const net = process.getBuiltinModule('node:net')
 const sleep = ms => new Promise(resolve => setTimeout(resolve, ms))
 const inboxes = new Map()
 let socket
