@@ -282,7 +282,9 @@ describe('what verify refuses', () => {
       .trim()
       .split('\n')
       .map(line => JSON.parse(line))
-    expect(suites.map(s => s.name)).toEqual(SUITES.map(s => s.name).filter(name => !['upgrade', 'restart'].includes(name)))
+    expect(suites.map(s => s.name)).toEqual(
+      SUITES.map(s => s.name).filter(name => !['upgrade', 'restart'].includes(name)),
+    )
     for (const s of suites) expect([s.name, s.exists, s.proves.length > 20]).toEqual([s.name, true, true])
     const told = (await home.ok('verify', 'ls')).stdout.split('\n')
     expect(told[0]).toMatch(/^Crashes and replication/)
