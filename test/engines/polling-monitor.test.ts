@@ -72,6 +72,17 @@ it.each<[Partial<RaftState>, number]>([
   expect(monitor.status()?.group).toMatchObject({leader, applied: 5, vote: undefined})
 })
 
+it('finds the leader of a term that repeats on earlier disks, and ignores a deposed one', () => {
+  const leaders = new LeaderReports()
+  const record = (number: number, term: number) => leaders.recordLeader({clusterId: 'c', number}, 'g/0', term)
+  const followed = (term: number) => leaders.followedBy({clusterId: 'c', number: 3}, 'g/0', term)
+  record(1, 5)
+  record(2, 1)
+  expect([followed(5), followed(1), followed(2)]).toEqual([1, 2, 0])
+  record(1, 1)
+  expect([followed(5), followed(1)]).toEqual([0, 1])
+})
+
 it.each<[string, Array<Partial<RaftState>>, string]>([
   ['only heard of it', [{}], 'pass'],
   ['received one append', [{}, {commit: 6}], 'pass'],

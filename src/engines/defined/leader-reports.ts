@@ -8,18 +8,20 @@ type Reporter = Pick<EngineNode, 'clusterId' | 'number'>
 export class LeaderReports {
   /** By cluster and node: the partitions that it led in its last report. */
   readonly #led = new Map<string, Map<GroupName, PartitionState>>()
-  /** By cluster and group: the last leader that was seen. */
-  readonly #leaders = new Map<string, {node: NodeId; term: Term}>()
+  /** By cluster and group: the term in which each node was last seen to lead, the latest report first. */
+  readonly #leaders = new Map<string, Array<{node: NodeId; term: Term}>>()
 
+  /** Terms can repeat: after a power loss without fsyncs, and when a cluster starts from earlier disks. */
   recordLeader({clusterId, number}: Reporter, group: GroupName, term: Term): void {
     const key = `${clusterId} ${group}`
-    if (term >= (this.#leaders.get(key)?.term ?? 0)) this.#leaders.set(key, {node: number, term})
+    const others = this.#leaders.get(key)?.filter(({node}) => node !== number) ?? []
+    this.#leaders.set(key, [{node: number, term}, ...others])
   }
 
   /** The leader of a follower that does not report it: a term has at most one. 0: not known. */
   followedBy({clusterId, number}: Reporter, group: GroupName, term: Term): NodeId {
-    const leader = this.#leaders.get(`${clusterId} ${group}`)
-    return leader?.term === term && leader.node !== number ? leader.node : 0
+    const leader = this.#leaders.get(`${clusterId} ${group}`)?.find(one => one.term === term)
+    return leader && leader.node !== number ? leader.node : 0
   }
 
   /** Adds the leaders' ISRs to a node's report. The node itself is in sync only if it and the leader both say so. */
