@@ -172,6 +172,8 @@ export interface CrashCoverage {
   covered: number
   /** Required crash states or errors are open, although every site is covered. */
   hasUntriedOperations?: true
+  /** The program writes through Linux AIO, into which no error is injected. */
+  usesAio?: true
   /** An estimate of the time limit that would do all required work. Absent: none is left for lack of time. */
   neededMs?: number
   /** `sites` lists only those of this shard. */

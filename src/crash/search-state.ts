@@ -17,7 +17,7 @@ import {isEvidenceFor} from './plan/regression.ts'
 import type {PlanOptions, Series} from './plan/task.ts'
 import type {Lane} from './schedule.ts'
 import {type EventScript, isOptional, type Outcome, type TraceScript} from './subject.ts'
-import {caveatsOf} from './trace/caveats.ts'
+import {caveatsOf, usesAio} from './trace/caveats.ts'
 import {areSiblings} from './trace/sites.ts'
 import type {Timeline} from './trace/timeline.ts'
 
@@ -95,6 +95,7 @@ export class SearchState {
   readonly implied = new Map<string, boolean>()
   /** What the traces leave open. */
   readonly caveats = new Set<string>()
+  usesAio = false
   hasUnobservedFiles = false
   /** The suspicious patterns that were tried. */
   readonly suspicions = new Map<string, Culprit>()
@@ -171,6 +172,7 @@ export class SearchState {
 
   noteTraced({script, implied, caveats, disks}: Timeline): void {
     for (const caveat of [...caveats, ...caveatsOf(disks.values())]) this.caveats.add(caveat)
+    this.usesAio ||= usesAio(disks.values())
     this.hasUnobservedFiles ||= [...disks.values()].some(disk => disk.unobserved.size > 0)
     this.traced.add(script)
     this.untraceable.delete(script)

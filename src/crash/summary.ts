@@ -43,6 +43,7 @@ export function coverageOf(search: SearchState): CrashCoverage {
     skipped: names(scripts.filter(isOptional).map(({name}) => name)),
     absent: options.only ? undefined : names([...implied].flatMap(([name, hasAppeared]) => (hasAppeared ? [] : name))),
     hasUntriedOperations: (hasOpenStates && covered === sites.length) || undefined,
+    usesAio: search.usesAio || undefined,
     neededMs: neededMsOf(search, open),
     shard: options.shard,
     leftToOthers: options.shard && coverage.unplanned,

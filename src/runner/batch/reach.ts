@@ -4,7 +4,6 @@ import {CRASH_FAULTS, type CrashCoverage, type CrashFault} from '../../contracts
 import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
 import {isOnlyScreenedSite} from '../../crash/check/site-results.ts'
 import {sitesTriedWith, sitesWords, timeAdvice} from '../../crash/coverage-words.ts'
-import {AIO_CAVEAT} from '../../crash/trace/caveats.ts'
 import {count} from '../../judge/words.ts'
 import {type ReachRow, type Report, runName, verdictsOf} from '../../report/report.ts'
 import {CRASH_POINTS} from '../suites.ts'
@@ -100,9 +99,8 @@ function faultRows(runs: TimedRuns, coverage: CrashCoverage | undefined, noTime:
   const kinds = new Set(runs.reports.flatMap(report => report.faults ?? []))
   const lacks = new Map(unmetNeeds(runs).map(({need, reason}) => [need, remedyOf({need, reason}, runs) ?? reason]))
   const wasShort = runs.late.length > 0 || runs.reports.some(isCutShort)
-  const usesAio = runs.reports.some(({findings}) => findings?.includes(AIO_CAVEAT))
   const rows = FAULTS.map(({name, kinds: own, needs = []}) => {
-    const limit = usesAio && needs.includes('power-loss') ? AIO_WORDS : undefined
+    const limit = coverage?.usesAio && needs.includes('power-loss') ? AIO_WORDS : undefined
     if (own.some(kind => kinds.has(kind))) return {...reached('faults', [name]), why: limit}
     const lacked = needs.map(need => lacks.get(need)).find(Boolean)
     const why = wasShort ? noTime : 'no suite could inject it'
@@ -169,7 +167,10 @@ function suiteRows(runs: TimedRuns, noTime: string): ReachRow[] {
     runs.late.filter(({suite, request}) => (request?.brief === true || suite === CRASH_POINTS) === is).map(runName),
   )
   return [
-    reached('suites', ran.filter(hasEnded).map(runName)),
+    reached(
+      'suites',
+      ran.filter(hasEnded).map(report => `${runName(report)}${hasFailed(report) ? ' (failed)' : ''}`),
+    ),
     ...ran.flatMap(report =>
       hasEnded(report)
         ? []
@@ -186,6 +187,10 @@ function suiteRows(runs: TimedRuns, noTime: string): ReachRow[] {
       return why === undefined ? [] : missed('suites', [what], why)
     }),
   ]
+}
+
+function hasFailed(report: Report): boolean {
+  return verdictsOf(report).some(({result}) => result === 'fail')
 }
 
 /** Why a run has tried nothing, unless it was for lack of time. */

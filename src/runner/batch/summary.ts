@@ -105,7 +105,7 @@ export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: numbe
     ? openWorkLine(summary, [count(runs.length, 'run'), ...lost, '0 failed', ...warnings].join(', '))
     : [done, `${count(runs.length, 'run')}: ${counts.join(', ')}`, ...more, ...warnings].filter(Boolean).join('; ')
   const searches = coverage ? [coverage] : runs.flatMap(run => run.coverage ?? [])
-  if (searches.length === 0) return wrapText(line, columns)
+  if (searches.length === 0) return wrapText(isComplete ? `${line}; no crash search` : line, columns)
   const covered = searches.length === 1 ? briefCoverage(searches[0]) : sitesWords(searches)
   return withCommand(`${line};${isOpen ? ' checked:' : ''}`, covered, columns)
 }
