@@ -25,7 +25,7 @@ export interface Subject {
   readonly events?: readonly EventScript[]
   /**
    * Runs the program from its first start to a clean stop, by default with the main script. Throws `Untraceable`, or
-   * `OutOfTime` if it gives up once `isLate`.
+   * `SearchTimeOver` if it gives up once `isLate`.
    */
   trace(script?: string, isLate?: () => boolean): Promise<Timeline>
   /** Starts the program from a state of one of its own timelines, and checks what it has recovered. */
@@ -76,6 +76,9 @@ export interface Program {
   /** Present if a lab runs these commands instead. */
   command?: CrashCommand
 }
+
+/** A trace or a diagnosis was given up at the time limit of the search. */
+export class SearchTimeOver extends Error {}
 
 /** The run or its trace is not good enough to derive crash states from. */
 export class Untraceable extends Error {}

@@ -4,7 +4,6 @@ import type {Ending} from '../contracts/work.ts'
 import {EventCheck} from './check/event-check.ts'
 import {FullCheck} from './check/full-check.ts'
 import {StateJobs} from './check/state-jobs.ts'
-import {OutOfTime} from './diagnosis/hypothesis.ts'
 import type {Suspect} from './finding/findings.ts'
 import {type Job, type JobSource, Jobs} from './jobs.ts'
 import {crashBeforeStop} from './plan/crashes.ts'
@@ -13,7 +12,7 @@ import {confirmDamage} from './screen/confirm.ts'
 import {Screen} from './screen/screen.ts'
 import {type SearchState, traceKey} from './search-state.ts'
 import {SensitivityCheck} from './sensitivity/sensitivity-check.ts'
-import {FailedByItself, isOptional, type Subject, symptomOf, Untraceable} from './subject.ts'
+import {FailedByItself, isOptional, SearchTimeOver, type Subject, symptomOf, Untraceable} from './subject.ts'
 import {MAIN_SCRIPT, type Timeline} from './trace/timeline.ts'
 
 export class Worker {
@@ -126,7 +125,7 @@ export class Worker {
     const timeline = await budget.traces
       .time(() => this.#subject.trace(script, budget.isOver))
       .catch(error => {
-        if (error instanceof OutOfTime) return undefined
+        if (error instanceof SearchTimeOver) return undefined
         if (!(error instanceof Untraceable)) throw error
         untraceable.set(script, error.message)
         const ending = {result: 'open', reason: 'no verdict', detail: error.message} as const

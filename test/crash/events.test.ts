@@ -1,9 +1,8 @@
 import {expect, it} from 'vitest'
-import {OutOfTime} from '../../src/crash/diagnosis/hypothesis.ts'
 import {selectorOf} from '../../src/crash/finding/selector.ts'
 import {crashesDuring} from '../../src/crash/plan/events.ts'
 import type {SearchOptions} from '../../src/crash/search-state.ts'
-import {type Failed, Untraceable} from '../../src/crash/subject.ts'
+import {type Failed, SearchTimeOver, Untraceable} from '../../src/crash/subject.ts'
 import {coverageOf, judgeCoverage} from '../../src/crash/summary.ts'
 import type {TracedEvent} from '../../src/crash/trace/event.ts'
 import {snapshotWrite} from '../../src/crash/trace/snapshot.ts'
@@ -119,7 +118,7 @@ it.each([
       const run = await new FakeSubject(store(), 3).trace()
       if (script === undefined) return run
       runs++
-      if (!event) throw new OutOfTime()
+      if (!event) throw new SearchTimeOver()
       return Object.assign(run, {script, event: {...REACHED, ...event}})
     },
   })

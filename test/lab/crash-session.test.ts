@@ -5,6 +5,7 @@ import {ChronikError, EXIT} from '../../src/base/errors.ts'
 import {given} from '../../src/io/node/given-time.ts'
 import {AdaptiveTimeouts} from '../../src/lab/crash-states/adaptive-timeouts.ts'
 import {ClusterTimeline} from '../../src/lab/crash-states/cluster-timeline.ts'
+import {writeToSlowDisk} from '../../src/lab/crash-states/scenario.ts'
 import {Session} from '../../src/lab/crash-states/session.ts'
 import {startTimeOf} from '../../src/supervisor/processes/process-id.ts'
 import {TOPIC_MISSING} from '../../src/workload/clients/checked-client.ts'
@@ -50,6 +51,59 @@ it.each([
     await expect(session(isHurried).write(1)).rejects.toMatchObject({violation: {harm}})
     expect(given.now() - beganMs).toBe(seconds * 1_000)
   }
+})
+
+/** Three nodes that note each write: its size, the node that got it, and those whose disks were slow. */
+function recording(responds: (write: {through?: number; bytes: number}) => string, options = {}) {
+  const slow = new Set<number>()
+  const writes: Array<{through?: number; bytes: number; slow: number[]}> = []
+  const nodes = [1, 2, 3].map(id => ({
+    id,
+    control: {setRule: (_: number, rule?: object) => (rule ? slow.add(id) : slow.delete(id))},
+  }))
+  const open = (through?: number) => ({
+    close: vi.fn(),
+    async append(_: object, value: string) {
+      writes.push({through, bytes: value.length, slow: [...slow].sort()})
+      return {result: responds(writes.at(-1)!), offset: writes.length, error: 'refused'}
+    },
+  })
+  const cluster = {
+    nodes,
+    lab: {brokers: nodes, has: () => false},
+    timeouts: new AdaptiveTimeouts(0),
+    clients: {open},
+    collect: () => 0,
+    restore: () => new ClusterTimeline(new Map()),
+  }
+  const signal = new AbortController().signal
+  return {writes, session: new Session(cluster as never, undefined, {signal, ...options} as never)}
+}
+
+it('writes through the node with the only fast disk, and through any node once that one refuses', async () => {
+  const {session, writes} = recording(({through}) => (through === 2 ? 'fail' : 'ok'))
+  await writeToSlowDisk(session)
+  const targets = (slow: string) => writes.filter(write => `${write.slow}` === slow).map(({through}) => through)
+  expect(targets('2,3')).toEqual(Array(6).fill(1))
+  expect(targets('1,3')).toEqual([2, ...Array(6).fill(undefined)])
+  expect(targets('1,2')).toEqual(Array(6).fill(3))
+})
+
+it('notices a stall after a large value, and can do without such values', async () => {
+  let isStalled = false
+  const stalling = ({bytes}: {bytes: number}) => {
+    isStalled ||= bytes > 1_000
+    return isStalled ? 'info' : 'ok'
+  }
+  const small = recording(stalling, {hasSmallValues: true}).session
+  expect(await small.append({isLarge: true})).toMatchObject({result: 'ok'})
+  const {session} = recording(stalling)
+  await session.append({isLarge: true})
+  await session.append()
+  expect(session.isStalledByLargeValue).toBe(true)
+  isStalled = false
+  await session.append()
+  expect(session.isStalledByLargeValue).toBe(false)
 })
 
 it('kills a node whose start hangs, and does not call that an exit', async () => {

@@ -1,9 +1,9 @@
 // Checks the crash states of one subject, and remembers the results.
 import {createHash} from 'node:crypto'
-import {OutOfTime, type Probe} from '../diagnosis/hypothesis.ts'
+import type {Probe} from '../diagnosis/hypothesis.ts'
 import {isChange} from '../model/disk-history.ts'
 import {digestOf} from '../model/image-digest.ts'
-import type {CheckOptions, Outcome, Scope, Subject, Violation} from '../subject.ts'
+import {type CheckOptions, type Outcome, type Scope, SearchTimeOver, type Subject, type Violation} from '../subject.ts'
 import {type CrashState, imageOf, isCleanStop, type Timeline} from '../trace/timeline.ts'
 
 /** The checks that all workers have begun, by the digest of the disk and the output. */
@@ -80,7 +80,7 @@ export class Checker {
     return async (state, times = 1) => {
       const outcomes = this.#outcomesOf(state, scope)
       while (outcomes.length < times) {
-        if (!hasTime()) throw new OutOfTime()
+        if (!hasTime()) throw new SearchTimeOver()
         await (outcomes.length === 0 ? this.check(state, scope) : this.#run(state, scope, outcomes))
       }
       const failures = outcomes.flatMap(outcome => {

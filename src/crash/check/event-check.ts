@@ -2,13 +2,12 @@
 import type {NodeId} from '../../base/ids.ts'
 import {FILE_SYSTEM_MODELS} from '../../contracts/power-loss.ts'
 import type {Ending} from '../../contracts/work.ts'
-import {OutOfTime} from '../diagnosis/hypothesis.ts'
 import type {Job, Jobs} from '../jobs.ts'
 import {crashesDuring, type EventCrash} from '../plan/events.ts'
 import {stateOf} from '../plan/task.ts'
 import type {Screen} from '../screen/screen.ts'
 import {ATTEMPTS, eventKey, type SearchState} from '../search-state.ts'
-import {type Failed, FailedByItself, type Subject, Untraceable} from '../subject.ts'
+import {type Failed, FailedByItself, SearchTimeOver, type Subject, Untraceable} from '../subject.ts'
 import type {TracedEvent} from '../trace/event.ts'
 import {endOf, type Timeline} from '../trace/timeline.ts'
 import {endingOf, type FullCheck} from './full-check.ts'
@@ -74,7 +73,7 @@ export class EventCheck {
       const {traces, isOver} = this.#search.budget
       return this.#add(await traces.time(() => this.#subject.trace(script, isOver)), key)
     } catch (error) {
-      if (error instanceof OutOfTime) return {result: 'open', reason: 'out of time'}
+      if (error instanceof SearchTimeOver) return {result: 'open', reason: 'out of time'}
       if (!(error instanceof Untraceable)) throw error
       const reason = error instanceof FailedByItself ? 'no verdict' : 'not reached'
       const ending = {result: 'open', reason, detail: error.message} as const

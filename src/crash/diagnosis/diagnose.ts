@@ -1,8 +1,8 @@
 // Reduces a failure to the one operation that causes it, and tests that explanation before anybody sees it.
 import {asKill} from '../model/crash-state.ts'
-import type {Failure} from '../subject.ts'
+import {type Failure, SearchTimeOver} from '../subject.ts'
 import {explainError, injectedStep} from './error.ts'
-import {type Experiments, type Hypothesis, OutOfTime, type Probe} from './hypothesis.ts'
+import type {Experiments, Hypothesis, Probe} from './hypothesis.ts'
 import {explainKill} from './kill.ts'
 import {explainPowerLoss} from './power-loss.ts'
 
@@ -35,7 +35,7 @@ export async function diagnose(failure: Failure, context: DiagnosisContext): Pro
     const undecided = (await repeat(REPEATS)) ? 'not isolated' : 'intermittent'
     return {...failure, repeats, undecided}
   } catch (error) {
-    if (!(error instanceof OutOfTime)) throw error
+    if (!(error instanceof SearchTimeOver)) throw error
     return {...failure, repeats, undecided: repeats.failed < repeats.tried ? 'intermittent' : 'no time'}
   }
 }

@@ -9,7 +9,7 @@ export interface Tally {
   failures: Failure[]
 }
 
-/** Checks a state until it has been tried this often, by default once. Throws `OutOfTime`. */
+/** Checks a state until it has been tried this often, by default once. Throws `SearchTimeOver`. */
 export type Probe = (state: CrashState, times?: number) => Promise<Tally>
 
 /** The means by which a hypothesis is tested. */
@@ -21,8 +21,6 @@ export interface Experiments {
    */
   failsAfterRealKill?(state: CrashState): Promise<boolean | undefined>
 }
-
-export class OutOfTime extends Error {}
 
 /** A cause, with the two states that test it. */
 export interface Hypothesis {

@@ -6,13 +6,13 @@ import {fileSystemsAllowing, keeping, withPowerLoss} from '../model/crash-state.
 import {nameOfSite} from '../model/power-loss.ts'
 import {killsAt} from '../plan/injections.ts'
 import type {SearchState} from '../search-state.ts'
-import {type Failed, type Replay, type Subject, symptomOf} from '../subject.ts'
+import {type Failed, type Replay, SearchTimeOver, type Subject, symptomOf} from '../subject.ts'
 import {canMeetFault} from '../trace/sites.ts'
 import {type CrashState, endOf, type Injection} from '../trace/timeline.ts'
 import {culprit} from './causes.ts'
 import {type Diagnosis, diagnose, REPEATS} from './diagnose.ts'
 import {injectedStep} from './error.ts'
-import {fails, OutOfTime, type Probe} from './hypothesis.ts'
+import {fails, type Probe} from './hypothesis.ts'
 
 export async function investigate(suspect: Suspect, checker: Checker, search: SearchState): Promise<Finding> {
   const {subject, scope, violation} = suspect
@@ -32,7 +32,7 @@ export async function investigate(suspect: Suspect, checker: Checker, search: Se
       finding.isUnconfirmed = !(await failsAfterRealKill(diagnosis.state, subject, probe))
     finding.fileSystems = await fileSystemsWithHarm(diagnosis, probe)
   } catch (error) {
-    if (!(error instanceof OutOfTime)) throw error
+    if (!(error instanceof SearchTimeOver)) throw error
   }
   if (diagnosis.violation.harm !== 'exit' || !diagnosis.culprit) return finding
   const again = await subject.check(diagnosis.state, {...scope, isThorough: true})

@@ -1,5 +1,6 @@
 // A cluster as the subject of the crash search.
 import {ChronikError} from '../../base/errors.ts'
+import {formatCount} from '../../base/units.ts'
 import {RAFT_EVENTS} from '../../contracts/crash-search.ts'
 import {CLUSTER_PLAN} from '../../crash/plan/cluster-plan.ts'
 import {
@@ -30,7 +31,7 @@ import {recover, recoveryScript} from './recovery.ts'
 import {type ClusterInjection, ClusterReplay, savedMoments} from './replay.ts'
 import {finishBackgroundWork, firstStart, type Stage, stopCleanly} from './scenario.ts'
 import {allScripts, type ClusterScript, EVENT_SCRIPTS, type Features, scriptsOf} from './scripts.ts'
-import {Session, type SessionOptions, Violated} from './session.ts'
+import {LARGE_VALUE_BYTES, Session, type SessionOptions, Violated} from './session.ts'
 import type {TracedCluster} from './traced-cluster.ts'
 
 export function durabilityOf({promise, engine, replicas}: About): Durability {
@@ -41,7 +42,11 @@ export function durabilityOf({promise, engine, replicas}: About): Durability {
 interface SubjectOptions extends SessionOptions {
   /** It is the single node that runs the scripts with one replica of a larger cluster. */
   isSingleNode?: boolean
+  /** What the traces of all clusters have shown about the program. */
+  learned: Pick<SessionOptions, 'hasSmallValues'>
 }
+
+const SMALL_VALUES = `No write was acknowledged after a value of ${formatCount(LARGE_VALUE_BYTES)} bytes, which may be a bug. Only small values were used after that.`
 
 export class ClusterSubject implements Subject {
   readonly promise: Durability
@@ -126,7 +131,8 @@ export class ClusterSubject implements Subject {
   #session(script: string, origin: ClusterState | undefined, isHurried: boolean, isSampled = false): Session {
     const hasOneReplica = this.#requireScript(script).oneReplicaOf !== undefined
     const about = hasOneReplica ? withOneReplica(this.#options.about) : this.#options.about
-    const session = new Session(this.#cluster, origin, {...this.#options, about, isHurried, isSampled})
+    const {learned, ...options} = this.#options
+    const session = new Session(this.#cluster, origin, {...options, ...learned, about, isHurried, isSampled})
     session.timeline.script = script
     if (hasOneReplica) session.timeline.replicas = 1
     return session
@@ -180,6 +186,7 @@ export class ClusterSubject implements Subject {
       const output = error.violation.output?.join(' ')
       why = `without any crash, ${error.message}${output ? `: ${output}` : ''}`
       if (error.violation.harm !== 'unavailable') throw new FailedByItself(error.violation.harm, why)
+      if (name === MAIN_SCRIPT && session.isStalledByLargeValue) this.#options.learned.hasSmallValues = true
     } finally {
       await session.end()
     }
@@ -188,6 +195,7 @@ export class ClusterSubject implements Subject {
       why ??= 'the nodes changed no file in their directories'
     if (why !== undefined) throw new Untraceable(why)
     if (cluster.refusal) session.timeline.caveats.add(`${cluster.refusal}. The program ran without it.`)
+    if (session.options.hasSmallValues) session.timeline.caveats.add(SMALL_VALUES)
     session.timeline.savedAtMs = savedMoments(session.timeline)
     const dirs = cluster.nodes.map(node => node.dataDir)
     session.timeline.implied = impliedSites(await engineOf(cluster.lab.snapshot()), session.timeline, dirs)

@@ -42,6 +42,7 @@ export class LabCrashStates implements CrashStates {
   readonly #context: CrashStatesContext
   readonly #search: CrashSearch
   readonly #clusters = new Set<TracedCluster>()
+  readonly #learned = {hasSmallValues: false}
   readonly #loneNodes = new Set<ClosableLoneNodes | undefined>()
 
   constructor(context: CrashStatesContext) {
@@ -109,6 +110,7 @@ export class LabCrashStates implements CrashStates {
       signal,
       workloads,
       isSingleNode,
+      learned: this.#learned,
     }
     return new ClusterSubject(cluster, await programOf(cluster.lab.snapshot()), options, alone)
   }

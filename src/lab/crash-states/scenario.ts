@@ -100,26 +100,39 @@ async function writeWhileSitesAreNew(session: Session): Promise<number> {
 }
 
 /**
- * Widens the gap between a write and its fsync, so that an acknowledgement that comes too early is seen. A slow leader
- * would hide that of a follower, so each node in turn also has the only fast disk.
+ * Widens the gap between a write and its fsync, so that an acknowledgement that comes too early is seen. A slow disk on
+ * the leader, or on the node that responds, would hide that of a follower. So each node in turn also has the only fast
+ * disk, and gets the writes.
  */
 export async function writeToSlowDisk(session: Session): Promise<void> {
   const {nodes} = session.cluster
   session.phase('writes to a slow disk')
-  await writeWhileSlow(session, nodes, SLOW_DISK.writes)
-  for (const fast of nodes.length > 1 ? nodes : [])
-    await writeWhileSlow(
-      session,
-      nodes.filter(node => node !== fast),
-      SLOW_DISK.writesWithOneFast,
-    )
+  await whileSlow(session, nodes, () => session.write(SLOW_DISK.writes))
+  for (const fast of nodes.length > 1 ? nodes : []) {
+    const others = nodes.filter(node => node !== fast)
+    await whileSlow(session, others, () => writeThrough(session, fast, SLOW_DISK.writesWithOneFast))
+  }
 }
 
-async function writeWhileSlow(session: Session, nodes: readonly TracedNode[], writes: number): Promise<void> {
+/** A node that does not lead may refuse writes, and the usual client then makes them. */
+async function writeThrough(session: Session, {id}: TracedNode, writes: number): Promise<void> {
+  let left = writes
+  if (session.cluster.lab.brokers.some(broker => broker.id === id)) {
+    const client = session.cluster.clients.open(id)
+    try {
+      while (left > 0 && (await session.append({client})).result === 'ok') left--
+    } finally {
+      await client.close()
+    }
+  }
+  await session.write(left)
+}
+
+async function whileSlow(session: Session, nodes: readonly TracedNode[], write: () => Promise<unknown>): Promise<void> {
   const rule = {action: 'delay', kinds: ['write', 'fsync', 'fdatasync', 'msync'], value: SLOW_DISK.ms} as const
   for (const {control} of nodes) control.setRule(SLOW_DISK.slot, rule)
   try {
-    await session.write(writes)
+    await write()
     await session.settle(3 * SLOW_DISK.ms, 500)
   } finally {
     for (const {control} of nodes) control.setRule(SLOW_DISK.slot, undefined)

@@ -6,8 +6,7 @@ import type {NodeId} from '../../base/ids.ts'
 import {formatCount, formatDuration} from '../../base/units.ts'
 import type {NodeView} from '../../contracts/supervisor-protocol.ts'
 import {type Terms, termsOf} from '../../contracts/terms.ts'
-import {OutOfTime} from '../../crash/diagnosis/hypothesis.ts'
-import type {Failed, Violation} from '../../crash/subject.ts'
+import {type Failed, SearchTimeOver, type Violation} from '../../crash/subject.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {About, Call, Operation} from '../../judge/evidence.ts'
@@ -23,7 +22,7 @@ export const LOG = {topic: 'crash-states', partition: 0}
 const RETRY_MS = 20
 const VALUE_BYTES = 60
 /** Some values span several pages, so that a write can be torn. */
-const LARGE_VALUE_BYTES = 9_000
+export const LARGE_VALUE_BYTES = 9_000
 const LARGE_EVERY = 25
 /** A single node holds no election, so it gets at most this long to serve once it is ready. */
 const SINGLE_NODE_MS = 15_000
@@ -53,6 +52,8 @@ export interface SessionOptions {
   isHurried?: boolean
   /** It knows only a sample of the keys that were written before its origin. */
   isSampled?: boolean
+  /** The program stalls after a large value. */
+  hasSmallValues?: boolean
 }
 
 interface AppendOptions {
@@ -69,18 +70,20 @@ export class Session {
   readonly options: SessionOptions
   /** Polled between operations. True throws `FaultReached`. */
   hasReachedFault: () => boolean = () => false
-  /** Polled between operations. True throws `OutOfTime`. */
+  /** Polled between operations. True throws `SearchTimeOver`. */
   isLate: (() => boolean) | undefined
   readonly #clients: CheckedClient[] = []
   #onlyNodes: readonly NodeId[] | undefined
   #sent: number
-  #acceptsLarge = true
+  #acceptsLarge: boolean
+  #isLargeUnanswered = false
   #isTopicMissing = false
   #running = new AbortController()
 
   constructor(cluster: TracedCluster, origin: ClusterState | undefined, options: SessionOptions) {
     this.cluster = cluster
     this.options = options
+    this.#acceptsLarge = !options.hasSmallValues
     this.timeline = cluster.restore(origin, options.isSampled)
     this.#sent = this.timeline.history.operations.reduce((last, {value}) => Math.max(last, +idOfValue(value)), 0)
   }
@@ -94,6 +97,11 @@ export class Session {
   get limitMs(): number {
     const {lab} = this.cluster
     return Math.min(2 * lab.failoverTimeoutMs, lab.has('peers') ? Infinity : SINGLE_NODE_MS)
+  }
+
+  /** No write has been acknowledged since a large value was sent. */
+  get isStalledByLargeValue(): boolean {
+    return this.#isLargeUnanswered
   }
 
   get terms(): Terms {
@@ -225,6 +233,7 @@ export class Session {
     if (sent.result === 'ok') history.acknowledged(send, sent.offset)
     else history.ended(send, sent.result, sent.error)
     if (large && sent.result === 'fail') this.#acceptsLarge = false
+    this.#isLargeUnanswered = sent.result !== 'ok' && (large || this.#isLargeUnanswered)
     return send
   }
 
@@ -300,7 +309,7 @@ export class Session {
 
   #checkpoint(): void {
     this.options.signal.throwIfAborted()
-    if (this.isLate?.()) throw new OutOfTime()
+    if (this.isLate?.()) throw new SearchTimeOver()
     if (this.hasReachedFault()) throw new FaultReached()
   }
 
