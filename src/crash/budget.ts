@@ -10,6 +10,7 @@ const OVERTIME_SHARE = 0.25
 /** The times of one kind of work. */
 export class Timings {
   firstMs: number | undefined
+  leastMs = Infinity
   count = 0
   readonly #now: () => number
   #totalMs = 0
@@ -24,6 +25,7 @@ export class Timings {
 
   add(ms: number): void {
     this.firstMs ??= ms
+    this.leastMs = Math.min(this.leastMs, ms)
     this.count++
     this.#totalMs += ms
   }
@@ -66,9 +68,10 @@ export class Budget {
     return this.#now() - this.#beganMs
   }
 
-  /** Is a check or a trace likely to end in time? */
+  /** Is a check or a trace likely to end in time? Most scripts are far shorter than the first, and can be given up. */
   allows(work: 'required' | 'optional', traces = false): boolean {
-    const endMs = this.elapsedMs + this.checks.averageMs + (traces ? this.traces.averageMs : 0)
+    const traceMs = work === 'required' ? this.traces.leastMs : this.traces.averageMs
+    const endMs = this.elapsedMs + this.checks.averageMs + (traces ? traceMs : 0)
     const usualMs = Math.min(Math.max(USUAL.checks * (this.checks.firstMs ?? 0), USUAL.minMs), USUAL.maxMs)
     return endMs <= (work === 'required' || this.#fillsLimit ? this.limitMs : usualMs)
   }
