@@ -19,7 +19,18 @@ export interface CrashCommand {
   check: string
   /** The time limit of each command. Default: 30 s. */
   timeoutMs?: number
+  adapter?: undefined
 }
+
+/** A store for which chronik supplies the workload and the check. */
+export interface CrashAdapter extends Pick<CrashCommand, 'setup' | 'timeoutMs'> {
+  /** A shell command that answers one request on each line. It runs in the directory in which chronik is started. */
+  adapter: string
+  run?: undefined
+  check?: undefined
+}
+
+export type CrashProgram = CrashCommand | CrashAdapter
 
 /** From `--continue`. */
 export interface Continuation {

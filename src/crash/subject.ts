@@ -1,7 +1,7 @@
 // What the search needs from the thing under test: a cluster, a single node or a command.
 
 import type {NodeId} from '../base/ids.ts'
-import type {CrashCommand} from '../contracts/crash-search.ts'
+import type {CrashProgram} from '../contracts/crash-search.ts'
 import type {LoneRecovery} from '../contracts/lone-node.ts'
 import type {Image} from './model/image.ts'
 import type {Durability, Planner} from './plan/task.ts'
@@ -74,7 +74,7 @@ export interface Program {
   /** The size of the cluster that a lab asks for. */
   nodes: number
   /** Present if a lab runs these commands instead. */
-  command?: CrashCommand
+  command?: CrashProgram
 }
 
 /** A trace or a diagnosis was given up at the time limit of the search. */

@@ -23,7 +23,7 @@ import {OPERATION_TYPES, type OperationType} from '../workload/background/operat
 import type {AnyWorkload} from '../workload/calls/definition.ts'
 import type {TransactionCall, TransactionHeld} from '../workload/transactions/calls.ts'
 import type {ConformanceClient} from './conformance-api.ts'
-import type {CrashCommand, CrashSelector, CrashStates} from './crash-states/api.ts'
+import type {CrashAdapter, CrashCommand, CrashProgram, CrashSelector, CrashStates} from './crash-states/api.ts'
 import type {LogExtent, Logs} from './logs-api.ts'
 import type {LateRequests} from './requests-api.ts'
 import type {Restarts} from './restart/api.ts'
@@ -36,7 +36,9 @@ export type {
   CheckName,
   ClusterSnapshot,
   ConformanceClient,
+  CrashAdapter,
   CrashCommand,
+  CrashProgram,
   CrashSelector,
   CrashStates,
   DamageableFile,
@@ -102,7 +104,7 @@ export interface LabOptions {
   /** One sentence that describes what the lab verifies. */
   proves: string
   /** No cluster starts, and `crashStates` crashes this command. `--setup`, `--run` and `--check` replace its parts. */
-  command?: CrashCommand
+  command?: CrashProgram
   /** The lab corrupts node files, so it cannot run on an existing cluster (`-c`). */
   damages?: boolean
   /** Fail if one node's power or disk costs an acks=all record, even where the broker's settings permit that. */

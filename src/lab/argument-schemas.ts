@@ -75,7 +75,12 @@ export const LAB_OPTIONS = z.strictObject({
   name: text,
   proves: text,
   phase: count.optional(),
-  command: z.strictObject({setup: text.optional(), run: text, check: text, timeoutMs: some.optional()}).optional(),
+  command: z
+    .union([
+      z.strictObject({setup: text.optional(), run: text, check: text, timeoutMs: some.optional()}),
+      z.strictObject({setup: text.optional(), adapter: text, timeoutMs: some.optional()}),
+    ])
+    .optional(),
   damages: flag.optional(),
   survivesOneNode: flag.optional(),
   needs,

@@ -3,7 +3,12 @@
 export * from './api.ts'
 export {checkClients, judgeClients, startWithBackground, startWithCrowd} from './background.ts'
 export {electedAfter, expectCaughtUp} from './conditions.ts'
-export {type CrashCommandOptions, type CrashCommandResult, crashCommand} from './crash-command/crash-command.ts'
+export {
+  type CrashCommandOptions,
+  type CrashCommandResult,
+  type CrashSearchOptions,
+  crashCommand,
+} from './crash-command/crash-command.ts'
 export {type Damage, DamageTest} from './damage/damage-test.ts'
 export type {
   Incident,

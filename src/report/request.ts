@@ -31,6 +31,7 @@ export interface RunOptions {
   setup?: string
   run?: string
   check?: string
+  adapter?: string
   commandTimeout?: string
   /** Only the brief form of the suite. */
   brief?: boolean
@@ -58,7 +59,7 @@ export interface RunRequest extends RunOptions {
   app?: {flags: Record<string, string[]>; command: string[]}
 }
 
-export const COMMAND_PARTS = ['setup', 'run', 'check'] as const
+export const COMMAND_PARTS = ['setup', 'run', 'check', 'adapter'] as const
 
 const SHORT_FLAGS: Readonly<Record<string, string>> = {nodes: '-n', cluster: '-c'}
 /** The flags of `verify app` whose values are NAME=VALUE. */
@@ -107,6 +108,10 @@ export function redactRequest(request: RunRequest): Redaction<RunRequest> {
 export function rerunCommand(request: RunRequest): string {
   const {suite, seed, app, ...options} = redactRequest(request).shown
   const appFlags = Object.entries(app?.flags ?? {}).flatMap(([name, values]) => values.flatMap(v => [`--${name}`, v]))
+  const {strict, ...ofCrash} = options
+  // A command has no seed.
+  if (suite === 'crash-points' && strict && (options.run ?? options.adapter) !== undefined && !options.powerLoss)
+    return `chronik crash ${optionArguments(ofCrash).map(shellArgument).join(' ')}`
   const words = [
     suite,
     ...optionArguments(options),

@@ -70,7 +70,7 @@ export interface ClusterReport {
   /** The service under test: its command, and its number of instances. */
   program?: {command: string; instances: number; inputs?: string[]; outputs?: string[]}
   /** The commands that were crashed instead of a cluster. */
-  command?: Pick<CrashCommand, 'setup' | 'run' | 'check'>
+  command?: Partial<Pick<CrashCommand, 'setup' | 'run' | 'check'>> & {adapter?: string}
   /** For `verify from`: the directories that were checked instead of a cluster. */
   directories?: {before: string; after: string}
 }

@@ -117,7 +117,8 @@ export function machineWords({machine, tookMs}: Pick<Report, 'machine' | 'tookMs
 
 /** What a run has tested: `a temporary cluster`, `3 nodes`, `embedded`. */
 export function clusterWords(cluster: ClusterReport): string[] {
-  if (cluster.command) return ['a command', cluster.command.run]
+  if (cluster.command?.adapter) return ['an adapter', cluster.command.adapter]
+  if (cluster.command?.run) return ['a command', cluster.command.run]
   const named = cluster.scratch ? 'a temporary cluster' : `cluster ${cluster.name}`
   const where = cluster.directories ? 'copied data directories' : named
   return [where, describeSize(cluster.nodes, cluster.controllers), engineWords(cluster)]

@@ -2,7 +2,7 @@
 import {UsageError} from '../base/errors.ts'
 import {REDACTED, redactText} from '../base/secrets.ts'
 import {parseDuration} from '../base/units.ts'
-import type {CrashCommand} from '../contracts/crash-search.ts'
+import type {CrashProgram} from '../contracts/crash-search.ts'
 import type {Lab} from '../lab/api.ts'
 import {CommandCrashStates} from '../lab/crash-command/crash-states.ts'
 import {withAbsolutePrograms} from '../lab/crash-command/shell-programs.ts'
@@ -13,24 +13,30 @@ import {CRASH_POINTS} from './suites.ts'
 import {contextWithoutCluster, runWithoutCluster} from './without-cluster.ts'
 
 /** The flags replace the parts of the lab's own command. Undefined: the lab runs on a cluster. */
-export function commandOf({request, cluster}: HostedRun, {about}: Lab): CrashCommand | undefined {
-  const [setup, run, check] = COMMAND_PARTS.map(part => {
-    const text = request[part] ?? about.command?.[part]
+export function commandOf({request, cluster}: HostedRun, {about}: Lab): CrashProgram | undefined {
+  // The adapter and the pair of run and check replace each other.
+  const isReplaced = (part: string): boolean =>
+    part === 'adapter'
+      ? (request.run ?? request.check) !== undefined
+      : part !== 'setup' && request.adapter !== undefined
+  const [setup, run, check, adapter] = COMMAND_PARTS.map(part => {
+    const text = request[part] ?? (isReplaced(part) ? undefined : about.command?.[part])
     if (text?.includes(REDACTED)) throw new UsageError(`Reports and labs do not store secrets. Add --${part} CMD`)
-    return text && withAbsolutePrograms(text, process.cwd())
+    return text && (part === 'adapter' ? text : withAbsolutePrograms(text, process.cwd()))
   })
-  if (!run && !check && !setup) return undefined
-  if (!run || !check) throw new UsageError('A command needs both --run and --check.')
+  if (!run && !check && !setup && !adapter) return undefined
   if (cluster || request.engine !== undefined)
     throw new UsageError(`${about.name} tests a command, so it takes no cluster or engine.`)
-  const {commandTimeout} = request
-  return {setup, run, check, timeoutMs: commandTimeout ? parseDuration(commandTimeout) : about.command?.timeoutMs}
+  const timeoutMs = request.commandTimeout ? parseDuration(request.commandTimeout) : about.command?.timeoutMs
+  if (adapter && !run && !check) return {setup, adapter, timeoutMs}
+  if (!run || !check || adapter) throw new UsageError('A command needs both --run and --check, or --adapter alone.')
+  return {setup, run, check, timeoutMs}
 }
 
 export async function onCommand(
   run: HostedRun,
   lab: Lab,
-  command: CrashCommand,
+  command: CrashProgram,
   signal: AbortSignal,
 ): Promise<HostEnd> {
   const crashStates = new CommandCrashStates(command, {
@@ -39,8 +45,7 @@ export async function onCommand(
     recorded: run.lab.typed === CRASH_POINTS ? {continuation: run.continuation} : undefined,
   })
   const context = contextWithoutCluster(run, lab, signal, 'tests a command', {crashStates})
-  const shown = (text: string): string => redactText(text).shown
-  const texts = {setup: command.setup && shown(command.setup), run: shown(command.run), check: shown(command.check)}
+  const texts = Object.fromEntries(COMMAND_PARTS.map(part => [part, command[part] && redactText(command[part]).shown]))
   emit({say: 'cluster', cluster: {scratch: true, name: 'command', nodes: 1, engine: 'command', command: texts}})
   const end = await runWithoutCluster(lab, context, signal, () => crashStates.close())
   return {...end, findings: crashStates.findings}

@@ -14,10 +14,12 @@ export type HostEnd = Omit<Extract<HostLine, {say: 'end'}>, 'say'>
 /** A finding's lab has its own size, length and commands. */
 const SET_BY_LAB = {
   for: undefined,
+  strict: undefined,
   nodes: undefined,
   setup: undefined,
   run: undefined,
   check: undefined,
+  adapter: undefined,
   commandTimeout: undefined,
 }
 

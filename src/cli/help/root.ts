@@ -12,7 +12,7 @@ inspect  chronik dashboard            watch the cluster and inject faults live
 test     chronik verify recovery      kill nodes, check data; more: verify ls
          chronik verify crash-points  crash a broker at every file operation
          chronik report open          open the last report in a browser
-yours    chronik verify crash-points --run CMD --check CMD    test a program
+yours    chronik crash --adapter CMD  test a library; first: adapter new
          chronik engine new mine      test a server: verify all -e ./mine.ts
          chronik lab new my-test      write a test; run it: verify ./my-test.ts
 

@@ -137,7 +137,7 @@ export abstract class VerifyCommand extends BaseCommand {
     return {
       ...run,
       request: {suite: run.lab.typed, ...this.typedPlace, ...options, seed: options.seed ?? drawSeed()},
-      commandEnv: options.run !== undefined || run.lab.foreign ? process.env : undefined,
+      commandEnv: (options.run ?? options.adapter) !== undefined || run.lab.foreign ? process.env : undefined,
       failFast: flags['fail-fast'],
       keepAlways: flags.keep === 'always',
     }

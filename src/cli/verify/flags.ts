@@ -84,6 +84,10 @@ export const runFlags = {
       helpValue: 'CMD',
       summary: 'with --run: exits 0 if a crash state is acceptable; its input is what --run had printed by then',
     }),
+    adapter: Flags.string({
+      helpValue: 'CMD',
+      summary: 'crash the key-value store, log or queue behind this adapter, instead of a cluster',
+    }),
     'command-timeout': Flags.string({
       helpValue: 'DUR',
       summary: 'time limit of each of those commands (default: 30s)',

@@ -1,7 +1,9 @@
 import {type ExitCode, UsageError} from '../../base/errors.ts'
 import {VerifyCommand} from '../../cli/verify/command.ts'
+import {requireQuotedCommands} from '../../cli/verify/command-flags.ts'
 import {flagOutside, type VerifyFlags, verifyFlags} from '../../cli/verify/flags.ts'
 import {rerunCalls, selectedCalls} from '../../cli/verify/plan.ts'
+import {CRASH_POINTS, isLabFile} from '../../runner/suites.ts'
 
 export default class Verify extends VerifyCommand {
   static override summary =
@@ -13,7 +15,6 @@ export default class Verify extends VerifyCommand {
     'chronik verify recovery --plant guess-payload-kind',
     'chronik verify durability --engine kafka@3.9.1 --config server.properties',
     'chronik verify upgrade --engine kafka@3.9.1 --to kafka@4.3.1',
-    "chronik verify crash-points --run './save.sh && echo saved' --check ./check.sh",
     'chronik verify ./my-lab.ts',
     'chronik verify all --engine ./mine.ts --for 10m',
     'chronik verify all --shard 1/4 --out shard-1',
@@ -42,6 +43,11 @@ export default class Verify extends VerifyCommand {
       return this.checkDirectories(flags.from, words[1], flags)
     }
     if (flags.log !== undefined) throw new UsageError('--log requires --from.')
+    if (words[0] === CRASH_POINTS)
+      requireQuotedCommands(
+        flags,
+        words.slice(1).filter(word => !isLabFile(word)),
+      )
     const calls = flags['rerun-failed'] ? await rerunCalls(words, flags) : selectedCalls(words, flags, this.placeTyped)
     return this.runSuites(calls, flags)
   }

@@ -1,6 +1,6 @@
 // The plan of a command, whose checks take milliseconds.
 import {siteOf} from '../trace/sites.ts'
-import {killAt, type Timeline} from '../trace/timeline.ts'
+import {killAt, MAIN_SCRIPT, type Timeline} from '../trace/timeline.ts'
 import type {Context} from './contexts.ts'
 import {everythingLost} from './crashes.ts'
 import {asWarnings, type Distinction, eachKind} from './each-kind.ts'
@@ -20,6 +20,17 @@ export const COMMAND_PLAN: Planner = {
   advice:
     'let --run print a line after each change that must be durable, and let --check read those lines from its standard input and fail unless it finds each change; make sure that the run turns on the log or the syncs of the library',
   plan: (timeline, sites, options) => (timeline.origin ? ofRecovery : ofRun)(timeline, sites, options),
+}
+
+export const ADAPTER_PLAN: Planner = {
+  isCheap: true,
+  advice: 'let the adapter keep the store in the directory that open names, and read from the store itself',
+  plan(timeline, sites, options) {
+    if (timeline.origin || timeline.script === MAIN_SCRIPT) return COMMAND_PLAN.plan(timeline, sites, options)
+    // A long script repeats the main one, except at its rolls, flushes and merges.
+    const {series, extent} = ofRecovery(timeline, sites, options)
+    return {series: [...atAcknowledgements(timeline, options), ...series], extent}
+  },
 }
 
 function ofRun(timeline: Timeline, sites: readonly Context[][], options: PlanOptions): TimelinePlan {

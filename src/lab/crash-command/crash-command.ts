@@ -2,12 +2,14 @@
 import {join, resolve} from 'node:path'
 import {ChronikError, EXIT, type ExitCode} from '../../base/errors.ts'
 import {packageRoot} from '../../base/package-root.ts'
-import type {CrashCommand, CrashCoverage, CrashFinding} from '../../contracts/crash-search.ts'
+import type {CrashCoverage, CrashFinding, CrashProgram} from '../../contracts/crash-search.ts'
 import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import type {OpenItem} from '../../contracts/work.ts'
 import type {Report} from '../../report/report.ts'
 
-export interface CrashCommandOptions extends CrashCommand {
+export type CrashCommandOptions = CrashProgram & CrashSearchOptions
+
+export interface CrashSearchOptions {
   /** Where a program that is given as `./name` is found. Default: the current directory. */
   cwd?: string
   /** Default: `process.env`. */
@@ -44,7 +46,7 @@ export interface CrashCommandResult {
   dir: string
 }
 
-/** Does what `chronik verify crash-points --run … --check …` does. Rejects only if the run could not be made. */
+/** Does what `chronik crash` does, but is `strict` only on request. Rejects only if the run could not be made. */
 export async function crashCommand(options: CrashCommandOptions): Promise<CrashCommandResult> {
   const {cwd = process.cwd(), env = process.env, signal, out} = options
   const args = [join(packageRoot(), 'bin', 'run.js'), 'verify', 'crash-points', '--json', ...flagsOf(options)]
@@ -76,6 +78,7 @@ function flagsOf({
   setup,
   run,
   check,
+  adapter,
   timeoutMs,
   forMs,
   fileSystem,
@@ -85,7 +88,7 @@ function flagsOf({
   strict,
 }: CrashCommandOptions): string[] {
   const durations = {'command-timeout': timeoutMs && `${timeoutMs}ms`, for: forMs && `${forMs}ms`}
-  const values = Object.entries({setup, run, check, 'file-system': fileSystem, jobs, out, ...durations})
+  const values = Object.entries({setup, run, check, adapter, 'file-system': fileSystem, jobs, out, ...durations})
   const given = values.flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`))
   return [...given, ...(failFast ? ['--fail-fast'] : []), ...(strict ? ['--strict'] : [])]
 }

@@ -1,6 +1,6 @@
 // `crashStates` of a lab that tests a command.
 import {existsSync} from 'node:fs'
-import type {Continuation, CrashCommand, CrashSelector} from '../../contracts/crash-search.ts'
+import type {Continuation, CrashProgram, CrashSelector} from '../../contracts/crash-search.ts'
 import {DEFAULT_FILE_SYSTEM} from '../../contracts/power-loss.ts'
 import {CrashSearch, type SearchHost} from '../../crash/search.ts'
 import {Untraceable} from '../../crash/subject.ts'
@@ -8,8 +8,10 @@ import {GeneratedNames} from '../../crash/trace/generated-names.ts'
 import {KNOWN_FINDINGS} from '../../engines/known-findings.ts'
 import {whyNoTracing} from '../../engines/write-tracking/tracer.ts'
 import {some} from '../../judge/words.ts'
+import {AdapterSubject, type Learned} from '../adapter/adapter-subject.ts'
 import type {CrashStates} from '../crash-states/api.ts'
-import {type Calibration, CommandSubject} from './command-subject.ts'
+import {CommandSubject} from './command-subject.ts'
+import type {Calibration} from './directory-subject.ts'
 import {identityOf} from './program.ts'
 import {TracedDirectory} from './traced-directory.ts'
 
@@ -22,7 +24,7 @@ export interface CommandContext extends Omit<SearchHost, 'known'> {
 }
 
 export class CommandCrashStates implements CrashStates {
-  readonly command: CrashCommand
+  readonly command: CrashProgram
   readonly #context: CommandContext
   readonly #search: CrashSearch
   readonly #directories: TracedDirectory[] = []
@@ -31,9 +33,10 @@ export class CommandCrashStates implements CrashStates {
     longestMs: {setup: 0, run: 0, check: 0},
     background: {isEndless: false},
   }
-  #first: CommandSubject | undefined
+  readonly #learned: Learned = {longestResponseMs: 0, notes: new Set()}
+  #first: CommandSubject | AdapterSubject | undefined
 
-  constructor(command: CrashCommand, context: CommandContext) {
+  constructor(command: CrashProgram, context: CommandContext) {
     this.command = command
     this.#context = context
     this.#search = new CrashSearch(() => this.#newSubject(), {
@@ -48,7 +51,7 @@ export class CommandCrashStates implements CrashStates {
   get findings(): string[] {
     const outside = this.#first?.outside.filter(existsSync) ?? []
     const note = `The run also changed ${some(outside, PATHS_MAX)}, outside its directory. No crash state reverts that.`
-    return [...(outside.length > 0 ? [note] : []), ...this.#search.notes]
+    return [...(outside.length > 0 ? [note] : []), ...this.#learned.notes, ...this.#search.notes]
   }
 
   trace(): Promise<boolean> {
@@ -64,7 +67,7 @@ export class CommandCrashStates implements CrashStates {
     await Promise.all(this.#directories.map(directory => directory.close()))
   }
 
-  async #newSubject(): Promise<CommandSubject> {
+  async #newSubject(): Promise<CommandSubject | AdapterSubject> {
     const {env, signal} = this.#context
     const why = process.platform === 'linux' ? await whyNoTracing() : 'tracing needs Linux'
     if (why !== undefined) throw new Untraceable(`the run cannot be crashed: ${why}`)
@@ -72,7 +75,11 @@ export class CommandCrashStates implements CrashStates {
     signal.throwIfAborted()
     const directory = new TracedDirectory(env, this.#calibration.names)
     this.#directories.push(directory)
-    const subject = new CommandSubject(this.command, directory, {...this.#calibration, signal, isFirst: !this.#first})
+    const [{command}, options] = [this, {...this.#calibration, signal, isFirst: !this.#first}]
+    const subject =
+      command.adapter === undefined
+        ? new CommandSubject(command, directory, options)
+        : new AdapterSubject(command, directory, options, this.#learned)
     this.#first ??= subject
     return subject
   }

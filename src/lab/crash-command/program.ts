@@ -2,7 +2,7 @@
 import {packageVersion} from '../../base/package-root.ts'
 import {echoRedactor, redactText} from '../../base/secrets.ts'
 import {shellWord} from '../../base/shell-word.ts'
-import type {CrashCommand} from '../../contracts/crash-search.ts'
+import type {CrashCommand, CrashProgram} from '../../contracts/crash-search.ts'
 import type {Identity} from '../../crash/continuation/progress-file.ts'
 import type {Program} from '../../crash/subject.ts'
 import {COMMAND_PARTS} from '../../report/request.ts'
@@ -21,16 +21,25 @@ const INSTRUCTIONS = `\`./start.sh\` runs the check on a copy of the directory, 
 | \`${INPUT_FILE}\` | What the run had printed by then, which is the input of the check |
 | \`n${NODE}.log\` | The output of the check that failed |`
 
-function partsOf(command: CrashCommand): Array<[part: string, text: string]> {
+function partsOf(command: CrashProgram): Array<[part: string, text: string]> {
   const parts = COMMAND_PARTS.flatMap(part => (command[part] === undefined ? [] : {part, ...redactText(command[part])}))
   const redact = echoRedactor(parts.flatMap(({secrets}) => secrets)) ?? String
   return parts.map(({part, shown}) => [part, redact(shown)])
 }
 
+/** Without its secrets. */
+export function shownCommand<T extends CrashProgram>(command: T): T {
+  return {...command, ...Object.fromEntries(partsOf(command))}
+}
+
+export function summaryOf(command: CrashProgram): string[] {
+  return partsOf(command).map(([part, text]) => `${part}: ${text}`)
+}
+
 export function programOf(command: CrashCommand): Program {
-  const shown: CrashCommand = {...command, ...Object.fromEntries(partsOf(command))}
+  const shown = shownCommand(command)
   return {
-    summary: partsOf(command).map(([part, text]) => `${part}: ${text}`),
+    summary: summaryOf(command),
     files: {'start.sh': startScript(shown.check)},
     instructions: INSTRUCTIONS,
     nodes: 1,
@@ -53,7 +62,7 @@ TMPDIR="$work/${TEMPORARY}" /bin/sh -c ${shellWord(check)} <"$here/${INPUT_FILE}
 }
 
 /** Without directories, which differ between machines. */
-export async function identityOf(command: CrashCommand, flags: Identity): Promise<Identity> {
+export async function identityOf(command: CrashProgram, flags: Identity): Promise<Identity> {
   const parts = partsOf(command)
   const programs = parts.flatMap(([, text]) => programsOf(text)).flatMap(({name}) => filesOfCommand(name, []))
   const digests = await digestsOf(withDependencies(programs))

@@ -3,12 +3,13 @@ import {mkdirSync, realpathSync} from 'node:fs'
 import {join} from 'node:path'
 import {execaSync} from 'execa'
 import {systemCode} from '../../base/errors.ts'
+import type {DiskHistory} from '../../crash/model/disk-history.ts'
 import {readFileIfAny} from '../../crash/model/file-contents.ts'
 import type {Image} from '../../crash/model/image.ts'
 import {differenceOnDisk, type InodeMap, readImage, writeImage} from '../../crash/model/image-files.ts'
 import {RestoredFiles} from '../../crash/model/restored-files.ts'
 import type {GeneratedNames} from '../../crash/trace/generated-names.ts'
-import {shownPath} from '../../crash/trace/sites.ts'
+import {shownPath, siteName, siteOf} from '../../crash/trace/sites.ts'
 import {type FaultRule, IO_URING_REFUSED, TraceControl} from '../../io/node/file-trace/control.ts'
 import {type FileOperation, monotonicMs} from '../../io/node/file-trace/records.ts'
 import {makeTemporaryFolder} from '../../io/node/make-folder.ts'
@@ -31,6 +32,8 @@ export interface TracedRun extends ShellResult {
   /** Its changes outside the directory. */
   outside: FileOperation[]
   hasMetFault: boolean
+  /** It was stopped, because it does what the tracer cannot record. */
+  isUntraced?: boolean
 }
 
 export class TracedDirectory {
@@ -42,6 +45,7 @@ export class TracedDirectory {
   readonly #restored = new RestoredFiles()
   /** The last trace was that of a check, with data and without a fault. */
   #isPlain = false
+  #progress = {sites: new Set<string>(), bytes: 0}
 
   constructor(env: NodeJS.ProcessEnv, names: GeneratedNames) {
     this.#names = names
@@ -51,8 +55,28 @@ export class TracedDirectory {
     const [cwd, TMPDIR] = [WORK, TEMPORARY].map(name => join(this.#root, name))
     for (const dir of [cwd, TMPDIR, this.#side]) mkdirSync(dir, {recursive: true})
     this.#control = new TraceControl(this.#side)
-    const own = {PWD: cwd, TMPDIR, CHRONIK_UNSYNCED_ROOT: this.#root, CHRONIK_UNSYNCED_SIDE: this.#side}
+    const own = {TMPDIR, CHRONIK_UNSYNCED_ROOT: this.#root, CHRONIK_UNSYNCED_SIDE: this.#side}
     this.#shell = new TracedShell({cwd, env: {...env, ...own}, side: this.#side, removes: top})
+  }
+
+  /** The directory in which a command keeps its files. */
+  get path(): string {
+    return join(this.#root, WORK)
+  }
+
+  /** Of the command that is running, or has just run. */
+  get hasMetFault(): boolean {
+    return this.#control.fired(SLOT) > 0
+  }
+
+  /** How many sites the running command has had so far, and the size of its trace. */
+  progress(): {sites: number; bytes: number} {
+    const {sites, bytes} = this.#progress
+    const {operations, end} = this.#control.readFrom(bytes)
+    for (const one of operations)
+      if (one.kind !== 'print' && one.kind !== 'outside') sites.add(siteName(siteOf(this.#names.mark(one))))
+    this.#progress.bytes = end
+    return {sites: sites.size, bytes: end}
   }
 
   /** Runs a command on what the last one has left, and keeps no trace. */
@@ -67,11 +91,17 @@ export class TracedDirectory {
     disk.bind(this.#restore(disk.current))
     // A check need not be traced to give a verdict.
     this.#beginTrace({recordsData: true, needsWholeTrace: call.tracesOutput}, rule)
+    this.#progress = {sites: new Set(), bytes: 0}
     const result = await this.#runShell(call)
     const unrecorded = this.#control.whyIncomplete
     if (unrecorded !== undefined) {
       timeline.endedAtMs = monotonicMs()
-      const stopped = call.tracesOutput && {isSuccess: false, ending: `cannot be traced: ${unrecorded}`, log: ''}
+      const stopped = call.tracesOutput && {
+        isSuccess: false,
+        isUntraced: true,
+        ending: `cannot be traced: ${unrecorded}`,
+        log: '',
+      }
       return {...result, ...stopped, outside: [], hasMetFault: false}
     }
     const {operations, failedCalls} = this.#control.readFrom(0)
@@ -84,16 +114,16 @@ export class TracedDirectory {
     if (this.#control.hasRefusedIoUring) timeline.caveats.add(`${IO_URING_REFUSED}. The program ran without it.`)
     if (operations.some(comesFromElsewhere)) timeline.caveats.add(SAME_FILE_SYSTEM)
     const outside = of('outside').filter(({path}) => !NO_FILES.test(path))
-    return {...result, outside, hasMetFault: this.#control.fired(SLOT) > 0}
+    return {...result, outside, hasMetFault: this.hasMetFault}
   }
 
   read(): Image {
     return this.#withAccess(() => readImage(this.#root))
   }
 
-  /** Why the last timeline does not describe the directory; undefined if it does. */
-  whyIncomplete(timeline: CommandTimeline): string | undefined {
-    const [{trouble}, disk] = [readHeader(this.#side), timeline.disk(NODE)]
+  /** Why the disk of the last timeline does not describe the directory; undefined if it does. */
+  whyIncomplete(disk: DiskHistory): string | undefined {
+    const {trouble} = readHeader(this.#side)
     if (trouble !== undefined) return trouble
     if (this.#control.whyIncomplete !== undefined) return this.#control.whyIncomplete
     const path = this.#withAccess(() => differenceOnDisk(disk.current, this.#root, disk.mapped, this.#restored))

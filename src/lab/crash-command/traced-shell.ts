@@ -5,6 +5,7 @@ import {once} from 'node:events'
 import {closeSync, constants, openSync, writeFileSync} from 'node:fs'
 import {Socket} from 'node:net'
 import {join} from 'node:path'
+import type {Readable, Writable} from 'node:stream'
 import {setImmediate} from 'node:timers/promises'
 import {invariant} from '../../base/invariant.ts'
 import {tracerPath} from '../../engines/write-tracking/tracer.ts'
@@ -21,9 +22,19 @@ const DEATH_MS = 5_000
 const GUARD =
   'while read -r line; do group=$line; done; [ -z "$group" ] || kill -KILL "-$group"; chmod -R u+rwX "$1"; rm -rf "$1"'
 
+/** The standard input and output of a running command. */
+export interface ShellPeer {
+  input: Writable
+  output: Readable
+  kill(): void
+}
+
 export interface ShellCall {
   command: string
-  input: Uint8Array
+  /** Default: the traced directory. */
+  cwd?: string
+  /** All its input, or a function that talks to it. That must end the input, and needs `tracesOutput`. */
+  input: Uint8Array | ((peer: ShellPeer) => Promise<void>)
   /** Its standard output is recorded in the trace. Otherwise it is mixed with its standard error. */
   tracesOutput: boolean
   withinMs: number
@@ -62,16 +73,27 @@ export class TracedShell {
     })
     this.#guard.stdin?.on('error', () => undefined)
     // The pipes of Node.js are sockets, which a program cannot open as /dev/stdout.
-    execFileSync(executable('mkfifo'), ['output', 'log'], {cwd: o.side})
+    execFileSync(executable('mkfifo'), ['requests', 'output', 'log'], {cwd: o.side})
   }
 
-  async run({command, input, tracesOutput, withinMs, backgroundMs}: ShellCall): Promise<ShellResult> {
+  async run({
+    command,
+    cwd = this.#options.cwd,
+    input,
+    tracesOutput,
+    withinMs,
+    backgroundMs,
+  }: ShellCall): Promise<ShellResult> {
     invariant(this.#guard.stdin?.writableEnded === false, 'no command starts after its guard has ended', {})
-    writeFileSync(join(this.#side, 'input'), input)
+    const inputPath = join(this.#side, typeof input === 'function' ? 'requests' : 'input')
+    // With a writer, the command's end of the pipe opens at once, and in blocking mode.
+    const requestsFd = typeof input === 'function' ? openSync(inputPath, 'r+') : undefined
+    if (typeof input !== 'function') writeFileSync(inputPath, input)
     const log = new NamedPipe(join(this.#side, 'log'), 'end')
     const output = tracesOutput ? new NamedPipe(join(this.#side, 'output'), 'start') : undefined
-    const stdio = [openSync(join(this.#side, 'input'), 'r'), (output ?? log).writeFd, log.writeFd]
-    const child = spawn(tracerPath(), ['/bin/sh', '-c', command], {...this.#options, detached: true, stdio})
+    const stdio = [openSync(inputPath, 'r'), (output ?? log).writeFd, log.writeFd]
+    const env = {...this.#options.env, PWD: cwd}
+    const child = spawn(tracerPath(), ['/bin/sh', '-c', command], {cwd, env, detached: true, stdio})
     for (const fd of new Set(stdio)) closeSync(fd)
     this.#watch(child.pid)
     let isLate = false
@@ -79,6 +101,11 @@ export class TracedShell {
       isLate = true
       this.#kill()
     })
+    const talk =
+      typeof input === 'function' && output
+        ? input({input: new Socket({fd: requestsFd, readable: false}), output: output.socket, kill: () => this.#kill()})
+        : undefined
+    talk?.catch(() => this.#kill())
     const [code, signal] = await once(child, 'exit').finally(cancel)
     const hasLeftProcesses = !(await this.#hasEnded(backgroundMs))
     if (hasLeftProcesses) {
@@ -86,13 +113,15 @@ export class TracedShell {
       await this.#hasEnded(DEATH_MS)
     }
     this.#watch(undefined)
+    const printed = (await output?.read()) ?? Buffer.alloc(0)
+    await talk
     return {
       isSuccess: code === 0,
       isLate,
       hasLeftProcesses,
       how: signal ?? `exit ${code}`,
       ending: signal ? `is killed by ${signal}` : `exits with ${code}`,
-      output: (await output?.read()) ?? Buffer.alloc(0),
+      output: printed,
       log: (await log.read()).toString(),
     }
   }
@@ -128,7 +157,7 @@ export class TracedShell {
 
 class NamedPipe {
   readonly writeFd: number
-  readonly #socket: Socket
+  readonly socket: Socket
   readonly #chunks: Buffer[] = []
   #bytes = 0
 
@@ -136,7 +165,7 @@ class NamedPipe {
   constructor(path: string, keeps: 'start' | 'end') {
     const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK)
     this.writeFd = openSync(path, constants.O_WRONLY)
-    this.#socket = new Socket({fd, writable: false}).on('data', (chunk: Buffer) => {
+    this.socket = new Socket({fd, writable: false}).on('data', (chunk: Buffer) => {
       if (keeps === 'start' && this.#bytes > OUTPUT_BYTES_MAX) return
       this.#chunks.push(chunk)
       this.#bytes += chunk.length
@@ -146,8 +175,8 @@ class NamedPipe {
 
   /** A process outside the trace, which was handed the descriptor, may keep the pipe open. */
   async read(): Promise<Buffer> {
-    const cancel = given.after(DEATH_MS, () => this.#socket.destroy())
-    if (!this.#socket.closed) await once(this.#socket, 'close')
+    const cancel = given.after(DEATH_MS, () => this.socket.destroy())
+    if (!this.socket.closed) await once(this.socket, 'close')
     cancel()
     return Buffer.concat(this.#chunks)
   }

@@ -1,11 +1,11 @@
-import type {CrashCommand, CrashSelector} from '../../contracts/crash-search.ts'
+import type {CrashAdapter, CrashCommand, CrashProgram, CrashSelector} from '../../contracts/crash-search.ts'
 
-export type {CrashCommand, CrashSelector}
+export type {CrashAdapter, CrashCommand, CrashProgram, CrashSelector}
 
 /** Crashes the broker at its file operations, on clusters of its own with the same engine and settings. */
 export interface CrashStates {
   /** Present if it crashes a command instead. The lab then has no cluster. */
-  readonly command?: CrashCommand
+  readonly command?: CrashProgram
   /** Traces the broker from its first start to a clean stop. False if its file operations cannot be traced. */
   trace(): Promise<boolean>
   /**

@@ -2,7 +2,7 @@ import {mkdtempSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {onTestFinished} from 'vitest'
-import type {CrashCommand, CrashCoverage, CrashSelector} from '../../../src/contracts/crash-search.ts'
+import type {CrashCoverage, CrashProgram, CrashSelector} from '../../../src/contracts/crash-search.ts'
 import {whyNoTracing} from '../../../src/engines/write-tracking/tracer.ts'
 import {conclude} from '../../../src/judge/conclusion.ts'
 import type {Judgement} from '../../../src/judge/verdict.ts'
@@ -18,7 +18,7 @@ export function temporaryFolder() {
 }
 
 /** Runs the search in this process. */
-export async function searched(command: CrashCommand, options: Partial<CommandContext> & {only?: CrashSelector} = {}) {
+export async function searched(command: CrashProgram, options: Partial<CommandContext> & {only?: CrashSelector} = {}) {
   const verdicts: Judgement[] = []
   const runDir = temporaryFolder()
   let coverage: CrashCoverage | undefined

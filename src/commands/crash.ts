@@ -1,0 +1,54 @@
+import {Flags} from '@oclif/core'
+import {type ExitCode, UsageError} from '../base/errors.ts'
+import {BaseCommand} from '../cli/base.ts'
+import {VerifyCommand} from '../cli/verify/command.ts'
+import {requireQuotedCommands} from '../cli/verify/command-flags.ts'
+import {type VerifyFlags, verifyFlags} from '../cli/verify/flags.ts'
+import {selectedCalls} from '../cli/verify/plan.ts'
+import {CRASH_POINTS} from '../runner/suites.ts'
+
+const {cluster, dir, yes, ...baseFlags} = BaseCommand.baseFlags
+
+/** A flag of `verify`, with a summary that fits one line. */
+function shared<Name extends keyof typeof verifyFlags>(name: Name, summary: string): (typeof verifyFlags)[Name] {
+  return {...verifyFlags[name], summary, helpGroup: undefined}
+}
+
+export default class Crash extends VerifyCommand {
+  static override summary = 'Crash a library or a command at each file operation, and check its data.'
+  static override usage = '--adapter CMD | --run CMD --check CMD [FLAGS]'
+  static override examples = [
+    'chronik adapter new --language go',
+    'chronik crash --adapter ./adapter',
+    "chronik crash --run './save.sh && echo saved' --check ./check.sh",
+  ]
+  static override strict = false
+  static override baseFlags = baseFlags as typeof BaseCommand.baseFlags
+  static override flags = {
+    adapter: shared('adapter', 'a program that calls your store, log or queue'),
+    run: shared('run', 'or: a command that changes files'),
+    check: shared('check', 'exits 0 if they are right; reads what --run printed'),
+    setup: shared('setup', 'a command that prepares the directory'),
+    for: shared('for', 'time limit; an unfinished search exits 3'),
+    'fail-fast': shared('fail-fast', 'stop at the first finding'),
+    'file-system': {...shared('file-system', 'ext4 (default), xfs or posix'), helpValue: 'NAME'},
+    'command-timeout': shared('command-timeout', 'time limit of each command (default: 30s)'),
+    jobs: shared('jobs', 'number of parallel checks'),
+    out: shared('out', 'folder for the reports'),
+    continue: {...verifyFlags.continue, hidden: true},
+    'or-start': {...verifyFlags['or-start'], hidden: true},
+    seed: {...verifyFlags.seed, hidden: true},
+    strict: Flags.boolean({hidden: true}),
+  }
+
+  protected execute(given: VerifyFlags): Promise<ExitCode> {
+    requireQuotedCommands(given, this.words)
+    if (this.words.length > 0 || (given.adapter ?? given.run ?? given.check) === undefined)
+      throw new UsageError(
+        `Specify --adapter, or --run and --check. For a server or a cluster, use chronik verify ${CRASH_POINTS} -e ENGINE.`,
+        'chronik crash --help',
+      )
+    const flags = {...given, strict: true}
+    return this.runSuites(selectedCalls([CRASH_POINTS], flags, false), flags)
+  }
+}
