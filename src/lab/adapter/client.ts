@@ -103,7 +103,7 @@ export class StoreClient {
   async readAll(): Promise<void> {
     await this.read()
     if (this.store.kind !== 'queue') return
-    for (let popped: Response | undefined; !popped || (popped.is === 'ok' && popped.words.length > 0); )
+    for (let popped: Response | undefined; !popped || (popped.is === 'ok' && popped.words.some(Boolean)); )
       popped = await this.send(['pop'])
   }
 

@@ -29,7 +29,7 @@ export function optionalRequests(kind: StoreKind): string[] {
 /** Throws `Broken` or `NoResponse`. */
 export async function learnStore(conversation: Conversation): Promise<Store> {
   const described = (await conversation.ask([['describe']]).next()).value as Required<Call>
-  const [kind, durability, ...rest] = described.response.words
+  const [kind, durability, ...rest] = described.response.words.filter(Boolean)
   const isValid = ['durable', 'buffered'].includes(durability) && rest.length === 0 && described.response.is === 'ok'
   if (!isValid || !STORE_KINDS.includes(kind as StoreKind)) {
     const message = `it must be "ok", then one of ${STORE_KINDS.join(', ')}, then durable or buffered`

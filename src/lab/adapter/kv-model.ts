@@ -1,7 +1,7 @@
 // A key-value store. Each key is a register, and a batch changes all its keys or none.
 import {oneOf} from '../../base/random.ts'
 import {type Anomaly, type Choices, type Intent, isOk, type Model} from './model.ts'
-import {type Call, callText, type Request, type Store, shortWord} from './protocol.ts'
+import {type Call, callText, type Request, type Store, shortWord, valueIn} from './protocol.ts'
 import {Register} from './register.ts'
 
 const CHURNED_KEYS = 6
@@ -18,9 +18,8 @@ export class KvModel implements Model {
 
   apply(call: Call): Anomaly | undefined {
     const [name, key] = call.request
-    const words = call.response?.words ?? []
-    if (name === 'get') return isOk(call) ? this.#read(key, words.join(' ') || undefined) : undefined
-    if (name === 'keys') return isOk(call) ? this.#judgeKeys(words) : undefined
+    if (name === 'get') return isOk(call) ? this.#read(key, valueIn(call)) : undefined
+    if (name === 'keys') return isOk(call) ? this.#judgeKeys(call.response?.words.filter(Boolean) ?? []) : undefined
     this.#seen.clear()
     if (name === 'open' || name === 'sync')
       for (const register of this.#keys.values()) register.endBuffer(name === 'sync' && isOk(call))

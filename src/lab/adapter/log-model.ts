@@ -1,6 +1,6 @@
 // The storage of a Raft node: a log without gaps, and the term with its vote.
 import {type Anomaly, type Choices, type Intent, isOk, type Model, wrongValue} from './model.ts'
-import {type Call, callText, type Request, type Store, shortWord} from './protocol.ts'
+import {type Call, callText, type Request, type Store, shortWord, valueIn} from './protocol.ts'
 import {Register} from './register.ts'
 
 const BATCH = 3
@@ -38,8 +38,8 @@ export class LogModel implements Model {
     const words = call.response?.words ?? []
     if (name === 'read') return isOk(call) ? this.#read(words) : undefined
     if (name === 'voted') {
-      const vote = words.join(' ')
-      return isOk(call) ? this.#vote.judge(vote === '' || vote === '0 0' ? undefined : vote) : undefined
+      const vote = valueIn(call)
+      return isOk(call) ? this.#vote.judge(vote === '0 0' ? undefined : vote) : undefined
     }
     if (name === 'append' || name === 'truncate') this.#replace(call, Number(index), values)
     if (name === 'compact') this.#compactedTo = Math.max(this.#compactedTo, Number(index))
@@ -97,8 +97,9 @@ export class LogModel implements Model {
     this.#awaitsSync = undefined
   }
 
-  #read([start = '1', ...values]: readonly string[]): Anomaly | undefined {
-    // An empty log may say any index.
+  #read([start = '1', ...rest]: readonly string[]): Anomaly | undefined {
+    // An empty log may say any index, with a space after it. Other empty words are entries, as zeros may give them.
+    const values = rest.length === 1 && rest[0] === '' ? [] : rest
     const first = values.length > 0 ? Number(start) : 1
     if (!Number.isSafeInteger(first) || first < 1)
       return {harm: 'wrong-data', message: `the log begins at the index ${shortWord(start)}`}

@@ -32,6 +32,7 @@ export function isOk({response}: Call): boolean {
 
 /** Words for a value that is none of those that were written there. */
 export function wrongValue(value: string, written: ReadonlyArray<string | undefined>): string {
+  if (value === '') return 'an empty value'
   const id = value.slice(0, value.indexOf('.') + 1)
   const original = id === '' ? undefined : written.find(one => one?.startsWith(id))
   if (original === undefined) return `a value that was never written there, ${shortWord(value)}`

@@ -40,7 +40,7 @@ export function evidenceOf(
     `${String(number).padStart(4)}  ${requestText(request)} -> ${response ? responseText(response) : 'no response'}\n`
   const {response} = failed
   // An error's message may name the directory, which differs in each run.
-  const last = response?.is === 'ok' ? ['ok', ...response.words].join(' ') : (response?.is ?? '')
+  const last = response?.is === 'ok' ? ['ok', ...response.words].join(' ').trimEnd() : (response?.is ?? '')
   return {
     [HISTORY]: [...earlier.map(lineOf), earlier.length > 0 ? '----  crash\n' : '', ...sent.map(lineOf)].join(''),
     [REQUESTS]: sent.map(({request}) => `${request.join(' ')}\n`).join(''),

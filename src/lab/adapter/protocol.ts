@@ -18,7 +18,7 @@ export type Request = readonly string[]
 
 export interface Response {
   is: 'ok' | 'error' | 'unsupported'
-  /** The rest of its line. */
+  /** The rest of its line. Two spaces in a row, or one at the end, give an empty word. */
   words: string[]
 }
 
@@ -40,7 +40,7 @@ export function isWrite([name]: Request): boolean {
 
 /** Undefined: the line is no response. */
 export function parseResponse(line: string): Response | undefined {
-  const [is, ...words] = line.replace(/ *\r?$/, '').split(' ')
+  const [is, ...words] = line.replace(/\r$/, '').split(' ')
   return is === 'ok' || is === 'error' || is === 'unsupported' ? {is, words} : undefined
 }
 
@@ -48,6 +48,11 @@ export function parseResponse(line: string): Response | undefined {
 export function shortWord(word: string): string {
   const start = JSON.stringify(word.slice(0, word.length > WORD_CHARACTERS ? 12 : undefined)).slice(1, -1)
   return word.length > WORD_CHARACTERS ? `${start}…(${formatCount(word.length)} bytes)` : start
+}
+
+/** The only word of a response. Undefined: it has none. */
+export function valueIn({response}: Call): string | undefined {
+  return response?.words.join(' ').trimEnd() || undefined
 }
 
 export function requestText(request: Request): string {

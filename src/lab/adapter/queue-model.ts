@@ -1,6 +1,6 @@
 // A queue that delivers each item once, the oldest first. It is read by emptying it.
 import {type Anomaly, type Choices, type Intent, isOk, type Model, wrongValue} from './model.ts'
-import {type Call, callText, type Request, type Store, shortWord} from './protocol.ts'
+import {type Call, callText, type Request, type Store, shortWord, valueIn} from './protocol.ts'
 
 /** With `churn`, a longer queue is popped. */
 const CHURNED_MAX = 16
@@ -36,7 +36,7 @@ export class QueueModel implements Model {
       if (isOk(call)) this.#written(item)
     }
     if (name !== 'pop') return undefined
-    if (isOk(call)) return this.#popped(call, call.response?.words.join(' ') || undefined)
+    if (isOk(call)) return this.#popped(call, valueIn(call))
     const oldest = this.#items.find(item => item.isRequired || (!item.pop && this.#buffered.includes(item)))
     if (oldest) oldest.isRequired = false
     this.#buffered = this.#buffered.filter(item => item !== oldest)

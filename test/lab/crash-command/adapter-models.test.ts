@@ -68,6 +68,8 @@ describe.each([
       ['read; append 1 a b; open; read > ok 2 b', 'loss'],
       ['read; append 1 a b; open; read > ok 1 a x', 'wrong-data'],
       ['read; append 1 a; open; read > ok 1 a x', 'wrong-data'],
+      ['read; append 1 a; open; read > ok 1 a ', 'wrong-data'],
+      ['read > ok 0 ', 'none'],
       ['read; append 1 a; open; read > ok NaN a', 'wrong-data'],
       ['read; append 1 a; append 2 b c > ?; open; read > ok 1 a b', 'none'],
       ['read; append 1 a; append 2 b c > ?; open; read > ok 1 a c', 'wrong-data'],
