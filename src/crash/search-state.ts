@@ -75,8 +75,8 @@ export class SearchState {
   readonly progress = {running: perLane(), spentMs: perLane(), turns: new Map<string, number>()}
   /** The optional jobs that a worker has taken. */
   readonly claimed = new Set<string>()
-  /** The required tasks of the first trace, which any worker can take once it has traced that script too. */
-  firstKeys: string[] | undefined
+  /** Those of the required states of each script. */
+  readonly keysOfScripts = new Map<string, string[]>()
   /** For each required task at a site, the times of its like. */
   readonly timingsOf = new Map<string, Timings>()
   readonly sharedChecks: SharedChecks = new Map()

@@ -162,13 +162,15 @@ export class Worker {
     this.#jobs.add({priority: isRequired ? 'first' : 'optional', lane: 'check', groups: ['end'], jobs: [{key, run}]})
   }
 
-  /** A trace of its own lets this worker share the states of the first one, if enough of them are left. */
+  /** A trace of its own lets this worker share the states of a script, if enough of them are left. */
   #help(): JobSource[] {
-    const {budget, ledger, options, firstKeys = []} = this.#search
-    const script = options.only?.script ?? MAIN_SCRIPT
-    if (this.#timelines.has(script)) return []
-    const leftMs = firstKeys.reduce((ms, key) => (ledger.isWaiting(key) ? ms + this.#search.stateMs(key) : ms), 0)
-    const isWorthIt = this.#subject.planner.isCheap || leftMs > 2 * budget.traces.averageMs
+    const {budget, ledger, options, keysOfScripts} = this.#search
+    const [first, {isCheap}] = [options.only?.script ?? MAIN_SCRIPT, this.#subject.planner]
+    const script = [first, ...(isCheap ? keysOfScripts.keys() : [])].find(one => !this.#timelines.has(one))
+    if (script === undefined) return []
+    const waiting = keysOfScripts.get(script)?.filter(key => ledger.isWaiting(key)) ?? []
+    const leftMs = waiting.reduce((ms, key) => ms + this.#search.stateMs(key), 0)
+    const isWorthIt = (isCheap && script === first) || leftMs > 2 * budget.traces.averageMs
     const isRequired = ledger.pending > 0
     if ((isRequired && !isWorthIt) || !budget.allows(isRequired ? 'required' : 'optional', true)) return []
     const run = async (): Promise<undefined> => void (await this.#timelineOf(script, false))

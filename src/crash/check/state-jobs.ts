@@ -57,7 +57,8 @@ export class StateJobs {
         for (const [nth, {key}] of series.required.entries())
           ledger.require(key, {...itemOf(series), isEssential: (nth === 0 && series.isEssential) || undefined})
       coverage.expect(all)
-      this.#search.firstKeys ??= all.flatMap(({required}) => required.map(({key}) => key))
+      const keys = all.flatMap(({required}) => required.map(({key}) => key))
+      if (!timeline.origin) this.#search.keysOfScripts.set(timeline.script, keys)
     }
     const screen = (await this.#screen?.add(timeline)) ? this.#screen : undefined
     for (const series of all) {
