@@ -80,7 +80,7 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
       store = await learnStore(conversation)
     })
     const mistake = mistakeIn(first)
-    if (mistake !== undefined || !store) throw new FailedByItself('exit', `the adapter is wrong: ${mistake}`)
+    if (mistake !== undefined || !store) throw new FailedByItself('exit', `${whoIsWrong(first)}: ${mistake}`)
     this.requireUsable(timeline, first.run)
     this.#learned.store = {...store, valueBytesMax: await this.#largestValue(image, store)}
     const {kind, supports} = store
@@ -143,7 +143,7 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
       if (!tried.ending) return valueBytesMax
       // A store may refuse a value, but must not lose it.
       if (tried.ending instanceof Broken && ['loss', 'wrong-data'].includes(tried.ending.anomaly.harm))
-        throw new FailedByItself('exit', `the adapter is wrong: ${mistakeIn(tried)}`)
+        throw new FailedByItself('exit', `${whoIsWrong(tried)}: ${mistakeIn(tried)}`)
       if (valueBytesMax === LARGEST_VALUE_BYTES)
         this.#learned.notes.add(`Values of ${formatCount(valueBytesMax)} bytes were not used: ${mistakeIn(tried)}.`)
     }
@@ -214,6 +214,11 @@ function anomalyOf(ending: Broken | NoResponse, run: TracedRun): Anomaly {
   if (run.isLate) return {harm: 'unavailable', message: `"${requestText(request)}" does not return`}
   const when = request[0] === 'open' ? 'while it opens the store' : `in "${requestText(request)}"`
   return {harm: 'exit', message: `the program ${run.ending} ${when}`}
+}
+
+function whoIsWrong({ending}: Talk): string {
+  const isOfStore = ending instanceof Broken && ending.call.request[0] !== 'describe'
+  return isOfStore ? 'the adapter or its library fails without any fault' : 'the adapter is wrong'
 }
 
 /** Quotes the request and the response. Undefined: all is well. */

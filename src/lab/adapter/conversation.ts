@@ -100,7 +100,8 @@ export class Conversation {
       const response = parseResponse(line.text)
       if (response) {
         call.outputEnd = line.end
-        return response.is === 'ok' ? response : {...response, words: response.words.map(decoded)}
+        if (response.is === 'ok') return response
+        return {...response, words: response.words.map(word => decoded(word).replaceAll(this.#dir, 'DIR'))}
       }
       if (this.isStrict) throw new NoResponse(call, decoded(shortLine(line.text)))
       if (this.strayLines.length < STRAY_LINES_MAX) this.strayLines.push(decoded(shortLine(line.text)))

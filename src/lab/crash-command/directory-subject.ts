@@ -36,6 +36,8 @@ const EVIDENCE_LINES = 8
 const LINE_CHARACTERS = 300
 /** Of Node.js or Java. They would displace the message before them. */
 const STACK_FRAME = /^\s+at \S.*[\d)]( \{)?$/
+/** The stacks of all goroutines may follow it. */
+const GO_PANIC = /^(panic|fatal error): /
 
 export type Part = keyof typeof BACKGROUND_MS
 export type Limits = Pick<ShellCall, 'withinMs' | 'backgroundMs'>
@@ -229,7 +231,8 @@ function linesOf({log}: Pick<ShellResult, 'log'>): string[] {
 }
 
 export function lastLines(result: Pick<ShellResult, 'log'>): string[] {
-  return linesOf(result)
-    .slice(-EVIDENCE_LINES)
-    .map(line => line.slice(0, LINE_CHARACTERS))
+  const lines = linesOf(result)
+  const panic = lines.findIndex(line => GO_PANIC.test(line))
+  const shown = panic < 0 ? lines.slice(-EVIDENCE_LINES) : lines.slice(panic, panic + EVIDENCE_LINES)
+  return shown.map(line => line.slice(0, LINE_CHARACTERS))
 }
