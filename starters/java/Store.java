@@ -1,0 +1,155 @@
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+// only kv queue
+import java.util.Optional;
+// end only
+
+/** A stand-in for your library. It keeps a list of words in one file, which each write replaces atomically. */
+class Store {
+    private final Path directory;
+
+    Store(Path directory) throws IOException {
+        this.directory = directory;
+        // The last process may have died between a rename and its sync.
+        sync(directory);
+    }
+
+    /** No file stays open between calls. */
+    void close() {}
+
+    void rewrite() throws IOException {
+        save(load());
+    }
+
+    // only kv
+    Optional<String> get(String key) throws IOException {
+        var words = load();
+        int at = find(words, key);
+        return at < 0 ? Optional.empty() : Optional.of(words.get(at + 1));
+    }
+
+    List<String> keys() throws IOException {
+        var words = load();
+        var keys = new ArrayList<String>();
+        for (int i = 0; i < words.size(); i += 2) keys.add(words.get(i));
+        return keys;
+    }
+
+    void put(List<String> keysAndValues) throws IOException {
+        var words = load();
+        for (int i = 0; i < keysAndValues.size(); i += 2) {
+            remove(words, keysAndValues.get(i));
+            words.addAll(keysAndValues.subList(i, i + 2));
+        }
+        save(words);
+    }
+
+    void delete(String key) throws IOException {
+        var words = load();
+        remove(words, key);
+        save(words);
+    }
+
+    private static int find(List<String> words, String key) {
+        for (int i = 0; i < words.size(); i += 2) if (words.get(i).equals(key)) return i;
+        return -1;
+    }
+
+    private static void remove(List<String> words, String key) {
+        int at = find(words, key);
+        if (at >= 0) words.subList(at, at + 2).clear();
+    }
+
+    // only log
+    long firstIndex() throws IOException {
+        return Long.parseLong(loadLog().get(2));
+    }
+
+    List<String> values() throws IOException {
+        var words = loadLog();
+        return words.subList(3, words.size());
+    }
+
+    void append(long index, List<String> values) throws IOException {
+        var words = loadLog();
+        if (position(index) != words.size()) throw new IOException("the index does not follow the last entry");
+        words.addAll(values);
+        save(words);
+    }
+
+    void truncate(long index) throws IOException {
+        save(loadLog().subList(0, position(index)));
+    }
+
+    void compact(long index) throws IOException {
+        if (index <= firstIndex()) return;
+        var words = loadLog();
+        words.subList(3, position(index)).clear();
+        words.set(2, Long.toString(index));
+        save(words);
+    }
+
+    List<String> vote() throws IOException {
+        return loadLog().subList(0, 2);
+    }
+
+    void setVote(String term, String node) throws IOException {
+        var words = loadLog();
+        words.set(0, term);
+        words.set(1, node);
+        save(words);
+    }
+
+    /** The term, the node and the first index, then the values. */
+    private List<String> loadLog() throws IOException {
+        var words = load();
+        if (words.isEmpty()) words.addAll(List.of("0", "0", "1"));
+        return words;
+    }
+
+    private int position(long index) throws IOException {
+        return 3 + Math.toIntExact(index - firstIndex());
+    }
+
+    // only queue
+    void push(String value) throws IOException {
+        var values = load();
+        values.add(value);
+        save(values);
+    }
+
+    Optional<String> pop() throws IOException {
+        var values = load();
+        if (values.isEmpty()) return Optional.empty();
+        save(values.subList(1, values.size()));
+        return Optional.of(values.get(0));
+    }
+
+    // end only
+    private List<String> load() throws IOException {
+        try {
+            return new ArrayList<>(Files.readAllLines(directory.resolve("data")));
+        } catch (NoSuchFileException absent) {
+            return new ArrayList<>();
+        }
+    }
+
+    private void save(List<String> words) throws IOException {
+        var temporary = Files.write(directory.resolve("data.tmp"), words);
+        sync(temporary);
+        Files.move(temporary, directory.resolve("data"), StandardCopyOption.ATOMIC_MOVE);
+        sync(directory);
+    }
+
+    private static void sync(Path path) throws IOException {
+        try (var channel = FileChannel.open(path)) {
+            channel.force(true);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+import {execa} from 'execa'
+import {expect} from 'vitest'
+import type {StarterKind} from '../../src/cli/adapter-starters.ts'
+
+/** Requests and their responses. `open` gets its directory when it is sent. */
+const DIALOGUES: Record<StarterKind, ReadonlyArray<[string, string]>> = {
+  kv: [
+    ['keys', 'ok'],
+    ['put a 1', 'ok'],
+    ['batch b "\\< a b', 'ok'],
+    ['get b', 'ok "\\<'],
+    ['delete b', 'ok'],
+    ['delete b', 'ok'],
+    ['maintain', 'ok'],
+    ['close', 'ok'],
+    ['open', 'ok'],
+    ['get a', 'ok b'],
+    ['get b', 'ok'],
+    ['keys', 'ok a'],
+    [`put a ${'x'.repeat(65_000)}`, 'ok'],
+    ['get a', `ok ${'x'.repeat(65_000)}`],
+    ['pop', 'unsupported'],
+  ],
+  log: [
+    ['read', 'ok'],
+    ['voted', 'ok 0 0'],
+    ['append 1 a b c', 'ok'],
+    ['append 4 d', 'ok'],
+    ['append 9 z', 'error'],
+    ['vote 5 2', 'ok'],
+    ['compact 2', 'ok'],
+    ['compact 2', 'ok'],
+    ['truncate 3 e', 'ok'],
+    ['maintain', 'ok'],
+    ['close', 'ok'],
+    ['open', 'ok'],
+    ['read', 'ok 2 b e'],
+    ['voted', 'ok 5 2'],
+    ['keys', 'unsupported'],
+  ],
+  queue: [
+    ['pop', 'ok'],
+    ['push a', 'ok'],
+    ['push b', 'ok'],
+    ['pop', 'ok a'],
+    ['maintain', 'ok'],
+    ['close', 'ok'],
+    ['open', 'ok'],
+    ['pop', 'ok b'],
+    ['pop', 'ok'],
+    ['read', 'unsupported'],
+  ],
+}
+
+/** Runs a starter in `cwd`, which also holds its store, and checks its response to each kind of request. */
+export async function expectProtocol(adapter: string, kind: StarterKind, cwd: string): Promise<void> {
+  const dialogue = [
+    ['describe', `ok ${kind} durable`],
+    [`open ${cwd}/absent`, 'error'],
+    ['open', 'ok'],
+    ...DIALOGUES[kind],
+    ['close', 'ok'],
+  ]
+  const input = dialogue.map(([request]) => `${request === 'open' ? `open ${cwd}` : request}\n`).join('')
+  const {stdout} = await execa(adapter, {shell: true, cwd, input, lines: true})
+  expect(stdout.map(line => line.replace(/^error .+/, 'error'))).toEqual(dialogue.map(([, response]) => response))
+}
