@@ -62,7 +62,7 @@ const MODULES: Record<string, readonly string[]> = {
 const PARTIAL_IMPORTS: ReadonlyArray<{from: string; into: string; only: RegExp}> = [
   {from: 'io', into: 'contracts', only: /^src\/contracts\/power-loss\.ts$/},
   {from: 'judge', into: 'inspect', only: /^src\/inspect\/reading\.ts$/},
-  {from: 'crash', into: 'judge', only: /^src\/judge\/(conclusion|open-work|verdict|words)\.ts$/},
+  {from: 'crash', into: 'judge', only: /^src\/judge\/(accepted-findings|conclusion|open-work|verdict|words)\.ts$/},
   {from: 'workload', into: 'engines', only: /^src\/engines\/within\.ts$/},
   {from: 'engines', into: 'inspect', only: /^src\/inspect\/kafka\//},
   {from: 'supervisor', into: 'formats', only: /^src\/formats\/kafka\/request-header\.ts$/},

@@ -33,6 +33,8 @@ export default class Crash extends VerifyCommand {
     'fail-fast': shared('fail-fast', 'stop at the first finding'),
     'file-system': {...shared('file-system', 'ext4 (default), xfs or posix'), helpValue: 'NAME'},
     'command-timeout': shared('command-timeout', 'time limit of each command (default: 30s)'),
+    accepted: shared('accepted', 'the findings in this file do not fail the run'),
+    'write-accepted': shared('write-accepted', 'add the new findings to that file'),
     jobs: shared('jobs', 'number of parallel checks'),
     out: shared('out', 'folder for the reports'),
     continue: {...verifyFlags.continue, hidden: true},

@@ -19,11 +19,13 @@ export interface CrashCommand {
   check: string
   /** The time limit of each command. Default: 30 s. */
   timeoutMs?: number
+  /** In a lab: the environment variables without which it refuses to run. */
+  needsEnv?: readonly string[]
   adapter?: undefined
 }
 
 /** A store for which chronik supplies the workload and the check. */
-export interface CrashAdapter extends Pick<CrashCommand, 'setup' | 'timeoutMs'> {
+export interface CrashAdapter extends Pick<CrashCommand, 'setup' | 'timeoutMs' | 'needsEnv'> {
   /** A shell command that answers one request on each line. It runs in the directory in which chronik is started. */
   adapter: string
   run?: undefined
@@ -226,6 +228,8 @@ export interface CrashFinding {
   repeats?: {tried: number; failed: number}
   /** Only a lone node shows it, and the cluster does not. */
   isRepaired?: true
+  /** The program had acknowledged nothing yet. Such findings are listed last. */
+  isBeforeFirstAcknowledgement?: true
   /** The id of the entry in docs/findings.md that it matches. */
   known?: string
   /** Relative to the run folder. It has `report.md`, `start.sh`, and for each node its disk `nN` and `nN.log`. */

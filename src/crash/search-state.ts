@@ -1,5 +1,6 @@
 // What the workers of one search share.
 
+import type {AcceptedList} from '../contracts/accepted-findings.ts'
 import type {ControlResult, CrashCoverage, Sensitivity} from '../contracts/crash-search.ts'
 import {Budget, type Timings} from './budget.ts'
 import type {SharedChecks} from './check/checker.ts'
@@ -36,6 +37,7 @@ export interface SearchOptions extends PlanOptions, Selection {
   signal: AbortSignal
   /** The first bug ends the search. */
   failFast?: boolean
+  accepted?: AcceptedList
   /** Those that follow the first trace. */
   scripts?: readonly TraceScript[]
   events?: readonly EventScript[]
@@ -124,7 +126,7 @@ export class SearchState {
     const {scripts = [], events = [], shard = {index: 1, count: 1}, only} = options
     this.options = options
     this.budget = new Budget({...options, isShort: only?.finding !== undefined}, spentMs, now)
-    this.findings = new Findings(options.fileSystem, only)
+    this.findings = new Findings(options.fileSystem, only, options.accepted)
     for (const {name} of scripts.filter(one => !isOptional(one)))
       this.ledger.require(traceKey(name), {kind: 'trace', name})
     for (const [at, {name, isOptional, whyUnreachable: detail}] of events.entries()) {
@@ -161,6 +163,7 @@ export class SearchState {
       if (
         !known ||
         (result !== 'fail' && result !== 'pass') ||
+        (result === 'fail' && !series.isWarning && this.findings.isExhaustive) ||
         (known.isTorn && !lost.isTorn) ||
         (isWarning && !series.isWarning)
       )

@@ -25,7 +25,7 @@ import {runWorkers} from './workers.ts'
 /** The run that a search is part of: the user's choices, and where its results go. */
 export interface SearchHost
   extends ReporterOptions,
-    Pick<SearchOptions, 'signal' | 'forMs' | 'shard' | 'failFast'>,
+    Pick<SearchOptions, 'signal' | 'forMs' | 'shard' | 'failFast' | 'accepted'>,
     Partial<Pick<SearchOptions, 'fileSystem'>> {
   /** The number of workers. Default: what fits the CPUs and the memory. */
   jobs?: number
@@ -86,7 +86,7 @@ export class CrashSearch {
     this.#first ??= this.#traceFirst(script)
     const first = await this.#first
     if (!first) return
-    const {signal, endsAtWallMs, shard, failFast, emit} = this.#host
+    const {signal, endsAtWallMs, shard, failFast, accepted, emit} = this.#host
     const forMs = endsAtWallMs === undefined ? this.#host.forMs : this.#traceMs + Math.max(0, endsAtWallMs - Date.now())
     const timeline = await this.#traceFor(first, only)
     const fileSystem = only?.finding?.fileSystem ?? this.#host.fileSystem ?? DEFAULT_FILE_SYSTEM
@@ -96,6 +96,7 @@ export class CrashSearch {
       forMs,
       shard,
       failFast,
+      accepted,
       only,
       fileSystem,
       scripts: scriptsOf(first.subject, timeline, only),
@@ -111,7 +112,7 @@ export class CrashSearch {
       stopProgress()
       const [coverage, found] = [coverageOf(search), reporter.update(originalOf(search))]
       this.record?.save(coverage, found)
-      this.notes.push(...(this.record?.notes ?? []))
+      this.notes.push(...(this.record?.notes ?? []), ...reporter.notes)
       for (const {title, judgement} of this.#withEarlier(found)) this.#host.judged(title, judgement)
       emit({say: 'search', coverage, pending: []})
     }
@@ -184,7 +185,7 @@ export class CrashSearch {
   }
 
   #withEarlier(found: TitledJudgement[]): TitledJudgement[] {
-    return [...found, ...(this.record?.carriedOver(found) ?? [])]
+    return [...found, ...(this.record?.carriedOver(found, this.#host.accepted) ?? [])]
   }
 
   #conclude(search: SearchState, {planner}: Subject): void {
@@ -202,7 +203,7 @@ export class CrashSearch {
       this.#withEarlier([]).some(({judgement}) => judgement.result === 'fail')
     const isUndecided = search.ledger.items.some(item => item.result === 'open' && item.reason === 'no verdict')
     if (!hasFailed || isUndecided) judged(RECOVERS, judgeCoverage(search))
-    const warning = hasFailed ? undefined : weakTestWarning(search.sensitivity, planner.advice)
+    const warning = hasFailed || findings.hasBug ? undefined : weakTestWarning(search.sensitivity, planner.advice)
     if (warning) judged(warning.title, warning.judgement)
     // The line of a step that fails shows no note.
     if (hasFailed) this.notes.push(`${summary}.`)

@@ -143,7 +143,7 @@ export function notesOf(search: SearchState): string[] {
       `The crashed node was also started alone on ${count(counts.started, 'disk')}, which does not check its data. With \`disk\` or \`alone\` in the engine file, it could, and the search would be faster.`,
     screenedOnly > 0 && `${count(screenedOnly, 'site')} passed on a lone node, and had no check of the cluster.`,
     ...describeEvents(coverage),
-    ...(findings.hasFailure ? [] : sensitivityNotes(coverage)),
+    ...(findings.hasBug ? [] : sensitivityNotes(coverage)),
     coverage.absent !== undefined && `No trace had ${coverage.absent.join('; ')}.`,
     coverage.extent === 'each kind of state' &&
       `Sites tried with each fault: ${describeFaults(coverage)}. A longer --for reaches further contexts.`,

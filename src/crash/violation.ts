@@ -6,8 +6,9 @@ export interface Violation {
   harm: Harm
   /** For display only. */
   message: string
-  /** The additional workload that saw it, and the kinds of its anomalies. Absent: it concerns the whole program. */
+  /** The additional workload that saw it. Absent: it concerns the whole program. */
   workload?: string
+  /** The kinds of anomaly that this workload has seen, or the exit status of a command's check. */
   anomalies?: string[]
   nodes?: NodeId[]
   /** Only the disks of those nodes can have caused it. */

@@ -1,3 +1,4 @@
+import type {Signature} from '../contracts/accepted-findings.ts'
 import type {Need, UnmetNeed} from '../contracts/capabilities.ts'
 import type {CrashFinding} from '../contracts/crash-search.ts'
 import type {KillTrace} from '../contracts/kill-trace.ts'
@@ -76,6 +77,10 @@ export interface Verdict {
   restartCounts?: RestartCounts
   /** With `not applicable`: it would be a failure on another file system than the run's, and is shown as WARN. */
   warning?: true
+  /** With `warning`: the reason for which `--accepted` lists this failure. It is shown as ACCEPTED. */
+  accepted?: string
+  /** What an entry in that list must name. Absent: it cannot be accepted. */
+  signature?: Signature
   /** For a loss on tracked disks: the kills that may have caused it. */
   kills?: KillTrace[]
   /** For a workload that failed: the first anomaly of each kind, and the methods whose effects that kind has undone. */
@@ -97,22 +102,25 @@ export type Judgement = Omit<Verdict, 'check' | 'title' | 'again'>
 export const STALLED = 'the cluster stalled after an earlier failure, and was not waited for again'
 
 /** A result as it is displayed. */
-export type Outcome = Result | 'lost' | 'warning' | 'partial'
+export type Outcome = Result | 'lost' | 'warning' | 'accepted' | 'partial'
 
 /** A verdict, a step or a run. */
-export type WithResult = Pick<Verdict, 'result' | 'loss' | 'warning' | 'partial'> & {checks?: readonly WithResult[]}
+export type WithResult = Pick<Verdict, 'result' | 'loss' | 'warning' | 'accepted' | 'partial'> & {
+  checks?: readonly WithResult[]
+}
 
 /** A permitted loss is shown as LOST, never as PASS. A step that has nothing but warnings is shown as WARN. */
-export function outcomeOf({result, loss, warning, partial, checks}: WithResult): Outcome {
+export function outcomeOf({result, loss, warning, accepted, partial, checks}: WithResult): Outcome {
+  if (result === 'not applicable' && accepted) return 'accepted'
   const unknowns = checks?.filter(c => c.result === 'unknown') ?? []
   if (result === 'unknown' && (partial || (unknowns.length > 0 && unknowns.every(c => c.partial)))) return 'partial'
   if (result === 'not applicable' && (warning || (!loss && checks?.some(c => c.warning)))) return 'warning'
   return loss && (result === 'pass' || result === 'not applicable') ? 'lost' : result
 }
 
-/** A failure or a warning: both are shown with all of their evidence. */
+/** A failure, an accepted finding or a warning: they are shown with all of their evidence. */
 export function isViolation(verdict: WithResult): boolean {
-  return verdict.result === 'fail' || outcomeOf(verdict) === 'warning'
+  return verdict.result === 'fail' || ['warning', 'accepted'].includes(outcomeOf(verdict))
 }
 
 /** What a warning lost would be lost only on another file system, so it is no loss of the run. */

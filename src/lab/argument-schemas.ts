@@ -77,8 +77,19 @@ export const LAB_OPTIONS = z.strictObject({
   phase: count.optional(),
   command: z
     .union([
-      z.strictObject({setup: text.optional(), run: text, check: text, timeoutMs: some.optional()}),
-      z.strictObject({setup: text.optional(), adapter: text, timeoutMs: some.optional()}),
+      z.strictObject({
+        setup: text.optional(),
+        run: text,
+        check: text,
+        timeoutMs: some.optional(),
+        needsEnv: z.array(text).optional(),
+      }),
+      z.strictObject({
+        setup: text.optional(),
+        adapter: text,
+        timeoutMs: some.optional(),
+        needsEnv: z.array(text).optional(),
+      }),
     ])
     .optional(),
   damages: flag.optional(),

@@ -6,6 +6,7 @@ import {outcomeOf} from '../judge/verdict.ts'
 import {type Report, type SummaryReport, verdictsOf} from './report.ts'
 import type {NumberedVerdict} from './results.ts'
 import type {Concluded} from './run-work.ts'
+import {WORD} from './text.ts'
 
 /** How a test case ends: the name of its element. */
 type Ending = 'passed' | 'failure' | 'error' | 'skipped'
@@ -95,8 +96,7 @@ function coverageProperties({coverage}: Report): string[] {
 function testCase(report: Report, v: NumberedVerdict): string[] {
   const open = `    <testcase classname="${attribute(`chronik.${report.suite}`)}" name="${attribute(`${v.number} ${v.title}`)}"`
   if (v.result === 'pass') return [`${open}/>`]
-  const isWarning = outcomeOf(v) === 'warning'
-  if (v.result === 'not applicable' && !isWarning)
+  if (v.result === 'not applicable' && !v.warning)
     return [`${open}><skipped message="${attribute(v.because)}"/></testcase>`]
   const element = endingOf(report, v)
   const left = openLines(v.work?.filter(item => item.result === 'open') ?? [])
@@ -111,7 +111,7 @@ function testCase(report: Report, v: NumberedVerdict): string[] {
   if (element === 'skipped')
     return [
       `${open}>`,
-      `      <skipped message="${attribute(`${isWarning ? 'WARN' : 'PARTIAL'}: ${v.seen}`)}"/>`,
+      `      <skipped message="${attribute(`${WORD[outcomeOf(v)]}: ${v.accepted ?? v.seen}`)}"/>`,
       `      <system-out>${content(body)}</system-out>`,
       '    </testcase>',
     ]

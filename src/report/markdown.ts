@@ -4,6 +4,7 @@ import {coverageWords, describeCoverage, gapsOf} from '../crash/coverage-words.t
 import {recordCountsLine} from '../judge/record-counts.ts'
 import {outcomeOf} from '../judge/verdict.ts'
 import {hardStateWords} from '../judge/words.ts'
+import {goneNotes} from './accepted-findings.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {killCaption, killLines} from './kill-traces.ts'
 import {reachCells} from './reach.ts'
@@ -138,6 +139,7 @@ export function markdownSummary(summary: SummaryReport): string {
   if (summary.coverage)
     for (const line of [`Coverage: ${describeCoverage(summary.coverage)}.`, ...gapsOf(summary.coverage)])
       out.push(text(line), '')
+  for (const note of goneNotes(summary.acceptedFindings)) out.push(text(note), '')
   if (summary.reach)
     out.push(
       '| | | |',

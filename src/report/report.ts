@@ -1,4 +1,5 @@
 import type {ExitCode} from '../base/errors.ts'
+import type {AcceptedReport} from '../contracts/accepted-findings.ts'
 import type {CrashCoverage} from '../contracts/crash-search.ts'
 import type {OpenItem} from '../contracts/work.ts'
 import type {PromiseName} from '../judge/promise/names.ts'
@@ -39,8 +40,10 @@ export interface Report {
   records?: RecordCounts
   /** From `--promise`; absent: the engine's own. */
   promise?: PromiseName
-  /** Each check is counted once. `warnings` is absent if there are none. */
-  counts: {passed: number; failed: number; unknown: number; notApplicable: number; warnings?: number}
+  /** Each check is counted once. `warnings` and `accepted` are absent if there are none. */
+  counts: {passed: number; failed: number; unknown: number; notApplicable: number; warnings?: number; accepted?: number}
+  /** From `--accepted`. */
+  acceptedFindings?: AcceptedReport
   /** What the run's last crash search tried. */
   coverage?: CrashCoverage
   /** What the result rests on. Absent if no check reached a verdict. */
@@ -133,6 +136,8 @@ export interface SummaryReport {
   }>
   /** Of the merged shards of one crash search, by site. */
   coverage?: CrashCoverage
+  /** Of merged shards that had `--accepted`. */
+  acceptedFindings?: AcceptedReport
   /** Of `verify all --for`: what was reached in that time, and what was not. */
   reach?: ReachRow[]
   /** Of `verify all --for`: after how long all required work had a verdict. Absent if some is open. */
@@ -155,11 +160,13 @@ export function runName({suite, request}: {suite: string; request?: Pick<RunRequ
 export function countsOf(verdicts: readonly WithResult[]): Report['counts'] {
   const of = (result: Result): number => verdicts.filter(v => v.result === result).length
   const warnings = verdicts.filter(v => outcomeOf(v) === 'warning').length
+  const accepted = verdicts.filter(v => outcomeOf(v) === 'accepted').length
   return {
     passed: of('pass'),
     failed: of('fail'),
     unknown: of('unknown'),
-    notApplicable: of('not applicable') - warnings,
+    notApplicable: of('not applicable') - warnings - accepted,
     ...(warnings > 0 && {warnings}),
+    ...(accepted > 0 && {accepted}),
   }
 }

@@ -33,6 +33,8 @@ export interface RunOptions {
   check?: string
   adapter?: string
   commandTimeout?: string
+  /** The file of accepted findings. */
+  accepted?: string
   /** Only the brief form of the suite. */
   brief?: boolean
   plant?: string

@@ -20,6 +20,7 @@ export function sideBySide(reports: readonly Report[]): SideBySide {
     row('checks failed', r => String(r.counts.failed))
     row('checks unknown', r => String(r.counts.unknown))
   }
+  if (reports.some(r => r.counts.accepted)) row('accepted', r => String(r.counts.accepted ?? 0))
   if (reports.some(r => r.counts.warnings)) row('warnings', r => String(r.counts.warnings ?? 0))
   if (reports.some(r => r.coverage)) row('covered', r => (r.coverage ? sitesWords([r.coverage]) : NOT_MEASURED))
   for (const title of new Set(reports.flatMap(r => r.steps.map(s => s.title))))

@@ -15,6 +15,7 @@ export const WORD = {
   fail: 'FAIL',
   lost: 'LOST',
   warning: 'WARN',
+  accepted: 'ACCEPTED',
   partial: 'PARTIAL',
   unknown: '????',
   'not applicable': 'n/a',
@@ -35,9 +36,9 @@ export function seeCommandOf(text: string): string {
   return atRun(text, '.')
 }
 
-/** Failures first, then permitted losses, unknown results and warnings; each in the order of the run. */
+/** Failures first, then permitted losses, unknown results, accepted findings and warnings; each in run order. */
 export function notPassed(verdicts: readonly NumberedVerdict[]): NumberedVerdict[] {
-  return ['fail', 'lost', 'unknown', 'partial', 'warning'].flatMap(outcome =>
+  return ['fail', 'lost', 'unknown', 'partial', 'accepted', 'warning'].flatMap(outcome =>
     verdicts.filter(v => outcomeOf(v) === outcome),
   )
 }
@@ -60,8 +61,12 @@ export function seconds(ms: number): string {
 
 export function countsLine(counts: Report['counts']): string {
   const applicable = counts.notApplicable > 0 ? `, ${counts.notApplicable} n/a` : ''
-  const warnings = counts.warnings ? `, ${count(counts.warnings, 'warning')}` : ''
-  return `${counts.passed} passed, ${counts.failed} failed, ${counts.unknown} unknown${warnings}${applicable}`
+  return `${counts.passed} passed, ${counts.failed} failed, ${counts.unknown} unknown${toleratedWords(counts)}${applicable}`
+}
+
+/** The findings that do not fail a run: `, 2 accepted, 1 warning`. */
+function toleratedWords({accepted, warnings}: Pick<Report['counts'], 'accepted' | 'warnings'>): string {
+  return `${accepted ? `, ${accepted} accepted` : ''}${warnings ? `, ${count(warnings, 'warning')}` : ''}`
 }
 
 /** Whether work is open that no count of unknown checks or runs shows. A failure is reported instead. */
@@ -96,7 +101,7 @@ export function beforeCoverage(run: Totals): string {
 
 function totalsOf(run: Totals): string {
   const {counts, loss} = run
-  const failed = `${counts.failed} failed${counts.warnings ? `, ${count(counts.warnings, 'warning')}` : ''}`
+  const failed = `${counts.failed} failed${toleratedWords(counts)}`
   return `${loss ? `${oneLine(loss.summary)}; ` : ''}${hasOpenWork(run) ? openWorkLine(run, failed) : countsLine(counts)}`
 }
 

@@ -39,6 +39,7 @@ const WORD: Record<Outcome, [string, Tone]> = {
   fail: ['FAIL', 'bad'],
   lost: ['LOST', 'warn'],
   warning: ['WARN', 'warn'],
+  accepted: ['ACCEPTED', 'warn'],
   partial: ['PARTIAL', 'warn'],
   unknown: ['????', 'warn'],
   'not applicable': ['n/a ', 'dim'],
@@ -80,9 +81,15 @@ export function stepLines(step: StepReport, look: Look): string[] {
   const head = `${look.paint(word, tone)}  ${String(step.number).padEnd(2)} ${oneLine(step.title).padEnd(32 - word.length)}  `
   if (outcome === 'not applicable')
     return besideOrBelow(head, oneLine(step.checks.find(v => v.result === outcome)?.because ?? step.note), look)
-  const {failed, unknown, warnings} = countsOf(step.checks.filter(v => !v.partial))
+  const {failed, unknown, warnings, accepted} = countsOf(step.checks.filter(v => !v.partial))
   const notPassed = [failed && `${failed} failed`, unknown && `${unknown} unknown`].filter(Boolean).join(', ')
-  const note = [notPassed || oneLine(step.note), warnings && count(warnings, 'warning')].filter(Boolean).join(', ')
+  const note = [
+    notPassed || oneLine(step.note),
+    accepted && `${accepted} accepted`,
+    warnings && count(warnings, 'warning'),
+  ]
+    .filter(Boolean)
+    .join(', ')
   const totals = `${count(step.checks.filter(v => !v.lacks).length, 'check').padEnd(12)}${seconds(step.tookMs).padEnd(8)}`
   const loss = outcome === 'lost' && step.loss ? hanging(INDENT, oneLine(step.loss.summary), look.columns) : []
   const rest = loss.length > 0 ? '' : note

@@ -1,9 +1,11 @@
 // The search of `verify restart`. Each worker either tests new sequences or investigates a difference.
+
 import {setMaxListeners} from 'node:events'
 import {SeededRandom} from '../base/random.ts'
 import {formatCount} from '../base/units.ts'
 import type {RestartCase, ServerPlan} from '../contracts/restart-case.ts'
 import type {WorkItem} from '../contracts/work.ts'
+import {AcceptedCases, kindsIn} from './accepted-cases.ts'
 import {Batches, type BatchResult} from './batch.ts'
 import {rankOfKind} from './differences.ts'
 import {Reporter, type ReportingHost} from './finding/reporter.ts'
@@ -38,6 +40,7 @@ export class RestartSearch {
   readonly #ended = new AbortController()
   readonly #batches: Batches
   readonly #reporter: Reporter
+  readonly #accepted: AcceptedCases
   readonly #beganMs = performance.now()
   readonly #triggers: Trigger[] = []
   readonly #suspects = new Map<Suspect, 'waiting' | 'active' | 'not repeated' | 'not shrunk'>()
@@ -52,18 +55,19 @@ export class RestartSearch {
     this.#host = host
     this.#batches = new Batches(servers, signal)
     this.#reporter = new Reporter(this.#batches, host)
+    this.#accepted = new AcceptedCases(host.accepted, this.#batches)
     this.tally = new Tally(servers, sequencesPerServer(this.#batches))
   }
 
   async search(): Promise<void> {
     const timer = setTimeout(() => this.#ended.abort(), Math.min(2 ** 31 - 1, this.#leftMs()))
     let failure: {error: unknown} | undefined
-    const work = (): Promise<void> =>
-      this.#work().catch((error: unknown) => {
-        if (!this.#ended.signal.aborted) failure ??= {error}
-        this.#ended.abort()
-      })
-    await Promise.all(Array.from({length: this.#host.workers}, work))
+    const end = (error: unknown): void => {
+      if (!this.#ended.signal.aborted) failure ??= {error}
+      this.#ended.abort()
+    }
+    await this.#runListed().catch(end)
+    await Promise.all(Array.from({length: this.#host.workers}, () => this.#work().catch(end)))
     clearTimeout(timer)
     if (failure) throw failure.error
     for (const {kind, seen, plan} of this.#suspects.keys())
@@ -74,13 +78,25 @@ export class RestartSearch {
 
   /** Runs one case, as the regression test of a finding does. */
   async check(one: RestartCase): Promise<void> {
+    const result = await this.#runCase(one)
+    this.tally.add(one, result)
+    this.#reporter.judgeCase(one, result)
+  }
+
+  async #runListed(): Promise<void> {
+    for (const entry of this.#accepted.entries) {
+      const {result = 'pass'} = this.#reporter.judgeListed(entry, await this.#runCase(entry.case)) ?? {}
+      if (result !== 'pass') this.#accepted.avoid(entry.case)
+      if (result === 'fail' && this.#host.failFast) return this.#ended.abort()
+    }
+  }
+
+  #runCase(one: RestartCase): Promise<BatchResult> {
     const copies = new Array(one.ownsServer ? 1 : COPIES_OF_CASE).fill(one)
-    const result = await this.#batches.run(one, () => {
+    return this.#batches.run(one, () => {
       for (const {call} of one.steps) this.#batches.catalogue.named(call)
       return copies
     })
-    this.tally.add(one, result)
-    this.#reporter.judgeCase(one, result)
   }
 
   #leftMs(): number {
@@ -136,6 +152,7 @@ export class RestartSearch {
     const sequences = (): ReturnType<Batches['catalogue']['generate']> =>
       this.#batches.catalogue
         .generate(random, plan, count, hasTimers)
+        .map(sequence => this.#accepted.removedFrom(plan, sequence))
         .map(sequence => this.#triggers.reduce((rest, trigger) => trigger.removedFrom(plan, rest), sequence))
     const result = await this.#batches.run(plan, sequences, {repairs: true})
     this.tally.add(plan, result)
@@ -163,8 +180,10 @@ export class RestartSearch {
       this.#suspects.set(suspect, 'not repeated')
       return
     }
-    // The run has failed already, and a long sequence may well contain a known bug.
-    if (diagnosis.result === 'finding' && !diagnosis.isShrunk && this.#reporter.count > 0) {
+    const kinds = kindsIn(diagnosis.repeated)
+    // A long sequence may well contain a known bug.
+    const mayBeKnown = this.#reporter.count > 0 || this.#accepted.listing(kinds).length > 0
+    if (diagnosis.result === 'finding' && !diagnosis.isShrunk && mayBeKnown) {
       this.#suspects.set(suspect, 'not shrunk')
       return
     }
@@ -172,6 +191,17 @@ export class RestartSearch {
     if (diagnosis.result === 'changes by itself') {
       this.tally.counts.changeByThemselves++
       this.#reporter.dismissed(kind, diagnosis.repeated)
+      return
+    }
+    const entry = this.#accepted.entryFor(diagnosis.repeated.case, kinds)
+    if (entry) {
+      this.#reporter.foundAccepted(entry, kind, diagnosis.repeated)
+      this.#accepted.avoid(diagnosis.repeated.case)
+      // The other differences of that sequence may come from another bug.
+      const all = kindsIn(suspect.seen)
+      const other = all.slice(all.indexOf(kind) + 1).find(one => !kinds.includes(one))
+      if (other === undefined) this.tally.counts.explained++
+      else this.#suspects.set({...suspect, kind: other}, 'waiting')
       return
     }
     const trigger = new Trigger(diagnosis.repeated.case, this.#batches.catalogue)
@@ -183,7 +213,7 @@ export class RestartSearch {
     if (this.#host.failFast) this.#ended.abort()
   }
 
-  /** Only a finding has a trigger, so this never lets a run pass. */
+  /** Only a finding that fails the run has a trigger, so this never lets a run pass. */
   #dropExplained(): void {
     for (const [suspect, state] of this.#suspects) {
       const {plan, sequences, seen} = suspect

@@ -1,10 +1,12 @@
 // Runs a lab on a command. No cluster starts, so the lab has only `crashStates` and its own checks.
+
 import {UsageError} from '../base/errors.ts'
 import {REDACTED, redactText} from '../base/secrets.ts'
 import {parseDuration} from '../base/units.ts'
 import type {CrashProgram} from '../contracts/crash-search.ts'
 import type {Lab} from '../lab/api.ts'
 import {CommandCrashStates} from '../lab/crash-command/crash-states.ts'
+import {variablesIn} from '../lab/crash-command/portable.ts'
 import {withAbsolutePrograms} from '../lab/crash-command/shell-programs.ts'
 import {COMMAND_PARTS} from '../report/request.ts'
 import {emit, type HostEnd, searchHostOf} from './hosting.ts'
@@ -13,7 +15,10 @@ import {CRASH_POINTS} from './suites.ts'
 import {contextWithoutCluster, runWithoutCluster} from './without-cluster.ts'
 
 /** The flags replace the parts of the lab's own command. Undefined: the lab runs on a cluster. */
-export function commandOf({request, cluster}: HostedRun, {about}: Lab): CrashProgram | undefined {
+export function commandOf(
+  {request, cluster, commandEnv = process.env}: HostedRun,
+  {about}: Lab,
+): CrashProgram | undefined {
   // The adapter and the pair of run and check replace each other.
   const isReplaced = (part: string): boolean =>
     part === 'adapter'
@@ -28,9 +33,16 @@ export function commandOf({request, cluster}: HostedRun, {about}: Lab): CrashPro
   if (cluster || request.engine !== undefined)
     throw new UsageError(`${about.name} tests a command, so it takes no cluster or engine.`)
   const timeoutMs = request.commandTimeout ? parseDuration(request.commandTimeout) : about.command?.timeoutMs
-  if (adapter && !run && !check) return {setup, adapter, timeoutMs}
+  const declared = about.command?.needsEnv ?? []
+  const missing = declared.filter(name => commandEnv[name] === undefined)
+  if (missing.length > 0)
+    throw new UsageError(`${about.name} needs these environment variables, which are not set: ${missing.join(', ')}.`)
+  const texts = [setup, run, check, adapter].filter(text => text !== undefined)
+  const names = [...new Set([...declared, ...variablesIn(texts, process.cwd(), commandEnv)])]
+  const needsEnv = names.length > 0 ? names : undefined
+  if (adapter && !run && !check) return {setup, adapter, timeoutMs, needsEnv}
   if (!run || !check || adapter) throw new UsageError('A command needs both --run and --check, or --adapter alone.')
-  return {setup, run, check, timeoutMs}
+  return {setup, run, check, timeoutMs, needsEnv}
 }
 
 export async function onCommand(

@@ -11,7 +11,7 @@ import type {HostedRun} from './resolved-run.ts'
 
 export type HostEnd = Omit<Extract<HostLine, {say: 'end'}>, 'say'>
 
-/** A finding's lab has its own size, length and commands. */
+/** A finding's lab has its own size, length and commands, and fails for its bug even if that is accepted. */
 const SET_BY_LAB = {
   for: undefined,
   strict: undefined,
@@ -21,10 +21,11 @@ const SET_BY_LAB = {
   check: undefined,
   adapter: undefined,
   commandTimeout: undefined,
+  accepted: undefined,
 }
 
 export function searchHostOf(run: HostedRun, signal: AbortSignal, context: () => LabRun): Omit<SearchHost, 'known'> {
-  const {request, runDir, endsAtWallMs, jobs, shard, failFast} = run
+  const {request, runDir, endsAtWallMs, jobs, shard, failFast, accepted} = run
   return {
     signal,
     runDir,
@@ -34,6 +35,7 @@ export function searchHostOf(run: HostedRun, signal: AbortSignal, context: () =>
     jobs,
     shard,
     failFast,
+    accepted,
     rerun: suite => rerunCommand({...request, suite, ...SET_BY_LAB}),
     judged: (title, judgement) => context().foundElsewhere(title, judgement),
     note: text => context().note(text),

@@ -1,4 +1,5 @@
 import {join} from 'node:path'
+import type {AcceptedList} from '../contracts/accepted-findings.ts'
 import type {Requester} from '../contracts/action.ts'
 import type {Continuation} from '../contracts/crash-search.ts'
 import {engineWord} from '../engines/index.ts'
@@ -25,6 +26,7 @@ export interface ResolvedRun extends Partial<EngineChoice> {
   jobs?: number
   shard?: Shard
   continuation?: Continuation
+  accepted?: AcceptedList
   /** When it has to end, if it is part of `verify all --for`. */
   endsAtWallMs?: number
   /** What an earlier run of that command has found out about the program. */

@@ -29,6 +29,7 @@ export async function onOwnServers(run: HostedRun, lab: Lab, signal: AbortSignal
       forMs,
       workers,
       failFast,
+      accepted: run.accepted,
       runDir,
       judged,
       note,

@@ -13,6 +13,7 @@ import {type ChildLog, openChildLog} from '../io/node/child-log.ts'
 import {given} from '../io/node/given-time.ts'
 import {WRITE_TRACKING} from '../io/node/undo-journal/mechanism.ts'
 import {worstLoss} from '../judge/verdict.ts'
+import {acceptedReport, goneNotes} from '../report/accepted-findings.ts'
 import {basisOf} from '../report/basis.ts'
 import {writeReports} from '../report/json.ts'
 import {countsOf, type Report} from '../report/report.ts'
@@ -253,6 +254,9 @@ export function assemble(
   }))
   const verdicts = steps.flatMap(s => s.checks)
   const coverage = events.search?.coverage
+  const isWhole = !o.interrupted && !o.error && verdicts.every(({result}) => result !== 'fail')
+  const accepted = run.accepted && acceptedReport(run.accepted, verdicts, isWhole ? coverage : undefined)
+  const notes = [...(events.end?.findings ?? []), ...goneNotes(accepted)]
   const unfinished = {
     leftOpen: events.end?.leftOpen?.length ? events.end.leftOpen : undefined,
     timeLimitMs: run.endsAtWallMs && Math.max(0, Math.round(run.endsAtWallMs - o.startedWallMs)),
@@ -277,6 +281,7 @@ export function assemble(
     ...unfinished,
     loss: worstLoss([events.end ?? {}, ...verdicts]),
     counts: countsOf(verdicts),
+    acceptedFindings: accepted,
     coverage,
     basis: basisOf(
       verdicts,
@@ -293,7 +298,7 @@ export function assemble(
     steps,
     table: events.end?.table ?? [],
     times: {...events.end?.times, totalMs: o.tookMs},
-    ...(events.end?.findings?.length ? {findings: events.end.findings} : {}),
+    ...(notes.length > 0 ? {findings: notes} : {}),
     ...(events.end?.load ? {load: events.end.load} : {}),
     ...(events.end?.faults?.length ? {faults: events.end.faults} : {}),
     ...(o.error ? {error: o.error} : {}),

@@ -12,6 +12,7 @@ const WORDS: Record<Outcome, [string, Tone | undefined]> = {
   fail: ['FAIL', 'bad'],
   lost: ['LOST', 'warn'],
   warning: ['WARN', 'warn'],
+  accepted: ['ACCEPTED', 'warn'],
   partial: ['PARTIAL', 'warn'],
   unknown: ['????', 'warn'],
   'not applicable': ['n/a', 'dim'],

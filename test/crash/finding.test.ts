@@ -54,6 +54,10 @@ it('gives a warning no loss', async () => {
   ])
 })
 
+it('gives no verdict to a directory that only POSIX may lose', async () => {
+  expect(await verdictsOf(store('no directory fsync'), {jobs: 1})).toMatchObject([{result: 'pass'}])
+})
+
 it('keeps an undiagnosed failure when it is interrupted', async () => {
   const abort = new AbortController()
   const program: FakeProgram = {

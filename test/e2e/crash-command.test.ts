@@ -19,17 +19,35 @@ function newHome() {
 }
 
 describe.runIf(canTrace)('verify crash-points --run', () => {
-  it('writes a lab that runs from any directory, and passes after the fix', async () => {
-    const {home, save, verify} = newHome()
-    const options = {...COMMAND, cwd: home.dir, env: home.env, failFast: true}
+  it('writes a lab that runs in another checkout, names its variables, and passes after the fix', async () => {
+    const {home, save} = newHome()
+    save('echo $TEXT > f')
+    const options = {...COMMAND, cwd: home.dir, env: {...home.env, TEXT: 'new'}, failFast: true}
     const {result, findings, dir} = await crashCommand(options)
     expect([result, findings.map(({cause}) => cause)]).toEqual(['fail', ['rewritten-in-place']])
     const {cluster} = reportSchema.parse(JSON.parse(readFileSync(join(dir, 'report.json'), 'utf8')))
     expect(cluster?.command).toEqual({...COMMAND, run: join(home.dir, 'save.sh')})
     const lab = join(dir, `${findings[0].dir}.ts`)
-    expect((await verify([lab], '/')).code).toBe(1)
-    save('echo new > t && sync t && mv t f')
-    expect((await verify([lab], '/')).code).toBe(0)
+    expect(readFileSync(lab, 'utf8')).not.toContain(home.dir)
+    const other = newHome()
+    const codeWith = async (env: object) =>
+      (await outcome(other.home.start(['verify', lab], {cwd: other.home.dir, env: {...other.home.env, ...env}}))).code
+    expect([await codeWith({}), await codeWith({TEXT: 'new'})]).toEqual([2, 1])
+    other.save('echo new > t && sync t && mv t f')
+    expect(await codeWith({TEXT: 'new'})).toBe(0)
+  })
+
+  it('accepts the findings of a file once they have reasons, also those of an earlier run', async () => {
+    const {home} = newHome()
+    const crash = async (...args: string[]) =>
+      (await outcome(home.start(['crash', ...flagsOf(COMMAND), '--jobs', '1', ...args], {cwd: home.dir}))).code
+    const file = join(home.dir, 'accepted.json')
+    expect(await crash('--write-accepted', 'accepted.json', '--out', 'first')).toBe(1)
+    writeFileSync(file, readFileSync(file, 'utf8').replaceAll('"reason": ""', '"reason": "known"'))
+    expect(await crash('--accepted', 'accepted.json', '--fail-fast', '--continue', 'first', '--out', 'second')).toBe(0)
+    const read = (name: string) => readFileSync(join(home.dir, 'second', name), 'utf8')
+    expect(reportSchema.parse(JSON.parse(read('report.json')))).toMatchObject({result: 'pass', open: []})
+    expect(read('report.xml')).toContain('<skipped message="ACCEPTED: known"/>')
   })
 
   it('has a problem with `strict` if its time ends first', async () => {

@@ -3,6 +3,7 @@ import {CRASH_FAULTS, HARMS} from '../../src/contracts/crash-search.ts'
 import {FILE_SYSTEM_MODELS} from '../../src/contracts/power-loss.ts'
 import {RESTARTS} from '../../src/contracts/restart-case.ts'
 import {OPEN_REASONS} from '../../src/contracts/work.ts'
+import {crashSignatureSchema} from '../../src/crash/finding/signature-schema.ts'
 
 // `report.json`, schema 1, field by field. docs/report.schema.json is made from this; strict, so that a field that is
 // not described fails.
@@ -135,6 +136,7 @@ const check = z.strictObject({
       fileSystems: z.array(z.enum(FILE_SYSTEM_MODELS)).optional(),
       repeats: z.strictObject({tried: count, failed: count}).optional(),
       isRepaired: z.literal(true).optional(),
+      isBeforeFirstAcknowledgement: z.literal(true).optional(),
       known: z.string().optional(),
       dir: z.string().optional(),
       node: count.optional(),
@@ -185,6 +187,10 @@ const check = z.strictObject({
     })
     .optional(),
   warning: z.literal(true).optional(),
+  accepted: z.string().optional(),
+  signature: z
+    .union([crashSignatureSchema, z.strictObject({differences: z.array(z.string()), case: z.looseObject({})})])
+    .optional(),
   work,
   partial,
   source: z.literal('client history').optional(),
@@ -271,7 +277,16 @@ export const reportSchema = z.strictObject({
     unknown: count,
     notApplicable: count,
     warnings: count.optional(),
+    accepted: count.optional(),
   }),
+  acceptedFindings: z
+    .strictObject({
+      file: z.string(),
+      scope: z.strictObject({engine: z.string().optional(), fileSystem: z.string().optional()}),
+      unmatched: z.array(z.looseObject({reason: z.string()})),
+      gone: z.array(z.looseObject({reason: z.string()})),
+    })
+    .optional(),
   coverage: coverage.optional(),
   interrupted: z.boolean(),
   interruptedIn: count.optional(),

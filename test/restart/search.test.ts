@@ -1,12 +1,13 @@
 import {mkdtempSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {expect, it} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import type {GeneratedCalls} from '../../src/contracts/generated-calls.ts'
 import {conclude} from '../../src/judge/conclusion.ts'
 import type {Judgement} from '../../src/judge/verdict.ts'
 import {workOf} from '../../src/judge/work-of-verdicts.ts'
-import {RestartSearch} from '../../src/restart/search.ts'
+import {acceptedReport} from '../../src/report/accepted-findings.ts'
+import {RestartSearch, type SearchHost} from '../../src/restart/search.ts'
 import type {EngineCalls, Exit, Servers} from '../../src/restart/server.ts'
 
 type Item = {value: number; sealed?: boolean; pinned?: boolean}
@@ -71,7 +72,7 @@ function serversOf({calls, recover = item => item}: Program): Servers {
   }
 }
 
-async function searched(program: Program) {
+async function searched(program: Program, given: Partial<SearchHost> = {}) {
   const runDir = mkdtempSync(join(tmpdir(), 'chronik-test-'))
   const verdicts: Judgement[] = []
   const host = {
@@ -84,12 +85,17 @@ async function searched(program: Program) {
     progress() {},
   }
   try {
-    await new RestartSearch(serversOf(program), {...host, judged: (_, one) => verdicts.push(one)}).search()
+    await new RestartSearch(serversOf(program), {...host, ...given, judged: (_, one) => verdicts.push(one)}).search()
   } finally {
     rmSync(runDir, {recursive: true})
   }
   const {exitCode} = conclude(workOf(verdicts), {hasTimeLimit: true})
-  return {exitCode, findings: verdicts.flatMap(one => one.restart ?? []), counts: verdicts.at(-1)?.restartCounts}
+  return {
+    exitCode,
+    verdicts,
+    findings: verdicts.flatMap(one => one.restart ?? []),
+    counts: verdicts.at(-1)?.restartCounts,
+  }
 }
 
 const losesSealed = (item: Item): Item => (item.sealed && item.pinned ? {...item, value: -1} : item)
@@ -104,6 +110,42 @@ it('reports one bug once, with only the options that it needs', async () => {
   expect(findings.map(({steps}) => steps)).toEqual([
     [{call: 'put', round: 0, args: {key: 'a', value: 0, sealed: true, pinned: true}}],
   ])
+})
+
+describe('with an accepted finding', () => {
+  const listOf = async (reason: string) => {
+    const {verdicts} = await searched({recover: losesSealed})
+    return {
+      file: 'accepted.json',
+      scope: {},
+      entries: verdicts.flatMap(({signature}) => (signature ? {...signature, reason} : [])),
+    }
+  }
+
+  it.each(['2', '3'])('passes with the seed %s, and does not stop at it', async seed => {
+    const {exitCode, verdicts} = await searched(
+      {recover: losesSealed},
+      {accepted: await listOf('known'), seed, failFast: true},
+    )
+    expect([exitCode, verdicts.map(({result, accepted}) => accepted ?? result)]).toEqual([0, ['known', 'pass']])
+  })
+
+  it('fails while its reason is missing', async () => {
+    expect((await searched({recover: losesSealed}, {accepted: await listOf('')})).exitCode).toBe(1)
+  })
+
+  it.each<[string, Program['recover']]>([
+    ['other calls', item => (item.value > 0 ? {...item, value: -2} : losesSealed(item))],
+    ['another difference', item => (item.sealed && item.pinned ? {value: -1, sealed: true} : item)],
+  ])('fails for a bug with %s', async (_, recover) => {
+    expect((await searched({recover}, {accepted: await listOf('known')})).exitCode).toBe(1)
+  })
+
+  it('has gone once its case passes', async () => {
+    const accepted = await listOf('known')
+    const {verdicts} = await searched({}, {accepted})
+    expect(acceptedReport(accepted, verdicts, undefined).gone).toEqual(accepted.entries)
+  })
 })
 
 it('finds the call after which a server does not start', async () => {

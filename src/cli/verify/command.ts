@@ -161,6 +161,10 @@ export abstract class VerifyCommand extends BaseCommand {
     const report = await running.done.finally(() => stop?.removeEventListener('abort', running.interrupt))
     if (stop?.aborted && report.interrupted && report.result !== 'fail') live.stopped(report)
     else live.end(report)
+    if (run.accepted?.isWritten) {
+      const {addAccepted} = await import('../../runner/accepted-file.ts')
+      this.inform([addAccepted(run.accepted.file, [report])])
+    }
     return {dir: running.dir, report}
   }
 

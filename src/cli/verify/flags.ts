@@ -72,6 +72,10 @@ export const runFlags = {
         return text
       },
     }),
+    accepted: Flags.string({
+      helpValue: 'FILE',
+      summary: 'the findings that this file lists with a reason do not fail the run; also for verify restart',
+    }),
     setup: Flags.string({
       helpValue: 'CMD',
       summary: 'with --run: a shell command that prepares its temporary directory',
@@ -126,6 +130,14 @@ const continueFlags = group(`Only for verify ${CRASH_POINTS}`, {
   'or-start': Flags.boolean({summary: 'with --continue: begin a new search if that run is missing or differs'}),
 })
 
+const writeAcceptedFlags = group(`Only for verify ${CRASH_POINTS}`, {
+  'write-accepted': Flags.string({
+    helpValue: 'FILE',
+    exclusive: ['accepted'],
+    summary: 'like --accepted, and add the new findings to the file, each with an empty reason',
+  }),
+})
+
 export const batchFlags = group('Several runs', {
   phase: integer({min: 1, max: 99, summary: 'run the suites of this phase (see verify ls)'}),
   runs: integer({min: 1, max: 1_000, summary: 'number of runs of each suite'}),
@@ -158,7 +170,14 @@ const modeFlags = {
   log: logFlag({hidden: true}),
 }
 
-export const verifyFlags = {...runFlags, ...continueFlags, ...batchFlags, ...outputFlags, ...modeFlags}
+export const verifyFlags = {
+  ...runFlags,
+  ...continueFlags,
+  ...writeAcceptedFlags,
+  ...batchFlags,
+  ...outputFlags,
+  ...modeFlags,
+}
 export type VerifyFlags = Partial<Interfaces.InferredFlags<typeof verifyFlags>>
 
 type KebabCase<S> = S extends `${infer First}${infer Rest}`
@@ -172,13 +191,14 @@ export function runOptionsOf(flags: VerifyFlags): RunOptions {
 }
 
 function suiteOf(flag: string): string | undefined {
+  if (flag === 'write-accepted') return CRASH_POINTS
   return (runFlags as Record<string, object> as Record<string, {suite?: string}>)[flag]?.suite
 }
 
 /** A user's lab may search crash states too. */
 function takes(suite: string, flag: string): boolean {
   const own = suiteOf(flag) ?? suite
-  if (flag === 'for' && suite === RESTART) return true
+  if (['for', 'accepted', 'write-accepted'].includes(flag) && suite === RESTART) return true
   return own === suite || (own === CRASH_POINTS && isLabFile(suite))
 }
 

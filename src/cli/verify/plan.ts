@@ -18,7 +18,7 @@ import {flagsForSuite, runOptionsOf, type VerifyFlags} from './flags.ts'
 import {failedCalls, mergeSettings, type SuiteCall} from './stored-requests.ts'
 
 /** One lab on one engine. */
-export type PlannedRun = Pick<ResolvedRun, 'lab' | 'only'> & EngineChoice & {options: RunOptions}
+export type PlannedRun = Pick<ResolvedRun, 'lab' | 'only' | 'accepted'> & EngineChoice & {options: RunOptions}
 
 const UPGRADE_EXAMPLE = 'chronik verify upgrade --engine kafka@3.9.1 --to kafka@4.3.1'
 
@@ -104,6 +104,7 @@ export async function planRuns(calls: readonly SuiteCall[]): Promise<PlannedRun[
     const choices = engines.get(key) ?? (await chosenEngines(flags))
     engines.set(key, choices)
     if (flags.plant !== undefined && !plants.has(flags.plant)) plants.set(flags.plant, await plantNamed(flags.plant))
+    const acceptedFile = flags['write-accepted'] ?? flags.accepted
     for (const choice of choices) {
       if (flags.controllers) plannedSize({...choice, ...size, ...choice.layout})
       const upgrade = call.suite === UPGRADE ? await upgradeOf(choice, flags.to) : undefined
@@ -115,18 +116,27 @@ export async function planRuns(calls: readonly SuiteCall[]): Promise<PlannedRun[
         engineOptions,
         lab: findLab(call.suite),
         only: flags.incidents === undefined ? undefined : parseIncidents(flags.incidents),
+        accepted: acceptedFile === undefined ? undefined : await acceptedOf(acceptedFile, choice, flags),
         options: runOptionsOf({
           ...flags,
           ...resolved,
           'kafka-home': resolved.kafkaHome,
           set: flags.set,
           workload,
+          accepted: acceptedFile && resolve(acceptedFile),
           ...commandFlagsOf(flags),
         }),
       })
     }
   }
   return runs
+}
+
+async function acceptedOf(file: string, {engine}: EngineChoice, flags: VerifyFlags): Promise<PlannedRun['accepted']> {
+  if (file === '') throw new UsageError('The name of the file of accepted findings is empty.')
+  // Imported lazily, because few runs need its schema.
+  const {acceptedList} = await import('../../runner/accepted-file.ts')
+  return acceptedList(file, {engine, fileSystem: flags['file-system']}, flags['write-accepted'] !== undefined)
 }
 
 async function upgradeOf(from: EngineChoice, to: string | undefined): Promise<EngineOptions['upgrade']> {

@@ -8,26 +8,46 @@ import {strictFlag} from '../../cli/strict.ts'
 import {columns, painted, terminalColumns} from '../../cli/terminal.ts'
 import {gapsOf} from '../../crash/coverage-words.ts'
 import {outcomeOf} from '../../judge/verdict.ts'
+import {goneNotes} from '../../report/accepted-findings.ts'
 import {resultLine} from '../../report/text.ts'
 import {openWorkLines} from '../../report/tty.ts'
+import {addAccepted} from '../../runner/accepted-file.ts'
 import {mergeShards} from '../../runner/batch/merge.ts'
 import {totalsLine} from '../../runner/batch/summary.ts'
+import {readReport} from '../../runner/runs.ts'
 
 export default class ReportMerge extends BaseCommand {
   static override summary = 'Merge the --out folders of verify --shard into one report and exit code.'
-  static override usage = 'SHARD... --out DIR [--strict]'
+  static override usage = 'SHARD... --out DIR [--strict] [--write-accepted FILE]'
   static override examples = ['chronik report merge shard-1 shard-2 --out merged --strict']
   static override strict = false
   static override flags = {
     out: Flags.string({helpValue: 'DIR', summary: 'folder for the summary and a copy of every run'}),
     strict: strictFlag(),
+    'write-accepted': Flags.string({
+      helpValue: 'FILE',
+      summary: 'add the new findings of shards that ran with --accepted to this file',
+    }),
   }
 
-  protected async execute({out, strict}: Interfaces.InferredFlags<typeof ReportMerge.flags>): Promise<ExitCode> {
+  protected async execute({
+    out,
+    strict,
+    'write-accepted': file,
+  }: Interfaces.InferredFlags<typeof ReportMerge.flags>): Promise<ExitCode> {
     this.ignoreClosedPipe()
     if (this.words.length === 0 || !out)
       throw new UsageError("Specify each shard's folder and --out DIR.", ReportMerge.examples[0])
     const summary = mergeShards(this.words, out, {isStrict: strict})
+    if (file !== undefined) {
+      if (!summary.acceptedFindings) throw new UsageError('--write-accepted needs shards that ran with --accepted.')
+      this.inform([
+        addAccepted(
+          file,
+          summary.runs.flatMap(run => readReport(join(out, run.dir)) ?? []),
+        ),
+      ])
+    }
     if (this.asJson) this.json(summary)
     else {
       const rows = [
@@ -36,6 +56,7 @@ export default class ReportMerge extends BaseCommand {
       ]
       this.out(columns([['RESULT', 'RUN', 'CHECKS'], ...rows]))
       for (const gap of summary.coverage ? gapsOf(summary.coverage) : []) this.out(oneLine(gap))
+      for (const note of goneNotes(summary.acceptedFindings)) this.out(oneLine(note))
       for (const line of openWorkLines(summary, {
         paint: (text, tone) => painted(text, tone, this.colour),
         columns: terminalColumns(),

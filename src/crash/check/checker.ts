@@ -1,5 +1,7 @@
 // Checks the crash states of one subject, and remembers the results.
+
 import {createHash} from 'node:crypto'
+import {includesAll} from '../../judge/accepted-findings.ts'
 import type {Probe} from '../diagnosis/hypothesis.ts'
 import {isChange} from '../model/disk-history.ts'
 import {digestOf} from '../model/image-digest.ts'
@@ -74,9 +76,15 @@ export class Checker {
     return this.#run(state, {...options, isThorough: true}, outcomes)
   }
 
-  /** For the diagnosis of a violation. A state in which only other workloads fail counts as passed. */
-  probeFor({workload}: Violation, scope: Scope, hasTime: () => boolean): Probe {
-    const isRelevant = (other: Violation): boolean => other.workload === undefined || other.workload === workload
+  /**
+   * For the diagnosis of a violation. A state in which only other workloads fail counts as passed. With `isExact`, so
+   * does one with other harm.
+   */
+  probeFor({workload, harm, anomalies}: Violation, scope: Scope, hasTime: () => boolean, isExact = false): Probe {
+    const isRelevant = (other: Violation): boolean =>
+      isExact
+        ? other.workload === workload && other.harm === harm && includesAll(other.anomalies, anomalies)
+        : other.workload === undefined || other.workload === workload
     return async (state, times = 1) => {
       const outcomes = this.#outcomesOf(state, scope)
       while (outcomes.length < times) {

@@ -112,7 +112,7 @@ export class EventCheck {
       const outcome = isScreened ? ({result: 'pass'} as const) : await this.#full.outcomeOf(crash, {key})
       if (event.isReached) result.states++
       if ('firstLeader' in outcome && outcome.firstLeader) firstLeaders.add(outcome.firstLeader)
-      hasFailed ||= outcome.result === 'fail'
+      hasFailed ||= outcome.result === 'fail' && !this.#search.findings.isExhaustive
       return endingOf(outcome)
     }
     const required = [...crashesDuring(timeline, event, options, new Set(event.correlated?.replicas))]

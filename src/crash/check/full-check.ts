@@ -3,8 +3,8 @@ import type {Ending} from '../../contracts/work.ts'
 import {keyOf} from '../diagnosis/causes.ts'
 import {investigate} from '../diagnosis/investigation.ts'
 import {describeState} from '../finding/describe.ts'
-import type {Suspect} from '../finding/findings.ts'
-import {asKill, keeping} from '../model/crash-state.ts'
+import type {Finding, Suspect} from '../finding/findings.ts'
+import {asKill, keeping, lostSteps} from '../model/crash-state.ts'
 import {type Crash, type Purpose, type Series, stateOf, type Task} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Outcome, Scope, Subject} from '../subject.ts'
@@ -162,26 +162,35 @@ export class FullCheck {
     const {state, series, crash, key = ''} = suspect
     const hasKnownLoss = (): boolean => keeping(state, lost => findings.spares(lost, series ?? {})) !== state
     let ending: Ending = {result: 'fail'}
+    let rest: Crash | undefined
     if (!hasKnownLoss() && !findings.isExplained(suspect)) {
       const finding = await investigate(suspect, this.#checker, this.#search)
       if (finding.undecided === 'no time') return false
       findings.add(finding)
       if (series?.isOwnCrash && key === series.required[0].key && !hasKnownLoss()) findings.markOwnCrash(finding)
       ending = findings.endingOf(finding)
+      if (findings.isExhaustive) rest = withoutLoss(suspect, finding)
       const {culprit} = finding
-      if (culprit && !findings.whyWarning(finding))
+      if (culprit && [undefined, 'accepted'].includes(findings.whyWarning(finding)))
         coverage.blame({site: siteOf(culprit.step.operation), fault: faultOf(finding.state)})
     }
     findings.suspects.delete(suspect)
-    if (hasKnownLoss()) {
+    if (hasKnownLoss()) rest = crash
+    if (rest) {
       // The known bug may have hidden another one in this state.
       if (series && findings.isPossible(state)) coverage.withdraw(series)
       const canRepeat = !this.#search.isOver && budget.allows('required')
-      ending = canRepeat ? await this.check(crash, {series, key: suspect.key}) : {result: 'open', reason: 'out of time'}
+      ending = canRepeat ? await this.check(rest, {series, key: suspect.key}) : {result: 'open', reason: 'out of time'}
     } else if (series) findings.noteFailure(series)
     ledger.end(key, ending)
     return true
   }
+}
+
+/** The same crash, in which the operations survive whose loss the finding explains. Undefined: it has lost none. */
+function withoutLoss({state, crash}: Suspect, {lost}: Finding): Crash | undefined {
+  const kill = keeping(state, ({step, isTorn}) => step.site === lost?.site && (isTorn || !lost.isTorn))
+  return lostSteps(kill).length < lostSteps(state).length ? {...crash, kill, variant: undefined} : undefined
 }
 
 export function endingOf(outcome: Outcome): Ending {

@@ -130,7 +130,9 @@ export class StateJobs {
   }
 
   #recorded(key: string, ending: Ending | undefined): Ending | undefined {
-    if (ending?.result === 'pass') this.#search.options.record?.addPassed(key)
+    const {findings, options} = this.#search
+    // After a failure, a state may have passed only because its harmful losses were left out.
+    if (ending?.result === 'pass' && !findings.hasFailure) options.record?.addPassed(key)
     return ending
   }
 }

@@ -1,8 +1,10 @@
 // The file with which a later run continues a search. It includes what all earlier runs have done.
+
 import {readFileSync, renameSync, rmSync, statSync, writeFileSync} from 'node:fs'
 import * as z from 'zod'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {HARMS} from '../../contracts/crash-search.ts'
+import {crashSignatureSchema} from '../finding/signature-schema.ts'
 
 const SCHEMA = 1
 const BYTES_MAX = 64 << 20
@@ -23,6 +25,7 @@ const schema = z.object({
       result: z.enum(['fail', 'unknown']),
       harm: z.enum(HARMS).optional(),
       because: z.string(),
+      signature: crashSignatureSchema.optional(),
       /** The folder of the finding, and the day of its run. */
       dir: z.string(),
       date: z.string(),
@@ -35,8 +38,8 @@ export type Identity = Progress['identity']
 export type StoredFailure = Progress['failures'][number]
 
 /** Equal for two reports of one bug. */
-export function failureKey({result, harm, because}: StoredFailure): string {
-  return [result, harm, because].join('|')
+export function failureKey({result, harm, because, signature}: StoredFailure): string {
+  return [result, harm, because, JSON.stringify(signature)].join('|')
 }
 
 /** What several runs have done together. Runs that they have all continued count once. */

@@ -1,10 +1,13 @@
 // What earlier runs of a search have done, and what this one adds. The program may have changed in a way that its
 // identity does not show, so an earlier pass closes no required item. It lets optional work be skipped.
+
 import {createHash, randomUUID} from 'node:crypto'
 import {rmSync} from 'node:fs'
 import {join} from 'node:path'
 import {systemCode} from '../../base/errors.ts'
+import type {AcceptedList} from '../../contracts/accepted-findings.ts'
 import {type CrashCoverage, PROGRESS_FILE} from '../../contracts/crash-search.ts'
+import {covers, isOfRestart, withAcceptance} from '../../judge/accepted-findings.ts'
 import {fail, unknown} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
 import {statesWords} from '../coverage-words.ts'
@@ -47,19 +50,22 @@ export class SearchRecord {
   }
 
   /** The failures of earlier runs that are not among these. The program is the same, so it still has them. */
-  carriedOver(findings: readonly TitledJudgement[]): TitledJudgement[] {
+  carriedOver(findings: readonly TitledJudgement[], accepted?: AcceptedList): TitledJudgement[] {
     const repeated = new Set(this.#failuresOf(findings).map(failureKey))
+    const signatures = findings.flatMap(({judgement}) => judgement.signature ?? [])
     return this.#earlier.failures
       .filter(failure => !repeated.has(failureKey(failure)))
-      .map(({title, result, harm = 'harm', because, dir, date}) => ({
-        title: `in an earlier run: ${title}`,
-        judgement: (result === 'fail' ? fail : unknown)({
+      .filter(({signature}) => !signature || !signatures.some(other => covers(other, signature)))
+      .map(({title, result, harm = 'harm', because, signature, dir, date}) => {
+        const parts = {
           expected: 'the program recovers',
           seen: `${harm} on ${date}, with the same program and settings`,
           because,
           lines: [{label: 'files', text: dir}],
-        }),
-      }))
+        }
+        const judgement = result === 'fail' ? withAcceptance(fail(parts), signature, accepted) : unknown(parts)
+        return {title: `in an earlier run: ${title}`, judgement}
+      })
   }
 
   /** Observations for the report that are no verdicts. */
@@ -102,9 +108,17 @@ export class SearchRecord {
 
   #failuresOf(findings: readonly TitledJudgement[]): StoredFailure[] {
     const [date] = new Date().toISOString().split('T')
-    return findings.flatMap(({title, judgement: {result, because, crash}}) =>
+    return findings.flatMap(({title, judgement: {result, because, crash, signature}}) =>
       result === 'fail' || result === 'unknown'
-        ? {title, result, harm: crash?.harm, because: because || title, dir: join(this.#runDir, crash?.dir ?? ''), date}
+        ? {
+            title,
+            result,
+            harm: crash?.harm,
+            because: because || title,
+            signature: signature && !isOfRestart(signature) ? signature : undefined,
+            dir: join(this.#runDir, crash?.dir ?? ''),
+            date,
+          }
         : [],
     )
   }

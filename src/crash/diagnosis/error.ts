@@ -27,13 +27,19 @@ export async function explainError(
   const {timeline, node} = state
   const before = killBefore(timeline, {node, step})
   const [earlier] = (await probe(before)).failures
+  const hasAcknowledged = timeline.acknowledgements().some(({atMs}) => atMs > before.atMs && atMs <= state.atMs)
   if (earlier) {
     // The original run shows how the update continues, which the error has prevented.
     const {injected} = timeline
     const [original] = injected ? (await probe(killBefore(injected.source, injected))).failures : []
-    return explainKill(original ?? earlier, experiments)
+    const ofUpdate = await explainKill(original ?? earlier, experiments)
+    if (!ofUpdate || !experiments.separatesBugs || !hasAcknowledged || !timeline.printedBy) return ofUpdate
+    // To go on, and leave that update incomplete, is a second mistake.
+    const isIgnored = (await fails(probe, asKill(state))) && (await fails(probe, endOf(timeline, node)))
+    return isIgnored
+      ? {culprit: culprit('error-ignored', step), state: asKill(state), control: ofUpdate.control}
+      : ofUpdate
   }
-  const hasAcknowledged = timeline.acknowledgements().some(({atMs}) => atMs > before.atMs && atMs <= state.atMs)
   const hasContinued =
     hasAcknowledged || timeline.ownSteps(node, cutOf(state, node)).some(one => one.index > step.index && isChange(one))
   const [ofKill] = (await probe(asKill(state))).failures

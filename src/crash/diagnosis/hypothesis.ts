@@ -15,6 +15,8 @@ export type Probe = (state: CrashState, times?: number) => Promise<Tally>
 /** The means by which a hypothesis is tested. */
 export interface Experiments {
   probe: Probe
+  /** Two mistakes get two causes even if one fix removes both, because only one of them may be accepted. */
+  separatesBugs?: boolean
   /**
    * Does a real kill at the same site do harm? Undefined: the site was not reached. Absent for a program that need not
    * keep what it has not synced.
@@ -37,10 +39,17 @@ export async function fails(probe: Probe, state: CrashState): Promise<boolean> {
   return (await probe(state)).failures.length > 0
 }
 
-/** The start of the run of harmful positions that ends at `last`. It tries doubling distances, and then bisects. */
-export async function firstHarmful(last: number, isHarmful: (at: number) => Promise<boolean>): Promise<number> {
+/**
+ * The start of the run of harmful positions that ends at `last`. It tries doubling distances, and then bisects. A jump
+ * may land in an earlier run, so the nearest `oneByOne` positions are all tried.
+ */
+export async function firstHarmful(
+  last: number,
+  isHarmful: (at: number) => Promise<boolean>,
+  oneByOne = 1,
+): Promise<number> {
   let [harmless, harmful] = [-1, last]
-  for (let distance = 1; harmful - harmless > 1; distance *= 2) {
+  for (let distance = 1; harmful - harmless > 1; distance += distance < oneByOne ? 1 : distance) {
     const at = harmless < 0 ? Math.max(0, last - distance) : (harmless + harmful) >> 1
     if (await isHarmful(at)) harmful = at
     else harmless = at

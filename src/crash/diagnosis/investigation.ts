@@ -17,11 +17,13 @@ import {fails, type Probe} from './hypothesis.ts'
 export async function investigate(suspect: Suspect, checker: Checker, search: SearchState): Promise<Finding> {
   const {subject, scope, violation} = suspect
   const {findings, budget, options} = search
-  const probe = checker.probeFor(violation, scope, () => budget.canDiagnose && !search.isOver)
+  const separatesBugs = options.accepted !== undefined
+  const probe = checker.probeFor(violation, scope, () => budget.canDiagnose && !search.isOver, separatesBugs)
   const fsyncs = options.powerLoss === 'all-nodes'
   const diagnosis = await diagnose(suspect, {
     probe,
-    isKnown: hypothesis => findings.isKnown(hypothesis),
+    separatesBugs,
+    isKnown: hypothesis => findings.isKnown({...hypothesis, violation}),
     failsAfterRealKill: fsyncs ? state => failsAfterRealKill(state, subject, probe) : undefined,
   })
   const finding: Finding = {...diagnosis, subject, scope, fileSystems: fileSystemsAllowing(diagnosis.state)}

@@ -27,16 +27,17 @@ export async function explainKill(failure: Failure, experiments: Experiments): P
   // Only a real kill shows whether those writes had been made by then.
   const isOfKill = !ofMapping || (await failsAfterRealKill(failure.state))
   if (isOfKill === undefined) return undefined
-  return isOfKill ? explainByChange(failure, probe) : ofMapping
+  return isOfKill ? explainByChange(failure, experiments) : ofMapping
 }
 
-async function explainByChange(failure: Failure, probe: Probe): Promise<Hypothesis | undefined> {
+async function explainByChange(failure: Failure, {probe, separatesBugs}: Experiments): Promise<Hypothesis | undefined> {
   const early = acknowledgedBeforeWrite(failure)
   if (early && !(await fails(probe, early.control))) return early
   const {timeline} = failure.state
   const changes = changesBefore(failure)
   if (changes.length === 0) return acknowledgedEarly(failure.state, probe)
-  const at = await firstHarmful(changes.length - 1, last => fails(probe, killBefore(timeline, changes[last + 1])))
+  const isHarmful = (last: number): Promise<boolean> => fails(probe, killBefore(timeline, changes[last + 1]))
+  const at = await firstHarmful(changes.length - 1, isHarmful, separatesBugs ? UPDATE_STEPS_MAX : 1)
   const {node, step} = changes[at]
   // The two states differ in this operation alone, and not in what was acknowledged after it.
   const state = {...killAt(timeline, node, step.operation.endedMs), step}

@@ -22,7 +22,8 @@ export async function explainPowerLoss(failure: Failure, experiments: Experiment
   const rename = step.entries.length > 0 ? undefined : renameAfter(disk, step, cut)
   if (rename) return {...tested, culprit: culprit('renamed-before-fsync', rename)}
   // The state of an earlier kill lacks a write through a mapping, even if a real kill would leave it.
-  const ofKill = step.operation.isMapped ? undefined : await explainByKill(state, guilty, experiments)
+  const isOwnBug = step.operation.isMapped || (experiments.separatesBugs && isLeftUnsynced(state, guilty))
+  const ofKill = isOwnBug ? undefined : await explainByKill(state, guilty, experiments)
   if (ofKill) return ofKill
   if (step.entries.length > 0) return {...tested, culprit: culprit('directory-not-synced', step)}
   // An incomplete write is the cause only if its absence does no harm.
@@ -31,6 +32,12 @@ export async function explainPowerLoss(failure: Failure, experiments: Experiment
   if (!isIncomplete || (await isOvertaken(state, guilty, probe)))
     return {...tested, culprit: culprit('not-synced', step)}
   return {...tested, culprit: culprit('incomplete-write', step), lost: {site, isTorn: guilty.isTorn}}
+}
+
+/** Has the program acknowledged something without syncing this step? A server may, while that sync is under way. */
+function isLeftUnsynced({timeline, atMs}: CrashState, {node, step}: LostStep): boolean {
+  const hasAcknowledged = timeline.acknowledgements().some(one => one.atMs > step.operation.endedMs && one.atMs <= atMs)
+  return hasAcknowledged && (timeline.printedBy !== undefined || step.durableAt >= timeline.disk(node).steps.length)
 }
 
 /** Is the loss harmless until a later change survives that does not merely continue the write? */

@@ -1,7 +1,9 @@
 // The bugs that a search has found, and the failures that wait for a diagnosis. Both are kept out of further states.
+import type {AcceptedList} from '../../contracts/accepted-findings.ts'
 import type {CrashSelector} from '../../contracts/crash-search.ts'
 import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import type {Ending} from '../../contracts/work.ts'
+import {reasonFor} from '../../judge/accepted-findings.ts'
 import {culprit, keyOf} from '../diagnosis/causes.ts'
 import type {Diagnosis} from '../diagnosis/diagnose.ts'
 import type {Hypothesis} from '../diagnosis/hypothesis.ts'
@@ -13,6 +15,7 @@ import {type Failure, type Scope, type Subject, symptomOf, type Violation} from 
 import {areSiblings, siteName} from '../trace/sites.ts'
 import {type CrashState, firstCrashOf} from '../trace/timeline.ts'
 import {isOtherBug, SAME_BUG} from './other-bug.ts'
+import {type Diagnosed, isBeforeFirstAcknowledgement, signatureOf} from './signature.ts'
 
 /** A failure that has not been diagnosed. */
 export interface Suspect extends Failure, Purpose {
@@ -38,6 +41,7 @@ export class Findings {
   readonly suspects = new Set<Suspect>()
   readonly #fileSystem: FileSystemModel
   readonly #only: CrashSelector | undefined
+  readonly #accepted: AcceptedList | undefined
   readonly #byKey = new Map<string, Finding>()
   /** These are kept apart, so that none can stand for a failure of the cluster. */
   readonly #repaired = new Map<string, Finding>()
@@ -52,12 +56,13 @@ export class Findings {
   readonly #ofOwnCrash = new Set<string>()
   readonly #duplicates = new Map<string, number>()
 
-  constructor(fileSystem: FileSystemModel, only?: CrashSelector) {
+  constructor(fileSystem: FileSystemModel, only?: CrashSelector, accepted?: AcceptedList) {
     this.#fileSystem = fileSystem
     this.#only = only
+    this.#accepted = accepted
   }
 
-  /** The findings, and one undiagnosed failure for each symptom that none of them has. Warnings come last. */
+  /** The findings, and one undiagnosed failure for each symptom that none of them has. The most serious come first. */
   get all(): Finding[] {
     const all = [...this.#byKey.values()]
     for (const suspect of this.suspects) {
@@ -66,26 +71,51 @@ export class Findings {
       if (!all.some(other => this.#standsFor(other, finding))) all.push(finding)
     }
     for (const [key, finding] of this.#repaired) if (!this.#byKey.has(key)) all.push(finding)
-    return all.sort((a, b) => Number(this.#isWarning(a)) - Number(this.#isWarning(b)))
+    const rankOf = (one: Finding): number =>
+      2 * Number(this.#isWarning(one)) + Number(isBeforeFirstAcknowledgement(one.state))
+    return all.sort((a, b) => rankOf(a) - rankOf(b))
   }
 
   get hasFailure(): boolean {
     return [...this.#byKey.values()].some(one => !this.#isWarning(one) && !one.isUnconfirmed)
   }
 
+  /** A failure or an accepted finding has shown that the test can fail. */
+  get hasBug(): boolean {
+    return this.hasFailure || [...this.#byKey.values()].some(one => this.whyWarning(one) === 'accepted')
+  }
+
+  /**
+   * The run may pass although states fail, or it lists its findings for such a run. Then no known bug is a reason to
+   * skip a state, a loss, a workload or a diagnosis.
+   */
+  get isExhaustive(): boolean {
+    return this.#accepted !== undefined && (this.#accepted.isWritten === true || !this.hasFailure)
+  }
+
   /** How the item ends whose state has shown this finding. A warning says nothing about what else that state has. */
   endingOf(finding: Finding): Ending {
+    if (this.whyWarning(finding) === 'accepted')
+      return {result: 'not applicable', detail: 'it shows an accepted finding'}
     if (this.#isWarning(finding)) return {result: 'not applicable', detail: 'it shows a bug that is a warning'}
     return finding.isUnconfirmed ? {result: 'open', reason: 'no verdict'} : {result: 'fail'}
   }
 
   /** Why a finding does not fail the run; undefined if it does. */
-  whyWarning(finding: Finding): 'other file system' | 'other bug' | 'repaired' | undefined {
+  whyWarning(finding: Finding): 'other file system' | 'other bug' | 'repaired' | 'accepted' | undefined {
     if (finding.isRepaired) return 'repaired'
     if (!finding.fileSystems.includes(this.#fileSystem)) return 'other file system'
     const isOther =
       this.#only?.finding && !this.#ofOwnCrash.has(this.#keyOf(finding)) && isOtherBug(finding, this.#only)
-    return isOther ? 'other bug' : undefined
+    if (isOther) return 'other bug'
+    const isAccepted = this.#accepted && !finding.isUnconfirmed && reasonFor(signatureOf(finding), this.#accepted)
+    return isAccepted ? 'accepted' : undefined
+  }
+
+  /** Most programs rely on the fsync of a file to make its name durable. A selector may ask for just that warning. */
+  isNote({culprit: found, fileSystems}: Finding): boolean {
+    const isOfPosix = this.#fileSystem !== 'posix' && fileSystems.every(model => model === 'posix')
+    return isOfPosix && !this.#only && found?.cause === 'directory-not-synced'
   }
 
   isPossible(state: CrashState): boolean {
@@ -103,6 +133,7 @@ export class Findings {
 
   /** A bug whose harm lasts shows in every later state. So does an unsynced write through a mapping. */
   isExplained(failure: Failure): boolean {
+    if (this.isExhaustive) return false
     const alike = this.#failingLike(failure)
     const mapped = alike.flatMap(({culprit: found, lost}) => (found?.step.operation.isMapped && lost ? lost.site : []))
     if (mapped.length > 0 && pendingMappedWrites(failure.state).some(({step}) => mapped.includes(nameOfSite(step))))
@@ -111,7 +142,7 @@ export class Findings {
   }
 
   /** False also if this state shows a known bug more convincingly than before. */
-  isKnown(diagnosis: Diagnosis | Hypothesis): boolean {
+  isKnown(diagnosis: Diagnosed): boolean {
     const known = this.#byKey.get(this.#keyOf(diagnosis))
     return known !== undefined && !known.isUnconfirmed && this.#weightOf(known.state) <= this.#weightOf(diagnosis.state)
   }
@@ -119,8 +150,8 @@ export class Findings {
   add(finding: Finding): void {
     const [key, isWarning] = [this.#keyOf(finding), !this.isPossible(finding.state)]
     if (!this.isKnown(finding)) this.#byKey.set(key, finding)
-    if (finding.lost) this.#harmful.push({...finding.lost, key, isWarning})
-    const {culprit: found, violation} = finding
+    const {culprit: found, violation, lost} = finding
+    if (lost) this.#harmful.push({...lost, key: found ? keyOf(found) : key, isWarning})
     if (this.#isWarning(finding) || (found && found.cause !== 'not-recovered')) return
     if (found) this.#lasting.push({symptom: symptomOf(finding), site: nameOfSite(found.step)})
     if (violation.workload) this.#failingWorkloads.add(violation.workload)
@@ -139,6 +170,7 @@ export class Findings {
   /** Would this loss only show a known bug again? One that has given a warning is still tried on the real model. */
   spares({step, isTorn}: LostStep, {isWarning = false}: Partial<Series>): boolean {
     if (this.#harmful.length === 0 || step.site === this.#only?.finding?.lost) return false
+    if (!isWarning && this.isExhaustive) return false
     const [site, ofDirectory] = [
       nameOfSite(step),
       step.entries.length > 0 && keyOf(culprit('directory-not-synced', step)),
@@ -164,8 +196,8 @@ export class Findings {
   }
 
   showsOnlyKnownBugs(series: Series): boolean {
-    if (this.#only?.finding) return false
-    const warnings = [...this.#byKey.values()].filter(one => this.#isWarning(one)).length
+    if (this.#only?.finding || (!series.isWarning && this.isExhaustive)) return false
+    const warnings = [...this.#byKey.values()].filter(one => this.whyWarning(one) === 'other file system').length
     return (
       (series.isWarning && warnings >= WARNINGS_MAX) || (this.#duplicates.get(groupOf(series)) ?? 0) >= DUPLICATES_MAX
     )
@@ -173,6 +205,7 @@ export class Findings {
 
   /** The workloads that fail wherever the crash is. */
   get skippedWorkloads(): string[] {
+    if (this.isExhaustive) return []
     const waiting = [...this.suspects].flatMap(({violation, series}) =>
       series?.isWarning ? [] : (violation.workload ?? []),
     )
@@ -191,17 +224,25 @@ export class Findings {
     return symptomOf(known) === symptomOf(other) && (!this.#isWarning(known) || this.#isWarning(other))
   }
 
-  /** One cause is one finding. Without a cause, one symptom is. */
-  #keyOf(diagnosis: Diagnosis | Hypothesis): string {
+  /** One cause is one finding. Without a cause, one symptom is. With a list of accepted findings, one signature is. */
+  #keyOf(diagnosis: Diagnosed): string {
     const {culprit: found} = diagnosis
-    if (!found) return symptomOf(diagnosis as Diagnosis)
+    const signature = this.#accepted && signatureOf(diagnosis)
+    if (signature) return JSON.stringify(signature)
+    if (!found) return symptomOf(diagnosis)
     const aliases = (SAME_BUG.find(causes => causes.includes(found.cause)) ?? []).map(cause => keyOf({...found, cause}))
     return aliases.find(key => this.#byKey.has(key)) ?? keyOf(found)
   }
 
-  /** Lower for a state that needs less to happen. */
+  /** Lower for a state that needs less to happen, or in which more is at stake. */
   #weightOf(state: CrashState): number {
-    const needs = [!this.isPossible(state), firstCrashOf(state), state.timeline.injected, state.losses.size > 0]
+    const needs = [
+      !this.isPossible(state),
+      isBeforeFirstAcknowledgement(state),
+      firstCrashOf(state),
+      state.timeline.injected,
+      state.losses.size > 0,
+    ]
     return needs.reduce<number>((weight, isNeeded) => 2 * weight + Number(Boolean(isNeeded)), 0)
   }
 }

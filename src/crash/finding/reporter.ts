@@ -1,9 +1,13 @@
 // Keeps the folders of a search's findings up to date while it runs, so that they outlast a process that dies.
+
 import {existsSync} from 'node:fs'
 import {join} from 'node:path'
 import {isDeepStrictEqual} from 'node:util'
 import {systemCode} from '../../base/errors.ts'
+import type {AcceptedList} from '../../contracts/accepted-findings.ts'
 import {CRASH_STATES_DIR, type KnownFinding, type OriginalProgram} from '../../contracts/crash-search.ts'
+import {some} from '../../judge/words.ts'
+import {describeCause} from '../diagnosis/causes.ts'
 import type {Violation} from '../subject.ts'
 import type {Finding, Findings} from './findings.ts'
 import {removeFinding, writeFinding, writeLab} from './folder.ts'
@@ -13,6 +17,7 @@ import {type TitledJudgement, verdictOf} from './verdict.ts'
 export interface ReporterOptions {
   runDir: string
   known: readonly KnownFinding[]
+  accepted?: AcceptedList
   /** The command that runs a lab. */
   rerun(lab: string): string
 }
@@ -39,7 +44,7 @@ export class FindingReporter {
 
   /** Writes what has changed, and returns all verdicts. */
   update(original?: OriginalProgram): TitledJudgement[] {
-    const {all} = this.#findings
+    const all = this.#findings.all.filter(finding => !this.#findings.isNote(finding))
     const isCurrent = ({violation, undecided}: Saved, at: number): boolean =>
       violation === all[at]?.violation && undecided === all[at].undecided
     const changed = this.#saved.findIndex((saved, at) => !isCurrent(saved, at))
@@ -53,11 +58,20 @@ export class FindingReporter {
     })
   }
 
+  /** The findings that get one sentence instead of a verdict. */
+  get notes(): string[] {
+    const causes = this.#findings.all.flatMap(one =>
+      one.culprit && this.#findings.isNote(one) ? describeCause(one.culprit) : [],
+    )
+    return causes.length > 0 ? [`Only --file-system posix would fail because ${some([...new Set(causes)])}.`] : []
+  }
+
   /** The lab is written again whenever the search has learnt more about the program. */
   #present(finding: Finding, {path, files}: Saved): TitledJudgement {
     const [original, known] = [this.#original, knownAs(finding, this.#options.known)]
     const saved = files && isWritten(() => writeLab(finding, path, original)) ? files : undefined
-    return verdictOf(finding, {known, original, saved, whyWarning: this.#findings.whyWarning(finding)})
+    const whyWarning = this.#findings.whyWarning(finding)
+    return verdictOf(finding, {known, original, saved, whyWarning, accepted: this.#options.accepted})
   }
 
   #save(finding: Finding, number: number): Saved {

@@ -1,5 +1,7 @@
 // Presents a finding as a verdict.
+import type {AcceptedList} from '../../contracts/accepted-findings.ts'
 import type {CrashFinding, KnownFinding, OriginalProgram} from '../../contracts/crash-search.ts'
+import {withAcceptance} from '../../judge/accepted-findings.ts'
 import {fail, type Judgement, unknown, type VerdictLine} from '../../judge/verdict.ts'
 import {CAUSES, describeCause} from '../diagnosis/causes.ts'
 import {siteOf} from '../trace/sites.ts'
@@ -7,6 +9,7 @@ import {firstCrashOf, isCleanStop} from '../trace/timeline.ts'
 import {describeLosses, describeState, headlineOf, operationsAround, traceLines} from './describe.ts'
 import type {Finding, Findings} from './findings.ts'
 import {selectorOf} from './selector.ts'
+import {isBeforeFirstAcknowledgement, signatureOf} from './signature.ts'
 
 /** How many operations are shown on each side of the crash. */
 const DISTANCE = {terminal: 3, report: 10}
@@ -27,13 +30,16 @@ export interface Presentation {
   known?: KnownFinding
   original?: OriginalProgram
   whyWarning?: ReturnType<Findings['whyWarning']>
+  accepted?: AcceptedList
   /** Its folder, relative to that of the run, and the command for its lab. */
   saved?: {dir: string; rerun: string}
 }
 
-export function verdictOf(finding: Finding, {known, original, whyWarning, saved}: Presentation): TitledJudgement {
+export function verdictOf(finding: Finding, presentation: Presentation): TitledJudgement {
+  const {known, original, accepted, saved} = presentation
+  const whyWarning = presentation.whyWarning === 'accepted' ? undefined : presentation.whyWarning
   const {state, violation, culprit, repeats, fileSystems} = finding
-  const first = firstCrashOf(state)
+  const [first, isEarly] = [firstCrashOf(state), isBeforeFirstAcknowledgement(state)]
   const hasCrash = culprit !== undefined || !isCleanStop(state)
   const lines = [
     ...labelled('first', first && [describeState(first)]),
@@ -43,6 +49,7 @@ export function verdictOf(finding: Finding, {known, original, whyWarning, saved}
     ...labelled('cause', culprit && [describeCause(culprit)]),
     ...labelled('fix', culprit && [CAUSES[culprit.cause].advice]),
     ...labelled('where', finding.undecided === 'no crash' ? [] : [describeFileSystems(finding)]),
+    ...labelled('when', isEarly ? ['nothing had been acknowledged yet'] : []),
     ...labelled('known', known && [`${known.title}; see docs/findings.md`]),
     ...labelled('note', whyWarning && [describeWarning(whyWarning, finding)]),
     ...labelled('state', [describeRepeats(finding)]),
@@ -60,6 +67,7 @@ export function verdictOf(finding: Finding, {known, original, whyWarning, saved}
     fileSystems,
     repeats,
     isRepaired: finding.isRepaired,
+    isBeforeFirstAcknowledgement: isEarly || undefined,
     known: known?.id,
     dir: saved?.dir,
     node: state.node,
@@ -74,7 +82,7 @@ export function verdictOf(finding: Finding, {known, original, whyWarning, saved}
     return {title, judgement: {...unknown({...parts, because}), crash}}
   }
   const loss = violation.harm === 'loss' ? {loss: {permitted: false, summary: violation.message}} : {}
-  return {title, judgement: {...failed, ...loss}}
+  return {title, judgement: withAcceptance({...failed, ...loss}, signatureOf(finding), accepted)}
 }
 
 function labelled(label: string, texts: readonly string[] = []): VerdictLine[] {

@@ -121,7 +121,7 @@ export class Screen {
       result = damage.result
     }
     this.#setbacks.set(series, (this.#setbacks.get(series) ?? 0) + 1)
-    if (result !== 'fail' || !search.findings.isPossible(state)) return undefined
+    if (result !== 'fail' || !search.findings.isPossible(state) || search.findings.isExhaustive) return undefined
     search.noteResult(series, 'fail')
     return {result: 'open', reason: 'after a failure'}
   }
@@ -135,12 +135,13 @@ export class Screen {
     const hasTime = (): boolean =>
       failure.violation.harm !== 'unavailable' && budget.canDiagnose && !this.#search.isOver
     const probe = checker.probeFor(failure.violation, SCOPE, hasTime)
-    const diagnosis = await diagnose(failure, {probe, isKnown: one => findings.isKnown(one)})
+    const diagnosis = await diagnose(failure, {probe, isKnown: one => findings.isKnown({...failure, ...one})})
     const {culprit, lost, violation, state} = diagnosis
     const damage: LocalDamage = {lost, script: timeline.script, isWarning: !findings.isPossible(state)}
     // Without a cause, only damage of the same kind at the same site counts as the same.
     const cause = culprit ? keyOf(culprit) : [series.fault, siteName(series.site)]
-    const key = [cause, lost?.site, violation.harm, damage.isWarning, damage.script].join('|')
+    const site = findings.isExhaustive ? culprit?.step.site : undefined
+    const key = [cause, site, lost?.site, violation.harm, damage.isWarning, damage.script].join('|')
     const known = localDamage.get(key)
     if (known) return known
     localDamage.set(key, damage)

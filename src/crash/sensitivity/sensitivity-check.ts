@@ -31,7 +31,7 @@ export class SensitivityCheck {
     const sites = options.powerLoss === 'all-nodes' ? syncSitesOf(timeline) : []
     const afterPass = (key: string, work: () => Promise<void>) => ({
       key,
-      run: async (): Promise<undefined> => void (findings.hasFailure || (await work())),
+      run: async (): Promise<undefined> => void (findings.hasBug || (await work())),
     })
     const controls = afterPass('controls', async () => {
       sensitivity.emptied = await this.#resultOf([emptiedState(timeline, options)], true)

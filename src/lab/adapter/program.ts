@@ -1,8 +1,10 @@
 // Describes an adapter, and a failed conversation with it, for the folder of a finding.
+
 import {shellWord} from '../../base/shell-word.ts'
 import type {CrashAdapter} from '../../contracts/crash-search.ts'
 import type {Program} from '../../crash/subject.ts'
 import {NODE} from '../crash-command/command-timeline.ts'
+import {withRelativePrograms} from '../crash-command/portable.ts'
 import {shownCommand, summaryOf} from '../crash-command/program.ts'
 import {TEMPORARY, WORK} from '../crash-command/traced-directory.ts'
 import {type Call, requestText, responseText} from './protocol.ts'
@@ -25,7 +27,7 @@ export function programOfAdapter(adapter: CrashAdapter): Program {
     files: {'start.sh': startScript(command.adapter)},
     instructions: INSTRUCTIONS,
     nodes: 1,
-    command,
+    command: withRelativePrograms(command, process.cwd()),
   }
 }
 

@@ -45,7 +45,8 @@ export class CommandSubject extends DirectorySubject<CommandTimeline> {
     const evidence = () => ({[`n${NODE}.log`]: run.log, [INPUT_FILE]: printed.toString()})
     if (run.isSuccess || !isCheck || injection) return {...run, evidence}
     const message = `the check ${run.isLate ? 'does not end' : run.ending}`
-    const violation = {harm: run.isLate ? 'unavailable' : 'wrong-data', message, output: lastLines(run)} as const
+    const harm = run.isLate ? {harm: 'unavailable' as const} : {harm: 'wrong-data' as const, anomalies: [run.how]}
+    const violation = {...harm, message, output: lastLines(run)}
     return {...run, failed: {result: 'fail', violations: [violation], evidence}}
   }
 

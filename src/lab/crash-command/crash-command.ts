@@ -1,7 +1,9 @@
 // The crash search on a command, for a test runner.
+
 import {join, resolve} from 'node:path'
 import {ChronikError, EXIT, type ExitCode} from '../../base/errors.ts'
 import {packageRoot} from '../../base/package-root.ts'
+import type {AcceptedFinding} from '../../contracts/accepted-findings.ts'
 import type {CrashCoverage, CrashFinding, CrashProgram} from '../../contracts/crash-search.ts'
 import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import type {OpenItem} from '../../contracts/work.ts'
@@ -22,6 +24,8 @@ export interface CrashSearchOptions {
   fileSystem?: FileSystemModel
   /** Ends the search at its first finding. */
   failFast?: boolean
+  /** The file of accepted findings, as for `--accepted`. Its path is relative to `cwd`. */
+  accepted?: string
   jobs?: number
   /** An empty or new folder for the reports. Default: one among the stored runs. */
   out?: string
@@ -41,6 +45,9 @@ export interface CrashCommandResult {
   problems: string[]
   /** The bugs that fail the run. Their `dir` is relative to the one below. */
   findings: CrashFinding[]
+  /** The bugs that `accepted` lists, and its entries that were not found again. */
+  accepted: CrashFinding[]
+  gone: AcceptedFinding[]
   coverage?: CrashCoverage
   /** The run folder, with report.html and report.json. */
   dir: string
@@ -69,6 +76,8 @@ export async function crashCommand(options: CrashCommandOptions): Promise<CrashC
         ? []
         : checks.map(({title, seen, because}) => [title, seen, because].filter(Boolean).join(': ')),
     findings: checks.flatMap(one => (one.result === 'fail' && one.crash) || []),
+    accepted: steps.flatMap(step => step.checks).flatMap(one => (one.accepted && one.crash) || []),
+    gone: report.acceptedFindings?.gone ?? [],
     coverage,
     dir: out === undefined ? join(runsRoot(env), run) : resolve(cwd, out),
   }
@@ -82,13 +91,24 @@ function flagsOf({
   timeoutMs,
   forMs,
   fileSystem,
+  accepted,
   jobs,
   out,
   failFast,
   strict,
 }: CrashCommandOptions): string[] {
   const durations = {'command-timeout': timeoutMs && `${timeoutMs}ms`, for: forMs && `${forMs}ms`}
-  const values = Object.entries({setup, run, check, adapter, 'file-system': fileSystem, jobs, out, ...durations})
+  const values = Object.entries({
+    setup,
+    run,
+    check,
+    adapter,
+    'file-system': fileSystem,
+    accepted,
+    jobs,
+    out,
+    ...durations,
+  })
   const given = values.flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`))
   return [...given, ...(failFast ? ['--fail-fast'] : []), ...(strict ? ['--strict'] : [])]
 }

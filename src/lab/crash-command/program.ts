@@ -1,4 +1,5 @@
 // Describes a command for the folder of a finding, and for a later run that continues the search.
+
 import {packageVersion} from '../../base/package-root.ts'
 import {echoRedactor, redactText} from '../../base/secrets.ts'
 import {shellWord} from '../../base/shell-word.ts'
@@ -8,6 +9,7 @@ import type {Program} from '../../crash/subject.ts'
 import {COMMAND_PARTS} from '../../report/request.ts'
 import {digestsOf, filesOfCommand, withDependencies} from '../crash-states/program-files.ts'
 import {NODE} from './command-timeline.ts'
+import {withRelativePrograms} from './portable.ts'
 import {programsOf} from './shell-programs.ts'
 import {TEMPORARY, WORK} from './traced-directory.ts'
 
@@ -43,7 +45,7 @@ export function programOf(command: CrashCommand): Program {
     files: {'start.sh': startScript(shown.check)},
     instructions: INSTRUCTIONS,
     nodes: 1,
-    command: shown,
+    command: withRelativePrograms(shown, process.cwd()),
   }
 }
 

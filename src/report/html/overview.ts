@@ -54,8 +54,8 @@ ${headline?.crash ? findingPicture(headline.crash) : change ? logFigures(figures
 <table class="overview"><tbody>${table.join('')}</tbody></table>`
 }
 
-function harmOf({number, seen, title, warning}: NumberedVerdict): string {
-  return `${warning ? 'Warning: ' : ''}<strong>${text(seen, CELL_MAX)}</strong><br><a href="#check-${text(number)}">${text(number)} ${text(title)}</a>`
+function harmOf({number, seen, title, warning, accepted}: NumberedVerdict): string {
+  return `${accepted ? 'Accepted: ' : warning ? 'Warning: ' : ''}<strong>${text(seen, CELL_MAX)}</strong><br><a href="#check-${text(number)}">${text(number)} ${text(title)}</a>`
 }
 
 function findingRows(finding: NumberedVerdict, verdicts: readonly NumberedVerdict[]): Row[] {

@@ -152,6 +152,9 @@ function why(report: Report, facts: PageFacts): string {
   const lost = of('lost')
   if (lost.length > 0)
     out.push('<h2>What was lost</h2>', ...lost.map(({v, step}, n) => verdictArticle(v, step, facts, n === 0)))
+  const accepted = of('accepted')
+  if (accepted.length > 0)
+    out.push('<h2>Accepted findings</h2>', ...accepted.map(({v, step}) => verdictArticle(v, step, facts, false)))
   const warnings = of('warning')
   if (warnings.length > 0)
     out.push(

@@ -15,6 +15,7 @@ export const CLASS = {
   fail: 'fail',
   lost: 'unknown',
   warning: 'unknown',
+  accepted: 'unknown',
   partial: 'unknown',
   unknown: 'unknown',
   'not applicable': 'na',

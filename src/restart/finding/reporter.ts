@@ -1,12 +1,16 @@
 // Gives each bug one verdict and one folder, and the search its summary.
+
 import {appendFileSync, mkdirSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {codeBlock, text} from '../../base/markdown-text.ts'
 import {formatCount} from '../../base/units.ts'
+import type {AcceptedList, RestartSignature} from '../../contracts/accepted-findings.ts'
 import {FINDINGS_DIR, type RestartCase, type RestartCounts, type ServerPlan} from '../../contracts/restart-case.ts'
 import type {WorkItem} from '../../contracts/work.ts'
+import {withAcceptance} from '../../judge/accepted-findings.ts'
 import {conclude} from '../../judge/conclusion.ts'
 import {fail, type Judgement, pass, unknown, type VerdictLine} from '../../judge/verdict.ts'
+import {kindsIn} from '../accepted-cases.ts'
 import type {Batches, BatchResult} from '../batch.ts'
 import {type Diagnosis, type Evidence, kindOfExit, kindsOf, type Repeated, type Suspect} from '../investigation.ts'
 import type {Exit} from '../server.ts'
@@ -20,6 +24,7 @@ export interface ReportingHost {
   runDir: string
   /** Absent: until the required work is done. */
   forMs?: number
+  accepted?: AcceptedList
   note(text: string): void
   judged(title: string, judgement: Judgement): void
   /** The command that runs this lab with the run's engine. */
@@ -32,6 +37,8 @@ export class Reporter {
   readonly #batches: Batches
   readonly #host: ReportingHost
   readonly #findings: Array<{kind: string; triggers: Trigger[]; dir: string}> = []
+  /** The accepted findings that have a verdict. */
+  readonly #shown = new Set<RestartSignature>()
 
   constructor(batches: Batches, host: ReportingHost) {
     this.#batches = batches
@@ -63,7 +70,36 @@ export class Reporter {
     writeFileSync(lab, labSource(name, repeated.case), {mode: 0o600})
     const script = await this.#writeScript(join(this.#host.runDir, dir), repeated)
     const lines = [...labelled('state', [repeats]), ...labelled('script', [script]), ...labelled('see', [rerun])]
-    this.#fail(kind, repeated, lines, dir)
+    this.#fail(kind, repeated, lines, dir, {differences: kindsIn(repeated), case: repeated.case})
+  }
+
+  /** The verdict on the case of an entry in the list of accepted findings. Undefined: it has none. */
+  judgeListed(entry: RestartSignature, {runs, exit, compared}: BatchResult): Judgement | undefined {
+    const failed = runs.filter(run => run.failure)
+    const differences = [...new Set([{exit}, ...failed.map(run => ({run}))].flatMap(kindsIn))]
+    const signature = {differences, case: entry.case}
+    if (differences.length > 0) {
+      const repeats = {failed: failed.length || runs.length, tried: runs.length}
+      this.#shown.add(entry)
+      return this.#fail(
+        differences[0],
+        {run: failed[0] ?? runs[0], exit, case: entry.case, ...repeats},
+        [],
+        undefined,
+        signature,
+      )
+    }
+    if (runs.some(run => run.unknown) || !compared.some(each => each.hasState)) return undefined
+    const passed = {...pass({expected: EXPECTED, seen: EXPECTED}), signature}
+    this.#host.judged('the case of an accepted finding passes', passed)
+    return passed
+  }
+
+  /** The search has found it, which matters if its own case has passed by chance. */
+  foundAccepted(entry: RestartSignature, kind: string, repeated: Repeated): void {
+    if (this.#shown.has(entry)) return
+    this.#shown.add(entry)
+    this.#fail(kind, repeated, [], undefined, {differences: kindsIn(repeated), case: entry.case})
   }
 
   /** A crash is a failure even if its cause is unknown. */
@@ -104,7 +140,13 @@ export class Reporter {
     const [run = runs[0]] = failed
     const kind = exit ? kindOfExit(exit) : run.failure && kindsOf(run.failure)[0]
     if (kind !== undefined) {
-      this.#fail(kind, {run, exit, case: one, failed: failed.length || runs.length, tried: runs.length}, [])
+      this.#fail(
+        kind,
+        {run, exit, case: one, failed: failed.length || runs.length, tried: runs.length},
+        [],
+        undefined,
+        {differences: kindsIn({run, exit}), case: one},
+      )
       return
     }
     const because =
@@ -117,7 +159,13 @@ export class Reporter {
     )
   }
 
-  #fail(kind: string, repeated: Omit<Repeated, 'restartMs'>, more: VerdictLine[], dir?: string): void {
+  #fail(
+    kind: string,
+    repeated: Omit<Repeated, 'restartMs'>,
+    more: VerdictLine[],
+    dir?: string,
+    signature?: RestartSignature,
+  ): Judgement {
     const {case: one, run, failed, tried} = repeated
     const [seen, ...rest] = describeEvidence(repeated)
     const lines = [
@@ -127,7 +175,13 @@ export class Reporter {
       ...more,
     ]
     const restart = {...one, kind, differences: run?.failure?.differences ?? [], repeats: {failed, tried}, dir}
-    this.#host.judged(titleOf(one, repeated), {...fail({expected: EXPECTED, seen, lines}), restart})
+    const judgement = withAcceptance(
+      {...fail({expected: EXPECTED, seen, lines}), restart},
+      signature,
+      this.#host.accepted,
+    )
+    this.#host.judged(titleOf(one, repeated), judgement)
+    return judgement
   }
 
   #append(file: string, heading: string, plan: ServerPlan, evidence: Evidence): void {

@@ -5,6 +5,7 @@ import * as z from 'zod'
 import {UsageError} from '../../base/errors.ts'
 import type {WorkItem} from '../../contracts/work.ts'
 import {addShards} from '../../crash/check/site-results.ts'
+import {mergeAccepted} from '../../report/accepted-findings.ts'
 import {writeSummary} from '../../report/json.ts'
 import {countsOf, type Report, type SummaryReport, verdictsOf} from '../../report/report.ts'
 import {longFlag} from '../../report/request.ts'
@@ -61,6 +62,10 @@ export function mergeShards(dirs: readonly string[], out: string, {isStrict = fa
       isStrict: isStrict || plan.flags.strict === true,
     }),
     coverage,
+    acceptedFindings: mergeAccepted(
+      runs.flatMap(({report}) => report.acceptedFindings ?? []),
+      runs.some(({report}) => report.result === 'fail') ? undefined : coverage,
+    ),
     missing: missing.length > 0 ? missing : undefined,
   }
   if (new Set(summary.runs.flatMap(run => run.engine ?? [])).size > 1) summary.engines = engineTables(runs)

@@ -92,7 +92,11 @@ export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: numbe
   const done = isComplete && `PASS: required work complete after ${formatDuration(requiredDoneMs)}`
   const lost = ifAny('lost', 'LOST data (permitted)')
   const warningCount = runs.reduce((sum, run) => sum + (run.counts.warnings ?? 0), 0)
-  const warnings = warningCount > 0 ? [count(warningCount, 'warning')] : []
+  const accepted = runs.reduce((sum, run) => sum + (run.counts.accepted ?? 0), 0)
+  const warnings = [
+    accepted > 0 && count(accepted, 'accepted finding'),
+    warningCount > 0 && count(warningCount, 'warning'),
+  ].filter(Boolean)
   const counts = [
     ...lost,
     `${of('pass')} passed, ${of('fail')} failed, ${of('unknown')} unknown`,

@@ -1,0 +1,62 @@
+// The findings that a team has decided to live with, as its committed file lists them.
+import type {Harm} from './crash-search.ts'
+import type {FileSystemModel} from './power-loss.ts'
+import type {RestartCase} from './restart-case.ts'
+
+export const SIGNATURE_FAULTS = ['kill', 'power-loss', 'error'] as const
+
+/** What identifies a finding of the crash search in other traces. */
+export interface CrashSignature {
+  /** Absent: it has none, and the site is that of the crash. */
+  cause?: string
+  /** The site of the guilty operation. Absent: a restart after a clean stop fails. */
+  call?: string
+  file?: string
+  fault: (typeof SIGNATURE_FAULTS)[number]
+  harm: Harm
+  workload?: string
+  /** The kinds of anomaly that the check has reported. */
+  anomalies?: string[]
+  /** The program had acknowledged nothing yet. */
+  beforeFirstAcknowledgement?: true
+}
+
+/** What identifies a finding of `verify restart`. */
+export interface RestartSignature {
+  /** Their kinds, without names and numbers. */
+  differences: string[]
+  case: RestartCase
+}
+
+export type Signature = CrashSignature | RestartSignature
+
+/** The runs to which an entry applies. An absent field stands for the default, and not for all values. */
+export interface AcceptedScope {
+  engine?: string
+  fileSystem?: FileSystemModel
+}
+
+export type AcceptedFinding<Of extends Signature = Signature> = Of &
+  AcceptedScope & {
+    /** Empty: the entry does not count. */
+    reason: string
+    /** For the reader only. */
+    title?: string
+  }
+
+/** The entries of a file that apply to one run. */
+export interface AcceptedList {
+  file: string
+  scope: AcceptedScope
+  entries: AcceptedFinding[]
+  /** The run adds its findings to the file, so none of them may hide another either. */
+  isWritten?: boolean
+}
+
+/** What a run has made of its list. */
+export interface AcceptedReport extends Pick<AcceptedList, 'file' | 'scope'> {
+  /** The entries that no finding has matched. */
+  unmatched: AcceptedFinding[]
+  /** Those of them that the run could have shown. */
+  gone: AcceptedFinding[]
+}

@@ -1,0 +1,18 @@
+// A signature as files store it.
+import * as z from 'zod'
+import {SIGNATURE_FAULTS} from '../../contracts/accepted-findings.ts'
+import {HARMS} from '../../contracts/crash-search.ts'
+import {CAUSES} from '../diagnosis/causes.ts'
+
+const text = z.string().min(1)
+
+export const crashSignatureSchema = z.strictObject({
+  cause: z.enum(Object.keys(CAUSES)).optional(),
+  call: text.optional(),
+  file: text.optional(),
+  fault: z.enum(SIGNATURE_FAULTS),
+  harm: z.enum(HARMS),
+  workload: text.optional(),
+  anomalies: z.array(text).optional(),
+  beforeFirstAcknowledgement: z.literal(true).optional(),
+})

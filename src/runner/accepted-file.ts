@@ -1,0 +1,131 @@
+// Reads and extends the file of accepted findings, which people edit too.
+import {accessSync, constants, existsSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync} from 'node:fs'
+import {dirname, resolve} from 'node:path'
+import * as z from 'zod'
+import {ChronikError, EXIT, messageOf, systemCode} from '../base/errors.ts'
+import {oneLine} from '../base/one-line.ts'
+import type {AcceptedFinding, AcceptedList, AcceptedScope} from '../contracts/accepted-findings.ts'
+import {DEFAULT_FILE_SYSTEM, FILE_SYSTEM_MODELS} from '../contracts/power-loss.ts'
+import {RESTARTS} from '../contracts/restart-case.ts'
+import {crashSignatureSchema} from '../crash/finding/signature-schema.ts'
+import {DEFAULT_ENGINE} from '../engines/index.ts'
+import {covers} from '../judge/accepted-findings.ts'
+import {count} from '../judge/words.ts'
+import {type Report, verdictsOf} from '../report/report.ts'
+
+const SCHEMA = 1
+
+const text = z.string().min(1)
+const common = {
+  reason: z.string().trim().default(''),
+  title: z.string().optional(),
+  engine: text.optional(),
+  fileSystem: z.enum(FILE_SYSTEM_MODELS).optional(),
+}
+const ofCrash = z.strictObject({...common, ...crashSignatureSchema.shape})
+const ofRestart = z.strictObject({
+  ...common,
+  differences: z.array(text).min(1),
+  case: z.strictObject({
+    nodes: z.int().min(1),
+    settings: z.record(z.string(), z.string()),
+    restarts: z.array(z.enum(RESTARTS)).min(1),
+    steps: z.array(z.strictObject({call: text, args: z.json(), round: z.int().min(0)})),
+    ownsServer: z.boolean().optional(),
+  }),
+})
+const whole = z.strictObject({schema: z.literal(SCHEMA), findings: z.array(z.looseObject({}))})
+
+/** The entries for a run with this engine and file system. With `isWritten`, the file need not exist yet. */
+export function acceptedList(file: string, run: AcceptedScope, isWritten: boolean): AcceptedList {
+  const scope = withoutDefaults(run)
+  if (isWritten) attempt(file, 'write', () => accessSync(dirname(resolve(file)), constants.W_OK))
+  const all = isWritten && !existsSync(file) ? [] : readEntries(file)
+  return {file, scope, entries: all.filter(entry => isIn(scope, entry)), isWritten}
+}
+
+/** Adds the failures of these runs, and changes no other entry. Returns a sentence that says what is left to do. */
+export function addAccepted(file: string, reports: readonly Report[]): string {
+  const entries = existsSync(file) ? readEntries(file) : []
+  const known = entries.length
+  for (const report of reports)
+    for (const {result, signature, title, seen} of verdictsOf(report)) {
+      const scope = report.acceptedFindings?.scope
+      if (!scope || result !== 'fail' || !signature) continue
+      if (!entries.some(entry => isIn(scope, entry) && covers(entry, signature)))
+        entries.push({reason: '', title: `${title}: ${seen}`, ...scope, ...signature})
+    }
+  if (entries.length > known || !existsSync(file)) attempt(file, 'write', () => writeEntries(file, entries))
+  const blank = entries.filter(({reason}) => reason === '').length
+  const next = blank > 0 ? ` Fill in ${count(blank, 'reason')} there, and run again with --accepted.` : ''
+  return `Added ${count(entries.length - known, 'finding')} to ${file}.${next}`
+}
+
+function withoutDefaults({engine, fileSystem}: AcceptedScope): AcceptedScope {
+  return {
+    engine: engine === DEFAULT_ENGINE ? undefined : engine,
+    fileSystem: fileSystem === DEFAULT_FILE_SYSTEM ? undefined : fileSystem,
+  }
+}
+
+function isIn(scope: AcceptedScope, entry: AcceptedScope): boolean {
+  const {engine, fileSystem} = withoutDefaults(entry)
+  return engine === scope.engine && fileSystem === scope.fileSystem
+}
+
+function readEntries(file: string): AcceptedFinding[] {
+  const bytes = attempt(file, 'read', () => readFileSync(file))
+  // The decoder removes a byte order mark. Windows PowerShell writes UTF-16.
+  const source = new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8').decode(bytes)
+  if (source.trim() === '') return []
+  if (/^<{7} /m.test(source)) throw invalid(`${file} has the markers of a merge conflict.`)
+  const parsed = <T>(schema: z.ZodType<T>, value: unknown, where: string): T => {
+    const result = schema.safeParse(value)
+    if (result.success) return result.data
+    const problems = result.error.issues.map(({path, message}) => [path.join('.'), message].filter(Boolean).join(': '))
+    throw invalid(`${where}: ${problems.join('; ')}.`)
+  }
+  return parsed(whole, jsonOf(file, source), file).findings.map((entry, at) => {
+    const where = `${file}, finding ${at + 1}`
+    if ('differences' in entry || 'case' in entry) return parsed(ofRestart, entry, where)
+    const found = parsed(ofCrash, entry, where)
+    if ((found.cause ?? found.call ?? found.file) !== undefined && !(found.call && found.file))
+      throw invalid(`${where}: it needs both call and file.`)
+    return found
+  })
+}
+
+function jsonOf(file: string, source: string): unknown {
+  try {
+    return JSON.parse(source)
+  } catch (error) {
+    const withLine = (_: string, at: string): string => `in line ${source.slice(0, Number(at)).split('\n').length}`
+    throw invalid(`${file} is not valid JSON: ${messageOf(error).replace(/at position (\d+).*/, withLine)}.`)
+  }
+}
+
+function writeEntries(file: string, findings: readonly AcceptedFinding[]): void {
+  const path = existsSync(file) ? realpathSync(file) : file
+  const temporary = `${path}.${process.pid}.tmp`
+  try {
+    writeFileSync(temporary, `${JSON.stringify({schema: SCHEMA, findings}, null, 2)}\n`, {flush: true})
+    renameSync(temporary, path)
+  } finally {
+    rmSync(temporary, {force: true})
+  }
+}
+
+function attempt<T>(file: string, verb: 'read' | 'write', work: () => T): T {
+  try {
+    return work()
+  } catch (error) {
+    const code = systemCode(error)
+    if (code === undefined) throw error
+    if (code === 'ENOENT' && verb === 'read') throw invalid(`No file ${file}. --write-accepted creates it.`)
+    throw invalid(`Cannot ${verb} ${file}: ${messageOf(error)}.`)
+  }
+}
+
+function invalid(message: string): ChronikError {
+  return new ChronikError('CHRONIK_ACCEPTED_FILE', EXIT.usage, oneLine(message))
+}

@@ -1,0 +1,69 @@
+import {readFileSync, writeFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {expect, it} from 'vitest'
+import {covers} from '../../src/judge/accepted-findings.ts'
+import type {Report} from '../../src/report/report.ts'
+import {acceptedList, addAccepted} from '../../src/runner/accepted-file.ts'
+import {temporaryFolder} from '../lab/crash-command/search.ts'
+
+const SIGNATURE = {cause: 'not-synced', call: 'write', file: '*.log', fault: 'power-loss', harm: 'loss'} as const
+const ENTRY = {reason: 'known', ...SIGNATURE}
+const textOf = (...findings: object[]) => JSON.stringify({schema: 1, findings}, null, 2)
+
+function fileWith(contents: string | Buffer) {
+  const file = join(temporaryFolder(), 'accepted.json')
+  writeFileSync(file, contents)
+  return file
+}
+
+it.each([
+  ['a byte order mark and CRLF', `\uFEFF${textOf(ENTRY).replaceAll('\n', '\r\n')}`],
+  ['UTF-16', Buffer.from(`\uFEFF${textOf(ENTRY)}`, 'utf16le')],
+])('reads a file with %s', (_, contents) => {
+  expect(acceptedList(fileWith(contents), {}, false).entries).toEqual([ENTRY])
+})
+
+it.each([
+  [textOf(ENTRY, {...ENTRY, fiel: 'x'}), /finding 2.*fiel/],
+  [textOf({...ENTRY, harm: undefined}), /finding 1.*harm/],
+  [textOf({...ENTRY, file: undefined}), /finding 1.*file/],
+  [textOf({...ENTRY, cause: 'not-sync'}), /finding 1.*cause/],
+  [textOf(ENTRY).replace('"loss"', '"loss",'), /JSON.*line 11/],
+  [`<<<<<<< HEAD\n${textOf(ENTRY)}`, /merge conflict/],
+  ['{"schema": 2, "findings": []}', /schema/],
+])('names what is wrong with a damaged file, and does not overwrite it (%#)', (contents, cause) => {
+  const error = {code: 'CHRONIK_ACCEPTED_FILE', message: expect.stringMatching(cause)}
+  expect(() => acceptedList(fileWith(contents), {}, true)).toThrow(expect.objectContaining(error))
+})
+
+it('applies an entry only to its engine and file system', () => {
+  const file = fileWith(textOf(ENTRY, {...ENTRY, engine: 'etcd'}, {...ENTRY, fileSystem: 'posix'}))
+  expect(acceptedList(file, {engine: 'embedded', fileSystem: 'ext4'}, false).entries).toEqual([ENTRY])
+  expect(acceptedList(file, {engine: 'etcd', fileSystem: 'posix'}, false).entries).toEqual([])
+})
+
+it.each([
+  {cause: undefined},
+  {call: 'truncate'},
+  {file: 'index'},
+  {fault: 'kill' as const},
+  {harm: 'exit' as const},
+  {workload: 'queue'},
+  {anomalies: ['duplicate']},
+])('does not accept a finding with %o', change => {
+  expect([covers(ENTRY, SIGNATURE), covers(ENTRY, {...SIGNATURE, ...change})]).toEqual([true, false])
+})
+
+it('adds each new failure once, and keeps the other entries', () => {
+  const others = [ENTRY, {...ENTRY, file: 'gone'}]
+  const file = fileWith(textOf(...others))
+  const added = {...SIGNATURE, harm: 'exit'}
+  const checks = [SIGNATURE, added, added, undefined].map(signature => ({
+    result: 'fail',
+    title: 'a',
+    seen: 'b',
+    signature,
+  }))
+  addAccepted(file, [{steps: [{checks}], acceptedFindings: {scope: {}}} as unknown as Report])
+  expect(JSON.parse(readFileSync(file, 'utf8')).findings).toEqual([...others, {...added, reason: '', title: 'a: b'}])
+})
