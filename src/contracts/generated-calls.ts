@@ -134,6 +134,8 @@ export interface GeneratedCalls<Client, Node> {
   settings?: ReadonlyArray<ReadonlyArray<Readonly<Record<string, string>>>>
   /** Makes the running nodes discard their logs, so that an absent one needs a snapshot. Default: a clean restart. */
   snapshot?(clients: readonly Client[], scopes: readonly Scope[], options: {signal: AbortSignal}): Promise<void>
+  /** What a node prints when it sends or installs a snapshot. An absence then counts only if one has printed it. */
+  snapshotLine?: RegExp
   /** A state has settled when it is unchanged for this long. Default: 150; five times as long on three nodes. */
   quietMs?: number
   /** How long after the last call `expiring` values may change the state. Default: 2,500. */

@@ -7,7 +7,7 @@ import type {CallSequence, Restart, ServerPlan} from '../contracts/restart-case.
 import {given} from '../io/node/given-time.ts'
 import {hasTimer} from './arguments.ts'
 import {Catalogue} from './catalogue.ts'
-import {type Comparison, compare, flatten} from './differences.ts'
+import {type Comparison, compare, flatten, isSame} from './differences.ts'
 import {SequenceRun} from './sequence-run.ts'
 import type {EngineCalls, Exit, Server, Servers} from './server.ts'
 import {limited, retried} from './time-limit.ts'
@@ -32,6 +32,8 @@ export const UNSETTLED_AFTER_RESTART = 'the state does not settle after the rest
 export interface BatchOptions {
   /** Refused calls are repeated with fewer options. */
   repairs?: boolean
+  /** When the search ends, it returns what it has compared so far, instead of throwing. */
+  mayBeCutShort?: boolean
   /** In place of each restart, it waits this long. */
   controlMs?: number
   /** Called before the server is removed. */
@@ -44,6 +46,8 @@ export interface Compared {
   /** Its state differs from that of a scope without calls. */
   hasState: boolean
   ignored: ReadonlySet<IgnoredField>
+  /** Of an absence: the node has caught up, and from a snapshot if the engine has a `snapshotLine`. */
+  isConfirmed?: boolean
 }
 
 export interface BatchResult {
@@ -142,8 +146,11 @@ class Batch {
       try {
         if (this.#live.length > 0) await this.#runRound(round, restart, catalogue)
       } catch (error) {
-        if (!(error instanceof Exited)) throw error
-        return {...this.#result, exit: {...error.exit, round}}
+        if (error instanceof Exited) return {...this.#result, exit: {...error.exit, round}}
+        if (!this.#signal.aborted || !this.#options.mayBeCutShort) throw error
+        const {runs, compared} = this.#result
+        const reached = new Set(compared.map(({run}) => run))
+        return {...this.#result, runs: runs.filter(run => reached.has(run) || !run.isLive)}
       }
     return this.#result
   }
@@ -171,8 +178,8 @@ class Batch {
     const before = await this.#settledStates()
     const unused = new SequenceRun({steps: []}, 0, this.#plan.nodes).scope
     const empty = anonymous(await this.#read(unused), unused)
-    const hasState = (run: SequenceRun): boolean =>
-      compare(empty, anonymous(before.get(run) ?? {}, run.scope), this.#calls.ignored ?? []).differences.length > 0
+    const hasState = (run: SequenceRun): boolean => !this.#isSame(empty, anonymous(before.get(run) ?? {}, run.scope))
+    const printed = restart === 'absence' ? this.#server.output().map(text => text.length) : []
     if (controlMs === undefined) await this.#restart(restart)
     else await this.#pause(Math.max(CONTROL_MS, controlMs))
     const across = restart === 'absence' ? 'stop' : restart
@@ -184,6 +191,15 @@ class Batch {
       await this.#compare({round, across: 'replica', what: 'replica', hasState}, run =>
         Promise.all(this.#clients.map(client => this.#read(run.scope, client))),
       )
+    if (restart === 'absence') this.#noteSnapshot(printed)
+  }
+
+  /** `printed`: the length of each node's output before the absent node has returned. */
+  #noteSnapshot(printed: readonly number[]): void {
+    const {snapshotLine} = this.#calls
+    const isSeen =
+      !snapshotLine || this.#server.output().some((text, at) => text.slice(printed[at]).search(snapshotLine) >= 0)
+    for (const one of this.#result.compared) if (one.what === 'absence') one.isConfirmed = isSeen
   }
 
   async #restart(restart: Restart): Promise<void> {
@@ -273,7 +289,7 @@ class Batch {
   }
 
   #isSame(a: FlatState, b: FlatState): boolean {
-    return compare(a, b, this.#calls.ignored ?? []).differences.length === 0
+    return isSame(a, b, this.#calls.ignored ?? [])
   }
 
   /** With `replica`, it reads what is compared between replicas, from that client. */

@@ -27,28 +27,40 @@ export function compare(
   rules: readonly IgnoredField[],
   across?: Transition,
 ): Comparison {
-  const applicable = rules.filter(rule =>
-    across ? (rule.across?.includes(across) ?? true) : !rule.across && !rule.when,
-  )
   const ignored = new Set<IgnoredField>()
-  const leaves: FieldDifference[] = []
-  for (const path of Object.keys({...before, ...after})) {
-    if (before[path] === after[path] || JSON.stringify(before[path]) === JSON.stringify(after[path])) continue
-    const difference = {path, before: before[path], after: after[path]}
-    const rule = applicable.find(one => path.search(one.path) >= 0 && (one.when?.(difference, {before, after}) ?? true))
-    if (rule) ignored.add(rule)
-    else leaves.push(difference)
-  }
+  const leaves = [...differingLeaves(before, after, rules, across, ignored)]
   const rank = (one: FieldDifference): number => CHANGES.indexOf(changeOf(one)) * 100 + one.path.split('/').length
   return {differences: merged(leaves, before, after).sort((a, b) => rank(a) - rank(b)), ignored}
 }
 
+/** For two reads of a running node. It stops at the first difference. */
+export function isSame(a: FlatState, b: FlatState, rules: readonly IgnoredField[]): boolean {
+  return differingLeaves(a, b, rules).next().done === true
+}
+
+/** Adds the rules that have applied to `ignored`. */
+function* differingLeaves(
+  before: FlatState,
+  after: FlatState,
+  rules: readonly IgnoredField[],
+  across?: Transition,
+  ignored?: Set<IgnoredField>,
+): Generator<FieldDifference> {
+  const applicable = rules.filter(rule =>
+    across ? (rule.across?.includes(across) ?? true) : !rule.across && !rule.when,
+  )
+  for (const path of [...Object.keys(before), ...Object.keys(after).filter(key => !Object.hasOwn(before, key))]) {
+    if (before[path] === after[path] || JSON.stringify(before[path]) === JSON.stringify(after[path])) continue
+    const difference = {path, before: before[path], after: after[path]}
+    const rule = applicable.find(one => path.search(one.path) >= 0 && (one.when?.(difference, {before, after}) ?? true))
+    if (rule) ignored?.add(rule)
+    else yield difference
+  }
+}
+
 function merged(leaves: readonly FieldDifference[], before: FlatState, after: FlatState): FieldDifference[] {
   if (leaves.length === 0) return []
-  const parts = {
-    before: new Set(Object.keys(before).flatMap(prefixesOf)),
-    after: new Set(Object.keys(after).flatMap(prefixesOf)),
-  }
+  const parts = {before: partsOf(before), after: partsOf(after)}
   const all = new Map<string, FieldDifference>()
   for (const leaf of leaves) {
     const [has, lacks] = leaf.after === undefined ? (['before', 'after'] as const) : (['after', 'before'] as const)
@@ -61,6 +73,11 @@ function merged(leaves: readonly FieldDifference[], before: FlatState, after: Fl
     }
   }
   return [...all.values()]
+}
+
+function partsOf(state: FlatState): Set<string> {
+  const parents = new Set(Object.keys(state).map(path => path.slice(0, path.lastIndexOf('/') + 1)))
+  return new Set([...parents].flatMap(prefixesOf))
 }
 
 function prefixesOf(path: string): string[] {

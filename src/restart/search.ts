@@ -24,6 +24,8 @@ const SHARES = {investigations: 0.65, clusters: 0.15}
 const LAST_PART = 0.2
 /** Servers of one node before the first cluster, so that a short run has results. */
 const ON_ONE_NODE_FIRST = 3
+/** The first server has this share of the usual sequences, so that a slow broker soon has a result. */
+const FIRST_SHARE = 0.25
 const COPIES_OF_CASE = 8
 
 export interface SearchHost extends ReportingHost {
@@ -31,6 +33,8 @@ export interface SearchHost extends ReportingHost {
   signal: AbortSignal
   workers: number
   failFast?: boolean
+  /** It is optional work of `verify all`, and has no verdict if its time ends before the first comparison. */
+  isShare?: boolean
   progress(text: string): void
 }
 
@@ -72,6 +76,7 @@ export class RestartSearch {
     if (failure) throw failure.error
     for (const {kind, seen, plan} of this.#suspects.keys())
       if (seen.exit?.isCrash) this.#reporter.unshrunkCrash(kind, seen.exit, plan)
+    if (this.#host.isShare && this.tally.counts.sequences + this.#suspects.size === 0) return
     const isOutOfTime = this.#host.forMs !== undefined || this.#leftMs() <= 0
     this.#reporter.summarise([...this.tally.work(isOutOfTime), ...this.#undecided()], this.tally.summary)
   }
@@ -148,13 +153,14 @@ export class RestartSearch {
     const number = this.#started[nodes]++
     const random = new SeededRandom(`${this.#host.seed} ${nodes} ${number}`)
     const {hasTimers, ...plan} = planOf(this.#batches.servers, nodes, number, random)
-    const count = Math.ceil(sequencesPerServer(this.#batches) / (nodes === 1 ? 1 : 2))
+    const share = this.#tasks.length === 1 ? FIRST_SHARE : nodes === 1 ? 1 : 0.5
+    const count = Math.ceil(share * sequencesPerServer(this.#batches))
     const sequences = (): ReturnType<Batches['catalogue']['generate']> =>
       this.#batches.catalogue
         .generate(random, plan, count, hasTimers)
         .map(sequence => this.#accepted.removedFrom(plan, sequence))
         .map(sequence => this.#triggers.reduce((rest, trigger) => trigger.removedFrom(plan, rest), sequence))
-    const result = await this.#batches.run(plan, sequences, {repairs: true})
+    const result = await this.#batches.run(plan, sequences, {repairs: true, mayBeCutShort: true})
     this.tally.add(plan, result)
     for (const suspect of suspectsIn(plan, result)) this.#suspects.set(suspect, 'waiting')
     this.#dropExplained()

@@ -29,9 +29,9 @@ export class SequenceRun {
   unknown: string | undefined
   failure: Failure | undefined
 
-  constructor(sequence: CallSequence, number: number, nodes: number) {
+  constructor(sequence: CallSequence, number: number, nodes: number, prefix = 'q') {
     this.sequence = sequence
-    this.scope = {name: `q${number}z`, ownsServer: sequence.ownsServer === true, nodes, memory: new Map()}
+    this.scope = {name: `${prefix}${number}z`, ownsServer: sequence.ownsServer === true, nodes, memory: new Map()}
   }
 
   get isLive(): boolean {
@@ -66,6 +66,7 @@ export class SequenceRun {
           )
           made.refused = (result as {refused?: string} | undefined)?.refused
         } catch (error) {
+          signal.throwIfAborted()
           this.unknown = `${call.name}: ${messageOf(error)}`
           return
         }

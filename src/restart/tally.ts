@@ -54,11 +54,11 @@ export class Tally {
       counts.unknown++
       increment(this.#unknown, unknown.replace(/q\d+z/g, '*'))
     }
-    for (const {run, what, hasState, ignored} of compared) {
+    for (const {run, what, hasState, ignored, isConfirmed} of compared) {
       counts.comparisons++
       for (const rule of ignored) increment(this.#ignored, rule)
       if (!hasState) continue
-      increment(this.#compared, nameOf(what, nodes))
+      if (what !== 'absence' || isConfirmed) increment(this.#compared, nameOf(what, nodes))
       for (const {call, refused} of run.made) if (refused === undefined) this.#accepted.add(call)
     }
   }

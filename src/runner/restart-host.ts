@@ -1,7 +1,9 @@
 // Runs a lab that needs `generated-calls`. It starts servers of its own, so the lab has only `restarts` and its checks.
 import {parseDuration} from '../base/units.ts'
 import {lacksOfEngine, unmetNeed} from '../contracts/capabilities.ts'
+import type {OpenItem} from '../contracts/work.ts'
 import {contractOf, DEFAULT_ENGINE} from '../engines/index.ts'
+import {count} from '../judge/words.ts'
 import type {Lab} from '../lab/api.ts'
 import {DEFAULT_LIMIT_MS, RestartSearch} from '../restart/search.ts'
 import {emit, type HostEnd, searchHostOf} from './hosting.ts'
@@ -21,6 +23,7 @@ export async function onOwnServers(run: HostedRun, lab: Lab, signal: AbortSignal
   const workers = run.jobs ?? WORKERS[contract.lightweight ? 'lightweight' : 'other']
   const progress = (text: string): void => emit({say: 'progress', text})
   const {runDir, failFast, request} = run
+  const isShare = run.endsAtWallMs !== undefined
   const search =
     servers &&
     new RestartSearch(servers, {
@@ -30,6 +33,7 @@ export async function onOwnServers(run: HostedRun, lab: Lab, signal: AbortSignal
       workers,
       failFast,
       accepted: run.accepted,
+      isShare,
       runDir,
       judged,
       note,
@@ -49,7 +53,13 @@ export async function onOwnServers(run: HostedRun, lab: Lab, signal: AbortSignal
   emit({say: 'cluster', cluster: {scratch: true, name: 'scratch', nodes, engine, release: servers?.release}})
   const skipped = {...lab, run: async () => unmet && context.skip({title: lab.about.name}, unmet)}
   const end = await runWithoutCluster(unmet ? skipped : lab, context, signal, async () => servers?.close())
-  return {...end, findings: search?.tally.notes}
+  return {...end, findings: search?.tally.notes, leftOpen: search && isShare ? leftOpenBy(search, lab) : undefined}
+}
+
+/** Tells `verify all` that the suite's share of the time was too short. */
+function leftOpenBy({tally}: RestartSearch, {about: {name}}: Lab): OpenItem[] {
+  const detail = `stopped after ${count(tally.counts.sequences, 'sequence')}`
+  return tally.lacks(1) || tally.lacks(3) ? [{kind: 'suite', name, result: 'open', reason: 'out of time', detail}] : []
 }
 
 function timeOf({request, endsAtWallMs = Infinity}: HostedRun): number | undefined {

@@ -1,7 +1,7 @@
 import {mkdtempSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {describe, expect, it} from 'vitest'
+import {describe, expect, it, vi} from 'vitest'
 import type {GeneratedCalls} from '../../src/contracts/generated-calls.ts'
 import {conclude} from '../../src/judge/conclusion.ts'
 import type {Judgement} from '../../src/judge/verdict.ts'
@@ -17,8 +17,13 @@ interface Program {
   calls?: Partial<GeneratedCalls<Store, Store>>
   /** What a restart does to each item. */
   recover?(item: Item, server: number): Item | 'exit'
+  /** The time of the search ends in this restart, counted from 1. */
+  endsInRestart?: number
+  /** It has three nodes, which print this line at each start. */
+  clusterPrints?: string
 }
 
+const FOR_MS = 600_000
 const OPTIONS = {
   key: {enum: ['a', 'b']},
   value: {type: 'integer'},
@@ -26,7 +31,10 @@ const OPTIONS = {
   pinned: {enum: [true]},
 } as const
 
-function serversOf({calls, recover = item => item}: Program): Servers {
+function serversOf(
+  {calls, recover = item => item, endsInRestart, clusterPrints}: Program,
+  endTime: () => void,
+): Servers {
   const all: GeneratedCalls<Store, Store> = {
     connect: async store => store,
     calls: [
@@ -41,16 +49,19 @@ function serversOf({calls, recover = item => item}: Program): Servers {
     sequencesPerServer: 10,
     ...calls,
   }
-  let opened = 0
+  let [opened, restarts] = [0, 0]
   return {
     calls: all as EngineCalls,
-    sizes: [1],
+    sizes: [clusterPrints === undefined ? 1 : 3],
     servesWithinMs: 1_000,
     whyNoPowerLoss: 'it has no disk',
-    async open() {
+    async open({nodes}) {
       const [store, number] = [new Map() as Store, ++opened]
       let exit: Exit | undefined
+      let output = 'snapshot of an earlier start\n'
       const start = async (): Promise<void> => {
+        if (++restarts === endsInRestart) endTime()
+        output += `${clusterPrints}\n`
         for (const items of store.values())
           for (const [key, item] of Object.entries(items)) {
             const recovered = recover(item, number)
@@ -60,12 +71,12 @@ function serversOf({calls, recover = item => item}: Program): Servers {
       }
       const nothing = async (): Promise<void> => undefined
       return {
-        nodes: [store],
+        nodes: new Array(nodes).fill(store),
         start,
         end: nothing,
         close: nothing,
         exit: async () => exit,
-        output: () => [],
+        output: () => [output],
         export: async () => [],
       }
     },
@@ -75,23 +86,29 @@ function serversOf({calls, recover = item => item}: Program): Servers {
 async function searched(program: Program, given: Partial<SearchHost> = {}) {
   const runDir = mkdtempSync(join(tmpdir(), 'chronik-test-'))
   const verdicts: Judgement[] = []
+  const timers = vi.spyOn(globalThis, 'setTimeout')
+  const endTime = (): void => timers.mock.calls.find(([, ms = 0]) => ms > FOR_MS / 2)?.[0]()
   const host = {
     runDir,
     seed: '1',
     workers: 1,
     signal: new AbortController().signal,
+    forMs: program.endsInRestart && FOR_MS,
     rerun: String,
     note() {},
     progress() {},
   }
   try {
-    await new RestartSearch(serversOf(program), {...host, ...given, judged: (_, one) => verdicts.push(one)}).search()
+    const servers = serversOf(program, endTime)
+    await new RestartSearch(servers, {...host, ...given, judged: (_, one) => verdicts.push(one)}).search()
   } finally {
+    timers.mockRestore()
     rmSync(runDir, {recursive: true})
   }
-  const {exitCode} = conclude(workOf(verdicts), {hasTimeLimit: true})
+  const {exitCode, open} = conclude(workOf(verdicts), {hasTimeLimit: true})
   return {
     exitCode,
+    open,
     verdicts,
     findings: verdicts.flatMap(one => one.restart ?? []),
     counts: verdicts.at(-1)?.restartCounts,
@@ -173,6 +190,31 @@ it('is unknown if a few states begin to change after a restart, and never settle
     return Object.values(items).some(item => unsettled.has(item)) ? {changes: changes++} : items
   }
   expect(await searched({recover, calls: {state}})).toMatchObject({exitCode: 3, findings: []})
+})
+
+it('counts what a server has compared when the time ends', async () => {
+  const {exitCode, counts} = await searched({endsInRestart: 2})
+  expect([exitCode, counts?.sequences, counts?.comparisons]).toEqual([0, 3, 3])
+})
+
+it('keeps a difference of the server during which the time ends', async () => {
+  const recover = (item: Item, server: number): Item => (server === 2 ? losesSealed(item) : item)
+  const {exitCode, open} = await searched({recover, endsInRestart: 4})
+  expect(exitCode).toBe(3)
+  expect(open).toContainEqual(expect.objectContaining({kind: 'difference', reason: 'no verdict'}))
+})
+
+it('is unknown if it has compared nothing, but leaves nothing open for verify all', async () => {
+  expect(await searched({endsInRestart: 1})).toMatchObject({exitCode: 3, counts: {sequences: 0}})
+  expect(await searched({endsInRestart: 1}, {isShare: true})).toMatchObject({exitCode: 3, open: []})
+})
+
+it.each([
+  ['snapshot installed', []],
+  ['log replayed', ['absence in a cluster']],
+])('counts an absence only with a snapshot: %s', async (clusterPrints, names) => {
+  const {open} = await searched({clusterPrints, calls: {snapshotLine: /snapshot/}})
+  expect(open.map(({name}) => name)).toEqual(names)
 })
 
 let reads = 0

@@ -18,7 +18,7 @@ import {drawSeed, type RunningSuite, startSuite} from '../../runner/run.ts'
 import {makeRunDir} from '../../runner/runs.ts'
 import {selfTest, selfTestFailed} from '../../runner/self-test.ts'
 import {several} from '../../runner/several.ts'
-import {CRASH_POINTS, whyNotFor} from '../../runner/suites.ts'
+import {CRASH_POINTS, RESTART, whyNotFor} from '../../runner/suites.ts'
 import {type ClusterPlace, notUp, readCluster} from '../../supervisor/registry.ts'
 import {BaseCommand} from '../base.ts'
 import {LiveRun} from '../live-run.ts'
@@ -62,11 +62,12 @@ export abstract class VerifyCommand extends BaseCommand {
       continuationFor(flags, false)
       return this.#runTimed(planned, applicable, flags)
     }
-    const dividesItself = repeat === 1 && applicable.length === 1 && applicable[0].lab.typed === CRASH_POINTS
+    const only = repeat === 1 && applicable.length === 1 ? applicable[0].lab.typed : undefined
+    const dividesItself = only === CRASH_POINTS
     const continuation = continuationFor(flags, dividesItself)
     const all = dividesItself
       ? Array.from({length: shard?.count ?? 1}, () => ({...applicable[0], jobs: flags.jobs, shard, continuation}))
-      : Array.from({length: repeat}, () => applicable).flat()
+      : Array.from({length: repeat}, () => (only === RESTART ? {...applicable[0], jobs: flags.jobs} : applicable)).flat()
     const shards = assignShards(all, shard?.count ?? 1)
     const plan = all.map((run, at) => ({id: `${at + 1}-${run.lab.name}`, lab: run.lab, shard: shards[at], run}))
     const tasks = plan.filter(task => task.shard === (shard?.index ?? 1))

@@ -1,5 +1,6 @@
 // A server of `verify restart`: a temporary cluster that is wiped between its uses.
-import {cpSync, readFileSync, rmSync} from 'node:fs'
+import {cpSync, readFileSync} from 'node:fs'
+import {rm} from 'node:fs/promises'
 import {dirname, join, resolve} from 'node:path'
 import {ChronikError} from '../../base/errors.ts'
 import {invariant} from '../../base/invariant.ts'
@@ -87,8 +88,8 @@ export class TemporaryServer implements Server {
 
   async wipe(): Promise<void> {
     await this.end('kill')
-    for (const path of [...this.nodes.map(node => node.dir), ...this.#logFiles])
-      rmSync(path, {recursive: true, force: true})
+    const paths = [...this.nodes.map(node => node.dir), ...this.#logFiles]
+    await Promise.all(paths.map(path => rm(path, {recursive: true, force: true})))
   }
 
   async export(target: string): Promise<NodeLaunch[]> {

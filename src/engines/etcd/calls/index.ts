@@ -72,6 +72,7 @@ export async function etcdCalls(options: EngineOptions): Promise<GeneratedCalls<
       for (let entries = 0; entries <= 2 * client.snapshotEntries; entries += ENTRIES_AT_ONCE)
         await Promise.all(Array.from({length: ENTRIES_AT_ONCE}, append))
     },
+    snapshotLine: /applied snapshot|finished applying incoming snapshot/,
     script: {
       prelude: PRELUDE,
       state: scope => `await etcd.readState(session, ${JSON.stringify(namesOf(scope))}, revisions)`,
