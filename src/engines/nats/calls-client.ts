@@ -3,8 +3,9 @@ import type {EngineNode, GeneratedCalls} from '../api.ts'
 import {CALLS} from './calls/calls.ts'
 import {Connection} from './calls/connection.ts'
 import {IGNORED} from './calls/ignored.ts'
+import {readReplica} from './calls/replica.ts'
 import {SCRIPT} from './calls/script.ts'
-import {readReplica, readScope} from './calls/state.ts'
+import {readScope} from './calls/state.ts'
 
 const READY_MS = 1_000
 /** A user of an account with limits, whose usage the server has to recover. */
@@ -43,6 +44,9 @@ export const natsCalls: GeneratedCalls<Connection, EngineNode<'http'>> = {
     [{}, {}, {}, {accounts: ACCOUNTS, no_auth_user: 'app'}],
     [{}, {}, {}, {max_file_store: '1GB'}],
   ],
+  // A server that stops replaces its Raft logs with snapshots. A follower that gets one fetches the messages that it
+  // lacks (processSnapshot in jetstream_cluster.go).
+  snapshotLine: /Catchup for stream .* complete/,
   // A consumer writes its state at most every 100 ms (flushLoop in filestore.go).
   quietMs: 200,
   standalone: true,

@@ -1,10 +1,10 @@
 // The requests of generated calls. script.ts has the same functions without a library.
 import {connect, headers, type Msg, type NatsConnection} from '@nats-io/transport-node'
 import type {EngineNode, Json} from '../../api.ts'
-import {rejection} from '../requests.ts'
 
 const REQUEST_MS = 12_000
 const PULL_MS = 1_000
+const NO_RESPONDERS = 503
 
 // biome-ignore lint/suspicious/noExplicitAny: the API has many kinds of response
 export type Response = {error?: {description: string; err_code?: number}} & Record<string, any>
@@ -12,10 +12,20 @@ export type Response = {error?: {description: string; err_code?: number}} & Reco
 export class Connection {
   readonly node: EngineNode<'http'>
   readonly #nats: NatsConnection
+  readonly #inbox = `_INBOX.${crypto.randomUUID()}`
+  /** By reply subject. A string says why there is no response. */
+  readonly #waiting = new Map<string, (response: Msg | string) => void>()
+  #sent = 0
 
   private constructor(node: EngineNode<'http'>, nats: NatsConnection) {
     this.node = node
     this.#nats = nats
+    nats.subscribe(`${this.#inbox}.*`, {
+      callback: (error, message) => void (error || this.#waiting.get(message.subject)?.(message)),
+    })
+    void nats.closed().then(() => {
+      for (const resolve of this.#waiting.values()) resolve('the connection was closed')
+    })
   }
 
   static async open(node: EngineNode<'http'>): Promise<Connection> {
@@ -23,7 +33,6 @@ export class Connection {
       servers: `${node.listen.client}`,
       reconnect: false,
       ignoreClusterUpdates: true,
-      noAsyncTraces: true,
     }
     return new Connection(node, await connect(options))
   }
@@ -36,6 +45,7 @@ export class Connection {
     return this.request(`$JS.API.${subject}`, body ? JSON.stringify(body) : '', {}, timeout)
   }
 
+  /** The library's own `request` creates an error for each call, which costs more than the rest of it. */
   async request(
     subject: string,
     data: string,
@@ -44,12 +54,18 @@ export class Connection {
   ): Promise<Response> {
     const all = Object.keys(fields).length > 0 ? headers() : undefined
     for (const [name, value] of Object.entries(fields)) all?.set(name, `${value}`)
-    try {
-      const response = await this.#nats.request(subject, data, {timeout, headers: all})
-      return response.data.length > 0 ? response.json() : {}
-    } catch (error) {
-      return {error: {description: rejection(error).rejected}}
-    }
+    const reply = `${this.#inbox}.${++this.#sent}`
+    let timer: NodeJS.Timeout | undefined
+    const response = await new Promise<Msg | string>(resolve => {
+      this.#nats.publish(subject, data, {reply, headers: all})
+      this.#waiting.set(reply, resolve)
+      timer = setTimeout(resolve, timeout, 'timeout')
+    })
+    clearTimeout(timer)
+    this.#waiting.delete(reply)
+    if (typeof response === 'string') throw new Error(response)
+    if (response.data.length > 0) return response.json()
+    return response.headers?.code === NO_RESPONDERS ? {error: {description: 'no responders'}} : {}
   }
 
   /** Returns the reply subjects of the messages that a consumer has ready. */

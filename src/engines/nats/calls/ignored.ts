@@ -1,16 +1,43 @@
 // The fields of NATS that may differ. File names are those of nats-server's `server` directory.
-import type {FlatState, IgnoredField} from '../../api.ts'
+import type {FieldDifference, FlatState, IgnoredField} from '../../api.ts'
 
 /** What would show that a consumer delivers a message again, or skips one. */
 const PROGRESS = ['num_pending', 'num_ack_pending', 'delivered/consumer_seq']
 
-/** `active` is -1 until the origin has responded. */
-function isCopying(state: FlatState): boolean {
-  return Object.entries(state).some(
+/** With one of these, a new message can remove an older one. */
+const LIMITS = ['max_msgs', 'max_bytes', 'max_msgs_per_subject', 'max_age', 'allow_rollup_hdrs', 'allow_msg_ttl']
+
+type States = {before: FlatState; after: FlatState}
+
+/** `active` is -1 until the origin has responded. A copy notices only after 10 s that its origin was created again. */
+function mayBeBehind(state: FlatState): boolean {
+  const isWaiting = Object.entries(state).some(
     ([path, value]) =>
       /^B\/(mirror|sources\/\w+)\/(error\/|lag$|active$)/.test(path) &&
       (path.endsWith('/active') ? value === -1 : value !== 0),
   )
+  return isWaiting || Date.parse(`${state['A/created']}`) > Date.parse(`${state['B/created']}`)
+}
+
+function hasAdvanced({before, after}: States): boolean {
+  return Number(after['B/state/last_seq']) > Number(before['B/state/last_seq'])
+}
+
+/** The copy has new messages at its end. It has all the older ones, unless a limit has made room. */
+function hasCaughtUp({path, before: old, after: now}: FieldDifference, states: States): boolean {
+  const {before} = states
+  if (!mayBeBehind(before) || !hasAdvanced(states)) return false
+  const [, part, sequence] = path.split('/')
+  if (part !== 'messages' || Number(sequence) > Number(before['B/state/last_seq'])) return true
+  return old !== undefined && now === undefined && LIMITS.some(limit => Number(before[`B/config/${limit}`]) > 0)
+}
+
+/** The mirror has the same messages, and its end is not beyond that of its origin. */
+function hasSkipped(_: FieldDifference, states: States): boolean {
+  const {before, after} = states
+  const hasSameMessages = before['B/state/messages'] === after['B/state/messages']
+  const isWithinOrigin = Number(after['B/state/last_seq']) <= Number(after['A/state/last_seq'])
+  return 'B/config/mirror/name' in before && hasAdvanced(states) && hasSameMessages && isWithinOrigin
 }
 
 export const IGNORED: readonly IgnoredField[] = [
@@ -42,8 +69,12 @@ export const IGNORED: readonly IgnoredField[] = [
   {
     path: /^B\/(state|messages|last_by_subject|total|limit)/,
     reason: 'A mirror or source that was behind continues when it reconnects (setupSourceConsumers in stream.go).',
-    when: ({path, before: old, after: now}, {before}) =>
-      isCopying(before) && !(path.startsWith('B/messages/') && old !== undefined && now !== undefined),
+    when: hasCaughtUp,
+  },
+  {
+    path: /^B\/state\/((first|last)_(seq|ts)|(num_)?deleted)$/,
+    reason: 'A mirror that connects skips the sequences that it will not get (setupMirrorConsumer in stream.go).',
+    when: hasSkipped,
   },
   {
     path: /\/consumers\/\w+\/(delivered|ack_floor)\/stream_seq$/,

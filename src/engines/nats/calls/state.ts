@@ -1,7 +1,6 @@
 // Reads all that the JetStream API shows of a scope.
 import {createHash} from 'node:crypto'
 import type {Json, Scope} from '../../api.ts'
-import type {Stream} from '../state.ts'
 import {STREAMS} from './arguments.ts'
 import type {Connection, Response} from './connection.ts'
 
@@ -13,14 +12,12 @@ const NOT_READY: ReadonlySet<number | undefined> = new Set([10_008, 10_118, unde
 const READ_MS = 3_000
 const MESSAGES_MAX = 150
 
-const reports = new WeakMap<Connection, Promise<Stream[]>>()
-
 export async function readScope(connection: Connection, {name}: Scope): Promise<Json> {
   const streams = await Promise.all(STREAMS.map(letter => readStream(connection, name + letter)))
   return Object.fromEntries(STREAMS.map((letter, at) => [letter, streams[at]]))
 }
 
-async function readStream(connection: Connection, stream: string): Promise<Json | undefined> {
+export async function readStream(connection: Connection, stream: string): Promise<Record<string, Json> | undefined> {
   const api = async (subject: string, body?: Json): Promise<Response> => {
     const response = await connection.api(subject, body, READ_MS)
     if (response.error && NOT_READY.has(response.error.err_code)) throw new Error(response.error.description)
@@ -57,24 +54,4 @@ function describe({seq, subject, time, hdrs = '', data = ''}: Response): string 
 
 function byName(list: Array<{name: string}> = []): Json {
   return Object.fromEntries(list.map(one => [one.name, one]))
-}
-
-/** Only a leader answers the API, so replicas are compared by their monitoring ports. */
-export async function readReplica(connection: Connection, {name}: Scope): Promise<Json> {
-  const report = reports.get(connection) ?? streamsOn(connection).finally(() => reports.delete(connection))
-  reports.set(connection, report)
-  const own = (await report).filter(stream => stream.name.startsWith(name))
-  return Object.fromEntries(
-    own.map(({name: stream, config, state: {messages, first_seq, last_seq}, consumer_detail = []}) => {
-      const consumers = consumer_detail.map(({name: consumer, num_ack_pending}) => [consumer, {num_ack_pending}])
-      const shown = {config, state: {messages, first_seq, last_seq}, consumers: Object.fromEntries(consumers)}
-      return [stream.slice(name.length), shown as unknown as Json]
-    }),
-  )
-}
-
-async function streamsOn({node}: Connection): Promise<Stream[]> {
-  const response = await fetch(`http://${node.listen.http}/jsz?consumers=true&config=true`)
-  const {account_details = []} = (await response.json()) as {account_details?: Array<{stream_detail?: Stream[]}>}
-  return account_details.flatMap(account => account.stream_detail ?? [])
 }
