@@ -29,12 +29,28 @@ function wasEmptySimpleGroup({path, after}: FieldDifference, {before}: {before: 
   return after === undefined && isSimple && !Object.keys(before).some(one => one.startsWith(`${group}/offsets/`))
 }
 
+/** Whether a producer has vanished whose batches had all been deleted. */
+function hadNoBatch({path, after}: FieldDifference, {before}: {before: FlatState}): boolean {
+  const partition = PARTITION.exec(path)?.[0] ?? ''
+  const producer = `producer ${path.slice(partition.length + 1).split('/')[1]},`
+  const hasBatch = Object.entries(before).some(
+    ([one, batch]) => one.startsWith(`${partition}/batches/`) && `${batch}`.includes(producer),
+  )
+  return after === undefined && Number(before[`${partition}/start`]) > 0 && !hasBatch
+}
+
 export const IGNORED: readonly IgnoredField[] = [
   {
     path: /^groups\/[^/]+\/classic\//,
     reason: 'A group that only commits offsets has no record of its own (OffsetMetadataManager.replay).',
     across: RESTARTS,
     when: wasEmptySimpleGroup,
+  },
+  {
+    path: inPartition('producers/\\d+/\\w+'),
+    reason: 'A start drops the producer snapshots up to the log start offset (ProducerStateManager.truncateAndReload).',
+    across: RESTARTS,
+    when: hadNoBatch,
   },
   {
     path: inPartition('LeaderEpoch'),
