@@ -104,7 +104,7 @@ function testCase(report: Report, v: NumberedVerdict): string[] {
     `expected: ${v.expected}`,
     `seen: ${v.seen}`,
     ...(v.because ? [`because: ${v.because}`] : []),
-    ...v.lines.map(l => `${l.label}: ${l.text}`),
+    ...v.lines.map(l => (l.label ? `${l.label}: ${l.text}` : `  ${l.text}`)),
     ...left.map(line => `open: ${line}`),
     `rerun: ${v.again || report.again}`,
   ].join('\n')

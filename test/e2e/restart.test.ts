@@ -49,6 +49,10 @@ it('finds a planted bug, with a test that passes on the correct server', {timeou
   expect(verdictsOf(report).flatMap(one => one.restart ?? [])).toMatchObject([
     {restarts: ['stop'], steps: [{call: 'put', args: {value: ''}}]},
   ])
+  const [junit, page] = ['xml', 'html'].map(type => readFileSync(join(out, `report.${type}`), 'utf8'))
+  expect(junit).toMatch(/<failure[^<]*^calls: put .*\n {2}\/\/ a clean restart$/m)
+  expect(page).toMatch(/Regression test: <code>[^<]*restart-1\.ts/)
+  expect(page).not.toMatch(/href="#timeline"|report check/)
   const test = join(out, 'findings/restart-1.ts')
   const runs = await Promise.all([
     home.run(['verify', test, '-e', planted]),

@@ -22,12 +22,14 @@ export class PageFacts {
   readonly stored: StoredEvidence | undefined
   readonly logs: ReadonlyMap<number, LogLine[]>
   readonly captures: LogCapture[]
-  /** The run has searched crash states, on clusters other than the one whose evidence is stored. */
+  /** The run has searched crash states or restarts, on clusters other than the one whose evidence is stored. */
   readonly hasSearch: boolean
   /** The lab's own cluster was idle, so its evidence is left out. */
   readonly isSearchOnly: boolean
   /** The finding of the search with which the page opens. */
   readonly headline: NumberedVerdict | undefined
+  /** `report check` has something to read. */
+  readonly hasEvidence: boolean
   /** False for a store or a queue, whose topics and offsets only chronik knows. */
   readonly hasOffsets: boolean
   readonly #startWallMs: number
@@ -42,9 +44,10 @@ export class PageFacts {
       (report.result === 'pass' || report.partial ? verdicts.find(isViolation) : undefined)
     const {history = [], calls = [], starts = []} = stored?.evidence ?? {}
     const wasUsed = history.length + calls.length + starts.length > 0 || verdicts.some(v => v.check !== 'E')
-    this.headline = first?.crash && first
-    this.hasSearch = report.coverage !== undefined || verdicts.some(v => v.crash)
+    this.headline = (first?.crash ?? first?.restart) && first
+    this.hasSearch = report.coverage !== undefined || verdicts.some(v => v.crash ?? v.restart ?? v.restartCounts)
     this.isSearchOnly = this.hasSearch && !wasUsed
+    this.hasEvidence = !verdicts.some(v => v.restart ?? v.restartCounts)
     this.hasOffsets = !stored?.judged.some(({about}) => about.lacks?.offsets !== undefined)
     this.stored = this.isSearchOnly ? undefined : stored
     this.captures = this.isSearchOnly

@@ -59,7 +59,9 @@ function harmOf({number, seen, title, warning, accepted}: NumberedVerdict): stri
 }
 
 function findingRows(finding: NumberedVerdict, verdicts: readonly NumberedVerdict[]): Row[] {
-  const lines = finding.lines.filter(({label}) => FINDING_LABELS.includes(label))
+  const isShown = ({label}: {label: string}): boolean =>
+    finding.restart ? label !== 'see' : FINDING_LABELS.includes(label)
+  const lines = finding.lines.filter(isShown)
   const others = verdicts.filter(v => v !== finding && isViolation(v))
   return [...lines.map((line): Row => [line.label, text(line.text)]), ['also found', others.map(harmOf).join('<br>')]]
 }

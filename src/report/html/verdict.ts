@@ -80,7 +80,7 @@ function linesTable(v: NumberedVerdict): string {
   const commands = see
     .map(
       l =>
-        `<p class="see">${v.crash ? 'Regression test' : 'See the bytes'}: <code>${text(seeCommandOf(l.text))}</code></p>`,
+        `<p class="see">${v.crash || v.restart ? 'Regression test' : v.restartCounts ? 'See' : 'See the bytes'}: <code>${text(seeCommandOf(l.text))}</code></p>`,
     )
     .join('')
   return table + commands
