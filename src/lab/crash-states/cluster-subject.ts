@@ -152,7 +152,8 @@ export class ClusterSubject implements Subject {
     const {lab, hasOwnClient} = this.#cluster
     const {unsupported} = await this.#cluster.workloadAccess()
     const {minNodes = 1, maintenanceAddsFsyncs} = contractOf(lab.snapshot())
-    const features = {unsupported, hasOwnClient, maintenanceAddsFsyncs, oneReplica: undefined}
+    const hasGeneratedCalls = lab.has('generated-calls')
+    const features = {unsupported, hasOwnClient, hasGeneratedCalls, maintenanceAddsFsyncs, oneReplica: undefined}
     if (this.#options.isSingleNode) return {...features, oneReplica: 'single node'}
     if (this.promise.replicas === 1) return features
     if (lab.has('partition-leaders') && !unsupported['create-topics']) return {...features, oneReplica: 'topics'}

@@ -14,6 +14,7 @@ import {MAIN_SCRIPT} from '../../crash/trace/timeline.ts'
 import type {ClusterSubject} from './cluster-subject.ts'
 import type {ClusterState, ClusterTimeline} from './cluster-timeline.ts'
 import {hasNetworkFaults} from './events/index.ts'
+import {GENERATED_SCRIPT} from './generated-calls.ts'
 import type {ClusterInjection} from './replay.ts'
 import {hasOneReplica, OWN_TIMING_SCRIPT} from './scripts.ts'
 
@@ -42,7 +43,8 @@ export class RoutedSubject implements Subject {
     this.alone = alone && {
       recover: (...args) => alone.recover(...args),
       mayShowRecords: alone.mayShowRecords,
-      accepts: ({script}) => this.#subjectOf(script) === usual,
+      // Generated options let a node remove records at its start, which the screen would take for a loss.
+      accepts: ({script}) => script !== GENERATED_SCRIPT && this.#subjectOf(script) === usual,
     }
   }
 

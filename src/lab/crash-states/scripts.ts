@@ -5,6 +5,7 @@ import type {TraceScript} from '../../crash/subject.ts'
 import {MAIN_SCRIPT} from '../../crash/trace/timeline.ts'
 import type {Unsupported} from '../../workload/support.ts'
 import {runEvent} from './events/index.ts'
+import {GENERATED_SCRIPT, makeGeneratedCalls} from './generated-calls.ts'
 import {
   catchUp,
   createTopic,
@@ -22,6 +23,7 @@ import {runWorkload} from './workloads.ts'
 export interface Features {
   unsupported: Unsupported
   hasOwnClient: boolean
+  hasGeneratedCalls?: boolean
   maintenanceAddsFsyncs?: boolean
   /** How the scripts can run with one replica: as topics of the cluster, or on a cluster of one node. */
   oneReplica: 'topics' | 'single node' | undefined
@@ -57,7 +59,13 @@ export function allScripts(own: readonly string[] = []): ClusterScript[] {
     stages: [firstStart, createTopic, writeMany, catchUp],
     applies: features => features.maintenanceAddsFsyncs === true,
   }
-  return [...rows, ownTiming, ...rows.map(oneReplicaVersion)]
+  const generated: ClusterScript = {
+    name: GENERATED_SCRIPT,
+    isOptional: true,
+    stages: [firstStart, createTopic, writeFew, makeGeneratedCalls],
+    applies: features => features.hasGeneratedCalls === true,
+  }
+  return [...rows, ownTiming, generated, ...rows.map(oneReplicaVersion)]
 }
 
 export const EVENT_SCRIPTS: readonly ClusterScript[] = RAFT_EVENTS.map(eventScript)

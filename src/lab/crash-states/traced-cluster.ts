@@ -53,6 +53,7 @@ export interface TracedNode {
 
 export class TracedCluster {
   readonly lab: LabCluster
+  readonly dir: string
   readonly nodes: readonly TracedNode[]
   readonly access: Access
   readonly clients: LogClientSource
@@ -69,7 +70,7 @@ export class TracedCluster {
   #workloadAccess: Promise<WorkloadAccess> | undefined
 
   private constructor(
-    {client, snapshot}: NewCluster,
+    {client, snapshot, dir}: NewCluster,
     lab: LabCluster,
     book: EvidenceBook,
     {log: own, sets}: EngineClients,
@@ -78,6 +79,7 @@ export class TracedCluster {
     this.#supervisor = client
     this.#book = book
     this.lab = lab
+    this.dir = dir
     // The time of an election varies too much to be learnt from a few.
     this.timeouts = new AdaptiveTimeouts(lab.has('peers') ? lab.failoverTimeoutMs / 2 : 0)
     this.nodes = snapshot.nodes.map(({id, dataDir}) => {
