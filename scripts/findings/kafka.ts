@@ -37,7 +37,14 @@ export const KAFKA: readonly Finding[] = [
     },
   },
   {
-    id: 'kafka-recreated-topic',
+    id: 'kafka-deleted-user',
+    program: 'Kafka 4.4.0',
+    kind: 'new',
+    text: 'One SCRAM user is created and deleted. After a clean restart, the other users of that mechanism can be gone.',
+    reproduction: {command: 'verify examples/deleted-user.ts -e kafka@4.4.0', shows: /users: .* before, absent after/},
+  },
+  {
+    id: 'kafka-stale-retention',
     program: 'Kafka 4.4.0',
     kind: 'known',
     text: 'After a clean restart, a topic has the settings of a deleted topic of the same name. A shorter retention then deletes its records.',

@@ -9,7 +9,7 @@ import type {Servers} from './server.ts'
 /** The comparisons of each kind that a pass requires, for each sequence that a server holds. */
 const REQUIRED_PER_SEQUENCE = {oneNode: 2, powerLoss: 0.5, cluster: 0.1}
 /** Below these shares, a run shows too little. */
-const SHARES_MIN = {acceptedCalls: 0.25, acceptedKinds: 0.5, knownSequences: 0.5}
+const SHARES_MIN = {acceptedCalls: 0.25, acceptedKinds: 0.5, knownSequences: 0.75}
 
 export class Tally {
   readonly counts: Omit<RestartCounts, 'ignored'> = {

@@ -25,6 +25,10 @@ createServer(async (request, response) => {
   response.writeHead(value === undefined ? 404 : 200).end(value)
 }).listen(port, '127.0.0.1')`
 
+function command(server: string): string {
+  return `command: node => [process.execPath, ${JSON.stringify(server)}, node.dir, node.listen.client.port]`
+}
+
 function engineFile(name: string, fields: string): string {
   const file = join(home.dir, name)
   const calls = 'generatedCalls: () => ({...example.generatedCalls(), sequencesPerServer: 6, quietMs: 30})'
@@ -37,8 +41,6 @@ function engineFile(name: string, fields: string): string {
 
 it('finds a planted bug, with a test that passes on the correct server', {timeout: 180_000}, async () => {
   writeFileSync(join(home.dir, 'planted.mjs'), PLANTED)
-  const command = (server: string): string =>
-    `command: node => [process.execPath, ${JSON.stringify(server)}, node.dir, node.listen.client.port]`
   const planted = engineFile('planted.ts', command(join(home.dir, 'planted.mjs')))
   const correct = engineFile('correct.ts', command(join(projectRoot, 'examples/server/store.mjs')))
   const out = join(home.dir, 'run')
@@ -63,4 +65,24 @@ it('finds a planted bug, with a test that passes on the correct server', {timeou
     runs.map(run => run.code),
     runs.map(run => run.stdout + run.stderr).join('\n'),
   ).toEqual([1, 0, 0])
+})
+
+it('crashes at a file operation that only a generated call reaches', {timeout: 180_000}, async () => {
+  const [server, lab, out] = ['counting.mjs', 'generated.ts', 'crashes'].map(name => join(home.dir, name))
+  // It counts empty values in a file that it rewrites in place, and parses at its start.
+  const store = `writeFileSync(file, values.get(file), {flush: true})
+    if (!values.get(file)) writeFileSync(dir + '/empty', String(++empty), {flush: true})`
+  const count = "let empty = existsSync(dir + '/empty') ? JSON.parse(readFileSync(dir + '/empty')) : 0\ncreateServer("
+  writeFileSync(server, PLANTED.replace(/if \(values.get.*/, store).replace('createServer(', count))
+  writeFileSync(
+    lab,
+    `import {lab} from 'chronik/lab'
+export default lab({name: 'generated', proves: 'It recovers.', needs: ['power-loss'], damages: true}, ({crashStates}) =>
+  crashStates.check({script: 'generated calls', file: 'empty', fault: 'kill'}))`,
+  )
+  const engine = engineFile('counting.ts', command(server))
+  const run = await home.run(['verify', lab, '-e', engine, '--out', out])
+  expect(run.code, run.stdout + run.stderr).toBe(1)
+  const report = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
+  expect(verdictsOf(report).flatMap(one => one.crash ?? [])).toMatchObject([{script: 'generated calls'}])
 })
