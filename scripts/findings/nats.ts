@@ -17,7 +17,10 @@ export const NATS: readonly Finding[] = [
     kind: 'new',
     text: 'A replicated stream refuses to delete a message that does not exist yet. After a kill, it deletes the message that has that sequence by then.',
     upstream: 'Like nats-server 1886 (Derek Collison), for a purge',
-    reproduction: {command: 'verify examples/refused-deletion.ts -e nats@2.15.3', shows: /A\/messages\/2: .* before, absent after/},
+    reproduction: {
+      command: 'verify examples/refused-deletion.ts -e nats@2.15.3',
+      shows: /A\/messages\/2: .* before, absent after/,
+    },
   },
   {
     id: 'nats-sealed-stream',

@@ -84,5 +84,7 @@ export default lab({name: 'generated', proves: 'It recovers.', needs: ['power-lo
   const run = await home.run(['verify', lab, '-e', engine, '--out', out])
   expect(run.code, run.stdout + run.stderr).toBe(1)
   const report = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
-  expect(verdictsOf(report).flatMap(one => one.crash ?? [])).toMatchObject([{script: 'generated calls'}])
+  expect(verdictsOf(report).flatMap(one => one.crash ?? [])).toMatchObject([
+    {file: 'empty', selector: {script: 'generated calls'}},
+  ])
 })

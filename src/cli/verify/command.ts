@@ -67,7 +67,9 @@ export abstract class VerifyCommand extends BaseCommand {
     const continuation = continuationFor(flags, dividesItself)
     const all = dividesItself
       ? Array.from({length: shard?.count ?? 1}, () => ({...applicable[0], jobs: flags.jobs, shard, continuation}))
-      : Array.from({length: repeat}, () => (only === RESTART ? {...applicable[0], jobs: flags.jobs} : applicable)).flat()
+      : Array.from({length: repeat}, () =>
+          only === RESTART ? {...applicable[0], jobs: flags.jobs} : applicable,
+        ).flat()
     const shards = assignShards(all, shard?.count ?? 1)
     const plan = all.map((run, at) => ({id: `${at + 1}-${run.lab.name}`, lab: run.lab, shard: shards[at], run}))
     const tasks = plan.filter(task => task.shard === (shard?.index ?? 1))
