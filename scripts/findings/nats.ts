@@ -46,6 +46,20 @@ export const NATS: readonly Finding[] = [
     reproduction: {command: RESTART, shows: /updateStream\(.*"retention":"interest"/, isIntermittent: true},
   },
   {
+    id: 'nats-sourced-interest',
+    program: 'NATS 2.15.3',
+    kind: 'new',
+    text: 'An interest stream that is the source of another can lose an undelivered message at a clean restart.',
+    reproduction: {command: RESTART, shows: /"retention":"interest"[^/]*"sources"/, isIntermittent: true},
+  },
+  {
+    id: 'nats-zero-time',
+    program: 'NATS 2.15.3',
+    kind: 'new',
+    text: 'After a kill, an empty stream with a `first_seq` reports a last message from the year 1754.',
+    reproduction: {command: RESTART, shows: /last_ts: .* before, "1754/, isIntermittent: true},
+  },
+  {
     id: 'nats-mirror-window',
     program: 'NATS 2.15.3',
     kind: 'new',
