@@ -23,7 +23,7 @@ import {learnStore, optionalRequests, SMALL_VALUE_BYTES, tryValueSize, VALUE_SIZ
 import {Conversation, NoResponse} from './conversation.ts'
 import type {Anomaly} from './model.ts'
 import {evidenceOf, programOfAdapter} from './program.ts'
-import {requestText, responseText, type Store} from './protocol.ts'
+import {isWrite, requestText, responseText, type Store} from './protocol.ts'
 import {LARGEST_VALUE_BYTES, LONG_SCRIPT, recover, reread, SCRIPTS, type ScriptContext} from './scripts.ts'
 
 const EXIT_MS = 2_000
@@ -141,8 +141,9 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
         tryValueSize(one, {...store, valueBytesMax}),
       )
       if (!tried.ending) return valueBytesMax
-      // A store may refuse a value, but must not lose it.
-      if (tried.ending instanceof Broken && ['loss', 'wrong-data'].includes(tried.ending.anomaly.harm))
+      // A store may refuse a value. Once it has accepted one, it must reopen and return it.
+      const {request} = tried.ending.call
+      if (!isWrite(request) || request[0] === 'pop')
         throw new FailedByItself('exit', `${whoIsWrong(tried)}: ${mistakeIn(tried)}`)
       if (valueBytesMax === LARGEST_VALUE_BYTES)
         this.#learned.notes.add(`Values of ${formatCount(valueBytesMax)} bytes were not used: ${mistakeIn(tried)}.`)

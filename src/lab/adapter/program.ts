@@ -11,7 +11,7 @@ import {type Call, requestText, responseText} from './protocol.ts'
 
 const [HISTORY, REQUESTS, RESPONSE] = ['history.txt', 'requests.txt', 'response.txt']
 
-const INSTRUCTIONS = `The adapter is a small program that makes one call to the library for each line of its input. Run \`start.sh\` from the directory in which the adapter's command works. It sends the requests to a copy of the store, without chronik, and exits 1 if the last response is as wrong as before.
+const INSTRUCTIONS = `The adapter is a small program that makes one call to the library for each line of its input. Run \`start.sh\` from the directory in which the adapter's command works. It sends the requests to a copy of the store, without chronik, and exits 1 if the last response is as wrong as before. It injects no error, so it may not repeat a panic that follows one.
 
 | File | Contents |
 |---|---|

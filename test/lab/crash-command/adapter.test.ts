@@ -16,6 +16,7 @@ describe.runIf(canTrace)('an adapter', {timeout: 120_000}, () => {
     ['silent', ['"put key', '--command-timeout']],
     ['error-if-absent', ['"get key', '"error not found"']],
     ['wrong-value', ['"get key', '"ok key']],
+    ['cannot-reopen-large', ['"open DIR"', '"error too large"']],
     ['other-directory', ['nothing in its directory']],
   ])('with the mistake %s is unknown, and quotes the exchange', async (flaw, quoted) => {
     const env = {...process.env, OTHER: temporaryFolder()}
@@ -23,6 +24,12 @@ describe.runIf(canTrace)('an adapter', {timeout: 120_000}, () => {
     const {result, verdicts} = await searched({adapter: `${STORE} ${flaw}`, timeoutMs}, {env})
     expect(result).toBe('unknown')
     for (const text of quoted) expect(verdicts[0].seen).toContain(text)
+  })
+
+  it('passes with smaller values if a write refuses a large one', {tags: ['long']}, async () => {
+    const only = {script: 'main', call: 'rename', fault: 'kill'} as const
+    const {verdicts} = await searched({adapter: `${STORE} refuses-large`}, {only})
+    expect(verdicts[0].result).toBe('pass')
   })
 
   it('loses a write without an fsync of the directory, and the folder repeats that without chronik', async () => {
