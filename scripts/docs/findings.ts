@@ -27,7 +27,8 @@ export function findingsReference(): string[] {
   ])
 }
 
-function commandOf({reproduction}: Finding): string {
+function commandOf({reproduction, needsAdapter}: Finding): string {
+  if (needsAdapter) return '`crash`, with [an adapter](your-program.md#a-storage-library)'
   if (!reproduction) return '`verify crash-points`, with [an engine file](your-program.md)'
   const variables = Object.entries(reproduction.env ?? {}).map(([name, value]) => `${name}=${value} `)
   return code(`${variables.join('')}chronik ${reproduction.command}`)

@@ -10,8 +10,9 @@ export interface Finding {
   text: string
   /** The report or design document, with its author if that is known. */
   upstream?: string
-  /** Absent: it needs an engine file that chronik does not ship. */
+  /** Absent: it needs an engine file or an adapter that chronik does not ship. */
   reproduction?: Reproduction
+  needsAdapter?: true
   control?: Control
 }
 

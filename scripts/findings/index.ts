@@ -3,12 +3,13 @@ import {readFileSync, writeFileSync} from 'node:fs'
 import {ETCD} from './etcd.ts'
 import type {Finding, Rate} from './finding.ts'
 import {KAFKA} from './kafka.ts'
+import {LIBRARIES} from './libraries.ts'
 import {NATS} from './nats.ts'
 import {OTHERS} from './others.ts'
 
 const RATES = new URL('rates.json', import.meta.url)
 
-export const FINDINGS: readonly Finding[] = [...KAFKA, ...NATS, ...ETCD, ...OTHERS]
+export const FINDINGS: readonly Finding[] = [...KAFKA, ...NATS, ...ETCD, ...OTHERS, ...LIBRARIES]
 
 /** By the id of a finding. */
 export function readRates(): Partial<Record<string, Rate>> {
