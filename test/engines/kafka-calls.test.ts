@@ -121,6 +121,8 @@ describe("Kafka's generated calls", () => {
     ['flush.messages', 5, '9223372036854775807', TOPIC, ['1']],
     ['cleanup.policy', 7, 'delete', TOPIC, ['delete', 'compact', 'delete,compact', '']],
     ['index.interval.bytes', 3, '4096', TOPIC, ['4096', '8192', '1', '64', '1048576']],
+    ['max.decompressed.message.bytes', 3, '2147483639', TOPIC, ['2147483639', '1048576']],
+    ['max.message.bytes', 3, '1048588', TOPIC, ['1048588', '2097176', '1', '64', '1048576']],
     ['num.io.threads', 3, '2', BROKER, ['2', '4']],
   ])('tries values of %s that keep the state quiet', (Name, ConfigType, Value, resource, values) => {
     expect(valuesOf({Name, ConfigType, Value, Documentation: 'Or "compact".'}, resource)).toEqual(values)

@@ -67,5 +67,7 @@ export function valuesOf(config: Body, resourceType: number): string[] {
   if (current === null) return []
   const larger = [current, ...(Number.isSafeInteger(2 * number) && number > 0 ? [String(2 * number)] : [])]
   if (resourceType === BROKER) return larger
+  // Below the size of a stored record, lookups by timestamp fail (MAX_DECOMPRESSED_MESSAGE_BYTES_DOC in TopicConfig).
+  if (name === 'max.decompressed.message.bytes') return [current, String(2 ** 20)]
   return [...new Set([...larger, ...(type === 'double' ? ['0', '0.1'] : ['1', '64', String(2 ** 20)])])]
 }
