@@ -49,3 +49,31 @@ it.each<[string, Mirror, Mirror]>([
 ])('reports a mirror that %s', (_, before, after) => {
   expect(differs(before, after)).toBe(true)
 })
+
+function consumerDiffers(before: Json, after: Json): boolean {
+  const [old, now] = [before, after].map(x => flatten({A: {consumers: {x}}}))
+  return compare(old, now, IGNORED, 'stop').differences.length > 0
+}
+
+const PINNED = {group: 'g', pinned_client_id: 'a', pinned_ts: '2030-01-01T00:00:00Z'}
+const UNPINNED = {group: 'g', pinned_ts: '0001-01-01T00:00:00Z'}
+
+it.each<[string, Json, boolean]>([
+  ['loses its pinned client', [UNPINNED], false],
+  ['pins another client', [{...PINNED, pinned_client_id: 'b'}], true],
+  ['gets another group', [{...UNPINNED, group: 'h'}], true],
+  ['loses its group', [], true],
+])('compares a consumer that %s', (_, priority_groups, isReported) => {
+  expect(consumerDiffers({priority_groups: [PINNED]}, {priority_groups})).toBe(isReported)
+})
+
+it.each<[string, Record<string, Json>, boolean]>([
+  ['original', {num_pending: 2}, false],
+  ['instant', {num_pending: 2}, true],
+  ['original', {num_pending: 3}, true],
+  ['original', {num_pending: 0}, true],
+  ['original', {num_pending: 2, num_ack_pending: 0}, true],
+])('compares a consumer with the replay policy %s that changes to %j', (replay_policy, change, isReported) => {
+  const before = {config: {replay_policy}, num_pending: 1, num_ack_pending: 1, delivered: {consumer_seq: 1}}
+  expect(consumerDiffers(before, {...before, ...change})).toBe(isReported)
+})

@@ -40,6 +40,21 @@ function hasSkipped(_: FieldDifference, states: States): boolean {
   return 'B/config/mirror/name' in before && hasAdvanced(states) && hasSameMessages && isWithinOrigin
 }
 
+/** The consumer has the same groups, and none has a pinned client. */
+function hasLostPin({before, after}: FieldDifference): boolean {
+  if (!Array.isArray(before) || !Array.isArray(after)) return false
+  const groupsOf = (list: object[]): string => JSON.stringify(list, ['group'])
+  return groupsOf(before) === groupsOf(after) && after.every(group => !group.pinned_client_id)
+}
+
+/** The consumer has delivered nothing more, and counts one more message as pending. */
+function wasDelayingMessage({path, before: old, after: now}: FieldDifference, {before, after}: States): boolean {
+  const consumer = path.split('/').slice(0, 3).join('/')
+  const isSame = (field: string): boolean => before[`${consumer}/${field}`] === after[`${consumer}/${field}`]
+  const isPaced = before[`${consumer}/config/replay_policy`] === 'original'
+  return isPaced && now === Number(old) + 1 && isSame('num_ack_pending') && isSame('delivered/consumer_seq')
+}
+
 export const IGNORED: readonly IgnoredField[] = [
   {path: /\/ts$/, reason: 'It is the time of the response (TimeStamp in stream.go and consumer.go).'},
   {path: /\/cluster\//, reason: 'It describes the current leader and its peers (ClusterInfo in stream.go).'},
@@ -55,6 +70,17 @@ export const IGNORED: readonly IgnoredField[] = [
     path: /\/(last_active|pause_remaining|num_waiting)$/,
     reason:
       'The times of activity and the waiting pulls are kept in memory only (infoWithSnapAndReply in consumer.go).',
+  },
+  {
+    path: /\/consumers\/\w+\/priority_groups$/,
+    reason: 'The pinned client is kept in memory only (currentPinId in consumer.go).',
+    when: hasLostPin,
+  },
+  {
+    path: /\/consumers\/\w+\/num_pending$/,
+    reason:
+      'A replay at the original pace stops counting a message before it waits to send it (loopAndGatherMsgs in consumer.go).',
+    when: wasDelayingMessage,
   },
   {
     path: /\/consumers\/JS_/,
