@@ -100,7 +100,8 @@ export function scriptOf(
   launches: readonly NodeLaunch[],
 ): string {
   const paths = failure?.differences.map(({path}) => path) ?? []
-  const waitMs = (made.some(({args}) => hasTimer(args)) ? 4_000 : 1_000) + (nodes > 1 ? 5_000 : 0)
+  // The script does not read until the state is quiet, so it waits for work that a broker does once a second.
+  const waitMs = (made.some(({args}) => hasTimer(args)) ? 4_000 : 3_000) + (nodes > 1 ? 5_000 : 0)
   const rounds = restarts.flatMap((restart, round) => [
     '',
     ...(restart === 'absence'
