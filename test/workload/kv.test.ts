@@ -129,6 +129,12 @@ describe.concurrent('kv', () => {
     expect((await run({damage: store => store.copies[1].clear()}, declaresStaleReads)).verdict.nodes).toEqual([2])
   })
 
+  it('fails, but names no node, if any replica may have served a read', async () => {
+    const methods = {...GET_AND_PUT, create: async () => ({staleReads: true, readsAnyReplica: true})}
+    const {verdict} = await run({damage: store => store.copies[1].clear()}, methods)
+    expect([verdict.result, verdict.nodes ?? []]).toEqual(['fail', []])
+  })
+
   it('waits for a replica that lags', async () => {
     const asked = new Set<string>()
     const change: Scenario['change'] = (correct, node) =>

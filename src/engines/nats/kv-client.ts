@@ -41,7 +41,7 @@ export const connectKv: ClientFactory<KvClient> = async brokers => {
         },
       )
       // Followers serve direct gets, so NATS does not promise read-your-writes ("Key/Value Store" in its manual).
-      return {staleReads: true}
+      return {staleReads: true, readsAnyReplica: true}
     },
     get: async address => (await entryOf(address)).value,
     put: request => publish(request),

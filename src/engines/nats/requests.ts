@@ -33,7 +33,7 @@ export async function lookUp<T>(connection: NatsConnection, subject: string): Pr
   throw new Error(response.error.description)
 }
 
-/** The replicas that are current form a queue group, and a server prefers its own member. */
+/** The current replicas form a queue group, and a server chooses any member (processMsgResults in client.go). */
 export async function directGet(connection: NatsConnection, stream: string, query: Query): Promise<Message | null> {
   const subject = `$JS.API.DIRECT.GET.${stream}`
   const response = await connection.request(subject, JSON.stringify(query), {timeout: DIRECT_GET_MS})

@@ -11,6 +11,11 @@ export function hasStaleReads(calls: readonly KvCall[]): boolean {
   return calls.some(call => call.f === 'create' && call.value?.staleReads)
 }
 
+/** Whether the node of a final read says nothing about the replica that has served it. */
+export function readsAnyReplica(calls: readonly KvCall[]): boolean {
+  return calls.some(call => call.f === 'create' && call.value?.readsAnyReplica) && !supports(calls, 'readReplica')
+}
+
 /** False once a call has shown that the client lacks this method. */
 export function supports(calls: readonly KvCall[], method: KvCall['f']): boolean {
   return !calls.some(call => call.f === method && call.unsupported)

@@ -13,6 +13,8 @@ export interface KvAddress {
 export interface KvGuarantees {
   /** `get`, and a `compareAndSet` that returns false, may see any earlier value. */
   staleReads?: boolean
+  /** Any replica may serve a `get`, whichever node the client has. A verdict then names no node's copy. */
+  readsAnyReplica?: boolean
 }
 
 /**

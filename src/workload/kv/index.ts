@@ -12,13 +12,13 @@ export const kv: BuiltInWorkload<KvClient> = {
   name: 'kv',
   title: 'each key is linearizable, and ends with the same value on every node',
   description:
-    'The operations on each key have an order that agrees with their results and with real time. Reads may be stale if the store declares that. In the final read, every node has the latest value.',
+    'The operations on each key have an order that agrees with their results and with real time. Reads may be stale if the store declares that. In the final read, every node returns the latest value.',
   required: ['get', 'put'],
   updates: ['put'],
   isResumable: true,
   deadlinesMs: {create: 15_000},
   results: {
-    create: z.optional(z.strictObject({staleReads: z.optional(z.boolean())})),
+    create: z.optional(z.strictObject({staleReads: z.optional(z.boolean()), readsAnyReplica: z.optional(z.boolean())})),
     get: z.nullable(z.string()),
     compareAndSet: z.boolean(),
     readReplica: z.nullable(z.record(z.string(), z.string())),

@@ -4,12 +4,13 @@ import {counterexample, isLinearizable, type SearchBudget} from '../../judge/lin
 import {count, nodeWords, valueWords} from '../../judge/words.ts'
 import type {Anomaly, FaultEffects, Findings} from '../calls/definition.ts'
 import {lastFinalRead} from '../calls/whole-reads.ts'
-import {hasStaleReads, type KvCall} from './bucket.ts'
+import {hasStaleReads, type KvCall, readsAnyReplica} from './bucket.ts'
 import {BucketHistory, type KeyHistory, type KeyOperation, PROBE} from './key-history.ts'
 import {rollbacksOf} from './rollbacks.ts'
 
 /** For all keys together. This bounds the time, and gives the same verdict on every machine. */
 const BUDGET_STATES = 1_000_000
+const ANY_REPLICA = 'any replica may have served each read'
 
 export function checkKeys(calls: readonly KvCall[], _about: unknown, faults: FaultEffects): Findings {
   const lagging = permittedLag(calls, faults)
@@ -27,7 +28,16 @@ export function checkKeys(calls: readonly KvCall[], _about: unknown, faults: Fau
   const required = calls.filter(call => !lagging.has(call))
   const unknown =
     undecided > 0 ? `the search reached its limit on ${count(undecided, 'key')}` : whyUnknown(keys, required)
-  return {anomalies, seen: summary(keys, calls), unknown, insufficient: whyInsufficient(required)}
+  return {
+    anomalies: readsAnyReplica(calls) ? anomalies.map(withoutNodes) : anomalies,
+    seen: summary(keys, calls),
+    unknown,
+    insufficient: whyInsufficient(required),
+  }
+}
+
+function withoutNodes(anomaly: Anomaly): Anomaly {
+  return {...anomaly, text: `${anomaly.text} (${ANY_REPLICA})`, nodes: []}
 }
 
 /** The calls of final reads through a damaged node that refuses them, or has not received the newest key. */
@@ -68,10 +78,11 @@ function summary(keys: readonly KeyHistory[], calls: readonly KvCall[]): string 
   const unknown = operations.filter(({call}) => call.result === 'info')
   const final = new Set(lastFinalRead(calls))
   const read = keys.filter(key => final.has(key.finalReads[0]?.call))
+  const where = readsAnyReplica(calls) ? ` (${ANY_REPLICA})` : on(read.flatMap(key => key.finalReads))
   return [
     `${count(operations.length, 'operation')} on ${count(keys.length, 'key')}`,
     `${formatCount(unknown.length)} with an unknown outcome`,
-    `${count(read.length, 'key')} read back${on(read.flatMap(key => key.finalReads))}`,
+    `${count(read.length, 'key')} read back${where}`,
     ...(hasStaleReads(calls) ? ['stale reads permitted'] : []),
   ].join(', ')
 }
