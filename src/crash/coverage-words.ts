@@ -54,7 +54,7 @@ export function sitesTriedWith({sites}: CrashCoverage, fault: CrashFault): {trie
 }
 
 export function timeAdvice({neededMs = 0}: CrashCoverage): string {
-  return `the required work needs about --for ${Math.max(1, Math.ceil(neededMs / 60_000))}m, or use --shard`
+  return `the required work needs about --for ${Math.max(1, Math.ceil(neededMs / 60_000))}m`
 }
 
 /** With the advice, if required work is left for lack of time. */

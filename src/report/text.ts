@@ -78,7 +78,7 @@ const COUNTED: readonly WorkKind[] = ['check', 'run']
 
 /** `PARTIAL: 0 failed; open: 212 crash states (out of time)`. It takes the place of the counts, and names no pass. */
 export function openWorkLine({partial, exitCode, open = []}: Partial<Concluded>, counts: string): string {
-  const word = !partial ? 'UNKNOWN' : exitCode === EXIT.ok ? 'PARTIAL' : 'PARTIAL, which --strict rejects'
+  const word = !partial ? 'UNKNOWN' : exitCode === EXIT.ok ? 'PARTIAL' : 'PARTIAL, which is not enough here'
   return oneLine(`${word}: ${counts}; open: ${openWords(open)}`)
 }
 
