@@ -135,6 +135,8 @@ export interface Replay {
   timeline: Timeline
   /** What went wrong in that run itself, before any recovery. */
   failed?: Failed
+  /** With `failed`: why the trace does not describe its disk. */
+  whyInexact?: string
   /** The run has not ended, so its disk can fail the fault, but cannot pass it. */
   whyUndecided?: string
 }

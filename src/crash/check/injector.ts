@@ -53,14 +53,16 @@ export class Injector {
     // The saved state is that of a kill, which may do harm without any error.
     if (injection.from && (await this.#check({kill: injection.from}, {})).result === 'fail')
       return {result: 'open', reason: 'after a failure'}
-    const {timeline, failed, whyUndecided} = replay
+    const {timeline, failed, whyInexact, whyUndecided} = replay
     const endings: Ending[] = []
     if (failed) {
       const finding = await investigateReplay({timeline, failed}, injection, this.#subject, search)
       search.findings.add(finding)
       search.findings.noteFailure(series)
       search.noteResult(series, 'fail')
-      return search.findings.endingOf(finding)
+      // An accepted crash must not hide what it does to the disk.
+      if (search.findings.whyWarning(finding) !== 'accepted') return search.findings.endingOf(finding)
+      if (whyInexact !== undefined) return {result: 'open', reason: 'inexact trace', detail: whyInexact}
     }
     if (whyUndecided !== undefined) {
       endings.push({result: 'open', reason: 'no verdict', detail: whyUndecided})

@@ -12,6 +12,7 @@ const MODELS = {kv: KvModel, log: LogModel, queue: QueueModel}
 /** After so many errors in a row, the store is reopened. */
 const ERRORS_MAX = 3
 const OPEN_ATTEMPTS = 2
+const KIND_CHARACTERS = 100
 /** A batch has three values, and no line may have 64 KiB, at which Go's line reader stops by default. */
 const BATCH_VALUE_BYTES_MAX = 20_000
 
@@ -120,8 +121,10 @@ export class StoreClient {
     if (anomaly) throw new Broken(anomaly, call)
     if (response?.is === 'ok' || (response?.is === 'error' && this.mayFail())) return
     const why = shortLine(response?.words.join(' ') || (response?.is ?? ''))
-    if (request[0] === 'open') throw new Broken({harm: 'exit', message: `the store does not open: ${why}`}, call)
-    throw new Broken({harm: 'unavailable', message: `"${requestText(request)}" fails: ${why}`}, call)
+    // Its numbers and its quoted data differ between crashes.
+    const anomalies = [`${request[0]}: ${why.replace(/\S*[\d\\]\S*/g, '*').slice(0, KIND_CHARACTERS)}`]
+    if (request[0] === 'open') throw new Broken({harm: 'exit', message: `the store does not open: ${why}`, anomalies}, call)
+    throw new Broken({harm: 'unavailable', message: `"${requestText(request)}" fails: ${why}`, anomalies}, call)
   }
 }
 

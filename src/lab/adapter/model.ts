@@ -6,7 +6,7 @@ import {type Call, type Request, shortWord} from './protocol.ts'
 /** Each kind of store has a request for each. `churn` writes without making the store larger. */
 export type Intent = 'add' | 'batch' | 'replace' | 'remove' | 'other' | 'churn'
 
-export type Anomaly = Pick<Violation, 'harm' | 'message'>
+export type Anomaly = Pick<Violation, 'harm' | 'message' | 'anomalies'>
 
 export interface Choices {
   random: Random

@@ -143,14 +143,15 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     if (!failsByItself && (!run.hasMetFault || hasHitOtherCall(timeline, injection))) return {missed: 'not reached'}
     timeline.injected = injection
     if (failsByItself) return {timeline, whyUndecided: `before any error was injected, ${run.ending}`}
+    const detail = this.directory.whyIncomplete(timeline.disk(NODE))
     // A check is not expected to handle errors, but the library that it calls must not crash.
     const hasCrashed = part === 'run' ? isCrash(run.how, () => linesOf(run)) : isCrashSignal(run.how)
     if (injection.fault === 'error' && hasCrashed) {
       const violation = {harm: 'exit', message: `the ${part} crashes (${run.how})`, output: lastLines(run)} as const
-      return {timeline, failed: {result: 'fail', violations: [violation], evidence: () => run.evidence?.() ?? {}}}
+      const evidence = () => run.evidence?.() ?? {}
+      return {timeline, failed: {result: 'fail', violations: [violation], evidence}, whyInexact: detail}
     }
-    if (run.failed) return {timeline, failed: run.failed}
-    const detail = this.directory.whyIncomplete(timeline.disk(NODE))
+    if (run.failed) return {timeline, failed: run.failed, whyInexact: detail}
     if (detail !== undefined) return {missed: 'inexact trace', detail}
     const limit = `${formatDuration(limits.withinMs)} (--command-timeout)`
     return {

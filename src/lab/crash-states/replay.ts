@@ -54,8 +54,8 @@ export class ClusterReplay {
     if (!hasFired) return {missed: 'not reached'}
     timeline.injected = this.#injection
     const crash = fault === 'error' && session.crashOf(node)
-    if (crash) return {timeline, failed: session.failed([crash])}
     const detail = cluster.whyIncomplete(timeline)
+    if (crash) return {timeline, failed: session.failed([crash]), whyInexact: detail}
     return detail === undefined ? {timeline} : {missed: 'inexact trace', detail}
   }
 
