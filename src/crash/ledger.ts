@@ -6,6 +6,8 @@ export type Requirement = Pick<WorkItem, 'kind' | 'name' | 'isEssential'>
 interface Entry extends Requirement {
   status: 'waiting' | 'running' | 'ended'
   ending: Ending
+  /** Equal for the entries that are listed together, with the ending for which it was made. */
+  group?: {key: string; ending: Ending}
 }
 
 const UNTRIED: Ending = {result: 'open', reason: 'out of time'}
@@ -22,8 +24,12 @@ export class Ledger {
   /** Equal items are listed once, with their number. */
   get items(): WorkItem[] {
     const items = new Map<string, WorkItem & {count: number}>()
-    for (const {kind, name, isEssential, ending} of this.#entries.values()) {
-      const key = [kind, name, isEssential, ending.result, 'reason' in ending && ending.reason].join('|')
+    for (const entry of this.#entries.values()) {
+      const {kind, name, isEssential, ending} = entry
+      // The progress line asks every second, for thousands of entries.
+      if (entry.group?.ending !== ending)
+        entry.group = {key: [kind, name, isEssential, ending.result, 'reason' in ending && ending.reason].join('|'), ending}
+      const {key} = entry.group
       const item = items.get(key) ?? {...ending, kind, name, count: 0, ...(isEssential && {isEssential})}
       items.set(key, item)
       item.count++

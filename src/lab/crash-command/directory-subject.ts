@@ -147,7 +147,9 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     // A check is not expected to handle errors, but the library that it calls must not crash.
     const hasCrashed = part === 'run' ? isCrash(run.how, () => linesOf(run)) : isCrashSignal(run.how)
     if (injection.fault === 'error' && hasCrashed) {
-      const violation = {harm: 'exit', message: `the ${part} crashes (${run.how})`, output: lastLines(run)} as const
+      const output = lastLines(run)
+      const panic = GO_PANIC.test(output[0] ?? '') ? `: ${output[0]}` : ''
+      const violation = {harm: 'exit', message: `the ${part} crashes (${run.how})${panic}`, output} as const
       const evidence = () => run.evidence?.() ?? {}
       return {timeline, failed: {result: 'fail', violations: [violation], evidence}, whyInexact: detail}
     }
