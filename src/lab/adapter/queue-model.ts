@@ -49,7 +49,7 @@ export class QueueModel implements Model {
 
   write(intent: Intent, {value}: Choices): Request {
     const length = this.#items.slice(this.#next).filter(({pop, push}) => !pop && isOk(push)).length
-    return length > (intent === 'churn' ? CHURNED_MAX : intent === 'remove' ? 0 : Infinity)
+    return length > (intent === 'churn' ? CHURNED_MAX : intent === 'remove' || intent === 'other' ? 0 : Infinity)
       ? ['pop']
       : ['push', value()]
   }
