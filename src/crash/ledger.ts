@@ -28,7 +28,10 @@ export class Ledger {
       const {kind, name, isEssential, ending} = entry
       // The progress line asks every second, for thousands of entries.
       if (entry.group?.ending !== ending)
-        entry.group = {key: [kind, name, isEssential, ending.result, 'reason' in ending && ending.reason].join('|'), ending}
+        entry.group = {
+          key: [kind, name, isEssential, ending.result, 'reason' in ending && ending.reason].join('|'),
+          ending,
+        }
       const {key} = entry.group
       const item = items.get(key) ?? {...ending, kind, name, count: 0, ...(isEssential && {isEssential})}
       items.set(key, item)

@@ -212,7 +212,8 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
 function anomalyOf(ending: Broken | NoResponse, run: TracedRun): Anomaly {
   if (ending instanceof Broken) return ending.anomaly
   const {request} = ending.call
-  if (run.isLate) return {harm: 'unavailable', message: `"${requestText(request)}" does not return`, anomalies: ['hang']}
+  if (run.isLate)
+    return {harm: 'unavailable', message: `"${requestText(request)}" does not return`, anomalies: ['hang']}
   const when = request[0] === 'open' ? 'while it opens the store' : `in "${requestText(request)}"`
   return {harm: 'exit', message: `the program ${run.ending} ${when}`, anomalies: [`${request[0]}: ${run.how}`]}
 }

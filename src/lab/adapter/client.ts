@@ -123,7 +123,8 @@ export class StoreClient {
     const why = shortLine(response?.words.join(' ') || (response?.is ?? ''))
     // Its numbers and its quoted data differ between crashes.
     const anomalies = [`${request[0]}: ${why.replace(/\S*[\d\\]\S*/g, '*').slice(0, KIND_CHARACTERS)}`]
-    if (request[0] === 'open') throw new Broken({harm: 'exit', message: `the store does not open: ${why}`, anomalies}, call)
+    if (request[0] === 'open')
+      throw new Broken({harm: 'exit', message: `the store does not open: ${why}`, anomalies}, call)
     throw new Broken({harm: 'unavailable', message: `"${requestText(request)}" fails: ${why}`, anomalies}, call)
   }
 }
