@@ -53,6 +53,12 @@ const FOUND: readonly Finding[] = [
     text: 'A kill after a memtable rotation loses the acknowledged write that has caused the rotation.',
   },
   {
+    id: 'rocksdb-torn-manifest',
+    program: 'RocksDB 11.8.1',
+    kind: 'new',
+    text: 'If a power loss tears the last record of the manifest and keeps its length, the store does not open with the default options.',
+  },
+  {
     id: 'raft-wal-truncation',
     program: 'hashicorp/raft-wal 0.4.0',
     kind: 'known',

@@ -63,7 +63,10 @@ export async function runWorkers(
   // The loop also visits the workers that are added meanwhile.
   for (const work of running) await work
   cancel()
-  if (errors.length > 0) throw errors[0]
+  if (errors.length === 0) return
+  // An interruption removes the directories that the workers are using.
+  search.options.signal.throwIfAborted()
+  throw errors[0]
 }
 
 /** Calls `onIdle` after each interval with CPU time to spare. Returns a function that ends this. */

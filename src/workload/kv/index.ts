@@ -10,7 +10,7 @@ import {checkKeys} from './model.ts'
 
 export const kv: BuiltInWorkload<KvClient> = {
   name: 'kv',
-  title: 'each key is linearizable, and ends with the same value on every node',
+  title: 'each key is linearizable, and ends with the same value through every node',
   description:
     'The operations on each key have an order that agrees with their results and with real time. Reads may be stale if the store declares that. In the final read, every node returns the latest value.',
   required: ['get', 'put'],
