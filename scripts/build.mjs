@@ -206,6 +206,8 @@ async function buildCommonJsLibrary() {
     format: 'cjs',
     entryPoints: {index: 'src/library/index.ts'},
     plugins: [yamlIn('.')],
+    keepNames: true,
+    minifyIdentifiers: true,
     outExtension: {'.js': '.cjs'},
     supported: {'dynamic-import': false},
     define: {...common.define, 'import.meta.url': '__url'},

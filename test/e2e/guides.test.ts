@@ -70,7 +70,7 @@ async function follow(page: string, heading?: string): Promise<void> {
       for (const [, command, shown] of body.matchAll(/^\$ (.*)\n((?:(?!\$ ).*\n)*)/gm)) {
         const output = await shell.run(command)
         transcript += `$ ${command}\n${output}`
-        const stable = command.includes('verify crash-points') ? conclusions : masked
+        const stable = /verify crash-points|chronik crash /.test(command) ? conclusions : masked
         if (!rewrite) expect(stable(output), output).toEqual(stable(shown))
       }
       text = text.replace(body, () => transcript)
@@ -98,7 +98,7 @@ describe('guides', {timeout: 900_000}, () => {
   })
   it('break-a-cluster.md', () => follow('docs/break-a-cluster.md'))
   it('labs.md', {tags: 'long'}, () => follow('docs/labs.md'))
-  it.runIf(isLinux)('your-program.md: a script', () => follow('docs/your-program.md', 'A library or a script'))
+  it.runIf(isLinux)('your-program.md: a script', () => follow('docs/your-program.md', 'A script or a tool'))
   it.runIf(isLinux)('your-program.md: a server', {tags: 'long'}, () =>
     follow('docs/your-program.md', 'A single server'),
   )
