@@ -206,8 +206,6 @@ async function buildCommonJsLibrary() {
     format: 'cjs',
     entryPoints: {index: 'src/library/index.ts'},
     plugins: [yamlIn('.')],
-    keepNames: true,
-    minifyIdentifiers: true,
     outExtension: {'.js': '.cjs'},
     supported: {'dynamic-import': false},
     define: {...common.define, 'import.meta.url': '__url'},
@@ -308,4 +306,10 @@ function writeThirdParty() {
     'THIRD-PARTY.txt',
     `Packages whose code is part of the files in dist/, and their licences.\n\n${parts.join('')}`,
   )
+}
+
+// Only the positions of a source map are read, and its names would add to the package.
+for (const file of readdirSync('dist', {recursive: true}).filter(name => name.endsWith('.map'))) {
+  const map = JSON.parse(readFileSync(join('dist', file), 'utf8'))
+  writeFileSync(join('dist', file), JSON.stringify({...map, names: []}))
 }
