@@ -1,5 +1,6 @@
 // The records of the trace that native/trace.h describes.
 import {StringPool} from '../../../base/string-pool.ts'
+import type {CallStack} from '../../../contracts/source-lines.ts'
 import {decodeName} from '../file-names.ts'
 import {type FileId, idOf} from '../undo-journal/file-id.ts'
 
@@ -87,6 +88,8 @@ export interface FileOperation {
   isOfRange?: boolean
   /** The file comes from outside the directory, and has not been written since an fsync there. */
   wasSyncedOutside?: boolean
+  /** The calls that led to it. A write through a mapping has none. */
+  stack?: CallStack
 }
 
 const HEAD_BYTES = 64
