@@ -26,7 +26,7 @@ export interface RecoveredLog {
 export type LoneRecovery =
   | {result: 'recovered'; logs: readonly RecoveredLog[]}
   /** `exit`: it has exited, or refuses a part of its disk. `message` follows the node's name: `exits (code 1)`. */
-  | {result: 'exit' | 'unavailable'; message: string; output: string[]}
+  | {result: 'exit' | 'unavailable'; message: string; output: string[]; error?: string; traceback?: string[]}
   /** This disk cannot be started alone, for example because the node had not joined its cluster yet. */
   | {result: 'not applicable'}
 

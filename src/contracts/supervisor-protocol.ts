@@ -103,6 +103,9 @@ export interface OutputExcerpt {
   /** The byte of the log at which the first line begins. */
   at: number
   lines: string[]
+  /** The program's own error message, on one line. */
+  error?: string
+  traceback?: string[]
 }
 
 export interface NodeFailure {

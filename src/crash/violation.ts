@@ -17,6 +17,10 @@ export interface Violation {
   lost?: string[]
   /** The lines of the program's output that explain it. */
   output?: string[]
+  /** The program's own error message, on one line. */
+  error?: string
+  /** Its whole traceback or panic, for a bug report. */
+  traceback?: string[]
 }
 
 export interface Failed {

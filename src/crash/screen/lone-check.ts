@@ -56,14 +56,17 @@ export class LoneCheck {
     const recovered = await this.#recover(timeline, node, digest, () => image)
     if (recovered.result === 'not applicable') return {result: 'unknown', because: `n${node} cannot start alone`}
     if (isNew) this.#options.onNewDisk()
-    let deviation: Pick<Violation, 'harm' | 'message' | 'output'> | undefined
+    let deviation: Violation | undefined
     if (recovered.result === 'recovered') {
       if (loss && this.#options.hasUnsyncedMetadata) return {result: 'pass', hasEvidence: true}
       const {expectation, isComplete} = await this.#expectationOf(state)
       deviation = deviationOf(recovered.reading, expectation)
       const hasEvidence = isComplete && this.seesWrites && canShowLoss(recovered.reading, expectation)
       if (!deviation) return {result: 'pass', hasEvidence}
-    } else deviation = {harm: recovered.result, message: recovered.message, output: recovered.output}
+    } else {
+      const {result, ...said} = recovered
+      deviation = {harm: result, ...said}
+    }
     this.#forget(digest)
     const violation = {...deviation, message: `started alone, n${node} ${deviation.message}`, nodes: [node]}
     return {result: 'fail', violations: [{...violation, isLocal: true}], evidence: noEvidence}

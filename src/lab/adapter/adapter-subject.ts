@@ -1,4 +1,5 @@
 // A store behind an adapter as the subject of the crash search. chronik supplies its workloads and its check.
+import {type Explanation, explainCommand, shownLine, withLastLines} from '../../base/program-output.ts'
 import {formatCount} from '../../base/units.ts'
 import type {CrashAdapter} from '../../contracts/crash-search.ts'
 import type {Image} from '../../crash/model/image.ts'
@@ -8,13 +9,7 @@ import type {Injection} from '../../crash/trace/timeline.ts'
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {given} from '../../io/node/given-time.ts'
 import {NODE} from '../crash-command/command-timeline.ts'
-import {
-  DirectorySubject,
-  type Limits,
-  lastLines,
-  type Performed,
-  type SubjectOptions,
-} from '../crash-command/directory-subject.ts'
+import {DirectorySubject, type Limits, type Performed, type SubjectOptions} from '../crash-command/directory-subject.ts'
 import type {TracedDirectory, TracedRun} from '../crash-command/traced-directory.ts'
 import type {ShellPeer} from '../crash-command/traced-shell.ts'
 import {type AdapterState, AdapterTimeline} from './adapter-timeline.ts'
@@ -125,8 +120,7 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
     if (!ending && !run.isUntraced) return {...run, log, evidence, isSuccess: true}
     if (!ending || run.isUntraced) return {...run, ending: `the adapter ${run.ending}`}
     const anomaly = anomalyOf(ending, run)
-    const output = lastLines({log})
-    const failed: Failed = {result: 'fail', violations: [{...anomaly, output}], evidence}
+    const failed: Failed = {result: 'fail', violations: [{...anomaly, ...explanationOf(ending, run, log)}], evidence}
     return {...run, log, isSuccess: false, isLate: run.isLate && !!injection, ending: anomaly.message, failed}
   }
 
@@ -218,6 +212,14 @@ function anomalyOf(ending: Broken | NoResponse, run: TracedRun): Anomaly {
   return {harm: 'exit', message: `the program ${run.ending} ${when}`, anomalies: [`${request[0]}: ${run.how}`]}
 }
 
+/** A store that still responds gives its error message in its response. */
+function explanationOf(ending: Broken | NoResponse, run: TracedRun, log: string): Explanation {
+  const said = explainCommand(log, {hasExited: ending instanceof NoResponse && !run.isLate})
+  if (ending instanceof NoResponse) return said
+  const {response} = ending.call
+  return {...said, error: (response?.is === 'error' && shownLine(response.words.join(' '))) || undefined}
+}
+
 function whoIsWrong({ending}: Talk): string {
   const isOfStore = ending instanceof Broken && ending.call.request[0] !== 'describe'
   return isOfStore ? 'the adapter or its library fails without any fault' : 'the adapter is wrong'
@@ -225,7 +227,7 @@ function whoIsWrong({ending}: Talk): string {
 
 /** Quotes the request and the response. Undefined: all is well. */
 function mistakeIn({run, conversation, ending, lateLines}: Talk): string | undefined {
-  const withLog = (text: string): string => [text, ...lastLines(run).slice(-2)].join(': ')
+  const withLog = (text: string): string => withLastLines(text, explainCommand(run.log).output)
   if (run.isUntraced) return `it ${run.ending}`
   if (!ending) {
     if (lateLines.length > 0) return `it prints more lines than it gets requests, such as "${lateLines[0]}"`

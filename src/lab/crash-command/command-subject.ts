@@ -1,4 +1,5 @@
 // The user's run and check as the subject of the crash search.
+import {explainCommand, withLastLines} from '../../base/program-output.ts'
 import {formatBytes} from '../../base/units.ts'
 import type {CrashCommand} from '../../contracts/crash-search.ts'
 import type {Image} from '../../crash/model/image.ts'
@@ -6,14 +7,7 @@ import {COMMAND_PLAN} from '../../crash/plan/command-plan.ts'
 import {FailedByItself, type Program, Untraceable} from '../../crash/subject.ts'
 import {endOf, type Injection} from '../../crash/trace/timeline.ts'
 import {type CommandState, CommandTimeline, NODE} from './command-timeline.ts'
-import {
-  DirectorySubject,
-  type Limits,
-  lastLines,
-  type Part,
-  type Performed,
-  type SubjectOptions,
-} from './directory-subject.ts'
+import {DirectorySubject, type Limits, type Part, type Performed, type SubjectOptions} from './directory-subject.ts'
 import {INPUT_FILE, programOf} from './program.ts'
 import type {TracedDirectory} from './traced-directory.ts'
 import {OUTPUT_BYTES_MAX} from './traced-shell.ts'
@@ -46,7 +40,7 @@ export class CommandSubject extends DirectorySubject<CommandTimeline> {
     if (run.isSuccess || !isCheck || injection) return {...run, evidence}
     const message = `the check ${run.isLate ? 'does not end' : run.ending}`
     const harm = run.isLate ? {harm: 'unavailable' as const} : {harm: 'wrong-data' as const, anomalies: [run.how]}
-    const violation = {...harm, message, output: lastLines(run)}
+    const violation = {...harm, message, ...explainCommand(run.log, {hasExited: !run.isLate})}
     return {...run, failed: {result: 'fail', violations: [violation], evidence}}
   }
 
@@ -80,7 +74,7 @@ export class CommandSubject extends DirectorySubject<CommandTimeline> {
     const why =
       `${when}, the check passes once, but not on a copy of the directory. ` +
       'A copy lacks owners, file times, devices, and all that is outside'
-    throw new FailedByItself('exit', [why, ...output.slice(-2)].join(': '))
+    throw new FailedByItself('exit', withLastLines(why, output))
   }
 }
 

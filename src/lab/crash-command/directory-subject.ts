@@ -1,6 +1,7 @@
 // A program that runs in a traced directory, as the subject of the crash search. Its check is its recovery.
 import {existsSync} from 'node:fs'
-import {stripVTControlCharacters} from 'node:util'
+import {explainCommand, linesOf, withLastLines} from '../../base/program-output.ts'
+import {withoutFrames} from '../../base/stack-frames.ts'
 import {formatDuration} from '../../base/units.ts'
 import type {CrashProgram} from '../../contracts/crash-search.ts'
 import type {Image} from '../../crash/model/image.ts'
@@ -32,11 +33,6 @@ const TIMEOUT_MS = 30_000
 const USUAL_TIME = {factor: 10, minMs: 1_000}
 /** The time for processes that a command leaves behind. Those of the run get its time limit, until they exceed that. */
 const BACKGROUND_MS = {setup: 2_000, run: 2_000, check: 100}
-const EVIDENCE_LINES = 8
-const LINE_CHARACTERS = 300
-/** Of Node.js or Java. They would displace the message before them. */
-const STACK_FRAME = /^\s+at \S.*[\d)]( \{)?$/
-/** The stacks of all goroutines may follow it. */
 const GO_PANIC = /^(panic|fatal error): /
 
 export type Part = keyof typeof BACKGROUND_MS
@@ -145,11 +141,11 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     if (failsByItself) return {timeline, whyUndecided: `before any error was injected, ${run.ending}`}
     const detail = this.directory.whyIncomplete(timeline.disk(NODE))
     // A check is not expected to handle errors, but the library that it calls must not crash.
-    const hasCrashed = part === 'run' ? isCrash(run.how, () => linesOf(run)) : isCrashSignal(run.how)
+    const hasCrashed = part === 'run' ? isCrash(run.how, () => withoutFrames(linesOf(run.log))) : isCrashSignal(run.how)
     if (injection.fault === 'error' && hasCrashed) {
-      const output = lastLines(run)
-      const panic = GO_PANIC.test(output[0] ?? '') ? `: ${output[0]}` : ''
-      const violation = {harm: 'exit', message: `the ${part} crashes (${run.how})${panic}`, output} as const
+      const said = explainCommand(run.log, {hasExited: !isCrashSignal(run.how)})
+      const panic = GO_PANIC.test(said.error ?? '') ? `: ${said.error}` : ''
+      const violation = {harm: 'exit', message: `the ${part} crashes (${run.how})${panic}`, ...said} as const
       const evidence = () => run.evidence?.() ?? {}
       return {timeline, failed: {result: 'fail', violations: [violation], evidence}, whyInexact: detail}
     }
@@ -178,7 +174,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     const ending = result.isLate
       ? `does not end within ${formatDuration(limits.withinMs)} (--command-timeout)`
       : result.ending
-    throw new FailedByItself('exit', [words(ending), ...lastLines(result).slice(-2)].join(': '))
+    throw new FailedByItself('exit', withLastLines(words(ending), explainCommand(result.log).output))
   }
 
   protected requireUsable(timeline: T, run: TracedRun): void {
@@ -226,16 +222,4 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     if (paths.some(path => path.startsWith(`${WORK}/`))) return this.directory.whyDataIsOutside(timeline, run)
     return `it writes nothing in its directory${this.outside.length > 0 ? `, but changes ${some(this.outside)}` : ''}`
   }
-}
-
-function linesOf({log}: Pick<ShellResult, 'log'>): string[] {
-  const lines = stripVTControlCharacters(log).split(/\r?\n/)
-  return lines.filter(line => line.trim() !== '' && !STACK_FRAME.test(line))
-}
-
-export function lastLines(result: Pick<ShellResult, 'log'>): string[] {
-  const lines = linesOf(result)
-  const panic = lines.findIndex(line => GO_PANIC.test(line))
-  const shown = panic < 0 ? lines.slice(-EVIDENCE_LINES) : lines.slice(panic, panic + EVIDENCE_LINES)
-  return shown.map(line => line.slice(0, LINE_CHARACTERS))
 }

@@ -10,7 +10,8 @@ import {type Failed, SearchTimeOver, type Violation} from '../../crash/subject.t
 import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {About, Call, Operation} from '../../judge/evidence.ts'
-import {describePanic, panicIn} from '../../supervisor/processes/node-panics.ts'
+import {explanationIn} from '../../supervisor/processes/node-output.ts'
+import {explainPanic} from '../../supervisor/processes/node-panics.ts'
 import type {AnyWorkload} from '../../workload/calls/definition.ts'
 import {type CheckedClient, TOPIC_MISSING} from '../../workload/clients/checked-client.ts'
 import {isTimeout} from '../../workload/clients/guarded-client.ts'
@@ -135,9 +136,11 @@ export class Session {
       cancel?.()
     }
     if (late.length === 0) return
-    const output = lab.snapshot().nodes.find(({id}) => id === late[0])?.failure?.output.lines
+    const output = lab.snapshot().nodes.find(({id}) => id === late[0])?.failure?.output
     const message = `n${late[0]} does not start: not ready within ${formatDuration(limitMs)}`
-    throw new Violated('unavailable', message, {nodes: late, output})
+    // The supervisor takes that kill for an exit, and so the last line for an error message.
+    const said = output?.isError ? explanationIn(output) : {output: output?.lines}
+    throw new Violated('unavailable', message, {nodes: late, ...said})
   }
 
   /** A start after a crash may be far slower than the others, so it is hurried little until one has really hung. */
@@ -160,7 +163,7 @@ export class Session {
         harm: 'exit',
         message: `n${node} crashes (${detail})`,
         nodes: [node],
-        output: failure.output.lines,
+        ...explanationIn(failure.output),
       }
     )
   }
@@ -191,7 +194,7 @@ export class Session {
     const failed = this.cluster.lab.snapshot().nodes.filter(matches)
     if (failed.length === 0) return
     const [{id, failure}] = failed
-    const details = {nodes: failed.map(node => node.id), output: failure?.output.lines}
+    const details = {nodes: failed.map(node => node.id), ...(failure && explanationIn(failure.output))}
     throw new Violated(failure?.notStarted ? 'unavailable' : 'exit', `n${id} ${describeFailure(failed[0])}`, details)
   }
 
@@ -344,8 +347,8 @@ export class Session {
   /** A thread may panic while its process lives on. */
   #panic(): Partial<Violation> {
     for (const {id, logFile} of this.cluster.lab.snapshot().nodes) {
-      const panic = panicIn(logFile, 0)
-      if (panic) return {output: [`n${id}: ${describePanic(panic)}`]}
+      const panic = explainPanic(logFile, `n${id}`)
+      if (panic) return panic
     }
     return {}
   }

@@ -1,7 +1,8 @@
 // Finds a panic, a fatal error or an unexpected exception in the output of a node, which may still be running.
 import {oneLine} from '../../base/one-line.ts'
+import {EXCEPTION, type Explanation, FATAL_LEVEL, tracebackFrom} from '../../base/program-output.ts'
 import {redactText} from '../../base/secrets.ts'
-import {EXCEPTION, FATAL_LEVEL, type Line, linesWithFrames} from './node-output.ts'
+import {linesWithFrames, textsOf} from './node-output.ts'
 
 const MESSAGE_MAX = 300
 /** How far a stack trace is followed. */
@@ -54,10 +55,18 @@ export function panicIn(logFile: string, from: number): Panic | undefined {
   const lines = linesWithFrames(logFile, from)
   for (const {begins, read} of FORMATS)
     for (const [index, {at, text}] of lines.entries()) {
-      const found = begins.test(text) ? read(textsFrom(lines, index)) : undefined
+      const found = begins.test(text) ? read(textsOf(lines.slice(index, index + TRACE_LINES))) : undefined
       if (found) return {at, message: quoted(found.message), ...(found.location && {location: quoted(found.location)})}
     }
   return undefined
+}
+
+/** The first panic of a node that is still running. */
+export function explainPanic(logFile: string, name: string): Explanation | undefined {
+  const panic = panicIn(logFile, 0)
+  if (!panic) return undefined
+  const traceback = tracebackFrom(textsOf(linesWithFrames(logFile, panic.at).slice(0, TRACE_LINES)))
+  return {output: [`${name}: ${describePanic(panic)}`], error: panic.message, ...(traceback && {traceback})}
 }
 
 export function describePanic({message, location}: Found): string {
@@ -69,10 +78,6 @@ export function quoted(text: string): string {
   const line = oneLine(redactText(text.trim()).shown)
   if (line.length <= MESSAGE_MAX) return line
   return `${line.slice(0, line.lastIndexOf(' ', MESSAGE_MAX) + 1)}…`
-}
-
-function textsFrom(lines: readonly Line[], index: number): string[] {
-  return lines.slice(index, index + TRACE_LINES).map(({text}) => text)
 }
 
 /** Each frame is a function, and its file on the next line. Those above the last `panic(` handle the panic. */

@@ -292,7 +292,7 @@ export class ProcessHandle extends NodeHandle {
   #failure(notStarted: string | undefined): NodeFailure {
     const {temporary} = this.#created
     const log = temporary ? temporary.logDir && keptLog(temporary.logDir, this.config.node) : this.logFile
-    const output = errorExcerpt(this.logFile, this.logFrom)
+    const output = errorExcerpt(this.logFile, this.logFrom, {hasExited: notStarted === undefined})
     if (this.fileRules?.refusal) output.lines.push(`chronik: ${this.fileRules.refusal}`)
     return {notStarted, diskError: this.fileRules?.recentError(), output, log}
   }

@@ -48,12 +48,12 @@ it.each([
 ])('quotes the error of %s', (_, marked) => {
   const lines = marked.split('\n').flatMap(line => (line.startsWith('>') ? line.slice(1).trim() : []))
   const at = Buffer.byteLength(BEFORE + marked.slice(0, marked.search(/^>/m)))
-  expect(excerptOf(BEFORE + marked.replace(/^>/gm, ''))).toEqual({isError: true, at, lines})
+  expect(excerptOf(BEFORE + marked.replace(/^>/gm, ''))).toMatchObject({isError: true, at, lines})
 })
 
 it('does not quote an error that the process survived, or that of an earlier process', () => {
   expect(excerptOf(`${BEFORE}${'INFO working\n'.repeat(100)}bye\n`)).toMatchObject({isError: false})
-  expect(excerptOf('panic: old\nbye\n', 11)).toEqual({isError: false, at: 11, lines: ['bye']})
+  expect(excerptOf('panic: old\nbye\n', 11)).toEqual({isError: false, at: 11, lines: ['bye'], error: 'bye'})
 })
 
 it('quotes nothing from a missing log', () => {

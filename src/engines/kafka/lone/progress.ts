@@ -1,8 +1,10 @@
+import {explainServer} from '../../../base/program-output.ts'
 import type {LoneRecovery} from '../../../contracts/lone-node.ts'
 import {loadedEnd, PORT_TAKEN, type Transition, transitionIn} from '../log.ts'
 import type {NodeEvent} from './shared-jvm.ts'
 
 const OUTPUT_LINES = 40
+const LINES_WITH_FRAMES = 400
 const LOADED =
   /Completed load of Log\(dir=.*\/([^/,]+), (?:topicId=([\w-]+), )?topic=.* logStartOffset=(\d+), logEndOffset=(\d+)/
 const COORDINATOR_LOADED = /Finished loading .*from (__\w+-\d+)/
@@ -38,6 +40,7 @@ export class Progress {
   hasStarted = false
   readonly #isBroker: boolean
   readonly #output: string[] = []
+  readonly #withFrames: string[] = []
   #hasMetadata = false
   #retentionChecks = 0
   #fault: string | undefined
@@ -59,7 +62,10 @@ export class Progress {
   /** The result if the node is stopped now. Undefined: it has recovered. */
   failure(): LoneRecovery | undefined {
     if (this.#isInconclusive) return {result: 'not applicable'}
-    if (this.#fault) return {result: 'exit', message: this.#fault, output: this.#output}
+    if (this.#fault) {
+      const {error, traceback} = explainServer(this.#withFrames)
+      return {result: 'exit', message: this.#fault, output: this.#output, error, traceback}
+    }
     if (!this.hasStarted) return {result: 'unavailable', message: 'does not start', output: this.#output}
     // Another release may word its log differently.
     return this.hasRecovered ? undefined : {result: 'not applicable'}
@@ -70,7 +76,7 @@ export class Progress {
     else if (event === 'exit') this.#fault ??= `exits (code ${text})`
     else if (event !== 'log') this.#isInconclusive = true
     else if (/^(INFO|DEBUG) /.test(text)) this.#takeProgress(text)
-    else if (!/^\s/.test(text)) this.#takeProblem(text)
+    else this.#takeProblem(text)
   }
 
   #takeProgress(line: string): void {
@@ -87,6 +93,8 @@ export class Progress {
   }
 
   #takeProblem(line: string): void {
+    if (this.#withFrames.push(line) > LINES_WITH_FRAMES) this.#withFrames.shift()
+    if (/^\s/.test(line)) return
     this.#isInconclusive ||= PORT_TAKEN.test(line) || OF_MACHINE.test(line)
     this.#fault ??= FAULTS.find(([pattern]) => pattern.test(line))?.[1]
     // Without its usual delay, the first retention check races with the creation of the log cleaner.

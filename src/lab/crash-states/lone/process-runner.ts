@@ -14,7 +14,7 @@ import type {ChildLog} from '../../../io/node/child-log.ts'
 import {GUARD_DISMISSED, guarded} from '../../../io/node/guarded.ts'
 import {newMark} from '../../../io/node/process-mark.ts'
 import {inheritedEnvironment} from '../../../supervisor/processes/environment.ts'
-import {errorExcerpt} from '../../../supervisor/processes/node-output.ts'
+import {errorExcerpt, explanationIn} from '../../../supervisor/processes/node-output.ts'
 import {NodeProcesses} from '../../../supervisor/processes/node-processes.ts'
 import {startTimeOf} from '../../../supervisor/processes/process-id.ts'
 import {SharedMemory} from '../../../supervisor/processes/shared-memory.ts'
@@ -58,10 +58,10 @@ export class ProcessRunner implements LoneRunner<Node> {
       })
       const first = await Promise.race([read, started.exited, timedOut.then(() => undefined)])
       if (typeof first === 'object') return {result: 'recovered', logs: first}
-      const output = errorExcerpt(this.#logFile, 0).lines
+      const said = explanationIn(errorExcerpt(this.#logFile, 0, {hasExited: first !== undefined}))
       return first === undefined
-        ? {result: 'unavailable', message: `cannot be read: ${lastError}`, output}
-        : {result: 'exit', message: `exits (${first})`, output}
+        ? {result: 'unavailable', message: `cannot be read: ${lastError}`, ...said}
+        : {result: 'exit', message: `exits (${first})`, ...said}
     } finally {
       ended.abort()
       await started.kill()

@@ -8,6 +8,7 @@ import type {LoneNodes} from '../../../crash/subject.ts'
 import {type DiskReader, diskReaderOf} from '../../../engines/disk-reader.ts'
 import type {Engine} from '../../../engines/engine.ts'
 import {given} from '../../../io/node/given-time.ts'
+import {explanationIn} from '../../../supervisor/processes/node-output.ts'
 import type {ClusterTimeline} from '../cluster-timeline.ts'
 import {describeFailure, LOG} from '../session.ts'
 import {killStarting, type TracedCluster} from '../traced-cluster.ts'
@@ -69,7 +70,7 @@ export class SupervisedNodes implements LoneNodes {
     const {failure, state} = node
     if (!failure && state !== 'refused') return undefined
     const result = failure?.notStarted ? 'unavailable' : 'exit'
-    return {result, message: describeFailure(node), output: failure?.output.lines ?? []}
+    return {result, message: describeFailure(node), ...(failure ? explanationIn(failure.output) : {output: []})}
   }
 
   /** The groups of partitions may open later than the node is ready, so only that of the metadata is compared. */

@@ -1,0 +1,31 @@
+// Reads one line of a logger: as text, as JSON or as logfmt.
+
+/** The time, and a level, a process id or a date before it. */
+const TIME =
+  /^(?:[^a-z]|\b(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|Mon|Tue|Wed|Thu|Fri|Sat|Sun)\b){0,40}?\d\d:\d\d:\d\d[.,\d]*(?:Z|[+-]\d\d:?\d\d| UTC)?\]?[\s:|-]*/
+/** The level, or the thread and the place of glog. */
+const LEVEL = /^(?:\[?(?:FATAL|FTL|PANIC|CRITICAL|ERROR|ERR|SEVERE)\b\]?[\s:|-]*|[CE] \| |\d+ \S+:\d+\] )/
+
+/** The message without its time and level. */
+export function loggedMessage(line: string): string {
+  const message = fieldOf(line, 'msg|message')
+  if (message === undefined || fieldOf(line, 'level|severity|time|ts') === undefined)
+    return line.replace(TIME, '').replace(LEVEL, '') || line
+  return [message, fieldOf(line, 'error|err')].filter(Boolean).join(': ')
+}
+
+/** The lines of the stack that a structured logger has added. */
+export function loggedStack(line: string): string[] {
+  return fieldOf(line, 'stacktrace|stack')?.split('\n') ?? []
+}
+
+/** It does not parse the whole line, which may be cut short. */
+function fieldOf(line: string, names: string): string | undefined {
+  const field = new RegExp(`(?:"(?:${names})": ?|(?:^| )(?:${names})=)(?:("(?:[^"\\\\]|\\\\.)*")|([^\\s",{}]+))`)
+  const [, quoted, bare] = field.exec(line) ?? []
+  try {
+    return quoted ? JSON.parse(quoted) : bare
+  } catch {
+    return quoted.slice(1, -1)
+  }
+}
