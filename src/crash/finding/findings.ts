@@ -2,6 +2,7 @@
 import type {AcceptedList} from '../../contracts/accepted-findings.ts'
 import type {CrashSelector} from '../../contracts/crash-search.ts'
 import type {FileSystemModel} from '../../contracts/power-loss.ts'
+import type {CallStack} from '../../contracts/source-lines.ts'
 import type {Ending} from '../../contracts/work.ts'
 import {reasonFor} from '../../judge/accepted-findings.ts'
 import {culprit, keyOf} from '../diagnosis/causes.ts'
@@ -10,6 +11,7 @@ import type {Hypothesis} from '../diagnosis/hypothesis.ts'
 import {pendingMappedWrites} from '../diagnosis/mapped.ts'
 import {fileSystemsAllowing, type LostStep} from '../model/crash-state.ts'
 import {nameOfSite} from '../model/power-loss.ts'
+import type {Step} from '../model/step.ts'
 import type {Crash, Purpose, Series} from '../plan/task.ts'
 import {type Failure, type Scope, type Subject, symptomOf, type Violation} from '../subject.ts'
 import {areSiblings, siteName} from '../trace/sites.ts'
@@ -30,6 +32,8 @@ export interface Finding extends Diagnosis, Pick<Suspect, 'subject' | 'scope'> {
   isUnconfirmed?: boolean
   /** Only a lone node shows it. */
   isRepaired?: true
+  /** The stacks of Python and Node.js for the steps that it shows. They take the place of those in the trace. */
+  stacks?: ReadonlyMap<Step, CallStack>
 }
 
 /** A fault is no longer tried at a site once it has shown known bugs there so often. */
