@@ -5,11 +5,10 @@ import {messageOf, UsageError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {packageRoot} from '../base/package-root.ts'
 import {shellWord} from '../base/shell-word.ts'
+import type {StoreKind} from '../lab/adapter/protocol.ts'
 
 export const STARTER_LANGUAGES = ['go', 'rust', 'python', 'java', 'c', 'javascript'] as const
-export const STARTER_KINDS = ['kv', 'log', 'queue'] as const
 export type StarterLanguage = (typeof STARTER_LANGUAGES)[number]
-export type StarterKind = (typeof STARTER_KINDS)[number]
 
 /** Spells the path of a file in the starter's directory for a shell. */
 type PathOf = (name: string) => string
@@ -57,7 +56,7 @@ export interface AdapterStarter {
 }
 
 /** Writes a starter into `dir`, which it creates if needed. If one of its files exists, it writes none. */
-export function writeAdapterStarter(dir: string, language: StarterLanguage, kind: StarterKind): AdapterStarter {
+export function writeAdapterStarter(dir: string, language: StarterLanguage, kind: StoreKind): AdapterStarter {
   const {files, build, run} = RECIPES[language]
   const texts = files.map(name => forKind(readFileSync(join(packageRoot(), 'starters', language, name), 'utf8'), kind))
   const paths = files.map(name => join(dir, name))
@@ -83,7 +82,7 @@ function explicitPath(path: string): string {
  * A source serves all kinds, and is a working adapter for `kv` as it stands. The lines after a comment `only KIND…`
  * belong to those kinds, up to the next such comment or `end only`.
  */
-function forKind(source: string, kind: StarterKind): string {
+function forKind(source: string, kind: StoreKind): string {
   const kept: string[] = []
   let isWanted = true
   let followsMarker = false

@@ -63,6 +63,11 @@ export interface RunRequest extends RunOptions {
 
 export const COMMAND_PARTS = ['setup', 'run', 'check', 'adapter'] as const
 
+/** Do these options give the search a program to run, instead of a cluster? */
+export function hasCommand({run, adapter}: Pick<RunOptions, 'run' | 'adapter'>): boolean {
+  return (run ?? adapter) !== undefined
+}
+
 const SHORT_FLAGS: Readonly<Record<string, string>> = {nodes: '-n', cluster: '-c'}
 /** The flags of `verify app` whose values are NAME=VALUE. */
 const PAIR_FLAGS: ReadonlySet<string> = new Set(['env', 'header'])
@@ -112,7 +117,7 @@ export function rerunCommand(request: RunRequest): string {
   const appFlags = Object.entries(app?.flags ?? {}).flatMap(([name, values]) => values.flatMap(v => [`--${name}`, v]))
   const {strict, ...ofCrash} = options
   // A command has no seed.
-  if (suite === 'crash-points' && strict && (options.run ?? options.adapter) !== undefined && !options.powerLoss)
+  if (suite === 'crash-points' && strict && hasCommand(options) && !options.powerLoss)
     return `chronik crash ${optionArguments(ofCrash).map(shellArgument).join(' ')}`
   const words = [
     suite,

@@ -3,7 +3,8 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, expect, it} from 'vitest'
 import {UsageError} from '../../src/base/errors.ts'
-import {STARTER_KINDS, STARTER_LANGUAGES, writeAdapterStarter} from '../../src/cli/adapter-starters.ts'
+import {STARTER_LANGUAGES, writeAdapterStarter} from '../../src/cli/adapter-starters.ts'
+import {STORE_KINDS} from '../../src/lab/adapter/protocol.ts'
 import {expectProtocol} from '../helpers/starters.ts'
 
 let dir: string
@@ -12,17 +13,17 @@ beforeEach(() => {
 })
 afterEach(() => rmSync(dir, {recursive: true}))
 
-it.for(STARTER_KINDS)('the JavaScript starter for %s follows the protocol, in a path that needs quotes', async kind => {
+it.for(STORE_KINDS)('the JavaScript starter for %s follows the protocol, in a path that needs quotes', async kind => {
   const {adapter} = writeAdapterStarter(join(dir, "it's $new"), 'javascript', kind)
   await expectProtocol(adapter, kind, dir)
 })
 
 it.for(STARTER_LANGUAGES)('each starter in %s has the requests of its kind alone, and no marker', language => {
   const requests = {kv: 'batch', log: 'voted', queue: 'push'}
-  for (const kind of STARTER_KINDS) {
+  for (const kind of STORE_KINDS) {
     const texts = writeAdapterStarter(join(dir, kind), language, kind).files.map(file => readFileSync(file, 'utf8'))
     const has = (request: string) => new RegExp(`"${request}"|^  ${request}:`, 'm').test(texts[0])
-    expect(STARTER_KINDS.filter(other => has(requests[other]))).toEqual([kind])
+    expect(STORE_KINDS.filter(other => has(requests[other]))).toEqual([kind])
     expect(/(\w+)["'], ["']durable/.exec(texts[0])?.[1]).toBe(kind)
     expect(texts.join('')).not.toMatch(/(\/\/|#) (end )?only/)
   }

@@ -2,13 +2,8 @@ import {readdirSync} from 'node:fs'
 import {execa} from 'execa'
 import {afterEach, beforeEach, describe, expect, it, type TestContext} from 'vitest'
 import {EXIT} from '../../src/base/errors.ts'
-import {
-  type AdapterStarter,
-  STARTER_KINDS,
-  STARTER_LANGUAGES,
-  type StarterKind,
-  type StarterLanguage,
-} from '../../src/cli/adapter-starters.ts'
+import {type AdapterStarter, STARTER_LANGUAGES, type StarterLanguage} from '../../src/cli/adapter-starters.ts'
+import {STORE_KINDS, type StoreKind} from '../../src/lab/adapter/protocol.ts'
 import {Home} from '../helpers/chronik.ts'
 import {expectProtocol} from '../helpers/starters.ts'
 
@@ -29,7 +24,7 @@ beforeEach(() => {
 afterEach(() => home.remove())
 
 /** Returns the command that starts the adapter. The build uses the real home, which has the tools and their caches. */
-async function built(language: StarterLanguage, kind: StarterKind, {skip}: TestContext): Promise<string> {
+async function built(language: StarterLanguage, kind: StoreKind, {skip}: TestContext): Promise<string> {
   skip((await execa(PROBES[language], {shell: true, reject: false})).failed, `needs the tools for ${language}`)
   const {stdout} = await home.ok('adapter', 'new', '--language', language, '--kind', kind, '--json')
   const {build, adapter} = JSON.parse(stdout) as AdapterStarter
@@ -49,11 +44,11 @@ it.for([[[]], [['a', 'b', '--language', 'c']]])('adapter new %j is refused', asy
 })
 
 describe.for(STARTER_LANGUAGES)('the starter in %s', {tags: 'long'}, language => {
-  it.for(STARTER_KINDS)('for %s follows the protocol', async (kind, context) => {
+  it.for(STORE_KINDS)('for %s follows the protocol', async (kind, context) => {
     await expectProtocol(await built(language, kind, context), kind, home.dir)
   })
 
-  it.for(STARTER_KINDS)('for %s passes the search', {timeout: 900_000}, async (kind, context) => {
+  it.for(STORE_KINDS)('for %s passes the search', {timeout: 900_000}, async (kind, context) => {
     context.skip(process.platform !== 'linux', 'needs Linux')
     await home.ok('crash', '--adapter', await built(language, kind, context))
   })

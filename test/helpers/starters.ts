@@ -1,9 +1,9 @@
 import {execa} from 'execa'
 import {expect} from 'vitest'
-import type {StarterKind} from '../../src/cli/adapter-starters.ts'
+import type {StoreKind} from '../../src/lab/adapter/protocol.ts'
 
 /** Requests and their responses. `open` gets its directory when it is sent. */
-const DIALOGUES: Record<StarterKind, ReadonlyArray<[string, string]>> = {
+const DIALOGUES: Record<StoreKind, ReadonlyArray<[string, string]>> = {
   kv: [
     ['keys', 'ok'],
     ['put a 1', 'ok'],
@@ -53,7 +53,7 @@ const DIALOGUES: Record<StarterKind, ReadonlyArray<[string, string]>> = {
 }
 
 /** Runs a starter in `cwd`, which also holds its store, and checks its response to each kind of request. */
-export async function expectProtocol(adapter: string, kind: StarterKind, cwd: string): Promise<void> {
+export async function expectProtocol(adapter: string, kind: StoreKind, cwd: string): Promise<void> {
   const dialogue = [
     ['describe', `ok ${kind} durable`],
     [`open ${cwd}/absent`, 'error'],

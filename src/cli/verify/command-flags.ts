@@ -22,11 +22,15 @@ const CLUSTER_FLAGS: ReadonlyArray<keyof VerifyFlags> = [
   'rate',
 ]
 
+/** The flag that a message names. `--setup` is the least telling. */
+function givenPart(flags: VerifyFlags): (typeof COMMAND_PARTS)[number] | undefined {
+  const given = COMMAND_PARTS.filter(part => flags[part] !== undefined)
+  return given.includes('adapter') ? 'adapter' : (given.find(part => part !== 'setup') ?? given.at(0))
+}
+
 /** A lab may have a command of its own, so its flags need not be complete. */
 export function requireValidCommand(flags: VerifyFlags, suite: string, isNamedCluster: boolean): void {
-  const first = (['adapter', 'run', 'check', 'setup', 'command-timeout'] as const).find(
-    flag => flags[flag] !== undefined,
-  )
+  const first = givenPart(flags) ?? (flags['command-timeout'] === undefined ? undefined : 'command-timeout')
   if (first === undefined) return
   if (suite !== CRASH_POINTS && !isLabFile(suite))
     throw new UsageError(`--${first} is not for verify ${suite}.`, EXAMPLE)
@@ -43,7 +47,7 @@ export function requireValidCommand(flags: VerifyFlags, suite: string, isNamedCl
 
 /** `extra`: the arguments that are neither flags nor suites. */
 export function requireQuotedCommands(flags: VerifyFlags, extra: readonly string[]): void {
-  const part = (['adapter', 'run', 'check', 'setup'] as const).find(one => flags[one] !== undefined)
+  const part = givenPart(flags)
   if (part === undefined || extra.length === 0) return
   const example = `--${part} ${shellWord(`${flags[part]} ${extra[0]} …`)}`
   throw new UsageError(

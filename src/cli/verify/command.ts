@@ -6,7 +6,7 @@ import {fileSummary} from '../../engines/settings.ts'
 import {count} from '../../judge/words.ts'
 import {writeSummary} from '../../report/json.ts'
 import {reachLines} from '../../report/reach.ts'
-import {optionArguments, shellArgument} from '../../report/request.ts'
+import {hasCommand, optionArguments, shellArgument} from '../../report/request.ts'
 import type {HostLine} from '../../report/run-events.ts'
 import {writeManifest} from '../../runner/batch/manifest.ts'
 import {assignShards, defaultJobs, longestFirst, parseShard} from '../../runner/batch/schedule.ts'
@@ -140,7 +140,7 @@ export abstract class VerifyCommand extends BaseCommand {
     return {
       ...run,
       request: {suite: run.lab.typed, ...this.typedPlace, ...options, seed: options.seed ?? drawSeed()},
-      commandEnv: (options.run ?? options.adapter) !== undefined || run.lab.foreign ? process.env : undefined,
+      commandEnv: hasCommand(options) || run.lab.foreign ? process.env : undefined,
       failFast: flags['fail-fast'],
       keepAlways: flags.keep === 'always',
     }

@@ -25,9 +25,10 @@ function group<T extends Record<string, object>>(helpGroup: string, flags: T): T
   return withProperties({helpGroup}, flags)
 }
 
-/** Flags that only this suite uses. */
-function onlyFor<T extends Record<string, object>>(suite: string, flags: T): T {
-  return withProperties({suite, helpGroup: `Only for verify ${suite}`}, flags)
+/** Flags that only these suites use. The help lists them under the first. */
+function onlyFor<T extends Record<string, object>>(suite: string | readonly string[], flags: T): T {
+  const suites = [suite].flat()
+  return withProperties({suites, helpGroup: `Only for verify ${suites[0]}`}, flags)
 }
 
 /** The flags that decide what is tested. Each is a field of `RunOptions`. */
@@ -63,6 +64,8 @@ export const runFlags = {
       multipleNonGreedy: true,
       summary: 'also trace and check the workload that this file default-exports',
     }),
+  }),
+  ...onlyFor([CRASH_POINTS, RESTART], {
     for: Flags.string({
       helpValue: 'DUR',
       summary:
@@ -76,6 +79,8 @@ export const runFlags = {
       helpValue: 'FILE',
       summary: 'the findings that this file lists with a reason do not fail the run; also for verify restart',
     }),
+  }),
+  ...onlyFor(CRASH_POINTS, {
     setup: Flags.string({
       helpValue: 'CMD',
       summary: 'with --run: a shell command that prepares its temporary directory',
@@ -130,7 +135,7 @@ const continueFlags = group(`Only for verify ${CRASH_POINTS}`, {
   'or-start': Flags.boolean({summary: 'with --continue: begin a new search if that run is missing or differs'}),
 })
 
-const writeAcceptedFlags = group(`Only for verify ${CRASH_POINTS}`, {
+const writeAcceptedFlags = onlyFor([CRASH_POINTS, RESTART], {
   'write-accepted': Flags.string({
     helpValue: 'FILE',
     exclusive: ['accepted'],
@@ -190,22 +195,20 @@ export function runOptionsOf(flags: VerifyFlags): RunOptions {
   return Object.fromEntries(given.map(name => [name.replace(/-(.)/g, (_, c: string) => c.toUpperCase()), flags[name]]))
 }
 
-function suiteOf(flag: string): string | undefined {
-  if (flag === 'write-accepted') return CRASH_POINTS
-  return (runFlags as Record<string, object> as Record<string, {suite?: string}>)[flag]?.suite
+/** Undefined: every suite takes it. */
+function suitesOf(flag: string): readonly string[] | undefined {
+  return (verifyFlags as Record<string, object> as Record<string, {suites?: string[]}>)[flag]?.suites
 }
 
 /** A user's lab may search crash states too. */
 function takes(suite: string, flag: string): boolean {
-  const own = suiteOf(flag) ?? suite
-  if (['for', 'accepted', 'write-accepted'].includes(flag) && suite === RESTART) return true
-  return own === suite || (own === CRASH_POINTS && isLabFile(suite))
+  return suitesOf(flag)?.some(own => own === suite || (own === CRASH_POINTS && isLabFile(suite))) ?? true
 }
 
 /** Throws for a flag that none of these suites would use. */
 export function requireSuitesFor(flags: VerifyFlags, suites: readonly string[]): void {
   for (const [flag, value] of Object.entries(flags)) {
-    const suite = value === undefined ? undefined : suiteOf(flag)
+    const suite = value === undefined ? undefined : suitesOf(flag)?.[0]
     if (suite !== undefined && !suites.some(one => takes(one, flag)))
       throw new UsageError(`--${flag} is for verify ${suite}.`)
   }

@@ -1,8 +1,9 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {shellWord} from '../../base/shell-word.ts'
-import {STARTER_KINDS, STARTER_LANGUAGES, writeAdapterStarter} from '../../cli/adapter-starters.ts'
+import {STARTER_LANGUAGES, writeAdapterStarter} from '../../cli/adapter-starters.ts'
 import {BaseCommand} from '../../cli/base.ts'
+import {STORE_KINDS} from '../../lab/adapter/protocol.ts'
 
 const LANGUAGES = 'go, rust, python, java, c or javascript'
 const EXAMPLE = 'chronik adapter new --language go'
@@ -17,7 +18,7 @@ export default class AdapterNew extends BaseCommand {
   static override flags = {
     language: Flags.option({options: STARTER_LANGUAGES, helpValue: 'LANGUAGE', summary: LANGUAGES})(),
     kind: Flags.option({
-      options: STARTER_KINDS,
+      options: STORE_KINDS,
       helpValue: 'KIND',
       summary: 'kv for a key-value store (default), log or queue',
     })(),
