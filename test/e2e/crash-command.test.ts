@@ -48,6 +48,27 @@ describe.runIf(canTrace)('verify crash-points --run', () => {
     const read = (name: string) => readFileSync(join(home.dir, 'second', name), 'utf8')
     expect(reportSchema.parse(JSON.parse(read('report.json')))).toMatchObject({result: 'pass', open: []})
     expect(read('report.xml')).toContain('<skipped message="ACCEPTED: known"/>')
+    const called = await crashCommand({...COMMAND, accepted: 'accepted.json', cwd: home.dir, env: home.env})
+    expect(called).toMatchObject({result: 'pass', exitCode: 0, problems: []})
+  })
+
+  it('adds the findings of shards to that file, and accepts them in the next merge', {tags: 'long'}, async () => {
+    const {home, verify} = newHome()
+    const file = join(home.dir, 'accepted.json')
+    const shards = async (...args: string[]) => {
+      for (const n of '12')
+        await verify(['crash-points', ...flagsOf(COMMAND), '--shard', `${n}/2`, '--out', n, ...args])
+    }
+    const merge = async (...args: string[]) =>
+      (await outcome(home.start(['report', 'merge', '1', '2', '--out', 'all', ...args], {cwd: home.dir}))).code
+    await shards('--fail-fast')
+    expect([await merge('--write-accepted', file), readdirSync(home.dir).includes('all')]).toEqual([2, false])
+    writeFileSync(file, '{"schema": 1, "findings": []}')
+    await shards('--accepted', file)
+    expect(await merge('--write-accepted', file)).toBe(1)
+    writeFileSync(file, readFileSync(file, 'utf8').replaceAll('"reason": ""', '"reason": "known"'))
+    await shards('--accepted', file)
+    expect(await merge('--strict')).toBe(0)
   })
 
   it('has a problem with `strict` if its time ends first', async () => {

@@ -38,9 +38,8 @@ export default class ReportMerge extends BaseCommand {
     this.ignoreClosedPipe()
     if (this.words.length === 0 || !out)
       throw new UsageError("Specify each shard's folder and --out DIR.", ReportMerge.examples[0])
-    const summary = mergeShards(this.words, out, {isStrict: strict})
+    const summary = mergeShards(this.words, out, {isStrict: strict, needsAccepted: file !== undefined})
     if (file !== undefined) {
-      if (!summary.acceptedFindings) throw new UsageError('--write-accepted needs shards that ran with --accepted.')
       this.inform([
         addAccepted(
           file,

@@ -28,19 +28,27 @@ const manifestSchema: z.ZodType<ShardManifest> = z.object({
 })
 
 /** Copies the runs of these shards to `out` and writes one summary. It requires every run of their plan. */
-export function mergeShards(dirs: readonly string[], out: string, {isStrict = false} = {}): SummaryReport {
+export function mergeShards(
+  dirs: readonly string[],
+  out: string,
+  {isStrict = false, needsAccepted = false} = {},
+): SummaryReport {
   const shards = dirs.map(readShard)
   checkSamePlan(shards)
   checkSeparate(dirs, out)
   const [plan] = shards
+  const planned = plan.runs.map(({id, shard}) => {
+    const folder = shards.find(({index}) => index === shard)
+    const source = folder && join(folder.dir, 'runs', id)
+    return {id, shard, source, report: source === undefined ? undefined : readReport(source)}
+  })
+  if (needsAccepted && !planned.some(({report}) => report?.acceptedFindings))
+    throw new UsageError('--write-accepted needs shards that ran with --accepted.')
   const top = makeRunDir('merged', {out, atWallMs: Date.now()})
   const runs: FinishedRun[] = []
   const missing: string[] = []
-  for (const {id, shard} of plan.runs) {
-    const folder = shards.find(({index}) => index === shard)
-    const source = folder && join(folder.dir, 'runs', id)
-    const report = source && readReport(source)
-    if (report && isConsistent(report)) {
+  for (const {id, shard, source, report} of planned) {
+    if (source && report && isConsistent(report)) {
       const dir = join(top, 'runs', id)
       cpSync(source, dir, {recursive: true})
       runs.push({dir, report: asMerged(report)})
