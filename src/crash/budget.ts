@@ -38,6 +38,14 @@ export class Timings {
   }
 }
 
+interface BudgetOptions {
+  forMs?: number
+  /** There is little optional work, so all of it is done. */
+  isShort?: boolean
+  /** How much optional work fits depends on the machine, so none is done without `forMs`. */
+  isRepeatable?: boolean
+}
+
 export class Budget {
   readonly traces: Timings
   readonly checks: Timings
@@ -47,14 +55,14 @@ export class Budget {
   readonly limitMs: number
   /** When no required work was left. */
   requiredDoneMs: number | undefined
-  readonly #fillsLimit: boolean
+  readonly #optional: 'all' | 'usual' | 'none'
   readonly #now: () => number
   readonly #beganMs: number
 
-  /** `spentMs`: what the first trace has taken. `isShort`: there is little optional work, so all of it is done. */
-  constructor({forMs, isShort}: {forMs?: number; isShort?: boolean}, spentMs: number, now: () => number) {
+  /** `spentMs`: what the first trace has taken. */
+  constructor({forMs, isShort, isRepeatable}: BudgetOptions, spentMs: number, now: () => number) {
     this.limitMs = forMs ?? DEFAULT_LIMIT_MS
-    this.#fillsLimit = forMs !== undefined || isShort === true
+    this.#optional = forMs !== undefined || isShort ? 'all' : isRepeatable ? 'none' : 'usual'
     this.#now = now
     this.#beganMs = now() - spentMs
     this.traces = new Timings(now)
@@ -73,7 +81,7 @@ export class Budget {
     const traceMs = work === 'required' ? this.traces.leastMs : this.traces.averageMs
     const endMs = this.elapsedMs + this.checks.averageMs + (traces ? traceMs : 0)
     const usualMs = Math.min(Math.max(USUAL.checks * (this.checks.firstMs ?? 0), USUAL.minMs), USUAL.maxMs)
-    return endMs <= (work === 'required' || this.#fillsLimit ? this.limitMs : usualMs)
+    return endMs <= {all: this.limitMs, usual: usualMs, none: -1}[work === 'required' ? 'all' : this.#optional]
   }
 
   /** A trace that is still running is given up. */

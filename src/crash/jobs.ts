@@ -17,6 +17,8 @@ export interface JobSource extends Candidate {
   /** Its jobs trace a script, which takes longer than a check. */
   traces?: boolean
   series?: Series
+  /** False: its jobs must wait. */
+  isReady?(): boolean
   /** No other worker has its jobs, so they are not claimed. */
   isPrivate?: true
   /** Its jobs can fail the search, but have no item in the ledger. */
@@ -87,8 +89,10 @@ export class Jobs {
     const {budget, findings} = this.#search
     const isWaiting = findings.awaitsDiagnosis()
     const allowed = [false, true].map(traces => [budget.allows('required', traces), budget.allows('optional', traces)])
-    return ({priority, traces = false, series}) =>
-      allowed[Number(traces)][Number(priority === 'optional')] && !(series && isWaiting(series))
+    return ({priority, traces = false, series, isReady}) =>
+      allowed[Number(traces)][Number(priority === 'optional')] &&
+      (isReady?.() ?? true) &&
+      !(series && isWaiting(series))
   }
 
   #claim({jobs, priority, lane, series, isPrivate, isUnlisted}: JobSource): Job | undefined {

@@ -5,6 +5,7 @@ import type {ControlResult, CrashCoverage, Sensitivity} from '../contracts/crash
 import {Budget, type Timings} from './budget.ts'
 import type {SharedChecks} from './check/checker.ts'
 import {Coverage, type SiteResult} from './check/coverage.ts'
+import {SecondCrashes} from './check/second-crashes.ts'
 import {SecondStarts} from './check/second-starts.ts'
 import type {SearchRecord} from './continuation/search-record.ts'
 import {Crew} from './crew.ts'
@@ -38,6 +39,8 @@ export interface SearchOptions extends PlanOptions, Selection {
   /** The first bug ends the search. */
   failFast?: boolean
   accepted?: AcceptedList
+  /** Each run checks the same states of a deterministic program, whatever the speed of the machine. */
+  isRepeatable?: boolean
   /** Those that follow the first trace. */
   scripts?: readonly TraceScript[]
   events?: readonly EventScript[]
@@ -72,6 +75,8 @@ export class SearchState {
   readonly ledger = new Ledger()
   readonly coverage = new Coverage()
   readonly crew = new Crew()
+  /** Present if the search is repeatable. */
+  readonly secondCrashes: SecondCrashes | undefined
   readonly secondStarts = new SecondStarts()
   /** What the scheduler balances. */
   readonly progress = {running: perLane(), spentMs: perLane(), turns: new Map<string, number>()}
@@ -127,6 +132,7 @@ export class SearchState {
     this.options = options
     this.budget = new Budget({...options, isShort: only?.finding !== undefined}, spentMs, now)
     this.findings = new Findings(options.fileSystem, only, options.accepted)
+    this.secondCrashes = options.isRepeatable ? new SecondCrashes(this.ledger, this.findings) : undefined
     for (const {name} of scripts.filter(one => !isOptional(one)))
       this.ledger.require(traceKey(name), {kind: 'trace', name})
     for (const [at, {name, isOptional, whyUnreachable: detail}] of events.entries()) {

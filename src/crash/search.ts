@@ -97,6 +97,7 @@ export class CrashSearch {
       shard,
       failFast,
       accepted,
+      isRepeatable: accepted !== undefined && !only && first.subject.planner.isCheap,
       only,
       fileSystem,
       scripts: scriptsOf(first.subject, timeline, only),

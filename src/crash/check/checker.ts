@@ -158,7 +158,7 @@ function ownDiskOf(state: CrashState, {skipped, writes, startsFirst, startsOnce,
 }
 
 /** Undefined: a check depends on more than the disk and the output. */
-function contentsOf(state: CrashState): string | undefined {
+export function contentsOf(state: CrashState): string | undefined {
   const printed = state.timeline.printedBy?.(state.atMs)
   if (!printed || state.mappedWrites) return undefined
   const hash = createHash('sha1').update(printed)

@@ -33,7 +33,9 @@ export class StateJobs {
 
   /** Which second crashes does this recovery add? `isRequired`: its first crash is. */
   wants(recovery: Timeline, isRequired: boolean): 'required' | 'optional' | undefined {
-    const isNew = ({required}: Series): boolean => required.some(({key}) => !this.#search.ledger.has(key))
+    const {ledger, secondCrashes} = this.#search
+    const isNew = ({required}: Series): boolean =>
+      required.some(({key}) => secondCrashes?.wouldTake(key, recovery) ?? !ledger.has(key))
     if (!isRequired && !this.#hasRoom) return undefined
     if (isRequired && this.#plan.of(recovery).series.some(isNew)) return 'required'
     return this.#hasRoom && this.#plan.hasNewContexts(recovery) ? 'optional' : undefined
@@ -59,6 +61,7 @@ export class StateJobs {
       coverage.expect(all)
       const keys = all.flatMap(({required}) => required.map(({key}) => key))
       if (!timeline.origin) this.#search.keysOfScripts.set(timeline.script, keys)
+      else for (const key of keys) this.#search.secondCrashes?.offer(key, timeline)
     }
     const screen = (await this.#screen?.add(timeline)) ? this.#screen : undefined
     for (const series of all) {
@@ -93,9 +96,15 @@ export class StateJobs {
     }
     const tasks = series.required.filter(({key}) => ledger.has(key))
     for (const {key} of tasks) this.#search.timingsOf.set(key, timings)
+    const second = series.timeline.origin && this.#search.secondCrashes
+    function* jobsOf(priority: Priority): Generator<Job> {
+      for (const task of tasks)
+        if (priorityOf(task) === priority && (second?.belongsTo(task.key, series.timeline) ?? true)) yield jobOf(task)
+    }
+    const isReady = second && (() => second.mayBegin)
     for (const priority of new Set(tasks.map(priorityOf))) {
-      const jobs = tasks.filter(task => priorityOf(task) === priority).map(jobOf)
-      this.#jobs.add({priority, lane: screen ? 'screen' : 'check', groups: groupsOf(series), series, jobs})
+      const jobs = jobsOf(priority)
+      this.#jobs.add({priority, lane: screen ? 'screen' : 'check', groups: groupsOf(series), series, jobs, isReady})
     }
   }
 

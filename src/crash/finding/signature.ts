@@ -8,9 +8,13 @@ import {type CrashState, isCleanStop, type Timeline} from '../trace/timeline.ts'
 
 export type Diagnosed = Pick<Diagnosis, 'state' | 'culprit' | 'violation' | 'undecided'>
 
-/** Undefined: it has no diagnosis, or does not fail every time, so any other bug could pass for it. */
+/**
+ * Undefined: any other bug could pass for it, because it has no diagnosis. An intermittent failure has a signature
+ * only if it follows an injected error, whose site tells it from others.
+ */
 export function signatureOf({state, culprit, violation, undecided}: Diagnosed): CrashSignature | undefined {
-  if (!culprit && undecided !== 'not isolated') return undefined
+  const followsError = undecided === 'intermittent' && injectedStep(state) !== undefined
+  if (!culprit && undecided !== 'not isolated' && !followsError) return undefined
   const step = culprit?.step ?? injectedStep(state) ?? (isCleanStop(state) ? undefined : state.step)
   if (!step && !isCleanStop(state)) return undefined
   const site = step && siteOf(step.operation)

@@ -1,5 +1,6 @@
 // Uses a store through its adapter as an application would, and judges each response.
 import {createHash} from 'node:crypto'
+import {errorKind} from '../../base/error-kind.ts'
 import {SeededRandom} from '../../base/random.ts'
 import type {Conversation} from './conversation.ts'
 import {KvModel} from './kv-model.ts'
@@ -12,7 +13,6 @@ const MODELS = {kv: KvModel, log: LogModel, queue: QueueModel}
 /** After so many errors in a row, the store is reopened. */
 const ERRORS_MAX = 3
 const OPEN_ATTEMPTS = 2
-const KIND_CHARACTERS = 100
 /** A batch has three values, and no line may have 64 KiB, at which Go's line reader stops by default. */
 const BATCH_VALUE_BYTES_MAX = 20_000
 
@@ -121,8 +121,7 @@ export class StoreClient {
     if (anomaly) throw new Broken(anomaly, call)
     if (response?.is === 'ok' || (response?.is === 'error' && this.mayFail())) return
     const why = shortLine(response?.words.join(' ') || (response?.is ?? ''))
-    // Its numbers and its quoted data differ between crashes.
-    const anomalies = [`${request[0]}: ${why.replace(/\S*[\d\\]\S*/g, '*').slice(0, KIND_CHARACTERS)}`]
+    const anomalies = [`${request[0]}: ${errorKind(why)}`]
     if (request[0] === 'open')
       throw new Broken({harm: 'exit', message: `the store does not open: ${why}`, anomalies}, call)
     throw new Broken({harm: 'unavailable', message: `"${requestText(request)}" fails: ${why}`, anomalies}, call)

@@ -49,6 +49,13 @@ describe.runIf(canTrace)('a search with accepted findings', () => {
     expect(causes[0]).toMatch(/ b$/)
   })
 
+  it('fails for a bug that needs a second crash, on several workers', async () => {
+    const recover = '[ ! -e f ] || [ -s f ] || exit; if [ -e t ]; then echo x > f; sync f; rm t; fi'
+    const command = {run: 'set -e; : > t; sync t .; rm t; echo done', check: recover}
+    const {result, causes} = await searched(command, {accepted: await listOf(IN_PLACE), jobs: 2})
+    expect([result, causes[0]]).toEqual(['fail', 'created-in-place f'])
+  })
+
   it('fails while the reason is missing', async () => {
     const list = await listOf(IN_PLACE)
     const accepted = {...list, entries: list.entries.map(entry => ({...entry, reason: ''}))}
