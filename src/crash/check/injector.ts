@@ -60,8 +60,11 @@ export class Injector {
       search.findings.add(finding)
       search.findings.noteFailure(series)
       search.noteResult(series, 'fail')
-      // An accepted crash must not hide what it does to the disk.
-      if (search.findings.whyWarning(finding) !== 'accepted') return search.findings.endingOf(finding)
+      // A crash that is accepted, or about to be, must not hide what it does to the disk.
+      if (search.findings.whyWarning(finding) !== 'accepted') {
+        if (!search.options.accepted?.isWritten) return search.findings.endingOf(finding)
+        endings.push(search.findings.endingOf(finding))
+      }
       if (whyInexact !== undefined) return {result: 'open', reason: 'inexact trace', detail: whyInexact}
     }
     if (whyUndecided !== undefined) {

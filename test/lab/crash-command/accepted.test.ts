@@ -56,6 +56,12 @@ describe.runIf(canTrace)('a search with accepted findings', () => {
     expect([result, causes[0]]).toEqual(['fail', 'created-in-place f'])
   })
 
+  it('writes a list that has what a crash after an error does to the disk', async () => {
+    const run = 'echo new > t && sync t || { rm f; kill -SEGV $$; }; mv t f && sync . && echo saved'
+    const command = {...SAVE, run}
+    expect((await searched(command, {accepted: await listOf(command)})).result).toBe('pass')
+  })
+
   it('fails while the reason is missing', async () => {
     const list = await listOf(IN_PLACE)
     const accepted = {...list, entries: list.entries.map(entry => ({...entry, reason: ''}))}
