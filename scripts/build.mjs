@@ -116,12 +116,10 @@ await build({
 
 // Each long-running program is one file: it starts by itself, without the rest of the package.
 const alone = programs.filter(name => name !== 'cli' && wanted(name))
-// Under virtual time nothing may wait for a real file.
-const pluginsOf = name => (name === 'sim-worker' ? [] : [seldomApart, clientsApart])
 const STARTED_OFTEN = ['node', 'node-planted', 'supervisor', 'suite-host']
 await Promise.all(
   alone.map(name => {
-    const options = {...common, plugins: pluginsOf(name), entryPoints: [`src/programs/${name}.ts`]}
+    const options = {...common, plugins: [seldomApart, clientsApart], entryPoints: [`src/programs/${name}.ts`]}
     return STARTED_OFTEN.includes(name) ? buildWithLauncher(name, options) : build(options)
   }),
 )
@@ -306,10 +304,4 @@ function writeThirdParty() {
     'THIRD-PARTY.txt',
     `Packages whose code is part of the files in dist/, and their licences.\n\n${parts.join('')}`,
   )
-}
-
-// Only the positions of a source map are read, and its names would add to the package.
-for (const file of readdirSync('dist', {recursive: true}).filter(name => name.endsWith('.map'))) {
-  const map = JSON.parse(readFileSync(join('dist', file), 'utf8'))
-  writeFileSync(join('dist', file), JSON.stringify({...map, names: []}))
 }
