@@ -21,6 +21,7 @@ const MODULES: Record<string, readonly string[]> = {
   io: list('contracts'),
   client: list('formats io'),
   inspect: list('formats io'),
+  'source-lines': list('contracts'),
   judge: list('inspect contracts'),
   crash: list('judge io contracts'),
   restart: list('judge io contracts'),
@@ -60,7 +61,7 @@ const MODULES: Record<string, readonly string[]> = {
 
 /** Imports that are limited to a part of a module. */
 const PARTIAL_IMPORTS: ReadonlyArray<{from: string; into: string; only: RegExp}> = [
-  {from: 'io', into: 'contracts', only: /^src\/contracts\/power-loss\.ts$/},
+  {from: 'io', into: 'contracts', only: /^src\/contracts\/(power-loss|source-lines)\.ts$/},
   {from: 'judge', into: 'inspect', only: /^src\/inspect\/reading\.ts$/},
   {from: 'crash', into: 'judge', only: /^src\/judge\/(accepted-findings|conclusion|open-work|verdict|words)\.ts$/},
   {from: 'workload', into: 'engines', only: /^src\/engines\/within\.ts$/},

@@ -146,6 +146,7 @@ describe('package', () => {
         ...readdirSync(join(projectRoot, 'java')).map(name => `java/${name}`),
         'native/SHA256SUMS',
         'native/build.sh',
+        ...filesIn('native/dwarf'),
         ...readdirSync(join(projectRoot, 'native')).flatMap(name => (/\.[ch]$/.test(name) ? `native/${name}` : [])),
         'native/tracer-arm64',
         'native/tracer-x64',
@@ -155,7 +156,7 @@ describe('package', () => {
         'package.json',
       ].sort(),
     )
-    expect(statSync(tarball).size).toBeLessThan(10_000_000)
+    expect(statSync(tarball).size).toBeLessThan(10_750_000)
     // A compiler that slips into the bundle of every command is 7 MB to read at each start.
     expect([...sizes].filter(([name, size]) => name.startsWith('dist/chunks/') && size > 1_500_000)).toEqual([])
   })

@@ -1,14 +1,17 @@
-import {readdirSync, readFileSync} from 'node:fs'
+import {readdirSync, readFileSync, statSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect, it} from 'vitest'
 import {sha256Hex} from '../../../src/base/hash.ts'
 import {packageRoot} from '../../../src/base/package-root.ts'
 
-it('the tracers and libraries were built from the current C sources', () => {
-  const dir = join(packageRoot(), 'native')
+it.each([
+  {folder: 'native', recursive: false},
+  {folder: 'native/dwarf', recursive: true},
+])('the binaries in $folder were built from the current sources', ({folder, recursive}) => {
+  const dir = join(packageRoot(), folder)
   const recorded = readFileSync(join(dir, 'SHA256SUMS'), 'utf8').trim().split('\n')
-  const actual = readdirSync(dir)
-    .filter(name => name !== 'SHA256SUMS')
+  const actual = readdirSync(dir, {recursive, encoding: 'utf8'})
+    .filter(name => name !== 'SHA256SUMS' && statSync(join(dir, name)).isFile())
     .map(name => `${sha256Hex(readFileSync(join(dir, name)))}  ${name}`)
-  expect(actual.sort(), 'run native/build.sh').toEqual(recorded.sort())
+  expect(actual.sort(), `run ${folder}/build.sh`).toEqual(recorded.sort())
 })

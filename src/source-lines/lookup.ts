@@ -1,0 +1,68 @@
+// Turns a recorded stack into source lines. docs/internals/source-lines.md has the rules.
+import {statSync} from 'node:fs'
+import {basename} from 'node:path'
+import {oneLine} from '../base/one-line.ts'
+import type {CallStack, CodeAddress, SourceFrame, SourceLines} from '../contracts/source-lines.ts'
+import {attempt} from './attempt.ts'
+import {addressFrame, Binary} from './binary.ts'
+import {Elf, identityOf} from './elf.ts'
+import type {OwnFrame} from './frame.ts'
+import {ownNamedFrame} from './named-frames.ts'
+import {isRuntimeLibrary, runsScripts, servesInterpreter} from './runtimes.ts'
+
+const TEXT_MAX = 200
+const BINARIES_MAX = 16
+
+const results = new WeakMap<CallStack, SourceLines>()
+/** By path and identity, the most recently used last. */
+const binaries = new Map<string, Binary>()
+
+/** All of the program's own frames, with inlined calls. It never throws. */
+export function linesOf(stack: CallStack): SourceLines {
+  const lines = results.get(stack) ?? attempt(() => lookUp(stack)) ?? {frames: []}
+  results.set(stack, lines)
+  return lines
+}
+
+function lookUp({frames}: CallStack): SourceLines {
+  const isScript = frames.some(frame => 'module' in frame && runsScripts(frame.module))
+  const own = frames.flatMap(frame => {
+    if (!('module' in frame)) return attempt(() => ownNamedFrame(frame)) ?? []
+    if (isRuntimeLibrary(frame.module) || runsScripts(frame.module)) return []
+    if (!isScript) return ownFramesAt(frame)
+    // The functions of a library, such as SQLite's, mean something to the author of a script. Its addresses do not.
+    return servesInterpreter(frame.module) ? [] : ownFramesAt(frame).filter(it => it.file || !it.isAddress)
+  })
+  const advice = own[0]?.advice
+  return {frames: own.map(shown), ...(advice && {advice: oneLine(advice)})}
+}
+
+function ownFramesAt({module, address}: CodeAddress): OwnFrame[] {
+  const binary = attempt(() => binaryAt(module))
+  if (binary) return binary.framesAt(address)
+  const advice = `For source lines, ${basename(module)} must stay in place and unchanged until the search ends.`
+  return [{...addressFrame(module, address), advice}]
+}
+
+function binaryAt(path: string): Binary {
+  const key = `${identityOf(statSync(path))}:${path}`
+  const binary = binaries.get(key) ?? new Binary(new Elf(path))
+  binaries.delete(key)
+  binaries.set(key, binary)
+  if (binaries.size > BINARIES_MAX) binaries.delete(binaries.keys().next().value!)
+  return binary
+}
+
+function shown({function: name, file, line, package: owner}: OwnFrame): SourceFrame {
+  return {
+    function: safe(name),
+    ...(file && {file: safe(file)}),
+    ...(file && line && line > 0 && {line}),
+    ...(owner && {package: {name: safe(owner.name), ...(owner.version && {version: safe(owner.version)})}}),
+  }
+}
+
+/** Keeps the end of a long text, which has the function's or the file's own name. */
+function safe(text: string): string {
+  return oneLine(text.length > TEXT_MAX ? `…${text.slice(1 - TEXT_MAX)}` : text)
+}
