@@ -30,6 +30,7 @@ static struct request {
   struct slot *written; /* of a write */
   int is_write, is_in_flight, syncs, syncs_inode;
   uint64_t at, began_ns;
+  uint64_t stack; /* of its submission */
   struct sync sync; /* of one that is no write */
 } requests[REQUESTS];
 static int count, reapers, requests_lock;
@@ -102,6 +103,7 @@ LARGE_FRAME static int begin_write(struct call *call, struct request *it, const 
   describe_file(&op, WRITE, it->fd, it->at, bytes);
   if (!control()) return 1;
   it->is_in_flight = (flags & O_DIRECT) && control()->records_data;
+  op.stack = stack_of(call);
   op.flags |= IS_ASYNCHRONOUS | (it->is_in_flight ? IS_IN_FLIGHT : 0);
   void *data = (void *)sys(SYS_mmap, 0, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
   if (data == MAP_FAILED) return cannot_record(NOT_STORED, op.path), 1;
@@ -129,6 +131,7 @@ static int begin_request(struct call *call, int pid, long index, uint64_t addres
   if (!context && slot_of(fd)) cannot_see(LINUX_AIO);
   if (!context || !(is_write ? begin_write(call, &it, block) : begin_sync(&it, block))) return sys(SYS_close, fd), 0;
   it.began_ns = monotonic_ns();
+  it.stack = stack_of(call);
   context->requests++;
   requests[count] = it;
   __atomic_add_fetch(&count, 1, __ATOMIC_RELEASE);
@@ -167,6 +170,7 @@ LARGE_FRAME static void end_sync(struct request *it, uint64_t written) {
   describe_file(&op, it->syncs_inode ? FSYNC : FDATASYNC, it->fd, it->at, written);
   op.flags |= IS_ASYNCHRONOUS | (it->is_write ? OF_RANGE : 0);
   op.began_ns = it->began_ns;
+  op.stack = it->stack;
   record_operation(&op, it->fd, 0);
 }
 

@@ -9,11 +9,13 @@ cd "$(dirname "$0")"
 objects=$(mktemp -d)
 trap 'rm -rf "$objects"' EXIT
 shared='journal.c closes.c copy.c holes.c outside.c rings.c mappings.c pages.c paths.c attributes.c aio.c control.c trace.c faults.c calls.c routes.c'
+shared="$shared modules.c eh-frame.c code-map.c unwind.c stacks.c"
 flags='-O2 -Wall -Wextra -Werror'
 for cpu in x64:x86_64 arm64:aarch64; do
   target="-target ${cpu#*:}-linux-gnu.2.17"
-  for source in $shared preload.c; do
-    $ZIG cc $target $flags -c -fPIC -fno-stack-protector -fvisibility=hidden -o "$objects/$source.o" "$source"
+  for source in $shared own-stack.c jvm.c preload.c; do
+    # The library unwinds its own frames.
+    $ZIG cc $target $flags -c -fPIC -fasynchronous-unwind-tables -fno-stack-protector -fvisibility=hidden -o "$objects/$source.o" "$source"
   done
   # Not by `cc`, which would add and export its own memcpy and maths functions.
   $ZIG ld.lld -shared -s -z now --eh-frame-hdr -o "$objects/library" "$objects"/*.o

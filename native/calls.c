@@ -191,6 +191,7 @@ static enum effect protects(struct call *call, long address, uint64_t bytes, int
     will_map(fd, 1);
     if (!is_first || !control()) continue;
     describe_file(&call->op, MAP, fd, 0, 0);
+    call->op.stack = stack_of(call);
     record_operation(&call->op, fd, 0);
   }
   return NO_EFFECT;
@@ -439,6 +440,7 @@ static void record_call(struct call *call, long result) {
     if (call->effect != UNWATCHED && control()->records_data) record_operation(op, -1, error);
     return;
   }
+  if (call->effect != UNWATCHED && (*op->path || *op->to)) op->stack = stack_of(call);
   if (call->fault.error || call->fault.short_bytes) op->flags |= IS_INJECTED;
   if ((op->kind == WRITE || op->kind == PRINT) && !error) op->length = result;
   if (call->shifts_bytes && !error) cannot_record(SHIFTED_BYTES, op->path);

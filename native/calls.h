@@ -32,6 +32,7 @@
 struct call {
   int thread; /* 0: in this process */
   long number, args[6];
+  uint64_t stack; /* for `stack_of` */
   /* The rest is set by before_call. */
   enum effect {
     NO_EFFECT, MUST_WAIT, CHANGES, SYNCS, SYNCS_ALL, CHANGES_NAME, CHANGES_ATTRIBUTES, CREATES, MAPS, SUBMITS, REAPS, REFUSED, UNWATCHED
@@ -74,5 +75,7 @@ long fd_flags(struct call *call, int fd, uint64_t *offset);
 /** Both return 0 if the memory cannot be read. A path has at most PATH_BYTES. */
 int read_memory(struct call *call, long address, void *out, size_t bytes);
 int read_path(struct call *call, long address, char *out);
+/** The key of the caller's stack (stacks.h), or 0. */
+uint64_t stack_of(struct call *call);
 /** 0 while another call holds this resource. With `holds`, this call holds it until it ends. */
 int may_begin(struct call *call, const void *resource, int holds);

@@ -66,7 +66,8 @@ struct rule {
 
 struct control {
   uint32_t version;
-  uint32_t records_data;  /* the trace holds the written bytes, and is never rotated */
+  uint16_t records_data;  /* the trace holds the written bytes, and is never rotated */
+  uint16_t records_stacks; /* and the stack of each operation */
   uint64_t trace_bytes;   /* the end of the last complete record */
   uint32_t unrecorded;    /* the first such reason, or 0 */
   uint32_t space_limit;   /* files can grow only by `free_bytes` */

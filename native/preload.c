@@ -5,6 +5,7 @@
 #undef _FORTIFY_SOURCE
 #define _GNU_SOURCE
 #include "calls.h"
+#include "own-stack.h"
 #include "routes.h"
 #include "system.h"
 #include <signal.h>
@@ -42,6 +43,8 @@ int read_path(struct call *call, long address, char *out) {
   return bytes <= PATH_BYTES && read_memory(call, address, out, bytes);
 }
 
+uint64_t stack_of(struct call *call) { return call->stack; }
+
 /* Threads wait in the locks of the journal. */
 int may_begin(UNUSED struct call *call, UNUSED const void *resource, UNUSED int holds) { return 1; }
 
@@ -63,6 +66,7 @@ static long perform(const struct call *call) {
 static long journalled_call(long number, long a, long b, long c, long d, long e, long f) {
   struct call call = {.number = number, .args = {a, b, c, d, e, f}};
   int error = errno;
+  call.stack = own_stack(&call);
   before_call(&call);
   long result = perform(&call);
   after_call(&call, result);

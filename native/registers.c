@@ -20,6 +20,17 @@ static int access_registers(int request, int thread, struct user_regs_struct *re
   return sys(SYS_ptrace, request, thread, NT_PRSTATUS, &((struct iovec){registers, sizeof *registers})) == 0;
 }
 
+int get_registers(int thread, struct registers *out) {
+  struct user_regs_struct all;
+  if (!access_registers(PTRACE_GETREGSET, thread, &all)) return 0;
+#ifdef __x86_64__
+  *out = (struct registers){all.rip, all.rsp, all.rbp, 0};
+#else
+  *out = (struct registers){all.pc, all.sp, all.regs[29], all.regs[30]};
+#endif
+  return 1;
+}
+
 void set_call_number(int thread, long number) {
 #ifdef __x86_64__
   struct user_regs_struct registers;

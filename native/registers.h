@@ -1,5 +1,9 @@
-/* Changes the system call of a traced thread that is stopped before or after it. */
+/* Reads and changes the registers of a traced thread that is stopped before or after a system call. */
 #pragma once
+#include "unwind.h"
+
+/** 0 if the thread has been killed. */
+int get_registers(int thread, struct registers *out);
 
 /** Before the call: it is not made, and fails with this error number. */
 void skip_call(int thread, int error);

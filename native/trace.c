@@ -44,6 +44,7 @@ static void relative(char *out, const char *path) {
 static void begin(struct operation *op, enum kind kind, uint64_t at, uint64_t length) {
   op->kind = kind;
   op->flags = 0;
+  op->stack = 0;
   op->at = at;
   op->length = length;
   op->began_ns = monotonic_ns();
@@ -139,10 +140,30 @@ static uint64_t data_bytes(const struct operation *op, struct details *of) {
   return bytes < 0 ? 0 : bytes;
 }
 
-/** `trace_bytes` advances last, so a process that is killed here leaves no partial record. The trace is locked. */
-LARGE_FRAME static void append_locked(const struct operation *op, struct details of) {
-  struct control *it = control();
+LARGE_FRAME static void rotate(void) {
   char path[PATH_BYTES], older[PATH_BYTES];
+  sys(SYS_truncate, side_path(path, "trace"), control()->trace_bytes);
+  control()->trace_bytes = 0;
+  sys(SYS_renameat2, AT_FDCWD, path, AT_FDCWD, side_path(older, "trace.1"), 0);
+}
+
+/**
+ * Writes a record whose head is the first part, and whose last `in_file` bytes come from `fd`. `trace_bytes` advances
+ * last, so a process that is killed here leaves no partial record. The trace is locked.
+ */
+LARGE_FRAME static int write_record(const struct iovec *parts, int count, int fd, uint64_t in_file) {
+  char path[PATH_BYTES];
+  const struct record *head = parts->iov_base;
+  int into = sys(SYS_openat, AT_FDCWD, side_path(path, "trace"), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+  int is_written = into >= 0 && sys(SYS_lseek, into, control()->trace_bytes, SEEK_SET) >= 0 &&
+                   sys(SYS_writev, into, parts, count) == (long)(head->bytes - in_file) && (!in_file || copy_range(into, fd, head->at, in_file));
+  if (is_written) control()->trace_bytes += head->bytes;
+  if (into >= 0) sys(SYS_close, into);
+  return is_written;
+}
+
+static void append_locked(const struct operation *op, struct details of) {
+  struct control *it = control();
   const char *name = *op->path ? op->path : op->to;
   uint64_t data = data_bytes(op, &of);
   if (it->records_data && it->trace_bytes + data > TRACE_BYTES_MAX) cannot_record(TOO_MANY_BYTES, name);
@@ -154,21 +175,23 @@ LARGE_FRAME static void append_locked(const struct operation *op, struct details
   head.flags |= S_ISDIR(of.mode) ? ON_DIRECTORY : 0;
   head.error = of.error, head.mode = is_special ? of.mode : of.mode & 07777, head.device = of.id.device, head.ino = of.id.ino;
   head.ended_ns = of.ended_ns ?: monotonic_ns();
-  uint64_t in_file = of.data ? 0 : data;
-  struct iovec parts[] = {{&head, sizeof head}, {(void *)op->path, head.path_bytes}, {(void *)op->to, head.to_bytes}, {(void *)of.data, data - in_file}};
-  head.bytes += data;
-  side_path(path, "trace");
-  if (!it->records_data && it->trace_bytes > ROTATE_BYTES) {
-    sys(SYS_truncate, path, it->trace_bytes);
-    it->trace_bytes = 0;
-    sys(SYS_renameat2, AT_FDCWD, path, AT_FDCWD, side_path(older, "trace.1"), 0);
-  }
-  int into = sys(SYS_openat, AT_FDCWD, path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-  int is_written = into >= 0 && sys(SYS_lseek, into, it->trace_bytes, SEEK_SET) >= 0 &&
-                   sys(SYS_writev, into, parts, 4) == (long)(head.bytes - in_file) && (!in_file || copy_range(into, of.fd, op->at, in_file));
-  if (is_written) it->trace_bytes += head.bytes;
-  else cannot_record(NOT_STORED, name);
-  if (into >= 0) sys(SYS_close, into);
+  uint64_t in_file = of.data ? 0 : data, key_bytes = op->stack ? sizeof op->stack : 0;
+  struct iovec parts[] = {
+    {&head, sizeof head}, {(void *)&op->stack, key_bytes}, {(void *)op->path, head.path_bytes}, {(void *)op->to, head.to_bytes},
+    {(void *)of.data, data - in_file},
+  };
+  head.bytes += key_bytes + data;
+  head.more_flags |= op->stack ? HAS_STACK >> 8 : 0;
+  if (!it->records_data && it->trace_bytes > ROTATE_BYTES) rotate();
+  if (!write_record(parts, 5, of.fd, in_file)) cannot_record(NOT_STORED, name);
+}
+
+int record_stack(uint64_t key, const void *frames, uint64_t bytes) {
+  struct record head = {.bytes = sizeof head + bytes, .kind = STACK, .at = key};
+  lock_trace();
+  int is_written = write_record((struct iovec[]){{&head, sizeof head}, {(void *)frames, bytes}}, 2, -1, 0);
+  unlock_trace();
+  return is_written;
 }
 
 static void append(const struct operation *op, struct details of) {

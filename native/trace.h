@@ -26,6 +26,7 @@ enum kind {
   MKNOD, BIND, /* a new named pipe, socket or device */
   CHMOD, SETXATTR, REMOVEXATTR,
   COMPLETION, /* not an operation: the write at `at` that was in flight has ended */
+  STACK,      /* not an operation: `at` is a key, and the data its frames (stacks.h) */
 };
 
 enum operation_flag {
@@ -44,17 +45,19 @@ enum operation_flag {
   HAS_ATTRIBUTES = 0x1000, /* the data is the file's block of attributes (attributes.h) after the call */
   IS_IN_FLIGHT = 0x2000,   /* an asynchronous write with O_DIRECT, which an fsync does not wait for */
   WAS_SYNCED_OUTSIDE = 0x4000, /* the file that comes in has not been written since its fsync */
+  HAS_STACK = 0x8000,          /* only in a record */
 };
 
 struct operation {
   enum kind kind;
   int flags;
   uint64_t at, length, began_ns;
+  uint64_t stack; /* its key, or 0 */
   /* Relative to the watched directory; empty if outside it. `to`: the new name of RENAME and EXCHANGE. */
   char path[NAME_BYTES], to[NAME_BYTES];
 };
 
-/** It is followed by the path, the second path or the target of a symbolic link, and the data. */
+/** It is followed by the key of its stack if it has one, the path, the second path or the target of a symbolic link, and the data. */
 struct record {
   uint32_t bytes; /* of the whole record */
   uint8_t kind, flags;
@@ -79,6 +82,8 @@ int describe_outside(struct operation *op, const char *path);
 void record_operation(struct operation *op, int fd, int error);
 /** The same for a write whose bytes are not in the file yet. */
 void record_write(struct operation *op, int fd, const void *data);
+/** 0 if it is not stored, which does not make the trace incomplete. */
+int record_stack(uint64_t key, const void *frames, uint64_t bytes);
 void record_close(uint64_t device, uint64_t ino);
 /** The trace lacks an operation on this relative path, or on this open file. */
 void cannot_record(enum unrecorded why, const char *path);

@@ -2,8 +2,10 @@
 #define _GNU_SOURCE
 #include "tracer.h"
 #include "calls.h"
+#include "code-map.h"
 #include "registers.h"
 #include "routes.h"
+#include "stacks.h"
 #include "system.h"
 #include <linux/ptrace.h>
 #include <signal.h>
@@ -88,6 +90,14 @@ int read_path(struct call *call, long address, char *out) {
     if (memchr(out + at, 0, bytes)) return 1;
   }
   return 0;
+}
+
+uint64_t stack_of(struct call *call) {
+  struct native_stack stack;
+  struct registers from;
+  if (call->stack || !wants_stacks() || !get_registers(call->thread, &from)) return call->stack;
+  find_native_stack(call->thread, from, &stack);
+  return call->stack = store_native_stack(&stack);
 }
 
 static int is_held(const void *resource) {
@@ -214,6 +224,7 @@ static void call_ended(int thread, long result) {
 static void handle(int thread, int status) {
   struct ptrace_syscall_info info;
   int event = status >> 16, signal = WSTOPSIG(status);
+  if (!WIFSTOPPED(status) || event == PTRACE_EVENT_EXEC) forget_code_map(thread);
   if (!WIFSTOPPED(status)) call_ended(thread, DIED);
   else if (event == PTRACE_EVENT_SECCOMP) call_entered(thread);
   /* SIGSTOP or the like has taken effect: the thread stays stopped until SIGCONT. */

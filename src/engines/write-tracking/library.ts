@@ -24,6 +24,13 @@ const SOURCES = [
   'faults.c',
   'calls.c',
   'routes.c',
+  'modules.c',
+  'eh-frame.c',
+  'code-map.c',
+  'unwind.c',
+  'stacks.c',
+  'own-stack.c',
+  'jvm.c',
   'preload.c',
 ]
 

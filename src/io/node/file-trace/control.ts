@@ -23,6 +23,7 @@ import {
   parseLastRecords,
   parseRecords,
 } from './records.ts'
+import type {StoredStacks} from './stacks.ts'
 
 /** In the order of `enum action`, from 1. */
 const ACTIONS = ['kill-before', 'kill-after', 'fail', 'fill', 'delay', 'hold', 'limit', 'fill-once'] as const
@@ -60,6 +61,7 @@ const HIT_BYTES = 2_048
 const ONLY_BY_OPEN = 2 ** 31
 const HEAD = {
   recordsData: 4,
+  recordsStacks: 6,
   traceBytes: 8,
   unrecorded: 16,
   isLimited: 20,
@@ -92,6 +94,7 @@ const RULE = {kinds: 4, skip: 8, times: 12, value: 16, fired: 24, pattern: 28}
 export class TraceControl {
   readonly #side: string
   readonly #path: string
+  readonly #stacks: StoredStacks = new Map()
 
   /** `side`: the directory of the node's undo journal. */
   constructor(side: string) {
@@ -105,14 +108,16 @@ export class TraceControl {
 
   /**
    * Discards the trace and all faults. The node must be down. `needsWholeTrace`: a command is killed at the first
-   * operation that cannot be recorded.
+   * operation that cannot be recorded. A trace with data also has stacks, unless `CHRONIK_STACKS` is `off`.
    */
   reset({recordsData = false, isCommand = false, needsWholeTrace = false} = {}): void {
     mkdirSync(this.#side, {recursive: true, mode: 0o700})
     for (const name of ['trace', 'trace.1', 'hits']) rmSync(join(this.#side, name), {force: true})
+    this.#stacks.clear()
     const page = Buffer.alloc(RULE_BYTES * (RULES_MAX + 1))
     page.writeUInt32LE(VERSION, 0)
-    page.writeUInt32LE(Number(recordsData), HEAD.recordsData)
+    page.writeUInt16LE(Number(recordsData), HEAD.recordsData)
+    page.writeUInt16LE(Number(recordsData && process.env.CHRONIK_STACKS !== 'off'), HEAD.recordsStacks)
     page.writeUInt32LE(Number(isCommand), HEAD.isCommand)
     page.writeUInt32LE(Number(needsWholeTrace), HEAD.needsWholeTrace)
     writeFileSync(this.#path, page, {mode: 0o600})
@@ -163,11 +168,11 @@ export class TraceControl {
 
   /**
    * The operations from a byte of the current file on, and the byte after them. `failedCalls`: those that have failed
-   * by themselves, if the trace records data.
+   * by themselves, if the trace records data. An operation has its stack only if this object has read all before it.
    */
   readFrom(from: number): {operations: FileOperation[]; failedCalls: FileOperation[]; end: number} {
     const end = this.traceBytes
-    const records = end > from ? parseRecords(readAt(join(this.#side, 'trace'), from, end - from)) : []
+    const records = end > from ? parseRecords(readAt(join(this.#side, 'trace'), from, end - from), this.#stacks) : []
     return {operations: records.filter(isOperation), failedCalls: records.filter(one => !isOperation(one)), end}
   }
 

@@ -3,6 +3,7 @@ import {StringPool} from '../../../base/string-pool.ts'
 import type {CallStack} from '../../../contracts/source-lines.ts'
 import {decodeName} from '../file-names.ts'
 import {type FileId, idOf} from '../undo-journal/file-id.ts'
+import {parseStack, type StoredStacks} from './stacks.ts'
 
 /** In the order of `enum kind`, from 1. chronik itself appends `start` and `power-loss`. */
 export const OPERATION_KINDS = [
@@ -93,6 +94,9 @@ export interface FileOperation {
 }
 
 const HEAD_BYTES = 64
+/** The one kind of record that is no operation. */
+const STACK = 29
+const KEY_BYTES = 8
 const ZEROS = Buffer.alloc(1 << 20)
 
 /** CLOCK_MONOTONIC, which all processes of a machine share. */
@@ -100,14 +104,19 @@ export function monotonicMs(): number {
   return Number(process.hrtime.bigint()) / 1e6
 }
 
-/** Stops at the first record that is incomplete. Only the data of `contents` refers to `bytes`. */
-export function parseRecords(bytes: Buffer): FileOperation[] {
+/**
+ * Stops at the first record that is incomplete. Only the data of `contents` refers to `bytes`. `stacks`: those of the
+ * earlier records of the trace; the new ones are added.
+ */
+export function parseRecords(bytes: Buffer, stacks: StoredStacks = new Map()): FileOperation[] {
   const operations: FileOperation[] = []
   const strings = new StringPool()
   for (let at = 0; at + HEAD_BYTES <= bytes.length; ) {
     const record = bytes.subarray(at, at + bytes.readUInt32LE(at))
-    if (record.length < Math.max(HEAD_BYTES, bytes.readUInt32LE(at)) || !OPERATION_KINDS[record[4] - 1]) break
-    operations.push(parseRecord(record, strings))
+    if (record.length < Math.max(HEAD_BYTES, bytes.readUInt32LE(at))) break
+    if (record[4] === STACK) stacks.set(record.readBigUInt64LE(48), parseStack(record.subarray(HEAD_BYTES)))
+    else if (OPERATION_KINDS[record[4] - 1]) operations.push(parseRecord(record, strings, stacks))
+    else break
     at += record.length
   }
   return operations
@@ -121,21 +130,23 @@ export function parseLastRecords(bytes: Buffer, count: number): FileOperation[] 
     at + HEAD_BYTES <= bytes.length && bytes.readUInt32LE(at) >= HEAD_BYTES;
     at += bytes.readUInt32LE(at)
   )
-    starts.push(at)
+    if (bytes[at + 4] !== STACK) starts.push(at)
   return parseRecords(bytes.subarray(starts.at(-count) ?? 0))
 }
 
-function parseRecord(record: Buffer, strings: StringPool): FileOperation {
+function parseRecord(record: Buffer, strings: StringPool, stacks: StoredStacks): FileOperation {
   const number = (at: number): number => record.readUInt32LE(at + 4) * 2 ** 32 + record.readUInt32LE(at)
   const flag = (bit: number): boolean => ((record[5] | (record.readUInt16LE(14) << 8)) & bit) !== 0
-  const toAt = HEAD_BYTES + record.readUInt16LE(8)
+  const hasStack = flag(0x8000) && record.length >= HEAD_BYTES + KEY_BYTES
+  const pathAt = HEAD_BYTES + (hasStack ? KEY_BYTES : 0)
+  const toAt = pathAt + record.readUInt16LE(8)
   const dataAt = toAt + record.readUInt16LE(10)
   const kind = OPERATION_KINDS[record[4] - 1]
   const data = dataAt < record.length ? record.subarray(dataAt) : undefined
   const copy = data && kind !== 'contents' ? readOnlyCopy(data) : data
   const operation: FileOperation = {
     kind,
-    path: strings.intern(nameAt(record, HEAD_BYTES, toAt)),
+    path: strings.intern(nameAt(record, pathAt, toAt)),
     to: strings.intern(nameAt(record, toAt, dataAt)),
     file: strings.intern(idOf({dev: record.readBigUInt64LE(32), ino: record.readBigUInt64LE(40)})),
     at: number(48),
@@ -153,6 +164,7 @@ function parseRecord(record: Buffer, strings: StringPool): FileOperation {
     zeroes: flag(16),
     isInjected: flag(32),
     isUnnamed: flag(64),
+    stack: hasStack ? stacks.get(record.readBigUInt64LE(HEAD_BYTES)) : undefined,
   }
   // Few of the many operations have these fields.
   if (flag(0x100)) operation.isMapped = true

@@ -1,0 +1,82 @@
+#define _GNU_SOURCE
+#include "stacks.h"
+#include "journal.h"
+#include "system.h"
+#include "trace.h"
+
+#define KEYS 32768
+#define PROBES_MAX 32
+#define RECENT 512
+/** What one process may add to a trace. */
+#define STORED_BYTES_MAX (32 << 20)
+
+static uint64_t keys[KEYS];
+
+int wants_stacks(void) { return watching() && control() && control()->records_stacks && !control()->unrecorded; }
+
+/** The entry that has this key or is free for it. 0 if the table is too full. */
+static uint64_t *entry_for(uint64_t key) {
+  for (int i = 0; i < PROBES_MAX; i++) {
+    uint64_t *entry = keys + (key + i) % KEYS;
+    if (*entry == key || !*entry) return entry;
+  }
+  return 0;
+}
+
+int is_stored(uint64_t key) {
+  const uint64_t *entry = entry_for(key);
+  return entry && *entry;
+}
+
+void add_frame(struct stack_text *to, const char *name, const char *file, uint64_t position) {
+  if (strlen(name) + strlen(file) + sizeof "\0\0" "18446744073709551615" > STACK_BYTES - to->bytes) return;
+  char *end = to->data + to->bytes;
+  *(end = text(end, name)) = 0;
+  *(end = text(end + 1, file)) = 0;
+  *(end = number(end + 1, position)) = 0;
+  to->bytes = end + 1 - to->data;
+}
+
+uint64_t store_stack(uint64_t key, const struct stack_text *stack) {
+  static uint64_t stored_bytes;
+  uint64_t *entry = entry_for(key);
+  if (!entry || !stack->bytes) return 0;
+  if (*entry) return key;
+  if (stored_bytes > STORED_BYTES_MAX || !record_stack(key, stack->data, stack->bytes)) return 0;
+  stored_bytes += stack->bytes;
+  return *entry = key;
+}
+
+static uint64_t key_of(const struct native_stack *stack) {
+  uint64_t key = 0;
+  for (int i = 0; i < stack->count; i++) key = mix(mix(key, stack->frames[i].module->hash), stack->frames[i].address);
+  return key;
+}
+
+static void unwind_program(int thread, struct registers from, int reads_map, struct native_stack *out) {
+  int own = 0;
+  unwind(thread, from, reads_map, out);
+  while (!thread && own < out->count && out->frames[own].module == out->frames->module) own++;
+  out->count -= own;
+  memmove(out->frames, out->frames + own, out->count * sizeof *out->frames);
+}
+
+void find_native_stack(int thread, struct registers from, struct native_stack *out) {
+  /* Stacks that are not stored, such as those below a Java method. */
+  static uint64_t recent[RECENT];
+  unwind_program(thread, from, 0, out);
+  uint64_t key = key_of(out);
+  if (out->has_read_map || is_stored(key) || recent[key % RECENT] == key) return;
+  /* No unmapping is seen, so another library may have taken the place of one. That nearly always gives a new stack. */
+  unwind_program(thread, from, 1, out);
+  if (key_of(out) == key) recent[key % RECENT] = key;
+}
+
+uint64_t store_native_stack(const struct native_stack *stack) {
+  static struct stack_text all;
+  uint64_t key = key_of(stack);
+  if (is_stored(key)) return key;
+  all.bytes = 0;
+  for (int i = 0; i < stack->count; i++) add_frame(&all, stack->frames[i].module->path, "", stack->frames[i].address);
+  return store_stack(key, &all);
+}
