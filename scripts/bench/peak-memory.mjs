@@ -21,7 +21,7 @@ export function watchMemory(pid) {
 }
 
 /** A process stays in the family when its parent ends. A tracer may have detached from it at once. */
-function withDescendants(known) {
+export function withDescendants(known) {
   const processes = readdirSync('/proc')
     .filter(name => /^\d+$/.test(name))
     .map(pid => [pid, ...(/^PPid:\s+(\d+)\nTracerPid:\s+(\d+)/m.exec(read(pid, 'status'))?.slice(1) ?? [])])
@@ -34,7 +34,7 @@ function withDescendants(known) {
   return family
 }
 
-function roleOf(pid) {
+export function roleOf(pid) {
   const words = read(pid, 'cmdline').split('\0')
   if (/\/tracer-\w+$/.test(words[0])) return 'own'
   if (words.some(word => /\/(bin\/run|dist\/(?!node)[\w-]+)\.[cm]?js$/.test(word))) return 'own'

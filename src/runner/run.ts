@@ -10,6 +10,7 @@ import {oneLine} from '../base/one-line.ts'
 import {packageVersion, programArgs} from '../base/package-root.ts'
 import {NO_TUNING} from '../base/tuning/switch.ts'
 import {type ChildLog, openChildLog} from '../io/node/child-log.ts'
+import {STACKS} from '../io/node/file-trace/control.ts'
 import {given} from '../io/node/given-time.ts'
 import {WRITE_TRACKING} from '../io/node/undo-journal/mechanism.ts'
 import {worstLoss} from '../judge/verdict.ts'
@@ -332,6 +333,7 @@ const PASSED_ON = [
   'CHRONIK_TEST_RUN',
   NO_TUNING,
   WRITE_TRACKING,
+  STACKS,
 ]
 
 function hostEnv({cluster, engineOptions}: ResolvedRun): NodeJS.ProcessEnv {

@@ -50,6 +50,7 @@ After ten seconds, a command says on stderr what it is waiting for.
   DEBUG             print stack traces for internal errors
   CHRONIK_NO_TUNING        disable the bytecode cache and V8 and malloc tuning
   CHRONIK_WRITE_TRACKING   ptrace or preload: how --disk lossy sees writes
+  CHRONIK_STACKS           off: a crash search records no stacks
   CHRONIK_KAFKA_JVM_OPTS   JVM options for a new Kafka cluster
 `,
   files: () => `Files

@@ -53,6 +53,9 @@ export interface FaultRule {
   value?: number
 }
 
+/** An environment variable. */
+export const STACKS = 'CHRONIK_STACKS'
+
 const VERSION = 1
 export const RULES_MAX = 15
 export const PATTERN_BYTES_MAX = 227
@@ -117,7 +120,7 @@ export class TraceControl {
     const page = Buffer.alloc(RULE_BYTES * (RULES_MAX + 1))
     page.writeUInt32LE(VERSION, 0)
     page.writeUInt16LE(Number(recordsData), HEAD.recordsData)
-    page.writeUInt16LE(Number(recordsData && process.env.CHRONIK_STACKS !== 'off'), HEAD.recordsStacks)
+    page.writeUInt16LE(Number(recordsData && process.env[STACKS] !== 'off'), HEAD.recordsStacks)
     page.writeUInt32LE(Number(isCommand), HEAD.isCommand)
     page.writeUInt32LE(Number(needsWholeTrace), HEAD.needsWholeTrace)
     writeFileSync(this.#path, page, {mode: 0o600})
