@@ -183,6 +183,8 @@ export interface CrashCoverage {
   absent?: string[]
   /** The number of sites at which a kill and, where it applies, a power loss have passed or failed. */
   covered: number
+  /** The pairs of a site and a stack in the traces of scripts, and how many of them have had those two crashes. */
+  stacks?: {pairs: number; tried: number}
   /** Required crash states or errors are open, although every site is covered. */
   hasUntriedOperations?: true
   /** The program writes through Linux AIO, into which no error is injected. */

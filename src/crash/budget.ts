@@ -4,6 +4,8 @@
 const DEFAULT_LIMIT_MS = 2_700_000
 /** Without one, optional work fills the time of so many checks, within these bounds. */
 const USUAL = {checks: 100, minMs: 100_000, maxMs: 300_000}
+/** Beyond that, new pairs of site and call path get this share of the time that the required work has taken. */
+const NEW_SHARE = 0.2
 /** A diagnosis may exceed the time limit by this share of it. */
 const OVERTIME_SHARE = 0.25
 
@@ -77,11 +79,13 @@ export class Budget {
   }
 
   /** Is a check or a trace likely to end in time? Most scripts are far shorter than the first, and can be given up. */
-  allows(work: 'required' | 'optional', traces = false): boolean {
+  allows(work: 'required' | 'new' | 'optional', traces = false): boolean {
     const traceMs = work === 'required' ? this.traces.leastMs : this.traces.averageMs
     const endMs = this.elapsedMs + this.checks.averageMs + (traces ? traceMs : 0)
     const usualMs = Math.min(Math.max(USUAL.checks * (this.checks.firstMs ?? 0), USUAL.minMs), USUAL.maxMs)
-    return endMs <= {all: this.limitMs, usual: usualMs, none: -1}[work === 'required' ? 'all' : this.#optional]
+    const newMs = work === 'new' ? Math.min((1 + NEW_SHARE) * (this.requiredDoneMs ?? 0), this.limitMs) : 0
+    const mostMs = Math.max(usualMs, newMs)
+    return endMs <= {all: this.limitMs, usual: mostMs, none: -1}[work === 'required' ? 'all' : this.#optional]
   }
 
   /** A trace that is still running is given up. */

@@ -46,10 +46,14 @@ export class Jobs {
   }
 
   add({jobs, ...rest}: Omit<JobSource, 'jobs'> & {jobs: Iterable<Job>}): void {
-    const {priority, lane} = rest
+    const {priority, lane, isNew} = rest
     const groups = rest.groups.map(name => `${lane} ${priority === 'optional'} ${name}`)
-    const [key, source] = [[priority, lane, ...groups].join('|'), {...rest, groups, jobs: jobs[Symbol.iterator]()}]
-    if (!this.#slots.get(key)?.sources.push(source)) this.#slots.set(key, {priority, lane, groups, sources: [source]})
+    const [key, source] = [
+      [priority, lane, isNew, ...groups].join('|'),
+      {...rest, groups, jobs: jobs[Symbol.iterator]()},
+    ]
+    if (!this.#slots.get(key)?.sources.push(source))
+      this.#slots.set(key, {priority, lane, groups, isNew, sources: [source]})
     this.#count(source, 1)
   }
 
@@ -89,8 +93,9 @@ export class Jobs {
     const {budget, findings} = this.#search
     const isWaiting = findings.awaitsDiagnosis()
     const allowed = [false, true].map(traces => [budget.allows('required', traces), budget.allows('optional', traces)])
-    return ({priority, traces = false, series, isReady}) =>
-      allowed[Number(traces)][Number(priority === 'optional')] &&
+    const allowsNew = budget.allows('new')
+    return ({priority, traces = false, series, isReady, isNew}) =>
+      (isNew ? allowsNew : allowed[Number(traces)][Number(priority === 'optional')]) &&
       (isReady?.() ?? true) &&
       !(series && isWaiting(series))
   }

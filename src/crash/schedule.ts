@@ -22,6 +22,8 @@ export interface Candidate {
   lane: Lane
   /** Such as its kind of crash and its site. Work in groups that have had few turns comes first. */
   groups: readonly string[]
+  /** It tries what nothing has tried yet, so it precedes the other work of its lane. */
+  isNew?: boolean
 }
 
 export interface Progress {
@@ -37,11 +39,11 @@ export function choose<T extends Candidate>(candidates: Iterable<T>, progress: P
   const {isRequiredPending, running, spentMs, turns} = progress
   let best: {candidate: T; rank: number[]} | undefined
   for (const candidate of candidates) {
-    const {priority, lane, groups} = candidate
+    const {priority, lane, groups, isNew} = candidate
     if (!isRequired(priority) && isRequiredPending) continue
     let taken = 0
     for (const group of groups) taken += turns.get(group) ?? 0
-    const rank = [PRIORITIES.indexOf(priority), running[lane], spentMs[lane], taken]
+    const rank = [PRIORITIES.indexOf(priority), running[lane], spentMs[lane], isNew ? 0 : 1, taken]
     if (!best || isLower(rank, best.rank)) best = {candidate, rank}
   }
   return best?.candidate

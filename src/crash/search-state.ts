@@ -5,6 +5,7 @@ import type {ControlResult, CrashCoverage, Sensitivity} from '../contracts/crash
 import {Budget, type Timings} from './budget.ts'
 import type {SharedChecks} from './check/checker.ts'
 import {Coverage, type SiteResult} from './check/coverage.ts'
+import {PairCoverage} from './check/pair-coverage.ts'
 import {SecondCrashes} from './check/second-crashes.ts'
 import {SecondStarts} from './check/second-starts.ts'
 import type {SearchRecord} from './continuation/search-record.ts'
@@ -74,6 +75,7 @@ export class SearchState {
   readonly findings: Findings
   readonly ledger = new Ledger()
   readonly coverage = new Coverage()
+  readonly pairs: PairCoverage
   readonly crew = new Crew()
   /** Present if the search is repeatable. */
   readonly secondCrashes: SecondCrashes | undefined
@@ -132,6 +134,7 @@ export class SearchState {
     this.options = options
     this.budget = new Budget({...options, isShort: only?.finding !== undefined}, spentMs, now)
     this.findings = new Findings(options.fileSystem, only, options.accepted)
+    this.pairs = new PairCoverage(options.powerLoss !== undefined)
     this.secondCrashes = options.isRepeatable ? new SecondCrashes(this.ledger, this.findings) : undefined
     for (const {name} of scripts.filter(one => !isOptional(one)))
       this.ledger.require(traceKey(name), {kind: 'trace', name})

@@ -39,6 +39,7 @@ export function coverageOf(search: SearchState): CrashCoverage {
     sites,
     events: eventsOf(search, work),
     covered,
+    stacks: options.only ? undefined : search.pairs.counts,
     untraced: names(scripts.filter(one => !isOptional(one)).map(({name}) => name)),
     skipped: names(scripts.filter(isOptional).map(({name}) => name)),
     absent: options.only ? undefined : names([...implied].flatMap(([name, hasAppeared]) => (hasAppeared ? [] : name))),
@@ -122,6 +123,7 @@ export function judgeCoverage(search: SearchState): Judgement {
 export function notesOf(search: SearchState): string[] {
   const {findings, suspicions, counts, skippedWorkloads, unconfirmed} = search
   const [coverage, {all}] = [coverageOf(search), findings]
+  const {stacks} = coverage
   const blamed = new Set(
     all.flatMap(({culprit}) => (culprit ? [culprit.file, siteOf(culprit.step.operation).file] : [])),
   )
@@ -147,6 +149,9 @@ export function notesOf(search: SearchState): string[] {
     coverage.absent !== undefined && `No trace had ${coverage.absent.join('; ')}.`,
     coverage.extent === 'each kind of state' &&
       `Sites tried with each fault: ${describeFaults(coverage)}. A longer --for reaches further contexts.`,
+    stacks !== undefined &&
+      stacks.tried < stacks.pairs &&
+      `Pairs of site and stack with a kill and a power loss: ${stacks.tried} of ${stacks.pairs}. A longer --for tries the others first.`,
     undiagnosed.length > 0 &&
       `${count(undiagnosed.length, 'more state')} failed like a finding, with no time left for a diagnosis. The first: ${describeState(undiagnosed[0].state)}.`,
     skippedWorkloads.size > 0 &&

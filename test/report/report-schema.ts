@@ -88,6 +88,7 @@ const coverage = z.strictObject({
     }),
   ),
   covered: count,
+  stacks: z.strictObject({pairs: count, tried: count}).optional(),
   hasUntriedOperations: z.literal(true).optional(),
   neededMs: ms.optional(),
   shard: z.strictObject({index: count, count}).optional(),

@@ -49,6 +49,9 @@ export function addShards(shards: readonly CrashCoverage[], count: number): Cras
     sites,
     events: shards.some(shard => shard.events) ? shards.flatMap(shard => shard.events ?? []) : undefined,
     covered: sites.filter(isCovered).length,
+    stacks: shards.some(shard => shard.stacks)
+      ? {pairs: sum(shard => shard.stacks?.pairs), tried: sum(shard => shard.stacks?.tried)}
+      : undefined,
     untraced: untraced.length > 0 ? untraced : undefined,
     skipped: inAll(shard => shard.skipped),
     absent: inAll(shard => shard.absent),

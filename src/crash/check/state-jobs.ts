@@ -43,12 +43,14 @@ export class StateJobs {
 
   /** Without `isRequired`, it adds no required work, but helps with what other timelines have added. */
   async add(timeline: Timeline, isRequired: boolean): Promise<void> {
-    const {ledger, coverage} = this.#search
+    const {ledger, coverage, pairs} = this.#search
     const {series: all, ofOthers, extent} = this.#plan.of(timeline)
     const hasOptional = !timeline.origin || this.#hasRoom
     if (timeline.origin && hasOptional) this.#plan.markSeen(timeline)
+    const ownSites = new Set(timeline.origin ? [] : all.map(({site}) => siteName(site)))
     for (const [node, disk] of timeline.disks) {
       coverage.addTraced(timeline.ownSteps(node), isRequired)
+      for (const step of timeline.ownSteps(node)) if (ownSites.has(step.site)) pairs.addTraced(step)
       disk.compact()
     }
     if (isRequired) {
@@ -68,7 +70,9 @@ export class StateJobs {
       const own = series.needsCluster ? undefined : screen
       this.#addRequired(series, own?.showsWrites ? own : undefined)
       if (isRequired && own && !own.showsWrites && isSimple(series) && !timeline.origin) this.#addStarts(series, own)
-      if (hasOptional && series.optional) for (const one of new Set([own, undefined])) this.#addOptional(series, one)
+      if (series.isOfPairs) this.#addPairs(series, series.optional?.() ?? [], own?.showsWrites ? own : undefined)
+      else if (hasOptional && series.optional)
+        for (const one of new Set([own, undefined])) this.#addOptional(series, one)
     }
   }
 
@@ -85,7 +89,7 @@ export class StateJobs {
       run: () =>
         timings.time(async () => {
           const screened = await screen?.run(series, task)
-          return this.#recorded(task.key, screened ?? (await this.#full.run(series, task, true)))
+          return this.#recorded(task.key, series, task, screened ?? (await this.#full.run(series, task, true)))
         }),
     })
     const priorityOf = ({key}: Task): Priority => {
@@ -117,7 +121,7 @@ export class StateJobs {
     const run = async (task: Task): Promise<undefined> => {
       if (!ledger.isWaiting(task.key) || (await screen.startsAlone(series, task)) !== false) return
       if (!ledger.claim(task.key)) return
-      const ending = this.#recorded(task.key, await this.#full.run(series, task, true))
+      const ending = this.#recorded(task.key, series, task, await this.#full.run(series, task, true))
       if (ending) ledger.end(task.key, ending)
       if (ending?.result === 'pass') screen.noteNeededPeers(task)
     }
@@ -128,7 +132,7 @@ export class StateJobs {
   #addOptional(series: Series, screen: Screen | undefined): void {
     const [lane, {record}] = [screen ? 'screen' : 'check', this.#search.options] as const
     const run = async (task: Task): Promise<Ending | undefined> =>
-      this.#recorded(`${lane} ${task.key}`, await (screen ?? this.#full).run(series, task, false))
+      this.#recorded(`${lane} ${task.key}`, series, task, await (screen ?? this.#full).run(series, task, false))
     function* jobs(): Generator<Job> {
       for (const task of series.optional?.() ?? []) {
         if (screen && !screen.accepts(series)) return
@@ -138,8 +142,30 @@ export class StateJobs {
     this.#jobs.add({priority: 'optional', lane, groups: groupsOf(series), series, jobs: jobs()})
   }
 
-  #recorded(key: string, ending: Ending | undefined): Ending | undefined {
-    const {findings, options} = this.#search
+  /** Each is tried once: on a lone node, or on the cluster if that has no evidence about it. */
+  #addPairs(series: Series, tasks: Iterable<Task>, screen: Screen | undefined): void {
+    const {pairs, options} = this.#search
+    const run = async (task: Task): Promise<undefined> => {
+      const ending =
+        screen?.accepts(series) === false ? undefined : await (screen ?? this.#full).run(series, task, false)
+      if (screen && !ending) this.#addPairs(series, [task], undefined)
+      // Without an ending, the power loss has nothing to remove, and leaves what the kill does.
+      else this.#recorded(task.key, series, task, ending ?? {result: 'pass'})
+    }
+    function* jobs(): Generator<Job> {
+      for (const task of tasks) {
+        if ((task.step && pairs.hasTried(task.step, series.fault)) || options.record?.hasPassed(task.key)) continue
+        yield {key: task.key, run: () => run(task)}
+      }
+    }
+    const lane = screen ? 'screen' : 'check'
+    this.#jobs.add({priority: 'optional', lane, groups: groupsOf(series), series, jobs: jobs(), isNew: true})
+  }
+
+  #recorded(key: string, series: Series, {step}: Task, ending: Ending | undefined): Ending | undefined {
+    const {findings, options, pairs} = this.#search
+    const hasVerdict = ending?.result === 'pass' || ending?.result === 'fail'
+    if (step && hasVerdict && isSimple(series) && !series.timeline.origin) pairs.addTried(step, series.fault)
     // After a failure, a state may have passed only because its harmful losses were left out.
     if (ending?.result === 'pass' && !findings.hasFailure) options.record?.addPassed(key)
     return ending

@@ -8,6 +8,7 @@ import {killAfter, killAt, killDuring, type Occurrence, type Timeline} from '../
 import type {Context} from './contexts.ts'
 import {everythingLost, singleChange} from './crashes.ts'
 import {type Actions, asWarnings, type Distinction, eachKind, seriesAt} from './each-kind.ts'
+import {eachPair} from './each-pair.ts'
 import {earliestOf, errorSeries, killsAt} from './injections.ts'
 import type {Planner, PlanOptions, Series, Task} from './task.ts'
 
@@ -32,6 +33,8 @@ export const CLUSTER_PLAN: Planner = {
         'one change lost': single,
         'one change kept': single,
       }),
+      // Which thread makes an update varies, and with it the pairs. There are also several times as many as sites.
+      ...eachPair(timeline, sites, options, 'optional'),
       ...sites.flatMap(contexts => onWholeCluster(timeline, contexts, options)),
       ...asWarnings(posix => eachKind(timeline, sites, posix, {}), options),
     ]

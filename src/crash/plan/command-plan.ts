@@ -4,6 +4,7 @@ import {killAt, MAIN_SCRIPT, type Timeline} from '../trace/timeline.ts'
 import type {Context} from './contexts.ts'
 import {everythingLost} from './crashes.ts'
 import {asWarnings, type Distinction, eachKind} from './each-kind.ts'
+import {eachPair} from './each-pair.ts'
 import {allRequired, everyState} from './every-state.ts'
 import {errorSeries, errorsAt} from './injections.ts'
 import type {Planner, PlanOptions, Series, Task, TimelinePlan} from './task.ts'
@@ -29,7 +30,8 @@ export const ADAPTER_PLAN: Planner = {
     if (timeline.origin || timeline.script === MAIN_SCRIPT) return COMMAND_PLAN.plan(timeline, sites, options)
     // A long script repeats the main one, except at its rolls, flushes and merges.
     const {series, extent} = ofRecovery(timeline, sites, options)
-    return {series: [...atAcknowledgements(timeline, options), ...series], extent}
+    const pairs = eachPair(timeline, sites, options, 'required')
+    return {series: [...atAcknowledgements(timeline, options), ...pairs, ...series], extent}
   },
 }
 
@@ -43,7 +45,7 @@ function ofRun(timeline: Timeline, sites: readonly Context[][], options: PlanOpt
   const whole = ofWholeDisks ? undefined : byContext
   const kinds = {kill: whole, 'everything lost': whole, 'one change lost': byContext, 'one change kept': byContext}
   const series = [
-    ...(ofWholeDisks ?? atAcknowledgements(timeline, options)),
+    ...(ofWholeDisks ?? [...atAcknowledgements(timeline, options), ...eachPair(timeline, sites, options, 'required')]),
     ...eachKind(timeline, sites, options, {...kinds, isThorough: true}).map(one => ({...one, optional: undefined})),
     ...sites.flatMap(contexts => errorSeries(timeline, contexts, ({neighbours}) => neighbours.slice(0, 2))),
     ...all.filter(one => !ofWholeDisks || !isOfWholeDisk(one)),

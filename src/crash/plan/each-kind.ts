@@ -61,6 +61,7 @@ export function seriesAt(timeline: Timeline, contexts: readonly Context[], optio
       key: [series.kind, model, step.site, timeline.origin !== undefined, name, ...id].join('|'),
       action,
       suspicion: context.suspicion,
+      step: at.step,
     }))
   const required = new Map<string, Task>()
   for (const context of distinction ? own : [])

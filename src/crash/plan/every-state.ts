@@ -82,7 +82,7 @@ function* statesAt(timeline: Timeline, point: CrashPoint, kind: StateKind, optio
   const key = `${kind}|${options.fileSystem}|${point.key}`
   const kill = (): CrashState => (isDuring ? killDuring(timeline, point) : killAt(timeline, node, atMs))
   if (kind === 'kill' || kind === 'everything lost') {
-    if (!isDuring) yield {key, action: () => (kind === 'kill' ? {kill: kill()} : everythingLost(kill(), options))}
+    if (!isDuring) yield {key, step, action: () => (kind === 'kill' ? {kill: kill()} : everythingLost(kill(), options))}
     return
   }
   const moment = kill()

@@ -5,6 +5,7 @@ import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import type {Culprit} from '../diagnosis/causes.ts'
 import {keeping, type LostStep, withPowerLoss} from '../model/crash-state.ts'
 import type {Variant} from '../model/power-loss.ts'
+import type {Step} from '../model/step.ts'
 import type {Site} from '../trace/sites.ts'
 import type {CrashState, Injection, Timeline} from '../trace/timeline.ts'
 import type {Context} from './contexts.ts'
@@ -44,6 +45,8 @@ export interface Task {
   /** It is made when it is due, because that can take time in proportion to the trace. */
   action(): Action
   suspicion?: Culprit
+  /** The operation that it is planned at. */
+  step?: Step
 }
 
 /** One fault at one site. */
@@ -68,6 +71,8 @@ export interface Series extends Cell {
   needsCluster?: boolean
   /** Its states need a weaker file system than that of the run, so they can give only a warning. */
   isWarning?: boolean
+  /** It has one task for each call path of its site. The optional ones precede those of other series. */
+  isOfPairs?: true
 }
 
 /** What a check belongs to. */
