@@ -24,6 +24,8 @@ export interface CallStack {
   id: string
   /** The innermost first. */
   frames: ReadonlyArray<CodeAddress | NamedFrame>
+  /** When it first occurred, as by `Date.now`. A binary that has changed since then gives no lines. */
+  firstSeenMs?: number
 }
 
 /** A frame as it is shown. It has no path of this machine. */

@@ -29,7 +29,9 @@ export class Binary {
 
   readonly #go = lazily(() => {
     const table = goTableOf(this.#elf)
-    return table && {table, program: {...goBuildInfoOf(this.#elf), standardLibraryRoot: table.standardLibraryRoot()}}
+    if (!table) return undefined
+    const paths = {standardLibraryRoot: table.standardLibraryRoot(), mainFile: attempt(() => table.mainFile())}
+    return {table, program: {...goBuildInfoOf(this.#elf), ...paths}}
   })
   readonly #debugFile = lazily(() => debugFileOf(this.#elf))
   readonly #dwarf = lazily(() => {
@@ -42,6 +44,8 @@ export class Binary {
   )
   /** The compilers name themselves there, also in a stripped file. */
   readonly #hasRust = lazily(() => this.#elf.bytesOf('.comment')?.includes('rustc version'))
+  /** Node.js exports its API for addons, or has it in a library. */
+  readonly isNodeJs = lazily(() => ['napi_', 'libnode'].some(it => this.#elf.bytesOf('.dynstr')?.includes(it)))
 
   constructor(elf: Elf) {
     this.#elf = elf

@@ -11,6 +11,7 @@ const GENERATED_NAME = /\.gowrap\d+$/
 
 export interface GoProgram extends GoBuildInfo {
   standardLibraryRoot: string
+  mainFile?: string
 }
 
 export function ownGoFrames(frames: RawFrame[], program: GoProgram): OwnFrame[] {
@@ -56,12 +57,30 @@ function inModuleCache(file: string, {modules}: GoProgram): Place | undefined {
   return module && {file: file.slice(version.index + version[0].length), module}
 }
 
-function inPackage(file: string, importPath: string, {modules, mainPackage}: GoProgram): Place {
-  const path = importPath === 'main' ? (mainPackage ?? '') : importPath
-  const module = longestOf(modules.filter(it => `${path}/`.startsWith(`${it.path}/`)))
-  const directory = module ? path.slice(module.path.length + 1) : ''
-  const isThere = directory !== '' && `/${dirname(file)}`.endsWith(`/${directory}`)
-  return {file: isThere ? `${directory}/${basename(file)}` : basename(file), module}
+/** A module that is vendored or replaced by a directory, or the main one. */
+function inPackage(file: string, importPath: string, program: GoProgram): Place {
+  const {modules, mainPackage = '', mainFile} = program
+  const moduleOf = (path: string) => longestOf(modules.filter(it => `${path}/`.startsWith(`${it.path}/`)))
+  // In a vendor directory, and after `-trimpath`, the file's path has the import path.
+  const imported = file.replace(/^.*\/vendor\//, '')
+  const named = moduleOf(imported)
+  if (named) return {file: imported.slice(named.path.length + 1), module: named}
+  const path = importPath === 'main' ? mainPackage : importPath
+  const module = moduleOf(path)
+  if (!module) return {file: basename(file)}
+  // A closure may be in another package than its name says, so the known file of `main` comes first.
+  const roots = [
+    mainFile && module === moduleOf(mainPackage) ? rootOf(module, mainPackage, mainFile) : undefined,
+    rootOf(module, path, file),
+  ]
+  const root = roots.find(it => it && it !== '/' && file.startsWith(it))
+  return {file: root ? file.slice(root.length) : basename(file), module}
+}
+
+/** The directory of a module, with a final slash, from a file of one of its packages. */
+function rootOf(module: GoModule, importPath: string, file: string): string | undefined {
+  const [directory, inModule] = [dirname(file), importPath.slice(module.path.length)]
+  return directory.endsWith(inModule) ? `${directory.slice(0, directory.length - inModule.length)}/` : undefined
 }
 
 function longestOf(modules: GoModule[]): GoModule | undefined {

@@ -13,10 +13,10 @@ interface Layout {
 }
 
 /** By the magic number: Go 1.18 and 1.19, and Go 1.20 and later. */
-const LAYOUTS: Record<number, Layout | undefined> = {
-  4294967280: {functionBytes: 40, callBytes: 20, callName: 12},
-  4294967281: {functionBytes: 44, callBytes: 16, callName: 4},
-}
+const LAYOUTS = new Map<number, Layout>([
+  [0xfffffff0, {functionBytes: 40, callBytes: 20, callName: 12}],
+  [0xfffffff1, {functionBytes: 44, callBytes: 16, callName: 4}],
+])
 
 /** Offsets in `pcHeader`. */
 const HEADER = {quantum: 6, count: 8, names: 32, units: 40, files: 48, values: 56, functions: 64, bytes: 72}
@@ -33,7 +33,8 @@ const RELATIVE_RELOCATIONS = [8, 1027]
 
 const INLINED_MAX = 100
 const VALUES_BYTES_MAX = 256 * 1024
-const FUNCTIONS_SEARCHED = 500
+const FIRST_FUNCTIONS_SEARCHED = 500
+const LAST_FUNCTIONS_SEARCHED = 5000
 const CALLS_SAMPLED = 8
 
 interface GoFunction {
@@ -67,7 +68,7 @@ function moduleIn(elf: Elf, data: Buffer): Buffer | undefined {
     const distance = u64(data, at + 8) - u64(data, at)
     if (distance < HEADER.bytes || distance > 2 * HEADER.bytes) continue
     const header = elf.at(u64(data, at), HEADER.bytes)
-    if (header.length === HEADER.bytes && LAYOUTS[header.readUInt32LE(0)] && u64(header, HEADER.names) === distance)
+    if (header.length === HEADER.bytes && LAYOUTS.has(header.readUInt32LE(0)) && u64(header, HEADER.names) === distance)
       return data.subarray(at, at + MODULE_BYTES)
   }
   return undefined
@@ -98,7 +99,7 @@ export class GoTable {
     this.#elf = elf
     this.#module = module
     this.#header = elf.at(u64(module, 0), HEADER.bytes)
-    this.#layout = LAYOUTS[this.#header.readUInt32LE(0)]!
+    this.#layout = LAYOUTS.get(this.#header.readUInt32LE(0))!
     this.#count = u64(this.#header, HEADER.count)
     this.#index = elf.at(this.#addressOf(HEADER.functions), 8 * this.#count + 4)
     if (this.#index.length !== 8 * this.#count + 4) throw new Error('the index of functions is cut short')
@@ -119,12 +120,21 @@ export class GoTable {
 
   /** The directory of the standard library, with a final slash. It is empty after `-trimpath`. */
   standardLibraryRoot(): string {
-    for (let index = 0; index < Math.min(this.#count, FUNCTIONS_SEARCHED); index++) {
+    for (let index = 0; index < Math.min(this.#count, FIRST_FUNCTIONS_SEARCHED); index++) {
       const file = this.#fileAt(this.#functionOf(index), 0) ?? ''
       const found = /(?<=^|\/)internal\/(abi|bytealg|cpu)\/[^/]+$/.exec(file)
       if (found) return file.slice(0, found.index)
     }
     return ''
+  }
+
+  /** The file of `main.main`, which is among the last functions. */
+  mainFile(): string | undefined {
+    for (let index = this.#count - 1; index >= Math.max(0, this.#count - LAST_FUNCTIONS_SEARCHED); index--) {
+      const fn = this.#functionOf(index)
+      if (this.#nameAt(fn.name) === 'main.main') return this.#fileAt(fn, 0)
+    }
+    return undefined
   }
 
   #framesIn(fn: GoFunction, innermost: number): RawFrame[] {
@@ -137,8 +147,7 @@ export class GoTable {
       const call = gofunc === undefined ? undefined : this.#callOf(fn, index, gofunc)
       const file = this.#fileAt(fn, offset)
       const line = this.#valueAt(fn.lines, offset)
-      const name = this.#elf.stringAt(this.#addressOf(HEADER.names) + (call ?? fn).name)
-      frames.push({name, file, line: line > 0 ? line : undefined})
+      frames.push({name: this.#nameAt((call ?? fn).name), file, line: line > 0 ? line : undefined})
       if (!call) break
       seen.add(index)
       offset = call.offset
@@ -148,6 +157,10 @@ export class GoTable {
 
   #addressOf(headerField: number): number {
     return u64(this.#module, 0) + u64(this.#header, headerField)
+  }
+
+  #nameAt(offset: number): string {
+    return this.#elf.stringAt(this.#addressOf(HEADER.names) + offset)
   }
 
   #startOf(index: number): number {
@@ -192,7 +205,11 @@ export class GoTable {
   /** Takes the word under which the first inlined calls are valid. */
   #findGofunc(): number | undefined {
     const samples: GoFunction[] = []
-    for (let index = 0; index < Math.min(this.#count, FUNCTIONS_SEARCHED) && samples.length < CALLS_SAMPLED; index++) {
+    for (
+      let index = 0;
+      index < Math.min(this.#count, FIRST_FUNCTIONS_SEARCHED) && samples.length < CALLS_SAMPLED;
+      index++
+    ) {
       const fn = this.#functionOf(index)
       if (fn.tree !== undefined) samples.push(fn)
     }

@@ -24,28 +24,37 @@ export function linesOf(stack: CallStack): SourceLines {
   return lines
 }
 
-function lookUp({frames}: CallStack): SourceLines {
-  const isScript = frames.some(frame => 'module' in frame && runsScripts(frame.module))
+function lookUp({frames, firstSeenMs = Number.POSITIVE_INFINITY}: CallStack): SourceLines {
+  const isScript = frames.some(frame => 'module' in frame && isInterpreter(frame.module))
   const own = frames.flatMap(frame => {
     if (!('module' in frame)) return attempt(() => ownNamedFrame(frame)) ?? []
-    if (isRuntimeLibrary(frame.module) || runsScripts(frame.module)) return []
-    if (!isScript) return ownFramesAt(frame)
+    if (isRuntimeLibrary(frame.module) || isInterpreter(frame.module)) return []
+    if (!isScript) return ownFramesAt(frame, firstSeenMs)
     // The functions of a library, such as SQLite's, mean something to the author of a script. Its addresses do not.
-    return servesInterpreter(frame.module) ? [] : ownFramesAt(frame).filter(it => it.file || !it.isAddress)
+    return servesInterpreter(frame.module) ? [] : ownFramesAt(frame, firstSeenMs).filter(it => it.file || !it.isAddress)
   })
   const advice = own[0]?.advice
   return {frames: own.map(shown), ...(advice && {advice: oneLine(advice)})}
 }
 
-function ownFramesAt({module, address}: CodeAddress): OwnFrame[] {
-  const binary = attempt(() => binaryAt(module))
+function isInterpreter(module: string): boolean {
+  // A program under test may well have this name too.
+  if (basename(module) === 'node') return attempt(() => binaryAt(module)?.isNodeJs()) ?? true
+  return runsScripts(module)
+}
+
+function ownFramesAt({module, address}: CodeAddress, seenMs: number): OwnFrame[] {
+  const binary = attempt(() => binaryAt(module, seenMs))
   if (binary) return binary.framesAt(address)
   const advice = `For source lines, ${basename(module)} must stay in place and unchanged until the search ends.`
   return [{...addressFrame(module, address), advice}]
 }
 
-function binaryAt(path: string): Binary {
-  const key = `${identityOf(statSync(path))}:${path}`
+function binaryAt(path: string, seenMs = Number.POSITIVE_INFINITY): Binary | undefined {
+  const stats = statSync(path)
+  // Unlike the time of modification, this also shows that an older file was moved or copied here.
+  if (stats.ctimeMs > seenMs) return undefined
+  const key = `${identityOf(stats)}:${path}`
   const binary = binaries.get(key) ?? new Binary(new Elf(path))
   binaries.delete(key)
   binaries.set(key, binary)
@@ -55,7 +64,7 @@ function binaryAt(path: string): Binary {
 
 function shown({function: name, file, line, package: owner}: OwnFrame): SourceFrame {
   return {
-    function: safe(name),
+    function: safe(name || '<unknown>'),
     ...(file && {file: safe(file)}),
     ...(file && line && line > 0 && {line}),
     ...(owner && {package: {name: safe(owner.name), ...(owner.version && {version: safe(owner.version)})}}),

@@ -6,16 +6,17 @@ const anyOf = (names: string): string => `(${names.trim().split(/\s+/).join('|')
 
 const RUNTIME_LIBRARIES = anyOf(String.raw`
   ld ld-linux ld-musl libc libm libdl librt libpthread libaio liburing libgcc_s libgomp libstdc\+\+ libc\+\+
-  libc\+\+abi libasan libtsan libubsan libstd unsynced`)
+  libc\+\+abi libasan libtsan libubsan libstd libacl libattr libselinux unsynced`)
 const RUNTIME_LIBRARY = new RegExp(`^${RUNTIME_LIBRARIES}[.-]`)
 
 const INTERPRETERS = anyOf(String.raw`
-  sh ash bash dash ksh mksh zsh fish busybox toybox coreutils [gm]?awk python pypy node nodejs deno bun ruby perl php
+  sh ash bash dash ksh mksh zsh fish busybox toybox coreutils [gm]?awk python pypy nodejs deno bun ruby perl php
   lua luajit tclsh java beam\.smp beam erl_child_setup dotnet`)
 const INTERPRETER = new RegExp(String.raw`^${INTERPRETERS}[\d.]*[dmt]?$`)
 const INTERPRETER_LIBRARIES = anyOf(String.raw`
-  python[\d.]*[dmt]? pypy[\d.]*-c node ruby perl php\d* jvm java jli nio zip coreclr System\.Native`)
+  python[\d.]*[dmt]? pypy[\d.]*-c node ruby perl php\d* coreclr System\.Native`)
 const INTERPRETER_LIBRARY = new RegExp(String.raw`^lib${INTERPRETER_LIBRARIES}(-[\d.]+)?\.so`)
+const JDK_LIBRARY = /^lib(jvm|java|jli|nio|zip)\.so$/
 /** The extension modules that come with Python, Perl and Ruby. */
 const BUNDLED_EXTENSION = /\/lib-dynload\/|\/perl(-base|5?\/[\d.]+)\/(.*\/)?auto\/|\/ruby\/\d[\d.]*\//
 const FILE_UTILITIES = anyOf(`
@@ -23,7 +24,7 @@ const FILE_UTILITIES = anyOf(`
   sed seq shred sort split sync tail tee touch tr truncate uniq unlink xargs yes`)
 const FILE_UTILITY = new RegExp(`^${FILE_UTILITIES}$`)
 
-/** The C library, a compiler's runtime, or chronik's preloaded library. */
+/** The C library, a wrapper of system calls, a compiler's runtime, or chronik's preloaded library. */
 export function isRuntimeLibrary(module: string): boolean {
   return RUNTIME_LIBRARY.test(basename(module))
 }
@@ -35,6 +36,7 @@ export function runsScripts(module: string): boolean {
   return (
     INTERPRETER.test(name) ||
     INTERPRETER_LIBRARY.test(name) ||
+    JDK_LIBRARY.test(name) ||
     BUNDLED_EXTENSION.test(module) ||
     (isInstalled && FILE_UTILITY.test(name))
   )
@@ -60,7 +62,7 @@ const C_FUNCTIONS = anyOf(`
   clone3? start start_thread libc_start_main_stage2 exit syscall open openat creat close p?writev?2? pwrite64v?2?
   new_do_write fsync fdatasync sync syncfs sync_file_range msync mmap munmap f?truncate (posix_)?fallocate rename
   renameat2? remove (un|sym)?link(at)? mkdir(at)? rmdir f?chmod mko?stemps? sendfile copy_file_range fopen freopen
-  fclose fflush fwrite fputs puts f?putc fseeko? v?[fd]?printf`)
+  fclose fflush fwrite fputs puts f?putc fseeko? v?[fd]?printf execute_native_thread_routine`)
 const C_RUNTIME = new RegExp(`^(__|_IO_|_dl_|_start$|x?_cgo_|crosscall|rust_begin_unwind)|^${C_FUNCTIONS}(64)?$`)
 
 /** Whether a frame belongs to a standard library that was compiled or linked into the program. */

@@ -166,6 +166,8 @@ function parseRecord(record: Buffer, strings: StringPool, stacks: StoredStacks):
     isUnnamed: flag(64),
     stack: hasStack ? stacks.get(record.readBigUInt64LE(HEAD_BYTES)) : undefined,
   }
+  // `Date.now` rounds down.
+  if (operation.stack) operation.stack.firstSeenMs ??= Date.now() + 1 - (monotonicMs() - operation.beganMs)
   // Few of the many operations have these fields.
   if (flag(0x100)) operation.isMapped = true
   if (flag(0x200)) operation.isUnobserved = true
