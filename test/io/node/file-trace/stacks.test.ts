@@ -9,6 +9,7 @@ import {oneOf, SeededRandom} from '../../../../src/base/random.ts'
 import type {CallStack} from '../../../../src/contracts/source-lines.ts'
 import {TraceControl} from '../../../../src/io/node/file-trace/control.ts'
 import type {Mechanism} from '../../../../src/io/node/undo-journal/mechanism.ts'
+import {linesOf} from '../../../../src/source-lines/lookup.ts'
 import {sweep} from '../../../helpers/sweep.ts'
 import {Machine, UNAVAILABLE} from '../undo-journal/machine.ts'
 
@@ -96,6 +97,15 @@ describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
     expect(new Set(ids).size).toBeGreaterThan(5)
     expect(await idsOf(copy)).toEqual(ids)
     expect(await idsOf(program, false)).toEqual(ids.map(() => undefined))
+  })
+
+  test('gives source lines until the program is replaced', async () => {
+    const program = compile(`lines-${mechanism}`, 'calls.c', '-g')
+    const stack = (await trace(mechanism, [program, program])).get('first')!
+    const functions = () => linesOf({...stack}).frames.flatMap(frame => (frame.line ? frame.function : []))
+    expect(functions()).toEqual(['inner', 'outer', 'main'])
+    copyFileSync(compile('other-lines', 'calls.c', '-g', '-O0'), program)
+    expect(functions()).toEqual([])
   })
 
   const seeds = Array.from({length: sweep({sample: 1, full: 50})}, (_, at) => at + 1)
