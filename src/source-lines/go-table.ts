@@ -85,7 +85,7 @@ function relocated(elf: Elf, data: Buffer, address: number): Buffer {
   return data
 }
 
-export class GoTable {
+class GoTable {
   readonly #elf: Elf
   readonly #module: Buffer
   readonly #header: Buffer
