@@ -32,7 +32,8 @@
 struct call {
   int thread; /* 0: in this process */
   long number, args[6];
-  uint64_t stack; /* for `stack_of` */
+  uint64_t stack;               /* for `stack_of`: the key, */
+  struct stack_text *new_stack; /* and the frames if the library has yet to store them */
   /* The rest is set by before_call. */
   enum effect {
     NO_EFFECT, MUST_WAIT, CHANGES, SYNCS, SYNCS_ALL, CHANGES_NAME, CHANGES_ATTRIBUTES, CREATES, MAPS, SUBMITS, REAPS, REFUSED, UNWATCHED
@@ -75,7 +76,7 @@ long fd_flags(struct call *call, int fd, uint64_t *offset);
 /** Both return 0 if the memory cannot be read. A path has at most PATH_BYTES. */
 int read_memory(struct call *call, long address, void *out, size_t bytes);
 int read_path(struct call *call, long address, char *out);
-/** The key of the caller's stack (stacks.h), or 0. */
+/** The key of the caller's stack, or 0. It stores a new one in the trace (stacks.h). */
 uint64_t stack_of(struct call *call);
 /** 0 while another call holds this resource. With `holds`, this call holds it until it ends. */
 int may_begin(struct call *call, const void *resource, int holds);

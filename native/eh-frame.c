@@ -35,8 +35,8 @@ enum instruction {
 enum {DEREF = 6, BREG0 = 0x70};
 
 static const struct place NOWHERE = {UNKNOWN, 0, 0};
-static const struct frame_rule BY_FRAME_POINTER = {{FROM_FP, 0, 16}, {FROM_FP, 1, 0}, {FROM_FP, 1, 8}};
-static const struct frame_rule OUTERMOST = {{UNKNOWN, 0, 0}, {UNKNOWN, 0, 0}, {UNKNOWN, 0, 0}};
+static const struct frame_rule BY_FRAME_POINTER = {{FROM_FP, 0, 16}, {FROM_FP, 1, 0}, {FROM_FP, 1, 8}, 1};
+static const struct frame_rule OUTERMOST = {{UNKNOWN, 0, 0}, {UNKNOWN, 0, 0}, {UNKNOWN, 0, 0}, 0};
 
 /** An FDE, with what it needs of its CIE. */
 struct function {

@@ -19,6 +19,7 @@ struct place {
 /** The CFA is the caller's stack pointer. */
 struct frame_rule {
   struct place cfa, fp, return_address;
+  int is_guess;
 };
 
 /** A function without an entry, as all of Go's, is taken to keep a frame pointer. */

@@ -9,12 +9,12 @@
 
 #ifdef HAS_OWN_SYSCALL
 
-/** The process in which a thread uses the unwinder and the table of stacks, or 0. */
+/** The process in which a thread uses the unwinder, or 0. */
 static int holder;
 
 /**
  * Signals are blocked meanwhile, because their handlers may write files. It fails in a child that was forked while
- * another thread held the lock: the tables may be half updated there.
+ * another thread held the lock: its tables may be half updated there.
  */
 static int lock_stacks(uint64_t *signals) {
   int pid = sys(SYS_getpid);
@@ -64,44 +64,49 @@ static int may_be_traced(const struct call *call) {
   }
 }
 
-/** The JVM is asked without the lock, because it may stop this thread. */
-LARGE_FRAME static uint64_t store_java_stack(void) {
-  struct java_stack stack;
-  uint64_t signals, key = find_java_stack(&stack);
-  if (!key || !lock_stacks(&signals)) return 0;
-  int is_new = !is_stored(key);
-  unlock_stacks(&signals);
-  if (!is_new) return key;
-  struct stack_text *names = (void *)sys(SYS_mmap, 0, sizeof *names, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-  if (names == MAP_FAILED) return 0;
-  name_java_stack(&stack, names);
-  if (!lock_stacks(&signals)) key = 0;
-  else key = store_stack(key, names), unlock_stacks(&signals);
-  sys(SYS_munmap, names, sizeof *names);
-  return key;
+/** Returns whether the call needs the frames of this stack, and has room for them. */
+static int set_stack(struct call *call, uint64_t key) {
+  call->stack = key;
+  if (!key || is_stored(key)) return 0;
+  void *room = (void *)sys(SYS_mmap, 0, sizeof *call->new_stack, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  if (room == MAP_FAILED) return call->stack = 0;
+  call->new_stack = room;
+  return 1;
 }
 
-LARGE_FRAME static uint64_t store_own_stack(void) {
+/** The JVM is asked without the lock, because it may stop this thread. */
+LARGE_FRAME static void ask_jvm(struct call *call) {
+  struct java_stack stack;
+  if (set_stack(call, find_java_stack(&stack))) name_java_stack(&stack, call->new_stack);
+}
+
+LARGE_FRAME static void unwind_own(struct call *call) {
   static struct native_stack stack;
   struct registers here = {0};
   uint64_t signals;
-  if (!lock_stacks(&signals)) return 0;
+  if (!lock_stacks(&signals)) return;
 #ifdef __x86_64__
   __asm__ volatile("lea 0(%%rip), %0; mov %%rsp, %1; mov %%rbp, %2" : "=&a"(here.pc), "=&c"(here.sp), "=&d"(here.fp));
 #else
   __asm__ volatile("mov %2, x29; mov %1, sp; adr %0, ." : "=&r"(here.pc), "=&r"(here.sp), "=&r"(here.fp));
 #endif
-  find_native_stack(0, here, &stack);
+  uint64_t key = find_native_stack(0, here, &stack);
   int is_java = is_called_by_java(&stack);
-  uint64_t key = is_java ? 0 : store_native_stack(&stack);
+  if (!is_java && set_stack(call, key)) name_native_stack(&stack, call->new_stack);
   unlock_stacks(&signals);
-  return is_java ? store_java_stack() : key;
+  if (is_java) ask_jvm(call);
 }
 
-uint64_t own_stack(const struct call *call) { return wants_stacks() && may_be_traced(call) ? store_own_stack() : 0; }
+void find_own_stack(struct call *call) {
+  if (wants_stacks() && may_be_traced(call)) unwind_own(call);
+}
 
 #else
 
-uint64_t own_stack(__attribute__((unused)) const struct call *call) { return 0; }
+void find_own_stack(__attribute__((unused)) struct call *call) {}
 
 #endif
+
+void release_own_stack(struct call *call) {
+  if (call->new_stack) sys(SYS_munmap, call->new_stack, sizeof *call->new_stack);
+}

@@ -7,6 +7,7 @@
 #include "calls.h"
 #include "own-stack.h"
 #include "routes.h"
+#include "stacks.h"
 #include "system.h"
 #include <signal.h>
 #include <stdarg.h>
@@ -43,7 +44,7 @@ int read_path(struct call *call, long address, char *out) {
   return bytes <= PATH_BYTES && read_memory(call, address, out, bytes);
 }
 
-uint64_t stack_of(struct call *call) { return call->stack; }
+uint64_t stack_of(struct call *call) { return call->new_stack ? store_stack(call->stack, call->new_stack) : call->stack; }
 
 /* Threads wait in the locks of the journal. */
 int may_begin(UNUSED struct call *call, UNUSED const void *resource, UNUSED int holds) { return 1; }
@@ -66,10 +67,11 @@ static long perform(const struct call *call) {
 static long journalled_call(long number, long a, long b, long c, long d, long e, long f) {
   struct call call = {.number = number, .args = {a, b, c, d, e, f}};
   int error = errno;
-  call.stack = own_stack(&call);
+  find_own_stack(&call);
   before_call(&call);
   long result = perform(&call);
   after_call(&call, result);
+  release_own_stack(&call);
   if (call.fault.kills_after) die();
   int has_failed = result < 0 && result > -PAGE;
   errno = has_failed ? -result : error;

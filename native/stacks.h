@@ -19,14 +19,14 @@ struct stack_text {
 
 int wants_stacks(void);
 
-/* Only one thread at a time may call the following, except `add_frame`. */
-
-/** Unwinds into `out`, without the innermost frames in the library itself. Thread 0 is the calling one. */
-void find_native_stack(int thread, struct registers from, struct native_stack *out);
-/** Stores it if it is new, and returns its key. */
-uint64_t store_native_stack(const struct native_stack *stack);
+/**
+ * Unwinds into `out`, without the innermost frames in the library itself, and returns the key. Thread 0 is the calling
+ * one. Only one thread at a time may call it.
+ */
+uint64_t find_native_stack(int thread, struct registers from, struct native_stack *out);
+void name_native_stack(const struct native_stack *stack, struct stack_text *out);
+void add_frame(struct stack_text *to, const char *name, const char *file, uint64_t position);
 
 int is_stored(uint64_t key);
-void add_frame(struct stack_text *to, const char *name, const char *file, uint64_t position);
-/** Returns the key, or 0. */
+/** Only for an operation that is being recorded: other callers may not write the trace. Returns the key, or 0. */
 uint64_t store_stack(uint64_t key, const struct stack_text *stack);

@@ -93,11 +93,13 @@ int read_path(struct call *call, long address, char *out) {
 }
 
 uint64_t stack_of(struct call *call) {
+  static struct stack_text frames;
   struct native_stack stack;
   struct registers from;
   if (call->stack || !wants_stacks() || !get_registers(call->thread, &from)) return call->stack;
-  find_native_stack(call->thread, from, &stack);
-  return call->stack = store_native_stack(&stack);
+  uint64_t key = find_native_stack(call->thread, from, &stack);
+  if (!is_stored(key)) name_native_stack(&stack, &frames);
+  return call->stack = store_stack(key, &frames);
 }
 
 static int is_held(const void *resource) {

@@ -46,16 +46,19 @@ void unwind(int thread, struct registers at, int reads_map, struct native_stack 
   out->count = out->ends_in_generated_code = 0;
   out->has_read_map = reads_map;
   if (reads_map) read_code_map(thread);
-  while (out->count < FRAMES_MAX && at.pc > PAGE) {
+  for (int is_guess = 0; out->count < FRAMES_MAX && at.pc > PAGE;) {
     /* The instruction after a call may belong to another line or function. */
     uint64_t pc = at.pc - 1;
-    if (!out->has_read_map && !code_at(thread, pc)) read_code_map(thread), out->has_read_map = 1;
+    /* A wrong guess would have the map read at every call. */
+    if (!out->has_read_map && !is_guess && !code_at(thread, pc)) read_code_map(thread), out->has_read_map = 1;
     const struct code_range *code = code_at(thread, pc);
     out->ends_in_generated_code = code && !code->module;
     uint64_t address = code && code->module ? address_of(code->module, pc - code->start + code->offset) : 0;
     if (!address) break;
     out->frames[out->count++] = (struct frame){code->module, address};
-    at = caller_of(&at, rule_at(code->module, address));
+    struct frame_rule rule = rule_at(code->module, address);
+    at = caller_of(&at, rule);
+    is_guess = rule.is_guess;
   }
   close_module();
 }

@@ -8,6 +8,7 @@ import {afterAll, describe, expect, it} from 'vitest'
 import {oneOf, SeededRandom} from '../../../../src/base/random.ts'
 import type {CallStack} from '../../../../src/contracts/source-lines.ts'
 import {TraceControl} from '../../../../src/io/node/file-trace/control.ts'
+import {markerRecord} from '../../../../src/io/node/file-trace/records.ts'
 import type {Mechanism} from '../../../../src/io/node/undo-journal/mechanism.ts'
 import {linesOf} from '../../../../src/source-lines/lookup.ts'
 import {sweep} from '../../../helpers/sweep.ts'
@@ -106,6 +107,19 @@ describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
     expect(functions()).toEqual(['inner', 'outer', 'main'])
     copyFileSync(compile('other-lines', 'calls.c', '-g', '-O0'), program)
     expect(functions()).toEqual([])
+  })
+
+  test('a process that changes only other directories adds nothing to the trace', async () => {
+    const machine = new Machine(mechanism)
+    const control = new TraceControl(machine.side)
+    control.reset({recordsData: true})
+    const [status] = await once(await machine.start(['mkdir', '../outside']), 'close')
+    expect([status, control.traceBytes]).toEqual([0, markerRecord('start').length])
+  })
+
+  test('leaves alone a program whose threads, children and signal handlers all change files', async () => {
+    const stacks = await trace(mechanism, [compile('busy', 'busy.c')])
+    expect(functionsIn(stacks.get('inside'), compile('busy', 'busy.c'))).toEqual(['work'])
   })
 
   const seeds = Array.from({length: sweep({sample: 1, full: 50})}, (_, at) => at + 1)
