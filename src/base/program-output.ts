@@ -230,7 +230,9 @@ function pythonException(output: Output, last: number): Found | undefined {
 function thrownException(output: Output, at: number): Found {
   const {lines} = output
   const to = endOf(output, framesAfter(output, at), one => /^(\s|Caused by:|\}$|Node\.js v\d)/.test(lines[one]))
-  const from = /^\s*\^+$/.test(lines[at - 1] ?? '') ? Math.max(0, at - 3) : at
+  const isOfNode = /^\s*\^+$/.test(lines[at - 1] ?? '') || lines[to - 1].startsWith('Node.js v')
+  const place = [at - 3, at - 2, at - 1].find(one => /^\S.*:\d+$/.test(lines[one] ?? ''))
+  const from = isOfNode ? (place ?? at) : at
   const first = lines[at].replace(/^Exception in thread ".*?" /, '').replace(BRACKETED_ERROR, '$1')
   const cause = innermostCause(output, at, to)
   if (cause === undefined) return {quoted: [at], message: first, from, to}

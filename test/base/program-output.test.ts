@@ -88,6 +88,11 @@ it.each([
   expect([said.error, said.traceback]).toEqual([error, undefined])
 })
 
+it('leaves out the place that Node.js prints for an empty source', () => {
+  const text = '<anonymous_script>:1\n\n\nSyntaxError: empty\n    at JSON.parse (<anonymous>)\n\nNode.js v20.0.0'
+  expect(explainCommand(text).output).toEqual(['SyntaxError: empty'])
+})
+
 it('does not take the last line of a program that was killed for its error', () => {
   expect(explainCommand('waiting\n', {hasExited: false})).toEqual({output: ['waiting']})
   expect(explainCommand(PYTHON, {hasExited: false}).error).toBe('struct.error: short buffer')
