@@ -3,6 +3,7 @@
 #include "tracer.h"
 #include "calls.h"
 #include "code-map.h"
+#include "python.h"
 #include "registers.h"
 #include "routes.h"
 #include "stacks.h"
@@ -144,7 +145,7 @@ static void perform(struct pending *it) {
 
 static void begin(struct pending *it) {
   it->waits_for = 0;
-  enum effect effect = before_call(&it->call);
+  enum effect effect = takes_python_text(&it->call) ? NO_EFFECT : before_call(&it->call);
   if (effect == MUST_WAIT) return;
   if (effect == NO_EFFECT) {
     resume(PTRACE_CONT, it->call.thread, 0);
@@ -156,6 +157,7 @@ static void begin(struct pending *it) {
   /* Its result is known and no call waits for it, so it needs no second stop. */
   skip_call(it->call.thread, 0);
   after_call(&it->call, 0);
+  ask_python(&it->call);
   resume(PTRACE_CONT, it->call.thread, 0);
   drop(it);
 }
@@ -214,6 +216,7 @@ static void call_ended(int thread, long result) {
   if (!ended) return;
   if (is_on_socket(&ended->call)) return end_on_socket(ended, result);
   after_call(&ended->call, result);
+  if (result != DIED) ask_python(&ended->call);
   if (result != DIED && ended->call.fault.short_bytes) set_arguments(thread, ended->call.args[1], ended->call.args[2]);
   if (result != DIED && ended->call.fault.kills_after) kill_by_rule(thread);
   drop(ended);
