@@ -8,6 +8,8 @@ const USUAL = {checks: 100, minMs: 100_000, maxMs: 300_000}
 const NEW_SHARE = 0.2
 /** A diagnosis may exceed the time limit by this share of it. */
 const OVERTIME_SHARE = 0.25
+/** The run that finds the source lines of a finding may end so much later than a diagnosis. */
+const STACKS_OVERTIME_MS = 10_000
 
 /** The times of one kind of work. */
 export class Timings {
@@ -93,5 +95,9 @@ export class Budget {
 
   get canDiagnose(): boolean {
     return this.elapsedMs + this.checks.averageMs < this.limitMs * (1 + OVERTIME_SHARE)
+  }
+
+  get msForStacks(): number {
+    return this.limitMs * (1 + OVERTIME_SHARE) + STACKS_OVERTIME_MS - this.elapsedMs
   }
 }

@@ -3,6 +3,8 @@
 import type {NodeId} from '../base/ids.ts'
 import type {CrashProgram} from '../contracts/crash-search.ts'
 import type {LoneRecovery} from '../contracts/lone-node.ts'
+import type {FileOperation} from '../io/node/file-trace/records.ts'
+import type {Caller} from '../source-lines/interpreters/frames.ts'
 import type {Image} from './model/image.ts'
 import type {Durability, Planner} from './plan/task.ts'
 import type {CrashState, Injection, Timeline} from './trace/timeline.ts'
@@ -32,6 +34,24 @@ export interface Subject {
   check(state: CrashState, options: CheckOptions): Promise<Outcome>
   /** Repeats a run with a fault. */
   replay(injection: Injection): Promise<Replay | MissedReplay>
+  /**
+   * Repeats one of its own timelines with the hooks of Python and Node.js. A run that fails or is late gives what it
+   * has. The subject learns nothing from it.
+   */
+  repeatWithHooks?(original: Timeline, limits: HookedRunLimits): Promise<HookedRun>
+}
+
+export interface HookedRunLimits {
+  withinMs: number
+  /** It may leave out what the original has done after this moment. */
+  untilMs: number
+}
+
+export interface HookedRun {
+  timeline: Timeline
+  callers: ReadonlyMap<FileOperation, Caller>
+  /** The moment of the original at which it has stopped as planned. Infinity: its end. Undefined: it has failed. */
+  reachedMs: number | undefined
 }
 
 export interface LoneNodes {

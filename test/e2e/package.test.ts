@@ -142,6 +142,7 @@ describe('package', () => {
         // Whatever the manual tells a user to run or read.
         ...filesIn('docs'),
         ...filesIn('examples'),
+        ...filesIn('hooks'),
         ...filesIn('starters'),
         ...readdirSync(join(projectRoot, 'java')).map(name => `java/${name}`),
         'native/SHA256SUMS',

@@ -13,8 +13,15 @@ import {culprit} from './causes.ts'
 import {type Diagnosis, diagnose, REPEATS} from './diagnose.ts'
 import {injectedStep} from './error.ts'
 import {fails, type Probe} from './hypothesis.ts'
+import {withInterpreterStacks} from './interpreter-stacks.ts'
 
 export async function investigate(suspect: Suspect, checker: Checker, search: SearchState): Promise<Finding> {
+  const finding = await findingOf(suspect, checker, search)
+  const isDiscarded = search.findings.isKnown(finding) || finding.undecided === 'no time'
+  return isDiscarded ? finding : withInterpreterStacks(finding, search.budget)
+}
+
+async function findingOf(suspect: Suspect, checker: Checker, search: SearchState): Promise<Finding> {
   const {subject, scope, violation} = suspect
   const {findings, budget, options} = search
   const separatesBugs = options.accepted !== undefined
@@ -102,6 +109,7 @@ export async function investigateReplay(
     const again = await subject.replay(injection)
     if ('failed' in again && again.failed) repeats.failed++
   }
-  if (repeats.failed === REPEATS) return finding
-  return {...finding, culprit: undefined, undecided: repeats.failed < repeats.tried ? 'intermittent' : 'no time'}
+  if (repeats.failed === REPEATS) return withInterpreterStacks(finding, budget)
+  const undecided = repeats.failed < repeats.tried ? 'intermittent' : 'no time'
+  return withInterpreterStacks({...finding, culprit: undefined, undecided}, budget)
 }

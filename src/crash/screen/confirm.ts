@@ -2,6 +2,7 @@
 import type {Ending} from '../../contracts/work.ts'
 import type {FullCheck} from '../check/full-check.ts'
 import type {Diagnosis} from '../diagnosis/diagnose.ts'
+import {withInterpreterStacks} from '../diagnosis/interpreter-stacks.ts'
 import {fileSystemsAllowing} from '../model/crash-state.ts'
 import {powerLossAt} from '../plan/crashes.ts'
 import {killsAt} from '../plan/injections.ts'
@@ -63,7 +64,8 @@ export async function confirmDamage(
     search.ledger.note(`damage ${item.name}`, item, {result: 'open', reason, detail})
     return 'unknown'
   }
-  search.findings.addRepaired({...damage, subject, scope: {skipped: []}, fileSystems: fileSystemsAllowing(state)})
+  const repaired = {...damage, subject, scope: {skipped: []}, fileSystems: fileSystemsAllowing(state)}
+  search.findings.addRepaired(await withInterpreterStacks(repaired, search.budget))
   return 'pass'
 }
 

@@ -5,6 +5,7 @@
 import {mkdirSync, realpathSync} from 'node:fs'
 import type {NodeConfig} from '../../contracts/node-config.ts'
 import {TraceControl} from '../../io/node/file-trace/control.ts'
+import {InterpreterHooks} from '../../io/node/file-trace/interpreter-hooks.ts'
 import {beginIncarnation} from '../../io/node/undo-journal/journal.ts'
 import type {Mechanism} from '../../io/node/undo-journal/mechanism.ts'
 import type {NodeLaunch} from '../engine.ts'
@@ -29,7 +30,8 @@ export async function withWriteTracking(
 ): Promise<NodeLaunch> {
   const prefix = await trackingPrefix(node, launch.command, {routesFile, preloaded: launch.env?.LD_PRELOAD})
   const [command, ...args] = [...prefix, launch.command, ...launch.args]
-  return {...launch, command, args}
+  const ofHooks = node.unsyncedDir && new InterpreterHooks(node.unsyncedDir).variables(launch.env)
+  return {...launch, command, args, ...(ofHooks && {env: {...launch.env, ...ofHooks}})}
 }
 
 /** The prefix of the command for the next start. Empty on a plain disk without routes. */

@@ -92,14 +92,19 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
     return part === 'setup' ? `the setup ${ending}` : `without any crash, ${ending}`
   }
 
-  protected async perform(timeline: AdapterTimeline, limits: Limits, injection?: Injection): Promise<Performed> {
+  protected async perform(
+    timeline: AdapterTimeline,
+    limits: Limits,
+    injection?: Injection,
+    original?: AdapterTimeline,
+  ): Promise<Performed> {
     const script = SCRIPTS[timeline.script]
     if (!script) throw new Untraceable(`an adapter has no script named ${timeline.script}`)
     const talk = await this.#talk(
       timeline,
       limits,
       async conversation => {
-        const context = this.#contextOf(timeline, conversation, injection)
+        const context = this.#contextOf(timeline, conversation, injection, original)
         if (!timeline.origin) return script(context)
         await recover(context)
         timeline.recoveryCalls = conversation.calls.length
@@ -108,6 +113,7 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
       injection,
     )
     const {run, conversation, ending} = talk
+    if (original) return {...run, isSuccess: !ending}
     if (!injection) this.#learned.longestResponseMs = Math.max(this.#learned.longestResponseMs, conversation.longestMs)
     const log = [...conversation.strayLines, run.log].join('\n')
     const evidence = () => ({...evidenceOf(timeline.earlier, conversation.calls, ending?.call), [`n${NODE}.log`]: log})
@@ -145,10 +151,15 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
     return SMALL_VALUE_BYTES
   }
 
-  #contextOf(timeline: AdapterTimeline, conversation: Conversation, injection: Injection | undefined): ScriptContext {
+  #contextOf(
+    timeline: AdapterTimeline,
+    conversation: Conversation,
+    injection: Injection | undefined,
+    original?: AdapterTimeline,
+  ): ScriptContext {
     const {directory} = this
     const client = new StoreClient(conversation, this.#learned.store as Store, timeline.earlier)
-    const source = injection?.source as AdapterTimeline | undefined
+    const source = (injection?.source as AdapterTimeline | undefined) ?? original
     if (injection) {
       client.mayFail = () => directory.hasMetFault
       conversation.isStalled = ms =>

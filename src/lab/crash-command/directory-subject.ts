@@ -12,6 +12,8 @@ import {
   type Durability,
   type Failed,
   FailedByItself,
+  type HookedRun,
+  type HookedRunLimits,
   type MissedReplay,
   type Outcome,
   type Program,
@@ -20,6 +22,7 @@ import {
   Untraceable,
 } from '../../crash/subject.ts'
 import type {GeneratedNames} from '../../crash/trace/generated-names.ts'
+import {hookedRun} from '../../crash/trace/hooked-run.ts'
 import {type CrashState, endOf, type Injection, MAIN_SCRIPT} from '../../crash/trace/timeline.ts'
 import {given} from '../../io/node/given-time.ts'
 import {some} from '../../judge/words.ts'
@@ -77,8 +80,8 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
   }
 
   protected abstract newTimeline(start: Image | CrashState<T>): T
-  /** Makes the run, or the check if the timeline has an origin. */
-  protected abstract perform(timeline: T, limits: Limits, injection?: Injection): Promise<Performed>
+  /** Makes the run, or the check if the timeline has an origin. `original`: it only repeats that one with hooks. */
+  protected abstract perform(timeline: T, limits: Limits, injection?: Injection, original?: T): Promise<Performed>
   /** These throw if the user's part is wrong. */
   protected abstract testBeforeRun(image: Image): Promise<void>
   protected abstract testAfterRun(end: CrashState<T>): Promise<void>
@@ -156,6 +159,20 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
       timeline,
       whyUndecided: isCutShort ? `after the error, the ${part} does not end within ${limit}` : undefined,
     }
+  }
+
+  async repeatWithHooks(original: T, {withinMs}: HookedRunLimits): Promise<HookedRun> {
+    this.options.signal.throwIfAborted()
+    const {origin, script, injected} = original
+    const timeline = this.newTimeline((origin as CrashState<T> | undefined) ?? (await this.#setUp()))
+    timeline.script = script
+    const backgroundMs = Math.min(withinMs, this.limitsOf(origin ? 'check' : 'run').backgroundMs)
+    return hookedRun(timeline, new Map([[NODE, this.directory.hooks]]), async () => {
+      const run = await this.perform(timeline, {withinMs, backgroundMs}, injected, original)
+      if (origin && !injected) this.endRecovery(timeline)
+      const isComplete = injected ? run.hasMetFault && !run.isLate : run.isSuccess
+      return isComplete ? Infinity : undefined
+    })
   }
 
   /** `words`: the sentence for its failure. */

@@ -11,6 +11,7 @@ import {RestoredFiles} from '../../crash/model/restored-files.ts'
 import type {GeneratedNames} from '../../crash/trace/generated-names.ts'
 import {shownPath, siteName, siteOf} from '../../crash/trace/sites.ts'
 import {type FaultRule, IO_URING_REFUSED, TraceControl} from '../../io/node/file-trace/control.ts'
+import {InterpreterHooks} from '../../io/node/file-trace/interpreter-hooks.ts'
 import {type FileOperation, monotonicMs} from '../../io/node/file-trace/records.ts'
 import {makeTemporaryFolder} from '../../io/node/make-folder.ts'
 import {executable} from '../../io/node/on-path.ts'
@@ -37,6 +38,8 @@ export interface TracedRun extends ShellResult {
 }
 
 export class TracedDirectory {
+  readonly hooks: InterpreterHooks
+  readonly #env: NodeJS.ProcessEnv
   readonly #root: string
   readonly #side: string
   readonly #control: TraceControl
@@ -55,6 +58,8 @@ export class TracedDirectory {
     const [cwd, TMPDIR] = [WORK, TEMPORARY].map(name => join(this.#root, name))
     for (const dir of [cwd, TMPDIR, this.#side]) mkdirSync(dir, {recursive: true})
     this.#control = new TraceControl(this.#side)
+    this.hooks = new InterpreterHooks(this.#side)
+    this.#env = env
     const own = {TMPDIR, CHRONIK_UNSYNCED_ROOT: this.#root, CHRONIK_UNSYNCED_SIDE: this.#side}
     this.#shell = new TracedShell({cwd, env: {...env, ...own}, side: this.#side, removes: top})
   }
@@ -146,7 +151,12 @@ export class TracedDirectory {
   }
 
   async #runShell(call: ShellCall): Promise<ShellResult> {
-    const result = await this.#shell.run(call)
+    const {hooks} = this
+    const result = await this.#shell.run({
+      ...call,
+      command: hooks.keptBy(call.command),
+      env: hooks.variables(this.#env),
+    })
     this.#restored.hasAttributes ||= this.#control.hasSetAttributes
     return this.#control.hasRefusedIoUring ? {...result, ending: `${result.ending} (${IO_URING_REFUSED})`} : result
   }

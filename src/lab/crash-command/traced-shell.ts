@@ -33,6 +33,8 @@ export interface ShellCall {
   command: string
   /** Default: the traced directory. */
   cwd?: string
+  /** Further variables. */
+  env?: NodeJS.ProcessEnv
   /** All its input, or a function that talks to it. That must end the input, and needs `tracesOutput`. */
   input: Uint8Array | ((peer: ShellPeer) => Promise<void>)
   /** Its standard output is recorded in the trace. Otherwise it is mixed with its standard error. */
@@ -79,6 +81,7 @@ export class TracedShell {
   async run({
     command,
     cwd = this.#options.cwd,
+    env: further,
     input,
     tracesOutput,
     withinMs,
@@ -92,7 +95,7 @@ export class TracedShell {
     const log = new NamedPipe(join(this.#side, 'log'), 'end')
     const output = tracesOutput ? new NamedPipe(join(this.#side, 'output'), 'start') : undefined
     const stdio = [openSync(inputPath, 'r'), (output ?? log).writeFd, log.writeFd]
-    const env = {...this.#options.env, PWD: cwd}
+    const env = {...this.#options.env, ...further, PWD: cwd}
     const child = spawn(tracerPath(), ['/bin/sh', '-c', command], {cwd, env, detached: true, stdio})
     for (const fd of new Set(stdio)) closeSync(fd)
     this.#watch(child.pid)

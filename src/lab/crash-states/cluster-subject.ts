@@ -8,6 +8,8 @@ import {
   type Durability,
   type EventScript,
   FailedByItself,
+  type HookedRun,
+  type HookedRunLimits,
   isOptional,
   type LoneNodes,
   type MissedReplay,
@@ -25,6 +27,7 @@ import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import type {About} from '../../judge/evidence.ts'
 import type {ClusterState, ClusterTimeline} from './cluster-timeline.ts'
 import {isOptionalEvent, whyUnreachable} from './events/index.ts'
+import {repeatWithHooks} from './hooked-session.ts'
 import {impliedSites} from './implied-sites.ts'
 import {withOneReplica} from './one-replica.ts'
 import {recover, recoveryScript} from './recovery.ts'
@@ -117,6 +120,16 @@ export class ClusterSubject implements Subject {
     const session = this.#session(source.script, from ? {...from, timeline: source} : source.origin, true)
     const stages = source.origin ? [recoveryScript] : this.#stagesOf(source.script)
     return new ClusterReplay(session, injection).run(stages)
+  }
+
+  async repeatWithHooks(original: ClusterTimeline, limits: HookedRunLimits): Promise<HookedRun> {
+    const {script, origin, injected} = original
+    if (contractOf(this.#cluster.lab.snapshot()).bundled) throw new Untraceable('the code of this broker is minified')
+    const session = this.#session(script, origin as ClusterState | undefined, false)
+    const stages = (injected?.source ?? original).origin
+      ? [recoveryScript, finishBackgroundWork]
+      : this.#stagesOf(script)
+    return repeatWithHooks(session, original, stages, limits)
   }
 
   #requireScript(name: string): ClusterScript {

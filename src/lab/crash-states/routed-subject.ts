@@ -3,6 +3,8 @@
 import {ChronikError} from '../../base/errors.ts'
 import {
   type CheckOptions,
+  type HookedRun,
+  type HookedRunLimits,
   type MissedReplay,
   type Outcome,
   type Program,
@@ -83,6 +85,10 @@ export class RoutedSubject implements Subject {
 
   replay(injection: ClusterInjection): Promise<Replay | MissedReplay> {
     return this.#subjectOf(injection.source.script).replay(injection)
+  }
+
+  repeatWithHooks(original: ClusterTimeline, limits: HookedRunLimits): Promise<HookedRun> {
+    return this.#subjectOf(original.script).repeatWithHooks(original, limits)
   }
 
   #variantOf(script: string): ClusterVariant | undefined {

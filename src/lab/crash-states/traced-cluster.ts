@@ -58,7 +58,7 @@ export class TracedCluster {
   readonly access: Access
   readonly clients: LogClientSource
   readonly hasOwnClient: boolean
-  readonly timeouts: AdaptiveTimeouts
+  timeouts: AdaptiveTimeouts
   /** In how many recoveries no node has reported its term without its peers. -Infinity once one has. */
   recoveriesWithoutTerm = 0
   /** For each check, the time from its start to its first writes. */
@@ -80,8 +80,7 @@ export class TracedCluster {
     this.#book = book
     this.lab = lab
     this.dir = dir
-    // The time of an election varies too much to be learnt from a few.
-    this.timeouts = new AdaptiveTimeouts(lab.has('peers') ? lab.failoverTimeoutMs / 2 : 0)
+    this.timeouts = newTimeouts(lab)
     this.nodes = snapshot.nodes.map(({id, dataDir}) => {
       const journalDir = `${dataDir}.unsynced`
       return {
@@ -167,6 +166,18 @@ export class TracedCluster {
     this.#book.clear()
   }
 
+  /** Later runs have the time limits and the verdicts that they would have had without this one. */
+  async withoutLearning<T>(run: () => Promise<T>): Promise<T> {
+    const [{timeouts}, {violation}] = [this, this.clients]
+    this.timeouts = newTimeouts(this.lab)
+    try {
+      return await run()
+    } finally {
+      this.timeouts = timeouts
+      this.clients.violation = violation
+    }
+  }
+
   /** Holds until the next restore. All nodes must be down. */
   setTracking(tracking: Tracking): void {
     for (const {control} of this.nodes) control.setTracking(tracking)
@@ -245,6 +256,11 @@ export class TracedCluster {
   async close(): Promise<void> {
     await takeDown(this.#supervisor, 'kill', CLOSE_MS).catch(() => this.#supervisor.close())
   }
+}
+
+/** The time of an election varies too much to be learnt from a few. */
+function newTimeouts(lab: LabCluster): AdaptiveTimeouts {
+  return new AdaptiveTimeouts(lab.has('peers') ? lab.failoverTimeoutMs / 2 : 0)
 }
 
 /** It sends the signal itself, because the supervisor runs no other action during a start. */

@@ -1,0 +1,84 @@
+// Gets the stacks of Python and Node.js for a finding. Their hooks are slow and change the program, so only an extra
+// run of its timeline has them, and nothing else is taken from that run.
+import type {CallStack} from '../../contracts/source-lines.ts'
+import type {FileOperation} from '../../io/node/file-trace/records.ts'
+import {stackOf} from '../../io/node/file-trace/stacks.ts'
+import {isOfInterpreter} from '../../source-lines/interpreters/callers.ts'
+import type {Budget} from '../budget.ts'
+import type {Finding} from '../finding/findings.ts'
+import type {Step} from '../model/step.ts'
+import type {Subject} from '../subject.ts'
+import {cutOf, type Timeline} from '../trace/timeline.ts'
+import {injectedStep} from './error.ts'
+import {SameCaller} from './same-caller.ts'
+
+/** The extra run may take so many times as long as the original, and at least this long. */
+const LIMIT = {factor: 10, minMs: 30_000}
+
+type TimeLeft = Pick<Budget, 'msForStacks'>
+
+/** After a failure, it lacks `reachedMs`, or both. */
+interface ExtraRun {
+  callers?: SameCaller
+  reachedMs?: number
+}
+
+const extraRuns = new WeakMap<Timeline, ExtraRun>()
+
+export async function withInterpreterStacks(finding: Finding, budget: TimeLeft): Promise<Finding> {
+  const {subject, state} = finding
+  const stacks = new Map<Step, CallStack>()
+  let left = stepsOf(finding).filter(({operation}) => isOfInterpreter(operation))
+  // A recovery inherits the steps that were not durable at the first crash.
+  for (let timeline: Timeline | undefined = state.timeline; timeline && left.length > 0; ) {
+    const own = operationsOf(timeline)
+    const steps = left.filter(({operation}) => own.has(operation))
+    const callers = steps.length > 0 ? await callersFor(steps, timeline, subject, budget) : undefined
+    for (const step of steps) {
+      const frames = callers?.framesOf(step.operation) ?? []
+      if (frames.length > 0) stacks.set(step, stackOf(frames))
+    }
+    left = left.filter(({operation}) => !own.has(operation))
+    timeline = timeline.origin?.timeline
+  }
+  return stacks.size > 0 ? {...finding, stacks} : finding
+}
+
+function stepsOf({state, culprit}: Finding): Step[] {
+  const last = state.timeline.disk(state.node).steps[cutOf(state, state.node) - 1]
+  const lost = [...state.losses.values()].flatMap(loss => [...loss.keys()])
+  return [culprit?.step, injectedStep(state), state.step, last, ...lost].filter(step => step !== undefined)
+}
+
+function operationsOf(timeline: Timeline): Set<FileOperation> {
+  return new Set([...timeline.disks.keys()].flatMap(node => timeline.ownSteps(node).map(step => step.operation)))
+}
+
+/**
+ * A long script is repeated only as far as these steps. If that does not explain the first of them, or ends before
+ * those of a later finding, it is repeated once more, to its end.
+ */
+async function callersFor(
+  steps: readonly Step[],
+  timeline: Timeline,
+  subject: Subject,
+  budget: TimeLeft,
+): Promise<SameCaller | undefined> {
+  const untilMs = steps.reduce((ms, {operation}) => Math.max(ms, operation.endedMs), -Infinity)
+  const run = extraRuns.get(timeline) ?? (await repeat(timeline, subject, budget, untilMs))
+  extraRuns.set(timeline, run)
+  const {callers, reachedMs = Infinity} = run
+  const isEnough = untilMs <= reachedMs && callers?.framesOf(steps[0].operation).length !== 0
+  if (isEnough || reachedMs === Infinity) return callers
+  const whole = await repeat(timeline, subject, budget, Infinity)
+  extraRuns.set(timeline, whole.reachedMs === undefined ? {callers} : whole)
+  return extraRuns.get(timeline)?.callers
+}
+
+async function repeat(timeline: Timeline, subject: Subject, budget: TimeLeft, untilMs: number): Promise<ExtraRun> {
+  const usualMs = timeline.endedAtMs - timeline.phases[0].fromMs
+  const withinMs = Math.min(budget.msForStacks, Math.max(LIMIT.minMs, LIMIT.factor * usualMs))
+  if (withinMs <= 0) return {}
+  const run = await subject.repeatWithHooks?.(timeline, {withinMs, untilMs}).catch(() => undefined)
+  return run ? {callers: new SameCaller(timeline, run), reachedMs: run.reachedMs} : {}
+}
