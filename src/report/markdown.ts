@@ -14,6 +14,7 @@ import {subjectOf} from './service-name.ts'
 import {
   atRun,
   clusterWords,
+  isCutShort,
   machineWords,
   notPassed,
   openWorkList,
@@ -70,7 +71,7 @@ export function markdownReport(report: Report): string {
   out.push('| | step | checks | took | |', '|---|---|---|---|---|')
   for (const s of report.steps)
     out.push(
-      `| ${IN_TABLE[outcomeOf(s)]} | ${s.number} ${text(s.title)} | ${s.checks.length} | ${seconds(s.tookMs)} | ${text([s.loss?.summary ?? s.note, describeRemoved(s.powerLosses)].filter(Boolean).join('; '))} |`,
+      `| ${isCutShort(s, report) ? 'interrupted' : IN_TABLE[outcomeOf(s)]} | ${s.number} ${text(s.title)} | ${s.checks.length} | ${seconds(s.tookMs)} | ${text([s.loss?.summary ?? s.note, describeRemoved(s.powerLosses)].filter(Boolean).join('; '))} |`,
     )
   out.push('')
 

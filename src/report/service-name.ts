@@ -7,7 +7,9 @@ export function topicsOfService({inputs = [], outputs = []}: NonNullable<Cluster
   return from ? ` (reads ${from})` : to && ` (writes ${to})`
 }
 
-/** What a report's heading names: the service and its topics, or else the suite. */
+/** What a report's heading names: the service and its topics, the command, or else the suite. */
 export function subjectOf({suite, cluster}: {suite: string; cluster?: ClusterReport}): string {
-  return cluster?.program ? `${cluster.program.command}${topicsOfService(cluster.program)}` : suite
+  return cluster?.program
+    ? `${cluster.program.command}${topicsOfService(cluster.program)}`
+    : (cluster?.command?.run ?? cluster?.command?.adapter ?? suite)
 }

@@ -7,7 +7,7 @@ import {openLines, openWords} from '../judge/open-work.ts'
 import {type Outcome, outcomeOf} from '../judge/verdict.ts'
 import {count} from '../judge/words.ts'
 import type {Report} from './report.ts'
-import type {ClusterReport, NumberedVerdict} from './results.ts'
+import type {ClusterReport, NumberedVerdict, StepReport} from './results.ts'
 import type {Concluded} from './run-work.ts'
 
 export const WORD = {
@@ -24,6 +24,11 @@ export const WORD = {
 /** The outcome of a run, as it is displayed. */
 export function runOutcome(report: Report): Outcome | 'interrupted' {
   return report.interrupted ? 'interrupted' : outcomeOf(report)
+}
+
+/** The step that was interrupted has no unknown check, so it does not get that word. */
+export function isCutShort(step: StepReport, {interruptedIn}: Pick<Report, 'interruptedIn'>): boolean {
+  return step.number === interruptedIn && step.result === 'unknown' && !step.checks.some(v => v.result === 'unknown')
 }
 
 /** Replaces `RUN/` in a command with the run folder. */
@@ -76,7 +81,7 @@ export function hasOpenWork({result, open = []}: Partial<Concluded>): boolean {
 
 const COUNTED: readonly WorkKind[] = ['check', 'run']
 
-/** `PARTIAL: 0 failed; open: 212 crash states (out of time)`. It takes the place of the counts, and names no pass. */
+/** `PARTIAL: 0 failed; open: 212 crashes (out of time)`. It takes the place of the counts, and names no pass. */
 export function openWorkLine({partial, exitCode, open = []}: Partial<Concluded>, counts: string): string {
   const word = !partial ? 'UNKNOWN' : exitCode === EXIT.ok ? 'PARTIAL' : 'PARTIAL, which is not enough here'
   return oneLine(`${word}: ${counts}; open: ${openWords(open)}`)

@@ -40,9 +40,10 @@ describe('the page of a search', () => {
     const lanes = between(header, '<tbody>', '</tbody>')
     expect(between(header, 'class="lead"', '</p>')).toContain(finding.seen)
     expect(all(lanes, /scope="row">([^<]+)/g)).toEqual(['wal/000001.log', 'data.tmp'])
-    expect(all(lanes, /class="(?:op )?([^"]+)/g).join()).toBe(
+    expect(all(lanes, /class="(?!minor)(?:op )?([^"]+)/g).join()).toBe(
       'durable,durable,torn,crash,later,kept,discarded cause,kept,crash',
     )
+    expect(all(lanes, /<td><span class="op ([^"]+)/g)).toEqual(['discarded cause', 'kept'])
   })
 
   it('shows the recovery that failed, and nothing of the idle cluster', () => {

@@ -27,6 +27,8 @@ export class PageFacts {
   /** The lab's own cluster was idle, so its evidence is left out. */
   readonly isSearchOnly: boolean
   /** The finding of the search with which the page opens. */
+  /** The search has run a command, so it has no nodes to name. */
+  readonly isOfCommand: boolean
   readonly headline: NumberedVerdict | undefined
   /** `report check` has something to read. */
   readonly hasEvidence: boolean
@@ -45,6 +47,7 @@ export class PageFacts {
     const {history = [], calls = [], starts = []} = stored?.evidence ?? {}
     const wasUsed = history.length + calls.length + starts.length > 0 || verdicts.some(v => v.check !== 'E')
     this.headline = (first?.crash ?? first?.restart) && first
+    this.isOfCommand = report.cluster?.command !== undefined
     this.hasSearch = report.coverage !== undefined || verdicts.some(v => v.crash ?? v.restart ?? v.restartCounts)
     this.isSearchOnly = this.hasSearch && !wasUsed
     this.hasEvidence = !verdicts.some(v => v.restart ?? v.restartCounts)

@@ -21,19 +21,25 @@ export function fileLanes(all: readonly Shown[], caption: string): string {
   const operations = all.filter(({outcome}) => Object.hasOwn(OUTCOMES, outcome))
   if (operations.length === 0) return ''
   const crashAt = operations.findLastIndex(({outcome}) => outcome !== 'later') + 1
-  const row = (head: string, crash: string, cell: (operation: Shown) => string): string =>
-    `<tr>${head}${operations.map(cell).toSpliced(crashAt, 0, crash).join('')}</tr>`
-  const numbers = row(
-    '<td></td>',
+  // A narrow screen shows only the cause, the first loss and the last operation.
+  const main = new Set([
+    operations.find(one => one.isCause),
+    operations.find(({outcome}) => ['torn', 'discarded', 'failed'].includes(outcome)),
+    operations[crashAt - 1],
+  ])
+  const classOf = (...some: Shown[]): string => (some.some(one => main.has(one)) ? '' : ' class="minor"')
+  const cells = (crash: string, cell: (operation: Shown) => string): string =>
+    operations.map(cell).toSpliced(crashAt, 0, crash).join('')
+  const numbers = `<tr><td></td>${cells(
     '<th scope="col" class="crash">crash</th>',
-    ({index}) => `<th scope="col">${text(index)}</th>`,
-  )
-  const lanes = [...new Set(operations.map(({path}) => path))].map(path =>
-    row(
-      `<th scope="row">${text(path)}</th>`,
-      '<td class="crash"></td>',
-      one => `<td>${one.path === path ? mark(one) : ''}</td>`,
-    ),
+    one => `<th scope="col"${classOf(one)}>${text(one.index)}</th>`,
+  )}</tr>`
+  const lanes = [...new Set(operations.map(({path}) => path))].map(
+    path =>
+      `<tr${classOf(...operations.filter(one => one.path === path))}><th scope="row">${text(path)}</th>${cells(
+        '<td class="crash"></td>',
+        one => `<td${classOf(one)}>${one.path === path ? mark(one) : ''}</td>`,
+      )}</tr>`,
   )
   return `<figure class="lanes"><figcaption>${text(caption)}</figcaption>
 <div class="scroll" tabindex="0"><table><thead>${numbers}</thead><tbody>${lanes.join('')}</tbody></table></div>

@@ -11,10 +11,10 @@ const LINKS = {'report.md': 'the bug report', 'start.sh': 'starts the program on
 /** The name comes from report.json, so it must not lead out of the run folder. */
 const RELATIVE_FOLDER = /^\w[\w.-]*(\/\w[\w.-]*)*$/
 
-export function findingPicture({node, operations = []}: CrashFinding): string {
+export function findingPicture({node, operations = []}: CrashFinding, isOfCommand: boolean): string {
   return fileLanes(
     operations,
-    `The file operations${node === undefined ? '' : ` of n${node}`} around the crash, numbered as in its trace`,
+    `The file operations${node === undefined || isOfCommand ? '' : ` of n${node}`} around the crash, numbered as in its trace`,
   )
 }
 

@@ -18,7 +18,7 @@ import {figuresOf} from './restarts.ts'
 /** The rest is in the verdict's own section. */
 const LINES_MAX = 3
 const CELL_MAX = 240
-const FINDING_LABELS = ['first', 'cause', 'fix', 'where', 'known', 'note', 'state']
+const FINDING_LABELS = ['first', 'cause', 'code', 'also', 'fix', 'where', 'known', 'note', 'proof', 'state']
 
 /** The second item is HTML. */
 type Row = [label: string, content: string | undefined]
@@ -50,7 +50,7 @@ export function overview(report: Report, facts: PageFacts): string {
     content ? `<tr><th scope="row">${text(label)}</th><td>${content}</td></tr>` : '',
   )
   return `<p class="lead">${headline && !report.interrupted ? harmOf(headline) : summary(report)}</p>
-${headline?.crash ? findingPicture(headline.crash) : change ? logFigures(figuresOf(change, facts)) : ''}
+${headline?.crash ? findingPicture(headline.crash, facts.isOfCommand) : change ? logFigures(figuresOf(change, facts)) : ''}
 <table class="overview"><tbody>${table.join('')}</tbody></table>`
 }
 
@@ -59,11 +59,18 @@ function harmOf({number, seen, title, warning, accepted}: NumberedVerdict): stri
 }
 
 function findingRows(finding: NumberedVerdict, verdicts: readonly NumberedVerdict[]): Row[] {
-  const isShown = ({label}: {label: string}): boolean =>
-    finding.restart ? label !== 'see' : FINDING_LABELS.includes(label)
-  const lines = finding.lines.filter(isShown)
+  const isShown = (label: string): boolean => (finding.restart ? label !== 'see' : FINDING_LABELS.includes(label))
+  const rows: Array<[string, string]> = []
+  let label = ''
+  for (const line of finding.lines) {
+    const last = line.label === '' ? rows.at(-1) : undefined
+    label = line.label || label
+    if (!isShown(label)) continue
+    if (last) last[1] += `<br>${text(line.text)}`
+    else rows.push([label, text(line.text)])
+  }
   const others = verdicts.filter(v => v !== finding && isViolation(v))
-  return [...lines.map((line): Row => [line.label, text(line.text)]), ['also found', others.map(harmOf).join('<br>')]]
+  return [...rows, ['also found', others.map(harmOf).join('<br>')]]
 }
 
 function failureRows({expected, seen, because, lines}: NumberedVerdict): Row[] {

@@ -11,6 +11,7 @@ import type {StepReport} from '../results.ts'
 import {subjectOf} from '../service-name.ts'
 import {
   clusterWords,
+  isCutShort,
   machineWords,
   openWorkList,
   resultLine,
@@ -29,6 +30,10 @@ import {sitesSection} from './sites.ts'
 import {timelineOf} from './timeline.ts'
 import {badge, CLASS, inSeconds, verdictArticle} from './verdict.ts'
 
+const SUBJECT_MAX = 120
+/** From this share of a run on, the time that it has waited for a CPU shows in the timeline. */
+const BUSY_SHARE = 0.05
+
 const part = (name: string): string => readFileSync(join(packageRoot(), 'dist', 'report', name), 'utf8')
 
 /** `report.html`: one file that fetches nothing. Made from report.json and the run folder only. */
@@ -40,7 +45,7 @@ export function htmlReport(report: Report, dir: string): string {
   const body = `
 <header>
 <p class="eyebrow">chronik verify · ${text(report.run)}</p>
-<h1><span class="badge big ${report.interrupted ? 'unknown' : CLASS[outcomeOf(report)]}">${text(result.toUpperCase())}</span> ${text(subjectOf(report))}${report.plant ? ` <small>with the planted bug <code>${text(report.plant)}</code></small>` : ''}</h1>
+<h1><span class="badge big ${report.interrupted ? 'unknown' : CLASS[outcomeOf(report)]}">${text(result.toUpperCase())}</span> ${text(subjectOf(report), SUBJECT_MAX)}${report.plant ? ` <small>with the planted bug <code>${text(report.plant)}</code></small>` : ''}</h1>
 ${overview(report, facts)}
 <ul class="facts">${factsOf(report)
     .map(f => `<li>${f}</li>`)
@@ -50,8 +55,8 @@ ${overview(report, facts)}
 <main>
 ${incidents(report)}${why(report, facts)}
 ${report.coverage ? sitesSection(report.coverage) : ''}
-${timeline ? timelineSection(timeline, facts) : ''}
-<section id="steps" aria-labelledby="steps-h"><h2 id="steps-h">Step by step</h2>${report.steps.map(s => stepSection(s, facts)).join('')}${report.steps.length === 0 ? '<p>No step was started.</p>' : ''}</section>
+${timeline ? timelineSection(timeline, report, facts) : ''}
+<section id="steps" aria-labelledby="steps-h"><h2 id="steps-h">Step by step</h2>${report.steps.map(s => stepSection(s, report, facts)).join('')}${report.steps.length === 0 ? '<p>No step was started.</p>' : ''}</section>
 ${restarts}
 ${figures(report, facts)}${settings(report)}
 <section id="again" aria-labelledby="again-h"><h2 id="again-h">Run it again</h2>
@@ -143,7 +148,7 @@ function why(report: Report, facts: PageFacts): string {
   }
   if (failed.length + unknown.length === 0) {
     out.push('<h2 id="why-h">Verdict</h2>')
-    const asked = report.steps.map(s => `<li>${badge(s)} ${text(s.title)}${noteOf(s, ': ')}</li>`)
+    const asked = report.steps.map(s => `<li>${stepBadge(s, report)} ${text(s.title)}${noteOf(s, ': ')}</li>`)
     out.push(asked.length > 0 ? `<ol class="plain">${asked.join('')}</ol>` : '<p>No checks ran.</p>')
   }
   const partial = of('partial')
@@ -164,9 +169,11 @@ function why(report: Report, facts: PageFacts): string {
   return `<section id="why" aria-labelledby="why-h">${out.join('\n')}</section>`
 }
 
-function timelineSection(timeline: TimelineData, {hasSearch}: PageFacts): string {
+function timelineSection(timeline: TimelineData, {machine, tookMs}: Report, {hasSearch}: PageFacts): string {
+  const isBusy = (machine.withheldMs ?? 0) > BUSY_SHARE * tookMs
   return `<section id="timeline" aria-labelledby="timeline-h"><h2 id="timeline-h">Timeline</h2>
 ${hasSearch ? `<p class="hint">This is the lab's own cluster. The crash search ran on other clusters, which are not shown.</p>` : ''}
+${isBusy ? '<p class="hint">The machine was busy. The timeline shows the time on the clock, but the times of the steps, such as that of an election, leave out the waits for a CPU.</p>' : ''}
 ${timeline.roles.length + timeline.events.length + timeline.sends.total === 0 ? '<p>This run has no timeline data.</p>' : '<p class="hint">Seconds since the run started. Drag to zoom in and double-click to zoom out, or use the arrow keys, + and -. The list below shows the events in view.</p><div id="chart"><noscript>The timeline requires JavaScript. The rest of the report does not.</noscript></div>'}
 </section>`
 }
@@ -176,7 +183,11 @@ function noteOf({loss, note, powerLosses}: StepReport, separator: string): strin
   return words && `${separator}${text(words)}`
 }
 
-function stepSection(step: StepReport, facts: PageFacts): string {
+function stepBadge(step: StepReport, report: Report): string {
+  return isCutShort(step, report) ? '<span class="badge unknown">INTERRUPTED</span>' : badge(step)
+}
+
+function stepSection(step: StepReport, report: Report, facts: PageFacts): string {
   const done = facts.done(step)
   const list = done
     .map(
@@ -191,7 +202,7 @@ function stepSection(step: StepReport, facts: PageFacts): string {
     )
     .join('')
   const bad = step.result === 'fail' || step.result === 'unknown'
-  return `<article class="step"><h3>${badge(step)} Step ${text(step.number)}: ${text(step.title)} <small>${seconds(step.tookMs)}${noteOf(step, ' · ')}</small></h3>
+  return `<article class="step"><h3>${stepBadge(step, report)} Step ${text(step.number)}: ${text(step.title)} <small>${seconds(step.tookMs)}${noteOf(step, ' · ')}</small></h3>
 ${list ? `<h4>Actions and events</h4><ol class="done">${list}</ol>` : ''}
 <details${bad ? ' open' : ''}><summary>${step.checks.length} ${step.checks.length === 1 ? 'check' : 'checks'}</summary><div class="scroll"><table class="checks"><thead><tr><th>result</th><th>no.</th><th>check</th><th>expected</th><th>seen</th></tr></thead><tbody>${rows}</tbody></table></div></details></article>`
 }

@@ -43,7 +43,7 @@ export function verdictArticle(v: NumberedVerdict, step: StepReport, facts: Page
 <dt>${v.result !== 'unknown' ? 'What happened' : 'What was seen'}</dt><dd>${text(v.seen)}</dd>
 ${causeOf(v)}
 </dl>
-${v.crash && v !== facts.headline ? findingPicture(v.crash) : ''}
+${v.crash && v !== facts.headline ? findingPicture(v.crash, facts.isOfCommand) : ''}
 ${linesTable(v)}
 ${kills(v)}
 ${places(v, facts)}

@@ -247,8 +247,8 @@ export class Chart {
       svg('title', {}, title),
       svg('rect', {x: a, y, width: b - a, height, rx: 3}),
     )
-    const fit = Math.floor((b - a - 8) / 6.6)
-    if (fit >= 2)
+    const fit = fitting(b - a)
+    if (fit >= 2 && words !== '')
       bar.append(
         svg('text', {x: a + 4, y: y + height / 2 + 4}, words.length > fit ? `${words.slice(0, fit - 1)}…` : words),
       )
@@ -270,19 +270,24 @@ export class Chart {
       )
   }
 
+  /** A label that does not fit its bar follows it, up to the next fault. Failing that, it names only the nodes. */
   #faults(into: SVGElement[], y: number): void {
-    for (const f of this.#data.faults)
-      into.push(
-        ...this.#bar(
-          y,
-          LANE,
-          f.from,
-          f.to,
-          'fault',
-          f.text,
-          `${f.text}, from ${inSeconds(f.from)} to ${inSeconds(f.to)}`,
-        ),
+    const {faults} = this.#data
+    for (const f of faults) {
+      const title = `${f.text}, from ${inSeconds(f.from)} to ${inSeconds(f.to)}`
+      const [left, right] = [Math.max(this.#x(f.from), LEFT), Math.min(this.#x(f.to), this.#width - RIGHT)]
+      const next = Math.min(
+        this.#width - RIGHT,
+        ...faults.flatMap(o => (o !== f && o.to > f.to ? this.#x(o.from) : [])),
       )
+      const labels = [f.text, f.nodes.map(n => `n${n}`).join(' ')].filter(Boolean)
+      const label = labels.find(words => fitting(Math.max(right - left, next - right)) >= words.length) ?? ''
+      const isInside = fitting(right - left) >= label.length
+      const bar = this.#bar(y, LANE, f.from, f.to, 'fault', isInside ? label : '', title)
+      into.push(...bar)
+      if (bar.length > 0 && !isInside)
+        into.push(svg('text', {class: 'faultname', x: right + 4, y: y + LANE / 2 + 4}, label))
+    }
   }
 
   #node(into: SVGElement[], node: number, y: number): void {
@@ -438,4 +443,9 @@ function legend(ofProgram: boolean): HTMLElement {
           item('crosskey', 'rejected or indeterminate write'),
         ]),
   )
+}
+
+/** The number of characters that fit this many pixels. */
+function fitting(width: number): number {
+  return Math.floor((width - 8) / 6.6)
 }
