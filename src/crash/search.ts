@@ -207,7 +207,8 @@ export class CrashSearch {
     const warning = hasFailed || findings.hasBug ? undefined : weakTestWarning(search.sensitivity, planner.advice)
     if (warning) judged(warning.title, warning.judgement)
     // The line of a step that fails shows no note.
-    if (hasFailed) this.notes.push(`${summary}.`)
+    const stopped = options.failFast ? '; --fail-fast ended the search at the first finding' : ''
+    if (hasFailed) this.notes.push(`${summary}${stopped}.`)
     else note(summary)
     if (!options.only && !search.isOver) this.notes.push(...notesOf(search))
   }

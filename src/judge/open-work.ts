@@ -8,19 +8,22 @@ const NOUNS: Record<WorkKind, string> = {
   suite: 'suite',
   run: 'run',
   trace: 'trace',
-  state: 'crash state',
+  state: 'crash',
   error: 'injected error',
   event: 'event',
   fault: 'fault',
   comparison: 'comparison',
   difference: 'difference',
 }
+const PLURALS: Partial<Record<WorkKind, string>> = {state: 'crashes'}
 
-/** For a last line: `212 crash states and 5 events (out of time); 1 event (not reached)`. */
+/** For a last line: `212 crashes and 5 events (out of time); 1 event (not reached)`. */
 export function openWords(open: readonly OpenItem[]): string {
   return groupedBy(open, item => item.reason)
     .map(ofReason => {
-      const kinds = groupedBy(ofReason, item => item.kind).map(all => count(totalOf(all), NOUNS[all[0].kind]))
+      const kinds = groupedBy(ofReason, item => item.kind).map(all =>
+        count(totalOf(all), NOUNS[all[0].kind], PLURALS[all[0].kind]),
+      )
       const listed = kinds.length > 1 ? `${kinds.slice(0, -1).join(', ')} and ${kinds.at(-1)}` : kinds[0]
       return `${listed} (${ofReason[0].reason})`
     })

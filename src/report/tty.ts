@@ -2,7 +2,7 @@ import {beforeTry} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {hanging, visibleLength, withCommand, wrapText, wrapWords} from '../base/wrap.ts'
 import {describeRemoved} from '../contracts/power-loss.ts'
-import {briefCoverage, statesWords} from '../crash/coverage-words.ts'
+import {briefCoverage, crashesWords} from '../crash/coverage-words.ts'
 import {CHECK_IDS} from '../judge/checks/index.ts'
 import {recordCountsLine} from '../judge/record-counts.ts'
 import {isViolation, type Outcome, outcomeOf, type VerdictLine} from '../judge/verdict.ts'
@@ -328,7 +328,7 @@ export function lastLine(report: Report, look: Look): string {
       : withCommand(`${totals}    rerun:`, again, look.columns)
   // The coverage must be in the very last line, and unbroken.
   const isWhole = !coverage.screened || fits(`  ${briefCoverage(coverage)}${took}`, look)
-  const counts = paint(`${beforeCoverage(report)}${isWhole ? '' : ` ${statesWords(coverage)} at`}`)
+  const counts = paint(`${beforeCoverage(report)}${isWhole ? '' : ` ${crashesWords(coverage)} at`}`)
   return [
     ...(isClean ? based.map(wrapped) : [withCommand('rerun:', again, look.columns)]),
     withCommand(

@@ -284,10 +284,7 @@ export function assemble(
     counts: countsOf(verdicts),
     acceptedFindings: accepted,
     coverage,
-    basis: basisOf(
-      verdicts,
-      run.app ? "the program's input and output" : events.search && 'recoveries from crash states',
-    ),
+    basis: basisOf(verdicts, run.app ? "the program's input and output" : events.search && 'recoveries from crashes'),
     records: events.end?.records,
     promise: run.request.promise,
     interrupted: o.interrupted,

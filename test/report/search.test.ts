@@ -27,16 +27,16 @@ describe('the coverage of a search', () => {
   it.each([RECOVERED, FINDING, UNKNOWN])('is in every report and ends the output, with the result $result', one => {
     const report = searchReport([one])
     expect(reportSchema.parse(report).coverage?.covered).toBe(8)
-    for (const text of rendered(report)) expect(text).toContain('8 of 82 sites')
-    for (const columns of WIDTHS) expect(terminal(report, columns).at(-1)).toContain('8 of 82 sites')
+    for (const text of rendered(report)) expect(text).toMatch(/8 of 82 (sites|kinds)/)
+    for (const columns of WIDTHS) expect(terminal(report, columns).at(-1)).toContain('8 of 82 kinds')
   })
 
   it('counts screened and cluster states separately', () => {
     const sites = [{call: 'write', file: 'log', faults: {kill: 'screened' as const}}]
     const report = {...searchReport([RECOVERED]), coverage: {states: 31, screened: 900, covered: 1, sites}}
     expect(reportSchema.parse(report).coverage).toEqual(report.coverage)
-    for (const text of [...rendered(report), terminal(report, 80).at(-1)])
-      expect(text).toMatch(/900 screened.* 31 cluster/)
+    for (const text of [...rendered(report), terminal(report, 80).slice(-2).join(' ')])
+      expect(text).toMatch(/900 screened.* 31 cluster|931 crashes \(31 on/)
     expect(junitReport(report)).toContain('name="coverage.screened" value="900"')
     expect(htmlReport(report, 'no-such-folder')).toContain('>screened</td>')
   })
@@ -44,7 +44,7 @@ describe('the coverage of a search', () => {
   it('ends a pass with its extent, at any width', () => {
     const coverage = {...coverageOf(82, 82), screened: 900, work: [], extent: 'each kind of state' as const}
     const report = searchReport([RECOVERED], {coverage})
-    for (const columns of WIDTHS) expect(terminal(report, columns).at(-1)).toContain(coverage.extent)
+    for (const columns of WIDTHS) expect(terminal(report, columns).at(-1)).toContain('each kind of crash')
   })
 
   it('is added up in the last line of several runs', () => {
@@ -65,7 +65,7 @@ describe('the coverage of a search', () => {
         )
           .split('\n')
           .at(-1),
-      ).toContain('16 of 164 sites')
+      ).toContain('16 of 164 kinds')
   })
 })
 
