@@ -1,7 +1,7 @@
 const CLAUSE_WORDS_MIN = 3
 const WORDS_MAX = 12
 const CHARACTERS_MAX = 100
-const QUOTED = /(?<!\w)(["'`]).*?\1(?!\w)/g
+const QUOTED = /(?<!\w)(["'`]).*?\1(?!\w)|\[.*?\]|\{.*?\}/g
 const DATA = /\S*[\d\\/]\S*/g
 
 /**

@@ -1,6 +1,7 @@
 // What the crash search reports: its coverage, and each finding.
 import type {NodeId} from '../base/ids.ts'
 import type {FileSystemModel} from './power-loss.ts'
+import type {SourceLines} from './source-lines.ts'
 import type {OpenReason, WorkItem} from './work.ts'
 
 /** In a run folder: the labs and folders of its findings. */
@@ -214,6 +215,12 @@ export interface OperationAtCrash {
   isCause?: true
 }
 
+/** Where the program has made an operation of a finding. */
+export interface OperationCode extends SourceLines {
+  role: 'guilty' | 'lost'
+  call: string
+}
+
 /** The optional fields after `selector` are absent in the runs of earlier releases. */
 export interface CrashFinding {
   /** The class of the bug, and the site to blame. Absent: no cause was established. */
@@ -239,6 +246,8 @@ export interface CrashFinding {
   /** The node whose `operations` are listed, in the order of its trace. */
   node?: NodeId
   operations?: OperationAtCrash[]
+  /** Up to three frames for each operation. */
+  code?: OperationCode[]
 }
 
 /** A bug that docs/findings.md lists. A finding must match each field that is present. */

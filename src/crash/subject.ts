@@ -176,3 +176,8 @@ export interface Failure extends Pick<Failed, 'evidence'> {
 export function symptomOf({violation: {harm, workload = ''}}: Pick<Failure, 'violation'>): string {
   return `${harm} ${workload}`
 }
+
+/** What tells the harm of two bugs apart: also the kind of error that a check or a store has given. */
+export function harmKindOf({violation: {harm, workload, anomalies = []}}: Pick<Failure, 'violation'>): string {
+  return [harm, ...(workload === undefined ? anomalies : [])].join(' ')
+}

@@ -8,8 +8,10 @@ export interface Violation {
   message: string
   /** The additional workload that saw it. Absent: it concerns the whole program. */
   workload?: string
-  /** The kinds of anomaly that this workload has seen, or the exit status of a command's check. */
+  /** The kinds of anomaly that this workload has seen, or how a check or a store has failed. */
   anomalies?: string[]
+  /** A check has failed without saying why. */
+  isSilent?: true
   nodes?: NodeId[]
   /** Only the disks of those nodes can have caused it. */
   isLocal?: boolean

@@ -6,6 +6,7 @@ it.each([
   ['"unable to load segment in DIR/q: file 0005.dque is corrupted: EOF"', 'unable to load segment in *'],
   ["KeyError: 'alice'", 'KeyError: *'],
   ["open data/1.log: can't read the header: EOF", "open *: can't read the header"],
+  ['config holds [ne w]', 'config holds *'],
   ['', ''],
 ])('%j is of the kind %j', (message, kind) => expect(errorKind(message)).toBe(kind))
 

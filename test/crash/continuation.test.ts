@@ -31,7 +31,7 @@ function recordOf(name: string, after?: string, identity = IDENTITY) {
 async function run(name: string, after: string | undefined, options: Partial<SearchOptions>, ...bugs: string[]) {
   const record = recordOf(name, after)
   const {search, findings} = await searched(store(...bugs), {record, ...options})
-  const [coverage, verdicts] = [coverageOf(search), findings.map(finding => verdictOf(finding, {}))]
+  const [coverage, verdicts] = [coverageOf(search), findings.map(finding => verdictOf([finding], {}))]
   record.save(coverage, verdicts)
   const stored = readProgress(join(root, name, PROGRESS_FILE))!
   return {coverage, verdicts, stored, search, carried: record.carriedOver(verdicts)}

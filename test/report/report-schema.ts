@@ -142,6 +142,23 @@ const check = z.strictObject({
       dir: z.string().optional(),
       node: count.optional(),
       operations: z.array(operationAtCrash).optional(),
+      code: z
+        .array(
+          z.strictObject({
+            role: z.enum(['guilty', 'lost']),
+            call: z.string(),
+            frames: z.array(
+              z.strictObject({
+                function: z.string(),
+                file: z.string().optional(),
+                line: count.optional(),
+                package: z.strictObject({name: z.string(), version: z.string().optional()}).optional(),
+              }),
+            ),
+            advice: z.string().optional(),
+          }),
+        )
+        .optional(),
     })
     .optional(),
   kills: z

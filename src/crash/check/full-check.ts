@@ -166,7 +166,7 @@ export class FullCheck {
     if (!hasKnownLoss() && !findings.isExplained(suspect)) {
       const finding = await investigate(suspect, this.#checker, this.#search)
       if (finding.undecided === 'no time') return false
-      findings.add(finding)
+      findings.add(finding, suspect)
       if (series?.isOwnCrash && key === series.required[0].key && !hasKnownLoss()) findings.markOwnCrash(finding)
       ending = findings.endingOf(finding)
       if (findings.isExhaustive) rest = withoutLoss(suspect, finding)

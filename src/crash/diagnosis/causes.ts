@@ -59,7 +59,7 @@ export const CAUSES = {
   },
   'not-recovered': {
     text: 'recovery goes wrong after this change to FILE, also long after it is complete',
-    advice: 'compare the state in memory after this change with the state that a restart rebuilds from the files',
+    advice: 'compare what is in memory after this change with what a restart rebuilds from the files',
   },
 } as const satisfies Record<string, {text: string; advice: string}>
 type Cause = keyof typeof CAUSES

@@ -17,7 +17,7 @@ export interface Diagnosis extends Failure, Partial<Pick<Hypothesis, 'culprit' |
 
 export interface DiagnosisContext extends Experiments {
   /** Does a hypothesis name a bug that has been confirmed before? */
-  isKnown(hypothesis: Hypothesis): boolean
+  isKnown(hypothesis: Hypothesis & Pick<Failure, 'violation'>): boolean
 }
 
 export async function diagnose(failure: Failure, context: DiagnosisContext): Promise<Diagnosis> {
@@ -30,7 +30,9 @@ export async function diagnose(failure: Failure, context: DiagnosisContext): Pro
   }
   try {
     const hypothesis = (await repeat(2)) ? await explain(failure, context) : undefined
-    const confirmed = hypothesis && (await confirm(hypothesis, probe, isKnown(hypothesis) ? 1 : REPEATS))
+    const [seen] = hypothesis ? (await probe(hypothesis.state)).failures : []
+    const times = hypothesis && seen && isKnown({...hypothesis, violation: seen.violation}) ? 1 : REPEATS
+    const confirmed = hypothesis && (await confirm(hypothesis, probe, times))
     if (confirmed) return confirmed
     const undecided = (await repeat(REPEATS)) ? 'not isolated' : 'intermittent'
     return {...failure, repeats, undecided}

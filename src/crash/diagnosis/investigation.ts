@@ -6,7 +6,7 @@ import {fileSystemsAllowing, keeping, withPowerLoss} from '../model/crash-state.
 import {nameOfSite} from '../model/power-loss.ts'
 import {killsAt} from '../plan/injections.ts'
 import type {SearchState} from '../search-state.ts'
-import {type Failed, type Replay, SearchTimeOver, type Subject, symptomOf} from '../subject.ts'
+import {type Failed, harmKindOf, type Replay, SearchTimeOver, type Subject, symptomOf} from '../subject.ts'
 import {canMeetFault} from '../trace/sites.ts'
 import {type CrashState, endOf, type Injection} from '../trace/timeline.ts'
 import {culprit} from './causes.ts'
@@ -25,14 +25,22 @@ async function findingOf(suspect: Suspect, checker: Checker, search: SearchState
   const {subject, scope, violation} = suspect
   const {findings, budget, options} = search
   const separatesBugs = options.accepted !== undefined
-  const probe = checker.probeFor(violation, scope, () => budget.canDiagnose && !search.isOver, separatesBugs)
   const fsyncs = options.powerLoss === 'all-nodes'
-  const diagnosis = await diagnose(suspect, {
-    probe,
-    separatesBugs,
-    isKnown: hypothesis => findings.isKnown({...hypothesis, violation}),
-    failsAfterRealKill: fsyncs ? state => failsAfterRealKill(state, subject, probe) : undefined,
-  })
+  const diagnosed = async (isExact: boolean): Promise<[Diagnosis, Probe]> => {
+    const probe = checker.probeFor(violation, scope, () => budget.canDiagnose && !search.isOver, isExact)
+    const diagnosis = await diagnose(suspect, {
+      probe,
+      separatesBugs,
+      isKnown: hypothesis => findings.isKnown(hypothesis),
+      failsAfterRealKill: fsyncs ? state => failsAfterRealKill(state, subject, probe) : undefined,
+    })
+    return [diagnosis, probe]
+  }
+  const first = await diagnosed(separatesBugs)
+  // The search for the cause has ended at a known bug with other harm, which may have hidden this one.
+  const isHidden = findings.isKnown(first[0]) && harmKindOf(first[0]) !== harmKindOf(suspect)
+  const second = isHidden && !separatesBugs && findings.hasNewHarm(suspect) ? await diagnosed(true) : undefined
+  const [diagnosis, probe] = second && isOtherCause(second[0], first[0]) ? second : first
   const finding: Finding = {...diagnosis, subject, scope, fileSystems: fileSystemsAllowing(diagnosis.state)}
   if (!fsyncs && mayLackMappedWrites(diagnosis)) finding.isUnconfirmed = true
   if (findings.isKnown(diagnosis) || diagnosis.undecided === 'no time') return finding
@@ -47,6 +55,11 @@ async function findingOf(suspect: Suspect, checker: Checker, search: SearchState
   const again = await subject.check(diagnosis.state, {...scope, isThorough: true})
   const isSame = again.result === 'fail' && symptomOf({violation: again.violations[0]}) === symptomOf(diagnosis)
   return isSame ? {...finding, violation: again.violations[0], evidence: again.evidence} : finding
+}
+
+/** An update that is interrupted at another point has another message, but is no other bug. */
+function isOtherCause({culprit: found}: Diagnosis, {culprit: known}: Diagnosis): boolean {
+  return found !== undefined && (found.file !== known?.file || known.cause === 'not-recovered')
 }
 
 /**

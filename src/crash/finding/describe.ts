@@ -94,7 +94,7 @@ export function describeLosses(state: CrashState): string[] {
     ...failed.slice(-1).map(step => `the pages of ${describeOperation(step.operation)}`),
     ...(lost.length > 0 ? [some([...new Set(lost)])] : []),
     ...(others.length > 0 ? [`${lost.length > 0 ? 'the same' : 'unsynced changes'} on ${nodeNames(others)}`] : []),
-    ...(disk.unobserved.size > 0 ? ['changes to mapped files since their last sync'] : []),
+    ...(disk.unobservedFrom < cutOf(state, node) ? ['changes to mapped files since their last sync'] : []),
   ]
 }
 

@@ -13,7 +13,7 @@ import {fileSystemsAllowing, type LostStep} from '../model/crash-state.ts'
 import {nameOfSite} from '../model/power-loss.ts'
 import type {Step} from '../model/step.ts'
 import type {Crash, Purpose, Series} from '../plan/task.ts'
-import {type Failure, type Scope, type Subject, symptomOf, type Violation} from '../subject.ts'
+import {type Failure, harmKindOf, type Scope, type Subject, symptomOf, type Violation} from '../subject.ts'
 import {areSiblings, siteName} from '../trace/sites.ts'
 import {type CrashState, firstCrashOf} from '../trace/timeline.ts'
 import {isOtherBug, SAME_BUG} from './other-bug.ts'
@@ -40,6 +40,8 @@ export interface Finding extends Diagnosis, Pick<Suspect, 'subject' | 'scope'> {
 const DUPLICATES_MAX = 2
 /** After so many warnings, the states that can give only a warning are no longer tried. */
 const WARNINGS_MAX = 3
+/** A check may quote its data, and so never fail twice alike. These limit the kinds of harm that are told apart. */
+const HARMS_MAX = {ofCause: 3, ofSearch: 12}
 
 export class Findings {
   readonly suspects = new Set<Suspect>()
@@ -54,6 +56,10 @@ export class Findings {
   readonly #harmful: Array<NonNullable<Hypothesis['lost']> & {key: string; isWarning: boolean}> = []
   /** The bugs whose harm lasts. */
   readonly #lasting: Array<{symptom: string; site: string}> = []
+  /** The kinds of harm that have had a diagnosis. */
+  readonly #diagnosedHarms = new Set<string>()
+  /** Those that are a finding of their own, by cause. */
+  readonly #harmsOfCause = new Map<string, Set<string>>()
   /** The workloads that such a bug has harmed, or that have failed for no known cause. */
   readonly #failingWorkloads = new Set<string>()
   /** In a regression test: the findings that its own crash has shown. */
@@ -76,7 +82,9 @@ export class Findings {
     }
     for (const [key, finding] of this.#repaired) if (!this.#byKey.has(key)) all.push(finding)
     const rankOf = (one: Finding): number =>
-      2 * Number(this.#isWarning(one)) + Number(isBeforeFirstAcknowledgement(one.state))
+      4 * Number(this.#isWarning(one)) +
+      2 * Number(isBeforeFirstAcknowledgement(one.state)) +
+      Number(one.violation.harm !== 'loss')
     return all.sort((a, b) => rankOf(a) - rankOf(b))
   }
 
@@ -137,12 +145,17 @@ export class Findings {
 
   /** A bug whose harm lasts shows in every later state. So does an unsynced write through a mapping. */
   isExplained(failure: Failure): boolean {
-    if (this.isExhaustive) return false
+    if (this.isExhaustive || this.hasNewHarm(failure)) return false
     const alike = this.#failingLike(failure)
     const mapped = alike.flatMap(({culprit: found, lost}) => (found?.step.operation.isMapped && lost ? lost.site : []))
     if (mapped.length > 0 && pendingMappedWrites(failure.state).some(({step}) => mapped.includes(nameOfSite(step))))
       return true
     return this.#lasting.some(({symptom, site}) => symptom === symptomOf(failure) && isAfter(failure.state, site))
+  }
+
+  /** Another bug may be behind such a failure, even where a known one is present too. */
+  hasNewHarm(failure: Failure): boolean {
+    return this.#diagnosedHarms.size < HARMS_MAX.ofSearch && !this.#diagnosedHarms.has(harmKindOf(failure))
   }
 
   /** False also if this state shows a known bug more convincingly than before. */
@@ -151,9 +164,14 @@ export class Findings {
     return known !== undefined && !known.isUnconfirmed && this.#weightOf(known.state) <= this.#weightOf(diagnosis.state)
   }
 
-  add(finding: Finding): void {
+  /** `suspect`: the failure whose diagnosis it is. */
+  add(finding: Finding, suspect: Failure = finding): void {
     const [key, isWarning] = [this.#keyOf(finding), !this.isPossible(finding.state)]
     if (!this.isKnown(finding)) this.#byKey.set(key, finding)
+    for (const one of [finding, suspect]) this.#diagnosedHarms.add(harmKindOf(one))
+    const cause = this.#causeOf(finding)
+    const harms = this.#harmsOfCause.get(cause) ?? new Set()
+    if (harms.size < HARMS_MAX.ofCause) this.#harmsOfCause.set(cause, harms.add(harmKindOf(finding)))
     const {culprit: found, violation, lost} = finding
     if (lost) this.#harmful.push({...lost, key: found ? keyOf(found) : key, isWarning})
     if (this.#isWarning(finding) || (found && found.cause !== 'not-recovered')) return
@@ -228,14 +246,22 @@ export class Findings {
     return symptomOf(known) === symptomOf(other) && (!this.#isWarning(known) || this.#isWarning(other))
   }
 
-  /** One cause is one finding. Without a cause, one symptom is. With a list of accepted findings, one signature is. */
+  /** One cause with one kind of harm is one finding. With a list of accepted findings, one signature is. */
   #keyOf(diagnosis: Diagnosed): string {
-    const {culprit: found} = diagnosis
     const signature = this.#accepted && signatureOf(diagnosis)
     if (signature) return JSON.stringify(signature)
+    const [cause, harm] = [this.#causeOf(diagnosis), harmKindOf(diagnosis)]
+    const harms = [...(this.#harmsOfCause.get(cause) ?? [])]
+    const isFolded = harms.length >= HARMS_MAX.ofCause && !harms.includes(harm)
+    // A loss is never left out for other harm.
+    return `${cause}|${isFolded && diagnosis.violation.harm !== 'loss' ? harms.at(-1) : harm}`
+  }
+
+  /** Without a cause, it is the symptom. */
+  #causeOf(diagnosis: Diagnosed): string {
+    const {culprit: found} = diagnosis
     if (!found) return symptomOf(diagnosis)
-    const aliases = (SAME_BUG.find(causes => causes.includes(found.cause)) ?? []).map(cause => keyOf({...found, cause}))
-    return aliases.find(key => this.#byKey.has(key)) ?? keyOf(found)
+    return keyOf({...found, cause: SAME_BUG.find(causes => causes.includes(found.cause))?.[0] ?? found.cause})
   }
 
   /** Lower for a state that needs less to happen, or in which more is at stake. */

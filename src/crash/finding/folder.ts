@@ -2,21 +2,27 @@
 
 import {mkdirSync, rmSync, writeFileSync} from 'node:fs'
 import {basename, dirname, join} from 'node:path'
-import {codeBlock, text} from '../../base/markdown-text.ts'
 import type {KnownFinding, OriginalProgram} from '../../contracts/crash-search.ts'
-import {CAUSES, describeCause} from '../diagnosis/causes.ts'
 import {writeImage} from '../model/image-files.ts'
 import type {Program} from '../subject.ts'
-import {disksAfter, firstCrashOf} from '../trace/timeline.ts'
-import {describeLosses, describeState, headlineOf, traceLines} from './describe.ts'
+import {disksAfter} from '../trace/timeline.ts'
+import {bugReport} from './bug-report.ts'
+import {codeLines, wholeCodeOf} from './code.ts'
+import {headlineOf} from './describe.ts'
 import type {Finding} from './findings.ts'
+import type {SameLine} from './same-line.ts'
 import {selectorOf} from './selector.ts'
-import {describeFileSystems, describeRepeats} from './verdict.ts'
 
-const OPERATIONS_AROUND = 8
-
-export function writeFinding(finding: Finding, dir: string, rerun: string, known: KnownFinding | undefined): void {
-  const files = {...finding.evidence(), ...programOf(finding).files, 'report.md': bugReport(finding, rerun, known)}
+/** `rerun`: the command that runs a lab. */
+export function writeFinding(all: SameLine, dir: string, rerun: (lab: string) => string, known?: KnownFinding): void {
+  const [[finding], file] = [all, `${basename(dir)}.ts`]
+  const [program, stacks] = [programOf(finding), codeLines(wholeCodeOf(finding))]
+  const files = {
+    ...finding.evidence(),
+    ...program.files,
+    ...(stacks.length > 0 && {'stacks.txt': `${stacks.join('\n')}\n`}),
+    'report.md': bugReport(all, {program, known, test: {file, command: rerun(`./${file}`)}}),
+  }
   for (const [name, contents] of Object.entries(files)) {
     mkdirSync(dirname(join(dir, name)), {recursive: true, mode: 0o700})
     writeFileSync(join(dir, name), contents, {mode: name.endsWith('.sh') ? 0o700 : 0o600})
@@ -38,33 +44,6 @@ export function removeFinding(dir: string): void {
 
 function programOf({subject, state}: Finding): Program {
   return subject.programFor?.(state.timeline.script) ?? subject.program
-}
-
-function bugReport(finding: Finding, rerun: string, known: KnownFinding | undefined): string {
-  const {state, violation, culprit} = finding
-  const [first, losses] = [firstCrashOf(state), describeLosses(state)]
-  const paragraphs = [
-    `# ${text(`${headlineOf(finding)}: ${violation.message}`)}`,
-    '## What happens',
-    text(
-      `This crash state ${describeRepeats(finding)}. It is ${describeFileSystems(finding).replace(/^only/, 'possible only')}.`,
-    ),
-    known && text(`It matches a known bug: ${known.title}.`),
-    first && text(`The program was recovering from a first crash: ${describeState(first)}.`),
-    'The file operations around the crash:',
-    codeBlock(traceLines(state, culprit?.step, OPERATIONS_AROUND)),
-    losses.length > 0 && `The disk lacks:\n\n${losses.map(loss => `- ${text(loss)}`).join('\n')}`,
-    violation.output?.length && `The program then prints:\n\n${codeBlock(violation.output)}`,
-    culprit && `## Cause\n\n${text(describeCause(culprit))}.`,
-    culprit && text(`Suggested fix: ${CAUSES[culprit.cause].advice}.`),
-    '## Program and settings',
-    codeBlock(programOf(finding).summary),
-    '## How to reproduce it',
-    programOf(finding).instructions,
-    'With chronik, this test traces the program again and repeats the crash. It passes once the bug is fixed.',
-    codeBlock([rerun]),
-  ]
-  return `${paragraphs.filter(Boolean).join('\n\n')}\n`
 }
 
 function labSource(name: string, finding: Finding, original: OriginalProgram | undefined): string {

@@ -8,10 +8,10 @@ import type {AcceptedList} from '../../contracts/accepted-findings.ts'
 import {CRASH_STATES_DIR, type KnownFinding, type OriginalProgram} from '../../contracts/crash-search.ts'
 import {some} from '../../judge/words.ts'
 import {describeCause} from '../diagnosis/causes.ts'
-import type {Violation} from '../subject.ts'
-import type {Finding, Findings} from './findings.ts'
+import type {Findings} from './findings.ts'
 import {removeFinding, writeFinding, writeLab} from './folder.ts'
 import {knownAs} from './known.ts'
+import {groupedByLine, type SameLine} from './same-line.ts'
 import {type TitledJudgement, verdictOf} from './verdict.ts'
 
 export interface ReporterOptions {
@@ -23,8 +23,7 @@ export interface ReporterOptions {
 }
 
 interface Saved {
-  violation: Violation
-  undecided: Finding['undecided']
+  findings: SameLine
   path: string
   /** Absent: its files could not be written. */
   files?: {dir: string; rerun: string}
@@ -44,12 +43,13 @@ export class FindingReporter {
 
   /** Writes what has changed, and returns all verdicts. */
   update(original?: OriginalProgram): TitledJudgement[] {
-    const all = this.#findings.all.filter(finding => !this.#findings.isNote(finding))
-    const isCurrent = ({violation, undecided}: Saved, at: number): boolean =>
-      violation === all[at]?.violation && undecided === all[at].undecided
+    const all = this.#reported()
+    const isCurrent = ({findings}: Saved, at: number): boolean =>
+      findings.length === all[at]?.length &&
+      findings.every((one, nth) => one.violation === all[at][nth].violation && one.undecided === all[at][nth].undecided)
     const changed = this.#saved.findIndex((saved, at) => !isCurrent(saved, at))
     for (const {path} of changed < 0 ? [] : this.#saved.splice(changed)) removeFinding(path)
-    for (const finding of all.slice(this.#saved.length)) this.#saved.push(this.#save(finding, this.#saved.length + 1))
+    for (const findings of all.slice(this.#saved.length)) this.#saved.push(this.#save(findings, this.#saved.length + 1))
     const isStale = !isDeepStrictEqual(original, this.#original)
     this.#original = original
     return this.#saved.map((saved, at) => {
@@ -66,22 +66,33 @@ export class FindingReporter {
     return causes.length > 0 ? [`Only --file-system posix would fail because ${some([...new Set(causes)])}.`] : []
   }
 
-  /** The lab is written again whenever the search has learnt more about the program. */
-  #present(finding: Finding, {path, files}: Saved): TitledJudgement {
-    const [original, known] = [this.#original, knownAs(finding, this.#options.known)]
-    const saved = files && isWritten(() => writeLab(finding, path, original)) ? files : undefined
-    const whyWarning = this.#findings.whyWarning(finding)
-    return verdictOf(finding, {known, original, saved, whyWarning, accepted: this.#options.accepted})
+  /** A list of accepted findings has an entry for each file and harm, so then each is a finding of its own. */
+  #reported(): SameLine[] {
+    const all = this.#findings.all.filter(finding => !this.#findings.isNote(finding))
+    if (this.#options.accepted) return all.map(finding => [finding])
+    return groupedByLine(all, finding => [this.#findings.whyWarning(finding), finding.isUnconfirmed])
   }
 
-  #save(finding: Finding, number: number): Saved {
-    const dir = `${CRASH_STATES_DIR}/${number}-${finding.culprit?.cause ?? 'crash'}`
+  #knownAs(findings: SameLine): KnownFinding | undefined {
+    return findings.map(finding => knownAs(finding, this.#options.known)).find(Boolean)
+  }
+
+  /** The lab is written again whenever the search has learnt more about the program. */
+  #present(findings: SameLine, {path, files}: Saved): TitledJudgement {
+    const [[finding], original, known] = [findings, this.#original, this.#knownAs(findings)]
+    const saved = files && isWritten(() => writeLab(finding, path, original)) ? files : undefined
+    const whyWarning = this.#findings.whyWarning(finding)
+    return verdictOf(findings, {known, original, saved, whyWarning, accepted: this.#options.accepted})
+  }
+
+  #save(findings: SameLine, number: number): Saved {
+    const dir = `${CRASH_STATES_DIR}/${number}-${findings[0].culprit?.cause ?? 'crash'}`
     const path = join(this.#options.runDir, dir)
     // A lab may search more than once.
-    if (existsSync(path)) return this.#save(finding, number + 1)
-    const [known, rerun] = [knownAs(finding, this.#options.known), this.#options.rerun(`${path}.ts`)]
-    const files = isWritten(() => writeFinding(finding, path, rerun, known)) ? {dir, rerun} : undefined
-    return {violation: finding.violation, undecided: finding.undecided, path, files}
+    if (existsSync(path)) return this.#save(findings, number + 1)
+    const rerun = (lab: string): string => this.#options.rerun(lab)
+    const isSaved = isWritten(() => writeFinding(findings, path, rerun, this.#knownAs(findings)))
+    return {findings, path, files: isSaved ? {dir, rerun: rerun(`${path}.ts`)} : undefined}
   }
 }
 

@@ -3,16 +3,21 @@ import type {AcceptedList} from '../../contracts/accepted-findings.ts'
 import type {CrashFinding, KnownFinding, OriginalProgram} from '../../contracts/crash-search.ts'
 import {withAcceptance} from '../../judge/accepted-findings.ts'
 import {fail, type Judgement, unknown, type VerdictLine} from '../../judge/verdict.ts'
-import {CAUSES, describeCause} from '../diagnosis/causes.ts'
+import {count} from '../../judge/words.ts'
 import {siteOf} from '../trace/sites.ts'
 import {firstCrashOf, isCleanStop} from '../trace/timeline.ts'
+import {explanationOf} from './advice.ts'
+import {codeLines, codeOf} from './code.ts'
 import {describeLosses, describeState, headlineOf, operationsAround, traceLines} from './describe.ts'
 import type {Finding, Findings} from './findings.ts'
+import {describeHarm} from './harm.ts'
+import type {SameLine} from './same-line.ts'
 import {selectorOf} from './selector.ts'
 import {isBeforeFirstAcknowledgement, signatureOf} from './signature.ts'
 
 /** How many operations are shown on each side of the crash. */
 const DISTANCE = {terminal: 3, report: 10}
+const OTHERS_MAX = 4
 
 const UNDECIDED = {
   intermittent: 'no cause is given, because it does not fail every time',
@@ -35,25 +40,29 @@ export interface Presentation {
   saved?: {dir: string; rerun: string}
 }
 
-export function verdictOf(finding: Finding, presentation: Presentation): TitledJudgement {
+export function verdictOf(findings: SameLine, presentation: Presentation): TitledJudgement {
+  const [finding] = findings
   const {known, original, accepted, saved} = presentation
   const whyWarning = presentation.whyWarning === 'accepted' ? undefined : presentation.whyWarning
   const {state, violation, culprit, repeats, fileSystems} = finding
   const [first, isEarly] = [firstCrashOf(state), isBeforeFirstAcknowledgement(state)]
   const hasCrash = culprit !== undefined || !isCleanStop(state)
+  const [harm, code, explanation] = [describeHarm(finding), codeOf(finding), culprit && explanationOf(state, culprit)]
   const lines = [
     ...labelled('first', first && [describeState(first)]),
     ...labelled('trace', hasCrash ? traceLines(state, culprit?.step, DISTANCE.terminal) : []),
     ...labelled('lost', hasCrash ? describeLosses(state) : []),
     ...labelled('log', violation.output),
-    ...labelled('cause', culprit && [describeCause(culprit)]),
-    ...labelled('fix', culprit && [CAUSES[culprit.cause].advice]),
+    ...labelled('cause', explanation && [explanation.cause]),
+    ...labelled('code', codeLines(code)),
+    ...labelled('also', describeOthers(findings)),
+    ...labelled('fix', explanation && [explanation.advice]),
     ...labelled('where', finding.undecided === 'no crash' ? [] : [describeFileSystems(finding)]),
     ...labelled('when', isEarly ? ['nothing had been acknowledged yet'] : []),
     ...labelled('known', known && [`${known.title}; see docs/findings.md`]),
     ...labelled('note', whyWarning && [describeWarning(whyWarning, finding)]),
-    ...labelled('state', [describeRepeats(finding)]),
-    ...labelled('files', saved && [`its disks, output and bug report are in ${saved.dir}, beside this lab:`]),
+    ...labelled('proof', [describeRepeats(finding)]),
+    ...labelled('files', saved && [`its bug report and disks are in ${saved.dir}; its regression test is:`]),
     ...labelled('see', saved && [saved.rerun]),
   ]
   const site = culprit && siteOf(culprit.step.operation)
@@ -72,10 +81,11 @@ export function verdictOf(finding: Finding, presentation: Presentation): TitledJ
     dir: saved?.dir,
     node: state.node,
     operations: hasCrash ? operationsAround(state, culprit?.step, DISTANCE.report) : [],
+    code: code.length > 0 ? code : undefined,
   }
   const title = headlineOf(finding)
-  const parts = {expected: 'the program recovers', seen: violation.message, nodes: violation.nodes, lines}
-  const failed = {...fail({...parts, because: culprit && describeCause(culprit)}), crash}
+  const parts = {expected: 'the program recovers', seen: harm, nodes: violation.nodes, lines}
+  const failed = {...fail({...parts, because: explanation?.cause}), crash}
   if (whyWarning) return {title, judgement: {...failed, result: 'not applicable', warning: true}}
   if (finding.isUnconfirmed) {
     const because = 'a real kill did not repeat it, and the trace does not show every change to mapped files'
@@ -85,22 +95,29 @@ export function verdictOf(finding: Finding, presentation: Presentation): TitledJ
   return {title, judgement: withAcceptance({...failed, ...loss}, signatureOf(finding), accepted)}
 }
 
+/** What the same line does to other files, or what other harm it does. */
+export function describeOthers([first, ...others]: SameLine): string[] {
+  const describe = (one: Finding): string => `${one.culprit?.file}: ${describeHarm(one)}`
+  const all = [...new Set(others.map(describe))].filter(text => text !== describe(first))
+  return all.length > OTHERS_MAX + 1 ? [...all.slice(0, OTHERS_MAX), `and ${all.length - OTHERS_MAX} more`] : all
+}
+
 function labelled(label: string, texts: readonly string[] = []): VerdictLine[] {
   return texts.map((text, at) => ({label: at === 0 ? label : '', text}))
 }
 
 export function describeFileSystems({fileSystems}: Finding): string {
   const real = fileSystems.filter(model => model !== 'posix').map(model => (model === 'xfs' ? 'XFS' : model))
-  return real.length > 0 ? `possible on ${real.join(' and ')}` : 'only where nothing beyond POSIX is guaranteed'
+  return real.length > 0 ? `possible on ${real.join(' and ')}` : 'possible on a file system that guarantees only POSIX'
 }
 
 function describeWarning(why: NonNullable<Presentation['whyWarning']>, {fileSystems}: Finding): string {
-  if (why === 'repaired') return 'the cluster recovers from this state, so replication repairs or hides the damage'
+  if (why === 'repaired') return 'the cluster recovers from this crash, so replication repairs or hides the damage'
   return why === 'other bug'
     ? 'this is another bug, at an operation that the original program had too; it fails verify crash-points'
     : `it fails the run with --file-system ${fileSystems.at(-1)}`
 }
 
 export function describeRepeats({repeats: {failed, tried}, undecided}: Finding): string {
-  return `fails ${failed} of ${tried}${undecided ? `; ${UNDECIDED[undecided]}` : ', and passes without the cause'}`
+  return `reproduced ${failed} of ${count(tried, 'time')}${undecided ? `; ${UNDECIDED[undecided]}` : ', and never without this cause'}`
 }

@@ -35,6 +35,8 @@ export class DiskHistory {
   readonly mapped = new Set<Inode>()
   /** Those for which that took too long, with their paths. Their changes are seen only at a sync or a truncation. */
   readonly unobserved = new Map<Inode, string>()
+  /** The number of steps before the first such mapping. */
+  unobservedFrom = Infinity
   /** What was on the disk before the first step. New inodes begin empty, so that any step can be left out. */
   readonly #base: Image
   /** It is built when it is needed. */
@@ -100,6 +102,7 @@ export class DiskHistory {
     for (const step of this.steps.slice(0, cut)) fork.steps.push(step.durableAt < cut ? step : unsyncedCopy(step, cut))
     fork.#nextInode = this.#nextInode
     for (const [inode, path] of this.unobserved) fork.unobserved.set(inode, path)
+    fork.unobservedFrom = this.unobservedFrom < cut ? this.unobservedFrom : Infinity
     fork.#durability.resume(this.#durability)
     return fork
   }
@@ -150,7 +153,9 @@ export class DiskHistory {
   #addMapping(operation: FileOperation): void {
     const inode = this.#inodeOf(operation)
     this.mapped.add(inode)
-    if (operation.isUnobserved) this.unobserved.set(inode, operation.path)
+    if (!operation.isUnobserved) return
+    this.unobserved.set(inode, operation.path)
+    this.unobservedFrom = Math.min(this.unobservedFrom, this.steps.length)
   }
 
   /** Adds a write for each page of a mapping that has changed, because an msync can cover any of them. */

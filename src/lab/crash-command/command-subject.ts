@@ -1,15 +1,16 @@
 // The user's run and check as the subject of the crash search.
+import {errorKind} from '../../base/error-kind.ts'
 import {explainCommand, withLastLines} from '../../base/program-output.ts'
 import {formatBytes} from '../../base/units.ts'
 import type {CrashCommand} from '../../contracts/crash-search.ts'
 import type {Image} from '../../crash/model/image.ts'
 import {COMMAND_PLAN} from '../../crash/plan/command-plan.ts'
-import {FailedByItself, type Program, Untraceable} from '../../crash/subject.ts'
+import {FailedByItself, type Program, Untraceable, type Violation} from '../../crash/subject.ts'
 import {endOf, type Injection} from '../../crash/trace/timeline.ts'
 import {type CommandState, CommandTimeline, NODE} from './command-timeline.ts'
 import {DirectorySubject, type Limits, type Part, type Performed, type SubjectOptions} from './directory-subject.ts'
 import {INPUT_FILE, programOf} from './program.ts'
-import type {TracedDirectory} from './traced-directory.ts'
+import type {TracedDirectory, TracedRun} from './traced-directory.ts'
 import {OUTPUT_BYTES_MAX} from './traced-shell.ts'
 
 const AFTER_RUN = 'after a complete run'
@@ -38,9 +39,7 @@ export class CommandSubject extends DirectorySubject<CommandTimeline> {
     const printed = timeline.printedBy(Infinity)
     const evidence = () => ({[`n${NODE}.log`]: run.log, [INPUT_FILE]: printed.toString()})
     if (run.isSuccess || !isCheck || injection) return {...run, evidence}
-    const message = `the check ${run.isLate ? 'does not end' : run.ending}`
-    const harm = run.isLate ? {harm: 'unavailable' as const} : {harm: 'wrong-data' as const, anomalies: [run.how]}
-    const violation = {...harm, message, ...explainCommand(run.log, {hasExited: !run.isLate})}
+    const violation = violationOf(run)
     return {...run, failed: {result: 'fail', violations: [violation], evidence}}
   }
 
@@ -76,6 +75,19 @@ export class CommandSubject extends DirectorySubject<CommandTimeline> {
       'A copy lacks owners, file times, devices, and all that is outside'
     throw new FailedByItself('exit', withLastLines(why, output))
   }
+}
+
+function violationOf({log, isLate, how}: TracedRun): Violation {
+  const said = explainCommand(log, {hasExited: !isLate})
+  if (isLate) return {...said, harm: 'unavailable', message: 'the check does not end'}
+  const {error} = said
+  const [harm, message] = [
+    'wrong-data',
+    `the check fails${error ? `: ${error}` : ` without a message (${how})`}`,
+  ] as const
+  return error
+    ? {...said, harm, message, anomalies: [`${how}: ${errorKind(error)}`]}
+    : {...said, harm, message, anomalies: [how], isSilent: true}
 }
 
 function wrongCheck(when: string, ending: string): string {

@@ -1,5 +1,6 @@
 // A program that runs in a traced directory, as the subject of the crash search. Its check is its recovery.
 import {existsSync} from 'node:fs'
+import {errorKind} from '../../base/error-kind.ts'
 import {explainCommand, linesOf, withLastLines} from '../../base/program-output.ts'
 import {withoutFrames} from '../../base/stack-frames.ts'
 import {formatDuration} from '../../base/units.ts'
@@ -36,7 +37,6 @@ const TIMEOUT_MS = 30_000
 const USUAL_TIME = {factor: 10, minMs: 1_000}
 /** The time for processes that a command leaves behind. Those of the run get its time limit, until they exceed that. */
 const BACKGROUND_MS = {setup: 2_000, run: 2_000, check: 100}
-const GO_PANIC = /^(panic|fatal error): /
 
 export type Part = keyof typeof BACKGROUND_MS
 export type Limits = Pick<ShellCall, 'withinMs' | 'backgroundMs'>
@@ -147,8 +147,8 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     const hasCrashed = part === 'run' ? isCrash(run.how, () => withoutFrames(linesOf(run.log))) : isCrashSignal(run.how)
     if (injection.fault === 'error' && hasCrashed) {
       const said = explainCommand(run.log, {hasExited: !isCrashSignal(run.how)})
-      const panic = GO_PANIC.test(said.error ?? '') ? `: ${said.error}` : ''
-      const violation = {harm: 'exit', message: `the ${part} crashes (${run.how})${panic}`, ...said} as const
+      const anomalies = said.error ? [errorKind(said.error)] : undefined
+      const violation = {harm: 'exit', message: `the ${part} crashes (${run.how})`, anomalies, ...said} as const
       const evidence = () => run.evidence?.() ?? {}
       return {timeline, failed: {result: 'fail', violations: [violation], evidence}, whyInexact: detail}
     }

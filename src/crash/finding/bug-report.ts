@@ -1,0 +1,110 @@
+// A finding as a bug report for the program's maintainers, who need not know chronik.
+import {withoutLocalPaths} from '../../base/local-paths.ts'
+import {codeBlock, text} from '../../base/markdown-text.ts'
+import {packageVersion} from '../../base/package-root.ts'
+import {redactText} from '../../base/secrets.ts'
+import type {KnownFinding} from '../../contracts/crash-search.ts'
+import type {Program} from '../subject.ts'
+import {firstCrashOf, isCleanStop} from '../trace/timeline.ts'
+import {explanationOf} from './advice.ts'
+import {codeLines, codeOf, wholeCodeOf} from './code.ts'
+import {describeLosses, describeState, headlineOf, traceLines} from './describe.ts'
+import {describeHarm} from './harm.ts'
+import type {SameLine} from './same-line.ts'
+import {isBeforeFirstAcknowledgement} from './signature.ts'
+import {describeFileSystems, describeOthers, describeRepeats} from './verdict.ts'
+
+const OPERATIONS_AROUND = 6
+const TITLE_CHARACTERS = 140
+
+export interface Reported {
+  program: Program
+  known?: KnownFinding
+  /** The name of the regression test's file, and the command that runs it. */
+  test: {file: string; command: string}
+}
+
+export function bugReport(findings: SameLine, {program, known, test}: Reported): string {
+  const [finding] = findings
+  const {state, violation, culprit} = finding
+  const [first, losses, code] = [firstCrashOf(state), describeLosses(state), codeLines(codeOf(finding))]
+  const [harm, explanation] = [shareable(describeHarm(finding)), culprit && explanationOf(state, culprit)]
+  const output = violation.traceback ?? violation.output ?? []
+  const others = describeOthers(findings)
+  const hasCrash = culprit !== undefined || !isCleanStop(state)
+  const title = `${faultWords(finding)}, ${harm}`
+  const paragraphs = [
+    `# ${text(title.length > TITLE_CHARACTERS ? `${title.slice(0, TITLE_CHARACTERS).replace(/\s+\S*$/, '')} …` : title)}`,
+    '## Program and version',
+    block([...packagesOf(findings), ...program.summary, `Linux ${process.arch}`]),
+    '## What happens',
+    list([
+      first && `First crash: ${describeState(first)}.`,
+      `${first ? 'Second crash' : 'Trigger'}: ${headlineOf(finding)}.`,
+      losses.length > 0 && `Changes that have not reached the disk: ${losses.join('; ')}.`,
+      `Result: ${harm}.`,
+      isBeforeFirstAcknowledgement(state) && 'No write had been acknowledged yet.',
+      known && `It matches a known bug: ${known.title}.`,
+    ]),
+    output.length > 0 && `The program then prints:\n\n${block(output)}`,
+    hasCrash && '## Cause',
+    explanation && sentence(`In short, ${explanation.cause}.`),
+    code.length > 0 && block(code),
+    hasCrash &&
+      `The file operations around the crash:\n\n${block(traceLines(state, culprit?.step, OPERATIONS_AROUND))}`,
+    others.length > 0 && `The same line also causes:\n\n${list(others)}`,
+    explanation && sentence(`Suggested fix: ${explanation.advice}.`),
+    '## How to reproduce it',
+    sentence(`${methodOf(finding)} The failure was ${describeRepeats(finding)}.`),
+    'The files that are named below are in the folder of this report.',
+    program.instructions,
+    sentence(`With chronik, the regression test ${test.file} repeats the crash. It passes once the bug is fixed:`),
+    block([test.command]),
+  ]
+  return `${paragraphs.filter(Boolean).join('\n\n')}\n`
+}
+
+/** Before any escaping, which would hide a path or a secret. */
+function shareable(value: string): string {
+  return withoutLocalPaths(redactText(value).shown, process.cwd())
+}
+
+function sentence(value: string): string {
+  return text(shareable(value))
+}
+
+function block(lines: readonly string[]): string {
+  return codeBlock(lines.flatMap(line => shareable(line).split('\n')))
+}
+
+function list(items: ReadonlyArray<string | false | undefined>): string {
+  return items.flatMap(item => (item ? `- ${sentence(item)}` : [])).join('\n')
+}
+
+function faultWords({state, culprit}: SameLine[0]): string {
+  const {injected, event} = state.timeline
+  if (event?.failed) return 'Without a crash'
+  if (!culprit && isCleanStop(state)) return 'After a restart'
+  const isOfError = injected?.fault === 'error' && (!culprit || culprit.step.operation.isInjected)
+  if (isOfError) return `After a failed ${injected.step.operation.kind}`
+  return state.losses.size > 0 ? 'After a power loss' : 'After a kill'
+}
+
+function methodOf(finding: SameLine[0]): string {
+  const {losses, timeline} = finding.state
+  return [
+    `The test tool chronik ${packageVersion()} recorded the file operations of the unchanged program.`,
+    timeline.injected?.fault === 'error' && 'It made one system call fail, as on a full or faulty disk.',
+    losses.size > 0
+      ? `It then started the program on files that lack unsynced changes, as after a power loss. That is ${describeFileSystems(finding)}.`
+      : 'It then started the program on the files as they were at that moment, as after SIGKILL.',
+  ]
+    .filter(Boolean)
+    .join(' ')
+}
+
+/** The libraries on the stacks, the innermost first. */
+function packagesOf([finding]: SameLine): string[] {
+  const packages = wholeCodeOf(finding).flatMap(({frames}) => frames.flatMap(frame => frame.package ?? []))
+  return [...new Set(packages.flatMap(({name, version}) => (version ? `${name} ${version}` : [])))]
+}

@@ -1,0 +1,58 @@
+import {expect, it} from 'vitest'
+import type {CallStack} from '../../src/contracts/source-lines.ts'
+import {culprit} from '../../src/crash/diagnosis/causes.ts'
+import {codeOf} from '../../src/crash/finding/code.ts'
+import {describeLosses} from '../../src/crash/finding/describe.ts'
+import type {Finding} from '../../src/crash/finding/findings.ts'
+import {groupedByLine} from '../../src/crash/finding/same-line.ts'
+import {Image} from '../../src/crash/model/image.ts'
+import {endOf, killAt} from '../../src/crash/trace/timeline.ts'
+import {CommandTimeline} from '../../src/lab/crash-command/command-timeline.ts'
+import {historyOf} from './trace.ts'
+
+/** `frames`: `save:3 put:9`. Each ten lines are in one file. */
+function findingAt(frames: string, cause: Parameters<typeof culprit>[0] = 'not-synced') {
+  const step = historyOf('create f', 'write f 0 a').steps[1]
+  const named = frames.split(' ').flatMap(frame => {
+    const [name, line] = frame.split(':')
+    const file = `Store${Math.floor(+line / 10)}.java`
+    return name ? {runtime: 'jvm' as const, function: `org.example.Store.${name}`, file, line: +line} : []
+  })
+  step.operation.stack = {id: frames, frames: named} satisfies CallStack
+  const state = endOf(new CommandTimeline(new Image()))
+  return {state, culprit: culprit(cause, step), violation: {harm: 'exit'}} as Finding
+}
+
+it.each([
+  ['the same line from other callers', [findingAt('save:3 put:9'), findingAt('save:3 delete:20')], 1],
+  ['causes that one fix removes', [findingAt('a:3', 'created-in-place'), findingAt('a:3', 'rewritten-in-place')], 1],
+  ['a general cause and a closer one', [findingAt('a:3', 'not-atomic'), findingAt('a:3', 'rewritten-in-place')], 1],
+  ['other callers of one I/O layer', [findingAt('write:3 log:12'), findingAt('write:3 manifest:24')], 2],
+  ['other lines', [findingAt('save:3'), findingAt('save:4')], 2],
+  ['other causes', [findingAt('save:3'), findingAt('save:3', 'error-ignored')], 2],
+  ['no lines', [findingAt(''), findingAt('')], 2],
+])('findings with %s', (_, findings, groups) => {
+  expect(groupedByLine(findings, () => 'fail')).toHaveLength(groups)
+})
+
+it('keeps a failure apart from a warning at its line', () => {
+  const findings = [findingAt('save:3'), findingAt('save:3')]
+  expect(groupedByLine(findings, one => findings.indexOf(one))).toHaveLength(2)
+})
+
+it.each([
+  ['write:1 write:2 writePending:3 flush:4 newManifest:15 commit:16 main:17', [4, 15, 16]],
+  ['write:1 put:12 main:13', [1, 12, 13]],
+  ['write:1 flush:2 append:3 put:4 main:5', [1, 2, 3]],
+])('of the frames %s, shows the lines %j', (frames, lines) => {
+  expect(codeOf(findingAt(frames))[0].frames.map(({line}) => line)).toEqual(lines)
+})
+
+it('says that mapped changes are lost only once a file is mapped', () => {
+  const disk = historyOf('create f')
+  const [{operation}] = disk.steps
+  disk.add({...operation, kind: 'map', isUnobserved: true})
+  disk.add({...operation, kind: 'truncate', at: 1, endedMs: 50})
+  const timeline = Object.assign(new CommandTimeline(new Image()), {disks: new Map([[1, disk]])})
+  expect([10, 60].map(atMs => describeLosses(killAt(timeline, 1, atMs)).length)).toEqual([0, 1])
+})
