@@ -1,12 +1,14 @@
 // What the suite host needs for any lab, whether it runs on a cluster or on a command.
 import {writeSync} from 'node:fs'
 import {ChronikError, EXIT} from '../base/errors.ts'
+import {echoRedactor} from '../base/secrets.ts'
 import {parseDuration} from '../base/units.ts'
 import type {SearchHost} from '../crash/search.ts'
 import {type LabRun, LabStopped} from '../lab/lab-run.ts'
 import {messageInPlace} from '../lab/source-location.ts'
 import {rerunCommand} from '../report/request.ts'
 import type {HostLine} from '../report/run-events.ts'
+import {secretsOf} from './redaction.ts'
 import type {HostedRun} from './resolved-run.ts'
 
 export type HostEnd = Omit<Extract<HostLine, {say: 'end'}>, 'say'>
@@ -37,6 +39,7 @@ export function searchHostOf(run: HostedRun, signal: AbortSignal, context: () =>
     failFast,
     accepted,
     rerun: suite => rerunCommand({...request, suite, ...SET_BY_LAB}),
+    redact: echoRedactor(secretsOf(run, process.env)),
     judged: (title, judgement) => context().foundElsewhere(title, judgement),
     note: text => context().note(text),
     time: (name, ms) => context().time(name, ms),

@@ -57,7 +57,7 @@ export class RunRedactor {
   }
 }
 
-function secretsOf(
+export function secretsOf(
   {request, cluster, engineOptions, app, commandEnv}: ResolvedRun,
   hostEnv: NodeJS.ProcessEnv,
 ): string[] {

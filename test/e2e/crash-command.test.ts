@@ -84,11 +84,11 @@ describe.runIf(canTrace)('verify crash-points --run', () => {
   it('gets the environment, and keeps secrets out of the run folder', async () => {
     const {home} = newHome()
     const check = 'echo "$API_TOKEN"; [ -n "$API_TOKEN" ] && PASSWORD=hunter22 test -s f'
-    const env = {...home.env, API_TOKEN: 'from-the-environment'}
+    const env = {...home.env, API_TOKEN: 'from_the_environment'}
     const {result, dir} = await crashCommand({...COMMAND, check, cwd: home.dir, env, failFast: true})
     const files = readdirSync(dir, {recursive: true, withFileTypes: true}).filter(one => one.isFile())
     const texts = files.map(one => readFileSync(join(one.parentPath, one.name), 'utf8'))
-    expect([result, texts.filter(text => /hunter22|from-the-environment/.test(text))]).toEqual(['fail', []])
+    expect([result, texts.filter(text => /hunter22|from\\?_the/.test(text))]).toEqual(['fail', []])
   })
 
   it('stops its commands and removes their directory when it is interrupted', async () => {

@@ -4,7 +4,7 @@ import type {Ledger} from '../ledger.ts'
 import {MAIN_SCRIPT, type Timeline} from '../trace/timeline.ts'
 import {contentsOf} from './checker.ts'
 
-/** Many recoveries have the same second crash. Without this, the first to be traced gets it, which depends on timing. */
+/** Many recoveries have the same second crash. Otherwise the first to be traced gets it, by chance. */
 export class SecondCrashes {
   readonly #ledger: Pick<Ledger, 'pending'>
   readonly #findings: Pick<Findings, 'suspects'>

@@ -20,11 +20,13 @@ const TITLE_CHARACTERS = 140
 export interface Reported {
   program: Program
   known?: KnownFinding
+  redact?(text: string): string
   /** The name of the regression test's file, and the command that runs it. */
   test: {file: string; command: string}
 }
 
-export function bugReport(findings: SameLine, {program, known, test}: Reported): string {
+export function bugReport(findings: SameLine, {program, known, redact = String, test}: Reported): string {
+  const {shareable, sentence, block, list} = writerWith(redact)
   const [finding] = findings
   const {state, violation, culprit} = finding
   const [first, losses, code] = [firstCrashOf(state), describeLosses(state), codeLines(codeOf(finding))]
@@ -64,21 +66,23 @@ export function bugReport(findings: SameLine, {program, known, test}: Reported):
   return `${paragraphs.filter(Boolean).join('\n\n')}\n`
 }
 
-/** Before any escaping, which would hide a path or a secret. */
-function shareable(value: string): string {
-  return withoutLocalPaths(redactText(value).shown, process.cwd())
+interface Writer {
+  shareable(value: string): string
+  sentence(value: string): string
+  block(lines: readonly string[]): string
+  list(items: ReadonlyArray<string | false | undefined>): string
 }
 
-function sentence(value: string): string {
-  return text(shareable(value))
-}
-
-function block(lines: readonly string[]): string {
-  return codeBlock(lines.flatMap(line => shareable(line).split('\n')))
-}
-
-function list(items: ReadonlyArray<string | false | undefined>): string {
-  return items.flatMap(item => (item ? `- ${sentence(item)}` : [])).join('\n')
+/** Paths and secrets are removed before any escaping, which would hide them. */
+function writerWith(redact: (text: string) => string): Writer {
+  const shareable = (value: string): string => withoutLocalPaths(redactText(redact(value)).shown, process.cwd())
+  const sentence = (value: string): string => text(shareable(value))
+  return {
+    shareable,
+    sentence,
+    block: lines => codeBlock(lines.flatMap(line => shareable(line).split('\n'))),
+    list: items => items.flatMap(item => (item ? `- ${sentence(item)}` : [])).join('\n'),
+  }
 }
 
 function faultWords({state, culprit}: SameLine[0]): string {

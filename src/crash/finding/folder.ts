@@ -2,26 +2,30 @@
 
 import {mkdirSync, rmSync, writeFileSync} from 'node:fs'
 import {basename, dirname, join} from 'node:path'
-import type {KnownFinding, OriginalProgram} from '../../contracts/crash-search.ts'
+import type {OriginalProgram} from '../../contracts/crash-search.ts'
 import {writeImage} from '../model/image-files.ts'
 import type {Program} from '../subject.ts'
 import {disksAfter} from '../trace/timeline.ts'
-import {bugReport} from './bug-report.ts'
+import {bugReport, type Reported} from './bug-report.ts'
 import {codeLines, wholeCodeOf} from './code.ts'
 import {headlineOf} from './describe.ts'
 import type {Finding} from './findings.ts'
 import type {SameLine} from './same-line.ts'
 import {selectorOf} from './selector.ts'
 
-/** `rerun`: the command that runs a lab. */
-export function writeFinding(all: SameLine, dir: string, rerun: (lab: string) => string, known?: KnownFinding): void {
+interface FolderOptions extends Pick<Reported, 'known' | 'redact'> {
+  /** The command that runs a lab. */
+  rerun(lab: string): string
+}
+
+export function writeFinding(all: SameLine, dir: string, {known, redact, rerun}: FolderOptions): void {
   const [[finding], file] = [all, `${basename(dir)}.ts`]
   const [program, stacks] = [programOf(finding), codeLines(wholeCodeOf(finding))]
   const files = {
     ...finding.evidence(),
     ...program.files,
     ...(stacks.length > 0 && {'stacks.txt': `${stacks.join('\n')}\n`}),
-    'report.md': bugReport(all, {program, known, test: {file, command: rerun(`./${file}`)}}),
+    'report.md': bugReport(all, {program, known, redact, test: {file, command: rerun(`./${file}`)}}),
   }
   for (const [name, contents] of Object.entries(files)) {
     mkdirSync(dirname(join(dir, name)), {recursive: true, mode: 0o700})

@@ -20,6 +20,8 @@ export interface ReporterOptions {
   accepted?: AcceptedList
   /** The command that runs a lab. */
   rerun(lab: string): string
+  /** Removes the run's secrets from a text. Absent: it has none. */
+  redact?(text: string): string
 }
 
 interface Saved {
@@ -90,9 +92,8 @@ export class FindingReporter {
     const path = join(this.#options.runDir, dir)
     // A lab may search more than once.
     if (existsSync(path)) return this.#save(findings, number + 1)
-    const rerun = (lab: string): string => this.#options.rerun(lab)
-    const isSaved = isWritten(() => writeFinding(findings, path, rerun, this.#knownAs(findings)))
-    return {findings, path, files: isSaved ? {dir, rerun: rerun(`${path}.ts`)} : undefined}
+    const isSaved = isWritten(() => writeFinding(findings, path, {...this.#options, known: this.#knownAs(findings)}))
+    return {findings, path, files: isSaved ? {dir, rerun: this.#options.rerun(`${path}.ts`)} : undefined}
   }
 }
 

@@ -68,14 +68,14 @@ export class CommandCrashStates implements CrashStates {
   }
 
   async #newSubject(): Promise<CommandSubject | AdapterSubject> {
-    const {env, signal} = this.#context
+    const {env, signal, redact} = this.#context
     const why = process.platform === 'linux' ? await whyNoTracing() : 'tracing needs Linux'
     if (why !== undefined) throw new Untraceable(`the run cannot be crashed: ${why}`)
     await this.#openRecord()
     signal.throwIfAborted()
     const directory = new TracedDirectory(env, this.#calibration.names)
     this.#directories.push(directory)
-    const [{command}, options] = [this, {...this.#calibration, signal, isFirst: !this.#first}]
+    const [{command}, options] = [this, {...this.#calibration, signal, redact, isFirst: !this.#first}]
     const subject =
       command.adapter === undefined
         ? new CommandSubject(command, directory, options)

@@ -53,6 +53,7 @@ export interface SubjectOptions extends Calibration {
   signal: AbortSignal
   /** It tests the user's commands, and learns the generated names. */
   isFirst: boolean
+  redact?(text: string): string
 }
 
 export interface Performed extends TracedRun {
@@ -117,7 +118,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     const beganMs = given.now()
     const {failed, isSuccess, ending} = await this.perform(recovery, this.limitsOf('check', !isThorough))
     this.options.signal.throwIfAborted()
-    if (failed) return failed
+    if (failed) return this.#withoutSecrets(failed)
     if (!isSuccess) return {result: 'unknown', because: ending}
     // The store of a long script takes longer to read than that of the first one.
     if (isThorough) this.options.longestMs.check = Math.max(this.options.longestMs.check, given.now() - beganMs)
@@ -150,9 +151,9 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
       const anomalies = said.error ? [errorKind(said.error)] : undefined
       const violation = {harm: 'exit', message: `the ${part} crashes (${run.how})`, anomalies, ...said} as const
       const evidence = () => run.evidence?.() ?? {}
-      return {timeline, failed: {result: 'fail', violations: [violation], evidence}, whyInexact: detail}
+      return {timeline, failed: this.#withoutSecrets({result: 'fail', violations: [violation], evidence}), whyInexact: detail}
     }
-    if (run.failed) return {timeline, failed: run.failed, whyInexact: detail}
+    if (run.failed) return {timeline, failed: this.#withoutSecrets(run.failed), whyInexact: detail}
     if (detail !== undefined) return {missed: 'inexact trace', detail}
     const limit = `${formatDuration(limits.withinMs)} (--command-timeout)`
     return {
@@ -207,6 +208,13 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     const withinMs = isHurried ? Math.min(timeoutMs, usualMs) : timeoutMs
     const backgroundMs = part === 'run' && !this.options.background.isEndless ? withinMs : BACKGROUND_MS[part]
     return {withinMs, backgroundMs}
+  }
+
+  /** The anomalies quote the program, and are stored in files that the user commits. */
+  #withoutSecrets(failed: Failed): Failed {
+    const {redact = String} = this.options
+    const violations = failed.violations.map(one => ({...one, anomalies: one.anomalies?.map(text => redact(text))}))
+    return {...failed, violations}
   }
 
   /** From the run on this disk, or from the check of this state. */
