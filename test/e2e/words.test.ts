@@ -144,6 +144,8 @@ describe('hardening 1, 2: wrong words', {timeout: 120_000}, () => {
     [['cluster', 'upp'], 'Unknown command "cluster upp". Did you mean: cluster up'],
     [['clster', 'upp'], 'Unknown command "clster". Did you mean: cluster up'],
     [['up'], 'Unknown command "up". Did you mean: cluster up'],
+    [['crash-points'], 'Did you mean: verify crash-points'],
+    [['cluster', 'stop'], 'Did you mean: cluster down'],
     [['xyzzyx'], 'Unknown command "xyzzyx". Try: chronik help'],
     [['wal', 'dum'], 'Unknown command "wal dum". Did you mean: wal dump'],
     [['kill'], 'Specify nodes by id (1 2 3) or by role. Try: chronik kill --leader'],

@@ -2,6 +2,24 @@ import type {Hook} from '@oclif/core'
 import {UsageError} from '../../base/errors.ts'
 import {nearest} from '../../base/nearest.ts'
 import {oneLine} from '../../base/one-line.ts'
+import {SUITES} from '../../runner/suites.ts'
+
+/** What people type who know other tools. */
+const SYNONYMS: ReadonlyMap<string, string> = new Map([
+  ...['run', 'test', 'check'].map(word => [word, 'verify SUITE, or crash'] as const),
+  ...['fuzz', 'crashtest', 'crash-test', 'crashpoints'].map(word => [word, 'crash, or verify crash-points'] as const),
+  ['init', 'adapter new'],
+  ['fsck', 'wal verify'],
+  ['wal check', 'wal verify'],
+  ['wal fsck', 'wal verify'],
+  ['wal show', 'wal dump'],
+  ['cluster start', 'cluster up'],
+  ['cluster create', 'cluster up'],
+  ['cluster stop', 'cluster down'],
+  ['cluster delete', 'cluster purge'],
+  ['cluster rm', 'cluster purge'],
+  ['cluster list', 'cluster ls'],
+])
 
 /** Suggests the most similar command and exits 2. It never prompts. */
 const hook: Hook.CommandNotFound = async options => {
@@ -10,7 +28,8 @@ const hook: Hook.CommandNotFound = async options => {
     .filter(command => !command.hidden)
     .flatMap(command => [command.id, ...command.aliases])
     .map(id => id.split(':'))
-  const {typed, like} = nearestCommand(words, known)
+  const {typed, like: similar} = nearestCommand(words, known)
+  const like = SUITES.some(({name}) => name === typed) ? `verify ${typed}` : (SYNONYMS.get(typed) ?? similar)
   throw new UsageError(
     like ? `Unknown command "${oneLine(typed)}". Did you mean: ${like}` : `Unknown command "${oneLine(typed)}".`,
     like ? undefined : 'chronik help',
