@@ -66,6 +66,8 @@ export function describeFact(f: Fact): string[] {
       return [`${f.name} released; ${f.how}`]
     case 'nothing to heal':
       return ['nothing to heal']
+    case 'still down':
+      return [`${nodeNames(f.nodes)} ${f.nodes.length === 1 ? 'is' : 'are'} down: chronik start`]
     case 'loss':
       return [`  ${describeLoss(f)}`]
     case 'unserved':

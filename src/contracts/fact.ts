@@ -51,6 +51,8 @@ export type Fact =
   /** The fault was removed, but some links are still unreachable. */
   | {fact: 'released'; name: string; how: string}
   | {fact: 'nothing to heal'}
+  /** A heal does not start these nodes. */
+  | {fact: 'still down'; nodes: NodeId[]}
   /** A timeout was extended because the machine was busy. */
   | {fact: 'busy'; words: string}
   /** Progress of an action that takes long. It is not part of the result. */

@@ -88,7 +88,7 @@ describe('keys', () => {
   })
 
   it('a key that cannot work now says why, and has no effect', () => {
-    expect(says(killedLeader(), 's')).toBe('s: n1 is already up')
+    expect(says(killedLeader(), 's')).toMatch(/^s: n1 is already up; n\d is down/)
     expect(says(killedLeader(), '3', 'K')).toBe('K: n3 is KILLED already')
     expect(says(killedLeader(), '3', 'x')).toBe('x: n3 is KILLED already')
     expect(says(killedLeader(), '3', 'r')).toBe('r: n3 is KILLED; s starts it')

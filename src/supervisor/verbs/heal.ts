@@ -46,6 +46,8 @@ export const heal: Verb<'heal'> = {
       )
     if (failed.length > 0) throw failed[0]
     if (done.facts.length === 0) done.facts.push({fact: 'nothing to heal'})
+    const down = action.faults ? [] : cluster.nodes.filter(n => !n.running && (!on || on.includes(n.config.node)))
+    if (down.length > 0) done.facts.push({fact: 'still down', nodes: down.map(n => n.config.node)})
     return done
   },
 }

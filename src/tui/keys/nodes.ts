@@ -32,10 +32,7 @@ export function onNode(model: Model, key: Key, shown: ClusterSnapshot): Pressed 
       return running ? act(model, {do: 'stop', who}) : withMessage(model, `x: ${is()}`)
     case 's':
       if (!running) return act(model, {do: 'start', who})
-      return withMessage(
-        model,
-        node.state === 'paused' ? `s: n${node.id} is paused; p resumes it` : `s: n${node.id} is already ${node.state}`,
-      )
+      return withMessage(model, `s: ${whyNoStart(node, shown)}`)
     case 'r':
       return running
         ? act(model, {do: 'restart', who})
@@ -43,6 +40,12 @@ export function onNode(model: Model, key: Key, shown: ClusterSnapshot): Pressed 
     default:
       return pauseOrResume(model, node)
   }
+}
+
+function whyNoStart({id, state}: NodeView, {nodes}: ClusterSnapshot): string {
+  if (state === 'paused') return `n${id} is paused; p resumes it`
+  const down = nodes.find(other => !isRunning(other))
+  return `n${id} is already ${state}${down ? `; n${down.id} is down: select it, then press s` : ''}`
 }
 
 function pauseOrResume(model: Model, node: NodeView): Pressed {
