@@ -11,6 +11,9 @@ const BETWEEN_ENTRIES = /(?:[\s,;]+|#.*|\/\/.*)*/y
 const QUOTED = /"(?:[^"\\]|\\.)*"|'[^']*'/y
 const KEY = /[^\s:={}[\]"']+/y
 const SEPARATOR = /\s*[:=]?\s*/y
+/** At the top level, a value begins on the line of its `:` or `=`, and ends that line. */
+const TOP_SEPARATOR = /\s*(?:[:=][ \t]*)?/y
+const TOP_VALUE_END = /[ \t]*(?=[\r\n;,}#]|\/\/|$)/y
 const BARE = /[^\s,;\]}"][^\s,;\]}]*/y
 
 export function parseNatsConf(source: Source): Block {
@@ -28,16 +31,17 @@ class Parser {
   /** `scopes` are the enclosing blocks, innermost first. Their keys are the variables. */
   file(scopes: Block[]): Block {
     this.#take(BETWEEN_ENTRIES)
-    return this.#block(scopes, this.#take(/\{/y) ? /\}/y : /$/y)
+    return this.#block(scopes, this.#take(/\{/y) ? /\}/y : /$/y, true)
   }
 
-  #block(outer: Block[], end: RegExp): Block {
+  #block(outer: Block[], end: RegExp, isTop = false): Block {
     const block: Block = new Map()
     const scopes = [block, ...outer]
     while (!this.#reaches(end)) {
       const key = this.#quoted() ?? this.#take(KEY) ?? this.#fail('a key or a closing brace')
-      this.#take(SEPARATOR)
+      this.#take(isTop ? TOP_SEPARATOR : SEPARATOR)
       const value = this.#value(scopes)
+      if (isTop && this.#take(TOP_VALUE_END) === undefined) this.#fail('the end of the line after a value')
       if (key.toLowerCase() !== 'include' || typeof value !== 'string') block.set(key, value)
       else for (const entry of new Parser(this.#source.open(value)).file(scopes)) block.set(...entry)
     }
