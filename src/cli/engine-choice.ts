@@ -32,7 +32,8 @@ export const settingFlags = {
   }),
   config: Flags.string({
     helpValue: 'FILE',
-    summary: 'server.properties, Compose, env, Strimzi or Helm values file, or nats-server.conf; flags override it',
+    summary:
+      'server.properties, Compose, env, Strimzi or Helm values file, or nats-server.conf; it chooses the engine, and flags override it',
   }),
 } as const
 
@@ -53,6 +54,7 @@ export function chosenEngine(flags: EngineFlags): Promise<EngineChoice> {
 
 /** The engines of a list such as `embedded,kafka`, each with the options that it accepts. */
 export async function chosenEngines(flags: EngineFlags): Promise<EngineChoice[]> {
+  if (flags.engine === undefined && flags.config !== undefined) return [await chosenEngine(flags)]
   const words = [...new Set((flags.engine ?? DEFAULT_ENGINE).split(','))]
   const engines = await Promise.all(words.map(async word => (await resolveEngine(word)).engine))
   const twice = engines.find(engine => engines.some(other => other !== engine && other.name === engine.name))
@@ -64,7 +66,7 @@ export async function chosenEngines(flags: EngineFlags): Promise<EngineChoice[]>
     words.map((word, at) => {
       const options = Object.fromEntries(given.filter(([option]) => accepts(engines[at], option)))
       // The default is left out of the command that repeats a run.
-      return configuredEngine(word === DEFAULT_ENGINE ? undefined : word, options, flags)
+      return configuredEngine(word === DEFAULT_ENGINE && flags.config === undefined ? undefined : word, options, flags)
     }),
   )
 }

@@ -33,6 +33,8 @@ export interface EngineChoice {
   settings: Partial<NodeSettings>
   /** With a configuration file: the size from the flags, or else from the file. */
   layout?: Layout
+  /** In a dry run: the error that a real run would end with, because the broker is not installed. */
+  missing?: ChronikError
 }
 
 /** `--set`, `--config` and the size, as they were typed. */
@@ -41,25 +43,29 @@ export interface TypedSettings extends Layout {
   config?: string
   /** The options of the cluster, if it exists. */
   stored?: EngineOptions
+  /** The broker need not be installed. */
+  isDryRun?: boolean
 }
 
 /**
  * An engine with the user's settings, split into chronik's settings and the broker's own properties. Throws if it is
- * not installed. `label` introduces a pair in error messages.
+ * not installed. Without `named`, the configuration file chooses the engine. `label` introduces a pair in error
+ * messages.
  */
 export async function configuredEngine(
-  word: string | undefined,
+  named: string | undefined,
   options: UserOptions,
-  {set: pairs = [], config, nodes, controllers, stored}: TypedSettings,
+  {set: pairs = [], config, nodes, controllers, stored, isDryRun}: TypedSettings,
   label = '--set',
 ): Promise<EngineChoice> {
+  const file = config === undefined ? undefined : {path: config, bytes: readUserBytes(config, CONFIG_MEGABYTES_MAX)}
+  const word = named ?? (file && (await import('./deployment/index.ts')).engineOfFile(file, process.env))
   const resolved = await resolveEngine(word, options)
   const {engine} = resolved
   const {configure, readsDeployments} = engine.definition ?? {}
   if (config !== undefined && !configure && !readsDeployments)
     throw new UsageError(`The engine ${engine.name} reads no configuration file. Use --engine kafka or nats, or --set.`)
   const set = parsePairs(pairs, label)
-  const file = config === undefined ? undefined : {path: config, bytes: readUserBytes(config, CONFIG_MEGABYTES_MAX)}
   const read =
     file && readsDeployments ? await readFile(resolved, options, {file, set, nodes, controllers, stored}) : undefined
   const all = {...read?.settings, ...set}
@@ -72,13 +78,15 @@ export async function configuredEngine(
     Object.entries(own).map(([name, value]) => [name, typed(name, value, name in set ? label : `${config}:`)]),
   )
   if (word === undefined) return {settings}
-  const chosen = await chooseEngine(withRelease(word, read?.release), {
-    ...options,
-    properties: Object.keys(properties).length > 0 ? properties : undefined,
-  }).catch((error: unknown) => {
-    if (!read?.release || !(error instanceof ChronikError)) throw error
-    const cause = `The release is from ${config} (${read.format}); --engine ${word}@VERSION tests its settings on another.`
-    throw error.reworded({message: `${error.message} ${oneLine(cause)}`})
+  const released = withRelease(word, read?.release)
+  const given = {...options, properties: Object.keys(properties).length > 0 ? properties : undefined}
+  const chosen: Omit<EngineChoice, 'settings'> = await chooseEngine(released, given).catch(async (error: unknown) => {
+    if (!(error instanceof ChronikError)) throw error
+    const cause = `The release is from ${config} (${read?.format}); --engine ${word}@VERSION tests its settings on another.`
+    const missing = read?.release ? error.reworded({message: `${error.message} ${oneLine(cause)}`}) : error
+    // A wrong --binary or --kafka-home is a mistake in the command.
+    if (!isDryRun || error.code !== 'CHRONIK_ENGINE_MISSING' || (options.binary ?? options.kafkaHome)) throw missing
+    return {engine: engine.name, engineOptions: (await resolveEngine(released, given)).options, missing}
   })
   const origin = {set: Object.keys(set), file: config, notes: [...(read?.notes ?? []), ...notes], ...read?.origin}
   if (chosen.engineOptions && (file || (configure && pairs.length > 0))) chosen.engineOptions.origin = origin

@@ -1,3 +1,4 @@
+import {fileURLToPath} from 'node:url'
 import {describe, expect, it} from 'vitest'
 import {redactedPair} from '../../src/base/secrets.ts'
 import {requireKnown, settingNotes} from '../../src/engines/broker-settings.ts'
@@ -27,6 +28,7 @@ describe('NAME@VERSION', () => {
 })
 
 describe('server.properties', () => {
+  const config = fileURLToPath(new URL('../fixtures/deployments/compose.yml', import.meta.url))
   const TEXT =
     'min.insync.replicas : 3 \n# a.b=1 \\\n! c.d=2\nlog.cleanup.\\\n  policy compact,\\\n   delete\nplugin.name=a\nplugin.name=\\u00fc'
 
@@ -82,7 +84,16 @@ describe('server.properties', () => {
   })
 
   it('is refused by an engine that would ignore it', async () => {
-    await expect(configuredEngine(undefined, {}, {config: 'x'})).rejects.toThrow('reads no configuration file')
+    await expect(configuredEngine('embedded', {}, {config})).rejects.toThrow('reads no configuration file')
+  })
+
+  it('chooses its engine, and needs no installed release for a dry run', async () => {
+    const chosen = await configuredEngine(undefined, {}, {config, isDryRun: true})
+    expect(chosen).toMatchObject({engine: 'kafka', engineOptions: {release: '3.9.1'}})
+    const absent = 'kafka@3.6.99'
+    await expect(configuredEngine(absent, {}, {config})).rejects.toMatchObject({code: 'CHRONIK_ENGINE_MISSING'})
+    const {missing, engineOptions} = await configuredEngine(absent, {}, {config, isDryRun: true})
+    expect([missing?.code, engineOptions?.properties?.['min.insync.replicas']]).toEqual(['CHRONIK_ENGINE_MISSING', '2'])
   })
 })
 

@@ -71,10 +71,11 @@ export default class ClusterUp extends BaseCommand {
 
   protected async execute(flags: Interfaces.InferredFlags<typeof ClusterUp.flags>): Promise<ExitCode> {
     const stored = flags.config && !flags.scratch ? readCluster(this.place()).spec?.engineOptions : undefined
-    const {engine, engineOptions, settings, layout} = await chosenEngine({
+    const {engine, engineOptions, settings, layout, missing} = await chosenEngine({
       ...this.#storedEngine(flags),
       ...flags,
       stored,
+      isDryRun: flags['dry-run'],
     })
     this.inform(fileSummary({engineOptions}))
     if (flags.security !== undefined && !contractOf({engine, engineOptions}).bundled)
@@ -120,8 +121,9 @@ export default class ClusterUp extends BaseCommand {
     }
     if (flags['dry-run']) {
       const plan = await dryRun(request)
-      if (this.asJson) this.json({dryRun: true, plan})
+      if (this.asJson) this.json({dryRun: true, plan, missing: missing?.toShape()})
       else this.out(plan.join('\n'))
+      if (missing && !this.asJson) this.err(`${missing.message}${missing.next ? ' Try:' : ''}`, missing.next)
       return EXIT.ok
     }
     // A stored cluster may have large logs to recover, so only a new external broker gets a default time limit.

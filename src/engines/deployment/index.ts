@@ -39,12 +39,23 @@ export interface FileConfiguration {
   origin: FileOrigin
 }
 
+/** The engine that a file configures. Throws a `UsageError` for an unknown format. */
+export function engineOfFile(file: FileRequest['file'], env: Variables): string {
+  const source = new Source(file, env)
+  try {
+    return readerOf(source).engine
+  } catch (error) {
+    if (!(error instanceof FileProblem)) throw error
+    throw new UsageError(oneLine(`${source.path}: ${error.message}`))
+  }
+}
+
 /** Throws a `UsageError` that names the cause if the file cannot be tested. */
 export function readDeployment(request: FileRequest): FileConfiguration {
   const source = new Source(request.file, request.env)
   let reader: Reader | undefined
   try {
-    reader = readerOf(source)
+    reader = readerOf(source, request.engine)
     const cause = reader.whyNotFor?.(request.engine, source)
     if (cause) throw new FileProblem(cause)
     if (reader.engine !== request.engine) throw new FileProblem(`it needs --engine ${reader.engine}.`)

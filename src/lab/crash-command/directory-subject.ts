@@ -151,7 +151,11 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
       const anomalies = said.error ? [errorKind(said.error)] : undefined
       const violation = {harm: 'exit', message: `the ${part} crashes (${run.how})`, anomalies, ...said} as const
       const evidence = () => run.evidence?.() ?? {}
-      return {timeline, failed: this.#withoutSecrets({result: 'fail', violations: [violation], evidence}), whyInexact: detail}
+      return {
+        timeline,
+        failed: this.#withoutSecrets({result: 'fail', violations: [violation], evidence}),
+        whyInexact: detail,
+      }
     }
     if (run.failed) return {timeline, failed: this.#withoutSecrets(run.failed), whyInexact: detail}
     if (detail !== undefined) return {missed: 'inexact trace', detail}

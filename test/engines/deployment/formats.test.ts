@@ -168,6 +168,15 @@ describe('nats-server.conf', () => {
     expect(JSON.stringify(found)).not.toContain('invalid')
   })
 
+  it.each([
+    'config:\n  cluster: {replicas: 3}',
+    'FROM nats',
+    'kind: StatefulSet',
+  ])('offers no format of Kafka for %j', text => {
+    expect(() => read(text, {engine})).toThrow(/^(?!.*(Strimzi|properties|kafka)).*nats-server\.conf/)
+    expect(() => read(text)).toThrow(/^(?!.*nats-server).*properties/)
+  })
+
   it('counts a route to the server itself once', () => {
     const text = 'cluster {port: 1, routes: [nats://localhost:1, nats://localhost:2]}'
     expect(read(text, {engine}).layout.nodes).toBe(2)
@@ -176,7 +185,7 @@ describe('nats-server.conf', () => {
   it.each([
     ['include ./js.conf', 'always'],
     ['{"jetstream": {"sync_interval": $FROM_ENV}}', '5s'],
-    ['jetstream:\n{\n  sync_interval: 2m\n}', '2000000'],
+    ['jetstream\n{\n  sync_interval =\n  2m\n}', '2000000'],
   ])('%j syncs at %s', (text, interval) => {
     const beside = {'js.conf': 'JetStream {sync_interval = Always}'}
     const {settings} = read(text, {engine, nodes: 3, beside, env: {FROM_ENV: '5s'}})
@@ -185,6 +194,8 @@ describe('nats-server.conf', () => {
 
   it.each([
     ['jetstream {', 'line 1'],
+    ['jetstream {}\nserver_name=\nmax_payload=8MB', 'line 2'],
+    ['jetstream {}\nserver_name= # none\nmax_payload=8MB', 'line 2'],
     ['jetstream: disabled', 'disables'],
     ['jetstream {}', '-n 3'],
     ['jetstream {}\nsync_interval: always', 'no option sync_interval'],

@@ -13,19 +13,25 @@ import {strimzi} from './strimzi.ts'
 /** The first that recognises a file reads it. */
 const READERS: readonly Reader[] = [kafkaConfigs, natsConf, compose, strimzi, bitnamiChart, envFile, properties]
 
-export function readerOf(source: Source): Reader {
+/** A refusal offers the formats of `engine`, or all if the user has named none. */
+export function readerOf(source: Source, engine?: string): Reader {
+  const formats = READERS.filter(one => one !== kafkaConfigs && (engine ?? one.engine) === one.engine)
+  const mayBeKafka = engine !== natsConf.engine
+  const offer = `Pass ${formats.map(one => one.format).join(', ')}${mayBeKafka ? `, or ${DESCRIBE_INSTEAD}` : ''}.`
   // Pasted output may begin with the command that printed it.
   const foreign = kafkaConfigs.recognises(source) ? undefined : foreignFormat(source)
-  if (foreign) throw new FileProblem(foreign)
+  if (foreign?.adviceForKafka) throw new FileProblem(`${foreign.cause} ${mayBeKafka ? foreign.adviceForKafka : offer}`)
+  if (foreign) throw new FileProblem(foreign.cause)
   const reader = READERS.find(one => one.recognises(source))
   if (reader) return reader
-  const formats = READERS.filter(one => one !== kafkaConfigs).map(one => one.format)
-  throw new FileProblem(`${whyUnknown(source)}. Pass ${formats.join(', ')}, or ${DESCRIBE_INSTEAD}.`)
+  throw new FileProblem(`${whyUnknown(source, mayBeKafka)}. ${offer}`)
 }
 
-function whyUnknown({documents}: Source): string {
+function whyUnknown({documents}: Source, mayBeKafka: boolean): string {
   const kinds = new Set(documents.flatMap(document => document.at('kind').text ?? []))
-  if (kinds.size > 0) return `it has Kubernetes resources (${[...kinds].join(', ')}), but none of Strimzi`
-  if (documents.length > 0) return 'it is YAML or JSON of an unknown kind, such as the values of another Helm chart'
+  if (kinds.size > 0)
+    return `it has Kubernetes resources (${[...kinds].join(', ')})${mayBeKafka ? ', but none of Strimzi' : ''}`
+  if (documents.length > 0)
+    return `it is YAML or JSON of an unknown kind, such as the values of ${mayBeKafka ? 'another' : 'a'} Helm chart`
   return 'it has no broker settings in a known format'
 }
