@@ -16,6 +16,8 @@ import {describeFileSystems, describeOthers, describeRepeats} from './verdict.ts
 
 const OPERATIONS_AROUND = 6
 const TITLE_CHARACTERS = 140
+/** As in `etcd 3.7.5, /opt/etcd`. */
+const INSTALLED_AT = /(?<=^[\w -]+ \d[\w.+-]*), \/.*$/
 
 export interface Reported {
   program: Program
@@ -34,11 +36,15 @@ export function bugReport(findings: SameLine, {program, known, redact = String, 
   const output = violation.traceback ?? violation.output ?? []
   const others = describeOthers(findings)
   const hasCrash = culprit !== undefined || !isCleanStop(state)
-  const title = `${faultWords(finding)}, ${harm}`
+  const title = `${faultWords(finding)}: ${harm}`
   const paragraphs = [
     `# ${text(title.length > TITLE_CHARACTERS ? `${title.slice(0, TITLE_CHARACTERS).replace(/\s+\S*$/, '')} …` : title)}`,
     '## Program and version',
-    block([...packagesOf(findings), ...program.summary, `Linux ${process.arch}`]),
+    block([
+      ...packagesOf(findings),
+      ...program.summary.map(line => line.replace(INSTALLED_AT, '')),
+      `Linux ${process.arch}`,
+    ]),
     '## What happens',
     list([
       first && `First crash: ${describeState(first)}.`,
@@ -48,7 +54,7 @@ export function bugReport(findings: SameLine, {program, known, redact = String, 
       isBeforeFirstAcknowledgement(state) && 'No write had been acknowledged yet.',
       known && `It matches a known bug: ${known.title}.`,
     ]),
-    output.length > 0 && `The program then prints:\n\n${block(output)}`,
+    output.length > 0 && `The output after the crash:\n\n${block(output)}`,
     hasCrash && '## Cause',
     explanation && sentence(`In short, ${explanation.cause}.`),
     code.length > 0 && block(code),
@@ -58,7 +64,7 @@ export function bugReport(findings: SameLine, {program, known, redact = String, 
     explanation && sentence(`Suggested fix: ${explanation.advice}.`),
     '## How to reproduce it',
     sentence(`${methodOf(finding)} The failure was ${describeRepeats(finding)}.`),
-    'The files that are named below are in the folder of this report.',
+    `The files that are named below are in the folder of this report.${code.length > 0 ? ' `stacks.txt` has the whole stacks.' : ''}`,
     program.instructions,
     sentence(`With chronik, the regression test ${test.file} repeats the crash. It passes once the bug is fixed:`),
     block([test.command]),

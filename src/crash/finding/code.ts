@@ -10,12 +10,12 @@ import type {Finding} from './findings.ts'
 const FRAMES_MAX = 3
 /** What an I/O layer calls the functions that lead to each system call. */
 const IO_NAMES: ReadonlyArray<[calls: RegExp, names: RegExp]> = [
-  [/^write/, /write|flush|append/i],
-  [/sync/, /sync/i],
-  [/^(create|open|mkdir)/, /create|open|mkdir|new\w*file/i],
-  [/^rename/, /rename/i],
-  [/^(unlink|rmdir)/, /unlink|remove|delete/i],
-  [/^(truncate|allocate)/, /truncate|allocate/i],
+  [/^write/, /^(posix\w*|p?(write|flush|append)_?(v|n|at|all|full\w*|string|bytes|buffer\w*|pending|direct)?)$/i],
+  [/sync/, /^f?(data)?sync_?(all|data|file|internal)?$/i],
+  [/^(create|open|mkdir)/, /^((create|open)_?(file)?|mkdir_?(all)?|new\w*file)$/i],
+  [/^rename/, /^rename_?(file)?$/i],
+  [/^(unlink|rmdir)/, /^(unlink|remove|delete)_?(file|all)?$/i],
+  [/^(truncate|allocate)/, /^(f?truncate|(f|pre)?allocate)$/i],
 ]
 
 type Located = Pick<Finding, 'state' | 'culprit' | 'lost' | 'stacks'>
@@ -49,9 +49,11 @@ export function guiltyLineOf(finding: Located): string | undefined {
 
 /** `rename at store.go:88 in save`, `from store.go:40 in Put` */
 export function codeLines(all: readonly OperationCode[]): string[] {
-  const lines = all.flatMap(({role, call, frames}) =>
-    frames.map((frame, at) => `${at > 0 ? 'from' : `${role === 'lost' ? 'lost ' : ''}${call} at`} ${frameText(frame)}`),
-  )
+  const lines = all.flatMap(({role, call, frames}) => {
+    const first = `${role === 'lost' ? 'lost ' : ''}${call} at`
+    const texts = frames.map((frame, at) => `${at > 0 ? 'from' : first} ${frameText(frame)}`)
+    return texts.length > 0 && frames.every(({file}) => file === undefined) ? texts.join(', ') : texts
+  })
   return [...lines, ...new Set(all.flatMap(({advice}) => advice ?? []))]
 }
 

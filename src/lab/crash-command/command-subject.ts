@@ -14,6 +14,7 @@ import type {TracedDirectory, TracedRun} from './traced-directory.ts'
 import {OUTPUT_BYTES_MAX} from './traced-shell.ts'
 
 const AFTER_RUN = 'after a complete run'
+const SHORT_COMMAND = /^[\w./ =-]{1,40}$/
 
 export class CommandSubject extends DirectorySubject<CommandTimeline> {
   readonly planner = COMMAND_PLAN
@@ -39,7 +40,7 @@ export class CommandSubject extends DirectorySubject<CommandTimeline> {
     const printed = timeline.printedBy(Infinity)
     const evidence = () => ({[`n${NODE}.log`]: run.log, [INPUT_FILE]: printed.toString()})
     if (run.isSuccess || !isCheck || injection) return {...run, evidence}
-    const violation = violationOf(run)
+    const violation = violationOf(run, nameOfCheck(this.program.command?.check))
     return {...run, failed: {result: 'fail', violations: [violation], evidence}}
   }
 
@@ -77,13 +78,18 @@ export class CommandSubject extends DirectorySubject<CommandTimeline> {
   }
 }
 
-function violationOf({log, isLate, how}: TracedRun): Violation {
+/** A short command is its own best name. */
+function nameOfCheck(command = ''): string {
+  return SHORT_COMMAND.test(command) ? `"${command}"` : 'the check'
+}
+
+function violationOf({log, isLate, how}: TracedRun, check: string): Violation {
   const said = explainCommand(log, {hasExited: !isLate})
-  if (isLate) return {...said, harm: 'unavailable', message: 'the check does not end'}
+  if (isLate) return {...said, harm: 'unavailable', message: `${check} does not end`}
   const {error} = said
   const [harm, message] = [
     'wrong-data',
-    `the check fails${error ? `: ${error}` : ` without a message (${how})`}`,
+    `${check} fails${error ? `: ${error}` : ` without a message (${how})`}`,
   ] as const
   return error
     ? {...said, harm, message, anomalies: [`${how}: ${errorKind(error)}`]}
