@@ -233,7 +233,9 @@ function thrownException(output: Output, at: number): Found {
   const isOfNode = /^\s*\^+$/.test(lines[at - 1] ?? '') || lines[to - 1].startsWith('Node.js v')
   const place = [at - 3, at - 2, at - 1].find(one => /^\S.*:\d+$/.test(lines[one] ?? ''))
   const from = isOfNode ? (place ?? at) : at
-  const first = lines[at].replace(/^Exception in thread ".*?" /, '').replace(BRACKETED_ERROR, '$1')
+  const head = lines[at].replace(/^Exception in thread ".*?" /, '').replace(BRACKETED_ERROR, '$1')
+  const isContinued = head.endsWith(':') && at + 1 < to && !output.isFrame[at + 1]
+  const first = isContinued ? `${head} ${lines[at + 1].trim()}` : head
   const cause = innermostCause(output, at, to)
   if (cause === undefined) return {quoted: [at], message: first, from, to}
   const root = lines[cause].replace(CAUSE, '').replace(/^\s+(\d+: )?/, '')

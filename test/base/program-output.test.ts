@@ -125,3 +125,9 @@ it('shows no secret', () => {
   expect(said.error).toContain('[redacted]')
   expect(JSON.stringify(said)).not.toContain('hunter22')
 })
+
+it('continues a message that ends with a colon', () => {
+  const log =
+    'Exception in thread "main" a.StoreException: Corruption:\n\tno log number\n\tat a.Store.open(Store.java:3)'
+  expect(explainCommand(log).error).toBe('a.StoreException: Corruption: no log number')
+})

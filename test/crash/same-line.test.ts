@@ -48,6 +48,15 @@ it.each([
   expect(codeOf(findingAt(frames))[0].frames.map(({line}) => line)).toEqual(lines)
 })
 
+it('shows where a file was mapped, for a write through its mapping', () => {
+  const disk = historyOf('create f', 'write f 0 a')
+  const {operation} = findingAt('open:7').culprit!.step
+  disk.add({...operation, kind: 'map'})
+  disk.add({...operation, kind: 'contents', isMapped: true, data: Buffer.from('b'), stack: undefined})
+  const code = codeOf({...findingAt(''), culprit: culprit('not-synced', disk.steps[2])})
+  expect(code).toMatchObject([{call: 'mmap', frames: [{line: 7}]}])
+})
+
 it('says that mapped changes are lost only once a file is mapped', () => {
   const disk = historyOf('create f')
   const [{operation}] = disk.steps

@@ -40,7 +40,7 @@ async function findingOf(suspect: Suspect, checker: Checker, search: SearchState
   // The search for the cause has ended at a known bug with other harm, which may have hidden this one.
   const isHidden = findings.isKnown(first[0]) && harmKindOf(first[0]) !== harmKindOf(suspect)
   const second = isHidden && !separatesBugs && findings.hasNewHarm(suspect) ? await diagnosed(true) : undefined
-  const [diagnosis, probe] = second && isOtherCause(second[0], first[0]) ? second : first
+  const [diagnosis, probe] = second && findings.isOfOtherFile(second[0]) ? second : first
   const finding: Finding = {...diagnosis, subject, scope, fileSystems: fileSystemsAllowing(diagnosis.state)}
   if (!fsyncs && mayLackMappedWrites(diagnosis)) finding.isUnconfirmed = true
   if (findings.isKnown(diagnosis) || diagnosis.undecided === 'no time') return finding
@@ -55,11 +55,6 @@ async function findingOf(suspect: Suspect, checker: Checker, search: SearchState
   const again = await subject.check(diagnosis.state, {...scope, isThorough: true})
   const isSame = again.result === 'fail' && symptomOf({violation: again.violations[0]}) === symptomOf(diagnosis)
   return isSame ? {...finding, violation: again.violations[0], evidence: again.evidence} : finding
-}
-
-/** An update that is interrupted at another point has another message, but is no other bug. */
-function isOtherCause({culprit: found}: Diagnosis, {culprit: known}: Diagnosis): boolean {
-  return found !== undefined && (found.file !== known?.file || known.cause === 'not-recovered')
 }
 
 /**

@@ -11,6 +11,7 @@ const FRAMES_MAX = 3
 /** What an I/O layer calls the functions that lead to each system call. */
 const IO_NAMES: ReadonlyArray<[calls: RegExp, names: RegExp]> = [
   [/^write/, /^(posix\w*|p?(write|flush|append)_?(v|n|at|all|full\w*|string|bytes|buffer\w*|pending|direct)?)$/i],
+  [/^mmap/, /^m?map$/i],
   [/sync/, /^f?(data)?sync_?(all|data|file|internal)?$/i],
   [/^(create|open|mkdir)/, /^((create|open)_?(file)?|mkdir_?(all)?|new\w*file)$/i],
   [/^rename/, /^rename_?(file)?$/i],
@@ -30,7 +31,7 @@ export function wholeCodeOf(finding: Located): OperationCode[] {
   return roles.flatMap(([role, step]) => {
     const lines = step && linesAt(finding, step)
     return step && lines && (lines.frames.length > 0 || lines.advice)
-      ? {role, call: siteOf(step.operation).call, ...lines}
+      ? {role, call: step.operation.isMapped ? 'mmap' : siteOf(step.operation).call, ...lines}
       : []
   })
 }
@@ -50,7 +51,7 @@ export function guiltyLineOf(finding: Located): string | undefined {
 /** `rename at store.go:88 in save`, `from store.go:40 in Put` */
 export function codeLines(all: readonly OperationCode[]): string[] {
   const lines = all.flatMap(({role, call, frames}) => {
-    const first = `${role === 'lost' ? 'lost ' : ''}${call} at`
+    const first = `${role === 'lost' ? 'lost ' : ''}${call === 'mmap' ? 'write through the mapping' : call} at`
     const texts = frames.map((frame, at) => `${at > 0 ? 'from' : first} ${frameText(frame)}`)
     return texts.length > 0 && frames.every(({file}) => file === undefined) ? texts.join(', ') : texts
   })
@@ -62,7 +63,7 @@ function frameText({function: name, file, line}: SourceFrame): string {
 }
 
 function linesAt({stacks}: Located, step: Step): SourceLines | undefined {
-  const stack = stacks?.get(step) ?? step.operation.stack
+  const stack = stacks?.get(step) ?? step.operation.stack ?? step.operation.mappedBy
   return stack && linesOf(stack)
 }
 

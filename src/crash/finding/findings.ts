@@ -158,6 +158,13 @@ export class Findings {
     return this.#diagnosedHarms.size < HARMS_MAX.ofSearch && !this.#diagnosedHarms.has(harmKindOf(failure))
   }
 
+  /** An update that is interrupted at another point has another message, but is no other bug. */
+  isOfOtherFile({culprit: found}: Diagnosed): boolean {
+    const isOfUpdate = ({culprit: known}: Finding): boolean =>
+      known?.file === found?.file && known?.cause !== 'not-recovered'
+    return found !== undefined && ![...this.#byKey.values()].some(one => isOfUpdate(one) && !this.#isWarning(one))
+  }
+
   /** False also if this state shows a known bug more convincingly than before. */
   isKnown(diagnosis: Diagnosed): boolean {
     const known = this.#byKey.get(this.#keyOf(diagnosis))

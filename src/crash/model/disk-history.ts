@@ -37,6 +37,7 @@ export class DiskHistory {
   readonly unobserved = new Map<Inode, string>()
   /** The number of steps before the first such mapping. */
   unobservedFrom = Infinity
+  readonly #mappedBy = new Map<Inode, FileOperation['stack']>()
   /** What was on the disk before the first step. New inodes begin empty, so that any step can be left out. */
   readonly #base: Image
   /** It is built when it is needed. */
@@ -153,6 +154,7 @@ export class DiskHistory {
   #addMapping(operation: FileOperation): void {
     const inode = this.#inodeOf(operation)
     this.mapped.add(inode)
+    if (operation.stack) this.#mappedBy.set(inode, operation.stack)
     if (!operation.isUnobserved) return
     this.unobserved.set(inode, operation.path)
     this.unobservedFrom = Math.min(this.unobservedFrom, this.steps.length)
@@ -168,13 +170,14 @@ export class DiskHistory {
       return
     }
     this.mapped.add(inode)
+    const mappedBy = this.#mappedBy.get(inode)
     for (let from = 0; from < data.length; from += PAGE_BYTES) {
       // Such a write cannot extend its file.
       const old = this.current.file(inode).page((at + from) / PAGE_BYTES)
       const page = data.subarray(from, from + old.length)
       if (old.compare(page, 0, page.length, 0, page.length) !== 0)
         this.#addStep(
-          {...operation, kind: 'write', at: at + from, length: page.length, data: readOnlyCopy(page)},
+          {...operation, kind: 'write', at: at + from, length: page.length, data: readOnlyCopy(page), mappedBy},
           inode,
         )
     }

@@ -1,11 +1,13 @@
 // Describes a command for the folder of a finding, and for a later run that continues the search.
 
+import {basename, resolve} from 'node:path'
 import {packageVersion} from '../../base/package-root.ts'
 import {echoRedactor, redactText} from '../../base/secrets.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import type {CrashCommand, CrashProgram} from '../../contracts/crash-search.ts'
 import type {Identity} from '../../crash/continuation/progress-file.ts'
 import type {Program} from '../../crash/subject.ts'
+import {some} from '../../judge/words.ts'
 import {COMMAND_PARTS} from '../../report/request.ts'
 import {digestsOf, filesOfCommand, withDependencies} from '../crash-states/program-files.ts'
 import {NODE} from './command-timeline.ts'
@@ -14,6 +16,8 @@ import {programsOf} from './shell-programs.ts'
 import {TEMPORARY, WORK} from './traced-directory.ts'
 
 export const INPUT_FILE = 'printed.txt'
+
+const JARS_MAX = 20
 
 const INSTRUCTIONS = `\`./start.sh\` runs the check on a copy of the directory, without chronik.
 
@@ -35,7 +39,16 @@ export function shownCommand<T extends CrashProgram>(command: T): T {
 }
 
 export function summaryOf(command: CrashProgram): string[] {
-  return partsOf(command).map(([part, text]) => `${part}: ${text}`)
+  const parts = partsOf(command)
+  const jars = new Set(parts.flatMap(([, text]) => jarsOf(text)))
+  return [...(jars.size > 0 ? [`jars: ${some([...jars], JARS_MAX)}`] : []), ...parts.map(pair => pair.join(': '))]
+}
+
+/** Their names have the versions, which the frames of a JVM lack. */
+function jarsOf(command: string): string[] {
+  const words = command.replace(/['"\\]/g, '').split(/\s+/)
+  const absolute = words.map(word => (word.startsWith('-') ? word : word.replace(/[^:]+/g, path => resolve(path))))
+  return filesOfCommand('', absolute).flatMap(path => (path.endsWith('.jar') ? basename(path) : []))
 }
 
 export function programOf(command: CrashCommand): Program {

@@ -3,10 +3,17 @@ import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import {CAUSES} from '../../../src/crash/diagnosis/causes.ts'
 import type {Judgement} from '../../../src/judge/verdict.ts'
+import {summaryOf} from '../../../src/lab/crash-command/program.ts'
 import {canTrace, searched, temporaryFolder} from './search.ts'
 
 const failuresIn = (verdicts: Judgement[]) => verdicts.filter(one => one.result === 'fail')
 const lineOf = ({lines}: Judgement, label: string) => lines.find(line => line.label === label)?.text
+
+it('names the jars of a class path, for their versions', () => {
+  const dir = temporaryFolder()
+  writeFileSync(join(dir, 'store-1.2.jar'), '')
+  expect(summaryOf({adapter: `java -cp '${dir}:${dir}/*' Adapter`})[0]).toBe('jars: store-1.2.jar')
+})
 
 describe.runIf(canTrace)('a finding in a command', () => {
   it.each([

@@ -91,6 +91,8 @@ export interface FileOperation {
   wasSyncedOutside?: boolean
   /** The calls that led to it. A write through a mapping has none. */
   stack?: CallStack
+  /** For such a write: the calls that last mapped its file. */
+  mappedBy?: CallStack
 }
 
 const HEAD_BYTES = 64
