@@ -39,12 +39,15 @@ export interface Subject {
    * has. The subject learns nothing from it.
    */
   repeatWithHooks?(original: Timeline, limits: HookedRunLimits): Promise<HookedRun>
+  readonly canPreload?: true
 }
 
 export interface HookedRunLimits {
   withinMs: number
   /** It may leave out what the original has done after this moment. */
   untilMs: number
+  /** Only if the subject `canPreload`: it runs with the preloaded library, which gets the stacks of Java. */
+  isPreloaded?: boolean
 }
 
 export interface HookedRun {

@@ -1,13 +1,13 @@
 // Gets the stacks of Python and Node.js for a finding. Their hooks are slow and change the program, so only an extra
-// run of its timeline has them, and nothing else is taken from that run.
+// run of its timeline has them, and nothing else is taken from that run. So it is with Java under the tracer.
 import type {CallStack} from '../../contracts/source-lines.ts'
 import type {FileOperation} from '../../io/node/file-trace/records.ts'
 import {stackOf} from '../../io/node/file-trace/stacks.ts'
-import {isOfInterpreter} from '../../source-lines/interpreters/callers.ts'
+import {isOfInterpreter, lacksJavaFrames} from '../../source-lines/interpreters/callers.ts'
 import type {Budget} from '../budget.ts'
 import type {Finding} from '../finding/findings.ts'
 import type {Step} from '../model/step.ts'
-import type {Subject} from '../subject.ts'
+import type {HookedRunLimits, Subject} from '../subject.ts'
 import {cutOf, type Timeline} from '../trace/timeline.ts'
 import {injectedStep} from './error.ts'
 import {SameCaller} from './same-caller.ts'
@@ -28,7 +28,9 @@ const extraRuns = new WeakMap<Timeline, ExtraRun>()
 export async function withInterpreterStacks(finding: Finding, budget: TimeLeft): Promise<Finding> {
   const {subject, state} = finding
   const stacks = new Map<Step, CallStack>()
-  let left = stepsOf(finding).filter(({operation}) => isOfInterpreter(operation))
+  let left = stepsOf(finding).filter(
+    ({operation}) => isOfInterpreter(operation) || (subject.canPreload && lacksJavaFrames(operation)),
+  )
   // A recovery inherits the steps that were not durable at the first crash.
   for (let timeline: Timeline | undefined = state.timeline; timeline && left.length > 0; ) {
     const own = operationsOf(timeline)
@@ -65,20 +67,26 @@ async function callersFor(
   budget: TimeLeft,
 ): Promise<SameCaller | undefined> {
   const untilMs = steps.reduce((ms, {operation}) => Math.max(ms, operation.endedMs), -Infinity)
-  const run = extraRuns.get(timeline) ?? (await repeat(timeline, subject, budget, untilMs))
+  const isPreloaded = lacksJavaFrames(steps[0].operation)
+  const run = extraRuns.get(timeline) ?? (await repeat(timeline, subject, budget, {untilMs, isPreloaded}))
   extraRuns.set(timeline, run)
   const {callers, reachedMs = Infinity} = run
   const isEnough = untilMs <= reachedMs && callers?.framesOf(steps[0].operation).length !== 0
   if (isEnough || reachedMs === Infinity) return callers
-  const whole = await repeat(timeline, subject, budget, Infinity)
+  const whole = await repeat(timeline, subject, budget, {untilMs: Infinity, isPreloaded})
   extraRuns.set(timeline, whole.reachedMs === undefined ? {callers} : whole)
   return extraRuns.get(timeline)?.callers
 }
 
-async function repeat(timeline: Timeline, subject: Subject, budget: TimeLeft, untilMs: number): Promise<ExtraRun> {
+async function repeat(
+  timeline: Timeline,
+  subject: Subject,
+  budget: TimeLeft,
+  how: Omit<HookedRunLimits, 'withinMs'>,
+): Promise<ExtraRun> {
   const usualMs = timeline.endedAtMs - timeline.phases[0].fromMs
   const withinMs = Math.min(budget.msForStacks, Math.max(LIMIT.minMs, LIMIT.factor * usualMs))
   if (withinMs <= 0) return {}
-  const run = await subject.repeatWithHooks?.(timeline, {withinMs, untilMs}).catch(() => undefined)
+  const run = await subject.repeatWithHooks?.(timeline, {...how, withinMs}).catch(() => undefined)
   return run ? {callers: new SameCaller(timeline, run), reachedMs: run.reachedMs} : {}
 }

@@ -65,6 +65,7 @@ export interface Performed extends TracedRun {
 
 export abstract class DirectorySubject<T extends CommandTimeline> implements Subject {
   readonly promise: Durability = {powerLoss: 'all-nodes', replicas: 1}
+  readonly canPreload = true
   abstract readonly planner: Planner
   abstract readonly program: Program
   /** The paths outside the directory that the run has changed, first those that still exist. */
@@ -166,14 +167,15 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     }
   }
 
-  async repeatWithHooks(original: T, {withinMs}: HookedRunLimits): Promise<HookedRun> {
+  async repeatWithHooks(original: T, {withinMs, isPreloaded}: HookedRunLimits): Promise<HookedRun> {
     this.options.signal.throwIfAborted()
     const {origin, script, injected} = original
     const timeline = this.newTimeline((origin as CrashState<T> | undefined) ?? (await this.#setUp()))
     timeline.script = script
     const backgroundMs = Math.min(withinMs, this.limitsOf(origin ? 'check' : 'run').backgroundMs)
     return hookedRun(timeline, new Map([[NODE, this.directory.hooks]]), async () => {
-      const run = await this.perform(timeline, {withinMs, backgroundMs}, injected, original)
+      const perform = () => this.perform(timeline, {withinMs, backgroundMs}, injected, original)
+      const run = await (isPreloaded ? this.directory.preloaded(perform) : perform())
       if (origin && !injected) this.endRecovery(timeline)
       const isComplete = injected ? run.hasMetFault && !run.isLate : run.isSuccess
       return isComplete ? Infinity : undefined

@@ -10,6 +10,8 @@ import {differenceOnDisk, type InodeMap, readImage, writeImage} from '../../cras
 import {RestoredFiles} from '../../crash/model/restored-files.ts'
 import type {GeneratedNames} from '../../crash/trace/generated-names.ts'
 import {shownPath, siteName, siteOf} from '../../crash/trace/sites.ts'
+import {libraryFor} from '../../engines/write-tracking/library.ts'
+import {programAt} from '../../engines/write-tracking/program.ts'
 import {type FaultRule, IO_URING_REFUSED, TraceControl} from '../../io/node/file-trace/control.ts'
 import {InterpreterHooks} from '../../io/node/file-trace/interpreter-hooks.ts'
 import {type FileOperation, monotonicMs} from '../../io/node/file-trace/records.ts'
@@ -48,6 +50,8 @@ export class TracedDirectory {
   readonly #restored = new RestoredFiles()
   /** The last trace was that of a check, with data and without a fault. */
   #isPlain = false
+  /** While it is set, this library takes the place of the tracer. */
+  #library: string | undefined
   #progress = {sites: new Set<string>(), bytes: 0}
 
   constructor(env: NodeJS.ProcessEnv, names: GeneratedNames) {
@@ -122,6 +126,16 @@ export class TracedDirectory {
     return {...result, outside, hasMetFault: this.hasMetFault}
   }
 
+  /** The library misses some calls, so the traces of these runs must decide nothing. */
+  async preloaded<T>(runs: () => Promise<T>): Promise<T> {
+    this.#library = await libraryFor(programAt('/bin/sh'), this.#side)
+    try {
+      return await runs()
+    } finally {
+      this.#library = undefined
+    }
+  }
+
   read(): Image {
     return this.#withAccess(() => readImage(this.#root))
   }
@@ -156,6 +170,7 @@ export class TracedDirectory {
       ...call,
       command: hooks.keptBy(call.command),
       env: hooks.variables(this.#env),
+      library: this.#library,
     })
     this.#restored.hasAttributes ||= this.#control.hasSetAttributes
     return this.#control.hasRefusedIoUring ? {...result, ending: `${result.ending} (${IO_URING_REFUSED})`} : result
@@ -169,13 +184,13 @@ export class TracedDirectory {
   }
 
   #beginTrace(options: {recordsData: boolean; needsWholeTrace: boolean}, rule?: FaultRule): void {
-    const isPlain = options.recordsData && !options.needsWholeTrace && !rule
+    const isPlain = options.recordsData && !options.needsWholeTrace && !rule && !this.#library
     // Most checks change nothing, and replacing the journal would take longer than they do.
     const isUnused = hasJournal(this.#side) && this.#control.isUnused && !readHeader(this.#side).trouble
     if (isUnused && this.#isPlain && isPlain) return
     this.#isPlain = isPlain
     if (hasJournal(this.#side)) forgetAll(this.#side)
-    beginIncarnation(this.#side, 'ptrace')
+    beginIncarnation(this.#side, this.#library ? 'preload' : 'ptrace')
     this.#control.reset({...options, isCommand: true})
     this.#control.setTracking('trace-only')
     if (rule) this.#control.setRule(SLOT, rule)

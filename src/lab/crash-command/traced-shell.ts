@@ -35,6 +35,8 @@ export interface ShellCall {
   cwd?: string
   /** Further variables. */
   env?: NodeJS.ProcessEnv
+  /** It is preloaded, and the tracer is not used. */
+  library?: string
   /** All its input, or a function that talks to it. That must end the input, and needs `tracesOutput`. */
   input: Uint8Array | ((peer: ShellPeer) => Promise<void>)
   /** Its standard output is recorded in the trace. Otherwise it is mixed with its standard error. */
@@ -82,6 +84,7 @@ export class TracedShell {
     command,
     cwd = this.#options.cwd,
     env: further,
+    library,
     input,
     tracesOutput,
     withinMs,
@@ -95,8 +98,10 @@ export class TracedShell {
     const log = new NamedPipe(join(this.#side, 'log'), 'end')
     const output = tracesOutput ? new NamedPipe(join(this.#side, 'output'), 'start') : undefined
     const stdio = [openSync(inputPath, 'r'), (output ?? log).writeFd, log.writeFd]
-    const env = {...this.#options.env, ...further, PWD: cwd}
-    const child = spawn(tracerPath(), ['/bin/sh', '-c', command], {cwd, env, detached: true, stdio})
+    const env: NodeJS.ProcessEnv = {...this.#options.env, ...further, PWD: cwd}
+    const preload = `LD_PRELOAD=${[library, env.LD_PRELOAD].filter(Boolean).join(':')}`
+    const [program, ...args] = [...(library ? ['/usr/bin/env', preload] : [tracerPath()]), '/bin/sh', '-c', command]
+    const child = spawn(program, args, {cwd, env, detached: true, stdio})
     for (const fd of new Set(stdio)) closeSync(fd)
     this.#watch(child.pid)
     let isLate = false
