@@ -1,14 +1,18 @@
 // Pairs of site and call path: what tells them apart, and how the search tries them.
 import {describe, expect, it} from 'vitest'
+import type {LoneRecovery} from '../../src/contracts/lone-node.ts'
 import type {CallStack} from '../../src/contracts/source-lines.ts'
 import {addShards} from '../../src/crash/check/site-results.ts'
+import {DiskHistory} from '../../src/crash/model/disk-history.ts'
+import type {Image} from '../../src/crash/model/image.ts'
 import type {Step} from '../../src/crash/model/step.ts'
 import {ADAPTER_PLAN} from '../../src/crash/plan/command-plan.ts'
 import {Plan} from '../../src/crash/plan/plan.ts'
+import type {SearchState} from '../../src/crash/search-state.ts'
 import {coverageOf} from '../../src/crash/summary.ts'
 import {pairOf} from '../../src/crash/trace/call-paths.ts'
 import {stackOf} from '../../src/io/node/file-trace/stacks.ts'
-import {type FakeProgram, FakeSubject, failedWith, resultOf, searchOn, store} from './fake-program.ts'
+import {type FakeProgram, FakeRun, FakeSubject, failedWith, resultOf, searchOn, store} from './fake-program.ts'
 
 /** `libc.so.6+1 store+2` */
 function stack(text: string): CallStack {
@@ -93,6 +97,31 @@ describe('on a cluster', () => {
     expect(coverage.work).toEqual(repeatable.coverage.work)
     expect(coverage.stacks!.tried).toBeLessThan(CALLERS)
     expect(state.counts.states).toBeGreaterThan(repeatable.state.counts.states)
+  })
+
+  it.each([
+    ['a lone node tries the pairs', true],
+    ['the cluster tries those about which a lone node has no evidence', false],
+  ])('%s', async (_, hasEvidence) => {
+    const program = manyCallers(false)
+    let starts = 0
+    const recover = async (_: number, image: Image): Promise<LoneRecovery> => {
+      const log = Object.assign(new FakeRun(), {disks: new Map([[1, new DiskHistory(image)]])}).read('log')
+      const values = log?.match(/v\d{3}/g) ?? []
+      const records = values.map((value, offset) => ({offset, value}))
+      // Without the newest record, it may only not have applied it.
+      const shown = hasEvidence || ++starts === 1 ? {records, unapplied: []} : {records: records.slice(0, -1)}
+      return {result: 'recovered', logs: [{name: 'log', ...shown}]}
+    }
+    const subject = Object.assign(new FakeSubject(program, CALLERS), {alone: {recover}})
+    let search: SearchState
+    const now = () => {
+      if (search?.pairs.counts?.tried === CALLERS + 1) search.isStopped = true
+      return 1_000 * subject.checked.length
+    }
+    const {stacks} = coverageOf(await searchOn([subject], {forMs: 2_000_000}, now, one => (search = one)))
+    const onCluster = subject.checked.flatMap(({step, timeline}) => (step && !timeline.origin ? pairOf(step) : []))
+    expect([stacks?.tried, new Set(onCluster).size >= CALLERS]).toEqual([CALLERS + 1, !hasEvidence])
   })
 
   it('the pairs of shards add up', async () => {
