@@ -18,6 +18,7 @@ describe.runIf(process.platform === 'linux')('crash-points', () => {
     expect(bugs).toEqual([
       expect.objectContaining({cause: 'rewritten-in-place', file: 'manifest', isPossibleOnExt4: true}),
     ])
+    expect(bugs[0]?.code?.[0].frames.slice(0, 2)).toMatchObject([{function: 'create'}, {function: 'list'}])
     const [disks, lab] = readdirSync(join(out, 'crash-states'))
       .sort()
       .map(name => join(out, 'crash-states', name))

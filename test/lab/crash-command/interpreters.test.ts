@@ -193,6 +193,26 @@ new Worker(new URL('worker.cjs', import.meta.url))`
     expect(run.extraRuns).toHaveBeenCalledTimes(1)
   })
 
+  it('are those of the queued chunks of a stream, and none for calls that overlap', async () => {
+    const program = `const fs = require('fs')
+const stream = fs.createWriteStream('queued')
+stream.write('a')
+stream.once('ready', () => setImmediate(() => stream.end('bb')))
+const fd = fs.openSync('shared', 'w')
+// The only thread is busy until both calls have been made.
+require('child_process').execFileSync('mkfifo', ['pipe'])
+fs.open('pipe', 'r', () => {})
+fs.fsync(fd, () => {})
+fs.fsync(fd, () => {})
+fs.openSync('pipe', 'w')`
+    const run = await traced({files: {'main.cjs': program}, run: 'UV_THREADPOOL_SIZE=1 node "$SOURCE/main.cjs"'})
+    const lines: Record<string, unknown[]> = {}
+    for (const step of run.timeline.ownSteps(NODE))
+      lines[step.site] = [...(lines[step.site] ?? []), (await run.framesOf(run.timeline, step))[0]?.line]
+    expect(lines['write queued']).toEqual([3, 4])
+    expect(lines['fsync shared'][0]).toBeUndefined()
+  })
+
   it.each([
     ['inherits', '', () => ({NODE_OPTIONS: '--title=own'})],
     ['sets', 'NODE_OPTIONS=--title=own ', undefined],
