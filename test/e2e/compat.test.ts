@@ -8,7 +8,13 @@ import {Home, projectRoot} from '../helpers/chronik.ts'
 import {moveToFreePorts, released, unpack} from '../helpers/released.ts'
 
 /** How many checks passed in the bundled run of each version. */
-const CHECKS_PASSED: Record<string, number> = {'0e96de8': 86, '87b1907f': 91, '455a41d8': 100, '1fc9a1e1': 11}
+const CHECKS_PASSED: Record<string, number> = {
+  '0e96de8': 86,
+  '87b1907f': 91,
+  '455a41d8': 100,
+  '1fc9a1e1': 11,
+  '7c97355f': 101,
+}
 
 describe.each(readdirSync(released))('what users of %s have', version => {
   const given = join(released, version)
@@ -56,8 +62,18 @@ describe.each(readdirSync(released))('what users of %s have', version => {
       expect([code, JSON.parse(stdout).result]).toEqual([0, 'pass'])
     })
 
+  if (existsSync(inGiven('user-command-lab.ts')))
+    it('the regression test of a command passes', {timeout: 200_000}, async ({skip}) => {
+      skip(process.platform !== 'linux', 'writes are tracked only on Linux')
+      copyFileSync(inGiven('user-command-lab.ts'), join(home.dir, 'user-command-lab.ts'))
+      const {stdout, code} = await home.run(['verify', './user-command-lab.ts', '--json'])
+      expect([code, JSON.parse(stdout).result]).toEqual([0, 'pass'])
+    })
+
   if (existsSync(inGiven('user-test.mjs')))
-    it('a program that uses startCluster passes', async () => {
+    it('a program that uses the library passes', {timeout: 200_000}, async ({skip}) => {
+      const searchesCrashes = readFileSync(inGiven('user-test.mjs'), 'utf8').includes('crashCommand')
+      skip(searchesCrashes && process.platform !== 'linux', 'writes are tracked only on Linux')
       const cwd = join(home.dir, 'project')
       mkdirSync(join(cwd, 'node_modules'), {recursive: true})
       symlinkSync(projectRoot, join(cwd, 'node_modules', 'chronik'))
