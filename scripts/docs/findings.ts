@@ -1,10 +1,15 @@
+import {isFrequent} from '../findings/expectations.ts'
 import type {Finding, Rate} from '../findings/finding.ts'
 import {FINDINGS, readRates} from '../findings/index.ts'
 import {code, table} from './markdown.ts'
 
 const SECTIONS: ReadonlyArray<[Finding['kind'], string, string]> = [
   ['new', 'Bugs without an upstream report', 'A search of public issues found no report of these, or only of a part.'],
-  ['known', 'Known bugs', 'Others have reported these. chronik finds them without knowing the release or the bug.'],
+  [
+    'known',
+    'Known bugs',
+    'Others have reported these. Many were known when the suites were written, so they do not show how often chronik finds a new bug.',
+  ],
   ['documented', 'Documented behaviour', 'These follow from a design or a default, and are not bugs.'],
 ]
 
@@ -14,14 +19,14 @@ export function findingsReference(): string[] {
     `## ${heading}`,
     introduction,
     table(
-      ['Program and id', 'Finding', 'Upstream', 'Command', 'Control', 'Rate'],
+      ['Program and id', 'Finding', 'Upstream', 'Command', 'Control', 'Tested'],
       FINDINGS.filter(one => one.kind === kind).map(one => [
         `${one.program}, ${code(one.id)}`,
         one.text,
         one.upstream ?? '',
         commandOf(one),
         one.control?.text ?? '',
-        rateOf(one, rates[one.id]),
+        requirementOf(one, rates[one.id]),
       ]),
     ),
   ])
@@ -34,7 +39,8 @@ function commandOf({reproduction, needsAdapter}: Finding): string {
   return code(`${variables.join('')}chronik ${reproduction.command}`)
 }
 
-function rateOf({reproduction}: Finding, rate: Rate | undefined): string {
-  if (rate) return `${rate.shown} of ${rate.runs}`
-  return reproduction?.isIntermittent ? 'Some runs' : ''
+function requirementOf({reproduction}: Finding, rate: Rate | undefined): string {
+  if (!reproduction) return 'No test'
+  if (!reproduction.isIntermittent) return 'Every run'
+  return isFrequent(rate) ? 'Within five runs' : 'Some runs'
 }
