@@ -87,10 +87,10 @@ function hasGitWithFsync(): boolean {
 const isLinux = process.platform === 'linux'
 
 describe('guides', {timeout: 900_000}, () => {
-  it('README.md: a cluster', {tags: 'long'}, () => follow('README.md', 'Four commands'))
+  it('README.md: a cluster', {tags: 'long'}, () => follow('README.md', 'Break a cluster'))
   it('README.md: Git', async ({skip}) => {
     skip(!isLinux || !hasGitWithFsync(), 'needs Linux and Git 2.36')
-    await follow('README.md', 'Without a server')
+    await follow('README.md', 'Test a library')
   })
   it('README.md: etcd', {tags: 'long'}, async ({skip}) => {
     skip(!isLinux || !existsSync(join(cacheDir(), 'etcd-3.5.4')), 'needs Linux and `chronik engine install etcd@3.5.4`')
