@@ -96,6 +96,14 @@ describe('docs', () => {
     expect(read(page)).toBe(render())
   })
 
+  it('the glossary defines the main terms of the output', () => {
+    const defined = [...read('docs/glossary.md').matchAll(/^\| (.+?) \|/gm)].flatMap(([, terms]) => terms.split(', '))
+    const ofRuns = ['node', 'lab', 'suite', 'step', 'check', 'promise', 'required work', 'shard', 'incident']
+    const ofSearch = ['trace', 'site', 'stack', 'covered', 'screened', 'lone node', 'Raft event', 'finding']
+    const ofCounts = ['crash state', 'cluster state', 'kind of file operation', 'every crash', 'each kind of crash']
+    expect([...ofRuns, ...ofSearch, ...ofCounts].filter(term => !defined.includes(term))).toEqual([])
+  })
+
   it('the check reference has a row for every check', () => {
     const rows = [...read('docs/checks.md').matchAll(/^\| (\w+) \| `([a-z-]+)` \| \w/gm)]
     expect(Object.fromEntries(rows.map(([, id, name]) => [name, id]))).toEqual(CHECK_IDS)
