@@ -4,7 +4,6 @@ import {checksPage} from './checks.ts'
 import {commandsPage} from './commands.ts'
 import {findingsReference} from './findings.ts'
 import {codeBlock, withGeneratedPart} from './markdown.ts'
-import {plantedBugReference} from './planted-bugs.ts'
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')
 
@@ -25,5 +24,4 @@ export const GENERATED_PAGES: Record<string, () => string> = {
   ...partly('docs/report.md', reportReference),
   ...partly('docs/upgrading.md', deprecatedNames),
   ...partly('docs/your-program.md', () => [codeBlock(read(SERVER_ENGINE), `ts ${SERVER_ENGINE}`)]),
-  ...partly('docs/internals/self-test.md', plantedBugReference),
 }
