@@ -61,7 +61,7 @@ describe.runIf(canTrace)('a finding in a command', () => {
     expect(findings.map(({cause, code}) => [cause, code?.[0].frames[0].line])).toEqual([['rewritten-in-place', 2]])
     expect(`${findings[0].file} ${lineOf(failuresIn(verdicts)[0], 'also')}`).toMatch(/users.*orders|orders.*users/)
     const report = readFileSync(join(runDir, findings[0].dir!, 'report.md'), 'utf8')
-    expect(report).toMatch(/SyntaxError[^]*at load \(store\.mjs:3[^]*store\.mjs:2/)
+    expect(report).toMatch(/SyntaxError.*at load \(store\.mjs:3.*store\.mjs:2/s)
     expect([dir, runDir].filter(path => report.includes(path))).toEqual([])
   })
 })
