@@ -1,5 +1,8 @@
 import type {ClusterReport} from './results.ts'
 
+/** The facts below the heading have the whole command. */
+const COMMAND_CHARACTERS = 60
+
 /** ` (orders -> invoices)`; empty for a report that does not name the topics. */
 export function topicsOfService({inputs = [], outputs = []}: NonNullable<ClusterReport['program']>): string {
   const [from, to] = [inputs.join(', '), outputs.join(', ')]
@@ -9,7 +12,7 @@ export function topicsOfService({inputs = [], outputs = []}: NonNullable<Cluster
 
 /** What a report's heading names: the service and its topics, the command, or else the suite. */
 export function subjectOf({suite, cluster}: {suite: string; cluster?: ClusterReport}): string {
-  return cluster?.program
-    ? `${cluster.program.command}${topicsOfService(cluster.program)}`
-    : (cluster?.command?.run ?? cluster?.command?.adapter ?? suite)
+  if (cluster?.program) return `${cluster.program.command}${topicsOfService(cluster.program)}`
+  const command = cluster?.command?.run ?? cluster?.command?.adapter ?? suite
+  return cluster?.command && command.length > COMMAND_CHARACTERS ? `${command.slice(0, COMMAND_CHARACTERS)}…` : command
 }

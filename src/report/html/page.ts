@@ -30,7 +30,6 @@ import {sitesSection} from './sites.ts'
 import {timelineOf} from './timeline.ts'
 import {badge, CLASS, inSeconds, verdictArticle} from './verdict.ts'
 
-const SUBJECT_MAX = 120
 /** From this share of a run on, the time that it has waited for a CPU shows in the timeline. */
 const BUSY_SHARE = 0.05
 
@@ -45,7 +44,7 @@ export function htmlReport(report: Report, dir: string): string {
   const body = `
 <header>
 <p class="eyebrow">chronik verify · ${text(report.run)}</p>
-<h1><span class="badge big ${report.interrupted ? 'unknown' : CLASS[outcomeOf(report)]}">${text(result.toUpperCase())}</span> ${text(subjectOf(report), SUBJECT_MAX)}${report.plant ? ` <small>with the planted bug <code>${text(report.plant)}</code></small>` : ''}</h1>
+<h1><span class="badge big ${report.interrupted ? 'unknown' : CLASS[outcomeOf(report)]}">${text(result.toUpperCase())}</span> ${text(subjectOf(report))}${report.plant ? ` <small>with the planted bug <code>${text(report.plant)}</code></small>` : ''}</h1>
 ${overview(report, facts)}
 <ul class="facts">${factsOf(report)
     .map(f => `<li>${f}</li>`)
