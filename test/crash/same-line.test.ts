@@ -1,7 +1,7 @@
 import {expect, it} from 'vitest'
 import type {CallStack} from '../../src/contracts/source-lines.ts'
 import {culprit} from '../../src/crash/diagnosis/causes.ts'
-import {codeOf} from '../../src/crash/finding/code.ts'
+import {codeLines, codeOf} from '../../src/crash/finding/code.ts'
 import {describeLosses} from '../../src/crash/finding/describe.ts'
 import type {Finding} from '../../src/crash/finding/findings.ts'
 import {groupedByLine} from '../../src/crash/finding/same-line.ts'
@@ -46,6 +46,15 @@ it.each([
   ['write:1 flush:2 append:3 put:4 main:5', [1, 2, 3]],
 ])('of the frames %s, shows the lines %j', (frames, lines) => {
   expect(codeOf(findingAt(frames))[0].frames.map(({line}) => line)).toEqual(lines)
+})
+
+it('names the package of a file that many packages have', () => {
+  const frames = ['lib/index.js', 'lib/log.js'].map(file => ({
+    function: 'f',
+    file,
+    package: {name: 'kv', version: '1'},
+  }))
+  expect(codeLines([{role: 'guilty', call: 'write', frames}]).map(line => line.includes('kv'))).toEqual([true, false])
 })
 
 it('shows where a file was mapped, for a write through its mapping', () => {

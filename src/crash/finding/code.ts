@@ -8,6 +8,8 @@ import {siteOf} from '../trace/sites.ts'
 import type {Finding} from './findings.ts'
 
 const FRAMES_MAX = 3
+/** Many packages have these files. */
+const COMMON_FILE = /^((src|lib|dist)\/)?(index|lib|mod|main|utils?)\.\w+$/
 /** What an I/O layer calls the functions that lead to each system call. */
 const IO_NAMES: ReadonlyArray<[calls: RegExp, names: RegExp]> = [
   [/^write/, /^(posix\w*|p?(write|flush|append)_?(v|n|at|all|full\w*|string|bytes|buffer\w*|pending|direct)?)$/i],
@@ -58,8 +60,10 @@ export function codeLines(all: readonly OperationCode[]): string[] {
   return [...lines, ...new Set(all.flatMap(({advice}) => advice ?? []))]
 }
 
-function frameText({function: name, file, line}: SourceFrame): string {
-  return file === undefined ? name : `${file}${line === undefined ? '' : `:${line}`} in ${name}`
+function frameText({function: name, file, line, package: owner}: SourceFrame): string {
+  if (file === undefined) return name
+  const isOfAnyPackage = owner?.version !== undefined && COMMON_FILE.test(file)
+  return `${file}${line === undefined ? '' : `:${line}`} in ${name}${isOfAnyPackage ? ` (${owner.name})` : ''}`
 }
 
 function linesAt({stacks}: Located, step: Step): SourceLines | undefined {
