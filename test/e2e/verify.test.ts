@@ -20,7 +20,7 @@ const verdicts = (r: Report) => r.steps.flatMap(s => s.checks)
 const failing = (r: Report) => verdicts(r).filter(v => v.result === 'fail')
 
 describe('verify recovery', () => {
-  it('the sound build passes every check, and says so as the README does', async () => {
+  it('the sound build passes every check, and prints a line for each step', async () => {
     const done = await home.run(['verify', 'recovery', '--seed', SEED])
     expect(`${done.stdout}\n${done.stderr}`).toMatch(/101 passed, 0 failed, 0 unknown/)
     expect(done.code).toBe(0)
