@@ -12,7 +12,7 @@ import {groupFlags, groupOf} from '../nodes.ts'
 import {sanitise} from '../render/sanitise.ts'
 import type {Absent, Inspection, Inspector} from './inspector.ts'
 import {isEmpty, nodesIn, withoutLog} from './node-folders.ts'
-import {missingNodes, type Target, targetsOf} from './targets.ts'
+import {missingNodes, requireUnambiguous, type Target, targetsOf} from './targets.ts'
 import {unsupported} from './unsupported.ts'
 
 const INSPECTORS: Record<DiskFormat, () => Promise<Inspector>> = {
@@ -44,6 +44,7 @@ export abstract class InspectCommand extends BaseCommand {
   }): Promise<[Inspector, Inspection]> {
     const {name: cluster, dir} = this.place()
     const group = flags.topic === undefined && flags.partition === undefined ? undefined : groupOf(flags)
+    requireUnambiguous(this.words, {cluster, dir})
     const given = targetsOf(this.words, {cluster, dir})
     const stored = given.every(({node}) => node !== undefined) ? readSpecFile(specPath(dir)) : undefined
     const engine = flags.engine === undefined ? stored : await named(flags.engine)

@@ -1,8 +1,9 @@
-import {realpathSync, statSync} from 'node:fs'
+import {existsSync, realpathSync, statSync} from 'node:fs'
 import {resolve} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {nodeNames} from '../../base/node-names.ts'
+import {shellWord} from '../../base/shell-word.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
 import {dataDirOf} from '../../supervisor/attached/attached.ts'
 import {readSpecFile, specPath} from '../../supervisor/files/spec.ts'
@@ -35,9 +36,25 @@ export function targetsOf(args: readonly string[], {cluster, dir}: {cluster: str
     const path = nodes.get(node)
     if (path !== undefined) return {name: `n${node}`, node, path}
     // Copies of volumes are often named like nodes.
-    if (nodes.size === 0 && nodeFiles.stat(resolve(arg))) return {name: arg, path: existingPath(arg)}
+    if (nodeFiles.stat(resolve(arg))) return {name: arg, path: existingPath(arg)}
     throw noNode(cluster, node, [...nodes.keys()])
   })
+}
+
+/** Refuses an argument that is both a node of the cluster and something else in the current directory. */
+export function requireUnambiguous(args: readonly string[], {cluster, dir}: {cluster: string; dir: string}): void {
+  const exists = (name: string): boolean => nodeFiles.stat(resolve(name)) !== undefined
+  for (const arg of args.filter(exists)) {
+    const node = Number(NODE_ARGUMENT.exec(arg)?.[1])
+    const path = node ? nodeDirs(dir).get(node) : undefined
+    if (path === undefined || (existsSync(arg) && realpathSync(arg) === realpathSync(path))) continue
+    const other = [`n${node}`, `node${node}`, `${node}`].find(name => !exists(name)) ?? shellWord(path)
+    throw new UsageError(
+      sanitise(
+        `"${arg}" is both a path here and a node of the cluster ${cluster}. Write ./${arg} for the path, or ${other} for the node.`,
+      ),
+    )
+  }
 }
 
 function existingPath(arg: string): string {
