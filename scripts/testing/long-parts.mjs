@@ -73,6 +73,16 @@ export const PARTS = {
     about: 'wal verify against RabbitMQ, on damaged data directories; needs it on PATH, or micromamba',
     files: ['test/e2e/rabbitmq-damage.test.ts'],
   },
+  'etcd-remedies': {about: 'the steps of wal verify on etcd; needs Go', files: ['test/remedies/etcd.test.ts']},
+  'nats-remedies': {about: 'the steps of wal verify on NATS; needs Go', files: ['test/remedies/nats.test.ts']},
+  'kafka-remedies': {
+    about: 'the steps of wal verify on Apache Kafka; needs Java and Maven',
+    files: ['test/remedies/kafka.test.ts'],
+  },
+  'rabbitmq-remedies': {
+    about: 'the steps of wal verify on RabbitMQ; needs it on PATH, or micromamba',
+    files: ['test/remedies/rabbitmq.test.ts'],
+  },
   findings: {about: 'the bugs of real brokers in docs/findings.md', shards: 3, files: ['test/e2e/findings.test.ts']},
   ordinary: {about: 'every suite on clusters of many kinds', shards: 8, files: ['test/e2e/ordinary.test.ts']},
   busy: {about: 'starts and verdicts on a starved machine'},

@@ -167,8 +167,10 @@ export interface NextStart {
   text: string
 }
 
-/** What an operator can do about damage, according to the broker's documentation. */
+/** What an operator can do about damage. */
 export interface NextStep {
+  /** The ids of the remedies that it combines. */
+  remedies?: readonly string[]
   /** Sentences that say when the step applies, and what to do. */
   text: string
   /** Lines for a shell. They are printed without wrapping. */
@@ -242,6 +244,8 @@ export interface DiskState extends DiskLog {
   partitions?: ReadonlyArray<LogAddress & DiskLog>
   /** With all problems taken together. */
   nextStart?: NextStart
+  /** Without `nextStart`, this completes "The files do not show whether the node will start: …". */
+  whyUndecided?: string
   /** The alternatives, of which the first that applies loses the least. Empty or absent if there is nothing to do. */
   nextSteps?: readonly NextStep[]
 }

@@ -43,8 +43,9 @@ export interface DecodedLog {
   /** See `DiskLog.id`. */
   id?: string
   lifetime?: DiskState['lifetime']
-  /** These two are about the whole node, and only its first log has them. */
+  /** These three are about the whole node, and only its first log has them. */
   nextStart?: NextStart
+  whyUndecided?: string
   nextSteps?: readonly NextStep[]
   /** See `DiskLog.files`. It can be iterated once. */
   files?: Iterable<DecodedFile>
@@ -82,6 +83,9 @@ export function diskReaderOf({definition, contract}: Engine): DiskReader | undef
       },
       get nextStart() {
         return log.nextStart
+      },
+      get whyUndecided() {
+        return log.whyUndecided
       },
       get nextSteps() {
         return log.nextSteps

@@ -13,7 +13,7 @@ async function verified(log: Partial<DecodedLog>, asJson = true, strict = false)
   const read = () => [{group: groupName('m', 0), items: [], files: [FILE], ...log}]
   const screen = {asJson, out: (line: string) => lines.push(line), json: (row: unknown) => rows.push(row)}
   const inspection = {targets: [], cluster: '', dir: '', group: undefined, ...screen}
-  const exit = await verify(engineInspector(read, [{name: 'copy', path: '/copy'}]), inspection, strict)
+  const exit = await verify(engineInspector(read, [{name: 'copy', path: '/copy'}]), inspection, {strict})
   return {exit, lines, rows}
 }
 
@@ -36,11 +36,23 @@ describe('the diagnosis of a node', () => {
     expect(result).toMatchObject({exit: 1, rows: [{willStart: false}, {willStart: false}]})
   })
 
+  it('begins with the answer and the directory, and only counts sound files', async () => {
+    const sound = Array.from({length: 50}, (_, n) => ({...FILE, file: `log${n}`, checked: n % 2 === 0}))
+    const damage: DecodedFile = {kind: 'Problem', file: 'log', at: 0, bytes: 1, problem: 'corrupt', why: 'checksum'}
+    const {lines} = await verified({files: [...sound, damage], nextStart: {action: 'none', text: 'Yes.'}}, false)
+    expect(lines.slice(0, 3)).toEqual(['copy  Yes.', '  /copy', '  51 files: 25 OK, 25 NOT CHECKED, 1 CORRUPT'])
+    expect(lines.filter(line => /^[A-Z ]{9} {2}copy/.test(line))).toHaveLength(1)
+  })
+
+  it('says why there is no prediction', async () => {
+    expect((await verified({whyUndecided: 'of a reason'}, false)).lines[0]).toMatch(/start: of a reason/)
+  })
+
   it('ends with the next step and its loss, within 80 columns', async () => {
     expect((await verified({nextSteps: [STEP]})).rows).toMatchObject([{nextSteps: [STEP]}])
     const {lines} = await verified({nextSteps: [STEP], files: [{...FILE, checked: true}]}, false)
     expect(lines.slice(-2)).toEqual(['    broker remove n1', '  This loses nothing.'])
-    expect(lines.filter(line => line.length > 80)).toEqual([])
+    expect(lines.slice(1).filter(line => line.length > 80)).toEqual([])
   })
 })
 

@@ -21,7 +21,7 @@ describe('the volumes of several brokers', () => {
     expect(stdout).toMatch(
       /^CORRUPT +b\/data \(broker 0\) {2}bootstrap.checkpoint .*\n.*empty.*\n +Kafka will not start/m,
     )
-    expect(stdout).toMatch(/^a\/data \(broker 0\) {2}(\d+) files: \1 OK\. Kafka will start\.$/m)
+    expect(stdout).toMatch(/^a\/data \(broker 0\) {2}Kafka will start\.\n {2}\/.*\/a\/data\n {2}(\d+) files: \1 OK$/m)
   })
 
   it('wal diff names the first offset and the epochs that differ', async () => {

@@ -65,19 +65,19 @@ describe("Kafka's files on the command line", () => {
     expect((await home.run(['wal', 'verify', garbage])).code).toBe(1)
     const valid = readFileSync(join(fixtures, 'static/n1/orders-0', log))
     const begun = file(`begun-0/${log}`, valid.subarray(0, 70))
-    expect((await home.ok('wal', 'verify', begun)).stdout).toMatch(/^TORN /)
+    expect((await home.ok('wal', 'verify', begun)).stdout).toMatch(/^TORN /m)
   })
 
   it('an empty leader-epoch-checkpoint is valid: Kafka leaves it so until the first record comes', async () => {
     const path = file('orders-1/leader-epoch-checkpoint', '')
-    expect((await home.ok('wal', 'verify', path)).stdout).toMatch(/^OK /)
+    expect((await home.ok('wal', 'verify', path)).stdout).toMatch(/^OK /m)
   })
 
   it('files beside the logs are shown when they are named', async () => {
     const index = Buffer.alloc(32)
     for (const [i, n] of [3, 4_730, 7, 9_571].entries()) index.writeInt32BE(n, i * 4)
     const path = file('orders-0/00000000000000000100.index', index)
-    expect((await home.ok('wal', 'verify', path)).stdout).toMatch(/^OK /)
+    expect((await home.ok('wal', 'verify', path)).stdout).toMatch(/^OK /m)
     const [line] = (await home.ok('wal', 'dump', path, '--json')).stdout.split('\n')
     expect(JSON.parse(line)).toMatchObject({
       kind: 'offset index',
@@ -95,7 +95,7 @@ describe("Kafka's files on the command line", () => {
     snapshot[20] ^= 1
     expect((await home.run(['wal', 'verify', file('bad-0/00000000000000000016.snapshot', snapshot)])).code).toBe(1)
     const checkpoint = file('recovery-point-offset-checkpoint', '0\n1\norders 0 13\n')
-    expect((await home.ok('wal', 'verify', checkpoint)).stdout).toMatch(/^OK /)
+    expect((await home.ok('wal', 'verify', checkpoint)).stdout).toMatch(/^OK /m)
   })
 
   it('-t and --partition name a log of a node and of a folder; one that is not there is refused', async () => {
@@ -112,6 +112,6 @@ describe("Kafka's files on the command line", () => {
     const listed = (await home.ok('wal', 'ls')).stdout
     expect(listed).toMatch(/^n1 +orders-0 +0+\.log +1,177 +6 batches, 19 records +0-18 +OK$/m)
     expect(listed).toContain('__cluster_metadata-0')
-    expect((await home.ok('wal', 'verify')).stdout).toMatch(/^OK +n1 {2}orders-0 {2}/m)
+    expect((await home.ok('wal', 'verify', '--all')).stdout).toMatch(/^OK +n1 {2}orders-0 {2}/m)
   })
 })

@@ -31,7 +31,7 @@ describe('wal verify', () => {
     [3, 43, 20, 'term 4 vote 3 commit 22'],
   ])('shows both readings of the ambiguous records of chronik-server node %i', async (node, entries, records, really) => {
     const {stdout} = await home.ok('wal', 'verify', join(fixture, `node${node}`), '-t', '__raft_metadata')
-    expect(stdout).toMatch(/^AMBIGUOUS {2}\S+ {2}__raft_metadata\/0 {2}wal_0_0\.log {2}3,\d+ bytes, .*\d\d records, /)
+    expect(stdout).toMatch(/^AMBIGUOUS {2}\S+ {2}__raft_metadata\/0 {2}wal_0_0\.log {2}3,\d+ bytes, .*\d\d records, /m)
     expect(stdout).toContain(`${records} HardStates also read as entries: wal_0_0.log@449 `)
     expect(stdout).toContain(`a reader that tries Entry first recovers ${entries} "entries", term 1 vote 1 commit 0`)
     expect(stdout).toContain(`actual content: 23 entries, ${really}`)
@@ -39,15 +39,15 @@ describe('wal verify', () => {
   })
 
   it("another writer's topic data is opaque, and no fault", async () => {
-    const {stdout} = await home.ok('wal', 'verify', '--strict', join(fixture, 'node1/wal/alpha'))
-    expect(stdout).toMatch(/^OK .*alpha\/0/)
+    const {stdout} = await home.ok('wal', 'verify', '--strict', '--all', join(fixture, 'node1/wal/alpha'))
+    expect(stdout).toMatch(/^OK .*alpha\/0/m)
   })
 
   it('a torn tail fails only with --strict; damage always fails, and the scan continues after it', async () => {
     const bytes = valid().bytes()
     const torn = file('torn', bytes.subarray(0, bytes.length - 100))
     const {stdout} = await home.ok('wal', 'verify', torn)
-    expect(stdout).toMatch(/^TORN /)
+    expect(stdout).toMatch(/^TORN /m)
     expect(stdout).toMatch(/wal_0_0\.log@2048 {2}412 bytes/)
     expect((await home.run(['wal', 'verify', '--strict', torn])).code).toBe(1)
     const damaged = valid().bytes()
@@ -74,7 +74,7 @@ describe('wal verify', () => {
     const dir = file('cut-out', Buffer.concat([bytes.subarray(0, second), bytes.subarray(third)]))
     for (const path of [join(dir, 'wal_0_0.log'), dir]) {
       const {code, stdout} = await home.run(['wal', 'verify', path])
-      expect([code, stdout.slice(0, 7)], path).toEqual([1, 'CORRUPT'])
+      expect([code, stdout], path).toEqual([1, expect.stringMatching(/^CORRUPT /m)])
     }
     const {stdout} = await home.run(['wal', 'verify', join(dir, 'wal_0_0.log')])
     expect(stdout).toContain(`wal_0_0.log@${second}`)
@@ -83,11 +83,11 @@ describe('wal verify', () => {
 
   it('a single file is judged by itself: a sealed one needs no successor', async () => {
     const dir = join(images, '091-batch-order-free/image')
-    expect((await home.ok('wal', 'verify', join(dir, 'wal_0_1.log'))).stdout).toMatch(/^OK /)
+    expect((await home.ok('wal', 'verify', join(dir, 'wal_0_1.log'))).stdout).toMatch(/^OK /m)
     const bytes = valid().bytes()
     bytes[700] ^= 1
     const {code, stdout} = await home.run(['wal', 'verify', join(file('alone', bytes), 'wal_0_0.log')])
-    expect([code, stdout.slice(0, 7)]).toEqual([1, 'CORRUPT'])
+    expect([code, stdout]).toEqual([1, expect.stringMatching(/^CORRUPT /m)])
   })
 
   describe('a file that was named by itself and has no valid record', () => {
@@ -101,7 +101,7 @@ describe('wal verify', () => {
       const path = join(file('overwritten', overwritten), 'wal_0_0.log')
       expect(await verdicts(path)).toEqual([1, 1])
       const {stdout} = await home.run(['wal', 'verify', path])
-      expect(stdout).toMatch(/^CORRUPT .*\n.*wal_0_0\.log@0 {2}6,000 bytes: .*the file has no valid record/)
+      expect(stdout).toMatch(/^CORRUPT .*\n.*wal_0_0\.log@0 {2}6,000 bytes: .*the file has no valid record/m)
     })
 
     it('is unsupported under another name', async () => {
@@ -146,10 +146,44 @@ describe('wal verify', () => {
     const writing = setInterval(() => appendFileSync(path, new Uint8Array(1)), 5)
     try {
       const {stdout} = await home.ok('wal', 'verify', '--strict', dir)
-      expect(stdout).toMatch(/^open /)
+      expect(stdout).toMatch(/^open /m)
     } finally {
       clearInterval(writing)
     }
+  })
+})
+
+describe('a name of both a node and a local directory', () => {
+  const own = new Home()
+  afterAll(() => own.remove())
+  const node = join(own.clusters, 'default/node1')
+  cpSync(file('node', valid().bytes()), join(node, 'wal/__meta/__raft_metadata/0'), {recursive: true})
+  const damaged = valid().bytes()
+  damaged[700] ^= 1
+  for (const name of ['n1', '1', 'n2']) cpSync(file('local', damaged), join(own.dir, name), {recursive: true})
+
+  it.each([
+    'wal verify n1',
+    'wal ls 1',
+    'wal dump n1',
+    'wal diff n1 node1',
+    'hardstate 1',
+  ])('is refused: %s', async line => {
+    const {code, stderr} = await own.run(line.split(' '))
+    expect([code, stderr]).toEqual([2, expect.stringMatching(/\.\/n?1\s.*\snode1\s/s)])
+  })
+
+  it('is checked under either other spelling, which the output resolves', async () => {
+    const results = [await own.run(['wal', 'verify', './n1']), await own.run(['wal', 'verify', 'node1'])]
+    expect(results).toMatchObject([
+      {code: 1, stdout: expect.stringContaining(`\n  ${join(own.dir, 'n1')}\n`)},
+      {code: 0, stdout: expect.stringContaining(`\n  ${node}`)},
+    ])
+  })
+
+  it('is not ambiguous if the cluster has no such node, or it is that directory', async () => {
+    expect((await own.run(['wal', 'verify', 'n2'])).code).toBe(1)
+    expect((await own.run(['wal', 'verify', 'node1'], {cwd: join(node, '..')})).code).toBe(0)
   })
 })
 

@@ -1,4 +1,4 @@
-import {readFileSync, writeFileSync} from 'node:fs'
+import {writeFileSync} from 'node:fs'
 import {delimiter, join} from 'node:path'
 import {execa} from 'execa'
 import {Kafka, logLevel} from 'kafkajs'
@@ -10,6 +10,7 @@ import {SharedJvm} from '../../src/engines/kafka/lone/shared-jvm.ts'
 import {given} from '../../src/io/node/given-time.ts'
 import {takeAny} from '../../src/supervisor/files/ports.ts'
 
+export const CLUSTER_ID = 'Y2hyb25pay1maXh0dXJlcw'
 const JVM = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData']
 const SETTINGS = {
   'process.roles': 'broker,controller',
@@ -85,15 +86,9 @@ export class RealKafka {
     await execa('mvn', ['-q', '-B', 'dependency:copy', artifact, `-DoutputDirectory=${this.#work}`], {cwd: this.#work})
   }
 
-  async format(logDir: string): Promise<void> {
-    const {properties} = await this.#configure(logDir, {})
-    const done = await this.#tool('kafka.tools.StorageTool', [
-      'format',
-      '-t',
-      'Y2hyb25pay1maXh0dXJlcw',
-      '-c',
-      properties,
-    ])
+  async format(logDir: string, settings: object = {}, flags: string[] = []): Promise<void> {
+    const {properties} = await this.#configure(logDir, settings)
+    const done = await this.#tool('kafka.tools.StorageTool', ['format', '-t', CLUSTER_ID, '-c', properties, ...flags])
     if (done.failed) throw new Error(done.all)
   }
 
@@ -133,28 +128,40 @@ export class RealKafka {
 
   /** Starts the broker in a JVM that stays for the next call, and stops it after `use`. */
   async withWarmBroker<T>(logDir: string, use: (broker: WarmBroker) => Promise<T>): Promise<T> {
+    const broker = await this.startWarm(logDir)
+    try {
+      return await use(broker)
+    } finally {
+      await broker.stop()
+    }
+  }
+
+  async startWarm(
+    logDir: string,
+    settings = {},
+    withinMs = WARM_START_MS,
+  ): Promise<WarmBroker & {stop(): Promise<void>}> {
     const home = join(packageRoot(), 'java')
     const classPath = [join(this.#install.jars, '*'), join(home, 'lone-nodes.jar')].join(delimiter)
     const logging = [`-Dlog4j2.configurationFile=${join(home, 'log4j2.xml')}`, '-Dlog4j2.enableDirectEncoders=false']
     const args = [...JVM, ...this.#archive(), ...logging, '-cp', classPath, 'LoneNodes']
     this.#jvm ??= new SharedJvm({command: this.#install.java, args})
-    const {properties, address} = await this.#configure(logDir, WARM)
+    const {text, address} = await this.#configure(logDir, {...WARM, ...settings})
     const lines: string[] = []
     const events = new Set<string>()
-    const stop = await this.#jvm.start(readFileSync(properties, 'utf8'), ({event, text}) => {
+    const stop = await this.#jvm.start(text, ({event, text}) => {
       events.add(event)
       if (event === 'log' && /^(ERROR|WARN|\S+Exception|Caused by)/.test(text)) lines.push(text)
     })
     if (!stop) throw new Error('The JVM does not start.')
-    try {
-      const hasEnded = (): boolean => ['exit', 'lost', 'misconfigured'].some(event => events.has(event))
-      await given.until(() => events.has('started') || hasEnded(), {withinMs: WARM_START_MS, everyMs: 10})
-      if (lines.some(line => PORT_TAKEN.test(line))) throw new Error('Address already in use')
-      const isRunning = (): boolean => events.has('started') && !hasEnded() && !lines.some(line => OFFLINE.test(line))
-      return await use({port: Number(address.split(':')[1]), isRunning, problems: lines})
-    } finally {
+    const hasEnded = (): boolean => ['exit', 'lost', 'misconfigured'].some(event => events.has(event))
+    await given.until(() => events.has('started') || hasEnded(), {withinMs, everyMs: 10})
+    if (lines.some(line => PORT_TAKEN.test(line))) {
       await stop()
+      throw new Error('Address already in use')
     }
+    const isRunning = (): boolean => events.has('started') && !hasEnded() && !lines.some(line => OFFLINE.test(line))
+    return {port: Number(address.split(':')[1]), isRunning, problems: lines, stop}
   }
 
   async close(): Promise<void> {
@@ -170,7 +177,7 @@ export class RealKafka {
     return execa(this.#install.java, [...JVM, '-cp', classPath, main, ...args], {all: true, reject: false})
   }
 
-  async #configure(logDir: string, settings: object): Promise<{properties: string; address: string}> {
+  async #configure(logDir: string, settings: object): Promise<{properties: string; text: string; address: string}> {
     // Claimed, so that no other test picks them while the JVM starts.
     const [address, controller] = (await takeAny(2)).map(port => `127.0.0.1:${port}`)
     const all = {
@@ -181,12 +188,10 @@ export class RealKafka {
       ...settings,
     }
     const properties = join(this.#work, 'server.properties')
-    writeFileSync(
-      properties,
-      Object.entries(all)
-        .map(([key, value]) => `${key}=${value}\n`)
-        .join(''),
-    )
-    return {properties, address}
+    const text = Object.entries(all)
+      .map(([key, value]) => `${key}=${value}\n`)
+      .join('')
+    writeFileSync(properties, text)
+    return {properties, text, address}
   }
 }

@@ -23,9 +23,10 @@ export async function findingsIn(
 export class Volume {
   readonly dir: string
 
-  constructor(original: string, dir: string) {
+  /** Without `original`, `dir` is such a copy already. */
+  constructor(original: string | undefined, dir: string) {
     this.dir = dir
-    cpSync(original, dir, {recursive: true})
+    if (original) cpSync(original, dir, {recursive: true})
   }
 
   path(file: string): string {

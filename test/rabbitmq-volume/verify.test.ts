@@ -69,8 +69,8 @@ it('wraps findings and the summary on a terminal, and keeps each on one line in 
     const lines: string[] = []
     const screen = {asJson: false, out: (line: string) => lines.push(line), json() {}}
     const inspection = {targets: ['a'], cluster: '', dir: root, group: undefined, ...screen}
-    await verify(await detect(targets), inspection, false, columns)
-    return lines.slice(0, lines.indexOf(''))
+    await verify(await detect(targets), inspection, {width: columns})
+    return lines.slice(0, lines.indexOf('Next step:')).filter(line => !line.startsWith('  /'))
   }
   const [narrow, piped] = [await linesAt(40), await linesAt()]
   expect([narrow, piped].map(lines => lines.some(line => line.length > 40))).toEqual([false, true])

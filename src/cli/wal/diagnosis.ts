@@ -3,6 +3,10 @@ import type {NextStep} from '../../engines/api.ts'
 import {wrap} from '../terminal.ts'
 import type {CheckedFile, Prediction} from './inspector.ts'
 
+const ADVICE =
+  "Stop the node, and take the first step that applies, as the broker's user. If these files are a copy, put them " +
+  "in place of the node's own before you start it."
+
 export interface Diagnosis {
   label: string
   files: CheckedFile[]
@@ -33,6 +37,7 @@ export function stepLines(nodes: readonly Diagnosis[]): string[] {
   return [...labels].flatMap(([text, names]) => [
     '',
     nodes.length > 1 ? `Next step for ${names.join(', ')}:` : 'Next step:',
+    ...(text.includes('\n    cp -a ') ? wrap(ADVICE, 0).split('\n') : []),
     ...text.split('\n'),
   ])
 }

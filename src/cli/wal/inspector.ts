@@ -87,6 +87,8 @@ export type Verdict = (typeof VERDICTS)[number]
 export interface CheckedFile {
   /** The node or path that holds the file. */
   label: string
+  /** The directory of that node, or the file that was named. */
+  root: string
   log?: string
   name: string
   /** Absent for a directory. */
@@ -99,10 +101,12 @@ export interface CheckedFile {
   findings: Finding[]
   /** With NOT CHECKED: it may hold something that clients wrote. */
   holdsData?: boolean
-  /** `wal verify` only counts the file if it is OK. */
+  /** `wal verify --all` only counts the file if it is OK. */
   isAuxiliary?: boolean
   /** What this file means for its node. Of the files with one label, the lowest rank counts. */
   nextStart?: Prediction & {rank: number}
+  /** Why there is no `nextStart`. Default: the files are only a part of a node's. */
+  whyUndecided?: string
   /** Those of all files with one label are printed at the end, each once. */
   nextSteps?: readonly NextStep[]
   json: object

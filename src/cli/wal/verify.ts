@@ -6,12 +6,14 @@ import {hanging, wrapWords} from '../../base/wrap.ts'
 import {sanitise} from '../render/sanitise.ts'
 import {columns, terminalColumns, wrap} from '../terminal.ts'
 import {type Diagnosis, diagnose, stepLines} from './diagnosis.ts'
-import {type CheckedFile, type Finding, type Inspection, type Inspector, VERDICTS} from './inspector.ts'
+import {type CheckedFile, type Finding, type Inspection, type Inspector, VERDICTS, type Verdict} from './inspector.ts'
 import {count, span} from './text.ts'
 import {bySeverity, exitOfDiagnoses, hasUncheckedData} from './verdicts.ts'
 
 const HEADING = ['NODE', 'LOG', 'FILE', 'BYTES', 'CONTENT', 'RANGE', 'VERDICT']
 const FINDINGS_SHOWN = 10
+const FILES_SHOWN = 10
+const SOUND: readonly Verdict[] = ['OK', 'IGNORED', 'LEFT OVER', 'NOT CHECKED']
 const NAMES_SHOWN = 3
 const INDENT = ' '.repeat(11)
 
@@ -22,35 +24,59 @@ export async function ls(inspector: Inspector, inspection: Inspection): Promise<
   return EXIT.ok
 }
 
+export interface VerifyOptions {
+  strict?: boolean
+  /** Also list the files without a finding. */
+  all?: boolean
+  width?: number
+}
+
 export async function verify(
   inspector: Inspector,
   inspection: Inspection,
-  strict: boolean,
-  width = terminalColumns(),
+  {strict = false, all = false, width = terminalColumns()}: VerifyOptions = {},
 ): Promise<ExitCode> {
   const files = await filesOf(inspector, inspection)
-  const nodes = diagnose(files)
+  const nodes = [...diagnose(files).values()]
   if (inspection.asJson) printJson(files, inspection)
   else {
-    const shown = withoutRepeats(files.filter(file => file.verdict !== 'OK' || !file.isAuxiliary))
-    // The worst findings come last, where they stay on the screen.
-    shown.sort((a, b) => bySeverity(a.verdict, b.verdict))
     const lines = [
-      ...shown.flatMap(file => linesOf(file, width)),
-      ...[...nodes.values()].flatMap(node => wrapWords(sanitise(summaryOf(node)), width)),
-      ...stepLines([...nodes.values()]),
+      ...nodes.flatMap(node => answerOf(node, width)),
+      ...fileLines(files, all, width),
+      ...stepLines(nodes),
       ...uncheckedLines(files, width),
     ]
     for (const line of lines) inspection.out(sanitise(line))
   }
-  return exitOfDiagnoses([...nodes.values()], strict)
+  return exitOfDiagnoses(nodes, strict)
+}
+
+/** The worst files come first. A single file is listed with what it holds. */
+function fileLines(files: readonly CheckedFile[], all: boolean, width?: number): string[] {
+  const isListed = ({verdict, findings, isAuxiliary}: CheckedFile): boolean =>
+    files.length === 1 || (all ? verdict !== 'OK' || !isAuxiliary : findings.length > 0 || !SOUND.includes(verdict))
+  const listed = withoutRepeats(files.filter(isListed)).sort((a, b) => bySeverity(b.verdict, a.verdict))
+  const shown = all ? listed : listed.slice(0, FILES_SHOWN)
+  const rest = listed.length - shown.length
+  const lines = shown.flatMap(file => linesOf(file, width))
+  if (rest > 0) lines.push(`… and ${count(rest, 'more file')} (see --all)`)
+  return lines.length > 0 ? ['', ...lines] : []
 }
 
 async function filesOf(inspector: Inspector, inspection: Inspection): Promise<CheckedFile[]> {
   const absent = (inspection.absent ?? []).map(({name, path, why}): CheckedFile => {
     const [verdict, findings] = ['WARNING' as const, [{why: `the directory ${why}`}]]
     const json = {file: path, bytes: 0, records: 0, verdict, problems: findings, faulty: findings}
-    return {label: name, name: '.', content: [], verdict, findings, json}
+    return {
+      label: name,
+      root: path,
+      whyUndecided: `its directory ${why}`,
+      name: '.',
+      content: [],
+      verdict,
+      findings,
+      json,
+    }
   })
   return [...(await inspector.checkFiles(inspection)), ...absent]
 }
@@ -109,11 +135,19 @@ function uncheckedLines(files: readonly CheckedFile[], width?: number): string[]
   return ['', ...wrapWords(sanitise(`Not checked: ${count(unchecked.length, 'file')}${data} (${named}).`), width)]
 }
 
-/** `3 files: 2 OK, 1 TORN` */
-function summaryOf({label, files, prediction}: Diagnosis): string {
+/** Whether the node will start, where its files are, and `3 files: 2 OK, 1 TORN`. */
+function answerOf({label, files, prediction}: Diagnosis, width?: number): string[] {
   const counts = VERDICTS.flatMap(verdict => {
     const n = files.filter(file => file.verdict === verdict).length
     return n > 0 ? `${formatCount(n)} ${verdict}` : []
   })
-  return `${label}  ${count(files.length, 'file')}: ${counts.join(', ')}${prediction ? `. ${prediction.text}` : ''}`
+  const why = files.find(file => file.whyUndecided)?.whyUndecided ?? "that takes a node's whole directory"
+  const start = prediction?.text ?? `The files do not show whether the node will start: ${why}.`
+  const roots = [...new Set(files.map(({root}) => root))]
+  const places = roots.length > NAMES_SHOWN ? [...roots.slice(0, NAMES_SHOWN), '…'] : roots
+  return [
+    ...wrapWords(sanitise(`${label}  ${start}`), width),
+    ...places.map(place => `  ${place}`),
+    ...hanging('  ', `${count(files.length, 'file')}: ${counts.join(', ')}`, width),
+  ]
 }

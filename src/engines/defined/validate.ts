@@ -177,7 +177,7 @@ const RECORD = z.object(
   'an object',
 )
 const NEXT_START = object({action: oneOf('refuses-to-start', 'truncates', 'repairs', 'none', 'unknown'), text}, {})
-const NEXT_STEP = object({text, loses: text}, {commands: list(text), source: text})
+const NEXT_STEP = object({text, loses: text}, {remedies: list(text), commands: list(text), source: text})
 const FILE = z.object({...POSITION, summary: text, checked: flag, holdsData: z.optional(flag)}, 'an object')
 const PROBLEM = z.object({
   ...POSITION,
@@ -267,7 +267,13 @@ function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.Z
     ),
     disk: object(
       {},
-      {...log, nextStart: NEXT_START, nextSteps: list(NEXT_STEP), partitions: list(object(ADDRESS, log))},
+      {
+        ...log,
+        nextStart: NEXT_START,
+        whyUndecided: text,
+        nextSteps: list(NEXT_STEP),
+        partitions: list(object(ADDRESS, log)),
+      },
     ),
     client: z.object(
       {create: func, append: func, read: func, close: func, delete: z.optional(func), stepDown: z.optional(func)},

@@ -37,7 +37,7 @@ function diagnosis(path: string) {
   const {snapshots = [], files = [], nextStart, nextSteps = []} = readDataDirectory(path)
   const problems = [...snapshots, ...files].filter(item => 'problem' in item)
   const isChecked = [...files].every(item => 'checked' in item && item.checked)
-  return {problems, action: nextStart?.action, commands: nextSteps.flatMap(step => step.commands ?? []), isChecked}
+  return {problems, action: nextStart?.action, remedies: nextSteps.flatMap(step => step.remedies ?? []), isChecked}
 }
 
 /** Changes every copy, also those in free pages. */
@@ -98,13 +98,15 @@ describe('the database of a member', () => {
   ])('%s: %s', (_name, action, why, change) => {
     const found = diagnosis(member(change))
     expect(found).toMatchObject({action, problems: [{problem: 'corrupt', why: expect.stringMatching(why)}]})
-    expect(found.commands).toContainEqual(expect.stringMatching(/^etcdctl member remove [\da-f]{12,16}$/))
-    expect(found.commands.join()).not.toContain('--skip-hash-check')
+    // The member has no peers, and its database is no use.
+    expect(found.remedies).toEqual(
+      action === 'none' ? ['start-damaged', 'restore-backup'] : ['restore-backup', 'start-empty'],
+    )
   })
 
   it('is clean with or without a stored freelist', () => {
     for (const dir of [FIXTURE, member(db => withFreelist(db, free => free))])
-      expect(diagnosis(dir)).toEqual({problems: [], action: 'none', commands: [], isChecked: true})
+      expect(diagnosis(dir)).toEqual({problems: [], action: 'none', remedies: [], isChecked: true})
   })
 
   it('is not fully checked once the WAL has been purged, but still for the values that it has', () => {
@@ -114,10 +116,10 @@ describe('the database of a member', () => {
     expect(diagnosis(changed).problems).toMatchObject([{problem: 'warning'}])
   })
 
-  it('is offered as a last resort if only the WAL is damaged', () => {
+  it('is offered before a backup if only the WAL is damaged', () => {
     const dir = member(() => {})
     rmSync(new MemberFiles(dir).segments[1])
-    expect(diagnosis(dir).commands.join()).toContain('--skip-hash-check')
+    expect(diagnosis(dir).remedies.slice(-2)).toEqual(['restore-database', 'restore-backup'])
   })
 })
 
@@ -157,7 +159,7 @@ describe('a single file', () => {
       action: undefined,
       isChecked,
     })
-    expect(diagnosis(path).commands).toHaveLength(problems.length)
+    expect(diagnosis(path).remedies).toHaveLength(problems.length)
   })
 
   it('may be a snapshot file, or the snap directory', () => {

@@ -53,7 +53,7 @@ async function wal(command: 'verify' | 'diff', paths = [copy], group?: string, r
     read,
     paths.map((path, n) => ({name: 'AB'[n], path})),
   )
-  return {code: await {verify, diff}[command](inspector, inspection, false), text: lines.join('\n')}
+  return {code: await {verify, diff}[command](inspector, inspection), text: lines.join('\n')}
 }
 
 describe('the reader', () => {
@@ -119,7 +119,7 @@ describe('the reader', () => {
 describe('wal verify', () => {
   it('passes an intact store, with its deleted and erased messages', async () => {
     // The fixture has neither meta.inf nor peers.idx.
-    const summary = / 23 files: 12 OK, 4 NOT CHECKED, 7 WARNING\. NATS will start\.$/m
+    const summary = /^A {2}NATS will start\.\n.*\n {2}23 files: 12 OK, 4 NOT CHECKED, 7 WARNING$/m
     expect(await wal('verify')).toEqual({code: 0, text: expect.stringMatching(summary)})
   })
 

@@ -25,6 +25,7 @@ interface FileTotals {
   problems: Array<Omit<DiskProblem, 'file'>>
   /** Of the whole node. */
   nextStart?: NextStart
+  whyUndecided?: string
   nextSteps?: readonly NextStep[]
   /** From `DiskLog.files`. */
   summary?: string
@@ -56,7 +57,8 @@ export async function checkFiles(all: readonly Disk[], only: GroupName | undefin
     if (files.length === 0) throw noLog(disk.name, only)
     const isHealthy = files.every(file => file.problems.length === 0) && nextStart?.action !== 'refuses-to-start'
     const nextSteps = isHealthy && only !== undefined ? undefined : first.nextSteps
-    return files.map(file => fileOf({...file, nextStart, nextSteps}))
+    const whyUndecided = nextStart ? undefined : first.whyUndecided
+    return files.map(file => fileOf({...file, nextStart, nextSteps, whyUndecided}))
   })
 }
 
@@ -126,10 +128,11 @@ function addProblem(checked: FileTotals, {at, bytes, problem, why, nextStart}: F
   checked.problems.push({at, bytes, problem, why, nextStart})
 }
 
-function fileOf({disk, nextSteps, isAuxiliary, ...totals}: FileTotals): CheckedFile {
+function fileOf({disk, nextSteps, whyUndecided, isAuxiliary, ...totals}: FileTotals): CheckedFile {
   const {group, file, kind, bytes, records, verdict, problems, summary} = totals
   return {
     label: disk.name,
+    root: disk.pathOf(''),
     log: group,
     name: disk.nameOf(file).split('/').slice(-3).join('/'),
     bytes,
@@ -146,6 +149,7 @@ function fileOf({disk, nextSteps, isAuxiliary, ...totals}: FileTotals): CheckedF
     holdsData: totals.holdsData,
     isAuxiliary,
     nextStart: predictionOf(totals),
+    whyUndecided,
     nextSteps,
     json: {node: disk.node, ...totals, file: disk.pathOf(file)},
   }

@@ -1,4 +1,4 @@
-import {logDirPath} from '../../../inspect/kafka/log-dir.ts'
+import {logDirPath, readIdentity} from '../../../inspect/kafka/log-dir.ts'
 import type {FileCheck, Reaction} from '../../../inspect/kafka/verify/findings.ts'
 import {verifyKafka} from '../../../inspect/kafka/verify/index.ts'
 import {REMOTE_INDEX_CACHE} from '../../../inspect/kafka/volume.ts'
@@ -13,12 +13,13 @@ export async function checkFiles(inspection: Inspection): Promise<CheckedFile[]>
   const folders = sources.map(source => source.folder)
   const results = await verifyKafka(nodeFiles, folders)
   const all = results.flatMap(({files}, i) => files.map(check => ({...sources[i], check})))
-  const nodes = new Map<string, Pick<CheckedFile, 'nextStart' | 'nextSteps'>>()
+  const nodes = new Map<string, Pick<CheckedFile, 'nextStart' | 'whyUndecided' | 'nextSteps'>>()
   for (const label of new Set(sources.map(source => source.label))) {
     const own = all.filter(file => file.label === label)
     const isWhole = results.some((result, i) => result.decidesStart && sources[i].label === label)
+    const nextSteps = await nextStepsOf(results.filter((_, i) => sources[i].label === label))
     const checks = own.map(file => file.check)
-    nodes.set(label, {nextStart: nextStartOf(checks, isWhole), nextSteps: nextStepsOf(own)})
+    nodes.set(label, {nextStart: nextStartOf(checks, isWhole), whyUndecided: whyUndecided(own), nextSteps})
   }
   return all.map(file => ({...fileOf(file, file.check), ...nodes.get(file.label)}))
 }
@@ -37,6 +38,14 @@ function nextStartOf(checks: readonly FileCheck[], isWhole: boolean): CheckedFil
   return {rank: 0, willStart: true, text: `Kafka will start${isDamaged ? ', but with damaged data' : ''}.`}
 }
 
+function whyUndecided(sources: readonly KafkaSource[]): string | undefined {
+  const logDir = sources.find(({folder}) => folder.kind === 'log directory')?.folder
+  if (!logDir) return undefined
+  const {isKRaft, brokerId} = readIdentity(nodeFiles, logDir.path)
+  if (!isKRaft && brokerId !== undefined) return 'its metadata is in ZooKeeper'
+  return 'its metadata log is not among them. Name all of its log.dirs, and its metadata.log.dir'
+}
+
 function fileOf({label, folder, node, broker}: KafkaSource, check: FileCheck): CheckedFile {
   const {entry, batches, records, verdict, findings} = check
   const hasBatches = !check.skipped && (entry.kind === 'segment' || entry.kind === 'snapshot')
@@ -47,6 +56,7 @@ function fileOf({label, folder, node, broker}: KafkaSource, check: FileCheck): C
   const holdsData = verdict === 'NOT CHECKED' ? entry.name !== REMOTE_INDEX_CACHE : undefined
   return {
     label,
+    root: folder.kind === 'files' ? entry.path : logDirPath(folder),
     log: logDirPath(folder) === folder.path ? undefined : folder.name,
     name: entry.name,
     bytes: entry.kind === 'directory' ? undefined : entry.bytes,

@@ -66,6 +66,8 @@ function fileOf(source: WalSource, check: CheckedSegment | SidecarCheck | Snapsh
   const json = {node: source.node, group: log, file: path, bytes, ...fields.json, verdict}
   return {
     label: labelOf(source),
+    root: source.root,
+    whyUndecided: 'chronik predicts that only for Kafka, NATS, etcd and RabbitMQ',
     log,
     name: basename(path),
     bytes,

@@ -3,7 +3,7 @@ import {BoltError, BoltWalk, EFFECTS, type Flaw, metaPages, type Pair} from './b
 import {BUCKETS, flawOfPair} from './buckets.ts'
 import {type FileReader, withFile} from './file.ts'
 import {isFile} from './layout.ts'
-import {memberName} from './requests.ts'
+import {memberName, type Peer, peerOf} from './requests.ts'
 import {Revisions} from './revisions.ts'
 
 const SMALL_BUCKETS = ['meta', 'cluster', 'members']
@@ -17,6 +17,7 @@ export interface Database {
   consistentIndex: number
   clusterVersion?: string
   names: Map<string, string>
+  peers: Map<string, Peer>
   revisions: Revisions
   hasInvalidMetaPage?: boolean
   /** The worst one. `isChanging`: a running member may have reused the page while it was read. */
@@ -31,6 +32,7 @@ export function readDatabase(path: string, buckets: 'small' | 'all', self?: stri
     bytes: 0,
     consistentIndex: 0,
     names: new Map(),
+    peers: new Map(),
     revisions: new Revisions(),
   }
   if (isFile(path)) withFile(path, file => file.size > 0 && readInto(database, file, buckets))
@@ -96,8 +98,10 @@ function readBuckets(database: Database, walk: BoltWalk, which: 'small' | 'all',
 function take(database: Database, bucket: string, {key, value}: Pair): Flaw | undefined {
   if (bucket === 'key') return database.revisions.add(key, value)
   const name = `${key}`
-  if (bucket === 'members') database.names.set(name, memberName(value) ?? name)
-  else if (bucket === 'cluster' && name === 'clusterVersion') database.clusterVersion = `${value}`
+  if (bucket === 'members') {
+    database.names.set(name, memberName(value) ?? name)
+    database.peers.set(name, peerOf(value))
+  } else if (bucket === 'cluster' && name === 'clusterVersion') database.clusterVersion = `${value}`
   else if (bucket === 'meta' && name === 'consistent_index') database.consistentIndex = Number(value.readBigUInt64BE())
   else if (bucket === 'meta' && name.endsWith('CompactRev')) database.revisions.compactTo(value)
   return undefined

@@ -49,7 +49,16 @@ export function readDataDirectory(path: string): DiskState {
     },
     get nextSteps() {
       const isIntact = !database()?.damage && values().some(item => 'checked' in item)
-      return nextStepsOf(member(), problems(), isIntact ? member().database?.consistentIndex : undefined)
+      const intactIndex = isIntact ? member().database?.consistentIndex : undefined
+      const problemsWith = (segments: string[]): DiskProblem[] => {
+        const other = readMember({...layout, segments})
+        return [
+          ...walProblems(other),
+          ...snapDirProblems(other, database()),
+          ...values().filter(one => 'problem' in one),
+        ]
+      }
+      return nextStepsOf({member: member(), problems: problems(), intactIndex, problemsWith})
     },
     snapshots: {[Symbol.iterator]: () => [...snapDirItems(member()), ...inSnapDir()].values()},
     entries: {[Symbol.iterator]: () => walItems(member(), inWal())},

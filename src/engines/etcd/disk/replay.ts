@@ -13,6 +13,7 @@ export class Replay {
   last: Position | undefined
   /** From the metadata record. */
   memberId: string | undefined
+  clusterId: string | undefined
   readonly snapshots: WalSnapshot[] = []
   /** The entries that skip indexes. */
   readonly gaps: Array<Position & {from: number; to: number}> = []
@@ -41,7 +42,7 @@ export class Replay {
 
   #recover(record: WalRecord, position: Position): void {
     this.last = position
-    if (record.kind === 'metadata') this.memberId = record.member
+    if (record.kind === 'metadata') [this.memberId, this.clusterId] = [record.member, record.cluster]
     if (record.kind === 'state') this.state = {content: record, ...position}
     if (record.kind === 'snapshot') this.snapshots.push(record)
     if (record.kind !== 'entry') return

@@ -60,6 +60,28 @@ export function addedMember({type, data}: WalEntry): [id: string, name: string] 
   return name ? [change.id(3), name] : undefined
 }
 
+/** The member that an entry adds or updates, or without `peer`, removes. */
+export function memberChange({type, data}: WalEntry): {id: string; peer?: Peer} | undefined {
+  const change = type === CONF_CHANGE ? unlessMalformed(() => new Message(data)) : undefined
+  if (!change) return undefined
+  return {id: change.id(3), peer: CHANGES[change.number(2)] === 'remove member' ? undefined : peerOf(change.bytes(4))}
+}
+
+export interface Peer {
+  name?: string
+  urls?: string[]
+}
+
+export function peerOf(json: Buffer): Peer {
+  try {
+    const {peerURLs} = JSON.parse(`${json}`)
+    return {name: memberName(json) || undefined, urls: peerURLs.map(String)}
+  } catch {
+    // The checks of the database and the WAL report a record that is damaged.
+    return {}
+  }
+}
+
 export interface Put {
   key: Buffer
   value: Buffer

@@ -6,7 +6,7 @@ import {once} from '../../../base/once.ts'
 import {filesIn} from '../../../io/node/live-files.ts'
 import {nodeFiles} from '../../../io/node/read-only-files.ts'
 import type {DiskFile, DiskProblem, DiskState} from '../../api.ts'
-import {USE_ANOTHER_BACKUP} from './diagnosis.ts'
+import {USE_ANOTHER_BACKUP} from './next-steps.ts'
 import {decompressS2} from './s2.ts'
 
 const IDENTIFIER = Buffer.from('\xff\x06\0\0S2sTwO', 'latin1')

@@ -1,14 +1,16 @@
 // A JetStream store: `jetstream/ACCOUNT/streams/NAME` holds a stream, and `jetstream/$SYS/_js_/NAME` a Raft group.
-import {join, resolve} from 'node:path'
+import {basename, dirname, join, resolve} from 'node:path'
 import {once} from '../../../base/once.ts'
 import {directoriesIn, filesIn} from '../../../io/node/live-files.ts'
 import type {DiskLog, DiskProblem, DiskState, LogAddress} from '../../api.ts'
+import {VERIFY_WHOLE} from '../../remedies.ts'
 import {ACCOUNT, META_GROUP, partitionOf} from '../names.ts'
 import {readBackup} from './backup.ts'
 import {type FileFilter, messagesOf} from './blocks.ts'
 import {type Assignment, assignmentsInCommand, assignmentsInSnapshot} from './commands.ts'
-import {type Findings, nextStartOf, nextStepsOf} from './diagnosis.ts'
+import {nextStartOf} from './diagnosis.ts'
 import {groupFiles} from './group-files.ts'
+import {type Damage, nextStepsOf, type Stream} from './next-steps.ts'
 import {entriesAndMarkers, entriesOf, snapshotsOf, termAndVote} from './raft-group.ts'
 import type {FileItem} from './side-files.ts'
 import {StoreScan} from './store-scan.ts'
@@ -63,24 +65,40 @@ export function readStore(path: string): DiskState {
     )
   for (const {name, dir} of groups)
     if (name !== META_GROUP && isWanted(dir)) add(addresses.get(name) ?? partitionOf(name), openGroup(dir))
-  const findings = once(
-    (): Findings => ({
-      problems: stores.flatMap(problemsOf),
-      isClustered,
-      unreplicated: streams.filter(({dir}) => configOf(dir).num_replicas === 1).map(({name}) => name),
-    }),
-  )
+  const isWhole = `${root}/`.startsWith(`${scope}/`)
+  const problems = once(() => new Map(stores.map(store => [store.scan, problemsOf(store)])))
+  const allStreams = (): Stream[] =>
+    streams.map(({account, name, dir}) => {
+      const group = groups.find(one => one.name === ids.get(`${account}/${name}`))?.dir
+      const isReplicated = isClustered && (group !== undefined || configOf(dir).num_replicas !== 1)
+      return {account, name, group, isReplicated, scan: stores.find(({scan}) => scan.dir === dir)?.scan as StoreScan}
+    })
   return {
     ...(meta && isWanted(meta.dir) && joined([openGroup(meta.dir)])),
     partitions: [...partitions.values()].map(({address, parts}) => ({...address, ...joined(parts)})),
     get nextStart() {
-      const next = nextStartOf(findings())
-      return `${root}/`.startsWith(`${scope}/`) || next.action === 'refuses-to-start' ? next : undefined
+      const next = nextStartOf([...problems().values()].flat())
+      return isWhole || next.action === 'refuses-to-start' ? next : undefined
     },
     get nextSteps() {
-      return nextStepsOf(findings())
+      if (!isWhole)
+        return [...problems().values()].flat().some(one => one.problem !== 'undecoded') ? [VERIFY_WHOLE] : []
+      const all = allStreams()
+      const damages = [...problems()].flatMap(([{dir}, own]) => own.map(problem => damageOf(problem, dir, all)))
+      const unreplicated = all.filter(({isReplicated}) => !isReplicated).map(({name}) => name)
+      return nextStepsOf(damages, {dir: scope, isClustered, unreplicated})
     },
   }
+}
+
+/** `dir`: the stream or the Raft group that has the problem. */
+function damageOf(problem: DiskProblem, dir: string, streams: readonly Stream[]): Damage {
+  const stream = streams.find(({scan, group}) => dir === scan.dir || dir === group)
+  if (!stream) return {...problem, dir, log: dir, of: basename(dir) === META_GROUP ? 'metadata' : 'group'}
+  if (problem.file.startsWith(join(dir, 'obs/')))
+    return {...problem, dir: dirname(problem.file), stream, of: 'consumer'}
+  const of = dir === stream.group ? 'stream group' : dirname(problem.file) === dir ? 'stream' : 'messages'
+  return {...problem, dir, stream, of, log: stream.scan.dir}
 }
 
 function raftLog(scan: StoreScan): DiskLog {

@@ -36,13 +36,18 @@ export function configProblem(dir: string, key: string): Omit<DiskProblem, 'next
   // A crash can separate the writes of the two files.
   if (!config || !sum)
     return {file: join(dir, config ? 'meta.sum' : 'meta.inf'), problem: 'warning', why: 'it is missing'}
-  const expected = Buffer.alloc(CHECKSUM_BYTES)
-  expected.writeBigUInt64LE(highwayHash(checksumKey(key), config))
-  if (expected.toString('hex') === `${sum}`) return undefined
+  if (checksumOf(key, config) === `${sum}`) return undefined
   if (!/^[\da-f]{16}$/.test(`${sum}`))
     return {file: join(dir, 'meta.sum'), bytes: sum.length, problem: 'corrupt', why: 'it is not a checksum'}
   const why = 'it does not match the checksum in meta.sum'
   return {file: join(dir, 'meta.inf'), bytes: config.length, problem: 'corrupt', why}
+}
+
+/** The content of `meta.sum`. */
+export function checksumOf(key: string, config: Buffer): string {
+  const checksum = Buffer.alloc(CHECKSUM_BYTES)
+  checksum.writeBigUInt64LE(highwayHash(checksumKey(key), config))
+  return checksum.toString('hex')
 }
 
 export function configFiles(dir: string): DiskFile[] {

@@ -2,11 +2,13 @@ import {statSync} from 'node:fs'
 import {basename, dirname, join, resolve} from 'node:path'
 import {once} from '../../../base/once.ts'
 import type {DiskFile, DiskLog, DiskProblem, DiskState} from '../../api.ts'
+import {VERIFY_WHOLE} from '../../remedies.ts'
 import {METADATA_GROUP, partitionOf} from '../names.ts'
 import {FLAGS_SUFFIX, featureFlags} from './feature-flags.ts'
 import {isCoordination, isSystem, type Layout, layoutOf} from './layout.ts'
 import {Member} from './member.ts'
-import {nextStartOf, nextStepsOf} from './next-start.ts'
+import {nextStartOf} from './next-start.ts'
+import {type Damage, nextStepsOf} from './next-steps.ts'
 import {nodeFiles, usesMnesia} from './node-files.ts'
 import {readSingleFile} from './single-file.ts'
 import {RaSystem} from './system.ts'
@@ -14,9 +16,12 @@ import {RaSystem} from './system.ts'
 interface Contents {
   logs: Array<{name: string; log: DiskLog}>
   files?: DiskLog['files']
-  problems(): readonly DiskProblem[]
+  problems(): readonly Damage[]
+  /** Absent for a part of a node's directory. */
+  node?: Parameters<typeof nextStepsOf>[1]
   /** It has everything on which the node's start depends, in formats that chronik reads. */
   isComplete?(): boolean
+  whyUndecided?: string
 }
 
 /** `path`: one of RabbitMQ's files, or a directory from that of a Raft member up to RabbitMQ's home directory. */
@@ -37,8 +42,10 @@ export function readDataDirectory(path: string): DiskState {
     get nextStart() {
       return nextStartOf(problems(), contents.isComplete?.() ?? false)
     },
+    whyUndecided: contents.whyUndecided,
     get nextSteps() {
-      return nextStepsOf(problems())
+      if (contents.node) return nextStepsOf(problems(), contents.node)
+      return problems().length > 0 ? [VERIFY_WHOLE] : []
     },
   }
 }
@@ -81,9 +88,11 @@ function readNode(path: string, {systems: dirs, nodeDir}: Layout): Contents {
     files: {[Symbol.iterator]: () => files().values()},
     problems: () => [
       ...systems.flatMap(system => system.wal().problems),
-      ...members.flatMap(member => member.problems()),
+      ...members.flatMap(member => member.problems().map(problem => ({...problem, member, log: member.uid}))),
       ...files().filter(item => 'problem' in item),
     ],
+    node: nodeDir === undefined ? undefined : {dir: path, nodeDir, systems},
     isComplete,
+    whyUndecided: nodeDir && usesMnesia(nodeDir) ? 'its metadata is in Mnesia, which chronik does not read' : undefined,
   }
 }

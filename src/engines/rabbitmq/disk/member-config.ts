@@ -16,6 +16,10 @@ export interface MemberConfig {
 interface Parsed {
   /** When a queue's member was created. */
   createdMs?: number
+  /** The nodes of the group's first members. */
+  nodes?: string[]
+  /** The virtual host and the name of a queue, if they are ASCII. */
+  queue?: string[]
   /** `isFatal`: Ra cannot run the member with it. */
   damage?: {why: string; isFatal: boolean}
 }
@@ -48,7 +52,14 @@ function parse(bytes: Buffer | undefined, memberDir: string): Parsed {
       log_init_args: Object(config.log_init_args).uid === config.uid,
     })
   const damage = wrong === undefined ? undefined : {why: `${wrong} is missing or wrong`, isFatal: fatal !== undefined}
-  return {createdMs: Object([config.machine].flat()[2]).created, damage}
+  const {created, queue_resource: resource} = Object([config.machine].flat()[2])
+  const queue = [resource?.[1], resource?.[3]]
+  return {
+    createdMs: created,
+    nodes: [config.initial_members ?? []].flat().map(id => String([id].flat()[1])),
+    queue: queue.every(part => typeof part === 'string' && /^[ -~]+$/.test(part)) ? queue : undefined,
+    damage,
+  }
 }
 
 function requiredFields(config: Fields, memberDir: string): Record<string, boolean> {

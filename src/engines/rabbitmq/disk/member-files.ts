@@ -1,7 +1,7 @@
 // The segments and snapshots of one member of a Raft group. All numbers are big-endian.
 import {crc32} from '../../../base/crc32.ts'
 import type {DiskEntry, DiskProblem} from '../../api.ts'
-import {decodeTerm} from './terms.ts'
+import {decodeTerm, type Term} from './terms.ts'
 
 export interface StoredEntry extends DiskEntry {
   data: Buffer
@@ -58,6 +58,17 @@ export function snapshotItem(file: string, bytes: Buffer): DiskEntry | DiskProbl
   if (bytes.readUInt32BE(5) !== crc32(bytes.subarray(9))) return {...place, problem: 'corrupt', why: 'wrong checksum'}
   const {index, term} = Object(decodeTerm(bytes.subarray(SNAPSHOT_HEADER_BYTES).subarray(0, bytes.readUInt32BE(9))))
   return index >= 0 && term >= 0 ? {...place, index, term} : {...place, problem: 'undecoded', why: 'no index and term'}
+}
+
+/** The nodes in the metadata of a valid snapshot. */
+export function nodesInSnapshot(bytes: Buffer): string[] {
+  const {cluster} = Object(decodeTerm(bytes.subarray(SNAPSHOT_HEADER_BYTES).subarray(0, bytes.readUInt32BE(9))))
+  return nodesIn(cluster)
+}
+
+/** `cluster`: a map whose keys are `{Name, Node}`. */
+export function nodesIn(cluster: Term | undefined): string[] {
+  return Object.keys(Object(cluster)).map(id => id.slice(id.lastIndexOf(',') + 1))
 }
 
 /**

@@ -7,7 +7,15 @@ import {METADATA_GROUP} from '../names.ts'
 import {filesNamed, HARD_STATES, isCoordination, NAMES, SEGMENT_NAME, type TableName} from './layout.ts'
 import {holds, LogSurvey, positionOf, type Range, type Run} from './log-survey.ts'
 import {type MemberConfig, readConfig} from './member-config.ts'
-import {liveRanges, type SegmentProblem, type StoredEntry, segmentItems, snapshotItem} from './member-files.ts'
+import {
+  liveRanges,
+  nodesIn,
+  nodesInSnapshot,
+  type SegmentProblem,
+  type StoredEntry,
+  segmentItems,
+  snapshotItem,
+} from './member-files.ts'
 import {
   type MemberEffects,
   NEEDS_LEADER,
@@ -19,7 +27,10 @@ import {
   STOPS_QUEUES,
   UNUSED,
 } from './next-start.ts'
-import {describeEntry, timeOf} from './terms.ts'
+import {decodeTerm, describeEntry, timeOf} from './terms.ts'
+
+/** The type of an entry is within its first bytes. */
+const TYPE_BYTES = 24
 
 type Item = DiskEntry | DiskProblem
 
@@ -61,6 +72,8 @@ interface Survey {
   segmentProblems: SegmentProblem[]
   /** The first entry after the start of the log, and the last one. */
   ends: {first?: StoredEntry; last?: StoredEntry}
+  /** The last change of the members. */
+  change?: StoredEntry
 }
 
 export class Member {
@@ -86,6 +99,18 @@ export class Member {
 
   get isRegistered(): boolean {
     return !this.#system || this.#system.names.has(this.uid) || this.#system.isUnknown(NAMES)
+  }
+
+  get isQueue(): boolean {
+    return this.#effects === OF_QUORUM_QUEUE
+  }
+
+  /** Those of its group, by the last change that is intact. Empty if the files do not show them. */
+  nodes(): string[] {
+    const {change, snapshots} = this.#survey()
+    if (change && change.index > this.#snapshotIndex) return nodesIn([decodeTerm(change.data)].flat()[2])
+    const snapshot = snapshots.newest && contentOf(snapshots.newest.file)
+    return snapshot ? nodesInSnapshot(snapshot) : (this.config.parsed().nodes ?? [])
   }
 
   log(): DiskLog {
@@ -150,18 +175,20 @@ export class Member {
     const survey = new LogSurvey()
     const segmentProblems: SegmentProblem[] = []
     const ends: Survey['ends'] = {}
+    let change: StoredEntry | undefined
     for (const item of this.#stored())
       if ('problem' in item) segmentProblems.push(item)
       else {
         survey.add(item)
         if (item.index === 1) ends.first = item
+        if (item.data.subarray(0, TYPE_BYTES).includes('$ra_cluster_change')) change = item
         ends.last = item
       }
     const snapshots = this.readSnapshots()
     const replaced = survey.replacedBy(snapshots.newest)
     const live = snapshots.newest ? liveRanges(contentOf(join(snapshots.newest.file, '../indexes'))) : []
     const runs = survey.runs.slice(replaced.length)
-    return {truncations: survey.truncations, runs, replaced, live, snapshots, segmentProblems, ends}
+    return {truncations: survey.truncations, runs, replaced, live, snapshots, segmentProblems, ends, change}
   }
 
   /** The time at which the group's first leader was elected. All members have it until a snapshot replaces it. */

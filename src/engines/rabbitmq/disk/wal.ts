@@ -10,7 +10,7 @@ import {decodeTerm} from './terms.ts'
 
 export const WAL_MAGIC = 'RAWA'
 const VERSION = 1
-const HEADER_BYTES = 5
+export const HEADER_BYTES = 5
 const TRUNCATES = 1 << 23
 const KNOWN_WRITER = 1 << 22
 const FIXED_BYTES = 24
@@ -83,6 +83,28 @@ export function replayWal(bytes: Buffer, snapshotOf: (uid: string) => number | u
   return {ranges}
 }
 
+export function hasOnlyHeaderDamage(bytes: Buffer): boolean {
+  if (!headerDamage(bytes) || bytes.length <= HEADER_BYTES) return false
+  const repaired = Buffer.concat([Buffer.from(WAL_MAGIC), Buffer.of(VERSION), bytes.subarray(HEADER_BYTES)])
+  const items = [...walItems('', repaired)]
+  return items.length > 0 && items.every(item => !('problem' in item))
+}
+
+/** An upper bound of the entries from this byte on. Undefined: the file ends in damage, and may have been longer. */
+export function entriesFrom(bytes: Buffer, from: number): number | undefined {
+  const lastUsed = bytes.findLastIndex(byte => byte !== 0)
+  let [count, end] = [0, Math.max(from, HEADER_BYTES)]
+  for (let fixed = end; fixed < lastUsed; fixed++) {
+    if (!isRecordAt(bytes, fixed)) continue
+    const damaged = recordAt(bytes, end)
+    const isNext = damaged && (damaged.fixed === fixed || recordAt(bytes, damaged.end)?.fixed === fixed)
+    count += 1 + (isNext ? Number(damaged.fixed !== fixed) : Math.ceil((fixed - end) / FIXED_BYTES))
+    end = endOf(bytes, fixed)
+    fixed = end
+  }
+  return count > 0 && end > lastUsed ? count : undefined
+}
+
 function headerDamage(bytes: Buffer): string | undefined {
   if (bytes.length < HEADER_BYTES) return bytes.length === 0 ? 'the file is empty' : 'the file ends in its header'
   if (bytes.toString('latin1', 0, WAL_MAGIC.length) !== WAL_MAGIC) return 'wrong magic'
@@ -137,9 +159,12 @@ function hasChecksum(bytes: Buffer, fixed: number): boolean {
   return end <= bytes.length && bytes.readInt32BE(fixed) === adler32.buf(bytes.subarray(fixed + 8, end))
 }
 
+function isRecordAt(bytes: Buffer, fixed: number): boolean {
+  return bytes[fixed + FIXED_BYTES] === TERM_VERSION && bytes[fixed + 16] === 0 && hasChecksum(bytes, fixed)
+}
+
 /** An intact record after the damage shows that it is no incomplete last write. */
 function hasRecordAfter(bytes: Buffer, damagedAt: number, lastUsed: number): boolean {
-  for (let fixed = damagedAt + 1; fixed < lastUsed; fixed++)
-    if (bytes[fixed + FIXED_BYTES] === TERM_VERSION && bytes[fixed + 16] === 0 && hasChecksum(bytes, fixed)) return true
+  for (let fixed = damagedAt + 1; fixed < lastUsed; fixed++) if (isRecordAt(bytes, fixed)) return true
   return false
 }

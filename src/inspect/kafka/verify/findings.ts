@@ -1,5 +1,6 @@
 import {join} from 'node:path'
 import {messageOf} from '../../../base/errors.ts'
+import type {LogDir} from '../log-dir.ts'
 import {parseFileName} from '../names.ts'
 import type {Entry, Folder} from '../volume.ts'
 
@@ -92,11 +93,37 @@ export class FileCheck {
   }
 }
 
+/** Offsets that a log lacks, both included. Without `to`, no valid batch follows. */
+export interface Hole {
+  from: number
+  to?: number
+}
+
+/** What the scan of a partition's segments has found. */
+export interface LogSummary {
+  readonly isMetadata: boolean
+  readonly segments: readonly Entry[]
+  readonly startOffset: number
+  readonly endOffset: number
+  readonly endsInDamage: boolean
+  /** The number of offsets that the valid batches span. */
+  readonly validOffsets: number
+  readonly hasTransactions: boolean
+  readonly epochs: ReadonlyArray<{epoch: number; first: number}>
+  /** By the finding about the bytes that had them, and are no batch any more. */
+  readonly holes: ReadonlyMap<Finding, Hole>
+  readonly gapsBetweenSegments: readonly Hole[]
+  readonly innerGap: Hole | undefined
+}
+
 /** The results for one directory. */
 export class FolderCheck {
   readonly folder: Folder
   /** It is a log directory with its node's metadata log, or beside one, so the findings tell whether Kafka starts. */
   decidesStart = false
+  logDir?: LogDir
+  /** Of a partition. */
+  scan?: LogSummary
   readonly #entries: ReadonlyMap<string, Entry>
   readonly #checks = new Map<string, FileCheck>()
 

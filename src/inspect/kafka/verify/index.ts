@@ -45,6 +45,7 @@ async function checkFolder(
   // A running broker may have deleted the partition since the volume was listed.
   if (folder.error || (folder.entries.length === 0 && !files.stat(folder.path))) return result
   const logDir = logDirs.get(logDirPath(folder))
+  result.logDir = logDir
   if (!logDir || folder.kind === 'files')
     for (const {name} of folder.entries) await checkNamedFile(files, result.file(name))
   else if (folder.kind === 'partition') await checkPartition(files, result, logDir)

@@ -124,10 +124,9 @@ export class SegmentIndexes {
       if (!cursor.why) continue
       const check = this.#result.file(cursor.name)
       const why = exists ? cursor.why : `the file is missing: ${cursor.why}`
-      const remedy = `${effect}. To have it rebuilt, stop the broker and delete ${this.#offsets.name}`
       if (isRecovered) check.add('TORN', why, repairs('will rebuild the index'))
       else if (isRecovered === undefined) check.add(isActive ? 'TORN' : 'CORRUPT', why)
-      else check.add('CORRUPT', why, unnoticed(remedy))
+      else check.add('CORRUPT', why, unnoticed(effect))
     }
   }
 }

@@ -16,7 +16,7 @@ import {
 import {replayFailure} from './metadata-replay.ts'
 import type {SegmentScan} from './segments.ts'
 
-const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
+export const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 const LOSES_METADATA = unnoticed(
   'it loads the metadata that is left, and may discard partitions that it no longer knows',
 )

@@ -38,10 +38,14 @@ const RULES: Readonly<Record<string, Rule>> = {
 }
 
 /** Why Kafka cannot apply what is left of the latest snapshot and the log after it. Undefined: it can. */
-export async function replayFailure(files: ReadOnlyFiles, folder: Folder): Promise<string | undefined> {
+export async function replayFailure(
+  files: ReadOnlyFiles,
+  folder: Folder,
+  skipsDamage = false,
+): Promise<string | undefined> {
   const existing = new Set<string>()
   const topicIds = new Map<Fields['name'], string>()
-  for await (const {type = '', fields, offset} of loadedRecords(files, folder)) {
+  for await (const {type = '', fields, offset} of loadedRecords(files, folder, skipsDamage)) {
     const rule: Rule | undefined = RULES[type]
     const needed = rule?.needs?.(fields as Fields)
     if (needed && !existing.has(needed)) return `the ${type} at offset ${offset} refers to ${needed}, which is missing`
@@ -58,11 +62,16 @@ export async function replayFailure(files: ReadOnlyFiles, folder: Folder): Promi
 }
 
 /** Kafka reads the snapshot up to its first invalid batch, and truncates the log at its first. */
-async function* loadedRecords(files: ReadOnlyFiles, folder: Folder): AsyncGenerator<DecodedRecord> {
+export async function* loadedRecords(
+  files: ReadOnlyFiles,
+  folder: Folder,
+  skipsDamage: boolean,
+): AsyncGenerator<DecodedRecord> {
   const snapshot = latestSnapshot(folder)
   async function* recordsOf(entry: Entry, from: number): AsyncGenerator<DecodedRecord, boolean> {
     const log = new LogFile(files, entry)
     for (const seen of log.batches()) {
+      if (seen.seen === 'invalid' && skipsDamage && entry !== snapshot) continue
       if (seen.seen === 'invalid') return false
       if (lastOffsetOf(seen.header) >= from) yield* (await log.records(seen, 'metadata')).records.filter(r => r.fields)
     }

@@ -20,6 +20,7 @@ export async function checkPartition(files: ReadOnlyFiles, result: FolderCheck, 
   const epochFile = result.existing(EPOCHS)
   const epochs = epochFile ? checkEpochOrder(files, epochFile, scan.isMetadata ? REFUSES_TO_START : FAILS_LOG_DIR) : []
   await scan.run()
+  result.scan = scan
 
   const last = epochs?.at(-1)
   // Kafka creates the first segment before it records an epoch, and never deletes the last one.

@@ -12,6 +12,8 @@ import {
   type FileCheck,
   type Finding,
   type FolderCheck,
+  type Hole,
+  type LogSummary,
   MAY_NOT_START,
   REFUSES_TO_START,
   type Reaction,
@@ -27,7 +29,7 @@ export interface Gap {
 }
 
 /** Verifies the segments of a partition in order, and predicts Kafka's log recovery (`LogLoader.recoverLog`). */
-export class SegmentScan {
+export class SegmentScan implements LogSummary {
   readonly isMetadata: boolean
   readonly segments: readonly Entry[]
   readonly startOffset: number
@@ -47,6 +49,11 @@ export class SegmentScan {
   innerGap: Gap | undefined
   /** The log cleaner has removed records from a batch. */
   hasCleanedBatch = false
+  validOffsets = 0
+  hasTransactions = false
+  readonly holes = new Map<Finding, Hole>()
+  /** Those that no valid batch has followed yet. */
+  readonly #openHoles: Hole[] = []
   readonly #files: ReadOnlyFiles
   readonly #result: FolderCheck
   readonly #transactions = new TransactionTracker()
@@ -113,6 +120,10 @@ export class SegmentScan {
         indexes.stop()
         this.#transactions.open.clear()
         this.endsInDamage = true
+        if (!crcOk) {
+          this.#openHoles.push({from: this.endOffset})
+          this.holes.set(finding, this.#openHoles.at(-1) as Hole)
+        }
         // Kafka fsyncs a topic's segment in the background after rolling it, so a power loss can tear an inactive one.
         const canBeTorn = isActive || (this.#isPredictable && !this.isMetadata)
         if (!canBeTorn || !isUnflushed || this.endOffset < this.recoveryPoint) finding.verdict = 'CORRUPT'
@@ -150,6 +161,9 @@ export class SegmentScan {
     if (baseOffset > this.endOffset && !this.endsInDamage && !isLegacyWrapper(header))
       this.innerGap = {from: this.endOffset, to: baseOffset - 1, check}
     this.hasCleanedBatch ||= header.magic === 2 && header.recordCount <= header.lastOffsetDelta
+    this.hasTransactions ||= header.transactional
+    this.validOffsets += header.lastOffsetDelta + 1
+    for (const hole of this.#openHoles.splice(0)) hole.to = baseOffset - 1
     this.endOffset = last + 1
     this.endsInDamage = false
     if (epoch < 0) return

@@ -1,0 +1,46 @@
+// What a metadata log shows despite its damage.
+import {join} from 'node:path'
+import type {LeaderChangeMessage} from '../../../formats/kafka/generated/leader-change-message.ts'
+import type {PartitionRecord} from '../../../formats/kafka/generated/partition-record.ts'
+import type {RegisterBrokerRecord} from '../../../formats/kafka/generated/register-broker-record.ts'
+import type {TopicRecord} from '../../../formats/kafka/generated/topic-record.ts'
+import type {VotersRecord} from '../../../formats/kafka/generated/voters-record.ts'
+import type {ReadOnlyFiles} from '../../../io/ports.ts'
+import {readQuorumState} from '../files.ts'
+import {ifValid} from '../log-dir.ts'
+import type {Folder} from '../volume.ts'
+import {loadedRecords, replayFailure} from './metadata-replay.ts'
+
+export interface MetadataSurvey {
+  voters?: number[]
+  /** The IDs of the directories that each broker has registered last. */
+  directories: Map<number, string[]>
+  /** The topic IDs and replicas of the partitions that the valid records create, by names such as `orders-0`. */
+  partitions: Map<string, {topicId: string; replicas: number[]}>
+  /** Kafka can apply those records. */
+  isReplayable: boolean
+}
+
+/** With `skipsDamage`, the log is read as if its invalid bytes had been cut out. */
+export async function surveyMetadata(
+  files: ReadOnlyFiles,
+  folder: Folder,
+  skipsDamage: boolean,
+): Promise<MetadataSurvey> {
+  const isReplayable = (await replayFailure(files, folder, skipsDamage)) === undefined
+  const survey: MetadataSurvey = {directories: new Map(), partitions: new Map(), isReplayable}
+  const topics = new Map<string, string>()
+  for await (const {type, fields} of loadedRecords(files, folder, skipsDamage))
+    if (type === 'LeaderChange' || type === 'KRaftVoters')
+      survey.voters = (fields as LeaderChangeMessage | VotersRecord).voters.map(({voterId}) => voterId)
+    else if (type === 'RegisterBrokerRecord') {
+      const {brokerId, logDirs} = fields as RegisterBrokerRecord
+      survey.directories.set(brokerId, logDirs)
+    } else if (type === 'TopicRecord') topics.set((fields as TopicRecord).topicId, (fields as TopicRecord).name)
+    else if (type === 'PartitionRecord' || type === 'PartitionChangeRecord') {
+      const {topicId, partitionId, replicas} = fields as PartitionRecord
+      if (replicas) survey.partitions.set(`${topics.get(topicId)}-${partitionId}`, {topicId, replicas})
+    }
+  const stored = ifValid(() => readQuorumState(files, join(folder.path, 'quorum-state')))?.voters
+  return {...survey, voters: stored?.length ? stored : survey.voters}
+}

@@ -1,0 +1,159 @@
+// Carries out the steps of `wal verify` on real brokers, and compares what survives with the stated loss.
+import {cpSync, mkdtempSync, readdirSync, realpathSync, rmSync} from 'node:fs'
+import {tmpdir} from 'node:os'
+import {basename, dirname, join} from 'node:path'
+import {afterAll, afterEach, beforeAll, describe, expect, it, vi} from 'vitest'
+import {ChronikError} from '../../src/base/errors.ts'
+import {applyDamage, damageCases, nameOf} from '../helpers/damage-cases.ts'
+import {type PrintedStep, printedSteps, runScript} from './printed.ts'
+
+export const PATIENTLY = {timeout: 90_000, interval: 250}
+const MINUTES = 60_000
+
+export type Size = 1 | 3
+
+/** Real nodes on loopback. The first one gets the damage. */
+export interface Deployment {
+  readonly dirs: readonly string[]
+  /** The tools on PATH, and the variables that the steps name. */
+  readonly env: Record<string, string>
+  /** Returns the acknowledged records, and copies the first directory to `older` on the way. */
+  write(older: string): Promise<string[]>
+  /** Meets the condition of the step, which is usually that the other nodes run. */
+  prepare(step: PrintedStep): Promise<void>
+  /** Starts the first node, and does what the step says in words. */
+  start(step: PrintedStep): Promise<void>
+  /** The same, after the last command. */
+  finish?(step: PrintedStep): Promise<void>
+  /** What the first node has, once it also accepts a write. */
+  read(): Promise<string[]>
+  /** The stated loss names this record, other than by "at most N". */
+  isNamed(record: string, loses: string): boolean
+  stop(): Promise<void>
+  close?(): Promise<void>
+  kindOf?(file: string): string | undefined
+}
+
+export interface Scenario {
+  name: string
+  size: Size
+  /** The ids of all printed steps, up to the one that is carried out. */
+  steps: string[]
+  damage(dir: string): unknown
+  /** The exact number of lost records, where it is less than all that the step allows. Default: 0. */
+  lost?: number | 'as stated'
+}
+
+interface Suite {
+  broker: string
+  scenarios: readonly Scenario[]
+  deploy(dirs: string[], work: string): Promise<Deployment>
+  /** By size, the number of random cases. */
+  cases: Partial<Record<Size, number>>
+}
+
+/** `CHRONIK_DAMAGE_SEED` and `CHRONIK_DAMAGE_CASES` change the random cases. */
+export function describeRemedies({broker, scenarios, deploy, cases}: Suite): void {
+  describe.each<[string, Size]>([
+    ['one node', 1],
+    ['cluster', 3],
+  ])(`${broker}, %s`, {timeout: 5 * MINUTES}, (title, size) => {
+    let work: string
+    let nodes: Deployment
+    let records: string[]
+    const saved = (dir: string): string => join(work, 'saved', basename(dirname(dir)))
+
+    beforeAll(async () => {
+      work = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-remedies-')))
+      // A shell needs quotes for these.
+      const dirs = Array.from({length: size}, (_, i) => join(work, `n${i + 1}`, "it's data"))
+      nodes = await deploy(dirs, work)
+      try {
+        records = await nodes.write(join(work, 'older'))
+      } finally {
+        await nodes.stop()
+      }
+      for (const dir of dirs) cpSync(dir, saved(dir), {recursive: true})
+    }, 20 * MINUTES)
+    afterEach(() => nodes.stop())
+    afterAll(async () => {
+      await nodes?.close?.()
+      rmSync(work, {recursive: true, force: true})
+    })
+
+    async function damaged(damage: Scenario['damage']): Promise<PrintedStep[]> {
+      await nodes.stop()
+      for (const dir of nodes.dirs) {
+        rmSync(dirname(dir), {recursive: true})
+        cpSync(saved(dir), dir, {recursive: true})
+      }
+      damage(nodes.dirs[0])
+      return printedSteps(nodes.dirs[0])
+    }
+
+    /** Returns the number of lost records. */
+    async function carryOut(step: PrintedStep, name: string): Promise<number> {
+      const [stopped, started] = step.scripts
+      const before = readdirSync(nodes.dirs[0], {recursive: true}).sort()
+      await nodes.prepare(step)
+      await runScript(stopped, nodes.env)
+      expect(readdirSync(`${nodes.dirs[0]}.copy`, {recursive: true}).sort()).toEqual(before)
+      await nodes.start(step)
+      if (started) await runScript(started, nodes.env)
+      await nodes.finish?.(step)
+      const found = new Set(await nodes.read())
+      const lost = records.filter(record => !found.has(record))
+      const kept = `${records.length - lost.length} of ${records.length} kept`
+      console.log(`${broker}, ${title} | ${name} | ${step.id} | ${kept} | ${step.loses}`)
+      const allowed = [...step.loses.matchAll(/at most (\d+)/g)].reduce((sum, [, count]) => sum + Number(count), 0)
+      const others = lost.filter(record => !nodes.isNamed(record, step.loses))
+      expect(others.length, `${others.slice(0, 5)} beyond "${step.loses}"`).toBeLessThanOrEqual(allowed)
+      return lost.length
+    }
+
+    it.each(
+      scenarios.filter(one => one.size === size).map(one => [`${one.steps.at(-1)}: ${one.name}`, one] as const),
+    )('%s', async (_, {name, steps, damage, lost = 0}) => {
+      const printed = (await damaged(damage)).slice(0, steps.length)
+      expect(printed.map(({id}) => id)).toEqual(steps)
+      const found = await carryOut(printed[steps.length - 1], name)
+      if (lost !== 'as stated') expect(found).toBe(lost)
+    })
+
+    it.runIf(cases[size])('random damage', {timeout: 20 * MINUTES}, async () => {
+      const {CHRONIK_DAMAGE_SEED: seed = 'remedies', CHRONIK_DAMAGE_CASES: count = cases[size]} = process.env
+      const dirs = {intact: saved(nodes.dirs[0]), older: join(work, 'older')}
+      const tally = {cases: 0, 'without a step': 0, 'in words': 0, 'carried out': 0, failed: 0}
+      for (const one of damageCases(dirs, {seed, count: Number(count), kindOf: nodes.kindOf})) {
+        tally.cases++
+        const [step] = await damaged(dir => applyDamage(dir, dirs.older, one)).catch(error => {
+          if (error instanceof ChronikError) return []
+          throw error
+        })
+        if (!step?.scripts.length) {
+          tally[step ? 'in words' : 'without a step']++
+          continue
+        }
+        const failure = await carryOut(step, nameOf(one)).then(() => undefined, String)
+        tally[failure ? 'failed' : 'carried out']++
+        expect.soft(failure, `${nameOf(one)}: ${step.id}`).toBeUndefined()
+      }
+      console.log(`${broker}, ${title}: ${JSON.stringify(tally)}`)
+      expect(tally['carried out']).toBeGreaterThan(0)
+    })
+  })
+}
+
+/** Like `vi.waitFor`, but it ends at once if the node has exited. */
+export async function whileRunning<T>(
+  node: {hasExited(): boolean; output(): string},
+  get: () => Promise<T>,
+): Promise<T> {
+  const result = await vi
+    .waitFor(async () => (node.hasExited() ? undefined : {value: await get()}), PATIENTLY)
+    .catch(error => {
+      throw new Error(`${error}\n${node.output().slice(-3_000)}`)
+    })
+  if (!result) throw new Error(`The node has exited: ${node.output().slice(-3_000)}`)
+  return result.value
+}

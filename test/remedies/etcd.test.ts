@@ -1,0 +1,16 @@
+import {describeRemedies} from './carry-out.ts'
+import {deployEtcd, ETCD_SCENARIOS, YOUNG_ETCD_SCENARIOS} from './etcd.ts'
+
+describeRemedies({
+  broker: 'etcd',
+  scenarios: ETCD_SCENARIOS,
+  deploy: (dirs, work) => deployEtcd(dirs, work, 24),
+  cases: {1: 40, 3: 15},
+})
+
+describeRemedies({
+  broker: 'young etcd',
+  scenarios: YOUNG_ETCD_SCENARIOS,
+  deploy: (dirs, work) => deployEtcd(dirs, work, 10_000),
+  cases: {1: 30},
+})

@@ -1,0 +1,166 @@
+import {cpSync, mkdirSync} from 'node:fs'
+import {dirname, join} from 'node:path'
+import {call} from '../../src/engines/etcd/http.ts'
+import {ETCD, SEGMENT_BYTES_VARIABLE} from '../../src/engines/etcd/program.ts'
+import {sh} from '../../src/engines/remedies.ts'
+import {takeAny} from '../../src/supervisor/files/ports.ts'
+import {MemberFiles} from '../engines/etcd/damage.ts'
+import {type Deployment, type Scenario, whileRunning} from './carry-out.ts'
+import {empty, find, flip, flipText, remove} from './files.ts'
+import {type PrintedStep, runScript} from './printed.ts'
+import {type NodeProcess, startProcess} from './processes.ts'
+import {ETCD_TOOLS, installed} from './tools.ts'
+
+const [KEYS, IN_BACKUP] = [60, 40]
+const base64 = (text: string): string => Buffer.from(text).toString('base64')
+const segments = (dir: string): string[] => find(dir, /\.wal$/)
+const database = (dir: string): string => join(dir, 'member/snap/db')
+const inEntry = (key: number) => (dir: string) => flipText(segments(dir), `value ${key} `)
+/** The copy is older than the WAL, like the database of a member that was killed under load. */
+const olderDatabase = (dir: string): void => cpSync(join(dir, '../../older/member/snap/db'), database(dir))
+
+/** With snapshots, as after 10,000 entries. */
+export const ETCD_SCENARIOS: Scenario[] = [
+  {name: 'torn write', size: 1, steps: ['start'], damage: dir => new MemberFiles(dir).tear(40)},
+  {name: 'oldest segment', size: 1, steps: ['remove-old-segments'], damage: inEntry(2)},
+  {name: 'last entry', size: 1, steps: ['restore-database'], damage: inEntry(KEYS)},
+  {name: 'no WAL', size: 1, steps: ['find-wal', 'restore-database'], damage: dir => remove(join(dir, 'member/wal'))},
+  {
+    name: 'entry after an older database',
+    size: 1,
+    steps: ['truncate-wal'],
+    damage: dir => [olderDatabase(dir), inEntry(KEYS - 2)(dir)],
+    lost: 3,
+  },
+  {
+    name: 'entry after an older database',
+    size: 1,
+    steps: ['truncate-wal', 'restore-database'],
+    damage: dir => [olderDatabase(dir), inEntry(KEYS - 2)(dir)],
+    lost: 5,
+  },
+  {name: 'database', size: 1, steps: ['restore-backup'], damage: dir => empty(database(dir)), lost: KEYS - IN_BACKUP},
+  {name: 'torn write', size: 3, steps: ['start'], damage: dir => new MemberFiles(dir).tear(40)},
+  {name: 'oldest segment', size: 3, steps: ['remove-old-segments'], damage: inEntry(2)},
+  {name: 'last entry', size: 3, steps: ['replace-member'], damage: inEntry(KEYS)},
+  {name: 'database', size: 3, steps: ['replace-member'], damage: dir => empty(database(dir))},
+  {name: 'last entry', size: 3, steps: ['replace-member', 'restore-database'], damage: inEntry(KEYS)},
+  {
+    name: 'database',
+    size: 3,
+    steps: ['replace-member', 'restore-backup'],
+    damage: dir => empty(database(dir)),
+    lost: KEYS - IN_BACKUP,
+  },
+]
+
+/** Before the first snapshot. */
+export const YOUNG_ETCD_SCENARIOS = ([1, 3] as const).flatMap((size): Scenario[] => [
+  {name: 'changed value', size, steps: ['rebuild-database'], damage: dir => flipText([database(dir)], 'value 60 ')},
+  {
+    name: 'meta pages',
+    size,
+    steps: ['rebuild-database'],
+    damage: dir => [16, 4_112].map(at => flip(database(dir), at)),
+  },
+])
+
+export async function deployEtcd(dirs: string[], work: string, snapshotCount: number): Promise<Deployment> {
+  const ports = await takeAny(2 * dirs.length)
+  const [clients, peers] = [0, 1].map(kind => dirs.map((_, i) => `http://127.0.0.1:${ports[2 * i + kind]}`))
+  const env = {
+    PATH: await installed([ETCD, ...ETCD_TOOLS]),
+    [SEGMENT_BYTES_VARIABLE]: '8192',
+    BACKUP: join(work, 'backup.db'),
+    ENDPOINTS: clients.slice(1).join(),
+    INITIAL_CLUSTER: peers.map((url, i) => `n${i + 1}=${url}`).join(),
+    NAME: 'n1',
+    PEER_URLS: peers[0],
+  }
+  const running: NodeProcess[] = []
+  const launch = (i: number, state = 'new'): void => {
+    const flags = {
+      name: `n${i + 1}`,
+      'data-dir': dirs[i],
+      'listen-client-urls': clients[i],
+      'advertise-client-urls': clients[i],
+      'listen-peer-urls': peers[i],
+      'initial-advertise-peer-urls': peers[i],
+      'initial-cluster': env.INITIAL_CLUSTER,
+      'initial-cluster-state': state,
+      'snapshot-count': snapshotCount,
+      'max-wals': 0,
+      'election-timeout': dirs.length > 1 ? 1_000 : 100,
+      'heartbeat-interval': dirs.length > 1 ? 100 : 10,
+      // It refuses to add a member during the first 5 s of a connection.
+      'strict-reconfig-check': false,
+    }
+    const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`)
+    running[i] = startProcess('etcd', args, {env: {PATH: env.PATH, [SEGMENT_BYTES_VARIABLE]: '8192'}})
+  }
+  const send = <T>(i: number, method: string, body: object): Promise<T> =>
+    whileRunning(running[i], () =>
+      call({host: '127.0.0.1', port: ports[2 * i]}, method, body, AbortSignal.timeout(2_000)),
+    ) as Promise<T>
+  const others = dirs.map((_, i) => i).slice(1)
+  const isRestore = ({id}: PrintedStep): boolean => id.startsWith('restore')
+  const read = async (): Promise<string[]> => {
+    const range = {key: base64('key'), range_end: base64('kez')}
+    const {kvs = []} = await send<{kvs?: Array<{value: string}>}>(0, 'kv/range', range)
+    return kvs.map(({value}) => Buffer.from(value, 'base64').toString())
+  }
+  return {
+    dirs,
+    env,
+    async write(older) {
+      for (const i of dirs.keys()) launch(i)
+      const values = Array.from({length: KEYS}, (_, i) => `value ${i + 1} `.padEnd(400, '.'))
+      for (const [i, value] of values.entries()) {
+        await send(0, 'kv/put', {key: base64(`key ${i + 1}`), value: base64(value)})
+        if (i + 1 === IN_BACKUP) await runScript(`etcdctl --endpoints ${clients[0]} snapshot save "$BACKUP"`, env)
+        if (i + 1 !== KEYS - 5 && i + 1 !== KEYS) continue
+        // This commits the database's open transaction.
+        await send(0, 'maintenance/hash', {})
+        if (i + 1 < KEYS) cpSync(dirs[0], older, {recursive: true})
+      }
+      return values
+    },
+    async prepare(step) {
+      if (isRestore(step) || others.length === 0) return
+      for (const i of others) launch(i)
+      await send(1, 'kv/range', {key: base64('key')})
+    },
+    async start(step) {
+      // "Restore the same file on each other member, with its own directory, name and URL."
+      for (const i of isRestore(step) ? others : []) {
+        const [first, own] = [dirs[0], dirs[i]].map(dir => sh`${dirname(dir)}`)
+        const script = step.scripts[0]
+          .replace(/.*\n/, '')
+          .replace(/--data-dir[\s\S]*/, rest => rest.replaceAll(first, own))
+          .replace(
+            /--name \S+ --initial-advertise-peer-urls \S+/,
+            `--name n${i + 1} --initial-advertise-peer-urls ${peers[i]}`,
+          )
+        mkdirSync(dirs[i], {recursive: true})
+        await runScript(script, env)
+        launch(i)
+      }
+      launch(0, step.id === 'replace-member' ? 'existing' : 'new')
+    },
+    async read() {
+      await send(0, 'kv/put', {key: base64('new'), value: base64('write')})
+      return read()
+    },
+    isNamed(record, loses) {
+      const key = Number(record.split(' ')[1])
+      if (loses.includes('after the backup')) return key > IN_BACKUP
+      const shown = /every write after index \d+: \w+ WAL shows (\d+|no)/.exec(loses)?.[1].replace('no', '0')
+      if (shown) return key > KEYS - Number(shown) || (loses.includes('end may be missing') && key > KEYS - 5)
+      return false
+    },
+    async stop() {
+      await Promise.all(running.splice(0).map(node => node.stop()))
+    },
+    kindOf: file => (file.endsWith('.tmp') ? undefined : file.replace(/.*\./, '')),
+  }
+}

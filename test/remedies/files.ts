@@ -1,0 +1,36 @@
+// Damage to the files of the scenarios.
+import {readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
+import {join} from 'node:path'
+
+/** The paths below `dir` that match, in order. */
+export function find(dir: string, pattern: RegExp): string[] {
+  const names = readdirSync(dir, {recursive: true, encoding: 'utf8'}).filter(name => pattern.test(name))
+  if (names.length === 0) throw new Error(`Nothing in ${dir} matches ${pattern}.`)
+  return names.sort().map(name => join(dir, name))
+}
+
+export function edit(file: string, change: (bytes: Buffer) => Buffer | string): void {
+  const changed = change(readFileSync(file))
+  // Kafka makes snapshots read-only.
+  rmSync(file)
+  writeFileSync(file, changed)
+}
+
+export function flip(file: string, at: number): void {
+  edit(file, bytes => bytes.fill(bytes[at] ^ 1, at, at + 1))
+}
+
+/** Changes a bit of the first file that has this text. */
+export function flipText(files: readonly string[], text: string): void {
+  const file = files.find(one => readFileSync(one).includes(text))
+  if (!file) throw new Error(`No file has "${text}".`)
+  flip(file, readFileSync(file).indexOf(text))
+}
+
+export function empty(file: string): void {
+  edit(file, () => '')
+}
+
+export function remove(...paths: string[]): void {
+  for (const path of paths) rmSync(path, {recursive: true})
+}

@@ -1,0 +1,29 @@
+import {mkdtempSync} from 'node:fs'
+import {join} from 'node:path'
+import {afterAll, expect, it} from 'vitest'
+import {Home} from '../helpers/chronik.ts'
+import {DAMAGE} from '../kafka-volume/damage.ts'
+import {Volume} from '../kafka-volume/volume.ts'
+import {KAFKA_SCENARIOS, VOLUME} from './kafka.ts'
+import {printedSteps} from './printed.ts'
+
+const home = new Home()
+afterAll(() => home.remove())
+const copy = (): Volume => new Volume(VOLUME, mkdtempSync(join(home.dir, 'kafka-')))
+
+it.each(KAFKA_SCENARIOS.filter(({size}) => size === 1))('the first step for one node: $name', async ({
+  steps,
+  damage,
+}) => {
+  const {dir} = copy()
+  damage(dir)
+  expect((await printedSteps(dir))[0]?.id).toBe(steps[0])
+})
+
+it.each(DAMAGE)('one node gets a step, and none that needs peers: %s', async (_, __, ___, apply) => {
+  const volume = copy()
+  apply(volume)
+  const ids = (await printedSteps(volume.dir)).flatMap(({id}) => id.split('+'))
+  expect(ids).not.toEqual([])
+  expect(ids.filter(id => id === 'fetch-metadata' || id === 'replace-replica')).toEqual([])
+})

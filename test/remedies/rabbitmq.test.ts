@@ -1,0 +1,4 @@
+import {describeRemedies} from './carry-out.ts'
+import {deployRabbitMq, RABBITMQ_SCENARIOS} from './rabbitmq.ts'
+
+describeRemedies({broker: 'RabbitMQ', scenarios: RABBITMQ_SCENARIOS, deploy: deployRabbitMq, cases: {1: 60}})
