@@ -11,7 +11,7 @@ import {given} from '../../src/io/node/given-time.ts'
 import {takeAny} from '../../src/supervisor/files/ports.ts'
 
 export const CLUSTER_ID = 'Y2hyb25pay1maXh0dXJlcw'
-const JVM = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData']
+const JVM = ['-Xmx768m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData']
 const SETTINGS = {
   'process.roles': 'broker,controller',
   'node.id': 0,

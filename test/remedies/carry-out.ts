@@ -65,8 +65,8 @@ export function describeRemedies({broker, scenarios, deploy, cases}: Suite): voi
 
     beforeAll(async () => {
       work = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-remedies-')))
-      // A shell needs quotes for these.
-      const dirs = Array.from({length: size}, (_, i) => join(work, `n${i + 1}`, "it's data"))
+      // A shell needs quotes for these. RabbitMQ's start hangs on an apostrophe.
+      const dirs = Array.from({length: size}, (_, i) => join(work, `n${i + 1}`, 'the data'))
       nodes = await deploy(dirs, work)
       try {
         records = await nodes.write(join(work, 'older'))
