@@ -37,7 +37,7 @@ const FIRST_STEPS: Record<string, [id: string, lost?: number]> = {
   'missing middle segment': ['start-without', 10],
   'missing last segment': ['start+start-without', 10],
   'index without its segment': ['start-without', 10],
-  'missing partition directory': ['start-without', 8],
+  'missing partition directory': ['start-without', 9],
   'log start offset beyond the end': ['remove-checkpoint'],
   'wrong position in a flushed index': ['rebuild-indexes'],
   'missing transaction index': ['rebuild-indexes'],

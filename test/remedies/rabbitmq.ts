@@ -164,7 +164,7 @@ export async function deployRabbitMq(dirs: string[], work: string): Promise<Depl
     isNamed: (record, loses) =>
       record.startsWith('classic')
         ? loses.includes('classic queue')
-        : loses.includes('every entry from that byte on of the quorum') && Number(record.split(' ')[1]) > MESSAGES / 2,
+        : /all later entries of the quorum|unless the disk/.test(loses) && Number(record.split(' ')[1]) > MESSAGES / 2,
     stop: () => stop(),
     close: () => epmd.stop(),
     kindOf,

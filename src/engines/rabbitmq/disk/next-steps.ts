@@ -72,9 +72,9 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
     id: 'copy-flags',
     applies: ({file}) => file.endsWith(FLAGS_SUFFIX),
     text: (_, {peers}) =>
-      `Set FLAGS to the feature flags ${peers === 'some' ? 'of another node of the cluster' : 'of a backup, or of a new node of the same release'}, and copy them.`,
+      `Set FLAGS to the feature flags ${peers === 'some' ? 'of another node of the cluster' : 'of a backup, or of a new node with the same flags'}, and copy them.`,
     commands: ([{file}]) => ({stopped: [sh`cp ${FLAGS} ${file}`]}),
-    loses: 'nothing, if the same flags are enabled there',
+    loses: 'nothing',
     source: `${DOCS}/feature-flags`,
   },
   {
@@ -259,7 +259,7 @@ function writeHeader(file: string): string {
 function walLoss(file: string, at: number): string {
   const bytes = contentOf(file) ?? Buffer.alloc(0)
   const count = entriesFrom(bytes, at)
-  const entries = count === undefined ? 'every entry from that byte on' : atMost(count, 'entry', 'entries')
+  const entries = count === undefined ? 'all later entries' : atMost(count, 'entry', 'entries')
   return isCoordination(dirname(file))
     ? `${entries} of the metadata, and all messages of the queues that those declare`
     : `${entries} of the quorum queues, each a message or an acknowledgement`

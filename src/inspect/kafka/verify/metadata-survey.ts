@@ -8,8 +8,11 @@ import type {VotersRecord} from '../../../formats/kafka/generated/voters-record.
 import type {ReadOnlyFiles} from '../../../io/ports.ts'
 import {readQuorumState} from '../files.ts'
 import {ifValid} from '../log-dir.ts'
-import type {Folder} from '../volume.ts'
+import {LogFile} from '../log-file.ts'
+import {type Folder, segmentsOf} from '../volume.ts'
 import {loadedRecords, replayFailure} from './metadata-replay.ts'
+
+const OF_VOTERS = ['LeaderChange', 'KRaftVoters']
 
 export interface MetadataSurvey {
   voters?: number[]
@@ -31,8 +34,7 @@ export async function surveyMetadata(
   const survey: MetadataSurvey = {directories: new Map(), partitions: new Map(), isReplayable}
   const topics = new Map<string, string>()
   for await (const {type, fields} of loadedRecords(files, folder, skipsDamage))
-    if (type === 'LeaderChange' || type === 'KRaftVoters')
-      survey.voters = (fields as LeaderChangeMessage | VotersRecord).voters.map(({voterId}) => voterId)
+    if (OF_VOTERS.includes(type ?? '')) survey.voters = voterIds(fields)
     else if (type === 'RegisterBrokerRecord') {
       const {brokerId, logDirs} = fields as RegisterBrokerRecord
       survey.directories.set(brokerId, logDirs)
@@ -42,5 +44,22 @@ export async function surveyMetadata(
       if (replicas) survey.partitions.set(`${topics.get(topicId)}-${partitionId}`, {topicId, replicas})
     }
   const stored = ifValid(() => readQuorumState(files, join(folder.path, 'quorum-state')))?.voters
-  return {...survey, voters: stored?.length ? stored : survey.voters}
+  return {...survey, voters: stored?.length ? stored : (survey.voters ?? (await lastVoters(files, folder)))}
+}
+
+/** The log may still have the records that a damaged snapshot has replaced. */
+async function lastVoters(files: ReadOnlyFiles, folder: Folder): Promise<number[] | undefined> {
+  let voters: number[] | undefined
+  for (const segment of segmentsOf(files, folder)) {
+    const log = new LogFile(files, segment)
+    for (const seen of log.batches())
+      if (seen.seen === 'batch' && seen.header.control)
+        for (const {type = '', fields} of (await log.records(seen, 'metadata')).records)
+          if (fields && OF_VOTERS.includes(type)) voters = voterIds(fields)
+  }
+  return voters
+}
+
+function voterIds(fields: unknown): number[] {
+  return (fields as LeaderChangeMessage | VotersRecord).voters.map(({voterId}) => voterId)
 }
