@@ -43,7 +43,7 @@ it.each([
 it('has steps for damage that does not prevent the start', async () => {
   const volume = copy()
   volume.flip(orders(10), -3)
-  expect(await diagnosed(volume.dir)).toMatchObject({willStart: true, steps: 2})
+  expect(await diagnosed(volume.dir)).toMatchObject({willStart: true, steps: 1})
 })
 
 it('lists the metadata log of another disk, and the cache of tiered storage, as not checked', async () => {
@@ -69,8 +69,8 @@ it.each([
 ])('warns of meta.properties with %s than the broker has registered', async (_, pattern, text) => {
   const volume = copy()
   volume.replace('meta.properties', pattern, text)
-  expect(await diagnosed(volume.dir)).toMatchObject({willStart: true, steps: 2})
+  expect(await diagnosed(volume.dir)).toMatchObject({willStart: true, steps: 1})
   // A broker that crashes in its first minute has no recovery points yet.
   volume.write('recovery-point-offset-checkpoint', '')
-  expect(await diagnosed(volume.dir)).toMatchObject({willStart: true, steps: 2})
+  expect(await diagnosed(volume.dir)).toMatchObject({willStart: true, steps: 1})
 })

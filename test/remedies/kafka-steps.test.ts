@@ -31,7 +31,8 @@ it.each(DAMAGE)('one node gets a step, and none that needs peers: %s', async (_,
 it('finds the only voter in the log if the snapshot and quorum-state are damaged', async () => {
   const volume = copy()
   for (const file of volume.metadata('log').slice(1)) volume.removeSegment(file)
-  for (const file of [volume.metadata('checkpoint').at(-1)!, '__cluster_metadata-0/quorum-state']) volume.write(file, '')
+  for (const file of [volume.metadata('checkpoint').at(-1)!, '__cluster_metadata-0/quorum-state'])
+    volume.write(file, '')
   const ids = (await printedSteps(volume.dir)).flatMap(({id}) => id.split('+'))
   expect([ids.includes('remove-snapshot'), ids.includes('fetch-metadata')]).toEqual([true, false])
 })

@@ -213,6 +213,14 @@ export async function deployKafka(dirs: string[], work: string): Promise<Deploym
     await Promise.all(running.splice(0).map(node => node.stop()))
   }
 
+  async function untilOthersLead(): Promise<void> {
+    const admin = client(1).admin()
+    const inSync = async () => (await admin.fetchTopicMetadata({topics: ['orders']})).topics[0].partitions[0].isr
+    await onNode(1, async () => expect(Math.min(...(await inSync()))).toBeOneOf([1, 2])).finally(() =>
+      admin.disconnect(),
+    )
+  }
+
   async function writeCluster(): Promise<void> {
     const initial = controllers.map((address, i) => `${i}@${address}:${`directory${i}`.padEnd(21, '_')}A`).join()
     for (const [i, dir] of dirs.entries()) await kafka.format(dir, settingsOf(i), ['--initial-controllers', initial])
@@ -236,7 +244,12 @@ export async function deployKafka(dirs: string[], work: string): Promise<Deploym
     async write() {
       if (dirs.length > 1) {
         await writeCluster()
-        return read()
+        const records = await read()
+        // Otherwise the first broker may be the last one in sync, which the others would wait for.
+        await running[0].stop()
+        await untilOthersLead()
+        running.shift()
+        return records
       }
       // Reading appends a record, and the scenarios expect the directory without it.
       const reset = (): void => cpSync(VOLUME, dirs[0], {recursive: true})
@@ -251,9 +264,7 @@ export async function deployKafka(dirs: string[], work: string): Promise<Deploym
     async prepare() {
       if (dirs.length === 1) return
       await launch(1, 2)
-      const admin = client(1).admin()
-      const leader = async () => (await admin.fetchTopicMetadata({topics: ['orders']})).topics[0].partitions[0].leader
-      await onNode(1, async () => expect(await leader()).toBeGreaterThan(0)).finally(() => admin.disconnect())
+      await untilOthersLead()
     },
     start: async () => void (await launch(0)),
     read,

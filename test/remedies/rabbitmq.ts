@@ -41,8 +41,8 @@ export const RABBITMQ_SCENARIOS: Scenario[] = [
     steps: ['replace-member'],
     damage: dir => flipText(find(dir, /quorum\/.*\.segment$/), 'orders 7 '),
   },
-  {name: 'a message in the WAL', size: 3, steps: ['replace-node'], damage: inWal, lost: MESSAGES},
-  {name: 'a message in the WAL', size: 3, steps: ['replace-node', 'truncate-wal'], damage: inWal, lost: 'as stated'},
+  {name: 'a message in the WAL', size: 3, steps: ['truncate-wal', 'replace-node'], damage: inWal, lost: MESSAGES},
+  {name: 'a message in the WAL', size: 3, steps: ['truncate-wal'], damage: inWal},
 ]
 
 export async function deployRabbitMq(dirs: string[], work: string): Promise<Deployment> {

@@ -113,6 +113,28 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
     source: `${DOCS}/streams#member-management`,
   },
   {
+    id: 'truncate-wal',
+    applies: damage =>
+      damage.at !== undefined &&
+      damage.problem === 'corrupt' &&
+      damage.file === filesNamed(dirname(damage.file), WAL_NAME).at(-1) &&
+      !hasOnlyHeaderDamage(contentOf(damage.file) ?? Buffer.alloc(0)),
+    text: (_, {peers}) =>
+      peers === 'none'
+        ? 'If there is no backup that is newer, truncate the WAL at the damage.'
+        : `${doubtAbout(peers, 'there are other nodes')}Truncate the WAL at the damage. Before the start, make sure ` +
+          'that any other nodes have a leader, which sends the entries again.',
+    commands: damages => ({
+      stopped: [...firstBytes(damages)].flatMap(([file, at]) => [
+        sh`truncate -s ${at} ${file}`,
+        ...(at < HEADER_BYTES ? [writeHeader(file)] : []),
+      ]),
+    }),
+    loses: (damages, {peers}) =>
+      [...firstBytes(damages)].map(([file, at]) => walLoss(file, at)).join('; and ') +
+      (peers === 'none' ? '' : ', unless another replica has them'),
+  },
+  {
     id: 'replace-node',
     replaces: 'node',
     applies: (damage, {peers}) => peers !== 'none' && isOfNode(damage),
@@ -139,24 +161,6 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
     text: 'Remove the table of terms and votes, which a node without peers can do without.',
     commands: damages => ({stopped: distinct(damages.map(({file}) => sh`rm -f ${file}`))}),
     loses: 'no message',
-  },
-  {
-    id: 'truncate-wal',
-    applies: damage =>
-      damage.at !== undefined &&
-      damage.problem === 'corrupt' &&
-      damage.file === filesNamed(dirname(damage.file), WAL_NAME).at(-1) &&
-      !hasOnlyHeaderDamage(contentOf(damage.file) ?? Buffer.alloc(0)),
-    text: (_, {peers}) =>
-      `If ${peers === 'none' ? 'there is no backup that is newer' : 'neither another node nor a backup has the data'}, ` +
-      'truncate the WAL at the damage.',
-    commands: damages => ({
-      stopped: [...firstBytes(damages)].flatMap(([file, at]) => [
-        sh`truncate -s ${at} ${file}`,
-        ...(at < HEADER_BYTES ? [writeHeader(file)] : []),
-      ]),
-    }),
-    loses: damages => [...firstBytes(damages)].map(([file, at]) => walLoss(file, at)).join('; and '),
   },
   {
     id: 'start-without',
