@@ -7,7 +7,7 @@ import {ChronikError} from '../../src/base/errors.ts'
 import {applyDamage, damageCases, nameOf} from '../helpers/damage-cases.ts'
 import {type PrintedStep, printedSteps, runScript} from './printed.ts'
 
-export const PATIENTLY = {timeout: 150_000, interval: 250}
+const PATIENTLY = {timeout: 150_000, interval: 250}
 const MINUTES = 60_000
 
 export type Size = 1 | 3
