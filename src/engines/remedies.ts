@@ -24,8 +24,8 @@ export interface Remedy<Damage, Node> {
   /** It also deals with all other damage of the node, or of the damage's `log`. */
   replaces?: 'node' | 'log'
   text: Text<Damage, Node>
-  /** Only for a remedy that test/remedies carries out. `copy` is the path of the copy. */
-  commands?(damages: Damage[], node: Node, copy: string): Commands
+  /** Only where test/remedies carries the remedy out. `copy` is the path of the copy. */
+  commands?(damages: Damage[], node: Node, copy: string): Commands | undefined
   /** Completes "This loses …". It begins with "nothing" or "no", or has "at most N", whenever the files show that. */
   loses: Text<Damage, Node>
   source?: string

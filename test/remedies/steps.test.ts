@@ -17,6 +17,12 @@ const remedy = (id: string, kinds: string, replaces?: 'node' | 'log'): Remedy<Da
   commands: () => ({stopped: [id]}),
   loses: 'nothing',
 })
+
+it('prints no command where a remedy has not been carried out', () => {
+  const [step] = stepsOf([{...remedy('cut', 's'), commands: () => undefined}], [{kind: 's'}], {dir: home.dir})
+  expect([step.remedies, step.commands]).toEqual([['cut'], undefined])
+})
+
 const REMEDIES = [
   remedy('index', 'i'),
   remedy('replica', 's', 'log'),

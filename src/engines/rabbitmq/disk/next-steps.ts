@@ -124,12 +124,15 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
         ? 'If there is no backup that is newer, truncate the WAL at the damage.'
         : `${doubtAbout(peers, 'there are other nodes')}Truncate the WAL at the damage. Before the start, make sure ` +
           'that any other nodes have a leader, which sends the entries again.',
-    commands: damages => ({
-      stopped: [...firstBytes(damages)].flatMap(([file, at]) => [
+    commands(damages) {
+      // It has been carried out only on the WAL of quorum queues.
+      if (damages.some(({file}) => isCoordination(dirname(file)))) return undefined
+      const truncations = [...firstBytes(damages)].flatMap(([file, at]) => [
         sh`truncate -s ${at} ${file}`,
         ...(at < HEADER_BYTES ? [writeHeader(file)] : []),
-      ]),
-    }),
+      ])
+      return {stopped: truncations}
+    },
     loses: (damages, {peers}) =>
       [...firstBytes(damages)].map(([file, at]) => walLoss(file, at)).join('; and ') +
       (peers === 'none' ? '' : ', unless another replica has them'),
