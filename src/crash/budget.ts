@@ -4,8 +4,8 @@
 const DEFAULT_LIMIT_MS = 2_700_000
 /** Without one, optional work fills the time of so many checks, within these bounds. */
 const USUAL = {checks: 100, minMs: 100_000, maxMs: 300_000}
-/** Beyond that, new pairs of site and call path get this share of the time that the required work has taken. */
-const NEW_SHARE = 0.2
+/** Beyond that, untried pairs and first errors get this share of the time of the required work, or the minimum. */
+const NEW = {share: 0.2, minMs: 60_000}
 /** A diagnosis may exceed the time limit by this share of it. */
 const OVERTIME_SHARE = 0.25
 /** The run that finds the source lines of a finding may end so much later than a diagnosis. */
@@ -85,7 +85,8 @@ export class Budget {
     const traceMs = work === 'required' ? this.traces.leastMs : this.traces.averageMs
     const endMs = this.elapsedMs + this.checks.averageMs + (traces ? traceMs : 0)
     const usualMs = Math.min(Math.max(USUAL.checks * (this.checks.firstMs ?? 0), USUAL.minMs), USUAL.maxMs)
-    const newMs = work === 'new' ? Math.min((1 + NEW_SHARE) * (this.requiredDoneMs ?? 0), this.limitMs) : 0
+    const doneMs = this.requiredDoneMs ?? 0
+    const newMs = work === 'new' ? Math.min(doneMs + Math.max(NEW.share * doneMs, NEW.minMs), this.limitMs) : 0
     const mostMs = Math.max(usualMs, newMs)
     return endMs <= {all: this.limitMs, usual: mostMs, none: -1}[work === 'required' ? 'all' : this.#optional]
   }

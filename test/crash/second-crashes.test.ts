@@ -40,3 +40,11 @@ it('a repeatable search does optional work only with a time limit', () => {
   const allows = (forMs?: number) => new Budget({isRepeatable: true, forMs}, 0, () => 0).allows('optional')
   expect([allows(), allows(1_000)]).toEqual([false, true])
 })
+
+it('leaves a minute for what is new after required work that was slow', () => {
+  const clock = {ms: 0}
+  const budget = new Budget({}, 0, () => clock.ms)
+  budget.requiredDoneMs = 120_000
+  const allowedAt = (ms: number) => Object.assign(clock, {ms}) && [budget.allows('new'), budget.allows('optional')]
+  expect([...allowedAt(170_000), ...allowedAt(190_000)]).toEqual([true, false, false, false])
+})

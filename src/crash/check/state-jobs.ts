@@ -8,7 +8,7 @@ import type {Priority} from '../schedule.ts'
 import type {Screen} from '../screen/screen.ts'
 import type {SearchState} from '../search-state.ts'
 import {siteName} from '../trace/sites.ts'
-import {firstCrashOf, type Timeline} from '../trace/timeline.ts'
+import {firstCrashOf, MAIN_SCRIPT, type Timeline} from '../trace/timeline.ts'
 import type {FullCheck} from './full-check.ts'
 
 /** So many recoveries may wait for optional second crashes. Each keeps its timeline in memory. */
@@ -133,13 +133,17 @@ export class StateJobs {
     const [lane, {record}] = [screen ? 'screen' : 'check', this.#search.options] as const
     const run = async (task: Task): Promise<Ending | undefined> =>
       this.#recorded(`${lane} ${task.key}`, series, task, await (screen ?? this.#full).run(series, task, false))
-    function* jobs(): Generator<Job> {
+    function* jobs(isFirstOnly = false): Generator<Job> {
+      let first: Task | undefined
       for (const task of series.optional?.() ?? []) {
-        if (screen && !screen.accepts(series)) return
+        first ??= task
+        if ((screen && !screen.accepts(series)) || (isFirstOnly && task.step !== first.step)) return
         if (!record?.hasPassed(`${lane} ${task.key}`)) yield {key: task.key, run: () => run(task)}
       }
     }
-    this.#jobs.add({priority: 'optional', lane, groups: groupsOf(series), series, jobs: jobs()})
+    const source = {priority: 'optional', lane, groups: groupsOf(series), series} as const
+    if (hasFirstErrors(series)) this.#jobs.add({...source, jobs: jobs(true), isNew: true})
+    this.#jobs.add({...source, jobs: jobs()})
   }
 
   /** Each is tried once: on a lone node, or on the cluster if that has no evidence about it. */
@@ -170,6 +174,11 @@ export class StateJobs {
     if (ending?.result === 'pass' && !findings.hasFailure) options.record?.addPassed(key)
     return ending
   }
+}
+
+/** A single server needs no error for a pass, but its runs are short enough for one operation of each site. */
+function hasFirstErrors({kind, required, timeline: {disks, origin, script}}: Series): boolean {
+  return kind === 'error' && required.length === 0 && disks.size === 1 && !origin && script === MAIN_SCRIPT
 }
 
 /** These two cover a site. */
