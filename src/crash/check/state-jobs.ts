@@ -142,7 +142,9 @@ export class StateJobs {
       }
     }
     const source = {priority: 'optional', lane, groups: groupsOf(series), series} as const
-    if (hasFirstErrors(series)) this.#jobs.add({...source, jobs: jobs(true), isNew: true})
+    // Only the runs of a single node are short enough to extend the search for them.
+    const isReady = (): boolean => series.timeline.disks.size === 1 || this.#search.budget.allows('optional')
+    if (hasFirstErrors(series)) this.#jobs.add({...source, jobs: jobs(true), isNew: true, isReady})
     this.#jobs.add({...source, jobs: jobs()})
   }
 
@@ -176,9 +178,9 @@ export class StateJobs {
   }
 }
 
-/** A single server needs no error for a pass, but its runs are short enough for one operation of each site. */
-function hasFirstErrors({kind, required, timeline: {disks, origin, script}}: Series): boolean {
-  return kind === 'error' && required.length === 0 && disks.size === 1 && !origin && script === MAIN_SCRIPT
+/** A server needs no error for a pass, but those at one operation of each site precede all that is repeated. */
+function hasFirstErrors({kind, required, timeline: {origin, script}}: Series): boolean {
+  return kind === 'error' && required.length === 0 && !origin && script === MAIN_SCRIPT
 }
 
 /** These two cover a site. */
