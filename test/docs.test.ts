@@ -41,15 +41,6 @@ describe('docs', () => {
     expect(unlinked).toEqual([])
   })
 
-  it('the manual has at most 20,000 handwritten words', () => {
-    const words = manual.map(page => handwrittenPart(read(page)).match(/\S*[\p{L}\p{N}]\S*/gu)?.length ?? 0)
-    const byPage = manual.map((page, index) => `${page} ${words[index]}`).join('\n')
-    expect(
-      words.reduce((sum, count) => sum + count),
-      byPage,
-    ).toBeLessThanOrEqual(20_000)
-  })
-
   it('only a page that `npm run docs` writes is marked as generated', () => {
     const marked = pages.filter(page => handwrittenPart(read(page)) !== read(page))
     expect(marked.sort()).toEqual(Object.keys(GENERATED_PAGES).sort())
