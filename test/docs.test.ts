@@ -14,7 +14,6 @@ const pages = [
 ].filter(page => page.endsWith('.md'))
 /** The changelog is left out, because it also names what no longer exists. */
 const current = pages.filter(page => page !== 'CHANGELOG.md')
-const manual = current.filter(page => !page.startsWith('docs/internals/'))
 const read = (page: string): string => readFileSync(join(projectRoot, page), 'utf8')
 const withoutCode = (page: string): string => read(page).replace(/^```.*?^```$/gms, '')
 
