@@ -6,6 +6,7 @@ import {PARTS} from './scripts/testing/long-parts.mjs'
 import {cpusAllowed} from './src/io/node/cpus-allowed.ts'
 
 const LONG = Object.values(PARTS).flatMap(part => part.files ?? [])
+const BROKERS = ['test/brokers/*.test.ts']
 const E2E = ['test/{commands,e2e}/**/*.test.ts']
 /** These keep no global state and leave no timers, so they can share a worker with the simulator. */
 const PURE = [
@@ -25,7 +26,7 @@ const INTEGRATION = [
   'test/{supervisor/faults,supervisor/processes,workload}/*.test.ts',
   'test/{cli/wal-unsupported,engines/attached,engines/chronik-server,library/cluster,runner}.test.ts',
 ]
-const NOT_QUICK = [...E2E, ...INTEGRATION, ...LONG]
+const NOT_QUICK = [...E2E, ...INTEGRATION, ...BROKERS, ...LONG]
 /** Any other file shares its worker too, unless it replaces modules, timers or the environment. */
 const CHANGES_GLOBALS = /\bvi\.(mock|doMock|resetModules|stub|useFakeTimers|setSystemTime)|process\.env\.\w+ = /
 const TESTS = fileURLToPath(new URL('test', import.meta.url))
@@ -50,7 +51,8 @@ export default defineConfig({
       {name: 'isolated', include: ISOLATED, exclude: [...PURE, ...NOT_QUICK]},
       {name: 'e2e', include: [...E2E, ...ISOLATED.filter(file => picomatch.isMatch(file, INTEGRATION))], exclude: LONG},
       {name: 'integration', include: INTEGRATION, exclude: [...ISOLATED, ...LONG], isolate: false, restoreMocks: true},
-      {name: 'long', include: LONG, setupFiles: ['test/helpers/shard.ts']},
+      {name: 'brokers', include: BROKERS},
+      {name: 'long', include: LONG},
     ].map(project => ({
       resolve: {alias: {'chronik/lab': fileURLToPath(new URL('src/lab/entry.ts', import.meta.url))}},
       test: {
@@ -61,10 +63,7 @@ export default defineConfig({
         testTimeout: 180_000,
         hookTimeout: 120_000,
         disableConsoleIntercept: true,
-        tags: [
-          {name: 'long', description: 'Runs in `npm run test:long -- --part variants`, not with the rest of its file.'},
-          {name: 'kafka-smoke', description: 'The suite that .ci/run runs on Apache Kafka.'},
-        ],
+        tags: [{name: 'long', description: 'Runs in `npm run test:long`, not with the rest of its file.'}],
       },
     })),
   },

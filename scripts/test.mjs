@@ -1,19 +1,17 @@
-// `npm test`, `npm run test:e2e` and `npm run test:kafka`: set up, then run one stage (docs/internals/contributing.md).
+// `npm test`, `npm run test:e2e` and `npm run test:brokers`: set up, then run one stage (docs/internals/contributing.md).
 // The last line is the sum: `N passed, N failed`.
 import {root, setUp} from './setup.mjs'
+import {PROJECTS} from './testing/stages.mjs'
 import {runVitest} from './testing/vitest.mjs'
 
 const STAGES = {
   quick: () => [
     check('lint', 'biome', ['check', '.']),
     check('types', 'npm', ['run', '--silent', 'types']),
-    runVitest(['--project=pure', '--project=shared', '--project=isolated', '--tagsFilter=!long']),
+    tests(PROJECTS.quick),
   ],
-  e2e: () => [
-    check('unused code', 'knip', ['--no-progress']),
-    runVitest(['--project=e2e', '--project=integration', '--tagsFilter=!long']),
-  ],
-  kafka: () => [runVitest(['--tagsFilter=kafka-smoke', 'test/e2e/kafka.test.ts'], {CHRONIK_KAFKA: '1'})],
+  brokers: () => [tests(PROJECTS.brokers)],
+  e2e: () => [check('unused code', 'knip', ['--no-progress']), tests(PROJECTS.e2e)],
 }
 
 const stage = process.argv.slice(2).join(' ') || 'quick'
@@ -29,6 +27,11 @@ const [passed, failed] = ['passed', 'failed'].map(key => results.reduce((sum, re
 for (const {summary} of results) if (summary) console.log(summary)
 console.log(`${passed} passed, ${failed} failed`)
 process.exitCode = broken || (failed > 0 ? 1 : 0)
+
+/** @param {string[]} projects */
+function tests(projects) {
+  return runVitest([...projects.map(name => `--project=${name}`), '--tagsFilter=!long'])
+}
 
 /**
  * Runs a tool as one check, at the lowest priority: it uses the CPU while tests wait. Its output is kept if it fails.

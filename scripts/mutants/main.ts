@@ -1,4 +1,4 @@
-// `npm run test:long -- --part mutants [--mutants N] [--seed S] [--seeds N] [--in FOLDER] [--again]`: changes the broker
+// `npm run mutants -- [--mutants N] [--seed S] [--seeds N] [--in FOLDER] [--again]`: changes the broker
 // by machine, one spot at a time, and runs the simulator on each of these mutants until a check fails.
 //   --mutants N   how many are tried (50), of those that the compiler accepts
 //   --seed S      draws others; the same seed goes on where an earlier run ended

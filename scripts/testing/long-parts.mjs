@@ -1,65 +1,66 @@
 /**
+ * A part takes at most 20 minutes on two cores, and all parts together at most two hours. Its files run in parallel.
  * @typedef {object} Part
  * @property {string} about
- * @property {number} [shards] Into how many shards it must be split to stay under 20 minutes on two cores.
- * @property {string[]} [files] Test files that run in this part only.
- * @property {string[]} [repeats] Test files of a shorter tier, which `env` makes more thorough.
- * @property {Record<string, string>} [env]
+ * @property {string[]} [files] Test files that only this part runs.
+ * @property {string[]} [repeats] Test files of CI that this part runs at a larger size (test/helpers/sized.ts).
+ * @property {RegExp} [variantsOf] Instead of those: the tests with the tag `long` in the files that match.
+ * @property {number} [workers] How many files run at once, where tests mostly wait. By default, one for each core.
  */
 
 /** @type {Record<string, Part>} The parts of `npm run test:long`, in their order. */
 export const PARTS = {
-  sweep: {
-    about: '500 simulator seeds, determinism, every planted bug',
-    files: ['test/embedded/sim/seeds.test.ts'],
-    repeats: ['test/embedded/sim/many-seeds.test.ts'],
-    env: {CHRONIK_SIM_SEEDS: '500'},
+  sweeps: {
+    about: 'more seeds, crash images and corrupt inputs, and the planted bugs of the simulator',
+    files: ['test/embedded/sim/self-test.test.ts', 'test/mutants/trial.test.ts'],
+    repeats: [
+      'test/embedded/broker/kafka/consumer-groups.test.ts',
+      'test/embedded/broker/kafka/fuzz.test.ts',
+      'test/embedded/broker/kafka/mixed-groups.test.ts',
+      'test/embedded/sim/many-seeds.test.ts',
+      'test/embedded/sim/schedule-file.test.ts',
+      'test/embedded/wal/crash-images.test.ts',
+      'test/embedded/wal/rules.test.ts',
+      'test/fuzz/decoders.test.ts',
+      'test/fuzz/wal-images.test.ts',
+      'test/inspect/hostile.test.ts',
+      'test/io/node/file-trace/stacks.test.ts',
+      'test/report/loss-is-reported.test.ts',
+      'test/source-lines/damaged-binaries.test.ts',
+      'test/supervisor/files/lock.test.ts',
+      'test/tui/lines.test.ts',
+    ],
   },
-  variants: {about: 'tests tagged "long": more sizes, seeds and suites'},
-  properties: {about: 'the seeded sweeps that other tiers only sample', env: {CHRONIK_FULL_SWEEPS: '1'}},
-  releases: {about: 'clusters, runs and labs of old releases', files: ['test/e2e/compat.test.ts']},
-  images: {
-    about: '500,000 crash images of a log',
-    repeats: ['test/embedded/wal/crash-images.test.ts'],
-    env: {CHRONIK_CRASH_IMAGES: '500000', CHRONIK_RECOVERY_CRASHES: '50000'},
+  variants: {about: 'unit and integration tests with the tag "long"', variantsOf: /^test\/(?!e2e\/)/},
+  'e2e-variants': {about: 'end-to-end tests with the tag "long"', variantsOf: /^test\/e2e\//},
+  'self-test': {
+    about: 'the suites find planted bugs on real processes',
+    files: ['test/e2e/self-test.test.ts', 'test/e2e/written-bugs.test.ts'],
   },
-  fuzz: {
-    about: '2,000,000 corrupt inputs for the decoders',
-    repeats: ['test/fuzz/', 'test/embedded/broker/kafka/fuzz.test.ts'],
-    env: {CHRONIK_FUZZ: '2000000'},
+  crashes: {
+    about: 'the crash search on a store with each of 13 bugs, and its model against ext4 and XFS; needs root',
+    files: ['test/e2e/crash-bugs.test.ts', 'test/file-systems/real.test.ts'],
+    repeats: ['test/file-systems/same-rules.test.ts'],
   },
-  install: {
-    about: 'npm install from a tarball and from git',
+  usage: {
+    about: 'clusters of many kinds, a busy machine, the files of old releases, and npm install',
+    files: ['test/e2e/ordinary.test.ts', 'test/e2e/busy.test.ts', 'test/e2e/compat.test.ts'],
     repeats: ['test/e2e/package.test.ts'],
-    env: {CHRONIK_INSTALL: '1'},
   },
-  plants: {about: 'chronik sim --self-test'},
-  'self-test': {about: 'chronik verify --self-test'},
-  kafka: {about: 'real Apache Kafka', shards: 2, files: ['test/e2e/kafka.test.ts'], env: {CHRONIK_KAFKA: '1'}},
-  'kafka-setups': {
-    about: 'Apache Kafka with separate controllers, and attached with TLS and SASL',
-    files: ['test/e2e/kafka-controllers.test.ts', 'test/e2e/kafka-secured.test.ts'],
-    env: {CHRONIK_KAFKA: '1'},
+  brokers: {
+    about: 'Apache Kafka, etcd, NATS and RabbitMQ; needs Java, Maven, Go, and RabbitMQ or micromamba',
+    files: [
+      'test/e2e/etcd.test.ts',
+      'test/e2e/kafka-controllers.test.ts',
+      'test/e2e/kafka-secured.test.ts',
+      'test/e2e/kafka.test.ts',
+      'test/e2e/nats.test.ts',
+      'test/e2e/rabbitmq.test.ts',
+    ],
   },
   'kafka-volume': {
     about: 'wal verify against Apache Kafka, on damaged data directories',
     files: ['test/kafka-volume/differential.test.ts', 'test/kafka-volume/memory.test.ts'],
-  },
-  'crash-points': {
-    about: 'crash states of a store with each of 12 bugs, and of SQLite',
-    files: ['test/e2e/crash-bugs.test.ts'],
-  },
-  'file-systems': {
-    about: 'the power-loss model against real ext4 and XFS; needs root, loop devices and xfsprogs',
-    files: ['test/file-systems/real.test.ts'],
-    repeats: ['test/file-systems/same-rules.test.ts'],
-    env: {CHRONIK_FILE_PROGRAMS: '500'},
-  },
-  nats: {about: 'real NATS servers; needs Go', files: ['test/e2e/nats.test.ts']},
-  rabbitmq: {about: 'real RabbitMQ; needs it on PATH, or micromamba', files: ['test/e2e/rabbitmq.test.ts']},
-  etcd: {
-    about: 'real etcd clusters; needs Go',
-    files: ['test/e2e/etcd.test.ts'],
   },
   'etcd-volume': {
     about: 'wal verify against etcd, on damaged data directories; needs Go',
@@ -83,13 +84,5 @@ export const PARTS = {
     about: 'the steps of wal verify on RabbitMQ; needs it on PATH, or micromamba',
     files: ['test/remedies/rabbitmq.test.ts'],
   },
-  findings: {about: 'the bugs of real brokers in docs/findings.md', shards: 3, files: ['test/e2e/findings.test.ts']},
-  ordinary: {about: 'every suite on clusters of many kinds', shards: 8, files: ['test/e2e/ordinary.test.ts']},
-  busy: {about: 'starts and verdicts on a starved machine'},
-  'mutant-tools': {
-    about: 'the mutation tester, and three known mutants',
-    files: ['test/mutants/trial.test.ts', 'test/e2e/written-bugs.test.ts'],
-  },
-  seeds: {about: '20,000 simulator seeds', shards: 25},
-  mutants: {about: 'mutation testing; runs only when named'},
+  findings: {about: 'the bugs of real brokers in docs/findings.md', files: ['test/e2e/findings.test.ts']},
 }

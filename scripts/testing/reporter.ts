@@ -4,6 +4,8 @@ import type {Reporter, TestCase, TestModule} from 'vitest/node'
 export interface Totals {
   passed: number
   failed: number
+  /** The reason for each test that was selected, but skipped. */
+  skipped: string[]
 }
 
 const SLOWEST = 10
@@ -21,7 +23,7 @@ export default class SummaryReporter implements Reporter {
     const skipped = tests('skipped')
     for (const reason of new Set(skipped.map(reasonOf))) {
       const these = skipped.filter(test => reasonOf(test) === reason)
-      console.log(`Skipped ${these.length}: ${reason ?? 'in another tier or shard'}`)
+      console.log(`Skipped ${these.length}: ${reason ?? 'in another tier'}`)
       if (reason) for (const test of these) console.log(`  ${test.module.relativeModuleId}: ${test.name}`)
     }
 
@@ -29,7 +31,11 @@ export default class SummaryReporter implements Reporter {
     const broken = modules.filter(
       module => module.state() === 'failed' && module.children.allTests('failed').next().done,
     )
-    const totals: Totals = {passed: tests('passed').length, failed: tests('failed').length + broken.length}
+    const totals: Totals = {
+      passed: tests('passed').length,
+      failed: tests('failed').length + broken.length,
+      skipped: skipped.flatMap(test => reasonOf(test) ?? []),
+    }
     if (process.env.CHRONIK_TEST_TOTALS) writeFileSync(process.env.CHRONIK_TEST_TOTALS, JSON.stringify(totals))
   }
 }
@@ -43,7 +49,7 @@ function secondsOf(module: TestModule): number {
 function reasonOf(test: TestCase): string | undefined {
   const [filter] = test.project.globalConfig.tagsFilter ?? []
   const isFilteredOut = filter !== undefined && test.tags.includes(filter.replace('!', '')) === filter.startsWith('!')
-  if (isFilteredOut || 'otherShard' in test.meta()) return undefined
+  if (isFilteredOut) return undefined
   const result = test.result()
   const note = result.state === 'skipped' ? result.note : undefined
   const fallback = test.module.state() === 'failed' ? 'its file failed' : 'no reason given'

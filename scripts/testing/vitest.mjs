@@ -28,7 +28,7 @@ export async function runVitest(args, settings = {}) {
   process.on('SIGINT', interrupt).on('SIGTERM', interrupt)
   const [code] = await once(child, 'close')
   process.off('SIGINT', interrupt).off('SIGTERM', interrupt)
-  const {passed, failed} = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {passed: 0, failed: 0}
+  const {passed = 0, failed = 0, skipped = []} = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {}
   if (passed + failed === 0) console.log('FAIL  no test ran')
-  return {passed, failed: failed || (code === 0 && passed > 0 ? 0 : 1)}
+  return {passed, failed: failed || (code === 0 && passed > 0 ? 0 : 1), skipped}
 }

@@ -10,6 +10,7 @@ import type {Report} from '../../src/report/report.ts'
 import {compare, flatten} from '../../src/restart/differences.ts'
 import {runEtcd} from '../engines/etcd/real-etcd.ts'
 import {Home} from '../helpers/chronik.ts'
+import {expectIntact} from '../helpers/intact-files.ts'
 
 const ENGINE = `--engine etcd@${ETCD.latest}`
 const MINUTES = 60_000
@@ -34,7 +35,7 @@ it('serves the commands through a failover and membership changes', {timeout: 5 
   await run('start')
   for (const change of ['add', 'remove 1', 'replace 2 --yes']) await run(`cluster ${change}`)
   expect((await run('hardstate')).match(/^n\d(?=.* (same|ahead))/gm)).toEqual(['n2', 'n3', 'n4'])
-  expect(await run('wal verify')).toMatch(/ files: \d+ OK(, 1 NOT CHECKED)?\. etcd will start/)
+  expectIntact(await run('wal verify --json'))
   expect(await run('wal diff')).toContain('entries identical')
   expect(await run('link ls --json')).not.toContain('bypassed')
 })

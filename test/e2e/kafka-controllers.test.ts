@@ -2,10 +2,11 @@ import {dirname} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {cacheDir} from '../../src/engines/releases.ts'
 import {Home} from '../helpers/chronik.ts'
+import {requireKafka} from '../helpers/installed-kafka.ts'
 
-const skipped = process.env.CHRONIK_KAFKA ? '' : ' (skipped: npm run test:long -- --part kafka-setups)'
+beforeAll(requireKafka)
 
-describe.skipIf(skipped)(`Apache Kafka with separate controllers${skipped}`, {timeout: 600_000}, () => {
+describe('Apache Kafka with separate controllers', {timeout: 600_000}, () => {
   let home: Home
   const chronik = async (command: string): Promise<string> => {
     const {code, stdout, stderr} = await home.run(command.split(' '), {env: {XDG_CACHE_HOME: dirname(cacheDir())}})

@@ -9,10 +9,10 @@ import {kafka} from '../../src/engines/built-in.ts'
 import {findKafka, kafkaDefaults} from '../../src/engines/kafka/find.ts'
 import {newPorts} from '../../src/supervisor/files/ports.ts'
 import {Home} from '../helpers/chronik.ts'
+import {requireKafka} from '../helpers/installed-kafka.ts'
 import {store} from '../helpers/key-stores.ts'
 import {until} from '../helpers/nodes.ts'
 
-const skipped = process.env.CHRONIK_KAFKA ? '' : ' (skipped: npm run test:long -- --part kafka-setups)'
 const PASSWORD = 'correct-horse'
 const MODULES = 'org.apache.kafka.common.security'
 
@@ -49,7 +49,9 @@ broker.heartbeat.interval.ms=300
 log.cleaner.dedupe.buffer.size=2097152
 `
 
-describe.skipIf(skipped)(`an attached Apache Kafka with TLS and SASL${skipped}`, {timeout: 600_000}, () => {
+beforeAll(requireKafka)
+
+describe('an attached Apache Kafka with TLS and SASL', {timeout: 600_000}, () => {
   const trusted = store('truststore', 'trust.p12')
   const kill = 'kill -9 $(cat pid)'
   const stop = 'kill $(cat pid); while ps -o stat= -p $(cat pid) | grep -qv Z; do sleep 0.1; done'

@@ -1,28 +1,17 @@
 import {execFileSync} from 'node:child_process'
-import {readFileSync, rmSync, truncateSync, writeFileSync} from 'node:fs'
+import {readFileSync, rmSync, truncateSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import type {LoneRecovery} from '../../src/contracts/lone-node.ts'
-import {kafka} from '../../src/engines/built-in.ts'
-import {kafkaDefaults} from '../../src/engines/kafka/find.ts'
-import {loneRunner} from '../../src/engines/kafka/lone/runner.ts'
 import {cacheDir} from '../../src/engines/releases.ts'
 import type {Report} from '../../src/report/report.ts'
 import {verdictsOf} from '../../src/report/report.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
-import {volumeNode} from '../helpers/volume-node.ts'
+import {requireKafka} from '../helpers/installed-kafka.ts'
 
-// Three Java processes for some minutes: part of `npm run test:long -- --part kafka`, which sets CHRONIK_KAFKA.
-const asked = process.env.CHRONIK_KAFKA !== undefined
-const there = await kafka.availability(kafkaDefaults(process.env))
-const why = asked
-  ? there.available
-    ? ''
-    : ` (skipped: ${there.missing} chronik engine install kafka)`
-  : ' (skipped: npm run test:long -- --part kafka)'
+beforeAll(requireKafka)
 
 // Most of a suite's time goes to starting JVMs, which takes several times as long on a busy machine.
-describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 1_200_000}, () => {
+describe('real Apache Kafka', {timeout: 1_200_000}, () => {
   let home: Home
   beforeAll(() => {
     home = new Home()
@@ -39,38 +28,10 @@ describe.skipIf(why !== '')(`real Apache Kafka${why}`, {timeout: 1_200_000}, () 
       .split('\n')
       .filter(line => line.includes('kafka.Kafka') && line.includes(home.dir) && !line.includes('chronik-guard'))
 
-  it('verify recovery passes: every check, on every node', {tags: 'kafka-smoke'}, async () => {
-    const out = join(home.dir, 'recovery')
-    const run = await chronik('verify', 'recovery', '--engine', 'kafka', '--out', out)
-    const others = verdictsOf(report(out)).filter(v => v.result !== 'pass')
-    expect(others.map(v => v.lacks ?? v)).toEqual(['crash-points'])
-    expect(run.code).toBe(0)
-    expect(report(out).cluster).toMatchObject({scratch: true, nodes: 3, engine: 'kafka'})
-  })
-
   it('verify restart reports the settings that a recreated topic gets back, and nothing else', async () => {
     const run = await chronik('verify', join(projectRoot, 'examples/recreated-topic.ts'), '--engine', 'kafka@4.4.0')
     expect(run.code, run.stdout + run.stderr).toBe(1)
     expect([...new Set(run.stdout.match(/(?<=-t1\/)[\w./]+\w/g))]).toEqual(['configs/retention.ms'])
-  })
-
-  it('lone nodes share a JVM, and each shows the damage of its own disk', {tags: 'kafka-smoke'}, async () => {
-    const recover = async (name: string, damage: Record<string, Uint8Array> = {}): Promise<LoneRecovery> => {
-      const node = await volumeNode(join(home.dir, name))
-      for (const [file, bytes] of Object.entries(damage)) writeFileSync(join(node.dir, file), bytes)
-      const runner = await loneRunner(node)
-      if (!runner) throw new Error('no runner')
-      return runner.recover(node, {signal: AbortSignal.timeout(300_000)}).finally(() => runner.close())
-    }
-    const recoveries = await Promise.all([
-      recover('intact'),
-      recover('time-index', {'orders-0/00000000000000000000.timeindex': new Uint8Array(12)}),
-      recover('checkpoint', {'orders-0/leader-epoch-checkpoint': new Uint8Array(12)}),
-    ])
-    const orders = recoveries.map(one =>
-      one.result === 'recovered' ? one.logs.find(log => log.name.startsWith('orders/0 '))?.records?.length : one.result,
-    )
-    expect(orders).toEqual([30, 20, 'exit'])
   })
 
   it('verify transactions passes: the leaders of its partitions are found', async () => {

@@ -5,6 +5,7 @@ import {cacheDir} from '../../src/engines/api.ts'
 import {installProgram} from '../../src/engines/go-program.ts'
 import {NATS_SERVER} from '../../src/engines/nats/program.ts'
 import {Home} from '../helpers/chronik.ts'
+import {expectIntact} from '../helpers/intact-files.ts'
 
 const ENGINE = `nats@${NATS_SERVER.latest}`
 const MINUTES = 60_000
@@ -44,7 +45,7 @@ it('serves the commands, and no route bypasses the proxies after a failover', {t
   expect(await ok('consume my.orders --from-beginning --max 2')).toBe('a\nb\n')
   expect(await ok('load --rate 50/s --for 10s')).toContain(' 0 missing')
   expect((await ok('hardstate -t my.orders')).match(/tav\.idx.* same$/gm)).toHaveLength(3)
-  expect(await ok('wal verify')).toMatch(/ files: \d+ OK, \d+ NOT CHECKED\. NATS will start\.$/m)
+  expectIntact(await ok('wal verify --json'))
   expect(await ok('wal diff -t my.orders --partition 1')).toContain('n2 and n3: records identical from 0 to 1')
   await ok('topic delete load')
   await expect.poll(() => ok('topic ls'), {timeout: MINUTES}).toMatch(/^NAME.*\nmy.orders +2 +3\nsingle +1 +1\n$/)

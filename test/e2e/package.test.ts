@@ -16,6 +16,7 @@ import {homedir, tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {projectRoot} from '../helpers/chronik.ts'
+import {sized} from '../helpers/sized.ts'
 
 const dir = mkdtempSync(join(tmpdir(), 'chronik-pack-'))
 const home = join(dir, 'home')
@@ -23,16 +24,17 @@ let tarball = ''
 let sizes = new Map<string, number>()
 let names: string[] = []
 
-/** `npm run test:e2e` does what npm would do; `npm run test:long -- --part install` lets npm do it. */
-const ways: Record<string, (into: string) => void> = process.env.CHRONIK_INSTALL
-  ? {
-      'from a tarball': into => npm(['install', tarball], into),
-      'from a git URL': into => {
-        execFileSync('git', ['clone', '-q', projectRoot, join(dir, 'clone')])
-        npm(['install', `git+file://${join(dir, 'clone')}`], into)
-      },
-    }
-  : {'beside the packages that it depends on': unpack}
+/** CI does what npm would do, and the long tier lets npm do it. */
+const ways = sized<Record<string, (into: string) => void>>({
+  ci: {'beside the packages that it depends on': unpack},
+  long: {
+    'from a tarball': into => npm(['install', tarball], into),
+    'from a git URL': into => {
+      execFileSync('git', ['clone', '-q', projectRoot, join(dir, 'clone')])
+      npm(['install', `git+file://${join(dir, 'clone')}`], into)
+    },
+  },
+})
 
 function npm(args: string[], cwd: string): string {
   const env = {

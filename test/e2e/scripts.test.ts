@@ -14,7 +14,7 @@ const filesBelow = (folder: string, name: RegExp): string[] =>
     .map(path => join(folder, path))
 
 /** `.ci/run` runs these in full. */
-const IN_CI = ['test', 'test:e2e', 'test:kafka', 'build', 'lint', 'types']
+const IN_CI = ['test', 'test:e2e', 'test:brokers', 'build', 'lint', 'types']
 /** The cheapest call that loads each other script. Node.js exits 1 for a module that it cannot load. */
 const STARTS: Array<[script: string, args: string[], exitCode: number]> = [
   ['start', ['--no-such-flag'], EXIT.usage],
@@ -22,6 +22,7 @@ const STARTS: Array<[script: string, args: string[], exitCode: number]> = [
   ['docs', [join(home.dir, 'pages')], EXIT.ok],
   ['docs:pictures', [], EXIT.environment],
   ['test:long', ['--list'], EXIT.ok],
+  ['mutants', ['--mutants', '0'], EXIT.usage],
   ['raft:conformance', [RAFT_FILE], EXIT.ok],
   ['wal:conformance', [dirname(filesBelow('test/fixtures/wal-images', /expected\.json$/)[0])], EXIT.ok],
 ]
@@ -31,7 +32,7 @@ afterAll(() => home.remove())
 
 // test/docs.test.ts loads the same generator.
 for (const [script, args, exitCode] of STARTS)
-  it(`npm run ${script} starts`, {tags: script === 'docs' ? 'long' : []}, async () => {
+  it(`npm run ${script} starts`, {tags: ['docs', 'mutants'].includes(script) ? 'long' : []}, async () => {
     const env = {
       ...home.env,
       PATH: process.env.PATH,

@@ -7,11 +7,12 @@ import {execa} from 'execa'
 import {beforeEach, describe, expect, it, onTestFinished} from 'vitest'
 import {losableSteps} from '../../src/crash/model/loss.ts'
 import {onPath} from '../../src/io/node/on-path.ts'
+import {sized} from '../helpers/sized.ts'
 import {type Tree, UNAVAILABLE} from '../io/node/undo-journal/machine.ts'
 import {allows, summary, traced, treeOf} from './model.ts'
 import {INITIAL, programOf} from './programs.ts'
 
-const PROGRAMS = Number(process.env.CHRONIK_FILE_PROGRAMS ?? 50)
+const PROGRAMS = sized({long: 50, large: 500})
 const BATCH = 50
 const BOTH = ['ext4', 'xfs'] as const
 type FileSystem = (typeof BOTH)[number]

@@ -3,11 +3,12 @@ import {expect, it} from 'vitest'
 import {FILE_SYSTEM_MODELS} from '../../src/contracts/power-loss.ts'
 import type {Step} from '../../src/crash/model/disk-history.ts'
 import {imageAfter, lossOf} from '../../src/crash/model/power-loss.ts'
+import {sized} from '../helpers/sized.ts'
 import {UNAVAILABLE} from '../io/node/undo-journal/machine.ts'
 import {allows, summary, traced, treeOf} from './model.ts'
 import {programOf} from './programs.ts'
 
-const SEEDS = Array.from({length: Number(process.env.CHRONIK_FILE_PROGRAMS ?? 4)}, (_, seed) => seed)
+const SEEDS = Array.from({length: sized({ci: 4, long: 40, large: 500})}, (_, seed) => seed)
 
 /** The undo journal then counts the whole file as synced, so it loses less (docs/internals/power-loss.md). */
 function syncsRangeAfterTruncation(steps: readonly Step[]): boolean {

@@ -81,7 +81,7 @@ function plainWalCrc(bytes: Uint8Array, version: 1 | 2): number {
   return zlib.crc32(copy.subarray(to), zlib.crc32(copy.subarray(0, from)))
 }
 
-describe('fuzz', {timeout: 3_600_000}, () => {
+describe('fuzz', () => {
   it('log files of every writer: walked to their end, and no record whose checksum is wrong', () => {
     const samples = [...filesNamed('chronik-server', /\.log$/), ...filesNamed('wal-images', /^wal_.*\.log$/)].filter(
       bytes => bytes.length > 0 && bytes.length < 20_000 && bytes[0] === 0x7e,

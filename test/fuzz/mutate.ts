@@ -1,9 +1,10 @@
 import {viewOf} from '../../src/base/bytes.ts'
 import type {SeededRandom} from '../../src/base/random.ts'
 import {HEADER_BYTES, WAL_MAGIC, walRecordCrc} from '../../src/formats/wal-record.ts'
+import {sized} from '../helpers/sized.ts'
 
 /** Executions of all fuzzers of one run of the tests together; a long run asks for more. Each takes its share. */
-export const FUZZ_RUNS = Number(process.env.CHRONIK_FUZZ ?? 5_000)
+export const FUZZ_RUNS = sized({ci: 5_000, long: 50_000, large: 2_000_000})
 
 /** Bytes at which decoders tend to err. */
 const INTERESTING = [0, 1, 2, 4, 5, 0x7f, 0x80, 0xfe, 0xff, 0x7e, 0xca]

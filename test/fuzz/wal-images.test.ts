@@ -69,5 +69,5 @@ describe('fuzz', () => {
       }
     }
     expect(Math.min(ends.ok, ends.refused)).toBeGreaterThan(FUZZ_RUNS / 200)
-  }, 3_600_000)
+  })
 })

@@ -8,3 +8,8 @@ export function installedKafka(): KafkaInstall | undefined {
     return undefined
   }
 }
+
+/** Throws, with the command that installs Apache Kafka, if it is missing. */
+export function requireKafka(): void {
+  findKafka(kafkaDefaults(process.env))
+}

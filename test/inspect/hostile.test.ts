@@ -9,7 +9,7 @@ import {readNode} from '../../src/inspect/node.ts'
 import {type Seen, walk} from '../../src/inspect/walk.ts'
 import {nodeFiles} from '../../src/io/node/read-only-files.ts'
 import type {ReadOnlyFiles} from '../../src/io/ports.ts'
-import {sweep} from '../helpers/sweep.ts'
+import {sized} from '../helpers/sized.ts'
 import {entry, Folder, hardState, record, SegmentBuilder} from './fixtures.ts'
 
 let folder: Folder
@@ -48,7 +48,7 @@ describe('hostile files', () => {
     ['0xFF', new Uint8Array(100_000).fill(0xff)],
     [
       'nothing but magic numbers',
-      new Uint8Array(sweep({sample: 10_000, full: 100_000})).map((_, i) => [0x7e, 0xca, 2, 5][i % 4]),
+      new Uint8Array(sized({ci: 10_000, long: 100_000})).map((_, i) => [0x7e, 0xca, 2, 5][i % 4]),
     ],
     ['a length of 4 GB', Uint8Array.of(0x7e, 0xca, 2, 1, 0xff, 0xff, 0xff, 0xff, 0, 0, 0, 0, 0, 0)],
     ['a topic longer than the file', Uint8Array.of(0x7e, 0xca, 2, 1, 0xff, 0xff, 0, 0, 0, 0, 0, 0, 0xff, 0xff)],

@@ -14,7 +14,7 @@ import {sideBySide} from '../../src/report/side-by-side.ts'
 import {reportLines} from '../../src/report/tty.ts'
 import {HostEvents} from '../../src/runner/host-events.ts'
 import {assemble} from '../../src/runner/run.ts'
-import {sweep} from '../helpers/sweep.ts'
+import {sized} from '../helpers/sized.ts'
 import {about} from '../judge/evidence.ts'
 import {Incident, KAFKA} from '../judge/incident.ts'
 import {reportSchema} from './report-schema.ts'
@@ -122,7 +122,7 @@ it('if an acknowledged record is missing, no rendering of the report says that n
     if (evidence.faults.length === 0) expect(report.exitCode).not.toBe(0)
     expect(reportSchema.safeParse(report).error).toBeUndefined()
   })
-  await fc.assert(property, {numRuns: sweep({sample: 200, full: 1_000})})
+  await fc.assert(property, {numRuns: sized({ci: 200, long: 1_000})})
   // Both permitted and forbidden losses were generated.
   expect([...exitCodes]).toEqual(expect.arrayContaining([0, 1]))
 })

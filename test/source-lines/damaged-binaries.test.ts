@@ -5,7 +5,7 @@ import {expect, it} from 'vitest'
 import {Binary} from '../../src/source-lines/binary.ts'
 import {Elf} from '../../src/source-lines/elf.ts'
 import {demangler, dwarfOf} from '../../src/source-lines/reader.ts'
-import {sweep} from '../helpers/sweep.ts'
+import {sized} from '../helpers/sized.ts'
 import {bytesOf, codeOf, directoryWith, fixture, linesAt} from './binaries.ts'
 import {GO_STACK, goBinary} from './go-binary.ts'
 
@@ -48,7 +48,7 @@ it.each(SUBJECTS)('a damaged binary of $name gives frames that can be shown', ({
       expect(frame.file ?? '').not.toMatch(/^\//)
     }
   })
-  fc.assert(property, {seed: 1, numRuns: sweep({sample: 60, full: 1000})})
+  fc.assert(property, {seed: 1, numRuns: sized({ci: 60, long: 1000})})
   // The damage reaches past the headers, and is not all harmless.
   expect(withLines).toBeGreaterThan(0)
   expect(withLines).toBeLessThan(runs)

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import {expect, it} from 'vitest'
 import {abridged, cells, cut, cutMiddle, fitted, plainText, span} from '../../src/tui/lines.ts'
-import {sweep} from '../helpers/sweep.ts'
+import {sized} from '../helpers/sized.ts'
 
 it('truncated text is never wider than the limit', () => {
   const text = fc.string({
@@ -17,7 +17,7 @@ it('truncated text is never wider than the limit', () => {
       ])
         expect(cells(result), result).toBeLessThanOrEqual(width)
     }),
-    {numRuns: sweep({sample: 50, full: 500}), seed: 1},
+    {numRuns: sized({ci: 50, long: 500}), seed: 1},
   )
 })
 

@@ -4,9 +4,10 @@ import {afterAll, describe, expect, it} from 'vitest'
 import {programPath} from '../../../src/base/package-root.ts'
 import {Pool} from '../../../src/embedded/sim/pool.ts'
 import {runTask} from '../../../src/embedded/sim/task.ts'
+import {sized} from '../../helpers/sized.ts'
 
-/** Seeds of 20 s of simulated time in every run of the tests; `npm run test:long` takes very many more. */
-const SEEDS = Number(process.env.CHRONIK_SIM_SEEDS ?? 1)
+/** Each seed simulates 20 s. */
+const SEEDS = sized({ci: 1, long: 60, large: 20_000})
 /** Seeds that are run twice, once here and once in a worker. */
 const TWICE = Math.min(20, Math.ceil(SEEDS / 5))
 
@@ -39,7 +40,7 @@ describe('many seeds', () => {
     })
     expect(acknowledged).toBeGreaterThan(SEEDS * 50)
     expect(scenarios.size).toBeGreaterThan(Math.min(SEEDS / 10, 10))
-  }, 1_800_000)
+  })
 
   it(`sim: ${TWICE} seeds here and in workers, their traces are equal byte for byte`, async () => {
     for (let seed = 1; seed <= TWICE; seed++) {
@@ -52,5 +53,5 @@ describe('many seeds', () => {
       expect(here.lines, `seed ${seed}`).toBeGreaterThan(1_000)
       expect(there.sum(), `seed ${seed}`).toBe(here.sum())
     }
-  }, 240_000)
+  })
 })

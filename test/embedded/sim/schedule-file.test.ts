@@ -6,7 +6,7 @@ import {ALL_SCENARIOS} from '../../../src/embedded/sim/aimed-scenarios.ts'
 import {generate} from '../../../src/embedded/sim/generate.ts'
 import {checkedSchedule} from '../../../src/embedded/sim/schedule-file.ts'
 import {projectRoot} from '../../helpers/chronik.ts'
-import {sweep} from '../../helpers/sweep.ts'
+import {sized} from '../../helpers/sized.ts'
 
 const kill = {atMs: 100, do: 'kill', who: 1, downMs: 5}
 const schedule = {...generate({seed: 1, forMs: 1_000, nodes: 3}), list: [kill]}
@@ -16,7 +16,7 @@ describe('a schedule that is read from a file', () => {
     const folder = join(projectRoot, 'test/regressions')
     const written = readdirSync(folder).map(name => JSON.parse(readFileSync(join(folder, name), 'utf8')))
     for (const scenario of ALL_SCENARIOS)
-      for (let seed = 1; seed <= sweep({sample: 1, full: 2}); seed++)
+      for (let seed = 1; seed <= sized({ci: 1, long: 2}); seed++)
         written.push(JSON.parse(JSON.stringify(generate({seed, scenario}))))
     for (const one of written) deepStrictEqual(checkedSchedule(one), one)
   })

@@ -34,12 +34,13 @@ import {
   ZEROS,
 } from '../../helpers/crash-disk.ts'
 import {ManualClock, type MemoryDisk} from '../../helpers/memory-disk.ts'
+import {sized} from '../../helpers/sized.ts'
 import {viewOf} from './group-images.ts'
 import {entries} from './log-lab.ts'
 
 /** As many images in every run; a long run asks for more. */
-const IMAGES = Number(process.env.CHRONIK_CRASH_IMAGES ?? 500)
-const RECOVERY_CRASHES = Number(process.env.CHRONIK_RECOVERY_CRASHES ?? 50)
+const IMAGES = sized({ci: 500, long: 10_000, large: 500_000})
+const RECOVERY_CRASHES = IMAGES / 10
 
 const GROUP = 'orders/0'
 const DIR = 'wal/orders/0'
@@ -475,7 +476,7 @@ describe('crash images', () => {
     expect(tally.images).toBe(IMAGES)
     expect(tally.resumed).toBeGreaterThan(IMAGES / 20)
     expect(tally.recoveryCrashes).toBeGreaterThanOrEqual(RECOVERY_CRASHES)
-  }, 3_600_000)
+  })
 
   const few = {images: 3_000, recoveries: 0}
   const trial = async (change: (r: Recorded) => Recorded, parts = defaultWalParts): Promise<string> => {

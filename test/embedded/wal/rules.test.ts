@@ -6,7 +6,7 @@ import type {Outcome} from '../../../scripts/conformance/image.ts'
 import {SeededRandom} from '../../../src/base/random.ts'
 import {decide, type Facts, RULES} from '../../../src/embedded/wal/rules.ts'
 import {MemoryDisk} from '../../helpers/memory-disk.ts'
-import {sweep} from '../../helpers/sweep.ts'
+import {sized} from '../../helpers/sized.ts'
 import {DIR, LOG_ID, listing, SegmentImage, segmentPath, snapshotBytes, snapshotPath, viewOf} from './group-images.ts'
 
 const VALUES: {[K in keyof Facts]: ReadonlyArray<Facts[K]>} = {
@@ -359,7 +359,7 @@ function sometimesLast(n: number, random: SeededRandom): number {
 describe('two readers of random logs', () => {
   it('give the same outcome (half of the directories are damaged)', async () => {
     const seen = new Map<string, number>()
-    for (let seed = 0; seed < sweep({sample: 750, full: 1_500}); seed++) {
+    for (let seed = 0; seed < sized({ci: 750, long: 1_500}); seed++) {
       const disk = randomDirectory(new SeededRandom(seed))
       const before = listing(disk)
       const first = byInspect(viewOf(disk), DIR, LOG_ID)

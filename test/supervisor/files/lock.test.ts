@@ -7,7 +7,7 @@ import {build} from 'esbuild'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {turnAfter} from '../../../src/supervisor/files/lock.ts'
 import {outcome} from '../../helpers/chronik.ts'
-import {sweep} from '../../helpers/sweep.ts'
+import {sized} from '../../helpers/sized.ts'
 
 const root = dirname(dirname(dirname(dirname(fileURLToPath(import.meta.url)))))
 const RACERS = 8
@@ -72,7 +72,7 @@ describe('lock', {timeout: 120_000}, () => {
 
   it('also where one died while it took it over', async () => {
     const [dead, next] = ['one life', 'another'].map(startTime => JSON.stringify({pid: process.pid, startTime}))
-    for (let round = 0; round < sweep({sample: 1, full: 3}); round++) {
+    for (let round = 0; round < sized({ci: 1, long: 3}); round++) {
       const place = mkdtempSync(join(dir, 'half-'))
       const lock = join(place, 'lock')
       writeFileSync(lock, dead)

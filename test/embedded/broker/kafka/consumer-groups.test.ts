@@ -7,7 +7,7 @@ import {FakeBackend} from '../../../helpers/fake-backend.ts'
 import {Member, REBALANCE_MS} from '../../../helpers/group-members.ts'
 import type {RequestOf} from '../../../helpers/kafka-apis.ts'
 import {KafkaClient} from '../../../helpers/kafka-client.ts'
-import {sweep} from '../../../helpers/sweep.ts'
+import {sized} from '../../../helpers/sized.ts'
 
 const OFFSETS = '__consumer_offsets'
 const SESSION_MS = 45_000
@@ -364,7 +364,7 @@ describe('groups with the consumer protocol', () => {
   })
 
   it('no partition ever has two readers, whatever comes, goes, gets lost or changes its coordinator', async () => {
-    for (let seed = 1; seed <= sweep({sample: 5, full: 25}); seed++) {
+    for (let seed = 1; seed <= sized({ci: 5, long: 25}); seed++) {
       const random = new SeededRandom(seed)
       const groupId = `g${seed}`
       const members: Member[] = []

@@ -8,7 +8,7 @@ import {KafkaError as E} from '../../../../src/formats/kafka/errors.ts'
 import {FakeBackend} from '../../../helpers/fake-backend.ts'
 import {CLASSIC_SESSION_MS, ClassicMember, Member, REBALANCE_MS, subscription} from '../../../helpers/group-members.ts'
 import {KafkaClient} from '../../../helpers/kafka-client.ts'
-import {sweep} from '../../../helpers/sweep.ts'
+import {sized} from '../../../helpers/sized.ts'
 
 const OFFSETS = '__consumer_offsets'
 const ALL = [0, 1, 2, 3, 4, 5]
@@ -244,7 +244,7 @@ describe('groups with members of both protocols', () => {
 
   it('no partition ever has two readers, whoever comes, goes, misses an answer or changes the coordinator', async () => {
     const seen = new Set<string>()
-    for (let seed = 1; seed <= sweep({sample: 5, full: 30}); seed++) {
+    for (let seed = 1; seed <= sized({ci: 5, long: 30}); seed++) {
       const random = new SeededRandom(seed)
       const groupId = `g${seed}`
       const cooperative = seed % 2 === 0

@@ -11,7 +11,7 @@ import {TraceControl} from '../../../../src/io/node/file-trace/control.ts'
 import {markerRecord} from '../../../../src/io/node/file-trace/records.ts'
 import type {Mechanism} from '../../../../src/io/node/undo-journal/mechanism.ts'
 import {linesOf} from '../../../../src/source-lines/lookup.ts'
-import {sweep} from '../../../helpers/sweep.ts'
+import {sized} from '../../../helpers/sized.ts'
 import {Machine, UNAVAILABLE} from '../undo-journal/machine.ts'
 
 const PROGRAMS = fileURLToPath(new URL('programs', import.meta.url))
@@ -122,7 +122,7 @@ describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
     expect(functionsIn(stacks.get('inside'), compile('busy', 'busy.c'))).toEqual(['work'])
   })
 
-  const seeds = Array.from({length: sweep({sample: 1, full: 50})}, (_, at) => at + 1)
+  const seeds = Array.from({length: sized({ci: 1, long: 50})}, (_, at) => at + 1)
   test.for(seeds)('survives damaged binaries, seed %i', async seed => {
     const random = new SeededRandom(seed)
     const whole = readFileSync(library())

@@ -1,0 +1,17 @@
+interface Sizes<T> {
+  /** In `npm test` and `.ci/run`. Omit it in a test that only the long tier runs. */
+  ci?: T
+  /** In `npm run test:long`. */
+  long: T
+  /** In `npm run test:long -- --large`, which has no time budget. */
+  large?: T
+}
+
+/** Chooses a test's size, such as a number of seeds or a list of cases, by the variable CHRONIK_TEST_SIZE. */
+export function sized<T>({ci, long, large}: Sizes<T>): T {
+  const size = process.env.CHRONIK_TEST_SIZE ?? 'ci'
+  if (size === 'ci') return ci ?? long
+  if (size === 'long') return long
+  if (size === 'large') return large ?? long
+  throw new Error(`CHRONIK_TEST_SIZE must be ci, long or large, not "${size}".`)
+}

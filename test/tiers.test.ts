@@ -1,0 +1,103 @@
+// Every test runs somewhere: in a stage of .ci/run, or in a part of the long tier.
+import {readdirSync, readFileSync} from 'node:fs'
+import {join} from 'node:path'
+import picomatch from 'picomatch'
+import {describe, expect, it} from 'vitest'
+import {projectRoot} from './helpers/chronik.ts'
+
+interface Part {
+  files?: string[]
+  repeats?: string[]
+  variantsOf?: RegExp
+}
+
+interface Project {
+  name: string
+  include: string[]
+  exclude?: string[]
+}
+
+const load = (path: string) => import(join(projectRoot, path))
+const PARTS: Record<string, Part> = (await load('scripts/testing/long-parts.mjs')).PARTS
+const PROJECTS_OF_STAGES: Record<string, string[]> = (await load('scripts/testing/stages.mjs')).PROJECTS
+const PROJECTS: Array<{test: Project}> = (await load('vitest.config.ts')).default.test.projects
+const {hasLongTag, selectionOf, testFiles} = await load('scripts/testing/selection.mjs')
+const {closingLines} = await load('scripts/testing/part-results.mjs')
+
+const FILES: string[] = testFiles()
+const read = (file: string): string => readFileSync(join(projectRoot, file), 'utf8')
+
+/** The files that each stage runs, once for each of its projects. */
+const CI_RUNS = PROJECTS.flatMap(({test: {name, include, exclude}}) => {
+  const isInProject = picomatch(include, {ignore: exclude})
+  const files = FILES.filter(file => isInProject(file))
+  const stages = Object.keys(PROJECTS_OF_STAGES).filter(stage => PROJECTS_OF_STAGES[stage].includes(name))
+  return stages.map(stage => ({stage, files}))
+})
+
+function stagesOf(file: string): string[] {
+  return CI_RUNS.filter(run => run.files.includes(file)).map(run => run.stage)
+}
+
+function partsWith(matches: (part: Part) => boolean | undefined): string[] {
+  return Object.keys(PARTS).filter(name => matches(PARTS[name]))
+}
+
+describe('the tiers', () => {
+  it('give every test file to exactly one stage or part', () => {
+    const owners = FILES.map(file => ({
+      file,
+      owners: [...stagesOf(file), ...partsWith(part => part.files?.includes(file))],
+    }))
+    expect(owners.filter(one => one.owners.length !== 1)).toEqual([])
+  })
+
+  it('name only files that exist', () => {
+    const named = Object.values(PARTS).flatMap(({files = [], repeats = []}) => [...files, ...repeats])
+    expect(named.filter(file => !FILES.includes(file))).toEqual([])
+  })
+
+  it('give every test with the tag "long" to exactly one part', () => {
+    const selected = Object.values(PARTS)
+      .map(part => selectionOf(part))
+      .flatMap(({files, tagsFilter}) => (tagsFilter === 'long' ? files : []))
+    const tagged = FILES.filter(hasLongTag)
+    expect(tagged.length).toBeGreaterThan(0)
+    expect(tagged.filter(file => selected.filter(other => other === file).length !== 1)).toEqual([])
+  })
+
+  it('have that tag only in test files, where the runner looks for it', () => {
+    const helpers = readdirSync(join(projectRoot, 'test'), {recursive: true, encoding: 'utf8'})
+      .map(name => `test/${name}`)
+      .filter(file => /\.tsx?$/.test(file) && !FILES.includes(file))
+    expect(helpers.filter(hasLongTag)).toEqual([])
+  })
+
+  it('repeat every test of CI that has a larger size', () => {
+    const withSizes = FILES.filter(file => /\bsized(<.*>)?\(\{\s*ci:/.test(read(file)))
+    expect(withSizes.length).toBeGreaterThan(0)
+    expect(withSizes.filter(file => partsWith(part => part.repeats?.includes(file)).length !== 1)).toEqual([])
+  })
+})
+
+describe('the closing table of the long tier', () => {
+  const part = {seconds: 90, passed: 3, failed: 0, skipped: []}
+
+  it('tells a failed part and an incomplete one from one that passed', () => {
+    const lines: string[] = closingLines([
+      {...part, name: 'a'},
+      {...part, name: 'b', failed: 1, skipped: ['needs Go']},
+      {...part, name: 'c', skipped: ['needs Java', 'needs Java']},
+    ])
+    expect(lines.filter(Boolean).map(line => line.replace(/ +/g, ' '))).toEqual([
+      'PART RESULT PASSED FAILED SKIPPED MINUTES',
+      'a pass 3 0 0 1.5',
+      'b FAIL 3 1 1 1.5',
+      'c INCOMPLETE 3 0 2 1.5',
+      'total FAIL 9 1 3 4.5',
+      'NOT RUN 1 test of b: needs Go',
+      'NOT RUN 2 tests of c: needs Java',
+      '9 passed, 1 failed',
+    ])
+  })
+})
