@@ -1,10 +1,11 @@
 // What a search can claim: its coverage, its list of work, and what it has left out.
+import {some} from '../base/lists.ts'
 import {CRASH_FAULTS, type CrashCoverage, type EventCoverage, type OriginalProgram} from '../contracts/crash-search.ts'
 import type {OpenItem, WorkItem} from '../contracts/work.ts'
 import {conclude} from '../judge/conclusion.ts'
 import {openLines} from '../judge/open-work.ts'
 import {type Judgement, pass, unknown} from '../judge/verdict.ts'
-import {count, some} from '../judge/words.ts'
+import {count} from '../judge/words.ts'
 import {isCovered} from './check/coverage.ts'
 import {isOnlyScreenedSite} from './check/site-results.ts'
 import {describeCoverage, describeEvents, gapsOf, sitesTriedWith, timeAdvice} from './coverage-words.ts'

@@ -1,7 +1,8 @@
 // Says which required work is open, and why.
+import {groupedBy, some} from '../base/lists.ts'
 import type {OpenItem, WorkKind} from '../contracts/work.ts'
 import {totalOf} from './conclusion.ts'
-import {count, some} from './words.ts'
+import {count} from './words.ts'
 
 const NOUNS: Record<WorkKind, string> = {
   check: 'check',
@@ -19,9 +20,9 @@ const PLURALS: Partial<Record<WorkKind, string>> = {state: 'crashes'}
 
 /** For a last line: `212 crashes and 5 events (out of time); 1 event (not reached)`. */
 export function openWords(open: readonly OpenItem[]): string {
-  return groupedBy(open, item => item.reason)
+  return [...groupedBy(open, item => item.reason).values()]
     .map(ofReason => {
-      const kinds = groupedBy(ofReason, item => item.kind).map(all =>
+      const kinds = [...groupedBy(ofReason, item => item.kind).values()].map(all =>
         count(totalOf(all), NOUNS[all[0].kind], PLURALS[all[0].kind]),
       )
       const listed = kinds.length > 1 ? `${kinds.slice(0, -1).join(', ')} and ${kinds.at(-1)}` : kinds[0]
@@ -32,14 +33,8 @@ export function openWords(open: readonly OpenItem[]): string {
 
 /** One line for each kind and reason, with the names and the first detail. */
 export function openLines(open: readonly OpenItem[]): string[] {
-  return groupedBy(open, item => `${item.kind} ${item.reason}`).map(all => {
+  return [...groupedBy(open, item => `${item.kind} ${item.reason}`).values()].map(all => {
     const detail = all.find(item => item.detail !== undefined)?.detail
     return [openWords(all), some([...new Set(all.map(item => item.name))]), detail].filter(Boolean).join(': ')
   })
-}
-
-function groupedBy(items: readonly OpenItem[], keyOf: (item: OpenItem) => string): OpenItem[][] {
-  const groups = new Map<string, OpenItem[]>()
-  for (const item of items) if (!groups.get(keyOf(item))?.push(item)) groups.set(keyOf(item), [item])
-  return [...groups.values()]
 }

@@ -47,11 +47,6 @@ export function count(n: number, one: string, many = `${one}s`): string {
   return `${n} ${n === 1 ? one : many}`
 }
 
-/** The first few of a list, and how many more there are. */
-export function some(items: readonly string[], most = 3): string {
-  return items.length <= most ? items.join(', ') : `${items.slice(0, most).join(', ')} and ${items.length - most} more`
-}
-
 /** Is it the metadata group, under any engine's name for it? Messages omit its name. */
 export function isMetadata(group: string): boolean {
   return /^__(raft|cluster)_metadata\//.test(group)

@@ -1,8 +1,9 @@
 // Chooses the run that a search continues.
+
 import {ChronikError, EXIT} from '../../base/errors.ts'
+import {some} from '../../base/lists.ts'
 import {oneLine} from '../../base/one-line.ts'
 import type {Continuation} from '../../contracts/crash-search.ts'
-import {some} from '../../judge/words.ts'
 import {addProgress, type Identity, type Progress, readProgress} from './progress-file.ts'
 
 /** The progress of the first candidate with this identity, and a note for the report. Without one, it is empty. */

@@ -1,8 +1,8 @@
 // Puts a crash state into words: its headline, the operations around it, and what it has lost.
+import {some} from '../../base/lists.ts'
 import {nodeNames} from '../../base/node-names.ts'
 import {formatCount} from '../../base/units.ts'
 import type {OperationAtCrash} from '../../contracts/crash-search.ts'
-import {some} from '../../judge/words.ts'
 import type {Culprit} from '../diagnosis/causes.ts'
 import {grows, type Step} from '../model/disk-history.ts'
 import {isTorn, keptBytes, type Remainder} from '../model/loss.ts'

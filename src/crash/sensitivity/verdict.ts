@@ -1,7 +1,7 @@
 // Tells the user what the states of the sensitivity check have shown.
+import {some} from '../../base/lists.ts'
 import type {CrashCoverage, Sensitivity} from '../../contracts/crash-search.ts'
 import {fail} from '../../judge/verdict.ts'
-import {some} from '../../judge/words.ts'
 import type {TitledJudgement} from '../finding/verdict.ts'
 import {siteName} from '../trace/sites.ts'
 

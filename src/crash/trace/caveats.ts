@@ -1,5 +1,5 @@
 // What a trace leaves open, so that a result does not claim more than was tried.
-import {some} from '../../judge/words.ts'
+import {some} from '../../base/lists.ts'
 import type {DiskHistory} from '../model/disk-history.ts'
 import {filePattern} from './sites.ts'
 

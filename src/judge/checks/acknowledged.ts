@@ -1,5 +1,6 @@
 import {formatMembers} from '../../base/format-members.ts'
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
+import {distinct, some} from '../../base/lists.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {formatCount} from '../../base/units.ts'
 import {brokersOf} from '../../contracts/layout.ts'
@@ -13,8 +14,8 @@ import {replicasOf} from '../replicas.ts'
 import {wasDeleted} from '../topic-orders.ts'
 import {wasSeenDeleted} from '../topics-gone.ts'
 import {fail, type Judgement, notApplicable, pass, unknown} from '../verdict.ts'
-import {changeCite, count, nodeWords, some} from '../words.ts'
-import {distinct, newestCopies, termAt} from './disk.ts'
+import {changeCite, count, nodeWords} from '../words.ts'
+import {newestCopies, termAt} from './disk.ts'
 
 export const acknowledgedOnQuorum = defineCheck({
   id: 'D7',

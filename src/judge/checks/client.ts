@@ -1,10 +1,11 @@
+import {some} from '../../base/lists.ts'
 import {type Check, defineCheck} from '../check.ts'
 import type {About, DiskReading, Evidence, Operation} from '../evidence.ts'
 import {anomalyText} from '../history/anomaly-text.ts'
 import {type Anomaly, type HistoryReading, readHistory} from '../history.ts'
 import {assess, lostRecords, permittedLoss, reasonsOf, type Tally} from '../promise/assess.ts'
 import {type Cite, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
-import {count, inRun, placeWords, some} from '../words.ts'
+import {count, inRun, placeWords} from '../words.ts'
 
 /** A check that fails on some kinds of anomaly in the client history. */
 interface Rule<Id extends string = string, Name extends string = string>

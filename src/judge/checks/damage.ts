@@ -1,9 +1,9 @@
 import type {NodeId} from '../../base/ids.ts'
+import {distinct, some} from '../../base/lists.ts'
 import {defineCheck} from '../check.ts'
 import type {DiskReading, GroupReading} from '../evidence.ts'
 import {type Cite, fail, pass, unknown} from '../verdict.ts'
-import {count, placeCite, placeWords, some} from '../words.ts'
-import {distinct} from './disk.ts'
+import {count, placeCite, placeWords} from '../words.ts'
 
 interface Damaged {
   disk: DiskReading

@@ -1,4 +1,5 @@
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
+import {distinct, some} from '../../base/lists.ts'
 import type {Place} from '../../inspect/reading.ts'
 import {defineCheck} from '../check.ts'
 import {wasDamaged} from '../damage.ts'
@@ -6,7 +7,7 @@ import {type About, type DiskReading, type Evidence, type GroupReading, metadata
 import {wasReplaced} from '../node-changes.ts'
 import {isChangedByWorkload, wasDeleted} from '../topic-orders.ts'
 import {type Cite, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
-import {changeCite, count, hardStateWords, nodeWords, placeCite, placeWords, seeCommand, some} from '../words.ts'
+import {changeCite, count, hardStateWords, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
 
 interface Found {
   node: NodeId
@@ -86,10 +87,6 @@ export function newestCopies(disks: readonly DiskReading[]): DiskReading[] {
 
 export function termAt({terms}: GroupReading, index: Index): Term | undefined {
   return terms.findLast(run => run.from <= index)?.term
-}
-
-export function distinct<T>(items: readonly T[]): T[] {
-  return [...new Set(items)]
 }
 
 function total(groups: readonly GroupReading[], of: (g: GroupReading) => number): number {

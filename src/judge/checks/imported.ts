@@ -1,4 +1,5 @@
 import type {GroupName, Index, NodeId} from '../../base/ids.ts'
+import {distinct, some} from '../../base/lists.ts'
 import {defineCheck} from '../check.ts'
 import {sinceLastDamage} from '../damage.ts'
 import {
@@ -11,8 +12,8 @@ import {
 } from '../evidence.ts'
 import {wasDeleted} from '../topic-orders.ts'
 import {type Cite, fail, pass, unknown, type VerdictLine} from '../verdict.ts'
-import {count, hardStateWords, isMetadata, nodeWords, placeCite, placeWords, seeCommand, some} from '../words.ts'
-import {distinct, raftLogs} from './disk.ts'
+import {count, hardStateWords, isMetadata, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
+import {raftLogs} from './disk.ts'
 import {committedRecordsGone} from './topic-replicas.ts'
 
 interface Lost {

@@ -1,4 +1,5 @@
 import type {GroupName, NodeId, Term} from '../../base/ids.ts'
+import {distinct, some} from '../../base/lists.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {brokersOf, controllersOf} from '../../contracts/layout.ts'
 import {outOfSync} from '../../contracts/node-state.ts'
@@ -17,8 +18,7 @@ import {mayHaveMoved, wasReplaced} from '../node-changes.ts'
 import {Permissions} from '../promise/permissions.ts'
 import type {Period} from '../promise/timeline.ts'
 import {fail, type Judgement, notApplicable, pass, STALLED, unknown} from '../verdict.ts'
-import {changeCite, changeWords, count, nodeWords, some} from '../words.ts'
-import {distinct} from './disk.ts'
+import {changeCite, changeWords, count, nodeWords} from '../words.ts'
 import {deathsOf, quorumAgain, withoutQuorum} from './downtime.ts'
 
 export const oneLeaderATerm = defineCheck({

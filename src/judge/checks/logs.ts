@@ -1,5 +1,6 @@
 import {BLOCK, blockSum} from '../../base/block-sum.ts'
 import {type GroupName, type Index, METADATA_GROUP, type NodeId, type Term} from '../../base/ids.ts'
+import {distinct, some} from '../../base/lists.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {brokersOf} from '../../contracts/layout.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
@@ -9,8 +10,8 @@ import type {DiskReading, GroupReading, Operation, PushedChange} from '../eviden
 import {Permissions} from '../promise/permissions.ts'
 import {replicasOf} from '../replicas.ts'
 import {type Cite, type FaultyEntries, fail, pass, unknown} from '../verdict.ts'
-import {changeCite, count, nodeWords, placeCite, some} from '../words.ts'
-import {distinct, newestCopies, termAt} from './disk.ts'
+import {changeCite, count, nodeWords, placeCite} from '../words.ts'
+import {newestCopies, termAt} from './disk.ts'
 import {deathsOf, withoutQuorum} from './downtime.ts'
 import {noCommonIndex} from './no-common-index.ts'
 

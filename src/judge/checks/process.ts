@@ -1,8 +1,8 @@
+import {distinct, some} from '../../base/lists.ts'
 import {defineCheck} from '../check.ts'
 import type {ExitRecord} from '../evidence.ts'
 import {fail, pass, unknown, type VerdictLine} from '../verdict.ts'
-import {count, nodeWords, some} from '../words.ts'
-import {distinct} from './disk.ts'
+import {count, nodeWords} from '../words.ts'
 
 export const faultLanded = defineCheck({
   id: 'P0',

@@ -1,7 +1,7 @@
+import {distinct, some} from '../../base/lists.ts'
 import {defineCheck} from '../check.ts'
 import {fail, notApplicable, pass, type VerdictLine} from '../verdict.ts'
-import {count, placeWords, some} from '../words.ts'
-import {distinct} from './disk.ts'
+import {count, placeWords} from '../words.ts'
 
 /** A snapshot file that a marker may name. */
 const SNAPSHOT_FILE = /(^|\/)snapshot_\d+_\d+\.snap$/

@@ -1,7 +1,8 @@
+import {some} from '../../base/lists.ts'
 import {defineCheck} from '../check.ts'
 import {lostValues, tablesIn} from '../tables.ts'
 import {fail, pass, unknown} from '../verdict.ts'
-import {count, some} from '../words.ts'
+import {count} from '../words.ts'
 
 const CITES_MAX = 20
 

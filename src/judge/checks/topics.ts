@@ -1,3 +1,4 @@
+import {distinct, some} from '../../base/lists.ts'
 import {brokersOf} from '../../contracts/layout.ts'
 import {defineCheck} from '../check.ts'
 import {
@@ -9,8 +10,7 @@ import {
   type WrongTopic,
 } from '../topic-orders.ts'
 import {fail, type Judgement, pass, unknown} from '../verdict.ts'
-import {count, nodeWords, some} from '../words.ts'
-import {distinct} from './disk.ts'
+import {count, nodeWords} from '../words.ts'
 import {newestMetadata} from './newest-metadata.ts'
 
 export const metadataEqual = defineCheck({

@@ -1,5 +1,7 @@
 // `crashStates` of a lab that tests a command.
+
 import {existsSync} from 'node:fs'
+import {some} from '../../base/lists.ts'
 import type {Continuation, CrashProgram, CrashSelector} from '../../contracts/crash-search.ts'
 import {DEFAULT_FILE_SYSTEM} from '../../contracts/power-loss.ts'
 import {CrashSearch, type SearchHost} from '../../crash/search.ts'
@@ -7,7 +9,6 @@ import {Untraceable} from '../../crash/subject.ts'
 import {GeneratedNames} from '../../crash/trace/generated-names.ts'
 import {KNOWN_FINDINGS} from '../../engines/known-findings.ts'
 import {whyNoTracing} from '../../engines/write-tracking/tracer.ts'
-import {some} from '../../judge/words.ts'
 import {AdapterSubject, type Learned} from '../adapter/adapter-subject.ts'
 import type {CrashStates} from '../crash-states/api.ts'
 import {CommandSubject} from './command-subject.ts'

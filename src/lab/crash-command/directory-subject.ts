@@ -1,6 +1,8 @@
 // A program that runs in a traced directory, as the subject of the crash search. Its check is its recovery.
+
 import {existsSync} from 'node:fs'
 import {errorKind} from '../../base/error-kind.ts'
+import {some} from '../../base/lists.ts'
 import {explainCommand, linesOf, withLastLines} from '../../base/program-output.ts'
 import {withoutFrames} from '../../base/stack-frames.ts'
 import {formatDuration} from '../../base/units.ts'
@@ -26,7 +28,6 @@ import type {GeneratedNames} from '../../crash/trace/generated-names.ts'
 import {hookedRun} from '../../crash/trace/hooked-run.ts'
 import {type CrashState, endOf, type Injection, MAIN_SCRIPT} from '../../crash/trace/timeline.ts'
 import {given} from '../../io/node/given-time.ts'
-import {some} from '../../judge/words.ts'
 import {isCrash, isCrashSignal} from '../../supervisor/processes/crash.ts'
 import {type CommandTimeline, NODE} from './command-timeline.ts'
 import {type TracedDirectory, type TracedRun, WORK} from './traced-directory.ts'

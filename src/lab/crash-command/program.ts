@@ -1,13 +1,13 @@
 // Describes a command for the folder of a finding, and for a later run that continues the search.
 
 import {basename, resolve} from 'node:path'
+import {some} from '../../base/lists.ts'
 import {packageVersion} from '../../base/package-root.ts'
 import {echoRedactor, redactText} from '../../base/secrets.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import type {CrashCommand, CrashProgram} from '../../contracts/crash-search.ts'
 import type {Identity} from '../../crash/continuation/progress-file.ts'
 import type {Program} from '../../crash/subject.ts'
-import {some} from '../../judge/words.ts'
 import {COMMAND_PARTS} from '../../report/request.ts'
 import {digestsOf, filesOfCommand, withDependencies} from '../crash-states/program-files.ts'
 import {NODE} from './command-timeline.ts'
