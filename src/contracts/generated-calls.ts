@@ -67,6 +67,8 @@ export interface Call<Client> {
    * `ownsServer` makes it, while no other makes calls. It must leave the other scopes readable.
    */
   serverWide?: boolean
+  /** It makes the broker write a checkpoint, so that earlier writes need no replay. Some rounds leave it out. */
+  checkpoints?: boolean
   /** It is generated only for this number of nodes. */
   nodes?: 1 | 3
   // biome-ignore lint/suspicious/noExplicitAny: the schema gives the type
@@ -109,6 +111,22 @@ export interface StandaloneScript {
   state(scope: Scope, paths: readonly string[]): string
 }
 
+/** How to tell that a start has replayed writes from a log, and how to make that likely. */
+export interface Replay<Client> {
+  /** Called once a node serves after a kill or power loss. `output` is what it has printed during that start. */
+  hasHappened(client: Client, context: {output: string; signal: AbortSignal}): boolean | Promise<boolean>
+  /** Settings that put off checkpoints. Some servers get them, and make no call that `checkpoints` before a crash. */
+  settings?: Readonly<Record<string, string>>
+}
+
+/** For a broker that copies data within a scope, as a mirror does. */
+export interface Copies {
+  /** The fields in which a copy does not agree with its origin: `before` is what it should have, `after` what it has. */
+  behind(state: FlatState, scope: Scope): FieldDifference[]
+  /** How long a copy may take to catch up after a restart. */
+  catchUpMs: number
+}
+
 /** `Node` is an `EngineNode`. */
 export interface GeneratedCalls<Client, Node> {
   /**
@@ -127,6 +145,9 @@ export interface GeneratedCalls<Client, Node> {
   /** What is compared between replicas, if `state` is always answered by a leader. Default: `state`. */
   replicaState?(client: Client, scope: Scope, options: {signal: AbortSignal}): Promise<Json>
   ignored?: readonly IgnoredField[]
+  /** With it, a pass requires starts that have replayed writes. Without it, the result says that none were counted. */
+  replay?: Replay<Client>
+  copies?: Copies
   /**
    * Server settings, as for `--set`. Each server gets one alternative of each list; shrinking prefers the first, which
    * is usually `{}`. A list of one is always in force. The user's own settings take precedence.

@@ -9,6 +9,10 @@ export const RESTARTS = ['stop', 'kill', 'power loss', 'absence'] as const
 /** What ends a round of calls. `absence`: one node was stopped during the round, and now catches up. */
 export type Restart = (typeof RESTARTS)[number]
 
+export function isCrash(restart: Restart): boolean {
+  return restart === 'kill' || restart === 'power loss'
+}
+
 export interface CallStep {
   call: string
   args: Json
@@ -48,6 +52,8 @@ export interface RestartCounts {
   refused: number
   /** Comparisons of one sequence's state across one restart, or between replicas. */
   comparisons: number
+  /** Starts after a kill or power loss, and those that have replayed writes. Absent: the engine cannot show that. */
+  starts?: {afterCrash: number; withReplay: number}
   /** Sequences whose state did not settle, or that had a call with an unknown outcome. */
   unknown: number
   /** Sequences with a difference, and those of them that contain the calls of a finding. */

@@ -2,11 +2,12 @@
 import {setTimeout} from 'node:timers/promises'
 import pMap from 'p-map'
 import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
-import type {FlatState, IgnoredField, Scope, Transition} from '../contracts/generated-calls.ts'
-import type {CallSequence, Restart, ServerPlan} from '../contracts/restart-case.ts'
+import type {FieldDifference, FlatState, IgnoredField, Scope, Transition} from '../contracts/generated-calls.ts'
+import {type CallSequence, isCrash, type Restart, type ServerPlan} from '../contracts/restart-case.ts'
 import {given} from '../io/node/given-time.ts'
 import {hasTimer} from './arguments.ts'
 import {Catalogue} from './catalogue.ts'
+import type {Control} from './control.ts'
 import {type Comparison, compare, flatten, isSame} from './differences.ts'
 import {SequenceRun} from './sequence-run.ts'
 import type {EngineCalls, Exit, Server, Servers} from './server.ts'
@@ -36,6 +37,8 @@ export interface BatchOptions {
   mayBeCutShort?: boolean
   /** In place of each restart, it waits this long. */
   controlMs?: number
+  /** The fields that these have shown to change by themselves are not compared across a restart. */
+  controls?: readonly Control[]
   /** Called before the server is removed. */
   inspect?(server: Server, result: BatchResult): Promise<void>
 }
@@ -53,6 +56,8 @@ export interface Compared {
 export interface BatchResult {
   runs: SequenceRun[]
   compared: Compared[]
+  /** The starts after a kill or power loss across which a state was compared. */
+  crashStarts: Array<{hasReplayed: boolean}>
   exit?: Exit & {round: number}
   /** The longest restart. */
   restartMs: number
@@ -111,7 +116,7 @@ class Batch {
   readonly #options: BatchOptions
   readonly #signal: AbortSignal
   readonly #quietMs: number
-  readonly #result: BatchResult = {runs: [], compared: [], restartMs: 0}
+  readonly #result: BatchResult = {runs: [], compared: [], crashStarts: [], restartMs: 0}
   #clients: unknown[] = []
 
   constructor(servers: Servers, server: Server, plan: ServerPlan, options: BatchOptions, signal: AbortSignal) {
@@ -175,23 +180,74 @@ class Batch {
     await this.#requireNoExit()
     if (this.#live.some(run => run.made.some(({args}) => hasTimer(args))))
       await this.#pause(this.#calls.expiryMs ?? EXPIRY_MS)
-    const before = await this.#settledStates()
+    const across = restart === 'absence' ? 'stop' : restart
+    let before = await this.#settledStates()
+    // A copy that has not resumed after the last restart lacks the writes of this round.
+    if (round > 0 && (await this.#awaitCopies(round, across, before))) before = await this.#settledStates()
     const unused = new SequenceRun({steps: []}, 0, this.#plan.nodes).scope
     const empty = anonymous(await this.#read(unused), unused)
     const hasState = (run: SequenceRun): boolean => !this.#isSame(empty, anonymous(before.get(run) ?? {}, run.scope))
-    const printed = restart === 'absence' ? this.#server.output().map(text => text.length) : []
+    const printed = this.#server.output().map(text => text.length)
     if (controlMs === undefined) await this.#restart(restart)
     else await this.#pause(Math.max(CONTROL_MS, controlMs))
-    const across = restart === 'absence' ? 'stop' : restart
-    await this.#compare({round, across, what: restart, hasState}, async run => [
-      before.get(run) as FlatState,
-      await this.#read(run.scope),
-    ])
+    const hasCrashed = isCrash(restart) && controlMs === undefined
+    const hasReplayed = hasCrashed && (await this.#hasReplayed(printed))
+    const earlier = this.#result.compared.length
+    const after = new Map<SequenceRun, FlatState>()
+    await this.#compare({round, across, what: restart, hasState}, async run => {
+      after.set(run, await this.#read(run.scope))
+      return [before.get(run), after.get(run)] as FlatState[]
+    })
+    if (hasCrashed && this.#result.compared.slice(earlier).some(one => one.hasState))
+      this.#result.crashStarts.push({hasReplayed})
+    await this.#awaitCopies(round, across, after)
     if (this.#plan.nodes > 1)
       await this.#compare({round, across: 'replica', what: 'replica', hasState}, run =>
         Promise.all(this.#clients.map(client => this.#read(run.scope, client))),
       )
     if (restart === 'absence') this.#noteSnapshot(printed)
+  }
+
+  /** Whether any node has. `printed`: the length of each node's output before the crash. */
+  async #hasReplayed(printed: readonly number[]): Promise<boolean> {
+    const {replay} = this.#calls
+    if (!replay) return false
+    for (const [at, text] of this.#server.output().entries()) {
+      const output = text.slice(printed[at])
+      if (await this.#retried(async signal => replay.hasHappened(this.#clients[at], {output, signal}))) return true
+    }
+    return false
+  }
+
+  /**
+   * Waits for the copies that are behind their origins in these states, and returns whether there were any. A sequence
+   * fails if its copy is still behind after `catchUpMs`.
+   */
+  async #awaitCopies(round: number, across: Transition, states: ReadonlyMap<SequenceRun, FlatState>): Promise<boolean> {
+    const {copies} = this.#calls
+    if (!copies) return false
+    const behind = ({scope}: SequenceRun, state: FlatState): FieldDifference[] =>
+      this.#unexplained(copies.behind(state, scope), state, scope)
+    const untilMs = given.now() + copies.catchUpMs
+    const late = this.#live.filter(run => behind(run, states.get(run) ?? {}).length > 0)
+    for (let waiting = late; waiting.length > 0; ) {
+      await this.#pause(this.#quietMs)
+      const isLastRead = given.now() > untilMs
+      waiting = await this.#filter(waiting, async run => {
+        const state = await this.#read(run.scope)
+        if (UNREADABLE in state) run.unknown = `${state[UNREADABLE]}`
+        const differences = run.isLive ? behind(run, state) : []
+        if (differences.length === 0) return false
+        if (isLastRead) run.failure = {round, across, differences, before: state, isOfCopy: true}
+        return run.isLive
+      })
+    }
+    return late.length > 0
+  }
+
+  #unexplained(differences: FieldDifference[], before: FlatState, {name}: Scope): FieldDifference[] {
+    const {controls = []} = this.#options
+    return controls.reduce((rest, control) => control.unexplained(rest, before, name), differences)
   }
 
   /** `printed`: the length of each node's output before the absent node has returned. */
@@ -267,13 +323,14 @@ class Batch {
       undecided = await this.#filter(undecided, async run => {
         const states = await statesOf(run)
         const all = states.slice(1).map(state => this.#comparison(states[0], state, across))
-        const {differences} = all.find(one => one.differences.length > 0) ?? all[0]
+        const {differences: found} = all.find(one => one.differences.length > 0) ?? all[0]
+        const differences = across === 'replica' ? found : this.#unexplained(found, states[0], run.scope)
         const earlier = last.get(run)
         const times = earlier?.states.every((state, at) => this.#isSame(state, states[at])) ? earlier.times + 1 : 0
         last.set(run, {states, times})
         // A read that fails has been repeated already.
         if (differences.length > 0 && times < lasts && differences[0].path !== UNREADABLE) return true
-        if (differences.length > 0) run.failure = {round, across, differences}
+        if (differences.length > 0) run.failure = {round, across, differences, before: states[0]}
         const ignored = new Set(all.flatMap(one => [...one.ignored]))
         this.#result.compared.push({run, what, hasState: hasState(run), ignored})
         return false

@@ -10,6 +10,14 @@ const CALLS_PER_ROUND = 14
 const SHARE_OF_CALLS = 0.65
 const OPTION_COUNTS = [1, 2, 2, 4]
 
+/** What the sequences of one server are meant to reach. */
+export interface Emphasis {
+  /** They may have `expiring` values. */
+  hasTimers?: boolean
+  /** This round has no call that `checkpoints`, so that the next start replays its writes. */
+  replayedRound?: number
+}
+
 export class Catalogue {
   readonly calls: ReadonlyArray<Call<unknown>>
 
@@ -35,12 +43,16 @@ export class Catalogue {
   }
 
   /** The sequences of one server. The first one owns it, if there are server-wide calls. */
-  generate(random: Random, plan: ServerPlan, count: number, hasTimers: boolean): CallSequence[] {
+  generate(random: Random, plan: ServerPlan, count: number, emphasis: Emphasis = {}): CallSequence[] {
+    const {hasTimers = false, replayedRound} = emphasis
     const usable = this.calls.filter(({nodes = plan.nodes}) => nodes === plan.nodes)
     return Array.from({length: count}, (_, at) => {
       const ownsServer = at === 0 && usable.some(call => call.serverWide)
       const calls = usable.filter(call => ownsServer || !call.serverWide)
-      const steps = stepsOf(calls, plan.restarts.length, {random, hasTimers, options: oneOf(random, OPTION_COUNTS)})
+      const style = {random, hasTimers, options: oneOf(random, OPTION_COUNTS)}
+      const steps = stepsOf(calls, plan.restarts.length, style).filter(
+        ({call, round}) => round !== replayedRound || !this.named(call).checkpoints,
+      )
       return ownsServer ? {steps, ownsServer} : {steps}
     })
   }

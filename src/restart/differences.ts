@@ -84,7 +84,7 @@ function prefixesOf(path: string): string[] {
   return Array.from(path.matchAll(/\//g), ({index}) => path.slice(0, index))
 }
 
-function changeOf({before, after}: FieldDifference): (typeof CHANGES)[number] {
+export function changeOf({before, after}: FieldDifference): (typeof CHANGES)[number] {
   return after === undefined ? 'disappears' : before === undefined ? 'appears' : 'changes'
 }
 

@@ -2,6 +2,7 @@
 import {sameJson} from '../base/same-json.ts'
 import type {CallSequence, RestartCase, ServerPlan} from '../contracts/restart-case.ts'
 import type {Batches, BatchOptions, BatchResult} from './batch.ts'
+import {Control} from './control.ts'
 import {kindOf} from './differences.ts'
 import type {Failure, SequenceRun} from './sequence-run.ts'
 import type {Exit} from './server.ts'
@@ -20,6 +21,10 @@ export interface Suspect {
   /** The sequence that owned the server, if that was another. */
   owner?: CallSequence
   seen: Evidence
+  /** The sequence with all its rounds, if the difference has ended it before its last comparison. */
+  whole?: RestartCase
+  /** Those that have explained other differences of the sequence. */
+  controls?: readonly Control[]
 }
 
 export interface Evidence {
@@ -36,10 +41,25 @@ export interface Repeated extends Evidence {
 
 export type Diagnosis =
   | {result: 'not repeated'}
-  | {result: 'finding' | 'changes by itself'; repeated: Repeated; isShrunk: boolean; needsRestart: boolean}
+  /** `controls` are those that this investigation has added. */
+  | {result: 'changes by itself'; repeated: Repeated; controls: readonly Control[]}
+  | {result: 'finding'; repeated: Repeated; isShrunk: boolean; needsRestart: boolean}
 
-export function kindsOf({across, differences}: Failure): string[] {
-  return differences.map(difference => `${across === 'replica' ? 'between replicas, ' : ''}${kindOf(difference)}`)
+export function kindsOf({across, differences, isOfCopy}: Failure): string[] {
+  const place = across === 'replica' ? 'between replicas, ' : isOfCopy ? 'in a copy, ' : ''
+  return differences.map(difference => place + kindOf(difference))
+}
+
+/** Whether a control could explain it. Replicas must be equal, and a broker must not exit, also without a restart. */
+export function isAcrossRestart({run, exit}: Evidence): boolean {
+  return exit === undefined && run?.failure !== undefined && run.failure.across !== 'replica'
+}
+
+/** Takes what the control explains out of the run's failure, which ends if that is all of it. */
+export function excuse(run: SequenceRun, control: Control): void {
+  if (!run.failure || run.failure.across === 'replica') return
+  const differences = control.unexplained(run.failure.differences, run.failure.before, run.scope.name)
+  run.failure = differences.length > 0 ? {...run.failure, differences} : undefined
 }
 
 export function kindOfExit({message, output}: Exit): string {
@@ -55,6 +75,7 @@ export class Investigation {
   readonly #batches: Batches
   readonly #suspect: Suspect
   readonly #leftMs: () => number
+  readonly #controls: Control[] = []
   #runs = {count: 0, ms: 0}
 
   constructor(batches: Batches, suspect: Suspect, leftMs: () => number) {
@@ -66,17 +87,36 @@ export class Investigation {
   async diagnose(): Promise<Diagnosis> {
     let best = await this.#firstRepeat()
     if (!best) return {result: 'not repeated'}
+    // Shrinking could otherwise follow a field that changes by itself, and drop the calls that lead to a loss.
+    const dismissal = isAcrossRestart(best) ? await this.#dismissal(best) : undefined
+    if (dismissal) return dismissal
     best = await this.#simplerPlan(best)
     const steps = await this.#shrunk(best)
     const isShrunk = !this.#isOver()
     // A race may have passed the shrinking by chance.
     const again = await this.#repeat({...best.case, steps})
     if (again) best = await this.#simplerPlan(again)
-    const control = await this.#repeat(best.case, {controlMs: best.restartMs})
-    // Replicas must be equal, and a broker must not exit, with or without a restart.
-    const isExcused = control?.run?.failure !== undefined && control.run.failure.across !== 'replica'
-    const result = isExcused ? 'changes by itself' : 'finding'
-    return {result, repeated: best, isShrunk: isShrunk && again !== undefined, needsRestart: !control}
+    const finding = {result: 'finding', repeated: best, isShrunk: isShrunk && again !== undefined} as const
+    if (isAcrossRestart(best)) return (await this.#dismissal(best)) ?? {...finding, needsRestart: true}
+    const withoutRestart = await this.#repeat(best.case, {controlMs: best.restartMs})
+    return {...finding, needsRestart: !withoutRestart}
+  }
+
+  /** Runs a control, whose changes are left out from then on. Undefined: a difference of the suspect's kind remains. */
+  async #dismissal(repeated: Repeated): Promise<Diagnosis | undefined> {
+    const {case: one, tried, restartMs} = repeated
+    const {runs} = await this.#run(one, new Array(tried).fill(one), {controlMs: restartMs})
+    const control = new Control(runs)
+    if (!control.showsChange) return undefined
+    const run = repeated.run as SequenceRun
+    excuse(run, control)
+    this.#controls.push(control)
+    if (run.failure && kindsOf(run.failure).includes(this.#suspect.kind)) return undefined
+    return {
+      result: 'changes by itself',
+      repeated: {...repeated, run: runs.find(each => each.failure)},
+      controls: this.#controls,
+    }
   }
 
   /** The time for the last repeat, the control and the finding's files is kept. */
@@ -190,7 +230,8 @@ export class Investigation {
 
   async #run(plan: ServerPlan, sequences: readonly CallSequence[], options?: BatchOptions): Promise<BatchResult> {
     const beganMs = performance.now()
-    const result = await this.#batches.run(plan, () => sequences, options)
+    const controls = [...(this.#suspect.controls ?? []), ...this.#controls]
+    const result = await this.#batches.run(plan, () => sequences, {...options, controls})
     this.#runs = {count: this.#runs.count + 1, ms: this.#runs.ms + performance.now() - beganMs}
     return result
   }

@@ -6,10 +6,19 @@ import {formatCount} from '../base/units.ts'
 import type {RestartCase, ServerPlan} from '../contracts/restart-case.ts'
 import type {WorkItem} from '../contracts/work.ts'
 import {AcceptedCases, kindsIn} from './accepted-cases.ts'
-import {Batches, type BatchResult} from './batch.ts'
+import {Batches, type BatchOptions, type BatchResult} from './batch.ts'
+import {Control} from './control.ts'
 import {rankOfKind} from './differences.ts'
 import {Reporter, type ReportingHost} from './finding/reporter.ts'
-import {Investigation, kindOfExit, kindsOf, type Suspect, sequencesPerServer} from './investigation.ts'
+import {
+  excuse,
+  Investigation,
+  isAcrossRestart,
+  kindOfExit,
+  kindsOf,
+  type Suspect,
+  sequencesPerServer,
+} from './investigation.ts'
 import {planOf} from './plans.ts'
 import type {Servers} from './server.ts'
 import {Tally} from './tally.ts'
@@ -96,12 +105,23 @@ export class RestartSearch {
     }
   }
 
-  #runCase(one: RestartCase): Promise<BatchResult> {
+  /** Fields that also change in a control are left out, as they were when the case was found. */
+  async #runCase(one: RestartCase, controls: readonly Control[] = []): Promise<BatchResult> {
     const copies = new Array(one.ownsServer ? 1 : COPIES_OF_CASE).fill(one)
-    return this.#batches.run(one, () => {
+    const sequences = (): RestartCase[] => {
       for (const {call} of one.steps) this.#batches.catalogue.named(call)
       return copies
-    })
+    }
+    const run = (options?: BatchOptions): Promise<BatchResult> =>
+      this.#batches.run(one, sequences, {...options, controls})
+    const result = await run()
+    const hasDifference = result.runs.some(each => isAcrossRestart({run: each, exit: result.exit}))
+    // Each control reaches one more round.
+    if (!hasDifference || controls.length > one.restarts.length) return result
+    const control = new Control((await run({controlMs: result.restartMs})).runs)
+    if (!control.showsChange) return result
+    for (const each of result.runs) excuse(each, control)
+    return result.runs.some(each => each.failure) ? result : this.#runCase(one, [...controls, control])
   }
 
   #leftMs(): number {
@@ -152,12 +172,12 @@ export class RestartSearch {
   async #testServer(nodes: number): Promise<void> {
     const number = this.#started[nodes]++
     const random = new SeededRandom(`${this.#host.seed} ${nodes} ${number}`)
-    const {hasTimers, ...plan} = planOf(this.#batches.servers, nodes, number, random)
+    const {plan, emphasis} = planOf(this.#batches.servers, nodes, number, random)
     const share = this.#tasks.length === 1 ? FIRST_SHARE : nodes === 1 ? 1 : 0.5
     const count = Math.ceil(share * sequencesPerServer(this.#batches))
     const sequences = (): ReturnType<Batches['catalogue']['generate']> =>
       this.#batches.catalogue
-        .generate(random, plan, count, hasTimers)
+        .generate(random, plan, count, emphasis)
         .map(sequence => this.#accepted.removedFrom(plan, sequence))
         .map(sequence => this.#triggers.reduce((rest, trigger) => trigger.removedFrom(plan, rest), sequence))
     const result = await this.#batches.run(plan, sequences, {repairs: true, mayBeCutShort: true})
@@ -193,12 +213,16 @@ export class RestartSearch {
       this.#suspects.set(suspect, 'not shrunk')
       return
     }
-    this.#suspects.delete(suspect)
     if (diagnosis.result === 'changes by itself') {
       this.tally.counts.changeByThemselves++
       this.#reporter.dismissed(kind, diagnosis.repeated)
+      // The suspect stays open until then, in case the time ends.
+      const further = await this.#furtherSuspects(suspect, diagnosis.controls)
+      this.#suspects.delete(suspect)
+      for (const one of further) this.#suspects.set(one, 'waiting')
       return
     }
+    this.#suspects.delete(suspect)
     const entry = this.#accepted.entryFor(diagnosis.repeated.case, kinds)
     if (entry) {
       this.#reporter.foundAccepted(entry, kind, diagnosis.repeated)
@@ -217,6 +241,19 @@ export class RestartSearch {
     this.#dropExplained()
     if (!isKnown) await this.#reporter.report(kind, diagnosis, trigger)
     if (this.#host.failFast) this.#ended.abort()
+  }
+
+  /** What else is wrong with a sequence, apart from the fields that these controls have shown to change. */
+  async #furtherSuspects(suspect: Suspect, added: readonly Control[]): Promise<Suspect[]> {
+    const {seen, whole, owner} = suspect
+    const controls = [...(suspect.controls ?? []), ...added]
+    for (const control of added) if (seen.run) excuse(seen.run, control)
+    if (seen.run?.failure) return [{...suspect, kind: kindsOf(seen.run.failure)[0], controls}]
+    if (!whole) return []
+    const {steps, ownsServer, ...plan} = whole
+    const result = await this.#batches.run(plan, () => [{steps, ownsServer}], {repairs: true, controls})
+    this.tally.addUnknown(result.runs)
+    return suspectsIn(plan, result).map(one => ({...one, owner, controls}))
   }
 
   /** Only a finding that fails the run has a trigger, so this never lets a run pass. */
@@ -248,8 +285,11 @@ function suspectsIn(plan: ServerPlan, {runs, exit}: BatchResult): Suspect[] {
   const suspects = runs.flatMap((run): Suspect[] => {
     if (!run.failure) return []
     const {round} = run.failure
+    const isCutShort = round < plan.restarts.length - 1 || plan.nodes > 1 || run.failure.isOfCopy
+    const whole = isCutShort ? {...plan, ...run.sequence} : undefined
     const others = owner && owner !== run ? {steps: owner.asMade.steps.filter(step => step.round <= round)} : undefined
-    return [{plan: until(round), kind: kindsOf(run.failure)[0], sequences: [run.asMade], owner: others, seen: {run}}]
+    const [kind] = kindsOf(run.failure)
+    return [{plan: until(round), kind, sequences: [run.asMade], owner: others, seen: {run}, whole}]
   })
   if (!exit) return suspects
   return [

@@ -1,6 +1,6 @@
 // Makes the calls of one sequence.
 import {messageOf} from '../base/errors.ts'
-import type {FieldDifference, Scope, Transition} from '../contracts/generated-calls.ts'
+import type {FieldDifference, FlatState, Scope, Transition} from '../contracts/generated-calls.ts'
 import type {CallSequence, CallStep} from '../contracts/restart-case.ts'
 import {resolved, simplified} from './arguments.ts'
 import type {Catalogue} from './catalogue.ts'
@@ -19,6 +19,10 @@ export interface Failure {
   round: number
   across: Transition
   differences: FieldDifference[]
+  /** The state with which the others were compared. */
+  before: FlatState
+  /** The differences are between a copy and its origin, in one state. */
+  isOfCopy?: true
 }
 
 export class SequenceRun {

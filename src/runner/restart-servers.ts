@@ -57,6 +57,10 @@ export class RestartServers implements Servers {
     const unexplained = calls?.ignored?.find(({path, reason}) => !(path instanceof RegExp) || !reason)
     if (unexplained)
       throw new UsageError('Each ignored field of generatedCalls needs a RegExp as its path, and a reason.')
+    if (calls?.replay && typeof calls.replay.hasHappened !== 'function')
+      throw new UsageError('The replay of generatedCalls needs hasHappened().')
+    if (calls?.copies && (typeof calls.copies.behind !== 'function' || !Number.isFinite(calls.copies.catchUpMs)))
+      throw new UsageError('The copies of generatedCalls need behind() and catchUpMs.')
     const servers = new RestartServers(run, lab, engine, calls as EngineCalls, await releaseOf(run))
     // Writes are tracked only on Linux.
     if (process.platform !== 'linux') servers.whyNoPowerLoss ??= 'it needs Linux'

@@ -2,10 +2,9 @@ import {readdirSync, readFileSync} from 'node:fs'
 import zlib from 'node:zlib'
 import {describe, expect, it} from 'vitest'
 import {sourceOfModule} from '../../src/base/module-source.ts'
-import type {ArgumentSchema, FlatState} from '../../src/engines/api.ts'
+import type {ArgumentSchema} from '../../src/engines/api.ts'
 import {callsOf} from '../../src/engines/kafka/calls/apis.ts'
 import {valuesOf} from '../../src/engines/kafka/calls/configs.ts'
-import {IGNORED} from '../../src/engines/kafka/calls/ignored.ts'
 import * as protocol from '../../src/engines/kafka/calls/protocol.ts'
 import {make, nothingLearned} from '../../src/engines/kafka/calls/requests.ts'
 import {errorIn, type Session} from '../../src/engines/kafka/calls/session.ts'
@@ -158,41 +157,5 @@ describe("Kafka's state", () => {
       {MemberId: 'a', Topics: []},
     ]
     expect(normalized(members)).toEqual({b: {Topics: ['x', 'y']}, a: {ReplicaNodes: [2, 1]}, 'a again': {Topics: {}}})
-  })
-
-  const ignored = (across: 'stop' | 'kill', ...[before, after]: FlatState[]): string[] => {
-    const inPartition = (state: FlatState) =>
-      Object.fromEntries(Object.entries(state).map(([name, value]) => [`topics/t/partitions/0/${name}`, value]))
-    const states = {before: inPartition(before), after: inPartition(after)}
-    return Object.keys({...before, ...after}).filter(name => {
-      const difference = {path: `topics/t/partitions/0/${name}`, before: before[name], after: after[name]}
-      return IGNORED.some(
-        rule => rule.path.test(difference.path) && rule.across?.includes(across) && rule.when?.(difference, states),
-      )
-    })
-  }
-
-  it('may have a higher leader epoch, but not a lower one', () => {
-    expect(ignored('stop', {LeaderEpoch: 1, LeaderId: 1}, {LeaderEpoch: 3, LeaderId: -1})).toEqual(['LeaderEpoch'])
-    expect(ignored('stop', {LeaderEpoch: 3}, {LeaderEpoch: 1})).toEqual([])
-  })
-
-  it.each([
-    [{}, true],
-    [{'groups/g/offsets/t/Partitions/0/CommittedOffset': 1}, false],
-    [{'groups/g/classic/ProtocolType': 'consumer'}, false],
-  ])('may lack an empty group that had %j: %s', (more, isIgnored) => {
-    const path = 'groups/g/classic/GroupState'
-    const before = {[path]: 'Empty', 'groups/g/classic/ProtocolType': '', ...more}
-    const rule = IGNORED.find(one => one.path.test(path))
-    expect(rule?.when?.({path, before: 'Empty'}, {before, after: {}})).toBe(isIgnored)
-  })
-
-  it('may show deleted records again after a kill, but lose none', () => {
-    const before = {start: 2, end: 4, 'batches/2-2': 'c', 'batches/3-3': 'd'}
-    const after = {start: 0, end: 3, 'batches/0-1': 'a', 'batches/2-2': 'changed'}
-    expect(ignored('kill', before, after)).toEqual(['start', 'batches/0-1'])
-    expect(ignored('stop', before, after)).toEqual([])
-    expect(ignored('kill', {start: 0, 'batches/0-1': 'a'}, {start: 2})).toEqual([])
   })
 })

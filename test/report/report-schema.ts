@@ -197,6 +197,7 @@ const check = z.strictObject({
       calls: count,
       refused: count,
       comparisons: count,
+      starts: z.strictObject({afterCrash: count, withReplay: count}).optional(),
       unknown: count,
       differing: count,
       explained: count,

@@ -3,6 +3,7 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {describe, expect, it, vi} from 'vitest'
 import type {GeneratedCalls} from '../../src/contracts/generated-calls.ts'
+import type {RestartCase} from '../../src/contracts/restart-case.ts'
 import {conclude} from '../../src/judge/conclusion.ts'
 import type {Judgement} from '../../src/judge/verdict.ts'
 import {workOf} from '../../src/judge/work-of-verdicts.ts'
@@ -21,6 +22,8 @@ interface Program {
   endsInRestart?: number
   /** It has three nodes, which print this line at each start. */
   clusterPrints?: string
+  /** Called at each start, with the number of earlier ones on that server. */
+  started?(store: Store, earlier: number): void
 }
 
 const FOR_MS = 600_000
@@ -32,7 +35,7 @@ const OPTIONS = {
 } as const
 
 function serversOf(
-  {calls, recover = item => item, endsInRestart, clusterPrints}: Program,
+  {calls, recover = item => item, endsInRestart, clusterPrints, started}: Program,
   endTime: () => void,
 ): Servers {
   const all: GeneratedCalls<Store, Store> = {
@@ -58,10 +61,12 @@ function serversOf(
     async open({nodes}) {
       const [store, number] = [new Map() as Store, ++opened]
       let exit: Exit | undefined
+      let starts = 0
       let output = 'snapshot of an earlier start\n'
       const start = async (): Promise<void> => {
         if (++restarts === endsInRestart) endTime()
         output += `${clusterPrints}\n`
+        started?.(store, starts++)
         for (const items of store.values())
           for (const [key, item] of Object.entries(items)) {
             const recovered = recover(item, number)
@@ -83,7 +88,7 @@ function serversOf(
   }
 }
 
-async function searched(program: Program, given: Partial<SearchHost> = {}) {
+async function searched(program: Program, given: Partial<SearchHost> = {}, only?: RestartCase) {
   const runDir = mkdtempSync(join(tmpdir(), 'chronik-test-'))
   const verdicts: Judgement[] = []
   const timers = vi.spyOn(globalThis, 'setTimeout')
@@ -100,7 +105,8 @@ async function searched(program: Program, given: Partial<SearchHost> = {}) {
   }
   try {
     const servers = serversOf(program, endTime)
-    await new RestartSearch(servers, {...host, ...given, judged: (_, one) => verdicts.push(one)}).search()
+    const search = new RestartSearch(servers, {...host, ...given, judged: (_, one) => verdicts.push(one)})
+    await (only ? search.check(only) : search.search())
   } finally {
     timers.mockRestore()
     rmSync(runDir, {recursive: true})
@@ -215,6 +221,120 @@ it.each([
 ])('counts an absence only with a snapshot: %s', async (clusterPrints, names) => {
   const {open} = await searched({clusterPrints, calls: {snapshotLine: /snapshot/}})
   expect(open.map(({name}) => name)).toEqual(names)
+})
+
+describe('with a field that changes by itself', () => {
+  /** Each item has an age, which rises at a restart, and in the longer wait of a control. */
+  function aging(loses: (item: Item, earlier: number) => boolean): Program {
+    const clocks = new WeakMap<Store, {age: number; readAtMs: number}>()
+    const clockOf = (store: Store) => {
+      const clock = clocks.get(store) ?? {age: 0, readAtMs: performance.now()}
+      clocks.set(store, clock)
+      return clock
+    }
+    return {
+      started(store, earlier) {
+        clockOf(store).age++
+        for (const items of store.values())
+          for (const item of Object.values(items)) if (loses(item, earlier)) item.value = -1
+      },
+      calls: {
+        sequencesPerServer: 1,
+        async state(store, {name}) {
+          const clock = clockOf(store)
+          if (performance.now() - clock.readAtMs > 900) clock.age++
+          clock.readAtMs = performance.now()
+          const [item] = Object.values(store.get(name) ?? {})
+          // Both fields are of the same kind.
+          return item ? {field1: clock.age, field2: item.value} : {}
+        },
+      },
+    }
+  }
+  const ONE_PUT: RestartCase = {
+    nodes: 1,
+    settings: {},
+    restarts: ['stop'],
+    steps: [{call: 'put', round: 0, args: {key: 'a', value: 0}}],
+  }
+
+  it.each<[string, Parameters<typeof aging>[0]]>([
+    ['at the same restart', () => true],
+    ['only at a later restart', (_, earlier) => earlier === 1],
+  ])('finds a field that is lost %s', {timeout: 120_000}, async (_, loses) => {
+    const {exitCode, findings} = await searched(aging(loses), {failFast: true})
+    expect([exitCode, findings.flatMap(({differences}) => differences.map(({path}) => path))]).toEqual([1, ['field2']])
+  })
+
+  it.each([
+    [true, 1],
+    [false, 0],
+  ])('judges the case of a finding by the other fields: lost is %s', async (isLost, exitCode) => {
+    expect(
+      await searched(
+        aging(() => isLost),
+        {},
+        ONE_PUT,
+      ),
+    ).toMatchObject({exitCode})
+  })
+})
+
+describe('with an engine that shows replays', () => {
+  it('passes, and counts them', async () => {
+    const {exitCode, counts} = await searched({calls: {replay: {hasHappened: () => true}}})
+    expect(exitCode).toBe(0)
+    expect(counts?.starts?.withReplay).toBeGreaterThanOrEqual(2)
+    expect(counts?.starts?.withReplay).toBe(counts?.starts?.afterCrash)
+  })
+
+  it('is unknown if no start has replayed anything, also with a time limit', async () => {
+    const {exitCode, open, counts} = await searched({calls: {replay: {hasHappened: () => false}}})
+    expect([exitCode, open.map(({name}) => name), counts?.starts?.withReplay]).toEqual([3, ['replay on one node'], 0])
+  })
+
+  it('makes no checkpoint in some rounds before a crash', async () => {
+    const checkpointed = new WeakSet<Store>()
+    const checkpoint = {
+      name: 'checkpoint',
+      weight: 20,
+      checkpoints: true,
+      make: async (store: Store) => void checkpointed.add(store),
+    }
+    const put = {
+      name: 'put',
+      make: async (store: Store, _: unknown, {name}: {name: string}) => void store.set(name, {a: {value: 1}}),
+    }
+    // A start forgets the checkpoints before it.
+    const hasHappened = (store: Store): boolean => !checkpointed.delete(store)
+    const {exitCode} = await searched({calls: {calls: [put, checkpoint], replay: {hasHappened}}})
+    expect(exitCode).toBe(0)
+  })
+})
+
+it('finds a copy that does not resume after a restart', async () => {
+  const restarted = new WeakSet<Store>()
+  const copies = new WeakMap<Store, Store>()
+  const {exitCode, findings} = await searched(
+    {
+      started: store => void restarted.add(store),
+      calls: {
+        async state(store, {name}) {
+          if (!restarted.has(store)) copies.set(store, structuredClone(store))
+          return {
+            origin: Object.keys(store.get(name) ?? {}).length,
+            copy: Object.keys(copies.get(store)?.get(name) ?? {}).length,
+          }
+        },
+        copies: {
+          behind: ({origin, copy}) => (origin === copy ? [] : [{path: 'copy', before: origin, after: copy}]),
+          catchUpMs: 5,
+        },
+      },
+    },
+    {failFast: true},
+  )
+  expect([exitCode, findings]).toMatchObject([1, [{kind: 'in a copy, copy changes', steps: [{round: 1}]}]])
 })
 
 let reads = 0

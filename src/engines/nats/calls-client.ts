@@ -2,7 +2,9 @@
 import type {EngineNode, GeneratedCalls} from '../api.ts'
 import {CALLS} from './calls/calls.ts'
 import {Connection} from './calls/connection.ts'
+import {COPIES} from './calls/copy.ts'
 import {IGNORED} from './calls/ignored.ts'
+import {hasRebuiltStream} from './calls/replay.ts'
 import {readReplica} from './calls/replica.ts'
 import {SCRIPT} from './calls/script.ts'
 import {readScope} from './calls/state.ts'
@@ -32,6 +34,8 @@ export const natsCalls: GeneratedCalls<Connection, EngineNode<'http'>> = {
   state: readScope,
   replicaState: readReplica,
   ignored: IGNORED,
+  replay: {hasHappened: (connection, {output}) => hasRebuiltStream(connection.node.dir, output)},
+  copies: COPIES,
   settings: [
     [{}, {}, {}, {sync_interval: 'always'}, {sync_interval: '200ms'}],
     [

@@ -57,7 +57,7 @@ async function runRound({ended, options}: Session, {client, catalogue}: Connecte
   const plan = {nodes, settings: {}, restarts: ['stop'] as const}
   // A server-wide call could make the broker refuse the main topic's writes.
   const sequences = catalogue
-    .generate(new SeededRandom(`${GENERATED_SCRIPT} ${round}`), plan, SEQUENCES_PER_ROUND, false)
+    .generate(new SeededRandom(`${GENERATED_SCRIPT} ${round}`), plan, SEQUENCES_PER_ROUND)
     .filter(({ownsServer}) => !ownsServer)
   const runs = sequences.map((one, at) => new SequenceRun(one, round * SEQUENCES_PER_ROUND + at, nodes, SCOPE_PREFIX))
   await Promise.all(runs.map(run => run.makeRound(0, {client, catalogue, repairs: true, signal: ended})))

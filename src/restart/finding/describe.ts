@@ -18,6 +18,7 @@ const RESTART_WORDS: Readonly<Record<Restart, string>> = {
 export function titleOf({restarts}: ServerPlan, {run, exit}: Evidence): string {
   if (exit) return 'the broker keeps running, and starts again'
   if (run?.failure?.across === 'replica') return 'the replicas are equal'
+  if (run?.failure?.isOfCopy) return 'a copy catches up with its origin after a restart'
   return `the state is the same after ${RESTART_WORDS[restarts[run?.failure?.round ?? 0]].replace(/ that was.*/, '')}`
 }
 
@@ -39,11 +40,12 @@ export function describeCalls({restarts}: ServerPlan, {made, scope}: SequenceRun
 
 export function describeEvidence({run, exit}: Evidence): string[] {
   if (exit) return [exit.message, ...exit.output]
-  const {differences = [], across} = run?.failure ?? {}
-  const describe = ({path, before, after}: FieldDifference): string =>
-    across === 'replica'
-      ? `${path}: ${shown(before)} on n1, ${shown(after)} on another node`
-      : `${path}: ${shown(before)} before, ${shown(after)} after`
+  const {differences = [], across, isOfCopy} = run?.failure ?? {}
+  const describe = ({path, before, after}: FieldDifference): string => {
+    if (across === 'replica') return `${path}: ${shown(before)} on n1, ${shown(after)} on another node`
+    if (isOfCopy) return `${path}: ${shown(before)} expected, ${shown(after)} in the copy`
+    return `${path}: ${shown(before)} before, ${shown(after)} after`
+  }
   const more = differences.length - DIFFERENCES_SHOWN
   return [...differences.slice(0, DIFFERENCES_SHOWN).map(describe), ...(more > 0 ? [`and ${more} more`] : [])]
 }

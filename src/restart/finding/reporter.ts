@@ -31,7 +31,7 @@ export interface ReportingHost {
   rerun(lab: string): string
 }
 
-type Found = Extract<Diagnosis, {repeated: Repeated}>
+type Found = Extract<Diagnosis, {result: 'finding'}>
 
 export class Reporter {
   readonly #batches: Batches

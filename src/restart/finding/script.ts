@@ -90,6 +90,7 @@ export function whyNoScript(
 ): string | undefined {
   if (!script) return 'the engine has no `script`'
   if (restarts.includes('power loss')) return 'it needs a power loss'
+  if (run.failure?.isOfCopy) return 'it compares a copy with its origin'
   return run.failure?.across === 'replica' ? 'it compares replicas' : undefined
 }
 

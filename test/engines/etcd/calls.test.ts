@@ -1,5 +1,9 @@
+import {once} from 'node:events'
+import http from 'node:http'
+import type {AddressInfo} from 'node:net'
+import {text} from 'node:stream/consumers'
 import {gzipSync} from 'node:zlib'
-import {describe, expect, it} from 'vitest'
+import {describe, expect, it, onTestFinished} from 'vitest'
 import {sourceOfModule} from '../../../src/base/module-source.ts'
 import {leasesOf, requestOf, schemaOf} from '../../../src/engines/etcd/calls/arguments.ts'
 import {apiOf} from '../../../src/engines/etcd/calls/descriptor.ts'
@@ -99,6 +103,26 @@ describe("etcd's generated calls", () => {
     expect(leasesOf('s2')).not.toContain(leasesOf('s1')[0])
     const compaction = await requestOf(api, '.etcdserverpb.CompactionRequest', {revision: 1}, references)
     expect(compaction).toEqual({value: {revision: '9'}, source: '{revision: revision(1)}'})
+  })
+
+  it('reads a state without a request that commits the database', async () => {
+    const paths = new Set<string>()
+    const server = http.createServer(async (request, response) => {
+      paths.add(`${request.url}`.replace('/v3/', ''))
+      const {role} = JSON.parse(await text(request))
+      const isAbsent = role !== undefined && role !== 'q1z-r1'
+      const absent = {code: 9, message: 'etcdserver: role name not found'}
+      response.end(JSON.stringify(isAbsent ? absent : {header: {revision: '1'}, members: []}))
+    })
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    const session = gateway.openSession(http, '127.0.0.1', (server.address() as AddressInfo).port, false)
+    onTestFinished(() => {
+      session.agent.destroy()
+      server.close()
+    })
+    const scope = {name: 'q1z', ownsServer: true, leases: [], keys: [], roles: ['q1z-r1', 'q1z-r2']}
+    expect((await gateway.readState(session, scope, [])).roles).toEqual({'q1z-r1': []})
+    expect([...paths].filter(path => ['auth/role/list', 'maintenance/hash'].includes(path))).toEqual([])
   })
 
   it('tells a refusal from an unknown outcome', () => {

@@ -7,7 +7,7 @@ import {type Body, base64, passwords, revisionOf} from './session.ts'
 
 export const KEYS = ['a', 'b', 'c'].map(key => `${SCOPE}/${key}`)
 export const USERS = [`${SCOPE}-u1`, `${SCOPE}-u1`, `${SCOPE}-u2`]
-const ROLES = [`${SCOPE}-r1`, `${SCOPE}-r1`, `${SCOPE}-r2`]
+export const ROLES = [`${SCOPE}-r1`, `${SCOPE}-r1`, `${SCOPE}-r2`]
 const LEASES = [1, 1, 1, 1, 2, -1]
 /** Transactions contain transactions. */
 const NESTING_MAX = 2

@@ -3,19 +3,14 @@ import {readFile} from 'node:fs/promises'
 import http from 'node:http'
 import {execa} from 'execa'
 import {sourceOfModule} from '../../../base/module-source.ts'
-import {
-  type EngineNode,
-  type EngineOptions,
-  type GeneratedCalls,
-  type IgnoredField,
-  SCOPE,
-  type Scope,
-} from '../../api.ts'
+import {type EngineNode, type EngineOptions, type GeneratedCalls, SCOPE, type Scope} from '../../api.ts'
 import {findProgram} from '../../go-program.ts'
 import {ETCD} from '../program.ts'
-import {KEYS, leasesOf} from './arguments.ts'
+import {KEYS, leasesOf, ROLES} from './arguments.ts'
 import {apiOf} from './descriptor.ts'
+import {IGNORED} from './ignored.ts'
 import {callsOf, revisionsOf} from './methods.ts'
+import {REPLAY} from './replay.ts'
 import * as gateway from './session.ts'
 import {compactsItself, settingsOf} from './settings.ts'
 
@@ -23,13 +18,6 @@ interface Client extends gateway.Session {
   /** The node's snapshot count, which is also the number of entries that it keeps for followers. */
   snapshotEntries: number
 }
-
-const IGNORED: readonly IgnoredField[] = [
-  {
-    path: /^leases\/[^/]+\/TTL$/,
-    reason: "A lease's remaining time counts down, and a new leader renews it (Promote in server/lease/lessor.go).",
-  },
-]
 
 const ENTRIES_AT_ONCE = 50
 
@@ -63,6 +51,7 @@ export async function etcdCalls(options: EngineOptions): Promise<GeneratedCalls<
     calls: callsOf(apiOf(await readFile(program))),
     state: (client, scope, {signal}) => gateway.readState(client, namesOf(scope), revisionsOf(scope), signal),
     ignored: IGNORED,
+    replay: REPLAY,
     settings: settingsOf(help),
     // A lease lasts at least 1.5 election timeouts, and etcd looks for expired ones every 500 ms.
     expiryMs: 3000,
@@ -81,5 +70,6 @@ export async function etcdCalls(options: EngineOptions): Promise<GeneratedCalls<
 }
 
 function namesOf({name, ownsServer}: Scope): Parameters<typeof gateway.readState>[1] {
-  return {name, ownsServer, leases: leasesOf(name), keys: KEYS.map(key => key.replace(SCOPE, name))}
+  const scoped = (names: string[]): string[] => [...new Set(names)].map(one => one.replace(SCOPE, name))
+  return {name, ownsServer, leases: leasesOf(name), keys: scoped(KEYS), roles: scoped(ROLES)}
 }

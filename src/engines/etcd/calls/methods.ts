@@ -12,6 +12,8 @@ const LEFT_OUT: ReadonlyArray<[methods: RegExp, why: string]> = [
 ]
 
 const READS = /Range$|List$|Get$|Status$|Leases$|TimeToLive$|Hash|Snapshot|Authenticate/
+/** These leave their writes in the open transaction of the database. Any other method may commit it. */
+const NO_COMMIT = /^(Put|Txn|Range|DeleteRange|Lease(Grant|KeepAlive|TimeToLive|Leases))$/
 const WEIGHTS: Record<string, number> = {Put: 6, Txn: 4, DeleteRange: 2, Compact: 4, AuthEnable: 4, Defragment: 2}
 const NEEDS: ReadonlyArray<[RegExp, string]> = [
   [/^(DeleteRange|Compact)$/, 'Put'],
@@ -30,6 +32,7 @@ const ADD_ROOT: Call<Session> = {
   name: 'AddRoot',
   weight: 0,
   serverWide: true,
+  checkpoints: true,
   async make(session, _, context) {
     const requests = {
       'auth/user/add': {name: 'root', password: passwords()[0]},
@@ -59,6 +62,7 @@ function callOf(api: Api, method: Method): Call<Session> {
     weight: WEIGHTS[name] ?? (READS.test(name) ? 0.1 : 1),
     needs: NEEDS.find(([names]) => names.test(name))?.[1],
     serverWide: !/^(KV|Lease|Auth)$/.test(service) || /^(Compact|AuthEnable|AuthDisable)$/.test(name),
+    checkpoints: !NO_COMMIT.test(name),
     nodes: name === 'MoveLeader' ? 3 : undefined,
     make: (session, args, context) => makeCall(api, method, session, args, context),
   }

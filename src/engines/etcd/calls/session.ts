@@ -142,10 +142,19 @@ export async function memberId(session: Session, index: number): Promise<string>
   return members[index % members.length].ID
 }
 
-/** All that the API shows of a scope. It is in this module because it uses the client. */
+/**
+ * All that the API shows of a scope. It is in this module because it uses the client. No request here may commit the
+ * database, or a start would have nothing to replay. `Hash` and `RoleList` do (GetAllRoles in schema/auth_roles.go).
+ */
 export async function readState(
   session: Session,
-  scope: {name: string; ownsServer: boolean; leases: readonly string[]; keys: readonly string[]},
+  scope: {
+    name: string
+    ownsServer: boolean
+    leases: readonly string[]
+    keys: readonly string[]
+    roles: readonly string[]
+  },
   revisions: readonly string[],
   signal?: AbortSignal,
 ): Promise<Body> {
@@ -181,8 +190,10 @@ export async function readState(
     throw error
   })
   const isOwn = (name: string): boolean => name.startsWith(scope.name) || (scope.ownsServer && name === 'root')
-  for (const role of ((await get('auth/role/list')).roles ?? []).filter(isOwn)) {
-    const {perm = []} = await get('auth/role/get', {role})
+  for (const role of [...scope.roles, 'root'].filter(isOwn)) {
+    const {perm = [], refused} = await send(session, 'auth/role/get', {role}, {signal})
+    if (/role name not found/.test(refused)) continue
+    if (refused) throw new Error(`auth/role/get: ${refused}`)
     const lineOf = (one: Body): string => `${one.permType ?? 'READ'} ${printable(one.key)} ${printable(one.range_end)}`
     state.roles[role] = perm.map(lineOf).sort()
   }

@@ -18,7 +18,6 @@ export function settingsOf(help: string): Settings[][] {
     [{'bcrypt-cost': '4'}],
     [500, 5, 50].map(entries => ({'snapshot.interval.entries': String(entries)})),
     [{}, {'segment.bytes': '65536'}],
-    // The database then lags behind the WAL, so a start after a kill has entries to replay.
     [{}, {'backend-batch-interval': '1h'}, {'backend-batch-interval': '1h'}, {'backend-batch-limit': '1'}],
     [{}, {}, {}, {'quota-backend-bytes': '1048576'}],
     [{}, {}, {}, {}, {}, {}, {}, {'auto-compaction-retention': '3s'}],

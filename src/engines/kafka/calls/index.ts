@@ -17,6 +17,9 @@ import * as sessions from './session.ts'
 import {SETTINGS} from './settings.ts'
 import * as state from './state.ts'
 
+/** The metadata log and the internal topics are recovered even if no call has written anything. */
+export const RECOVERS_SEGMENT = /partition=(?!__)[^\]]*\] Recovering unflushed segment/
+
 export function kafkaCalls(options: EngineOptions): GeneratedCalls<sessions.Session, EngineNode> {
   const {jars} = findKafka(options)
   const name = readdirSync(jars).find(one => /^kafka-clients-[\d.]+.*(?<!-test|-sources)\.jar$/.test(one))
@@ -45,6 +48,7 @@ export function kafkaCalls(options: EngineOptions): GeneratedCalls<sessions.Sess
     },
     state: (session, scope, {signal}) => state.readState(session, namesOf(scope), signal),
     ignored: IGNORED,
+    replay: {hasHappened: (_, {output}) => RECOVERS_SEGMENT.test(output)},
     settings: SETTINGS,
     quietMs: 500,
     sequencesPerServer: 60,

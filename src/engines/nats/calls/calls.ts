@@ -14,6 +14,7 @@ import {
   SUBJECT,
 } from './arguments.ts'
 import type {Connection, Response} from './connection.ts'
+import {COPY_WAS_EDITED} from './copy.ts'
 
 const ACK_MS = 1_000
 /** So that no message is delivered again while states are compared. */
@@ -77,6 +78,7 @@ function call(
     ...(letter && letter !== 'A' && about.name !== COPY && {needs: COPY}),
     arguments: {properties, required},
     make(connection, args, context) {
+      if (letter === 'B' && about.name !== COPY) context.memory.set(COPY_WAS_EDITED, true)
       const one = new StreamCall(connection, context, letter ?? 'A')
       return make(one, JSON.parse(JSON.stringify(args).replaceAll(OWN, one.prefix)))
     },

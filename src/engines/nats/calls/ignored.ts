@@ -1,11 +1,9 @@
 // The fields of NATS that may differ. File names are those of nats-server's `server` directory.
 import type {FieldDifference, FlatState, IgnoredField} from '../../api.ts'
+import {Copy} from './copy.ts'
 
 /** What would show that a consumer delivers a message again, or skips one. */
 const PROGRESS = ['num_pending', 'num_ack_pending', 'delivered/consumer_seq']
-
-/** With one of these, a new message can remove an older one. */
-const LIMITS = ['max_msgs', 'max_bytes', 'max_msgs_per_subject', 'max_age', 'allow_rollup_hdrs', 'allow_msg_ttl']
 
 type States = {before: FlatState; after: FlatState}
 
@@ -23,21 +21,32 @@ function hasAdvanced({before, after}: States): boolean {
   return Number(after['B/state/last_seq']) > Number(before['B/state/last_seq'])
 }
 
-/** The copy has new messages at its end. It has all the older ones, unless a limit has made room. */
+/** The copy has gained what its origin had for it, each message once, and has lost older ones only to its limits. */
 function hasCaughtUp({path, before: old, after: now}: FieldDifference, states: States): boolean {
-  const {before} = states
-  if (!mayBeBehind(before) || !hasAdvanced(states)) return false
-  const [, part, sequence] = path.split('/')
-  if (part !== 'messages' || Number(sequence) > Number(before['B/state/last_seq'])) return true
-  return old !== undefined && now === undefined && LIMITS.some(limit => Number(before[`B/config/${limit}`]) > 0)
+  if (!mayBeBehind(states.before) || !hasAdvanced(states)) return false
+  const [before, after] = [new Copy(states.before), new Copy(states.after)]
+  const [, part, key] = path.split('/')
+  if (part === 'messages' && Number(key) <= before.lastSequence) {
+    const message = before.messages.find(({sequence}) => sequence === Number(key))
+    return message !== undefined && now === undefined && after.limitsRemove(message, before)
+  }
+  if (after.skippedSince(before).length > 0 || after.repeats(before)) return false
+  if (part === 'last_by_subject') {
+    const last = after.messages.findLast(({subject}) => subject === key)
+    return now === last?.text
+  }
+  const isCount = path === 'B/state/messages'
+  return !isCount || Number(now) - Number(old) === after.messages.length - before.messages.length
 }
 
-/** The mirror has the same messages, and its end is not beyond that of its origin. */
-function hasSkipped(_: FieldDifference, states: States): boolean {
+/** The mirror has the same messages, and has moved its end only over sequences that its origin does not offer it. */
+function hasSkipped({path}: FieldDifference, states: States): boolean {
   const {before, after} = states
-  const hasSameMessages = before['B/state/messages'] === after['B/state/messages']
+  if (!('B/config/mirror/name' in before) || !hasAdvanced(states)) return false
+  if (before['B/state/messages'] !== after['B/state/messages']) return false
+  if (path.includes('/first_') && before['B/state/messages'] !== 0) return false
   const isWithinOrigin = Number(after['B/state/last_seq']) <= Number(after['A/state/last_seq'])
-  return 'B/config/mirror/name' in before && hasAdvanced(states) && hasSameMessages && isWithinOrigin
+  return isWithinOrigin && new Copy(after).skippedSince(new Copy(before)).length === 0
 }
 
 /** The consumer has the same groups, and none has a pinned client. */
@@ -56,18 +65,29 @@ function wasDelayingMessage({path, before: old, after: now}: FieldDifference, {b
 }
 
 export const IGNORED: readonly IgnoredField[] = [
-  {path: /\/ts$/, reason: 'It is the time of the response (TimeStamp in stream.go and consumer.go).'},
-  {path: /\/cluster\//, reason: 'It describes the current leader and its peers (ClusterInfo in stream.go).'},
   {
-    path: /^.\/(mirror|sources\/\w+)\/(active|lag|error|seq)/,
-    reason: 'It describes the current connection to the origin (sourceInfo in stream.go).',
+    path: /^.\/(consumers\/[^/]+\/)?ts$/,
+    reason: 'It is the time of the response (TimeStamp in stream.go and consumer.go).',
+  },
+  {
+    path: /^.\/(consumers\/[^/]+\/)?cluster\/(leader|leader_since|replicas)$/,
+    reason: 'It describes the current leader and its peers (ClusterInfo in stream.go).',
+  },
+  {
+    path: /^.\/(mirror|sources\/\w+)\/(active|lag|seq)$/,
+    reason: 'It describes the current connection to the origin (sourceInfo in stream.go). The messages are compared.',
+  },
+  {
+    path: /^.\/(mirror|sources\/\w+)\/error(\/|$)/,
+    reason: 'It is the result of the last attempt to connect to the origin (sourceInfo in stream.go).',
+    when: ({after: error}, {after}) => error === undefined || new Copy(after).outstanding().length === 0,
   },
   {
     path: /^.\/alternates$/,
     reason: 'It lists mirrors in the order of their distance (streamAlternates in jetstream_cluster.go).',
   },
   {
-    path: /\/(last_active|pause_remaining|num_waiting)$/,
+    path: /\/consumers\/[^/]+\/((delivered|ack_floor)\/last_active|pause_remaining|num_waiting)$/,
     reason:
       'The times of activity and the waiting pulls are kept in memory only (infoWithSnapAndReply in consumer.go).',
   },
@@ -83,7 +103,7 @@ export const IGNORED: readonly IgnoredField[] = [
     when: wasDelayingMessage,
   },
   {
-    path: /\/consumers\/JS_/,
+    path: /^A\/consumers\/JS_(MIRROR|SRC)_/,
     reason:
       'A mirror or source creates and resets these consumers whenever it connects (setupMirrorConsumer in stream.go).',
   },
@@ -93,7 +113,7 @@ export const IGNORED: readonly IgnoredField[] = [
     when: (_, {before}) => 'B/config/name' in before,
   },
   {
-    path: /^B\/(state|messages|last_by_subject|total|limit)/,
+    path: /^B\/(state\/(?!lost|consumer_count)|messages\/|last_by_subject\/|total$|limit$)/,
     reason: 'A mirror or source that was behind continues when it reconnects (setupSourceConsumers in stream.go).',
     when: hasCaughtUp,
   },
@@ -105,7 +125,8 @@ export const IGNORED: readonly IgnoredField[] = [
   {
     path: /\/consumers\/\w+\/(delivered|ack_floor)\/stream_seq$/,
     reason: 'A consumer passes messages that it will not deliver without storing that (getNextMsg in consumer.go).',
-    when({path}, {before, after}) {
+    when({path, before: old, after: now}, {before, after}) {
+      if (old === undefined || now === undefined) return false
       const consumer = path.split('/').slice(0, 3).join('/')
       return PROGRESS.every(field => before[`${consumer}/${field}`] === after[`${consumer}/${field}`])
     },

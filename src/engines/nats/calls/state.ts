@@ -1,8 +1,8 @@
 // Reads all that the JetStream API shows of a scope.
-import {createHash} from 'node:crypto'
 import type {Json, Scope} from '../../api.ts'
 import {STREAMS} from './arguments.ts'
 import type {Connection, Response} from './connection.ts'
+import {describeMessage} from './message.ts'
 
 const NO_STREAM = 10_059
 const NO_MESSAGE = 10_037
@@ -28,7 +28,10 @@ export async function readStream(connection: Connection, stream: string): Promis
   if (info.cluster && !info.cluster.leader) throw new Error('the stream has no leader')
   const read = async (key: string | number, query: Json): Promise<[string | number, string | undefined]> => {
     const {message, error: failure} = await api(`STREAM.MSG.GET.${stream}`, query)
-    return [key, message ? describe(message) : failure?.err_code === NO_MESSAGE ? undefined : failure?.description]
+    return [
+      key,
+      message ? describeMessage(message) : failure?.err_code === NO_MESSAGE ? undefined : failure?.description,
+    ]
   }
   const {first_seq, last_seq, subjects = {}, consumer_count} = info.state
   const from = Math.max(1, first_seq - 1)
@@ -46,10 +49,6 @@ export async function readStream(connection: Connection, stream: string): Promis
     last_by_subject: Object.fromEntries(last),
     consumers: byName(list?.consumers),
   }
-}
-
-function describe({seq, subject, time, hdrs = '', data = ''}: Response): string {
-  return `${seq} ${subject} ${time} ${createHash('sha1').update(`${hdrs} ${data}`).digest('hex').slice(0, 8)}`
 }
 
 function byName(list: Array<{name: string}> = []): Json {
