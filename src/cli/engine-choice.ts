@@ -32,8 +32,10 @@ export const settingFlags = {
   }),
   config: Flags.string({
     helpValue: 'FILE',
+    multiple: true,
+    multipleNonGreedy: true,
     summary:
-      'server.properties, Compose, env, Strimzi or Helm values file, or nats-server.conf; it chooses the engine, and flags override it',
+      'server.properties, Compose, env, Strimzi or Helm values file, or nats-server.conf; it chooses the engine, and flags override it; repeat it to merge Compose files',
   }),
 } as const
 

@@ -40,7 +40,8 @@ export interface EngineChoice {
 /** `--set`, `--config` and the size, as they were typed. */
 export interface TypedSettings extends Layout {
   set?: readonly string[]
-  config?: string
+  /** Later files override earlier ones. */
+  config?: string | readonly string[]
   /** The options of the cluster, if it exists. */
   stored?: EngineOptions
   /** The broker need not be installed. */
@@ -55,19 +56,26 @@ export interface TypedSettings extends Layout {
 export async function configuredEngine(
   named: string | undefined,
   options: UserOptions,
-  {set: pairs = [], config, nodes, controllers, stored, isDryRun}: TypedSettings,
+  {set: pairs = [], config: paths = [], nodes, controllers, stored, isDryRun}: TypedSettings,
   label = '--set',
 ): Promise<EngineChoice> {
-  const file = config === undefined ? undefined : {path: config, bytes: readUserBytes(config, CONFIG_MEGABYTES_MAX)}
-  const word = named ?? (file && (await import('./deployment/index.ts')).engineOfFile(file, process.env))
+  const files = [paths].flat().map(path => ({path, bytes: readUserBytes(path, CONFIG_MEGABYTES_MAX)}))
+  const file = files.at(0)
+  const config = file?.path
+  const source = file && new (await import('./deployment/source.ts')).Source(file, process.env, files.slice(1))
+  const word = named ?? (source && (await import('./deployment/index.ts')).engineOfSource(source))
   const resolved = await resolveEngine(word, options)
   const {engine} = resolved
   const {configure, readsDeployments} = engine.definition ?? {}
   if (config !== undefined && !configure && !readsDeployments)
     throw new UsageError(`The engine ${engine.name} reads no configuration file. Use --engine kafka or nats, or --set.`)
+  if (files.length > 1 && !readsDeployments)
+    throw new UsageError(`The engine ${engine.name} reads only one configuration file. Pass --config once.`)
   const set = parsePairs(pairs, label)
   const read =
-    file && readsDeployments ? await readFile(resolved, options, {file, set, nodes, controllers, stored}) : undefined
+    source && readsDeployments
+      ? await readFile(resolved, options, {source, set, nodes, controllers, stored})
+      : undefined
   const all = {...read?.settings, ...set}
   const {
     properties,
@@ -106,7 +114,7 @@ export function splitSettings(
 async function readFile(
   {engine, options}: Awaited<ReturnType<typeof resolveEngine>>,
   {binary, kafkaHome}: UserOptions,
-  request: Pick<FileRequest, 'file' | 'set' | 'stored' | keyof Layout>,
+  request: Pick<FileRequest, 'source' | 'set' | 'stored' | keyof Layout>,
 ): Promise<FileConfiguration> {
   const {readDeployment} = await import('./deployment/index.ts')
   const {available} = await engine.availability(options)
@@ -117,7 +125,6 @@ async function readFile(
     ...request,
     engine: engine.name,
     rules: engine.contract.rules,
-    env: process.env,
     release: (binary ?? kafkaHome) ? installed : options.release,
     defaultRelease: installed,
   })

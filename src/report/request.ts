@@ -17,7 +17,8 @@ export interface RunOptions {
   engine?: string
   binary?: string
   kafkaHome?: string
-  config?: string
+  /** A list only if `--config` was repeated. */
+  config?: string | readonly string[]
   set?: readonly string[]
   to?: string
   acks?: 'all' | '1'

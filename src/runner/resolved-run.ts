@@ -56,7 +56,14 @@ export function engineOptionsAsTyped(
   {config, set}: TypedSettings,
 ): RunOptions {
   const {binary, kafkaHome} = choice.engineOptions ?? {}
-  return {engine: choice.engine && engineWord(choice), binary, kafkaHome, config, set}
+  const files = [config ?? []].flat()
+  return {
+    engine: choice.engine && engineWord(choice),
+    binary,
+    kafkaHome,
+    config: files.length > 1 ? files : files[0],
+    set,
+  }
 }
 
 /** The option that selects this cluster. */

@@ -190,7 +190,7 @@ type KebabCase<S> = S extends `${infer First}${infer Rest}`
   : S
 
 /** The run flags that were given. */
-export function runOptionsOf(flags: VerifyFlags): RunOptions {
+export function runOptionsOf(flags: Omit<VerifyFlags, 'config'> & Pick<RunOptions, 'config'>): RunOptions {
   const given = (Object.keys(runFlags) as Array<keyof typeof runFlags>).filter(name => flags[name] !== undefined)
   return Object.fromEntries(given.map(name => [name.replace(/-(.)/g, (_, c: string) => c.toUpperCase()), flags[name]]))
 }

@@ -26,7 +26,7 @@ export default class ClusterUp extends BaseCommand {
   static override summary =
     'Create a cluster, or start one that `down` stopped. Returns when every partition has a leader.'
   static override usage =
-    '[-n N] [--controllers N] [-e ENGINE [--binary PATH | --kafka-home DIR]] [--base-port P | --new-ports] [--host IP] [--advertised-host NAME] [--set K=V]... [--config FILE] [--seed S] [--disk plain|lossy] [--security tls|sasl|acl [--no-tls]] [--plant NAME] [--scratch] [--dry-run] [--no-wait]'
+    '[-n N] [--controllers N] [-e ENGINE [--binary PATH | --kafka-home DIR]] [--base-port P | --new-ports] [--host IP] [--advertised-host NAME] [--set K=V]... [--config FILE]... [--seed S] [--disk plain|lossy] [--security tls|sasl|acl [--no-tls]] [--plant NAME] [--scratch] [--dry-run] [--no-wait]'
   static override examples = ['chronik cluster up', 'chronik cluster up -c five -n 5 --set timing=calm']
   static override flags = {
     nodes: integer({

@@ -65,7 +65,8 @@ export default class VerifyApp extends VerifyCommand {
 /** `--config` with a script is the old name of `--options`. */
 function withOldConfigFlag(flags: AppFlags): AppFlags {
   const {config, ...others} = flags
-  return !flags.options && config && /\.([cm]?[jt]sx?|json)$/.test(config) ? {...others, options: config} : flags
+  const isScript = config?.length === 1 && /\.([cm]?[jt]sx?|json)$/.test(config[0])
+  return !flags.options && isScript ? {...others, options: config[0]} : flags
 }
 
 /** `broker,crash`; undefined: all of them. */

@@ -13,7 +13,7 @@ import {planNats} from './nats.ts'
 import {FileProblem} from './problem.ts'
 import type {Deployment, Layout, Overrides, Reader, Settings, Syntax} from './reader.ts'
 import {readerOf} from './readers/index.ts'
-import {Source, type Variables} from './source.ts'
+import type {Source} from './source.ts'
 import {unreadSettings} from './unread.ts'
 
 const PLANNERS = {kafka: planKafka, nats: planNats}
@@ -21,8 +21,7 @@ const PLANNERS = {kafka: planKafka, nats: planNats}
 export interface FileRequest extends Overrides {
   engine: string
   rules: EngineRules
-  file: {path: string; bytes: Uint8Array}
-  env: Variables
+  source: Source
   /** What runs if neither the flags nor the file name a release. */
   defaultRelease?: string
   /** Those of an existing cluster that is started again. */
@@ -40,8 +39,7 @@ export interface FileConfiguration {
 }
 
 /** The engine that a file configures. Throws a `UsageError` for an unknown format. */
-export function engineOfFile(file: FileRequest['file'], env: Variables): string {
-  const source = new Source(file, env)
+export function engineOfSource(source: Source): string {
   try {
     return readerOf(source).engine
   } catch (error) {
@@ -52,10 +50,12 @@ export function engineOfFile(file: FileRequest['file'], env: Variables): string 
 
 /** Throws a `UsageError` that names the cause if the file cannot be tested. */
 export function readDeployment(request: FileRequest): FileConfiguration {
-  const source = new Source(request.file, request.env)
+  const {source} = request
   let reader: Reader | undefined
   try {
     reader = readerOf(source, request.engine)
+    if (source.overrides.length > 0 && !reader.mergesFiles)
+      throw new FileProblem('only Compose files can be merged. Pass --config once, and change settings with --set.')
     const cause = reader.whyNotFor?.(request.engine, source)
     if (cause) throw new FileProblem(cause)
     if (reader.engine !== request.engine) throw new FileProblem(`it needs --engine ${reader.engine}.`)
@@ -89,7 +89,7 @@ function configurationOf(reader: Reader, source: Source, request: FileRequest): 
     notes: lines([...(plan.omitted.length > 0 ? [omitted] : []), ...plan.notes]),
     origin: {
       summary: lines([
-        `Read ${source.path} as ${reader.format}.`,
+        `Read ${source.path} as ${reader.format}${describeOverrides(source)}.`,
         `Release: ${describeRelease(tested, stated)}`,
         `Cluster: ${describeLayout(plan.layout)}`,
         `Settings: ${plan.decisive.join(', ')}`,
@@ -114,6 +114,10 @@ function asCreated(read: FileConfiguration, stored: Settings, {bytes}: Source): 
 function statedRelease({release, groups}: Deployment): string | undefined {
   // Kafka 4 has no ZooKeeper mode.
   return usesZooKeeper(groups) && !(release && isOlder(release, '4')) ? '3' : release
+}
+
+function describeOverrides({overrides}: Source): string {
+  return overrides.length > 0 ? `, overridden by ${overrides.map(file => file.path).join(', then ')}` : ''
 }
 
 function describeRelease(tested = 'the default', stated?: string): string {

@@ -8,6 +8,8 @@ export interface Reader {
   engine: 'kafka' | 'nats'
   /** Completes "Read FILE as …". */
   format: string
+  /** It applies `Source.overrides`. */
+  mergesFiles?: boolean
   /** Decided by the content, because the file may be a pipe. */
   recognises(source: Source): boolean
   /** Why a file of this format has nothing for that engine, if naming the format's engine would not help. */
@@ -26,6 +28,8 @@ export interface Deployment {
   releaseProblem?: string
   /** The values are those of a running cluster, so they include what its controllers have stored. */
   isRunning?: boolean
+  /** The files that were merged, each overriding those before it. */
+  merged?: readonly Source[]
   syntax: Syntax
   warnings?: string[]
 }

@@ -11,6 +11,11 @@ const REFERENCES_MAX = 100
 
 export type Variables = Readonly<Record<string, string | undefined>>
 
+export interface ConfigFile {
+  path: string
+  bytes: Uint8Array
+}
+
 /** A configuration file, with access to the files and variables that it may refer to. */
 export class Source {
   readonly path: string
@@ -18,18 +23,21 @@ export class Source {
   /** Lines end with LF. */
   readonly text: string
   readonly env: Variables
+  /** The files of further `--config` flags, in their order. */
+  readonly overrides: readonly Source[]
   #root: Source = this
   #references = 0
   /** By absolute path. */
   readonly #opened = new Map<string, Source>()
   #documents: YamlValue[] | undefined
 
-  constructor({path, bytes}: {path: string; bytes: Uint8Array}, env: Variables) {
+  constructor({path, bytes}: ConfigFile, env: Variables, overrides: readonly ConfigFile[] = []) {
     this.path = path
     this.bytes = bytes
     this.text = savedText(bytes).replace(/\r\n?/g, '\n')
     this.env = env
     this.#opened.set(resolve(path), this)
+    this.overrides = overrides.map(file => this.#opened.get(resolve(file.path)) ?? this.#add(file))
   }
 
   /** This file, and all that were opened through it. */
@@ -63,9 +71,13 @@ export class Source {
       throw new FileProblem(`it takes settings from ${resolved}, which is missing. Put that file there.`)
     if (++this.#root.#references > REFERENCES_MAX)
       throw new FileProblem(`it refers to more than ${REFERENCES_MAX} files. Check whether ${path} includes itself.`)
-    const source = new Source({path: resolved, bytes: readUserBytes(resolved, MEGABYTES_MAX)}, this.env)
+    return this.#add({path: resolved, bytes: readUserBytes(resolved, MEGABYTES_MAX)})
+  }
+
+  #add(file: ConfigFile): Source {
+    const source = new Source(file, this.env)
     source.#root = this.#root
-    this.#root.#opened.set(resolve(resolved), source)
+    this.#root.#opened.set(resolve(file.path), source)
     return source
   }
 

@@ -161,3 +161,26 @@ it('asks for the nats-server.conf of a NATS service, also beside Kafka', () => {
 it('refuses more than 500 services', () => {
   expect(() => read(compose(...Array.from({length: 501}, () => ({}))))).toThrow('500 services')
 })
+
+const override = (environment: object) => stringify({services: {k0: {environment}}})
+
+it('merges the files of a repeated --config in their order, and does not warn of what they override', () => {
+  const found = read(compose({environment: {[VARIABLE]: 1}, deploy: {replicas: 3}}), {
+    overrides: [override({[VARIABLE]: 3}), override({[VARIABLE]: 2})],
+  })
+  expect([found.settings[ISR], found.layout.nodes]).toEqual(['2', 3])
+  expect(found.warnings).not.toContain(VARIABLE)
+})
+
+it('warns of a misspelled setting in an override', () => {
+  const found = read(compose({environment: {[VARIABLE]: 1}}), {overrides: [override({MIN_INSYNC_REPLICAS: 2})]})
+  expect(found.warnings).toContain(`${VARIABLE}: "2"`)
+})
+
+it.each([
+  ['a server.properties first', `${ISR}=2`, override({})],
+  ['a server.properties second', compose({}), `${ISR}=2`],
+  ['other YAML second', compose({}), 'replicaCount: 3'],
+])('refuses to merge %s', (_, first, second) => {
+  expect(() => read(first, {overrides: [second]})).toThrow(/merged/)
+})

@@ -37,6 +37,8 @@ it.each([
   [`cat > server.properties <<EOF\n${ISR}=2\nEOF`, 'shell script'],
   [`[broker]\n${ISR}=2`, 'sections'],
   ['listeners.tcp.default = 5672\nlog.console = true', 'rabbitmq.conf'],
+  ['name: one\ndata-dir: /var/lib/etcd', '--engine etcd'],
+  ['ETCD_NAME=one\nETCD_DATA_DIR=/var/lib/etcd', '--engine etcd'],
   ['KAFKA_MIN_INSYNC_REPLICAS=', `--set ${ISR}=VALUE`],
   [`${ISR}={{ n }}`, `--set ${ISR}=VALUE`],
   [`{"${ISR}": 2}`, 'JSON'],

@@ -87,7 +87,7 @@ function requireReadable(service: Service): void {
       `${name} has ${refusedKey}. chronik does not implement that key. Pass a copy without it, or ${DESCRIBE_INSTEAD}.`,
     )
   if (!image)
-    throw new FileProblem(`${name} has no image. If this file overrides another, set COMPOSE_FILE=BASE:THIS as well.`)
+    throw new FileProblem(`${name} has no image. If this file overrides another, pass --config BASE --config THIS.`)
   for (const {target} of mountsOf(service)) {
     fullyKnown(target, `the target of a mount of ${name}`)
     if (START_SCRIPTS.some(path => isWithin(target, path)))

@@ -1,5 +1,6 @@
 // Chooses the files, variables and profiles that `docker compose up` would use in the directory of the user's file.
 import {basename, delimiter, dirname, resolve} from 'node:path'
+import {FileProblem} from '../problem.ts'
 import type {Source, Variables} from '../source.ts'
 import {withBlanks} from '../variables.ts'
 import {DocumentReader} from './documents.ts'
@@ -12,6 +13,9 @@ import {type Mapping, mappingAt, textAt} from './tree.ts'
 const DEFAULT_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml']
 const OVERRIDE_FILES = ['compose', 'docker-compose'].flatMap(stem => [`${stem}.override.yml`, `${stem}.override.yaml`])
 
+/** An override needs no service of its own, so any of these keys identifies it. */
+const TOP_LEVEL_KEYS = ['services', 'include', 'volumes', 'networks', 'configs', 'secrets', 'name', 'version']
+
 export class Project implements ServiceContext {
   readonly files: readonly Source[]
   readonly variables: Variables
@@ -20,7 +24,7 @@ export class Project implements ServiceContext {
 
   constructor(source: Source, repeats: Repeats = 'skipped') {
     const own = environmentOf(source)
-    this.files = listedFiles(source, own) ?? defaultFiles(source)
+    this.files = namedFiles(source) ?? listedFiles(source, own) ?? defaultFiles(source)
     const [first] = this.files
     const variables = first === source ? own : environmentOf(first)
     this.variables = {...variables, COMPOSE_PROJECT_NAME: variables.COMPOSE_PROJECT_NAME || this.#name(variables)}
@@ -41,6 +45,21 @@ function environmentOf(source: Source): Variables {
   const usual = source.has('.env') && !/^(1|t|true)$/i.test(disabled) ? ['.env'] : []
   const paths = named ? named.split(',').map(path => (source.has(path) ? path : resolve(path))) : usual
   return variablesOf(source, paths, source.env)
+}
+
+/** Those of a repeated `--config`. As with `docker compose -f`, no other file is added to them. */
+function namedFiles(source: Source): Source[] | undefined {
+  const other = source.overrides.find(file => !isOverride(file))
+  if (other) throw new FileProblem(`${other.path} is no Compose file, so it cannot be merged with this one.`)
+  return source.overrides.length > 0 ? [source, ...source.overrides] : undefined
+}
+
+function isOverride(file: Source): boolean {
+  try {
+    return file.documents.some(root => TOP_LEVEL_KEYS.some(key => root.keys.includes(key)))
+  } catch (error) {
+    throw error instanceof FileProblem ? new FileProblem(`in ${file.path}, ${error.message}`) : error
+  }
 }
 
 /** Those of COMPOSE_FILE, if the user's file is among them. They are relative to it, or to the working directory. */

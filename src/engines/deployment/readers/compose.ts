@@ -15,6 +15,7 @@ const NATS_IMAGE = /(^|\/)nats(-server)?([:@]|$)/
 export const compose: Reader = {
   engine: 'kafka',
   format: 'a Compose file',
+  mergesFiles: true,
   recognises: ({documents}) => documents.some(isComposeDocument),
   whyNotFor(engine, source) {
     const {services} = new Project(source)
@@ -35,7 +36,7 @@ export const compose: Reader = {
     requireUndisputed(groups, new Project(source, 'kept'))
     requireOneCluster(groups)
     const releases = [...new Set(groups.flatMap(group => group.release ?? []))]
-    if (files.length > 1)
+    if (files.length > 1 && source.overrides.length === 0)
       warnings.push(
         `${files.map(file => file.path).join(' and ')} are merged, as by docker compose up. To test one alone, pass <(docker compose -f FILE config).`,
       )
@@ -44,6 +45,7 @@ export const compose: Reader = {
       topics: services.filter(service => service.isEnabled || nodes.includes(service)).flatMap(createdTopics),
       release: releases[0],
       releaseProblem: releaseProblem(releases, started),
+      merged: files,
       syntax: groups[0].syntax,
       warnings: [...warnings, ...groups.flatMap(group => group.warnings)],
     }

@@ -32,3 +32,15 @@ export function foreignFormat({text}: Source): {cause: string; adviceForKafka?: 
   const [, cause, adviceForKafka] = (looksLikeYaml(text) ? [hcl] : FOREIGN).find(([sign]) => sign.test(text)) ?? []
   return cause === undefined ? undefined : {cause, adviceForKafka}
 }
+
+/** Options that only etcd has, as top-level keys of YAML, as keys of JSON, or as variables. */
+const ETCD_OPTIONS = [
+  /^(data-dir|wal-dir|snapshot-count|quota-backend-bytes|initial-cluster[\w-]*|[\w-]+-(client|peer)-urls) *:/m,
+  /"(initial-cluster|listen-(client|peer)-urls)" *:/,
+  /^(export +)?ETCD_(NAME|DATA_DIR|INITIAL_CLUSTER\w*|\w+_URLS)=/m,
+]
+
+/** Only for a file that no reader recognises, because an env file may configure both Kafka and etcd. */
+export function isEtcdConfiguration({text}: Source): boolean {
+  return ETCD_OPTIONS.some(sign => sign.test(text))
+}

@@ -4,7 +4,7 @@ import type {Source} from '../source.ts'
 import {bitnamiChart} from './bitnami-chart.ts'
 import {compose} from './compose.ts'
 import {envFile} from './env-file.ts'
-import {foreignFormat} from './foreign.ts'
+import {foreignFormat, isEtcdConfiguration} from './foreign.ts'
 import {kafkaConfigs} from './kafka-configs.ts'
 import {natsConf} from './nats-conf.ts'
 import {properties} from './properties.ts'
@@ -24,6 +24,10 @@ export function readerOf(source: Source, engine?: string): Reader {
   if (foreign) throw new FileProblem(foreign.cause)
   const reader = READERS.find(one => one.recognises(source))
   if (reader) return reader
+  if (isEtcdConfiguration(source))
+    throw new FileProblem(
+      'it configures etcd, whose files chronik does not read. Use --engine etcd with --set NAME=VALUE.',
+    )
   throw new FileProblem(`${whyUnknown(source, mayBeKafka)}. ${offer}`)
 }
 
