@@ -72,6 +72,7 @@ export abstract class BaseCommand extends Command {
   override async run(): Promise<void> {
     const type = this.ctor as typeof BaseCommand
     for (const word of this.argv) if (word.includes('\0')) throw new UsageError('An argument contains a NUL byte.')
+    requireTwoDashes(this.argv, {...type.baseFlags, ...type.flags})
     const {flags, args, argv, raw} = await this.parse({
       // Listed explicitly: the parser copies only own properties, and some of these are inherited.
       args: type.args,
@@ -294,6 +295,20 @@ export abstract class BaseCommand extends Command {
     this.#signals++
     if (this.#interrupted) this.#interrupted(signal, this.#signals)
     else this.leave(EXIT.interrupted, process.stderr.isTTY ? '\nInterrupted.' : undefined)
+  }
+}
+
+/** Rejects a long flag with one dash. The parser would take `-topic` for `-t opic`. */
+function requireTwoDashes(argv: readonly string[], flags: Interfaces.FlagInput): void {
+  const takesValue = (word: string | undefined): boolean =>
+    Object.entries(flags).some(
+      ([name, {char, type}]) => type === 'option' && (word === `--${name}` || word === `-${char}`),
+    )
+  for (const [at, word] of argv.entries()) {
+    if (word === '--') return
+    const name = /^-([a-z][\w-]{2,})(=|$)/.exec(word)?.[1]
+    if (name !== undefined && Object.hasOwn(flags, name) && !takesValue(argv[at - 1]))
+      throw new UsageError(`Unknown flag -${name}. Did you mean: --${name}`)
   }
 }
 

@@ -90,7 +90,8 @@ function usageOf(thrown: unknown, flags: readonly string[], command: string | un
 
 function unknownFlag(typed: string, flags: readonly string[], help: string): UsageError {
   const known = flags.map(f => `--${f}`)
-  const like = typed.startsWith('--') ? nearest(typed.replace(/=.*$/, ''), known) : undefined
+  const isLong = /^(--|-[a-z-]{4})/.test(typed)
+  const like = isLong ? nearest(typed.replace(/^-+/, '--').replace(/=.*$/, ''), known) : undefined
   return like
     ? new UsageError(`Unknown flag ${typed}. Did you mean: ${like}`)
     : new UsageError(`Unknown flag ${typed}.`, help)

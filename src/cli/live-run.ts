@@ -43,6 +43,7 @@ export class LiveRun {
   readonly #several: boolean
   readonly #beside: boolean
   readonly #kept: string[] = []
+  #steps: number | undefined
   /** The run folder. */
   dir = ''
 
@@ -55,13 +56,15 @@ export class LiveRun {
 
   report(line: HostLine): void {
     const name = this.#beside ? `${this.#request.suite}  ` : ''
+    // The brief form of a suite has fewer steps than it states.
+    if (line.say === 'lab' && !this.#request.brief) this.#steps = line.steps
     if (line.say === 'cluster')
       this.#during([
         ...wrapWords(headLine({...this.#request, cluster: line.cluster}), terminalColumns()),
         ...settingLines(line.cluster, this.#look),
       ])
     else if (line.say === 'stepDone') this.#during(stepLines(line.step, this.#look))
-    else showRunEvent(this.#screen, line, name)
+    else showRunEvent(this.#screen, line, name, this.#steps)
   }
 
   end(report: Report): void {

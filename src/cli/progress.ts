@@ -50,10 +50,15 @@ export async function whileWaiting<T>(output: Output, awaited: string | (() => s
   }
 }
 
-/** Shows what an event of a run says about its progress. `prefix` tells parallel runs apart. */
-export function showRunEvent(output: Output, line: HostLine, prefix = ''): void {
-  if (line.say === 'step') showProgress(output, `${prefix}${line.number}  ${oneLine(line.title)}`)
-  else if (line.say === 'progress') showProgress(output, `${prefix}${oneLine(line.text)}`)
+/**
+ * Shows what an event of a run says about its progress. `prefix` tells parallel runs apart. `steps` is the number of
+ * the lab's steps, if that is known.
+ */
+export function showRunEvent(output: Output, line: HostLine, prefix = '', steps = 0): void {
+  if (line.say === 'step') {
+    const total = line.number <= steps ? ` of ${steps}` : ''
+    showProgress(output, `${prefix}${line.number}${total}  ${oneLine(line.title)}`)
+  } else if (line.say === 'progress') showProgress(output, `${prefix}${oneLine(line.text)}`)
   else if (line.say === 'waiting') showWaiting(output, `${prefix}waiting for ${oneLine(line.text)}`)
 }
 

@@ -2,6 +2,7 @@
 import {existsSync, readdirSync, readFileSync} from 'node:fs'
 import {basename, extname, join, resolve} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
+import {nearest} from '../base/nearest.ts'
 import {packageRoot} from '../base/package-root.ts'
 import {lacksOfEngine, lacksOfSize, type Need, unmetNeed} from '../contracts/capabilities.ts'
 import type {EngineContract} from '../contracts/engine.ts'
@@ -163,6 +164,11 @@ export function findLab(word: string, cwd = process.cwd()): LabModule {
       },
     )
   if (suite) return {...suite, name: word, path: builtInPath(name), typed: word}
+  const like = nearest(
+    word,
+    SUITES.map(s => s.name),
+  )
+  if (like) throw new UsageError(`No suite "${word}". Did you mean: verify ${like}`)
   throw new UsageError(
     `No suite "${word}". There is: ${SUITES.map(s => s.name).join(', ')}, or a file such as ./my-lab.ts`,
     'chronik verify ls',

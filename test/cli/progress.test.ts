@@ -31,6 +31,12 @@ describe('progress in a pipe', () => {
     expect(printed).toEqual(['..    2  leader killed\n'])
   })
 
+  it('shows the number of steps, if the lab states it', () => {
+    showRunEvent(OUTPUT, STEP, '', 9)
+    vi.advanceTimersByTime(10_000)
+    expect(printed).toEqual(['..    2 of 9  leader killed\n'])
+  })
+
   it('names a long wait at once, with its run', () => {
     showRunEvent(OUTPUT, {say: 'waiting', text: 'a leader'}, 'raft  ')
     expect(printed).toEqual(['..    raft  waiting for a leader\n'])

@@ -29,11 +29,22 @@ const hook: Hook.CommandNotFound = async options => {
     .flatMap(command => [command.id, ...command.aliases])
     .map(id => id.split(':'))
   const {typed, like: similar} = nearestCommand(words, known)
-  const like = SUITES.some(({name}) => name === typed) ? `verify ${typed}` : (SYNONYMS.get(typed) ?? similar)
+  const isSuite = SUITES.some(({name}) => name === typed)
+  const like = isSuite ? `verify ${typed}` : (SYNONYMS.get(typed) ?? withSpaces(typed, known) ?? similar)
   throw new UsageError(
     like ? `Unknown command "${oneLine(typed)}". Did you mean: ${like}` : `Unknown command "${oneLine(typed)}".`,
     like ? undefined : 'chronik help',
   )
+}
+
+/** The command that was meant, if its words were joined as in `verify-recovery` or `wal_dump`. */
+function withSpaces(typed: string, known: ReadonlyArray<readonly string[]>): string | undefined {
+  if (!/\w[-_]\w/.test(typed)) return undefined
+  const [topic, ...rest] = typed.split(/[-_ ]/)
+  const suites = topic === 'verify' ? SUITES.map(({name}) => name) : []
+  const subcommands = known.flatMap(words => (words.length === 2 && words[0] === topic ? words[1] : []))
+  const like = nearest(rest.join('-'), [...suites, ...subcommands])
+  return like && `${topic} ${like}`
 }
 
 /** Finds the first argument that matches no command, and replaces it with the most similar valid one. */
