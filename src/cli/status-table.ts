@@ -1,13 +1,15 @@
 import {homedir} from 'node:os'
 import {oneLine} from '../base/one-line.ts'
 import {formatAge, formatBytes, formatDuration} from '../base/units.ts'
+import {visibleLength} from '../base/wrap.ts'
 import {hidesQuorum} from '../contracts/attached.ts'
 import {describeLoss} from '../contracts/describe-facts.ts'
 import {describeGroup, describeLeader, describeQuorum} from '../contracts/describe-quorum.ts'
 import {describeSize, type ProcessRole, rolesOf} from '../contracts/layout.ts'
 import type {ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
 import {contractOf} from '../engines/index.ts'
-import {columns, painted} from './terminal.ts'
+import {denseTable, naturalWidth, table} from './render/table.ts'
+import {columns, painted, terminalColumns} from './terminal.ts'
 
 /** Abbreviates the home directory as `~`. */
 export function tildePath(path: string): string {
@@ -34,26 +36,61 @@ export function upTable(snapshot: ClusterSnapshot): string {
     text(n.pid),
     ...listenerCells(snapshot, n),
   ])
-  const table = columns([['NODE', 'ROLE', 'TERM', 'PID', clientHeading(snapshot), 'RAFT'], ...rows], new Set([2, 3]))
-  return `${table}\n${addressesWord(snapshot)}  ${snapshot.bootstrap.join(',')}\ndata       ${tildePath(snapshot.dir)}`
+  const nodes = columns([['NODE', 'ROLE', 'TERM', 'PID', clientHeading(snapshot), 'RAFT'], ...rows], new Set([2, 3]))
+  return `${nodes}\n${addressesWord(snapshot)}  ${snapshot.bootstrap.join(',')}\ndata       ${tildePath(snapshot.dir)}`
 }
 
-/** The table of `cluster status`: a line for the cluster, then one per node. */
-export function statusTable(
+interface StatusOptions {
+  wide?: boolean
+  colour?: boolean
+  /** Default: that of the terminal. */
+  width?: number
+}
+
+/** Of the status table. */
+const NUMBER_COLUMNS = new Set([3, 4, 5, 6, 7, 8, 10])
+
+/**
+ * The table of `cluster status`: a line for the cluster, then one per node. If the terminal is too narrow, the details
+ * and faults of the nodes move below the table, and then its columns move closer together.
+ */
+export function statusTable(snapshot: ClusterSnapshot, now: number, options: StatusOptions = {}): string {
+  const {wide = false, colour = false, width = terminalColumns() ?? Infinity} = options
+  const complete = statusRows(snapshot, now, {wide, colour, hasDetails: true})
+  const hasDetails = wide || naturalWidth(complete) <= width
+  const rows = hasDetails ? complete : statusRows(snapshot, now, {wide, colour, hasDetails})
+  const isDense = !wide && naturalWidth(rows) > width && naturalWidth(rows, 1) <= width
+  const lines = [
+    ...packed(headline(snapshot, now, colour), width),
+    isDense ? denseTable(rows, NUMBER_COLUMNS) : table(rows, NUMBER_COLUMNS, width),
+    ...packed([describeGroup(snapshot), describeQuorum(snapshot), `data ${tildePath(snapshot.dir)}`], width),
+  ]
+  for (const n of wide ? [] : snapshot.nodes) {
+    const isLong = (n.detail?.length ?? 0) > DETAIL_MAX
+    // The caller explains a refusal at length.
+    const isBelow = isLong ? n.state !== 'refused' : !hasDetails
+    if (n.detail && isBelow) lines.push(`n${n.id} ${n.state} ${oneLine(n.detail)}`)
+    if (!hasDetails && otherFaults(n).length > 0) lines.push(`n${n.id} faults: ${otherFaults(n).join(', ')}`)
+  }
+  lines.push(...(snapshot.lost ?? []).map(describeLoss))
+  if (wide) lines.push(`${addressesWord(snapshot)} ${snapshot.bootstrap.join(',')}`)
+  return lines.join('\n')
+}
+
+/** `hasDetails`: with the detail of each state, and a column for faults if there are any. */
+function statusRows(
   snapshot: ClusterSnapshot,
   now: number,
-  o: {wide?: boolean; colour?: boolean} = {},
-): string {
+  {wide, colour, hasDetails}: {wide: boolean; colour: boolean; hasDetails: boolean},
+): string[][] {
   const head = ['NODE', 'STATE', 'ROLE', 'TERM', 'VOTE', 'COMMIT', 'APPLIED', 'LAG', 'PID', 'UP', 'RST']
-  const more = o.wide
-    ? ['BATCH', 'SYNC', clientHeading(snapshot), 'RAFT', 'FAULTS']
-    : snapshot.nodes.some(n => otherFaults(n).length > 0)
-      ? ['FAULTS']
-      : []
+  if (wide) head.push('BATCH', 'SYNC', clientHeading(snapshot), 'RAFT')
+  const hasFaults = wide || (hasDetails && snapshot.nodes.some(n => otherFaults(n).length > 0))
+  if (hasFaults) head.push('FAULTS')
   const rows = snapshot.nodes.map(n => {
     const all = [
       `n${n.id}`,
-      stateCell(n, o.wide ? Number.POSITIVE_INFINITY : DETAIL_MAX),
+      hasDetails ? stateCell(n, wide ? Number.POSITIVE_INFINITY : DETAIL_MAX) : n.state,
       role(n, snapshot),
       text(n.term),
       text(n.vote),
@@ -64,19 +101,22 @@ export function statusTable(
       n.uptimeMs === undefined ? `${formatAge(now - n.sinceWallMs)} ago` : formatAge(n.uptimeMs),
       String(n.restarts),
     ]
-    if (o.wide) all.push(...commitCells(n), ...listenerCells(snapshot, n))
-    if (more.includes('FAULTS')) all.push((o.wide ? n.faults : otherFaults(n)).join(', ') || '-')
-    return all.map(cell => tinted(cell, n, o.colour ?? false))
+    if (wide) all.push(...commitCells(n), ...listenerCells(snapshot, n))
+    if (hasFaults) all.push((wide ? n.faults : otherFaults(n)).join(', ') || '-')
+    return all.map(cell => tinted(cell, n, colour))
   })
-  const table = columns([[...head, ...more], ...rows], new Set([3, 4, 5, 6, 7, 8, 10]))
-  const lines = [headline(snapshot, now, o.colour ?? false), table]
-  lines.push(`${describeGroup(snapshot)}   ${describeQuorum(snapshot)}   data ${tildePath(snapshot.dir)}`)
-  for (const n of snapshot.nodes)
-    if (n.detail && n.detail.length > DETAIL_MAX && !o.wide && n.state !== 'refused')
-      lines.push(`n${n.id} ${n.state} ${oneLine(n.detail)}`)
-  lines.push(...(snapshot.lost ?? []).map(describeLoss))
-  if (o.wide) lines.push(`${addressesWord(snapshot)} ${snapshot.bootstrap.join(',')}`)
-  return lines.join('\n')
+  return [head, ...rows]
+}
+
+/** Puts as many of the parts on each line as fit. */
+function packed(parts: readonly string[], width: number): string[] {
+  const lines: string[] = []
+  for (const part of parts) {
+    const joined = `${lines.at(-1)}   ${part}`
+    if (lines.length > 0 && visibleLength(joined) <= width) lines[lines.length - 1] = joined
+    else lines.push(part)
+  }
+  return lines
 }
 
 /** The mean size of a group commit, and the mean time of its write and fsync. */
@@ -86,7 +126,7 @@ function commitCells({live}: NodeView): [string, string] {
   return [formatBytes(Math.round(wal.bytes / wal.batches)), `${(wal.syncMs / wal.batches).toFixed(1)} ms`]
 }
 
-function headline(s: ClusterSnapshot, now: number, colour: boolean): string {
+function headline(s: ClusterSnapshot, now: number, colour: boolean): string[] {
   const hidden = s.attached?.quorumDenied
     ? 'DescribeQuorum is not authorised'
     : s.attached?.separateControllers
@@ -103,7 +143,7 @@ function headline(s: ClusterSnapshot, now: number, colour: boolean): string {
   ]
   if (s.plant) parts.push(`PLANTED ${s.plant}`)
   if (s.heldBy) parts.push(`locked by ${s.heldBy}`)
-  return parts.join('   ')
+  return parts
 }
 
 function tinted(line: string, node: NodeView, colour: boolean): string {

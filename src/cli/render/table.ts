@@ -32,6 +32,17 @@ export function table(rows: readonly Row[], right: ReadonlySet<number>, width: n
     .join('\n\n')
 }
 
+/** The width that a table takes if no cell is wrapped. */
+export function naturalWidth(rows: readonly Row[], gap = GAP.length): number {
+  return measure(rows).reduce((sum, {width}) => sum + gap + width, -gap)
+}
+
+/** A table with one space between its columns, whose cells are not wrapped. */
+export function denseTable(rows: ReadonlyArray<readonly string[]>, right: ReadonlySet<number>): string {
+  const columns = measure(rows)
+  return rows.flatMap(row => rowLines(row, columns, right, ' ')).join('\n')
+}
+
 function measure(rows: readonly Row[]): Column[] {
   const columns: Column[] = []
   for (const row of rows) {
@@ -70,7 +81,7 @@ function shrink(section: readonly Column[], width: number): Column[] {
   return columns
 }
 
-function rowLines(row: readonly string[], columns: readonly Column[], right: ReadonlySet<number>): string[] {
+function rowLines(row: readonly string[], columns: readonly Column[], right: ReadonlySet<number>, gap = GAP): string[] {
   const cells = columns.map(({index, width}) => wrapWords(row[index] ?? '', width))
   return Array.from({length: Math.max(...cells.map(lines => lines.length))}, (_, line) =>
     columns
@@ -79,7 +90,7 @@ function rowLines(row: readonly string[], columns: readonly Column[], right: Rea
         const padding = ' '.repeat(Math.max(0, width - visibleLength(text)))
         return right.has(index) ? padding + text : text + padding
       })
-      .join(GAP)
+      .join(gap)
       .trimEnd(),
   )
 }
