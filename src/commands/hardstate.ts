@@ -7,7 +7,7 @@ import {readCluster} from '../supervisor/registry.ts'
 
 export default class HardState extends InspectCommand {
   static override summary = 'Compare term, vote and commit on disk and in memory. Exits 1 if they differ.'
-  static override usage = '[NODE|PATH]... [-t T --partition P] [--history]'
+  static override usage = '[NODES|PATH...] [-t T --partition P] [--history]'
   static override examples = ['chronik hardstate', 'chronik hardstate 2 --history', 'chronik hardstate ./node1/wal']
   static override strict = false
   static override flags = {

@@ -1,16 +1,14 @@
 import {Flags, type Interfaces} from '@oclif/core'
-import {ChronikError, EXIT, type ExitCode, messageOf, UsageError} from '../base/errors.ts'
+import {EXIT, type ExitCode, messageOf, UsageError} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
-import {METADATA_GROUP} from '../base/ids.ts'
 import {nodeNames} from '../base/node-names.ts'
 import {oneLine} from '../base/one-line.ts'
 import {clockTime} from '../base/units.ts'
 import {BaseCommand} from '../cli/base.ts'
 import {JournalFile, markText, sinceWallMs} from '../cli/journal-file.ts'
-import {groupOf, nodeFlags, selectorOf} from '../cli/nodes.ts'
+import {nodeFlags, selectorOf} from '../cli/nodes.ts'
+import {selectedNodes} from '../cli/selected-nodes.ts'
 import {Tail} from '../cli/tail.ts'
-import {brokersOf, controllersOf, type Layout} from '../contracts/layout.ts'
-import {snapshotForGroup} from '../contracts/snapshot-for-group.ts'
 import {logFileOf} from '../supervisor/attached/attached.ts'
 
 interface Line {
@@ -40,11 +38,7 @@ export default class Logs extends BaseCommand {
     const who = selectorOf(this.words, flags, 'logs')
     const place = this.existing()
     const all = place.spec.nodes.map(n => n.id)
-    const nodes = !who
-      ? all
-      : 'nodes' in who
-        ? who.nodes
-        : await this.byRole(who.role, {...place.spec, nodes: all}, groupOf(flags))
+    const nodes = who ? await selectedNodes(who, place.spec, () => this.supervisor()) : all
     const strange = nodes.find(id => !all.includes(id))
     if (strange !== undefined) throw new UsageError(`Unknown node n${strange}: ${place.name} has ${nodeNames(all)}.`)
     const since = flags.since === undefined ? 0 : sinceWallMs(flags.since, place.dir, Date.now())
@@ -79,29 +73,6 @@ export default class Logs extends BaseCommand {
       else this.json({node: line.node, at: line.at, time, text: line.text})
     } else if (line.node === 0) this.out(`--  ${clockTime(line.wallMs)} mark: ${oneLine(line.text)}`)
     else this.verbatim(`n${line.node}  ${oneLine(line.text)}`)
-  }
-
-  /** Only a running supervisor knows the roles. */
-  private async byRole(role: string, layout: Layout & {nodes: NodeId[]}, group: string): Promise<NodeId[]> {
-    const all = layout.nodes
-    if (role === 'all') return all
-    if (role === 'brokers') return brokersOf(layout)
-    if (role === 'controllers') return controllersOf(layout)
-    if (role !== 'leader' && role !== 'followers')
-      throw new UsageError(
-        `logs takes node numbers, --leader, --followers, --brokers, --controllers or --all, not --${role}`,
-      )
-    const client = await this.supervisor()
-    try {
-      const {leader} = snapshotForGroup(await client.snapshot(), await client.ask(), group)
-      if (role === 'followers')
-        return (group === METADATA_GROUP ? controllersOf : brokersOf)(layout).filter(id => id !== leader)
-      if (leader === 0)
-        throw new ChronikError('CHRONIK_NO_LEADER', EXIT.labState, `No leader of ${group}.`, {next: 'chronik status'})
-      return [leader]
-    } finally {
-      client.close()
-    }
   }
 }
 

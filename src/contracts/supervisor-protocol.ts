@@ -26,6 +26,7 @@ export interface SupervisorResponses {
   subscribe: ClusterSnapshot
   ask: NodeReading[]
   act: Outcome
+  select: NodeId[]
   links: LinkView[]
   report: {number: number}
   hold: Record<string, never>

@@ -194,6 +194,8 @@ export interface DiskFile extends FilePosition {
 /** A client's record, where the broker stores records apart from its Raft log. */
 export interface DiskRecord extends DiskItem {
   offset: number
+  /** The broker's own number, if that is not the offset. The `wal` commands show it, and `--index` selects by it. */
+  sequence?: number
   /** As `LogClient.read` returns it. With values, replicas are compared by their disks. */
   value?: string
   /** This item marks the record at `offset` as deleted. */

@@ -149,8 +149,8 @@ function* itemsOf(definition: Definition, log: DiskState, place: Place): Generat
       if ('problem' in item) yield problemOf(item, place)
       else if ('marker' in item) yield markerOf(definition, item, place)
       else if (kind === 'Record') {
-        const {offset, value, deleted, deletedFrom, retention, summary, content} = item as DiskRecord
-        yield {kind, offset, value, deleted, deletedFrom, retention, summary, content, ...place(item)}
+        const {offset, sequence, value, deleted, deletedFrom, retention, summary, content} = item as DiskRecord
+        yield {kind, offset, sequence, value, deleted, deletedFrom, retention, summary, content, ...place(item)}
       } else {
         const {index, term, commit, overwritten, summary, content} = item as DiskEntry
         yield {kind, index, term, commit, overwritten, summary, content, ...place(item)}

@@ -1,7 +1,7 @@
 import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
 import {packageVersion} from '../base/package-root.ts'
-import type {ActionResult, NodeEffect, Requester} from '../contracts/action.ts'
+import type {ActionResult, NodeEffect, Requester, Selector} from '../contracts/action.ts'
 import {describeFact} from '../contracts/describe-facts.ts'
 import type {Fact, Outcome} from '../contracts/fact.ts'
 import type {LinkTraffic, LinkView} from '../contracts/faults.ts'
@@ -103,6 +103,10 @@ export class SupervisorClient {
     const {facts} = outcome
     const next = definitionOf(action)?.next?.(action, facts) ?? []
     return {did: outcome.did.map(withOutcome), facts, lines: facts.flatMap(describeFact), next}
+  }
+
+  select(who: Selector): Promise<NodeId[]> {
+    return this.#call({call: 'select', who}) as Promise<NodeId[]>
   }
 
   traffic(): Promise<LinkTraffic[]> {

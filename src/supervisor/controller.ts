@@ -356,16 +356,27 @@ export class Controller implements Cluster {
   }
 
   async chosen(who: Selector): Promise<NodeHandle[]> {
+    await this.#awaitLeaderFor(who)
+    return this.#who(who)
+  }
+
+  /** For a command that reads files, which a follower also has while it is down. */
+  async selectedToRead(who: Selector): Promise<NodeId[]> {
+    await this.#awaitLeaderFor(who)
+    const includesDown = 'role' in who && who.role === 'followers'
+    return this.#who(who, includesDown).map(n => n.config.node)
+  }
+
+  async #awaitLeaderFor(who: Selector): Promise<void> {
     const group = who.group ?? this.metadataGroup
     if (needsLeader(who)) await this.until(() => this.hasLostQuorum || this.#selectedLeader(group), ELECTION_MS)
-    return this.#who(who)
   }
 
   #selectedLeader(group: GroupName): NodeId | undefined {
     return this.leader(group)?.node.config.node ?? leaderByMetadata(this.spec, this.nodes, group)
   }
 
-  #who(who: Selector): NodeHandle[] {
+  #who(who: Selector, includesDown = false): NodeHandle[] {
     const group = who.group ?? this.metadataGroup
     const view = {
       nodes: this.nodes.map(n => n.config.node),
@@ -375,7 +386,7 @@ export class Controller implements Cluster {
         group === this.metadataGroup
           ? this.voters.map(n => n.config.node)
           : replicasByMetadata(this.spec, this.nodes, group),
-      running: new Set(this.nodes.filter(n => n.running).map(n => n.config.node)),
+      running: new Set(this.nodes.filter(n => n.running || includesDown).map(n => n.config.node)),
       leader: this.#selectedLeader(group) ?? 0,
       group,
       leaderless: this.leaderless(group),

@@ -1,8 +1,8 @@
 import * as z from 'zod/mini'
 import type {NodeId} from '../base/ids.ts'
-import type {Requester} from '../contracts/action.ts'
+import type {Requester, Selector} from '../contracts/action.ts'
 import {ACTIONS, type Action} from '../faults/catalogue.ts'
-import {integer, MS_MAX, nodes, shapeOf, text} from '../faults/fields.ts'
+import {integer, MS_MAX, nodes, shapeOf, text, who} from '../faults/fields.ts'
 
 /** Requests to a supervisor: JSON lines, at most 1 MiB each. */
 export type SupervisorRequest = {id: number} & (
@@ -14,6 +14,8 @@ export type SupervisorRequest = {id: number} & (
   /** Asks the given nodes (default: all) for their state now. */
   | {call: 'ask'; nodes?: NodeId[]}
   | {call: 'act'; action: Action}
+  /** Resolves a selector as an action would, except that `followers` includes those that are down. */
+  | {call: 'select'; who: Selector}
   /** Probes every link. */
   | {call: 'links'}
   /** Counts the bytes between the nodes. Without proxies, the list is empty. */
@@ -40,6 +42,7 @@ const CALLS: Record<SupervisorRequest['call'], z.ZodMiniType> = {
   subscribe: z.strictObject({...header, from: z.optional(id)}),
   ask: z.strictObject({...header, nodes: z.optional(nodes)}),
   act: z.strictObject({...header, action}),
+  select: z.strictObject({...header, who}),
   links: z.strictObject(header),
   traffic: z.strictObject(header),
   report: z.strictObject({...header, kind: z.enum(['load', 'verify', 'mark']), text, data: z.optional(anyObject)}),

@@ -217,6 +217,8 @@ export class Server {
         if (record && !c.heldBy) logAction(c.dir, record)
         return outcome
       }
+      case 'select':
+        return c.selectedToRead(request.who)
       case 'links':
         return c.links()
       case 'traffic':

@@ -1,5 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import {withCommand, wrapText} from '../../src/base/wrap.ts'
+import {folded} from '../../src/cli/render/fold.ts'
 import {table} from '../../src/cli/render/table.ts'
 import {painted} from '../../src/cli/terminal.ts'
 import {reportLines} from '../../src/report/tty.ts'
@@ -18,6 +19,22 @@ describe('text', () => {
     const at = (width?: number) => withCommand('Down. Try:', 'chronik cluster up', width)
     expect(at(12)).toBe('Down. Try:\n  chronik cluster up')
     for (const width of [29, undefined]) expect(at(width)).toBe('Down. Try: chronik cluster up')
+  })
+})
+
+describe('a row of a dump', () => {
+  it('continues under its description, and is one line in a pipe', () => {
+    const row = '12  ok  create topic orders with three partitions'
+    expect(folded(row, 8, 32)).toEqual(['12  ok  create topic orders with', '        three partitions'])
+    expect(folded(row, 8, undefined)).toEqual([row])
+  })
+
+  it('breaks data without spaces after a comma, or else at the edge', () => {
+    expect(folded(`{"a":1,"b":"${'x'.repeat(30)}"}`, 0, 24)).toEqual([
+      '{"a":1,',
+      `"b":"${'x'.repeat(19)}`,
+      `${'x'.repeat(11)}"}`,
+    ])
   })
 })
 

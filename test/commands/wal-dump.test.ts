@@ -36,6 +36,10 @@ function segment(vote: number): SegmentBuilder {
 }
 
 describe('wal dump', () => {
+  it('says when no record matches', async () => {
+    expect((await home.ok('wal', 'dump', '2', '--index', '99')).stdout).toContain('No record matches --index')
+  })
+
   it('shows a node record by record, with what commands mean, and sums up', async () => {
     const {stdout, stderr} = await home.ok('wal', 'dump', '2')
     expect(stderr).toBe('')

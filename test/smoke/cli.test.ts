@@ -21,7 +21,15 @@ describe('smoke tests on real processes', () => {
     expect((await home.ok('consume', 'orders', '--from-beginning', '--max', '1')).stdout).toContain('first-order')
     const dump = await home.ok('wal', 'dump', String(after.leader), '-t', 'orders')
     expect(dump.stdout).toMatch(/Entry.*1 record/)
+    const nodesOf = async (...args: string[]): Promise<number[]> => {
+      const lines = (await home.ok(...args, '--json')).stdout.trim().split('\n')
+      return [...new Set<number>(lines.map(line => JSON.parse(line).node))]
+    }
+    expect(await nodesOf('wal', 'ls', '--leader')).toEqual([after.leader])
+    // The killed node is a follower whose files can be read.
+    expect(await nodesOf('hardstate', '--history', '--followers')).toEqual([1, 2, 3].filter(n => n !== after.leader))
     await home.ok('cluster', 'down')
+    expect(await nodesOf('wal', 'dump', '--brokers')).toEqual([1, 2, 3])
   })
 
   it('verify recovery passes', {tags: 'long'}, async () => {

@@ -19,7 +19,9 @@ export const HELP_PAGES: Record<string, () => string> = {
 
 kill, stop, restart, pause and disk require NODES. start, resume and heal
 default to all affected nodes. Roles are resolved when the command runs, and
-the output shows why each node was selected.
+the output shows why each node was selected. logs, hardstate and the wal
+commands dump, ls, verify and diff default to all nodes. For them, --followers
+includes those that are down.
 
 With cluster up --controllers, the leader is the active controller, and
 followers, minority and majority are controllers too, unless -t is given.

@@ -75,8 +75,8 @@ function pairLines(comparison: Comparison): string[] {
   return [`  ${sides[0].label} and ${sides[1].label}: ${result}`, ...details]
 }
 
-function verdictText({verdict, unit, at, sides}: Comparison): string | undefined {
-  const where = `${unit === 'entries' ? 'index' : 'offset'} ${at}`
+function verdictText({verdict, unit, numbering, at, sides}: Comparison): string | undefined {
+  const where = `${unit === 'entries' ? 'index' : (numbering ?? 'offset')} ${at}`
   if (verdict === 'DIVERGED') return `DIVERGED at ${where}`
   if (verdict === 'tail') return `different from ${where}, which is not known to be committed on both`
   if (verdict !== 'behind') return undefined

@@ -8,8 +8,9 @@ import {findOtherFormat} from '../../inspect/other-formats.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
 import {readSpecFile, specPath} from '../../supervisor/files/spec.ts'
 import {BaseCommand} from '../base.ts'
-import {groupFlags, groupOf} from '../nodes.ts'
+import {groupFlags, groupOf, type NodeChoice, nodeFlags, selectorOf} from '../nodes.ts'
 import {sanitise} from '../render/sanitise.ts'
+import {selectedNodes} from '../selected-nodes.ts'
 import type {Absent, Inspection, Inspector} from './inspector.ts'
 import {isEmpty, nodesIn, withoutLog} from './node-folders.ts'
 import {missingNodes, requireUnambiguous, type Target, targetsOf} from './targets.ts'
@@ -21,6 +22,7 @@ const INSPECTORS: Record<DiskFormat, () => Promise<Inspector>> = {
 }
 
 export const logFlags = {
+  ...nodeFlags,
   topic: {...groupFlags.topic, summary: 'read only the log of this topic'},
   partition: groupFlags.partition,
 }
@@ -37,22 +39,30 @@ export abstract class InspectCommand extends BaseCommand {
   protected readonly namesAbsentNodes: boolean = false
 
   /** Chooses the inspector by the format of the files that the arguments name. */
-  protected async inspect(flags: {
-    topic?: string
-    partition?: number
-    engine?: string
-  }): Promise<[Inspector, Inspection]> {
+  protected async inspect(flags: NodeChoice & {engine?: string}): Promise<[Inspector, Inspection]> {
     const {name: cluster, dir} = this.place()
     const group = flags.topic === undefined && flags.partition === undefined ? undefined : groupOf(flags)
     requireUnambiguous(this.words, {cluster, dir})
-    const given = targetsOf(this.words, {cluster, dir})
+    const args = await this.#argumentsOf(flags)
+    const given = targetsOf(args, {cluster, dir})
     const stored = given.every(({node}) => node !== undefined) ? readSpecFile(specPath(dir)) : undefined
     const engine = flags.engine === undefined ? stored : await named(flags.engine)
     const {targets, absent} = await nodesOf(given, engine, this.namesAbsentNodes)
-    if (this.namesAbsentNodes && this.words.length === 0) absent.push(...missingNodes(dir))
-    const words = this.words.length > 0 ? targets.map(({name}) => name) : []
+    if (this.namesAbsentNodes && args.length === 0) absent.push(...missingNodes(dir))
+    const words = args.length > 0 ? targets.map(({name}) => name) : []
     const inspection = {...this.screen, targets: words, absent, cluster, dir, group}
     return [(engine && (await inspectorOfEngine(engine, targets))) ?? (await detect(targets, engine)), inspection]
+  }
+
+  /** The nodes and paths that were typed, or the nodes that a selector stands for. None stands for all nodes. */
+  async #argumentsOf(flags: NodeChoice): Promise<string[]> {
+    const who = selectorOf([], flags, this.id ?? '')
+    if (!who || !('role' in who)) return this.words
+    if (this.words.length > 0)
+      throw new UsageError(`Specify either nodes and paths or --${who.role}, not both.`, 'chronik help selectors')
+    if (who.role === 'all') return []
+    const nodes = await selectedNodes(who, this.existing().spec, () => this.supervisor())
+    return nodes.map(node => `n${node}`)
   }
 }
 

@@ -45,6 +45,8 @@ export interface Absent {
 
 export interface DumpOptions {
   selection: Selection
+  /** `--kind`, as it was typed. */
+  kind?: string
   at?: number
   tail?: number
   hex: boolean
@@ -133,6 +135,8 @@ export interface Finding {
 export interface Comparison {
   log: string
   unit: 'entries' | 'records'
+  /** What numbers the records. Default: their offset. */
+  numbering?: 'sequence'
   sides: Side[]
   verdict: DiffVerdict
   same?: {from: number; to: number}

@@ -1,6 +1,7 @@
 import {basename} from 'node:path'
 import {formatBytes, formatCount} from '../../base/units.ts'
 import type {Tail} from '../../inspect/tail.ts'
+import type {DumpOptions} from './inspector.ts'
 
 export function count(n: number, one: string, many = `${one}s`): string {
   return `${formatCount(n)} ${n === 1 ? one : many}`
@@ -14,6 +15,13 @@ export function span(from: number | undefined, to: number | undefined): string {
 /** `FILE@BYTE`, without the file's directory. */
 export function position({file, at}: {file: string; at: number}): string {
   return `${basename(file)}@${at}`
+}
+
+/** What a dump prints in place of its rows, if it has none. */
+export function noRowsLine({selection, at, tail, kind}: DumpOptions): string {
+  const flags = {'--index': selection.index, '--at': at, '--kind': kind, '--tail': tail === 0 ? tail : undefined}
+  const given = Object.entries(flags).flatMap(([flag, value]) => (value === undefined ? [] : flag))
+  return given.length > 0 ? `No record matches ${given.join(' and ')}.` : 'No records.'
 }
 
 /** The last line of a dump that read only the end of a log. */

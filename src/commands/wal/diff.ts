@@ -5,7 +5,7 @@ import {InspectCommand, logFlags, readerFlag} from '../../cli/wal/inspect-comman
 
 export default class WalDiff extends InspectCommand {
   static override summary = 'Compare replicas and show where they first diverge. Read-only.'
-  static override usage = '[NODE|PATH]... [-t T --partition P]'
+  static override usage = '[NODES|PATH...] [-t T --partition P]'
   static override examples = [
     'chronik wal diff',
     'chronik wal diff 1 2',

@@ -10,10 +10,10 @@ const TAIL_MAX = 1_000_000
 export default class WalDump extends InspectCommand {
   static override summary = 'Print the records of a WAL or a Kafka log. Read-only.'
   static override usage =
-    '[NODE|PATH]... [-t T --partition P] [--kind LIST] [--index A..B] [--at OFFSET] [--tail N] [--hex] [--raw] [-f] [--decoder CMD] [--open-transactions]'
+    '[NODES|PATH...] [-t T --partition P] [--kind LIST] [--index A..B] [--at OFFSET] [--tail N] [--hex] [--raw] [-f] [--decoder CMD] [--open-transactions]'
   static override examples = [
     'chronik wal dump 2 --tail 5',
-    'chronik wal dump --kind hardstate',
+    'chronik wal dump --leader --kind hardstate',
     'chronik wal dump -t orders --partition 1 --index 10..20',
     'chronik wal dump ./wal_0_0.log --at 3496 --hex',
     'chronik wal dump ./kafka-logs --open-transactions',
@@ -26,7 +26,7 @@ export default class WalDump extends InspectCommand {
       helpValue: 'LIST',
       summary: 'WAL record types to print: entry, hardstate, confstate, snapshot, mark, opaque, all',
     }),
-    index: Flags.string({helpValue: 'A..B', summary: 'print only these Raft indexes or Kafka offsets'}),
+    index: Flags.string({helpValue: 'A..B', summary: 'print only these Raft indexes, Kafka offsets or NATS sequences'}),
     at: integer({helpValue: 'OFFSET', summary: 'print the records at this byte position'}),
     tail: integer({helpValue: 'N', max: TAIL_MAX, summary: 'print only the last N records (Kafka: batches per file)'}),
     hex: Flags.boolean({summary: 'add a hex dump of each record or batch'}),

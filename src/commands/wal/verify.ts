@@ -6,7 +6,7 @@ import {verify} from '../../cli/wal/verify.ts'
 
 export default class WalVerify extends InspectCommand {
   static override summary = 'Check a WAL or a Kafka data directory for damage. Read-only.'
-  static override usage = '[NODE|PATH]... [-t T --partition P] [--strict] [--all]'
+  static override usage = '[NODES|PATH...] [-t T --partition P] [--strict] [--all]'
   static override examples = ['chronik wal verify', 'chronik wal verify 2 --strict', 'chronik wal verify ./kafka-logs']
   static override strict = false
   static override flags = {
@@ -18,7 +18,8 @@ export default class WalVerify extends InspectCommand {
 
   protected async execute(flags: Interfaces.InferredFlags<typeof WalVerify.flags>): Promise<ExitCode> {
     keepHeapSmall()
-    const [inspector, inspection] = await this.inspect(flags)
+    // Here --all is no selector. All nodes are the default anyway.
+    const [inspector, inspection] = await this.inspect({...flags, all: false})
     return verify(inspector, inspection, flags)
   }
 }

@@ -150,10 +150,10 @@ describe('wal verify', () => {
 })
 
 it.each<[string, () => void, number, string]>([
-  ['an equal replica', () => {}, 0, 'records identical from 0 to 37'],
+  ['an equal replica', () => {}, 0, 'records identical from 1 to 38'],
   ['a replica that lags', () => remove(items('Record')[37]), 0, 'B is 1 behind'],
-  ['a missing record', () => remove(items('Record')[9]), 1, 'records identical from 0 to 8; DIVERGED at offset 9'],
-  ['a wrong subject length', () => flip(BLOCK, SUBJECT_LENGTH_AT), 1, 'DIVERGED at offset 0'],
+  ['a missing record', () => remove(items('Record')[9]), 1, 'records identical from 1 to 9; DIVERGED at sequence 10'],
+  ['a wrong subject length', () => flip(BLOCK, SUBJECT_LENGTH_AT), 1, 'DIVERGED at sequence 1'],
   ['a corrupt record', () => flip(BLOCK, 100), 3, 'DAMAGED 1.blk@79'],
   ['a missing block', () => rmSync(join(copy, BLOCK)), 3, 'no records in common'],
 ])('wal diff with %s', async (_, damage, code, text) => {
@@ -175,6 +175,16 @@ it('wal diff does not compare a stream with an earlier one of its name', async (
 it('wal dump takes a block without --engine', async ({onTestFinished}) => {
   const home = new Home()
   onTestFinished(() => rmSync(home.dir, {recursive: true}))
-  const {stdout} = await home.ok('wal', 'dump', join(copy, BLOCK), '--index', '2')
-  expect(stdout).toMatch(/^\S+ {2}my.orders\/0 {2}1.blk\n {2}@79 {2}Record {2}offset 2 {2}seq 3 my~orders "xx"\n$/)
+  const {stdout} = await home.ok('wal', 'dump', join(copy, BLOCK), '--index', '3')
+  expect(stdout).toMatch(/^\S+ {2}my.orders\/0 {2}1.blk\n {2}@79 {2}Record {2}seq 3 my~orders "xx"\n$/)
+})
+
+it('wal ls and wal dump number messages as NATS does', async ({onTestFinished}) => {
+  const home = new Home()
+  onTestFinished(() => rmSync(home.dir, {recursive: true}))
+  const wal = async (...args: string[]) => (await home.ok('wal', ...args, join(copy, BLOCK))).stdout
+  expect(JSON.parse(await wal('ls', '--json'))).toMatchObject({first: 1, last: 38})
+  expect(JSON.parse(await wal('dump', '--index', '38..', '--json'))).toMatchObject({offset: 37, sequence: 38})
+  expect(await wal('dump', '--index', '39..')).toContain('--index')
+  expect(await wal('dump', '--index', '39..', '--json')).toBe('')
 })

@@ -28,6 +28,8 @@ export class DecodedReplica {
   readonly replacedBelow = new Map<string, number>()
   /** The first bytes that were not decoded, apart from a torn tail. */
   problem: (DecodedItem & {kind: 'Problem'}) | undefined
+  /** Its records are numbered by the broker's own sequences, in place of their offsets. */
+  hasSequences = false
   /** The last index that is known to be committed. */
   commit: number
   /** Entries up to this index may have been removed from the log. */
@@ -52,9 +54,11 @@ export class DecodedReplica {
   }
 
   #addRecord(record: DecodedItem & {kind: 'Record'}): void {
-    const {offset, deleted, deletedFrom, retention: {key, perKey = Infinity, expires} = {}} = record
+    const {deleted, deletedFrom, retention: {key, perKey = Infinity, expires} = {}} = record
+    const offset = record.sequence ?? record.offset
+    this.hasSequences ||= record.sequence !== undefined
     this.records.set(offset, deleted ? null : {...itemOf(record), key, expires})
-    if (deletedFrom !== undefined) this.deletedRanges.set(deletedFrom, offset)
+    if (deletedFrom !== undefined) this.deletedRanges.set(deletedFrom + offset - record.offset, offset)
     if (key === undefined || perKey === Infinity) return
     const retained = this.#retained.get(key) ?? []
     this.#retained.set(key, retained)

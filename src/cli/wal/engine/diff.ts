@@ -33,12 +33,17 @@ function compare(group: GroupName, list: List, pair: Replica[]): Comparison {
   const recreated =
     differentTopics(pair[0].id, pair[1].id) ?? (compared.at === undefined ? undefined : successive(pair))
   const {unmatched, ...result}: Result = recreated ? {verdict: 'apart'} : compared
+  const numbering = list === 'records' && pair.some(({log}) => log.hasSequences) ? 'sequence' : undefined
   return {
     ...result,
+    numbering,
     log: group,
     unit: list,
     sides: pair.map(replica => sideOf(replica, list, result.at)),
-    caveat: unmatched === undefined ? recreated : `only one has offset ${unmatched}, which may have expired`,
+    caveat:
+      unmatched === undefined
+        ? recreated
+        : `only one has ${numbering ?? 'offset'} ${unmatched}, which may have expired`,
     // The records show the effect of entries that have been compacted.
     needsOverlap: list === 'records' || pair.some(({log}) => log.records.size === 0),
     json: {list, unmatched},

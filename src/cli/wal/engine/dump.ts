@@ -5,6 +5,7 @@ import {sanitise} from '../../render/sanitise.ts'
 import type {DumpOptions, Inspection} from '../inspector.ts'
 import {LastItems} from '../last-items.ts'
 import type {Selection} from '../selection.ts'
+import {noRowsLine} from '../text.ts'
 import {type Disk, holding, notAvailable, storedText} from './sources.ts'
 
 /** The value of `--kind` that selects each row. */
@@ -26,6 +27,7 @@ export async function dump(
   const flags = {hex, raw, follow, decoder: decoder !== undefined, 'open-transactions': openTransactions}
   for (const [flag, isSet] of Object.entries(flags)) if (isSet) throw notAvailable(flag)
   const printer = new Printer()
+  let isEmpty = true
   for (const disk of holding(disks, group))
     for (const log of disk.selected(group)) {
       const rows = rowsOf(log, options)
@@ -37,11 +39,15 @@ export async function dump(
           await printer.line(JSON.stringify(json))
           continue
         }
-        if (heading !== row.file) await printer.line(sanitise(`${disk.name}  ${log.group}  ${disk.nameOf(row.file)}`))
+        if (heading !== row.file)
+          await printer.heading(sanitise(`${disk.name}  ${log.group}`), sanitise(disk.nameOf(row.file)))
         heading = row.file
-        await printer.line(sanitise(`  @${row.at}  ${textOf(row)}`.trimEnd()))
+        isEmpty = false
+        const position = `  @${row.at}  `
+        await printer.row(sanitise(position + textOf(row)).trimEnd(), position.length)
       }
     }
+  if (isEmpty && !asJson) await printer.row(noRowsLine(options))
   await printer.flush()
   return EXIT.ok
 }
@@ -64,7 +70,7 @@ function* withHardState({items, hardState}: DecodedLog): Generator<DecodedItem> 
 /** Damage is always shown. */
 function isSelected(row: DecodedItem, {kinds, index}: Selection): boolean {
   if (row.kind === 'Problem') return true
-  const number = 'index' in row ? row.index : 'offset' in row ? row.offset : -1
+  const number = 'index' in row ? row.index : 'offset' in row ? (row.sequence ?? row.offset) : -1
   return kinds.has(KINDS[row.kind]) && (!index || (number >= index.from && number <= index.to))
 }
 
@@ -75,9 +81,14 @@ export function textOf(row: DecodedItem): string {
   }
   if (row.kind === 'HardState') return `HardState  ${storedText(row)}`
   if (row.kind === 'Metadata') return `Metadata  ${row.summary}`
-  if (row.kind === 'Record') return `Record  offset ${row.offset}  ${row.summary ?? ''}`
+  if (row.kind === 'Record') return `Record  ${recordText(row)}`
   const mark = row.overwritten ? '  OVERWRITTEN' : ''
   return `${row.kind}  index ${row.index} term ${row.term}${mark}  ${row.summary ?? ''}`
+}
+
+function recordText({offset, sequence, summary = ''}: DecodedItem & {kind: 'Record'}): string {
+  if (sequence === undefined) return `offset ${offset}  ${summary}`
+  return summary.startsWith(`seq ${sequence} `) ? summary : `seq ${sequence}  ${summary}`
 }
 
 function last<T>(all: Iterable<T>, count: number): T[] {

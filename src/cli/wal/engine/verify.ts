@@ -18,7 +18,7 @@ interface FileTotals {
   kind?: keyof typeof NOUNS
   bytes: number
   records: number
-  /** Indexes or offsets. */
+  /** Indexes, offsets or sequences. */
   first?: number
   last?: number
   verdict: Verdict
@@ -95,7 +95,7 @@ function checkLog(disk: Disk, log: DecodedLog): FileTotals[] {
     if (item.kind === 'Record' && item.deleted) continue
     checked.kind = item.kind
     checked.records++
-    checked.last = item.kind === 'Record' ? item.offset : item.index
+    checked.last = item.kind === 'Record' ? (item.sequence ?? item.offset) : item.index
     checked.first ??= checked.last
     if (item.kind === 'Record') continue
     if (item.kind === 'Snapshot') snapshot = Math.max(snapshot ?? 0, item.index)

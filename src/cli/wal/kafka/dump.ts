@@ -15,8 +15,8 @@ import {sanitise} from '../../render/sanitise.ts'
 import {tildePath} from '../../status-table.ts'
 import type {DumpOptions, Inspection} from '../inspector.ts'
 import {LastItems} from '../last-items.ts'
-import {count, tailLine} from '../text.ts'
-import {batchJson, batchRow, recordJson, recordRow} from './rows.ts'
+import {count, noRowsLine, tailLine} from '../text.ts'
+import {BATCH_INDENT, batchJson, batchRow, RECORD_INDENT, recordJson, recordRow} from './rows.ts'
 import {kafkaSources} from './sources.ts'
 import {listOpenTransactions} from './transactions.ts'
 
@@ -43,12 +43,12 @@ export async function dump(inspection: Inspection, options: DumpOptions): Promis
   let files = 0
   for (const {folder} of kafkaSources(inspection, 'metadata'))
     for (const entry of dumpedEntries(folder)) {
-      if (!asJson)
-        await printer.line(`${files++ > 0 ? '\n' : ''}${sanitise(folder.name)}  ${sanitise(tildePath(entry.path))}`)
+      if (!asJson && files++ > 0) await printer.line('')
+      if (!asJson) await printer.heading(sanitise(folder.name), sanitise(tildePath(entry.path)))
       try {
         await dumpFile(folder, entry, {...options, asJson, printer})
       } catch (error) {
-        await printer.line(fileLine(entry, messageOf(error), asJson))
+        await printFile(entry, messageOf(error), {printer, asJson})
         code = EXIT.environment
       }
     }
@@ -68,19 +68,24 @@ async function dumpFile(folder: Folder, entry: Entry, o: Dump): Promise<void> {
   const {kind, error, path} = entry
   if (error || kind === 'directory' || kind === 'other') throw new Error(error ?? 'not a Kafka file')
   if (kind === 'segment' || kind === 'snapshot') await dumpLog(folder, entry, o)
-  else await o.printer.line(fileLine(entry, readSideFile(nodeFiles, path, kind), o.asJson))
+  else await printFile(entry, readSideFile(nodeFiles, path, kind), o)
 }
 
-function fileLine({path: file, kind, name}: Entry, content: object | string, asJson: boolean): string {
+async function printFile(
+  {path: file, kind, name}: Entry,
+  content: object | string,
+  {printer, asJson}: Pick<Dump, 'printer' | 'asJson'>,
+): Promise<void> {
   const isInvalid = typeof content === 'string'
-  if (asJson) return JSON.stringify({file, kind, [isInvalid ? 'why' : 'said']: content})
-  return sanitise(`${name}  ${isInvalid ? `CANNOT BE READ: ${content}` : JSON.stringify(content)}`)
+  if (asJson) return printer.line(JSON.stringify({file, kind, [isInvalid ? 'why' : 'said']: content}))
+  return printer.row(sanitise(`${name}  ${isInvalid ? `CANNOT BE READ: ${content}` : JSON.stringify(content)}`), 2)
 }
 
 async function dumpLog(folder: Folder, entry: Entry, o: Dump): Promise<void> {
   const log = new LogFile(nodeFiles, entry)
   const schema = await log.schema(folder)
   const totals = {batches: 0, records: 0, corrupt: 0, endsInvalid: false}
+  let isEmpty = true
   const held = new LastItems<KafkaSeen>(o.tail ?? 0)
   const file = {path: entry.path, bytes: log.window.size}
   // A file that is invalid from start to end has no tail to search for.
@@ -99,12 +104,16 @@ async function dumpLog(folder: Folder, entry: Entry, o: Dump): Promise<void> {
     } else if (seen.end) totals.endsInvalid = true
     else totals.corrupt++
     if (!isWanted(shown, o)) continue
+    isEmpty = o.tail === 0
     if (o.tail === undefined) await printBatch(log, seen, schema, o)
     else held.add(seen)
   }
   for (const seen of held.items) await printBatch(log, seen, schema, o)
-  if (o.asJson || o.at !== undefined) return
-  if (end) return o.printer.line(tailLine(end))
+  if (o.asJson) return
+  // The totals of an empty file say that already.
+  if (isEmpty && (log.window.size > 0 || o.at !== undefined)) await o.printer.row(noRowsLine(o))
+  if (o.at !== undefined) return
+  if (end) return o.printer.row(tailLine(end))
   const parts = [
     count(totals.batches, 'batch', 'batches'),
     count(totals.records, 'record'),
@@ -113,7 +122,7 @@ async function dumpLog(folder: Folder, entry: Entry, o: Dump): Promise<void> {
   if (totals.corrupt > 0) parts.push(`${formatCount(totals.corrupt)} CORRUPT`)
   else if (!totals.endsInvalid) parts.push('all CRCs ok')
   parts.push(totals.endsInvalid ? 'invalid bytes at the end' : 'no torn tail')
-  await o.printer.line(parts.join(', '))
+  await o.printer.row(parts.join(', '))
 }
 
 async function printBatch(log: LogFile, seen: KafkaSeen, schema: LogSchema, o: Dump): Promise<void> {
@@ -121,11 +130,14 @@ async function printBatch(log: LogFile, seen: KafkaSeen, schema: LogSchema, o: D
   const hex = o.hex && o.asJson ? toHex(log.window.view(seen.at, Math.min(seen.bytes, HEX_BYTES_MAX))) : undefined
   const {records, why} = seen.seen === 'batch' ? await log.records(seen, schema) : {records: [], why: undefined}
   const shown = seen.seen === 'batch' ? {...seen, header: fullHeader(seen.header, records)} : seen
-  await o.printer.line(o.asJson ? JSON.stringify({...batchJson(shown, file, why), hex}) : batchRow(shown, why))
+  if (o.asJson) await o.printer.line(JSON.stringify({...batchJson(shown, file, why), hex}))
+  else await o.printer.row(batchRow(shown, why), BATCH_INDENT)
   const {index} = o.selection
-  for (const record of records)
-    if (!index || (record.offset >= index.from && record.offset <= index.to))
-      await o.printer.line(o.asJson ? recordJson(record, file, seen.at, o.raw) : recordRow(record, o.raw))
+  for (const record of records) {
+    if (index && (record.offset < index.from || record.offset > index.to)) continue
+    if (o.asJson) await o.printer.line(recordJson(record, file, seen.at, o.raw))
+    else await o.printer.row(recordRow(record, o.raw), RECORD_INDENT)
+  }
   if (o.hex && !o.asJson) for (const line of hexLines(nodeFiles, file, seen, o.at)) await o.printer.line(line)
 }
 

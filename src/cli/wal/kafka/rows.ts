@@ -9,6 +9,10 @@ import {sanitise, shortened} from '../../render/sanitise.ts'
 const DATA_SHOWN_MAX = 200
 const FIELDS_SHOWN_MAX = 1_000
 
+/** The columns at which a long row of a batch, and of a record, continues on a terminal. */
+export const BATCH_INDENT = 21
+export const RECORD_INDENT = 10
+
 export function batchRow(seen: KafkaSeen, why: string | undefined): string {
   return `${String(seen.at).padStart(6)}  ${String(seen.bytes).padStart(6)}  ${batchText(seen, why)}`
 }

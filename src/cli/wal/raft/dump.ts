@@ -16,10 +16,10 @@ import {sanitise, shortened} from '../../render/sanitise.ts'
 import {atWidth, rowHead, walJson, walLine, walRow} from '../../render/wal-row.ts'
 import {tildePath} from '../../status-table.ts'
 import type {DumpOptions, Inspection} from '../inspector.ts'
-import {recordRow} from '../kafka/rows.ts'
+import {RECORD_INDENT, recordRow} from '../kafka/rows.ts'
 import {LastItems} from '../last-items.ts'
 import {isWanted, type Selection} from '../selection.ts'
-import {tailLine} from '../text.ts'
+import {noRowsLine, tailLine} from '../text.ts'
 import {Decoder} from './decoder.ts'
 import {internalRecords} from './internal-topics.ts'
 import {dumpSnapshots, namedSnapshots} from './snapshots.ts'
@@ -105,7 +105,7 @@ class Dump {
     const end = readTail(nodeFiles, files, {count: tail ?? 0, walk, isWanted: seen => isWanted(seen, selection)})
     if (end) {
       for (const shown of end.pieces) await show(shown)
-      if (!this.#asJson) await this.#printer.line(tailLine(end))
+      if (!this.#asJson) await this.#printer.row(tailLine(end))
       return
     }
     for (const {path, bytes} of files) {
@@ -129,15 +129,19 @@ class Dump {
       }
     }
     for (const shown of held.items) await show(shown)
-    if (this.#asJson || at !== undefined) return
-    if (headed === '') await this.heading(source, place.segments[0]?.path ?? place.dir, width)
+    if (this.#asJson) return
+    if (headed === '') {
+      await this.heading(source, place.segments[0]?.path ?? place.dir, width)
+      await this.#printer.row(noRowsLine(this.#options))
+    }
+    if (at !== undefined) return
     const reading = source.single ? undefined : await settled(source)
-    await this.#printer.line(totals.line({marksShown: selection.kinds.has('BatchMark'), reading}))
+    await this.#printer.row(totals.line({marksShown: selection.kinds.has('BatchMark'), reading}))
   }
 
   private async heading(source: WalSource, file: string, width: number): Promise<void> {
     const node = source.node === undefined ? '' : `n${source.node}  `
-    await this.#printer.line(`${node}${sanitise(source.place.group)}  ${sanitise(tildePath(file))}`)
+    await this.#printer.heading(`${node}${sanitise(source.place.group)}`, sanitise(tildePath(file)))
     await this.#printer.line(rowHead(width))
   }
 
@@ -152,10 +156,9 @@ class Dump {
       await this.#printer.line(records.length > 0 ? fieldsJson({...json, records}) : JSON.stringify(json))
       return
     }
-    await this.#printer.line(
-      walRow(seen, width, this.#options.raw ? rawText(file, seen) : decoded && shownLine(decoded)),
-    )
-    for (const record of internal) await this.#printer.line(recordRow(record, false))
+    const description = this.#options.raw ? rawText(file, seen) : decoded && shownLine(decoded)
+    await this.#printer.row(walRow(seen, width, description), rowHead(width).indexOf('WHAT'))
+    for (const record of internal) await this.#printer.row(recordRow(record, false), RECORD_INDENT)
     if (this.#options.hex) await this.hex(seen, file)
   }
 
@@ -169,9 +172,8 @@ class Dump {
     const show = async ({seen, file, source}: TailSeen): Promise<void> => {
       if (this.#asJson) return this.print({seen, file}, source, 6)
       const label = source.node === undefined ? sanitise(source.place.group) : `n${source.node}`
-      await this.#printer.line(
-        walLine(seen, label, basename(file), shownLine(await this.decoded({seen, file}, source))),
-      )
+      const description = shownLine(await this.decoded({seen, file}, source))
+      await this.#printer.row(walLine(seen, label, basename(file), description), label.length + 2)
       if (this.#options.hex) await this.hex(seen, file)
     }
     if (this.#options.tail !== undefined) for (const shown of lastOf(tail.pass(), this.#options.tail)) await show(shown)

@@ -27,7 +27,7 @@ export async function dumpSnapshots(paths: readonly string[], printer: Printer, 
     }
     if (i > 0) await printer.line('')
     await printer.line(`${sanitise(tildePath(path))}  ${formatCount(seen.bytes)} bytes`)
-    for (const [name, text] of fieldLines(seen)) await printer.line(`  ${name.padEnd(12)}${text}`)
+    for (const [name, text] of fieldLines(seen)) await printer.row(`  ${name.padEnd(12)}${text}`, 14)
   }
 }
 

@@ -32,6 +32,7 @@ export function* recordsOf(scan: StoreScan): Generator<DiskRecord | DiskProblem>
     yield {
       ...position,
       offset: sequence - 1,
+      sequence,
       value: payload.toString(),
       deleted,
       // A replica that catches up writes one placeholder for a whole range of removed messages (`SkipMsgs`).
