@@ -121,7 +121,7 @@ export interface Replay<Client> {
 
 /** For a broker that copies data within a scope, as a mirror does. */
 export interface Copies {
-  /** The fields in which a copy does not agree with its origin: `before` is what it should have, `after` what it has. */
+  /** Where a copy differs from its origin: `before` is what it should have, and `after` what it has. */
   behind(state: FlatState, scope: Scope): FieldDifference[]
   /** How long a copy may take to catch up after a restart. */
   catchUpMs: number

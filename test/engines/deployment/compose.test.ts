@@ -174,7 +174,7 @@ it('merges the files of a repeated --config in their order, and does not warn of
 
 it('warns of a misspelled setting in an override', () => {
   const found = read(compose({environment: {[VARIABLE]: 1}}), {overrides: [override({MIN_INSYNC_REPLICAS: 2})]})
-  expect(found.warnings).toContain(`${VARIABLE}: "2"`)
+  expect(found.warnings).toMatch(new RegExp(`override1 sets .* ${VARIABLE}`))
 })
 
 it.each([
