@@ -68,7 +68,9 @@ export async function configuredEngine(
   const {engine} = resolved
   const {configure, readsDeployments} = engine.definition ?? {}
   if (config !== undefined && !configure && !readsDeployments)
-    throw new UsageError(`The engine ${engine.name} reads no configuration file. Use --engine kafka or nats, or --set.`)
+    throw new UsageError(
+      `The engine ${engine.name} reads no configuration file. Use --set NAME=VALUE. A file of Kafka or NATS needs no --engine.`,
+    )
   if (files.length > 1 && !readsDeployments)
     throw new UsageError(`The engine ${engine.name} reads only one configuration file. Pass --config once.`)
   const set = parsePairs(pairs, label)

@@ -148,10 +148,11 @@ export class Tally {
     const unused = [...this.#tried].filter(call => !this.#accepted.has(call))
     const unknown = [...this.#unknown].sort((a, b) => b[1] - a[1]).slice(0, 3)
     const {withReplay, afterCrash} = this.#starts
+    const replays = this.#servers.calls.replay
+      ? `Writes were replayed in ${formatCount(withReplay)} of ${formatCount(afterCrash)} starts after a crash.`
+      : `Starts that replay writes were not counted: ${NO_REPLAY}.`
     return [
-      this.#servers.calls.replay
-        ? `Writes were replayed in ${formatCount(withReplay)} of ${formatCount(afterCrash)} starts after a crash.`
-        : `Starts that replay writes were not counted: ${NO_REPLAY}.`,
+      ...(afterCrash > 0 ? [replays] : []),
       ...this.summary.ignored.map(
         ({field, reason, count}) =>
           `Ignored in ${formatCount(count)} comparisons: ${field.replaceAll('\\/', '/')}. ${reason}`,

@@ -184,3 +184,7 @@ it.each([
 ])('refuses to merge %s', (_, first, second) => {
   expect(() => read(first, {overrides: [second]})).toThrow(/merged/)
 })
+
+it('says how to pass an override that was given alone', () => {
+  expect(() => read(override({[VARIABLE]: 2}))).toThrow('--config BASE --config THIS')
+})

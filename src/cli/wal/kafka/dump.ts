@@ -31,6 +31,8 @@ const DUMPED: ReadonlySet<Entry['kind']> = new Set([
 interface Dump extends DumpOptions {
   asJson: boolean
   printer: Printer
+  /** What has been printed of all files so far. */
+  shown: {logs: number; batches: number}
 }
 
 export async function dump(inspection: Inspection, options: DumpOptions): Promise<ExitCode> {
@@ -41,17 +43,19 @@ export async function dump(inspection: Inspection, options: DumpOptions): Promis
   const printer = new Printer()
   let code: ExitCode = EXIT.ok
   let files = 0
+  const shown = {logs: 0, batches: 0}
   for (const {folder} of kafkaSources(inspection, 'metadata'))
     for (const entry of dumpedEntries(folder)) {
       if (!asJson && files++ > 0) await printer.line('')
       if (!asJson) await printer.heading(sanitise(folder.name), sanitise(tildePath(entry.path)))
       try {
-        await dumpFile(folder, entry, {...options, asJson, printer})
+        await dumpFile(folder, entry, {...options, asJson, printer, shown})
       } catch (error) {
         await printFile(entry, messageOf(error), {printer, asJson})
         code = EXIT.environment
       }
     }
+  if (shown.logs > 0 && shown.batches === 0 && !asJson) await printer.row(noRowsLine(options))
   await printer.flush()
   return code
 }
@@ -82,10 +86,10 @@ async function printFile(
 }
 
 async function dumpLog(folder: Folder, entry: Entry, o: Dump): Promise<void> {
+  o.shown.logs++
   const log = new LogFile(nodeFiles, entry)
   const schema = await log.schema(folder)
   const totals = {batches: 0, records: 0, corrupt: 0, endsInvalid: false}
-  let isEmpty = true
   const held = new LastItems<KafkaSeen>(o.tail ?? 0)
   const file = {path: entry.path, bytes: log.window.size}
   // A file that is invalid from start to end has no tail to search for.
@@ -104,15 +108,11 @@ async function dumpLog(folder: Folder, entry: Entry, o: Dump): Promise<void> {
     } else if (seen.end) totals.endsInvalid = true
     else totals.corrupt++
     if (!isWanted(shown, o)) continue
-    isEmpty = o.tail === 0
     if (o.tail === undefined) await printBatch(log, seen, schema, o)
     else held.add(seen)
   }
   for (const seen of held.items) await printBatch(log, seen, schema, o)
-  if (o.asJson) return
-  // The totals of an empty file say that already.
-  if (isEmpty && (log.window.size > 0 || o.at !== undefined)) await o.printer.row(noRowsLine(o))
-  if (o.at !== undefined) return
+  if (o.asJson || o.at !== undefined) return
   if (end) return o.printer.row(tailLine(end))
   const parts = [
     count(totals.batches, 'batch', 'batches'),
@@ -126,6 +126,7 @@ async function dumpLog(folder: Folder, entry: Entry, o: Dump): Promise<void> {
 }
 
 async function printBatch(log: LogFile, seen: KafkaSeen, schema: LogSchema, o: Dump): Promise<void> {
+  o.shown.batches++
   const file = log.window.path
   const hex = o.hex && o.asJson ? toHex(log.window.view(seen.at, Math.min(seen.bytes, HEX_BYTES_MAX))) : undefined
   const {records, why} = seen.seen === 'batch' ? await log.records(seen, schema) : {records: [], why: undefined}

@@ -70,7 +70,9 @@ function whyNoKafka(services: readonly Service[]): string {
     ...(images.length > 0 ? [`it runs ${withPlaceholders(images.join(', '))}`] : []),
     ...(built.length > 0 ? [`chronik does not read the build of ${built.join(', ')}`] : []),
   ]
-  return `${facts.join('; ')}. Pass the broker's own server.properties or nats-server.conf.`
+  const mayBeOverride = services.some(service => !service.isBuilt && !service.image)
+  const ifOverride = mayBeOverride ? ' If this file overrides another, pass --config BASE --config THIS.' : ''
+  return `${facts.join('; ')}. Pass the broker's own server.properties or nats-server.conf.${ifOverride}`
 }
 
 function askForNatsConf(server: Service): string {
