@@ -3,11 +3,13 @@ import {type ExitCode, UsageError} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
 import {duration} from '../cli/base.ts'
 import {FaultCommand} from '../cli/fault.ts'
+import {parseLinks} from '../cli/links.ts'
 import {groupFlags, nodeFlags, nodeOf, requiredSelector} from '../cli/nodes.ts'
 
 export default class Partition extends FaultCommand {
   static override summary = 'Isolate nodes with a network partition.'
-  static override usage = 'NODES | --groups 1,2/3 [--one-way in|out] [--clients] [--for DUR]'
+  static override usage =
+    'NODES | --groups 1,2/3 | --links 1:2,2:1 [--one-way in|out] [--clients] [--reset] [--for DUR]'
   static override examples = [
     'chronik partition --leader',
     'chronik partition 3 --one-way in --for 10s',
@@ -19,25 +21,35 @@ export default class Partition extends FaultCommand {
       helpValue: '1,2/3',
       summary: 'split into groups, such as 1,2/3; unlisted nodes form one more group',
     }),
+    links: Flags.string({
+      helpValue: '1:2,2:1',
+      summary: 'cut only these links; 1:2 is the direction from n1 to n2',
+      exclusive: ['groups', 'one-way', 'clients'],
+    }),
     'one-way': Flags.string({
       options: ['in', 'out'],
       summary: 'block only inbound (in) or outbound (out) traffic of NODES',
     }),
     clients: Flags.boolean({summary: 'also block clients (with --groups, clients reach only the first group)'}),
+    reset: Flags.boolean({summary: 'close the open connections between the nodes at once'}),
     for: duration({summary: 'heal the fault after this duration'}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Partition.flags>): Promise<ExitCode> {
-    const {groups, clients, 'one-way': oneWay, for: forMs} = flags
-    if (groups !== undefined && (this.words.length > 0 || Object.keys(nodeFlags).some(isRoleIn(flags))))
+    const {groups, links, clients, reset, 'one-way': oneWay, for: forMs} = flags
+    const namesNodes = this.words.length > 0 || Object.keys(nodeFlags).some(isRoleIn(flags))
+    if (groups !== undefined && namesNodes)
       throw new UsageError('Specify either nodes or --groups, not both.', 'chronik partition --groups 1,2/3')
-    const whom =
-      groups === undefined ? {who: requiredSelector(this.words, flags, 'partition')} : {groups: parsed(groups)}
+    if (links !== undefined && namesNodes)
+      throw new UsageError('Specify either nodes or --links, not both.', 'chronik partition --links 1:2,2:1')
     return this.perform({
       do: 'partition',
-      ...whom,
+      ...(groups !== undefined && {groups: parsed(groups)}),
+      ...(links !== undefined && {links: parseLinks(links, 'partition')}),
+      ...((groups ?? links) === undefined && {who: requiredSelector(this.words, flags, 'partition')}),
       oneWay: oneWay as 'in' | 'out' | undefined,
       clients,
+      reset,
       forMs,
     })
   }

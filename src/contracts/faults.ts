@@ -2,6 +2,9 @@ import type {NodeId} from '../base/ids.ts'
 
 export type FaultKind = 'kill' | 'stop' | 'pause' | 'partition' | 'link' | 'clock' | 'disk'
 
+/** One direction between two nodes. */
+export type DirectedLink = [from: NodeId, to: NodeId]
+
 /** A fault that is not healed yet. */
 export interface FaultView {
   /** `f` and the number of its event in the journal. */

@@ -20,6 +20,7 @@ export const timeoutFields = {timeoutMs: maybeMs, patienceMs: maybeMs}
 export const node = integer(1, NODES_MAX)
 export const nodes = z.array(node).check(z.maxLength(NODES_MAX))
 export const nodeGroups = z.array(nodes).check(z.maxLength(NODES_MAX))
+export const directedLinks = z.array(z.tuple([node, node])).check(z.minLength(1), z.maxLength(NODES_MAX))
 export const who = z.union(
   [z.strictObject({nodes, group: maybeText}), z.strictObject({role: z.enum(SELECTOR_ROLES), group: maybeText})],
   'must be a selector, such as {nodes: [1, 2]} or {role: "leader"}',

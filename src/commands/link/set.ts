@@ -2,14 +2,16 @@ import {Flags, type Interfaces} from '@oclif/core'
 import {type ExitCode, UsageError} from '../../base/errors.ts'
 import {duration} from '../../cli/base.ts'
 import {FaultCommand} from '../../cli/fault.ts'
-import {nodeFlags, nodeOf, requiredSelector, selectorOf} from '../../cli/nodes.ts'
+import {parseLinks} from '../../cli/links.ts'
+import {nodeFlags, requiredSelector, selectorOf} from '../../cli/nodes.ts'
 import type {LinkShape} from '../../contracts/action.ts'
+import type {LinkAction} from '../../faults/kinds/link.ts'
 
 const UNITS: Record<string, number> = {B: 1, KB: 1e3, MB: 1e6, GB: 1e9}
 
 export default class LinkSet extends FaultCommand {
   static override summary =
-    'Add latency, packet loss or a bandwidth limit. A:B selects the link from A to B; a node selects all its links in both directions.'
+    'Add latency, packet loss or a bandwidth limit. A:B selects the link from A to B, and A:B,C:D two links; a node selects all its links in both directions.'
   static override usage = 'A:B | NODES [--latency DUR] [--jitter DUR] [--loss PCT] [--bandwidth RATE] [--for DUR]'
   static override examples = [
     'chronik link set 2 --latency 200ms',
@@ -26,12 +28,10 @@ export default class LinkSet extends FaultCommand {
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof LinkSet.flags>): Promise<ExitCode> {
-    const ends = this.words.length === 1 ? /^([^:]+):([^:]+)$/.exec(this.words[0]) : undefined
-    if (ends && selectorOf([], flags, 'link set'))
-      throw new UsageError('Specify either one link or nodes, not both.', 'chronik help selectors')
-    const which = ends
-      ? {from: nodeOf(ends[1], 'link set'), to: nodeOf(ends[2], 'link set')}
-      : {who: requiredSelector(this.words, flags, 'link set')}
+    const namesLinks = this.words.length === 1 && this.words[0].includes(':')
+    if (namesLinks && selectorOf([], flags, 'link set'))
+      throw new UsageError('Specify either links or nodes, not both.', 'chronik help selectors')
+    const which = namesLinks ? linkFields(this.words[0]) : {who: requiredSelector(this.words, flags, 'link set')}
     const {latency, jitter, loss, bandwidth, for: forMs} = flags
     const shape: LinkShape = {
       ...(latency === undefined ? {} : {latencyMs: Math.round(latency)}),
@@ -46,6 +46,12 @@ export default class LinkSet extends FaultCommand {
       )
     return this.perform({do: 'link', ...which, shape, forMs})
   }
+}
+
+function linkFields(text: string): Pick<LinkAction, 'from' | 'to' | 'links'> {
+  const links = parseLinks(text, 'link set')
+  const [from, to] = links[0]
+  return links.length === 1 ? {from, to} : {links}
 }
 
 function percent(text: string): number {

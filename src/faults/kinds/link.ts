@@ -1,21 +1,28 @@
 import * as z from 'zod/mini'
 import type {NodeId} from '../../base/ids.ts'
 import type {LinkShape, Selector} from '../../contracts/action.ts'
-import {durationFlag, selectorFlags} from '../arguments.ts'
+import type {DirectedLink} from '../../contracts/faults.ts'
+import {durationFlag, linksArgument, selectorFlags} from '../arguments.ts'
 import type {ActionDefinition, FaultType} from '../definition.ts'
-import {integer, maybeMs, maybeWho, node} from '../fields.ts'
+import {directedLinks, integer, maybeFlag, maybeMs, maybeWho, node} from '../fields.ts'
 
 const LATENCY_MS_MAX = 300
 const LOSS_PERCENT_MAX = 20
 const PERCENT = 'must be between 0 and 100'
 
-/** Shapes the link from one node to another, in that direction only; or every link of `who`, in both directions. */
+/**
+ * Shapes the link from one node to another, in that direction only; or each of `links`; or every link of `who`, in both
+ * directions.
+ */
 export interface LinkAction {
   do: 'link'
   from?: NodeId
   to?: NodeId
+  links?: DirectedLink[]
   who?: Selector
   shape: LinkShape
+  /** Neither the fault nor its heal is confirmed by probes. Use it after an earlier fault has been confirmed. */
+  skipProbes?: boolean
   forMs?: number
 }
 
@@ -29,6 +36,7 @@ export const link: ActionDefinition<LinkAction> & FaultType<LinkAction, 'link'> 
   fields: {
     from: z.optional(node),
     to: z.optional(node),
+    links: z.optional(directedLinks),
     who: maybeWho,
     shape: z.strictObject({
       latencyMs: maybeMs,
@@ -36,11 +44,12 @@ export const link: ActionDefinition<LinkAction> & FaultType<LinkAction, 'link'> 
       lossPercent: z.optional(z.number('must be a number').check(z.gte(0, PERCENT), z.lte(100, PERCENT))),
       bytesPerSecond: z.optional(integer(1)),
     }),
+    skipProbes: maybeFlag,
     forMs: maybeMs,
   },
-  command: ({forMs, from, shape, to, who}) => [
+  command: ({forMs, from, links, shape, to, who}) => [
     'link set',
-    who ? selectorFlags(who) : `${from}:${to}`,
+    who ? selectorFlags(who) : links ? linksArgument(links) : `${from}:${to}`,
     durationFlag('latency', shape.latencyMs),
     durationFlag('jitter', shape.jitterMs),
     shape.lossPercent !== undefined && `--loss ${shape.lossPercent}`,

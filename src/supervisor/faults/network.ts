@@ -3,7 +3,7 @@ import type {NodeId} from '../../base/ids.ts'
 import {nodeNames} from '../../base/node-names.ts'
 import type {LinkShape, Requester} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
-import {type LinkView, udpNotice, udpPortsOf} from '../../contracts/faults.ts'
+import {type DirectedLink, type LinkView, udpNotice, udpPortsOf} from '../../contracts/faults.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import {given} from '../../io/node/given-time.ts'
@@ -17,6 +17,7 @@ type Observation = {seen: string; udp?: string[]} | {missing: string; bypassed?:
 const PROVE_MS = 4_000
 const HEAL_MS = 5_000
 const AGAIN_MS = 15
+const NOT_PROBED = 'set in the proxies, and not probed'
 
 type Partition = Extract<Action, {do: 'partition'}>
 type Link = Extract<Action, {do: 'link'}>
@@ -52,31 +53,27 @@ export class NetworkFaults {
     const links = this.#links()
     if (action.clients && this.#context.whyNotClients)
       throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${this.#context.whyNotClients}.`)
-    const groups = groupsOf(action, chosen, this.#context.nodes())
-    const hold = cuts(groups, action)
+    const {what, nodes, ...cut} = cutOf(action, chosen, this.#context.nodes())
+    const hold = {...cut, skipsProbes: action.skipProbes}
     const fault = this.#context.faults.begin(
-      {
-        kind: 'partition',
-        what: describeCut(groups, action),
-        nodes: action.groups ? groups.flat() : chosen,
-        forMs: action.forMs,
-      },
+      {kind: 'partition', what: action.reset ? `${what}, connections reset` : what, nodes, forMs: action.forMs},
       by,
       name => ({release: {...hold, fault: name}}),
     )
     const sinceMs = performance.now()
+    if (action.reset) links.reset(hold.links)
     await links.hold({...hold, fault: fault.name})
     return this.#inForce(fault, action.forMs, () => this.#seenCut(fault, sinceMs))
   }
 
-  /** One direction between two nodes, or all links of the chosen ones. */
+  /** Single directions between nodes, or all links of the chosen ones. */
   async shape(action: Link, chosen: NodeId[], by: Requester): Promise<Outcome> {
     const links = this.#links()
     const {shape, forMs} = action
     const {what, pairs} = linksOf(action, chosen, this.#context.nodes())
-    const hold = {links: pairs, clientsIn: [], clientsOut: [], shape}
+    const hold = {links: pairs, clientsIn: [], clientsOut: [], shape, skipsProbes: action.skipProbes}
     const fault = this.#context.faults.begin(
-      {kind: 'link', what: `${what} ${shapeText(shape)}`, nodes: action.who ? chosen : pairs[0], forMs},
+      {kind: 'link', what: `${what} ${shapeText(shape)}`, nodes: action.who ? chosen : nodesOn(pairs), forMs},
       by,
       name => ({release: {...hold, fault: name}}),
     )
@@ -88,6 +85,10 @@ export class NetworkFaults {
   async heal(fault: Fault, hold: LinkHold): Promise<Fact> {
     const links = this.#links()
     await links.release(fault.name)
+    if (hold.skipsProbes) {
+      this.#context.faults.healed(fault, NOT_PROBED)
+      return {fact: 'healed', name: fault.name, how: NOT_PROBED}
+    }
     let shut: LinkView[] = []
     const how = await given.until(
       async () => {
@@ -108,7 +109,7 @@ export class NetworkFaults {
   }
 
   async #inForce(fault: Fault, forMs: number | undefined, look: () => Promise<Observation>): Promise<Outcome> {
-    const seen = await look()
+    const seen: Observation = holdOf(fault).skipsProbes ? {seen: NOT_PROBED} : await look()
     const udp = 'seen' in seen ? udpNotice([seen]) : undefined
     const proof = 'seen' in seen ? `${seen.seen}${udp ? `; ${udp}` : ''}` : undefined
     if ('seen' in seen && udp) fault.udp = seen.udp
@@ -218,7 +219,11 @@ function needNodes(named: readonly NodeId[], all: readonly NodeId[]): void {
 }
 
 /** The links to shape, and their label: `n1:n2`, or `n2 <-> n1 n3`. */
-function linksOf({from, to, who}: Link, chosen: NodeId[], all: NodeId[]): {what: string; pairs: LinkHold['links']} {
+function linksOf(
+  {from, to, links, who}: Link,
+  chosen: NodeId[],
+  all: NodeId[],
+): {what: string; pairs: LinkHold['links']} {
   if (who) {
     const pairs = all.flatMap(a =>
       all.flatMap((b): LinkHold['links'] => (a !== b && (chosen.includes(a) || chosen.includes(b)) ? [[a, b]] : [])),
@@ -228,10 +233,37 @@ function linksOf({from, to, who}: Link, chosen: NodeId[], all: NodeId[]): {what:
     const sides = [chosen, others].filter(side => side.length > 0).map(nodeNames)
     return {what: sides.join(' <-> '), pairs}
   }
+  if (links) return {what: labelOf(links, all), pairs: links}
   if (from === undefined || to === undefined) throw new UsageError('Specify both ends of the link, as in 1:2')
-  needNodes([from, to], all)
-  if (from === to) throw new UsageError(`Invalid link n${from}:n${to}: the two nodes must differ.`)
-  return {what: `n${from}:n${to}`, pairs: [[from, to]]}
+  return {what: labelOf([[from, to]], all), pairs: [[from, to]]}
+}
+
+/** `n1:n2 n3:n1`. Throws if the cluster has no such link. */
+function labelOf(links: readonly DirectedLink[], all: NodeId[]): string {
+  needNodes(links.flat(), all)
+  for (const [from, to] of links)
+    if (from === to) throw new UsageError(`Invalid link n${from}:n${to}: the two nodes must differ.`)
+  return links.map(([from, to]) => `n${from}:n${to}`).join(' ')
+}
+
+function nodesOn(links: readonly DirectedLink[]): NodeId[] {
+  return [...new Set(links.flat())]
+}
+
+/** What a partition cuts, with its label and the nodes that it affects. */
+function cutOf(
+  action: Partition,
+  chosen: NodeId[],
+  all: NodeId[],
+): Omit<LinkHold, 'fault'> & {what: string; nodes: NodeId[]} {
+  const {links} = action
+  if (!links) {
+    const groups = groupsOf(action, chosen, all)
+    return {...cuts(groups, action), what: describeCut(groups, action), nodes: action.groups ? groups.flat() : chosen}
+  }
+  if (action.who || action.groups || action.oneWay || action.clients)
+    throw new UsageError('A partition of single links takes no nodes, groups, direction or clients.')
+  return {links, clientsIn: [], clientsOut: [], what: labelOf(links, all), nodes: nodesOn(links)}
 }
 
 /** The sides of a partition, beginning with the selected nodes. */

@@ -1,7 +1,7 @@
 import type {NodeId} from '../../base/ids.ts'
 import type {Random} from '../../base/random.ts'
 import type {LinkShape} from '../../contracts/action.ts'
-import type {LinkTraffic, LinkView} from '../../contracts/faults.ts'
+import type {DirectedLink, LinkTraffic, LinkView} from '../../contracts/faults.ts'
 import {rolesOf} from '../../contracts/layout.ts'
 import {LOOPBACK, type NodeConfig, type SharedProxies} from '../../contracts/node-config.ts'
 import {tlsOf} from '../../contracts/security.ts'
@@ -39,12 +39,14 @@ const PROBES_MAX = 100
 /** What one fault does to links: plain data, so that it can be persisted before the injection. */
 export interface LinkHold {
   fault: string
-  links: Array<[from: NodeId, to: NodeId]>
+  links: DirectedLink[]
   /** Nodes that client requests cannot reach, and nodes whose responses cannot reach clients. */
   clientsIn: NodeId[]
   clientsOut: NodeId[]
   /** Absent: the links are cut. */
   shape?: LinkShape
+  /** An earlier fault has shown which connections the nodes use, so they are neither searched nor probed again. */
+  skipsProbes?: boolean
 }
 
 /** One direction between two nodes, or the path from clients to a node. */
@@ -277,7 +279,14 @@ export class Links {
   async hold(hold: LinkHold): Promise<void> {
     this.#holds.set(hold.fault, hold)
     await this.#apply()
-    await this.#routeDirectPorts()
+    if (!hold.skipsProbes) await this.#routeDirectPorts()
+  }
+
+  /** Closes the connections that carry bytes over these links, whichever end has opened them. */
+  reset(links: readonly DirectedLink[]): void {
+    for (const [from, to] of links)
+      for (const link of [this.#links.get(`${from}:${to}`), this.#links.get(`${to}:${from}`)])
+        if (link && (link.from === from || link.hasResponses)) for (const relay of relaysOf(link)) relay.reset()
   }
 
   async release(fault: string): Promise<void> {

@@ -124,12 +124,17 @@ export class Relay {
     else if (this.#target === 'up') for (const pair of [...this.#pairs]) pair.dial(this.#to)
   }
 
+  /** Closes the open connections, and goes on accepting new ones. */
+  reset(): void {
+    for (const pair of [...this.#pairs]) pair.destroy()
+  }
+
   /** Closes the relay permanently. */
   close(): void {
     this.#closed = true
     clearTimeout(this.#again)
     this.#entrance.close()
-    for (const pair of [...this.#pairs]) pair.destroy()
+    this.reset()
   }
 
   #open(): Promise<void> {

@@ -10,6 +10,7 @@ import {type ActionContext, type Cluster, onEach, type Verb} from './verb.ts'
  * named, or with `start`.
  */
 export const heal: Verb<'heal'> = {
+  waits: ({faults, start}, cluster) => !start && !!faults?.every(name => skipsProbes(cluster.faults.named(name))),
   async run(action, cluster, context) {
     const {by} = context
     const done: Outcome = {did: [], facts: []}
@@ -50,6 +51,10 @@ export const heal: Verb<'heal'> = {
     if (down.length > 0) done.facts.push({fact: 'still down', nodes: down.map(n => n.config.node)})
     return done
   },
+}
+
+function skipsProbes(fault: Fault | undefined): boolean {
+  return fault !== undefined && 'release' in fault.undo && fault.undo.release.skipsProbes === true
 }
 
 /** The order of healing: a paused node cannot reset its clock, and a held request needs an open link. */

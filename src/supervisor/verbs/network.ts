@@ -1,8 +1,14 @@
 import {lookUpTopic} from '../faults/topic-ids.ts'
 import type {Verb} from './verb.ts'
 
+/** A fault without probes does not queue, so that it can overlap the slow start of a node. */
+function isImmediate({skipProbes}: {skipProbes?: boolean}): boolean {
+  return skipProbes === true
+}
+
 /** Cuts nodes off from others, or from clients. */
 export const partition: Verb<'partition'> = {
+  waits: isImmediate,
   async run(action, cluster, {by}) {
     const who = action.who ? await cluster.chosen(action.who) : []
     return cluster.network.partition(
@@ -15,6 +21,7 @@ export const partition: Verb<'partition'> = {
 
 /** Adds latency, loss or a rate limit to links. */
 export const link: Verb<'link'> = {
+  waits: isImmediate,
   async run(action, cluster, {by}) {
     const who = action.who ? await cluster.chosen(action.who) : []
     return cluster.network.shape(

@@ -22,7 +22,10 @@ type Of<D extends Action['do']> = Extract<Action, {do: D}>
  * reports what confirms it.
  */
 export interface Verb<D extends Action['do']> {
-  /** True: it waits for a condition, or repeats. It then runs outside the queue, and queues only its single steps. */
+  /**
+   * True: it runs outside the queue. An action that waits for a condition, or repeats, queues only its single steps. A
+   * network fault without probes needs no turn at all.
+   */
   waits?(action: Of<D>, cluster: Cluster): boolean
   run(action: Of<D>, cluster: Cluster, context: ActionContext): Promise<Outcome>
 }

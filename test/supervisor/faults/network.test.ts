@@ -1,3 +1,4 @@
+import {once} from 'node:events'
 import {mkdtempSync, realpathSync, rmSync} from 'node:fs'
 import net from 'node:net'
 import {tmpdir} from 'node:os'
@@ -26,6 +27,7 @@ let links: Links
 let faults: FaultList
 let network: NetworkFaults
 let journal: Journal
+let configs: NodeConfig[]
 let down: Set<number>
 /** What nodes say they have heard of each other: node, whom, how long ago. */
 let heard: (node: number) => Record<number, number>
@@ -47,7 +49,7 @@ beforeEach(async () => {
     nodes: [1, 2, 3].map(id => ({id, directoryId: '', kafkaPort: ports[id - 1], raftPort: ports[id + 2]})),
     settings: DEFAULT_SETTINGS,
   }
-  const configs = nodeConfigs(dir, spec, dir)
+  configs = nodeConfigs(dir, spec, dir)
   links = Links.of(configs, new SeededRandom(1)) as Links
   journal = new Journal(dir)
   faults = new FaultList(dir, journal, {expired: () => undefined, changed: () => undefined})
@@ -113,6 +115,41 @@ async function shut(): Promise<string[]> {
 const partition = (more: Omit<Extract<Action, {do: 'partition'}>, 'do'>, chosen: number[] = []) =>
   network.partition({do: 'partition', ...more}, chosen, me)
 
+describe('single links', () => {
+  it.each<Omit<Extract<Action, {do: 'partition'}>, 'do'>>([
+    {links: [[1, 1]]},
+    {links: [[1, 4]]},
+    {links: [[1, 2]], groups: [[1]]},
+  ])('%j is refused, and cuts nothing', async action => {
+    await expect(partition(action)).rejects.toMatchObject({exitCode: 2})
+    expect(faults.all()).toEqual([])
+  })
+
+  it('are cut and healed without probes, which could not have confirmed that', async () => {
+    heard = () => ({1: 0})
+    const {did} = await partition({links: [[1, 2]], skipProbes: true})
+    expect(did.map(({outcome}) => outcome)).toEqual(['applied', 'applied'])
+    expect(await shut()).toEqual(['1>2'])
+    const [fault] = faults.all()
+    await network.heal(fault, holdOf(fault))
+    expect(await shut()).toEqual([])
+  })
+
+  it.each([
+    [true, [true, false]],
+    [false, [false, false]],
+  ])('with reset %s, the idle connections over a cut link and another one are closed: %j', async (reset, closed) => {
+    const accepted = new Map<number, net.Socket>()
+    for (const peer of configs[0].peers) {
+      const connected = once(servers[2 * (peer.node - 1)], 'connection')
+      net.connect(peer.raft).on('error', () => undefined)
+      accepted.set(peer.node, (await connected)[0])
+    }
+    await partition({links: [[1, 2]], reset})
+    await expect.poll(() => [...accepted.values()].map(socket => socket.closed)).toEqual(closed)
+  })
+})
+
 describe('partitions, on links that are really probed', () => {
   it.each<[string, Omit<Extract<Action, {do: 'partition'}>, 'do'>, number[], string[]]>([
     ['a node from all others', {}, [1], ['1>2', '1>3', '2>1', '3>1']],
@@ -123,6 +160,17 @@ describe('partitions, on links that are really probed', () => {
     ['two together', {}, [1, 2], ['1>3', '2>3', '3>1', '3>2']],
     ['groups', {groups: [[1, 2], [3]]}, [], ['1>3', '2>3', '3>1', '3>2']],
     ['a group, and the rest is one', {groups: [[2]], clients: true}, [], ['1>2', '2>1', '2>3', '3>2', 'c>1', 'c>3']],
+    [
+      'single directions',
+      {
+        links: [
+          [1, 2],
+          [3, 1],
+        ],
+      },
+      [],
+      ['1>2', '3>1'],
+    ],
     ['everybody alone', {groups: [[1], [2], [3]]}, [], ['1>2', '1>3', '2>1', '2>3', '3>1', '3>2']],
   ])('%s', async (_what, action, chosen, wanted) => {
     const done = await partition(action, chosen)
