@@ -32,6 +32,8 @@ export interface LabClients extends Support, WorkloadAccess {
   isUp(node: NodeId): boolean
   /** A new set of clients. It is a `KafkaDriver` if `kafkajs` is true. */
   driver(): LogDriver
+  /** A new set of clients that are given only this node's address. The caller spaces their calls. */
+  driverOf(node: NodeId): LogDriver
   /** Opens the engine's own client. Absent if it has none. */
   openOwn?(): CheckedClient
   nodeFetcher(node: NodeId, name: string): NodeFetcher
@@ -98,6 +100,10 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
       source
         ? new LogClientDriver(source, Math.max(CREATE_MS, cluster.failoverTimeoutMs))
         : new KafkaDriver(bootstrap, access),
+    driverOf: node => {
+      const ofNode = source ?? new LogClientSource(kafkaLogClient(access), brokers)
+      return new LogClientDriver({open: () => ofNode.open(node, {isPaced: true})}, CREATE_MS)
+    },
     // With an own client there is no second source, so its report counts if a quorum is running without faults.
     isTopicMissing: async topic => (own ? isServing(cluster.snapshot()) : cluster.isTopicMissing(topic)),
     missingForMs: own && (cluster.has('raft-state') ? MISSING_MS : cluster.failoverTimeoutMs),

@@ -16,7 +16,11 @@ import type {LogDriver} from '../workload/clients/driver.ts'
 import {KafkaDriver} from '../workload/clients/kafka-driver.ts'
 import {OneNodeReader} from '../workload/clients/node-reader.ts'
 import {CompactionWorkload} from '../workload/compaction.ts'
+import {useKeysOnEveryNode} from '../workload/every-node/keys.ts'
+import {EveryNodeLog} from '../workload/every-node/log.ts'
+import type {EveryNode} from '../workload/every-node/pace.ts'
 import {GroupWorkload} from '../workload/groups/group.ts'
+import type {Context as KvContext} from '../workload/kv/bucket.ts'
 import type {Recorder} from '../workload/recorder.ts'
 import type {Unsupported, WorkloadFeature} from '../workload/support.ts'
 import type {Throttle} from '../workload/throttle.ts'
@@ -115,6 +119,7 @@ export class LabLoad implements Load {
   #transactions: TransactionWorkload | undefined
   #compaction: CompactionWorkload | undefined
   #background: BackgroundWorkload | undefined
+  #onEveryNode: EveryNodeLog | undefined
   readonly #defined: DefinedWorkload[] = []
   /** The defined workloads whose latest final read has not been checked. */
   #unchecked: DefinedWorkload[] = []
@@ -390,6 +395,39 @@ export class LabLoad implements Load {
     this.#basic.burst(writes)
   }
 
+  /**
+   * Sends writes and reads through every node until `stop` is aborted, without waiting for earlier ones. Resolves once
+   * those in flight have ended.
+   */
+  async sendToEveryNode(target: EveryNode, stop: AbortSignal): Promise<void> {
+    const store = this.#defined.find(({definition}) => definition.name === 'kv')
+    const hasLog = this.#unsupported.offsets === undefined
+    await Promise.all([
+      store?.runPaced(context => useKeysOnEveryNode(context as KvContext, target), stop),
+      (hasLog || !store) && this.#everyNodeLog().run(target, stop),
+    ])
+  }
+
+  /** Adds each node's own copy of the first partition to the history. The nodes must serve reads from their copies. */
+  async readCopies(nodes: readonly NodeId[]): Promise<void> {
+    await Promise.all(nodes.map(node => this.#everyNodeLog().readCopy(node)))
+  }
+
+  #everyNodeLog(): EveryNodeLog {
+    const basic = this.#basic
+    if (!basic) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'this call needs load.start()')
+    const {clients, history} = this.#context
+    this.#onEveryNode ??= new EveryNodeLog({
+      history,
+      log: {topic: this.#topic, partition: 0},
+      from: basic.begins[0],
+      nextValue: () => basic.nextValue(0, 'plain'),
+      driverOf: clients.driverOf,
+      fetcherOf: this.#unsupported.offsets === undefined ? clients.nodeFetcher : undefined,
+    })
+    return this.#onEveryNode
+  }
+
   /** Connects and reads once, so that later reads reach the node without delay. */
   async readerOf(node: NodeHandle, partition = 0): Promise<OneNodeReader> {
     const {clients, history} = this.#context
@@ -488,7 +526,8 @@ export class LabLoad implements Load {
     for (const reader of this.#nodeReaders) reader.close()
     this.#workloads.close()
     // A client whose node does not respond may take long to close.
-    await Promise.race([this.#driver.closeAll(), after(this.#context.waits.forCleanup(CLOSE_WITHIN_MS))])
+    const closed = Promise.all([this.#driver.closeAll(), this.#onEveryNode?.close()])
+    await Promise.race([closed, after(this.#context.waits.forCleanup(CLOSE_WITHIN_MS))])
   }
 
   async #waitFor(done: () => boolean, limit: Limit): Promise<void> {

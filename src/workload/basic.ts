@@ -2,7 +2,7 @@ import type {Offset} from '../base/ids.ts'
 import {after} from './after.ts'
 import {Appender} from './appender.ts'
 import {classifyFailure} from './clients/classify.ts'
-import type {LogReader} from './clients/driver.ts'
+import type {LogReader, ProducerKind} from './clients/driver.ts'
 import {connectWithRetry} from './connect-with-retry.ts'
 import {type DrainContext, drain} from './drain.ts'
 import {rest} from './rest.ts'
@@ -85,6 +85,10 @@ export class BasicWorkload implements Workload {
     ])
   }
 
+  nextValue(partition: number, kind: ProducerKind): string {
+    return `${this.spec.tag}.${kind === 'idempotent' ? 'i' : 'p'}${partition}.${++this.#sequence}`
+  }
+
   burst(writes: number): void {
     this.#unpaced = this.#appenders.map(() => writes)
   }
@@ -96,7 +100,7 @@ export class BasicWorkload implements Workload {
 
   async #produce(appender: Appender, place: number, stop: AbortSignal): Promise<void> {
     const {now} = this.#context
-    const {producers, progressed, rate, tag, throttle} = this.spec
+    const {producers, progressed, rate, throttle} = this.spec
     const {acks, kind, partition} = appender.spec
     const everyMs = (1_000 * this.#appenders.length) / rate
     const invoked = (): void => {
@@ -112,7 +116,7 @@ export class BasicWorkload implements Workload {
         this.#unpaced[place]--
         next = now()
       }
-      const value = `${tag}.${kind === 'idempotent' ? 'i' : 'p'}${partition}.${++this.#sequence}`
+      const value = this.nextValue(partition, kind)
       const sent = await throttle.write(partition, () => appender.append(value, invoked), stop)
       if (!sent) next = Math.max(now() + SEND_RETRY_MS, throttle.isLowered ? next : 0)
       else if (acks !== 0 && acks === producers[0].acks) this.acknowledged[partition]++

@@ -59,6 +59,16 @@ export class DefinedWorkload implements Workload {
     return this.#phase('run', stop)
   }
 
+  /** Runs a further generator beside `run`. It spaces its own calls, which are read back and checked with the others. */
+  async runPaced(generate: (context: Context) => Promise<unknown>, stop: AbortSignal): Promise<void> {
+    const signal = AbortSignal.any([stop, this.#environment.signal])
+    try {
+      await generate(this.#contextOf('paced', signal))
+    } catch (error) {
+      if (!signal.aborted) throw error
+    }
+  }
+
   /** Its processes get new clients, and calls of the earlier ones that are still in flight are given up. */
   async finalRead(withinMs: number): Promise<void> {
     this.close()
@@ -108,6 +118,7 @@ export class DefinedWorkload implements Workload {
       isHealed,
       signal,
       isFinal: phase === 'finalRead',
+      isPaced: phase === 'paced',
       throttle: phase === 'run' ? this.#environment.throttle : undefined,
     }
     const process = (name: string, {node, leader}: Pick<Call, 'node' | 'leader'> = {}): RecordingProcess => {

@@ -18,6 +18,8 @@ export interface ProcessContext {
   signal: AbortSignal
   isFinal: boolean
   throttle?: Throttle
+  /** The generator spaces the calls, whether they succeed or not. */
+  isPaced?: boolean
   /** All nodes run, and no fault is in force. */
   isHealed(): boolean
 }
@@ -33,7 +35,7 @@ export class RecordingProcess {
     this.#context = context
     this.#name = name
     this.#target = target
-    this.#client = context.source.guarded(target.node)
+    this.#client = context.source.guarded(target.node, {isPaced: context.isPaced})
   }
 
   call(f: string, request: unknown): Promise<Call> {

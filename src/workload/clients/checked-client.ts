@@ -2,7 +2,7 @@ import type {Fetched} from '../../client/consumer.ts'
 import type {Sent} from '../../client/producer.ts'
 import type {Broker, LogAddress, LogClient, LogClientFactory, ReadResult} from '../../contracts/log-client.ts'
 import {given} from '../../io/node/given-time.ts'
-import {brief, ClientSource, fieldsOf, type GuardedClient, InvalidResult} from './guarded-client.ts'
+import {brief, ClientSource, fieldsOf, type GuardedClient, type GuardOptions, InvalidResult} from './guarded-client.ts'
 
 const DEADLINES_MS = {create: 6_000, append: 2_000, read: 3_000, close: 1_000}
 const RETRY_MS = 50
@@ -23,8 +23,8 @@ export class LogClientSource extends ClientSource<LogClient> {
   }
 
   /** `only` restricts it to these brokers. */
-  open(only?: number | readonly number[]): CheckedClient {
-    return new CheckedClient(this, this.guarded(only, this.deadlinesMs.close))
+  open(only?: number | readonly number[], {isPaced}: Pick<GuardOptions, 'isPaced'> = {}): CheckedClient {
+    return new CheckedClient(this, this.guarded(only, {closeMs: this.deadlinesMs.close, isPaced}))
   }
 }
 

@@ -37,6 +37,12 @@ export function requireMethods(client: unknown, names: readonly string[]): void 
   if (lacking) throw new InvalidResult('client()', client, `an object with a method ${lacking}()`)
 }
 
+export interface GuardOptions {
+  closeMs?: number
+  /** The caller spaces its calls, so a client that keeps failing is replaced without a backoff. */
+  isPaced?: boolean
+}
+
 /** Where clients come from, and whether any of them has broken the contract of its interface. */
 export class ClientSource<Client extends Closeable> {
   /** The first contract violation. After one, a history proves nothing. */
@@ -54,7 +60,7 @@ export class ClientSource<Client extends Closeable> {
   }
 
   /** The broker list is rotated for each client and each replacement. `only` restricts it to these brokers. */
-  guarded(only?: number | readonly number[], closeMs = CLOSE_MS): GuardedClient<Client> {
+  guarded(only?: number | readonly number[], options: GuardOptions = {}): GuardedClient<Client> {
     let turn = this.#opened++
     const connect = async (): Promise<Client> => {
       const brokers = this.#brokers().filter(({id}) => only === undefined || [only].flat().includes(id))
@@ -63,7 +69,7 @@ export class ClientSource<Client extends Closeable> {
       requireMethods(client, this.#required)
       return client
     }
-    return new GuardedClient(this, connect, closeMs)
+    return new GuardedClient(this, connect, options)
   }
 }
 
@@ -73,13 +79,14 @@ export class GuardedClient<Client extends Closeable> {
   readonly #source: ClientSource<Client>
   readonly #connect: () => Promise<Client>
   readonly #closeMs: number
-  readonly #backoff = new ReconnectBackoff()
+  readonly #backoff: ReconnectBackoff | undefined
   #client: Promise<Client> | undefined
 
-  constructor(source: ClientSource<Client>, connect: () => Promise<Client>, closeMs: number) {
+  constructor(source: ClientSource<Client>, connect: () => Promise<Client>, options: GuardOptions) {
     this.#source = source
     this.#connect = connect
-    this.#closeMs = closeMs
+    this.#closeMs = options.closeMs ?? CLOSE_MS
+    this.#backoff = options.isPaced ? undefined : new ReconnectBackoff()
   }
 
   /** `wasSent` is false if the error came before `run`, so that the call has had no effect. */
@@ -89,8 +96,8 @@ export class GuardedClient<Client extends Closeable> {
     run: (client: Client, signal: AbortSignal) => Promise<T>,
   ): Promise<{value: T} | {error: string; wasSent: boolean}> {
     // A client is kept only after a call that succeeded.
-    if (this.#client) this.#backoff.reset()
-    const delayMs = this.#client ? 0 : this.#backoff.delayMs(performance.now())
+    if (this.#client) this.#backoff?.reset()
+    const delayMs = this.#client ? 0 : (this.#backoff?.delayMs(performance.now()) ?? 0)
     if (delayMs > 0) await sleep(delayMs)
     if (this.isClosed) return {error: 'the client is closed', wasSent: false}
     const deadline = new AbortController()

@@ -5,12 +5,12 @@ import type {LoadProducer, LogDriver, LogReader} from './driver.ts'
 
 /** Runs the basic workload over a `LogClient`. Each producer and reader has a client of its own. */
 export class LogClientDriver implements LogDriver {
-  readonly #source: LogClientSource
+  readonly #source: Pick<LogClientSource, 'open'>
   readonly #createMs: number
   readonly #open = new Set<CheckedClient>()
 
   /** `createMs`: for how long the creation of a topic is retried. */
-  constructor(source: LogClientSource, createMs: number) {
+  constructor(source: Pick<LogClientSource, 'open'>, createMs: number) {
     this.#source = source
     this.#createMs = createMs
   }

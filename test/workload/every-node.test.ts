@@ -1,0 +1,50 @@
+import {once} from 'node:events'
+import {describe, expect, it} from 'vitest'
+import {EveryNodeLog} from '../../src/workload/every-node/log.ts'
+import {type EveryNode, NodeClients, sendToEveryNode} from '../../src/workload/every-node/pace.ts'
+import {Recorder} from '../../src/workload/recorder.ts'
+
+const TARGET: EveryNode = {
+  nodes: () => [1, 2],
+  mayLead: node => node === 1,
+  everyMs: () => 1,
+  writing: () => () => undefined,
+}
+
+describe('requests to every node', () => {
+  it('do not wait for earlier ones, and reach a follower less often', async () => {
+    const stop = new AbortController()
+    const sent: number[] = []
+    await sendToEveryNode(TARGET, stop.signal, async node => {
+      if (sent.push(node) === 10) stop.abort()
+      else await once(stop.signal, 'abort')
+    })
+    expect(sent).toEqual([1, 2, 1, 1, 1, 1, 2, 1, 1, 1])
+  })
+
+  it('end with the error of one of them', async () => {
+    const failing = sendToEveryNode(TARGET, new AbortController().signal, () => Promise.reject(new RangeError()))
+    await expect(failing).rejects.toThrow(RangeError)
+  })
+
+  it('use a client for one call at a time, and open a limited number for each node', async () => {
+    const clients = new NodeClients(2, (node, number) => `${node}.${number}`)
+    const used: string[] = []
+    const use = (node: number) => clients.use(node, async client => used.push(client))
+    await Promise.all([1, 1, 1, 2].map(use))
+    await use(2)
+    expect(used).toEqual(['1.0', '1.1', '2.0', '2.0'])
+  })
+
+  it("record a node's copy up to its first end, although it grows, and without that end", async () => {
+    const history = new Recorder(() => 0)
+    const read = async (_log: unknown, from: number) => ({
+      records: [{offset: from, value: 'v'}],
+      next: from + 1,
+      highWatermark: from + 2,
+    })
+    const fetcherOf = () => ({read, close: () => undefined})
+    await new EveryNodeLog({history, log: {topic: 't', partition: 0}, from: 5, fetcherOf} as never).readCopy(1)
+    expect(history.operations).toMatchObject([5, 6].map(from => ({from, result: 'ok', highWatermark: undefined})))
+  })
+})
