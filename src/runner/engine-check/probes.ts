@@ -41,6 +41,7 @@ export class EngineProbes {
   readonly #trace = new StateTrace()
   readonly #rises = new TermRises()
   #source: LogClientSource | undefined
+  #hasStaleReads = false
   #written: {client: CheckedClient; offset: number; value: string} | undefined
 
   constructor(supervisor: SupervisorClient, cluster: ClusterSnapshot) {
@@ -75,12 +76,13 @@ export class EngineProbes {
 
   async appendAndRead(): Promise<string> {
     const {nodes} = this.#cluster
-    const {log: own, workloads} = await engineClientsOf(this.#cluster)
+    const {log: own, sets, workloads} = await engineClientsOf(this.#cluster)
     const access = accessTo(this.#cluster, {malformed: this.#malformed.add})
     const brokers = nodes.map(n => ({id: n.id, ...n.kafka}))
     this.#source = new LogClientSource(own ?? kafkaLogClient(access), () => brokers)
     const client = this.#source.open()
     await this.#retry('create', () => client.create(LOG.topic, {partitions: 1, replicas: Math.min(3, nodes.length)}, 0))
+    this.#hasStaleReads = workloads.kv !== undefined && (sets?.of(LOG).visibleWithinMs ?? 0) > 0
     await this.#append(client)
     await this.#readBack()
     const kv = this.#cluster.engineFile && workloads.kv
@@ -247,6 +249,8 @@ export class EngineProbes {
     if (!this.#written) throw new Error('no record was written')
     const {client, offset, value} = this.#written
     await this.#retry('read', async () => {
+      // A new leader may apply the entries of earlier terms only with its first write.
+      if (this.#hasStaleReads) await client.append(LOG, `after-${Date.now()}`)
       const read = await client.read(LOG, offset)
       if ('error' in read) return read.error
       const found = read.records.some(record => record.offset === offset && record.value === value)

@@ -1,5 +1,5 @@
 import type {Rejected} from '../calls/definition.ts'
-import {fieldsOf} from '../clients/guarded-client.ts'
+import {brief, fieldsOf, IncompleteResult} from '../clients/guarded-client.ts'
 
 export function rejectionIn(result: unknown): Rejected | undefined {
   const {rejected} = fieldsOf(result)
@@ -9,6 +9,6 @@ export function rejectionIn(result: unknown): Rejected | undefined {
 /** Throws a rejection, for a call that is retried whatever its outcome. */
 export function accepted<Result>(result: Result | Rejected): Result {
   const rejection = rejectionIn(result)
-  if (rejection) throw new Error(rejection.rejected)
+  if (rejection) throw new IncompleteResult(`rejected: ${brief(rejection.rejected)}`)
   return result as Result
 }
