@@ -31,7 +31,7 @@ export interface Screen {
 }
 
 /** The part of a request that is printed. */
-type Shown = Pick<RunRequest, 'suite' | 'seed' | 'plant' | 'powerLoss' | 'brief'> & {out?: string}
+type Shown = Pick<RunRequest, 'suite' | 'seed' | 'plant' | 'powerLoss' | 'brief' | 'leaderChanges'> & {out?: string}
 
 /**
  * Prints a run: each step as it ends, then the state table and the totals. With `beside`, other runs are in progress,

@@ -78,7 +78,23 @@ export class ApiGuard {
     const {cluster, app, load, logs, topics, conformance, visitor, check, seed, signal} = context
     const {crashStates, restarts, lateRequests, step, isBrief, fitting, note, missed, impact, time, now} = context
     const parts = {cluster, app, load, logs, topics, conformance, visitor, crashStates, restarts, lateRequests}
-    return {...parts, check, seed, signal, step, isBrief, fitting, note, missed, impact, time, now}
+    const {leaderChanges, rapidFaults} = context
+    return {
+      ...parts,
+      leaderChanges,
+      rapidFaults,
+      check,
+      seed,
+      signal,
+      step,
+      isBrief,
+      fitting,
+      note,
+      missed,
+      impact,
+      time,
+      now,
+    }
   }
 
   #guarded<T extends object>(target: T, kind: Kind, name: string): T {

@@ -25,6 +25,7 @@ import type {TransactionCall, TransactionHeld} from '../workload/transactions/ca
 import type {ConformanceClient} from './conformance-api.ts'
 import type {CrashAdapter, CrashCommand, CrashProgram, CrashSelector, CrashStates} from './crash-states/api.ts'
 import type {LogExtent, Logs} from './logs-api.ts'
+import type {RapidResult, RapidSpec} from './rapid/api.ts'
 import type {LateRequests} from './requests-api.ts'
 import type {Restarts} from './restart/api.ts'
 import type {Writer} from './writer-api.ts'
@@ -62,6 +63,8 @@ export type {
   Operation,
   OperationType,
   PushedChange,
+  RapidResult,
+  RapidSpec,
   RequestFault,
   Selector,
   Term,
@@ -687,6 +690,14 @@ export interface LabContext {
         },
     run: () => Promise<unknown>,
   ): Promise<void>
+  /**
+   * Injects quick, overlapping faults, while writes and reads go to every node that may lead. After each round it heals
+   * the cluster, and checks safety and progress. Call it in a step, after `load.start`. It needs `links` and `failover`.
+   * Only the final read of `load.stop` shows every lost record of a log.
+   */
+  rapidFaults(spec: RapidSpec): Promise<RapidResult>
+  /** The value of `--leader-changes`. */
+  leaderChanges: number | undefined
   /** True with `--brief`. */
   isBrief: boolean
   /** How many of `wanted` repetitions fit the time of `verify all --for`: one or more. Fewer make it partial. */

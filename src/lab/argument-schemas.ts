@@ -368,6 +368,12 @@ const context: Omit<Rules<LabContext>, 'check'> = {
     ),
     run: call,
   },
+  rapidFaults: {
+    spec: z.strictObject(
+      {leaderChanges: some, atLeastMs: ms.optional(), isOver: call.optional()},
+      'must be {leaderChanges: N}',
+    ),
+  },
   fitting: {wanted: some, eachMs: ms},
   note: {text},
   missed: {why: text},

@@ -56,6 +56,7 @@ import {watchForLeader} from './leader-by-traffic.ts'
 import {leaderOf, leaderOfPartition, majorityCrashed, presumedLeader} from './leaders.ts'
 import {nemesis} from './nemesis.ts'
 import {NodeDisks} from './node-disks.ts'
+import {exitedNodes, exitWords} from './unexpected-exits.ts'
 import {ClusterUnusable} from './unusable.ts'
 import {type Limit, WaitLimits} from './wait-limits.ts'
 
@@ -142,9 +143,7 @@ export class LabCluster implements Cluster {
     this.patienceMs = rules.leaderWithinMs
     this.cutOffNodesMislead = rules.cutOffNodesMislead
     this.checksQuorum = !rules.leadsWithoutQuorum
-    this.waits = new WaitLimits(rules.leaderWithinMs, () =>
-      this.isTemporary && majorityCrashed(this.#snapshot) ? 'a majority of the nodes has exited' : undefined,
-    )
+    this.waits = new WaitLimits(rules.leaderWithinMs, () => this.#whyNoQuorumReturns())
     this.acks = rules.loadAcks
     const {catchesUpByIsr = false, opaqueTopics} = rules
     const observer = new ClusterObserver({...o, waits: this.waits, catchesUpByIsr, isPushed: Boolean(contract.bundled)})
@@ -154,6 +153,17 @@ export class LabCluster implements Cluster {
     const linksSealed = !o.isTemporary && !this.#brokerLacks.internals && o.snapshot.disk !== 'lossy'
     this.logRecorder = new LogRecorder({...o, snapshot: () => this.#snapshot})
     this.nodeDisks = new NodeDisks({...o, observer, opaqueTopics, linksSealed, whyNot: need => this.whyNot(need)})
+  }
+
+  /** The lab may start a node that it has killed, but it does not know about one that has exited by itself. */
+  #whyNoQuorumReturns(): string | undefined {
+    if (!this.isTemporary) return undefined
+    if (majorityCrashed(this.#snapshot)) return 'a majority of the nodes has exited'
+    if (this.#snapshot.health !== 'NO QUORUM') return undefined
+    const exited = exitedNodes(this.#book.evidence).filter(id =>
+      this.#snapshot.nodes.some(n => n.id === id && hasExited(n)),
+    )
+    return exited.length > 0 ? `${exitWords(exited)}, and the others are no quorum` : undefined
   }
 
   /** What the cluster does not offer now. A lab may add and remove nodes. */
@@ -265,8 +275,7 @@ export class LabCluster implements Cluster {
       const claims = readings.filter(({node, live}) => live?.isLeader && accepts(node))
       return claims.length === 1 ? claims[0].node : undefined
     }
-    // The supervisor of an earlier release does not count the traffic.
-    const traffic = (): Promise<LinkTraffic[]> => this.#client.traffic().catch(() => [])
+    const traffic = (): Promise<LinkTraffic[]> => this.traffic()
     let leader: NodeId | undefined
     if (isAsked) leader = await this.seen(claimed, {withinMs})
     else if ((await traffic()).length > 0)
@@ -274,6 +283,11 @@ export class LabCluster implements Cluster {
     this.#hasShownLeader ||= leader !== undefined
     if (!this.#hasShownLeader) this.addLacks({leader: NO_LEADER_SEEN})
     return leader
+  }
+
+  /** Empty for the supervisor of an earlier release, which does not count the traffic. */
+  traffic(): Promise<LinkTraffic[]> {
+    return this.#client.traffic().catch(() => [])
   }
 
   /** Uses the best source that the engine offers: Raft state, then partition metadata, then a guess. */

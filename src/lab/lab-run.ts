@@ -1,11 +1,13 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {type Need, type UnmetNeed, unmetNeed} from '../contracts/capabilities.ts'
+import {RAPID_FAULTS_NEED} from '../contracts/rapid-faults.ts'
 import type {OpenItem} from '../contracts/work.ts'
 import type {EvidenceBook, Mark} from '../evidence/evidence-book.ts'
-import {LACKS} from '../evidence/lacking.ts'
+import {LACKS, lacks} from '../evidence/lacking.ts'
 import {countsOfKinds, type Judged} from '../evidence/stored-evidence.ts'
 import {type Check as CheckDefinition, runCheck} from '../judge/check.ts'
 import {CHECK_IDS, type CheckName, findCheck} from '../judge/checks/index.ts'
+import {isUnexpectedExit} from '../judge/checks/process.ts'
 import {changesFiles} from '../judge/damage.ts'
 import type {About, WindowRecord} from '../judge/evidence.ts'
 import {lostRecords} from '../judge/promise/assess.ts'
@@ -47,9 +49,12 @@ import {historyVerdict} from './history-verdict.ts'
 import type {KillTraces} from './kill-traces.ts'
 import {LoadNotStarted} from './load.ts'
 import {emptyMark, fromOf} from './marks.ts'
+import type {RapidResult, RapidSpec} from './rapid/api.ts'
+import type {RapidFaults} from './rapid/rapid-faults.ts'
 import type {ReplicaComparison} from './replicas/comparison.ts'
 import type {Restarts} from './restart/api.ts'
 import {inPlace, labLine, messageInPlace} from './source-location.ts'
+import {exitedNodes, exitWords, needsQuorum} from './unexpected-exits.ts'
 import {ClusterUnusable} from './unusable.ts'
 import {compared, notAValue, shown} from './values.ts'
 import type {WaitLimits} from './wait-limits.ts'
@@ -120,6 +125,9 @@ export class LabRun implements LabContext {
   readonly seed: number
   readonly signal: AbortSignal
   readonly isBrief: boolean
+  readonly leaderChanges: number | undefined
+  /** Each execution of `rapidFaults`. */
+  readonly rapidRuns: RapidFaults[] = []
   /** The work that the lab has not done, although none of its checks shows that. */
   readonly leftOpen: OpenItem[] = []
   readonly times: Record<string, number> = {}
@@ -144,6 +152,7 @@ export class LabRun implements LabContext {
   readonly #emit: (line: HostLine) => void
   readonly #stepOver: ((step: {passed: boolean}) => void) | undefined
   readonly #deadline: Deadline | undefined
+  readonly #newRapidFaults: (() => RapidFaults) | undefined
   readonly #beforeStep: (() => void) | undefined
   readonly #steps: StepReport[] = []
   #over = false
@@ -159,6 +168,8 @@ export class LabRun implements LabContext {
   /** The last step that was not skipped. */
   #lastRun: StepReport | undefined
   #restoredAfter: StepReport | undefined
+  /** How many unexpected exits the verdicts have named. */
+  #exitsReported = 0
 
   constructor(o: {
     cluster: Cluster
@@ -191,6 +202,9 @@ export class LabRun implements LabContext {
     /** The checks of the defined workloads whose final read has not been checked yet. */
     workloadChecks?: () => readonly CheckDefinition[]
     isBrief?: boolean
+    leaderChanges?: number
+    /** Absent: the lab has no cluster. */
+    newRapidFaults?: () => RapidFaults
     deadline?: Deadline
     beforeStep?: () => void
     emit: (line: HostLine) => void
@@ -209,6 +223,8 @@ export class LabRun implements LabContext {
     this.seed = o.seed
     this.signal = o.signal
     this.isBrief = o.isBrief ?? false
+    this.leaderChanges = o.leaderChanges
+    this.#newRapidFaults = o.newRapidFaults
     this.#deadline = o.deadline
     this.#beforeStep = o.beforeStep
     this.#book = o.book
@@ -231,6 +247,7 @@ export class LabRun implements LabContext {
     this.check = this.#checks()
     // Labs destructure the context: `async ({step, note}) => …`.
     this.step = this.step.bind(this)
+    this.rapidFaults = this.rapidFaults.bind(this)
     this.fitting = this.fitting.bind(this)
     this.note = this.note.bind(this)
     this.missed = this.missed.bind(this)
@@ -284,6 +301,8 @@ export class LabRun implements LabContext {
     const isGuessed = titleIfGuessed !== undefined && !(await this.cluster.showsLeader())
     const step = this.#begin(isGuessed ? {...name, title: titleIfGuessed} : name)
     try {
+      // Otherwise the step would take a second node out, and blame the cluster for what follows.
+      if (this.#reportNewExits() && this.#continueOnFailure) await restoreCluster(this.cluster)
       await run()
     } catch (thrown) {
       this.failed(thrown)
@@ -300,21 +319,49 @@ export class LabRun implements LabContext {
     }
   }
 
+  /** Reports the unexpected exits that no verdict has named yet. Returns whether there were any. */
+  #reportNewExits(): boolean {
+    if (this.#unexpectedExits === this.#exitsReported) return false
+    this.#addFailed(['no-unexpected-exit'])
+    return true
+  }
+
+  get #unexpectedExits(): number {
+    return this.#book.evidence.exits.filter(isUnexpectedExit).length
+  }
+
+  /** Without a node that has exited, a timeout proves nothing. The exit is reported in its place. */
+  #blameExit(verdict: Verdict): void {
+    const exited = needsQuorum(verdict) ? exitedNodes(this.#book.evidence, this.#open?.beganMs) : []
+    if (exited.length === 0) return
+    this.#reportNewExits()
+    Object.assign(verdict, {result: 'unknown', because: exitWords(exited)})
+  }
+
   #requireTimeFor({title}: StepName): void {
     const tookMs = this.#steps.flatMap(step => (step.checks.every(c => c.lacks) ? [] : step.tookMs))
     if (!this.#deadline || this.#deadline.allowsStep(tookMs)) return
-    this.#outOfTime(`stopped before step ${this.#steps.length + 1} (${title})`)
+    this.outOfTime(`stopped before step ${this.#steps.length + 1} (${title})`)
     throw new OutOfTime()
   }
 
   fitting(wanted: number, eachMs: number): number {
     const fits = Math.max(1, Math.floor((this.#deadline?.leftMs ?? Infinity) / eachMs))
-    if (fits < wanted) this.#outOfTime(`${this.#open?.title ?? 'a step'} shortened to ${fits} of ${wanted}`)
+    if (fits < wanted) this.outOfTime(`${this.#open?.title ?? 'a step'} shortened to ${fits} of ${wanted}`)
     return fits < wanted ? fits : wanted
   }
 
-  #outOfTime(detail: string): void {
-    const name = runName({suite: this.#title, request: {brief: this.isBrief}})
+  async rapidFaults(spec: RapidSpec): Promise<RapidResult> {
+    const unmet = unmetNeed(this.#about().lacks, RAPID_FAULTS_NEED)
+    if (unmet || !this.#newRapidFaults) throw lacks(unmet?.reason ?? 'rapid faults need a cluster')
+    const rapid = this.#newRapidFaults()
+    this.rapidRuns.push(rapid)
+    return rapid.run(spec)
+  }
+
+  /** Leaves the lab's work open, because its time has ended. */
+  outOfTime(detail: string): void {
+    const name = runName({suite: this.#title, request: {brief: this.isBrief, leaderChanges: this.leaderChanges}})
     const earlier = this.leftOpen.find(({kind}) => kind === 'suite')
     if (earlier) earlier.detail += `, ${detail}`
     else this.leftOpen.push({kind: 'suite', name, result: 'open', reason: 'out of time', detail})
@@ -446,11 +493,20 @@ export class LabRun implements LabContext {
     return this.#book.evidence.faults.some(changesFiles)
   }
 
+  /**
+   * For checks that a step repeats. It runs these, and those of the workloads that have been read back, and reports only
+   * failures. Returns whether the step has one.
+   */
+  reportFailures(names: readonly CheckName[]): boolean {
+    this.#addFailed(names, this.#workloadChecks())
+    return this.#open?.checks.some(({result}) => result === 'fail') ?? false
+  }
+
   /** Runs these checks, and reports only those that fail. */
-  #addFailed(names: readonly CheckName[]): void {
+  #addFailed(names: readonly CheckName[], more: readonly CheckDefinition[] = []): void {
     const about = this.#about()
     const evidence = this.#book.since(this.#open?.mark)
-    for (const check of names.map(findCheck)) {
+    for (const check of [...names.map(findCheck), ...more]) {
       if (!check || this.#open?.checks.some(c => c.check === check.id && c.result === 'fail')) continue
       const verdict = runCheck(check, evidence, about, this.#again)
       if (verdict.result === 'fail') this.#judged(this.#add(verdict), about)
@@ -635,6 +691,9 @@ export class LabRun implements LabContext {
 
   /** `onAnyMachine`: a busy machine is not why it is unknown. A mistake in the lab is such a case. */
   #add({onAnyMachine = false, ...found}: Verdict & {onAnyMachine?: boolean}): Verdict {
+    if (found.check === CHECK_IDS['no-unexpected-exit'] && found.result === 'fail')
+      this.#exitsReported = this.#unexpectedExits
+    if (!onAnyMachine) this.#blameExit(found)
     if (!onAnyMachine) Object.assign(found, this.#storms?.explain(found))
     if (this.#isPremature(found)) Object.assign(found, {result: 'unknown', because: STALLED})
     if (found.result === 'fail') this.#limits?.checkFailed()
@@ -642,7 +701,8 @@ export class LabRun implements LabContext {
     const why = mayHaveCause ? this.#causeOfUnknown(found.check) : undefined
     const verdict = why === undefined ? found : {cause: found.because, ...found, because: `${found.because}; ${why}`}
     if (!onAnyMachine) verdict.lines = [...verdict.lines, ...(this.#failureContext?.linesFor(verdict) ?? [])]
-    if (verdict.result === 'fail' && !verdict.crash) verdict.lines = [...verdict.lines, ...this.#contextLines()]
+    if (verdict.result === 'fail' && !verdict.crash)
+      verdict.lines = [...verdict.lines, ...(this.rapidRuns.at(-1)?.linesFor(verdict) ?? []), ...this.#contextLines()]
     if (this.#over) return verdict
     if (showsLoss(verdict) && !verdict.crash) this.#addKills(verdict)
     const step = this.#open ?? this.#begin({title: this.#title}, true)

@@ -27,6 +27,7 @@ const AWAITED: Readonly<Record<string, string | ((args: readonly unknown[]) => s
   'node.kill': 'the kill, and the election after it',
   'node.start': 'a node to start',
   'node.stop': 'a node to stop',
+  rapidFaults: 'the leader changes under rapid faults',
   'topics.readBack': ([topic]) => `the final read of ${topic}`,
   'topics.write': ([topic]) => `writes to ${topic}`,
   'writer.acknowledged': ([n]) => `${n} acknowledged writes`,

@@ -5,6 +5,7 @@ import {recordCountsLine} from '../judge/record-counts.ts'
 import {outcomeOf} from '../judge/verdict.ts'
 import {hardStateWords} from '../judge/words.ts'
 import {goneNotes} from './accepted-findings.ts'
+import {repeatWords, runsOfFailure} from './distinct-failures.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {killCaption, killLines} from './kill-traces.ts'
 import {reachCells} from './reach.ts'
@@ -141,6 +142,13 @@ export function markdownSummary(summary: SummaryReport): string {
     for (const line of [`Coverage: ${describeCoverage(summary.coverage)}.`, ...gapsOf(summary.coverage)])
       out.push(text(line), '')
   for (const note of goneNotes(summary.acceptedFindings)) out.push(text(note), '')
+  for (const failure of summary.failures ?? [])
+    out.push(
+      text(`FAIL ${failure.title}: ${failure.seen}; ${runsOfFailure(failure)}. ${repeatWords(failure)}`),
+      '',
+      codeBlock([failure.again]),
+      '',
+    )
   if (summary.reach)
     out.push(
       '| | | |',

@@ -1,6 +1,7 @@
 import type {ExitCode} from '../base/errors.ts'
 import type {AcceptedReport} from '../contracts/accepted-findings.ts'
 import type {CrashCoverage} from '../contracts/crash-search.ts'
+import type {RapidCounts} from '../contracts/rapid-faults.ts'
 import type {OpenItem} from '../contracts/work.ts'
 import type {PromiseName} from '../judge/promise/names.ts'
 import type {RecordCounts} from '../judge/record-counts.ts'
@@ -70,6 +71,8 @@ export interface Report {
   load?: LoadReport
   /** The kinds of fault that took effect, without those of a crash search. */
   faults?: string[]
+  /** The number of rapid faults and of the leader changes under them, if the run had any. */
+  rapidFaults?: RapidCounts
   /** Observations that change no verdict, such as malformed responses; one sentence each. */
   findings?: string[]
   /** Why the run ended before the lab did. */
@@ -91,11 +94,24 @@ export interface SideBySide {
 }
 
 export interface ReachRow {
-  of: 'events' | 'faults' | 'sites' | 'steps' | 'suites'
+  of: 'events' | 'faults' | 'leaders' | 'sites' | 'steps' | 'suites'
   isReached: boolean
   what: string[]
   /** Why it was not reached, or what the engine needs for that. If it was reached: what limits that. */
   why?: string
+}
+
+/** A failure that one or more runs have met. */
+export interface DistinctFailure {
+  title: string
+  /** What its first run has seen. */
+  seen: string
+  /** The names of the runs, such as `recovery --brief`. */
+  runs: string[]
+  /** The command that repeats it. */
+  again: string
+  /** How often that command has failed, if it was repeated. */
+  repeats?: {failed: number; total: number}
 }
 
 /** Of several runs of one command: `report.json` of the folder above them. */
@@ -138,6 +154,8 @@ export interface SummaryReport {
   coverage?: CrashCoverage
   /** Of merged shards that had `--accepted`. */
   acceptedFindings?: AcceptedReport
+  /** The distinct failures of all runs. Absent if there is none, and up to version 0.5.0. */
+  failures?: DistinctFailure[]
   /** Of `verify all --for`: what was reached in that time, and what was not. */
   reach?: ReachRow[]
   /** Of `verify all --for`: after how long all required work had a verdict. Absent if some is open. */
@@ -152,8 +170,15 @@ export function verdictsOf(report: Pick<Report, 'steps'>): NumberedVerdict[] {
   return report.steps.flatMap(s => s.checks)
 }
 
-/** `recovery`, or `recovery --brief` */
-export function runName({suite, request}: {suite: string; request?: Pick<RunRequest, 'brief'>}): string {
+/** `recovery`, `recovery --brief`, or `raft --leader-changes 30` */
+export function runName({
+  suite,
+  request,
+}: {
+  suite: string
+  request?: Pick<RunRequest, 'brief' | 'leaderChanges'>
+}): string {
+  if (request?.leaderChanges !== undefined) return `${suite} --leader-changes ${request.leaderChanges}`
   return request?.brief ? `${suite} --brief` : suite
 }
 

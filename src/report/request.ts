@@ -38,6 +38,8 @@ export interface RunOptions {
   accepted?: string
   /** Only the brief form of the suite. */
   brief?: boolean
+  /** Only the rapid faults of `raft`, until the leader has changed so many times. */
+  leaderChanges?: number
   plant?: string
   powerLoss?: boolean
   /** The model of every power loss of the run. */

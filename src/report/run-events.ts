@@ -1,5 +1,6 @@
 import type {CrashCoverage} from '../contracts/crash-search.ts'
 import type {SafeSetting} from '../contracts/engine.ts'
+import type {RapidCounts} from '../contracts/rapid-faults.ts'
 import type {OpenItem} from '../contracts/work.ts'
 import type {RecordCounts} from '../judge/record-counts.ts'
 import type {DataLoss, Judgement} from '../judge/verdict.ts'
@@ -15,7 +16,7 @@ export type HostLine =
   | {say: 'progress'; text: string}
   /** A wait has lasted ten seconds. `text` names the condition, and follows the words "waiting for". */
   | {say: 'waiting'; text: string}
-  /** The lab has ended, and the run needs up to this long for its own checks. */
+  /** The run needs up to this much more time than its lab has declared. */
   | {say: 'extend'; ms: number}
   | {say: 'verdict'; step: number; verdict: NumberedVerdict}
   /** Replaces the last such line. `pending`: findings that are no verdicts yet, to report if the host dies. */
@@ -28,6 +29,7 @@ export type HostLine =
       times: Record<string, number>
       load?: LoadReport
       faults?: string[]
+      rapidFaults?: RapidCounts
       leftOpen?: OpenItem[]
       records?: RecordCounts
       loss?: DataLoss

@@ -53,6 +53,7 @@ export function headLine(o: {
   plant?: string
   powerLoss?: boolean
   brief?: boolean
+  leaderChanges?: number
 }): string {
   const {cluster} = o
   const [where, ...what] = clusterWords(cluster)
@@ -360,7 +361,7 @@ export function interruptedLine(report: Report, look: Look): string {
 export function reportLines(report: Report, look: Look): string[] {
   const lines: string[] = []
   if (report.cluster)
-    lines.push(...wrapWords(headLine({...report, brief: report.request?.brief, cluster: report.cluster}), look.columns))
+    lines.push(...wrapWords(headLine({...report.request, ...report, cluster: report.cluster}), look.columns))
   if (report.cluster) lines.push(...settingLines(report.cluster, look))
   for (const step of report.steps) lines.push(...stepLines(step, look))
   lines.push(...afterSteps(report, look))

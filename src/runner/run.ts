@@ -299,6 +299,7 @@ export function assemble(
     ...(notes.length > 0 ? {findings: notes} : {}),
     ...(events.end?.load ? {load: events.end.load} : {}),
     ...(events.end?.faults?.length ? {faults: events.end.faults} : {}),
+    rapidFaults: events.end?.rapidFaults,
     ...(o.error ? {error: o.error} : {}),
     request: redactRequest(run.request).shown,
     again,

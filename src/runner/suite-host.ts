@@ -10,6 +10,7 @@ import {redactArguments} from '../base/secrets.ts'
 import {shellWord} from '../base/shell-word.ts'
 import {lacksOfSize, unmetNeed} from '../contracts/capabilities.ts'
 import {brokersOf} from '../contracts/layout.ts'
+import {sumRapidCounts} from '../contracts/rapid-faults.ts'
 import {contractOf} from '../engines/index.ts'
 import {EvidenceBook} from '../evidence/evidence-book.ts'
 import {EvidenceRecorder} from '../evidence/evidence-recorder.ts'
@@ -42,6 +43,7 @@ import {LabRun, LabStopped, OutOfTime} from '../lab/lab-run.ts'
 import {LabLateRequests} from '../lab/late-requests.ts'
 import {LabLoad} from '../lab/load.ts'
 import {LabLogs} from '../lab/logs.ts'
+import {RapidFaults} from '../lab/rapid/rapid-faults.ts'
 import {ReplicaComparison} from '../lab/replicas/comparison.ts'
 import {SlowCalls} from '../lab/slow-calls.ts'
 import {enableSourceLocations} from '../lab/source-location.ts'
@@ -321,6 +323,17 @@ async function onCluster(
     limits: lab.about.continueOnFailure ? labCluster.waits : undefined,
     only: run.only,
     isBrief: run.request.brief,
+    leaderChanges: run.request.leaderChanges,
+    newRapidFaults: () =>
+      new RapidFaults({
+        cluster: labCluster,
+        load,
+        run: context,
+        evidence: book.evidence,
+        readsLocally: rules.localReads === true && labCluster.has('offsets'),
+        leftMs: () => deadline?.leftMs ?? Infinity,
+        extendLimit: ms => emit({say: 'extend', ms}),
+      }),
     deadline,
     beforeStep: notePowerLoss,
     waits: labCluster.waits,
@@ -450,6 +463,7 @@ async function onCluster(
     withheldMs: Math.round(given.withheldMs),
     load: load.report(),
     faults: [...new Set(book.evidence.faults.flatMap(({what, landed}) => (landed ? what : [])))],
+    rapidFaults: sumRapidCounts(context.rapidRuns.map(({counts}) => counts)),
     leftOpen: context.leftOpen,
     records,
     loss,

@@ -38,6 +38,8 @@ export const UPGRADE = 'upgrade'
 export const CRASH_POINTS = 'crash-points'
 /** This suite takes `--for` too. */
 export const RESTART = 'restart'
+/** This suite has the rapid faults, and takes `--leader-changes`. */
+export const RAFT = 'raft'
 /** The lab behind `verify app`. It needs a service, so it is not a suite. */
 const APP = 'app'
 

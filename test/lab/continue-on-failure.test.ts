@@ -52,6 +52,35 @@ function trialOf({continueOnFailure = true, leads = true} = {}) {
 
 const runsOut = (): Promise<never> => Promise.reject(new NotSeen({withinMs: 5_000, last: 'n1 follower'}))
 
+describe('a node that has exited by itself', () => {
+  const exit = {node: 1, incarnation: 'a', how: 'CRASHED', asked: false}
+  const results = (trial: LabRun) => trial.verdicts.map(({check, result}) => `${check} ${result}`)
+
+  it('is reported once, and started before the next step takes out another', async () => {
+    const {trial, book, did, passes} = trialOf()
+    book.evidence.exits.push(exit)
+    await trial.step('first', async () => did.push('the step'))
+    await trial.step('second', passes)
+    expect(did.slice(0, 3)).toEqual(['heal', 'start', 'the step'])
+    expect(results(trial)).toEqual(['P5 fail', 'E pass'])
+  })
+
+  it.each([
+    [{}, ['P5 fail', 'L8 unknown']],
+    [{asked: true}, ['L8 fail']],
+    [{afterDiskError: true as const}, ['L8 fail']],
+  ])('with %j, and no election after a kill, gives %j', async (how, wanted) => {
+    const {trial, book} = trialOf()
+    await trial.step('first', async () => {
+      book.evidence.faults.push({what: 'kill', nodes: [2], atMs: 1, landed: true, ended: ['b']})
+      book.change({node: 3, incarnation: 'c', group: '__raft_metadata/0', role: 'candidate', term: 2} as never)
+      book.evidence.exits.push({...exit, ...how})
+      await trial.check('leader-elected')
+    })
+    expect(results(trial)).toEqual(wanted)
+  })
+})
+
 describe('a lab that goes on', () => {
   it('does nothing between steps that pass', async () => {
     const {trial, did, passes} = trialOf()
@@ -68,7 +97,7 @@ describe('a lab that goes on', () => {
     expect(did).toEqual(['heal', 'start', 'wait 0'])
   })
 
-  it('when a wait runs out after a node has crashed, the crash is judged, and comes first', async () => {
+  it('when a wait runs out after a node has crashed, the crash comes first, and is the failure', async () => {
     const {trial, book} = trialOf()
     const nodes = [{id: 1, state: 'CRASHED', detail: 'exit 70', sinceWallMs: 1}]
     await trial.step('first', () => {
@@ -77,7 +106,7 @@ describe('a lab that goes on', () => {
     })
     expect(trial.verdicts).toMatchObject([
       {check: 'P5', result: 'fail', seen: expect.stringContaining('n1 CRASHED (exit 70)')},
-      {result: 'fail', because: 'the wait timed out'},
+      {result: 'unknown', errorCode: 'CHRONIK_NOT_SEEN'},
     ])
   })
 

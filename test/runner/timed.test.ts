@@ -15,11 +15,15 @@ const TASKS = {
 /** A brief form takes 10 ms. The search lasts until no suite runs any more. */
 async function timed(
   endsAtMs: number,
-  {width = 2, isSearched = true, needsMs = {}, stopsAfter = '', ruledOut = ''} = {},
+  {width = 2, isSearched = true, needsMs = {}, stopsAfter = '', ruledOut = '', hasRapid = false} = {},
 ) {
   const [started, shares]: [string[], number[]] = [[], []]
   let nowMs = 0
-  await runTimed(TASKS, {
+  const rapid = {
+    runRequired: async () => void started.push('required rapid faults'),
+    runOptional: async () => void started.push('more rapid faults'),
+  }
+  await runTimed(hasRapid ? {...TASKS, rapid} : TASKS, {
     endsAtMs,
     width,
     now: () => nowMs,
@@ -47,6 +51,12 @@ describe('the time of verify all', () => {
 
   it('goes to the search and the brief forms, the partition first, and then to the whole suites', async () => {
     expect((await timed(330)).started).toEqual(['crash-points', ...BRIEF, 'recovery', 'network', 'wal'])
+  })
+
+  it('goes to the required rapid faults after the brief forms, and to more only after all required work', async () => {
+    const required = ['crash-points', ...BRIEF, 'required rapid faults']
+    const {started} = await timed(330, {hasRapid: true})
+    expect(started.slice(0, 7)).toEqual([...required, 'recovery', 'more rapid faults'])
   })
 
   it('goes to no whole suite while the search has required work left', async () => {

@@ -4,8 +4,10 @@ import type {WorkItem} from '../../contracts/work.ts'
 import {contractOf, DEFAULT_ENGINE} from '../../engines/index.ts'
 import {fileSummary} from '../../engines/settings.ts'
 import {count} from '../../judge/words.ts'
+import {failureLines, repeatWords} from '../../report/distinct-failures.ts'
 import {writeSummary} from '../../report/json.ts'
 import {reachLines} from '../../report/reach.ts'
+import type {SummaryReport} from '../../report/report.ts'
 import {hasCommand, optionArguments, shellArgument} from '../../report/request.ts'
 import type {HostLine} from '../../report/run-events.ts'
 import {writeManifest} from '../../runner/batch/manifest.ts'
@@ -111,13 +113,16 @@ export abstract class VerifyCommand extends BaseCommand {
     if (this.asJson) return summary.exitCode
     for (const table of beside) this.out(`\n${columns([['', ...table.columns], ...table.rows])}`)
     if (summed && beside.length > 0) this.out(`report ${tildePath(summed)}/report.html`)
+    if (many) this.#printFailures(summary)
     if (many) this.out(totalsLine(summary, planned.length - applicable.length, terminalColumns()))
     return summary.exitCode
   }
 
   async #runTimed(planned: PlannedRun[], applicable: PlannedRun[], flags: VerifyFlags): Promise<ExitCode> {
     if (flags.jobs !== 1)
-      this.note('Each kind of fault is tried once, beside the crash search. Runs are printed when they end.')
+      this.note(
+        'Beside the crash search, each kind of fault is tried once, and then in rapid succession. Runs are printed when they end.',
+      )
     const {dir, summary} = await verifyWithin({
       planned,
       applicable,
@@ -131,9 +136,17 @@ export abstract class VerifyCommand extends BaseCommand {
     })
     if (this.asJson) return summary.exitCode
     for (const line of ['', ...reachLines(summary.reach ?? [], terminalColumns())]) this.verbatim(line)
+    this.#printFailures(summary)
     this.out(`report ${tildePath(dir)}/report.html`)
     this.out(totalsLine(summary, planned.length - applicable.length, terminalColumns()))
     return summary.exitCode
+  }
+
+  #printFailures({failures = []}: SummaryReport): void {
+    for (const failure of failures) {
+      for (const line of ['', ...failureLines(failure, terminalColumns())]) this.verbatim(line)
+      this.out(`      ${repeatWords(failure)}`, failure.again)
+    }
   }
 
   #resolved({options, ...run}: PlannedRun, flags: VerifyFlags): Omit<ResolvedRun, 'who'> {
@@ -146,13 +159,14 @@ export abstract class VerifyCommand extends BaseCommand {
     }
   }
 
-  /** Runs one lab and prints it. `stop` ends it early. */
+  /** Runs one lab and prints it. `stop` ends it early, and with `isSilent` only its progress is shown. */
   protected async runOne(
     run: Omit<ResolvedRun, 'who'>,
     layout = {several: false, beside: false},
-    {stop, onEvent}: {stop?: AbortSignal; onEvent?(line: HostLine): void} = {},
+    {stop, onEvent, isSilent}: {stop?: AbortSignal; onEvent?(line: HostLine): void; isSilent?: boolean} = {},
   ): Promise<FinishedRun> {
-    const live = new LiveRun(this.screen, {...run.request, suite: run.lab.name, out: run.out}, layout)
+    const screen = isSilent ? {...this.screen, out: () => undefined, json: () => undefined} : this.screen
+    const live = new LiveRun(screen, {...run.request, suite: run.lab.name, out: run.out}, layout)
     const withinMs = this.typed.has('timeout') ? this.timeoutMs : undefined
     const running = startSuite({...run, withinMs, who: this.requester}, line => {
       live.report(line)

@@ -7,7 +7,7 @@ import {ENGINE_NAMES} from '../../engines/index.ts'
 import {PROMISES} from '../../judge/promise/names.ts'
 import {INCIDENTS} from '../../lab/incidents.ts'
 import type {RunOptions} from '../../report/request.ts'
-import {CRASH_POINTS, isLabFile, RESTART} from '../../runner/suites.ts'
+import {CRASH_POINTS, isLabFile, RAFT, RESTART} from '../../runner/suites.ts'
 import {integer} from '../base.ts'
 import {controllersFlag, engineFlags, settingFlags} from '../engine-choice.ts'
 import {flagValue} from '../errors.ts'
@@ -47,6 +47,13 @@ export const runFlags = {
   }),
   ...onlyFor('upgrade', {
     to: Flags.string({helpValue: 'ENGINE', summary: 'the new release, such as kafka@4.3.1'}),
+  }),
+  ...onlyFor(RAFT, {
+    'leader-changes': integer({
+      min: 1,
+      max: 10_000,
+      summary: 'inject only rapid faults, until the leader has changed so many times',
+    }),
   }),
   ...onlyFor('durability', {
     acks: Flags.option({

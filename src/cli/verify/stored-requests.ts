@@ -45,7 +45,8 @@ export async function failedCalls(root?: string): Promise<SuiteCall[]> {
   const failed: SuiteCall[] = []
   for (const {report} of listRuns(root)) {
     const call = report && (await storedCall(report))
-    const key = JSON.stringify([call?.suite, call?.flags.engine, call?.flags.run, call?.flags.brief])
+    const {engine, run, brief, 'leader-changes': leaderChanges} = call?.flags ?? {}
+    const key = JSON.stringify([call?.suite, engine, run, brief, leaderChanges])
     if (!report || !call || seen.has(key)) continue
     seen.add(key)
     const isAccepted = (report.result === 'pass' || report.partial) && report.exitCode === EXIT.ok

@@ -1,20 +1,24 @@
 // `verify all --for`: does the required work, fills the rest of the time, and sums up what that has reached.
 import {EventEmitter, once} from 'node:events'
 import {join} from 'node:path'
+import {SeededRandom} from '../../base/random.ts'
 import {formatDuration, parseDuration} from '../../base/units.ts'
 import {lacksOfEngine, lacksOfSize, unmetNeed} from '../../contracts/capabilities.ts'
+import {RAPID_FAULTS_NEED} from '../../contracts/rapid-faults.ts'
 import type {OpenItem} from '../../contracts/work.ts'
 import {contractOf} from '../../engines/index.ts'
 import {writeSummary} from '../../report/json.ts'
-import type {SummaryReport} from '../../report/report.ts'
+import {type Report, runName, type SummaryReport} from '../../report/report.ts'
 import type {HostLine} from '../../report/run-events.ts'
+import {RapidRuns} from '../../runner/batch/rapid-runs.ts'
 import {reachOf, whyNoPowerLossIn} from '../../runner/batch/reach.ts'
 import {isCutShort, RequiredSuites} from '../../runner/batch/required-suites.ts'
+import {jobsOf} from '../../runner/batch/schedule.ts'
 import type {FinishedRun} from '../../runner/batch/summary.ts'
 import {runTimed} from '../../runner/batch/timed.ts'
 import type {ResolvedRun} from '../../runner/resolved-run.ts'
 import {makeRunDir} from '../../runner/runs.ts'
-import {CRASH_POINTS, scratchSize} from '../../runner/suites.ts'
+import {CRASH_POINTS, RAFT, scratchSize} from '../../runner/suites.ts'
 import type {VerifyFlags} from './flags.ts'
 import type {PlannedRun} from './plan.ts'
 
@@ -22,6 +26,8 @@ import type {PlannedRun} from './plan.ts'
 const OVERTIME_SHARE = 0.2
 /** A brief form is required, so it may plan to use this share of overtime. */
 const BRIEF_OVERTIME_SHARE = 0.1
+/** Even a heavy broker mostly waits under rapid faults, so this many times the usual runs may share idle CPUs. */
+const RAPID_OVERCOMMIT = 4
 
 export interface TimedCommand {
   planned: readonly PlannedRun[]
@@ -32,7 +38,7 @@ export interface TimedCommand {
   /** Runs one suite and prints it. `stop` ends it early. */
   run(
     run: PlannedRun & Partial<ResolvedRun>,
-    options: {beside: boolean; stop: AbortSignal; onEvent(line: HostLine): void},
+    options: {beside: boolean; isSilent?: boolean; stop: AbortSignal; onEvent?(line: HostLine): void},
   ): Promise<FinishedRun>
 }
 
@@ -48,6 +54,9 @@ class TimedVerification {
   readonly #search: PlannedRun | undefined
   readonly #brief: PlannedRun[]
   readonly #whole: PlannedRun[]
+  /** The suite of the rapid faults, and their runs. Undefined if they do not apply. */
+  readonly #rapid: {suite: PlannedRun; runs: RapidRuns} | undefined
+  readonly #endsAtMs: number
   readonly #required: RequiredSuites<PlannedRun>
   readonly #failure = new AbortController()
   readonly #overtime = new AbortController()
@@ -69,32 +78,75 @@ class TimedVerification {
     const suites = applicable.filter(one => one !== this.#search)
     this.#brief = suites.flatMap(one => (one.lab.hasBriefForm ? {...one, options: {...one.options, brief: true}} : []))
     this.#whole = suites.map(one => ({...one, options: {...one.options, strict: undefined}}))
+    this.#endsAtMs = this.#beganWallMs + parseDuration(flags.for ?? '')
+    const raft = suites.find(({lab}) => lab.typed === RAFT)
+    const takesRapid = raft !== undefined && !unmetNeed(lacksOfEngine(contractOf(raft)), RAPID_FAULTS_NEED)
+    this.#rapid = takesRapid ? {suite: raft, runs: this.#rapidRuns(raft)} : undefined
     this.#required = new RequiredSuites(this.#requiredRuns, {
       isStrict: flags.strict,
       isInterrupted,
       isEndedByFailure: () => this.#failure.signal.aborted,
     })
+    if (this.#rapid) this.#required.setWork(this.#rapid.suite, this.#rapid.runs.work)
   }
 
   async run(): Promise<{dir: string; summary: SummaryReport}> {
-    const forMs = parseDuration(this.#command.flags.for ?? '')
+    const forMs = this.#endsAtMs - this.#beganWallMs
     const timer = setTimeout(() => this.#overtime.abort(), Math.min(2 ** 31 - 1, (1 + OVERTIME_SHARE) * forMs))
     await runTimed(
-      {search: this.#search, brief: this.#brief, whole: this.#whole},
+      {search: this.#search, brief: this.#brief, whole: this.#whole, rapid: this.#rapid?.runs},
       {
-        endsAtMs: this.#beganWallMs + forMs,
+        endsAtMs: this.#endsAtMs,
         width: this.#width,
         now: Date.now,
         isStopped: () => this.#isStopped,
         applies: one => this.#applies(one),
         searched: () => this.#searched(),
-        run: (one, untilMs) => this.#runOne(one, untilMs + (one.options.brief ? BRIEF_OVERTIME_SHARE * forMs : 0)),
+        run: async (one, untilMs) => {
+          const report = await this.#runOne(one, untilMs + (one.options.brief ? BRIEF_OVERTIME_SHARE * forMs : 0))
+          return {isCutShort: isCutShort(report) && report.result !== 'fail'}
+        },
       },
     ).finally(() => clearTimeout(timer))
     const dir = this.#top ?? makeRunDir('all', {atWallMs: Date.now()})
     const summary = {...this.#required.summary(dir), requiredDoneMs: this.#requiredDoneMs, reach: this.#reach()}
+    this.#addRegression(summary)
     writeSummary(dir, summary)
     return {dir, summary}
+  }
+
+  #rapidRuns(raft: PlannedRun): RapidRuns {
+    const {flags, run} = this.#command
+    // Without this, `--seed` would give every cluster the same faults.
+    const seeds = flags.seed === undefined ? undefined : new SeededRandom(`${flags.seed} rapid`)
+    const planned = (leaderChanges: number, seed: string | undefined): PlannedRun => ({
+      ...raft,
+      options: {...raft.options, strict: undefined, leaderChanges, seed},
+    })
+    const stop = AbortSignal.any([this.#failure.signal, this.#overtime.signal])
+    const runs: RapidRuns = new RapidRuns({
+      jobs: flags.jobs ? {min: 1, max: flags.jobs} : jobsOf(contractOf(raft), RAPID_OVERCOMMIT),
+      mayStart: () => !this.#isStopped && Date.now() < this.#endsAtMs,
+      run: leaderChanges => this.#runOne(planned(leaderChanges, seeds?.u32().toString(16)), this.#endsAtMs),
+      repeat: async (leaderChanges, seed) => {
+        const repeated = {...planned(leaderChanges, seed), endsAtWallMs: this.#endsAtMs}
+        return (await run(repeated, {beside: true, isSilent: true, stop})).report
+      },
+      changed: () => {
+        this.#required.setWork(raft, runs.work)
+        this.#noteRequiredWork()
+      },
+    })
+    return runs
+  }
+
+  /** The failures of a rapid run get the command of its repeats, and their result. */
+  #addRegression({failures = []}: SummaryReport): void {
+    const regression = this.#rapid?.runs.regression
+    if (!regression) return
+    const {again, failed, of, total} = regression
+    for (const failure of failures.filter(({runs}) => runs.includes(runName(of))))
+      Object.assign(failure, {again, repeats: {failed, total}})
   }
 
   get #requiredRuns(): PlannedRun[] {
@@ -116,7 +168,7 @@ class TimedVerification {
       await once(this.#events, 'search')
   }
 
-  async #runOne(one: PlannedRun, endsAtWallMs: number): Promise<{isCutShort: boolean}> {
+  async #runOne(one: PlannedRun, endsAtWallMs: number): Promise<Report> {
     const {flags, run} = this.#command
     const isSearch = one === this.#search
     const out = this.#top && join(this.#top, 'runs', `${this.#started.length + 1}-${one.lab.name}`)
@@ -144,14 +196,15 @@ class TimedVerification {
       if (this.#whyNoPowerLoss && !this.#applies(other) && !this.#running.has(other))
         this.#required.ruleOut(other, this.#whyNoPowerLoss)
     this.#noteRequiredWork()
-    return {isCutShort: isCutShort(report) && report.result !== 'fail'}
+    return report
   }
 
   /** A later trace of the search may add required work. */
   #noteRequiredWork(): void {
     const isDone = (one: PlannedRun): boolean =>
       this.#required.isDone(one) || (one === this.#search && this.#openInSearch?.length === 0)
-    if (!this.#requiredRuns.every(isDone)) this.#requiredDoneMs = undefined
+    const required = this.#rapid ? [...this.#requiredRuns, this.#rapid.suite] : this.#requiredRuns
+    if (!required.every(isDone)) this.#requiredDoneMs = undefined
     else if (this.#requiredDoneMs === undefined) {
       this.#requiredDoneMs = Date.now() - this.#beganWallMs
       const took = formatDuration(this.#requiredDoneMs)
@@ -180,6 +233,7 @@ class TimedVerification {
       isStopped: this.#isStopped,
       hasEngineFile: planned[0].engineOptions?.file !== undefined,
       lacks,
+      rapidRows: noTime => this.#rapid?.runs.rows(noTime) ?? [],
     })
   }
 }

@@ -228,6 +228,9 @@ export const commitNeverFalls = defineCheck({
   },
 })
 
+/** The only failure of L8 that is not a timeout. */
+export const NOT_HIGHER = 'the new term is not higher'
+
 export const leaderElected = defineCheck({
   id: 'L8',
   name: 'leader-elected',
@@ -296,7 +299,7 @@ function electedAfter(kill: FaultRecord, e: EvidenceSet, about: About): Judgemen
       seen: elected
         ? `only after ${Math.round(elected.atMs - fromMs)} ms`
         : `n${late.node} leads term ${late.term}; term ${before} had been seen`,
-      because: elected ? 'too late' : 'the new term is not higher',
+      because: elected ? 'too late' : NOT_HIGHER,
       nodes: [late.node],
       cites: [changeCite(late)],
     })

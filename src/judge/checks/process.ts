@@ -65,6 +65,11 @@ export const nobodyDiedAlone = defineCheck({
   },
 })
 
+/** Is this exit a failure of the node? */
+export function isUnexpectedExit(exit: ExitRecord): boolean {
+  return permittedAs(exit) === undefined && whyInconclusive(exit) === undefined
+}
+
 /** Why an exit is no failure; undefined if it is unexpected. */
 function permittedAs({asked, afterDamage, afterDiskError, crashed}: ExitRecord): string | undefined {
   if (asked) return 'was requested to exit'

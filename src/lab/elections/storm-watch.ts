@@ -2,6 +2,7 @@
 import type {GroupChange} from '../../contracts/node-state.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import {given} from '../../io/node/given-time.ts'
+import {NOT_HIGHER} from '../../judge/checks/live.ts'
 import {lastingDamage} from '../../judge/damage.ts'
 import type {Evidence} from '../../judge/evidence.ts'
 import {type Judgement, unknown, type Verdict} from '../../judge/verdict.ts'
@@ -148,7 +149,7 @@ function calmSituation({nodes, faults = [], quorum}: ClusterSnapshot, evidence: 
 /** What a verdict has waited for. Undefined for all that are about data or about Raft's invariants. */
 function awaitedBy({check, errorCode, title, result, because}: Verdict): 'writes' | 'a stable leader' | undefined {
   if (check === 'L8w') return 'writes'
-  if (check === 'L8') return because === 'the new term is not higher' ? undefined : 'a stable leader'
+  if (check === 'L8') return because === NOT_HIGHER ? undefined : 'a stable leader'
   if (check === 'L8r') return 'a stable leader'
   if (check !== 'E') return undefined
   if (result === 'unknown') return 'writes'

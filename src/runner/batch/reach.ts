@@ -21,6 +21,8 @@ export interface TimedRuns {
   hasEngineFile: boolean
   /** What the engine lacks on every cluster. */
   lacks: Lacks
+  /** The rows of the rapid faults. They get the reason for work that is open. */
+  rapidRows?(noTime: string): ReachRow[]
 }
 
 /** The field of an engine file that meets a need. */
@@ -61,6 +63,7 @@ export function reachOf(runs: TimedRuns): ReachRow[] {
   const rows = [
     ...eventRows(coverage, noTime),
     ...faultRows(runs, coverage, noTime),
+    ...(runs.rapidRows?.(noTime) ?? []),
     ...siteRows(runs, coverage, noTime),
     ...stepRows(runs),
     ...suiteRows(runs, noTime),
@@ -152,7 +155,8 @@ function stepRows(runs: TimedRuns): ReachRow[] {
 /** What the crash search has reached is in the rows above, so it is listed only if it has tried no state. */
 function suiteRows(runs: TimedRuns, noTime: string): ReachRow[] {
   // A suite that was cut short may have been repeated.
-  const latest = [...new Map(runs.reports.map(report => [runName(report), report])).values()]
+  const withoutRapid = runs.reports.filter(({request}) => request?.leaderChanges === undefined)
+  const latest = [...new Map(withoutRapid.map(report => [runName(report), report])).values()]
   const [searches, suites] = [true, false].map(is => latest.filter(({suite}) => (suite === CRASH_POINTS) === is))
   const ran = suites.filter(report => !wasSkipped(report))
   const partial = ran.flatMap(({suite, steps}) =>

@@ -1,5 +1,5 @@
-// The required work of `verify all --for`, whatever the time: the crash search, and the brief form of each suite that
-// has one. Every other run is optional.
+// The required work of `verify all --for`, whatever the time: the crash search, the brief form of each suite that
+// has one, and a number of leader changes under rapid faults. Every other run is optional.
 import type {OpenItem, WorkItem} from '../../contracts/work.ts'
 import {type Circumstances, isAcceptedWithTimeLimit} from '../../judge/conclusion.ts'
 import type {Verdict} from '../../judge/verdict.ts'
@@ -18,7 +18,7 @@ interface Command {
 
 interface Planned {
   lab: {typed: string}
-  options?: {brief?: boolean}
+  options?: {brief?: boolean; leaderChanges?: number}
 }
 
 export class RequiredSuites<Suite extends Planned> {
@@ -59,6 +59,11 @@ export class RequiredSuites<Suite extends Planned> {
     if (run) run.report = {...run.report, result: 'not applicable', open: undefined}
   }
 
+  /** Sets the required work of a suite that several runs share. Each of those runs is then optional. */
+  setWork(suite: Suite, work: WorkItem): void {
+    this.#work.set(suite, [work])
+  }
+
   /** Has all the work of this required suite a verdict? */
   isDone(suite: Suite): boolean {
     return this.#work.get(suite)?.every(item => item.result !== 'open') ?? false
@@ -70,7 +75,7 @@ export class RequiredSuites<Suite extends Planned> {
       .flat()
       .map(
         (item): WorkItem =>
-          isEndedByFailure && item.kind === 'suite' && item.result === 'open'
+          isEndedByFailure && (item.kind === 'suite' || item.kind === 'fault') && item.result === 'open'
             ? {...item, reason: 'after a failure'}
             : item,
       )

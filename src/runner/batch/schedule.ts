@@ -2,8 +2,10 @@
 import {totalmem} from 'node:os'
 import {UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
+import type {EngineContract} from '../../contracts/engine.ts'
 import {cpusAllowed} from '../../io/node/cpus-allowed.ts'
 import type {LabModule} from '../suites.ts'
+import type {Jobs} from './job-limit.ts'
 
 /** Shard `index` of `count`, counted from 1. */
 export interface Shard {
@@ -33,6 +35,15 @@ export function defaultJobs(
 ): number {
   const needs = PER_JOB[engine]
   return Math.max(1, Math.floor(Math.min(cpus / needs.cpus, memoryBytes / needs.bytes)))
+}
+
+/** How many times the usual number of runs may share the CPUs, if they leave them idle. */
+const OVERCOMMIT = {bundled: 3, lightweight: 6, other: 1}
+
+/** How many runs of an engine fit on the machine. `overcommitMin` lets more start while the CPUs are idle. */
+export function jobsOf({bundled, lightweight}: EngineContract, overcommitMin = 1): Jobs {
+  const kind = bundled ? 'bundled' : lightweight ? 'lightweight' : 'other'
+  return {min: defaultJobs(kind), max: defaultJobs(kind, Math.max(overcommitMin, OVERCOMMIT[kind]) * cpusAllowed())}
 }
 
 export function parseShard(text: string): Shard {

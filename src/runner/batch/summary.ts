@@ -9,6 +9,7 @@ import type {Circumstances} from '../../judge/conclusion.ts'
 import {openWords} from '../../judge/open-work.ts'
 import {type Outcome, outcomeOf, worstLoss} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
+import {distinctFailures} from '../../report/distinct-failures.ts'
 import {type Report, runName, type SideBySide, type SummaryReport, verdictsOf} from '../../report/report.ts'
 import {concluded, workOfStoredRun} from '../../report/run-work.ts'
 import {sideBySide} from '../../report/side-by-side.ts'
@@ -45,6 +46,7 @@ export function summaryOf(
   given: Circumstances = {},
 ): SummaryReport {
   const reports = runs.map(run => run.report)
+  const failures = distinctFailures(reports)
   return {
     schema: 1,
     chronik: packageVersion(),
@@ -57,6 +59,7 @@ export function summaryOf(
       error: reports.find(({error, exitCode}) => error && exitCode !== EXIT.unknown),
     }),
     loss: worstLoss(reports),
+    failures: failures.length > 0 ? failures : undefined,
     runs: runs.map(({dir, report, isOptional}) => ({
       dir: relative(top, dir),
       suite: report.suite,

@@ -1,5 +1,6 @@
 // Divides the time of `verify all --for`. The required work comes first: the crash search, and beside it the brief
-// forms of the suites, one at a time. The whole suites share the time that is left after both.
+// forms of the suites, one at a time, and then the rapid faults. The whole suites share the time that is left after
+// that, while further rapid faults run beside them.
 import type {Run} from './schedule.ts'
 
 /** The others follow these. */
@@ -24,6 +25,8 @@ export interface TimedTasks<T> {
   search?: T
   brief: readonly T[]
   whole: readonly T[]
+  /** Absent: rapid faults do not apply. */
+  rapid?: {runRequired(): Promise<void>; runOptional(): Promise<void>}
 }
 
 export interface TimedOptions<T> {
@@ -68,12 +71,17 @@ export async function runTimed<T extends Run>(tasks: TimedTasks<T>, options: Tim
       if (isCutShort) waiting.push({task, hadMs: shareMs})
     }
   }
-  if (width === 1) return runBrief().then(runSearch).then(runWhole)
-  const [search, brief] = [runSearch(), runBrief()]
+  const runFaults = (): Promise<void> => runBrief().then(() => tasks.rapid?.runRequired())
+  const runMoreRapid = async (): Promise<void> => tasks.rapid?.runOptional()
+  if (width === 1) return runFaults().then(runSearch).then(runWhole).then(runMoreRapid)
+  const search = runSearch()
+  const faults = runFaults()
+  const required = faults.then(() => Promise.race([search, searched()]))
   const ends = await Promise.allSettled([
     search,
-    brief.then(() => Promise.race([search, searched()])).then(runWhole),
-    Promise.all([search, brief]).then(runWhole),
+    required.then(runWhole),
+    required.then(runMoreRapid),
+    Promise.all([search, faults]).then(runWhole),
   ])
   for (const end of ends) if (end.status === 'rejected') throw end.reason
 }

@@ -1,7 +1,7 @@
 // Runs spend much of their time waiting for the broker's timeouts, so the number that fits is measured.
-import {childrenOf, cpuTimeOf} from '../io/node/cpu-time.ts'
-import {cpusAllowed} from '../io/node/cpus-allowed.ts'
-import {processTree} from '../io/node/process-tree.ts'
+import {childrenOf, cpuTimeOf} from '../../io/node/cpu-time.ts'
+import {cpusAllowed} from '../../io/node/cpus-allowed.ts'
+import {processTree} from '../../io/node/process-tree.ts'
 
 /** How many runs may be in progress. */
 export interface Jobs {
@@ -39,6 +39,43 @@ export class JobLimit {
     this.current = hasRoom ? Math.max(min, Math.min(max, running + 1)) : min
     if (hasRoom) this.fitting = Math.max(this.fitting, running)
   }
+}
+
+/** What `runWhileWanted` starts. */
+export interface WantedRuns {
+  /** Asked whenever there is room. `running`: the runs in progress. */
+  isWanted(running: number): boolean
+  run(): Promise<void>
+}
+
+/** Keeps as many runs in progress as fit on the machine, until none is wanted and all have ended. */
+export async function runWhileWanted(jobs: Jobs, {isWanted, run}: WantedRuns): Promise<void> {
+  const limit = new JobLimit(jobs)
+  const load = loadMeter()
+  const running = new Set<Promise<void>>()
+  const errors: unknown[] = []
+  let wake = (): void => undefined
+  const timer = setInterval(() => {
+    if (jobs.min < jobs.max) limit.adjust(running.size, load())
+    wake()
+  }, ADJUST_EVERY_MS)
+  for (;;) {
+    while (errors.length === 0 && running.size < limit.current && isWanted(running.size)) {
+      const started: Promise<void> = run()
+        .catch(error => void errors.push(error))
+        .finally(() => {
+          running.delete(started)
+          wake()
+        })
+      running.add(started)
+    }
+    if (running.size === 0) break
+    await new Promise<void>(resolve => {
+      wake = resolve
+    })
+  }
+  clearInterval(timer)
+  if (errors.length > 0) throw errors[0]
 }
 
 /**

@@ -1,0 +1,33 @@
+import type {Need} from './capabilities.ts'
+
+/** What a cluster needs for rapid faults. */
+export const RAPID_FAULTS_NEED: readonly Need[] = ['links', 'failover', 'acks-all']
+
+/** What rapid faults have done to one cluster. */
+export interface RapidCounts {
+  /** The faults that were injected. Heals are not counted. */
+  faults: number
+  /** The new leaders that were seen under these faults. Absent: the engine shows no leader. */
+  leaderChanges?: number
+  /** The measured time to replace an isolated leader, which sets the pace. */
+  electionMs: number
+}
+
+/** On an engine that shows no leader, so many faults take the place of one leader change. */
+export const FAULTS_PER_LEADER_CHANGE = 3
+
+/** The counts of several executions or clusters together. The election time is the first one's. */
+export function sumRapidCounts(all: readonly RapidCounts[]): RapidCounts | undefined {
+  if (all.length === 0) return undefined
+  const showsLeader = all.some(({leaderChanges}) => leaderChanges !== undefined)
+  return {
+    faults: all.reduce((sum, {faults}) => sum + faults, 0),
+    leaderChanges: showsLeader ? all.reduce((sum, {leaderChanges = 0}) => sum + leaderChanges, 0) : undefined,
+    electionMs: all[0].electionMs,
+  }
+}
+
+/** The work that was done, in leader changes. */
+export function rapidWorkOf({faults, leaderChanges}: Pick<RapidCounts, 'faults' | 'leaderChanges'>): number {
+  return leaderChanges ?? Math.floor(faults / FAULTS_PER_LEADER_CHANGE)
+}

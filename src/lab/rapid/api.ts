@@ -1,0 +1,16 @@
+import type {RapidCounts} from '../../contracts/rapid-faults.ts'
+
+/** How long rapid faults go on. They also end at the first failed check. */
+export interface RapidSpec {
+  /** They go on until so many new leaders have been seen. */
+  leaderChanges: number
+  /** They also go on for at least this long, so that a program with short timeouts gets more of them. */
+  atLeastMs?: number
+  /** Asked after each fault. If it is true, they end as if there had been enough leader changes. */
+  isOver?(): boolean
+}
+
+export interface RapidResult extends RapidCounts {
+  /** The healed cluster acknowledges writes, so a final read can follow. A check may still have failed. */
+  acceptsWrites: boolean
+}

@@ -1,0 +1,102 @@
+// Finds out how a cluster shows its leader, confirms that its links can be cut, and measures how long an election takes.
+import type {NodeId} from '../../base/ids.ts'
+import {given} from '../../io/node/given-time.ts'
+import type {LabCluster} from '../cluster.ts'
+import type {LeaderWatch} from './leader-watch.ts'
+
+const POLL_MS = 10
+/** How long writes through every node get to show that only one node accepts them. */
+const REFUSALS_MS = 2_000
+/** An election takes a random time, so a quick one is repeated, and the shortest counts. */
+const REPEATS = {max: 3, withinMs: 2_000}
+const ELECTION_MS_MIN = 30
+/** Stands in for the election time of a cluster in which no election can be seen. */
+const UNSEEN_ELECTION_MS = 500
+
+export type Calibration =
+  | {electionMs: number}
+  /** `no effect`: a partition could not be confirmed. `no election`: an isolated leader was not replaced. */
+  | {problem: 'no effect' | 'no election'}
+
+/** The load must already be sending to every node, and reporting to `watch`. */
+export async function calibrate(cluster: LabCluster, watch: LeaderWatch, signal: AbortSignal): Promise<Calibration> {
+  await findLeader(cluster, watch, signal)
+  const times: number[] = []
+  for (const beganMs = performance.now(); times.length < REPEATS.max; ) {
+    const measured = await isolateLeader(cluster, watch, {skipProbes: times.length > 0, signal})
+    if ('problem' in measured) return measured
+    times.push(measured.electionMs)
+    const knowsSuccessor = watch.source !== undefined && watch.source !== 'traffic'
+    if (!knowsSuccessor || performance.now() - beganMs > REPEATS.withinMs) break
+  }
+  return {electionMs: Math.round(Math.max(ELECTION_MS_MIN, Math.min(...times)))}
+}
+
+async function findLeader(cluster: LabCluster, watch: LeaderWatch, signal: AbortSignal): Promise<void> {
+  const until = <T>(found: () => T | undefined, withinMs: number): Promise<T | undefined> =>
+    given.until(
+      () => {
+        signal.throwIfAborted()
+        return found()
+      },
+      {withinMs, everyMs: POLL_MS},
+    )
+  if (watch.source !== undefined) {
+    await until(() => currentLeader(watch), cluster.failoverTimeoutMs)
+    return
+  }
+  const nodes = cluster.brokers.map(({id}) => id)
+  const accepting = await until(() => watch.onlyAcceptingNode(nodes), REFUSALS_MS)
+  const leader = accepting ?? (await cluster.observedLeader())
+  if (leader === undefined) return
+  watch.source = accepting === undefined ? 'traffic' : 'acknowledgements'
+  watch.saw(leader)
+}
+
+function currentLeader(watch: LeaderWatch): NodeId | undefined {
+  watch.update()
+  return watch.leader
+}
+
+/** Times are by the wall clock, as the program's own timers are. */
+async function isolateLeader(
+  cluster: LabCluster,
+  watch: LeaderWatch,
+  {skipProbes, signal}: {skipProbes: boolean; signal: AbortSignal},
+): Promise<Calibration> {
+  const old = currentLeader(watch) ?? cluster.nodes[0].id
+  const beganMs = performance.now()
+  const giveUp = new AbortController()
+  // The probes may take longer than the election, so it is timed beside them.
+  const replaced = awaitSuccessor(cluster, watch, old, AbortSignal.any([signal, giveUp.signal]))
+  const electedMs = replaced.then(isReplaced => (isReplaced ? performance.now() : undefined))
+  // If the partition throws, its error is the one to report.
+  electedMs.catch(() => undefined)
+  try {
+    const cut = await cluster.act({do: 'partition', who: {nodes: [old]}, skipProbes})
+    if (cut.did.some(({outcome}) => outcome === 'unconfirmed')) return {problem: 'no effect'}
+    if (watch.source === undefined) return {electionMs: UNSEEN_ELECTION_MS}
+    const atMs = await electedMs
+    return atMs === undefined ? {problem: 'no election'} : {electionMs: atMs - beganMs}
+  } finally {
+    giveUp.abort()
+    await cluster.heal()
+  }
+}
+
+async function awaitSuccessor(
+  cluster: LabCluster,
+  watch: LeaderWatch,
+  old: NodeId,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const cutByMs = given.now() + ELECTION_MS_MIN
+  const isReplaced = async (): Promise<boolean> => {
+    if (signal.aborted || watch.source === undefined) return true
+    // The traffic of two nodes does not show which of them leads, but an acknowledgement shows that one does.
+    if (watch.source === 'traffic') return watch.newestAcknowledgedMs > cutByMs
+    if (watch.source !== 'acknowledgements') await cluster.seen(() => true, {withinMs: 0})
+    return currentLeader(watch) !== old
+  }
+  return (await given.until(isReplaced, {withinMs: 2 * cluster.failoverTimeoutMs, everyMs: POLL_MS})) === true
+}

@@ -1,0 +1,270 @@
+// Rapid faults: rounds of quick, overlapping faults under load, each followed by a heal and the checks of safety.
+// Mistakes in a Raft implementation mostly need many leader changes while the logs differ, so nothing here waits for the
+// cluster to recover before a round is over.
+import type {GroupName} from '../../base/ids.ts'
+import {nodeNames} from '../../base/node-names.ts'
+import {SeededRandom} from '../../base/random.ts'
+import {describeCpuShare, formatDuration} from '../../base/units.ts'
+import {type RapidCounts, rapidWorkOf} from '../../contracts/rapid-faults.ts'
+import {isDown} from '../../contracts/supervisor-protocol.ts'
+import {drawRapidStep} from '../../faults/rapid-step.ts'
+import type {CheckName} from '../../judge/checks/index.ts'
+import type {Evidence} from '../../judge/evidence.ts'
+import type {Verdict, VerdictLine} from '../../judge/verdict.ts'
+import {count} from '../../judge/words.ts'
+import {after} from '../../workload/after.ts'
+import type {LabCluster} from '../cluster.ts'
+import type {LabRun} from '../lab-run.ts'
+import type {LabLoad} from '../load.ts'
+import type {RapidResult, RapidSpec} from './api.ts'
+import {calibrate} from './election-time.ts'
+import {RapidInjector} from './injector.ts'
+import {type LeaderSource, LeaderWatch} from './leader-watch.ts'
+import {Timeline} from './timeline.ts'
+
+const STEPS_PER_ROUND = 40
+/** A node that may lead gets so many writes and reads in the time of an election, within these limits. */
+const REQUESTS = {perElection: 5, everyMsMin: 15, everyMsMax: 200}
+/** A node may need a quorum to become ready, so the network is healed once a restart has taken this long. */
+const RESTART_MS_MAX = 10_000
+/** In election times: how long the requests in flight get to end after a heal. */
+const IN_FLIGHT_ELECTIONS = 3
+/** A round without a leader change was too fast for the program. The next is slower by this factor. */
+const SLOWDOWN = 2
+const ROUNDS_WITHOUT_CHANGE_MAX = 4
+const WRITES_AFTER_HEAL = 3
+/** In failover timeouts: what a round may take beside its steps. */
+const RECOVERY_FAILOVERS = 10
+
+/** These hold under any fault, and need no final read. */
+const SAFETY: readonly CheckName[] = [
+  'no-unexpected-exit',
+  'one-leader-per-term',
+  'term-monotonic',
+  'commit-monotonic',
+  'leader-has-committed',
+  'same-state',
+  'one-record-per-offset',
+]
+
+export interface RapidContext {
+  cluster: LabCluster
+  load: LabLoad
+  run: LabRun
+  evidence: Evidence
+  /** Each node serves reads of the log from its own copy. */
+  readsLocally: boolean
+  /** The time that is left for faults. */
+  leftMs(): number
+  /** Moves the lab's time limit, which cannot know how many rounds a program needs. */
+  extendLimit(ms: number): void
+}
+
+/** One execution of `rapidFaults`, within a step of a lab. */
+export class RapidFaults {
+  readonly #context: RapidContext
+  readonly #watch: LeaderWatch
+  readonly #timeline: Timeline
+  readonly #injector: RapidInjector
+  readonly #random: SeededRandom
+  #electionMs = REQUESTS.everyMsMin * REQUESTS.perElection
+  /** Grows if the measured election time proves too short. */
+  #slowdown = 1
+  #leaderChanges = 0
+
+  constructor(context: RapidContext) {
+    const {cluster, evidence, load, run} = context
+    const {group, source} = observableGroup(cluster, load)
+    this.#context = context
+    this.#watch = new LeaderWatch(
+      {group, snapshot: () => cluster.snapshot(), changes: evidence.changes, now: run.now},
+      source,
+    )
+    this.#timeline = new Timeline(this.#watch.leaderships, run.now)
+    this.#injector = new RapidInjector(cluster, this.#timeline)
+    this.#random = new SeededRandom(`${run.seed} rapid ${evidence.faults.length}`)
+  }
+
+  get counts(): RapidCounts {
+    const leaderChanges = this.#watch.source === undefined ? undefined : this.#leaderChanges
+    return {faults: this.#injector.injected, leaderChanges, electionMs: this.#electionMs}
+  }
+
+  /** The leaders and faults that led to a failure. */
+  linesFor(verdict: Verdict): VerdictLine[] {
+    return this.#timeline.linesFor(verdict, this.#context.evidence)
+  }
+
+  async run(spec: RapidSpec): Promise<RapidResult> {
+    const {run} = this.#context
+    const acceptsWrites = (await this.#calibrate()) && (await this.#rounds(spec))
+    const {electionMs, faults, leaderChanges} = this.counts
+    const changes = leaderChanges === undefined ? 'no leader is visible' : count(leaderChanges, 'leader change')
+    if (faults > 0)
+      run.note(`${count(faults, 'fault')}, ${changes}, paced for elections of ${formatDuration(electionMs)}`)
+    return {...this.counts, acceptsWrites}
+  }
+
+  /** False: there is a verdict that says why no round can follow. */
+  async #calibrate(): Promise<boolean> {
+    const {cluster, run} = this.#context
+    const measured = await this.#underLoad(() => calibrate(cluster, this.#watch, run.signal))
+    if ('electionMs' in measured) {
+      this.#electionMs = measured.electionMs
+      return true
+    }
+    if (run.reportFailures(SAFETY)) return false
+    if (measured.problem === 'no effect') await run.check('fault-happened')
+    else
+      run.check.that('an isolated leader is replaced', undefined, {
+        expected: 'a new leader, whose election sets the pace of the faults',
+        seen: `none within ${formatDuration(2 * cluster.failoverTimeoutMs)}`,
+      })
+    return false
+  }
+
+  /** Returns whether the cluster accepts writes after the last round. */
+  async #rounds({atLeastMs = 0, isOver: isCalledOff, leaderChanges: wanted}: RapidSpec): Promise<boolean> {
+    const {leftMs, run} = this.#context
+    const untilMs = performance.now() + atLeastMs
+    const isComplete = (): boolean => rapidWorkOf(this.counts) >= wanted || isCalledOff?.() === true
+    const isOver = (): boolean => (isComplete() && performance.now() >= untilMs) || leftMs() <= 0
+    let roundsWithoutChange = 0
+    do {
+      const before = rapidWorkOf(this.counts)
+      await this.#underLoad(() => this.#injectRound(isOver))
+      const recovery = await this.#awaitRecovery()
+      // A node that stays behind has often diverged, which says more than the timeout.
+      if (recovery !== 'none') await this.#readReplicas()
+      if (run.reportFailures(SAFETY) || recovery !== 'complete') return recovery !== 'none'
+      roundsWithoutChange = rapidWorkOf(this.counts) > before ? 0 : roundsWithoutChange + 1
+      if (roundsWithoutChange > 0) this.#slowdown *= SLOWDOWN
+    } while (!isOver() && roundsWithoutChange < ROUNDS_WITHOUT_CHANGE_MAX)
+
+    await run.check('writes-resume', ...SAFETY.filter(name => this.#hasEvidenceFor(name)))
+    const done = `${rapidWorkOf(this.counts)} of ${count(wanted, 'leader change')}`
+    if (isComplete()) return true
+    if (leftMs() <= 0) run.outOfTime(`stopped after ${done}`)
+    else run.check.that('the faults change the leader', undefined, {expected: `${wanted} leader changes`, seen: done})
+    return true
+  }
+
+  /** Runs `work` while requests are sent to every node. */
+  async #underLoad<T>(work: () => Promise<T>): Promise<T> {
+    const {cluster, load, run} = this.#context
+    const watch = this.#watch
+    const stop = new AbortController()
+    const sending = load.sendToEveryNode(
+      {
+        nodes: () => cluster.brokers.map(({id}) => id).filter(id => isUp(cluster, id)),
+        mayLead: node => watch.mayLead(node),
+        writing: node => watch.writing(node),
+        everyMs: () =>
+          Math.min(REQUESTS.everyMsMax, Math.max(REQUESTS.everyMsMin, this.#electionMs / REQUESTS.perElection)),
+      },
+      AbortSignal.any([stop.signal, run.signal]),
+    )
+    // Its error is thrown below.
+    sending.catch(() => undefined)
+    const result = await work().finally(() => stop.abort())
+    const waited = new AbortController()
+    await Promise.race([sending, after(IN_FLIGHT_ELECTIONS * this.#electionMs, waited.signal)])
+    waited.abort()
+    return result
+  }
+
+  async #injectRound(isOver: () => boolean): Promise<void> {
+    const {cluster, extendLimit, leftMs, run} = this.#context
+    const injector = this.#injector
+    const watch = this.#watch
+    const nodes = cluster.nodes.map(({id}) => id)
+    extendLimit(RECOVERY_FAILOVERS * cluster.failoverTimeoutMs)
+    watch.update()
+    const leadersBefore = watch.leaderships.length - this.#leaderChanges
+    for (let steps = 0; steps < STEPS_PER_ROUND && !this.#hasFinding; steps++) {
+      const electionMs = Math.min(this.#slowdown * this.#electionMs, cluster.failoverTimeoutMs)
+      const step = drawRapidStep({nodes, leader: watch.leader, electionMs}, this.#random)
+      extendLimit(step.lastsMs)
+      await injector.inject(step)
+      const traffic = watch.source === 'traffic' && !injector.hasNetworkFaults ? await cluster.traffic() : undefined
+      await after(Math.min(step.lastsMs, leftMs()), run.signal)
+      run.signal.throwIfAborted()
+      if (traffic) watch.sawTraffic(traffic, await cluster.traffic(), nodes)
+      watch.update()
+      this.#leaderChanges = watch.leaderships.length - leadersBefore
+      if (isOver() || injector.restartingMs > RESTART_MS_MAX) break
+    }
+    await injector.end()
+  }
+
+  /** A further fault could hide it, or be blamed for it. */
+  get #hasFinding(): boolean {
+    return this.#watch.hasTwoInOneTerm || this.#context.evidence.exits.some(exit => !exit.asked)
+  }
+
+  /** Progress is required only now. Unless the recovery is complete, a verdict says what is missing. */
+  async #awaitRecovery(): Promise<'complete' | 'a node is behind' | 'none'> {
+    const {cluster, load, run} = this.#context
+    const hasExited = (): boolean => cluster.snapshot().nodes.some(isDown)
+    if (hasExited()) return this.#reportExit()
+    const within = {withinMs: 2 * cluster.failoverTimeoutMs}
+    const began = {ms: run.now(), wallMs: performance.now()}
+    const acknowledged = await load.acknowledged(WRITES_AFTER_HEAL, {
+      ...within,
+      what: 'after healing',
+      mayTimeOut: true,
+    })
+    if (hasExited()) return this.#reportExit()
+    if (acknowledged < WRITES_AFTER_HEAL) {
+      await run.check('writes-resume')
+      return 'none'
+    }
+    const caughtUp = await Promise.all(cluster.nodes.map(node => cluster.seen(node.caughtUp, within)))
+    if (hasExited()) return this.#reportExit()
+    const behind = cluster.nodes.filter((_, at) => !caughtUp[at]).map(({id}) => id)
+    if (behind.length === 0) return 'complete'
+    const tookMs = performance.now() - began.wallMs
+    const busy = describeCpuShare(tookMs, tookMs - (run.now() - began.ms))
+    run.check.that('all nodes are caught up', busy === undefined ? false : undefined, {
+      expected: `every node catches up within ${formatDuration(within.withinMs)} of healing`,
+      seen: [`${nodeNames(behind)} did not catch up`, busy].filter(Boolean).join('; '),
+    })
+    return 'a node is behind'
+  }
+
+  async #reportExit(): Promise<'none'> {
+    const {run} = this.#context
+    const [exits] = await run.check('no-unexpected-exit')
+    if (exits.result === 'pass') run.check.that('all nodes run after healing', undefined, {seen: 'a node is down'})
+    return 'none'
+  }
+
+  /** A restart in the next round could rebuild a replica that differs now. */
+  async #readReplicas(): Promise<void> {
+    const {cluster, load, readsLocally} = this.#context
+    await Promise.all([load.readWorkloads(), readsLocally && load.readCopies(cluster.brokers.map(({id}) => id))])
+    // The traffic shows a leader most clearly on a healed cluster.
+    const leader = this.#watch.source === 'traffic' ? await cluster.observedLeader() : undefined
+    if (leader === undefined || leader === this.#watch.leader) return
+    this.#watch.saw(leader)
+    this.#leaderChanges++
+  }
+
+  /** A few steps may have killed no node. */
+  #hasEvidenceFor(name: CheckName): boolean {
+    return name !== 'no-unexpected-exit' || this.#context.evidence.exits.length > 0
+  }
+}
+
+/** The Raft group that holds the load's data, if the engine shows it, and how its leader is seen. */
+function observableGroup(cluster: LabCluster, load: LabLoad): {group: GroupName; source?: LeaderSource} {
+  const {group: metadata, nodes} = cluster.snapshot()
+  if (cluster.has('partition-raft')) return {group: load.group(), source: 'terms'}
+  if (cluster.has('raft-state')) return {group: metadata, source: 'terms'}
+  if (cluster.has('partition-leaders')) return {group: load.group(), source: 'claims'}
+  return {group: metadata, source: nodes.some(({live}) => live?.isLeader !== undefined) ? 'claims' : undefined}
+}
+
+function isUp(cluster: LabCluster, node: number): boolean {
+  return cluster.snapshot().nodes.some(({id, state}) => id === node && state === 'up')
+}
