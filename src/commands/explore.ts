@@ -12,16 +12,16 @@ import {seedFlag} from '../cli/seed.ts'
 import {strictFlag} from '../cli/strict.ts'
 import {painted} from '../cli/terminal.ts'
 import {WORKLOAD_NAMES} from '../contracts/workload-names.ts'
-import {DEFAULT_ENGINE} from '../engines/index.ts'
+import {contractOf, DEFAULT_ENGINE} from '../engines/index.ts'
 import {fileSummary} from '../engines/settings.ts'
 import {counted} from '../explore/describe.ts'
 import {LabRunner, type Subject} from '../explore/runner.ts'
 import {Search} from '../explore/search.ts'
-import {jobsFor, searchSpace} from '../explore/space.ts'
+import {RAPID, searchSpace} from '../explore/space.ts'
 import {parseWorkloads} from '../explore/workload-choice.ts'
 import {FAULT_NAMES} from '../faults/catalogue.ts'
 import {openWorkLine} from '../report/text.ts'
-import {parseShard} from '../runner/batch/schedule.ts'
+import {jobsOf, parseShard} from '../runner/batch/schedule.ts'
 import {plantNamed} from '../runner/plants.ts'
 import {engineOptionsAsTyped} from '../runner/resolved-run.ts'
 import {drawSeed} from '../runner/run.ts'
@@ -49,7 +49,7 @@ export default class Explore extends BaseCommand {
     plant: Flags.string({helpValue: 'NAME', summary: 'enable a planted bug (see verify ls --plants)'}),
     faults: Flags.string({
       helpValue: 'LIST',
-      summary: `any of ${FAULT_NAMES.join(', ')}, and default: those that the engine promises to survive`,
+      summary: `any of ${FAULT_NAMES.join(', ')}, ${RAPID}, and default: those that the engine promises to survive`,
     }),
     workloads: Flags.string({
       helpValue: 'LIST',
@@ -77,10 +77,10 @@ export default class Explore extends BaseCommand {
     const {seed = drawSeed()} = flags
     if (flags.for === 0) throw new UsageError('--for must be longer than 0s.')
     const subject = await this.#subject(flags)
-    const space = searchSpace(subject, flags.faults ?? 'default')
+    const space = searchSpace(subject, flags.faults ?? 'default', {isCounted: flags.runs !== undefined})
     const workloads = flags.workloads === undefined ? undefined : parseWorkloads(flags.workloads, space)
     const shard = parseShard(flags.shard ?? '1/1')
-    const jobs = flags.jobs ? {min: flags.jobs, max: flags.jobs} : jobsFor(subject)
+    const jobs = flags.jobs ? {min: flags.jobs, max: flags.jobs} : jobsOf(contractOf(subject))
     const forMs = flags.for ?? (flags.runs ? Number.POSITIVE_INFINITY : FOR_MS)
     const reduce = reduceOptions(flags)
     const beganMs = performance.now()
@@ -149,7 +149,7 @@ export default class Explore extends BaseCommand {
         ...coverage,
         states,
       })
-    this.#print(coverageText(search, space.faults))
+    this.#print(coverageText(search, [...space.faults, ...(space.hasRapidRuns ? [RAPID] : [])]))
     const line = `${totals(search)} in ${formatDuration(elapsedMs())}${runner.isInterrupted ? ' (interrupted)' : ''}`
     this.#print(conclusion.result === 'unknown' && conclusion.open?.length ? openWorkLine(conclusion, line) : line)
     return conclusion.exitCode
@@ -201,6 +201,9 @@ function coverageText({coverage, findings}: Search, enabled: readonly string[]):
   const lost = runs.permittedLoss > 0 ? `; ${runs.permittedLoss} LOST data as the promise permits` : ''
   return [
     `faults     ${list({...Object.fromEntries(enabled.map(kind => [kind, 0])), ...faults})}`,
+    ...(coverage.leaderChanges > 0
+      ? [`leaders    ${counted(coverage.leaderChanges, 'change')} under rapid faults`]
+      : []),
     `triggers   ${list(triggers)}`,
     `workloads  ${list(workloads)}`,
     `runs       ${runs.passed} passed${repeated}, ${runs.failed} failed, ${runs.inconclusive} inconclusive${lost}`,

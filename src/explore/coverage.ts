@@ -16,6 +16,8 @@ export class Coverage {
   readonly runs = {total: 0, passed: 0, repeated: 0, failed: 0, inconclusive: 0, permittedLoss: 0}
   /** Those that began. */
   incidents = 0
+  /** Those under rapid faults. */
+  leaderChanges = 0
   readonly states = new Set<string>()
   /** Faults that took effect, triggers that fired, and runs by workload. */
   readonly faults: Counts = {}
@@ -32,11 +34,13 @@ export class Coverage {
     this.runs[outcome]++
     if (report.loss?.permitted) this.runs.permittedLoss++
     this.incidents += new Set(steps.map(step => step.incident)).size
+    this.leaderChanges += report.rapidFaults?.leaderChanges ?? 0
     for (const {state} of states) this.states.add(state)
     for (const result of steps) {
       const step = incidents[result.incident][result.step]
       if (step.on && result.timedOutMs === undefined) count(this.triggers, step.on)
-      if (isFault(step) && result.skipped === undefined) count(this.faults, kindOf(step, result.nodes.length))
+      const faults = step.do === 'rapid' ? report.rapidFaults?.faults : 1
+      if (isFault(step) && result.skipped === undefined) count(this.faults, kindOf(step, result.nodes.length), faults)
     }
     const verdicts = verdictsOf(report)
     // A workload that the broker does not support is left out, and its check is then not applicable.
@@ -63,6 +67,6 @@ export class Coverage {
   }
 }
 
-function count(counts: Counts, key: string): void {
-  counts[key] = (counts[key] ?? 0) + 1
+function count(counts: Counts, key: string, times = 1): void {
+  counts[key] = (counts[key] ?? 0) + times
 }

@@ -66,6 +66,8 @@ function action(step: ScheduleStep, incident: Incident, label: (name: string) =>
       return 'continue'
     case 'burst':
       return `send a burst of ${step.writes} writes per producer${step.topics ? ` and create ${step.topics} topics` : ''}`
+    case 'rapid':
+      return `cut, delay and reset links and kill nodes in rapid succession, until the leader has changed ${counted(step.leaderChanges, 'time')}`
     case 'undo': {
       const fault = incident.find(other => other.name === step.step)?.do ?? ''
       if (['kill', 'stop', 'wipe', 'corrupt'].includes(fault)) return `start what step ${label(step.step)} took down`

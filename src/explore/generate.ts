@@ -9,6 +9,8 @@ import type {SearchSpace} from './space.ts'
 import {faultCount, type TestCase} from './test-case.ts'
 
 const FAULTS_PER_ROUND = 10
+/** The leader changes of one run with rapid faults. An engine that allows more time for a failover gets fewer. */
+const RAPID_LEADER_CHANGES = {usual: 25, ofQuickEngine: 100, quickFailoverMs: 5_000}
 /** Only these test what a node has persisted, so they are omitted less often. */
 const CRASHES: readonly FaultName[] = ['kill', 'power-loss', 'power-loss-many']
 
@@ -34,6 +36,14 @@ export function drawTestCase(space: SearchSpace, random: Random, rounds = 1): Te
   const incidents = [first, ...further, last].flat()
   const isIntercepted = !space.has('disk') && faults.some(kind => faultNamed(kind).needs?.includes('disk'))
   return {cluster: {controllers, settings, disk: isIntercepted ? 'lossy' : undefined}, load, incidents}
+}
+
+/** Rapid faults add requests of their own, so the load is light. A store is used through its `kv` workload. */
+export function rapidTestCase({failoverMs, has}: SearchSpace): TestCase {
+  const {ofQuickEngine, quickFailoverMs, usual} = RAPID_LEADER_CHANGES
+  const leaderChanges = failoverMs <= quickFailoverMs ? ofQuickEngine : usual
+  const load: LoadSpec = {partitions: 1, rate: 20, ...(has('kv') && {workloads: ['kv']})}
+  return {cluster: {}, load, incidents: [[{do: 'rapid', leaderChanges}]]}
 }
 
 function drawRound(swarm: Swarm, random: Random): Incident[] {

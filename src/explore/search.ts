@@ -1,18 +1,19 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
-import {SeededRandom} from '../base/random.ts'
+import {type Random, SeededRandom} from '../base/random.ts'
 import type {WorkItem} from '../contracts/work.ts'
 import type {WorkloadName} from '../contracts/workload-names.ts'
 import {verdictsOf} from '../report/report.ts'
 import {type Concluded, concluded} from '../report/run-work.ts'
+import {ADJUST_EVERY_MS, JobLimit, type Jobs, loadMeter} from '../runner/batch/job-limit.ts'
 import type {Shard} from '../runner/batch/schedule.ts'
 import {Coverage} from './coverage.ts'
 import {needsLossyDisks} from './fault-kinds.ts'
 import {Finding, type ReduceOptions} from './finding.ts'
-import {drawTestCase} from './generate.ts'
-import {ADJUST_EVERY_MS, JobLimit, type Jobs, loadMeter} from './job-limit.ts'
+import {drawTestCase, rapidTestCase} from './generate.ts'
+import {type RunKind, RunKinds} from './run-kinds.ts'
 import type {Runner, RunResult} from './runner.ts'
 import {asExecuted} from './shrink.ts'
-import type {SearchSpace} from './space.ts'
+import {RAPID, type SearchSpace} from './space.ts'
 import {byCause, leading, type Symptom} from './symptoms.ts'
 import {losesPower, type TestCase, untilLastStep} from './test-case.ts'
 import {WorkloadChoice} from './workload-choice.ts'
@@ -60,7 +61,7 @@ export class Search {
   /** Findings are reduced one after another, with all jobs. No run of the search starts meanwhile. */
   #reducing: Promise<void> = Promise.resolve()
   #shrinkMsLeft: number
-  #started = 0
+  readonly #kinds = new RunKinds()
   #falseStarts = 0
   #keptInconclusive = false
 
@@ -93,7 +94,7 @@ export class Search {
   get #work(): WorkItem[] {
     const {faults, runs} = this.coverage
     const {runsMax} = this.#o
-    const notStarted = Number.isFinite(runsMax) ? runsMax - this.#started : 0
+    const notStarted = Number.isFinite(runsMax) ? runsMax - this.#kinds.started : 0
     const late = this.findings.length > 0 ? 'after a failure' : 'out of time'
     const schedules: WorkItem[] = [
       {kind: 'run', name: 'passed', result: 'pass', count: runs.passed},
@@ -102,7 +103,8 @@ export class Search {
       {kind: 'run', name: 'not started', result: 'open', reason: late, count: notStarted},
     ]
     // The verdicts of its runs close a fault that took effect.
-    const missing = this.#space.faults.filter(name => !faults[name])
+    const wanted = [...this.#space.faults, ...(this.#space.hasRapidRuns ? [RAPID] : [])]
+    const missing = wanted.filter(name => !faults[name])
     return [
       ...schedules.filter(({count}) => count !== 0),
       ...missing.map((name): WorkItem => ({kind: 'fault', name, result: 'open', reason: 'not reached'})),
@@ -117,7 +119,7 @@ export class Search {
       this.error !== undefined ||
       performance.now() >= untilMs ||
       (failFast && this.findings.length > 0)
-    const hasRoom = (): boolean => this.#running.size < this.#limit.current && this.#started < runsMax
+    const hasRoom = (): boolean => this.#running.size < this.#limit.current && this.#kinds.started < runsMax
     const load = loadMeter()
     let wake = (): void => undefined
     const timer = setInterval(() => {
@@ -143,18 +145,24 @@ export class Search {
     const {count, index} = this.#o.shard
     const finish = new AbortController()
     this.#running.add(finish)
-    await this.#runOne(index + count * this.#started++, finish.signal).catch(error => {
+    const run = (kind: RunKind, earlier: number): Promise<void> =>
+      this.#runOne(kind, index + count * earlier, finish.signal)
+    await this.#kinds.next(this.#space, run).catch(error => {
       this.error ??= error
     })
     this.#running.delete(finish)
   }
 
-  async #runOne(number: number, finish: AbortSignal): Promise<void> {
-    const random = new SeededRandom(`${this.#o.seed} run ${number}`)
-    const seed = random.u32().toString(16)
+  #drawSchedule(number: number, random: Random): TestCase {
     const drawn = drawTestCase(this.#space, random, Math.min(number, ROUNDS_MAX))
     const paced = withRate(drawn, this.#space, random)
-    const testCase = withWorkloads(paced, this.#workloads.draw(random), this.#space, random)
+    return withWorkloads(paced, this.#workloads.draw(random), this.#space, random)
+  }
+
+  async #runOne(kind: RunKind, number: number, finish: AbortSignal): Promise<void> {
+    const random = new SeededRandom(`${this.#o.seed} ${kind === 'rapid' ? RAPID : 'run'} ${number}`)
+    const seed = random.u32().toString(16)
+    const testCase = kind === 'rapid' ? rapidTestCase(this.#space) : this.#drawSchedule(number, random)
     const first = await this.#runner.run(testCase, seed, result => this.#keeps(result), finish)
     if (first.report.interrupted || this.#withdrawsPowerLoss(testCase, first)) return
     const result = await this.#confirmed(testCase, await this.#decided(testCase, first))

@@ -1,16 +1,17 @@
+import {UsageError} from '../base/errors.ts'
 import {type Lacks, lacksOfEngine, lacksOfSize, type Need, unmetNeed} from '../contracts/capabilities.ts'
+import {RAPID_FAULTS_NEED} from '../contracts/rapid-faults.ts'
 import {contractOf, maxNodesOf} from '../engines/index.ts'
 import type {FaultName} from '../faults/catalogue.ts'
-import {cpusAllowed} from '../io/node/cpus-allowed.ts'
-import {defaultJobs} from '../runner/batch/schedule.ts'
 import {lackedForSync} from '../runner/promise.ts'
 import {chooseFaults} from './fault-kinds.ts'
-import type {Jobs} from './job-limit.ts'
 import type {Subject} from './runner.ts'
 
 /** What a search may draw from. It follows from the engine's contract and the user's flags. */
 export interface SearchSpace {
   faults: readonly FaultName[]
+  /** Half of the time goes to runs with rapid faults, or all of it if there are no other `faults`. */
+  hasRapidRuns: boolean
   replicas: number
   failoverMs: number
   /** Acknowledged records are fsynced. */
@@ -27,7 +28,14 @@ export interface SearchSpace {
   has(need: Need): boolean
 }
 
-export function searchSpace(subject: Subject, faults: string): SearchSpace {
+/** The name of rapid faults in `--faults`. */
+export const RAPID = 'rapid'
+
+/**
+ * `faults` is the value of `--faults`. `isCounted`: the search is limited by `--runs`. Its default then has no rapid
+ * runs, so that a seed gives the same runs as in earlier releases.
+ */
+export function searchSpace(subject: Subject, faults: string, {isCounted = false} = {}): SearchSpace {
   const contract = contractOf(subject)
   const {rules} = contract
   const nodes = subject.options.nodes ?? Math.min(3, maxNodesOf(subject))
@@ -35,8 +43,15 @@ export function searchSpace(subject: Subject, faults: string): SearchSpace {
   if (subject.settings?.links === 'direct') lacks.links = 'the links are direct (--set links=direct)'
   const fsyncs =
     lackedForSync(rules, subject.engineOptions?.properties ?? {}, subject.engineOptions?.release) === undefined
+  const names = faults.split(',')
+  const others = names.filter(name => name !== RAPID).join(',')
+  const isRapidNamed = names.includes(RAPID)
+  const noRapid = unmetNeed({...lacks, ...lacksOfSize(nodes, subject.options.controllers)}, RAPID_FAULTS_NEED)
+  if (isRapidNamed && noRapid) throw new UsageError(`Rapid faults are not available: ${noRapid.reason}.`)
+  const promise = {fsyncs, fsyncsVotes: !rules.createsBeforeFsync, lacks}
   return {
-    faults: chooseFaults(faults, {fsyncs, fsyncsVotes: !rules.createsBeforeFsync, lacks}),
+    faults: isRapidNamed && others === '' ? [] : chooseFaults(others, promise),
+    hasRapidRuns: isRapidNamed || (names.includes('default') && !isCounted && !noRapid),
     replicas: Math.min(nodes, Number(subject.settings?.['default.replication.factor'] ?? 3)),
     failoverMs: rules.leaderWithinMs,
     fsyncs,
@@ -48,14 +63,4 @@ export function searchSpace(subject: Subject, faults: string): SearchSpace {
     hasControllers: Boolean(subject.options.controllers),
     has: need => unmetNeed(lacks, [need]) === undefined,
   }
-}
-
-/** How many times the usual number of runs may share the CPUs, if they leave them idle. */
-const OVERCOMMIT = {bundled: 3, lightweight: 6, other: 1}
-
-/** How many runs of this engine fit on the machine. */
-export function jobsFor(subject: Subject): Jobs {
-  const {bundled, lightweight} = contractOf(subject)
-  const kind = bundled ? 'bundled' : lightweight ? 'lightweight' : 'other'
-  return {min: defaultJobs(kind), max: defaultJobs(kind, OVERCOMMIT[kind] * cpusAllowed())}
 }

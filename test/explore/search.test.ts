@@ -20,7 +20,7 @@ afterEach(() => rmSync(outDir, {recursive: true}))
 
 async function searched(runner: Runner, options: Partial<SearchOptions> = {}): Promise<Search> {
   const search = new Search(runner, {
-    space: searchSpace({who: WHO, options: {}}, 'default'),
+    space: searchSpace({who: WHO, options: {}}, 'default', {isCounted: true}),
     seed: '1',
     forMs: Number.POSITIVE_INFINITY,
     shrinkMs: Number.POSITIVE_INFINITY,
@@ -41,6 +41,41 @@ async function searched(runner: Runner, options: Partial<SearchOptions> = {}): P
 }
 
 const pauses = ({incidents}: TestCase): number => incidents.flat().filter(step => step.do === 'pause').length
+
+describe('runs with rapid faults', () => {
+  const spaceOf = (faults: string, nodes = 3) => searchSpace({who: WHO, options: {nodes}}, faults)
+  const isRapid = ({incidents}: TestCase): boolean => incidents[0][0].do === 'rapid'
+  async function ran(options: Partial<SearchOptions>): Promise<TestCase[]> {
+    const runner = new FakeRunner(() => reportWith([]))
+    await searched(runner, {jobs: {min: 2, max: 2}, ...options})
+    return runner.ran
+  }
+
+  it('come between the schedules, which stay those of the seed', async () => {
+    const mixed = await ran({space: spaceOf('default')})
+    const schedules = mixed.filter(testCase => !isRapid(testCase))
+    expect(mixed.slice(0, 2).map(isRapid)).toEqual([false, true])
+    expect(schedules).toEqual((await ran({})).slice(0, schedules.length))
+  })
+
+  it('are the only ones if no other fault is named, and are left out if they are not', async () => {
+    expect((await ran({space: spaceOf('rapid')})).every(isRapid)).toBe(true)
+    expect((await ran({space: spaceOf('kill,partition')})).some(isRapid)).toBe(false)
+  })
+
+  it('need three nodes', () => {
+    expect(spaceOf('default', 2).hasRapidRuns).toBe(false)
+    expect(() => spaceOf('rapid', 2)).toThrow(expect.objectContaining({exitCode: 2}))
+  })
+
+  it('leave a search partial that has had no time for one', async () => {
+    const {conclusion} = await searched(new FakeRunner(() => reportWith([])), {
+      space: spaceOf('kill,rapid'),
+      runsMax: 1,
+    })
+    expect(conclusion).toMatchObject({partial: true, open: [{name: 'rapid', reason: 'not reached'}]})
+  })
+})
 
 describe('search', () => {
   it('groups equal failures, shrinks the first, keeps two runs and overwrites no file', async () => {

@@ -8,14 +8,15 @@ import {clearLine, showProgress, showRunEvent} from '../../cli/progress.ts'
 import {reportedRun} from '../../cli/reported-run.ts'
 import type {VerifyFlags} from '../../cli/verify/flags.ts'
 import {mergeSettings, storedCall} from '../../cli/verify/stored-requests.ts'
+import {contractOf} from '../../engines/index.ts'
 import {Finding} from '../../explore/finding.ts'
 import {LabRunner, type RunResult, type Subject} from '../../explore/runner.ts'
 import {asExecuted} from '../../explore/shrink.ts'
-import {jobsFor} from '../../explore/space.ts'
 import {storedTestCase} from '../../explore/stored-run.ts'
 import {symptomsOf} from '../../explore/symptoms.ts'
 import type {TestCase} from '../../explore/test-case.ts'
 import type {Report} from '../../report/report.ts'
+import {jobsOf} from '../../runner/batch/schedule.ts'
 import {plantNamed} from '../../runner/plants.ts'
 import {engineOptionsAsTyped} from '../../runner/resolved-run.ts'
 
@@ -61,7 +62,11 @@ export default class ReportShrink extends BaseCommand {
         options.outDir,
       )
       if (!this.asJson) this.out(`reproduced: ${oneLine(finding.summary.text)}`)
-      await finding.reduce({...options, jobs: jobsFor(subject).min, progress: text => showProgress(this.screen, text)})
+      await finding.reduce({
+        ...options,
+        jobs: jobsOf(contractOf(subject)).min,
+        progress: text => showProgress(this.screen, text),
+      })
       clearLine(this.screen)
       const {summary} = finding
       if (this.asJson) this.json(summary)

@@ -33,10 +33,13 @@ export class Injector {
   readonly #failedDisks = new Set<NodeId>()
   /** The incarnations of external brokers whose disks return errors. */
   readonly #impaired = new Map<NodeId, string | undefined>()
+  /** Ends rapid faults early. Other steps are too short to need that. */
+  readonly #isOver: (() => boolean) | undefined
   #baseline: Baseline
   #mayExitAgain = false
 
-  constructor(context: LabContext, monitor: ScheduleMonitor, incident: number) {
+  constructor(context: LabContext, monitor: ScheduleMonitor, incident: number, isOver?: () => boolean) {
+    this.#isOver = isOver
     this.#context = context
     const {cluster, now, signal} = context
     this.#driver = {act: action => cluster.act(action), now, sleep: ms => after(ms, signal), signal}
@@ -141,6 +144,11 @@ export class Injector {
       case 'burst':
         this.#burst(step.writes, step.topics ?? 0)
         return applied([])
+      case 'rapid': {
+        const {faults} = await this.#context.rapidFaults({leaderChanges: step.leaderChanges, isOver: this.#isOver})
+        const nodes = cluster.nodes.map(n => n.id)
+        return faults > 0 ? applied(nodes) : {outcome: 'refused', nodes, lines: ['no election could be timed']}
+      }
       case 'start':
         return applied(await this.#start(nodes ?? cluster.nodes.map(n => n.id)))
       case 'undo': {

@@ -46,6 +46,8 @@ export type StepAction =
   | {do: 'burst'; writes: number; topics?: number}
   /** Kills the node, then deletes its files or flips a bit in one of them. */
   | {do: 'wipe' | 'corrupt'; who: Target}
+  /** Rapid faults, until the leader has changed so many times. See `LabContext.rapidFaults`. */
+  | {do: 'rapid'; leaderChanges: number}
   | {do: 'wait'}
 
 export interface StepOptions {
@@ -88,7 +90,7 @@ export interface ScheduleListener {
   step?(result: StepResult): void
   /** Called once for each abstract state that the run reaches. */
   state?(state: string): void
-  /** Asked between incidents. If it is true, the remaining ones are skipped, and the final checks follow. */
+  /** Asked between incidents, and during rapid faults. If it is true, the remaining ones are skipped, and the final checks follow. */
   isOver?(): boolean
 }
 

@@ -71,14 +71,15 @@ class ScheduleRun {
 
   async incident(steps: Incident, incident: number): Promise<void> {
     const {check, note} = this.#context
-    const injector = new Injector(this.#context, this.monitor, incident)
+    const injector = new Injector(this.#context, this.monitor, incident, this.#listener.isOver)
     const skipped: string[] = []
     for await (const effect of injector.run(steps)) {
       this.#listener.step?.(effect)
       const step = steps[effect.step]
       if (!isFault(step)) continue
       if (effect.skipped !== undefined) skipped.push(`${step.do}: ${effect.skipped}`)
-      note(`${step.do} ${effect.skipped === undefined ? nodeNames(effect.nodes) : 'skipped'}`)
+      // Rapid faults write their own note.
+      if (step.do !== 'rapid') note(`${step.do} ${effect.skipped === undefined ? nodeNames(effect.nodes) : 'skipped'}`)
     }
     await injector.end()
     for (const node of injector.damaged) this.damaged.add(node)

@@ -24,6 +24,8 @@ function stepError(step: ScheduleStep, earlier: Incident, partitions: number): s
   if (on !== undefined && !TRIGGERS.includes(on)) return `on must be one of ${TRIGGERS.join(' ')}`
   if (who === 'observed' && on === undefined) return 'who: "observed" needs a trigger (on)'
   if (step.call !== undefined && typeof step.call !== 'string') return 'call must be a name, such as removal.purge'
+  if (step.do === 'rapid' && !(Number.isInteger(step.leaderChanges) && step.leaderChanges > 0))
+    return 'leaderChanges must be a positive integer'
   if (!Number.isFinite(afterMs) || afterMs < 0) return 'afterMs must be a number of milliseconds'
   if (!Number.isInteger(partition) || partition < 0 || partition >= partitions)
     return `partition must be from 0 to ${partitions - 1}`
