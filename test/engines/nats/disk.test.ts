@@ -11,6 +11,8 @@ import {nats} from '../../../src/engines/built-in.ts'
 import {diskReaderOf} from '../../../src/engines/disk-reader.ts'
 import {engineOfFiles} from '../../../src/engines/index.ts'
 import {messagesOf} from '../../../src/engines/nats/disk/blocks.ts'
+import {CHECKSUM_BYTES, checksumKey} from '../../../src/engines/nats/disk/checksum.ts'
+import {highwayHash} from '../../../src/engines/nats/disk/highway-hash.ts'
 import {decompressS2} from '../../../src/engines/nats/disk/s2.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
 
@@ -121,6 +123,27 @@ describe('wal verify', () => {
     // The fixture has neither meta.inf nor peers.idx.
     const summary = /^A {2}NATS will start\.\n.*\n {2}23 files: 12 OK, 4 NOT CHECKED, 7 WARNING$/m
     expect(await wal('verify')).toEqual({code: 0, text: expect.stringMatching(summary)})
+  })
+
+  it('warns of an empty block, unless it is all that a stream has ever had', async () => {
+    const blocks = join(copy, 'jetstream/$G/streams/late/msgs')
+    writeFileSync(join(blocks, '2.blk'), '')
+    expect((await wal('verify')).text).toContain('the block is empty')
+    rmSync(join(blocks, '1.blk'))
+    expect((await wal('verify')).text).not.toContain('the block is empty')
+  })
+
+  it('warns of the only, empty block of a purged stream, which should hold a tombstone', async () => {
+    change(`${STREAM}/msgs/index.db`, bytes => {
+      const body = bytes.subarray(0, -CHECKSUM_BYTES)
+      // The first sequence, its time, and the last sequence.
+      body.set([3, 0, 2], 4)
+      bytes.writeBigUInt64LE(highwayHash(checksumKey('my~orders'), body), body.length)
+      return bytes
+    })
+    rmSync(join(copy, BLOCK))
+    writeFileSync(join(copy, STREAM, 'msgs/2.blk'), '')
+    expect((await wal('verify')).text).toContain('the block is empty')
   })
 
   it('fails for a corrupt snapshot', async () => {

@@ -53,12 +53,21 @@ export class StoreSummary {
 
 /** The newest block, and what is unusual about the blocks as files. Only a new store has an empty one. */
 export function blocksOf(store: string): {newest: string; oddity?: {file: string; why: string}} {
-  const names = filesIn(join(store, 'msgs')).filter(name => /^\d+\.blk$/.test(name))
+  const names = blockNames(store)
   const files = names.map(name => join(store, 'msgs', name))
   const newest = files.at(-1) ?? join(store, 'msgs/1.blk')
   if (files.length === 0) return {newest, oddity: {file: newest, why: 'there is no block'}}
   const empty = names.join() === '1.blk' ? undefined : files.find(file => nodeFiles.stat(file)?.size === 0)
   return {newest, oddity: empty === undefined ? undefined : {file: empty, why: 'the block is empty'}}
+}
+
+export function hasOnlyEmptyBlock(store: string): boolean {
+  const names = blockNames(store)
+  return names.length === 1 && nodeFiles.stat(join(store, 'msgs', names[0]))?.size === 0
+}
+
+function blockNames(store: string): string[] {
+  return filesIn(join(store, 'msgs')).filter(name => /^\d+\.blk$/.test(name))
 }
 
 /** Checksums are slow, so the summary comes from an earlier complete pass if there was one. */

@@ -14,7 +14,7 @@ import {
   type StoreIndex,
   varints,
 } from './side-files.ts'
-import {blocksOf, type Gap, type StoreScan, type StoreSummary} from './store-scan.ts'
+import {blocksOf, type Gap, hasOnlyEmptyBlock, type StoreScan, type StoreSummary} from './store-scan.ts'
 import {configOf, type StreamConfig} from './stream.ts'
 
 const CONSUMER_MAGIC = 22
@@ -47,6 +47,11 @@ export function* streamFiles(scan: StoreScan, isClustered: boolean): Generator<F
   }
 }
 
+/** A stream that never had a message has one empty block. NATS replaces it with the next one, as when it purges. */
+function isUnused(dir: string, index: StoreIndex | undefined): boolean {
+  return (index?.last ?? 0) === 0 && hasOnlyEmptyBlock(dir)
+}
+
 function* missingMessages({dir, summary}: StoreScan, index: StoreIndex | undefined): Generator<DiskProblem> {
   if (summary.problems.some(({problem}) => problem !== 'torn')) return
   const nextStart = natsWill('none', 'start without them')
@@ -54,7 +59,7 @@ function* missingMessages({dir, summary}: StoreScan, index: StoreIndex | undefin
   if (index && index.last > summary.last && index.last >= index.first) {
     const why = `the blocks end at sequence ${summary.last}, but index.db has seen ${index.last}`
     yield {file, problem: 'corrupt', why, nextStart}
-  } else if (oddity)
+  } else if (oddity && !isUnused(dir, index))
     yield {
       ...oddity,
       problem: 'warning',
