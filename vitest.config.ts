@@ -51,16 +51,17 @@ export default defineConfig({
       {name: 'isolated', include: ISOLATED, exclude: [...PURE, ...NOT_QUICK]},
       {name: 'e2e', include: [...E2E, ...ISOLATED.filter(file => picomatch.isMatch(file, INTEGRATION))], exclude: LONG},
       {name: 'integration', include: INTEGRATION, exclude: [...ISOLATED, ...LONG], isolate: false, restoreMocks: true},
-      {name: 'brokers', include: BROKERS},
+      // Starting a broker takes several times as long on a busy machine.
+      {name: 'brokers', include: BROKERS, testTimeout: 900_000},
       {name: 'long', include: LONG},
     ].map(project => ({
       resolve: {alias: {'chronik/lab': fileURLToPath(new URL('src/lab/entry.ts', import.meta.url))}},
       test: {
+        testTimeout: 180_000,
         ...project,
         // Expected screens show times of day.
         env: {TZ: 'UTC'},
         pool: 'forks',
-        testTimeout: 180_000,
         hookTimeout: 120_000,
         disableConsoleIntercept: true,
         tags: [{name: 'long', description: 'Runs in `npm run test:long`, not with the rest of its file.'}],

@@ -10,7 +10,8 @@ const STAGES = {
     check('types', 'npm', ['run', '--silent', 'types']),
     tests(PROJECTS.quick),
   ],
-  brokers: () => [tests(PROJECTS.brokers)],
+  // These mostly wait for the brokers' timers, so all three run at once.
+  brokers: () => [tests(PROJECTS.brokers, ['--maxWorkers=3'])],
   e2e: () => [check('unused code', 'knip', ['--no-progress']), tests(PROJECTS.e2e)],
 }
 
@@ -28,9 +29,12 @@ for (const {summary} of results) if (summary) console.log(summary)
 console.log(`${passed} passed, ${failed} failed`)
 process.exitCode = broken || (failed > 0 ? 1 : 0)
 
-/** @param {string[]} projects */
-function tests(projects) {
-  return runVitest([...projects.map(name => `--project=${name}`), '--tagsFilter=!long'])
+/**
+ * @param {string[]} projects
+ * @param {string[]} [flags]
+ */
+function tests(projects, flags = []) {
+  return runVitest([...projects.map(name => `--project=${name}`), '--tagsFilter=!long', ...flags])
 }
 
 /**

@@ -19,9 +19,12 @@ describe('.ci/run', () => {
     ['fails with a test', 'echo "1 passed, 2 failed"; false', 'true', 1, '5 passed, 2 failed'],
     ['fails when a stage exits with an error', `${PASS}; false`, 'true', 1, '6 passed, 1 failed'],
     ['fails when a stage prints no totals', 'true', 'true', 1, '4 passed, 1 failed'],
-    ['fails when Kafka cannot be installed', PASS, 'false', 1, '4 passed, 1 failed'],
+    ['fails when Kafka cannot be installed', PASS, '[ "$4" != kafka ]', 1, '6 passed, 1 failed'],
+    ['fails when NATS cannot be built', PASS, '[ "$4" != nats ]', 1, '6 passed, 1 failed'],
+    ['fails when etcd cannot be built', PASS, '[ "$4" != etcd ]', 1, '6 passed, 1 failed'],
   ])('%s', async (_, npmTest, install, code, totals) => {
-    const tools = {npm: `if [ "$1" = test ]; then ${npmTest}; else ${PASS}; fi`, node: install, java: '', mvn: ''}
+    const npm = `if [ "$1" = test ]; then ${npmTest}; else ${PASS}; fi`
+    const tools = {npm, node: install, java: '', mvn: '', go: ''}
     for (const [name, body] of Object.entries(tools))
       writeFileSync(join(dir, name), `#!/bin/sh\n${body}\n`, {mode: 0o755})
     const env = {PATH: `${dir}${delimiter}${process.env.PATH}`, BASH_ENV: ''}

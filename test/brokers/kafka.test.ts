@@ -1,35 +1,30 @@
 // A short run of Apache Kafka. test/e2e/kafka.test.ts has more.
 import {readFileSync, writeFileSync} from 'node:fs'
-import {dirname, join} from 'node:path'
+import {join} from 'node:path'
 import {afterAll, beforeAll, expect, it} from 'vitest'
 import type {LoneRecovery} from '../../src/contracts/lone-node.ts'
 import {loneRunner} from '../../src/engines/kafka/lone/runner.ts'
-import {cacheDir} from '../../src/engines/releases.ts'
 import {type Report, verdictsOf} from '../../src/report/report.ts'
-import {Home} from '../helpers/chronik.ts'
+import {BrokerHome} from '../helpers/broker-home.ts'
 import {requireKafka} from '../helpers/installed-kafka.ts'
 import {volumeNode} from '../helpers/volume-node.ts'
 
-// Most of a suite's time goes to starting JVMs, which takes several times as long on a busy machine.
-const SLOW = {timeout: 1_200_000}
-
-const home = new Home()
+const home = new BrokerHome()
 beforeAll(requireKafka)
 afterAll(() => home.remove())
 
-const chronik = (...args: string[]) => home.run(args, {env: {XDG_CACHE_HOME: dirname(cacheDir())}})
 const report = (out: string): Report => JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
 
-it('verify recovery passes: every check, on every node', SLOW, async () => {
+it('verify recovery passes: every check, on every node', async () => {
   const out = join(home.dir, 'recovery')
-  const run = await chronik('verify', 'recovery', '--engine', 'kafka', '--out', out)
+  const run = await home.run(['verify', 'recovery', '--engine', 'kafka', '--out', out])
   const others = verdictsOf(report(out)).filter(v => v.result !== 'pass')
   expect(others.map(v => v.lacks ?? v)).toEqual(['crash-points'])
   expect(run.code).toBe(0)
   expect(report(out).cluster).toMatchObject({scratch: true, nodes: 3, engine: 'kafka'})
 })
 
-it('lone nodes share a JVM, and each shows the damage of its own disk', SLOW, async () => {
+it('lone nodes share a JVM, and each shows the damage of its own disk', async () => {
   const recover = async (name: string, damage: Record<string, Uint8Array> = {}): Promise<LoneRecovery> => {
     const node = await volumeNode(join(home.dir, name))
     for (const [file, bytes] of Object.entries(damage)) writeFileSync(join(node.dir, file), bytes)

@@ -10,6 +10,12 @@ afterAll(() => home.remove(), 60_000)
 const verify = (...words: string[]) => verifyIn(home, ...words)
 
 describe.runIf(process.platform === 'linux')('crash-points', () => {
+  it('passes a correct server', {timeout: 900_000}, async () => {
+    const {code, stdout, out} = await verify('crash-points', ...STORE)
+    expect(code, stdout).toBe(0)
+    expect(JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))).toMatchObject({result: 'pass', open: []})
+  })
+
   it('names the site of a bug, and writes a lab that fails only with that bug', async () => {
     const bug = ['--set', 'mode=manifest-in-place']
     const {code, stdout, out, bugs, coverage} = await verify('crash-points', ...SCREENED_STORE, ...bug, '--fail-fast')
