@@ -36,7 +36,8 @@ async function runPart(name) {
   const part = PARTS[name]
   console.log(`== ${name}: ${part.about}`)
   const {files, tagsFilter} = selectionOf(part)
-  const args = [`--testTimeout=${options.large ? 0 : TEST_TIMEOUT_MS}`, `--tagsFilter=${tagsFilter}`, ...files]
+  const args = [`--testTimeout=${options.large ? 0 : TEST_TIMEOUT_MS}`, ...files]
+  if (tagsFilter) args.push(`--tagsFilter=${tagsFilter}`)
   if (part.workers) args.push(`--maxWorkers=${part.workers}`)
   const begun = performance.now()
   const totals = await runVitest(args, {CHRONIK_TEST_SIZE: options.large ? 'large' : 'long'})

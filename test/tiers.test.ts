@@ -58,9 +58,7 @@ describe('the tiers', () => {
   })
 
   it('give every test with the tag "long" to exactly one part', () => {
-    const selected = Object.values(PARTS)
-      .map(part => selectionOf(part))
-      .flatMap(({files, tagsFilter}) => (tagsFilter === 'long' ? files : []))
+    const selected = Object.values(PARTS).flatMap(part => selectionOf(part).files)
     const tagged = FILES.filter(hasLongTag)
     expect(tagged.length).toBeGreaterThan(0)
     expect(tagged.filter(file => selected.filter(other => other === file).length !== 1)).toEqual([])

@@ -3,8 +3,8 @@
  * @typedef {object} Part
  * @property {string} about
  * @property {string[]} [files] Test files that only this part runs.
- * @property {string[]} [repeats] Test files of CI that this part runs at a larger size (test/helpers/sized.ts).
- * @property {RegExp} [variantsOf] Instead of those: the tests with the tag `long` in the files that match.
+ * @property {string[]} [repeats] Test files of CI that this part runs whole, at a larger size (test/helpers/sized.ts).
+ * @property {RegExp} [variantsOf] Instead of those: the tests with the tag `long` in the other files that match.
  * @property {number} [workers] How many files run at once, where tests mostly wait. By default, one for each core.
  */
 

@@ -2,6 +2,7 @@
 import {readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {root} from '../setup.mjs'
+import {PARTS} from './long-parts.mjs'
 
 /** @returns {string[]} Every test file, relative to the project's root. */
 export function testFiles() {
@@ -21,10 +22,19 @@ export function hasLongTag(file) {
 }
 
 /**
+ * The files of a part. Without a filter, it runs all their tests.
  * @param {import('./long-parts.mjs').Part} part
- * @returns {{files: string[], tagsFilter: string}}
+ * @returns {{files: string[], tagsFilter?: string}}
  */
-export function selectionOf({files = [], repeats = [], variantsOf}) {
-  if (!variantsOf) return {files: [...files, ...repeats], tagsFilter: '!long'}
-  return {files: testFiles().filter(file => variantsOf.test(file) && hasLongTag(file)), tagsFilter: 'long'}
+export function selectionOf(part) {
+  const {variantsOf} = part
+  if (!variantsOf) return {files: wholeFilesOf(part)}
+  const runWhole = Object.values(PARTS).flatMap(wholeFilesOf)
+  const files = testFiles().filter(file => variantsOf.test(file) && hasLongTag(file) && !runWhole.includes(file))
+  return {files, tagsFilter: 'long'}
+}
+
+/** @param {import('./long-parts.mjs').Part} part */
+function wholeFilesOf({files = [], repeats = []}) {
+  return [...files, ...repeats]
 }

@@ -6,6 +6,7 @@ import type {AppOptions} from '../../src/cli/app/config-file.ts'
 import {appSpecOf} from '../../src/cli/app/spec.ts'
 import {type Judgement, worst} from '../../src/judge/verdict.ts'
 import {LabApp, type LabAppContext} from '../../src/lab/app.ts'
+import {sized} from '../helpers/sized.ts'
 import {type Behaviour, ROUTES} from './simulation/service.ts'
 import {given, logs} from './simulation/world.ts'
 
@@ -96,7 +97,7 @@ const arbitrary: fc.Arbitrary<Behaviour> = fc.record({
 
 for (const [runs, options] of [
   [{numRuns: 3, seed: 1}, {}],
-  [{numRuns: 300}, {tags: 'long', timeout: 900_000}],
+  [{numRuns: sized({long: 20, large: 300})}, {tags: 'long'}],
 ] as const)
   describe(`${runs.numRuns} generated services`, () => {
     it('each gets a verdict or a reason, and shows progress until then', options, async () => {

@@ -21,6 +21,7 @@ import {Plan} from '../../src/crash/plan/plan.ts'
 import {stateOf} from '../../src/crash/plan/task.ts'
 import {cutOf, Timeline} from '../../src/crash/trace/timeline.ts'
 import {durable, historyOf} from './trace.ts'
+import {sized} from '../helpers/sized.ts'
 
 const [SECTOR, PAGE] = [512, 4_096]
 const SETUP = durable('old', `o*${3 * PAGE}`)
@@ -171,4 +172,4 @@ function compare(operations: number, numRuns: number) {
 
 it('meets every condition on one or two changes that some disk meets', () => compare(3, 60))
 
-it('does so in longer traces', {tags: 'long', timeout: 900_000}, () => compare(5, 1_500))
+it('does so in longer traces', {tags: 'long'}, () => compare(5, sized({long: 200, large: 1_500})))

@@ -8,6 +8,7 @@ import type {SearchState} from '../../src/crash/search-state.ts'
 import {type Subject, Untraceable} from '../../src/crash/subject.ts'
 import {coverageOf} from '../../src/crash/summary.ts'
 import {FakeSubject, resultOf, searchOn, store} from './fake-program.ts'
+import {sized} from '../helpers/sized.ts'
 
 const SEED = 20_270_101
 const BUGS = ['manifest in place', 'manifest unsynced', 'no checksum', 'log unsynced', 'responds first']
@@ -90,7 +91,7 @@ describe.each(PLANS)('the plan of %s', (_, planner) => {
     expect([...results]).toEqual(expect.arrayContaining(['fail', 'unknown']))
   }
   it('never passes a bug, whatever work is dropped, delayed or interrupted', () => neverPasses(15))
-  it('never passes one on many more machines', {tags: 'long'}, () => neverPasses(1_000))
+  it('never passes one on many more machines', {tags: 'long'}, () => neverPasses(sized({long: 150, large: 1_000})))
 
   it('requires the same items at any speed and number of workers', async () => {
     const listOf = async (machine: Machine) => {

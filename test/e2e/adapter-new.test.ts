@@ -4,7 +4,9 @@ import {afterEach, beforeEach, describe, expect, it, type TestContext} from 'vit
 import {EXIT} from '../../src/base/errors.ts'
 import {type AdapterStarter, STARTER_LANGUAGES, type StarterLanguage} from '../../src/cli/adapter-starters.ts'
 import {STORE_KINDS, type StoreKind} from '../../src/lab/adapter/protocol.ts'
+import type {Report} from '../../src/report/report.ts'
 import {Home} from '../helpers/chronik.ts'
+import {sized} from '../helpers/sized.ts'
 import {expectProtocol} from '../helpers/starters.ts'
 
 /** Each succeeds if the language's tools are installed. */
@@ -48,8 +50,16 @@ describe.for(STARTER_LANGUAGES)('the starter in %s', {tags: 'long'}, language =>
     await expectProtocol(await built(language, kind, context), kind, home.dir)
   })
 
-  it.for(STORE_KINDS)('for %s passes the search', {timeout: 900_000}, async (kind, context) => {
+  // The kinds of one language share the code that writes and syncs.
+  const oneKind = STORE_KINDS[STARTER_LANGUAGES.indexOf(language) % STORE_KINDS.length]
+  const kinds = sized<readonly StoreKind[]>({long: [oneKind], large: STORE_KINDS})
+  // A whole search starts the adapter some thousand times, which is quickest in C.
+  const isWhole = sized({long: language === 'c', large: true})
+  const search = isWhole ? ['crash'] : ['verify', 'crash-points', '--for', '20s']
+
+  it.for(kinds)(`for %s passes ${isWhole ? 'the search' : 'the start of the search'}`, async (kind, context) => {
     context.skip(process.platform !== 'linux', 'needs Linux')
-    await home.ok('crash', '--adapter', await built(language, kind, context))
+    const {stdout} = await home.ok(...search, '--adapter', await built(language, kind, context), '--json')
+    expect((JSON.parse(stdout) as Report).coverage?.states).toBeGreaterThan(0)
   })
 })

@@ -4,6 +4,7 @@ import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import type {EngineCheckResult} from '../../src/runner/engine-check/check.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
+import {sized} from '../helpers/sized.ts'
 
 let home: Home
 beforeEach(() => {
@@ -53,18 +54,23 @@ it('engine check finds a term that is not the current one, and keeps the logs', 
 })
 
 // Fields that do not depend on each other share a run.
-it.for([
+const MAIN_OMISSIONS = [
   'maxNodes,minNodes,env,files,format,ready,damage,locate,release,defaults,rules,lightweight,metadataGroup',
+  'state,partitions',
+  'state.leader,raft.applied,partitions.end,hardState.commit,item.summary',
+]
+const FURTHER_OMISSIONS = [
   'state',
   'partitions',
   'disk',
-  'state,partitions',
-  'state.leader,raft.applied,partitions.end,hardState.commit,item.summary',
   'state.vote,raft.leader,hardState.at,hardState.bytes,item.content,item.deleted,disk.snapshots',
   'state.applied,raft.vote,item.at,item.bytes,disk.records,disk.partitions',
   'partitions.raft,disk.entries,disk.partitions.records',
   'disk.hardState',
-])('a correct broker passes without %s', {tags: 'long', timeout: 300_000}, async without => {
+]
+const OMISSIONS = sized({long: MAIN_OMISSIONS, large: [...MAIN_OMISSIONS, ...FURTHER_OMISSIONS]})
+
+it.for(OMISSIONS)('a correct broker passes without %s', {tags: 'long', timeout: 300_000}, async without => {
   const env = {WITHOUT: without}
   expect((await checked('./engine.ts', env)).parts.filter(({result}) => result === 'fail')).toEqual([])
   await expectPass('./engine.ts', env)

@@ -6,11 +6,13 @@ import {readEvidence} from '../../src/evidence/stored-evidence.ts'
 import {Home, outcome, withoutProgress} from '../helpers/chronik.ts'
 import {until} from '../helpers/nodes.ts'
 import {noneLeft, parentOf, processesOf} from '../helpers/processes.ts'
+import {sized} from '../helpers/sized.ts'
 
 const SEED = '5e1f'
 const MOMENTS = 10
-/** The others are in the long tier. */
-const QUICK_MOMENTS = [5]
+/** CI tries this one of them, and the long tier the others. */
+const QUICK_MOMENT = 5
+const TRIED_MOMENTS = sized({long: [0, 2, QUICK_MOMENT, 8], large: [...Array(MOMENTS).keys()]})
 /** The whole of a start on a quiet machine; on a busy one the moments lie nearer to its beginning, which is as good. */
 const START_MS = 1_200
 
@@ -45,9 +47,10 @@ describe('cluster up, killed at any moment', {timeout: 240_000}, () => {
       {what: 'a supervisor', withinMs: 20_000, everyMs: 1},
     )
 
-  const tagsOf = (i: number): string[] => (QUICK_MOMENTS.includes(i) ? [] : ['long'])
+  const tried = [...moments.entries()].filter(([i]) => TRIED_MOMENTS.includes(i))
+  const tagsOf = (i: number): string[] => (i === QUICK_MOMENT ? [] : ['long'])
 
-  for (const [i, moment] of moments.entries())
+  for (const [i, moment] of tried)
     it(`hardening 14: the supervisor dies after ${moment} ms: no node is left, clear words, the next up works, nothing foreign is gone`, {
       tags: tagsOf(i),
     }, async () => {
@@ -78,7 +81,7 @@ describe('cluster up, killed at any moment', {timeout: 240_000}, () => {
       await noneLeft(dir)
     })
 
-  for (const [i, moment] of moments.entries())
+  for (const [i, moment] of tried)
     it(`hardening 14: the command line dies after ${moment} ms: what it wanted goes on or was never begun, and up finds it`, {
       tags: tagsOf(i),
     }, async () => {

@@ -5,21 +5,20 @@ import {afterAll, afterEach, beforeAll, describe, expect, it} from 'vitest'
 import {cacheDir} from '../../src/engines/releases.ts'
 import {Home} from '../helpers/chronik.ts'
 import {installedKafka} from '../helpers/installed-kafka.ts'
+import {sized} from '../helpers/sized.ts'
 import {ownCluster, tryCommands} from '../ordinary/own-cluster.ts'
-import {everyPair, inWords, settingsFor} from '../ordinary/uses.ts'
+import {SAMPLE} from '../ordinary/sample.ts'
+import {everyPair, inWords, settingsFor, type Use} from '../ordinary/uses.ts'
 
-// Runs in `npm run test:long -- --part ordinary`.
-const seed = Number(process.env.CHRONIK_ORDINARY_SEED ?? 1)
 const hasKafka = installedKafka() !== undefined
-const only = process.env.CHRONIK_ORDINARY_ONLY
-const uses = everyPair(seed).filter(u => only === undefined || inWords(u).includes(only))
+const uses = sized<readonly Use[]>({long: SAMPLE, large: everyPair(1)})
 
-describe(`ordinary uses, seed ${seed}`, {timeout: 1_200_000}, () => {
+describe('ordinary uses', {timeout: 1_200_000}, () => {
   let home: Home
   beforeAll(() => {
     home = new Home()
   })
-  // The whole matrix takes an hour, and a failure may not come again: its evidence is kept.
+  // A failure may not come again, so its evidence is kept.
   afterEach(({task}) => {
     if (task.result?.state === 'fail' && existsSync(home.runs)) {
       const kept = mkdtempSync(join(tmpdir(), 'chronik-failed-use-'))

@@ -81,13 +81,13 @@ describe('a cluster with TLS', {timeout: 120_000}, () => {
   })
 
   it('after a stop, and with a node that joined, the certificate is the same', {tags: 'long'}, async () => {
+    await home.ok('topic', 'create', 'kept')
     await home.ok('cluster', 'down')
     await home.ok('cluster', 'up')
     await home.ok('cluster', 'add')
-    expect(await topicsSeenBy(up, up.security.kafkajs)).toContain('orders')
+    expect(await topicsSeenBy(up, up.security.kafkajs)).toContain('kept')
     const {nodes} = JSON.parse((await home.ok('status', '--json')).stdout)
-    up = {...up, bootstrap: [nodes[3].kafka]}
-    expect(await topicsSeenBy(up, up.security.kafkajs)).toContain('orders')
+    expect(await topicsSeenBy({...up, bootstrap: [nodes[3].kafka]}, up.security.kafkajs)).toContain('kept')
   })
 
   it('its folder goes as a whole', async () => {
@@ -171,7 +171,7 @@ describe('a cluster with SASL', {timeout: 120_000}, () => {
     await home.ok('cluster', 'up')
     await home.ok('cluster', 'add')
     const {nodes} = JSON.parse((await home.ok('status', '--json')).stdout)
-    expect(await topicsSeenBy({...up, bootstrap: [nodes[3].kafka]}, up.security.kafkajs)).toContain('orders')
+    expect(await topicsSeenBy({...up, bootstrap: [nodes[3].kafka]}, up.security.kafkajs)).toContain('more-0')
   })
 })
 

@@ -1,5 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import {everyPair, impossible, inWords, type Use} from './uses.ts'
+import {SAMPLE, SUITES_LEFT_OUT} from './sample.ts'
+import {everyPair, impossible, inWords, type Use, VALUES} from './uses.ts'
 
 const meets = (uses: readonly Use[], part: Partial<Use>): boolean =>
   uses.some(u => Object.entries(part).every(([name, value]) => u[name as keyof Use] === value))
@@ -13,6 +14,14 @@ describe('ordinary uses', () => {
     expect(meets(uses, {what: 'recovery', engine: 'kafka'})).toBe(true)
     expect(meets(uses, {cluster: 'kept from 0e96de8', nodes: 9})).toBe(true)
     expect(uses.filter(u => impossible(u)).map(inWords)).toEqual([])
+  })
+
+  it('has every value of every property in its sample', () => {
+    const missing = Object.entries(VALUES).flatMap(([property, values]) =>
+      values.filter(value => !meets(SAMPLE, {[property]: value})),
+    )
+    expect(missing.sort()).toEqual(SUITES_LEFT_OUT.toSorted())
+    expect(SAMPLE.filter(use => impossible(use))).toEqual([])
   })
 
   it('stays small enough to be run, and another seed draws others', {tags: 'long'}, () => {

@@ -14,7 +14,7 @@ export interface Use {
   engine: 'embedded' | 'kafka'
 }
 
-const VALUES: {readonly [K in keyof Use]: readonly Use[K][]} = {
+export const VALUES: {readonly [K in keyof Use]: readonly Use[K][]} = {
   what: [...SUITES.map(s => s.name).filter(name => name !== SCENARIOS && name !== UPGRADE), 'commands'],
   nodes: [3, 4, 5, 9],
   cluster: ['scratch', 'new', 'two million records', 'kept from 0e96de8'],
@@ -47,7 +47,7 @@ export function impossible(use: Partial<Use>): string | undefined {
   }
   if (engine === 'kafka') {
     if (what === 'durability') return 'it fails with the default settings; test/e2e/findings.test.ts runs it'
-    if (what === 'crash-points') return 'it takes ten minutes, and has a part of its own in the long tier'
+    if (what === 'crash-points') return 'it takes ten minutes; test/e2e/findings.test.ts runs it'
     if (what && EMBEDDED_ONLY.has(what)) return 'the suite is about the embedded broker'
     if (nodes === 9) return 'nine Java processes are too many for a small machine'
   }

@@ -32,12 +32,6 @@ describe('smoke tests on real processes', () => {
     expect(await nodesOf('wal', 'dump', '--brokers')).toEqual([1, 2, 3])
   })
 
-  it('verify recovery passes', {tags: 'long'}, async () => {
-    expect((await home.ok('verify', 'recovery', '--seed', '1')).stdout).toMatch(
-      /^[1-9]\d+ passed, 0 failed, 0 unknown/m,
-    )
-  })
-
   it('verify recovery fails a broker that forgets its HardState', async () => {
     const done = await home.run([
       'verify',

@@ -3,6 +3,7 @@ import {existsSync, readFileSync, writeFileSync} from 'node:fs'
 import {isDeepStrictEqual} from 'node:util'
 import fc from 'fast-check'
 import {expect, it} from 'vitest'
+import {sized} from '../../../helpers/sized.ts'
 import {type Answer, chronikAnswer, composeAnswer, findCompose, withFiles} from './comparison.ts'
 import {EXAMPLES} from './examples.ts'
 import {randomProject} from './random-project.ts'
@@ -10,7 +11,7 @@ import {randomProject} from './random-project.ts'
 const RECORDING = new URL('../../../fixtures/deployments/compose-answers.jsonl', import.meta.url)
 const LONG = {tags: 'long', timeout: 900_000}
 const WITHOUT_COMPOSE = 'needs docker-compose or docker compose on PATH'
-const RANDOM_PROJECTS = 300
+const RANDOM_PROJECTS = sized({long: 50, large: 300})
 
 function recorded(): Record<string, Answer> {
   const lines = existsSync(RECORDING) ? readFileSync(RECORDING, 'utf8').trim().split('\n') : []
