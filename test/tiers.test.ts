@@ -8,7 +8,6 @@ import {projectRoot} from './helpers/chronik.ts'
 interface Part {
   files?: string[]
   repeats?: string[]
-  variantsOf?: RegExp
 }
 
 interface Project {

@@ -4,9 +4,11 @@
  * @property {string} about
  * @property {string[]} [files] Test files that only this part runs.
  * @property {string[]} [repeats] Test files of CI that this part runs whole, at a larger size (test/helpers/sized.ts).
- * @property {RegExp} [variantsOf] Instead of those: the tests with the tag `long` in the other files that match.
+ * @property {(file: string) => boolean} [variantsOf] Instead of those: the files whose tests with the tag `long` it runs.
  * @property {number} [workers] How many files run at once, where tests mostly wait. By default, one for each core.
  */
+
+const USER_PROGRAMS = /^test\/e2e\/(adapter-new|app|engine-.*|languages|rapid-faults|smallest-engine|testing)\.test/
 
 /** @type {Record<string, Part>} The parts of `npm run test:long`, in their order. */
 export const PARTS = {
@@ -31,21 +33,31 @@ export const PARTS = {
       'test/tui/lines.test.ts',
     ],
   },
-  variants: {about: 'unit and integration tests with the tag "long"', variantsOf: /^test\/(?!e2e\/)/},
-  'e2e-variants': {about: 'end-to-end tests with the tag "long"', variantsOf: /^test\/e2e\//},
-  'self-test': {
-    about: 'the suites find planted bugs on real processes',
-    files: ['test/e2e/self-test.test.ts', 'test/e2e/written-bugs.test.ts'],
+  variants: {
+    about: 'most tests with the tag "long"',
+    variantsOf: file => !USER_PROGRAMS.test(file),
+    workers: 3,
   },
-  crashes: {
-    about: 'the crash search on a store with each of 13 bugs, and its model against ext4 and XFS; needs root',
-    files: ['test/e2e/crash-bugs.test.ts', 'test/file-systems/real.test.ts'],
+  'user-programs': {
+    about: 'the tests with the tag "long" of adapters, engine files and services',
+    variantsOf: file => USER_PROGRAMS.test(file),
+    workers: 3,
+  },
+  'self-test': {
+    about: 'the suites and the crash search find planted bugs, and its model agrees with ext4 and XFS',
+    files: [
+      'test/e2e/crash-bugs.test.ts',
+      'test/e2e/self-test.test.ts',
+      'test/e2e/written-bugs.test.ts',
+      'test/file-systems/real.test.ts',
+    ],
     repeats: ['test/file-systems/same-rules.test.ts'],
   },
   usage: {
     about: 'clusters of many kinds, a busy machine, the files of old releases, and npm install',
     files: ['test/e2e/ordinary.test.ts', 'test/e2e/busy.test.ts', 'test/e2e/compat.test.ts'],
     repeats: ['test/e2e/package.test.ts'],
+    workers: 3,
   },
   brokers: {
     about: 'Apache Kafka, etcd, NATS and RabbitMQ; needs Java, Maven, Go, and RabbitMQ or micromamba',
@@ -57,6 +69,7 @@ export const PARTS = {
       'test/e2e/nats.test.ts',
       'test/e2e/rabbitmq.test.ts',
     ],
+    workers: 3,
   },
   'kafka-volume': {
     about: 'wal verify against Apache Kafka, on damaged data directories',

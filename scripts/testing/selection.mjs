@@ -30,7 +30,7 @@ export function selectionOf(part) {
   const {variantsOf} = part
   if (!variantsOf) return {files: wholeFilesOf(part)}
   const runWhole = Object.values(PARTS).flatMap(wholeFilesOf)
-  const files = testFiles().filter(file => variantsOf.test(file) && hasLongTag(file) && !runWhole.includes(file))
+  const files = testFiles().filter(file => variantsOf(file) && hasLongTag(file) && !runWhole.includes(file))
   return {files, tagsFilter: 'long'}
 }
 

@@ -3,6 +3,7 @@ import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {cacheDir} from '../../src/engines/releases.ts'
 import {Home} from '../helpers/chronik.ts'
 import {requireKafka} from '../helpers/installed-kafka.ts'
+import {sized} from '../helpers/sized.ts'
 
 beforeAll(requireKafka)
 
@@ -52,10 +53,12 @@ describe('Apache Kafka with separate controllers', {timeout: 600_000}, () => {
     await cluster('cluster down')
   })
 
-  it.each([
-    [1, /n\/a +2 +leader failover +a controller failover needs 3 controllers/],
-    [3, /PASS +2 +leader failover/],
-  ])('passes recovery with %i', async (controllers, failover) => {
+  const one = {controllers: 1, failover: /n\/a +2 +leader failover +a controller failover needs 3 controllers/}
+  const three = {controllers: 3, failover: /PASS +2 +leader failover/}
+  it.each(sized({long: [three], large: [one, three]}))('passes recovery with $controllers', async ({
+    controllers,
+    failover,
+  }) => {
     expect(await chronik(`verify recovery -e kafka --controllers ${controllers} --rate 50/s`)).toMatch(failover)
   })
 })
