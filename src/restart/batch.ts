@@ -24,8 +24,6 @@ const LASTS = {restart: 3, replica: 12}
 const READ_MS = 10_000
 /** The field of a state that stands for an error of its read. */
 const UNREADABLE = 'read error'
-/** A control takes at least as long as a restart, for changes that only need time. */
-const CONTROL_MS = 1_000
 
 /** The state was quiet before the restart, and has differed from that in every read since. */
 export const UNSETTLED_AFTER_RESTART = 'the state does not settle after the restart'
@@ -111,6 +109,7 @@ export class Batches {
 class Batch {
   readonly #calls: EngineCalls
   readonly #servesWithinMs: number
+  readonly #controlMinMs: number
   readonly #server: Server
   readonly #plan: ServerPlan
   readonly #options: BatchOptions
@@ -122,6 +121,7 @@ class Batch {
   constructor(servers: Servers, server: Server, plan: ServerPlan, options: BatchOptions, signal: AbortSignal) {
     this.#calls = servers.calls
     this.#servesWithinMs = servers.servesWithinMs
+    this.#controlMinMs = servers.controlMinMs
     this.#server = server
     this.#plan = plan
     this.#options = options
@@ -189,7 +189,7 @@ class Batch {
     const hasState = (run: SequenceRun): boolean => !this.#isSame(empty, anonymous(before.get(run) ?? {}, run.scope))
     const printed = this.#server.output().map(text => text.length)
     if (controlMs === undefined) await this.#restart(restart)
-    else await this.#pause(Math.max(CONTROL_MS, controlMs))
+    else await this.#pause(Math.max(this.#controlMinMs, controlMs))
     const hasCrashed = isCrash(restart) && controlMs === undefined
     const hasReplayed = hasCrashed && (await this.#hasReplayed(printed))
     const earlier = this.#result.compared.length
@@ -325,6 +325,11 @@ class Batch {
         const all = states.slice(1).map(state => this.#comparison(states[0], state, across))
         const {differences: found} = all.find(one => one.differences.length > 0) ?? all[0]
         const differences = across === 'replica' ? found : this.#unexplained(found, states[0], run.scope)
+        // A read that also fails in a control shows nothing, so the state has not been compared.
+        if (differences.length === 0 && found[0]?.path === UNREADABLE) {
+          run.unknown = `${found[0].after}`
+          return false
+        }
         const earlier = last.get(run)
         const times = earlier?.states.every((state, at) => this.#isSame(state, states[at])) ? earlier.times + 1 : 0
         last.set(run, {states, times})

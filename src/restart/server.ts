@@ -47,5 +47,7 @@ export interface Servers {
   readonly whyNoPowerLoss?: string
   /** How long a running node may take to serve. */
   readonly servesWithinMs: number
+  /** A control waits as long as the restart has taken, and at least this long, for changes that only need time. */
+  readonly controlMinMs: number
   open(plan: ServerPlan, signal: AbortSignal): Promise<Server>
 }

@@ -22,6 +22,7 @@ export class RestartServers implements Servers {
   readonly calls: EngineCalls
   readonly sizes: readonly number[]
   readonly servesWithinMs: number
+  readonly controlMinMs = 1_000
   readonly release: string | undefined
   whyNoPowerLoss: string | undefined
   readonly #run: HostedRun

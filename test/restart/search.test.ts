@@ -22,6 +22,7 @@ interface Program {
   endsInRestart?: number
   /** It has three nodes, which print this line at each start. */
   clusterPrints?: string
+  controlMinMs?: number
   /** Called at each start, with the number of earlier ones on that server. */
   started?(store: Store, earlier: number): void
 }
@@ -35,7 +36,7 @@ const OPTIONS = {
 } as const
 
 function serversOf(
-  {calls, recover = item => item, endsInRestart, clusterPrints, started}: Program,
+  {calls, recover = item => item, endsInRestart, clusterPrints, started, controlMinMs = 5}: Program,
   endTime: () => void,
 ): Servers {
   const all: GeneratedCalls<Store, Store> = {
@@ -57,6 +58,7 @@ function serversOf(
     calls: all as EngineCalls,
     sizes: [clusterPrints === undefined ? 1 : 3],
     servesWithinMs: 1_000,
+    controlMinMs,
     whyNoPowerLoss: 'it has no disk',
     async open({nodes}) {
       const [store, number] = [new Map() as Store, ++opened]
@@ -233,6 +235,7 @@ describe('with a field that changes by itself', () => {
       return clock
     }
     return {
+      controlMinMs: 250,
       started(store, earlier) {
         clockOf(store).age++
         for (const items of store.values())
@@ -242,7 +245,7 @@ describe('with a field that changes by itself', () => {
         sequencesPerServer: 1,
         async state(store, {name}) {
           const clock = clockOf(store)
-          if (performance.now() - clock.readAtMs > 900) clock.age++
+          if (performance.now() - clock.readAtMs > 200) clock.age++
           clock.readAtMs = performance.now()
           const [item] = Object.values(store.get(name) ?? {})
           // Both fields are of the same kind.
@@ -264,6 +267,12 @@ describe('with a field that changes by itself', () => {
   ])('finds a field that is lost %s', {timeout: 120_000}, async (_, loses) => {
     const {exitCode, findings} = await searched(aging(loses), {failFast: true})
     expect([exitCode, findings.flatMap(({differences}) => differences.map(({path}) => path))]).toEqual([1, ['field2']])
+  })
+
+  it('passes if nothing else differs', {timeout: 120_000}, async () => {
+    const {exitCode, counts} = await searched(aging(() => false))
+    expect(exitCode).toBe(0)
+    expect(counts?.changeByThemselves).toBeGreaterThan(0)
   })
 
   it.each([
