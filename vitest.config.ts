@@ -21,6 +21,7 @@ const INTEGRATION = [
   // Recorded and generated corpora
   'test/{conformance/images,embedded/wal/rules,engines/recorded-damage,replica-logs/formats}.test.ts',
   'test/{kafka-volume/recorded,rabbitmq-volume/verify}.test.ts',
+  'test/{cli/wal-left-out,remedies/advice,remedies/situations}.test.ts',
   // Real processes and servers
   'test/{file-systems,io/node/file-trace,io/node/undo-journal,lab/crash-command,programs}/**/*.test.ts',
   'test/{supervisor/faults,supervisor/processes,workload}/*.test.ts',

@@ -71,31 +71,27 @@ export const PARTS = {
     ],
     workers: 3,
   },
-  'kafka-volume': {
-    about: 'wal verify against Apache Kafka, on damaged data directories',
-    files: ['test/kafka-volume/differential.test.ts', 'test/kafka-volume/memory.test.ts'],
+  damage: {
+    about: 'the predictions of wal verify against starts of the four brokers on damaged files',
+    files: [
+      'test/e2e/etcd-damage.test.ts',
+      'test/e2e/nats-damage.test.ts',
+      'test/e2e/rabbitmq-damage.test.ts',
+      'test/kafka-volume/differential.test.ts',
+      'test/kafka-volume/memory.test.ts',
+    ],
+    workers: 3,
   },
-  'etcd-volume': {
-    about: 'wal verify against etcd, on damaged data directories; needs Go',
-    files: ['test/e2e/etcd-damage.test.ts'],
-  },
-  'nats-volume': {
-    about: 'wal verify against NATS, on damaged data directories; needs Go',
-    files: ['test/e2e/nats-damage.test.ts'],
-  },
-  'rabbitmq-volume': {
-    about: 'wal verify against RabbitMQ, on damaged data directories; needs it on PATH, or micromamba',
-    files: ['test/e2e/rabbitmq-damage.test.ts'],
-  },
-  'etcd-remedies': {about: 'the steps of wal verify on etcd; needs Go', files: ['test/remedies/etcd.test.ts']},
-  'nats-remedies': {about: 'the steps of wal verify on NATS; needs Go', files: ['test/remedies/nats.test.ts']},
-  'kafka-remedies': {
-    about: 'the steps of wal verify on Apache Kafka; needs Java and Maven',
-    files: ['test/remedies/kafka.test.ts'],
-  },
-  'rabbitmq-remedies': {
-    about: 'the steps of wal verify on RabbitMQ; needs it on PATH, or micromamba',
-    files: ['test/remedies/rabbitmq.test.ts'],
+  remedies: {
+    about: 'the steps of wal verify, carried out on the four brokers',
+    files: [
+      'test/remedies/etcd.test.ts',
+      'test/remedies/kafka.test.ts',
+      'test/remedies/nats-consumers.test.ts',
+      'test/remedies/nats.test.ts',
+      'test/remedies/rabbitmq.test.ts',
+    ],
+    workers: 4,
   },
   findings: {about: 'the bugs of real brokers in docs/findings.md', files: ['test/e2e/findings.test.ts']},
 }

@@ -167,6 +167,17 @@ export interface NextStart {
   text: string
 }
 
+/**
+ * One part of what a `NextStep` loses. `tail`, `since-backup` and `unbounded` are losses whose size the files do not
+ * show. `none` names what is kept, and `state` a loss other than records, such as settings. With `unless`, the
+ * statement does not hold under that condition.
+ */
+export type Loss = {unless?: string} & (
+  | {kind: 'none' | 'state' | 'since-backup' | 'unbounded'; what: string}
+  | {kind: 'bounded'; atMost: number; unit: 'record' | 'message' | 'entry'; log: string}
+  | {kind: 'tail'; from: number; known?: number; unit: 'record' | 'message' | 'entry'; log: string}
+)
+
 /** What an operator can do about damage. */
 export interface NextStep {
   /** The ids of the remedies that it combines. */
@@ -177,6 +188,8 @@ export interface NextStep {
   commands?: readonly string[]
   /** Completes the sentence "This loses …", without its full stop. */
   loses: string
+  /** The same as data, from which the built-in readers make `loses`. Empty if nothing is lost. */
+  losses?: readonly Loss[]
   /** The address of the documentation. */
   source?: string
 }
@@ -250,6 +263,11 @@ export interface DiskState extends DiskLog {
   whyUndecided?: string
   /** The alternatives, of which the first that applies loses the least. Empty or absent if there is nothing to do. */
   nextSteps?: readonly NextStep[]
+  /**
+   * Whether a file holds nothing that the broker needs. With this function, `wal verify` lists every other file that
+   * the reader has not reported as NOT CHECKED.
+   */
+  isUnused?(file: string): boolean
 }
 
 export type KafkaFeature = (typeof KAFKA_FEATURES)[number]

@@ -43,10 +43,12 @@ export interface DecodedLog {
   /** See `DiskLog.id`. */
   id?: string
   lifetime?: DiskState['lifetime']
-  /** These three are about the whole node, and only its first log has them. */
+  /** These four are about the whole node, and only its first log has them. */
   nextStart?: NextStart
   whyUndecided?: string
   nextSteps?: readonly NextStep[]
+  /** See `DiskState.isUnused`. It takes an absolute path. */
+  isUnused?(file: string): boolean
   /** See `DiskLog.files`. It can be iterated once. */
   files?: Iterable<DecodedFile>
   /** Snapshots, entries and records, in this order. It can be iterated once. */
@@ -90,6 +92,7 @@ export function diskReaderOf({definition, contract}: Engine): DiskReader | undef
       get nextSteps() {
         return log.nextSteps
       },
+      isUnused: log.isUnused,
       get id() {
         return log.id
       },

@@ -9,6 +9,7 @@ import {DAMAGE, MemberFiles} from '../engines/etcd/damage.ts'
 import {churn, contents, fill, runEtcd} from '../engines/etcd/real-etcd.ts'
 import {Home} from '../helpers/chronik.ts'
 import {expectAgreement, type Outcome, runTrials, tally, tallyText} from '../helpers/damage-agreement.ts'
+import {sized} from '../helpers/sized.ts'
 
 const RECOVERED = /newRaft .* term: (\d+), commit: (\d+), applied: \d+, lastindex: (\d+)/
 const FAILURE = /"level":"(?:fatal|panic)".*?"msg":(.*)|^(?:panic|fatal error): (.*)/m
@@ -70,7 +71,10 @@ it.each([
       note: FAILURE.exec(log)?.slice(1).join('').replaceAll(dir, '').slice(0, 200) ?? 'it serves no read',
     }
   }
-  const found = await tally({intact, older}, await runTrials({intact, older}, start, {kindOf}))
+  const found = await tally(
+    {intact, older},
+    await runTrials({intact, older}, start, {kindOf, count: sized({long: 30, large: 200})}),
+  )
   console.log(`etcd ${ETCD.latest}, ${scope}: ${tallyText(found)}`)
   expectAgreement(found)
 })

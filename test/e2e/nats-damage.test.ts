@@ -10,6 +10,7 @@ import {NATS_SERVER} from '../../src/engines/nats/program.ts'
 import {RealNats} from '../engines/nats/real-nats.ts'
 import {Home} from '../helpers/chronik.ts'
 import {expectAgreement, runTrials, tally, tallyText} from '../helpers/damage-agreement.ts'
+import {sized} from '../helpers/sized.ts'
 
 const FAILURE = /\[FTL\] (.*)|^panic: (.*)/m
 /** Without its newest block, or with an older copy of it, a store looks as it did at an earlier time. */
@@ -26,8 +27,8 @@ function changed(expected: readonly RecoveredLog[], found: readonly RecoveredLog
 }
 
 it.each([
-  ['clustered', 3, 200],
-  ['standalone', 1, 100],
+  ['clustered', 3, sized({long: 40, large: 200})],
+  ['standalone', 1, sized({long: 30, large: 100})],
 ] as const)('wal verify agrees with a %s server on random damage', {timeout: 900_000}, async (mode, size, count) => {
   const work = mkdtempSync(join(home.dir, mode))
   const nats = new RealNats(findProgram(NATS_SERVER, {}), work, size)

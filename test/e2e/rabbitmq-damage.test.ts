@@ -5,11 +5,12 @@ import {join} from 'node:path'
 import {afterAll, beforeAll, expect, it} from 'vitest'
 import {expectAgreement, runTrials, tally, tallyText} from '../helpers/damage-agreement.ts'
 import {installRabbitMq, RABBITMQ_SERVER} from '../helpers/installed-rabbitmq.ts'
+import {sized} from '../helpers/sized.ts'
 import {RealRabbitMq} from '../rabbitmq-volume/broker.ts'
 import {kindOf, outcomeOf, STATES, UNSEEN_LOSSES, writeStates} from '../rabbitmq-volume/workload.ts'
 
 const MINUTES = 60_000
-const CASES_PER_STATE = 70
+const CASES_PER_STATE = sized({long: 20, large: 70})
 /** Every so many cases are started in a new VM. */
 const COLD_EVERY = 20
 

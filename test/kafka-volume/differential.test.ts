@@ -5,6 +5,7 @@ import {afterAll, beforeAll, describe, expect, it, onTestFinished, vi} from 'vit
 import {METADATA_LOG} from '../../src/inspect/kafka/names.ts'
 import {expectAgreement, runTrials, tally, tallyText} from '../helpers/damage-agreement.ts'
 import {installedKafka} from '../helpers/installed-kafka.ts'
+import {sized} from '../helpers/sized.ts'
 import {type Broker, RealKafka} from './broker.ts'
 import {DAMAGE, HARMLESS} from './damage.ts'
 import {trialOn, UNSEEN_LOSSES} from './served.ts'
@@ -75,7 +76,11 @@ describe.skipIf(!install)(`wal verify agrees with Apache Kafka${skipped}`, OPTIO
     ['crashed', 'crashed-older'],
   ])('random damage: %s', {timeout: 20 * 60_000}, async (state, older) => {
     const dirs = {intact: join(work, state), older: join(work, older)}
-    const trials = await runTrials(dirs, await trialOn(kafka, () => copy(state).dir), {seed: state, count: 100, kindOf})
+    const trials = await runTrials(dirs, await trialOn(kafka, () => copy(state).dir), {
+      seed: state,
+      count: sized({long: 20, large: 100}),
+      kindOf,
+    })
     const found = await tally(dirs, trials)
     console.log(`Kafka, ${state}: ${tallyText(found)}`)
     expectAgreement(found, UNSEEN_LOSSES)

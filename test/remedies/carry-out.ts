@@ -1,11 +1,15 @@
 // Carries out the steps of `wal verify` on real brokers, and compares what survives with the stated loss.
-import {cpSync, mkdtempSync, readdirSync, realpathSync, rmSync} from 'node:fs'
+import {cpSync, mkdtempSync, realpathSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {basename, dirname, join} from 'node:path'
 import {afterAll, afterEach, beforeAll, describe, expect, it, vi} from 'vitest'
 import {ChronikError} from '../../src/base/errors.ts'
+import {NOT_READ} from '../../src/cli/wal/left-out.ts'
+import type {Loss} from '../../src/engines/api.ts'
 import {applyDamage, damageCases, nameOf} from '../helpers/damage-cases.ts'
-import {type PrintedStep, printedSteps, runScript} from './printed.ts'
+import {contentsOf} from './files.ts'
+import {type PrintedStep, printedSteps, runScript, verified} from './printed.ts'
+import {record} from './recorded.ts'
 
 const PATIENTLY = {timeout: 150_000, interval: 250}
 const MINUTES = 60_000
@@ -23,12 +27,14 @@ export interface Deployment {
   prepare(step: PrintedStep): Promise<void>
   /** Starts the first node, and does what the step says in words. */
   start(step: PrintedStep): Promise<void>
-  /** The same, after the last command. */
+  /** Stops the leader, starts the first node, lets the two that are left elect one, and starts the former leader again. */
+  startWithoutLeader(step: PrintedStep): Promise<void>
+  /** Does what the step says in words, after the last command. */
   finish?(step: PrintedStep): Promise<void>
   /** What the first node has, once it also accepts a write. */
   read(): Promise<string[]>
-  /** The stated loss names this record, other than by "at most N". */
-  isNamed(record: string, loses: string): boolean
+  /** Whether an unbounded loss includes this record. */
+  includes(loss: Loss, record: string): boolean
   stop(): Promise<void>
   close?(): Promise<void>
   kindOf?(file: string): string | undefined
@@ -42,6 +48,8 @@ export interface Scenario {
   damage(dir: string): unknown
   /** The exact number of lost records, where it is less than all that the step allows. Default: 0. */
   lost?: number | 'as stated'
+  /** The leader fails between the commands and the start of the first node. */
+  losesLeader?: boolean
 }
 
 interface Suite {
@@ -74,6 +82,7 @@ export function describeRemedies({broker, scenarios, deploy, cases}: Suite): voi
         await nodes.stop()
       }
       for (const dir of dirs) cpSync(dir, saved(dir), {recursive: true})
+      record({broker, size}, dirs[0], work)
     }, 20 * MINUTES)
     afterEach(() => nodes.stop())
     afterAll(async () => {
@@ -92,31 +101,37 @@ export function describeRemedies({broker, scenarios, deploy, cases}: Suite): voi
     }
 
     /** Returns the number of lost records. */
-    async function carryOut(step: PrintedStep, name: string): Promise<number> {
+    async function carryOut(step: PrintedStep, name: string, losesLeader = false): Promise<number> {
       const [stopped, started] = step.scripts
-      const before = readdirSync(nodes.dirs[0], {recursive: true}).sort()
+      const before = contentsOf(nodes.dirs[0])
       await nodes.prepare(step)
       await runScript(stopped, nodes.env)
-      expect(readdirSync(`${nodes.dirs[0]}.copy`, {recursive: true}).sort()).toEqual(before)
-      await nodes.start(step)
+      expect(contentsOf(`${nodes.dirs[0]}.copy`)).toEqual(before)
+      await (losesLeader ? nodes.startWithoutLeader(step) : nodes.start(step))
       if (started) await runScript(started, nodes.env)
       await nodes.finish?.(step)
       const found = new Set(await nodes.read())
       const lost = records.filter(record => !found.has(record))
       const kept = `${records.length - lost.length} of ${records.length} kept`
-      console.log(`${broker}, ${title} | ${name} | ${step.id} | ${kept} | ${step.loses}`)
-      const allowed = [...step.loses.matchAll(/at most (\d+)/g)].reduce((sum, [, count]) => sum + Number(count), 0)
-      const others = lost.filter(record => !nodes.isNamed(record, step.loses))
-      expect(others.length, `${others.slice(0, 5)} beyond "${step.loses}"`).toBeLessThanOrEqual(allowed)
+      console.log(`${broker}, ${title} | ${name} | ${step.id} | ${kept}`)
+      const allowed = step.losses.reduce((sum, loss) => sum + (loss.kind === 'bounded' ? loss.atMost : 0), 0)
+      const others = lost.filter(one => !step.losses.some(loss => nodes.includes(loss, one)))
+      expect(others.length, `${others.slice(0, 5)} beyond ${JSON.stringify(step.losses)}`).toBeLessThanOrEqual(allowed)
       return lost.length
     }
 
+    it('reads every file of an intact node, and has no step for it', async () => {
+      const {code, files} = await verified(saved(nodes.dirs[0]))
+      expect(files.filter(({summary}) => summary === NOT_READ)).toEqual([])
+      expect([code, files[0].nextSteps]).toEqual([0, undefined])
+    })
+
     it.each(
       scenarios.filter(one => one.size === size).map(one => [`${one.steps.at(-1)}: ${one.name}`, one] as const),
-    )('%s', async (_, {name, steps, damage, lost = 0}) => {
+    )('%s', async (_, {name, steps, damage, lost = 0, losesLeader}) => {
       const printed = (await damaged(damage)).slice(0, steps.length)
       expect(printed.map(({id}) => id)).toEqual(steps)
-      const found = await carryOut(printed[steps.length - 1], name)
+      const found = await carryOut(printed[steps.length - 1], name, losesLeader)
       if (lost !== 'as stated') expect(found).toBe(lost)
     })
 

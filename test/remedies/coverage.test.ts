@@ -8,7 +8,7 @@ import {KAFKA_SCENARIOS} from './kafka.ts'
 import {NATS_SCENARIOS} from './nats.ts'
 import {RABBITMQ_SCENARIOS} from './rabbitmq.ts'
 
-/** The remedies that are never printed for one node, and those that are never printed for a cluster. */
+/** The remedies that need peers, and those whose commands are carried out on one node only. */
 const BROKERS = [
   ['etcd', OF_ETCD, [...ETCD_SCENARIOS, ...YOUNG_ETCD_SCENARIOS], ['replace-member'], ['truncate-wal']],
   ['NATS', OF_NATS, NATS_SCENARIOS, ['reset-metadata', 'reset-replica'], ['write-checksum', 'create-stream']],

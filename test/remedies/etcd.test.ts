@@ -1,3 +1,4 @@
+import {sized} from '../helpers/sized.ts'
 import {describeRemedies} from './carry-out.ts'
 import {deployEtcd, ETCD_SCENARIOS, YOUNG_ETCD_SCENARIOS} from './etcd.ts'
 
@@ -5,12 +6,12 @@ describeRemedies({
   broker: 'etcd',
   scenarios: ETCD_SCENARIOS,
   deploy: (dirs, work) => deployEtcd(dirs, work, 24),
-  cases: {1: 40, 3: 15},
+  cases: {1: sized({long: 10, large: 40}), 3: sized({long: 4, large: 15})},
 })
 
 describeRemedies({
   broker: 'young etcd',
   scenarios: YOUNG_ETCD_SCENARIOS,
   deploy: (dirs, work) => deployEtcd(dirs, work, 10_000),
-  cases: {1: 30},
+  cases: {1: sized({long: 6, large: 30})},
 })

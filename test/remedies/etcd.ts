@@ -1,12 +1,12 @@
-import {cpSync, mkdirSync} from 'node:fs'
-import {dirname, join} from 'node:path'
+import {cpSync, lstatSync, realpathSync} from 'node:fs'
+import {join} from 'node:path'
 import {call} from '../../src/engines/etcd/http.ts'
 import {ETCD, SEGMENT_BYTES_VARIABLE} from '../../src/engines/etcd/program.ts'
-import {sh} from '../../src/engines/remedies.ts'
+import {sh} from '../../src/engines/remedies/commands.ts'
 import {takeAny} from '../../src/supervisor/files/ports.ts'
 import {MemberFiles} from '../engines/etcd/damage.ts'
 import {type Deployment, type Scenario, whileRunning} from './carry-out.ts'
-import {empty, find, flip, flipText, remove} from './files.ts'
+import {empty, find, flip, flipText, moveBehindLink, remove} from './files.ts'
 import {type PrintedStep, runScript} from './printed.ts'
 import {type NodeProcess, startProcess} from './processes.ts'
 import {ETCD_TOOLS, installed} from './tools.ts'
@@ -18,12 +18,18 @@ const database = (dir: string): string => join(dir, 'member/snap/db')
 const inEntry = (key: number) => (dir: string) => flipText(segments(dir), `value ${key} `)
 /** The copy is older than the WAL, like the database of a member that was killed under load. */
 const olderDatabase = (dir: string): void => cpSync(join(dir, '../../older/member/snap/db'), database(dir))
+/** etcd then runs with --wal-dir, which member/wal stands for. */
+function withWalDir(dir: string): void {
+  inEntry(KEYS)(dir)
+  moveBehindLink(join(dir, 'member/wal'), join(dir, '../fast disk'))
+}
 
 /** With snapshots, as after 10,000 entries. */
 export const ETCD_SCENARIOS: Scenario[] = [
   {name: 'torn write', size: 1, steps: ['start'], damage: dir => new MemberFiles(dir).tear(40)},
   {name: 'oldest segment', size: 1, steps: ['remove-old-segments'], damage: inEntry(2)},
   {name: 'last entry', size: 1, steps: ['restore-database'], damage: inEntry(KEYS)},
+  {name: '--wal-dir', size: 1, steps: ['restore-database'], damage: withWalDir},
   {name: 'no WAL', size: 1, steps: ['find-wal', 'restore-database'], damage: dir => remove(join(dir, 'member/wal'))},
   {
     name: 'entry after an older database',
@@ -43,7 +49,14 @@ export const ETCD_SCENARIOS: Scenario[] = [
   {name: 'torn write', size: 3, steps: ['start'], damage: dir => new MemberFiles(dir).tear(40)},
   {name: 'oldest segment', size: 3, steps: ['remove-old-segments'], damage: inEntry(2)},
   {name: 'last entry', size: 3, steps: ['replace-member'], damage: inEntry(KEYS)},
-  {name: 'database', size: 3, steps: ['replace-member'], damage: dir => empty(database(dir))},
+  {name: '--wal-dir', size: 3, steps: ['replace-member'], damage: withWalDir},
+  {
+    name: 'database, then the leader',
+    size: 3,
+    steps: ['replace-member'],
+    damage: dir => empty(database(dir)),
+    losesLeader: true,
+  },
   {name: 'last entry', size: 3, steps: ['replace-member', 'restore-database'], damage: inEntry(KEYS)},
   {
     name: 'database',
@@ -79,7 +92,9 @@ export async function deployEtcd(dirs: string[], work: string, snapshotCount: nu
   }
   const running: NodeProcess[] = []
   const launch = (i: number, state = 'new'): void => {
+    const wal = join(dirs[i], 'member/wal')
     const flags = {
+      ...(lstatSync(wal, {throwIfNoEntry: false})?.isSymbolicLink() && {'wal-dir': realpathSync(wal)}),
       name: `n${i + 1}`,
       'data-dir': dirs[i],
       'listen-client-urls': clients[i],
@@ -133,30 +148,38 @@ export async function deployEtcd(dirs: string[], work: string, snapshotCount: nu
     async start(step) {
       // "Restore the same file on each other member, with its own directory, name and URL."
       for (const i of isRestore(step) ? others : []) {
-        const [first, own] = [dirs[0], dirs[i]].map(dir => sh`${dirname(dir)}`)
-        const script = step.scripts[0]
-          .replace(/.*\n/, '')
-          .replace(/--data-dir[\s\S]*/, rest => rest.replaceAll(first, own))
-          .replace(
-            /--name \S+ --initial-advertise-peer-urls \S+/,
-            `--name n${i + 1} --initial-advertise-peer-urls ${peers[i]}`,
-          )
-        mkdirSync(dirs[i], {recursive: true})
-        await runScript(script, env)
+        const source = step.id === 'restore-backup' ? env.BACKUP : `${dirs[0]}.copy/member/snap/db`
+        const token = /--initial-cluster-token (\S+)/.exec(step.scripts[0])?.[1] ?? ''
+        const identity = sh`--name n${i + 1} --initial-advertise-peer-urls ${peers[i]}`
+        const cluster = sh`--initial-cluster ${env.INITIAL_CLUSTER} --initial-cluster-token ${token}`
+        const flags = sh`--skip-hash-check --bump-revision 1000000000 --mark-compacted`
+        remove(dirs[i])
+        await runScript(
+          sh`etcdutl snapshot restore ${source} --data-dir ${dirs[i]} ${identity} ${cluster} ${flags}`.text,
+          env,
+        )
         launch(i)
       }
       launch(0, step.id === 'replace-member' ? 'existing' : 'new')
+    },
+    async startWithoutLeader() {
+      type Status = {header: {member_id: string}; leader: string}
+      const {header, leader} = await send<Status>(1, 'maintenance/status', {})
+      const failed = header.member_id === leader ? 1 : 2
+      await running[failed].stop()
+      launch(0, 'existing')
+      await send(0, 'kv/put', {key: base64('elected'), value: base64('write')})
+      launch(failed)
     },
     async read() {
       await send(0, 'kv/put', {key: base64('new'), value: base64('write')})
       return read()
     },
-    isNamed(record, loses) {
+    includes(loss, record) {
       const key = Number(record.split(' ')[1])
-      if (loses.includes('after the backup')) return key > IN_BACKUP
-      const shown = /every write after index \d+: \w+ WAL shows (\d+|no)/.exec(loses)?.[1].replace('no', '0')
-      if (shown) return key > KEYS - Number(shown) || (loses.includes('end may be missing') && key > KEYS - 5)
-      return false
+      if (loss.kind === 'since-backup') return key > IN_BACKUP
+      // Each key has one entry. No database in these tests is older than the last five.
+      return loss.kind === 'tail' && key > KEYS - Math.max(loss.known ?? 0, 5)
     },
     async stop() {
       await Promise.all(running.splice(0).map(node => node.stop()))

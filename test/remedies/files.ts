@@ -1,5 +1,6 @@
 // Damage to the files of the scenarios.
-import {readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
+import {createHash} from 'node:crypto'
+import {readdirSync, readFileSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 
 /** The paths below `dir` that match, in order. */
@@ -33,4 +34,22 @@ export function empty(file: string): void {
 
 export function remove(...paths: string[]): void {
   for (const path of paths) rmSync(path, {recursive: true})
+}
+
+/** Moves a file or directory to `target`, and leaves a symbolic link in its place. */
+export function moveBehindLink(path: string, target: string): void {
+  renameSync(path, target)
+  symlinkSync(target, path)
+}
+
+/** The checksum of each file by its relative path, and an empty text for each directory. It follows links. */
+export function contentsOf(dir: string, prefix = ''): Record<string, string> {
+  const contents: Record<string, string> = {}
+  for (const name of readdirSync(dir)) {
+    const path = join(dir, name)
+    if (statSync(path).isDirectory())
+      Object.assign(contents, {[prefix + name]: ''}, contentsOf(path, `${prefix}${name}/`))
+    else contents[prefix + name] = createHash('sha1').update(readFileSync(path)).digest('hex')
+  }
+  return contents
 }

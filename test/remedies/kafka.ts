@@ -1,6 +1,6 @@
 import {cpSync, mkdirSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {Kafka, logLevel, Partitioners} from 'kafkajs'
+import {type Admin, Kafka, logLevel, Partitioners} from 'kafkajs'
 import {expect} from 'vitest'
 import {crc32} from '../../src/base/crc32.ts'
 import {packageRoot} from '../../src/base/package-root.ts'
@@ -22,6 +22,8 @@ import {edit, empty, find, flip, flipText, remove} from './files.ts'
 /** The leader epoch precedes the checksum. */
 const CRC_AT = 17
 const RECORDS = 30
+/** `pair` needs both replicas in sync, so a broker that stops stays an eligible leader of it. */
+const REPLICAS = {orders: [0, 1, 2], pair: [0, 1], local: [0]}
 /** Kafka has written it, by test/kafka-volume/workload.ts. */
 export const VOLUME = join(packageRoot(), 'test/fixtures/kafka-volume')
 
@@ -94,6 +96,7 @@ export const KAFKA_SCENARIOS: Scenario[] = [
     lost: 2,
   },
   {name: 'a record', size: 3, steps: ['replace-replica'], damage: inRecord('orders')},
+  {name: 'a record, then the leader', size: 3, steps: ['replace-replica'], damage: inRecord('pair'), losesLeader: true},
   {name: 'the only replica', size: 3, steps: ['cut-out-damage'], damage: inRecord('local'), lost: 1},
   {name: 'the metadata log', size: 3, steps: ['fetch-metadata'], damage: dir => flip(metadata(dir, /\.log$/), 300)},
   {name: 'quorum-state', size: 3, steps: ['remove-quorum-state'], damage: dir => empty(metadata(dir, /quorum-state/))},
@@ -178,7 +181,7 @@ export async function deployKafka(dirs: string[], work: string): Promise<Deploym
         await producer.disconnect()
       }
     })
-  const topics = dirs.length > 1 ? ['orders', 'local'] : ['orders', 'payments']
+  const topics = dirs.length > 1 ? Object.keys(REPLICAS) : ['orders', 'payments']
 
   /** Each batch and each aborted transaction before a new record. A follower serves them too. */
   async function read(): Promise<string[]> {
@@ -213,12 +216,26 @@ export async function deployKafka(dirs: string[], work: string): Promise<Deploym
     await Promise.all(running.splice(0).map(node => node.stop()))
   }
 
-  async function untilOthersLead(): Promise<void> {
-    const admin = client(1).admin()
-    const inSync = async () => (await admin.fetchTopicMetadata({topics: ['orders']})).topics[0].partitions[0].isr
-    await onNode(1, async () => expect(Math.min(...(await inSync()))).toBeOneOf([1, 2])).finally(() =>
-      admin.disconnect(),
-    )
+  /** Waits until broker `i` reports a state that `check` accepts. */
+  async function untilReported(i: number, check: (admin: Admin) => Promise<void>): Promise<void> {
+    await onNode(i, async () => {
+      const admin = client(i).admin()
+      try {
+        await admin.connect()
+        await check(admin)
+      } finally {
+        await admin.disconnect()
+      }
+    })
+  }
+
+  /** Waits until exactly these of the replicas of `orders` and `pair` are in sync. */
+  async function untilInSync(...brokers: number[]): Promise<void> {
+    await untilReported(1, async admin => {
+      const {topics: found} = await admin.fetchTopicMetadata({topics: ['orders', 'pair']})
+      for (const {replicas, isr} of found.flatMap(({partitions}) => partitions))
+        expect(isr.sort()).toEqual(replicas.filter(id => brokers.includes(id)))
+    })
   }
 
   async function writeCluster(): Promise<void> {
@@ -226,10 +243,13 @@ export async function deployKafka(dirs: string[], work: string): Promise<Deploym
     for (const [i, dir] of dirs.entries()) await kafka.format(dir, settingsOf(i), ['--initial-controllers', initial])
     await launch(0, 1, 2)
     const admin = client(0).admin()
-    const configEntries = Object.entries({'segment.ms': '9500', 'index.interval.bytes': '150'}).map(
-      ([name, value]) => ({name, value}),
-    )
-    for (const [topic, replicas] of Object.entries({orders: [0, 1, 2], local: [0]})) {
+    for (const [topic, replicas] of Object.entries(REPLICAS)) {
+      const settings = {
+        'segment.ms': 9_500,
+        'index.interval.bytes': 150,
+        'min.insync.replicas': topic === 'pair' ? 2 : 1,
+      }
+      const configEntries = Object.entries(settings).map(([name, value]) => ({name, value: `${value}`}))
       const config = {topic, configEntries, replicaAssignment: [{partition: 0, replicas}]}
       await onNode(0, () => admin.createTopics({topics: [config], waitForLeaders: false, timeout: 60_000}))
       // Kafka rolls segments by the timestamps of records.
@@ -245,9 +265,10 @@ export async function deployKafka(dirs: string[], work: string): Promise<Deploym
       if (dirs.length > 1) {
         await writeCluster()
         const records = await read()
-        // Otherwise the first broker may be the last one in sync, which the others would wait for.
+        // If the first broker were the last one in sync, the others would have no leader without it.
+        await untilInSync(0, 1, 2)
         await running[0].stop()
-        await untilOthersLead()
+        await untilInSync(1, 2)
         running.shift()
         return records
       }
@@ -264,13 +285,23 @@ export async function deployKafka(dirs: string[], work: string): Promise<Deploym
     async prepare() {
       if (dirs.length === 1) return
       await launch(1, 2)
-      await untilOthersLead()
+      await untilInSync(1, 2)
     },
     start: async () => void (await launch(0)),
+    async startWithoutLeader() {
+      await running[1].stop()
+      await launch(0)
+      // The controller elects a leader for `pair`, if any, in the step in which it changes the brokers.
+      await untilReported(2, async admin => {
+        const {brokers} = await admin.describeCluster()
+        expect(brokers.map(({nodeId}) => nodeId).sort()).toEqual([0, 2])
+      })
+      await launch(1)
+    },
     read,
-    isNamed(record, loses) {
+    includes(loss, record) {
       const [partition, offset] = record.split(' ')
-      return Number(offset) >= Number(new RegExp(`of ${partition} from offset (\\d+) on`).exec(loses)?.[1])
+      return loss.kind === 'tail' && loss.log === partition && Number(offset) >= loss.from
     },
     stop,
     close: () => kafka.close(),

@@ -10,11 +10,11 @@ import {type Deployment, type Scenario, whileRunning} from './carry-out.ts'
 import {edit, empty, find, flip, flipText, remove} from './files.ts'
 import {runScript} from './printed.ts'
 import {type NodeProcess, startProcess} from './processes.ts'
-import {installed, NATS_CLI} from './tools.ts'
+import {installed, NATS_CLI, withChronik} from './tools.ts'
 
 const HOST = '127.0.0.1'
 const [MESSAGES, IN_BACKUP] = [60, 40]
-/** `orders` is on every server and has a consumer. `local` is on the first. */
+/** `orders` is on every server and has two consumers. `local` is on the first. */
 const STREAMS = ['orders', 'local']
 const of = (dir: string, stream: string, file: string): string => join(dir, 'jetstream/$G/streams', stream, file)
 const blocks = (dir: string, stream: string): string[] => find(of(dir, stream, 'msgs'), /\.blk$/)
@@ -23,7 +23,12 @@ const inMessages =
   (dir: string) =>
     numbers.map(n => flipText(blocks(dir, stream), `${stream} ${n} `))
 const tear = (stream: string) => (dir: string) => edit(blocks(dir, stream).at(-1)!, bytes => bytes.subarray(0, -9))
-const consumer = (dir: string, file: string): string => of(dir, 'orders', `obs/billing/${file}`)
+const consumer = (dir: string, file: string, name = 'billing'): string => of(dir, 'orders', `obs/${name}/${file}`)
+/** `audit` has the deliver policy `new`, and has not read any message. */
+const BACKLOG = 'the backlog of audit'
+function inBothStates(dir: string): void {
+  for (const name of ['audit', 'billing']) flip(consumer(dir, 'o.dat', name), 0)
+}
 const AFTER_BACKUP = MESSAGES - IN_BACKUP
 
 export const NATS_SCENARIOS: Scenario[] = [
@@ -32,7 +37,8 @@ export const NATS_SCENARIOS: Scenario[] = [
   {name: "a consumer's meta.sum", size: 1, steps: ['write-checksum'], damage: dir => remove(consumer(dir, 'meta.sum'))},
   {name: 'empty meta.inf', size: 1, steps: ['create-stream'], damage: dir => empty(of(dir, 'orders', 'meta.inf'))},
   {name: 'changed meta.inf', size: 1, steps: ['create-stream'], damage: dir => flip(of(dir, 'orders', 'meta.inf'), 70)},
-  {name: 'o.dat', size: 1, steps: ['reset-consumer'], damage: dir => flip(consumer(dir, 'o.dat'), 0)},
+  {name: 'o.dat', size: 1, steps: ['reset-consumer'], damage: inBothStates},
+  {name: 'no o.dat', size: 1, steps: ['reset-consumer'], damage: dir => remove(consumer(dir, 'o.dat', 'audit'))},
   {name: 'three messages', size: 1, steps: ['cut-out-damage'], damage: inMessages('orders', 3, 7, 50), lost: 3},
   {
     name: 'a message and meta.inf',
@@ -58,6 +64,13 @@ export const NATS_SCENARIOS: Scenario[] = [
   {name: 'torn write', size: 3, steps: ['start'], damage: tear('orders')},
   {name: 'snapshot', size: 3, steps: ['reset-metadata'], damage: dir => flip(find(dir, /_meta_.*snap\./).at(-1)!, 30)},
   {name: 'a message', size: 3, steps: ['reset-replica'], damage: inMessages('orders', 3)},
+  {
+    name: 'a message, then the leader',
+    size: 3,
+    steps: ['reset-replica'],
+    damage: inMessages('orders', 3),
+    losesLeader: true,
+  },
   {name: "a stream's group", size: 3, steps: ['reset-replica'], damage: dir => flip(find(dir, /S-R3.*snap\./)[0], 30)},
   {
     name: "a consumer's group",
@@ -65,7 +78,7 @@ export const NATS_SCENARIOS: Scenario[] = [
     steps: ['reset-replica'],
     damage: dir => flip(find(dir, /C-R3.*snap\./)[0], 30),
   },
-  {name: 'o.dat', size: 3, steps: ['reset-consumer'], damage: dir => flip(consumer(dir, 'o.dat'), 0)},
+  {name: 'o.dat', size: 3, steps: ['reset-consumer'], damage: inBothStates},
   {name: 'the only replica', size: 3, steps: ['cut-out-damage'], damage: inMessages('local', 3), lost: 1},
   {
     name: 'a block',
@@ -86,9 +99,10 @@ export const NATS_SCENARIOS: Scenario[] = [
 export async function deployNats(dirs: string[], work: string): Promise<Deployment> {
   const ports = await takeAny(3 * dirs.length)
   const env = {
-    PATH: await installed([NATS_SERVER, NATS_CLI]),
+    PATH: withChronik(work, await installed([NATS_SERVER, NATS_CLI])),
     HOME: work,
     XDG_CONFIG_HOME: work,
+    XDG_STATE_HOME: work,
     NATS_URL: `nats://${HOST}:${ports[0]}`,
     NATS_TIMEOUT: '30s',
     BACKUP: join(work, 'backup'),
@@ -142,6 +156,8 @@ export async function deployNats(dirs: string[], work: string): Promise<Deployme
       for (const [i, name] of STREAMS.entries())
         await ask(0, ({streams}) => streams.add({name, subjects: [`${name}.*`], max_bytes: 120_000, ...configs[i]}))
       await ask(0, ({consumers}) => consumers.add('orders', {durable_name: 'billing', ack_policy: 'explicit'}))
+      const audit = {durable_name: 'audit', ack_policy: 'explicit', deliver_policy: 'new'} as const
+      await ask(0, ({consumers}) => consumers.add('orders', audit))
       await publish(1, IN_BACKUP)
       await ask(0, async manager =>
         (await (await manager.jetstream().consumers.get('orders', 'billing')).next())?.ackAck(),
@@ -152,7 +168,7 @@ export async function deployNats(dirs: string[], work: string): Promise<Deployme
       cpSync(dirs[0], older, {recursive: true})
       for (const i of dirs.keys()) launch(i)
       await publish(IN_BACKUP + 1, MESSAGES)
-      return STREAMS.flatMap(name => Array.from({length: MESSAGES}, (_, i) => `${name} ${i + 1}`))
+      return [BACKLOG, ...STREAMS.flatMap(name => Array.from({length: MESSAGES}, (_, i) => `${name} ${i + 1}`))]
     },
     async prepare() {
       if (dirs.length === 1) return
@@ -164,6 +180,15 @@ export async function deployNats(dirs: string[], work: string): Promise<Deployme
       await ask(0, manager => manager.getAccountInfo())
       // All servers are online once a stream can be placed on them.
       if (id === 'restore-stream') await ask(0, ({streams}) => streams.add({name: 'probe', num_replicas: dirs.length}))
+    },
+    async startWithoutLeader() {
+      const {cluster} = await ask(1, ({streams}) => streams.info('orders'))
+      const failed = cluster?.leader === 'n2' ? 1 : 2
+      await running[failed].stop()
+      launch(0)
+      // An empty replica may refuse to vote, so this waits only for the leader of the metadata.
+      await ask(0, manager => manager.getAccountInfo())
+      launch(failed)
     },
     async finish({id}) {
       if (!id.includes('create-stream')) return
@@ -183,12 +208,13 @@ export async function deployNats(dirs: string[], work: string): Promise<Deployme
           }
         })
       }
-      return found
+      const {delivered} = await ask(0, ({consumers}) => consumers.info('orders', 'audit'))
+      return delivered.stream_seq === 0 ? [BACKLOG, ...found] : found
     },
-    isNamed(record, loses) {
+    includes(loss, record) {
       const [name, sequence] = record.split(' ')
-      if (loses.includes('after the backup')) return name === 'orders' && Number(sequence) > IN_BACKUP
-      return Number(sequence) > Number(new RegExp(`of ${name} after sequence (\\d+)`).exec(loses)?.[1])
+      if (loss.kind === 'since-backup') return name === 'orders' && Number(sequence) > IN_BACKUP
+      return loss.kind === 'tail' && loss.log === name && Number(sequence) >= loss.from
     },
     stop: () => stop(),
     kindOf: file => file.replace(/([SC])-R\d\w-\w+/, '$1').replace(/\d+/g, '#'),

@@ -1,9 +1,9 @@
 // The steps of `wal verify`, as an operator reads them.
 import {execa} from 'execa'
-import {detect} from '../../src/cli/wal/inspect-command.ts'
+import {detect, nodesOf} from '../../src/cli/wal/inspect-command.ts'
 import {verify} from '../../src/cli/wal/verify.ts'
-import type {NextStep} from '../../src/engines/api.ts'
-import {START_LINE} from '../../src/engines/remedies.ts'
+import type {Loss, NextStep} from '../../src/engines/api.ts'
+import {START_LINE} from '../../src/engines/remedies/script.ts'
 
 export interface PrintedStep {
   /** The ids of its remedies, from `--json`, joined by `+`. */
@@ -11,27 +11,52 @@ export interface PrintedStep {
   text: string
   /** The commands before and after the start of the node. Empty for a step in words. */
   scripts: string[]
-  loses: string
+  /** From `--json`. */
+  losses: readonly Loss[]
+}
+
+export interface VerifiedFile {
+  file: string
+  verdict: string
+  summary?: string
+  willStart?: boolean | null
+  nextSteps?: NextStep[]
+}
+
+/** Runs `wal verify --json`. */
+export async function verified(...paths: string[]): Promise<{code: number; files: VerifiedFile[]}> {
+  const files: VerifiedFile[] = []
+  const code = await runVerify(paths, {asJson: true, out() {}, json: (row: VerifiedFile) => files.push(row)})
+  return {code, files}
 }
 
 export async function printedSteps(path: string): Promise<PrintedStep[]> {
-  const [lines, rows]: [string[], Array<{nextSteps?: NextStep[]}>] = [[], []]
-  for (const asJson of [false, true]) {
-    const screen = {asJson, out: (line: string) => lines.push(line), json: (row: object) => rows.push(row)}
-    const inspection = {targets: [path], cluster: '', dir: path, group: undefined, ...screen}
-    await verify(await detect([{name: path, path}]), inspection)
-  }
+  const lines: string[] = []
+  await runVerify([path], {asJson: false, out: line => lines.push(line), json() {}})
+  const [{nextSteps = []}] = (await verified(path)).files
   const [, ...steps] = lines.join('\n').split('\n\nNot checked')[0].split('\n- ')
   return steps.map((step, i) => {
-    const [before, after] = step.split('\n  This loses ')
-    const commands = before.split('\n').filter(line => line.startsWith('    '))
+    const commands = step.split('\n').filter(line => line.startsWith('    '))
     return {
-      id: rows[0].nextSteps?.[i].remedies?.join('+') ?? '',
-      text: before.split('\n    ')[0].replace(/\s+/g, ' '),
-      scripts: commands.length > 0 ? commands.join('\n').split(START_LINE) : [],
-      loses: after.replace(/\n +https:.*/, '').replace(/\s+/g, ' '),
+      id: nextSteps[i].remedies?.join('+') ?? '',
+      text: nextSteps[i].text,
+      scripts: commands.length > 0 ? `${commands.join('\n')}\n`.split(START_LINE) : [],
+      losses: nextSteps[i].losses ?? [],
     }
   })
+}
+
+interface Screen {
+  asJson: boolean
+  out(line: string): void
+  json(row: VerifiedFile): void
+}
+
+async function runVerify(paths: string[], screen: Screen): Promise<number> {
+  const given = paths.map(path => ({name: path, path}))
+  const {targets, absent} = await nodesOf(given, undefined, false)
+  const inspection = {targets: targets.map(({name}) => name), absent, cluster: '', dir: paths[0], group: undefined}
+  return verify(await detect(targets), {...inspection, ...screen})
 }
 
 export async function runScript(script: string, env: Record<string, string>): Promise<string> {

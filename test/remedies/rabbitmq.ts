@@ -3,6 +3,7 @@ import {dirname, join} from 'node:path'
 import {type ConfirmChannel, connect} from 'amqplib'
 import {expect} from 'vitest'
 import {findServer} from '../../src/engines/rabbitmq/program.ts'
+import {LOST_FSYNC} from '../../src/engines/remedies/loss.ts'
 import {takeAny} from '../../src/supervisor/files/ports.ts'
 import {installRabbitMq, RABBITMQ_SERVER} from '../helpers/installed-rabbitmq.ts'
 import {kindOf} from '../rabbitmq-volume/workload.ts'
@@ -42,7 +43,7 @@ export const RABBITMQ_SCENARIOS: Scenario[] = [
     damage: dir => flipText(find(dir, /quorum\/.*\.segment$/), 'orders 7 '),
   },
   {name: 'a message in the WAL', size: 3, steps: ['truncate-wal', 'replace-node'], damage: inWal, lost: MESSAGES},
-  {name: 'a message in the WAL', size: 3, steps: ['truncate-wal'], damage: inWal},
+  {name: 'a message in the WAL, then the leader', size: 3, steps: ['truncate-wal'], damage: inWal, losesLeader: true},
 ]
 
 export async function deployRabbitMq(dirs: string[], work: string): Promise<Deployment> {
@@ -117,14 +118,18 @@ export async function deployRabbitMq(dirs: string[], work: string): Promise<Depl
       }
     })
   }
+  async function quorumStatus(i: number): Promise<Array<Record<string, unknown>>> {
+    const status = await runScript(
+      `rabbitmq-queues -n n${i + 1}@localhost -q quorum_status orders --formatter json`,
+      env,
+    )
+    return JSON.parse(status).map((row: object) => (Array.isArray(row) ? Object.fromEntries(row) : row))
+  }
   /** The first node is a voter of the quorum queue, and has all entries. */
   const untilCurrent = (): Promise<void> =>
     whileRunning(running[0], async () => {
       if (dirs.length === 1) return
-      const status = await runScript('rabbitmq-queues -n n1@localhost -q quorum_status orders --formatter json', env)
-      const rows: Array<Record<string, unknown>> = JSON.parse(status).map((row: object) =>
-        Array.isArray(row) ? Object.fromEntries(row) : row,
-      )
+      const rows = await quorumStatus(0)
       const states = rows.map(row => [row.Membership, row['Last Log Index']])
       expect(states).toEqual(dirs.map(() => ['voter', states[0][1] || 'an index']))
     })
@@ -149,6 +154,14 @@ export async function deployRabbitMq(dirs: string[], work: string): Promise<Depl
     },
     prepare: () => launch(...[...dirs.keys()].slice(1)),
     start: () => launch(0),
+    async startWithoutLeader() {
+      const leader = (await quorumStatus(1)).find(row => row['Raft State'] === 'leader')
+      const failed = leader?.['Node Name'] === 'n2@localhost' ? 1 : 2
+      await running[failed].stop()
+      await launch(0)
+      await publish('orders', ['elected'])
+      await launch(failed)
+    },
     async read() {
       const found: string[] = []
       for (const queue of Object.keys(QUEUES)) {
@@ -161,10 +174,15 @@ export async function deployRabbitMq(dirs: string[], work: string): Promise<Depl
       }
       return found
     },
-    isNamed: (record, loses) =>
-      record.startsWith('classic')
-        ? loses.includes('classic queue')
-        : /all later entries of the quorum|unless the disk/.test(loses) && Number(record.split(' ')[1]) > MESSAGES / 2,
+    includes(loss, record) {
+      // The WAL has the second half of the messages, and only a disk that loses fsynced data cuts those off.
+      const isInWal = record.startsWith('orders') && Number(record.split(' ')[1]) > MESSAGES / 2
+      if (loss.kind === 'none') return isInWal && loss.unless === LOST_FSYNC
+      if (loss.kind !== 'unbounded') return false
+      return record.startsWith('classic')
+        ? loss.what.includes('classic queue')
+        : isInWal && loss.what.includes('entries')
+    },
     stop: () => stop(),
     close: () => epmd.stop(),
     kindOf,

@@ -1,37 +1,60 @@
-import {execFileSync} from 'node:child_process'
-import {mkdirSync, readFileSync, writeFileSync} from 'node:fs'
+// The mechanism that all remedies share, with made-up ones.
+import {existsSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, describe, expect, it} from 'vitest'
-import {cutOut, type Remedy, sh, stepsOf, Variable} from '../../src/engines/remedies.ts'
+import {afterAll, beforeEach, describe, expect, it} from 'vitest'
+import type {Loss} from '../../src/engines/api.ts'
+import {type Commands, cutOut, emptyDirectory, removeFile, sh, Variable} from '../../src/engines/remedies/commands.ts'
+import {stated} from '../../src/engines/remedies/loss.ts'
+import {START_LINE} from '../../src/engines/remedies/script.ts'
+import {type Remedy, stepsOf} from '../../src/engines/remedies/steps.ts'
 import {Home} from '../helpers/chronik.ts'
+import {contentsOf} from './files.ts'
+import {Stubs} from './shell.ts'
+
+interface Damage {
+  kind: string
+  file: string
+  log?: string
+}
 
 const home = new Home()
 afterAll(() => home.remove())
 
-type Damage = {kind: string; log?: string}
-const remedy = (id: string, kinds: string, replaces?: 'node' | 'log'): Remedy<Damage, {dir: string}> => ({
-  id,
-  replaces,
-  applies: ({kind}) => kinds.includes(kind),
-  text: id,
-  commands: () => ({stopped: [id]}),
-  loses: 'nothing',
+let work: string
+let dir: string
+let file: string
+let stubs: Stubs
+beforeEach(() => {
+  work = mkdtempSync(join(home.dir, 'steps-'))
+  dir = join(work, `it's "the" $data! *`)
+  file = join(dir, 'log')
+  mkdirSync(dir)
+  writeFileSync(file, '0123456789')
+  stubs = new Stubs(work)
+  stubs.add('tool')
 })
 
-it('prints no command where a remedy has not been carried out', () => {
-  const [step] = stepsOf([{...remedy('cut', 's'), commands: () => undefined}], [{kind: 's'}], {dir: home.dir})
-  expect([step.remedies, step.commands]).toEqual([['cut'], undefined])
-})
+function remedy(id: string, kinds: string, replaces?: 'node' | 'log'): Remedy<Damage, {dir: string}> {
+  return {id, replaces, applies: ({kind}) => kinds.includes(kind), text: id, commands: () => ({}), losses: []}
+}
 
-const REMEDIES = [
-  remedy('index', 'i'),
-  remedy('replica', 's', 'log'),
-  remedy('cut', 's'),
-  remedy('backup', 'sx', 'node'),
-]
+function stepWith(commands: Commands | undefined, damaged = file) {
+  return stepsOf([{...remedy('only', 's'), commands: () => commands}], [{kind: 's', file: damaged}], {dir})[0]
+}
+
+function scriptWith(commands: Commands): string {
+  return `${stepWith(commands).commands?.join('\n')}\n`
+}
 
 describe('the steps', () => {
-  it.each<[string, Damage[], string[]]>([
+  const REMEDIES = [
+    remedy('index', 'i'),
+    remedy('replica', 's', 'log'),
+    remedy('cut', 's'),
+    remedy('backup', 'sx', 'node'),
+  ]
+
+  it.each<[string, Array<Omit<Damage, 'file'>>, string[]]>([
     ['no damage', [], []],
     ['one file', [{kind: 's', log: 'a'}], ['replica', 'cut', 'backup']],
     [
@@ -52,42 +75,124 @@ describe('the steps', () => {
     ],
     ['damage that only a backup repairs', [{kind: 'i'}, {kind: 'x'}], ['backup']],
   ])('each deal with all damage: %s', (_, damages, ids) => {
-    expect(stepsOf(REMEDIES, damages, {dir: '/data'}).map(({remedies}) => `${remedies}`)).toEqual(ids)
+    const steps = stepsOf(
+      REMEDIES,
+      damages.map(damage => ({...damage, file})),
+      {dir},
+    )
+    expect(steps.map(({remedies}) => `${remedies}`)).toEqual(ids)
   })
 
-  it('begin with a copy under a new name, and end if that fails', () => {
-    const dir = join(home.dir, 'data')
-    mkdirSync(`${dir}.copy`)
-    const [{commands}] = stepsOf(REMEDIES, [{kind: 'i'}], {dir})
-    expect(commands).toEqual([`cp -a ${dir} ${dir}.copy2 &&`, 'index'])
+  it('have no command where the remedy has none', () => {
+    expect(stepWith(undefined)).toMatchObject({remedies: ['only'], commands: undefined})
   })
 
-  it.each(['\n', '\t', '\x1b', '\u202e'])('are words if a path has the character %j', character => {
-    expect(stepsOf(REMEDIES, [{kind: 'i'}], {dir: `/a${character}b`})).toMatchObject([{commands: undefined}])
+  it('have no command for a file that the copy would not have', () => {
+    const beside = join(work, 'flags')
+    expect(stepWith({stopped: [removeFile(beside)]}, beside).commands).toBeUndefined()
+  })
+
+  it.each(['\n', '\t', '\x1b', '\u202e'])('have no command if a path has the character %j', character => {
+    expect(stepWith({stopped: [removeFile(join(dir, `a${character}b`))]}).commands).toBeUndefined()
+  })
+
+  it.each(['absent', '.', '..'])('only ask for readable files if a link leads to %s', target => {
+    symlinkSync(target, join(dir, 'link'))
+    expect(stepWith({})).toMatchObject({remedies: ['make-readable'], losses: []})
   })
 })
 
-describe('a command', () => {
-  const run = (script: string): string => execFileSync('sh', ['-c', script], {encoding: 'utf8', stdio: 'pipe'})
+describe('a script', () => {
+  const inTwoParts = (): Commands => ({stopped: [removeFile(file)], started: [sh`tool ${new Variable('VALUE')}`]})
 
   it.each(["it's", '$G', 'a b', '~', '*', '`id`', 'a;b'])('passes %s on as it is', word => {
-    expect(run(sh`printf %s ${word}`)).toBe(word)
-  })
-
-  it('fails if its variable is not set', () => {
-    expect(() => run(sh`echo ${new Variable('CHRONIK_UNSET')}`)).toThrow(/CHRONIK_UNSET/)
+    expect(stubs.run(sh`printf %s ${word}`.text).stdout).toBe(word)
   })
 
   it('cuts several ranges out of a file', () => {
-    const dir = join(home.dir, 'cut')
-    mkdirSync(dir)
-    writeFileSync(join(dir, 'log'), '0123456789')
-    const ranges = [0, 4, 8].map(at => ({at, bytes: 2}))
-    const cut: Remedy<Damage, {dir: string}> = {
-      ...remedy('cut', 's'),
-      commands: (_, node, copy) => ({stopped: cutOut(join(dir, 'log'), ranges, node, copy)}),
-    }
-    run(stepsOf([cut], [{kind: 's'}], {dir})[0].commands!.join('\n'))
+    const ranges = [4, 0, 8].map(at => ({at, bytes: 2}))
+    expect(stubs.run(scriptWith({stopped: cutOut(file, ranges, dir)})).code).toBe(0)
     expect([dir, `${dir}.copy`].map(one => readFileSync(join(one, 'log'), 'utf8'))).toEqual(['2367', '0123456789'])
+  })
+
+  it('empties a directory that is a link, and keeps the link', () => {
+    mkdirSync(join(work, 'disk/lost+found'), {recursive: true})
+    writeFileSync(join(work, 'disk/.hidden'), '')
+    symlinkSync('../disk', join(dir, 'wal'))
+    expect(stubs.run(scriptWith({stopped: [emptyDirectory(join(dir, 'wal'))]})).code).toBe(0)
+    expect(Object.keys(contentsOf(join(dir, 'wal')))).toEqual(['lost+found'])
+  })
+
+  it('copies to an unused name by default', () => {
+    symlinkSync('absent', `${dir}.copy`)
+    expect(stubs.run(scriptWith({})).code).toBe(0)
+    expect(contentsOf(`${dir}.copy2`)).toEqual(contentsOf(dir))
+  })
+
+  it('refuses a place for the copy that a link leads to', () => {
+    mkdirSync(join(work, 'disk'))
+    symlinkSync('../disk', join(dir, 'wal'))
+    expect(stubs.run(scriptWith({}), {env: {COPY: join(work, 'disk/copy')}}).code).toBe(1)
+    expect(contentsOf(join(work, 'disk'))).toEqual({})
+  })
+
+  it('runs its second part in another shell, and only once', () => {
+    const [first, second] = scriptWith(inTwoParts()).split(START_LINE)
+    const codes = [second, first, second, second].map(part => stubs.run(part, {env: {VALUE: 'x'}}).code)
+    expect([codes, stubs.takeCalls()]).toEqual([[1, 0, 0, 1], ['tool x']])
+  })
+
+  it("does not run its second part after another step's first", () => {
+    const [, second] = scriptWith(inTwoParts()).split(START_LINE)
+    const [other] = scriptWith({started: [sh`tool other`]}).split(START_LINE)
+    expect([other, second].map(part => stubs.run(part, {env: {VALUE: 'x'}}).code)).toEqual([0, 1])
+  })
+
+  describe.each([['sh'], ['sh', '-i'], ['bash'], ['bash', '--norc', '-i']].map(shell => ({shell})))('in $shell', ({
+    shell,
+  }) => {
+    /** The shell must still be open afterwards, and without the script's variables. */
+    function paste(script: string, env: Record<string, string> = {}): string {
+      return stubs.run(`${script}echo "exit $? \${copy-}"\n`, {shell, env}).stdout.trim()
+    }
+
+    it('runs to its end, despite aliases that would ask', () => {
+      expect(paste(`alias rm='rm -i' cp='cp -i'\n${scriptWith(inTwoParts())}`, {VALUE: 'x'})).toBe('exit 0')
+      expect([existsSync(file), stubs.takeCalls()]).toEqual([false, ['tool x']])
+    })
+
+    it('does nothing without its variable', () => {
+      expect(paste(scriptWith(inTwoParts()), {VALEU: 'x'})).toBe('exit 1')
+      expect([existsSync(file), existsSync(`${dir}.copy`), stubs.takeCalls()]).toEqual([true, false, []])
+    })
+
+    it('stops at the first command that fails, also across the start', () => {
+      expect(paste(scriptWith({stopped: [sh`false`, removeFile(file)], started: [sh`tool`]}))).toBe('exit 1')
+      expect([existsSync(file), stubs.takeCalls()]).toEqual([true, []])
+    })
+  })
+})
+
+describe('the sentence about a loss', () => {
+  const kept: Loss = {kind: 'none', what: 'record'}
+  const counted: Loss = {kind: 'bounded', atMost: 2, unit: 'record', log: 'a'}
+
+  it.each<[Loss[], string]>([
+    [[], 'nothing'],
+    [[kept, kept], 'no record'],
+    [[kept, counted], 'at most 2 records of a'],
+    [[{...kept, unless: 'X'}, counted], 'at most 2 records of a; and no other record, unless X'],
+    [[kept, {...kept, unless: 'X'}], 'no record, unless X'],
+    [[kept, {kind: 'state', what: 'nodes'}], 'no record; but it loses nodes'],
+  ])('for %j', (losses, sentence) => {
+    expect(stated(losses).loses).toBe(sentence)
+  })
+
+  it.each<Loss>([
+    {kind: 'tail', unit: 'message', log: 'a', from: 3},
+    {kind: 'since-backup', what: 'writes'},
+    {kind: 'unbounded', what: 'keys'},
+  ])('calls a loss of the kind $kind unbounded', loss => {
+    expect(stated([counted, loss]).loses).toContain('unbounded')
   })
 })

@@ -1,7 +1,11 @@
 // The brokers' own tools, which are installed like the brokers.
+import {mkdirSync, writeFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {packageRoot} from '../../src/base/package-root.ts'
 import {ETCD} from '../../src/engines/etcd/program.ts'
 import {type GoProgram, installProgram} from '../../src/engines/go-program.ts'
 import {NATS_SERVER} from '../../src/engines/nats/program.ts'
+import {sh} from '../../src/engines/remedies/commands.ts'
 
 /** `go install` refuses etcd's own modules, whose go.mod files have replace directives. */
 function etcdTool(name: string): GoProgram {
@@ -30,4 +34,13 @@ export async function installed(programs: readonly GoProgram[]): Promise<string>
   const homes: string[] = []
   for (const program of programs) homes.push((await installProgram(program, {options: {}, log() {}})).home)
   return [...homes, process.env.PATH].join(':')
+}
+
+/** Returns a PATH that also has the chronik of this checkout. */
+export function withChronik(work: string, path: string): string {
+  const bin = join(work, 'bin')
+  mkdirSync(bin)
+  const command = sh`exec ${process.execPath} ${join(packageRoot(), 'bin/run.js')} "$@"`
+  writeFileSync(join(bin, 'chronik'), `#!/bin/sh\n${command.text}\n`, {mode: 0o755})
+  return `${bin}:${path}`
 }

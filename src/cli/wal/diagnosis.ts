@@ -1,11 +1,14 @@
 // What the checked files say about each node: whether it will start, and what to do next.
+import {distinct, groupedBy} from '../../base/lists.ts'
 import type {NextStep} from '../../engines/api.ts'
+import {isScript} from '../../engines/remedies/script.ts'
 import {wrap} from '../terminal.ts'
 import type {CheckedFile, Prediction} from './inspector.ts'
 
 const ADVICE =
-  "Stop the node, and take the first step that applies, as the broker's user. If these files are a copy, put them " +
-  "in place of the node's own before you start it."
+  "Stop the node, and take the first step that applies, as root or as the broker's user. Paste all its lines into sh " +
+  'or bash. To choose the place of the copy, set COPY to a new directory. If these files are a copy already, replace ' +
+  "the node's own directory with them before you start it."
 
 export interface Diagnosis {
   label: string
@@ -21,23 +24,20 @@ export function diagnose(all: readonly CheckedFile[]): Map<string, Diagnosis> {
   for (const label of new Set(all.map(file => file.label))) {
     const files = all.filter(file => file.label === label)
     const [prediction] = files.flatMap(file => file.nextStart ?? []).sort((a, b) => a.rank - b.rank)
-    const steps = new Map(files.flatMap(file => file.nextSteps ?? []).map(step => [step.text, step]))
-    nodes.set(label, {label, files, prediction, steps: [...steps.values()]})
+    const steps = distinct(files.flatMap(file => file.nextSteps ?? []))
+    const byContent = new Map(steps.map(step => [JSON.stringify(step), step]))
+    nodes.set(label, {label, files, prediction, steps: [...byContent.values()]})
   }
   return nodes
 }
 
 /** Nodes with the same steps share one list. */
 export function stepLines(nodes: readonly Diagnosis[]): string[] {
-  const labels = new Map<string, string[]>()
-  for (const {label, steps} of nodes.filter(node => node.steps.length > 0)) {
-    const text = steps.flatMap(linesOf).join('\n')
-    labels.set(text, [...(labels.get(text) ?? []), label])
-  }
-  return [...labels].flatMap(([text, names]) => [
+  const withSteps = nodes.filter(({steps}) => steps.length > 0)
+  return [...groupedBy(withSteps, ({steps}) => steps.flatMap(linesOf).join('\n'))].flatMap(([text, alike]) => [
     '',
-    nodes.length > 1 ? `Next step for ${names.join(', ')}:` : 'Next step:',
-    ...(text.includes('\n    cp -a ') ? wrap(ADVICE, 0).split('\n') : []),
+    nodes.length > 1 ? `Next step for ${alike.map(({label}) => label).join(', ')}:` : 'Next step:',
+    ...(alike[0].steps.some(({commands}) => isScript(commands)) ? wrap(ADVICE, 0).split('\n') : []),
     ...text.split('\n'),
   ])
 }

@@ -33,7 +33,12 @@ export async function diff(inspector: Inspector, inspection: Inspection): Promis
 
 /** It has the fields of a comparison, with some other replica on the left. */
 function absentJson({node, path, why}: Absent, other: Comparison | undefined): object {
-  const right = {node, dir: path, damaged: false, absent: why === 'is missing' ? 'missing' : 'empty'}
+  const right = {
+    node,
+    dir: path,
+    damaged: false,
+    absent: why === 'is empty' || why === 'has no log' ? 'empty' : 'missing',
+  }
   const left = {...other?.sides[0].json, damaged: other?.sides[0].damage !== undefined}
   return {group: other?.log ?? null, verdict: 'apart', left, right, same: null, at: null}
 }

@@ -5,7 +5,7 @@ import {type EngineRef, engineOf, engineOfFiles, ownDiskReader, resolveEngine} f
 import {type DiskFormat, formatOf, formatOfNode, isNodeDirectory} from '../../inspect/format.ts'
 import {isKafkaNode} from '../../inspect/kafka/node.ts'
 import {findOtherFormat} from '../../inspect/other-formats.ts'
-import {nodeFiles} from '../../io/node/read-only-files.ts'
+import {linkedFiles} from '../../io/node/linked-files.ts'
 import {readSpecFile, specPath} from '../../supervisor/files/spec.ts'
 import {BaseCommand} from '../base.ts'
 import {groupFlags, groupOf, type NodeChoice, nodeFlags, selectorOf} from '../nodes.ts'
@@ -50,7 +50,8 @@ export abstract class InspectCommand extends BaseCommand {
     const {targets, absent} = await nodesOf(given, engine, this.namesAbsentNodes)
     if (this.namesAbsentNodes && args.length === 0) absent.push(...missingNodes(dir))
     const words = args.length > 0 ? targets.map(({name}) => name) : []
-    const inspection = {...this.screen, targets: words, absent, cluster, dir, group}
+    const hint = (command: string): string => this.hint(command)
+    const inspection = {...this.screen, targets: words, absent, cluster, dir, group, hint}
     return [(engine && (await inspectorOfEngine(engine, targets))) ?? (await detect(targets, engine)), inspection]
   }
 
@@ -74,16 +75,16 @@ export async function nodesOf(
 ): Promise<{targets: Target[]; absent: Absent[]}> {
   const engine = ref && (await ownDiskReader(ref)) ? await engineOf(ref) : undefined
   const isNode = (path: string): boolean =>
-    engine ? findsLogs(engine, path) : engineOfFiles(path) !== undefined || isNodeDirectory(nodeFiles, path)
+    engine ? findsLogs(engine, path) : engineOfFiles(path) !== undefined || isNodeDirectory(linkedFiles, path)
   const hasLog = ({node, path}: Target): boolean =>
-    node === undefined ? !isEmpty(path) : engine ? isNode(path) : formatOfNode(nodeFiles, path) !== undefined
+    node === undefined ? !isEmpty(path) : engine ? isNode(path) : formatOfNode(linkedFiles, path) !== undefined
   const withLog = skipsEmpty && given.some(hasLog) ? given.filter(hasLog) : given
   const absent = given.filter(target => !withLog.includes(target)).map(withoutLog)
   const targets = withLog.flatMap(target => {
     const folder = target.node === undefined ? nodesIn(target, isNode) : undefined
     absent.push(...(folder?.absent ?? []))
     // Kafka's reader finds its log directories itself, and also partitions that were copied without them.
-    const isKafka = !engine && folder?.nodes.every(({path}) => isKafkaNode(nodeFiles, path))
+    const isKafka = !engine && folder?.nodes.every(({path}) => isKafkaNode(linkedFiles, path))
     return folder && !isKafka ? folder.nodes : target
   })
   return {targets, absent}
@@ -103,7 +104,7 @@ export async function detect(targets: readonly Target[], engine?: EngineRef): Pr
   }
   // A node may have no log yet, which the inspector reports.
   const unknown = targets.find(
-    ({node, path}, i) => !formats[i] && (node === undefined || findOtherFormat(nodeFiles, path)),
+    ({node, path}, i) => !formats[i] && (node === undefined || findOtherFormat(linkedFiles, path)),
   )
   if (unknown) throw unsupported(unknown)
   const format = formats.find(Boolean) ?? 'raft-wal'
@@ -125,6 +126,6 @@ async function named(name: string): Promise<EngineRef> {
 
 /** A `DiskFormat`, or the name of the built-in engine whose `disk` function reads the target. */
 function formatOfTarget({node, path}: Target): string | undefined {
-  if (node !== undefined) return formatOfNode(nodeFiles, path)
-  return engineOfFiles(path)?.engine ?? formatOf(nodeFiles, path)
+  if (node !== undefined) return formatOfNode(linkedFiles, path)
+  return engineOfFiles(path)?.engine ?? formatOf(linkedFiles, path)
 }

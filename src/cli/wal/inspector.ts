@@ -34,13 +34,15 @@ export interface Inspection {
   colour?: boolean
   out(text: string): void
   json(value: unknown): void
+  /** Adds the flag that selects this cluster to a suggested command. */
+  hint?(command: string): string
 }
 
 export interface Absent {
   name: string
   node?: NodeId
   path: string
-  why: 'is empty' | 'has no log' | 'is missing'
+  why: 'is empty' | 'has no log' | 'is missing' | 'cannot be read'
 }
 
 export interface DumpOptions {
@@ -111,7 +113,8 @@ export interface CheckedFile {
   whyUndecided?: string
   /** Those of all files with one label are printed at the end, each once. */
   nextSteps?: readonly NextStep[]
-  json: object
+  /** The row of `--json`. `file` is an absolute path. */
+  json: {file?: string} & Record<string, unknown>
 }
 
 export interface Prediction {

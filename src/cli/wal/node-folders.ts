@@ -1,7 +1,9 @@
 // A folder with the directories of several nodes.
 import {readdirSync} from 'node:fs'
-import {join} from 'node:path'
+import {join, relative} from 'node:path'
 import {systemCode} from '../../base/errors.ts'
+import {fileTreeOf} from '../../io/node/file-tree.ts'
+import {isWithin, withoutAliases} from '../../io/node/linked-files.ts'
 import {directoriesIn} from '../../io/node/live-files.ts'
 import type {Absent} from './inspector.ts'
 import type {Target} from './targets.ts'
@@ -13,7 +15,7 @@ const DIRECTORIES_MAX = 500
 
 export interface NodeFolder {
   nodes: Target[]
-  /** Subdirectories without a log that are empty, or named like those with one. */
+  /** Subdirectories without a log that are empty, or named like those with one, and whatever cannot be read. */
   absent: Absent[]
 }
 
@@ -40,7 +42,19 @@ export function nodesIn(folder: Target, isNode: (path: string) => boolean): Node
   const absent = searched.filter(
     (child, i) => found[i].length === 0 && (shapes.has(shapeOf(child)) || isEmpty(child.path)),
   )
-  return {nodes: found.flat(), absent: absent.map(withoutLog)}
+  // A link such as `latest` must not count as another replica.
+  const places = withoutAliases(found.flat().map(({path}) => path))
+  const nodes = found.flat().filter(({path}) => places.includes(path))
+  const unreadable = unreadableBeside(nodes, folder)
+  const readable = absent.filter(child => !unreadable.some(({path}) => path === child.path))
+  return {nodes, absent: [...readable.map(withoutLog), ...unreadable]}
+}
+
+/** What cannot be read may be another node, or the rest of one that was found only in part. */
+function unreadableBeside(nodes: readonly Target[], folder: Target): Absent[] {
+  return fileTreeOf(folder.path)
+    .unreadable.filter(({path}) => !nodes.some(node => isWithin(path, node.path)))
+    .map(({path}) => ({...childOf(folder, relative(folder.path, path)), why: 'cannot be read'}))
 }
 
 export function withoutLog(target: Target): Absent {
@@ -58,10 +72,14 @@ export function isEmpty(path: string): boolean {
   }
 }
 
-function childrenOf({name, path}: Target): Target[] {
+function childOf({name, path}: Target, child: string): Target {
+  return {name: `${name.replace(/\/+$/, '')}/${child}`, path: join(path, child)}
+}
+
+function childrenOf(folder: Target): Target[] {
   try {
-    const names = directoriesIn(path).filter(child => child !== 'lost+found' && !child.startsWith('.'))
-    return names.map(child => ({name: `${name.replace(/\/+$/, '')}/${child}`, path: join(path, child)}))
+    const names = directoriesIn(folder.path).filter(child => child !== 'lost+found' && !child.startsWith('.'))
+    return names.map(name => childOf(folder, name))
   } catch (error) {
     if (systemCode(error)) return []
     throw error

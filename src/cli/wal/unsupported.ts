@@ -1,7 +1,8 @@
 import {relative} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import {findOtherFormat} from '../../inspect/other-formats.ts'
-import {nodeFiles} from '../../io/node/read-only-files.ts'
+import {fileTreeOf} from '../../io/node/file-tree.ts'
+import {linkedFiles} from '../../io/node/linked-files.ts'
 import {sanitise} from '../render/sanitise.ts'
 import type {Target} from './targets.ts'
 
@@ -12,10 +13,13 @@ const SUPPORTED =
 
 /** The error for a path that has no file in a supported format. It makes no statement about the health of the files. */
 export function unsupported({name, path}: Target): ChronikError {
-  const isDirectory = nodeFiles.stat(path)?.kind === 'directory'
-  if (isDirectory && nodeFiles.list(path).length === 0) return new UsageError(`${sanitise(name)} is empty.`)
-  const other = findOtherFormat(nodeFiles, path)
+  const isDirectory = linkedFiles.stat(path)?.kind === 'directory'
+  // What cannot be read may be all that shows the format.
+  const [hidden] = isDirectory ? fileTreeOf(path).unreadable : []
+  const note = hidden ? ` ${hidden.path} cannot be read: ${hidden.why}.` : ''
+  if (isDirectory && linkedFiles.list(path).length === 0) return new UsageError(`${sanitise(name)} is empty.`)
+  const other = findOtherFormat(linkedFiles, path)
   const found = other ? ` (${isDirectory ? `${relative(path, other.path)}: ` : ''}${other.format})` : ''
-  const message = sanitise(`${name} has an unsupported format${found}, and was not checked. ${SUPPORTED}`)
+  const message = sanitise(`${name} has an unsupported format${found}, and was not checked.${note} ${SUPPORTED}`)
   return new ChronikError('CHRONIK_USAGE', EXIT.usage, message, {reason: 'unsupported-format'})
 }

@@ -65,7 +65,8 @@ function fileLines(files: readonly CheckedFile[], all: boolean, width?: number):
 
 async function filesOf(inspector: Inspector, inspection: Inspection): Promise<CheckedFile[]> {
   const absent = (inspection.absent ?? []).map(({name, path, why}): CheckedFile => {
-    const [verdict, findings] = ['WARNING' as const, [{why: `the directory ${why}`}]]
+    const verdict = why === 'cannot be read' ? 'UNREADABLE' : 'WARNING'
+    const findings = [{why: `the directory ${why}`}]
     const json = {file: path, bytes: 0, records: 0, verdict, problems: findings, faulty: findings}
     return {
       label: name,

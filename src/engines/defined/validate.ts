@@ -177,7 +177,11 @@ const RECORD = z.object(
   'an object',
 )
 const NEXT_START = object({action: oneOf('refuses-to-start', 'truncates', 'repairs', 'none', 'unknown'), text}, {})
-const NEXT_STEP = object({text, loses: text}, {remedies: list(text), commands: list(text), source: text})
+const LOSS = z.looseObject({kind: oneOf('none', 'state', 'since-backup', 'unbounded', 'bounded', 'tail')}, 'an object')
+const NEXT_STEP = object(
+  {text, loses: text},
+  {remedies: list(text), commands: list(text), losses: list(LOSS), source: text},
+)
 const FILE = z.object({...POSITION, summary: text, checked: flag, holdsData: z.optional(flag)}, 'an object')
 const PROBLEM = z.object({
   ...POSITION,
@@ -272,6 +276,7 @@ function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.Z
         nextStart: NEXT_START,
         whyUndecided: text,
         nextSteps: list(NEXT_STEP),
+        isUnused: func,
         partitions: list(object(ADDRESS, log)),
       },
     ),

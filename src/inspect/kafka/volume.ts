@@ -106,7 +106,8 @@ function entryAt(files: ReadOnlyFiles, path: string): Entry | undefined {
     const stat = files.stat(path)
     if (!stat) return undefined
     if (stat.kind === 'file') return {...entry, bytes: stat.size}
-    if (stat.kind === 'other') return {...entry, error: 'not a regular file (symbolic links are not followed)'}
+    if (stat.kind === 'other')
+      return {...entry, error: 'not a regular file, or a symbolic link that cannot be followed'}
     if (entry.role === 'current') return {...entry, error: 'a directory where Kafka expects a file'}
     return {...entry, kind: 'directory', role: 'foreign'}
   } catch (error) {

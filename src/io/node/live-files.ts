@@ -1,13 +1,15 @@
-// A running server removes files at any time, so one that has gone is no error.
+// A running server removes files at any time, so one that has gone is no error. Like the server, these functions
+// follow symbolic links.
 import {type Dirent, readdirSync, readFileSync} from 'node:fs'
-import {systemCode} from '../../base/errors.ts'
+import {join} from 'node:path'
+import {leadsNowhere, linkedFiles} from './linked-files.ts'
 
 export function filesIn(dir: string): string[] {
-  return namesIn(dir, entry => entry.isFile())
+  return namesIn(dir, 'file')
 }
 
 export function directoriesIn(dir: string): string[] {
-  return namesIn(dir, entry => entry.isDirectory())
+  return namesIn(dir, 'directory')
 }
 
 export function contentOf(file: string): Buffer | undefined {
@@ -15,8 +17,12 @@ export function contentOf(file: string): Buffer | undefined {
 }
 
 /** Numbers in names are sorted by value. */
-function namesIn(dir: string, isWanted: (entry: Dirent) => boolean): string[] {
+function namesIn(dir: string, kind: 'file' | 'directory'): string[] {
   const entries = unlessGone(() => readdirSync(dir, {withFileTypes: true})) ?? []
+  const isWanted = (entry: Dirent): boolean => {
+    if (entry.isSymbolicLink()) return linkedFiles.stat(join(dir, entry.name))?.kind === kind
+    return kind === 'file' ? entry.isFile() : entry.isDirectory()
+  }
   const padded = (name: string): string => name.replace(/\d+/g, digits => digits.padStart(20, '0'))
   return entries
     .filter(isWanted)
@@ -28,7 +34,7 @@ function unlessGone<T>(read: () => T): T | undefined {
   try {
     return read()
   } catch (error) {
-    if (systemCode(error) === 'ENOENT' || systemCode(error) === 'ENOTDIR') return undefined
+    if (leadsNowhere(error)) return undefined
     throw error
   }
 }

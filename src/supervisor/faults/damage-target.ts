@@ -78,8 +78,7 @@ function* unlessUndecodable(records: Iterable<LogRecord>): Generator<LogRecord> 
 
 /** It follows no link. */
 function filesBelow(dir: string): string[] {
-  return [
-    ...filesIn(dir).map(name => join(dir, name)),
-    ...directoriesIn(dir).flatMap(name => filesBelow(join(dir, name))),
-  ]
+  const withoutLinks = (names: string[]): string[] =>
+    names.map(name => join(dir, name)).filter(path => !lstatSync(path, {throwIfNoEntry: false})?.isSymbolicLink())
+  return [...withoutLinks(filesIn(dir)), ...withoutLinks(directoriesIn(dir)).flatMap(filesBelow)]
 }

@@ -1,6 +1,7 @@
 import {basename, join} from 'node:path'
 import {UsageError} from '../../../base/errors.ts'
 import type {GroupName, NodeId} from '../../../base/ids.ts'
+import {DATA} from '../../../engines/defined/node.ts'
 import {type DecodedHardState, type DecodedLog, type DiskReader, folderIn} from '../../../engines/disk-reader.ts'
 import {hardStateWords} from '../../../judge/words.ts'
 import {noLog, type Target} from '../targets.ts'
@@ -28,6 +29,11 @@ export class Disk {
   /** Without `--topic`, a node stands for its metadata log, and a path for everything in it. */
   selected(group: GroupName | undefined): DecodedLog[] {
     return this.logs(group).slice(0, this.node === undefined ? undefined : 1)
+  }
+
+  /** The file that was named, or the directory with the broker's own files. */
+  get dataPath(): string {
+    return join(this.#path, this.node === undefined ? folderIn(this.#path) : DATA)
   }
 
   pathOf(file: string): string {

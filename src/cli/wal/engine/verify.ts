@@ -1,8 +1,11 @@
+import {systemCode} from '../../../base/errors.ts'
 import type {GroupName} from '../../../base/ids.ts'
 import type {DiskProblem, FilePosition, NextStart, NextStep} from '../../../engines/api.ts'
 import type {DecodedLog} from '../../../engines/disk-reader.ts'
 import {readSettled} from '../../../inspect/reread.ts'
+import {fileTreeOf} from '../../../io/node/file-tree.ts'
 import type {CheckedFile, Verdict} from '../inspector.ts'
+import {NOT_READ, unknownFiles, unreadableFiles} from '../left-out.ts'
 import {noLog} from '../targets.ts'
 import {count, span} from '../text.ts'
 import {bySeverity} from '../verdicts.ts'
@@ -33,33 +36,67 @@ interface FileTotals {
   isAuxiliary?: boolean
 }
 
-/** A running node may be in the middle of a write, so a log with a problem is read again. */
 export async function checkFiles(all: readonly Disk[], only: GroupName | undefined): Promise<CheckedFile[]> {
-  const disks = holding(all, only)
-  /** The first log of each disk, which has what the reader says about the whole node. */
-  const firsts = new Map<Disk, DecodedLog>()
-  const read = (disk: Disk, group: GroupName | undefined): DecodedLog[] => {
-    const logs = disk.logs()
-    const wanted = logs.filter(log => group === undefined || log.group === group)
-    if (!firsts.has(disk) || wanted.includes(logs[0])) firsts.set(disk, logs[0])
-    return wanted
+  const files = await Promise.all(holding(all, only).map(disk => checkDisk(disk, only)))
+  return files.flat()
+}
+
+/** Adds the files that the reader has left out to those that it has checked. */
+async function checkDisk(disk: Disk, only: GroupName | undefined): Promise<CheckedFile[]> {
+  const owner = {label: disk.name, root: disk.pathOf(''), node: disk.node}
+  // Listed first, so that the reader sees every file in it that a running broker has not removed since.
+  const tree = fileTreeOf(disk.dataPath)
+  let read: ReadDisk
+  try {
+    read = await readDisk(disk, only)
+  } catch (error) {
+    if (systemCode(error) === undefined || tree.unreadable.length === 0) throw error
+    const others = unknownFiles(owner, tree.files, [], 'the check has stopped at an unreadable file')
+    return [...unreadableFiles(owner, tree.unreadable, []), ...others]
   }
-  const logs = disks.flatMap(disk => read(disk, only).map(log => ({disk, log})))
-  const checked = await readSettled<(typeof logs)[number], FileTotals[]>(logs, {
-    read: ({disk, log}, previous) => (previous ? read(disk, log.group) : [log]).flatMap(one => checkLog(disk, one)),
-    isSuspect: files => files.some(f => f.verdict === 'TORN' || (f.verdict === 'CORRUPT' && f.disk.node !== undefined)),
+  const {files, isUnused} = read
+  // Without that function, the reader does not claim to know the whole directory.
+  if (!isUnused) return files
+  const candidates = only === undefined ? tree.files.filter(({path}) => !isUnused(path)) : []
+  return [
+    ...files,
+    ...unreadableFiles(
+      owner,
+      tree.unreadable.filter(({path}) => !isUnused(path)),
+      files,
+    ),
+    ...unknownFiles(owner, candidates, files, NOT_READ),
+  ]
+}
+
+interface ReadDisk {
+  files: CheckedFile[]
+  isUnused: DecodedLog['isUnused']
+}
+
+/** A running node may be in the middle of a write, so a log with a problem is read again. */
+async function readDisk(disk: Disk, only: GroupName | undefined): Promise<ReadDisk> {
+  const logs = disk.logs()
+  /** It has what the reader says about the whole node. */
+  let [first] = logs
+  const readAgain = (group: GroupName): DecodedLog[] => {
+    const fresh = disk.logs()
+    if (fresh[0].group === group) [first] = fresh
+    return fresh.filter(log => log.group === group)
+  }
+  const wanted = logs.filter(log => only === undefined || log.group === only)
+  const checked = await readSettled<DecodedLog, FileTotals[]>(wanted, {
+    read: (log, previous) => (previous ? readAgain(log.group) : [log]).flatMap(one => checkLog(disk, one)),
+    isSuspect: files => files.some(f => f.verdict === 'TORN' || (f.verdict === 'CORRUPT' && disk.node !== undefined)),
     version: () => undefined,
   })
-  return disks.flatMap(disk => {
-    const files = checked.flat().filter(file => file.disk === disk)
-    const first = firsts.get(disk) as DecodedLog
-    const nextStart = only === undefined || only === first.group ? first.nextStart : undefined
-    if (files.length === 0) throw noLog(disk.name, only)
-    const isHealthy = files.every(file => file.problems.length === 0) && nextStart?.action !== 'refuses-to-start'
-    const nextSteps = isHealthy && only !== undefined ? undefined : first.nextSteps
-    const whyUndecided = nextStart ? undefined : first.whyUndecided
-    return files.map(file => fileOf({...file, nextStart, nextSteps, whyUndecided}))
-  })
+  const files = checked.flat()
+  const nextStart = only === undefined || only === first.group ? first.nextStart : undefined
+  if (files.length === 0) throw noLog(disk.name, only)
+  const isHealthy = files.every(file => file.problems.length === 0) && nextStart?.action !== 'refuses-to-start'
+  const nextSteps = isHealthy && only !== undefined ? undefined : first.nextSteps
+  const whyUndecided = nextStart ? undefined : first.whyUndecided
+  return {files: files.map(file => fileOf({...file, nextStart, nextSteps, whyUndecided})), isUnused: first.isUnused}
 }
 
 /** Adds one check to those of the reader: after the newest snapshot, no entry is missing. */

@@ -1,13 +1,14 @@
 // Sorts the findings of a Kafka node by what can be done about them.
 import {join} from 'node:path'
-import {distinct, type Peers} from '../../../engines/remedies.ts'
+import {distinct} from '../../../base/lists.ts'
+import type {Peers} from '../../../engines/remedies/steps.ts'
 import type {LogDir} from '../../../inspect/kafka/log-dir.ts'
 import {offsetInName, parsePartitionName} from '../../../inspect/kafka/names.ts'
 import type {FileCheck, Finding, FolderCheck, LogSummary} from '../../../inspect/kafka/verify/findings.ts'
 import {type MetadataSurvey, surveyMetadata} from '../../../inspect/kafka/verify/metadata-survey.ts'
 import {findWrongOffset, type WrongOffset} from '../../../inspect/kafka/verify/wrong-offset.ts'
 import {isMetadataLog} from '../../../inspect/kafka/volume.ts'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
 
 export type DamageKind =
   | 'repaired'
@@ -27,6 +28,8 @@ export type DamageKind =
   | 'invalid bytes'
   | 'invalid batch'
   | 'missing records'
+
+export const OF_RECORDS: readonly DamageKind[] = ['invalid bytes', 'invalid batch', 'missing records']
 
 export interface Damage extends Finding {
   kind: DamageKind
@@ -60,7 +63,7 @@ export async function damageOf(logDir: LogDir, results: readonly FolderCheck[]):
   const metadata = found.length > 0 ? results.find(({scan}) => scan?.isMetadata)?.folder : undefined
   // An I/O error has its finding already.
   const survey = (skipsDamage: boolean) =>
-    metadata && surveyMetadata(nodeFiles, metadata, skipsDamage).catch(() => undefined)
+    metadata && surveyMetadata(linkedFiles, metadata, skipsDamage).catch(() => undefined)
   const node = {dir: logDir.folder.path, logDir, results, loaded: await survey(false), salvaged: await survey(true)}
   const wrongOffsets = new Map(distinct(found.map(({result}) => result)).map(one => [one, wrongOffsetIn(one)]))
   const damages = found.map(({result, check, finding}): Damage => {
@@ -94,7 +97,7 @@ function wrongOffsetIn(result: FolderCheck): WrongOffset | undefined {
   const {files, scan, folder} = result
   const isSuspect = files.some(({entry, findings}) => entry.kind === 'segment' && findings.length > 0)
   if (!scan || !isSuspect || files.some(({verdict}) => verdict === 'UNREADABLE')) return undefined
-  return findWrongOffset(nodeFiles, scan.segments, knownEnd(result, folder.name))
+  return findWrongOffset(linkedFiles, scan.segments, knownEnd(result, folder.name))
 }
 
 /** The offset that the checkpoints have seen. */

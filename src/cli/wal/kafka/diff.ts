@@ -3,7 +3,7 @@ import {diffReplicas, type Replica, type ReplicaDiff} from '../../../inspect/kaf
 import {type LogDir, logDirPath, readLogDirs} from '../../../inspect/kafka/log-dir.ts'
 import {currentFiles, relist} from '../../../inspect/kafka/volume.ts'
 import {sizesOf} from '../../../inspect/reread.ts'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {differentTopics, pairsOf, replicasByLog} from '../diff.ts'
 import type {Comparison, Inspection, Side, Source} from '../inspector.ts'
 import {distinctNames, position} from '../text.ts'
@@ -12,7 +12,7 @@ import {type KafkaSource, kafkaSources} from './sources.ts'
 export async function replicaSets(inspection: Inspection): Promise<Array<Source<Comparison[]>>> {
   const sources = kafkaSources(inspection, 'all')
   const folders = sources.map(source => source.folder)
-  const logDirs = await readLogDirs(nodeFiles, folders)
+  const logDirs = await readLogDirs(linkedFiles, folders)
   const logs = sources.filter(({folder}) => folder.kind === 'partition' || currentFiles(folder, 'segment').length > 0)
   // Two logs that the user named are compared whatever their names.
   const isNamedPair = inspection.targets.length === 2 && sources.length === 2
@@ -21,14 +21,14 @@ export async function replicaSets(inspection: Inspection): Promise<Array<Source<
       const comparisons: Comparison[] = []
       for (const pair of pairsOf(withDistinctLabels(replicas))) {
         const sides = pair.map(({folder}) => ({
-          folder: relist(nodeFiles, folder),
+          folder: relist(linkedFiles, folder),
           logDir: logDirs.get(logDirPath(folder)) as LogDir,
         }))
-        comparisons.push(comparisonOf(pair, await diffReplicas(nodeFiles, sides)))
+        comparisons.push(comparisonOf(pair, await diffReplicas(linkedFiles, sides)))
       }
       return comparisons
     },
-    version: () => sizesOf(nodeFiles, ...replicas.map(({folder}) => folder.path)),
+    version: () => sizesOf(linkedFiles, ...replicas.map(({folder}) => folder.path)),
   }))
 }
 

@@ -9,7 +9,7 @@ import {type KafkaSeen, walkKafka} from '../../../inspect/kafka/segment.ts'
 import {readSideFile} from '../../../inspect/kafka/side-files.ts'
 import {type Entry, type Folder, segmentsOf} from '../../../inspect/kafka/volume.ts'
 import {readTail} from '../../../inspect/tail.ts'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {Printer} from '../../render/printer.ts'
 import {sanitise} from '../../render/sanitise.ts'
 import {tildePath} from '../../status-table.ts'
@@ -64,7 +64,7 @@ function dumpedEntries(folder: Folder): Entry[] {
   const {path, name, error, entries} = folder
   if (error) return [{path, name, error, kind: 'directory', role: 'foreign', bytes: 0}]
   if (folder.kind === 'files') return entries
-  const segments = new Set(segmentsOf(nodeFiles, folder))
+  const segments = new Set(segmentsOf(linkedFiles, folder))
   return entries.filter(entry => segments.has(entry) || (entry.role === 'current' && DUMPED.has(entry.kind)))
 }
 
@@ -72,7 +72,7 @@ async function dumpFile(folder: Folder, entry: Entry, o: Dump): Promise<void> {
   const {kind, error, path} = entry
   if (error || kind === 'directory' || kind === 'other') throw new Error(error ?? 'not a Kafka file')
   if (kind === 'segment' || kind === 'snapshot') await dumpLog(folder, entry, o)
-  else await printFile(entry, readSideFile(nodeFiles, path, kind), o)
+  else await printFile(entry, readSideFile(linkedFiles, path, kind), o)
 }
 
 async function printFile(
@@ -87,7 +87,7 @@ async function printFile(
 
 async function dumpLog(folder: Folder, entry: Entry, o: Dump): Promise<void> {
   o.shown.logs++
-  const log = new LogFile(nodeFiles, entry)
+  const log = new LogFile(linkedFiles, entry)
   const schema = await log.schema(folder)
   const totals = {batches: 0, records: 0, corrupt: 0, endsInvalid: false}
   const held = new LastItems<KafkaSeen>(o.tail ?? 0)
@@ -95,7 +95,7 @@ async function dumpLog(folder: Folder, entry: Entry, o: Dump): Promise<void> {
   // A file that is invalid from start to end has no tail to search for.
   const [first] = o.tail ? log.batches() : []
   const tail = first && first.bytes < file.bytes ? (o.tail ?? 0) : 0
-  const end = readTail(nodeFiles, [file], {count: tail, walk: walkKafka, isWanted: seen => isWanted(seen, o)})
+  const end = readTail(linkedFiles, [file], {count: tail, walk: walkKafka, isWanted: seen => isWanted(seen, o)})
   for (const seen of end?.pieces.map(piece => piece.seen) ?? log.batches()) {
     let shown = seen
     if (seen.seen === 'batch') {
@@ -139,7 +139,7 @@ async function printBatch(log: LogFile, seen: KafkaSeen, schema: LogSchema, o: D
     if (o.asJson) await o.printer.line(recordJson(record, file, seen.at, o.raw))
     else await o.printer.row(recordRow(record, o.raw), RECORD_INDENT)
   }
-  if (o.hex && !o.asJson) for (const line of hexLines(nodeFiles, file, seen, o.at)) await o.printer.line(line)
+  if (o.hex && !o.asJson) for (const line of hexLines(linkedFiles, file, seen, o.at)) await o.printer.line(line)
 }
 
 /** Adds the first offset and the record count to the header of a compressed message from before Kafka 0.11. */

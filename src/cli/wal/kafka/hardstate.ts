@@ -3,7 +3,7 @@ import {messageOf, UsageError} from '../../../base/errors.ts'
 import {type QuorumState, readQuorumState} from '../../../inspect/kafka/files.ts'
 import {currentFiles, type Entry} from '../../../inspect/kafka/volume.ts'
 import {sizesOf} from '../../../inspect/reread.ts'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {hardStateWords} from '../../../judge/words.ts'
 import type {Inspection, Source, StoredState} from '../inspector.ts'
 import {nodeDirs} from '../targets.ts'
@@ -16,7 +16,7 @@ export function storedStates(inspection: Inspection): Array<Source<StoredState>>
       const node = nodes.find(([, dir]) => file.path.startsWith(`${dir}/`))?.[0]
       return {
         read: () => readState({...source, node}, file),
-        version: () => (node === undefined ? sizesOf(nodeFiles, file.path) : undefined),
+        version: () => (node === undefined ? sizesOf(linkedFiles, file.path) : undefined),
       }
     }),
   )
@@ -33,7 +33,7 @@ function readState({label, node, broker, folder}: KafkaSource, file: Entry): Sto
   }
   let stored: QuorumState | string
   try {
-    stored = readQuorumState(nodeFiles, file.path)
+    stored = readQuorumState(linkedFiles, file.path)
   } catch (error) {
     return failed('UNREADABLE', file.error ?? messageOf(error))
   }

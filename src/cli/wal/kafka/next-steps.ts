@@ -1,39 +1,39 @@
 // The remedies for a damaged log directory of Kafka.
 import {join} from 'node:path'
-import type {NextStep} from '../../../engines/api.ts'
+import {distinct, groupedBy, some} from '../../../base/lists.ts'
+import type {Loss, NextStep} from '../../../engines/api.ts'
 import {
-  atMost,
+  type Command,
+  type Commands,
   cutOut,
-  distinct,
-  doubtAbout,
-  grouped,
-  listed,
-  type Remedy,
+  octal,
+  removeFile,
+  removeTree,
   sh,
-  stepsOf,
   Variable,
-  VERIFY_WHOLE,
-} from '../../../engines/remedies.ts'
+} from '../../../engines/remedies/commands.ts'
+import {SECOND_FAILURE} from '../../../engines/remedies/loss.ts'
+import {doubtAbout, type Remedy, stepsOf, VERIFY_WHOLE} from '../../../engines/remedies/steps.ts'
+import {CLEAN_SHUTDOWN_FILE} from '../../../inspect/kafka/log-dir.ts'
 import {isKafkaUuid, offsetInName, parsePartitionName} from '../../../inspect/kafka/names.ts'
 import type {FolderCheck} from '../../../inspect/kafka/verify/findings.ts'
 import {METADATA_TOPIC_ID} from '../../../inspect/kafka/verify/metadata-log.ts'
-import type {MetadataSurvey} from '../../../inspect/kafka/verify/metadata-survey.ts'
-import {latestSnapshot} from '../../../inspect/kafka/volume.ts'
-import {type Damage, type DamageKind, damageOf, isFatal, knownEnd, missingOffsets, type Node} from './damage.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
+import {type Damage, damageOf, isFatal, type Node, OF_RECORDS} from './damage.ts'
+import {lossesOfMissing, lossesOfTornWrites} from './losses.ts'
 
 const DOCS = 'https://kafka.apache.org/documentation/'
 const LOG_START = 'log-start-offset-checkpoint'
-const OF_RECORDS: readonly DamageKind[] = ['invalid bytes', 'invalid batch', 'missing records']
-
-const removeFiles = (damages: readonly Damage[]) => ({stopped: distinct(damages.map(({file}) => sh`rm -f ${file}`))})
+const CLUSTER_ID = new Variable('CLUSTER_ID')
+const NO_RECORD: Loss = {kind: 'none', what: 'record'}
 
 export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
   {
     id: 'remove-foreign-entry',
     applies: ({kind}) => kind === 'foreign entry',
     text: damages => `Remove ${names(damages)}, which Kafka cannot load. It stays in the copy.`,
-    commands: damages => ({stopped: distinct(damages.map(({file}) => sh`rm -r ${file}`))}),
-    loses: 'nothing',
+    commands: damages => ({stopped: filesOf(damages).map(removeTree)}),
+    losses: [{kind: 'none', what: 'record that Kafka can load'}],
   },
   {
     id: 'write-offset',
@@ -44,11 +44,11 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
       stopped: distinct(damages.flatMap(({wrongOffset}) => wrongOffset ?? [])).map(({file, at, offset}) => {
         const bytes = Buffer.alloc(8)
         bytes.writeBigUInt64BE(BigInt(offset))
-        const escaped = [...bytes].map(byte => `\\${byte.toString(8)}`).join('')
-        return sh`printf ${escaped} | dd bs=1 seek=${at} conv=notrunc \tof=${file}`
+        return sh`printf ${octal(bytes)} | dd bs=1 seek=${at} conv=notrunc \tof=${file}`
       }),
+      dependsOn: distinct(damages.flatMap(({wrongOffset}) => wrongOffset?.file ?? [])),
     }),
-    loses: 'nothing',
+    losses: [],
   },
   {
     id: 'keep-one-partition',
@@ -56,14 +56,14 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
     text: damages =>
       `Compare the two directories of ${partitions(damages)} with chronik wal diff, and move the one that is behind ` +
       'out of its log directory.',
-    loses: 'the records that only that directory has',
+    losses: [{kind: 'unbounded', what: 'the records that only that directory has'}],
   },
   {
     id: 'remove-bootstrap',
     applies: ({kind}, {logDir}) => kind === 'bootstrap' && logDir.hasCheckpoints,
     text: 'Remove bootstrap.checkpoint, which a cluster needs only for its first start.',
     commands: removeFiles,
-    loses: 'nothing',
+    losses: [],
   },
   {
     id: 'write-properties',
@@ -73,19 +73,33 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
       (hasClusterId(node) ? '' : " Set CLUSTER_ID to the one in Kafka's own log, or on another node."),
     commands([{file}], node) {
       const [nodeId, directoryId] = identityOf(node) ?? []
-      const clusterId = hasClusterId(node) ? `${node.logDir.clusterId}` : new Variable('CLUSTER_ID')
+      const clusterId = hasClusterId(node) ? `${node.logDir.clusterId}` : CLUSTER_ID
       const format = String.raw`version=1\nnode.id=%s\ndirectory.id=%s\ncluster.id=%s\n`
-      return {stopped: [sh`printf ${format} \t${nodeId ?? ''} ${directoryId ?? ''} ${clusterId} \t> ${file}`]}
+      const isId = {
+        test: sh`printf %s ${CLUSTER_ID} | grep -Eqx '[A-Za-z0-9_-]{22}'`,
+        failure: 'CLUSTER_ID is not the ID of a cluster, which has 22 characters.',
+      }
+      return {
+        checks: hasClusterId(node) ? [] : [isId],
+        stopped: [sh`printf ${format} \t${nodeId ?? ''} ${directoryId ?? ''} ${clusterId} \t> ${file}`],
+        creates: [file],
+      }
     },
-    loses: 'nothing',
+    losses: [],
   },
   {
     id: 'correct-properties',
     applies: ({kind}, node) => kind === 'properties' && identityOf(node) === undefined,
-    text:
-      'Correct meta.properties. It needs version=1, the node.id of server.properties, the cluster.id of the other ' +
-      'nodes, and the directory.id that chronik wal dump shows in the last registration of this node.',
-    loses: 'nothing',
+    text(_, node) {
+      const ofKRaft =
+        'version=1, the node.id of server.properties, the cluster.id of the other nodes, and the directory.id that ' +
+        'chronik wal dump shows in the last registration of this node'
+      const ofZooKeeper = 'version=0, the broker.id of server.properties, and the cluster.id of the other brokers'
+      return usesKRaft(node)
+        ? `Correct meta.properties. It needs ${ofKRaft}.`
+        : `Correct meta.properties. If the broker uses ZooKeeper, it needs ${ofZooKeeper}. Otherwise it needs ${ofKRaft}.`
+    },
+    losses: [],
   },
   {
     id: 'write-topic-id',
@@ -98,49 +112,52 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
       stopped: damages.map(
         one => sh`printf ${String.raw`version: 0\ntopic_id: %s`} ${topicIdOf(one, node) ?? ''} \t> ${one.file}`,
       ),
+      creates: filesOf(damages),
     }),
-    loses: 'nothing',
+    losses: [],
   },
   {
     id: 'copy-topic-id',
     applies: (damage, node) => damage.kind === 'topic id' && topicIdOf(damage, node) === undefined,
     text: 'Copy partition.metadata from another partition or replica of the same topic.',
-    loses: 'nothing',
+    losses: [],
   },
   {
     id: 'rebuild-indexes',
     applies: ({kind}) => kind === 'index',
     text: 'Remove the indexes of the segment, which Kafka then rebuilds.',
     commands: damages => ({stopped: removeIndexes(damages)}),
-    loses: 'nothing',
+    losses: [],
   },
   {
     id: 'remove-producer-snapshot',
     applies: ({kind}) => kind === 'producer snapshot',
     text: "Remove the damaged snapshot of the producers' state.",
     commands: removeFiles,
-    loses: 'no record',
+    losses: [NO_RECORD, {kind: 'state', what: 'the sequence numbers of producers whose batches have been deleted'}],
   },
   {
     id: 'remove-snapshot',
     applies: damage => damage.kind === 'snapshot' && isReplaceable(damage),
     text: 'Remove the damaged snapshot of the metadata. Another snapshot or the log has all that it held.',
     commands: removeFiles,
-    loses: 'nothing',
+    losses: [],
   },
   {
     id: 'remove-checkpoint',
     applies: ({kind}) => kind === 'offset checkpoint' || kind === 'log start',
     text: 'Remove the offset checkpoint, which Kafka writes again.',
-    commands: (damages, {dir}) => ({
-      stopped: distinct(damages.map(one => sh`rm ${one.kind === 'log start' ? join(dir, LOG_START) : one.file}`)),
-    }),
-    loses: damages =>
-      damages.some(({kind}) => kind === 'log start')
-        ? 'no record that the segments have, but deleted ones may return'
-        : damages.some(({file}) => file.endsWith(LOG_START))
-          ? 'no record, but deleted ones may return'
-          : 'nothing',
+    commands(damages, {dir}) {
+      const files = distinct(damages.map(({kind, file}) => (kind === 'log start' ? join(dir, LOG_START) : file)))
+      return {stopped: files.map(removeFile), dependsOn: files}
+    },
+    losses(damages) {
+      if (!damages.some(({kind, file}) => kind === 'log start' || file.endsWith(LOG_START))) return []
+      return [
+        {kind: 'none', what: 'record that the segments have'},
+        {kind: 'state', what: 'the log start offsets, so deleted records may return'},
+      ]
+    },
   },
   {
     id: 'remove-quorum-state',
@@ -150,24 +167,14 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
         ? 'Remove quorum-state. An only voter does not need its last vote.'
         : `${doubtAbout(peers, 'there are other controllers')}Once any other controllers have a leader, remove quorum-state.`,
     commands: removeFiles,
-    loses: 'no record',
+    losses: [NO_RECORD],
   },
   {
     id: 'start',
     applies: ({kind}) => kind === 'repaired',
     text: 'Kafka repairs the files of an interrupted write by itself.',
     commands: () => ({}),
-    loses(damages) {
-      const torn = damages.filter(({check}) => check.entry.kind === 'segment')
-      const alone = torn.filter(({peers, isMetadata}) => peers !== 'some' && !isMetadata)
-      const losses = [
-        alone.length > 0 && `${missingRecords(alone)}, which may have been acknowledged`,
-        torn.some(({peers}) => peers === 'some') && 'no record that another replica has',
-        torn.some(({peers, isMetadata}) => peers !== 'some' && isMetadata) &&
-          'no committed metadata, unless the disk has lost data that was fsynced',
-      ]
-      return losses.filter(Boolean).join('; and ') || 'nothing'
-    },
+    losses: lossesOfTornWrites,
   },
   {
     id: 'fetch-metadata',
@@ -175,21 +182,40 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
     applies: ({isMetadata, peers, kind}) =>
       isMetadata && peers !== 'none' && [...OF_RECORDS, 'snapshot'].includes(kind),
     text: ([{peers}]) =>
-      `${doubtAbout(peers, 'there are other controllers')}If the other controllers have a leader, and a majority of ` +
-      'all controllers have no lag, remove the metadata log. The node fetches it again, and needs no formatting.',
-    commands: removeLogs,
-    loses: 'nothing',
+      `${doubtAbout(peers, 'there are other controllers')}If the other controllers have a leader, and those ` +
+      'without lag are a majority of all controllers, remove the metadata log. The node fetches it again, and needs no ' +
+      'formatting.',
+    commands: damages => ({stopped: removeLogs(damages)}),
+    losses: [{kind: 'none', what: 'committed metadata', unless: SECOND_FAILURE}],
     source: `${DOCS}#replace_disk`,
   },
   {
     id: 'replace-replica',
     replaces: 'log',
     applies: ({isMetadata, peers, kind}) => !isMetadata && peers !== 'none' && [...OF_RECORDS, 'epochs'].includes(kind),
-    text: damages =>
-      `${doubtAbout(damages.some(({peers}) => peers === 'unknown') ? 'unknown' : 'some', 'there are other replicas')}` +
-      `If another broker leads ${partitions(damages)}, remove this replica. The broker copies it from the leader.`,
-    commands: removeLogs,
-    loses: 'no committed record',
+    text(damages, {logDir}) {
+      const doubt = damages.some(({peers}) => peers === 'unknown') ? 'unknown' : 'some'
+      const action =
+        removeLogs(damages).length > 0 ? 'remove this replica. The broker copies it' : 'the broker can copy the replica'
+      const eligibility =
+        ` Remove ${CLEAN_SHUTDOWN_FILE} too, or the empty replica may be elected. Until they have caught up, none of ` +
+        "this broker's replicas is then an eligible leader, so first check that its other partitions have a leader."
+      return (
+        `${doubtAbout(doubt, 'there are other replicas')}If another broker leads ${partitions(damages)}, and this ` +
+        `one has left the ISR, ${action} from the leader.${logDir.cleanShutdown ? eligibility : ''}`
+      )
+    },
+    commands: (damages, {dir, logDir}) => ({
+      // The controller takes only a broker that starts after an unclean shutdown out of the eligible leaders (KIP-966).
+      stopped: [...(logDir.cleanShutdown ? [removeFile(join(dir, CLEAN_SHUTDOWN_FILE))] : []), ...removeLogs(damages)],
+    }),
+    losses: [
+      {
+        kind: 'none',
+        what: 'committed record',
+        unless: 'the leader loses its data, or an unclean election is held, before this replica is in sync',
+      },
+    ],
     source: `${DOCS}#replication`,
   },
   {
@@ -201,14 +227,13 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
       ) === true,
     text: 'Write leader-epoch-checkpoint again, from the epochs of the batches.',
     commands: damages => ({
-      stopped: distinct(
-        damages.map(({file, result: {scan}}) => {
-          const rows = scan?.epochs.map(({epoch, first}) => `${epoch} ${first}`) ?? []
-          return sh`printf ${String.raw`%s\n`} ${[0, rows.length, ...rows]} \t> ${file}`
-        }),
-      ),
+      stopped: [...groupedBy(damages, ({file}) => file)].map(([file, [{result}]]) => {
+        const rows = result.scan?.epochs.map(({epoch, first}) => `${epoch} ${first}`) ?? []
+        return sh`printf ${String.raw`%s\n`} ${[0, rows.length, ...rows]} \t> ${file}`
+      }),
+      creates: filesOf(damages),
     }),
-    loses: 'no record',
+    losses: [NO_RECORD],
   },
   {
     id: 'cut-out-damage',
@@ -219,13 +244,13 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
       (damages.some(({result}) => result.scan?.hasTransactions)
         ? ' Then look for a transaction without its marker, with chronik wal dump --open-transactions.'
         : ''),
-    commands: (damages, node, copy) => ({
+    commands: (damages, {dir}) => ({
       stopped: [
-        ...[...grouped(damages, ({file}) => file)].flatMap(([file, own]) => cutOut(file, own, node, copy)),
+        ...[...groupedBy(damages, ({file}) => file)].flatMap(([file, own]) => cutOut(file, own, dir)),
         ...removeIndexes(damages),
       ],
     }),
-    loses: (damages, node) => lossOf(damages, node, node.salvaged),
+    losses: (damages, node) => lossesOfMissing(damages, node, node.salvaged),
   },
   {
     id: 'start-without',
@@ -242,13 +267,13 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
         ? 'If no other replica has what is missing, accept the loss.'
         : 'If you can do without what is missing, accept the loss.',
     commands: () => ({}),
-    loses: (damages, node) => lossOf(damages, node, node.loaded),
+    losses: (damages, node) => lossesOfMissing(damages, node, node.loaded),
   },
   {
     id: 'remove-segment',
     applies: damage => damage.kind === 'invalid batch' && !damage.isMetadata && isFatal(damage),
     text: damages => `${ifAlone(damages, 'Remove')} the segment that Kafka cannot load, with its indexes.`,
-    loses: (damages, node) => lossOf(damages, node, undefined),
+    losses: (damages, node) => lossesOfMissing(damages, node, undefined),
   },
   {
     id: 'restore-backup',
@@ -258,44 +283,63 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
     text: ([{peers}]) =>
       `If ${peers === 'none' ? '' : 'no other controller is left, and '}you have a backup, restore ` +
       '__cluster_metadata-0 from it.',
-    loses: 'the changes of metadata since the backup, and every record of the topics that were created since',
+    losses: [{kind: 'since-backup', what: 'the changes of metadata, and all records of the topics that were created'}],
   },
 ]
 
 /** `results`: those of one node. Each of its log directories has its own steps. */
 export async function nextStepsOf(results: readonly FolderCheck[]): Promise<NextStep[]> {
-  const steps: NextStep[] = []
-  for (const own of grouped(results, ({logDir}) => logDir?.folder.path).values()) {
+  const stepsByDir = new Map<string, NextStep[]>()
+  let hasPart = false
+  for (const own of groupedBy(results, ({logDir}) => logDir?.folder.path).values()) {
     const logDir = own.find(({folder}) => folder.kind === 'log directory')?.logDir
-    if (logDir) steps.push(...stepsOf(REMEDIES, ...(await damageOf(logDir, own))).map(withStart))
-    else if (own.some(({files}) => files.some(({verdict}) => verdict === 'CORRUPT' || verdict === 'TORN')))
-      steps.push(VERIFY_WHOLE)
+    const steps = logDir ? stepsOf(REMEDIES, ...(await damageOf(logDir, own))) : []
+    if (logDir && steps.length > 0) stepsByDir.set(logDir.folder.path, steps)
+    hasPart ||= !logDir && own.some(({files}) => files.some(({verdict}) => verdict === 'CORRUPT' || verdict === 'TORN'))
   }
-  return steps
-}
-
-function withStart(step: NextStep): NextStep {
-  return {...step, text: `${step.text} Then start Kafka.`}
+  const withStart = (step: NextStep, dir: string): NextStep => {
+    if (step.remedies?.includes('make-readable')) return step
+    if (stepsByDir.size === 1) return {...step, text: `${step.text} Then start Kafka.`}
+    return {...step, text: `For ${dir}: ${step.text} Start Kafka only after a step for each log directory.`}
+  }
+  const steps = [...stepsByDir].flatMap(([dir, own]) => own.map(step => withStart(step, dir)))
+  return hasPart ? [...steps, VERIFY_WHOLE] : steps
 }
 
 function names(damages: readonly Damage[]): string {
-  return listed(damages.map(({check}) => check.entry.name))
+  return some(distinct(damages.map(({check}) => check.entry.name)))
 }
 
+/** All of them, because the operator must check a condition for each. */
 function partitions(damages: readonly Damage[]): string {
-  return listed(damages.map(({partition}) => partition))
+  return some(distinct(damages.map(({partition}) => partition)), Infinity)
 }
 
 function ifAlone(damages: readonly Damage[], verb = 'Cut'): string {
   return damages.every(({peers}) => peers === 'none') ? verb : `If no other replica is left, ${verb.toLowerCase()}`
 }
 
-function removeLogs(damages: readonly Damage[]): {stopped: string[]} {
-  return {stopped: distinct(damages.map(({log, result}) => sh`rm -rf ${log ?? result.folder.path}`))}
+function filesOf(damages: readonly Damage[]): string[] {
+  return distinct(damages.map(({file}) => file))
 }
 
-function removeIndexes(damages: readonly Damage[]): string[] {
-  return distinct(damages.map(({file}) => sh`rm -f ${file.replace(/(\d{20})[^/]*$/, '$1')}.*index`))
+function removeFiles(damages: readonly Damage[]): Commands {
+  return {stopped: filesOf(damages).map(removeFile)}
+}
+
+function removeLogs(damages: readonly Damage[]): Command[] {
+  const dirs = distinct(damages.map(({log, result}) => log ?? result.folder.path))
+  return dirs.filter(dir => linkedFiles.stat(dir) !== undefined).map(removeTree)
+}
+
+function removeIndexes(damages: readonly Damage[]): Command[] {
+  const segments = distinct(damages.map(({file}) => file.replace(/(\d{20})[^/]*$/, '$1')))
+  return segments.map(segment => sh`rm -f ${segment}.*index`)
+}
+
+/** False if the files leave it open. A further log directory of a KRaft node has no metadata log either. */
+function usesKRaft({logDir, salvaged}: Node): boolean {
+  return logDir.isKRaft || (logDir.isFormatted && !salvaged?.zooKeeperBrokers.size)
 }
 
 function hasClusterId({logDir}: Node): boolean {
@@ -303,7 +347,9 @@ function hasClusterId({logDir}: Node): boolean {
 }
 
 /** Undefined unless the registrations leave one choice. */
-function identityOf({logDir, salvaged}: Node): [nodeId: number, directoryId: string] | undefined {
+function identityOf(node: Node): [nodeId: number, directoryId: string] | undefined {
+  if (!usesKRaft(node)) return undefined
+  const {logDir, salvaged} = node
   const all = [...(salvaged?.directories ?? [])].flatMap(([id, dirs]) => dirs.map((dir): [number, string] => [id, dir]))
   const isAlone = salvaged?.directories.size === 1 && `${salvaged.voters}` === `${all[0]?.[0]}`
   const own = all.filter(([id]) => id === logDir.brokerId || (isAlone && logDir.hasCheckpoints))
@@ -329,65 +375,4 @@ function isReplaceable({check, result: {files, scan}}: Damage): boolean {
   if (!scan || scan.startOffset > from || scan.endOffset < Math.max(1, offset)) return false
   const gaps = [...scan.holes.values(), ...scan.gapsBetweenSegments, ...(scan.innerGap ? [scan.innerGap] : [])]
   return gaps.every(gap => gap.from >= offset || (gap.to ?? Infinity) < from)
-}
-
-function lossOf(damages: readonly Damage[], node: Node, metadata: MetadataSurvey | undefined): string {
-  const ofMetadata = damages.filter(({isMetadata}) => isMetadata)
-  const ofTopics = damages.filter(({isMetadata, kind}) => !isMetadata && OF_RECORDS.includes(kind))
-  const isUnknown = ({folder, scan}: FolderCheck): boolean =>
-    scan?.isMetadata === false && !parsePartitionName(folder.name)?.state && !metadata?.partitions.has(folder.name)
-  const discarded = distinct([
-    ...damages.filter(({kind}) => kind === 'unassigned').map(({result}) => result),
-    ...(ofMetadata.length > 0 ? node.results.filter(isUnknown) : []),
-  ])
-  const records = discarded.flatMap(({files}) => files).reduce((sum, check) => sum + check.records, 0)
-  const losses = [
-    ofTopics.length > 0 && missingRecords(ofTopics),
-    ofMetadata.length > 0 && missingMetadata(ofMetadata, metadata === node.salvaged),
-    discarded.length > 0 &&
-      `${listed(discarded.map(({folder}) => folder.name))}, with ${atMost(records, 'record')}, which Kafka discards`,
-  ]
-  return losses.filter(Boolean).join('; and ') || 'no record, but the history of leader epochs'
-}
-
-function missingMetadata(damages: readonly Damage[], isCutOut: boolean): string {
-  const {folder, scan} = damages[0].result
-  const covered = offsetInName(latestSnapshot(folder)?.name ?? '')
-  const holes = [...(scan?.holes.values() ?? [])].filter(({to = Infinity}) => !isCutOut || to >= covered)
-  if (isCutOut && holes.length === 0) return 'no metadata, because a snapshot covers these bytes'
-  if (isCutOut) {
-    const ranges = holes.map(({from, to}) => `${Math.max(from, covered)} to ${to ?? 'the end'}`)
-    return `the changes of metadata at the offsets ${listed(ranges)}`
-  }
-  const rest = holes.length > 0 ? `, and all from offset ${Math.max(holes[0].from, covered)} on` : ''
-  return `the changes of metadata that are reported as missing${rest}`
-}
-
-function missingRecords(damages: readonly Damage[]): string {
-  let count = 0
-  const [counted, ends]: string[][] = [[], []]
-  for (const [partition, own] of grouped(damages, one => one.partition)) {
-    const {result} = own[0]
-    const {scan} = result
-    const expected = knownEnd(result, partition)
-    const unusable = distinct(own.filter(({kind}) => kind === 'invalid batch').map(({check}) => check))
-    const inner = (scan ? missingOffsets(result, scan) : 0) + unusable.reduce((sum, {records}) => sum + records, 0)
-    // Kafka truncates the log at a torn write.
-    const truncated = own.find(({kind}) => kind === 'repaired')?.kafka?.offset
-    const end = truncated ?? scan?.endOffset ?? 0
-    const last = scan?.segments.at(-1)?.name ?? ''
-    const isAtEnd = ({check, kind}: Damage): boolean =>
-      kind !== 'invalid bytes' && (check.entry.name === '.' || offsetInName(check.entry.name) >= offsetInName(last))
-    count += inner
-    if (inner > 0) counted.push(partition)
-    if (!scan || truncated !== undefined || scan.endsInDamage || expected > end || (inner === 0 && own.some(isAtEnd)))
-      ends.push(
-        `of ${partition} from offset ${end} on${expected > end ? ` (a checkpoint shows ${expected - end})` : ''}`,
-      )
-  }
-  const losses = [
-    count > 0 && `${atMost(count, 'record')} of ${listed(counted)}`,
-    ends.length > 0 && `the records ${listed(ends)}`,
-  ]
-  return losses.filter(Boolean).join(', and ') || `the records of ${partitions(damages)} that are reported as missing`
 }

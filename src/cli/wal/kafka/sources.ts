@@ -1,9 +1,10 @@
 import type {NodeId} from '../../../base/ids.ts'
+import {distinct} from '../../../base/lists.ts'
 import {logDirPath, readIdentity} from '../../../inspect/kafka/log-dir.ts'
 import {METADATA_LOG} from '../../../inspect/kafka/names.ts'
 import {logDirOf} from '../../../inspect/kafka/node.ts'
 import {type Folder, findFolders} from '../../../inspect/kafka/volume.ts'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {linkedFiles, withoutAliases} from '../../../io/node/linked-files.ts'
 import type {Inspection} from '../inspector.ts'
 import {noLog, targetsOf} from '../targets.ts'
 import {distinctNames} from '../text.ts'
@@ -25,7 +26,7 @@ export function kafkaSources(inspection: Inspection, ofNode: 'all' | 'metadata')
   const defaultLog = ofNode === 'metadata' ? METADATA_LOG : undefined
   const found = targetsOf(inspection.targets, inspection).flatMap(({name, node, path}) => {
     const wanted = asked ?? (node === undefined ? undefined : defaultLog)
-    const all = findFolders(nodeFiles, node === undefined ? path : (logDirOf(nodeFiles, path) ?? path))
+    const all = eachOnce(findFolders(linkedFiles, node === undefined ? path : (logDirOf(linkedFiles, path) ?? path)))
     const folders = all.filter(folder => wanted === undefined || folder.name === wanted)
     if (folders.length === 0 && inspection.targets.length > 0) throw noLog(name, wanted)
     return folders.map(folder => ({folder, node}))
@@ -34,8 +35,14 @@ export function kafkaSources(inspection: Inspection, ofNode: 'all' | 'metadata')
   const nameOf = distinctNames(found.filter(({node}) => node === undefined).map(({folder}) => logDirPath(folder)))
   return found.map(({folder, node}) => {
     const logDir = logDirPath(folder)
-    const broker = readIdentity(nodeFiles, logDir).brokerId
+    const broker = readIdentity(linkedFiles, logDir).brokerId
     const name = node === undefined ? nameOf(logDir) : `n${node}`
     return {folder, node, broker, label: broker === undefined || broker === node ? name : `${name} (broker ${broker})`}
   })
+}
+
+/** A link beside a log directory leads to the same folders again. */
+function eachOnce(folders: readonly Folder[]): Folder[] {
+  const logDirs = new Set(withoutAliases(distinct(folders.map(logDirPath))))
+  return folders.filter(folder => logDirs.has(logDirPath(folder)))
 }

@@ -1,7 +1,7 @@
 import {EXIT, type ExitCode} from '../../../base/errors.ts'
 import {openTransactions} from '../../../inspect/kafka/transactions.ts'
 import {isMetadataLog, relist} from '../../../inspect/kafka/volume.ts'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {sanitise} from '../../render/sanitise.ts'
 import {columns} from '../../terminal.ts'
 import type {Inspection} from '../inspector.ts'
@@ -14,7 +14,7 @@ export async function listOpenTransactions(inspection: Inspection): Promise<Exit
   const problems: string[] = []
   for (const {folder, label, node, broker} of kafkaSources(inspection, 'all')) {
     if (isMetadataLog(folder)) continue
-    const {open, incomplete} = await openTransactions(nodeFiles, relist(nodeFiles, folder))
+    const {open, incomplete} = await openTransactions(linkedFiles, relist(linkedFiles, folder))
     const where = {node, broker, dir: folder.path}
     if (incomplete) {
       problems.push(sanitise(`${label}  ${folder.name}: the list may be wrong: ${incomplete}`))

@@ -2,7 +2,7 @@ import {logDirPath, readIdentity} from '../../../inspect/kafka/log-dir.ts'
 import type {FileCheck, Reaction} from '../../../inspect/kafka/verify/findings.ts'
 import {verifyKafka} from '../../../inspect/kafka/verify/index.ts'
 import {REMOTE_INDEX_CACHE} from '../../../inspect/kafka/volume.ts'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
 import type {CheckedFile, Inspection} from '../inspector.ts'
 import {count} from '../text.ts'
 import {nextStepsOf} from './next-steps.ts'
@@ -11,7 +11,7 @@ import {type KafkaSource, kafkaSources} from './sources.ts'
 export async function checkFiles(inspection: Inspection): Promise<CheckedFile[]> {
   const sources = kafkaSources(inspection, 'all')
   const folders = sources.map(source => source.folder)
-  const results = await verifyKafka(nodeFiles, folders)
+  const results = await verifyKafka(linkedFiles, folders)
   const all = results.flatMap(({files}, i) => files.map(check => ({...sources[i], check})))
   const nodes = new Map<string, Pick<CheckedFile, 'nextStart' | 'whyUndecided' | 'nextSteps'>>()
   for (const label of new Set(sources.map(source => source.label))) {
@@ -41,7 +41,7 @@ function nextStartOf(checks: readonly FileCheck[], isWhole: boolean): CheckedFil
 function whyUndecided(sources: readonly KafkaSource[]): string | undefined {
   const logDir = sources.find(({folder}) => folder.kind === 'log directory')?.folder
   if (!logDir) return undefined
-  const {isKRaft, brokerId} = readIdentity(nodeFiles, logDir.path)
+  const {isKRaft, brokerId} = readIdentity(linkedFiles, logDir.path)
   if (!isKRaft && brokerId !== undefined) return 'its metadata is in ZooKeeper'
   return 'its metadata log is not among them. Name all of its log.dirs, and its metadata.log.dir'
 }

@@ -1,7 +1,7 @@
 import {UsageError} from '../../../base/errors.ts'
 import {ComparedLog, diffLogs, type EntryPlace, type LogDiff} from '../../../inspect/diff.ts'
 import {topicIdOf} from '../../../inspect/topic-file.ts'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {differentTopics, pairsOf, replicasByLog} from '../diff.ts'
 import type {Comparison, Inspection, Side, Source} from '../inspector.ts'
 import {count, position} from '../text.ts'
@@ -24,7 +24,7 @@ export async function replicaSets(inspection: Inspection): Promise<Array<Source<
 
 function replicaOf(source: WalSource): Replica {
   const {place} = reloadGroup(source)
-  return {source, log: new ComparedLog(nodeFiles, place), topicId: topicIdOf(nodeFiles, place)}
+  return {source, log: new ComparedLog(linkedFiles, place), topicId: topicIdOf(linkedFiles, place)}
 }
 
 function compare([left, right]: [Replica, Replica]): Comparison {

@@ -10,7 +10,7 @@ import type {GroupReading} from '../../../inspect/reading.ts'
 import {readSettled} from '../../../inspect/reread.ts'
 import {readTail} from '../../../inspect/tail.ts'
 import {type Seen, walk} from '../../../inspect/walk.ts'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {Printer} from '../../render/printer.ts'
 import {sanitise, shortened} from '../../render/sanitise.ts'
 import {atWidth, rowHead, walJson, walLine, walRow} from '../../render/wal-row.ts'
@@ -102,7 +102,7 @@ class Dump {
       await this.print(shown, source, width)
     }
     const width = atWidth(Math.max(0, ...files.map(f => f.bytes)))
-    const end = readTail(nodeFiles, files, {count: tail ?? 0, walk, isWanted: seen => isWanted(seen, selection)})
+    const end = readTail(linkedFiles, files, {count: tail ?? 0, walk, isWanted: seen => isWanted(seen, selection)})
     if (end) {
       for (const shown of end.pieces) await show(shown)
       if (!this.#asJson) await this.#printer.row(tailLine(end))
@@ -111,7 +111,7 @@ class Dump {
     for (const {path, bytes} of files) {
       let before: Seen | undefined
       let found = false
-      for (const seen of walk(new FileWindow(nodeFiles, path, bytes))) {
+      for (const seen of walk(new FileWindow(linkedFiles, path, bytes))) {
         totals.take(path, seen)
         if (!isWanted(seen, selection)) continue
         const shown = {seen, file: path}
@@ -163,7 +163,7 @@ class Dump {
   }
 
   private async hex(seen: Seen, file: string): Promise<void> {
-    for (const line of hexLines(nodeFiles, file, seen, this.#options.at)) await this.#printer.line(line)
+    for (const line of hexLines(linkedFiles, file, seen, this.#options.at)) await this.#printer.line(line)
   }
 
   /** Prints the existing records, then polls the files for new ones. */
@@ -198,7 +198,7 @@ function lastOf(all: Iterable<TailSeen>, count: number): TailSeen[] {
 
 async function settled(source: WalSource): Promise<GroupReading> {
   const [reading] = await readSettled<WalSource, GroupReading>([source], {
-    read: () => readGroup(nodeFiles, reloadGroup(source).place).reading,
+    read: () => readGroup(linkedFiles, reloadGroup(source).place).reading,
     isSuspect: ({damage}) => damage.length > 0,
     version: versionOf,
   })
@@ -207,7 +207,7 @@ async function settled(source: WalSource): Promise<GroupReading> {
 
 function bytesOf(file: string, at: number, bytes: number): Uint8Array {
   const into = new Uint8Array(bytes)
-  return into.subarray(0, nodeFiles.readAt(file, at, into))
+  return into.subarray(0, linkedFiles.readAt(file, at, into))
 }
 
 /** An Entry's data; an opaque record's payload. */

@@ -1,7 +1,7 @@
 import {FileWindow} from '../../../inspect/file-window.ts'
 import {readGroup} from '../../../inspect/group.ts'
 import {walk} from '../../../inspect/walk.ts'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
 import type {Inspection, Source, StateRecord, StoredState} from '../inspector.ts'
 import {position} from '../text.ts'
 import {labelOf, reloadGroup, segmentSources, versionOf, type WalSource} from './sources.ts'
@@ -18,7 +18,7 @@ export function storedStates(inspection: Inspection): Array<Source<StoredState>>
 }
 
 async function readState(source: WalSource): Promise<StoredState> {
-  const {group, hardState, ...reading} = readGroup(nodeFiles, reloadGroup(source).place).reading
+  const {group, hardState, ...reading} = readGroup(linkedFiles, reloadGroup(source).place).reading
   // A single segment is damaged only if its own bytes show it.
   const single = source.single ? (await checkGroups([source]))[0].segments[0] : undefined
   const faults = single?.faulty.filter(fault => !fault.torn).map(fault => ({...fault, file: single.path}))
@@ -39,7 +39,7 @@ async function readState(source: WalSource): Promise<StoredState> {
 export function* stateHistory(inspection: Inspection): Generator<StateRecord> {
   for (const {node, place} of segmentSources(inspection, false))
     for (const {path, bytes} of place.segments)
-      for (const seen of walk(new FileWindow(nodeFiles, path, bytes))) {
+      for (const seen of walk(new FileWindow(linkedFiles, path, bytes))) {
         if (seen.seen !== 'record' || seen.content.kind !== 'HardState') continue
         const {term, vote, commit} = seen.content
         yield {node, group: place.group, term, vote, commit, file: path, at: seen.at}

@@ -3,7 +3,7 @@ import {BATCH_HEADER_BYTES, readBatchHeader} from '../../../formats/record-batch
 import {TAG_BATCH} from '../../../inspect/batches.ts'
 import {type DecodedRecord, recordsOf, schemaOfTopic} from '../../../inspect/kafka/records.ts'
 import type {Seen} from '../../../inspect/walk.ts'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
 
 /** The decoded records in a WAL entry of `__consumer_offsets` or `__transaction_state`; none for any other entry. */
 export function internalRecords(file: string, seen: Seen): DecodedRecord[] {
@@ -12,7 +12,7 @@ export function internalRecords(file: string, seen: Seen): DecodedRecord[] {
   const {context, dataAt, dataBytes} = seen.content.entry
   if (schema === 'data' || context[0] !== TAG_BATCH || dataBytes < BATCH_HEADER_BYTES) return []
   const batch = new Uint8Array(dataBytes)
-  nodeFiles.readAt(file, dataAt, batch)
+  linkedFiles.readAt(file, dataAt, batch)
   const header = readBatchHeader(batch)
   return header.magic === 2 && !header.control ? recordsOf(batch, header, plainCodecs(), schema).records : []
 }

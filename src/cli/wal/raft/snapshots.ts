@@ -2,7 +2,7 @@ import {basename, resolve} from 'node:path'
 import {UsageError} from '../../../base/errors.ts'
 import {formatCount} from '../../../base/units.ts'
 import {isSnapshotName, readSnapshot, type SnapshotSeen} from '../../../inspect/snapshot.ts'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
 import type {Printer} from '../../render/printer.ts'
 import {sanitise, shortened} from '../../render/sanitise.ts'
 import {tildePath} from '../../status-table.ts'
@@ -11,7 +11,7 @@ const STATE_SHOWN_MAX = 400
 
 /** The snapshot files among the arguments; undefined if there are none. */
 export function namedSnapshots(args: readonly string[]): string[] | undefined {
-  const named = args.filter(arg => isSnapshotName(basename(arg)) && nodeFiles.stat(resolve(arg))?.kind === 'file')
+  const named = args.filter(arg => isSnapshotName(basename(arg)) && linkedFiles.stat(resolve(arg))?.kind === 'file')
   if (named.length === 0) return undefined
   if (named.length < args.length) throw new UsageError('Dump snapshots and segments in separate commands.')
   return named.map(arg => resolve(arg))
@@ -20,7 +20,7 @@ export function namedSnapshots(args: readonly string[]): string[] | undefined {
 /** `wal dump` of snapshot files: every field, and whether the hash and the CRC are valid. */
 export async function dumpSnapshots(paths: readonly string[], printer: Printer, asJson: boolean): Promise<void> {
   for (const [i, path] of paths.entries()) {
-    const seen = readSnapshot(nodeFiles, path)
+    const seen = readSnapshot(linkedFiles, path)
     if (asJson) {
       await printer.line(JSON.stringify(snapshotJson(seen)))
       continue

@@ -6,7 +6,7 @@ import {groupPlaces} from '../../../inspect/node.ts'
 import {sizesOf} from '../../../inspect/reread.ts'
 import {segmentFiles} from '../../../inspect/segments.ts'
 import {isSnapshotName} from '../../../inspect/snapshot.ts'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {sanitise} from '../../render/sanitise.ts'
 import {tildePath} from '../../status-table.ts'
 import type {Inspection} from '../inspector.ts'
@@ -55,7 +55,7 @@ export function labelOf({node, root}: WalSource): string {
 
 /** A version for `readSettled`. */
 export function versionOf({place, root, single}: WalSource): string {
-  return single ? sizesOf(nodeFiles, root) : sizesOf(nodeFiles, place.dir, place.snapshotDir, `${root}/groups.log`)
+  return single ? sizesOf(linkedFiles, root) : sizesOf(linkedFiles, place.dir, place.snapshotDir, `${root}/groups.log`)
 }
 
 /**
@@ -65,25 +65,25 @@ export function reloadGroup(source: WalSource): WalSource {
   const {dir, group, segments} = source.place
   if (source.single) {
     const [segment] = segments
-    const bytes = nodeFiles.stat(segment.path)?.size ?? 0
+    const bytes = linkedFiles.stat(segment.path)?.size ?? 0
     return {...source, place: {...source.place, segments: [{...segment, bytes}]}}
   }
   // Listing the whole data directory for each of its groups would be quadratic.
-  const now = segmentFiles(nodeFiles, dir, source.place.partition)
+  const now = segmentFiles(linkedFiles, dir, source.place.partition)
   if (now.length > 0 && source.place.listing !== 'unlisted') return {...source, place: {...source.place, segments: now}}
-  const place = groupPlaces(nodeFiles, source.root).find(p => p.group === group && p.dir === dir)
+  const place = groupPlaces(linkedFiles, source.root).find(p => p.group === group && p.dir === dir)
   return place ? {...source, place} : source
 }
 
 function ofNode(node: NodeId, root: string, group: GroupName | undefined): WalSource[] {
-  return groupPlaces(nodeFiles, root)
+  return groupPlaces(linkedFiles, root)
     .filter(place => group === undefined || place.group === group)
     .map(place => ({node, root, place, single: false}))
 }
 
 function ofPath({name, path: root}: Target, group: GroupName | undefined, usual: GroupName | undefined): WalSource[] {
-  const single = nodeFiles.stat(root)?.kind === 'file'
-  const all = groupPlaces(nodeFiles, root)
+  const single = linkedFiles.stat(root)?.kind === 'file'
+  const all = groupPlaces(linkedFiles, root)
   if (single) return all.map(place => ({root, place, single}))
   const wanted = group ?? (all.some(p => p.group === usual) ? usual : undefined)
   const places = wanted === undefined ? all : all.filter(p => p.group === wanted)

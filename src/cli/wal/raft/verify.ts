@@ -1,13 +1,17 @@
-import {basename} from 'node:path'
+import {basename, relative} from 'node:path'
 import {messageOf} from '../../../base/errors.ts'
+import {groupedBy} from '../../../base/lists.ts'
 import {formatCount} from '../../../base/units.ts'
 import type {NextStep} from '../../../engines/api.ts'
+import {LOST_FSYNC, stated} from '../../../engines/remedies/loss.ts'
 import {readSettled} from '../../../inspect/reread.ts'
 import type {SidecarCheck} from '../../../inspect/sidecar.ts'
 import {emptyCheck, type Phantoms, type SegmentCheck, type SnapshotCheck, verifyGroup} from '../../../inspect/verify.ts'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {fileTreeOf} from '../../../io/node/file-tree.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {hardStateWords} from '../../../judge/words.ts'
 import type {CheckedFile, Finding, Inspection, Verdict} from '../inspector.ts'
+import {unreadableFiles} from '../left-out.ts'
 import {count, span} from '../text.ts'
 import {snapshotJson} from './snapshots.ts'
 import {labelOf, reloadGroup, versionOf, type WalSource, walSources} from './sources.ts'
@@ -25,11 +29,31 @@ const PHANTOMS_SHOWN = 40
 
 export async function checkFiles(inspection: Inspection): Promise<CheckedFile[]> {
   const groups = await checkGroups(walSources(inspection.targets, {...inspection, allGroups: true}))
-  return [
+  const files = [
     ...groups.flatMap(({source, segments}) => segments.map(check => fileOf(source, check, segmentFields(check)))),
     ...groups.flatMap(({source, sidecars}) => sidecars.map(check => fileOf(source, check, sidecarFields(check)))),
     ...groups.flatMap(({source, snapshots}) => snapshots.map(check => fileOf(source, check, snapshotFields(check)))),
   ]
+  const steps = new Map<string, NextStep[]>()
+  for (const [label, [{source}]] of groupedBy(groups, group => labelOf(group.source))) {
+    const own = files.filter(file => file.label === label)
+    steps.set(label, stepsFor(source, own, inspection))
+    if (!source.single) files.push(...linksAndUnreadable(source, own))
+  }
+  return files.map(file => ({nextSteps: steps.get(file.label), ...file}))
+}
+
+/** Links are read as chronik-server reads them. */
+function linksAndUnreadable(source: WalSource, checked: readonly CheckedFile[]): CheckedFile[] {
+  const {root, node} = source
+  const label = labelOf(source)
+  const {links, unreadable} = fileTreeOf(root)
+  const findings = [{why: 'it is a symbolic link, which the embedded broker does not follow'}]
+  const warnings = links.map(({path}): CheckedFile => {
+    const json = {node, file: path, bytes: 0, verdict: 'WARNING', faulty: findings}
+    return {label, root, name: relative(root, path), content: [], verdict: 'WARNING', findings, json}
+  })
+  return [...warnings, ...unreadableFiles({label, root, node}, unreadable, checked)]
 }
 
 export function checkGroups(sources: readonly WalSource[]): Promise<CheckedGroup[]> {
@@ -50,7 +74,7 @@ export function checkGroups(sources: readonly WalSource[]): Promise<CheckedGroup
 
 function checkGroup(source: WalSource): CheckedGroup {
   try {
-    return {source, ...verifyGroup(nodeFiles, source.place, source.single)}
+    return {source, ...verifyGroup(linkedFiles, source.place, source.single)}
   } catch (error) {
     const empty = emptyCheck(source.place.segments[0]?.path ?? source.place.dir, 0)
     const faulty = [{at: 0, bytes: 0, why: messageOf(error), torn: false}]
@@ -73,18 +97,26 @@ function fileOf(source: WalSource, check: CheckedSegment | SidecarCheck | Snapsh
     bytes,
     verdict,
     ...fields,
-    nextSteps: stepsFor(source, verdict),
     json,
   }
 }
 
-function stepsFor({node}: WalSource, verdict: Verdict): NextStep[] {
-  if (verdict === 'TORN')
-    return [{text: 'Start the node. It truncates a torn write by itself.', loses: 'no write that was fsynced'}]
-  if (verdict !== 'CORRUPT') return []
-  const text = 'The node refuses a corrupt log. If the other replicas have a leader, rebuild the log from them.'
+/** A repair also starts the node, and so deals with torn writes too. */
+function stepsFor({node}: WalSource, files: readonly CheckedFile[], inspection: Inspection): NextStep[] {
+  const has = (verdict: Verdict): boolean => files.some(file => file.verdict === verdict)
+  if (has('CORRUPT')) {
+    // chronik repair changes a node of a cluster, not the path that was named.
+    const command = node === undefined ? undefined : `chronik repair ${node}`
+    const text =
+      'The node refuses a corrupt log. If the other replicas have a leader, rebuild the log from them' +
+      `${command ? '' : ', with chronik repair and the number of the node'}. That keeps the corrupt files.`
+    const commands = command === undefined ? undefined : [inspection.hint?.(command) ?? command]
+    return [{text, commands, ...stated([{kind: 'none', what: 'committed entry'}])}]
+  }
+  if (!has('TORN')) return []
+  const text = 'Start the node. It truncates a torn write by itself.'
   return [
-    {text, commands: [`chronik repair ${node ?? 'NODE'}`], loses: 'no committed entry, and keeps the corrupt files'},
+    {text, ...stated([{kind: 'none', what: 'acknowledged write', unless: `it was not fsynced, or ${LOST_FSYNC}`}])},
   ]
 }
 

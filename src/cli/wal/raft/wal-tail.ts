@@ -1,6 +1,6 @@
 import {FileWindow} from '../../../inspect/file-window.ts'
 import {type Seen, walk} from '../../../inspect/walk.ts'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {isWanted, type Selection} from '../selection.ts'
 import {reloadGroup, type WalSource} from './sources.ts'
 
@@ -26,7 +26,7 @@ export class WalTail {
   skipTo(bytes: number): void {
     for (const {place} of this.#sources)
       for (const [i, {path}] of place.segments.entries()) {
-        const size = nodeFiles.stat(path)?.size ?? 0
+        const size = linkedFiles.stat(path)?.size ?? 0
         if (i < place.segments.length - 1) this.#reached.set(path, size)
         else if (size > bytes) this.#reached.set(path, firstValid(path, size, size - bytes))
       }
@@ -36,9 +36,9 @@ export class WalTail {
     for (const source of this.#sources) {
       const {segments} = this.#first ? source.place : reloadGroup(source).place
       for (const {path} of segments) {
-        const bytes = nodeFiles.stat(path)?.size ?? 0
+        const bytes = linkedFiles.stat(path)?.size ?? 0
         let from = Math.min(bytes, this.#reached.get(path) ?? 0)
-        for (const seen of walk(new FileWindow(nodeFiles, path, bytes), from)) {
+        for (const seen of walk(new FileWindow(linkedFiles, path, bytes), from)) {
           // Bytes at the end may be a record that is being written.
           if (seen.seen === 'invalid' && seen.end) break
           from = seen.at + seen.bytes
@@ -53,6 +53,6 @@ export class WalTail {
 
 /** The position of the first record at or after `from`. */
 function firstValid(path: string, size: number, from: number): number {
-  for (const seen of walk(new FileWindow(nodeFiles, path, size), from)) if (seen.seen === 'record') return seen.at
+  for (const seen of walk(new FileWindow(linkedFiles, path, size), from)) if (seen.seen === 'record') return seen.at
   return size
 }

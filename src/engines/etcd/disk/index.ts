@@ -2,7 +2,7 @@ import {join, resolve} from 'node:path'
 import {once} from '../../../base/once.ts'
 import type {DiskEntry, DiskFile, DiskMarker, DiskProblem, DiskState, FilePosition} from '../../api.ts'
 import {type Database, readDatabase} from './database.ts'
-import {layoutOf} from './layout.ts'
+import {isUnused, layoutOf} from './layout.ts'
 import {type Member, readMember} from './member.ts'
 import {nextStartOf} from './next-start.ts'
 import {nextStepsOf} from './next-steps.ts'
@@ -60,6 +60,7 @@ export function readDataDirectory(path: string): DiskState {
       }
       return nextStepsOf({member: member(), problems: problems(), intactIndex, problemsWith})
     },
+    isUnused: file => isUnused(layout, file),
     snapshots: {[Symbol.iterator]: () => [...snapDirItems(member()), ...inSnapDir()].values()},
     entries: {[Symbol.iterator]: () => walItems(member(), inWal())},
     entriesFrom: position => walItemsFrom(layout.segments, position),

@@ -1,7 +1,6 @@
 // A data directory has `member/wal/SEQUENCE-INDEX.wal`, `member/snap/TERM-INDEX.snap` and `member/snap/db`.
-import {statSync} from 'node:fs'
 import {basename, dirname, join, resolve} from 'node:path'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {isWithin, linkedFiles} from '../../../io/node/linked-files.ts'
 import {startsLikeSegment} from './segments.ts'
 
 const NUMBERED = /^([\da-f]{16})-([\da-f]{16})\.(wal|snap)$/
@@ -24,7 +23,7 @@ export function layoutOf(given: string): Layout | undefined {
   for (const member of [join(path, 'member'), path]) {
     const [segments, snapDir] = [numberedFiles(join(member, 'wal'), 'wal'), join(member, 'snap')]
     if (segments.length === 0 && !isFile(join(snapDir, 'db')) && numberedFiles(snapDir, 'snap').length === 0) continue
-    const isMember = basename(member) === 'member' || nodeFiles.stat(snapDir) !== undefined
+    const isMember = basename(member) === 'member' || linkedFiles.stat(snapDir) !== undefined
     return {segments, tail: segments.at(-1), isWholeWal: true, snapDir: isMember ? snapDir : undefined}
   }
   const segments = numberedFiles(path, 'wal')
@@ -42,7 +41,7 @@ export function isNumbered(path: string, extension: 'wal' | 'snap'): boolean {
 }
 
 export function numberedFiles(dir: string, extension: 'wal' | 'snap'): string[] {
-  const names = nodeFiles.list(dir).filter(name => isNumbered(name, extension))
+  const names = linkedFiles.list(dir).filter(name => isNumbered(name, extension))
   return names
     .sort()
     .map(name => join(dir, name))
@@ -60,5 +59,10 @@ export function numberedName(numbers: readonly number[], extension: string): str
 
 /** Like etcd, it follows a link. */
 export function isFile(path: string): boolean {
-  return nodeFiles.stat(path) !== undefined && statSync(path, {throwIfNoEntry: false})?.isFile() === true
+  return linkedFiles.stat(path)?.kind === 'file'
+}
+
+/** etcd reads only its member directory. It preallocates its next segment, and moves aside what it could not read. */
+export function isUnused({snapDir}: Layout, file: string): boolean {
+  return /\.(tmp|broken)$/.test(file) || (snapDir !== undefined && !isWithin(file, dirname(snapDir)))
 }

@@ -1,18 +1,23 @@
 // The remedies for a damaged member.
 import {basename, dirname, join} from 'node:path'
-import type {DiskProblem, NextStep} from '../../api.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
+import type {DiskProblem, Loss, NextStep} from '../../api.ts'
 import {
-  atMost,
-  doubtAbout,
-  type Peers,
-  type Remedy,
+  type Check,
+  type Commands,
+  emptyDirectory,
+  inCopy,
+  isInstalled,
+  isWritable,
+  removeFile,
+  removeTree,
   sh,
-  stepsOf,
   toSet,
   Variable,
-  VERIFY_WHOLE,
   type Word,
-} from '../../remedies.ts'
+} from '../../remedies/commands.ts'
+import {LOST_FSYNC, stated} from '../../remedies/loss.ts'
+import {doubtAbout, type Peers, type Remedy, stepsOf, VERIFY_WHOLE} from '../../remedies/steps.ts'
 import type {Member} from './member.ts'
 import {surveyWal, type WalSurvey} from './survey.ts'
 
@@ -21,7 +26,9 @@ const RECOVERY = `${GUIDE}/recovery/`
 /** The guide's number, which covers a week of 1,500 writes a second. */
 const REVISION_BUMP = 1_000_000_000
 const [BACKUP, ENDPOINTS] = [new Variable('BACKUP'), new Variable('ENDPOINTS')]
-const COMPACTED = 'Older revisions are compacted'
+const OLD_REVISIONS: Loss = {kind: 'state', what: 'the older revisions, which are compacted'}
+const NO_FSYNCED_WRITE: Loss = {kind: 'none', what: 'acknowledged write', unless: LOST_FSYNC}
+const SINCE_BACKUP: Loss = {kind: 'since-backup', what: 'every write'}
 
 export interface Findings {
   member: Member
@@ -49,17 +56,17 @@ export const USE_ANOTHER_COPY: NextStep = {
   text:
     'Keep a copy of this file, but do not restore from it. If the cluster still has a quorum, take a new backup. ' +
     'Otherwise, verify the directory of each member, or an older backup.',
-  loses: 'the writes after the copy that you restore from',
+  ...stated([SINCE_BACKUP]),
   source: RECOVERY,
 }
 
-export const REMEDIES: ReadonlyArray<Remedy<DiskProblem & {log?: string}, Node>> = [
+export const REMEDIES: ReadonlyArray<Remedy<DiskProblem, Node>> = [
   {
     id: 'find-wal',
     replaces: 'node',
     applies: (_, {member}) => member.segments.length === 0,
-    text: 'If etcd runs with --wal-dir, copy that directory to member/wal in the copy, and verify the copy.',
-    loses: 'nothing',
+    text: 'If etcd runs with --wal-dir, make member/wal a symbolic link to that directory, and verify again.',
+    losses: [],
   },
   {
     id: 'start',
@@ -71,18 +78,16 @@ export const REMEDIES: ReadonlyArray<Remedy<DiskProblem & {log?: string}, Node>>
           ? 'Start etcd, which repairs or ignores these files by itself.'
           : 'A crash can leave these files. Start etcd, and go on only if it panics or does not join.',
     commands: () => ({}),
-    loses: problems =>
-      problems.some(({file, nextStart}) => isWal(file) && nextStart?.action !== 'repairs')
-        ? 'no acknowledged write, unless the disk has lost data that was fsynced'
-        : 'nothing',
+    losses: problems =>
+      problems.some(({file, nextStart}) => isWal(file) && nextStart?.action !== 'repairs') ? [NO_FSYNCED_WRITE] : [],
   },
   {
     id: 'remove-old-segments',
     replaces: 'node',
     applies: (problem, node) => problem === node.problems.find(isWalDamage) && oldSegments(node).length > 0,
     text: 'Remove the oldest WAL segments, and start etcd. A snapshot covers them, and the damage is only there.',
-    commands: (_, node) => ({stopped: oldSegments(node).map(file => sh`rm ${file}`)}),
-    loses: 'nothing',
+    commands: (_, node) => ({stopped: oldSegments(node).map(removeFile)}),
+    losses: [],
   },
   {
     id: 'rebuild-database',
@@ -96,30 +101,29 @@ export const REMEDIES: ReadonlyArray<Remedy<DiskProblem & {log?: string}, Node>>
       problems.every(one => one.file === file || isHarmless(one)) &&
       (hasEnd || member.database.consistentIndex > 0),
     text: 'Remove the database, and start etcd. It applies the WAL again, which has every entry from the first.',
-    commands: (_, {member}) => ({stopped: [sh`rm ${member.database?.file ?? ''}`]}),
-    loses: (_, {problems}) =>
-      problems.some(({file}) => isWal(file))
-        ? 'no acknowledged write, unless the disk has lost data that was fsynced'
-        : 'nothing',
+    commands: (_, {member}) => ({stopped: [removeFile(member.database?.file ?? '')], dependsOn: member.segments}),
+    losses: (_, {problems}) => (problems.some(({file}) => isWal(file)) ? [NO_FSYNCED_WRITE] : []),
   },
   {
     id: 'replace-member',
     replaces: 'node',
     // The other one of two members has no quorum.
-    applies: (problem, {peers, members, starts}) =>
-      !isHarmless(problem) && peers !== 'none' && (members?.size !== 2 || starts),
-    text: (_, {peers, id, name, urls}) =>
-      `${doubtAbout(peers, 'there are other members')}If the other members have a quorum, replace this one. ` +
-      `Set ENDPOINTS to their client URLs.${toSet(id, name, urls)} Then start etcd with the variables that ` +
-      '`member add` prints, above all --initial-cluster-state=existing.',
-    commands: (_, {id, name, urls, memberDir}) => ({
+    applies: (problem, {peers, members}) => !isHarmless(problem) && peers !== 'none' && members?.size !== 2,
+    text: (_, node) =>
+      `${doubtAbout(node.peers, 'there are other members')}If the other members have a quorum, replace this one. ` +
+      `Set ENDPOINTS to their client URLs.${toSet(node.id, node.name, node.urls)}` +
+      `${ifOwnWalDir(node, 'empty that directory too')} Then start etcd with the variables that \`member add\` ` +
+      'prints, above all --initial-cluster-state=existing.',
+    commands: (_, node) => ({
+      checks: [isInstalled('etcdctl'), ...dataDirs(node).map(isWritable), ...isListedMember(node)],
       stopped: [
-        sh`etcdctl --endpoints ${ENDPOINTS} member remove ${id}`,
-        sh`rm -r ${memberDir}`,
-        sh`etcdctl --endpoints ${ENDPOINTS} member add ${name} \t--peer-urls ${urls}`,
+        sh`etcdctl --endpoints ${ENDPOINTS} member remove ${node.id}`,
+        ...dataDirs(node).map(emptyDirectory),
+        sh`etcdctl --endpoints ${ENDPOINTS} member add ${node.name} \t--peer-urls ${node.urls}`,
       ],
     }),
-    loses: 'no committed write: the leader sends its own copy',
+    // The other members commit the removal, so a majority of them have all earlier entries.
+    losses: [{kind: 'none', what: 'committed write'}],
     source: `${GUIDE}/data_corruption/`,
   },
   {
@@ -137,9 +141,10 @@ export const REMEDIES: ReadonlyArray<Remedy<DiskProblem & {log?: string}, Node>>
     commands(_, {member: {wal, segments}}) {
       const {file = '', at = 0} = wal.damage ?? {}
       const removed = segments.filter(one => one > file || (one === file && at === 0))
-      return {stopped: [...(at > 0 ? [sh`truncate -s ${at} ${file}`] : []), ...removed.map(one => sh`rm ${one}`)]}
+      const truncation = at > 0 ? [sh`truncate -s ${at} ${file}`] : []
+      return {stopped: [...truncation, ...removed.map(removeFile)], dependsOn: removed}
     },
-    loses: (_, node) => writesAfter(node.member.wal.lastIndex, node),
+    losses: (_, node) => [writesAfter(node.member.wal.lastIndex, node)],
   },
   {
     id: 'restore-database',
@@ -151,9 +156,11 @@ export const REMEDIES: ReadonlyArray<Remedy<DiskProblem & {log?: string}, Node>>
           'the member from its own database, which is intact.'
         : `${withoutQuorum(node)} Restore from this database, unless a backup or that of another member is newer.`) +
       afterRestore(node),
-    commands: (_, node, copy) =>
-      restore([copy + join(node.memberDir, 'snap/db').slice(node.dir.length), '--skip-hash-check'], node),
-    loses: (_, node) => `${writesAfter(node.intactIndex ?? 0, node)}. ${COMPACTED}`,
+    commands(_, node) {
+      const database = join(node.memberDir, 'snap/db')
+      return {...restore([inCopy(database, node.dir), '--skip-hash-check'], node), dependsOn: [database]}
+    },
+    losses: (_, node) => [writesAfter(node.intactIndex ?? 0, node), OLD_REVISIONS],
     source: RECOVERY,
   },
   {
@@ -165,7 +172,9 @@ export const REMEDIES: ReadonlyArray<Remedy<DiskProblem & {log?: string}, Node>>
       nextStart?.action === 'none' &&
       problems.every(one => one.file === file || isHarmless(one)),
     text: 'If your applications can check their keys and write them again, start etcd as it is.',
-    loses: 'whatever the damage has changed or removed in the database, which etcd serves without an error',
+    losses: [
+      {kind: 'unbounded', what: 'whatever the damage has changed in the database, which etcd serves without an error'},
+    ],
   },
   {
     id: 'restore-backup',
@@ -174,8 +183,12 @@ export const REMEDIES: ReadonlyArray<Remedy<DiskProblem & {log?: string}, Node>>
     text: (_, node) =>
       `${node.peers === 'none' ? '' : `${withoutQuorum(node)} `}If you have a backup, check it with chronik wal ` +
       `verify, set BACKUP to its path, and restore it.${afterRestore(node)}`,
-    commands: (_, node) => restore([BACKUP], node),
-    loses: `every write after the backup. ${COMPACTED}`,
+    commands: (_, node) =>
+      restore([BACKUP], node, {
+        test: sh`test -f ${BACKUP} && test -s ${BACKUP}`,
+        failure: 'BACKUP is not a backup file.',
+      }),
+    losses: [SINCE_BACKUP, OLD_REVISIONS],
     source: RECOVERY,
   },
   {
@@ -185,7 +198,7 @@ export const REMEDIES: ReadonlyArray<Remedy<DiskProblem & {log?: string}, Node>>
     text:
       'If there is no other copy of the data, and etcd does not start, give it an empty directory. chronik wal dump ' +
       'shows the writes that the WAL of the copy still has.',
-    loses: 'every key',
+    losses: [{kind: 'unbounded', what: 'every key'}],
   },
 ]
 
@@ -244,37 +257,67 @@ function oldSegments({member: {segments}, problems, problemsWith}: Node): string
   return segments.slice(0, counts.find(isEnough) ?? 0)
 }
 
-function writesAfter(index: number, {lastIndex, hasEnd, peers}: Node): string {
-  const count = Math.max(0, lastIndex - index)
-  const entries = count > 1 ? `${count} such entries` : `${count || 'no'} such entry`
-  if (peers !== 'none') return `every write after index ${index}: this WAL shows ${entries}, and others may have more`
-  if (!hasEnd || lastIndex < index)
-    return `every write after index ${index}: the WAL shows ${entries}, but its end may be missing`
-  if (count === 0) return `no write, because the WAL ends at index ${index} too`
-  return `the writes of ${atMost(count, 'entry', 'entries')}, from index ${index + 1} to the end of the WAL`
+function writesAfter(index: number, {lastIndex, hasEnd, peers}: Node): Loss {
+  const known = Math.max(0, lastIndex - index)
+  // Other members may have more, and so may a WAL whose end is missing.
+  if (peers !== 'none' || !hasEnd || lastIndex < index)
+    return {kind: 'tail', unit: 'entry', log: 'the Raft log', from: index + 1, known}
+  if (known === 0) return {kind: 'none', what: 'write'}
+  return {kind: 'bounded', atMost: known, unit: 'entry', log: `the WAL, from index ${index + 1} to its end`}
+}
+
+/** Either may be a mount point, or a link to another disk. */
+function dataDirs({memberDir}: Node): string[] {
+  return ['wal', 'snap'].map(name => join(memberDir, name)).filter(dir => linkedFiles.stat(dir)?.kind === 'directory')
+}
+
+/** A wrong value from the operator could remove a healthy member. */
+function isListedMember({id, name, urls}: Node): Check[] {
+  if (![id, name, urls].some(value => value instanceof Variable)) return []
+  const members = sh`etcdctl --endpoints ${ENDPOINTS} member list | awk -F ', ' '{print $1, $3, $4}'`
+  const test = sh`${members} |\n  grep -qxF ${id}' '${name}' '${urls}`
+  return [{test, failure: 'The cluster has no member with this ID, name and peer URLs.'}]
+}
+
+/** The files do not show whether member/wal stands for a directory elsewhere. */
+function ifOwnWalDir({member}: Node, action: string): string {
+  return ` If etcd runs with --wal-dir${member.segments.length > 0 ? ', and member/wal is only a copy of it' : ''}, ${action}.`
 }
 
 function withoutQuorum({peers}: Node): string {
   return `If the cluster has lost its quorum, stop all members${peers === 'unknown' ? ', if there are others' : ''}.`
 }
 
-function afterRestore({peers, name, urls, cluster}: Node): string {
+function afterRestore(node: Node): string {
+  const {peers, name, urls, cluster} = node
   const others = ' Restore the same file on each other member, with its own directory, name and URL.'
-  return `${toSet(name, urls, cluster)}${peers === 'none' ? '' : others} Then start etcd.`
+  const walDir = ifOwnWalDir(node, 'replace all files of that directory with those of member/wal afterwards')
+  return `${toSet(name, urls, cluster)}${walDir}${peers === 'none' ? '' : others} Then start etcd.`
 }
 
-/** The tool needs an empty directory, which a mount point is not. Clients that watch need revisions that ascend. */
-function restore(from: Word[], {dir, memberDir, name, urls, cluster, member}: Node): {stopped: string[]} {
-  const restored = dir === memberDir ? `${dir}.restored` : join(dir, 'restored')
+/**
+ * The tool needs an empty directory, and the old files go only once it has succeeded. Clients that watch need revisions
+ * that ascend.
+ */
+function restore(from: Word[], node: Node, ...checks: Check[]): Commands {
+  const {memberDir, name, urls, cluster, member} = node
+  const restored = join(memberDir, 'restored')
   const token = member.wal.clusterId ? `restored-${member.wal.clusterId}` : 'restored'
+  const identity = sh`--name ${name} --initial-advertise-peer-urls ${urls}`
+  const membership = sh`--initial-cluster ${cluster} \t--initial-cluster-token ${token}`
+  const revisions = sh`--bump-revision ${REVISION_BUMP} --mark-compacted`
+  const dirs = ['wal', 'snap'].map(one => join(memberDir, one))
   return {
+    checks: [isInstalled('etcdutl'), ...checks],
     stopped: [
-      sh`etcdutl snapshot restore ${from} \t--data-dir ${restored} \t--name ${name} ` +
-        sh`--initial-advertise-peer-urls ${urls} \t--initial-cluster ${cluster} \t--initial-cluster-token ${token} ` +
-        sh`\t--bump-revision ${REVISION_BUMP} --mark-compacted`,
-      sh`rm -r ${memberDir}`,
-      sh`mv ${join(restored, 'member')} ${memberDir}`,
-      sh`rmdir ${restored}`,
+      removeTree(restored),
+      sh`etcdutl snapshot restore ${from} \t--data-dir ${restored} \t${identity} \t${membership} \t${revisions}`,
+      ...dirs.flatMap(dir => [
+        linkedFiles.stat(dir) ? emptyDirectory(dir) : sh`mkdir -m 700 ${dir}`,
+        sh`mv -f ${join(restored, 'member', basename(dir))}/* \t${dir}`,
+      ]),
+      removeTree(restored),
     ],
+    creates: dirs,
   }
 }

@@ -1,7 +1,7 @@
 // The files of `member/snap`, and whether they match the WAL (`recoverSnapshot` in etcd's bootstrap.go).
 import {dirname, join} from 'node:path'
 import {formatCount} from '../../../base/units.ts'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {type DiskFile, type DiskMarker, type DiskProblem, isOlder, type NextStart} from '../../api.ts'
 import {type Database, readDatabase} from './database.ts'
 import {isFile, numberedName} from './layout.ts'
@@ -88,7 +88,7 @@ export function databaseFile({file, bytes, revisions}: Database, unchecked: numb
 export function databaseAhead({database, lastIndex, tail = '', wal}: Member): DiskProblem | undefined {
   const end = wal.damage ?? wal.last
   if (!database || !end || database.consistentIndex <= lastIndex) return undefined
-  const isCutShort = nodeFiles.stat(tail)?.size === end.at + end.bytes && !isFile(`${tail}.broken`)
+  const isCutShort = linkedFiles.stat(tail)?.size === end.at + end.bytes && !isFile(`${tail}.broken`)
   const ahead = database.consistentIndex - lastIndex
   // The first entry of a new leader is empty, so ignoring it does no harm.
   const ignoresWrites = database.names.size === 1 && ahead > 1

@@ -1,5 +1,5 @@
 // What a member's files show despite their damage: the members of the cluster, and the end of the WAL.
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
 import type {Member} from './member.ts'
 import {memberChange, type Peer} from './requests.ts'
 import {scanSegments} from './segments.ts'
@@ -17,7 +17,7 @@ export function surveyWal({segments, database, tail}: Member): WalSurvey {
   const changes: Array<{index: number; id: string; peer?: Peer}> = []
   const stored = database && !database.damage && database.peers.size > 0 ? database : undefined
   let base = stored && {index: stored.consistentIndex, ids: [...stored.peers.keys()]}
-  const tailBytes = (tail && nodeFiles.stat(tail)?.size) || 0
+  const tailBytes = (tail && linkedFiles.stat(tail)?.size) || 0
   let [lastIndex, hasEnd] = [0, false]
   for (const {content, file, at, bytes} of scanSegments(segments)) {
     hasEnd = content.kind !== 'damage' && file === tail && at + bytes < tailBytes

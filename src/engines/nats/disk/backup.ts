@@ -3,8 +3,8 @@
 import {join} from 'node:path'
 import {crc32c} from '../../../base/crc32c.ts'
 import {once} from '../../../base/once.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {filesIn} from '../../../io/node/live-files.ts'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
 import type {DiskFile, DiskProblem, DiskState} from '../../api.ts'
 import {USE_ANOTHER_BACKUP} from './next-steps.ts'
 import {decompressS2} from './s2.ts'
@@ -22,7 +22,7 @@ const FAILED = 'errors.txt\0'
 export function readBackup(path: string): DiskState | undefined {
   const name = filesIn(path).find(one => NAME.test(one))
   const file = name ? join(path, name) : path
-  if (nodeFiles.stat(file)?.kind !== 'file' || !(NAME.test(file) || startsLikeBackup(file))) return undefined
+  if (linkedFiles.stat(file)?.kind !== 'file' || !(NAME.test(file) || startsLikeBackup(file))) return undefined
   const checked = once(() => check(file))
   const description = name && {
     file: join(path, 'backup.json'),
@@ -40,7 +40,7 @@ export function readBackup(path: string): DiskState | undefined {
 }
 
 function described(item: DiskFile): DiskFile | DiskProblem {
-  const bytes = nodeFiles.stat(item.file)?.size
+  const bytes = linkedFiles.stat(item.file)?.size
   return bytes ? {...item, bytes} : {file: item.file, problem: 'warning', why: 'it is missing or empty'}
 }
 
@@ -55,7 +55,7 @@ function startsLikeBackup(file: string): boolean {
 }
 
 function check(file: string): DiskFile | DiskProblem {
-  const bytes = nodeFiles.stat(file)?.size ?? 0
+  const bytes = linkedFiles.stat(file)?.size ?? 0
   const corrupt = (why: string): DiskProblem => ({file, bytes, problem: 'corrupt', why})
   if (!read(file, 0, IDENTIFIER.length).equals(IDENTIFIER)) return corrupt('it does not begin like an S2 stream')
   let [head, tail, length] = ['', Buffer.alloc(0), 0]
@@ -101,5 +101,5 @@ function dataOf(type: number, body: Buffer): Buffer | string {
 
 function read(file: string, at: number, length: number): Buffer {
   const into = Buffer.alloc(length)
-  return into.subarray(0, nodeFiles.readAt(file, at, into))
+  return into.subarray(0, linkedFiles.readAt(file, at, into))
 }

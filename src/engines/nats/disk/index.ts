@@ -1,9 +1,10 @@
 // A JetStream store: `jetstream/ACCOUNT/streams/NAME` holds a stream, and `jetstream/$SYS/_js_/NAME` a Raft group.
 import {basename, dirname, join, resolve} from 'node:path'
 import {once} from '../../../base/once.ts'
+import {isWithin} from '../../../io/node/linked-files.ts'
 import {directoriesIn, filesIn} from '../../../io/node/live-files.ts'
 import type {DiskLog, DiskProblem, DiskState, LogAddress} from '../../api.ts'
-import {VERIFY_WHOLE} from '../../remedies.ts'
+import {type Peers, VERIFY_WHOLE} from '../../remedies/steps.ts'
 import {ACCOUNT, META_GROUP, partitionOf} from '../names.ts'
 import {readBackup} from './backup.ts'
 import {type FileFilter, messagesOf} from './blocks.ts'
@@ -12,13 +13,22 @@ import {nextStartOf} from './diagnosis.ts'
 import {groupFiles} from './group-files.ts'
 import {type Damage, nextStepsOf, type Stream} from './next-steps.ts'
 import {entriesAndMarkers, entriesOf, snapshotsOf, termAndVote} from './raft-group.ts'
-import type {FileItem} from './side-files.ts'
+import {type FileItem, trustedConfig} from './side-files.ts'
 import {StoreScan} from './store-scan.ts'
-import {configOf, recordsOf} from './stream.ts'
-import {streamFiles} from './stream-files.ts'
+import {recordsOf, type StreamConfig} from './stream.ts'
+import {type Replication, streamFiles} from './stream-files.ts'
 
 const INSIDE_STORE =
   /^(.*)\/[^/]+\/(?:streams|_js_)(?:\/[^/]+(?:\/[^/]+\.(?:idx|inf|sum)|\/(?:msgs|snapshots|obs)(?:\/.+)?)?)?$/
+
+const UNUSED = [
+  // NATS removes what interrupted writes, deletions, purges and restores have left.
+  /\.tmp$/,
+  /\/streams\/\.[^/]+\//,
+  /\/(__msgs__|\.snap-staging)\//,
+  // It writes the configuration of a Raft group, but never reads it.
+  /\/_js_\/[^/]+\/meta\.(inf|sum)$/,
+]
 
 /** A stream or a Raft group. */
 interface Store {
@@ -42,6 +52,10 @@ export function readStore(path: string): DiskState {
   // A stream that is created again gets a new group. Its time of creation differs between replicas.
   const ids = new Map(assigned.map(({account = ACCOUNT, stream, group}) => [`${account}/${stream}`, group]))
   const addresses = new Map(assigned.map(({account, stream, group}) => [group, partitionOf(stream, account)]))
+  const replicationOf = (account: string, name: string, dir: string): Replication => {
+    const group = groups.find(one => one.name === ids.get(`${account}/${name}`))?.dir
+    return {isClustered, group, peers: isClustered ? peersOf(dir, group) : 'none'}
+  }
   const stores: Store[] = []
   const open = (dir: string, read: (scan: StoreScan) => [DiskLog, Iterable<FileItem>]): Store => {
     const scan = new StoreScan(dir, isWanted)
@@ -60,7 +74,7 @@ export function readStore(path: string): DiskState {
       partitionOf(name, account),
       open(dir, scan => [
         {records: recordsOf(scan), id: ids.get(`${account}/${name}`)},
-        streamFiles(scan, isClustered),
+        streamFiles(scan, replicationOf(account, name, dir)),
       ]),
     )
   for (const {name, dir} of groups)
@@ -69,13 +83,13 @@ export function readStore(path: string): DiskState {
   const problems = once(() => new Map(stores.map(store => [store.scan, problemsOf(store)])))
   const allStreams = (): Stream[] =>
     streams.map(({account, name, dir}) => {
-      const group = groups.find(one => one.name === ids.get(`${account}/${name}`))?.dir
-      const isReplicated = isClustered && (group !== undefined || configOf(dir).num_replicas !== 1)
-      return {account, name, group, isReplicated, scan: stores.find(({scan}) => scan.dir === dir)?.scan as StoreScan}
+      const {group, peers} = replicationOf(account, name, dir)
+      return {account, name, group, peers, scan: stores.find(({scan}) => scan.dir === dir)?.scan as StoreScan}
     })
   return {
     ...(meta && isWanted(meta.dir) && joined([openGroup(meta.dir)])),
     partitions: [...partitions.values()].map(({address, parts}) => ({...address, ...joined(parts)})),
+    isUnused: file => !isWithin(file, root) || UNUSED.some(pattern => pattern.test(file)),
     get nextStart() {
       const next = nextStartOf([...problems().values()].flat())
       return isWhole || next.action === 'refuses-to-start' ? next : undefined
@@ -85,10 +99,18 @@ export function readStore(path: string): DiskState {
         return [...problems().values()].flat().some(one => one.problem !== 'undecoded') ? [VERIFY_WHOLE] : []
       const all = allStreams()
       const damages = [...problems()].flatMap(([{dir}, own]) => own.map(problem => damageOf(problem, dir, all)))
-      const unreplicated = all.filter(({isReplicated}) => !isReplicated).map(({name}) => name)
+      const unreplicated = all.filter(({peers}) => peers !== 'some').map(({name}) => name)
       return nextStepsOf(damages, {dir: scope, isClustered, unreplicated})
     },
   }
+}
+
+/** For a stream in a cluster. One without other replicas has no Raft group. */
+function peersOf(stream: string, group: string | undefined): Peers {
+  if (group !== undefined) return 'some'
+  const replicas = trustedConfig<StreamConfig>(stream, basename(stream))?.num_replicas
+  if (replicas === undefined) return 'unknown'
+  return replicas > 1 ? 'some' : 'none'
 }
 
 /** `dir`: the stream or the Raft group that has the problem. */

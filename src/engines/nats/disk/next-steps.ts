@@ -1,34 +1,43 @@
 // The remedies for a damaged store.
 import {basename, dirname, join} from 'node:path'
-import type {DiskProblem, NextStep} from '../../api.ts'
+import {distinct, groupedBy, some} from '../../../base/lists.ts'
+import type {DiskProblem, Loss, NextStep} from '../../api.ts'
 import {
-  atMost,
+  type Check,
+  type Command,
   cutOut,
-  distinct,
-  grouped,
-  listed,
-  type Remedy,
+  isInstalled,
+  octal,
+  removeFile,
+  removeTree,
   sh,
-  stepsOf,
   toSet,
   Variable,
   type Word,
-} from '../../remedies.ts'
+} from '../../remedies/commands.ts'
+import {SECOND_FAILURE, stated} from '../../remedies/loss.ts'
+import {doubtAbout, type Peers, type Remedy, stepsOf} from '../../remedies/steps.ts'
 import {ACCOUNT} from '../names.ts'
+import {checksumKeyOf, hasFixedStart, INITIAL_STATE} from './consumer.ts'
 import {isHarmless} from './diagnosis.ts'
-import {bytesOf, checksumOf, isEncrypted, readIndex} from './side-files.ts'
+import {missingFrom} from './losses.ts'
+import {bytesOf, checksumOf, isEncrypted} from './side-files.ts'
 import type {StoreScan} from './store-scan.ts'
-import {configOf} from './stream.ts'
+import {configOf, mayNeedInterest} from './stream.ts'
+import {FROM_LEADER} from './stream-files.ts'
 
 const GUIDE = 'https://docs.nats.io/running-a-nats-service/nats_admin/jetstream_admin/disaster_recovery'
 const SUBJECTS_MAX = 8
-const IF_HEALTHY = 'If the other replicas have a leader and are intact,'
+const IF_HEALTHY = 'If the other replicas have a leader, and are intact and current,'
+const NATS_URL = new Variable('NATS_URL')
+const NO_MESSAGE: Loss = {kind: 'none', what: 'message'}
+const KEPT_BY_REPLICAS: Loss = {kind: 'none', what: 'message that another replica has', unless: SECOND_FAILURE}
 
 export interface Stream {
   name: string
   account: string
   scan: StoreScan
-  isReplicated: boolean
+  peers: Peers
   /** The directory of its Raft group, if the metadata names that. */
   group?: string
 }
@@ -46,7 +55,7 @@ interface Node {
   dir: string
   isClustered: boolean
   starts: boolean
-  /** The streams that have no other replica. */
+  /** The streams that have no other replica, or for which the files show none. */
   unreplicated: readonly string[]
 }
 
@@ -55,7 +64,7 @@ export const USE_ANOTHER_BACKUP: NextStep = {
   text:
     'Keep a copy of this file, but do not restore from it. Take a new backup if the stream still exists, or verify ' +
     'an older one.',
-  loses: 'the messages after the backup that you restore from',
+  ...stated([{kind: 'since-backup', what: 'the messages'}]),
   source: GUIDE,
 }
 
@@ -66,18 +75,26 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
     text: 'Write meta.sum again, since the configuration in meta.inf is intact, and start the server.',
     commands: damages => ({
       stopped: damages.map(one => sh`printf %s ${configChecksum(one)} > ${join(one.dir, 'meta.sum')}`),
+      creates: damages.map(({dir}) => join(dir, 'meta.sum')),
+      dependsOn: damages.map(({dir}) => join(dir, 'meta.inf')),
     }),
-    loses: 'nothing',
+    losses: damages =>
+      damages.some(({file}) => file.endsWith('.sum'))
+        ? [{...NO_MESSAGE, unless: 'meta.inf has changed too: read its limits first'}]
+        : [],
   },
   {
     id: 'start',
     applies: isHarmless,
-    text: 'Start the server, which repairs the files of an interrupted write, and its indexes, by itself.',
+    text: 'Start the server. It repairs interrupted writes and indexes, and gets what a replica lacks from its leader.',
     commands: () => ({}),
-    loses(damages) {
-      const torn = damages.filter(({problem, stream}) => problem === 'torn' && stream && !stream.isReplicated)
-      if (torn.length > 0) return `${missingMessages(torn)}, which may have been acknowledged`
-      return damages.some(({problem}) => problem === 'torn') ? 'no message that another replica has' : 'nothing'
+    losses(damages) {
+      const alone = damages.filter(
+        ({problem, of, stream}) => problem === 'torn' && of === 'messages' && stream?.peers !== 'some',
+      )
+      const needsLeader = (damage: Damage): boolean => damage.problem === 'torn' || damage.nextStart === FROM_LEADER
+      const isFetched = damages.some(damage => needsLeader(damage) && !alone.includes(damage))
+      return [...missingMessages(alone), ...(isFetched ? [KEPT_BY_REPLICAS] : [])]
     },
   },
   {
@@ -87,21 +104,28 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
       `Create ${names(damages)} again, which keeps the stored messages.${inAccount(damages)}` +
       `${toSet(...streamsOf(damages).map(subjectsOf))} Restart the server once more, so that it loads the ` +
       'consumers. Then set the subjects and limits with nats stream edit; until then, removed messages may return.',
-    commands: damages => ({
-      stopped: streamsOf(damages).flatMap(({scan}) => removeConfig(scan.dir)),
-      started: streamsOf(damages).map(
-        one => sh`nats stream add ${one.name} --subjects ${subjectsOf(one)} --storage file --defaults`,
-      ),
-    }),
-    loses: "no message, but the stream's settings",
+    commands(damages) {
+      const streams = streamsOf(damages)
+      const withoutSubjects = streams.filter(stream => subjectsOf(stream) instanceof Variable)
+      // One variable cannot name the subjects of two streams.
+      if (!areInOneAccount(streams) || withoutSubjects.length > 1) return undefined
+      return {
+        checks: [isInstalled('nats')],
+        stopped: streams.flatMap(({scan}) => removeConfig(scan.dir)),
+        started: streams.map(
+          one => sh`nats stream add ${one.name} --subjects ${subjectsOf(one)} --storage file --defaults`,
+        ),
+      }
+    },
+    losses: [NO_MESSAGE, {kind: 'state', what: "the stream's settings, including its retention policy"}],
   },
   {
     id: 'reset-metadata',
     applies: damage => damage.of === 'metadata' && !isHarmless(damage),
     replaces: 'log',
-    text: 'If the other servers have a leader, remove the Raft log of the metadata, and start the server.',
-    commands: ([{dir}]) => ({stopped: [sh`rm -r ${dir}`]}),
-    loses: 'nothing',
+    text: 'If the other servers have a leader and are current, remove the Raft log of the metadata, and start the server.',
+    commands: ([{dir}]) => ({stopped: [removeTree(dir)]}),
+    losses: [{kind: 'none', what: 'stream or consumer', unless: SECOND_FAILURE}],
   },
   {
     id: 'reset-replica',
@@ -112,10 +136,10 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
     text: `${IF_HEALTHY} remove this replica's files, and start the server. It copies them from the leader.`,
     commands: damages => ({
       stopped: distinct(
-        damages.flatMap(({stream, dir}) => (stream?.group ? [join(stream.scan.dir, 'msgs'), stream.group] : dir)),
-      ).map(dir => sh`rm -rf ${dir}`),
+        damages.flatMap(({stream, dir}) => (stream?.group ? [stream.group, join(stream.scan.dir, 'msgs')] : dir)),
+      ).map(removeTree),
     }),
-    loses: 'no message that the leader has',
+    losses: [KEPT_BY_REPLICAS],
   },
   {
     id: 'create-consumer',
@@ -123,39 +147,64 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
     text: damages =>
       `Remove meta.inf and meta.sum of ${consumers(damages)}. Start the server, and create the consumer again with ` +
       'its former name and settings.',
-    loses: damages =>
-      damages.some(({stream}) => stream && (configOf(stream.scan.dir).retention ?? 'limits') === 'interest')
-        ? 'the messages that only this consumer had not acknowledged, and possibly its position'
-        : 'no message, but possibly the position of the consumer',
+    losses: damages => [
+      damages.some(({stream}) => stream && mayNeedInterest(stream.scan.dir))
+        ? {kind: 'unbounded', what: 'the messages that only this consumer had not acknowledged'}
+        : NO_MESSAGE,
+      {kind: 'state', what: "possibly the consumer's position, and then any backlog that its deliver policy skips"},
+    ],
   },
   {
     id: 'reset-consumer',
     applies: damage => damage.of === 'consumer' && !isHarmless(damage) && !isConfig(damage),
-    text: damages => `Remove the state of ${consumers(damages)}, and start the server.`,
-    commands: damages => ({stopped: damages.map(({file}) => sh`rm -f ${file}`)}),
-    loses: 'no message, but the position of the consumer, which may deliver acknowledged messages again',
+    text(damages) {
+      const byAction = groupedBy(damages, resetOf)
+      const sentences = {
+        remove: (which: string) => `Remove the state of ${which}.`,
+        write: (which: string) => `Write an initial state for ${which}, whose deliver policy may skip its backlog.`,
+        none: (which: string) => `NATS writes a new state for ${which}.`,
+      }
+      return `${[...byAction].map(([action, own]) => sentences[action](consumers(own))).join(' ')} Start the server.`
+    },
+    commands(damages) {
+      const files = (action: Reset): string[] => damages.filter(one => resetOf(one) === action).map(({file}) => file)
+      const writes = files('write').map(file => sh`printf ${octal(INITIAL_STATE)} > ${file}`)
+      return {stopped: [...files('remove').map(removeFile), ...writes], creates: files('write')}
+    },
+    losses: damages =>
+      damages.flatMap((damage): Loss[] => {
+        const which = consumers([damage])
+        if (resetOf(damage) === 'none' && !hasFixedStart(damage.dir))
+          return [
+            {kind: 'unbounded', what: `the backlog of ${which}, if its deliver policy starts at new or last messages`},
+          ]
+        return [
+          NO_MESSAGE,
+          {kind: 'state', what: `the position of ${which}, which may deliver any stored message again`},
+        ]
+      }),
   },
   {
     id: 'cut-out-damage',
-    applies: damage => hasInvalidBytes(damage) && !damage.stream?.isReplicated,
+    applies: damage => hasInvalidBytes(damage) && damage.stream?.peers === 'none',
     text:
       'Cut the damaged bytes out of the block, and start the server. Otherwise it drops the rest of the block too. ' +
       'It rebuilds index.db, after which deleted messages may return.',
-    commands: (damages, node, copy) => ({
+    commands: (damages, {dir}) => ({
       stopped: [
-        ...[...grouped(damages, ({file}) => file)].flatMap(([file, own]) => cutOut(file, own, node, copy)),
-        ...distinct(damages.map(({file}) => sh`rm -f ${join(dirname(file), 'index.db')}`)),
+        ...[...groupedBy(damages, ({file}) => file)].flatMap(([file, own]) => cutOut(file, own, dir)),
+        ...distinct(damages.map(({file}) => join(dirname(file), 'index.db'))).map(removeFile),
       ],
     }),
-    loses: missingMessages,
+    losses: missingMessages,
   },
   {
     id: 'start-without',
     applies: damage =>
-      damage.of === 'messages' && !isHarmless(damage) && !hasInvalidBytes(damage) && !damage.stream?.isReplicated,
+      damage.of === 'messages' && !isHarmless(damage) && !hasInvalidBytes(damage) && damage.stream?.peers === 'none',
     text: 'If you can do without the missing messages, start the server as it is.',
     commands: () => ({}),
-    loses: missingMessages,
+    losses: missingMessages,
   },
   {
     id: 'replace-server',
@@ -164,15 +213,22 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
       isClustered &&
       damage.of === 'messages' &&
       !isHarmless(damage) &&
-      Boolean(damage.stream?.isReplicated) &&
+      damage.stream?.peers !== 'none' &&
       !damage.stream?.group,
-    text:
+    text: damages =>
+      doubtAbout(
+        damages.some(({stream}) => stream?.peers === 'unknown') ? 'unknown' : 'some',
+        'there are other replicas',
+      ) +
       `${IF_HEALTHY} remove this server as a peer, as a user of the system account. Then start a server with an ` +
       'empty store and a new name.',
-    loses: (_, {unreplicated}) =>
-      unreplicated.length > 0
-        ? `the streams that have no other replica: ${listed(unreplicated)}`
-        : 'no message that the other replicas have',
+    losses(_, {unreplicated}) {
+      const named = unreplicated.length > 0 ? `, such as ${some(unreplicated)}` : ''
+      return [
+        {kind: 'unbounded', what: `all streams and consumers that have no other replica${named}`},
+        KEPT_BY_REPLICAS,
+      ]
+    },
     source: GUIDE,
   },
   {
@@ -180,37 +236,59 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
     replaces: 'log',
     applies: damage =>
       !isHarmless(damage) && damage.stream !== undefined && damage.of !== 'consumer' && !hasIntactConfig(damage),
-    text: (damages, {isClustered}) =>
-      `If ${damages.some(({stream}) => stream?.isReplicated) ? 'no replica is intact, and ' : ''}you have a ` +
-      `backup of ${names(damages)}, restore it${isClustered ? ' once all servers are online' : ''}.${inAccount(damages)} Set ${listed(backupsOf(damages).map(({name}) => name))} ` +
-      'to its directory, and check that with chronik wal verify first. Older releases of nats call it stream restore.',
-    commands: (damages, {isClustered}) => ({
-      stopped: [
-        ...backupsOf(damages).map(backup => sh`test -s ${backup}/backup.json`),
-        ...(isClustered ? [] : streamsOf(damages).map(({scan}) => sh`rm -r ${scan.dir}`)),
-      ],
-      started: streamsOf(damages).flatMap(({name}, i) => [
-        ...(isClustered ? [sh`nats stream rm --force ${name}`] : []),
-        sh`nats backup restore stream ${backupsOf(damages)[i]}`,
-      ]),
-    }),
-    loses: 'the messages and acknowledgements after the backup',
+    text(damages, {isClustered}) {
+      const hasReplicas = damages.some(({stream}) => stream?.peers !== 'none')
+      const variables = [...backupsOf(damages), ...(isClustered ? [NATS_URL] : [])]
+      return (
+        `If ${hasReplicas ? 'no replica is intact, and ' : ''}you have a backup of ${names(damages)}, restore it` +
+        `${isClustered ? ' once all servers are online' : ''}.` +
+        (hasReplicas
+          ? ' That deletes the stream on every server, so first copy the directories of the others too.'
+          : '') +
+        `${inAccount(damages)}${toSet(...variables)} A backup is a directory. Older releases of nats call the command ` +
+        'stream restore.'
+      )
+    },
+    commands(damages, {isClustered}) {
+      const streams = streamsOf(damages)
+      const backups = backupsOf(damages)
+      if (!areInOneAccount(streams)) return undefined
+      // The default context of nats may name another cluster, which must not lose its stream of this name.
+      const nats = isClustered ? sh`nats --server ${NATS_URL}` : sh`nats`
+      return {
+        checks: [isInstalled('nats'), ...streams.flatMap(({name}, i) => isBackupOf(name, backups[i]))],
+        stopped: isClustered ? [] : streams.map(({scan}) => removeTree(scan.dir)),
+        started: streams.flatMap(({name}, i) => [
+          ...(isClustered ? [sh`${nats} stream rm --force ${name}`] : []),
+          sh`${nats} backup restore stream ${backups[i]}`,
+        ]),
+      }
+    },
+    losses: [
+      {kind: 'since-backup', what: 'the messages and acknowledgements'},
+      {kind: 'state', what: 'the consumers that the backup lacks'},
+    ],
     source: GUIDE,
   },
   {
     id: 'without-peers',
     replaces: 'node',
     applies: (damage, {isClustered}) =>
-      isClustered && !isHarmless(damage) && damage.of !== 'consumer' && damage.stream?.isReplicated !== false,
+      isClustered && !isHarmless(damage) && damage.of !== 'consumer' && damage.stream?.peers !== 'none',
     text: (_, {starts}) =>
       starts
         ? 'If there is neither an intact replica nor a backup, start the server as it is.'
         : 'If no server has intact metadata, start a new cluster, and restore each stream from a backup.',
-    loses: (_, {starts}) =>
+    losses: (_, {starts}) =>
       starts
-        ? 'the messages from each damaged byte to the end of its block, those that are missing, and any stream or ' +
-          'consumer whose Raft group does not recover'
-        : 'the messages after the backups, and every stream that has none',
+        ? [
+            {kind: 'unbounded', what: 'the missing messages, and those from each damaged byte to the end of its block'},
+            {kind: 'unbounded', what: 'any stream or consumer whose Raft group does not recover'},
+          ]
+        : [
+            {kind: 'since-backup', what: 'the messages'},
+            {kind: 'unbounded', what: 'every stream that has no backup'},
+          ],
     source: GUIDE,
   },
 ]
@@ -236,14 +314,40 @@ function hasIntactConfig(damage: Damage): boolean {
   return damage.file.endsWith('.sum') || [...configChecksum(damage)].filter((c, i) => c !== stored[i]).length === 1
 }
 
-function configChecksum({dir, of, stream}: Damage): string {
-  const key = of === 'consumer' ? `${stream?.name}/${basename(dir)}` : basename(dir)
+function configChecksum({dir, of}: Damage): string {
+  const key = of === 'consumer' ? checksumKeyOf(dir) : basename(dir)
   return checksumOf(key, bytesOf(dir, 'meta.inf') ?? Buffer.alloc(0))
 }
 
 /** NATS does not replace a `meta.inf` that exists. */
-function removeConfig(dir: string): string[] {
-  return ['meta.inf', 'meta.sum'].map(name => sh`rm -f ${join(dir, name)}`)
+function removeConfig(dir: string): Command[] {
+  return ['meta.inf', 'meta.sum'].filter(name => bytesOf(dir, name)).map(name => removeFile(join(dir, name)))
+}
+
+type Reset = 'remove' | 'write' | 'none'
+
+/** What makes a consumer with a lost state start no later than it did at first. */
+function resetOf({dir, problem}: Damage): Reset {
+  if (isEncrypted(dir)) return 'none'
+  if (!hasFixedStart(dir)) return 'write'
+  return problem === 'corrupt' ? 'remove' : 'none'
+}
+
+/** The first name in `backup.json` is that of the stream. */
+function isBackupOf(stream: string, backup: Variable): Check[] {
+  const firstName = sh`grep -o '"name": *"[^"]*"' ${backup}/backup.json | head -n 1`
+  return [
+    {test: sh`${firstName} |\n  grep -qF ${`"${stream}"`}`, failure: `${backup.name} is not a backup of ${stream}.`},
+    {
+      test: sh`chronik wal verify ${backup}/ > /dev/null`,
+      failure: `chronik wal verify does not accept ${backup.name}.`,
+    },
+  ]
+}
+
+/** The commands of a step all run as the same user. */
+function areInOneAccount(streams: readonly Stream[]): boolean {
+  return distinct(streams.map(({account}) => account)).length === 1
 }
 
 function hasInvalidBytes({of, problem, bytes}: Damage): boolean {
@@ -256,16 +360,16 @@ function streamsOf(damages: readonly Damage[]): Stream[] {
 
 function names(damages: readonly Damage[]): string {
   const all = streamsOf(damages).map(({name}) => name)
-  return `the stream${all.length > 1 ? 's' : ''} ${listed(all)}`
+  return `the stream${all.length > 1 ? 's' : ''} ${some(all, Infinity)}`
 }
 
 function consumers(damages: readonly Damage[]): string {
-  return `the consumer ${listed(damages.map(({dir}) => basename(dir)))}`
+  return `the consumer ${some(distinct(damages.map(({dir}) => basename(dir))))}`
 }
 
 function inAccount(damages: readonly Damage[]): string {
   const accounts = streamsOf(damages).flatMap(({account}) => (account === ACCOUNT ? [] : account))
-  return accounts.length > 0 ? ` Run nats as a user of the account ${listed(accounts)}.` : ''
+  return accounts.length > 0 ? ` Run nats as a user of the account ${some(distinct(accounts))}.` : ''
 }
 
 function backupsOf(damages: readonly Damage[]): Variable[] {
@@ -287,26 +391,9 @@ function subjectsOf({scan}: Stream): Word {
   return prefix?.length ? `${prefix.join('.')}.>` : new Variable('SUBJECTS')
 }
 
-/** Counts the sequences that no valid record has. Some of them may have been removed on purpose. */
-function missingMessages(damages: readonly Damage[]): string {
-  let count = 0
-  const ends: string[] = []
-  for (const {name, scan} of streamsOf(damages)) {
-    const {gaps, tombstones, last, lastMessage} = scan.summary
-    const {first = 1, last: indexed = 0} = readIndex(scan.dir).index ?? {}
-    for (const gap of gaps) {
-      const from = Math.max(gap.from, first)
-      count += Math.max(0, gap.to - from + 1) - [...tombstones].filter(one => one >= from && one <= gap.to).length
-    }
-    const block = (file: string): number => Number.parseInt(basename(file), 10)
-    const {file = '0', at = 0} = lastMessage?.position ?? {}
-    const isAtEnd = (one: Damage): boolean =>
-      one.stream?.scan === scan && (block(one.file) - block(file) || (one.at ?? Infinity) - at) > 0
-    if (damages.some(isAtEnd)) {
-      const known = indexed > last ? `, of which index.db has seen ${indexed - last}` : ''
-      ends.push(`the messages of ${name} after sequence ${lastMessage?.sequence ?? 0}${known}`)
-    }
-  }
-  const counted = `${atMost(count, 'message')} of ${listed(streamsOf(damages).map(({name}) => name))}`
-  return [...(count > 0 || ends.length === 0 ? [counted] : []), ...ends].join(', and ')
+function missingMessages(damages: readonly Damage[]): Loss[] {
+  return streamsOf(damages).flatMap(stream => {
+    const own = damages.filter(damage => damage.stream === stream)
+    return missingFrom(stream.name, stream.scan, own)
+  })
 }

@@ -43,6 +43,16 @@ export function configProblem(dir: string, key: string): Omit<DiskProblem, 'next
   return {file: join(dir, 'meta.inf'), bytes: config.length, problem: 'corrupt', why}
 }
 
+/** The content of `meta.inf`. Undefined if that is encrypted, or does not match its checksum. */
+export function trustedConfig<Config>(dir: string, key: string): Config | undefined {
+  if (configProblem(dir, key)) return undefined
+  try {
+    return {...JSON.parse(`${bytesOf(dir, 'meta.inf')}`)}
+  } catch {
+    return undefined
+  }
+}
+
 /** The content of `meta.sum`. */
 export function checksumOf(key: string, config: Buffer): string {
   const checksum = Buffer.alloc(CHECKSUM_BYTES)

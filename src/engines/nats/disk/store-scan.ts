@@ -1,7 +1,7 @@
 // One pass over the blocks of a store, which also notes what the checks of its other files need.
 import {join} from 'node:path'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {filesIn} from '../../../io/node/live-files.ts'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
 import type {DiskProblem} from '../../api.ts'
 import {type FileFilter, type Message, messagesOf} from './blocks.ts'
 
@@ -57,13 +57,13 @@ export function blocksOf(store: string): {newest: string; oddity?: {file: string
   const files = names.map(name => join(store, 'msgs', name))
   const newest = files.at(-1) ?? join(store, 'msgs/1.blk')
   if (files.length === 0) return {newest, oddity: {file: newest, why: 'there is no block'}}
-  const empty = names.join() === '1.blk' ? undefined : files.find(file => nodeFiles.stat(file)?.size === 0)
+  const empty = names.join() === '1.blk' ? undefined : files.find(file => linkedFiles.stat(file)?.size === 0)
   return {newest, oddity: empty === undefined ? undefined : {file: empty, why: 'the block is empty'}}
 }
 
 export function hasOnlyEmptyBlock(store: string): boolean {
   const names = blockNames(store)
-  return names.length === 1 && nodeFiles.stat(join(store, 'msgs', names[0]))?.size === 0
+  return names.length === 1 && linkedFiles.stat(join(store, 'msgs', names[0]))?.size === 0
 }
 
 function blockNames(store: string): string[] {

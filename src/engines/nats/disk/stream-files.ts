@@ -2,25 +2,33 @@
 import {basename, join} from 'node:path'
 import {directoriesIn} from '../../../io/node/live-files.ts'
 import type {DiskProblem} from '../../api.ts'
+import type {Peers} from '../../remedies/steps.ts'
+import {consumerConfigProblem, positionOf, stateFile} from './consumer.ts'
 import {
-  bytesOf,
   configFiles,
   configProblem,
   type FileItem,
-  isEncrypted,
   natsWill,
   otherFiles,
   readIndex,
   type StoreIndex,
-  varints,
 } from './side-files.ts'
-import {blocksOf, type Gap, hasOnlyEmptyBlock, type StoreScan, type StoreSummary} from './store-scan.ts'
-import {configOf, type StreamConfig} from './stream.ts'
+import {blocksOf, type Gap, hasOnlyEmptyBlock, StoreScan, type StoreSummary} from './store-scan.ts'
+import {configOf, mayNeedInterest, type StreamConfig} from './stream.ts'
 
-const CONSUMER_MAGIC = 22
+export const FROM_LEADER = natsWill('repairs', 'copy the messages from a leader that has them')
+const WITHOUT_THEM = natsWill('none', 'start without them')
 
-export function* streamFiles(scan: StoreScan, isClustered: boolean): Generator<FileItem> {
+export interface Replication {
+  isClustered: boolean
+  peers: Peers
+  /** The directory of the stream's Raft group, if the metadata names one that exists. */
+  group?: string
+}
+
+export function* streamFiles(scan: StoreScan, replication: Replication): Generator<FileItem> {
   const {dir, isWanted} = scan
+  const {isClustered, peers, group} = replication
   const withoutConfig = (what: string) =>
     isClustered
       ? natsWill('repairs', `take the ${what}'s configuration from the cluster's metadata`)
@@ -34,37 +42,79 @@ export function* streamFiles(scan: StoreScan, isClustered: boolean): Generator<F
   yield* otherFiles(dir, /^meta\.(inf|sum)$/)
   yield* otherFiles(join(dir, 'msgs'), /^(\d+\.blk|index\.db)$/)
   const hasAllBlocks = isWanted(join(dir, 'msgs/0.blk'))
-  if (hasAllBlocks) yield* missingMessages(scan, index)
-  for (const name of directoriesIn(join(dir, 'obs'))) {
-    const consumer = join(dir, 'obs', name)
-    const found = configProblem(consumer, `${basename(dir)}/${name}`)
+  if (hasAllBlocks && peers === 'some' && group === undefined && !directoriesIn(dir).includes('msgs')) {
+    const why = 'this replica has no messages, and no Raft log'
+    yield {file: join(dir, 'msgs'), problem: 'warning', why, nextStart: FROM_LEADER}
+  } else if (hasAllBlocks) yield* missingMessages(scan, index, peers)
+  // In a cluster too, NATS applies the acknowledgements of the consumers that it has loaded before it gets the others.
+  const mayDelete = mayNeedInterest(dir)
+  const withoutConsumer = mayDelete
+    ? natsWill('none', 'start without this consumer, and may delete the messages that only it needs')
+    : withoutConfig('consumer')
+  for (const consumer of consumersOf(dir)) {
+    const found = consumerConfigProblem(consumer)
     yield* configFiles(consumer)
     // NATS does not compare a consumer's checksum.
     const isLoaded = found?.problem === 'corrupt' && Object.keys(configOf(consumer)).length > 0
-    if (found) yield {...found, nextStart: isLoaded ? undefined : withoutConfig('consumer')}
-    yield consumerState(consumer)
+    if (found) yield {...found, nextStart: isLoaded ? undefined : withoutConsumer}
+    yield stateFile(consumer, mayDelete)
     yield* otherFiles(consumer, /^(meta\.(inf|sum)|o\.dat)$/)
   }
 }
 
+function consumersOf(stream: string): string[] {
+  return directoriesIn(join(stream, 'obs')).map(name => join(stream, 'obs', name))
+}
+
+/** The consumer that has seen the highest sequence of the stream. */
+export function furthestConsumer(stream: string): {name: string; sequence: number; hasDelivered: boolean} | undefined {
+  const positions = consumersOf(stream).flatMap(consumer => {
+    const position = positionOf(consumer)
+    return position
+      ? {name: basename(consumer), sequence: position.sequence, hasDelivered: position.deliveries > 0}
+      : []
+  })
+  return positions.sort((a, b) => b.sequence - a.sequence).at(0)
+}
+
+/** A consumer has seen messages that the stream lacks. */
+function missingEnd(scan: StoreScan, index: StoreIndex | undefined, peers: Peers): DiskProblem | undefined {
+  const {dir, isWanted, summary} = scan
+  const consumer = furthestConsumer(dir)
+  const lastOfEmpty = Math.max(index?.last ?? 0, (configOf(dir).first_seq ?? 0) - 1)
+  if (!consumer || consumer.sequence <= Math.max(summary.last, lastOfEmpty)) return undefined
+  // A running server may have stored and delivered more since the blocks were read.
+  if (consumer.sequence <= new StoreScan(dir, isWanted).summary.last) return undefined
+  const file = blocksOf(dir).newest
+  const why = `the blocks end at sequence ${summary.last}, but the consumer ${consumer.name} has seen ${consumer.sequence}`
+  // A consumer has a Raft group of its own, so a healthy replica of the stream can lag behind it.
+  if (peers === 'some') return {file, problem: 'warning', why, nextStart: FROM_LEADER}
+  return {
+    file,
+    problem: peers === 'none' && consumer.hasDelivered ? 'corrupt' : 'warning',
+    why,
+    nextStart: WITHOUT_THEM,
+  }
+}
+
 /** A stream that never had a message has one empty block. NATS replaces it with the next one, as when it purges. */
-function isUnused(dir: string, index: StoreIndex | undefined): boolean {
+function neverHadMessage(dir: string, index: StoreIndex | undefined): boolean {
   return (index?.last ?? 0) === 0 && hasOnlyEmptyBlock(dir)
 }
 
-function* missingMessages({dir, summary}: StoreScan, index: StoreIndex | undefined): Generator<DiskProblem> {
+function* missingMessages(scan: StoreScan, index: StoreIndex | undefined, peers: Peers): Generator<DiskProblem> {
+  const {dir, summary} = scan
   if (summary.problems.some(({problem}) => problem !== 'torn')) return
-  const nextStart = natsWill('none', 'start without them')
   const {newest: file, oddity} = blocksOf(dir)
   if (index && index.last > summary.last && index.last >= index.first) {
     const why = `the blocks end at sequence ${summary.last}, but index.db has seen ${index.last}`
-    yield {file, problem: 'corrupt', why, nextStart}
-  } else if (oddity && !isUnused(dir, index))
-    yield {
-      ...oddity,
-      problem: 'warning',
-      nextStart: natsWill('none', 'start without the messages that it may have held'),
-    }
+    yield {file, problem: 'corrupt', why, nextStart: WITHOUT_THEM}
+  } else {
+    const nextStart = natsWill('none', 'start without the messages that it may have held')
+    if (oddity && !neverHadMessage(dir, index)) yield {...oddity, problem: 'warning', nextStart}
+    const end = missingEnd(scan, index, peers)
+    if (end) yield end
+  }
   const config = configOf(dir)
   for (const gap of summary.gaps) {
     const from = Math.max(gap.from, index?.first ?? 1)
@@ -74,7 +124,7 @@ function* missingMessages({dir, summary}: StoreScan, index: StoreIndex | undefin
       gap.from === 1 && index !== undefined && index.lastChecksum === summary.lastChecksum && !mayExpire(config)
     if (!isProven && mayBeRemoved(gap, config, summary)) continue
     const why = `sequences ${from} to ${gap.to} are missing, unless a client has deleted or purged them`
-    yield {file: gap.file, at: gap.at, problem: 'warning', why, nextStart}
+    yield {file: gap.file, at: gap.at, problem: 'warning', why, nextStart: WITHOUT_THEM}
     return
   }
 }
@@ -96,26 +146,4 @@ function mayBeRemoved(gap: Gap, config: StreamConfig, {messages, bytes, largest,
   const isFull =
     (max_msgs > 0 && messages + tombstones.size >= max_msgs) || (max_bytes > 0 && bytes + largest >= max_bytes)
   return isFull || gap.to < first_seq
-}
-
-/** `o.dat` has a magic, a version and varints: two acknowledgement floors, two positions, and two lists. */
-function consumerState(consumer: string): FileItem {
-  const [file, bytes] = [join(consumer, 'o.dat'), bytesOf(consumer, 'o.dat')]
-  const lost = {file, bytes: bytes?.length}
-  if (!bytes?.length) {
-    const why = `it is ${bytes ? 'empty' : 'missing'}, which is normal only for a new consumer`
-    return {...lost, problem: 'warning', why, nextStart: natsWill('none', 'deliver acknowledged messages again')}
-  }
-  if (isEncrypted(consumer) || isConsumerState(bytes))
-    return {...lost, summary: "a consumer's position, without a checksum", checked: false}
-  return {...lost, problem: 'corrupt', why: 'it is not the state of a consumer'}
-}
-
-function isConsumerState(bytes: Buffer): boolean {
-  const [magic, version] = bytes
-  if (magic !== CONSUMER_MAGIC || (version !== 1 && version !== 2)) return false
-  const numbers = varints(bytes.subarray(2), bytes.length)
-  const pending = numbers[4]
-  const redeliveredAt = pending > 0 ? 6 + pending * (version + 1) : 5
-  return numbers.length === redeliveredAt + 1 + 2 * numbers[redeliveredAt]
 }

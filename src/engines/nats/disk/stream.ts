@@ -1,8 +1,9 @@
 // The directory of a stream: its configuration in `meta.inf`, and its messages in `msgs`.
+import {basename} from 'node:path'
 import type {DiskProblem, DiskRecord} from '../../api.ts'
 import type {Message} from './blocks.ts'
 import {describeMessage} from './commands.ts'
-import {bytesOf} from './side-files.ts'
+import {bytesOf, trustedConfig} from './side-files.ts'
 import type {StoreScan} from './store-scan.ts'
 
 export interface StreamConfig {
@@ -67,4 +68,10 @@ export function configOf(stream: string): StreamConfig {
   } catch {
     return {}
   }
+}
+
+/** Whether the stream deletes a message as soon as no consumer needs it. True also if its configuration is damaged. */
+export function mayNeedInterest(stream: string): boolean {
+  const config = trustedConfig<StreamConfig>(stream, basename(stream))
+  return config === undefined || config.retention === 'interest'
 }

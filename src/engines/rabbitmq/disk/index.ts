@@ -1,8 +1,9 @@
 import {statSync} from 'node:fs'
 import {basename, dirname, join, resolve} from 'node:path'
 import {once} from '../../../base/once.ts'
+import {isWithin} from '../../../io/node/linked-files.ts'
 import type {DiskFile, DiskLog, DiskProblem, DiskState} from '../../api.ts'
-import {VERIFY_WHOLE} from '../../remedies.ts'
+import {VERIFY_WHOLE} from '../../remedies/steps.ts'
 import {METADATA_GROUP, partitionOf} from '../names.ts'
 import {FLAGS_SUFFIX, featureFlags} from './feature-flags.ts'
 import {isCoordination, isSystem, type Layout, layoutOf} from './layout.ts'
@@ -12,6 +13,9 @@ import {type Damage, nextStepsOf} from './next-steps.ts'
 import {nodeFiles, usesMnesia} from './node-files.ts'
 import {readSingleFile} from './single-file.ts'
 import {RaSystem} from './system.ts'
+
+/** Labels for operators, and a marker without content. */
+const UNUSED = /\/(\.vhost|\.queue_name|segment_name_upgrade_marker)$/
 
 interface Contents {
   logs: Array<{name: string; log: DiskLog}>
@@ -43,6 +47,7 @@ export function readDataDirectory(path: string): DiskState {
       return nextStartOf(problems(), contents.isComplete?.() ?? false)
     },
     whyUndecided: contents.whyUndecided,
+    isUnused: file => UNUSED.test(file) || (contents.node !== undefined && !isWithin(file, contents.node.nodeDir)),
     get nextSteps() {
       if (contents.node) return nextStepsOf(problems(), contents.node)
       return problems().length > 0 ? [VERIFY_WHOLE] : []

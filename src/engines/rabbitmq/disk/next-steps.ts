@@ -1,26 +1,28 @@
 // The remedies for a damaged node.
 import {basename, dirname} from 'node:path'
+import {distinct, groupedBy, some} from '../../../base/lists.ts'
+import {isWithin} from '../../../io/node/linked-files.ts'
 import {contentOf} from '../../../io/node/live-files.ts'
-import type {DiskProblem, NextStep} from '../../api.ts'
+import type {DiskProblem, Loss, NextStep} from '../../api.ts'
 import {
-  atMost,
-  distinct,
-  doubtAbout,
-  grouped,
-  listed,
-  type Peers,
-  type Remedy,
+  type Check,
+  type Command,
+  emptyDirectory,
+  isInstalled,
+  isWritable,
+  removeFile,
   sh,
-  stepsOf,
-  toSet,
   Variable,
-  type Word,
-} from '../../remedies.ts'
+} from '../../remedies/commands.ts'
+import {LOST_FSYNC, SECOND_FAILURE} from '../../remedies/loss.ts'
+import {START_LINE} from '../../remedies/script.ts'
+import {doubtAbout, type Peers, type Remedy, stepsOf} from '../../remedies/steps.ts'
 import {METADATA_GROUP, QUEUE_PREFIX} from '../names.ts'
 import {FLAGS_SUFFIX} from './feature-flags.ts'
 import {filesNamed, HARD_STATES, isCoordination, WAL_NAME} from './layout.ts'
 import type {Member} from './member.ts'
 import {isHarmless, LOSES_CLASSIC, LOSES_STREAM, NEEDS_DELETION, STOPS_VHOST} from './next-start.ts'
+import {usesMnesia} from './node-files.ts'
 import type {RaSystem} from './system.ts'
 import {entriesFrom, HEADER_BYTES, hasOnlyHeaderDamage} from './wal.ts'
 
@@ -31,6 +33,11 @@ export interface Damage extends DiskProblem {
   /** The member of a Raft group that it affects alone. */
   member?: Member
   log?: string
+}
+
+interface Queue {
+  vhost: string
+  name: string
 }
 
 interface Node {
@@ -47,42 +54,51 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
     replaces: 'node',
     applies: ({problem, file}, {systems}) => problem === 'undecoded' && systems.some(({dir}) => dir === file),
     text: 'If raft.wal_data_dir is set, copy its WAL files to this place in the copy, and verify the copy.',
-    loses: 'nothing',
+    losses: [],
   },
   {
     id: 'start',
     applies: isHarmless,
     text: 'RabbitMQ repairs the files of an interrupted write by itself.',
     commands: () => ({}),
-    loses: damages =>
-      damages.some(({file}) => /\/(stream|msg_stores)\//.test(file))
-        ? 'the last messages of the stream or classic queue, which may have been confirmed'
-        : damages.some(({nextStart}) => nextStart?.action === 'truncates')
-          ? 'no confirmed message, unless the disk has lost data that was fsynced'
-          : 'nothing',
+    losses: damages =>
+      damages.flatMap(({file, nextStart}): Loss[] => {
+        if (/\/(stream|msg_stores)\//.test(file))
+          return [{kind: 'unbounded', what: 'the last messages of the stream or classic queue, even confirmed ones'}]
+        return nextStart?.action === 'truncates' ? [{kind: 'none', what: 'confirmed message', unless: LOST_FSYNC}] : []
+      }),
   },
   {
     id: 'remove-file',
     applies: ({nextStart}) => nextStart === NEEDS_DELETION || nextStart === STOPS_VHOST,
     text: 'Remove the damaged file, which RabbitMQ writes again.',
-    commands: damages => ({stopped: distinct(damages.map(({file}) => sh`rm ${file}`))}),
-    loses: 'nothing',
+    commands: damages => ({stopped: filesOf(damages).map(removeFile)}),
+    losses: [],
   },
   {
     id: 'copy-flags',
     applies: ({file}) => file.endsWith(FLAGS_SUFFIX),
-    text: (_, {peers}) =>
-      `Set FLAGS to the feature flags ${peers === 'some' ? 'of another node of the cluster' : 'of a backup, or of a new node with the same flags'}, and copy them.`,
-    commands: ([{file}]) => ({stopped: [sh`cp ${FLAGS} ${file}`]}),
-    loses: 'nothing',
+    text([{file}], {dir, peers}) {
+      const source = peers === 'some' ? 'another node of the cluster' : 'a backup, or of a new node with the same flags'
+      return isWithin(file, dir)
+        ? `Set FLAGS to the file with the feature flags of ${source}, and copy it.`
+        : `Keep a copy of ${file} too, and replace it with the feature flags of ${source}.`
+    },
+    // `command` bypasses an alias that would ask first.
+    commands: ([{file}], node) => ({
+      checks: areFlagsFor(node),
+      stopped: [sh`command cp ${FLAGS} ${file}`],
+      creates: [file],
+    }),
+    losses: [],
     source: `${DOCS}/feature-flags`,
   },
   {
     id: 'write-wal-header',
     applies: ({file}) => isWal(file) && hasOnlyHeaderDamage(contentOf(file) ?? Buffer.alloc(0)),
     text: 'Write the header of the WAL again. Its records are intact.',
-    commands: damages => ({stopped: distinct(damages.map(({file}) => writeHeader(file)))}),
-    loses: 'nothing',
+    commands: damages => ({stopped: filesOf(damages).map(writeHeader)}),
+    losses: [],
   },
   {
     id: 'replace-member',
@@ -90,26 +106,25 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
     applies: (damage, {peers}) =>
       isOfQueue(damage) && !stopsNode(damage) && damage.member?.nodes().length !== 1 && peers !== 'none',
     text: damages =>
-      `If a majority of the replicas of ${queues(damages)} are healthy, replace this one.` +
-      toSet(...damages.flatMap(queueOf)),
-    commands: (damages, {name}) => ({
-      started: distinct(
-        damages.flatMap(damage => {
-          const [vhost, queue] = queueOf(damage)
-          return ['delete_member', 'add_member'].map(
-            verb => sh`rabbitmq-queues -n ${name} ${verb} -p ${vhost} ${queue} ${name}`,
-          )
-        }),
-      ),
-    }),
-    loses: 'no confirmed message',
+      `If the other replicas of ${queues(damages)} are healthy, and a majority without this one, start the node, ` +
+      'delete its replica, and add it again.',
+    commands(damages, {name}) {
+      const members = distinct(damages.map(({member}) => member))
+      const known = members.flatMap(member => queueOf(member) ?? [])
+      if (known.length < members.length) return undefined
+      return {
+        checks: [isInstalled('rabbitmq-queues')],
+        started: known.flatMap(queue => [changeMember('delete', queue, name), changeMember('add', queue, name)]),
+      }
+    },
+    losses: [{kind: 'none', what: 'confirmed message', unless: SECOND_FAILURE}],
     source: `${DOCS}/quorum-queues#member-management`,
   },
   {
     id: 'replace-stream-replica',
     applies: ({nextStart}, {peers}) => nextStart === LOSES_STREAM && peers !== 'none',
     text: 'If the stream has other healthy replicas, start the node, delete its replica, and add it again.',
-    loses: 'no message that another replica has',
+    losses: [{kind: 'none', what: 'message that the other replicas have', unless: SECOND_FAILURE}],
     source: `${DOCS}/streams#member-management`,
   },
   {
@@ -133,9 +148,12 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
       ])
       return {stopped: truncations}
     },
-    loses: (damages, {peers}) =>
-      [...firstBytes(damages)].map(([file, at]) => walLoss(file, at)).join('; and ') +
-      (peers === 'none' ? '' : ', unless another replica has them'),
+    losses: (damages, {peers}) =>
+      [...firstBytes(damages)]
+        .flatMap(([file, at]) => walLosses(file, at))
+        .map(loss =>
+          peers === 'none' ? loss : {...loss, unless: 'a leader has them, and lasts until it has sent them'},
+        ),
   },
   {
     id: 'replace-node',
@@ -143,18 +161,27 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
     applies: (damage, {peers}) => peers !== 'none' && isOfNode(damage),
     text: (_, {peers}) =>
       `${doubtAbout(peers, 'there are other nodes')}If the other nodes are healthy and a majority, replace this one. ` +
-      'Set OTHER_NODE to the name of one of them. Afterwards, add the replicas of streams again.',
-    commands: (_, {name, nodeDir}) => ({
-      stopped: [sh`rabbitmqctl -n ${OTHER_NODE} forget_cluster_node ${name}`, sh`find ${nodeDir} -mindepth 1 -delete`],
+      'Set OTHER_NODE to the name of one of them. If raft.wal_data_dir is set, empty that directory too. The commands ' +
+      'add the replicas of the quorum queues that these files name. Afterwards, add those of streams, and any others.',
+    commands: (_, node) => ({
+      checks: [isInstalled('rabbitmqctl'), isInstalled('rabbitmq-queues'), isWritable(node.nodeDir)],
+      stopped: [sh`rabbitmqctl -n ${OTHER_NODE} forget_cluster_node ${node.name}`, emptyDirectory(node.nodeDir)],
       started: [
-        sh`rabbitmqctl -n ${name} join_cluster ${OTHER_NODE}`,
-        sh`rabbitmq-queues -n ${OTHER_NODE} grow ${name} all`,
+        sh`rabbitmqctl -n ${node.name} join_cluster ${OTHER_NODE}`,
+        ...queueMembers(node)
+          .filter(member => member.nodes().length > 1)
+          .flatMap(member => queueOf(member) ?? [])
+          .map(queue => changeMember('add', queue, node.name)),
       ],
     }),
-    loses(_, {systems}) {
-      const alone = systems.flatMap(({members}) => members).filter(one => one.isQueue && one.nodes().length <= 1)
-      const named = alone.length > 0 ? `, such as ${listed(alone.map(member => `${queueOf({member})[1]}`))}` : ''
-      return `the messages of its classic queues, and of queues and streams that have no other replica${named}`
+    losses(_, node) {
+      const atRisk = queueMembers(node).filter(member => member.nodes().length <= 2)
+      const named = atRisk.length > 0 ? `, such as ${some(atRisk.map(nameOf))}` : ''
+      return [
+        {kind: 'unbounded', what: 'the messages of its classic queues'},
+        {kind: 'unbounded', what: `those of queues and streams without a majority on other nodes${named}`},
+        {kind: 'none', what: 'confirmed message', unless: SECOND_FAILURE},
+      ]
     },
     source: `${DOCS}/clustering#resetting-nodes`,
   },
@@ -162,8 +189,8 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
     id: 'remove-terms',
     applies: (damage, {peers}) => peers === 'none' && basename(damage.file) === HARD_STATES && !isHarmless(damage),
     text: 'Remove the table of terms and votes, which a node without peers can do without.',
-    commands: damages => ({stopped: distinct(damages.map(({file}) => sh`rm -f ${file}`))}),
-    loses: 'no message',
+    commands: damages => ({stopped: filesOf(damages).map(removeFile)}),
+    losses: [{kind: 'none', what: 'message'}],
   },
   {
     id: 'start-without',
@@ -171,23 +198,24 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
     text: (damages, {peers}) =>
       `If ${peers === 'none' ? 'there is no backup that is newer' : 'neither another node nor a backup has the data'}, ` +
       `accept the loss.${damages.some(isOfQueue) ? ' Delete a queue that stays unavailable, and declare it again.' : ''}`,
-    loses(damages) {
-      const losses = damages.map(damage =>
-        isOfQueue(damage)
-          ? `up to all messages of ${queues(damages.filter(isOfQueue))}`
-          : damage.nextStart === LOSES_CLASSIC || damage.nextStart === LOSES_STREAM
-            ? 'up to all messages of the damaged classic queue or stream'
-            : 'the entries that are missing, and up to all messages of the queues that depend on them',
-      )
-      return distinct(losses).join('; and ')
-    },
+    losses: damages =>
+      damages.map((damage): Loss => {
+        if (isOfQueue(damage))
+          return {kind: 'unbounded', what: `up to all messages of ${queues(damages.filter(isOfQueue))}`}
+        if (damage.nextStart === LOSES_CLASSIC || damage.nextStart === LOSES_STREAM)
+          return {kind: 'unbounded', what: 'up to all messages of the damaged classic queue or stream'}
+        return {
+          kind: 'unbounded',
+          what: 'the missing entries, and up to all messages of the queues that depend on them',
+        }
+      }),
   },
   {
     id: 'restore-backup',
     replaces: 'node',
     applies: damage => !isHarmless(damage) && !isRepairable(damage),
     text: 'If you have a backup of the data directory, restore it under the same node name.',
-    loses: 'all messages and definitions since the backup',
+    losses: [{kind: 'since-backup', what: 'all messages and definitions'}],
     source: `${DOCS}/backup`,
   },
   {
@@ -197,7 +225,7 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
     text:
       'If there is no backup, start with an empty directory, and import your definitions. chronik wal dump shows ' +
       'the start of each message that the quorum queues of the copy still have.',
-    loses: 'all messages and definitions',
+    losses: [{kind: 'unbounded', what: 'all messages and definitions'}],
   },
 ]
 
@@ -210,7 +238,7 @@ export function nextStepsOf(damages: readonly Damage[], node: Pick<Node, 'dir' |
   const hasPeers = (metadata?.nodes().length ?? 0) > 1 || members.some(member => member.nodes().length > 1)
   const peers = hasPeers ? 'some' : isKnown ? 'none' : 'unknown'
   const steps = stepsOf(REMEDIES, damages, {...node, name: basename(node.systems[0].dir), peers})
-  return steps.map(step => (step.commands?.some(line => line.startsWith('#')) ? step : withStart(step)))
+  return steps.map(step => (step.commands?.includes(START_LINE) ? step : withStart(step)))
 }
 
 function withStart(step: NextStep): NextStep {
@@ -242,32 +270,65 @@ function isOfNode(damage: Damage): boolean {
   return stopsNode(damage) || !(isOfQueue(damage) || [LOSES_CLASSIC, LOSES_STREAM].includes(damage.nextStart as never))
 }
 
-/** The virtual host and the name. */
-function queueOf({member}: Pick<Damage, 'member'>): Word[] {
-  const {name = '', config} = member ?? {}
-  if (name.startsWith(QUEUE_PREFIX) && /^[ -~]*$/.test(name)) return ['/', name.slice(QUEUE_PREFIX.length)]
-  return config?.parsed().queue ?? [new Variable('VHOST'), new Variable('QUEUE')]
+function queueMembers({systems}: Node): Member[] {
+  return systems.flatMap(({members}) => members).filter(({isQueue}) => isQueue)
+}
+
+/** Undefined if the files do not show the queue's name. */
+function queueOf(member: Member | undefined): Queue | undefined {
+  const {name: own = '', config} = member ?? {}
+  if (own.startsWith(QUEUE_PREFIX) && /^[ -~]*$/.test(own)) return {vhost: '/', name: own.slice(QUEUE_PREFIX.length)}
+  const [vhost, name] = config?.parsed().queue ?? []
+  return vhost === undefined || name === undefined ? undefined : {vhost, name}
+}
+
+function nameOf(member: Member): string {
+  return queueOf(member)?.name ?? member.name
 }
 
 function queues(damages: readonly Damage[]): string {
-  const names = damages.map(one => [queueOf(one)[1]].map(name => (name instanceof Variable ? one.member?.name : name)))
-  return listed(names.map(String))
+  return some(distinct(damages.flatMap(({member}) => member ?? [])).map(nameOf))
+}
+
+function changeMember(verb: 'add' | 'delete', {vhost, name}: Queue, node: string): Command {
+  return sh`rabbitmq-queues -n ${node} ${verb}_member -p ${vhost} ${name} ${node}`
+}
+
+/** With the flag of the other metadata store, RabbitMQ would start as a new node. */
+function areFlagsFor({nodeDir}: Node): Check[] {
+  const hasKhepri = sh`grep -qw khepri_db ${FLAGS}`
+  return [
+    {
+      test: sh`grep -q '^\\[' ${FLAGS} && grep -qw quorum_queue ${FLAGS}`,
+      failure: 'FLAGS is not a list of feature flags.',
+    },
+    usesMnesia(nodeDir)
+      ? {test: sh`! ${hasKhepri}`, failure: 'This node uses Mnesia, but FLAGS has khepri_db.'}
+      : {test: hasKhepri, failure: 'This node uses Khepri, but FLAGS lacks khepri_db.'},
+  ]
+}
+
+function filesOf(damages: readonly Damage[]): string[] {
+  return distinct(damages.map(({file}) => file))
 }
 
 function firstBytes(damages: readonly Damage[]): Map<string, number> {
-  const byFile = [...grouped(damages, ({file}) => file)]
+  const byFile = [...groupedBy(damages, ({file}) => file)]
   return new Map(byFile.map(([file, own]) => [file, Math.min(...own.map(({at = 0}) => at))]))
 }
 
-function writeHeader(file: string): string {
+function writeHeader(file: string): Command {
   return sh`printf ${String.raw`RAWA\001`} | dd conv=notrunc of=${file}`
 }
 
-function walLoss(file: string, at: number): string {
-  const bytes = contentOf(file) ?? Buffer.alloc(0)
-  const count = entriesFrom(bytes, at)
-  const entries = count === undefined ? 'all later entries' : atMost(count, 'entry', 'entries')
-  return isCoordination(dirname(file))
-    ? `${entries} of the metadata, and all messages of the queues that those declare`
-    : `${entries} of the quorum queues, each a message or an acknowledgement`
+/** An entry of a quorum queue is a message or an acknowledgement. */
+function walLosses(file: string, at: number): Loss[] {
+  const atMost = entriesFrom(contentOf(file) ?? Buffer.alloc(0), at)
+  const isMetadata = isCoordination(dirname(file))
+  const log = isMetadata ? 'the metadata' : 'the quorum queues'
+  const entries: Loss =
+    atMost === undefined
+      ? {kind: 'unbounded', what: `all later entries of ${log}`}
+      : {kind: 'bounded', atMost, unit: 'entry', log}
+  return isMetadata ? [entries, {kind: 'unbounded', what: 'all messages of the queues that those declare'}] : [entries]
 }

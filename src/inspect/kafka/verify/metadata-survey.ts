@@ -18,6 +18,8 @@ export interface MetadataSurvey {
   voters?: number[]
   /** The IDs of the directories that each broker has registered last. */
   directories: Map<number, string[]>
+  /** During a migration, these have a metadata log, but still use ZooKeeper. */
+  zooKeeperBrokers: Set<number>
   /** The topic IDs and replicas of the partitions that the valid records create, by names such as `orders-0`. */
   partitions: Map<string, {topicId: string; replicas: number[]}>
   /** Kafka can apply those records. */
@@ -31,13 +33,20 @@ export async function surveyMetadata(
   skipsDamage: boolean,
 ): Promise<MetadataSurvey> {
   const isReplayable = (await replayFailure(files, folder, skipsDamage)) === undefined
-  const survey: MetadataSurvey = {directories: new Map(), partitions: new Map(), isReplayable}
+  const survey: MetadataSurvey = {
+    directories: new Map(),
+    zooKeeperBrokers: new Set(),
+    partitions: new Map(),
+    isReplayable,
+  }
   const topics = new Map<string, string>()
   for await (const {type, fields} of loadedRecords(files, folder, skipsDamage))
     if (OF_VOTERS.includes(type ?? '')) survey.voters = voterIds(fields)
     else if (type === 'RegisterBrokerRecord') {
-      const {brokerId, logDirs} = fields as RegisterBrokerRecord
+      const {brokerId, logDirs, isMigratingZkBroker} = fields as RegisterBrokerRecord
       survey.directories.set(brokerId, logDirs)
+      if (isMigratingZkBroker) survey.zooKeeperBrokers.add(brokerId)
+      else survey.zooKeeperBrokers.delete(brokerId)
     } else if (type === 'TopicRecord') topics.set((fields as TopicRecord).topicId, (fields as TopicRecord).name)
     else if (type === 'PartitionRecord' || type === 'PartitionChangeRecord') {
       const {topicId, partitionId, replicas} = fields as PartitionRecord

@@ -1,0 +1,55 @@
+// The files of a node that its reader has not reported, which `wal verify` names too.
+import {existsSync} from 'node:fs'
+import {dirname, relative} from 'node:path'
+import type {NodeId} from '../../base/ids.ts'
+import {makeReadable} from '../../engines/remedies/steps.ts'
+import type {FileTree} from '../../io/node/file-tree.ts'
+import type {CheckedFile} from './inspector.ts'
+
+export const NOT_READ = 'chronik does not read it'
+
+interface Owner {
+  label: string
+  root: string
+  node?: NodeId
+}
+
+/** The broker may need any of them, so they leave its start undecided. */
+export function unreadableFiles(
+  {label, root, node}: Owner,
+  unreadable: FileTree['unreadable'],
+  checked: readonly CheckedFile[],
+): CheckedFile[] {
+  const named = new Set(checked.filter(({verdict}) => verdict === 'UNREADABLE').map(({json}) => json.file))
+  const nextSteps = [makeReadable(unreadable)]
+  const nextStart = {
+    rank: -1,
+    willStart: null,
+    text: 'Some files cannot be read, so chronik cannot tell whether the node will start.',
+  }
+  return unreadable
+    .filter(({path}) => !named.has(path))
+    .map(({path, why}) => {
+      const findings = [{why}]
+      const json = {node, file: path, bytes: 0, records: 0, verdict: 'UNREADABLE', problems: findings, faulty: findings}
+      const name = relative(root, path) || '.'
+      return {label, root, name, content: [], verdict: 'UNREADABLE', findings, nextStart, nextSteps, json}
+    })
+}
+
+/** The files with content that neither are among the checked ones, nor lie in a directory that is, and still exist. */
+export function unknownFiles(
+  {label, root, node}: Owner,
+  files: FileTree['files'],
+  checked: readonly CheckedFile[],
+  summary: string,
+): CheckedFile[] {
+  const named = new Set(checked.map(({json}) => json.file))
+  return files
+    .filter(({path, bytes}) => bytes > 0 && !named.has(path) && !named.has(dirname(path)) && existsSync(path))
+    .map(({path, bytes}) => {
+      const common = {bytes, verdict: 'NOT CHECKED', holdsData: true} as const
+      const json = {node, file: path, records: 0, problems: [], summary, ...common}
+      return {label, root, name: relative(root, path), content: [summary], findings: [], json, ...common}
+    })
+}
