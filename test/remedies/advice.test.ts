@@ -157,9 +157,12 @@ describe('Kafka', () => {
     const {dir, stubs} = recorded('Kafka', 3)
     const marker = join(dir, '.kafka_cleanshutdown')
     flipText([segment(dir, 'pair-0')], 'pair 7')
-    expect(existsSync(marker)).toBe(true)
+    // The operator stops the broker only after the check.
+    remove(marker)
+    const [{scripts}] = await printedSteps(dir)
+    writeFileSync(marker, '')
     stubs.add('rm', '[ "$1" = -f ] && command -p rm "$@"')
-    expect(stubs.run((await printedSteps(dir))[0].scripts[0]).code).toBe(1)
+    expect(stubs.run(scripts[0]).code).toBe(1)
     expect(existsSync(marker)).toBe(false)
   })
 

@@ -6,5 +6,5 @@ describeRemedies({
   broker: 'RabbitMQ',
   scenarios: RABBITMQ_SCENARIOS,
   deploy: deployRabbitMq,
-  cases: {1: sized({long: 6, large: 60})},
+  cases: {1: sized({long: 12, large: 60})},
 })

@@ -96,6 +96,12 @@ describe('the steps', () => {
     expect(stepWith({stopped: [removeFile(join(dir, `a${character}b`))]}).commands).toBeUndefined()
   })
 
+  it('name the copy of an earlier attempt', () => {
+    expect(stepWith({}).text).not.toContain(`${dir}.copy`)
+    mkdirSync(`${dir}.copy`)
+    expect(stepWith({}).text).toContain(`${dir}.copy`)
+  })
+
   it.each(['absent', '.', '..'])('only ask for readable files if a link leads to %s', target => {
     symlinkSync(target, join(dir, 'link'))
     expect(stepWith({})).toMatchObject({remedies: ['make-readable'], losses: []})

@@ -22,11 +22,14 @@ const INVISIBLE = /[\p{C}\p{Zl}\p{Zp}\u115f\u1160\u3164\uffa0]/u
 /** A node's directory, as `wal verify` has found it. */
 export class VerifiedDirectory {
   readonly path: string
+  /** The place of the first copy, unless the operator chooses another. */
+  readonly defaultCopy: string
   readonly tree: FileTree
   readonly #damagedFiles: readonly string[]
 
   constructor(path: string, tree: FileTree, damagedFiles: readonly string[]) {
     this.path = path
+    this.defaultCopy = `${path}.copy`
     this.tree = tree
     this.#damagedFiles = distinct(damagedFiles)
   }
@@ -54,7 +57,7 @@ export function scriptOf(parts: readonly Commands[], dir: VerifiedDirectory): st
     ? [...dir.damageIsUnchanged(), ...areUnchanged(dir.undamaged(parts.flatMap(part => part.dependsOn ?? [])))]
     : []
   const owner = parts.some(({creates = []}) => creates.length > 0) ? [isOwnerOrRoot(dir)] : []
-  const place = sh`copy=\${COPY:-${unusedPath(`${dir.path}.copy`)}}`
+  const place = sh`copy=\${COPY:-${unusedPath(dir.defaultCopy)}}`
   const marker = markerOf([...stopped, ...started])
 
   const lines = subshell([

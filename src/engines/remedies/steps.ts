@@ -1,4 +1,5 @@
 // Remedies as data, and how they are combined into the steps that `wal verify` prints.
+import {existsSync} from 'node:fs'
 import {distinct, some} from '../../base/lists.ts'
 import {type FileTree, fileTreeOf} from '../../io/node/file-tree.ts'
 import {isWithin} from '../../io/node/linked-files.ts'
@@ -108,6 +109,7 @@ function stepOf<Damage extends DamagedFile, Node>(
   })
   const script = commands.length > 0 ? scriptOf(commands, dir) : undefined
   const sentences = [
+    ...aboutEarlierCopy(dir),
     'Copy the directory.',
     ...aboutLinks(dir),
     ...texts,
@@ -120,6 +122,12 @@ function stepOf<Damage extends DamagedFile, Node>(
     ...stated(losses),
     source: parts.findLast(({remedy}) => remedy.source)?.remedy.source,
   }
+}
+
+/** The damage may be the work of an attempt that stopped halfway. */
+function aboutEarlierCopy({defaultCopy}: VerifiedDirectory): string[] {
+  if (!existsSync(defaultCopy)) return []
+  return [`If an earlier step has failed after its copy, first verify ${defaultCopy}, which may have more data.`]
 }
 
 function aboutLinks({tree}: VerifiedDirectory): string[] {

@@ -193,22 +193,20 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
     id: 'replace-replica',
     replaces: 'log',
     applies: ({isMetadata, peers, kind}) => !isMetadata && peers !== 'none' && [...OF_RECORDS, 'epochs'].includes(kind),
-    text(damages, {logDir}) {
+    text(damages) {
       const doubt = damages.some(({peers}) => peers === 'unknown') ? 'unknown' : 'some'
       const action =
         removeLogs(damages).length > 0 ? 'remove this replica. The broker copies it' : 'the broker can copy the replica'
-      const eligibility =
-        ` Remove ${CLEAN_SHUTDOWN_FILE} too, or the empty replica may be elected. Until they have caught up, none of ` +
-        "this broker's replicas is then an eligible leader, so first check that its other partitions have a leader."
       return (
         `${doubtAbout(doubt, 'there are other replicas')}If another broker leads ${partitions(damages)}, and this ` +
-        `one has left the ISR, ${action} from the leader.${logDir.cleanShutdown ? eligibility : ''}`
+        `one has left the ISR, ${action} from the leader. Remove any ${CLEAN_SHUTDOWN_FILE}, or the empty replica ` +
+        "may be elected. Until they have caught up, none of this broker's replicas is then an eligible leader, so " +
+        'first check that its other partitions have a leader.'
       )
     },
-    commands: (damages, {dir, logDir}) => ({
-      // The controller takes only a broker that starts after an unclean shutdown out of the eligible leaders (KIP-966).
-      stopped: [...(logDir.cleanShutdown ? [removeFile(join(dir, CLEAN_SHUTDOWN_FILE))] : []), ...removeLogs(damages)],
-    }),
+    // The controller takes only a broker that starts after an unclean shutdown out of the eligible leaders (KIP-966).
+    // A broker that was still running during the check writes that file when it is stopped.
+    commands: (damages, {dir}) => ({stopped: [removeFile(join(dir, CLEAN_SHUTDOWN_FILE)), ...removeLogs(damages)]}),
     losses: [
       {
         kind: 'none',
