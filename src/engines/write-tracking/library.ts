@@ -6,7 +6,8 @@ import {executable} from '../../io/node/on-path.ts'
 import {cannotTrack} from './mechanism.ts'
 import type {Program} from './program.ts'
 
-const COMPILE_MS = 60_000
+/** The build takes some seconds of CPU time, and minutes on a busy machine. */
+const COMPILE_MS = 10 * 60_000
 const SOURCES = [
   'journal.c',
   'closes.c',
