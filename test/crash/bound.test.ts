@@ -20,8 +20,8 @@ import {COMMAND_PLAN} from '../../src/crash/plan/command-plan.ts'
 import {Plan} from '../../src/crash/plan/plan.ts'
 import {stateOf} from '../../src/crash/plan/task.ts'
 import {cutOf, Timeline} from '../../src/crash/trace/timeline.ts'
-import {durable, historyOf} from './trace.ts'
 import {sized} from '../helpers/sized.ts'
+import {durable, historyOf} from './trace.ts'
 
 const [SECTOR, PAGE] = [512, 4_096]
 const SETUP = durable('old', `o*${3 * PAGE}`)

@@ -7,8 +7,8 @@ import {type Candidate, choose} from '../../src/crash/schedule.ts'
 import type {SearchState} from '../../src/crash/search-state.ts'
 import {type Subject, Untraceable} from '../../src/crash/subject.ts'
 import {coverageOf} from '../../src/crash/summary.ts'
-import {FakeSubject, resultOf, searchOn, store} from './fake-program.ts'
 import {sized} from '../helpers/sized.ts'
+import {FakeSubject, resultOf, searchOn, store} from './fake-program.ts'
 
 const SEED = 20_270_101
 const BUGS = ['manifest in place', 'manifest unsynced', 'no checksum', 'log unsynced', 'responds first']
