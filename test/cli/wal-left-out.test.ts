@@ -4,6 +4,7 @@ import {chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFil
 import {dirname, join, relative} from 'node:path'
 import {afterAll, beforeAll, beforeEach, describe, expect, it} from 'vitest'
 import {EXIT} from '../../src/base/errors.ts'
+import {NOT_READ} from '../../src/cli/wal/left-out.ts'
 import {Home} from '../helpers/chronik.ts'
 import {listing, SegmentBuilder} from '../inspect/fixtures.ts'
 import {find, flip, moveBehindLink} from '../remedies/files.ts'
@@ -117,4 +118,13 @@ describe.each(Object.entries(LOGS))('%s', (broker, pattern) => {
     expect([code, files.length]).toEqual([EXIT.environment, expected.length + 1])
     expect(having(files, 'UNREADABLE')).toEqual([join(folder, 'host2')])
   })
+})
+
+it.each(['etcd', 'NATS', 'RabbitMQ'])('knows every file of %s after a crash and after a clean stop', async broker => {
+  const work = mkdtempSync(join(home.dir, 'node-'))
+  unpack({broker, size: 3}, work)
+  for (const dir of [NODE, 'older']) {
+    const {files} = await verified(join(work, dir))
+    expect(files.filter(({summary}) => summary === NOT_READ)).toEqual([])
+  }
 })

@@ -1,11 +1,12 @@
 import {cpSync, mkdirSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {type Admin, Kafka, logLevel, Partitioners} from 'kafkajs'
+import {Kafka, logLevel, Partitioners} from 'kafkajs'
 import {expect} from 'vitest'
 import {crc32} from '../../src/base/crc32.ts'
 import {packageRoot} from '../../src/base/package-root.ts'
 import {KafkaConnection} from '../../src/client/connection.ts'
 import {FETCH} from '../../src/client/consumer.ts'
+import {METADATA} from '../../src/client/metadata.ts'
 import {findKafka} from '../../src/engines/kafka/find.ts'
 import {installKafka} from '../../src/engines/kafka/install.ts'
 import {READ_COMMITTED} from '../../src/formats/kafka/isolation.ts'
@@ -168,6 +169,8 @@ export async function deployKafka(dirs: string[], work: string): Promise<Deploym
     whileRunning({hasExited: () => !running[i].isRunning(), output: () => running[i].problems.join('\n')}, get)
   const client = (i: number) =>
     new Kafka({brokers: [`127.0.0.1:${ports[2 * i]}`], logLevel: logLevel.NOTHING, retry: {retries: 0}})
+  const connectTo = (i: number): KafkaConnection =>
+    new KafkaConnection({clock: nodeClock, network: nodeNetwork}, {host: '127.0.0.1', port: ports[2 * i]}, 'test')
   const produce = (topic: string, value: string, timestamp?: string): Promise<number> =>
     onNode(0, async () => {
       const producer = client(0).producer({
@@ -185,8 +188,7 @@ export async function deployKafka(dirs: string[], work: string): Promise<Deploym
 
   /** Each batch and each aborted transaction before a new record. A follower serves them too. */
   async function read(): Promise<string[]> {
-    const address = {host: '127.0.0.1', port: ports[0]}
-    const connection = new KafkaConnection({clock: nodeClock, network: nodeNetwork}, address, 'test')
+    const connection = connectTo(0)
     const fetch = async (topic: string, fetchOffset: number, isolationLevel = 0) => {
       const topics = [{topic, partitions: [{partition: 0, fetchOffset, partitionMaxBytes: isolationLevel ? 1e6 : 1}]}]
       const request = {maxWaitMs: 0, minBytes: 0, maxBytes: 1e6, sessionEpoch: -1, isolationLevel, topics}
@@ -216,25 +218,27 @@ export async function deployKafka(dirs: string[], work: string): Promise<Deploym
     await Promise.all(running.splice(0).map(node => node.stop()))
   }
 
-  /** Waits until broker `i` reports a state that `check` accepts. */
-  async function untilReported(i: number, check: (admin: Admin) => Promise<void>): Promise<void> {
-    await onNode(i, async () => {
-      const admin = client(i).admin()
-      try {
-        await admin.connect()
-        await check(admin)
-      } finally {
-        await admin.disconnect()
-      }
-    })
+  /** KafkaJS would throw for a partition without a leader. */
+  async function metadataOf(i: number, names: string[]) {
+    const connection = connectTo(i)
+    try {
+      return await connection.ask(
+        METADATA,
+        {topics: names.map(name => ({name})), allowAutoTopicCreation: false},
+        20_000,
+      )
+    } finally {
+      connection.close('done')
+    }
   }
 
   /** Waits until exactly these of the replicas of `orders` and `pair` are in sync. */
   async function untilInSync(...brokers: number[]): Promise<void> {
-    await untilReported(1, async admin => {
-      const {topics: found} = await admin.fetchTopicMetadata({topics: ['orders', 'pair']})
-      for (const {replicas, isr} of found.flatMap(({partitions}) => partitions))
-        expect(isr.sort()).toEqual(replicas.filter(id => brokers.includes(id)))
+    await onNode(1, async () => {
+      const partitions = (await metadataOf(1, ['orders', 'pair'])).topics.flatMap(topic => topic.partitions)
+      expect(partitions).toHaveLength(2)
+      for (const {replicaNodes, isrNodes} of partitions)
+        expect(isrNodes.toSorted()).toEqual(replicaNodes.filter(id => brokers.includes(id)))
     })
   }
 
@@ -292,8 +296,8 @@ export async function deployKafka(dirs: string[], work: string): Promise<Deploym
       await running[1].stop()
       await launch(0)
       // The controller elects a leader for `pair`, if any, in the step in which it changes the brokers.
-      await untilReported(2, async admin => {
-        const {brokers} = await admin.describeCluster()
+      await onNode(2, async () => {
+        const {brokers} = await metadataOf(2, [])
         expect(brokers.map(({nodeId}) => nodeId).sort()).toEqual([0, 2])
       })
       await launch(1)

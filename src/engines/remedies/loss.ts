@@ -15,7 +15,7 @@ export function stated(all: readonly Loss[]): {loses: string; losses: Loss[]} {
   return {loses: sentenceOf(losses), losses}
 }
 
-export function isUnbounded({kind}: Loss): boolean {
+function isUnbounded({kind}: Loss): boolean {
   return kind === 'tail' || kind === 'since-backup' || kind === 'unbounded'
 }
 

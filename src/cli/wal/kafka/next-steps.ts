@@ -95,9 +95,8 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
         'version=1, the node.id of server.properties, the cluster.id of the other nodes, and the directory.id that ' +
         'chronik wal dump shows in the last registration of this node'
       const ofZooKeeper = 'version=0, the broker.id of server.properties, and the cluster.id of the other brokers'
-      return usesKRaft(node)
-        ? `Correct meta.properties. It needs ${ofKRaft}.`
-        : `Correct meta.properties. If the broker uses ZooKeeper, it needs ${ofZooKeeper}. Otherwise it needs ${ofKRaft}.`
+      if (usesKRaft(node)) return `Correct meta.properties. It needs ${ofKRaft}.`
+      return `Correct meta.properties. With ZooKeeper, it needs ${ofZooKeeper}. Otherwise it needs ${ofKRaft}.`
     },
     losses: [],
   },
@@ -183,8 +182,8 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
       isMetadata && peers !== 'none' && [...OF_RECORDS, 'snapshot'].includes(kind),
     text: ([{peers}]) =>
       `${doubtAbout(peers, 'there are other controllers')}If the other controllers have a leader, and those ` +
-      'without lag are a majority of all controllers, remove the metadata log. The node fetches it again, and needs no ' +
-      'formatting.',
+      'without lag are a majority of all controllers, remove the metadata log. The node fetches it again, and ' +
+      'needs no formatting.',
     commands: damages => ({stopped: removeLogs(damages)}),
     losses: [{kind: 'none', what: 'committed metadata', unless: SECOND_FAILURE}],
     source: `${DOCS}#replace_disk`,

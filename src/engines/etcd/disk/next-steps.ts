@@ -281,7 +281,8 @@ function isListedMember({id, name, urls}: Node): Check[] {
 
 /** The files do not show whether member/wal stands for a directory elsewhere. */
 function ifOwnWalDir({member}: Node, action: string): string {
-  return ` If etcd runs with --wal-dir${member.segments.length > 0 ? ', and member/wal is only a copy of it' : ''}, ${action}.`
+  const unlessLinked = member.segments.length > 0 ? ', and member/wal is only a copy of it' : ''
+  return ` If etcd runs with --wal-dir${unlessLinked}, ${action}.`
 }
 
 function withoutQuorum({peers}: Node): string {

@@ -2,7 +2,7 @@
 import {basename, dirname, join} from 'node:path'
 import {bytesOf, configProblem, type FileItem, isEncrypted, natsWill, trustedConfig, varints} from './side-files.ts'
 
-export const STATE_FILE = 'o.dat'
+const STATE_FILE = 'o.dat'
 const MAGIC = 22
 /** The state of a consumer that has delivered nothing. It begins at the first message, whatever its policy is. */
 export const INITIAL_STATE = Uint8Array.of(MAGIC, 2, 0, 0, 0, 0, 0, 0)

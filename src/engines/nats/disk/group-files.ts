@@ -1,5 +1,7 @@
 // Checks the files of a Raft group against each other, by the rules of `initRaftNode` in raft.go.
 import {basename, join} from 'node:path'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
+import {filesIn} from '../../../io/node/live-files.ts'
 import type {DiskProblem} from '../../api.ts'
 import {META_GROUP, PEER_ID_BYTES} from '../names.ts'
 import {snapshotsOf, storedCommit, termAndVote, termOfEntry} from './raft-group.ts'
@@ -17,6 +19,7 @@ export function* groupFiles(scan: StoreScan): Generator<FileItem> {
   // NATS writes a group's configuration, but never reads it.
   yield* otherFiles(dir, /^(meta\.(inf|sum)|(tav|peers|commit)\.idx)$/)
   yield* otherFiles(join(dir, 'msgs'), /^(\d+\.blk|index\.db)$/)
+  yield* blockFiles(dir)
   const snapshots = [...snapshotsOf(dir, () => true)]
   const newest = snapshots.filter(snapshot => 'index' in snapshot).at(-1)
   const hasAllBlocks = isWanted(join(dir, 'msgs/0.blk'))
@@ -24,6 +27,15 @@ export function* groupFiles(scan: StoreScan): Generator<FileItem> {
   yield* termFile(dir, Math.max(lastTerm, newest?.term ?? 0))
   if (hasAllBlocks && snapshots.every(snapshot => 'index' in snapshot))
     yield* missingEntries(scan, newest?.index ?? 0, commit ?? 0, index?.last ?? 0)
+}
+
+/** After a compaction, a block may hold only tombstones, and so have no entry that would list it. */
+function* blockFiles(group: string): Generator<FileItem> {
+  for (const name of filesIn(join(group, 'msgs')).filter(one => /^\d+\.blk$/.test(one))) {
+    const file = join(group, 'msgs', name)
+    const bytes = linkedFiles.stat(file)?.size
+    if (bytes) yield {file, bytes, summary: 'Raft log', checked: true}
+  }
 }
 
 function* missingEntries(
