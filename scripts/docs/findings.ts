@@ -1,6 +1,5 @@
-import {isFrequent} from '../findings/expectations.ts'
-import type {Finding, Rate} from '../findings/finding.ts'
-import {FINDINGS, readRates} from '../findings/index.ts'
+import type {Finding} from '../findings/finding.ts'
+import {FINDINGS} from '../findings/index.ts'
 import {code, table} from './markdown.ts'
 
 const SECTIONS: ReadonlyArray<[Finding['kind'], string, string]> = [
@@ -14,7 +13,6 @@ const SECTIONS: ReadonlyArray<[Finding['kind'], string, string]> = [
 ]
 
 export function findingsReference(): string[] {
-  const rates = readRates()
   return SECTIONS.flatMap(([kind, heading, introduction]) => [
     `## ${heading}`,
     introduction,
@@ -26,21 +24,21 @@ export function findingsReference(): string[] {
         one.upstream ?? '',
         commandOf(one),
         one.control?.text ?? '',
-        requirementOf(one, rates[one.id]),
+        requirementOf(one),
       ]),
     ),
   ])
 }
 
-function commandOf({reproduction, needsAdapter}: Finding): string {
+function commandOf({reproduction, search, needsAdapter}: Finding): string {
+  if (search) return code(`chronik ${search}`)
   if (needsAdapter) return '`crash`, with [an adapter](your-program.md#a-storage-library)'
   if (!reproduction) return '`verify crash-points`, with [an engine file](your-program.md)'
   const variables = Object.entries(reproduction.env ?? {}).map(([name, value]) => `${name}=${value} `)
   return code(`${variables.join('')}chronik ${reproduction.command}`)
 }
 
-function requirementOf({reproduction}: Finding, rate: Rate | undefined): string {
-  if (!reproduction) return 'No test'
-  if (!reproduction.isIntermittent) return 'Every run'
-  return isFrequent(rate) ? 'Within five runs' : 'Some runs'
+function requirementOf({reproduction, search}: Finding): string {
+  if (reproduction) return 'Every run'
+  return search ? 'No test: only some runs' : 'No test'
 }

@@ -1,7 +1,4 @@
-import type {Finding} from './finding.ts'
-
-const COMPACTING_KV = '--workloads kv --faults kill --rate 1000/s --set auto-compaction-retention=100ms'
-const EARLY_COMPACTION = /nil pointer/
+import {example, type Finding} from './finding.ts'
 
 export const ETCD: readonly Finding[] = [
   {
@@ -9,11 +6,8 @@ export const ETCD: readonly Finding[] = [
     program: 'etcd 3.7.5',
     kind: 'new',
     text: 'After a power loss just after it has received a snapshot, a member lacks the writes that it had missed, and reports that it is healthy.',
-    reproduction: {
-      command: 'verify crash-points -e etcd@3.7.5',
-      shows: /^ +known .*installs a received database/m,
-      isIntermittent: true,
-    },
+    upstream: 'Like etcd 22340 and 22314 (gyuho), for the rename just before this one',
+    search: 'verify crash-points -e etcd@3.7.5',
   },
   {
     id: 'etcd-directories',
@@ -22,16 +16,23 @@ export const ETCD: readonly Finding[] = [
     text: 'A new member does not fsync the directories that hold its data. Where only POSIX is guaranteed, a power loss can remove them.',
     upstream: 'Like etcd 6368 (ramanala) and 22340 (gyuho)',
     reproduction: {
-      command: 'verify crash-points -e etcd@3.7.5 -n 1 --file-system posix --for 100s',
-      shows: /^ +known .*does not fsync its directories/m,
+      command: example('etcd-directories', 'etcd@3.7.5 --file-system posix'),
+      shows: /^FAIL .*acknowledged writes survive: LOST 10 of 10/m,
     },
+    control: {text: '`--file-system ext4`', command: example('etcd-directories', 'etcd@3.7.5 --file-system ext4')},
   },
   {
     id: 'etcd-early-compaction',
     program: 'etcd 3.5.4 and 3.7.5',
     kind: 'new',
     text: 'A member panics if its start takes longer than the period of its automatic compaction.',
-    reproduction: {command: 'explore -e etcd@3.5.4', shows: EARLY_COMPACTION, isIntermittent: true},
+    reproduction: {
+      command: example(
+        'etcd-early-compaction',
+        'etcd@3.7.5 --set auto-compaction-retention=1s --set feature-gates=InitialCorruptCheck=true',
+      ),
+      shows: /nil pointer/,
+    },
   },
   {
     id: 'etcd-early-response',
@@ -40,10 +41,10 @@ export const ETCD: readonly Finding[] = [
     text: 'A single member acknowledges a write before it is in the WAL, so a crash loses it.',
     upstream: 'etcd 14370 (hasethuraman), fixed in 3.5.5',
     reproduction: {
-      command: 'verify crash-points -e etcd@3.5.4 -n 1 --fail-fast',
+      command: example('etcd-early-response', 'etcd@3.5.4'),
       shows: /^ +cause +a record is acknowledged before/m,
     },
-    control: {text: '3.5.16', command: 'verify crash-points -e etcd@3.5.16 -n 1 --for 100s', mayFail: /^ +known /m},
+    control: {text: '3.5.16'},
   },
   {
     id: 'etcd-consistent-index',
@@ -51,8 +52,8 @@ export const ETCD: readonly Finding[] = [
     kind: 'known',
     text: 'After a kill, one member lacks an acknowledged write that the others have.',
     upstream: 'etcd 13766 (liuycsd)',
-    reproduction: {command: `explore -e etcd@3.5.2 ${COMPACTING_KV}`, shows: /n\d differs/, isIntermittent: true},
-    control: {text: '3.7.5', command: `explore -e etcd@3.7.5 ${COMPACTING_KV}`, mayFail: EARLY_COMPACTION},
+    search: 'explore -e etcd@3.5.2 --workloads kv --faults kill --rate 1000/s --set auto-compaction-retention=100ms',
+    control: {text: '3.7.5'},
   },
   {
     id: 'etcd-empty-wal',
@@ -60,11 +61,7 @@ export const ETCD: readonly Finding[] = [
     kind: 'known',
     text: 'A single member that is killed in its first start, once its WAL exists, has no voters and never serves.',
     upstream: 'etcd 12578 (explained by ptabor)',
-    reproduction: {
-      command: 'verify crash-points -e etcd@3.7.5',
-      shows: /^ +known .*no members after a kill/m,
-      isIntermittent: true,
-    },
+    reproduction: {command: example('etcd-empty-wal', 'etcd@3.7.5'), shows: /^ +known .*no members after a kill/m},
   },
   {
     id: 'etcd-torn-database',
@@ -72,7 +69,7 @@ export const ETCD: readonly Finding[] = [
     kind: 'documented',
     text: 'A member cannot start again if the power fails while bbolt writes the first pages of its database.',
     upstream: "bbolt's README, and etcd 16596",
-    reproduction: {command: 'verify crash-points -e etcd@3.7.5', shows: /^ +known .*while it is created/m},
+    reproduction: {command: example('etcd-torn-database', 'etcd@3.7.5'), shows: /^ +known .*while it is created/m},
   },
   {
     id: 'etcd-flipped-bit',
@@ -80,9 +77,8 @@ export const ETCD: readonly Finding[] = [
     kind: 'documented',
     text: 'A member serves a flipped bit of its database as a changed value, because bbolt has no checksums for data.',
     reproduction: {
-      command: 'verify wal -e etcd@3.7.5 --fail-fast',
-      shows: /^FAIL +\d+ +bit flip/m,
-      isIntermittent: true,
+      command: example('etcd-flipped-bit', 'etcd@3.7.5'),
+      shows: /a read returns glipped\.\d+, which nobody wrote/,
     },
   },
 ]

@@ -1,4 +1,4 @@
-/** A row of docs/findings.md, which the long part `findings` runs. */
+/** A row of docs/findings.md. The files in test/findings run each row that has a `reproduction`. */
 export interface Finding {
   /** `crash-points` prints the same id if src/engines/known-findings.ts has it. */
   id: string
@@ -10,8 +10,11 @@ export interface Finding {
   text: string
   /** The report or design document, with its author if that is known. */
   upstream?: string
-  /** Absent: it needs an engine file or an adapter that chronik does not ship. */
+  /** A command that shows the finding in every run. */
   reproduction?: Reproduction
+  /** Where no such command is known: what follows `chronik` in a search that shows the finding in some runs. */
+  search?: string
+  /** A finding with neither command needs an engine file or an adapter that chronik does not ship. */
   needsAdapter?: true
   control?: Control
 }
@@ -26,24 +29,19 @@ export interface Reproduction {
   shows: RegExp
   /** Default: 1. A permitted loss exits 0. */
   exitCode?: 0
-  /** It depends on timing, so it need not show in every run. */
-  isIntermittent?: true
 }
 
 /** A release or a setting that does not show the finding. */
 export interface Control {
   /** In Markdown. */
   text: string
-  /** A run that must not show the finding. */
+  /** A run that must pass, and must not show the finding. */
   command?: string
-  /** That run may fail for another finding. Each of its failed checks must then match this. */
-  mayFail?: RegExp
   /** The finding's own run tries the control, and then its output matches this. */
   inSameRun?: RegExp
 }
 
-/** How many runs have shown a finding. */
-export interface Rate {
-  shown: number
-  runs: number
+/** The command that runs the lab of a finding. `engine` may be followed by further flags. */
+export function example(id: string, engine: string): string {
+  return `verify examples/findings/${id}.ts -e ${engine}`
 }

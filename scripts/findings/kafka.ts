@@ -1,6 +1,5 @@
-import type {Control, Finding, Reproduction} from './finding.ts'
+import {type Control, example, type Finding, type Reproduction} from './finding.ts'
 
-const STALE_SETTING = /^FAIL .*acknowledged topics, consumers and settings/m
 const LOSS = /(FAIL|LOST) +[1-9][\d,]* of/
 
 function durability(flags: string, more: Partial<Reproduction> = {}): Reproduction {
@@ -20,20 +19,20 @@ export const KAFKA: readonly Finding[] = [
     program: 'Kafka 4.3.1',
     kind: 'new',
     text: 'A replica with a truncated or deleted old segment rejoins the ISR. As leader, it silently skips the missing records.',
-    reproduction: {command: 'verify storage -e kafka@4.3.1', shows: /^FAIL +\d+ +.*(truncated|deleted|missing)/m},
+    reproduction: {
+      command: example('kafka-skipped-segment', 'kafka@4.3.1'),
+      shows: /^FAIL .*served unchanged after the damage/m,
+    },
   },
   {
     id: 'kafka-lost-truncation',
     program: 'Kafka 4.4.0',
     kind: 'new',
     text: "Where only POSIX is guaranteed, a power loss undoes a follower's truncation. It rejoins the ISR with uncommitted records in place of committed ones.",
-    reproduction: {
-      command: 'verify examples/lost-truncation.ts -e kafka@4.4.0',
-      shows: /^FAIL +\d+ +replicas compared/m,
-    },
+    reproduction: {command: example('kafka-lost-truncation', 'kafka@4.4.0'), shows: /^FAIL +\d+ +replicas compared/m},
     control: {
       text: '`--file-system ext4`',
-      command: 'verify examples/lost-truncation.ts -e kafka@4.4.0 --file-system ext4',
+      command: example('kafka-lost-truncation', 'kafka@4.4.0 --file-system ext4'),
     },
   },
   {
@@ -41,15 +40,15 @@ export const KAFKA: readonly Finding[] = [
     program: 'Kafka 4.4.0',
     kind: 'new',
     text: 'One SCRAM user is created and deleted. After a clean restart, the other users of that mechanism can be gone.',
-    reproduction: {command: 'verify examples/deleted-user.ts -e kafka@4.4.0', shows: /users: .* before, absent after/},
+    reproduction: {command: example('kafka-deleted-user', 'kafka@4.4.0'), shows: /users: .* before, absent after/},
   },
   {
     id: 'kafka-stale-retention',
     program: 'Kafka 4.4.0',
     kind: 'known',
-    text: 'After a clean restart, a topic has the settings of a deleted topic of the same name. A shorter retention then deletes its records.',
+    text: 'After a restart, a topic has the settings of a deleted topic of the same name. A shorter retention then deletes its records.',
     upstream: 'AutoMQ 3556 (1sonofqiu), fixed only in that fork',
-    reproduction: {command: 'verify examples/recreated-topic.ts -e kafka@4.4.0', shows: /configs\/retention\.ms/},
+    reproduction: {command: example('kafka-stale-retention', 'kafka@4.4.0'), shows: /configs\/retention\.ms/},
   },
   {
     id: 'kafka-time-index',
@@ -58,7 +57,7 @@ export const KAFKA: readonly Finding[] = [
     text: 'After a power loss, retention deletes a rolled segment whose records were fsynced, because its time index was not.',
     upstream: 'Like KAFKA-20979',
     reproduction: {
-      command: 'verify examples/time-index.ts -e kafka@4.4.0 --set flush.messages=1',
+      command: example('kafka-time-index', 'kafka@4.4.0 --set flush.messages=1'),
       shows: /^ +cause .*\.timeindex/m,
     },
   },
@@ -87,10 +86,10 @@ export const KAFKA: readonly Finding[] = [
     text: 'An isolated quorum leader never resigns.',
     upstream: 'KAFKA-15489 (Luke Chen)',
     reproduction: {
-      command: 'verify network -e kafka@3.5.1 --fail-fast',
+      command: example('kafka-isolated-leader', 'kafka@3.5.1'),
       shows: /^FAIL .*the isolated leader steps down/m,
     },
-    control: {text: '3.9.1', command: 'verify network -e kafka@3.9.1'},
+    control: {text: '3.9.1', command: example('kafka-isolated-leader', 'kafka@3.9.1')},
   },
   {
     id: 'kafka-recreated-topic',
@@ -98,12 +97,8 @@ export const KAFKA: readonly Finding[] = [
     kind: 'known',
     text: 'A topic is deleted and recreated while a broker is down, and that broker never creates its replica.',
     upstream: 'KAFKA-14616',
-    reproduction: {
-      command: 'verify metadata -e kafka@3.6.2',
-      shows: /^FAIL +\d+ +topics? (changed|recreated) while/m,
-      isIntermittent: true,
-    },
-    control: {text: '4.4.0', command: 'verify metadata -e kafka@4.4.0', mayFail: STALE_SETTING},
+    search: 'verify metadata -e kafka@3.6.2',
+    control: {text: '4.4.0'},
   },
   {
     id: 'kafka-reassignment',
@@ -111,21 +106,17 @@ export const KAFKA: readonly Finding[] = [
     kind: 'known',
     text: 'A reassignment that keeps a dead replica completes with too few in-sync copies.',
     upstream: 'KAFKA-15665',
-    reproduction: {
-      command: 'verify metadata -e kafka@3.6.2',
-      shows: /^FAIL .*changes of replicas complete, and lose nothing/m,
-      isIntermittent: true,
-    },
-    control: {text: '4.4.0', command: 'verify metadata -e kafka@4.4.0', mayFail: STALE_SETTING},
+    search: 'verify metadata -e kafka@3.6.2',
+    control: {text: '4.4.0'},
   },
   {
     id: 'kafka-no-pre-vote',
     program: 'Kafka 3.9.1',
     kind: 'known',
-    text: 'Without pre-vote, a returning voter deposes the leader. The run reports it, and exits 0.',
+    text: 'Without pre-vote, a returning voter deposes the leader. Raft permits that, so `verify network` reports it and exits 0.',
     upstream: 'KIP-996',
-    reproduction: {command: 'verify network -e kafka@3.9.1', shows: /no pre-vote/, exitCode: 0},
-    control: {text: '4.3.1', command: 'verify network -e kafka@4.3.1'},
+    reproduction: {command: example('kafka-no-pre-vote', 'kafka@3.9.1'), shows: /^FAIL .*does not raise its term/m},
+    control: {text: '4.3.1', command: example('kafka-no-pre-vote', 'kafka@4.3.1')},
   },
   {
     id: 'kafka-late-end-txn',
@@ -134,7 +125,7 @@ export const KAFKA: readonly Finding[] = [
     text: "With the old transaction protocol, a late EndTxn ends the producer's next transaction. The run reports it, and exits 0.",
     upstream: 'KAFKA-17754 (Kyle Kingsbury)',
     reproduction: {
-      command: 'verify transactions -e kafka@4.3.1',
+      command: 'verify examples/late-requests.ts -e kafka@4.3.1',
       shows: /hazard of the old protocol: aborted read/,
       exitCode: 0,
     },
@@ -146,8 +137,8 @@ export const KAFKA: readonly Finding[] = [
     kind: 'known',
     text: 'A write after its abort marker leaves a hanging transaction.',
     upstream: 'KIP-890 (Justine Olshan)',
-    reproduction: {command: 'verify transactions -e kafka@3.5.1', shows: /^FAIL .*hanging transaction/m},
-    control: {text: '4.3.1', command: 'verify transactions -e kafka@4.3.1'},
+    reproduction: {command: 'verify examples/late-requests.ts -e kafka@3.5.1', shows: /^FAIL .*hanging transaction/m},
+    control: {text: '4.3.1', command: 'verify examples/late-requests.ts -e kafka@4.3.1'},
   },
   {
     id: 'kafka-upgrade-markers',
@@ -156,22 +147,10 @@ export const KAFKA: readonly Finding[] = [
     text: 'During a rolling upgrade, a new coordinator sends transaction markers in a version that old brokers reject, and transactions stall.',
     upstream: 'KAFKA-20322 (fixed by rreddy-22)',
     reproduction: {
-      command: 'verify upgrade -e kafka@4.1.1 --to kafka@4.2.0',
+      command: 'verify upgrade -e kafka@4.1.1 --to kafka@4.2.0 --fail-fast',
       shows: /^FAIL .*committed with new coordinators and old leaders/m,
     },
     control: {text: '4.2.1', command: 'verify upgrade -e kafka@4.1.1 --to kafka@4.2.1'},
-  },
-  {
-    id: 'kafka-stale-setting',
-    program: 'Kafka 4.4.0',
-    kind: 'known',
-    text: 'A recreated topic has a setting of the deleted one, on a broker that has replayed both at its start.',
-    upstream: 'AutoMQ 3556 (1sonofqiu), in a fork',
-    reproduction: {
-      command: 'verify examples/stale-setting.ts -e kafka@4.4.0 -n 1',
-      shows: STALE_SETTING,
-      isIntermittent: true,
-    },
   },
   {
     id: 'kafka-no-fsync',

@@ -32,7 +32,8 @@ const FOUND: readonly Finding[] = [
     program: 'raft-boltdb 2.3.1 with bbolt 1.3.5',
     kind: 'new',
     text: 'A full disk cuts the first write of the database short. Every later `Open` ends the process with SIGBUS.',
-    upstream: 'Like `etcd-torn-database`, which it has too',
+    upstream:
+      "Like `etcd-torn-database`, which it has too. bbolt's README warns of a power failure at that point, but not of a full disk",
   },
   {
     id: 'tidwall-wal-failed-fsync',

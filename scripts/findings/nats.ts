@@ -1,6 +1,4 @@
-import type {Finding} from './finding.ts'
-
-const RESTART = 'verify restart -e nats@2.15.3 -n 1 --for 5m'
+import {example, type Finding} from './finding.ts'
 
 export const NATS: readonly Finding[] = [
   {
@@ -9,7 +7,10 @@ export const NATS: readonly Finding[] = [
     kind: 'new',
     text: 'After an update of `first_seq` to a value above the first message, a clean restart deletes the messages of the stream.',
     upstream: 'Like nats-server 6753 (Maurice van Veen)',
-    reproduction: {command: RESTART, shows: /updateStream\(.*"first_seq"/, isIntermittent: true},
+    reproduction: {
+      command: example('nats-updated-first-seq', 'nats@2.15.3'),
+      shows: /A\/messages: .* before, absent after/,
+    },
   },
   {
     id: 'nats-refused-deletion',
@@ -18,7 +19,7 @@ export const NATS: readonly Finding[] = [
     text: 'A replicated stream refuses to delete a message that does not exist yet. After a kill, it deletes the message that has that sequence by then.',
     upstream: 'Like nats-server 1886 (Derek Collison), for a purge',
     reproduction: {
-      command: 'verify examples/refused-deletion.ts -e nats@2.15.3',
+      command: example('nats-refused-deletion', 'nats@2.15.3'),
       shows: /A\/messages\/2: .* before, absent after/,
     },
   },
@@ -28,11 +29,7 @@ export const NATS: readonly Finding[] = [
     kind: 'new',
     text: 'The followers of a mirror with `opt_start_seq` and a filter stop with a write error. After a kill, the mirror can have no leader.',
     upstream: 'Like a review of nats-server 8045, with another cause',
-    reproduction: {
-      command: 'verify restart -e nats@2.15.3 --for 20m',
-      shows: /read error: absent before, "the stream has no leader"/,
-      isIntermittent: true,
-    },
+    search: 'verify restart -e nats@2.15.3 --for 20m',
   },
   {
     id: 'nats-mirror-size',
@@ -40,7 +37,7 @@ export const NATS: readonly Finding[] = [
     kind: 'new',
     text: 'After the `max_msg_size` of its origin is raised above its own, a mirror can fail to load at a clean restart.',
     upstream: 'Like nats-server 3057 (yadvlz), for another option',
-    reproduction: {command: RESTART, shows: /B: .* before, absent after[\s\S]*"max_msg_size"/, isIntermittent: true},
+    reproduction: {command: example('nats-mirror-size', 'nats@2.15.3'), shows: / B: .* before, absent after/},
   },
   {
     id: 'nats-sealed-stream',
@@ -48,7 +45,7 @@ export const NATS: readonly Finding[] = [
     kind: 'new',
     text: 'A stream with `allow_msg_schedules` or `allow_msg_counter` that has been sealed does not load after a clean restart.',
     upstream: 'The check is from nats-server 8240',
-    reproduction: {command: RESTART, shows: /updateStream\(.*"sealed":true/, isIntermittent: true},
+    reproduction: {command: example('nats-sealed-stream', 'nats@2.15.3'), shows: / A: .* before, absent after/},
   },
   {
     id: 'nats-counter-markers',
@@ -56,49 +53,51 @@ export const NATS: readonly Finding[] = [
     kind: 'new',
     text: 'A counter stream with `subject_delete_marker_ttl` is created, but does not load after a clean restart.',
     upstream: 'Like nats-server 8240',
-    reproduction: {command: RESTART, shows: /"subject_delete_marker_ttl"/, isIntermittent: true},
+    reproduction: {command: example('nats-counter-markers', 'nats@2.15.3'), shows: / A: .* before, absent after/},
   },
   {
     id: 'nats-late-interest',
     program: 'NATS 2.15.3',
     kind: 'new',
     text: 'After a change to interest retention, a message that an older consumer without acknowledgements has received stays until a restart.',
-    reproduction: {command: RESTART, shows: /updateStream\(.*"retention":"interest"/, isIntermittent: true},
+    reproduction: {
+      command: example('nats-late-interest', 'nats@2.15.3'),
+      shows: /A\/messages: .* before, absent after/,
+    },
   },
   {
     id: 'nats-sourced-interest',
     program: 'NATS 2.15.3',
     kind: 'new',
     text: 'An interest stream is the source of another. A restart deletes the messages that only consumers with names after `JS_SRC` still need.',
-    reproduction: {command: RESTART, shows: /"retention":"interest"[^/]*"sources"/, isIntermittent: true},
+    reproduction: {
+      command: example('nats-sourced-interest', 'nats@2.15.3'),
+      shows: /A\/messages: .* before, absent after/,
+    },
   },
   {
     id: 'nats-zero-time',
     program: 'NATS 2.15.3',
     kind: 'new',
     text: 'After a kill, an empty stream with a `first_seq`, or an empty mirror that has skipped sequences, reports a last message from the year 1754.',
-    reproduction: {command: RESTART, shows: /last_ts: .* before, "1754/, isIntermittent: true},
-  },
-  {
-    id: 'nats-mirror-window',
-    program: 'NATS 2.15.3',
-    kind: 'new',
-    text: 'A mirror loses its `duplicate_window` at a restart.',
-    reproduction: {command: RESTART, shows: /config\/duplicate_window: \d+ before, absent after/, isIntermittent: true},
+    reproduction: {command: example('nats-zero-time', 'nats@2.15.3'), shows: /last_ts: .* before, "1754/},
   },
   {
     id: 'nats-sealed-markers',
     program: 'NATS 2.15.3',
     kind: 'new',
     text: 'After a restart, a sealed stream with `subject_delete_marker_ttl` has lost `deny_purge`, and has `allow_rollup_hdrs`.',
-    reproduction: {command: RESTART, shows: /config\/deny_purge: true before, false after/, isIntermittent: true},
+    reproduction: {
+      command: example('nats-sealed-markers', 'nats@2.15.3'),
+      shows: /config\/deny_purge: true before, false after/,
+    },
   },
   {
     id: 'nats-rollup-pending',
     program: 'NATS 2.15.3',
     kind: 'new',
     text: 'After a rollup of the whole stream has removed one message, a filtered consumer counts it in `num_pending` until a restart.',
-    reproduction: {command: RESTART, shows: /num_pending: \d+ before[\s\S]*"Nats-Rollup"/, isIntermittent: true},
+    reproduction: {command: example('nats-rollup-pending', 'nats@2.15.3'), shows: /num_pending: 1 before, 0 after/},
   },
   {
     id: 'nats-reported-loss',
@@ -106,7 +105,7 @@ export const NATS: readonly Finding[] = [
     kind: 'new',
     text: 'After a kill, a stream reports messages as `lost` that its limits had removed.',
     upstream: 'Like nats-server 7123 (Maurice van Veen)',
-    reproduction: {command: RESTART, shows: /state\/lost: absent before/, isIntermittent: true},
+    reproduction: {command: example('nats-reported-loss', 'nats@2.15.3'), shows: /state\/lost: absent before/},
   },
   {
     id: 'nats-sequence-zero',
@@ -114,9 +113,8 @@ export const NATS: readonly Finding[] = [
     kind: 'new',
     text: 'An empty stream lists sequence 0 as deleted: from an update of `first_seq` until a restart, or after a purge and a kill.',
     reproduction: {
-      command: RESTART,
-      shows: /state\/num_deleted: (1 before, absent|absent before, 1)/,
-      isIntermittent: true,
+      command: example('nats-sequence-zero', 'nats@2.15.3'),
+      shows: /state\/num_deleted: 1 before, absent after/,
     },
   },
   {
@@ -125,11 +123,7 @@ export const NATS: readonly Finding[] = [
     kind: 'new',
     text: 'With `sync_interval=always`, messages that a purge with `keep` has removed return on a replica after a kill. The replicas then differ.',
     upstream: 'Like nats-server 4213 (Maurice van Veen)',
-    reproduction: {
-      command: 'verify crash-points -e nats@2.15.3 --set sync_interval=always',
-      shows: /^ +known .*does not replay a purge/m,
-      isIntermittent: true,
-    },
+    reproduction: {command: example('nats-purge-not-replayed', 'nats@2.15.3'), shows: /A\/messages\/1: absent before/},
   },
   {
     id: 'nats-scale-up-loss',
@@ -137,22 +131,14 @@ export const NATS: readonly Finding[] = [
     kind: 'new',
     text: 'All nodes are killed while a stream grows from one replica to three. The new replicas stay empty, and one of them can be elected.',
     upstream: 'Like nats-server 7509 (Maurice van Veen)',
-    reproduction: {
-      command: 'verify crash-points -e nats@2.12.15',
-      shows: /^ +known .*elects an empty replica/m,
-      isIntermittent: true,
-    },
+    search: 'verify crash-points -e nats@2.12.15',
   },
   {
     id: 'nats-moved-replica',
     program: 'NATS 2.12.15',
     kind: 'new',
     text: 'After a restart while its only replica moves to another server, a stream has no leader.',
-    reproduction: {
-      command: 'verify crash-points -e nats@2.12.15',
-      shows: /^FAIL .*membership/m,
-      isIntermittent: true,
-    },
+    search: 'verify crash-points -e nats@2.12.15',
   },
   {
     id: 'nats-lost-stream',
@@ -160,12 +146,8 @@ export const NATS: readonly Finding[] = [
     kind: 'known',
     text: 'A stream that was created just before all nodes are killed no longer exists.',
     upstream: 'nats-server 6888 (Kyle Kingsbury)',
-    reproduction: {command: 'verify recovery -e nats@2.10.22', shows: /its topic no longer exists/},
-    control: {
-      text: '2.10.23',
-      command: 'verify recovery -e nats@2.10.23',
-      mayFail: /^FAIL .*(rejoins and catches up|nodes are caught up)/,
-    },
+    reproduction: {command: example('nats-lost-stream', 'nats@2.10.22'), shows: /its topic no longer exists/},
+    control: {text: '2.15.3', command: example('nats-lost-stream', 'nats@2.15.3')},
   },
   {
     id: 'nats-flipped-bit',
@@ -173,7 +155,10 @@ export const NATS: readonly Finding[] = [
     kind: 'known',
     text: 'After one flipped bit, a node leads and skips a message that two replicas have.',
     upstream: 'nats-server 7549 (Kyle Kingsbury)',
-    reproduction: {command: 'verify storage -e nats@2.12.1', shows: /^FAIL +4\.\d+ .*LOST \d/m},
+    reproduction: {
+      command: example('nats-flipped-bit', 'nats@2.15.3'),
+      shows: /^FAIL .*served unchanged after the damage.*LOST \d/m,
+    },
   },
   {
     id: 'nats-lost-retry',
@@ -182,11 +167,10 @@ export const NATS: readonly Finding[] = [
     text: 'A retry with `Nats-Msg-Id` across a leader change is acknowledged, but never stored.',
     upstream: 'nats-server 6415, 6486',
     reproduction: {
-      command: 'verify network -e nats@2.10.29',
+      command: example('nats-lost-retry', 'nats@2.10.29'),
       shows: /^FAIL .*sent again with its id is stored once/m,
-      isIntermittent: true,
     },
-    control: {text: '2.15.3', command: 'verify network -e nats@2.15.3'},
+    control: {text: '2.15.3', command: example('nats-lost-retry', 'nats@2.15.3')},
   },
   {
     id: 'nats-returned-purge',
@@ -194,16 +178,8 @@ export const NATS: readonly Finding[] = [
     kind: 'known',
     text: 'Messages that a partial purge or a rollup has removed return after a kill.',
     upstream: 'nats-server 6685',
-    reproduction: {
-      command: 'verify compaction -e nats@2.11.1',
-      shows: /is present, although (keepLast|purge|rollup)/,
-    },
-    // It has nats-returned-message.
-    control: {
-      text: '2.15.3',
-      command: 'verify compaction -e nats@2.15.3',
-      mayFail: /^FAIL .*removed records stay removed/,
-    },
+    reproduction: {command: example('nats-returned-purge', 'nats@2.11.1'), shows: /A\/messages\/1: absent before/},
+    control: {text: '2.15.3', command: example('nats-returned-purge', 'nats@2.15.3')},
   },
   {
     id: 'nats-lost-consumers',
@@ -211,11 +187,7 @@ export const NATS: readonly Finding[] = [
     kind: 'known',
     text: 'A stream that was updated loses its consumers when nodes restart from a metadata snapshot.',
     upstream: 'nats-server 7939, fixed in 2.12.6',
-    reproduction: {
-      command: 'verify metadata -e nats@2.12.5',
-      shows: /^FAIL .*acknowledged topics, consumers and settings/m,
-      isIntermittent: true,
-    },
+    search: 'verify metadata -e nats@2.12.5',
   },
   {
     id: 'nats-returned-message',
@@ -223,23 +195,33 @@ export const NATS: readonly Finding[] = [
     kind: 'known',
     text: 'A message that `max_msgs_per_subject` has removed returns after a kill, if its successor was deleted, purged or rolled up.',
     upstream: 'nats-server 8505, 8506 (Maurice van Veen)',
-    reproduction: {
-      command: 'verify examples/returned-message.ts -e nats@2.15.3',
-      shows: /^FAIL .*removed records stay removed/m,
-      isIntermittent: true,
-    },
+    reproduction: {command: example('nats-returned-message', 'nats@2.15.3'), shows: /A\/messages\/2: absent before/},
   },
   {
     id: 'nats-late-fsync',
-    program: 'NATS 2.12.1',
+    program: 'NATS 2.12.1 and 2.15.3',
     kind: 'documented',
     text: 'Acknowledged messages are fsynced only every two minutes.',
     upstream: 'nats-server 7564 (Kyle Kingsbury)',
     reproduction: {
-      command: 'verify power-loss -e nats@2.12.1',
+      command: 'verify power-loss -e nats@2.15.3 --brief',
       shows: /^LOST +\d+ +power loss on all nodes/m,
       exitCode: 0,
     },
-    control: {text: '`sync_interval=always`', command: 'verify power-loss -e nats@2.12.1 --set sync_interval=always'},
+    control: {
+      text: '`sync_interval=always`',
+      command: 'verify power-loss -e nats@2.15.3 --brief --set sync_interval=always',
+    },
+  },
+  {
+    id: 'nats-mirror-window',
+    program: 'NATS 2.15.3',
+    kind: 'documented',
+    text: 'A mirror is created with a `duplicate_window`, and loses it at a restart. The server clears it on purpose, because a mirror does not deduplicate.',
+    upstream: '`fixCfgMirrorWithDedupWindow` in `jetstream.go`, and nats-server 8043',
+    reproduction: {
+      command: example('nats-mirror-window', 'nats@2.15.3'),
+      shows: /config\/duplicate_window: \d+ before, absent after/,
+    },
   },
 ]

@@ -1,6 +1,5 @@
-import type {Finding} from './finding.ts'
+import {example, type Finding} from './finding.ts'
 
-const RABBITMQ = {needs: 'rabbitmq-server'}
 const RECORDED = 'test/fixtures/chronik-server'
 
 export const OTHERS: readonly Finding[] = [
@@ -10,7 +9,7 @@ export const OTHERS: readonly Finding[] = [
     kind: 'new',
     text: 'A quorum queue that was declared just before all nodes are killed loses its confirmed messages, and no longer responds.',
     upstream: 'In part: ra 443 (visciang), rabbitmq-server 15725 (timur-ND)',
-    reproduction: {...RABBITMQ, command: 'verify recovery -e rabbitmq', shows: /^FAIL +8 /m},
+    reproduction: {command: 'verify recovery -e rabbitmq --fail-fast', shows: /^FAIL +8 /m},
     control: {text: 'The older queues of the same run'},
   },
   {
@@ -18,30 +17,24 @@ export const OTHERS: readonly Finding[] = [
     program: 'RabbitMQ 4.2.5',
     kind: 'new',
     text: 'After a crash and a power loss soon afterwards, a node has forgotten the terms and votes of its queues.',
-    reproduction: {
-      ...RABBITMQ,
-      command: 'verify storage -e rabbitmq',
-      shows: /^FAIL .*(HardState|term)/m,
-      isIntermittent: true,
-    },
+    search: 'verify storage -e rabbitmq',
   },
   {
     id: 'rabbitmq-feature-flags',
     program: 'RabbitMQ 4.2.5',
     kind: 'new',
     text: 'The list of feature flags is rewritten in place without an fsync. After a power loss soon after the first start, the node cannot boot.',
-    reproduction: {...RABBITMQ, command: 'explore -e rabbitmq', shows: /feature_flags/, isIntermittent: true},
+    reproduction: {
+      command: example('rabbitmq-feature-flags', 'rabbitmq'),
+      shows: /the power loss removed .*feature_flags[\s\S]*BOOT FAILED/,
+    },
   },
   {
     id: 'rabbitmq-directories',
     program: 'RabbitMQ 4.2.5',
     kind: 'new',
     text: 'A new node does not fsync the directories that hold its data. Where only POSIX is guaranteed, a power loss can remove them.',
-    reproduction: {
-      ...RABBITMQ,
-      command: 'verify crash-points -e rabbitmq -n 1 --file-system posix',
-      shows: /^ +known .*does not fsync its directories/m,
-    },
+    search: 'verify crash-points -e rabbitmq -n 1 --file-system posix',
   },
   {
     id: 'chronik-server-hard-state',
@@ -64,13 +57,21 @@ export const OTHERS: readonly Finding[] = [
     id: 'beanstalkd-binlog',
     program: 'beanstalkd 1.12',
     kind: 'new',
-    text: 'A kill between the writes of one record leaves a job of zeros. Compaction deletes a binlog before it has rewritten its last job. Jobs are acknowledged after a failed fsync, and no longer logged after a failed write.',
+    text: 'A kill between the writes of one record leaves a job of zeros. Compaction deletes a binlog before it has rewritten its last job.',
+  },
+  {
+    id: 'beanstalkd-io-errors',
+    program: 'beanstalkd 1.12',
+    kind: 'known',
+    text: 'Jobs are acknowledged after a failed fsync, and no longer logged after a failed write.',
+    upstream: 'beanstalkd 477 (kr) and 536 (ysmolsky)',
   },
   {
     id: 'lowdb-rename',
     program: 'lowdb 7.0.1',
-    kind: 'new',
+    kind: 'known',
     text: 'The database is renamed into place without an fsync, so a power loss can leave a file that cannot be parsed.',
+    upstream: 'lowdb 352 (anbang) and 549 (super-ax) report the symptom, in older releases',
     control: {text: 'steno with an fsync of the file and its directory'},
   },
   {

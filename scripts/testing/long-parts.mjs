@@ -93,5 +93,16 @@ export const PARTS = {
     ],
     workers: 4,
   },
-  findings: {about: 'the bugs of real brokers in docs/findings.md', files: ['test/e2e/findings.test.ts']},
+  findings: {
+    about: 'the findings in NATS, etcd, RabbitMQ and commands; needs Go, and RabbitMQ or micromamba',
+    files: ['test/findings/etcd.test.ts', 'test/findings/nats.test.ts', 'test/findings/others.test.ts'],
+  },
+  'kafka-findings': {
+    about: 'the bugs of Apache Kafka in docs/findings.md; needs Java and Maven',
+    files: ['test/findings/kafka-known.test.ts', 'test/findings/kafka-new.test.ts'],
+  },
+  'kafka-durability': {
+    about: 'the losses that verify durability shows on Apache Kafka, and its advice; needs Java and Maven',
+    files: ['test/findings/kafka-durability.test.ts'],
+  },
 }

@@ -98,9 +98,16 @@ export const KNOWN_FINDINGS: readonly KnownFinding[] = [
   },
   {
     id: 'beanstalkd-binlog',
-    title: 'beanstalkd does not protect its binlog against crashes and I/O errors',
+    title: 'beanstalkd does not protect its binlog against crashes',
     programWrites: 'binlog.1',
-    causes: ['incomplete-write', 'deleted-too-early', 'fsync-error-ignored', 'error-ignored'],
+    causes: ['incomplete-write', 'deleted-too-early'],
+    file: 'binlog.*',
+  },
+  {
+    id: 'beanstalkd-io-errors',
+    title: 'beanstalkd continues after an I/O error in its binlog (beanstalkd 477, 536)',
+    programWrites: 'binlog.1',
+    causes: ['fsync-error-ignored', 'error-ignored'],
     file: 'binlog.*',
   },
   {
@@ -112,7 +119,7 @@ export const KNOWN_FINDINGS: readonly KnownFinding[] = [
   },
   {
     id: 'lowdb-rename',
-    title: 'lowdb replaces its file without any fsync',
+    title: 'lowdb replaces its file without any fsync (lowdb 352, 549)',
     programWrites: '.*.json.tmp',
     causes: ['renamed-before-fsync', 'directory-not-synced'],
     file: '.*.json.tmp',

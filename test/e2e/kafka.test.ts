@@ -29,7 +29,12 @@ describe('real Apache Kafka', {timeout: 1_200_000}, () => {
       .filter(line => line.includes('kafka.Kafka') && line.includes(home.dir) && !line.includes('chronik-guard'))
 
   it('verify restart reports the settings that a recreated topic gets back, and nothing else', async () => {
-    const run = await chronik('verify', join(projectRoot, 'examples/recreated-topic.ts'), '--engine', 'kafka@4.4.0')
+    const run = await chronik(
+      'verify',
+      join(projectRoot, 'examples/findings/kafka-stale-retention.ts'),
+      '--engine',
+      'kafka@4.4.0',
+    )
     expect(run.code, run.stdout + run.stderr).toBe(1)
     expect([...new Set(run.stdout.match(/(?<=-t1\/)[\w./]+\w/g))]).toEqual(['configs/retention.ms'])
   })

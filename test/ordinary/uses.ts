@@ -46,8 +46,8 @@ export function impossible(use: Partial<Use>): string | undefined {
     if (replication && replication !== 3) return 'its topics have the replicas that they had'
   }
   if (engine === 'kafka') {
-    if (what === 'durability') return 'it fails with the default settings; test/e2e/findings.test.ts runs it'
-    if (what === 'crash-points') return 'it takes ten minutes; test/e2e/findings.test.ts runs it'
+    if (what === 'durability') return 'it fails with the default settings; test/findings runs it'
+    if (what === 'crash-points') return 'it takes ten minutes; test/findings runs the lab of one of its findings'
     if (what && EMBEDDED_ONLY.has(what)) return 'the suite is about the embedded broker'
     if (nodes === 9) return 'nine Java processes are too many for a small machine'
   }

@@ -1,5 +1,5 @@
 // After a restart of Kafka, a SCRAM user is gone, because another one was deleted.
-// chronik verify examples/deleted-user.ts -e kafka
+// chronik verify examples/findings/kafka-deleted-user.ts -e kafka@4.4.0
 import {lab} from 'chronik/lab'
 
 const call = 'AlterUserScramCredentials'
@@ -8,7 +8,7 @@ const password = {Iterations: 4096, Salt: '02'.repeat(16), SaltedPassword: '02'.
 
 export default lab(
   {
-    name: 'deleted-user',
+    name: 'kafka-deleted-user',
     proves: 'The deletion of one user leaves the others, also after a restart.',
     needs: ['generated-calls'],
     damages: true,

@@ -1,10 +1,10 @@
 // After a kill, a replicated NATS stream lacks a message whose deletion was refused before it existed.
-// chronik verify examples/refused-deletion.ts -e nats
+// chronik verify examples/findings/nats-refused-deletion.ts -e nats@2.15.3
 import {lab} from 'chronik/lab'
 
 export default lab(
   {
-    name: 'refused-deletion',
+    name: 'nats-refused-deletion',
     proves: 'A deletion that was refused has no effect, also after a restart.',
     needs: ['generated-calls'],
     damages: true,

@@ -1,10 +1,11 @@
 // A former leader truncates its uncommitted records, catches up, and loses power. If the truncation was not durable,
-// those records return, and the replica must truncate them again. Apache Kafka keeps them: see docs/findings.md.
+// those records return, and the replica must truncate them again. Apache Kafka keeps them.
+// chronik verify examples/findings/kafka-lost-truncation.ts -e kafka@4.4.0
 import {HISTORY_CHECKS, lab} from 'chronik/lab'
 
 export default lab(
   {
-    name: 'lost-truncation',
+    name: 'kafka-lost-truncation',
     needs: ['broker-failover', 'links', 'partition-leaders', 'acks-all'],
     // The followers stay in the ISR, and the leader can reach the controller to hand over its partition.
     cluster: {nodes: 3, controllers: 1, disk: 'lossy', settings: {'replica.lag.time.max.ms': 30_000}},

@@ -1,5 +1,5 @@
 // After a restart of Kafka, a topic has the settings of a deleted topic of the same name.
-// chronik verify examples/recreated-topic.ts -e kafka
+// chronik verify examples/findings/kafka-stale-retention.ts -e kafka@4.4.0
 import {lab} from 'chronik/lab'
 
 const Name = '{scope}-t1'
@@ -8,7 +8,7 @@ const Configs = [{Name: 'retention.ms', Value: '86400000'}]
 
 export default lab(
   {
-    name: 'recreated-topic',
+    name: 'kafka-stale-retention',
     proves: 'A topic that was deleted and created again keeps its own settings across a restart.',
     needs: ['generated-calls'],
     damages: true,

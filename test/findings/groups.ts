@@ -1,0 +1,12 @@
+import type {Finding} from '../../scripts/findings/finding.ts'
+
+/** Each group has a test file of its name in this folder, so that the groups of a part run in parallel. */
+export type Group = 'kafka-new' | 'kafka-known' | 'kafka-durability' | 'nats' | 'etcd' | 'others'
+
+export function groupOf({id, kind, reproduction}: Finding): Group {
+  if (id.startsWith('nats-')) return 'nats'
+  if (id.startsWith('etcd-')) return 'etcd'
+  if (!id.startsWith('kafka-')) return 'others'
+  if (reproduction?.command.startsWith('verify durability')) return 'kafka-durability'
+  return kind === 'new' ? 'kafka-new' : 'kafka-known'
+}
