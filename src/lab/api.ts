@@ -692,8 +692,8 @@ export interface LabContext {
   ): Promise<void>
   /**
    * Injects quick, overlapping faults, while writes and reads go to every node that may lead. After each round it heals
-   * the cluster, and checks safety and progress. Call it in a step, after `load.start`. It needs `links` and `failover`.
-   * Only the final read of `load.stop` shows every lost record of a log.
+   * the cluster, and checks safety and progress. Call it in a step, after `load.start`. It needs `links` and
+   * `failover`. Only the final read of `load.stop` shows every lost record of a log.
    */
   rapidFaults(spec: RapidSpec): Promise<RapidResult>
   /** The value of `--leader-changes`. */

@@ -7,7 +7,6 @@ import {LACKS, lacks} from '../evidence/lacking.ts'
 import {countsOfKinds, type Judged} from '../evidence/stored-evidence.ts'
 import {type Check as CheckDefinition, runCheck} from '../judge/check.ts'
 import {CHECK_IDS, type CheckName, findCheck} from '../judge/checks/index.ts'
-import {isUnexpectedExit} from '../judge/checks/process.ts'
 import {changesFiles} from '../judge/damage.ts'
 import type {About, WindowRecord} from '../judge/evidence.ts'
 import {lostRecords} from '../judge/promise/assess.ts'
@@ -19,7 +18,6 @@ import {
   STALLED,
   unknown,
   type Verdict,
-  type VerdictLine,
   worstLoss,
   worstOfStep,
 } from '../judge/verdict.ts'
@@ -44,17 +42,19 @@ import {hasLeader, isClusterError, restoreCluster} from './continue-on-failure.t
 import type {CrashStates} from './crash-states/api.ts'
 import type {Deadline} from './deadline.ts'
 import type {StormWatch} from './elections/storm-watch.ts'
-import type {FailureContext} from './failure-context.ts'
+import {type FailureContext, stepLines} from './failure-context.ts'
 import {historyVerdict} from './history-verdict.ts'
+import {ALWAYS_HOLD, DISKS_HOLD, RESTARTS_HOLD} from './implied-checks.ts'
 import type {KillTraces} from './kill-traces.ts'
 import {LoadNotStarted} from './load.ts'
 import {emptyMark, fromOf} from './marks.ts'
+import {isMistakeOfLab} from './mistake-of-lab.ts'
 import type {RapidResult, RapidSpec} from './rapid/api.ts'
 import type {RapidFaults} from './rapid/rapid-faults.ts'
 import type {ReplicaComparison} from './replicas/comparison.ts'
 import type {Restarts} from './restart/api.ts'
-import {inPlace, labLine, messageInPlace} from './source-location.ts'
-import {exitedNodes, exitWords, needsQuorum} from './unexpected-exits.ts'
+import {inPlace, messageInPlace} from './source-location.ts'
+import {UnexpectedExits} from './unexpected-exits.ts'
 import {ClusterUnusable} from './unusable.ts'
 import {compared, notAValue, shown} from './values.ts'
 import type {WaitLimits} from './wait-limits.ts'
@@ -89,24 +89,6 @@ type OpenStep = StepReport & {
   betweenSteps: boolean
 }
 
-/** Invariants that hold at all times, under any fault. */
-const ALWAYS_HOLD: readonly CheckName[] = [
-  'no-unexpected-exit',
-  'one-leader-per-term',
-  'term-monotonic',
-  'commit-monotonic',
-  'leader-has-committed',
-]
-/** Checks of what a node recovers at a restart. They apply unless the lab damaged its disk. */
-const RESTARTS_HOLD: readonly CheckName[] = ['hard-state-recovered', 'entries-recovered']
-/** Invariants of the files on disk. They apply unless the lab damaged them. */
-const DISKS_HOLD: readonly CheckName[] = [
-  'records-valid',
-  'log-without-holes',
-  'hard-state-fits-log',
-  'one-vote-per-term',
-  'logs-match',
-]
 /** Checks that fail if an awaited event has not happened yet. */
 const AFTER_A_WAIT: ReadonlySet<Verdict['check']> = new Set(['E', 'L8r', 'L9', 'L9a'])
 
@@ -168,8 +150,7 @@ export class LabRun implements LabContext {
   /** The last step that was not skipped. */
   #lastRun: StepReport | undefined
   #restoredAfter: StepReport | undefined
-  /** How many unexpected exits the verdicts have named. */
-  #exitsReported = 0
+  readonly #exits: UnexpectedExits
 
   constructor(o: {
     cluster: Cluster
@@ -228,6 +209,7 @@ export class LabRun implements LabContext {
     this.#deadline = o.deadline
     this.#beforeStep = o.beforeStep
     this.#book = o.book
+    this.#exits = new UnexpectedExits(o.book.evidence, () => this.#addFailed(['no-unexpected-exit']))
     this.#about = o.about
     this.#again = o.again
     this.#failFast = o.failFast
@@ -302,7 +284,7 @@ export class LabRun implements LabContext {
     const step = this.#begin(isGuessed ? {...name, title: titleIfGuessed} : name)
     try {
       // Otherwise the step would take a second node out, and blame the cluster for what follows.
-      if (this.#reportNewExits() && this.#continueOnFailure) await restoreCluster(this.cluster)
+      if (this.#exits.reportNew() && this.#continueOnFailure) await restoreCluster(this.cluster)
       await run()
     } catch (thrown) {
       this.failed(thrown)
@@ -317,25 +299,6 @@ export class LabRun implements LabContext {
       this.#finish(step)
       this.#lastRun = this.#steps.at(-1)
     }
-  }
-
-  /** Reports the unexpected exits that no verdict has named yet. Returns whether there were any. */
-  #reportNewExits(): boolean {
-    if (this.#unexpectedExits === this.#exitsReported) return false
-    this.#addFailed(['no-unexpected-exit'])
-    return true
-  }
-
-  get #unexpectedExits(): number {
-    return this.#book.evidence.exits.filter(isUnexpectedExit).length
-  }
-
-  /** Without a node that has exited, a timeout proves nothing. The exit is reported in its place. */
-  #blameExit(verdict: Verdict): void {
-    const exited = needsQuorum(verdict) ? exitedNodes(this.#book.evidence, this.#open?.beganMs) : []
-    if (exited.length === 0) return
-    this.#reportNewExits()
-    Object.assign(verdict, {result: 'unknown', because: exitWords(exited)})
   }
 
   #requireTimeFor({title}: StepName): void {
@@ -494,8 +457,8 @@ export class LabRun implements LabContext {
   }
 
   /**
-   * For checks that a step repeats. It runs these, and those of the workloads that have been read back, and reports only
-   * failures. Returns whether the step has one.
+   * For checks that a step repeats. It runs these, and those of the workloads that have been read back, and reports
+   * only failures. Returns whether the step has one.
    */
   reportFailures(names: readonly CheckName[]): boolean {
     this.#addFailed(names, this.#workloadChecks())
@@ -691,9 +654,7 @@ export class LabRun implements LabContext {
 
   /** `onAnyMachine`: a busy machine is not why it is unknown. A mistake in the lab is such a case. */
   #add({onAnyMachine = false, ...found}: Verdict & {onAnyMachine?: boolean}): Verdict {
-    if (found.check === CHECK_IDS['no-unexpected-exit'] && found.result === 'fail')
-      this.#exitsReported = this.#unexpectedExits
-    if (!onAnyMachine) this.#blameExit(found)
+    if (!onAnyMachine) Object.assign(found, this.#exits.review(found, this.#open?.beganMs))
     if (!onAnyMachine) Object.assign(found, this.#storms?.explain(found))
     if (this.#isPremature(found)) Object.assign(found, {result: 'unknown', because: STALLED})
     if (found.result === 'fail') this.#limits?.checkFailed()
@@ -701,8 +662,10 @@ export class LabRun implements LabContext {
     const why = mayHaveCause ? this.#causeOfUnknown(found.check) : undefined
     const verdict = why === undefined ? found : {cause: found.because, ...found, because: `${found.because}; ${why}`}
     if (!onAnyMachine) verdict.lines = [...verdict.lines, ...(this.#failureContext?.linesFor(verdict) ?? [])]
-    if (verdict.result === 'fail' && !verdict.crash)
-      verdict.lines = [...verdict.lines, ...(this.rapidRuns.at(-1)?.linesFor(verdict) ?? []), ...this.#contextLines()]
+    if (verdict.result === 'fail' && !verdict.crash) {
+      const {faults} = this.#book.since(this.#open?.mark)
+      verdict.lines = [...verdict.lines, ...(this.rapidRuns.at(-1)?.linesFor(verdict) ?? []), ...stepLines(faults)]
+    }
     if (this.#over) return verdict
     if (showsLoss(verdict) && !verdict.crash) this.#addKills(verdict)
     const step = this.#open ?? this.#begin({title: this.#title}, true)
@@ -724,15 +687,6 @@ export class LabRun implements LabContext {
   #causeOfUnknown(check: string): string | undefined {
     const noMajority = check === 'E' || check === 'H' ? this.#book.noMajority : undefined
     return noMajority ?? (AFTER_A_WAIT.has(check) || check === 'L8w' ? this.#waits?.busy : undefined)
-  }
-
-  /** The files that this step has damaged, and the line of the lab that asked for the check. */
-  #contextLines(): VerdictLine[] {
-    const damage = this.#book.since(this.#open?.mark).faults.filter(f => changesFiles(f) && !f.restored)
-    const lines = damage.slice(-3).map(f => ({label: 'damage', text: `n${f.nodes[0]} ${f.what}: ${f.why}`}))
-    const line = labLine()
-    if (line !== undefined) lines.push({label: 'lab', text: line})
-    return lines.map(one => ({...one, context: true}))
   }
 
   #begin({id, title}: StepName, betweenSteps = false): OpenStep {
@@ -788,10 +742,4 @@ export class LabRun implements LabContext {
 
 function needsOwnServers(): never {
   throw new ChronikError('CHRONIK_LAB', EXIT.usage, "restarts needs a lab with needs: ['generated-calls'], and no -c")
-}
-
-/** An invalid action, or a mistake in the lab's code. The cluster did not cause it. */
-function isMistakeOfLab(thrown: unknown): boolean {
-  if (thrown instanceof ChronikError) return thrown.code === 'CHRONIK_LAB' || thrown.code === 'CHRONIK_APP_NOT_READY'
-  return thrown instanceof TypeError || thrown instanceof ReferenceError || thrown instanceof RangeError
 }

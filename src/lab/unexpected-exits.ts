@@ -1,10 +1,47 @@
 // A node that exits by itself is the finding. What the cluster then fails to do without it is only a consequence.
 import type {NodeId} from '../base/ids.ts'
 import {nodeNames} from '../base/node-names.ts'
+import {CHECK_IDS} from '../judge/checks/index.ts'
 import {NOT_HIGHER} from '../judge/checks/live.ts'
 import {isUnexpectedExit} from '../judge/checks/process.ts'
 import type {Evidence} from '../judge/evidence.ts'
 import type {Verdict} from '../judge/verdict.ts'
+
+export class UnexpectedExits {
+  readonly #evidence: Pick<Evidence, 'exits' | 'starts'>
+  readonly #check: () => void
+  /** How many of them the verdicts have named. */
+  #reported = 0
+
+  /** `check` adds the verdict of the check of exits to the run. */
+  constructor(evidence: Pick<Evidence, 'exits' | 'starts'>, check: () => void) {
+    this.#evidence = evidence
+    this.#check = check
+  }
+
+  /** Reports the exits that no verdict has named yet. Returns whether there were any. */
+  reportNew(): boolean {
+    if (this.#count === this.#reported) return false
+    this.#check()
+    return true
+  }
+
+  /**
+   * Takes each verdict before it is added. A timeout proves nothing while a node is missing that has exited, so it
+   * becomes unknown, and the exit is reported in its place.
+   */
+  review(verdict: Verdict, stepBeganMs: number | undefined): Verdict {
+    if (verdict.check === CHECK_IDS['no-unexpected-exit'] && verdict.result === 'fail') this.#reported = this.#count
+    const exited = needsQuorum(verdict) ? exitedNodes(this.#evidence, stepBeganMs) : []
+    if (exited.length === 0) return verdict
+    this.reportNew()
+    return {...verdict, result: 'unknown', because: exitWords(exited)}
+  }
+
+  get #count(): number {
+    return this.#evidence.exits.filter(isUnexpectedExit).length
+  }
+}
 
 /** The nodes that have exited unexpectedly, and were not started again before `sinceMs`. */
 export function exitedNodes({exits, starts}: Pick<Evidence, 'exits' | 'starts'>, sinceMs = Infinity): NodeId[] {
@@ -15,7 +52,7 @@ export function exitedNodes({exits, starts}: Pick<Evidence, 'exits' | 'starts'>,
 }
 
 /** Does this failure only say that something which needs a quorum did not happen in time? */
-export function needsQuorum({because, check, errorCode, result}: Verdict): boolean {
+function needsQuorum({because, check, errorCode, result}: Verdict): boolean {
   if (result !== 'fail') return false
   return check === 'L8w' || errorCode === 'CHRONIK_NOT_SEEN' || (check === 'L8' && because !== NOT_HIGHER)
 }

@@ -24,7 +24,7 @@ export function distinctFailures(reports: readonly Report[]): DistinctFailure[] 
   return [...byKey.values()]
 }
 
-/** Each finding of a search is a bug of its own. In a suite, one exit and one loss stand for the checks that they fail. */
+/** Each finding of a search is a bug of its own. In a suite, an exit or a loss stands for the other failures. */
 function leadingFailures(report: Report): NumberedVerdict[] {
   const failed = failuresIn(verdictsOf(report)).flatMap(([first]) => (first.result === 'fail' ? first : []))
   const findings = failed.filter(isFinding)

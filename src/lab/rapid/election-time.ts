@@ -1,4 +1,4 @@
-// Finds out how a cluster shows its leader, confirms that its links can be cut, and measures how long an election takes.
+// Finds out how a cluster shows its leader, confirms that its links can be cut, and times an election.
 import type {NodeId} from '../../base/ids.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {LabCluster} from '../cluster.ts'

@@ -1,6 +1,6 @@
 // Rapid faults: rounds of quick, overlapping faults under load, each followed by a heal and the checks of safety.
-// Mistakes in a Raft implementation mostly need many leader changes while the logs differ, so nothing here waits for the
-// cluster to recover before a round is over.
+// Mistakes in a Raft implementation mostly need many leader changes while the logs differ, so nothing here waits for
+// the cluster to recover before a round is over.
 import type {GroupName} from '../../base/ids.ts'
 import {nodeNames} from '../../base/node-names.ts'
 import {SeededRandom} from '../../base/random.ts'
@@ -13,8 +13,8 @@ import type {Evidence} from '../../judge/evidence.ts'
 import type {Verdict, VerdictLine} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
 import {after} from '../../workload/after.ts'
+import type {LabContext} from '../api.ts'
 import type {LabCluster} from '../cluster.ts'
-import type {LabRun} from '../lab-run.ts'
 import type {LabLoad} from '../load.ts'
 import type {RapidResult, RapidSpec} from './api.ts'
 import {calibrate} from './election-time.ts'
@@ -47,10 +47,16 @@ const SAFETY: readonly CheckName[] = [
   'one-record-per-offset',
 ]
 
+interface RunningLab extends Pick<LabContext, 'check' | 'note' | 'now' | 'seed' | 'signal'> {
+  /** Adds only those verdicts of these checks and of the workloads that fail. Returns whether the step has failed. */
+  reportFailures(checks: readonly CheckName[]): boolean
+  outOfTime(detail: string): void
+}
+
 export interface RapidContext {
   cluster: LabCluster
   load: LabLoad
-  run: LabRun
+  run: RunningLab
   evidence: Evidence
   /** Each node serves reads of the log from its own copy. */
   readsLocally: boolean

@@ -90,7 +90,7 @@ export interface ScheduleListener {
   step?(result: StepResult): void
   /** Called once for each abstract state that the run reaches. */
   state?(state: string): void
-  /** Asked between incidents, and during rapid faults. If it is true, the remaining ones are skipped, and the final checks follow. */
+  /** Asked between incidents, and during rapid faults. If it is true, the final checks follow at once. */
   isOver?(): boolean
 }
 

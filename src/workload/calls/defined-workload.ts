@@ -59,7 +59,7 @@ export class DefinedWorkload implements Workload {
     return this.#phase('run', stop)
   }
 
-  /** Runs a further generator beside `run`. It spaces its own calls, which are read back and checked with the others. */
+  /** Runs a further generator beside `run`. It spaces its own calls, which are checked with the others. */
   async runPaced(generate: (context: Context) => Promise<unknown>, stop: AbortSignal): Promise<void> {
     const signal = AbortSignal.any([stop, this.#environment.signal])
     try {

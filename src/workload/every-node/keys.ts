@@ -1,4 +1,4 @@
-// Writes new keys through every node of a store, and reads recent ones. The `kv` workload reads them back and checks them.
+// Writes new keys through every node of a store, and reads recent ones. The `kv` workload checks them.
 import type {NodeId} from '../../base/ids.ts'
 import {oneOf} from '../../base/random.ts'
 import {type Context, newKeys, onlyValueOf} from '../kv/bucket.ts'

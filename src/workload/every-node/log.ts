@@ -1,4 +1,4 @@
-// Appends to a partition through every node, and reads it from every node that may lead. The history checks judge both.
+// Appends to a partition through every node, and reads it from every node that may lead.
 import type {NodeId, Offset} from '../../base/ids.ts'
 import type {LogAddress} from '../../contracts/log-client.ts'
 import {Appender} from '../appender.ts'

@@ -1,5 +1,5 @@
-// The other workloads wait for each response, so an isolated leader soon blocks all their clients. These requests do not
-// wait for earlier ones. They keep the logs of old and new leaders growing at the same time.
+// The other workloads wait for each response, so an isolated leader soon blocks all their clients. These requests do
+// not wait for earlier ones. They keep the logs of old and new leaders growing at the same time.
 import type {NodeId} from '../../base/ids.ts'
 import {rest} from '../rest.ts'
 

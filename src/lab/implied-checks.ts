@@ -1,0 +1,21 @@
+// The checks that a run makes although its lab has not asked for them, as when the lab ends early.
+import type {CheckName} from '../judge/checks/index.ts'
+
+/** Invariants that hold at all times, under any fault. */
+export const ALWAYS_HOLD: readonly CheckName[] = [
+  'no-unexpected-exit',
+  'one-leader-per-term',
+  'term-monotonic',
+  'commit-monotonic',
+  'leader-has-committed',
+]
+/** Checks of what a node recovers at a restart. They apply unless the lab damaged its disk. */
+export const RESTARTS_HOLD: readonly CheckName[] = ['hard-state-recovered', 'entries-recovered']
+/** Invariants of the files on disk. They apply unless the lab damaged them. */
+export const DISKS_HOLD: readonly CheckName[] = [
+  'records-valid',
+  'log-without-holes',
+  'hard-state-fits-log',
+  'one-vote-per-term',
+  'logs-match',
+]
