@@ -307,6 +307,7 @@ export const reportSchema = z.strictObject({
     })
     .optional(),
   coverage: coverage.optional(),
+  rapidFaults: z.strictObject({faults: count, leaderChanges: count.optional(), electionMs: z.number()}).optional(),
   interrupted: z.boolean(),
   interruptedIn: count.optional(),
   leftOpen: z.array(openItem).optional(),
