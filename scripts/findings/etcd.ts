@@ -44,7 +44,7 @@ export const ETCD: readonly Finding[] = [
       command: example('etcd-early-response', 'etcd@3.5.4'),
       shows: /^ +cause +a record is acknowledged before/m,
     },
-    control: {text: '3.5.16'},
+    control: {text: '3.7.5', command: example('etcd-early-response', 'etcd@3.7.5')},
   },
   {
     id: 'etcd-consistent-index',
