@@ -7,7 +7,10 @@ export const ETCD: readonly Finding[] = [
     kind: 'new',
     text: 'After a power loss just after it has received a snapshot, a member lacks the writes that it had missed, and reports that it is healthy.',
     upstream: 'Like etcd 22340 and 22314 (gyuho), for the rename just before this one',
-    search: 'verify crash-points -e etcd@3.7.5',
+    reproduction: {
+      command: example('etcd-snapshot-rename', 'etcd@3.7.5'),
+      shows: /^ +known .*installs a received database/m,
+    },
   },
   {
     id: 'etcd-directories',
