@@ -14,7 +14,7 @@ export interface RapidCounts {
 }
 
 /** On an engine that shows no leader, so many faults take the place of one leader change. */
-export const FAULTS_PER_LEADER_CHANGE = 3
+const FAULTS_PER_LEADER_CHANGE = 3
 
 /** The counts of several executions or clusters together. The election time is the first one's. */
 export function sumRapidCounts(all: readonly RapidCounts[]): RapidCounts | undefined {
