@@ -172,4 +172,8 @@ function compare(operations: number, numRuns: number) {
 
 it('meets every condition on one or two changes that some disk meets', () => compare(3, 60))
 
+it('does so by POSIX for an append that a later one follows in the same new block', () => {
+  expect(gapsOf(['create new', 'write new 0 A*512', 'write new 512 B*100'], 'posix')).toEqual([])
+})
+
 it('does so in longer traces', {tags: 'long'}, () => compare(5, sized({long: 200, large: 1_500})))

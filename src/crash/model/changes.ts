@@ -60,7 +60,8 @@ export function lostAlone({history, cut, fileSystem, losable}: PowerLoss, {step:
     if (step !== target && !isLater(step)) return undefined
     if (part?.unit === 'length') return endingAt(step, lengthBefore(target, part, fileSystem))
     const range = part ? rangeOfPart(target, part) : rangeOf(target)
-    const isInPages = RULES[fileSystem].hasJournal && range.to > target.newBlocksFrom
+    // Without a journal a new block can be torn, but a later write to it would still take all of it to the disk.
+    const isInPages = (RULES[fileSystem].hasJournal || step !== target) && range.to > target.newBlocksFrom
     const rest = withoutRange(step, aligned(range, isInPages ? PAGE_BYTES : SECTOR_BYTES))
     return rest === ONLY_LENGTH && !part ? NOTHING : rest
   }
