@@ -55,7 +55,7 @@ describe.for(STARTER_LANGUAGES)('the starter in %s', {tags: 'long'}, language =>
   const kinds = sized<readonly StoreKind[]>({long: [oneKind], large: STORE_KINDS})
   // A whole search starts the adapter some thousand times, which is quickest in C.
   const isWhole = sized({long: language === 'c', large: true})
-  const search = isWhole ? ['crash'] : ['verify', 'crash-points', '--for', '20s']
+  const search = isWhole ? ['crash'] : ['verify', 'crash-points', '--for', '40s']
 
   it.for(kinds)(`for %s passes ${isWhole ? 'the search' : 'the start of the search'}`, async (kind, context) => {
     context.skip(process.platform !== 'linux', 'needs Linux')
