@@ -1,4 +1,4 @@
-import {existsSync, mkdtempSync, readdirSync, rmSync} from 'node:fs'
+import {existsSync, mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it, onTestFinished, vi} from 'vitest'
@@ -65,7 +65,12 @@ describe.skipIf(!install)(`wal verify agrees with Apache Kafka${skipped}`, OPTIO
 
   it('kafka-dump-log accepts every undamaged file', async () => {
     const volume = copy()
-    const names = readdirSync(volume.dir, {recursive: true, encoding: 'utf8'}).filter(name => DUMPABLE.test(name))
+    // Kafka may leave the last time index of its metadata log preallocated, and the tool takes the zeros for an entry.
+    const lastTimeIndex = volume.metadata('timeindex').at(-1) ?? ''
+    const isPreallocated = readFileSync(volume.path(lastTimeIndex)).every(byte => byte === 0)
+    const names = readdirSync(volume.dir, {recursive: true, encoding: 'utf8'})
+      .filter(name => DUMPABLE.test(name))
+      .filter(name => name !== lastTimeIndex || !isPreallocated)
     const {all, failed} = await kafka.dumpLog('--files', names.map(name => volume.path(name)).join(','))
     expect(all).not.toMatch(COMPLAINT)
     expect(failed).toBe(false)

@@ -7,6 +7,9 @@ import {freePorts} from '../../../src/supervisor/files/ports.ts'
 
 export type Send = (method: string, body: object) => Promise<unknown>
 
+/** etcd tries again after this, and may succeed at once, but a member that needs that counts as not starting. */
+const PUBLISH_TIMEOUT = 'failed to publish local member'
+
 const base64 = (text: string) => Buffer.from(text).toString('base64')
 
 /** Starts etcd, runs `use` once it serves requests, and kills it. */
@@ -32,16 +35,17 @@ export async function runEtcd(
   const send: Send = (method, body) => call(at, method, body, AbortSignal.timeout(hasStarted ? 10_000 : 1_000))
   let [hasStarted, isStuck] = [false, false]
   etcd.stderr.on('data', chunk => {
-    isStuck ||= chunk.includes('failed to publish local member')
+    isStuck ||= chunk.includes(PUBLISH_TIMEOUT)
   })
   try {
     while (!hasStarted && !isStuck && etcd.exitCode === null && etcd.signalCode === null)
       hasStarted = await send('maintenance/status', {}).then(Boolean, () => delay(50, false))
-    if (hasStarted) await use?.(send, at.port)
+    if (hasStarted && !isStuck) await use?.(send, at.port)
   } finally {
     etcd.kill('SIGKILL')
   }
-  return {hasStarted, log: (await etcd).stderr}
+  const log = (await etcd).stderr
+  return {hasStarted: hasStarted && !log.includes(PUBLISH_TIMEOUT), log}
 }
 
 /** Leaves several segments and snapshots. The last segment has a few entries, all after the last snapshot. */
