@@ -133,6 +133,14 @@ describe('wal verify', () => {
     expect((await wal('verify')).text).not.toContain('the block is empty')
   })
 
+  it('warns of the only, empty block of a stream that has no other replica', async () => {
+    const blocks = join(copy, 'jetstream/$G/streams/late/msgs')
+    rmSync(join(blocks, '1.blk'))
+    writeFileSync(join(blocks, '2.blk'), '')
+    rmSync(join(copy, 'jetstream/$SYS'), {recursive: true})
+    expect((await wal('verify')).text).toContain('the block is empty')
+  })
+
   it('warns of the only, empty block of a purged stream, which should hold a tombstone', async () => {
     change(`${STREAM}/msgs/index.db`, bytes => {
       const body = bytes.subarray(0, -CHECKSUM_BYTES)
