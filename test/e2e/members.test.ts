@@ -57,6 +57,13 @@ async function votersAre(at: Nodes, voters: number[]): Promise<void> {
   )
 }
 
+async function hasSteppedDown(at: Nodes, node: number): Promise<void> {
+  await until(async () => ((await at.group(node))?.serving ? undefined : true), {
+    what: `node ${node} to step down`,
+    withinMs: WITHIN,
+  })
+}
+
 test('members: a node more learns by snapshot and becomes a voter; then the leader leaves', {
   timeout: 60_000,
 }, async () => {
@@ -72,6 +79,8 @@ test('members: a node more learns by snapshot and becomes a voter; then the lead
   await expect(order(nodes, others[0], {...retire, directoryId: 'of-before'})).rejects.toThrow(/other directory/)
   await order(nodes, others[0], retire)
   await votersAre(nodes, others)
+  // Each node applies the new configuration by itself, and the former leader may be the last to do so.
+  await hasSteppedDown(nodes, leader)
   expect(await nodes.leader()).not.toBe(leader)
   expect(node).toBe(4)
 })
