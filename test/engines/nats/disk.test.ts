@@ -133,12 +133,12 @@ describe('wal verify', () => {
     expect((await wal('verify')).text).not.toContain('the block is empty')
   })
 
-  it('warns of the only, empty block of a stream that has no other replica', async () => {
+  it('does not warn of the only, empty block of an unused stream that has no other replica', async () => {
     const blocks = join(copy, 'jetstream/$G/streams/late/msgs')
     rmSync(join(blocks, '1.blk'))
     writeFileSync(join(blocks, '2.blk'), '')
     rmSync(join(copy, 'jetstream/$SYS'), {recursive: true})
-    expect((await wal('verify')).text).toContain('the block is empty')
+    expect((await wal('verify')).text).not.toContain('the block is empty')
   })
 
   it('warns of the only, empty block of a purged stream, which should hold a tombstone', async () => {

@@ -97,10 +97,7 @@ function missingEnd(scan: StoreScan, index: StoreIndex | undefined, peers: Peers
   }
 }
 
-/**
- * A stream that never had a message has one empty block, which a replica replaces with the next one as it catches up. A
- * block that was truncated looks the same, so a stream without another replica keeps its warning.
- */
+/** A stream that never had a message has one empty block. NATS replaces it with the next one, as when it purges. */
 function neverHadMessage(dir: string, index: StoreIndex | undefined): boolean {
   return (index?.last ?? 0) === 0 && hasOnlyEmptyBlock(dir)
 }
@@ -114,7 +111,7 @@ function* missingMessages(scan: StoreScan, index: StoreIndex | undefined, peers:
     yield {file, problem: 'corrupt', why, nextStart: WITHOUT_THEM}
   } else {
     const nextStart = natsWill('none', 'start without the messages that it may have held')
-    if (oddity && !(peers === 'some' && neverHadMessage(dir, index))) yield {...oddity, problem: 'warning', nextStart}
+    if (oddity && !neverHadMessage(dir, index)) yield {...oddity, problem: 'warning', nextStart}
     const end = missingEnd(scan, index, peers)
     if (end) yield end
   }
