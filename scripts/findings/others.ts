@@ -34,7 +34,10 @@ export const OTHERS: readonly Finding[] = [
     program: 'RabbitMQ 4.2.5',
     kind: 'new',
     text: 'A new node does not fsync the directories that hold its data. Where only POSIX is guaranteed, a power loss can remove them.',
-    search: 'verify crash-points -e rabbitmq -n 1 --file-system posix',
+    reproduction: {
+      command: 'verify crash-points -e rabbitmq -n 1 --file-system posix',
+      shows: /^ +known .*does not fsync its directories/m,
+    },
   },
   {
     id: 'chronik-server-hard-state',
