@@ -17,7 +17,7 @@ import {fileSummary} from '../engines/settings.ts'
 import {counted} from '../explore/describe.ts'
 import {LabRunner, type Subject} from '../explore/runner.ts'
 import {Search} from '../explore/search.ts'
-import {RAPID, searchSpace} from '../explore/space.ts'
+import {enabledFaults, RAPID, searchSpace} from '../explore/space.ts'
 import {parseWorkloads} from '../explore/workload-choice.ts'
 import {FAULT_NAMES} from '../faults/catalogue.ts'
 import {openWorkLine} from '../report/text.ts'
@@ -149,7 +149,7 @@ export default class Explore extends BaseCommand {
         ...coverage,
         states,
       })
-    this.#print(coverageText(search, [...space.faults, ...(space.hasRapidRuns ? [RAPID] : [])]))
+    this.#print(coverageText(search, enabledFaults(space)))
     const line = `${totals(search)} in ${formatDuration(elapsedMs())}${runner.isInterrupted ? ' (interrupted)' : ''}`
     this.#print(conclusion.result === 'unknown' && conclusion.open?.length ? openWorkLine(conclusion, line) : line)
     return conclusion.exitCode

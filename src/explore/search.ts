@@ -13,7 +13,7 @@ import {drawTestCase, rapidTestCase} from './generate.ts'
 import {type RunKind, RunKinds} from './run-kinds.ts'
 import type {Runner, RunResult} from './runner.ts'
 import {asExecuted} from './shrink.ts'
-import {RAPID, type SearchSpace} from './space.ts'
+import {enabledFaults, RAPID, type SearchSpace} from './space.ts'
 import {byCause, leading, type Symptom} from './symptoms.ts'
 import {losesPower, type TestCase, untilLastStep} from './test-case.ts'
 import {WorkloadChoice} from './workload-choice.ts'
@@ -103,8 +103,7 @@ export class Search {
       {kind: 'run', name: 'not started', result: 'open', reason: late, count: notStarted},
     ]
     // The verdicts of its runs close a fault that took effect.
-    const wanted = [...this.#space.faults, ...(this.#space.hasRapidRuns ? [RAPID] : [])]
-    const missing = wanted.filter(name => !faults[name])
+    const missing = enabledFaults(this.#space).filter(name => !faults[name])
     return [
       ...schedules.filter(({count}) => count !== 0),
       ...missing.map((name): WorkItem => ({kind: 'fault', name, result: 'open', reason: 'not reached'})),

@@ -31,6 +31,11 @@ export interface SearchSpace {
 /** The name of rapid faults in `--faults`. */
 export const RAPID = 'rapid'
 
+/** The names of all that a search injects, as in `--faults`. */
+export function enabledFaults({faults, hasRapidRuns}: SearchSpace): readonly string[] {
+  return hasRapidRuns ? [...faults, RAPID] : faults
+}
+
 /**
  * `faults` is the value of `--faults`. `isCounted`: the search is limited by `--runs`. Its default then has no rapid
  * runs, so that a seed gives the same runs as in earlier releases.

@@ -1,5 +1,6 @@
 // A node that exits by itself is the finding. What the cluster then fails to do without it is only a consequence.
 import type {NodeId} from '../base/ids.ts'
+import {distinct} from '../base/lists.ts'
 import {nodeNames} from '../base/node-names.ts'
 import {CHECK_IDS} from '../judge/checks/index.ts'
 import {NOT_HIGHER} from '../judge/checks/live.ts'
@@ -48,7 +49,7 @@ export function exitedNodes({exits, starts}: Pick<Evidence, 'exits' | 'starts'>,
   const wasStarted = (incarnation: string): boolean =>
     starts.some(({previous, orderedAtMs}) => previous === incarnation && orderedAtMs < sinceMs)
   const exited = exits.filter(exit => isUnexpectedExit(exit) && !wasStarted(exit.incarnation))
-  return [...new Set(exited.map(({node}) => node))]
+  return distinct(exited.map(({node}) => node))
 }
 
 /** Does this failure only say that something which needs a quorum did not happen in time? */

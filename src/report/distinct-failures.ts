@@ -1,4 +1,5 @@
 // One bug fails every run that meets it, and often several checks in each. The closing summary lists it once.
+import {distinct} from '../base/lists.ts'
 import {oneLine} from '../base/one-line.ts'
 import {hanging} from '../base/wrap.ts'
 import {count} from '../judge/words.ts'
@@ -49,7 +50,7 @@ function keyOf(verdict: NumberedVerdict): string {
 
 /** `in 3 runs: network --brief, recovery --brief, chaos` */
 export function runsOfFailure({runs}: DistinctFailure): string {
-  return `in ${count(runs.length, 'run')}: ${[...new Set(runs)].join(', ')}`
+  return `in ${count(runs.length, 'run')}: ${distinct(runs).join(', ')}`
 }
 
 /** Introduces the command that repeats a failure. */

@@ -69,8 +69,7 @@ export function stepsOf<Damage extends DamagedFile, Node extends DamagedNode>(
   if (damages.length === 0) return []
   const tree = fileTreeOf(node.dir)
   if (tree.unreadable.length > 0) return [makeReadable(tree.unreadable)]
-  const damagedFiles = damages.map(({file}) => file)
-  const dir = new VerifiedDirectory(node.dir, tree, damagedFiles)
+  const dir = new VerifiedDirectory(node.dir, tree, filesOf(damages))
   const candidates = damages.map(damage => remedies.filter(remedy => remedy.applies(damage, node)))
   const steps = new Map<string, NextStep>()
   for (const [rank, remedy] of remedies.entries()) {
@@ -137,6 +136,10 @@ function aboutLinks({tree}: VerifiedDirectory): string[] {
     `Its symbolic links lead to ${targets}: the copy must have those files too, and this step may change them.`,
     'Where it removes a link, the broker then writes into the directory itself.',
   ]
+}
+
+export function filesOf(damages: readonly DamagedFile[]): string[] {
+  return distinct(damages.map(({file}) => file))
 }
 
 /** Precedes a remedy that needs peers. */

@@ -15,6 +15,7 @@ import {count} from '../../judge/words.ts'
 import {after} from '../../workload/after.ts'
 import type {LabContext} from '../api.ts'
 import type {LabCluster} from '../cluster.ts'
+import {ALWAYS_HOLD} from '../implied-checks.ts'
 import type {LabLoad} from '../load.ts'
 import type {RapidResult, RapidSpec} from './api.ts'
 import {calibrate} from './election-time.ts'
@@ -37,15 +38,7 @@ const WRITES_AFTER_HEAL = 3
 const RECOVERY_FAILOVERS = 10
 
 /** These hold under any fault, and need no final read. */
-const SAFETY: readonly CheckName[] = [
-  'no-unexpected-exit',
-  'one-leader-per-term',
-  'term-monotonic',
-  'commit-monotonic',
-  'leader-has-committed',
-  'same-state',
-  'one-record-per-offset',
-]
+const SAFETY: readonly CheckName[] = [...ALWAYS_HOLD, 'same-state', 'one-record-per-offset']
 
 interface RunningLab extends Pick<LabContext, 'check' | 'note' | 'now' | 'seed' | 'signal'> {
   /** Adds only those verdicts of these checks and of the workloads that fail. Returns whether the step has failed. */

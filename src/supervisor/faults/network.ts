@@ -1,5 +1,6 @@
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
+import {distinct} from '../../base/lists.ts'
 import {nodeNames} from '../../base/node-names.ts'
 import type {LinkShape, Requester} from '../../contracts/action.ts'
 import type {Fact, Outcome} from '../../contracts/fact.ts'
@@ -247,7 +248,7 @@ function labelOf(links: readonly DirectedLink[], all: NodeId[]): string {
 }
 
 function nodesOn(links: readonly DirectedLink[]): NodeId[] {
-  return [...new Set(links.flat())]
+  return distinct(links.flat())
 }
 
 /** What a partition cuts, with its label and the nodes that it affects. */

@@ -13,7 +13,7 @@ import {
   Variable,
 } from '../../../engines/remedies/commands.ts'
 import {SECOND_FAILURE} from '../../../engines/remedies/loss.ts'
-import {doubtAbout, type Remedy, stepsOf, VERIFY_WHOLE} from '../../../engines/remedies/steps.ts'
+import {doubtAbout, filesOf, type Remedy, stepsOf, VERIFY_WHOLE} from '../../../engines/remedies/steps.ts'
 import {CLEAN_SHUTDOWN_FILE} from '../../../inspect/kafka/log-dir.ts'
 import {isKafkaUuid, offsetInName, parsePartitionName} from '../../../inspect/kafka/names.ts'
 import type {FolderCheck} from '../../../inspect/kafka/verify/findings.ts'
@@ -314,10 +314,6 @@ function partitions(damages: readonly Damage[]): string {
 
 function ifAlone(damages: readonly Damage[], verb = 'Cut'): string {
   return damages.every(({peers}) => peers === 'none') ? verb : `If no other replica is left, ${verb.toLowerCase()}`
-}
-
-function filesOf(damages: readonly Damage[]): string[] {
-  return distinct(damages.map(({file}) => file))
 }
 
 function removeFiles(damages: readonly Damage[]): Commands {

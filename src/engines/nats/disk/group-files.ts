@@ -1,12 +1,11 @@
 // Checks the files of a Raft group against each other, by the rules of `initRaftNode` in raft.go.
 import {basename, join} from 'node:path'
 import {linkedFiles} from '../../../io/node/linked-files.ts'
-import {filesIn} from '../../../io/node/live-files.ts'
 import type {DiskProblem} from '../../api.ts'
 import {META_GROUP, PEER_ID_BYTES} from '../names.ts'
 import {snapshotsOf, storedCommit, termAndVote, termOfEntry} from './raft-group.ts'
 import {bytesOf, type FileItem, natsWill, otherFiles, readIndex} from './side-files.ts'
-import {blocksOf, type StoreScan, type StoreSummary} from './store-scan.ts'
+import {blockNames, blocksOf, type StoreScan, type StoreSummary} from './store-scan.ts'
 
 const CATCHES_UP = natsWill('truncates', 'drop these entries, and needs a leader that has them')
 
@@ -31,7 +30,7 @@ export function* groupFiles(scan: StoreScan): Generator<FileItem> {
 
 /** After a compaction, a block may hold only tombstones, and so have no entry that would list it. */
 function* blockFiles(group: string): Generator<FileItem> {
-  for (const name of filesIn(join(group, 'msgs')).filter(one => /^\d+\.blk$/.test(one))) {
+  for (const name of blockNames(group)) {
     const file = join(group, 'msgs', name)
     const bytes = linkedFiles.stat(file)?.size
     if (bytes) yield {file, bytes, summary: 'Raft log', checked: true}

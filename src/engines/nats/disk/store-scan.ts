@@ -66,7 +66,7 @@ export function hasOnlyEmptyBlock(store: string): boolean {
   return names.length === 1 && linkedFiles.stat(join(store, 'msgs', names[0]))?.size === 0
 }
 
-function blockNames(store: string): string[] {
+export function blockNames(store: string): string[] {
   return filesIn(join(store, 'msgs')).filter(name => /^\d+\.blk$/.test(name))
 }
 

@@ -16,7 +16,7 @@ import {
 } from '../../remedies/commands.ts'
 import {LOST_FSYNC, SECOND_FAILURE} from '../../remedies/loss.ts'
 import {START_LINE} from '../../remedies/script.ts'
-import {doubtAbout, type Peers, type Remedy, stepsOf} from '../../remedies/steps.ts'
+import {doubtAbout, filesOf, type Peers, type Remedy, stepsOf} from '../../remedies/steps.ts'
 import {METADATA_GROUP, QUEUE_PREFIX} from '../names.ts'
 import {FLAGS_SUFFIX} from './feature-flags.ts'
 import {filesNamed, HARD_STATES, isCoordination, WAL_NAME} from './layout.ts'
@@ -306,10 +306,6 @@ function areFlagsFor({nodeDir}: Node): Check[] {
       ? {test: sh`! ${hasKhepri}`, failure: 'This node uses Mnesia, but FLAGS has khepri_db.'}
       : {test: hasKhepri, failure: 'This node uses Khepri, but FLAGS lacks khepri_db.'},
   ]
-}
-
-function filesOf(damages: readonly Damage[]): string[] {
-  return distinct(damages.map(({file}) => file))
 }
 
 function firstBytes(damages: readonly Damage[]): Map<string, number> {
