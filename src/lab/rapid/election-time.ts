@@ -1,8 +1,11 @@
 // Finds out how a cluster shows its leader, confirms that its links can be cut, and times an election.
 import type {NodeId} from '../../base/ids.ts'
+import {actionArguments} from '../../faults/catalogue.ts'
+import type {PartitionAction} from '../../faults/kinds/partition.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {LabCluster} from '../cluster.ts'
 import type {LeaderWatch} from './leader-watch.ts'
+import type {Timeline} from './timeline.ts'
 
 const POLL_MS = 10
 /** How long writes through every node get to show that only one node accepts them. */
@@ -19,11 +22,16 @@ export type Calibration =
   | {problem: 'no effect' | 'no election'}
 
 /** The load must already be sending to every node, and reporting to `watch`. */
-export async function calibrate(cluster: LabCluster, watch: LeaderWatch, signal: AbortSignal): Promise<Calibration> {
+export async function calibrate(
+  cluster: LabCluster,
+  watch: LeaderWatch,
+  timeline: Timeline,
+  signal: AbortSignal,
+): Promise<Calibration> {
   await findLeader(cluster, watch, signal)
   const times: number[] = []
   for (const beganMs = performance.now(); times.length < REPEATS.max; ) {
-    const measured = await isolateLeader(cluster, watch, {skipProbes: times.length > 0, signal})
+    const measured = await isolateLeader(cluster, watch, timeline, {skipProbes: times.length > 0, signal})
     if ('problem' in measured) return measured
     times.push(measured.electionMs)
     const knowsSuccessor = watch.source !== undefined && watch.source !== 'traffic'
@@ -62,6 +70,7 @@ function currentLeader(watch: LeaderWatch): NodeId | undefined {
 async function isolateLeader(
   cluster: LabCluster,
   watch: LeaderWatch,
+  timeline: Timeline,
   {skipProbes, signal}: {skipProbes: boolean; signal: AbortSignal},
 ): Promise<Calibration> {
   const old = currentLeader(watch) ?? cluster.nodes[0].id
@@ -73,13 +82,16 @@ async function isolateLeader(
   // If the partition throws, its error is the one to report.
   electedMs.catch(() => undefined)
   try {
-    const cut = await cluster.act({do: 'partition', who: {nodes: [old]}, skipProbes})
+    const isolation: PartitionAction = {do: 'partition', who: {nodes: [old]}, skipProbes}
+    timeline.add(actionArguments(isolation))
+    const cut = await cluster.act(isolation)
     if (cut.did.some(({outcome}) => outcome === 'unconfirmed')) return {problem: 'no effect'}
     if (watch.source === undefined) return {electionMs: UNSEEN_ELECTION_MS}
     const atMs = await electedMs
     return atMs === undefined ? {problem: 'no election'} : {electionMs: atMs - beganMs}
   } finally {
     giveUp.abort()
+    timeline.add('heal')
     await cluster.heal()
   }
 }

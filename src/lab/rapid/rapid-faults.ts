@@ -107,7 +107,7 @@ export class RapidFaults {
   /** False: there is a verdict that says why no round can follow. */
   async #calibrate(): Promise<boolean> {
     const {cluster, run} = this.#context
-    const measured = await this.#underLoad(() => calibrate(cluster, this.#watch, run.signal))
+    const measured = await this.#underLoad(() => calibrate(cluster, this.#watch, this.#timeline, run.signal))
     if ('electionMs' in measured) {
       this.#electionMs = measured.electionMs
       return true
