@@ -20,6 +20,8 @@ export class Raft {
   #progress = new Map()
   /** A read waits for a majority to confirm a round of heartbeats that began after it. */
   #round = 0
+  /** A new leader may lack committed values until it has committed this index, with which it began its term. */
+  #firstReadableIndex = 0
   #reads = []
   #writes = []
 
@@ -56,7 +58,7 @@ export class Raft {
     const isCurrent = message.term === this.#storage.term
     if (message.type === 'vote') this.#onVoteRequest(message, isCurrent)
     else if (message.type === 'append') this.#onAppend(message, isCurrent)
-    else if (message.type === 'voted' && isCurrent && this.role === 'candidate') this.#countVote(message.from)
+    else if (message.type === 'voted' && this.role === 'candidate') this.#onVoted(message, isCurrent)
     else if (message.type === 'appended' && isCurrent && this.role === 'leader') this.#onAppended(message)
   }
 
@@ -92,13 +94,18 @@ export class Raft {
     this.#send(from, {type: 'voted'})
   }
 
+  #onVoted({from}, isCurrent) {
+    if (isCurrent || this.#mistake === 'count-stale-vote') this.#countVote(from)
+  }
+
   #countVote(voter) {
     if (!this.#isMajority(this.#votes.add(voter).size)) return
     const storage = this.#storage
     this.role = 'leader'
     this.#progress = new Map(this.#peers.map(peer => [peer, {next: storage.lastIndex + 1, match: 0, round: 0}]))
     // Entries of earlier terms are committed only with one of this term.
-    storage.append(storage.lastIndex, [{term: storage.term}])
+    if (this.#mistake !== 'commit-earlier-term') storage.append(storage.lastIndex, [{term: storage.term}])
+    this.#firstReadableIndex = this.#mistake === 'read-before-commit' ? 0 : storage.lastIndex
     this.#replicate()
   }
 
@@ -128,9 +135,12 @@ export class Raft {
     if (!matches) return this.#send(from, {type: 'appended', retryAfter: this.commit, round})
     const firstNew = entries.findIndex((entry, at) => storage.entries[after + 1 + at]?.term !== entry.term)
     if (firstNew >= 0) storage.append(after + firstNew, entries.slice(firstNew))
-    this.commit = Math.max(this.commit, Math.min(commit, after + entries.length))
+    const match = after + entries.length
+    if (this.#mistake === 'truncate-always' && storage.lastIndex > match) storage.append(match, [])
+    const commitLimit = this.#mistake === 'commit-beyond-request' ? storage.lastIndex : match
+    this.commit = Math.max(this.commit, Math.min(commit, commitLimit))
     this.#apply()
-    this.#send(from, {type: 'appended', match: after + entries.length, round})
+    this.#send(from, {type: 'appended', match, round})
   }
 
   #onAppended({from, match, retryAfter, round}) {
@@ -148,10 +158,11 @@ export class Raft {
   #advance() {
     const {entries, lastIndex, term} = this.#storage
     const majorityHas = holds => this.#isMajority(1 + [...this.#progress.values()].filter(holds).length)
-    for (let index = lastIndex; index > this.commit && entries[index].term === term; index--)
+    const mayCountReplicas = index => entries[index].term === term || this.#mistake === 'commit-earlier-term'
+    for (let index = lastIndex; index > this.commit && mayCountReplicas(index); index--)
       if (majorityHas(({match}) => match >= index)) this.commit = index
     this.#apply()
-    if (entries[this.commit]?.term !== term) return
+    if (this.commit < this.#firstReadableIndex) return
     const isConfirmed = read => this.#mistake === 'read-without-quorum' || majorityHas(({round}) => round >= read.round)
     while (this.#reads.length > 0 && isConfirmed(this.#reads[0])) this.#reads.shift().done('ok')
   }
