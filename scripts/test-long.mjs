@@ -3,7 +3,7 @@
 import {parseArgs} from 'node:util'
 import {setUp} from './setup.mjs'
 import {PARTS} from './testing/long-parts.mjs'
-import {closingLines} from './testing/part-results.mjs'
+import {closingLines, exitCodeOf} from './testing/part-results.mjs'
 import {selectionOf} from './testing/selection.mjs'
 import {runVitest} from './testing/vitest.mjs'
 
@@ -26,7 +26,7 @@ if (setUpError) {
 const results = []
 for (const name of options.part) results.push(await runPart(name))
 console.log(closingLines(results).join('\n'))
-process.exitCode = results.some(result => result.failed > 0) ? 1 : 0
+process.exitCode = exitCodeOf(results)
 
 /**
  * @param {string} name
@@ -36,11 +36,11 @@ async function runPart(name) {
   const part = PARTS[name]
   console.log(`== ${name}: ${part.about}`)
   const {files, tagsFilter} = selectionOf(part)
-  const args = [`--testTimeout=${options.large ? 0 : TEST_TIMEOUT_MS}`, ...files]
+  const args = [`--testTimeout=${options.large ? 0 : TEST_TIMEOUT_MS}`, '--hideSkippedTests', ...files]
   if (tagsFilter) args.push(`--tagsFilter=${tagsFilter}`)
   if (part.workers) args.push(`--maxWorkers=${part.workers}`)
   const begun = performance.now()
-  const totals = await runVitest(args, {CHRONIK_TEST_SIZE: options.large ? 'large' : 'long'})
+  const totals = await runVitest(args, {CHRONIK_TEST_SIZE: options.large ? 'large' : 'long'}, 'verbose')
   return {name, seconds: (performance.now() - begun) / 1_000, ...totals}
 }
 

@@ -21,7 +21,7 @@ const PARTS: Record<string, Part> = (await load('scripts/testing/long-parts.mjs'
 const PROJECTS_OF_STAGES: Record<string, string[]> = (await load('scripts/testing/stages.mjs')).PROJECTS
 const PROJECTS: Array<{test: Project}> = (await load('vitest.config.ts')).default.test.projects
 const {hasLongTag, selectionOf, testFiles} = await load('scripts/testing/selection.mjs')
-const {closingLines} = await load('scripts/testing/part-results.mjs')
+const {closingLines, exitCodeOf} = await load('scripts/testing/part-results.mjs')
 
 const FILES: string[] = testFiles()
 const read = (file: string): string => readFileSync(join(projectRoot, file), 'utf8')
@@ -96,5 +96,13 @@ describe('the closing table of the long tier', () => {
       'NOT RUN 2 tests of c: needs Java',
       '9 passed, 1 failed',
     ])
+  })
+
+  it('is followed by exit code 0 only if every test ran and passed', () => {
+    const passed = {...part, name: 'a'}
+    const incomplete = {...passed, skipped: ['needs Go']}
+    expect(exitCodeOf([passed])).toBe(0)
+    expect(exitCodeOf([passed, incomplete])).toBe(3)
+    expect(exitCodeOf([incomplete, {...passed, failed: 1}])).toBe(1)
   })
 })

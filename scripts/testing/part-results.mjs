@@ -25,6 +25,15 @@ export function closingLines(results) {
   ]
 }
 
+/**
+ * 1 if a test failed, or else 3 if one was skipped. 2 is for a mistake in the command line.
+ * @param {PartResult[]} results
+ */
+export function exitCodeOf(results) {
+  if (results.some(result => result.failed > 0)) return 1
+  return results.some(result => result.skipped.length > 0) ? 3 : 0
+}
+
 /** @param {PartResult} result */
 function resultRow({name, passed, failed, skipped, seconds}) {
   let word = 'pass'

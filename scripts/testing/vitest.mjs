@@ -9,15 +9,16 @@ import {root} from '../setup.mjs'
  * Runs Vitest and counts its tests. A run that breaks, or in which no test passes, counts as a failure.
  * @param {string[]} args
  * @param {Record<string, string>} [settings] Further environment variables.
+ * @param {'default' | 'verbose'} [reporter] `verbose` prints each test as it ends, not when its file does.
  * @returns {Promise<import('./reporter.ts').Totals>}
  */
-export async function runVitest(args, settings = {}) {
+export async function runVitest(args, settings = {}, reporter = 'default') {
   const scratch = mkdtempSync(join(tmpdir(), 'chronik-test-'))
   process.on('exit', () => rmSync(scratch, {recursive: true, force: true}))
   const file = join(scratch, 'totals.json')
   const env = {...process.env, ...settings, NODE_ENV: 'test', CHRONIK_TEST_TOTALS: file}
   for (const name of ['CHRONIK_CLUSTER', 'NO_COLOR', 'FORCE_COLOR']) delete env[name]
-  const reporters = ['--reporter=default', `--reporter=${join(root, 'scripts/testing/reporter.ts')}`]
+  const reporters = [`--reporter=${reporter}`, `--reporter=${join(root, 'scripts/testing/reporter.ts')}`]
   const colour = process.stdout.isTTY && !process.env.NO_COLOR ? [] : ['--no-color']
   const child = spawn(join(root, 'node_modules/.bin/vitest'), ['run', ...reporters, ...colour, ...args], {
     cwd: root,
