@@ -1,0 +1,2 @@
+// Release 0.5.0 documented this path.
+export {default} from './findings/kafka-stale-retention.ts'
