@@ -35,8 +35,8 @@ export const OTHERS: readonly Finding[] = [
     kind: 'new',
     text: 'A new node does not fsync the directories that hold its data. Where only POSIX is guaranteed, a power loss can remove them.',
     reproduction: {
-      command: 'verify crash-points -e rabbitmq -n 1 --file-system posix',
-      shows: /^ +known .*does not fsync its directories/m,
+      command: example('rabbitmq-directories', 'rabbitmq --file-system posix'),
+      shows: /^FAIL .*acknowledged writes survive: LOST 10 of 10/m,
     },
   },
   {
