@@ -91,6 +91,8 @@ export async function deployEtcd(dirs: string[], work: string, snapshotCount: nu
     PEER_URLS: peers[0],
   }
   const running: NodeProcess[] = []
+  /** Of the entry that wrote each key. */
+  const raftIndexes: number[] = []
   const launch = (i: number, state = 'new'): void => {
     const wal = join(dirs[i], 'member/wal')
     const flags = {
@@ -132,6 +134,7 @@ export async function deployEtcd(dirs: string[], work: string, snapshotCount: nu
       const values = Array.from({length: KEYS}, (_, i) => `value ${i + 1} `.padEnd(400, '.'))
       for (const [i, value] of values.entries()) {
         await send(0, 'kv/put', {key: base64(`key ${i + 1}`), value: base64(value)})
+        raftIndexes.push(Number((await send<{raftIndex: string}>(0, 'maintenance/status', {})).raftIndex))
         if (i + 1 === IN_BACKUP) await runScript(`etcdctl --endpoints ${clients[0]} snapshot save "$BACKUP"`, env)
         if (i + 1 !== KEYS - 5 && i + 1 !== KEYS) continue
         // This commits the database's open transaction.
@@ -178,8 +181,7 @@ export async function deployEtcd(dirs: string[], work: string, snapshotCount: nu
     includes(loss, record) {
       const key = Number(record.split(' ')[1])
       if (loss.kind === 'since-backup') return key > IN_BACKUP
-      // Each key has one entry. No database in these tests is older than the last five.
-      return loss.kind === 'tail' && key > KEYS - Math.max(loss.known ?? 0, 5)
+      return loss.kind === 'tail' && raftIndexes[key - 1] >= loss.from
     },
     async stop() {
       await Promise.all(running.splice(0).map(node => node.stop()))
