@@ -5,7 +5,7 @@ import {afterAll, afterEach, beforeAll, describe, expect, it} from 'vitest'
 import {Home, outcome} from '../helpers/chronik.ts'
 import {until} from '../helpers/nodes.ts'
 
-describe('clients of a cluster in trouble', {timeout: 240_000}, () => {
+describe('clients of a cluster in trouble', {timeout: 90_000}, () => {
   const home = new Home()
   let marks = 0
 
@@ -43,7 +43,7 @@ describe('clients of a cluster in trouble', {timeout: 240_000}, () => {
       expect((await home.ok('topic', 'describe', 'orders', '--json')).stdout.trim().split('\n')).toHaveLength(3)
       expect(JSON.parse((await home.run(['produce', 'orders', '--json'], {input: 'd\n'})).stdout).records).toBe(1)
       await home.ok('topic', 'create', `made-${node}`, '--partitions', '1')
-      const {acked, missing} = JSON.parse((await home.ok('load', '--for', '5s', '--json')).stdout)
+      const {acked, missing} = JSON.parse((await home.ok('load', '--for', '1s', '--json')).stdout)
       expect([acked > 0, missing]).toEqual([true, 0])
       await home.ok('heal')
     }
@@ -72,7 +72,7 @@ describe('clients of a cluster in trouble', {timeout: 240_000}, () => {
           const lines = (await home.ok('events', '--json', '--since', mark)).stdout.trim().split('\n')
           return lines.map(line => JSON.parse(line)).find(({kind, data}) => kind === 'load' && data[name] > 0)
         },
-        {what, withinMs: 60_000, everyMs: 200},
+        {what, withinMs: 10_000, everyMs: 200},
       )
     await told('the first writes', 'acked')
     const member = home.start(['consume', 'load', '--group', mark])

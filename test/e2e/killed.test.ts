@@ -194,7 +194,7 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
         )
         return child.exitCode !== null || (run && holds(printed, join(home.runs, run))) ? true : undefined
       },
-      {what: 'the moment', withinMs: 180_000, everyMs: 2},
+      {what: 'the moment', withinMs: 60_000, everyMs: 2},
     )
     act(child)
     const done = await ended
