@@ -54,7 +54,7 @@ export default defineConfig({
       {name: 'integration', include: INTEGRATION, exclude: [...ISOLATED, ...LONG], isolate: false, restoreMocks: true},
       // Starting a broker takes several times as long on a busy machine.
       {name: 'brokers', include: BROKERS, testTimeout: 900_000},
-      {name: 'long', include: LONG},
+      {name: 'long', include: LONG, maxConcurrency: 3},
     ].map(project => ({
       resolve: {alias: {'chronik/lab': fileURLToPath(new URL('src/lab/entry.ts', import.meta.url))}},
       test: {

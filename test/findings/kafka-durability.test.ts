@@ -1,3 +1,4 @@
 import {testFindings} from './test-findings.ts'
 
-testFindings('kafka-durability')
+// This is the only file of its part.
+testFindings('kafka-durability', {concurrent: true})

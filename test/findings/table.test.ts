@@ -20,7 +20,7 @@ it('each example gives the command of its row, and each row has the example that
 
 it('each group of findings has a test file', () => {
   for (const group of new Set(FINDINGS.map(groupOf)))
-    expect(read(`test/findings/${group}.test.ts`)).toContain(`testFindings('${group}')`)
+    expect(read(`test/findings/${group}.test.ts`)).toContain(`testFindings('${group}'`)
 })
 
 it('a control has a command only where a test runs it', () => {

@@ -17,13 +17,13 @@ const RUNS = sized({long: 1, large: 5})
 const RUN_MS = 30 * 60_000
 
 /** Defines a test for each finding of the group that has a repeatable command. */
-export function testFindings(group: Group): void {
+export function testFindings(group: Group, {concurrent = false} = {}): void {
   const commands = new Commands()
   afterAll(() => commands.remove())
 
   for (const {id, reproduction, control} of FINDINGS.filter(finding => groupOf(finding) === group)) {
     if (!reproduction) continue
-    it(id, {timeout: RUNS * RUN_MS}, async ({skip}) => {
+    it(id, {concurrent, timeout: RUNS * RUN_MS}, async ({skip}) => {
       const {needs} = reproduction
       skip(needs !== undefined && !onPath(needs), `needs ${needs} on PATH`)
       for (let nth = 0; nth < RUNS; nth++) await expectFinding(commands, nth, reproduction, control)
@@ -61,14 +61,17 @@ class Commands {
     XDG_CACHE_HOME: dirname(cacheDir()),
     PATH: [this.#home.env.PATH, dirname(RABBITMQ_SERVER)].join(delimiter),
   }
-  readonly #installed = new Set<string>()
+  readonly #installations = new Map<string, Promise<void>>()
   readonly #outcomes = new Map<string, Outcome>()
 
   async run(command: string, nth: number, variables: Record<string, string> = {}): Promise<Outcome> {
     const key = JSON.stringify([command, nth, variables])
     const earlier = this.#outcomes.get(key)
     if (earlier) return earlier
-    for (const engine of enginesOf(command)) await this.#install(engine)
+    for (const engine of enginesOf(command)) {
+      if (!this.#installations.has(engine)) this.#installations.set(engine, this.#install(engine))
+      await this.#installations.get(engine)
+    }
     const outcome = await this.#home.run(command.split(' '), {env: {...this.#env, ...variables}, cwd: projectRoot})
     this.#outcomes.set(key, outcome)
     return outcome
@@ -80,11 +83,9 @@ class Commands {
 
   async #install(engine: string): Promise<void> {
     if (engine === 'rabbitmq') return installRabbitMq()
-    if (this.#installed.has(engine)) return
     // Maven and Go keep their settings in the user's home directory.
     const done = await this.#home.run(['engine', 'install', engine], {env: {...this.#env, HOME: homedir()}})
     expect(done.code, transcript(`engine install ${engine}`, done)).toBe(EXIT.ok)
-    this.#installed.add(engine)
   }
 }
 
