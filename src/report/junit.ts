@@ -1,8 +1,8 @@
 import {EXIT} from '../base/errors.ts'
 import {coverageWords} from '../crash/coverage-words.ts'
 import {openLines} from '../judge/open-work.ts'
-import {recordCountsLine} from '../judge/record-counts.ts'
 import {outcomeOf} from '../judge/verdict.ts'
+import {recordsLine} from './records-line.ts'
 import {type Report, type SummaryReport, verdictsOf} from './report.ts'
 import type {NumberedVerdict} from './results.ts'
 import type {Concluded} from './run-work.ts'
@@ -74,9 +74,9 @@ function workSuite(name: string, of: Concluded): string[] {
 }
 
 /** JUnit has no place for output of the whole run, so it goes with the last step. */
-function recordsOutput({coverage, loss, records}: Report): string[] {
+function recordsOutput({coverage, loss, records, steps}: Report): string[] {
   const text = [
-    ...(records ? [recordCountsLine(records), ...records.examples] : []),
+    ...(records ? [recordsLine(records, {steps}), ...records.examples] : []),
     ...(loss ? [loss.summary] : []),
     ...(coverage ? [coverageWords(coverage)] : []),
   ]

@@ -1,7 +1,6 @@
 import {codeBlock, codeCell, codeSpan, labelledCommand, text} from '../base/markdown-text.ts'
 import {describeRemoved} from '../contracts/power-loss.ts'
 import {coverageWords, describeCoverage, gapsOf} from '../crash/coverage-words.ts'
-import {recordCountsLine} from '../judge/record-counts.ts'
 import {outcomeOf} from '../judge/verdict.ts'
 import {hardStateWords} from '../judge/words.ts'
 import {goneNotes} from './accepted-findings.ts'
@@ -9,6 +8,7 @@ import {repeatWords, runsOfFailure} from './distinct-failures.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {killCaption, killLines} from './kill-traces.ts'
 import {reachCells} from './reach.ts'
+import {recordsLine} from './records-line.ts'
 import type {Report, SummaryReport} from './report.ts'
 import {verdictsOf} from './report.ts'
 import {subjectOf} from './service-name.ts'
@@ -39,7 +39,7 @@ export function markdownReport(report: Report): string {
   if (report.basis) out.push(`Based on ${text(report.basis.summary)}.`, '')
   if (report.coverage) out.push(`Coverage: ${text(coverageWords(report.coverage))}.`, '')
   const {records} = report
-  if (records) out.push(`${recordCountsLine(records)}.`, '', ...records.examples.flatMap(e => [`- ${text(e)}`, '']))
+  if (records) out.push(`${recordsLine(records, report)}.`, '', ...records.examples.flatMap(e => [`- ${text(e)}`, '']))
   const facts = [
     cluster ? text(clusterWords(cluster).join(', ')) : 'no cluster',
     ...(cluster?.directories || cluster?.command ? [] : [`seed ${codeSpan(report.seed)}`]),

@@ -4,12 +4,12 @@ import {hanging, visibleLength, withCommand, wrapText, wrapWords} from '../base/
 import {describeRemoved} from '../contracts/power-loss.ts'
 import {briefCoverage, crashesWords} from '../crash/coverage-words.ts'
 import {CHECK_IDS} from '../judge/checks/index.ts'
-import {recordCountsLine} from '../judge/record-counts.ts'
 import {isViolation, type Outcome, outcomeOf, type VerdictLine} from '../judge/verdict.ts'
 import {count, hardStateWords} from '../judge/words.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {causeOf, type Finding, failuresIn, fixOf, unknownsIn} from './findings.ts'
 import {briefKillLines} from './kill-traces.ts'
+import {recordsLine} from './records-line.ts'
 import {countsOf, type Report, runName, verdictsOf} from './report.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from './results.ts'
 import type {Concluded} from './run-work.ts'
@@ -166,7 +166,7 @@ function unknownLines([v, ...others]: Finding, look: Look, isShort: boolean): st
 /** What became of the records, unless a step's line has said just that. */
 function recordLines({records, steps}: Report, look: Look): string[] {
   if (!records) return []
-  const line = recordCountsLine(records)
+  const line = recordsLine(records, {steps})
   if (steps.some(s => outcomeOf(s) === 'pass' && s.note === line)) return []
   return [line, ...records.examples].flatMap((text, n) =>
     hanging(n === 0 ? 'DATA  ' : '      ', oneLine(text), look.columns),

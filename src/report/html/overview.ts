@@ -2,9 +2,9 @@
 
 import {coverageWords} from '../../crash/coverage-words.ts'
 import {openWords} from '../../judge/open-work.ts'
-import {recordCountsLine} from '../../judge/record-counts.ts'
 import {isViolation, outcomeOf} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
+import {recordsLine} from '../records-line.ts'
 import {type Report, verdictsOf} from '../report.ts'
 import type {NumberedVerdict} from '../results.ts'
 import {countsLine, hasOpenWork, openWorkList} from '../text.ts'
@@ -84,9 +84,9 @@ function failureRows({expected, seen, because, lines}: NumberedVerdict): Row[] {
   ]
 }
 
-function recordsOf({records}: Report): string | undefined {
+function recordsOf({records, steps}: Report): string | undefined {
   if (!records) return undefined
-  const counts = text(recordCountsLine(records))
+  const counts = text(recordsLine(records, {steps}))
   const examples = records.examples.map(example => `<li>${text(example)}</li>`).join('')
   return examples ? `<details><summary>${counts}</summary><ul>${examples}</ul></details>` : counts
 }
