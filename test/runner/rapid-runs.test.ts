@@ -30,7 +30,7 @@ async function required(reports: Report[] = [], {repeats = [] as Report[], jobs 
     changed: () => undefined,
   })
   await runs.runRequired()
-  return {runs, ...seen}
+  return {runs, seen, ...seen}
 }
 
 describe('the required rapid faults', () => {
@@ -39,6 +39,15 @@ describe('the required rapid faults', () => {
     expect({started, together}).toEqual({started: 3, together: 3})
     expect(runs.work).toMatchObject({result: 'pass'})
     expect(runs.rows('')).toMatchObject([{of: 'leaders', isReached: true}])
+  })
+
+  it.each([
+    [500, 3],
+    [501, 1],
+  ])('with elections of %i ms, are followed at once by others, up to %i runs', async (electionMs, started) => {
+    const {runs, seen} = await required([report(0, {rapidFaults: {faults: 99, leaderChanges: 60, electionMs}})])
+    await runs.runIfQuick()
+    expect(seen.started).toBe(started)
   })
 
   it('stay open while one leader change is missing', async () => {

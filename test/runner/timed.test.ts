@@ -21,6 +21,7 @@ async function timed(
   let nowMs = 0
   const rapid = {
     runRequired: async () => void started.push('required rapid faults'),
+    runIfQuick: async () => void started.push('quick rapid faults'),
     runOptional: async () => void started.push('more rapid faults'),
   }
   await runTimed(hasRapid ? {...TASKS, rapid} : TASKS, {
@@ -54,9 +55,10 @@ describe('the time of verify all', () => {
   })
 
   it('goes to the required rapid faults after the brief forms, and to more only after all required work', async () => {
-    const required = ['crash-points', ...BRIEF, 'required rapid faults']
+    const required = ['crash-points', ...BRIEF, 'required rapid faults', 'quick rapid faults']
     const {started} = await timed(330, {hasRapid: true})
-    expect(started.slice(0, 7)).toEqual([...required, 'recovery', 'more rapid faults'])
+    expect(started.slice(0, 7)).toEqual([...required, 'recovery'])
+    expect(started.slice(7)).toContain('more rapid faults')
   })
 
   it('goes to no whole suite while the search has required work left', async () => {

@@ -16,6 +16,8 @@ export const REQUIRED_LEADER_CHANGES = 60
  */
 const OF_ONE_RUN = {required: 20, optional: 100, repeat: 200}
 const REPEATS = 5
+/** With elections as quick as this, so many leader changes take about two minutes of one cluster. */
+const QUICK = {electionMsMax: 500, leaderChanges: 250}
 const NAME = 'leader changes under rapid faults'
 
 export interface RapidRunsOptions {
@@ -43,6 +45,18 @@ export class RapidRuns {
   async runRequired(): Promise<void> {
     const missing = (running: number): number => REQUIRED_LEADER_CHANGES - this.#checked - running * OF_ONE_RUN.required
     await this.#runWhile(this.#options.jobs, running => missing(running) > 0, OF_ONE_RUN.required)
+  }
+
+  /**
+   * The required count is one that a slow program can reach, and misses the rarer mistakes. Where more are cheap, one
+   * cluster makes them at once, because a long crash search could leave no time for optional work.
+   */
+  async runIfQuick(): Promise<void> {
+    const isQuick = this.#reports.some(
+      ({rapidFaults}) => rapidFaults?.leaderChanges && rapidFaults.electionMs <= QUICK.electionMsMax,
+    )
+    const isWanted = (): boolean => isQuick && this.#checked < QUICK.leaderChanges
+    await this.#runWhile({min: 1, max: 1}, isWanted, OF_ONE_RUN.optional)
   }
 
   /** Uses the rest of the time. A second cluster starts only while the other work leaves a CPU idle. */

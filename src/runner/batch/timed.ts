@@ -1,6 +1,7 @@
 // Divides the time of `verify all --for`. The required work comes first: the crash search, and beside it the brief
 // forms of the suites, one at a time, and then the rapid faults. The whole suites share the time that is left after
 // that, while further rapid faults run beside them.
+import type {RapidRuns} from './rapid-runs.ts'
 import type {Run} from './schedule.ts'
 
 /** The others follow these. */
@@ -26,7 +27,7 @@ export interface TimedTasks<T> {
   brief: readonly T[]
   whole: readonly T[]
   /** Absent: rapid faults do not apply. */
-  rapid?: {runRequired(): Promise<void>; runOptional(): Promise<void>}
+  rapid?: Pick<RapidRuns, 'runRequired' | 'runIfQuick' | 'runOptional'>
 }
 
 export interface TimedOptions<T> {
@@ -77,10 +78,11 @@ export async function runTimed<T extends Run>(tasks: TimedTasks<T>, options: Tim
   const search = runSearch()
   const faults = runFaults()
   const required = faults.then(() => Promise.race([search, searched()]))
+  const quickRapid = faults.then(() => tasks.rapid?.runIfQuick())
   const ends = await Promise.allSettled([
     search,
     required.then(runWhole),
-    required.then(runMoreRapid),
+    Promise.all([required, quickRapid]).then(runMoreRapid),
     Promise.all([search, faults]).then(runWhole),
   ])
   for (const end of ends) if (end.status === 'rejected') throw end.reason
