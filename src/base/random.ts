@@ -10,6 +10,16 @@ export function oneOf<T>(random: Pick<Random, 'below'>, all: readonly T[]): T {
   return all[random.below(all.length)]
 }
 
+export function chance(random: Random, probability: number): boolean {
+  return random.u32() < probability * 2 ** 32
+}
+
+/** A copy in a random order. */
+export function shuffled<T>(random: Pick<Random, 'below'>, all: readonly T[]): T[] {
+  const left = [...all]
+  return all.map(() => left.splice(random.below(left.length), 1)[0])
+}
+
 /** xoshiro128** seeded through splitmix32: the same seed gives the same numbers everywhere. */
 export class SeededRandom implements Random {
   readonly #s = new Uint32Array(4)

@@ -1,5 +1,5 @@
 // Generates and simplifies the arguments of a call, by their schema.
-import {oneOf, type Random} from '../base/random.ts'
+import {chance, oneOf, type Random} from '../base/random.ts'
 import {sameJson} from '../base/same-json.ts'
 import {type ArgumentSchema, type Json, SCOPE} from '../contracts/generated-calls.ts'
 
@@ -23,10 +23,6 @@ export interface Simplification {
   value?: Json
   /** What is there now. Equal for arguments that probably have the same effect. */
   feature: string
-}
-
-export function chance(random: Random, probability: number): boolean {
-  return random.u32() < probability * 2 ** 32
 }
 
 export function isObject(value: Json | undefined): value is JsonObject {

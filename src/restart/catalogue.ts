@@ -1,9 +1,9 @@
 // An engine's calls, and the sequences that are generated from them.
 import {UsageError} from '../base/errors.ts'
-import {oneOf, type Random} from '../base/random.ts'
+import {chance, oneOf, type Random} from '../base/random.ts'
 import type {Call} from '../contracts/generated-calls.ts'
 import type {CallSequence, CallStep, ServerPlan} from '../contracts/restart-case.ts'
-import {chance, generate, type Simplification, type Style, simplificationsOf} from './arguments.ts'
+import {generate, type Simplification, type Style, simplificationsOf} from './arguments.ts'
 
 const CALLS_PER_ROUND = 14
 /** Swarm testing: a sequence uses only this share of the calls, so that some states last. */

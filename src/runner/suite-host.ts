@@ -328,9 +328,10 @@ async function onCluster(
       new RapidFaults({
         cluster: labCluster,
         load,
+        throttle,
         run: context,
         evidence: book.evidence,
-        readsLocally: rules.localReads === true && labCluster.has('offsets'),
+        rules,
         leftMs: () => deadline?.leftMs ?? Infinity,
         extendLimit: ms => emit({say: 'extend', ms}),
       }),

@@ -7,6 +7,8 @@ const POLL_MS = 50
 
 /** Lets the clients of a load run at their full rate, at a lower one, or not at all apart from single writes. */
 export class Throttle {
+  /** While this is set, no client begins a request. */
+  isSuspended = false
   #isLowered = false
   /** While the load is paused: the partitions that have acknowledged a single write. */
   #served: Set<number> | undefined
@@ -39,11 +41,12 @@ export class Throttle {
   /** Delays any request other than those of `write`. */
   async beforeCall(stop: AbortSignal): Promise<void> {
     if (this.#isLowered) await rest(LOWERED.pauseMs, stop)
-    while (this.#served && !stop.aborted) await rest(POLL_MS, stop)
+    while ((this.#served || this.isSuspended) && !stop.aborted) await rest(POLL_MS, stop)
   }
 
   /** In a pause, writes are sent one at a time. `send` returns undefined unless its write is acknowledged. */
   write<T>(partition: number, send: () => Promise<T | undefined>, stop: AbortSignal): Promise<T | undefined> {
+    if (this.isSuspended) return rest(POLL_MS, stop).then(() => undefined)
     const served = this.#served
     if (!served) return send()
     const written = this.#lastWrite.then(async () => {

@@ -1,10 +1,14 @@
 import {once} from 'node:events'
 import {describe, expect, it} from 'vitest'
 import {ChronikError, EXIT} from '../../src/base/errors.ts'
-import type {RapidStep} from '../../src/faults/rapid-step.ts'
+import type {RapidStep} from '../../src/faults/rapid/step.ts'
 import {RapidInjector} from '../../src/lab/rapid/injector.ts'
 import {type LeaderSource, LeaderWatch} from '../../src/lab/rapid/leader-watch.ts'
+import {Pace} from '../../src/lab/rapid/pace.ts'
+import {everyNodeKnowsLogEnd, RapidRequests} from '../../src/lab/rapid/requests.ts'
 import {Timeline} from '../../src/lab/rapid/timeline.ts'
+import type {EveryNode} from '../../src/workload/every-node/pace.ts'
+import {Throttle} from '../../src/workload/throttle.ts'
 
 function watchOf(source: LeaderSource | undefined) {
   const cluster = {group: 'g/0', changes: [] as object[], nodes: [] as object[], nowMs: 1}
@@ -25,6 +29,16 @@ describe('the leaders under rapid faults', () => {
     cluster.changes.push(leads(2, 4))
     watch.update()
     expect(watch.hasTwoInOneTerm).toBe(true)
+  })
+
+  it('begin with one that has reported no change since its election', () => {
+    const {cluster, watch} = watchOf('terms')
+    cluster.nodes = [{id: 3, live: {groups: [leads(3, 7)]}}]
+    watch.update()
+    expect(watch.leader).toBe(3)
+    cluster.changes.push(leads(3, 7))
+    watch.update()
+    expect(watch.leaderships).toHaveLength(1)
   })
 
   it('do not change while a deposed leader goes on claiming', () => {
@@ -113,6 +127,63 @@ describe('the injection of rapid faults', () => {
     const {injector} = injectorOf({start: () => Promise.reject(new ChronikError(code, EXIT.environment, 'no'))})
     await injector.inject(kill(1))
     expect(await injector.end().catch(error => error.code)).toBe(thrown)
+  })
+})
+
+describe('the pace of rapid faults', () => {
+  it.each([
+    ['keeps the first measurement after one odd election', [10], 1_000],
+    ['corrects one that was too high', [100, 120, 110], 120],
+    ['grows if the waits for an election are given up', Array(6).fill(4_000), 4_000],
+    ['stays within the failover timeout', Array(9).fill(9_000), 5_000],
+  ])('%s', (_, elections, electionMs) => {
+    const pace = new Pace(1_000, 5_000)
+    for (const ms of elections) pace.addElection(ms)
+    expect(pace.electionMs).toBe(electionMs)
+  })
+})
+
+describe('the requests under rapid faults', () => {
+  function requestsOf(send: (target: EveryNode) => Promise<void>) {
+    const throttle = new Throttle()
+    const watch = {mayLead: (node: number) => node === 1}
+    const {signal} = new AbortController()
+    return {throttle, requests: new RapidRequests({send, throttle, watch, signal, electionMs: () => 1} as never)}
+  }
+  const STEP = {healsEarlier: true, faults: [], lastsMs: 0}
+
+  it("go only to an isolated node once its links are cut, and the lab's load resumes after the round", async () => {
+    const targets: EveryNode[] = []
+    const {requests, throttle} = requestsOf(async target => void targets.push(target))
+    const writes = () => [1, 2, 3].map(targets[0].writesAtOnce)
+    const ownWrite = () => throttle.write(0, async () => 'sent', AbortSignal.abort())
+    await requests.during(async () => {
+      await requests.beginStep({...STEP, hasBurst: true}, async () => undefined)
+      expect(writes()).toEqual([4, 1, 1])
+      await requests.beginStep({...STEP, writesOnlyTo: 2}, async () => expect(writes()).toEqual([0, 0, 0]))
+      expect(writes()).toEqual([0, 1, 0])
+      expect(await ownWrite()).toBeUndefined()
+    })
+    expect(await ownWrite()).toBe('sent')
+  })
+
+  it('keep an error that comes after their round', async () => {
+    const late = new AbortController()
+    const {requests} = requestsOf(() => once(late.signal, 'abort').then(() => Promise.reject(new RangeError())))
+    await requests.during(async () => undefined)
+    late.abort()
+    await new Promise(setImmediate)
+    expect(() => requests.throwIfFailed()).toThrow(RangeError)
+  })
+
+  it.each([
+    ['the embedded broker', {}, ['kafka-protocol', 'internals'], true],
+    ['another Kafka broker', {}, ['kafka-protocol'], false],
+    ['a log that only its leader serves', {}, [], true],
+    ['a log with local reads', {localReads: true}, [], false],
+    ['a log with local, linearizable reads', {localReads: true, linearizableReads: true}, [], true],
+  ])('check the end of the log on every node of %s: %j %j %s', (_, rules, has: string[], isChecked) => {
+    expect(everyNodeKnowsLogEnd({highWatermarkMayLag: false, ...rules}, need => has.includes(need))).toBe(isChecked)
   })
 })
 

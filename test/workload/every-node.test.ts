@@ -8,22 +8,30 @@ const TARGET: EveryNode = {
   nodes: () => [1, 2],
   mayLead: node => node === 1,
   everyMs: () => 1,
+  writesAtOnce: () => 1,
+  knowsLogEnd: true,
   writing: () => () => undefined,
 }
+
+const noRequest = async () => undefined
 
 describe('requests to every node', () => {
   it('do not wait for earlier ones, and reach a follower less often', async () => {
     const stop = new AbortController()
     const sent: number[] = []
-    await sendToEveryNode(TARGET, stop.signal, async node => {
+    const write = async (node: number) => {
       if (sent.push(node) === 10) stop.abort()
       else await once(stop.signal, 'abort')
-    })
+    }
+    await sendToEveryNode(TARGET, stop.signal, {read: noRequest, write})
     expect(sent).toEqual([1, 2, 1, 1, 1, 1, 2, 1, 1, 1])
   })
 
   it('end with the error of one of them', async () => {
-    const failing = sendToEveryNode(TARGET, new AbortController().signal, () => Promise.reject(new RangeError()))
+    const failing = sendToEveryNode(TARGET, new AbortController().signal, {
+      read: noRequest,
+      write: () => Promise.reject(new RangeError()),
+    })
     await expect(failing).rejects.toThrow(RangeError)
   })
 
@@ -34,6 +42,27 @@ describe('requests to every node', () => {
     await Promise.all([1, 1, 1, 2].map(use))
     await use(2)
     expect(used).toEqual(['1.0', '1.1', '2.0', '2.0'])
+  })
+
+  it.each([
+    [true, 9],
+    [false, undefined],
+  ])('with knowsLogEnd %s, record the records of a read and the end %s', async (knowsLogEnd, highWatermark) => {
+    const history = new Recorder(() => 0)
+    const stop = new AbortController()
+    const records = [{offset: 5, value: 'v'}]
+    const read = async () => {
+      stop.abort()
+      return {records, highWatermark: 9}
+    }
+    const log = new EveryNodeLog({
+      history,
+      log: {topic: 't', partition: 0},
+      from: 5,
+      fetcherOf: () => ({read}),
+    } as never)
+    await log.run({...TARGET, knowsLogEnd, writesAtOnce: () => 0}, stop.signal)
+    expect(history.operations).toMatchObject([{records, highWatermark}])
   })
 
   it("record a node's copy up to its first end, although it grows, and without that end", async () => {

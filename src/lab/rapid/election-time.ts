@@ -5,6 +5,7 @@ import type {PartitionAction} from '../../faults/kinds/partition.ts'
 import {given} from '../../io/node/given-time.ts'
 import type {LabCluster} from '../cluster.ts'
 import type {LeaderWatch} from './leader-watch.ts'
+import {ELECTION_MS_MIN} from './pace.ts'
 import type {Timeline} from './timeline.ts'
 
 const POLL_MS = 10
@@ -12,7 +13,6 @@ const POLL_MS = 10
 const REFUSALS_MS = 2_000
 /** An election takes a random time, so a quick one is repeated, and the shortest counts. */
 const REPEATS = {max: 3, withinMs: 2_000}
-const ELECTION_MS_MIN = 30
 /** Stands in for the election time of a cluster in which no election can be seen. */
 const UNSEEN_ELECTION_MS = 500
 
@@ -34,10 +34,9 @@ export async function calibrate(
     const measured = await isolateLeader(cluster, watch, timeline, {skipProbes: times.length > 0, signal})
     if ('problem' in measured) return measured
     times.push(measured.electionMs)
-    const knowsSuccessor = watch.source !== undefined && watch.source !== 'traffic'
-    if (!knowsSuccessor || performance.now() - beganMs > REPEATS.withinMs) break
+    if (!watch.seesElections || performance.now() - beganMs > REPEATS.withinMs) break
   }
-  return {electionMs: Math.round(Math.max(ELECTION_MS_MIN, Math.min(...times)))}
+  return {electionMs: Math.min(...times)}
 }
 
 async function findLeader(cluster: LabCluster, watch: LeaderWatch, signal: AbortSignal): Promise<void> {
@@ -108,7 +107,7 @@ async function awaitSuccessor(
     // The traffic of two nodes does not show which of them leads, but an acknowledgement shows that one does.
     if (watch.source === 'traffic') return watch.newestAcknowledgedMs > cutByMs
     if (watch.source !== 'acknowledgements') await cluster.seen(() => true, {withinMs: 0})
-    return currentLeader(watch) !== old
+    return (currentLeader(watch) ?? old) !== old
   }
   return (await given.until(isReplaced, {withinMs: 2 * cluster.failoverTimeoutMs, everyMs: POLL_MS})) === true
 }

@@ -3,7 +3,7 @@ import type {ChronikError} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {faultNames} from '../../contracts/action.ts'
 import {actionArguments} from '../../faults/catalogue.ts'
-import type {NetworkAction, RapidStep} from '../../faults/rapid-step.ts'
+import type {NetworkAction, RapidStep} from '../../faults/rapid/step.ts'
 import type {Cluster} from '../api.ts'
 import type {Timeline} from './timeline.ts'
 

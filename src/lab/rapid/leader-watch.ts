@@ -56,6 +56,11 @@ export class LeaderWatch {
     return this.#newest?.node
   }
 
+  /** Can a new leader be seen while links have faults? */
+  get seesElections(): boolean {
+    return this.source !== undefined && this.source !== 'traffic'
+  }
+
   /** Takes in what the nodes have reported since the last call. */
   update(): void {
     if (this.source === 'terms') this.#readTerms()
@@ -102,16 +107,26 @@ export class LeaderWatch {
   }
 
   #readTerms(): void {
-    const {changes, group} = this.#cluster
+    const {changes, group, now, snapshot} = this.#cluster
     for (; this.#changesRead < changes.length; this.#changesRead++) {
       const {node, term, role, atMs, group: reported} = changes[this.#changesRead]
-      if (reported !== group || role !== 'leader' || this.#byTerm.get(term) === node) continue
-      this.hasTwoInOneTerm ||= this.#byTerm.has(term)
-      this.#byTerm.set(term, node)
-      const leadership = {node, term, atMs}
-      this.leaderships.push(leadership)
-      if (term >= (this.#newest?.term ?? 0)) this.#newest = leadership
+      if (reported === group && role === 'leader') this.#addTerm({node, term, atMs})
     }
+    if (this.#newest) return
+    // A leader that was elected before the lab began may have had no change to report.
+    for (const {id: node, live} of snapshot().nodes) {
+      const state = live?.groups.find(one => one.group === group)
+      if (state?.role === 'leader') this.#addTerm({node, term: state.term, atMs: now()})
+    }
+  }
+
+  #addTerm(leadership: Required<Leadership>): void {
+    const {node, term} = leadership
+    if (this.#byTerm.get(term) === node) return
+    this.hasTwoInOneTerm ||= this.#byTerm.has(term)
+    this.#byTerm.set(term, node)
+    this.leaderships.push(leadership)
+    if (term >= (this.#newest?.term ?? 0)) this.#newest = leadership
   }
 
   /** An old leader may go on claiming, so only a claim that begins shows a new one. */

@@ -7,12 +7,14 @@ import {SeededRandom} from '../../base/random.ts'
 import {describeCpuShare, formatDuration} from '../../base/units.ts'
 import {type RapidCounts, rapidWorkOf} from '../../contracts/rapid-faults.ts'
 import {isDown} from '../../contracts/supervisor-protocol.ts'
-import {drawRapidStep} from '../../faults/rapid-step.ts'
+import {drawRound} from '../../faults/rapid/round.ts'
+import type {RapidSituation, RapidStep} from '../../faults/rapid/step.ts'
 import type {CheckName} from '../../judge/checks/index.ts'
 import type {Evidence} from '../../judge/evidence.ts'
 import type {Verdict, VerdictLine} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
 import {after} from '../../workload/after.ts'
+import type {Throttle} from '../../workload/throttle.ts'
 import type {LabContext} from '../api.ts'
 import type {LabCluster} from '../cluster.ts'
 import {ALWAYS_HOLD} from '../implied-checks.ts'
@@ -21,17 +23,15 @@ import type {RapidResult, RapidSpec} from './api.ts'
 import {calibrate} from './election-time.ts'
 import {RapidInjector} from './injector.ts'
 import {type LeaderSource, LeaderWatch} from './leader-watch.ts'
+import {Pace} from './pace.ts'
+import {everyNodeKnowsLogEnd, RapidRequests, type ReadRules} from './requests.ts'
 import {Timeline} from './timeline.ts'
 
-const STEPS_PER_ROUND = 40
-/** A node that may lead gets so many writes and reads in the time of an election, within these limits. */
-const REQUESTS = {perElection: 5, everyMsMin: 15, everyMsMax: 200}
+/** Paces the requests until an election has been timed. */
+const ASSUMED_ELECTION_MS = 150
+const POLL_MS = 10
 /** A node may need a quorum to become ready, so the network is healed once a restart has taken this long. */
 const RESTART_MS_MAX = 10_000
-/** In election times: how long the requests in flight get to end after a heal. */
-const IN_FLIGHT_ELECTIONS = 3
-/** A round without a leader change was too fast for the program. The next is slower by this factor. */
-const SLOWDOWN = 2
 const ROUNDS_WITHOUT_CHANGE_MAX = 4
 const WRITES_AFTER_HEAL = 3
 /** In failover timeouts: what a round may take beside its steps. */
@@ -49,10 +49,10 @@ interface RunningLab extends Pick<LabContext, 'check' | 'note' | 'now' | 'seed' 
 export interface RapidContext {
   cluster: LabCluster
   load: LabLoad
+  throttle: Throttle
   run: RunningLab
   evidence: Evidence
-  /** Each node serves reads of the log from its own copy. */
-  readsLocally: boolean
+  rules: ReadRules
   /** The time that is left for faults. */
   leftMs(): number
   /** Moves the lab's time limit, which cannot know how many rounds a program needs. */
@@ -66,13 +66,12 @@ export class RapidFaults {
   readonly #timeline: Timeline
   readonly #injector: RapidInjector
   readonly #random: SeededRandom
-  #electionMs = REQUESTS.everyMsMin * REQUESTS.perElection
-  /** Grows if the measured election time proves too short. */
-  #slowdown = 1
+  readonly #requests: RapidRequests
+  #pace: Pace
   #leaderChanges = 0
 
   constructor(context: RapidContext) {
-    const {cluster, evidence, load, run} = context
+    const {cluster, evidence, load, rules, run, throttle} = context
     const {group, source} = observableGroup(cluster, load)
     this.#context = context
     this.#watch = new LeaderWatch(
@@ -82,11 +81,21 @@ export class RapidFaults {
     this.#timeline = new Timeline(this.#watch.leaderships, run.now)
     this.#injector = new RapidInjector(cluster, this.#timeline)
     this.#random = new SeededRandom(`${run.seed} rapid ${evidence.faults.length}`)
+    this.#pace = new Pace(ASSUMED_ELECTION_MS, cluster.failoverTimeoutMs)
+    this.#requests = new RapidRequests({
+      send: (target, stop) => load.sendToEveryNode(target, stop),
+      throttle,
+      watch: this.#watch,
+      knowsLogEnd: everyNodeKnowsLogEnd(rules, need => cluster.has(need)),
+      runningBrokers: () => cluster.brokers.map(({id}) => id).filter(id => isUp(cluster, id)),
+      electionMs: () => this.#pace.electionMs,
+      signal: run.signal,
+    })
   }
 
   get counts(): RapidCounts {
-    const leaderChanges = this.#watch.source === undefined ? undefined : this.#leaderChanges
-    return {faults: this.#injector.injected, leaderChanges, electionMs: this.#electionMs}
+    const leaderChanges = this.#watch.seesElections ? this.#leaderChanges : undefined
+    return {faults: this.#injector.injected, leaderChanges, electionMs: this.#pace.electionMs}
   }
 
   /** The leaders and faults that led to a failure. */
@@ -97,6 +106,7 @@ export class RapidFaults {
   async run(spec: RapidSpec): Promise<RapidResult> {
     const {run} = this.#context
     const acceptsWrites = (await this.#calibrate()) && (await this.#rounds(spec))
+    this.#requests.throwIfFailed()
     const {electionMs, faults, leaderChanges} = this.counts
     const changes = leaderChanges === undefined ? 'no leader is visible' : count(leaderChanges, 'leader change')
     if (faults > 0)
@@ -107,9 +117,9 @@ export class RapidFaults {
   /** False: there is a verdict that says why no round can follow. */
   async #calibrate(): Promise<boolean> {
     const {cluster, run} = this.#context
-    const measured = await this.#underLoad(() => calibrate(cluster, this.#watch, this.#timeline, run.signal))
+    const measured = await this.#requests.during(() => calibrate(cluster, this.#watch, this.#timeline, run.signal))
     if ('electionMs' in measured) {
-      this.#electionMs = measured.electionMs
+      this.#pace = new Pace(measured.electionMs, cluster.failoverTimeoutMs)
       return true
     }
     if (run.reportFailures(SAFETY)) return false
@@ -131,13 +141,13 @@ export class RapidFaults {
     let roundsWithoutChange = 0
     do {
       const before = rapidWorkOf(this.counts)
-      await this.#underLoad(() => this.#injectRound(isOver))
+      await this.#requests.during(() => this.#injectRound(isOver))
       const recovery = await this.#awaitRecovery()
       // A node that stays behind has often diverged, which says more than the timeout.
       if (recovery !== 'none') await this.#readReplicas()
       if (run.reportFailures(SAFETY) || recovery !== 'complete') return recovery !== 'none'
       roundsWithoutChange = rapidWorkOf(this.counts) > before ? 0 : roundsWithoutChange + 1
-      if (roundsWithoutChange > 0) this.#slowdown *= SLOWDOWN
+      if (roundsWithoutChange > 0) this.#pace.slowDown()
     } while (!isOver() && roundsWithoutChange < ROUNDS_WITHOUT_CHANGE_MAX)
 
     await run.check('writes-resume', ...SAFETY.filter(name => this.#hasEvidenceFor(name)))
@@ -148,52 +158,51 @@ export class RapidFaults {
     return true
   }
 
-  /** Runs `work` while requests are sent to every node. */
-  async #underLoad<T>(work: () => Promise<T>): Promise<T> {
-    const {cluster, load, run} = this.#context
-    const watch = this.#watch
-    const stop = new AbortController()
-    const sending = load.sendToEveryNode(
-      {
-        nodes: () => cluster.brokers.map(({id}) => id).filter(id => isUp(cluster, id)),
-        mayLead: node => watch.mayLead(node),
-        writing: node => watch.writing(node),
-        everyMs: () =>
-          Math.min(REQUESTS.everyMsMax, Math.max(REQUESTS.everyMsMin, this.#electionMs / REQUESTS.perElection)),
-      },
-      AbortSignal.any([stop.signal, run.signal]),
-    )
-    // Its error is thrown below.
-    sending.catch(() => undefined)
-    const result = await work().finally(() => stop.abort())
-    const waited = new AbortController()
-    await Promise.race([sending, after(IN_FLIGHT_ELECTIONS * this.#electionMs, waited.signal)])
-    waited.abort()
-    return result
-  }
-
   async #injectRound(isOver: () => boolean): Promise<void> {
-    const {cluster, extendLimit, leftMs, run} = this.#context
+    const {cluster, extendLimit} = this.#context
     const injector = this.#injector
     const watch = this.#watch
     const nodes = cluster.nodes.map(({id}) => id)
+    const situation = (): RapidSituation => ({nodes, leader: watch.leader, electionMs: this.#pace.electionMs})
     extendLimit(RECOVERY_FAILOVERS * cluster.failoverTimeoutMs)
     watch.update()
     const leadersBefore = watch.leaderships.length - this.#leaderChanges
-    for (let steps = 0; steps < STEPS_PER_ROUND && !this.#hasFinding; steps++) {
-      const electionMs = Math.min(this.#slowdown * this.#electionMs, cluster.failoverTimeoutMs)
-      const step = drawRapidStep({nodes, leader: watch.leader, electionMs}, this.#random)
+    for (const step of drawRound(situation, this.#random)) {
+      if (this.#hasFinding) break
       extendLimit(step.lastsMs)
-      await injector.inject(step)
+      await this.#requests.beginStep(step, () => injector.inject(step))
       const traffic = watch.source === 'traffic' && !injector.hasNetworkFaults ? await cluster.traffic() : undefined
-      await after(Math.min(step.lastsMs, leftMs()), run.signal)
-      run.signal.throwIfAborted()
+      await this.#awaitEndOf(step)
       if (traffic) watch.sawTraffic(traffic, await cluster.traffic(), nodes)
       watch.update()
       this.#leaderChanges = watch.leaderships.length - leadersBefore
       if (isOver() || injector.restartingMs > RESTART_MS_MAX) break
     }
     await injector.end()
+  }
+
+  async #awaitEndOf({awaitsElection, lastsMs, writesOnlyTo}: RapidStep): Promise<void> {
+    const watch = this.#watch
+    const lacksWrites = watch.source === 'acknowledgements' && writesOnlyTo !== undefined
+    if (!awaitsElection || !watch.seesElections || lacksWrites) return this.#wait(lastsMs)
+    watch.update()
+    const isLeaderIsolated = watch.leader === awaitsElection.isolated
+    const beganMs = performance.now()
+    const limitMs = Math.min(lastsMs, this.#context.leftMs())
+    const known = watch.leaderships.length
+    while (watch.leaderships.length === known && performance.now() - beganMs < limitMs) {
+      await this.#wait(POLL_MS)
+      watch.update()
+    }
+    if (isLeaderIsolated) this.#pace.addElection(performance.now() - beganMs)
+    if (watch.leaderships.length > known) await this.#wait(awaitsElection.thenMs)
+  }
+
+  /** By the wall clock, as the program's own timers are. */
+  async #wait(ms: number): Promise<void> {
+    const {leftMs, run} = this.#context
+    await after(Math.min(ms, leftMs()), run.signal)
+    run.signal.throwIfAborted()
   }
 
   /** A further fault could hide it, or be blamed for it. */
@@ -240,13 +249,12 @@ export class RapidFaults {
 
   /** A restart in the next round could rebuild a replica that differs now. */
   async #readReplicas(): Promise<void> {
-    const {cluster, load, readsLocally} = this.#context
+    const {cluster, load, rules} = this.#context
+    const readsLocally = rules.localReads && cluster.has('offsets')
     await Promise.all([load.readWorkloads(), readsLocally && load.readCopies(cluster.brokers.map(({id}) => id))])
     // The traffic shows a leader most clearly on a healed cluster.
     const leader = this.#watch.source === 'traffic' ? await cluster.observedLeader() : undefined
-    if (leader === undefined || leader === this.#watch.leader) return
-    this.#watch.saw(leader)
-    this.#leaderChanges++
+    if (leader !== undefined) this.#watch.saw(leader)
   }
 
   /** A few steps may have killed no node. */

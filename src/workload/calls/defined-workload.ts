@@ -43,6 +43,7 @@ export class DefinedWorkload implements Workload {
   readonly #environment: WorkloadEnvironment
   readonly #random: SeededRandom
   readonly #processes = new Map<string, RecordingProcess>()
+  #pacedRuns = 0
 
   constructor(definition: AnyWorkload, source: ClientSource<WorkloadClient>, environment: WorkloadEnvironment) {
     this.definition = definition
@@ -121,9 +122,11 @@ export class DefinedWorkload implements Workload {
       isPaced: phase === 'paced',
       throttle: phase === 'run' ? this.#environment.throttle : undefined,
     }
+    // A call of an earlier paced run may still be in flight, and a client makes only one call at a time.
+    const owner = phase === 'paced' ? `${phase} ${this.#pacedRuns++}` : phase
     const process = (name: string, {node, leader}: Pick<Call, 'node' | 'leader'> = {}): RecordingProcess => {
       signal.throwIfAborted()
-      const key = `${phase} ${name} ${node} ${leader}`
+      const key = `${owner} ${name} ${node} ${leader}`
       const known = this.#processes.get(key) ?? new RecordingProcess(shared, name, {node, leader})
       this.#processes.set(key, known)
       return known

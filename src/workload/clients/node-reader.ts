@@ -35,7 +35,7 @@ export class OneNodeReader {
     this.#from = from
   }
 
-  async read({withinMs}: {withinMs: number}): Promise<string> {
+  async read({recordsEnd = true, withinMs}: {recordsEnd?: boolean; withinMs: number}): Promise<string> {
     const from = this.#from
     const operation = this.#history.invoke({...this.#at, do: 'read', from})
     const response = await this.#fetcher.read(this.#at, from, withinMs)
@@ -43,7 +43,7 @@ export class OneNodeReader {
       this.#history.ended(operation, 'info', response.error)
       return response.error
     }
-    this.#history.read(operation, response.records, response.highWatermark)
+    this.#history.read(operation, response.records, recordsEnd ? response.highWatermark : undefined)
     this.#from = (response.records.at(-1)?.offset ?? from - 1) + 1
     // Labs recognize a successful read by this text.
     return `high watermark ${response.highWatermark}`

@@ -30,5 +30,5 @@ export function useKeysOnEveryNode(context: Context, target: EveryNode): Promise
     const key = random.below(4) === 0 && recent.length > 0 ? oneOf(random, recent) : newest
     if (key !== undefined) await readers.use(node, reader => reader.call('get', {bucket, key}))
   }
-  return sendToEveryNode(target, signal, node => Promise.all([read(node), write(node)]))
+  return sendToEveryNode(target, signal, {read, write})
 }

@@ -42,10 +42,11 @@ export class EveryNodeLog {
         const ended = target.writing(node)
         ended((await writer.append(this.#context.nextValue())) !== undefined)
       })
+    const options = {withinMs: READ_MS, recordsEnd: target.knowsLogEnd}
     const read = async (node: NodeId): Promise<void> => {
-      if (target.mayLead(node)) await this.#readers.use(node, async reader => reader?.read({withinMs: READ_MS}))
+      if (target.mayLead(node)) await this.#readers.use(node, async reader => reader?.read(options))
     }
-    return sendToEveryNode(target, stop, node => Promise.all([read(node), write(node)]))
+    return sendToEveryNode(target, stop, {read, write})
   }
 
   /**

@@ -8,28 +8,35 @@ const OTHER_NODES_EVERY = 4
 
 /** Where requests go, and how often. */
 export interface EveryNode {
+  /** Any node that serves a read has to know where the log ends. Otherwise only the records of a read are checked. */
+  knowsLogEnd: boolean
   /** The running nodes that serve clients. */
   nodes(): NodeId[]
   /** May this node believe that it leads? */
   mayLead(node: NodeId): boolean
   /** The time between two requests of one kind to such a node. */
   everyMs(): number
+  /** How many writes this node gets each time. It may be none. */
+  writesAtOnce(node: NodeId): number
   /** Called as a write is sent through this node. The function that it returns is called with the outcome. */
   writing(node: NodeId): (isAcknowledged: boolean) => void
 }
 
-/** Calls `send` at the pace of `target` until `stop` is aborted, and then waits for the calls in flight. */
-export async function sendToEveryNode(
-  target: EveryNode,
-  stop: AbortSignal,
-  send: (node: NodeId) => Promise<unknown>,
-): Promise<void> {
+/** Each makes one request through a node. */
+export interface Requests {
+  read(node: NodeId): Promise<void>
+  write(node: NodeId): Promise<void>
+}
+
+/** Sends requests at the pace of `target` until `stop` is aborted, and then waits for the calls in flight. */
+export async function sendToEveryNode(target: EveryNode, stop: AbortSignal, {read, write}: Requests): Promise<void> {
   const inFlight = new Set<Promise<unknown>>()
   const errors: unknown[] = []
   for (let tick = 0; !stop.aborted && errors.length === 0; tick++) {
     for (const node of target.nodes()) {
       if (tick % OTHER_NODES_EVERY !== 0 && !target.mayLead(node)) continue
-      const sent: Promise<unknown> = send(node)
+      const requests = [read(node), ...Array.from({length: target.writesAtOnce(node)}, () => write(node))]
+      const sent: Promise<unknown> = Promise.all(requests)
         .catch(error => errors.push(error))
         .finally(() => inFlight.delete(sent))
       inFlight.add(sent)

@@ -50,6 +50,19 @@ describe('the outcome of a call', () => {
   })
 })
 
+it('a paced generator does not get a client on which an earlier one may still wait', async () => {
+  let opened = 0
+  const connect = () => {
+    opened++
+    return store()()
+  }
+  const {workload} = await runWorkload(counter, connect, few)
+  const before = opened
+  const add = () => workload.runPaced(({process}) => process('adder').call('add', {}), new AbortController().signal)
+  await Promise.all([add(), add()])
+  expect(opened - before).toBe(2)
+})
+
 describe('the verdict', () => {
   it('passes a correct broker, and fails one that loses', async () => {
     expect((await runWorkload(counter, store(), few)).verdict).toMatchObject({check: 'W-counter', result: 'pass'})

@@ -1,0 +1,105 @@
+// Decides which node gets how many requests under rapid faults.
+import type {NodeId} from '../../base/ids.ts'
+import type {Need} from '../../contracts/capabilities.ts'
+import type {EngineRules} from '../../contracts/engine.ts'
+import type {RapidStep} from '../../faults/rapid/step.ts'
+import {after} from '../../workload/after.ts'
+import type {EveryNode} from '../../workload/every-node/pace.ts'
+import type {Throttle} from '../../workload/throttle.ts'
+import type {LeaderWatch} from './leader-watch.ts'
+
+/** A node that may lead gets so many writes and reads in the time of an election, within these limits. */
+const REQUESTS = {perElection: 5, everyMsMin: 15, everyMsMax: 200}
+const WRITES_IN_BURST = 4
+/** In election times: how long the requests in flight get to end after a heal. */
+const IN_FLIGHT_ELECTIONS = 3
+
+export type ReadRules = Pick<EngineRules, 'highWatermarkMayLag' | 'linearizableReads' | 'localReads'>
+
+export interface RequestContext {
+  /** Sends requests until `stop` is aborted, and resolves once those in flight have ended. */
+  send(target: EveryNode, stop: AbortSignal): Promise<void>
+  /** Controls the lab's own load. */
+  throttle: Pick<Throttle, 'isSuspended'>
+  watch: Pick<LeaderWatch, 'mayLead' | 'writing'>
+  knowsLogEnd: EveryNode['knowsLogEnd']
+  runningBrokers(): NodeId[]
+  electionMs(): number
+  signal: AbortSignal
+}
+
+/**
+ * The reads go to followers too, which an ordinary client does not ask. A follower that serves them from its own copy
+ * reports the end of that copy. Kafka's protocol allows this from Fetch v11 on (`FetchParams.fetchOnlyLeader`), but the
+ * embedded broker, which alone shows its internals, refuses such a read.
+ */
+export function everyNodeKnowsLogEnd(rules: ReadRules, has: (need: Need) => boolean): boolean {
+  if (rules.linearizableReads) return true
+  const mayFetchFromFollower = has('kafka-protocol') && !has('internals')
+  return !rules.localReads && !rules.highWatermarkMayLag && !mayFetchFromFollower
+}
+
+export class RapidRequests {
+  readonly #context: RequestContext
+  readonly #errors: unknown[] = []
+  /** Undefined: every node gets writes. */
+  #writable: readonly NodeId[] | undefined
+  #hasBurst = false
+
+  constructor(context: RequestContext) {
+    this.#context = context
+  }
+
+  /** Runs `work` while requests are sent to every node. */
+  async during<T>(work: () => Promise<T>): Promise<T> {
+    const {electionMs, send, signal} = this.#context
+    const stop = new AbortController()
+    const sending = send(this.#target(), AbortSignal.any([stop.signal, signal])).catch(error => {
+      this.#errors.push(error)
+    })
+    const result = await work().finally(() => {
+      stop.abort()
+      this.#restrictWrites(undefined)
+    })
+    const waited = new AbortController()
+    await Promise.race([sending, after(IN_FLIGHT_ELECTIONS * electionMs(), waited.signal)])
+    waited.abort()
+    this.throwIfFailed()
+    return result
+  }
+
+  /** Changes to the requests of a step, while `inject` puts its faults in force. */
+  async beginStep({hasBurst = false, writesOnlyTo}: RapidStep, inject: () => Promise<void>): Promise<void> {
+    this.#hasBurst = hasBurst
+    // Until the links have changed, a write could be replicated by either the old or the new leader.
+    this.#restrictWrites(writesOnlyTo === undefined ? undefined : [])
+    await inject()
+    if (writesOnlyTo !== undefined) this.#restrictWrites([writesOnlyTo])
+  }
+
+  /** A request may outlast `during`, so an error in sending it may come later. */
+  throwIfFailed(): void {
+    if (this.#errors.length > 0) throw this.#errors[0]
+  }
+
+  #restrictWrites(writable: readonly NodeId[] | undefined): void {
+    this.#writable = writable
+    this.#context.throttle.isSuspended = writable !== undefined
+  }
+
+  #target(): EveryNode {
+    const {electionMs, knowsLogEnd, runningBrokers, watch} = this.#context
+    const {everyMsMax, everyMsMin, perElection} = REQUESTS
+    return {
+      knowsLogEnd,
+      nodes: runningBrokers,
+      mayLead: node => this.#writable?.includes(node) || watch.mayLead(node),
+      writing: node => watch.writing(node),
+      everyMs: () => Math.min(everyMsMax, Math.max(everyMsMin, electionMs() / perElection)),
+      writesAtOnce: node => {
+        if (this.#writable) return this.#writable.includes(node) ? 1 : 0
+        return this.#hasBurst && watch.mayLead(node) ? WRITES_IN_BURST : 1
+      },
+    }
+  }
+}
