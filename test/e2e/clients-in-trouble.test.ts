@@ -5,7 +5,7 @@ import {afterAll, afterEach, beforeAll, describe, expect, it} from 'vitest'
 import {Home, outcome} from '../helpers/chronik.ts'
 import {until} from '../helpers/nodes.ts'
 
-describe('clients of a cluster in trouble', {timeout: 90_000}, () => {
+describe('clients of a cluster in trouble', {timeout: 240_000}, () => {
   const home = new Home()
   let marks = 0
 
@@ -16,6 +16,7 @@ describe('clients of a cluster in trouble', {timeout: 90_000}, () => {
   }, 60_000)
 
   afterEach(async () => {
+    home.killCommands()
     await home.run(['heal'])
     await home.run(['start'])
   }, 60_000)

@@ -171,6 +171,7 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
   beforeAll(() => mkdirSync(tmp))
   afterAll(() => home.remove(), 60_000)
   afterEach(async () => {
+    home.killCommands()
     await noneLeft(home.dir)
     expect(readdirSync(tmp).filter(name => name.startsWith('chronik-'))).toEqual([])
   })
@@ -194,7 +195,8 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
         )
         return child.exitCode !== null || (run && holds(printed, join(home.runs, run))) ? true : undefined
       },
-      {what: 'the moment', withinMs: 60_000, everyMs: 2},
+      // The last moments come after the whole suite, whose speed is not tested here.
+      {what: 'the moment', withinMs: 180_000, everyMs: 2},
     )
     act(child)
     const done = await ended

@@ -67,7 +67,7 @@ const expectReal = (text: string): void => {
   for (const command of commandsIn(text)) expect(whyNot(command), `in: ${text}`).toBeUndefined()
 }
 
-describe('help', {timeout: 120_000}, () => {
+describe('help', () => {
   const home = new Home()
   afterAll(() => home.remove(), 60_000)
 

@@ -18,6 +18,7 @@ export interface Outcome {
 export class Home {
   readonly dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-home-')))
   readonly #bin = join(this.dir, '.bin')
+  readonly #commands = new Set<ChildProcess>()
 
   constructor() {
     mkdirSync(this.#bin)
@@ -57,11 +58,18 @@ export class Home {
   }
 
   start(args: readonly string[], options: {cwd?: string; env?: NodeJS.ProcessEnv} = {}): ChildProcess {
-    return spawn(process.execPath, [program, ...args], {
+    const child = spawn(process.execPath, [program, ...args], {
       cwd: options.cwd ?? this.dir,
       env: {...this.env, ...options.env},
       stdio: ['pipe', 'pipe', 'pipe'],
     })
+    this.#commands.add(child)
+    return child.once('exit', () => this.#commands.delete(child))
+  }
+
+  /** A test that fails or times out can leave commands running, which would slow down or fail the later tests. */
+  killCommands(): void {
+    for (const child of this.#commands) child.kill('SIGKILL')
   }
 
   /** Runs `chronik ARGS` to its end. */
@@ -82,8 +90,9 @@ export class Home {
     return done
   }
 
-  /** Stops every cluster that was started here and removes everything. */
+  /** Stops every command and cluster that was started here and removes everything. */
   async remove(): Promise<void> {
+    this.killCommands()
     const listed = existsSync(this.clusters) ? (await this.run(['cluster', 'ls', '--json'])).stdout : ''
     for (const line of listed.split('\n').filter(Boolean))
       await this.run(['cluster', 'purge', '--yes', '-c', JSON.parse(line).name])
