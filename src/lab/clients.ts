@@ -17,6 +17,7 @@ import {kafkaLogClient} from '../workload/clients/kafka-log-client.ts'
 import {LogClientDriver} from '../workload/clients/log-client-driver.ts'
 import {kafkaNodeFetcher, type NodeFetcher} from '../workload/clients/node-reader.ts'
 import type {Availability} from '../workload/drain.ts'
+import type {StoreCopies} from '../workload/set/store-copies.ts'
 import {FULL_SUPPORT, OWN_CLIENT_SUPPORT, type Support} from '../workload/support.ts'
 import type {LabCluster} from './cluster.ts'
 import {engineClientsOf} from './engine-clients.ts'
@@ -37,6 +38,7 @@ export interface LabClients extends Support, WorkloadAccess {
   /** Opens the engine's own client. Absent if it has none. */
   openOwn?(): CheckedClient
   nodeFetcher(node: NodeId, name: string): NodeFetcher
+  storeCopies?: StoreCopies
   addressOf(node: NodeId): Address
   /** The addresses of the nodes that serve clients and are not paused. */
   bootstrap(): string[]
@@ -54,7 +56,7 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
   const snapshot = cluster.snapshot()
   const malformed = new MalformedResponses()
   const access = accessTo(snapshot, {malformed: malformed.add})
-  const {log: own, workloads: ownClients} = await engineClientsOf(snapshot)
+  const {log: own, workloads: ownClients, storeCopies} = await engineClientsOf(snapshot)
   const support = own ? OWN_CLIENT_SUPPORT : await probe(snapshot, access, malformed)
   const brokers = () => brokersOf(cluster.snapshot()).map(({id, kafka}) => ({id, ...kafka}))
   const source = support.kafkajs ? undefined : new LogClientSource(own ?? kafkaLogClient(access), brokers)
@@ -96,6 +98,7 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
     isUp: node => cluster.snapshot().nodes.some(({id, state}) => id === node && state === 'up'),
     openOwn: own && source && (() => source.open()),
     nodeFetcher: (node, name) => (own && source ? source.open(node) : kafkaNodeFetcher(access, addressOf(node), name)),
+    storeCopies: storeCopies?.(brokers),
     driver: () =>
       source
         ? new LogClientDriver(source, Math.max(CREATE_MS, cluster.failoverTimeoutMs))

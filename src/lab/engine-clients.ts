@@ -6,6 +6,7 @@ import {portsFrom} from '../engines/defined/node.ts'
 import {ATTACHED, engineOf} from '../engines/index.ts'
 import {readSpec} from '../supervisor/files/spec.ts'
 import type {WorkloadClients} from '../workload/client-interfaces.ts'
+import type {StoreCopies} from '../workload/set/store-copies.ts'
 import {ValueSets} from '../workload/set/value-set.ts'
 
 export interface EngineClients {
@@ -13,6 +14,8 @@ export interface EngineClients {
   log?: LogClientFactory
   /** What `log` has written, if the engine has no log. */
   sets?: ValueSets
+  /** Present if those values are in a key-value store. */
+  storeCopies?(brokers: () => readonly Broker[]): StoreCopies
   workloads: WorkloadClients
 }
 
@@ -34,7 +37,12 @@ async function setClients({kv, queue}: WorkloadClients): Promise<Omit<EngineClie
   const sets = new ValueSets()
   if (kv) {
     const {setsInStore} = await import('../workload/set/in-store.ts')
-    return {sets, log: async brokers => setsInStore(await kv(brokers), sets, async () => kv(brokers))}
+    const {StoreCopies} = await import('../workload/set/store-copies.ts')
+    return {
+      sets,
+      log: async brokers => setsInStore(await kv(brokers), sets, async () => kv(brokers)),
+      storeCopies: brokers => new StoreCopies(kv, brokers, sets),
+    }
   }
   if (!queue) return {}
   const {setsInQueue} = await import('../workload/set/in-queue.ts')

@@ -300,6 +300,7 @@ async function onCluster(
     fetcher: node => clients.nodeFetcher(node, `replica-of-n${node}`),
     replicationFactor: () => load.replicas,
     readsLocally: clients.openOwn === undefined || rules.localReads === true,
+    storeCopies: clients.storeCopies,
     diskRecords: () => labCluster.nodeDisks.records,
   })
   const context: LabRun = new LabRun({

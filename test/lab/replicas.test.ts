@@ -15,6 +15,9 @@ async function compare(
     book = written(),
     reads = 'serves',
     hasDisks = false,
+    hasReadReplica = false,
+    onRead = (_node: number): void => undefined,
+    failoverTimeoutMs = 1,
     faults = [] as object[],
     starts = [] as object[],
     exits = [] as object[],
@@ -38,7 +41,7 @@ async function compare(
     nodes,
     brokers: nodes,
     isTemporary: true,
-    failoverTimeoutMs: 1,
+    failoverTimeoutMs,
     has: (need: string) => need !== 'partition-leaders',
     node: (id: number) => nodes[id - 1],
     snapshot: () => snapshot,
@@ -73,6 +76,13 @@ async function compare(
       },
       close() {},
     }),
+    storeCopies: {
+      async read(node) {
+        const records = new Map(recordsOf(node).map(r => [r.offset, r.value]))
+        onRead(node)
+        return hasReadReplica ? {records} : undefined
+      },
+    },
     diskRecords: () =>
       hasDisks ? dir => () => ({records: new Map(recordsOf(Number(dir)).map(r => [r.offset, r.value]))}) : undefined,
   })
@@ -91,6 +101,22 @@ describe('the way to read a replica', () => {
     expect(await compare([LOG, LOG, LOG], {reads, hasDisks})).toMatchObject({result: 'pass', sources, killed, left: []})
     const lacking = await compare([LOG, LOG, {0: 'a', 2: 'c'}], {reads, hasDisks})
     expect(lacking).toMatchObject({result: 'fail', nodes: [3], seen: expect.stringContaining('t/0 offset 1')})
+  })
+
+  it.each(['refuses', 'forwards'])('is readReplica, if a follower %s other reads', async reads => {
+    const options = {reads, hasReadReplica: true}
+    const sources = ['node', 'node', 'node']
+    expect(await compare([LOG, LOG, LOG], options)).toMatchObject({result: 'pass', sources, killed: []})
+    expect(await compare([LOG, LOG, {0: 'a', 2: 'c'}], options)).toMatchObject({result: 'fail', nodes: [3], killed: []})
+  })
+
+  it('waits for a key that the copy of a store lacks, although it has a later one', async () => {
+    const copies: Array<Record<number, string>> = [LOG, LOG, {0: 'a', 2: 'c'}]
+    const onRead = (node: number): void => {
+      copies[node - 1] = LOG
+    }
+    const options = {reads: 'refuses', hasReadReplica: true, onRead, failoverTimeoutMs: 100}
+    expect(await compare(copies, options)).toMatchObject({result: 'pass', killed: []})
   })
 
   it('starts a killed leader only after the next kill, so that it does not win again', async () => {

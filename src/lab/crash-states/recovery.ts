@@ -184,6 +184,7 @@ export async function checkReplicas({cluster, timeline, options}: Session): Prom
       cluster.hasOwnClient ? cluster.clients.open(node) : kafkaNodeFetcher(cluster.access, addressOf(node), 'replica'),
     replicationFactor: () => options.about.replicas,
     readsLocally: !cluster.hasOwnClient || contractOf(lab.snapshot()).rules.localReads === true,
+    storeCopies: cluster.storeCopies,
     diskRecords: () => lab.nodeDisks.records,
   })
   if (comparison.pending().length === 0) return []

@@ -25,6 +25,7 @@ import {signalProcess} from '../../supervisor/processes/process-id.ts'
 import {takeDown} from '../../supervisor/take-down.ts'
 import {LogClientSource} from '../../workload/clients/checked-client.ts'
 import {kafkaLogClient} from '../../workload/clients/kafka-log-client.ts'
+import type {StoreCopies} from '../../workload/set/store-copies.ts'
 import {labClients} from '../clients.ts'
 import {LabCluster} from '../cluster.ts'
 import {type EngineClients, engineClientsOf} from '../engine-clients.ts'
@@ -57,6 +58,7 @@ export class TracedCluster {
   readonly nodes: readonly TracedNode[]
   readonly access: Access
   readonly clients: LogClientSource
+  readonly storeCopies: StoreCopies | undefined
   readonly hasOwnClient: boolean
   timeouts: AdaptiveTimeouts
   /** In how many recoveries no node has reported its term without its peers. -Infinity once one has. */
@@ -73,7 +75,7 @@ export class TracedCluster {
     {client, snapshot, dir}: NewCluster,
     lab: LabCluster,
     book: EvidenceBook,
-    {log: own, sets}: EngineClients,
+    {log: own, sets, storeCopies}: EngineClients,
   ) {
     this.#sets = sets
     this.#supervisor = client
@@ -97,6 +99,7 @@ export class TracedCluster {
     this.hasOwnClient = own !== undefined
     const brokers = brokersOf(snapshot).map(({id, kafka}) => ({id, ...kafka}))
     this.clients = new LogClientSource(own ?? kafkaLogClient(this.access), () => brokers)
+    this.storeCopies = storeCopies?.(() => brokers)
   }
 
   static async of(cluster: NewCluster, signal: AbortSignal): Promise<TracedCluster> {

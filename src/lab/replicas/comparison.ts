@@ -1,6 +1,6 @@
 // Reads every replica of every partition that has a final read. judge/checks/replicas.ts decides on the results.
 
-import type {GroupName, NodeId} from '../../base/ids.ts'
+import {type GroupName, type NodeId, splitGroupName} from '../../base/ids.ts'
 import type {NodeView} from '../../contracts/supervisor-protocol.ts'
 import {lastingDamage} from '../../judge/damage.ts'
 import type {EvidenceSet, ReplicaReading, ReplicaSource} from '../../judge/evidence.ts'
@@ -9,6 +9,7 @@ import {replicasOf} from '../../judge/replicas.ts'
 import {wasDeleted} from '../../judge/topic-orders.ts'
 import {after} from '../../workload/after.ts'
 import type {NodeFetcher} from '../../workload/clients/node-reader.ts'
+import type {StoreCopies} from '../../workload/set/store-copies.ts'
 import type {Cluster, LabContext, NodeHandle} from '../api.ts'
 import {leaderIn, without} from '../damage/serve.ts'
 import {type DiskRecords, type ReplicaContent, readFromNode} from './readers.ts'
@@ -28,6 +29,8 @@ export interface ComparisonContext extends Pick<LabContext, 'cluster' | 'signal'
   replicationFactor(): number
   /** A node that responds to a read serves its own copy, and does not forward the request. */
   readsLocally: boolean
+  /** Present if the records are values in a key-value store. */
+  storeCopies?: Pick<StoreCopies, 'read'>
   /** Undefined: records cannot be read from a disk. */
   diskRecords(): DiskRecords | undefined
 }
@@ -68,6 +71,7 @@ export class ReplicaComparison {
     // A broker whose partitions have leaders sends reads to them, unless it is known not to.
     if (readsLocally || !this.#cluster.has('partition-leaders'))
       await this.#fromNodes(replicas, readsLocally ? 'node' : 'client')
+    await this.#fromStoreCopies(replicas.filter(isUnconfirmed))
     // A compacted log may keep its oldest records outside the log files.
     if (diskRecords)
       await this.#fromDisks(
@@ -108,6 +112,24 @@ export class ReplicaComparison {
   #fromNodes(replicas: readonly Replica[], source: ReplicaSource): Promise<void> {
     return this.#retry(replicas, async open => {
       await Promise.all(open.map(async r => this.#record(r, source, await this.#fetch(r))))
+      return open.filter(r => r.reading.isBehind)
+    })
+  }
+
+  /** Keys are not read in the order of their writes, so a copy that lags may lack any of them. */
+  async #fromStoreCopies(replicas: readonly Replica[]): Promise<void> {
+    const {storeCopies} = this.#context
+    if (!storeCopies) return
+    const read = async (replica: Replica): Promise<void> => {
+      const content = await storeCopies.read(replica.node, splitGroupName(replica.log.group))
+      if (!content) return
+      this.#record(replica, 'node', content)
+      const {reading} = replica
+      if ('error' in content && reading.source === undefined) reading.unread = `cannot be read: ${content.error}`
+      reading.isBehind = reading.differing > 0 && reading.differences.every(({value}) => value === undefined)
+    }
+    await this.#retry(replicas, async open => {
+      await Promise.all(open.map(read))
       return open.filter(r => r.reading.isBehind)
     })
   }

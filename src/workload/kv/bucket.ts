@@ -5,7 +5,7 @@ import type {KvClient} from './client.ts'
 export type Context = WorkloadContext<KvClient>
 export type KvCall = CallOf<KvClient>
 
-const KEYS_PER_PAGE = 500
+export const KEYS_PER_PAGE = 500
 
 export function hasStaleReads(calls: readonly KvCall[]): boolean {
   return calls.some(call => call.f === 'create' && call.value?.staleReads)

@@ -42,6 +42,8 @@ export function setsInStore(store: KvClient, sets: ValueSets, open?: () => Promi
   }
 }
 
-function addressOf({name: bucket}: ValueSet, value: string): KvAddress {
-  return {bucket, key: `${bucket}.${createHash('sha1').update(value).digest('hex').slice(0, 16)}`}
+/** The keys are spread over 256 prefixes, because one `readReplica` returns a limited number of them. */
+export function addressOf({name: bucket}: ValueSet, value: string): KvAddress {
+  const hash = createHash('sha1').update(value).digest('hex')
+  return {bucket, key: `${bucket}.${hash.slice(0, 2)}.${hash.slice(2, 16)}`}
 }

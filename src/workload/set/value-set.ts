@@ -109,6 +109,11 @@ export class ValueSet {
     return {records, next, end: this.#end()}
   }
 
+  /** The elements that a read of the whole set would look up. */
+  readable(): Array<{offset: number; element: Element}> {
+    return this.#batchFrom(0, this.#end(), Infinity)
+  }
+
   #batchFrom(from: number, end: number, size: number): Array<{offset: number; element: Element}> {
     const batch = []
     for (let offset = from; offset < end && batch.length < size; offset++) {
