@@ -371,6 +371,11 @@ export interface EngineDefinition<Port extends string = never> extends Deprecate
    * library, for example under a debugger. Network faults then need `advertise`.
    */
   intercept?: boolean
+  /**
+   * The working directory, which must exist. Return `node.dir` for a program that stores its data there. A relative
+   * path is relative to the engine file. Default: the cluster's directory, which all nodes share.
+   */
+  cwd?(node: EngineNode<Port>): string
   /** Environment variables, in addition to PATH, HOME, TMPDIR, TZ and the locale. */
   env?(node: EngineNode<Port>): Record<string, string | number | Address>
   /** The text of `node.configFile`, written before every start. */

@@ -87,6 +87,8 @@ export interface EngineCluster {
 export interface NodeLaunch {
   command: string
   args: string[]
+  /** The working directory. Default: that of the cluster. */
+  cwd?: string
   /** Environment variables, in addition to those that every node gets. */
   env?: Record<string, string>
   /** True for programs that do not exit when their supervisor dies: a guard process kills them. */

@@ -16,6 +16,7 @@ export interface Exit {
 export interface NodeLaunch {
   dir: string
   command: string[]
+  cwd?: string
   env: Record<string, string>
   /** By their paths in `dir`. */
   files: Record<string, string>

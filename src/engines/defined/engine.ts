@@ -1,5 +1,5 @@
 // Implements the supervisor's `Engine` for a definition of `chronik/engine`.
-import {closeSync, existsSync, mkdirSync, openSync, readSync, rmSync, writeFileSync} from 'node:fs'
+import {closeSync, existsSync, mkdirSync, openSync, readSync, rmSync, statSync, writeFileSync} from 'node:fs'
 import {dirname, join, resolve} from 'node:path'
 import {ChronikError, EXIT, messageOf, UsageError} from '../../base/errors.ts'
 import {shellWord} from '../../base/shell-word.ts'
@@ -12,7 +12,7 @@ import {withInterception} from './interception.ts'
 import {LeaderReports} from './leader-reports.ts'
 import {membershipOf} from './membership.ts'
 import {MonitoredProcess} from './monitored-process.ts'
-import {nodeOf, portsFrom, portsOf} from './node.ts'
+import {nodeOf, portsFrom, portsOf, workingDirectoryOf} from './node.ts'
 
 /** `file`: the engine file that the definition comes from. */
 export function engineFrom<Port extends string>(name: string, typed: Definition<Port>, file?: string): Engine {
@@ -100,7 +100,12 @@ async function launchOf(definition: Definition, node: EngineNode<string>, file?:
   const env = Object.entries(definition.env?.(node) ?? {}).map(([name, value]) => [name, String(value)])
   // A user's command may be any wrapper, such as `go run`.
   const launcher = file !== undefined || isScript(program)
-  return {command, args, env: Object.fromEntries(env), guarded: true, launcher, shown}
+  const cwd = workingDirectoryOf(definition, node, file)
+  if (cwd !== undefined && !statSync(cwd, {throwIfNoEntry: false})?.isDirectory()) {
+    const message = `Cannot start n${node.number}: cwd() returned ${cwd}, which is no directory. format() can create it.`
+    throw new ChronikError('CHRONIK_ENGINE_MISSING', EXIT.environment, message)
+  }
+  return {command, args, cwd, env: Object.fromEntries(env), guarded: true, launcher, shown}
 }
 
 function isScript(program: string): boolean {

@@ -1,7 +1,7 @@
 // Translates the supervisor's configuration of a node into what an engine definition sees.
 import {randomBytes} from 'node:crypto'
 import {readFileSync} from 'node:fs'
-import {join} from 'node:path'
+import {dirname, join, resolve} from 'node:path'
 import type {NodeId} from '../../base/ids.ts'
 import type {EnginePorts} from '../../contracts/engine.ts'
 import {ALL_VOTE_MAX, NODE_NUMBER_MAX} from '../../contracts/first-members.ts'
@@ -102,6 +102,11 @@ export function nodeOf(definition: Definition, config: Configured, {dir, options
     settings: config.settings,
     options,
   }
+}
+
+/** `file`: the engine file. Undefined: the definition leaves the directory to chronik. */
+export function workingDirectoryOf({cwd}: Definition, node: EngineNode<string>, file = ''): string | undefined {
+  return cwd && resolve(dirname(file), cwd(node))
 }
 
 function address(host: string, port: number): Address {

@@ -99,6 +99,7 @@ const DEFINITION = object({command: func}, {
   ports: list(text.check(z.regex(/^(?!(client|peer)$)./, 'a name other than client and peer'))).check(
     z.maxLength(8, 'at most 8 names'),
   ),
+  cwd: func,
   env: func,
   config: func,
   files: func,
@@ -257,6 +258,7 @@ function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.Z
     command: COMMAND,
     nodeId: id,
     env: z.record(text, word, 'an object'),
+    cwd: text,
     config: text,
     files: z.record(fileName, text, 'an object whose keys are file names without a slash'),
     format: z.unknown(),

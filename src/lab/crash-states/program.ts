@@ -33,9 +33,10 @@ export async function programOf({dir}: ClusterSnapshot): Promise<Program> {
     const launch = await engine.launch({...config, unsyncedDir: undefined}, {dir, options, plant: spec.plant})
     const variables = Object.entries(launch.env ?? {}).map(([name, value]) => `${name}=${value}`)
     const words = [...(variables.length > 0 ? ['env', ...variables] : []), launch.command, ...launch.args]
-    const command = redactArguments(words)
+    const program = redactArguments(words)
       .shown.map(word => relocated(word, dir))
       .join(' ')
+    const command = launch.cwd === undefined ? program : `(cd ${relocated(launch.cwd, dir)} && exec ${program})`
     nodes.push({id: config.node, command, address: `${config.kafka.host}:${config.kafka.port}`})
     for (const name of configFiles(dir, `node${config.node}.conf`))
       files[`config/${name}`] = redactText(readFileSync(join(dir, name), 'utf8')).shown.replaceAll(dir, WORK)

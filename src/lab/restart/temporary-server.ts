@@ -9,7 +9,7 @@ import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import type {Restart} from '../../contracts/restart-case.ts'
 import type {EngineNode} from '../../engines/api.ts'
 import type {Definition} from '../../engines/defined/definition.ts'
-import {nodeOf} from '../../engines/defined/node.ts'
+import {nodeOf, workingDirectoryOf} from '../../engines/defined/node.ts'
 import type {Engine, EngineCluster} from '../../engines/engine.ts'
 import type {Exit, NodeLaunch, Server} from '../../restart/server.ts'
 import type {SupervisorClient} from '../../supervisor/client.ts'
@@ -108,6 +108,7 @@ export class TemporaryServer implements Server {
       launches.push({
         dir,
         command: (await command(node)).map(word => placed(String(word))),
+        cwd: workingDirectoryOf(this.#definition, node, options.file?.path),
         env: Object.fromEntries(Object.entries(env?.(node) ?? {}).map(([name, value]) => [name, String(value)])),
         files: {...(config && {[node.configFile]: config(node)}), ...Object.fromEntries(further)},
         dataDir: node.dir,

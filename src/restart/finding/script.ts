@@ -25,6 +25,7 @@ for (const [at, node] of $nodes.entries()) {
   const formatted = $path.join($here, \`n\${at + 1}\`)
   if ($fs.existsSync(formatted)) $fs.cpSync(formatted, place(node.dataDir), {recursive: true})
   node.command = node.command.map(place)
+  node.cwd &&= place(node.cwd)
   node.env = JSON.parse(place(JSON.stringify(node.env)))
 }
 process.on('SIGINT', () => process.exit(130))
@@ -45,7 +46,7 @@ async function $retry(work) {
 async function $start() {
   for (const node of $nodes.filter(({child}) => !child)) {
     const stdio = ['ignore', ...Array(2).fill(process.env.VERBOSE ? 'inherit' : 'ignore')]
-    node.child = $spawn(node.command[0], node.command.slice(1), {env: {...process.env, ...node.env}, stdio, detached: true})
+    node.child = $spawn(node.command[0], node.command.slice(1), {cwd: node.cwd, env: {...process.env, ...node.env}, stdio, detached: true})
     node.exited = new Promise(resolve => node.child.on('exit', resolve)).then(code => {
       node.child = undefined
       if (node.isEnding) return

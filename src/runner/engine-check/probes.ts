@@ -1,3 +1,4 @@
+import {join} from 'node:path'
 import {messageOf} from '../../base/errors.ts'
 import {formatDuration} from '../../base/units.ts'
 import type {Lacks} from '../../contracts/capabilities.ts'
@@ -5,19 +6,23 @@ import type {EngineContract} from '../../contracts/engine.ts'
 import {udpNotice} from '../../contracts/faults.ts'
 import type {ClusterSnapshot, NodeView} from '../../contracts/supervisor-protocol.ts'
 import {mistakeIn} from '../../engines/defined/mistakes.ts'
+import {DATA} from '../../engines/defined/node.ts'
 import {contractOf, ownDiskReader} from '../../engines/index.ts'
 import {damageableFiles} from '../../evidence/node-files.ts'
 import {readNode} from '../../inspect/node.ts'
 import {clientPorts} from '../../io/node/client-ports.ts'
 import {given} from '../../io/node/given-time.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
+import {filesBelow} from '../../io/node/undo-journal/files-below.ts'
 import {hasJournal, readHeader} from '../../io/node/undo-journal/journal.ts'
+import {whyDataIsOutside} from '../../io/node/undo-journal/outside-data.ts'
 import {count, hardStateWords} from '../../judge/words.ts'
 import {describeStorm, LONGER_TIMEOUTS, type Storm, TermRises} from '../../lab/elections/storm.ts'
 import {engineClientsOf} from '../../lab/engine-clients.ts'
 import {MalformedResponses} from '../../lab/malformed-responses.ts'
 import {accessTo} from '../../supervisor/access.ts'
 import type {SupervisorClient} from '../../supervisor/client.ts'
+import {unsyncedDirOf} from '../../supervisor/files/spec.ts'
 import {quotedOutput} from '../../supervisor/processes/started.ts'
 import {type CheckedClient, LogClientSource} from '../../workload/clients/checked-client.ts'
 import {kafkaLogClient} from '../../workload/clients/kafka-log-client.ts'
@@ -31,6 +36,8 @@ const RETRY_MS = 100
 const FAILOVER_DELAY_MS = 60
 /** A probe gives up after an election storm of this length, by the wall clock, which the program's timeouts follow. */
 const STORM_MS_MAX = 15_000
+const USE_NODE_DIR =
+  'Pass `node.dir` to the program. If it stores data in its working directory, add `cwd: node => node.dir`.'
 
 /** Each probe returns what it observed, or throws the reason why the part does not work. */
 export class EngineProbes {
@@ -191,6 +198,20 @@ export class EngineProbes {
     await this.#supervisor.act({do: 'start'})
     await this.#readBack()
     return `all nodes were killed; the record was read back after ${formatDuration(performance.now() - beganMs)}`
+  }
+
+  /** A power loss, a crash state, a wipe and damage change only the node's directory, and would miss other data. */
+  dataDirectory(): string {
+    const {dir, engineFile, nodes} = this.#cluster
+    for (const {id, dataDir} of nodes) {
+      const side = unsyncedDirOf(dir, id)
+      const why = hasJournal(side) ? whyDataIsOutside(dataDir, side) : undefined
+      if (why !== undefined) throw new Error(`n${id} stores data outside its directory: ${why}. ${USE_NODE_DIR}`)
+    }
+    const files = nodes.flatMap(({dataDir}) => filesBelow(engineFile ? join(dataDir, DATA) : dataDir))
+    if (files.length === 0)
+      throw new Error(`the record has survived a restart, but no node has a file in its directory. ${USE_NODE_DIR}`)
+    return `${count(files.length, 'file')} in the nodes' directories`
   }
 
   async powerLoss(): Promise<string> {

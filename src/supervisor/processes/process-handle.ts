@@ -164,7 +164,7 @@ export class ProcessHandle extends NodeHandle {
       ...launch.env,
     }
     this.#processes.intend(this.config.node)
-    const child = started(command, args, {log, env, cwd: this.#dir, detached: isLauncher})
+    const child = started(command, args, {log, env, cwd: launch.cwd ?? this.#dir, detached: isLauncher})
     closeSync(log)
     this.#child = child
     this.#portTaken = false

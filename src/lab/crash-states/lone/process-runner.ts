@@ -95,7 +95,7 @@ export class ProcessRunner implements LoneRunner<Node> {
     ]
     const child = execa(...guarded(launch, {withGroup: true, mark}), {
       stdio: ['pipe', log, log, 'pipe'],
-      cwd: this.#dir,
+      cwd: launch.cwd ?? this.#dir,
       env: {...inheritedEnvironment(), ...launch.env},
       extendEnv: false,
       detached: true,
