@@ -87,10 +87,13 @@ type OpenStep = StepReport & {
   ranOut: WaitLimits['ranOut']
   /** Begun by a check that a lab made outside of its steps; the next step ends it. */
   betweenSteps: boolean
+  /** The searches and the rapid faults do not measure with the lab's clock. */
+  notesWallTimes?: true
 }
 
 /** Checks that fail if an awaited event has not happened yet. */
 const AFTER_A_WAIT: ReadonlySet<Verdict['check']> = new Set(['E', 'L8r', 'L9', 'L9a'])
+const DURATION = /\d ?m?s\b/
 
 /** One execution of a lab: its steps, checks and timings. Each is emitted as it happens. */
 export class LabRun implements LabContext {
@@ -319,6 +322,7 @@ export class LabRun implements LabContext {
     if (unmet || !this.#newRapidFaults) throw lacks(unmet?.reason ?? 'rapid faults need a cluster')
     const rapid = this.#newRapidFaults()
     this.rapidRuns.push(rapid)
+    if (this.#open) this.#open.notesWallTimes = true
     return rapid.run(spec)
   }
 
@@ -613,6 +617,7 @@ export class LabRun implements LabContext {
   /** Adds a verdict about other clusters, which the state of the lab's own cannot explain. */
   foundElsewhere(title: string, judgement: Judgement): void {
     this.#add({...this.#own(title), ...judgement, onAnyMachine: true})
+    if (this.#open) this.#open.notesWallTimes = true
   }
 
   /** The common fields of a verdict for the lab's own assertion. */
@@ -720,8 +725,10 @@ export class LabRun implements LabContext {
     if (paused) this.found('the cluster keeps up with the load', paused)
     this.#open = undefined
     this.#killTraces?.inStep(undefined)
-    const {beganMs, beganWallMs, mark: _, betweenSteps: __, ranOut: ___, ...rest} = step
+    const {beganMs, beganWallMs, notesWallTimes, mark: _, betweenSteps: __, ranOut: ___, ...rest} = step
     const report: StepReport = {...rest, atMs: Math.round(beganMs), tookMs: Math.round(performance.now() - beganWallMs)}
+    if (!notesWallTimes && DURATION.test(step.note))
+      report.withheldMs = Math.max(0, Math.round(report.tookMs - (this.now() - beganMs)))
     // A step may only prepare the next one.
     const isUnchecked = report.checks.length === 0 && !this.signal.aborted
     report.result = isUnchecked ? 'not applicable' : worstOfStep(report.checks, {endedEarly: this.signal.aborted})

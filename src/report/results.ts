@@ -19,6 +19,8 @@ export interface StepReport {
   tookMs: number
   /** Shown after the step's result: `election 158 ms, writes blocked 190 ms`. */
   note: string
+  /** How much of `tookMs` the lab's clock has left out as waits for a CPU. Present if `note` has times of that clock. */
+  withheldMs?: number
   /** Present if its fault came at another moment than it intended. */
   missed?: string
   checks: NumberedVerdict[]

@@ -4,7 +4,7 @@ import {isViolation, outcomeOf, type WithResult, worstLoss, worstOfStep} from '.
 import {hardStateWords} from '../judge/words.ts'
 import type {Report, SideBySide} from './report.ts'
 import type {NumberedVerdict} from './results.ts'
-import {seconds, TIME_WORDS} from './text.ts'
+import {seconds, TIME_WORDS, waitedRow} from './text.ts'
 
 const NOT_MEASURED = '-'
 
@@ -28,6 +28,8 @@ export function sideBySide(reports: readonly Report[]): SideBySide {
   for (const name of Object.keys(TIME_WORDS))
     if (reports.some(r => r.times[name] !== undefined))
       row(TIME_WORDS[name], r => (r.times[name] === undefined ? NOT_MEASURED : timeWords(r.times[name])))
+  const waited = waitedRow(reports)
+  if (waited) rows.push(waited)
   row('writes acknowledged', r => (r.load ? String(r.load.acknowledged) : NOT_MEASURED))
   if (reports.some(r => r.loss)) row('records lost', r => (r.records ? String(r.records.lost) : NOT_MEASURED))
   const nodes = [...new Set(reports.flatMap(r => r.table.map(t => t.node)))].sort((a, b) => a - b)

@@ -14,7 +14,16 @@ import {countsOf, type Report, runName, verdictsOf} from './report.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from './results.ts'
 import type {Concluded} from './run-work.ts'
 import {topicsOfService} from './service-name.ts'
-import {atRun, beforeCoverage, clusterWords, compareStates, openWorkList, resultLine, seconds} from './text.ts'
+import {
+  atRun,
+  beforeCoverage,
+  clusterWords,
+  compareStates,
+  openWorkList,
+  resultLine,
+  seconds,
+  waitedShare,
+} from './text.ts'
 
 /** The characters of detail that are shown for each failure after the first. */
 const SHORT = 100
@@ -98,6 +107,9 @@ export function stepLines(step: StepReport, look: Look): string[] {
     ? besideOrBelow(head + totals, rest, look)
     : besideOrBelow(head, totals + rest, look)
   const removed = describeRemoved(step.powerLosses)
+  const waited = rest && !notPassed && waitedShare(step.tookMs, step.withheldMs)
+  if (waited)
+    lines.push(...hanging(INDENT, `these times leave out waits for a CPU: ${waited} of the step`, look.columns))
   return [...lines, ...loss, ...(removed ? hanging(INDENT, oneLine(removed), look.columns) : [])]
 }
 

@@ -30,7 +30,7 @@ class Shell {
     return stdout
       .replaceAll(this.home.dir, '~')
       .replaceAll(cacheDir(), '~/.cache/chronik')
-      .replace(/^this machine is busy.*\n/gm, '')
+      .replace(/^(this machine is busy| +these times leave out waits).*\n/gm, '')
   }
 }
 

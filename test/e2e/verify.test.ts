@@ -25,7 +25,8 @@ describe('verify recovery', () => {
     expect(`${done.stdout}\n${done.stderr}`).toMatch(/101 passed, 0 failed, 0 unknown/)
     expect(done.code).toBe(0)
     expect(withoutProgress(done.stderr)).toBe('')
-    const lines = done.stdout.trimEnd().split('\n')
+    const printed = done.stdout.trimEnd().split('\n')
+    const lines = printed.filter(line => !line.includes('leave out waits for a CPU'))
     expect(lines[0]).toBe(`recovery on a temporary cluster: 3 nodes, embedded, seed ${SEED} (default is not touched)`)
     expect(lines[1]).toMatch(/^PASS {2}1 {2}follower killed, rejoins {6}\d+ checks +\d+\.\d s +rejoin \d+\.\d s$/)
     expect(lines[2]).toMatch(
@@ -80,7 +81,7 @@ describe('verify recovery', () => {
       'report.xml',
     ])
     const shown = await home.ok('report', 'show')
-    expect(shown.stdout.split('\n').slice(0, 9)).toEqual(lines.slice(0, 9))
+    expect(shown.stdout.split('\n').slice(0, 9)).toEqual(printed.slice(0, 9))
     const listed = await home.ok('report', 'ls', '--json')
     expect(JSON.parse(listed.stdout.split('\n')[0])).toMatchObject({suite: 'recovery', result: 'pass', seed: SEED})
   })

@@ -5,7 +5,7 @@ import {tildePath} from '../../cli/status-table.ts'
 import {columns} from '../../cli/terminal.ts'
 import {compare} from '../../report/compare.ts'
 import type {Report} from '../../report/report.ts'
-import {countsLine, runOutcome, seconds, TIME_WORDS} from '../../report/text.ts'
+import {countsLine, runOutcome, seconds, TIME_WORDS, waitedRow} from '../../report/text.ts'
 import {findRun, type RunEntry} from '../../runner/runs.ts'
 
 export default class ReportCompare extends BaseCommand {
@@ -41,8 +41,10 @@ export default class ReportCompare extends BaseCommand {
           ...found.checks.map(c => [c.check, c.a ?? '-', c.b ?? '-', oneLine(`${c.step}: ${c.title}`)]),
         ]),
       )
+    const waited = waitedRow([a.report, b.report])
     const rows = [
       ...found.times.map(t => [oneLine(TIME_WORDS[t.name] ?? t.name), ms(t.a), ms(t.b), change(t.a, t.b)]),
+      ...(waited ? [[...waited, '']] : []),
       ...found.load.map(l => [`load: ${l.name}`, String(l.a ?? '-'), String(l.b ?? '-'), change(l.a, l.b)]),
     ]
     if (rows.length > 0) this.out(columns([['FIGURE', 'A', 'B', 'B/A'], ...rows]))
