@@ -320,7 +320,9 @@ function isCopying(state: ClusterState, group: string, source: number): boolean 
   return state.readings.some(({node}) => {
     const own = reportOf(node)
     // A member of a Raft group begins to copy once it has learned of a commit.
-    if (node === source || !own?.replicas.includes(node) || state.of(node, group)?.commit === 0) return false
+    const raft = state.of(node, group)
+    const knowsNoCommit = raft?.commit === 0 && !raft.unreported?.includes('commit')
+    if (node === source || !own?.replicas.includes(node) || knowsNoCommit) return false
     return !own.isr.includes(node) || (own.highWatermark === 0 && (reportOf(source)?.highWatermark ?? 0) > 0)
   })
 }

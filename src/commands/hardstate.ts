@@ -2,6 +2,7 @@ import {Flags, type Interfaces} from '@oclif/core'
 import type {ExitCode} from '../base/errors.ts'
 import {hardState, printHistory} from '../cli/wal/hardstate.ts'
 import {InspectCommand, logFlags, readerFlag} from '../cli/wal/inspect-command.ts'
+import {reportedIndexes} from '../contracts/reported-indexes.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import {readCluster} from '../supervisor/registry.ts'
 
@@ -25,7 +26,7 @@ export default class HardState extends InspectCommand {
         connection ??= this.connect()
         const readings = await (await connection)?.ask([node])
         const found = readings?.[0]?.live?.groups.find(g => g.group === group)
-        return found && {term: found.term, vote: found.vote, commit: found.commit}
+        return found && {term: found.term, vote: found.vote, commit: reportedIndexes(found).commit}
       })
     } finally {
       const client = await connection

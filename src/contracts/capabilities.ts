@@ -1,4 +1,5 @@
 import type {Capability, EngineContract, EngineFault} from './engine.ts'
+import {NO_COMMIT_INDEX} from './reported-indexes.ts'
 import type {WorkloadName} from './workload-names.ts'
 
 export type {Capability}
@@ -19,6 +20,7 @@ export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly N
   'raft-state': {absent: 'no Raft state'},
   leader: {absent: 'no known leader'},
   'per-node-state': {absent: 'no per-node Raft state', requires: ['raft-state']},
+  'commit-index': {absent: 'no commit index', requires: ['raft-state']},
   'partition-raft': {absent: 'no Raft state of partitions', requires: ['raft-state']},
   'partition-leaders': {absent: 'no partition leaders'},
   'replica-state': {absent: 'no replica state'},
@@ -92,8 +94,15 @@ export function lacksOfEngine({cannot, hasGeneratedCalls, lacks: listed, rules}:
   if (lacks.internals && !rules.conformsWith)
     lacks.conformance ??= "this engine does not promise Kafka's exact responses"
   const showsIsr = rules.catchesUpByIsr && lacks['partition-leaders'] === undefined
-  if (lacks['raft-state'] !== undefined && !showsIsr) lacks['replica-state'] ??= lacks['raft-state']
+  const noProgress = lacks['raft-state'] ?? lacks['commit-index']
+  if (noProgress !== undefined && !showsIsr) lacks['replica-state'] ??= noProgress
   return lacks
+}
+
+/** What an engine lacks in addition, once its nodes turn out to report no commit index. */
+export function lacksWithoutCommitIndex(contract: EngineContract): Lacks {
+  const lacks = lacksOfEngine({...contract, lacks: {...contract.lacks, 'commit-index': NO_COMMIT_INDEX}})
+  return {'commit-index': lacks['commit-index'], 'replica-state': lacks['replica-state']}
 }
 
 /** On lossy disks, chronik intercepts the file operations of any broker that it starts, and can make them fail. */

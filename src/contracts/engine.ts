@@ -27,6 +27,8 @@ export type Capability =
   | 'leader'
   /** Each node reports that state itself, rather than the leader for all of them. */
   | 'per-node-state'
+  /** That state includes the commit index. */
+  | 'commit-index'
   /** Every partition is a Raft group whose state the nodes report. */
   | 'partition-raft'
   /** Leader, replicas and ISR of each partition. */

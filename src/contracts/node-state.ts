@@ -87,6 +87,11 @@ export interface GroupState extends MembersInForce {
   applied: Index
   firstIndex: Index
   lastIndex: Index
+  /**
+   * What the engine's `state` has left out. Without `commit`, that and `applied` are 0. Without `lastIndex`, that and
+   * `synced` equal `commit`.
+   */
+  unreported?: Array<'commit' | 'lastIndex'>
   /** The term of the last entry. Absent: not reported. */
   lastTerm?: Term
   /** The last index that this node has fsynced. */
@@ -219,6 +224,7 @@ export interface GroupChange {
   commit: Index
   applied: Index
   lastIndex: Index
+  unreported?: GroupState['unreported']
   lastTerm?: Term
   synced: Index
   syncedTerm?: Term

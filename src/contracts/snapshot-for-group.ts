@@ -1,5 +1,6 @@
 import {METADATA_GROUP} from '../base/ids.ts'
 import {majorityOf} from '../base/majority.ts'
+import {reportedIndexes} from './reported-indexes.ts'
 import type {ClusterSnapshot, NodeReading} from './supervisor-protocol.ts'
 
 /** The same snapshot for another group: role, term, … come from the nodes' latest responses. */
@@ -13,9 +14,10 @@ export function snapshotForGroup(
   const leader = [...states]
     .filter(([, g]) => g?.role === 'leader')
     .sort((a, b) => (b[1]?.term ?? 0) - (a[1]?.term ?? 0))[0]
-  const last = leader?.[1]?.lastIndex
+  const last = reportedIndexes(leader?.[1]).lastIndex
   const nodes = snapshot.nodes.map(node => {
     const g = states.get(node.id)
+    const {commit, applied, lastIndex} = reportedIndexes(g)
     const lag = last !== undefined && g ? Math.max(0, last - g.synced) : undefined
     return {
       ...node,
@@ -23,9 +25,9 @@ export function snapshotForGroup(
       observer: undefined,
       term: g?.term,
       vote: g?.vote,
-      commit: g?.commit,
-      applied: g?.applied,
-      lastIndex: g?.lastIndex,
+      commit,
+      applied,
+      lastIndex,
       lag,
       serving: g?.serving,
     }

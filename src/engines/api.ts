@@ -102,10 +102,12 @@ export interface RaftState {
   role: Role
   /** Raft's `currentTerm`, not the term of the last entry. Once the node has acted on it, it must survive a restart. */
   term: number
-  commit: number
-  /** Default: `commit`. */
+  /** Without it, catching up is not checked, and a wait for a node ends once that follows the leader. */
+  commit?: number
+  /** Default: `commit`. It is ignored without `commit`. */
   applied?: number
-  lastIndex: number
+  /** The index of the last entry in its log. Without it, `cluster status` shows no lag. */
+  lastIndex?: number
   /** `null`: it has not voted in this term. Leave it out if the broker does not report votes. */
   vote?: BrokerId | null
   /** `null`: it knows no leader. Default: the node that reported being leader in this term. */

@@ -59,6 +59,7 @@ export class IncarnationReporter {
       applied,
       lastIndex,
       synced,
+      unreported: state.unreported,
       serving,
       votes,
     }

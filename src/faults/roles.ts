@@ -4,6 +4,7 @@ import type {GroupName, NodeId} from '../base/ids.ts'
 import {majorityOf} from '../base/majority.ts'
 import type {Random} from '../base/random.ts'
 import type {GroupState} from '../contracts/node-state.ts'
+import {hasCommitIndex} from '../contracts/reported-indexes.ts'
 import {type ClusterSnapshot, isDown, type NodeView} from '../contracts/supervisor-protocol.ts'
 import {findLeader} from './leader.ts'
 
@@ -116,7 +117,10 @@ export function abstractState({leader, replicas}: GroupView): string {
       inIsr === false && 'out-of-isr',
       raft && raft.lastIndex + IN_FLIGHT < commit && 'behind',
       raft && raft.term < term && 'old-term',
-      raft && raft.lastIndex > raft.commit + (status === 'up' && leader ? IN_FLIGHT : 0) && 'uncommitted',
+      raft &&
+        hasCommitIndex(raft) &&
+        raft.lastIndex > raft.commit + (status === 'up' && leader ? IN_FLIGHT : 0) &&
+        'uncommitted',
     ]
       .filter(Boolean)
       .join(' ')

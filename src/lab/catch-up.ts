@@ -2,6 +2,7 @@ import {ChronikError, EXIT} from '../base/errors.ts'
 import type {GroupName, Index, NodeId} from '../base/ids.ts'
 import type {Need} from '../contracts/capabilities.ts'
 import {type GroupState, isInSync, type NodeLive} from '../contracts/node-state.ts'
+import {hasCommitIndex} from '../contracts/reported-indexes.ts'
 import type {NodeReading} from '../contracts/supervisor-protocol.ts'
 import type {EvidenceBook} from '../evidence/evidence-book.ts'
 import type {GroupReading} from '../judge/evidence.ts'
@@ -65,6 +66,7 @@ export class CatchUp {
         const here = own.groups.find(g => addressOf(g) === address)
         if ((!here || here.former) && !replicas.get(address)?.includes(id)) continue
         if (!here || Math.min(here.synced, here.commit, here.applied) < index || !follows(here)) return undefined
+        if (!hasCommitIndex(here) && !isInTermOfLeader(here, state)) return undefined
       }
       this.#book.caughtUp(id, own.incarnation)
       return state
@@ -96,6 +98,12 @@ export class CatchUp {
   #isInIsr(live: NodeLive): boolean {
     return !this.#catchesUpByIsr || !this.#has('partition-leaders') || isInSync(live)
   }
+}
+
+/** Without indexes, only its term tells a node that is back from one that still follows, or is, a deposed leader. */
+function isInTermOfLeader({group, term}: GroupState, state: ClusterState): boolean {
+  const leader = leaderOf(state.readings, group)
+  return leader !== undefined && state.of(leader, group)?.term === term
 }
 
 /** The node has opened or rejected each of these groups, except those that were moved to other replicas. */

@@ -3,6 +3,7 @@ import type {NodeId} from '../base/ids.ts'
 import {some} from '../base/lists.ts'
 import {brokersOf} from '../contracts/layout.ts'
 import {outOfSync} from '../contracts/node-state.ts'
+import {hasCommitIndex} from '../contracts/reported-indexes.ts'
 import type {ClusterSnapshot, NodeReading, NodeView} from '../contracts/supervisor-protocol.ts'
 import type {EvidenceBook} from '../evidence/evidence-book.ts'
 import type {MetadataReading} from '../judge/evidence.ts'
@@ -39,6 +40,8 @@ const RESPONSIVE_STATES: ReadonlySet<string> = new Set(['up', 'starting', 'refus
 export class ClusterObserver {
   /** Of every node that has been seen. */
   readonly logFiles = new Map<NodeId, string>()
+  /** Has any state of the metadata group had a commit index? Undefined: no node has reported a state yet. */
+  showsCommitIndex: boolean | undefined
   readonly #client: SupervisorClient
   readonly #book: EvidenceBook
   readonly #signal: AbortSignal
@@ -92,6 +95,25 @@ export class ClusterObserver {
         },
       }),
     )
+    this.#recordQuietStates()
+  }
+
+  /** A write changes a state that has a commit index. Other states, and so the first leader, would go unrecorded. */
+  #recordQuietStates(): void {
+    for (const {id: node, live, state} of this.#snapshot.nodes) {
+      if (!live || state !== 'up') continue
+      const {incarnation, sequence, monotonicMs} = live
+      for (const group of live.groups.filter(one => !hasCommitIndex(one))) {
+        const hasChanged = this.#book.evidence.changes.some(c => c.node === node && c.group === group.group)
+        if (!hasChanged) this.#book.change({...group, node, incarnation, sequence, monotonicMs, wallMs: Date.now()})
+      }
+    }
+  }
+
+  #noteCommitIndex(nodes: ReadonlyArray<Pick<NodeReading, 'live'>>): void {
+    if (this.showsCommitIndex) return
+    const states = nodes.flatMap(({live}) => live?.groups.filter(({group}) => group === this.#snapshot.group) ?? [])
+    if (states.length > 0) this.showsCommitIndex = states.some(hasCommitIndex)
   }
 
   async refresh(): Promise<void> {
@@ -102,6 +124,7 @@ export class ClusterObserver {
     this.#snapshot = snapshot
     for (const {id, logFile} of snapshot.nodes) this.logFiles.set(id, logFile)
     this.#book.recordSnapshot(snapshot)
+    this.#noteCommitIndex(snapshot.nodes)
     if (this.#isPushed) this.#wake()
   }
 
@@ -194,6 +217,7 @@ export class ClusterObserver {
 
   async ask(nodes: readonly NodeId[]): Promise<NodeReading[]> {
     const readings = await this.#client.ask([...nodes])
+    this.#noteCommitIndex(readings)
     return this.#book.readings(readings)
   }
 
@@ -296,7 +320,8 @@ function describeState(state: ClusterState, withIsr: boolean): string {
   const words = state.snapshot.nodes.map(n => {
     const live = state.readings.find(r => r.node === n.id)?.live
     const group = live?.groups.find(g => g.group === state.snapshot.group)
-    return group ? `n${n.id} ${group.role} at term ${group.term}, commit ${group.commit}` : `n${n.id} ${n.state}`
+    if (!group) return `n${n.id} ${n.state}`
+    return `n${n.id} ${group.role} at term ${group.term}${hasCommitIndex(group) ? `, commit ${group.commit}` : ''}`
   })
   const behind = state.readings.flatMap(({live, node}) => {
     const partitions = live && withIsr ? outOfSync(live).map(p => `${p.topic}/${p.partition}`) : []

@@ -7,6 +7,7 @@ import {
   type Lacks,
   lacksOfEngine,
   lacksOfSize,
+  lacksWithoutCommitIndex,
   NEED_NAMES,
   type Need,
   unmetNeed,
@@ -94,6 +95,7 @@ export class LabCluster implements Cluster {
   readonly #signal: AbortSignal
   readonly #killTraces: KillTraces | undefined
   readonly #brokerLacks: Lacks
+  readonly #lacksWithoutCommitIndex: Lacks
   readonly #fileSystem: FileSystemModel | undefined
   #hasShownLeader = false
 
@@ -131,6 +133,7 @@ export class LabCluster implements Cluster {
     const contract = contractOf(o.snapshot)
     const {cannot, rules} = contract
     this.#brokerLacks = withDisksOf(o.snapshot, lacksOfEngine(contract))
+    this.#lacksWithoutCommitIndex = lacksWithoutCommitIndex(contract)
     const {controllerQuorum, nodes} = o.snapshot
     if (controllerQuorum && controllerQuorum.voters.length < 3 && nodes.some(n => !n.observer)) {
       const reason = 'some brokers are voters, and the quorum cannot lose one'
@@ -172,6 +175,7 @@ export class LabCluster implements Cluster {
     const onlyUnknownFiles = this.nodeDisks.hasUnknownFiles && this.#book.evidence.disks.length === 0
     return {
       ...this.#brokerLacks,
+      ...(this.#observer.showsCommitIndex === false && this.#lacksWithoutCommitIndex),
       ...lacksOfAttached(attached, onlyUnknownFiles),
       ...lacksOfSize(this.brokers.length, controllers?.length),
     }

@@ -27,8 +27,8 @@ export function reportedSync(log: StoredLog, view: NodeView, group: GroupName): 
   return raft && isCurrent(raft, log) ? raft.synced : undefined
 }
 
-function isCurrent({lastIndex, commit}: GroupState, log: StoredLog): boolean {
-  return lastIndexOf(log) <= lastIndex && (log.commit ?? 0) <= commit
+function isCurrent({lastIndex, commit, unreported}: GroupState, log: StoredLog): boolean {
+  return !unreported && lastIndexOf(log) <= lastIndex && (log.commit ?? 0) <= commit
 }
 
 export function withNodeState(log: StoredLog, view: NodeView, group: GroupName): ReplicaLog {

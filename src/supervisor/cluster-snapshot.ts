@@ -6,6 +6,7 @@ import type {EngineContract} from '../contracts/engine.ts'
 import type {Loss} from '../contracts/fact.ts'
 import type {FaultKind} from '../contracts/faults.ts'
 import {brokersOf} from '../contracts/layout.ts'
+import {reportedIndexes} from '../contracts/reported-indexes.ts'
 import type {ClusterHealth, ClusterSnapshot, NodeView} from '../contracts/supervisor-protocol.ts'
 import {groupLabel} from '../contracts/terms.ts'
 import {contractOf} from '../engines/index.ts'
@@ -59,6 +60,7 @@ function view(
   const detail = n.detail ?? (cutOff && n.state === 'up' ? CUT_OFF : unreadable)
   const state = n.group(group)
   const shown = n.running ? state : undefined
+  const {commit, applied, lastIndex} = reportedIndexes(state)
   const lag = leaderLast !== undefined && state ? Math.max(0, leaderLast - state.synced) : undefined
   return {
     id: n.config.node,
@@ -66,9 +68,9 @@ function view(
     ...(detail ? {detail} : {}),
     sinceWallMs: n.sinceWallMs,
     ...(shown ? {role: shown.role} : {}),
-    ...(state ? {term: state.term, commit: state.commit, lastIndex: state.lastIndex} : {}),
+    ...(state ? {term: state.term, commit, lastIndex} : {}),
     ...(state?.vote === undefined ? {} : {vote: state.vote}),
-    ...(shown ? {applied: shown.applied, serving: shown.serving} : {}),
+    ...(shown ? {applied, serving: shown.serving} : {}),
     ...(lag === undefined ? {} : {lag}),
     ...(n.id ? {pid: n.id.pid, startTime: n.id.startTime} : {}),
     ...(n.running ? {uptimeMs: performance.now() - n.startedMs} : {}),
@@ -107,7 +109,7 @@ export function buildSnapshot(
   leader: {node: NodeHandle; term: number} | undefined,
   faults: readonly Fault[],
 ): ClusterSnapshot {
-  const leaderLast = leader?.node.group(group)?.lastIndex
+  const leaderLast = reportedIndexes(leader?.node.group(group)).lastIndex
   const voters = c.voters.map(n => n.config.node)
   const quorum = majorityOf(voters.length)
   const nodes = c.nodes.map((n): NodeView => {

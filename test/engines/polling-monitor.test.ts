@@ -1,9 +1,10 @@
 import {afterEach, expect, it, vi} from 'vitest'
+import {reportedIndexes} from '../../src/contracts/reported-indexes.ts'
 import type {EngineNode, NodeProcess, RaftState} from '../../src/engines/api.ts'
 import {LeaderReports} from '../../src/engines/defined/leader-reports.ts'
 import {PollingMonitor} from '../../src/engines/defined/polling-monitor.ts'
 import type {Incarnation} from '../../src/engines/engine.ts'
-import {termNeverFalls} from '../../src/judge/checks/live.ts'
+import {commitNeverFalls, termNeverFalls} from '../../src/judge/checks/live.ts'
 import {about, change, evidence} from '../judge/evidence.ts'
 
 const members = [1, 2, 3].map(number => ({number, id: number, roles: ['broker', 'controller']}))
@@ -88,6 +89,8 @@ it.each<[string, Array<Partial<RaftState>>, string]>([
   ['received one append', [{}, {commit: 6}], 'pass'],
   ['applied only older entries', [{applied: 1}, {applied: 2, commit: 6}, {applied: 3, commit: 7}], 'pass'],
   ['replicated in it', [{}, {commit: 6}, {commit: 7}], 'fail'],
+  ['shown no commit index', [6, 7, 8].map(applied => ({commit: undefined, applied})), 'pass'],
+  ['led it without indexes', [{role: 'leader', commit: undefined, lastIndex: undefined}], 'fail'],
   ['led it', [{role: 'leader'}], 'fail'],
   ['led it, and then heard of term 5', [{role: 'leader'}, {term: 5}], 'fail'],
 ])('a node restarts below term 4 after it has %s', async (_, [first, ...later], result) => {
@@ -98,4 +101,17 @@ it.each<[string, Array<Partial<RaftState>>, string]>([
   const before = process.changed.mock.calls.map(([state], atMs) => change(1, {...state, incarnation: 'old1', atMs}))
   const changes = [...before, change(1, {group: 'g/0', term: 3})]
   expect(termNeverFalls.judge(evidence({changes}), about).result).toBe(result)
+})
+
+it.each<[Partial<RaftState>, object, string]>([
+  [{}, {}, 'not applicable'],
+  [{applied: 4}, {}, 'not applicable'],
+  [{lastIndex: 9}, {lastIndex: 9, synced: 9}, 'not applicable'],
+  [{commit: 5}, {commit: 5, applied: 5}, 'pass'],
+])('a state with the indexes %j shows %j, and the check of commit indexes is: %s', async (indexes, shown, result) => {
+  const {monitor, process} = monitored(1, () => ({role: 'leader', term: 2, ...indexes}))
+  await monitor.start()
+  const changes = process.changed.mock.calls.map(([state]) => change(1, state))
+  expect(reportedIndexes(monitor.status()?.group)).toEqual(shown)
+  expect(commitNeverFalls.judge(evidence({changes}), about).result).toBe(result)
 })

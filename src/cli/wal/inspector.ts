@@ -60,9 +60,9 @@ export interface DumpOptions {
 
 export interface LiveState {
   term: Term
-  /** Absent if the node does not report it. */
+  /** Each is absent if the node does not report it. */
   vote?: NodeId
-  commit: Index
+  commit?: Index
 }
 
 /** A result that is read again if a concurrent write may explain it (`readSettled`). */

@@ -49,7 +49,8 @@ export function exitOfComparisons(all: readonly Comparison[]): ExitCode {
 export function stateVerdict(stored: StoredState, live: LiveState | undefined): StateVerdict | undefined {
   if (stored.problem) return stored.problem.verdict === 'CORRUPT' ? 'damaged' : 'unknown'
   if (!live) return undefined
-  const {term, vote, commit = live.commit} = stored.state ?? {term: 0, vote: 0, commit: 0}
-  if (term !== live.term || vote !== (live.vote ?? vote) || live.commit < commit) return 'DIFFERS'
-  return stored.reportsAhead && live.commit > commit ? 'ahead' : 'same'
+  const {term, vote, commit} = stored.state ?? {term: 0, vote: 0, commit: 0}
+  const aheadBy = commit === undefined || live.commit === undefined ? 0 : live.commit - commit
+  if (term !== live.term || vote !== (live.vote ?? vote) || aheadBy < 0) return 'DIFFERS'
+  return stored.reportsAhead && aheadBy > 0 ? 'ahead' : 'same'
 }

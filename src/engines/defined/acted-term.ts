@@ -13,12 +13,18 @@ export class ActedTerm {
   /** How often in this term it has applied entries above the commit index of the previous round. */
   #progress: {term: Term; commit: Index; rounds: number} | undefined
 
-  after({role, term, commit, applied = commit, lastIndex}: RaftState, voters: number): Term {
+  after(state: RaftState, voters: number): Term {
+    const {role, term, commit, applied = commit ?? 0, lastIndex = Infinity} = state
+    // A leader has requested votes. The only voter need not, so it must have applied its whole log.
+    const hasLed = role === 'leader' && (voters > 1 || (commit !== undefined && applied >= lastIndex))
+    const rounds = commit === undefined ? 0 : this.#countRounds(term, commit, applied)
+    if (hasLed || rounds >= ROUNDS) this.#acted = Math.max(this.#acted, term)
+    return this.#acted
+  }
+
+  #countRounds(term: Term, commit: Index, applied: Index): number {
     if (this.#progress?.term !== term) this.#progress = {term, commit, rounds: 0}
     else if (applied > this.#progress.commit) this.#progress = {term, commit, rounds: this.#progress.rounds + 1}
-    // A leader has requested votes. The only voter need not, so it must have applied its whole log.
-    const hasLed = role === 'leader' && (voters > 1 || applied >= lastIndex)
-    if (hasLed || this.#progress.rounds >= ROUNDS) this.#acted = Math.max(this.#acted, term)
-    return this.#acted
+    return this.#progress.rounds
   }
 }

@@ -213,7 +213,9 @@ export class PollingMonitor implements NodeMonitor {
 
   /** Translates a state, and records it as evidence if it has changed. */
   #observe(group: GroupName, state: RaftState, voters: NodeId[], topicId?: string): GroupState {
-    const {role, term, commit, applied = commit, lastIndex} = state
+    const {role, term, commit = 0, lastIndex = commit} = state
+    const applied = state.commit === undefined ? 0 : (state.applied ?? commit)
+    const unreported = (['commit', 'lastIndex'] as const).filter(index => state[index] === undefined)
     const vote = state.vote === undefined ? undefined : this.#numberOf(state.vote)
     const last = this.#groups.get(group)
     const before = last?.topicId === topicId ? last : undefined
@@ -231,6 +233,7 @@ export class PollingMonitor implements NodeMonitor {
       firstIndex: 1,
       lastIndex,
       synced: lastIndex,
+      ...(unreported.length > 0 && {unreported}),
       voters,
       serving: role === 'leader',
       firstObserved: before?.firstObserved ?? {term, vote},

@@ -233,9 +233,9 @@ function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.Z
     {
       role,
       term: count,
-      commit: count,
+      commit: z.optional(count),
       applied: z.optional(count),
-      lastIndex: count,
+      lastIndex: z.optional(count),
       vote: z.optional(node),
       leader: z.optional(node),
     },

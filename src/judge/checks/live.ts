@@ -3,6 +3,7 @@ import {distinct, some} from '../../base/lists.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {brokersOf, controllersOf} from '../../contracts/layout.ts'
 import {outOfSync} from '../../contracts/node-state.ts'
+import {hasCommitIndex, NO_COMMIT_INDEX} from '../../contracts/reported-indexes.ts'
 import {defineCheck} from '../check.ts'
 import {wasDamaged} from '../damage.ts'
 import {
@@ -191,10 +192,12 @@ export const commitNeverFalls = defineCheck({
   title: 'the commit index never decreases while a node runs',
   description: 'A commit index never decreases while the node runs.',
   source: 'Raft state',
-  needs: ['raft-state', 'per-node-state'],
+  needs: ['raft-state', 'per-node-state', 'commit-index'],
   evidence: ['changes'],
   judge: (e, about) => {
-    const [{changes, disks}, {engine}] = [e, about]
+    const [{disks}, {engine}] = [e, about]
+    const changes = e.changes.filter(hasCommitIndex)
+    if (changes.length === 0) return notApplicable(NO_COMMIT_INDEX)
     const expected = 'the commit index starts at or above its persisted value and is monotonic until the process exits'
     const newest = new Map<string, PushedChange>()
     const falls: PushedChange[] = []
@@ -399,7 +402,8 @@ function judgeRejoin(start: StartRecord, {readings, changes, exits}: Evidence, a
     const behind = outOfSync(last.live).map(p => `${p.topic}/${p.partition}`)
     if (behind.length > 0) return fail({...ofNode, seen: `n${start.node} is outside the ISR of ${some(behind)}`})
   }
-  if (!state && (about.lacking || about.lacks?.['raft-state']))
+  const showsOnlyIsr = state ? about.lacks?.['commit-index'] : about.lacking || about.lacks?.['raft-state']
+  if (showsOnlyIsr)
     return start.caughtUpAtMs === undefined
       ? unknown({...ofNode, seen: `n${start.node} responds`, because: 'it was not observed to catch up'})
       : pass({...ofNode, seen: `n${start.node} is in the ISR of all its partitions again`})

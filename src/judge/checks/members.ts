@@ -20,7 +20,7 @@ export const membersEqual = defineCheck({
   description:
     'Nodes with the same applied index have the same voters and learners, and the leader is a voter. A single node keeps them across a restart.',
   source: 'Raft state',
-  needs: ['raft-state'],
+  needs: ['raft-state', 'commit-index'],
   evidence: ['readings'],
   judge: (evidence, about) => {
     const {changes, readings} = evidence

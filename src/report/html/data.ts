@@ -17,7 +17,7 @@ export interface TimelineData {
   /** From the action until the node was back. */
   faults: Array<{from: number; to: number; text: string; nodes: number[]; landed: boolean}>
   /** `where`: FILE@BYTE on the copy of its disk, when the record was found there. */
-  hardStates: Array<{node: number; at: number; term: number; vote: number; commit: number; where?: string}>
+  hardStates: Array<{node: number; at: number; term: number; vote: number; commit?: number; where?: string}>
   events: Array<{at: number; node?: number; kind: string; text: string; number: number}>
   /** Lines that nodes printed. `left`: how many more there were. */
   logs: Array<{node: number; lines: Array<[at: number, text: string]>; left: number}>

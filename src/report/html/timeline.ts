@@ -1,5 +1,6 @@
 import {existsSync, readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
+import {reportedIndexes} from '../../contracts/reported-indexes.ts'
 import {logLines} from '../../engines/log-lines.ts'
 import {wallAt} from '../../evidence/clock-track.ts'
 import type {StoredEvidence} from '../../evidence/stored-evidence.ts'
@@ -179,7 +180,8 @@ function hardStatesOf(
     }
     let before = ''
     for (const c of e?.changes ?? []) {
-      const {term, vote, commit} = c
+      const {term, vote} = c
+      const {commit} = reportedIndexes(c)
       if (c.node !== node || !isMetadata(c.group) || vote === undefined || before === `${term} ${vote}`) continue
       before = `${term} ${vote}`
       found.push({node, at: c.wallMs - startWallMs, term, vote, commit, ...where(places, term, vote)})

@@ -1,6 +1,7 @@
 // What the runs of `verify all --for` have reached, what they have not, and what the engine would need for that.
 import type {Lacks, Need, UnmetNeed} from '../../contracts/capabilities.ts'
 import {CRASH_FAULTS, type CrashCoverage, type CrashFault} from '../../contracts/crash-search.ts'
+import {NO_COMMIT_INDEX} from '../../contracts/reported-indexes.ts'
 import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
 import {isOnlyScreenedSite} from '../../crash/check/site-results.ts'
 import {sitesTriedWith, sitesWords, timeAdvice} from '../../crash/coverage-words.ts'
@@ -226,6 +227,7 @@ function unmetNeeds({reports, ruledOut, lacks}: TimedRuns): UnmetNeed[] {
   ]
 }
 
-function remedyOf({need}: UnmetNeed, {hasEngineFile}: TimedRuns): string | undefined {
+function remedyOf({need, reason}: UnmetNeed, {hasEngineFile}: TimedRuns): string | undefined {
+  if (reason === NO_COMMIT_INDEX) return 'the engine file needs `commit` in its `state`'
   return hasEngineFile && FIELDS[need] ? `the engine file needs \`${FIELDS[need]}\`` : undefined
 }

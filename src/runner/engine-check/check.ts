@@ -46,6 +46,7 @@ const PARTS: readonly Part[] = [
   {name: 'restart', after: 'client', probe: p => p.restart()},
   {name: 'no quorum', requires: 'peers', after: 'restart', probe: p => p.restartWithoutQuorum()},
   {name: 'state', offers: ['raft-state', 'recovered-state', 'replica-state'], probe: p => p.state()},
+  {name: 'indexes', offers: ['commit-index', 'replica-state'], after: 'state', probe: p => p.indexes()},
   {name: 'data', after: 'restart', probe: p => p.dataDirectory()},
   {name: 'power loss', offers: ['power-loss'], after: 'data', probe: p => p.powerLoss()},
   {name: 'disk', offers: ['disk-reader'], probe: p => p.disk()},

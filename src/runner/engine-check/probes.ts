@@ -1,9 +1,10 @@
 import {join} from 'node:path'
-import {messageOf} from '../../base/errors.ts'
+import {ChronikError, EXIT, messageOf} from '../../base/errors.ts'
 import {formatDuration} from '../../base/units.ts'
 import type {Lacks} from '../../contracts/capabilities.ts'
 import type {EngineContract} from '../../contracts/engine.ts'
 import {udpNotice} from '../../contracts/faults.ts'
+import {NO_COMMIT_INDEX} from '../../contracts/reported-indexes.ts'
 import type {ClusterSnapshot, NodeView} from '../../contracts/supervisor-protocol.ts'
 import {mistakeIn} from '../../engines/defined/mistakes.ts'
 import {DATA} from '../../engines/defined/node.ts'
@@ -31,6 +32,7 @@ import {StateTrace} from './state-trace.ts'
 
 const LOG = {topic: 'engine-check', partition: 0}
 const ALL = {role: 'all'} as const
+const INDEXES = ['commit', 'applied', 'lastIndex'] as const
 const RETRY_MS = 100
 /** With this delay in each direction, a new leader needs longer than one poll of `state` to commit its first entry. */
 const FAILOVER_DELAY_MS = 60
@@ -123,7 +125,7 @@ export class EngineProbes {
     let committed: number | undefined
     await this.#retry('state', async () => {
       const {nodes, leader, leaderTerm} = await this.#supervisor.snapshot()
-      seen = `n${leader} is the leader of term ${leaderTerm}; the reported terms and commit indexes were consistent`
+      seen = `n${leader} is the leader of term ${leaderTerm}; the reported states were consistent`
       const unread = nodes.find(n => n.stateError)
       if (unread) return `n${unread.id}: ${unread.stateError}`
       const leaders = nodes.filter(n => n.role === 'leader')
@@ -136,12 +138,20 @@ export class EngineProbes {
 
   /** Suites wait for the same condition after every restart. Only `state` reports all of its fields. */
   #lagOf(node: NodeView, leaderTerm: number, committed: number): string | undefined {
-    const {id, term, commit = 0, applied = 0, lastIndex = 0, live} = node
+    const {id, term, commit = 0, applied = 0, lastIndex = commit, live} = node
     if (!this.#cluster.engineFile) return undefined
     const leader = live?.groups.find(g => g.group === this.#cluster.group)?.leader
     if (term === leaderTerm && leader !== 0 && Math.min(commit, applied, lastIndex) >= committed) return undefined
-    const reported = `term ${term}, leader ${leader || null}, commit ${commit}, applied ${applied}, lastIndex ${lastIndex}`
-    return `n${id} reports ${reported}, but the leader has term ${leaderTerm} and commit ${committed}`
+    const indexes = INDEXES.flatMap(name => (node[name] === undefined ? [] : `${name} ${node[name]}`))
+    const reported = [`term ${term}`, `leader ${leader || null}`, ...indexes].join(', ')
+    return `n${id} reports ${reported}, but the leader has term ${leaderTerm}${committed ? ` and commit ${committed}` : ''}`
+  }
+
+  async indexes(): Promise<string> {
+    const {nodes} = await this.#supervisor.snapshot()
+    const reported = INDEXES.filter(name => nodes.some(node => node[name] !== undefined))
+    if (!reported.includes('commit')) throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, NO_COMMIT_INDEX)
+    return `the state has a commit index, ${reported.includes('lastIndex') ? 'and a' : 'but no'} last index`
   }
 
   async partitions(): Promise<string> {

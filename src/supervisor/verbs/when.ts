@@ -1,15 +1,16 @@
 import {UsageError} from '../../base/errors.ts'
 import type {GroupState} from '../../contracts/node-state.ts'
+import {reportedIndexes} from '../../contracts/reported-indexes.ts'
 
 /** The fields that `--when` can test, in one node's reported state of one group. */
 const FIELDS: Record<string, (g: GroupState) => number> = {
   'hardstate.term': g => g.term,
-  // No condition matches a node that does not report its vote.
+  // No condition matches a node that does not report the field.
   'hardstate.vote': g => g.vote ?? Number.NaN,
-  'hardstate.commit': g => g.commit,
+  'hardstate.commit': g => reportedIndexes(g).commit ?? Number.NaN,
   // The last fsynced entry, so entry N is durably in its log.
-  'entry.index': g => g.synced,
-  applied: g => g.applied,
+  'entry.index': g => reportedIndexes(g).synced ?? Number.NaN,
+  applied: g => reportedIndexes(g).applied ?? Number.NaN,
 }
 const ROLES = ['follower', 'pre-candidate', 'candidate', 'leader']
 

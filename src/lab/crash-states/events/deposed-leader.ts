@@ -33,7 +33,7 @@ export async function overwriteEntries(session: Session, event: TracedEvent): Pr
     const heal = await requests.writeDuring(group.isolate([node]))
     requests.read(await group.write(FEW_WRITES, {except: [node]}))
     const state = await group.stateOf(node)
-    uncommitted = state ? state.lastIndex - state.commit : 0
+    uncommitted = state && !state.unreported ? state.lastIndex - state.commit : 0
     session.phase('the repair of a log conflict')
     const fromMs = monotonicMs()
     event.moments = [{node, atMs: fromMs}]

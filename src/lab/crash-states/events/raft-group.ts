@@ -41,7 +41,7 @@ export class RaftGroup {
     this.#hasIsr = this.#name !== lab.snapshot().group && contractOf(lab.snapshot()).rules.acksFromIsr === true
   }
 
-  /** The nodes say who leads, and how far each has caught up. */
+  /** The nodes say who leads. */
   get showsState(): boolean {
     return this.#hasIsr || this.#lab.has('raft-state')
   }
@@ -88,15 +88,15 @@ export class RaftGroup {
     const lab = this.#lab
     if (!(await lab.seen(lab.node(node).caughtUp, {withinMs: lab.failoverTimeoutMs})))
       throw new Missed(`n${node} did not catch up in time${await this.#positions()}`)
-    if (!this.showsState) await this.#awaitCopy(node)
+    if (!this.#hasIsr && !lab.has('commit-index')) await this.#awaitCopy(node)
   }
 
   async #positions(): Promise<string> {
     const words = async ({id}: {id: NodeId}): Promise<string[]> => {
       const state = await this.stateOf(id)
-      return state
-        ? [`n${id} is ${state.role} in term ${state.term}, and has applied ${state.applied} of ${state.lastIndex}`]
-        : []
+      if (!state) return []
+      const progress = state.unreported ? '' : `, and has applied ${state.applied} of ${state.lastIndex}`
+      return [`n${id} is ${state.role} in term ${state.term}${progress}`]
     }
     const all = (await Promise.all(this.#lab.nodes.map(words))).flat()
     return all.length > 0 ? `: ${all.join('; ')}` : ''

@@ -1,5 +1,6 @@
 // A vote is granted, and no entry follows for a while: the fsync of an entry would also make the vote durable.
 import type {NodeId} from '../../../base/ids.ts'
+import {reportedIndexes} from '../../../contracts/reported-indexes.ts'
 import type {TracedEvent} from '../../../crash/trace/event.ts'
 import {monotonicMs} from '../../../io/node/file-trace/records.ts'
 import {given} from '../../../io/node/given-time.ts'
@@ -39,7 +40,8 @@ export async function grantVote(session: Session, event: TracedEvent): Promise<s
       for (const node of voters) session.timeline.terms.bind({node, term, vote: winner, atMs})
       event.moments = [...voters, winner].map(node => ({node, atMs}))
       const voter = await group.stateOf(voters[0])
-      if (atMs - afterMs < latencyMs || (voter && (voter.leader === 0 || voter.lastIndex < lastIndex)))
+      const lacksEntry = (reportedIndexes(voter).lastIndex ?? Infinity) < lastIndex
+      if (atMs - afterMs < latencyMs || voter?.leader === 0 || lacksEntry)
         seen = `n${winner} won term ${term} with the vote of n${voters[0]}, which had no entry of that term yet`
     }
     await restoreLinks()

@@ -3,6 +3,7 @@ import {ChronikError} from '../../../base/errors.ts'
 import {groupName, type NodeId} from '../../../base/ids.ts'
 import {formatDuration} from '../../../base/units.ts'
 import type {LoneRecovery, RecoveredLog} from '../../../contracts/lone-node.ts'
+import {reportedIndexes} from '../../../contracts/reported-indexes.ts'
 import type {Image} from '../../../crash/model/image.ts'
 import type {LoneNodes} from '../../../crash/subject.ts'
 import {type DiskReader, diskReaderOf} from '../../../engines/disk-reader.ts'
@@ -82,7 +83,9 @@ export class SupervisedNodes implements LoneNodes {
     const name = `the Raft log ${group}`
     // A candidate has raised its term since the start.
     if (!state || state.role === 'candidate') return [{name}]
-    return [{name, term: state.term, vote: state.vote === 0 ? null : state.vote, end: state.lastIndex + 1}]
+    const {lastIndex} = reportedIndexes(state)
+    const end = lastIndex === undefined ? undefined : lastIndex + 1
+    return [{name, term: state.term, vote: state.vote === 0 ? null : state.vote, end}]
   }
 
   async #read(node: NodeId): Promise<RecoveredLog['records']> {
