@@ -117,7 +117,7 @@ export class FailedByItself extends Untraceable {
 }
 
 /** As programs in Go, Java, Rust, Erlang and Node.js print it. */
-const PORT_TAKEN = /addr(ess already )?in ?use/i
+export const PORT_TAKEN = /addr(ess already )?in ?use/i
 
 /** A good second trace would hide a failure of the program, so that is repeated only if its port was taken. */
 export function mayTraceAgain(error: unknown): boolean {

@@ -15,6 +15,7 @@ import {
   type MissedReplay,
   mayTraceAgain,
   type Outcome,
+  PORT_TAKEN,
   type Program,
   type Replay,
   type Subject,
@@ -35,6 +36,7 @@ import {type ClusterInjection, ClusterReplay, savedMoments} from './replay.ts'
 import {finishBackgroundWork, firstStart, type Stage, stopCleanly} from './scenario.ts'
 import {allScripts, type ClusterScript, EVENT_SCRIPTS, type Features, scriptsOf} from './scripts.ts'
 import {LARGE_VALUE_BYTES, Session, type SessionOptions, Violated} from './session.ts'
+import type {TraceExits} from './trace-exits.ts'
 import type {TracedCluster} from './traced-cluster.ts'
 
 export function durabilityOf({promise, engine, replicas}: About): Durability {
@@ -47,6 +49,7 @@ interface SubjectOptions extends SessionOptions {
   isSingleNode?: boolean
   /** What the traces of all clusters have shown about the program. */
   learned: Pick<SessionOptions, 'hasSmallValues'>
+  exits: TraceExits
 }
 
 const SMALL_VALUES = `No write was acknowledged after a value of ${formatCount(LARGE_VALUE_BYTES)} bytes, which may be a bug. Only small values were used after that.`
@@ -88,10 +91,16 @@ export class ClusterSubject implements Subject {
     return this.#options.workloads.map(({name}) => name)
   }
 
-  /** A process that ignores its stop signal is killed, perhaps between an operation and its record. */
+  /**
+   * A trace gets a second attempt. A process that ignores its stop signal is killed, perhaps between an operation and
+   * its record, and a node that has exited by itself may not do so again.
+   */
   async trace(name = MAIN_SCRIPT, isLate?: () => boolean): Promise<ClusterTimeline> {
     const once = (): Promise<ClusterTimeline> => this.#traceOnce(this.#requireScript(name), isLate)
-    return once().catch(error => (mayTraceAgain(error) ? once() : Promise.reject(error)))
+    const first = await once().catch(error => (mayTraceAgain(error) ? undefined : Promise.reject(error)))
+    if (!first) return once()
+    if (first.whyPartial === undefined) return first
+    return once().catch(error => (mayTraceAgain(error) ? first : Promise.reject(error)))
   }
 
   /** Starts the nodes once, unless a trace has done so. */
@@ -173,16 +182,36 @@ export class ClusterSubject implements Subject {
     return minNodes === 1 ? {...features, oneReplica: 'single node'} : features
   }
 
-  async #traceOnce({name}: ClusterScript, isLate?: () => boolean): Promise<ClusterTimeline> {
+  /** In a required script, a node that exits after the first start fails the run, and leaves the trace partial. */
+  async #runStage(stage: Stage, session: Session, script: ClusterScript): Promise<void> {
+    try {
+      await stage(session)
+    } catch (error) {
+      const {timeline} = session
+      const isOfCluster = error instanceof Violated ? error.violation.harm === 'exit' : error instanceof ChronikError
+      // An event reports its own harm, as a finding.
+      if (!isOfCluster || stage === firstStart || timeline.event || isOptional(script)) throw error
+      const exits = this.#cluster.unexpectedExits()
+      if (exits.length === 0 || exits.some(exit => exit.error?.some(line => PORT_TAKEN.test(line)))) throw error
+      const logs = this.#cluster.output()
+      for (const exit of exits)
+        this.#options.exits.report({exit, script: script.name, output: logs[`n${exit.node}.log`] ?? ''})
+      timeline.whyPartial = `n${exits[0].node} exited by itself, so the rest of the script was not traced`
+    }
+  }
+
+  async #traceOnce(script: ClusterScript, isLate?: () => boolean): Promise<ClusterTimeline> {
+    const {name} = script
     const cluster = this.#cluster
     const session = this.#session(name, undefined, false)
     session.isLate = isLate
     let why: string | undefined
     try {
       for (const stage of this.#stagesOf(name)) {
+        if (session.timeline.whyPartial !== undefined && stage !== stopCleanly) continue
         if (stage === stopCleanly) why = cluster.whyUntracked()
         session.timeline.stagesFromMs.push(monotonicMs())
-        await stage(session)
+        await this.#runStage(stage, session, script)
         const unrecorded = cluster.whyUnrecorded()
         if (unrecorded !== undefined) throw new Untraceable(unrecorded)
         await this.#noteFeatures()

@@ -16,6 +16,7 @@ import {onSingleNode} from './one-replica.ts'
 import {programOf} from './program.ts'
 import {type ClusterVariant, RoutedSubject} from './routed-subject.ts'
 import {allScripts, EVENT_SCRIPTS} from './scripts.ts'
+import {TraceExits} from './trace-exits.ts'
 import {type NewCluster, TracedCluster} from './traced-cluster.ts'
 
 export interface CrashStatesContext extends Omit<SearchHost, 'known'> {
@@ -41,12 +42,14 @@ export async function loadTracedWorkloads(files: readonly string[] = []): Promis
 export class LabCrashStates implements CrashStates {
   readonly #context: CrashStatesContext
   readonly #search: CrashSearch
+  readonly #exits: TraceExits
   readonly #clusters = new Set<TracedCluster>()
   readonly #learned = {hasSmallValues: false}
   readonly #loneNodes = new Set<ClosableLoneNodes | undefined>()
 
   constructor(context: CrashStatesContext) {
     this.#context = context
+    this.#exits = new TraceExits(context)
     this.#search = new CrashSearch(() => this.#newSubject(), {...context, known: KNOWN_FINDINGS})
   }
 
@@ -111,6 +114,7 @@ export class LabCrashStates implements CrashStates {
       workloads,
       isSingleNode,
       learned: this.#learned,
+      exits: this.#exits,
     }
     return new ClusterSubject(cluster, await programOf(cluster.lab.snapshot()), options, alone)
   }

@@ -52,8 +52,8 @@ export async function writeFew(session: Session): Promise<void> {
 /** A replay writes as many records as its source, so that it reaches the same operations. */
 export async function writeMany(session: Session, source?: ClusterTimeline): Promise<void> {
   session.phase('writes')
-  session.timeline.mainWrites = source?.mainWrites ?? (await writeWhileSitesAreNew(session))
-  if (source) await session.write(source.mainWrites)
+  session.timeline.mainWrites = source?.mainWrites ?? 0
+  await (source ? session.write(source.mainWrites) : writeWhileSitesAreNew(session))
   await observeTerms(session)
   await session.write(BATCH, {writers: 3})
 }
@@ -80,14 +80,16 @@ export function countSites({cluster, timeline}: Session): number {
   return sites.size
 }
 
-/** Rolls and merges come after many writes, and background work after some time. Returns the number of writes. */
-async function writeWhileSitesAreNew(session: Session): Promise<number> {
+/** Rolls and merges come after many writes, and background work after some time. */
+async function writeWhileSitesAreNew(session: Session): Promise<void> {
   // On a busy machine the same writes take longer, and the trace must not be shorter for that.
   const beganMs = given.now()
   let [writes, writesAtNewSite, sites] = [0, 0, 0]
   for (let isDone = false; !isDone; ) {
-    await session.write(BATCH)
     writes += BATCH
+    // A node's exit may end the trace within this batch.
+    session.timeline.mainWrites = writes
+    await session.write(BATCH)
     const known = sites
     sites = countSites(session)
     if (sites > known) writesAtNewSite = writes
@@ -96,7 +98,6 @@ async function writeWhileSitesAreNew(session: Session): Promise<number> {
     isDone = writes >= Math.min(wanted, WRITES.max) || tookMs > WRITES_MS.max
   }
   await setTimeout(Math.max(0, beganMs + WRITES_MS.min - given.now()))
-  return writes
 }
 
 /**

@@ -12,6 +12,7 @@ import {differenceOnDisk, readImage, writeImage} from '../../crash/model/image-f
 import {RestoredFiles} from '../../crash/model/restored-files.ts'
 import type {Timeline} from '../../crash/trace/timeline.ts'
 import {EvidenceBook} from '../../evidence/evidence-book.ts'
+import {unrequestedExit} from '../../evidence/unrequested-exit.ts'
 import {allCodecs} from '../../formats/kafka/codecs.ts'
 import type {Access} from '../../io/node/client-ports.ts'
 import {IO_URING_REFUSED, TraceControl, type Tracking} from '../../io/node/file-trace/control.ts'
@@ -19,6 +20,8 @@ import {monotonicMs} from '../../io/node/file-trace/records.ts'
 import {given} from '../../io/node/given-time.ts'
 import {whyUntracked, writerHasEnded} from '../../io/node/undo-journal/completeness.ts'
 import {forgetAll, hasJournal} from '../../io/node/undo-journal/journal.ts'
+import {isUnexpectedExit} from '../../judge/checks/process.ts'
+import type {ExitRecord} from '../../judge/evidence.ts'
 import {accessTo} from '../../supervisor/access.ts'
 import type {SupervisorClient} from '../../supervisor/client.ts'
 import {signalProcess} from '../../supervisor/processes/process-id.ts'
@@ -191,6 +194,18 @@ export class TracedCluster {
     return this.#sets?.of(log).visibleWithinMs ?? 0
   }
 
+  /** Of the nodes that have exited by themselves, and are still down. A port that is taken is not their failure. */
+  unexpectedExits(): ExitRecord[] {
+    const snapshot = this.lab.snapshot()
+    const exits = snapshot.nodes.flatMap((node): ExitRecord[] => {
+      const exit = unrequestedExit(node, snapshot)
+      return exit && !exit.notStarted
+        ? [{...exit, node: node.id, incarnation: node.incarnation ?? '', asked: false}]
+        : []
+    })
+    return exits.filter(isUnexpectedExit)
+  }
+
   /** What each node has printed since the last restore, by the name of its file in a finding's folder. */
   output(): Record<string, string> {
     const started = this.lab.snapshot().nodes.filter(({logFile}) => existsSync(logFile))
@@ -232,8 +247,9 @@ export class TracedCluster {
 
   /** Why the running nodes' writes are not all seen; undefined if they are. */
   whyUntracked(): string | undefined {
-    const reasons = this.nodes.map(({dataDir, journalDir}) =>
-      whyUntracked(dataDir, journalDir, {isAlive: true, isForTrace: true}),
+    const exited = this.unexpectedExits().map(({node}) => node)
+    const reasons = this.nodes.map(({id, dataDir, journalDir}) =>
+      whyUntracked(dataDir, journalDir, {isAlive: !exited.includes(id), isForTrace: true}),
     )
     return reasons.find(reason => reason !== undefined)
   }
