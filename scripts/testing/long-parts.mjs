@@ -47,6 +47,7 @@ export const PARTS = {
     about: 'the suites and the crash search find planted bugs, and its model agrees with ext4 and XFS',
     files: [
       'test/e2e/crash-bugs.test.ts',
+      'test/e2e/crash-events.test.ts',
       'test/e2e/self-test.test.ts',
       'test/e2e/written-bugs.test.ts',
       'test/file-systems/real.test.ts',

@@ -40,7 +40,8 @@ export async function state({listen}: EngineNode, {signal}: {signal: AbortSignal
   return ask({call: 'state'}, signal).finally(close)
 }
 
-export function raftServer(more = {}) {
+/** `snapshotLag`: a follower that lacks more entries gets a snapshot. By default, none is ever sent. */
+export function raftServer(more = {}, {snapshotLag}: {snapshotLag?: number} = {}) {
   return defineEngine({
     accepts: ['properties'],
     command: ({id, dir, listen, peers, options}) => [
@@ -52,11 +53,12 @@ export function raftServer(more = {}) {
         clientPort: listen.client.port,
         peerPort: listen.peer.port,
         peers: peers.map(peer => ({id: peer.id, host: peer.listen.peer.host, port: peer.listen.peer.port})),
+        snapshotLag,
         mistake: options.properties?.mistake,
       }),
     ],
     durability: {acknowledged: 'fsynced'},
-    rules: {sendsSnapshots: false, leaderWithinMs: 5_000},
+    rules: {sendsSnapshots: snapshotLag !== undefined, leaderWithinMs: 5_000},
     lightweight: true,
     workloads: {kv},
     ...more,

@@ -1,4 +1,4 @@
-// Raft as in the paper's figure 2, with ReadIndex and without snapshots. `mistake` makes one of its decisions wrong.
+// Raft as in the paper's figure 2, with ReadIndex and InstallSnapshot. `mistake` makes one of its decisions wrong.
 
 const HEARTBEAT_MS = 30
 const ELECTION_MS = {min: 120, spread: 120}
@@ -13,7 +13,9 @@ export class Raft {
   #peers
   #storage
   #send
+  #snapshotLag
   #mistake
+  #keysLeftOutOfSnapshots
   #timer
   #votes = new Set()
   /** Of a leader, by peer: the next index to send, the last index that matches, and the newest round it confirmed. */
@@ -25,12 +27,17 @@ export class Raft {
   #reads = []
   #writes = []
 
-  constructor({id, peers, storage, send, mistake}) {
+  constructor({id, peers, storage, send, snapshotLag = Infinity, mistake}) {
     this.#id = id
     this.#peers = peers
     this.#storage = storage
     this.#send = (to, message) => send(to, {...message, from: id, term: storage.term})
+    this.#snapshotLag = snapshotLag
     this.#mistake = mistake
+    this.#keysLeftOutOfSnapshots = new Set(
+      mistake === 'snapshot-since-start' ? storage.entries.map(({key}) => key) : [],
+    )
+    this.#loadSnapshot()
     this.#resetElectionTimer()
   }
 
@@ -58,6 +65,7 @@ export class Raft {
     const isCurrent = message.term === this.#storage.term
     if (message.type === 'vote') this.#onVoteRequest(message, isCurrent)
     else if (message.type === 'append') this.#onAppend(message, isCurrent)
+    else if (message.type === 'snapshot' && isCurrent) this.#onSnapshot(message)
     else if (message.type === 'voted' && this.role === 'candidate') this.#onVoted(message, isCurrent)
     else if (message.type === 'appended' && isCurrent && this.role === 'leader') this.#onAppended(message)
   }
@@ -118,10 +126,38 @@ export class Raft {
 
   #sendEntries(peer) {
     const log = this.#storage.entries
-    const after = this.#progress.get(peer).next - 1
+    // A follower that needs a snapshot rejects this request, which shows that it is there to receive one.
+    const after = this.#needsSnapshot(peer) ? this.applied : this.#progress.get(peer).next - 1
     const entries = log.slice(after + 1, after + 1 + ENTRIES_PER_MESSAGE)
     const request = {after, afterTerm: log[after].term, entries, commit: this.commit, round: this.#round}
     this.#send(peer, {type: 'append', ...request})
+  }
+
+  #needsSnapshot(peer) {
+    return this.#progress.get(peer).next <= Math.max(this.#storage.snapshotIndex, this.applied - this.#snapshotLag)
+  }
+
+  #sendSnapshot(peer) {
+    const index = this.applied
+    const values = [...this.values].filter(([key]) => !this.#keysLeftOutOfSnapshots.has(key))
+    this.#send(peer, {type: 'snapshot', index, lastTerm: this.#storage.entries[index].term, values})
+    this.#progress.get(peer).next = index + 1
+  }
+
+  #onSnapshot({from, index, lastTerm, values}) {
+    this.#becomeFollower()
+    this.#resetElectionTimer()
+    if (index > this.commit && this.#storage.entries[index]?.term !== lastTerm) {
+      this.#storage.installSnapshot({index, lastTerm, values})
+      this.#loadSnapshot()
+    }
+    this.#send(from, {type: 'appended', match: index, round: 0})
+  }
+
+  #loadSnapshot() {
+    this.values = new Map(this.#storage.readSnapshot())
+    this.commit = this.#storage.snapshotIndex
+    this.applied = this.commit
   }
 
   #onAppend({from, after, afterTerm, entries, commit, round}, isCurrent) {
@@ -133,8 +169,7 @@ export class Raft {
     const previous = storage.entries[after]
     const matches = previous && (previous.term === afterTerm || this.#mistake === 'no-previous-term-check')
     if (!matches) return this.#send(from, {type: 'appended', retryAfter: this.commit, round})
-    const firstNew = entries.findIndex((entry, at) => storage.entries[after + 1 + at]?.term !== entry.term)
-    if (firstNew >= 0) storage.append(after + firstNew, entries.slice(firstNew))
+    this.#storeNewEntries(after, entries)
     const match = after + entries.length
     if (this.#mistake === 'truncate-always' && storage.lastIndex > match) storage.append(match, [])
     const commitLimit = this.#mistake === 'commit-beyond-request' ? storage.lastIndex : match
@@ -143,12 +178,23 @@ export class Raft {
     this.#send(from, {type: 'appended', match, round})
   }
 
+  #storeNewEntries(after, entries) {
+    const firstNew = entries.findIndex(({term}, at) => {
+      const own = this.#storage.entries[after + 1 + at]
+      return !own || (own.term !== term && this.#mistake !== 'keep-conflicting-entries')
+    })
+    const syncs = this.#mistake !== 'follower-does-not-sync'
+    if (firstNew >= 0) this.#storage.append(after + firstNew, entries.slice(firstNew), {syncs})
+  }
+
   #onAppended({from, match, retryAfter, round}) {
     const {lastIndex} = this.#storage
     const progress = this.#progress.get(from)
     progress.round = Math.max(progress.round, round)
-    if (match === undefined) progress.next = Math.min(retryAfter, lastIndex) + 1
-    else {
+    if (match === undefined) {
+      progress.next = Math.min(retryAfter, lastIndex) + 1
+      if (this.#needsSnapshot(from)) this.#sendSnapshot(from)
+    } else {
       progress.match = Math.max(progress.match, this.#mistake === 'match-own-last-index' ? lastIndex : match)
       progress.next = Math.max(progress.next, match + 1)
     }
@@ -173,8 +219,15 @@ export class Raft {
       const {key, value} = entries[++this.applied]
       if (key !== undefined) this.values.set(key, value)
     }
+    this.#answerWrites()
+  }
+
+  #answerWrites() {
+    const keepsWrites = this.#mistake === 'keep-waiting-writes'
+    if (keepsWrites && this.role !== 'leader') return
+    const ignoresTerms = keepsWrites || this.#mistake === 'acknowledge-by-index'
     for (const {index, term, done} of this.#writes.filter(({index}) => index <= this.applied))
-      done(entries[index]?.term === term || this.#mistake === 'acknowledge-by-index' ? 'ok' : 'unknown')
+      done(ignoresTerms || this.#storage.entries[index]?.term === term ? 'ok' : 'unknown')
     this.#writes = this.#writes.filter(({index}) => index > this.applied)
   }
 

@@ -7,12 +7,12 @@ import {MISTAKES} from './mistakes.mjs'
 import {Raft} from './raft.mjs'
 import {Storage} from './storage.mjs'
 
-const {id, dir, clientPort, peerPort, peers, mistake} = JSON.parse(process.argv[2])
+const {id, dir, clientPort, peerPort, peers, snapshotLag, mistake} = JSON.parse(process.argv[2])
 if (mistake !== undefined && !Object.hasOwn(MISTAKES, mistake)) throw new Error(`Unknown mistake ${mistake}.`)
 
 const connections = new Map()
-const storage = new Storage(dir)
-const raft = new Raft({id, peers: peers.map(peer => peer.id), storage, send, mistake})
+const storage = new Storage(dir, mistake)
+const raft = new Raft({id, peers: peers.map(peer => peer.id), storage, send, snapshotLag, mistake})
 
 /** A message is lost if its connection breaks. The next one opens a new connection. */
 function send(to, message) {
@@ -58,7 +58,7 @@ listen(peerPort, message => {
 listen(clientPort, ({call, key, value, prefix}, respond) => {
   const {role, commit, applied, values} = raft
   if (call === 'put') raft.put(key, value, outcome => respond({outcome}))
-  if (call === 'get') raft.confirmRead(outcome => respond({outcome, value: values.get(key) ?? null}))
+  if (call === 'get') raft.confirmRead(outcome => respond({outcome, value: raft.values.get(key) ?? null}))
   if (call === 'copy') respond(Object.fromEntries([...values].filter(([name]) => name.startsWith(prefix))))
   if (call === 'state')
     respond({role, term: storage.term, vote: storage.vote, commit, applied, lastIndex: storage.lastIndex})

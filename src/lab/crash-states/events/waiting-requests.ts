@@ -96,7 +96,9 @@ export class WaitingRequests {
     const fetched = await this.#reader.read(LOG, from, this.#withinMs)
     if ('error' in fetched) return history.ended(read, 'info', fetched.error)
     history.read(read, fetched.records, fetched.highWatermark)
-    const isLinearizable = contractOf(cluster.lab.snapshot()).rules.linearizableReads && !cluster.visibleWithinMs(LOG)
+    // A key-value store is linearizable, unless it declares stale reads.
+    const {linearizableReads = !hasOffsets} = contractOf(cluster.lab.snapshot()).rules
+    const isLinearizable = linearizableReads && !cluster.visibleWithinMs(LOG)
     if (!isLinearizable || !misses(fetched, acknowledged, hasOffsets)) return
     const message = `n${node} was deposed, and served a stale read: it lacks a write that the next leader had acknowledged`
     this.#staleRead = new Violated('wrong-data', message, {nodes: [node]})
