@@ -68,9 +68,14 @@ export default lab(
         }`,
       })
       await cluster.topics()
-      await check('writes-resume', 'one-leader-per-term', 'term-monotonic', 'commit-monotonic', 'same-topics')
-      // The few faults of a shortened run may have ended no process, and the check would then be unknown.
-      if (cluster.snapshot().nodes.some(n => n.state !== 'up' || n.restarts > 0)) await check('no-unexpected-exit')
+      await check(
+        'writes-resume',
+        'one-leader-per-term',
+        'term-monotonic',
+        'commit-monotonic',
+        'same-topics',
+        'no-unexpected-exit',
+      )
       note(
         `${applied.length} faults of ${kinds.size} kinds, recovered ${((now() - healedMs) / 1_000).toFixed(1)} s after healing`,
       )

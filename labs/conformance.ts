@@ -70,7 +70,7 @@ export default lab(
       )
     })
 
-    await step('background workload history', async () => {
+    await step({title: 'background workload history', isFinalRead: true}, async () => {
       await begun
       await checkClients(t)
       if (cluster.has('internals')) await checkAsleep('a cluster without clients quiesces', () => true)

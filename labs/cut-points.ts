@@ -173,7 +173,7 @@ export default lab(
       await check('damage-refused')
     })
 
-    await step('client history', () => checkClients(t))
+    await step({title: 'client history', isFinalRead: true}, () => checkClients(t))
   },
 )
 

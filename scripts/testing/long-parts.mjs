@@ -55,8 +55,13 @@ export const PARTS = {
     repeats: ['test/file-systems/same-rules.test.ts'],
   },
   usage: {
-    about: 'clusters of many kinds, a busy machine, the files of old releases, and npm install',
-    files: ['test/e2e/ordinary.test.ts', 'test/e2e/busy.test.ts', 'test/e2e/compat.test.ts'],
+    about: 'clusters of many kinds, a busy machine, deadlines, the files of old releases, and npm install',
+    files: [
+      'test/e2e/ordinary.test.ts',
+      'test/e2e/busy.test.ts',
+      'test/e2e/compat.test.ts',
+      'test/e2e/deadline.test.ts',
+    ],
     repeats: ['test/e2e/package.test.ts'],
     workers: 3,
   },

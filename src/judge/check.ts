@@ -2,7 +2,7 @@ import {messageOf} from '../base/errors.ts'
 import {type Need, unmetNeed} from '../contracts/capabilities.ts'
 import {byTopic} from './by-topic.ts'
 import type {About, Evidence, EvidenceSet} from './evidence.ts'
-import {type Judgement, notOffered, unknown, type Verdict} from './verdict.ts'
+import {type Judgement, notApplicable, notOffered, unknown, type Verdict} from './verdict.ts'
 
 /** What a check examines. `processes` alone says nothing about a broker's data. */
 export type EvidenceSource = 'client history' | 'Raft state' | 'disk contents' | 'processes'
@@ -23,6 +23,9 @@ export interface Check<Id extends string = string, Name extends string = string>
   /** A pure function, so that stored runs can be checked again. */
   judge(evidence: Evidence, about: About): Judgement
 }
+
+/** The evidence that is empty while nothing has happened. Any other kind is missing because it was not collected. */
+const ACTIVITY: ReadonlyArray<keyof EvidenceSet> = ['history', 'calls', 'changes', 'topicOrders']
 
 /** Keeps the id and the name as literal types. Register the result in checks/all.ts. */
 export function defineCheck<const Id extends string, const Name extends string>(
@@ -49,18 +52,27 @@ function judgeSafely(c: Check, evidence: Evidence, about: About): Judgement {
     return withNeeds(unknown({expected: c.title, seen: 'no evidence'}), about, [c.id])
   const missing = c.evidence.filter(kind => evidence[kind].length === 0)
   if (missing.length > 0) {
-    const judgement = unknown({
+    const parts = {
       expected: `evidence: ${c.evidence.join(', ')}`,
       seen: `missing: ${missing.join(', ')}`,
       because: `no evidence was collected for ${missing.join(' and ')}`,
-    })
-    return withNeeds(judgement, about, missing)
+    }
+    const isOfActivity = missing.every(kind => ACTIVITY.includes(kind))
+    return withNeeds(isOfActivity ? nothingToCheck(parts, about) : unknown(parts), about, missing)
   }
   try {
     return c.judge(byTopic(evidence), about)
   } catch (error) {
     return unknown({expected: c.title, seen: 'the check threw an error', because: messageOf(error)})
   }
+}
+
+/**
+ * For a check of something that has not happened, such as a transaction. That is unknown, unless the run has had no
+ * time for it. Do not use it for what has happened and could not be read.
+ */
+export function nothingToCheck(parts: Parameters<typeof unknown>[0], {isCutShort}: About): Judgement {
+  return isCutShort ? notApplicable(`the time ended too early: ${parts.seen}`) : unknown(parts)
 }
 
 /** Adds to an unknown result what an attached cluster would need to supply these kinds of evidence. */

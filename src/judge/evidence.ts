@@ -352,6 +352,8 @@ export function emptyEvidence(): EvidenceSet {
 
 /** What checks need to know of the engine and the cluster. */
 export interface About extends Layout {
+  /** A deadline has taken steps or faults from the run, so its work is open, whatever the checks say. */
+  isCutShort?: true
   /** Members of the cluster. */
   nodes: NodeId[]
   quorum: number

@@ -213,7 +213,8 @@ export class LabRun implements LabContext {
     this.#beforeStep = o.beforeStep
     this.#book = o.book
     this.#exits = new UnexpectedExits(o.book.evidence, () => this.#addFailed(['no-unexpected-exit']))
-    this.#about = o.about
+    this.#about = () =>
+      this.leftOpen.some(({reason}) => reason === 'out of time') ? {...o.about(), isCutShort: true} : o.about()
     this.#again = o.again
     this.#failFast = o.failFast
     this.#continueOnFailure = o.continueOnFailure ?? false

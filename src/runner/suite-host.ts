@@ -39,7 +39,7 @@ import {Deadline} from '../lab/deadline.ts'
 import {StormWatch} from '../lab/elections/storm-watch.ts'
 import {FailureContext} from '../lab/failure-context.ts'
 import {KillTraces} from '../lab/kill-traces.ts'
-import {LabRun, LabStopped, OutOfTime} from '../lab/lab-run.ts'
+import {LabRun, LabStopped} from '../lab/lab-run.ts'
 import {LabLateRequests} from '../lab/late-requests.ts'
 import {LabLoad} from '../lab/load.ts'
 import {LabLogs} from '../lab/logs.ts'
@@ -60,7 +60,7 @@ import {HistoryFile} from '../workload/history-file.ts'
 import {Throttle} from '../workload/throttle.ts'
 import {commandOf, onCommand} from './command-host.ts'
 import {whyWritesAreUntracked, withDisks} from './disks.ts'
-import {finalRead} from './final-read.ts'
+import {withFinalRead} from './final-read.ts'
 import {aborted, emit, errorOf, type HostEnd, isVerdict, searchHostOf} from './hosting.ts'
 import {lackedForSync, promiseOf, rulesUnder} from './promise.ts'
 import type {HostedRun} from './resolved-run.ts'
@@ -408,11 +408,7 @@ async function onCluster(
     if (signal.aborted) throw new LabStopped('interrupted')
     const slowCalls = new SlowCalls(text => emit({say: 'waiting', text}))
     const guard = new ApiGuard(slowCalls)
-    const runLab = (): Promise<void> =>
-      lab.run(guard.guard(context)).catch(thrown => {
-        if (!(thrown instanceof OutOfTime)) throw thrown
-        return finalRead(context, load)
-      })
+    const runLab = (): Promise<void> => withFinalRead(lab.run(guard.guard(context)), context, load)
     notePowerLoss()
     const unmet = unmetNeed(labCluster.lacks, lab.about.needs)
     if (unmet) context.skip({title: lab.about.name}, unmet)

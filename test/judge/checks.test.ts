@@ -1712,7 +1712,11 @@ const SCENARIOS: Record<string, Trial> = {
     cannotSee: {'it is still there': {faults: [fault({landed: false, why: 'n1 is up'})]}, 'no fault': {}},
   },
   P5: {
-    accepts: {'every exit was ordered': {exits: [exit(1), exit(2)]}},
+    accepts: {
+      'every exit was ordered': {exits: [exit(1), exit(2)]},
+      'nodes that ran throughout': {readings: [reading(1)]},
+    },
+    cannotSee: {'no node was observed': {}},
     rejects: {
       'one that was not': {
         evidence: {exits: [exit(1), exit(2, {asked: false, how: 'CRASHED (exit 70)'})]},

@@ -1,5 +1,5 @@
 import {some} from '../../base/lists.ts'
-import {type Check, defineCheck} from '../check.ts'
+import {type Check, defineCheck, nothingToCheck} from '../check.ts'
 import type {About, DiskReading, Evidence, Operation} from '../evidence.ts'
 import {anomalyText} from '../history/anomaly-text.ts'
 import {type Anomaly, type HistoryReading, readHistory} from '../history.ts'
@@ -46,8 +46,8 @@ function judge(r: Rule, evidence: Evidence, about: About): Judgement {
   if (violation.count > 0) return {...broken(r, violation, evidence, about), loss}
   if (undecided.count > 0)
     return {...broken(r, undecided, evidence, about), result: 'unknown', because: reasonsOf(undecided), loss}
-  const missing = missingEvidence(r, reading, evidence.history)
-  if (missing) return {...unknown({expected, ...missing}), loss}
+  const missing = judgeMissingEvidence(r, reading, evidence.history, about)
+  if (missing) return {...missing, loss}
   if (permitted.count > 0) {
     const why = reasonsOf(permitted)
     const lost = r.loses === 'offsets' ? permittedLoss('committed offsets', why) : loss
@@ -58,23 +58,26 @@ function judge(r: Rule, evidence: Evidence, about: About): Judgement {
   return pass({expected, seen: `${r.summary(reading)}${documented.count > 0 ? stale : ''}`})
 }
 
-function missingEvidence(
+function judgeMissingEvidence(
   r: Rule,
   reading: HistoryReading,
   history: readonly Operation[],
-): {seen: string; because: string} | undefined {
+  about: About,
+): Judgement | undefined {
+  const {expected} = r
   const {acknowledged, lost, readBack, undrained} = reading
   if (acknowledged === 0) {
     const wasLoaded = history.some(o => o.do === 'send')
     const because = wasLoaded ? 'no write had a durability guarantee' : 'no workload ran'
-    return {seen: 'no write was acknowledged', because}
+    return nothingToCheck({expected, seen: 'no write was acknowledged', because}, about)
   }
   if (r.afterDrain && (undrained.length > 0 || readBack + lost === 0)) {
     const seen = undrained.length > 0 ? `not read to the end: ${some(undrained)}` : 'nothing was read back'
-    return {seen, because: 'unread records cannot be checked'}
+    return unknown({expected, seen, because: 'unread records cannot be checked'})
   }
   const seen = r.unseen?.(reading)
-  return seen === undefined ? undefined : {seen, because: 'the required operations were not observed'}
+  if (seen === undefined) return undefined
+  return nothingToCheck({expected, seen, because: 'the required operations were not observed'}, about)
 }
 
 function broken(r: Rule, {count: times, examples: found}: Tally, {disks, history}: Evidence, about: About): Judgement {

@@ -4,7 +4,7 @@ import {majorityOf} from '../../base/majority.ts'
 import {brokersOf, controllersOf} from '../../contracts/layout.ts'
 import {outOfSync} from '../../contracts/node-state.ts'
 import {hasCommitIndex, NO_COMMIT_INDEX} from '../../contracts/reported-indexes.ts'
-import {defineCheck} from '../check.ts'
+import {defineCheck, nothingToCheck} from '../check.ts'
 import {wasDamaged} from '../damage.ts'
 import {
   type About,
@@ -30,7 +30,7 @@ export const oneLeaderATerm = defineCheck({
   source: 'Raft state',
   needs: ['raft-state'],
   evidence: ['changes'],
-  judge: ({changes}) => {
+  judge: ({changes}, about) => {
     const expected = 'no two nodes lead the same group in the same term'
     const leaders = new Map<string, PushedChange>()
     const twice: Array<[PushedChange, PushedChange]> = []
@@ -42,7 +42,7 @@ export const oneLeaderATerm = defineCheck({
       else if (known.node !== change.node) twice.push([known, change])
     }
     if (leaders.size === 0)
-      return unknown({expected, seen: 'no node reported being leader', because: 'no election was seen'})
+      return nothingToCheck({expected, seen: 'no node reported being leader', because: 'no election was seen'}, about)
     if (twice.length === 0)
       return pass({expected, seen: `${count(leaders.size, 'leadership')} observed, each in a different term`})
     return fail({

@@ -42,9 +42,14 @@ export const nobodyDiedAlone = defineCheck({
   description: 'No process exits unexpectedly.',
   source: 'processes',
   needs: [],
-  evidence: ['exits'],
-  judge: ({exits}) => {
+  evidence: [],
+  judge: ({exits, readings}) => {
     const expected = 'every process exit was requested'
+    // A few faults may end no process. The nodes' responses then show that an exit would have been seen.
+    if (exits.length === 0)
+      return readings.some(({live}) => live)
+        ? pass({expected, seen: 'no process has exited'})
+        : unknown({expected, seen: 'no exit and no response', because: 'no node was observed'})
     const alone = exits.filter(e => permittedAs(e) === undefined)
     if (alone.length === 0) return pass({expected, seen: describePermitted(exits)})
     const seen = some(alone.map(e => `n${e.node} ${e.how}${e.error ? `: ${e.error.at(-1)}` : ''}`))

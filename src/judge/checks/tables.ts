@@ -1,5 +1,5 @@
 import {some} from '../../base/lists.ts'
-import {defineCheck} from '../check.ts'
+import {defineCheck, nothingToCheck} from '../check.ts'
 import {lostValues, tablesIn} from '../tables.ts'
 import {fail, pass, unknown} from '../verdict.ts'
 import {count} from '../words.ts'
@@ -14,11 +14,12 @@ export const newestValueStays = defineCheck({
   source: 'client history',
   needs: ['compaction'],
   evidence: ['history'],
-  judge: ({history}) => {
+  judge: ({history}, about) => {
     const expected = 'reading a compacted topic from the start returns the latest value of each key and no deleted key'
     const tables = tablesIn(history)
     const keys = new Set(tables.written.map(put => `${put.at} ${put.key}`))
-    if (keys.size === 0) return unknown({expected, seen: 'no key was written', because: 'there was nothing to compare'})
+    if (keys.size === 0)
+      return nothingToCheck({expected, seen: 'no key was written', because: 'there was nothing to compare'}, about)
     const unread = [...new Set(tables.written.map(put => put.at))].filter(at => {
       const last = history.findLast(o => o.table && o.final && o.result === 'ok' && `${o.topic}/${o.partition}` === at)
       return !last || (last.next ?? 0) < (last.highWatermark ?? Number.POSITIVE_INFINITY)

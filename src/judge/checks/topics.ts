@@ -1,6 +1,6 @@
 import {distinct, some} from '../../base/lists.ts'
 import {brokersOf} from '../../contracts/layout.ts'
-import {defineCheck} from '../check.ts'
+import {defineCheck, nothingToCheck} from '../check.ts'
 import {
   disagreements,
   eachOnce,
@@ -52,7 +52,10 @@ export const topicsAsOrdered = defineCheck({
     const responses = [...asked.newest.values()]
     const sure = lastAcknowledged(topicOrders, responses)
     if (sure.length === 0)
-      return unknown({expected, seen: 'no topic request was acknowledged', because: 'there is nothing to compare'})
+      return nothingToCheck(
+        {expected, seen: 'no topic request was acknowledged', because: 'there is nothing to compare'},
+        about,
+      )
     const wrong = notCarriedOut(topicOrders, responses)
     if (wrong.length > 0) return failed(wrong, {expected, because: 'the broker acknowledged the request'})
     const open = eachOnce(topicOrders).filter(

@@ -1,5 +1,5 @@
 import {some} from '../../base/lists.ts'
-import {defineCheck} from '../check.ts'
+import {defineCheck, nothingToCheck} from '../check.ts'
 import type {Operation} from '../evidence.ts'
 import {LEFT_OPEN_MS, offsetsApartFromOutput, tornTransactions, transactionsIn} from '../transactions.ts'
 import {fail, pass, unknown} from '../verdict.ts'
@@ -22,7 +22,7 @@ export const nothingOpenIsRead = defineCheck({
   source: 'client history',
   needs: ['transactions'],
   evidence: ['history'],
-  judge: ({history}) => {
+  judge: ({history}, about) => {
     const expected = "a read_committed consumer receives a record only after its transaction's commit was requested"
     const sends = new Map(history.flatMap(o => (o.transaction && o.do === 'send' ? [[o.value, o] as const] : [])))
     let seen = 0
@@ -50,7 +50,10 @@ export const nothingOpenIsRead = defineCheck({
       })
     }
     if (seen === 0)
-      return unknown({expected, seen: 'no transactional record was read', because: 'there was nothing to compare'})
+      return nothingToCheck(
+        {expected, seen: 'no transactional record was read', because: 'there was nothing to compare'},
+        about,
+      )
     return pass({expected, seen: `${count(seen, 'record')} read, each after its commit was requested`})
   },
 })
@@ -74,7 +77,8 @@ export const transactionsWhole = defineCheck({
       ...offsetsApartFromOutput(history, about.leaderWithinMs),
     ]
     const unread = unreadPartitions(history)
-    if (all.length === 0) return unknown({expected, seen: 'no transaction', because: 'there was nothing to compare'})
+    if (all.length === 0)
+      return nothingToCheck({expected, seen: 'no transaction', because: 'there was nothing to compare'}, about)
     if (unread.length > 0)
       return unknown({
         expected,
@@ -113,6 +117,8 @@ export const noTransactionHangs = defineCheck({
     const limitMs = LEFT_OPEN_MS + about.leaderWithinMs
     const expected = `read_committed consumers reach the high watermark within ${limitMs / 1_000} s of the last transaction`
     const partitions = finalReads(history)
+    if (partitions.size === 0 && !history.some(o => o.transaction))
+      return nothingToCheck({expected, seen: 'no transaction', because: 'there was nothing to compare'}, about)
     if (partitions.size === 0)
       return unknown({expected, seen: 'no partition was read to the end', because: 'unread records cannot be checked'})
     const stuck = [...partitions].flatMap(([partition, reads]) => {

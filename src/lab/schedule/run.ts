@@ -96,10 +96,9 @@ class ScheduleRun {
     this.isHealthy = recovery.result === 'pass' && offsets.result !== 'fail'
   }
 
-  /** These checks are unknown until a process has exited, or a leader was elected. */
+  /** The check of leaders is unknown until one was elected. */
   #eventChecks(): CheckName[] {
-    const names: CheckName[] = []
-    if (this.#context.cluster.snapshot().nodes.some(n => isDown(n) || n.restarts > 0)) names.push('no-unexpected-exit')
+    const names: CheckName[] = ['no-unexpected-exit']
     if (this.monitor.latest?.changes.some(change => change.role === 'leader')) names.push('one-leader-per-term')
     return names
   }

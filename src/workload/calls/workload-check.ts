@@ -2,7 +2,7 @@
 import {inspect} from 'node:util'
 import {oneLine} from '../../base/one-line.ts'
 import {formatCount, formatDuration} from '../../base/units.ts'
-import type {Check} from '../../judge/check.ts'
+import {type Check, nothingToCheck} from '../../judge/check.ts'
 import type {About, Call, Evidence} from '../../judge/evidence.ts'
 import {permittedLoss} from '../../judge/promise/assess.ts'
 import {type Decision, Permissions} from '../../judge/promise/permissions.ts'
@@ -62,7 +62,8 @@ function judgeCalls(definition: AnyWorkload, evidence: Evidence, about: About, m
     return {...failure(expected, undecided, calls), result: 'unknown', because: reasonsOf(undecided), loss}
   const {seen} = findings
   const because = (mayBeEmpty ? undefined : findings.insufficient) ?? findings.unknown
-  if (because !== undefined) return {...unknown({expected, seen, because}), loss}
+  if (findings.unknown !== undefined) return {...unknown({expected, seen, because}), loss}
+  if (because !== undefined) return {...nothingToCheck({expected, seen, because}, about), loss}
   return loss ? {...notApplicable(why), loss} : pass({expected, seen})
 }
 
