@@ -2,7 +2,7 @@ import {ChronikError, EXIT} from '../base/errors.ts'
 import {type Need, type UnmetNeed, unmetNeed} from '../contracts/capabilities.ts'
 import {RAPID_FAULTS_NEED} from '../contracts/rapid-faults.ts'
 import type {OpenItem} from '../contracts/work.ts'
-import type {EvidenceBook, Mark} from '../evidence/evidence-book.ts'
+import type {EvidenceBook} from '../evidence/evidence-book.ts'
 import {LACKS, lacks} from '../evidence/lacking.ts'
 import {countsOfKinds, type Judged} from '../evidence/stored-evidence.ts'
 import {type Check as CheckDefinition, runCheck} from '../judge/check.ts'
@@ -49,6 +49,7 @@ import type {KillTraces} from './kill-traces.ts'
 import {LoadNotStarted} from './load.ts'
 import {emptyMark, fromOf} from './marks.ts'
 import {isMistakeOfLab} from './mistake-of-lab.ts'
+import {type OpenStep, withTimes} from './open-step.ts'
 import type {RapidResult, RapidSpec} from './rapid/api.ts'
 import type {RapidFaults} from './rapid/rapid-faults.ts'
 import type {ReplicaComparison} from './replicas/comparison.ts'
@@ -78,22 +79,8 @@ export class OutOfTime extends LabStopped {
   }
 }
 
-type OpenStep = StepReport & {
-  beganMs: number
-  /** By the wall clock, like the duration of the whole run. */
-  beganWallMs: number
-  mark: Mark
-  /** The number of waits that had timed out when it began. */
-  ranOut: WaitLimits['ranOut']
-  /** Begun by a check that a lab made outside of its steps; the next step ends it. */
-  betweenSteps: boolean
-  /** The searches and the rapid faults do not measure with the lab's clock. */
-  notesWallTimes?: true
-}
-
 /** Checks that fail if an awaited event has not happened yet. */
 const AFTER_A_WAIT: ReadonlySet<Verdict['check']> = new Set(['E', 'L8r', 'L9', 'L9a'])
-const DURATION = /\d ?m?s\b/
 
 /** One execution of a lab: its steps, checks and timings. Each is emitted as it happens. */
 export class LabRun implements LabContext {
@@ -726,10 +713,7 @@ export class LabRun implements LabContext {
     if (paused) this.found('the cluster keeps up with the load', paused)
     this.#open = undefined
     this.#killTraces?.inStep(undefined)
-    const {beganMs, beganWallMs, notesWallTimes, mark: _, betweenSteps: __, ranOut: ___, ...rest} = step
-    const report: StepReport = {...rest, atMs: Math.round(beganMs), tookMs: Math.round(performance.now() - beganWallMs)}
-    if (!notesWallTimes && DURATION.test(step.note))
-      report.withheldMs = Math.max(0, Math.round(report.tookMs - (this.now() - beganMs)))
+    const report = withTimes(step, this.now())
     // A step may only prepare the next one.
     const isUnchecked = report.checks.length === 0 && !this.signal.aborted
     report.result = isUnchecked ? 'not applicable' : worstOfStep(report.checks, {endedEarly: this.signal.aborted})

@@ -19,7 +19,7 @@ export interface StepReport {
   tookMs: number
   /** Shown after the step's result: `election 158 ms, writes blocked 190 ms`. */
   note: string
-  /** How much of `tookMs` the lab's clock has left out as waits for a CPU. Present if `note` has times of that clock. */
+  /** How long it waited for a CPU. Present if `note` has times that leave out those waits. */
   withheldMs?: number
   /** Present if its fault came at another moment than it intended. */
   missed?: string

@@ -125,7 +125,7 @@ export function machineWords({machine, tookMs}: Pick<Report, 'machine' | 'tookMs
   return `Node.js ${machine.node}, ${machine.platform} ${machine.arch}, ${machine.cpus} CPUs${busy}`
 }
 
-/** The share of a step or a run that it waited for a CPU, such as `70 %`. Undefined: too little to distort its times. */
+/** The share of a step or a run that it waited for a CPU, such as `70 %`. Undefined: too little to matter. */
 export function waitedShare(tookMs: number, withheldMs = 0): string | undefined {
   return withheldMs > tookMs / 10 ? `${Math.min(100, Math.round((100 * withheldMs) / tookMs))} %` : undefined
 }
