@@ -24,6 +24,10 @@ const CASES: Array<[RaftEvent, engine: string]> = [
 const home = new Home()
 afterAll(() => home.remove(), 60_000)
 
+function fileOf(engine: string): string {
+  return join(projectRoot, 'test/engines/raft-server', `${engine}.ts`)
+}
+
 /** Searches only the script of this event, so that no other can find the mistake. */
 function search(event: RaftEvent, engine: string, ...flags: string[]): ReturnType<typeof verifyIn> {
   const source = `import {lab} from 'chronik/lab'
@@ -33,23 +37,26 @@ export default lab({name: 'event', proves: 'It recovers.', damages: true}, async
 })
 `
   writeFileSync(join(home.dir, 'event.ts'), source)
-  const file = join(projectRoot, 'test/engines/raft-server', `${engine}.ts`)
-  return verifyIn(home, './event.ts', '--engine', file, '--fail-fast', ...flags)
+  return verifyIn(home, './event.ts', '--engine', fileOf(engine), '--fail-fast', ...flags)
 }
 
-describe.runIf(process.platform === 'linux').each(CASES)('the event %s, %s', {timeout: 600_000}, (event, engine) => {
-  const {mistake, harms} = PLANTED[event]
-
-  it(`finds ${mistake}`, async () => {
+describe.runIf(process.platform === 'linux')("Raft's events", {timeout: 900_000}, () => {
+  it.each(CASES)('%s finds its mistake in the server %s', async (event, engine) => {
+    const {mistake, harms} = PLANTED[event]
     const {code, bugs, stdout} = await search(event, engine, '--set', `mistake=${mistake}`)
-    expect({code, bugs}, stdout).toMatchObject({
-      code: 1,
-      bugs: [{harm: expect.toBeOneOf(harms), selector: {script: event}}],
-    })
+    const bug = {harm: expect.toBeOneOf(harms), selector: {script: event}}
+    expect({code, bugs}, stdout).toMatchObject({code: 1, bugs: [bug]})
   })
 
-  it('is reached on the correct server, and passes', async () => {
-    const {code, coverage, stdout} = await search(event, engine)
-    expect({code, events: coverage?.events}, stdout).toMatchObject({code: 0, events: [{name: event, isReached: true}]})
+  // A search of one script also tries all its sites, so one whole search has fewer states than seven of those.
+  it('are all reached on the correct server, which passes', async () => {
+    const {code, coverage, stdout} = await verifyIn(home, 'crash-points', '--engine', fileOf('with-snapshots'))
+    const reached = coverage?.events?.flatMap(({name, isReached}) => (isReached ? name : []))
+    expect({code, reached: new Set(reached)}, stdout).toEqual({code: 0, reached: new Set(RAFT_EVENTS)})
+  })
+
+  it('vote passes on the correct server without indexes', async () => {
+    const {code, coverage, stdout} = await search('vote', 'without-indexes')
+    expect({code, events: coverage?.events}, stdout).toMatchObject({code: 0, events: [{name: 'vote', isReached: true}]})
   })
 })
