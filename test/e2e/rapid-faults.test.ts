@@ -42,7 +42,19 @@ it('a follower that exits by itself is the only failure', async () => {
   expect([...new Set(failed.map(({check}) => check))]).toEqual(['P5'])
 })
 
-for (const mistake of ['vote-by-length', 'acknowledge-by-index', 'match-own-last-index', 'no-previous-term-check'])
+const PROTOCOL_MISTAKES = [
+  'vote-by-length',
+  'acknowledge-by-index',
+  'match-own-last-index',
+  'no-previous-term-check',
+  'commit-earlier-term',
+  'count-stale-vote',
+  'truncate-always',
+  'commit-beyond-request',
+  'read-before-commit',
+]
+
+for (const mistake of PROTOCOL_MISTAKES)
   it(`the mistake ${mistake} is found`, {tags: 'long', timeout: 900_000}, async () => {
     expect((await findMistake(mistake)).code).toBe(1)
   })

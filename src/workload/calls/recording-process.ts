@@ -91,8 +91,10 @@ export class RecordingProcess {
       return {result: 'ok', value}
     })
     if ('error' in called) return {result: called.wasSent ? 'info' : 'fail', error: called.error}
-    // Another broker may accept the next call.
-    if (called.value.result === 'fail' && !called.value.unsupported) void this.#client.discard()
+    // Another broker may accept the next call. A paced process stays with its node, and a follower rejects all its
+    // calls, so it would open a connection for each.
+    const isRejected = called.value.result === 'fail' && !called.value.unsupported
+    if (isRejected && !this.#context.isPaced) void this.#client.discard()
     return called.value
   }
 }

@@ -50,15 +50,19 @@ describe('the outcome of a call', () => {
   })
 })
 
-it('a paced generator does not get a client on which an earlier one may still wait', async () => {
+it('a paced generator keeps its client after a rejection, and shares it with no other generator', async () => {
   let opened = 0
   const connect = () => {
     opened++
-    return store()()
+    return store({add: async () => ({rejected: 'not the leader'})})()
   }
   const {workload} = await runWorkload(counter, connect, few)
   const before = opened
-  const add = () => workload.runPaced(({process}) => process('adder').call('add', {}), new AbortController().signal)
+  const add = () =>
+    workload.runPaced(async ({process}) => {
+      await process('adder').call('add', {})
+      await process('adder').call('add', {})
+    }, new AbortController().signal)
   await Promise.all([add(), add()])
   expect(opened - before).toBe(2)
 })
