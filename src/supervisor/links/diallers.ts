@@ -10,7 +10,7 @@ type Look = (connections: readonly Connection[]) => Promise<Dialler[]>
 
 /**
  * Identifies the connecting process for a cluster's shared proxies. One lookup serves all waiting connections, because
- * reading the socket table blocks every relay for about 25 ms. With one lookup each, brokers that connect at the same
+ * reading the socket table takes about 25 ms. With one lookup each, brokers that connect at the same
  * time would time out and reconnect forever.
  */
 export class Diallers {

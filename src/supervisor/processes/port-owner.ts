@@ -1,7 +1,8 @@
 import {readdirSync} from 'node:fs'
+import {setImmediate as nextTurn} from 'node:timers/promises'
 import {execa, execaSync} from 'execa'
 import {filesOfProcess} from '../../io/node/files-of-process.ts'
-import {kernelText} from '../../io/node/kernel-text.ts'
+import {kernelPages, kernelText} from '../../io/node/kernel-text.ts'
 import {executable} from '../../io/node/on-path.ts'
 
 export interface PortOwner {
@@ -11,6 +12,8 @@ export interface PortOwner {
 
 const LSOF = {stdin: 'ignore', timeout: 3_000} as const
 const DIALLERS_MS = 30_000
+/** How long a lookup may block the event loop at a time. */
+const TURN_MS = 2
 
 /** The process that listens on a local TCP port, if this user may see it. */
 export function portOwner(port: number): PortOwner | undefined {
@@ -41,15 +44,29 @@ export async function whoDialled(
 ): Promise<Array<number | undefined>> {
   if (process.platform !== 'linux') return diallersByLsof(connections, pids)
   const owners = ownersAmong(pids)
-  const isOf = ({from, to}: Connection, {local, remote}: SocketRow): boolean => local === from && remote === to
-  // The kernel takes milliseconds for a table, even an empty one.
-  const ipv4 = socketsIn('tcp')
-  const isComplete = connections.every(connection => ipv4.some(socket => isOf(connection, socket)))
-  const owned = (isComplete ? ipv4 : [...ipv4, ...socketsIn('tcp6')]).filter(({name}) => owners.has(name))
-  return connections.map(connection => {
-    const socket = owned.find(one => isOf(connection, one))
-    return socket && owners.get(socket.name)
-  })
+  const names = await socketNamesOf(connections)
+  return names.map(name => (name === undefined ? undefined : owners.get(name)))
+}
+
+/**
+ * The socket at the opening end of each connection, unless that is closed. A table with thousands of closed
+ * connections takes longer to read than a short election timeout, so the proxies get a turn between its pages.
+ */
+async function socketNamesOf(connections: readonly Connection[]): Promise<Array<string | undefined>> {
+  const names: Array<string | undefined> = connections.map(() => undefined)
+  let turnEndsMs = performance.now() + TURN_MS
+  for (const table of ['tcp', 'tcp6'] as const) {
+    for (const page of kernelPages(`/proc/net/${table}`)) {
+      const sockets = socketsOn(page, table)
+      for (const [at, {from, to}] of connections.entries())
+        names[at] ??= sockets.find(({local, remote}) => local === from && remote === to)?.name
+      if (!names.includes(undefined)) return names
+      if (performance.now() < turnEndsMs) continue
+      await nextTurn()
+      turnEndsMs = performance.now() + TURN_MS
+    }
+  }
+  return names
 }
 
 /** An established TCP connection, a listening TCP socket or an unconnected UDP socket, with its ports. */
@@ -89,6 +106,8 @@ const KINDS: Record<string, OpenSocket['kind']> = {[ESTABLISHED]: 'connection', 
 /** A row of /proc/net/tcp or udp: both ports, the state and the inode. Closed connections have inode 0. */
 const ROW = /^ *\d+: \w+:(\w+) \w+:(\w+) (\w+)(?: +\S+){5} +([1-9]\d*)/gm
 
+type Table = 'tcp' | 'tcp6' | 'udp' | 'udp6'
+
 interface SocketRow {
   /** Its name among the open files of a process. */
   name: string
@@ -102,8 +121,12 @@ function tcpSockets(): SocketRow[] {
   return [...socketsIn('tcp'), ...socketsIn('tcp6')]
 }
 
-function socketsIn(table: 'tcp' | 'tcp6' | 'udp' | 'udp6'): SocketRow[] {
-  return Array.from(kernelText(`/proc/net/${table}`).matchAll(ROW), ([, local, remote, state, inode]) => ({
+function socketsIn(table: Table): SocketRow[] {
+  return socketsOn(kernelText(`/proc/net/${table}`), table)
+}
+
+function socketsOn(page: string, table: Table): SocketRow[] {
+  return Array.from(page.matchAll(ROW), ([, local, remote, state, inode]) => ({
     name: `socket:[${inode}]`,
     local: Number.parseInt(local, 16),
     remote: Number.parseInt(remote, 16),
