@@ -100,7 +100,7 @@ export function stepLines(step: StepReport, look: Look): string[] {
   ]
     .filter(Boolean)
     .join(', ')
-  const totals = `${count(step.checks.filter(v => !v.lacks).length, 'check').padEnd(12)}${seconds(step.tookMs).padEnd(8)}`
+  const totals = `${count(step.checks.filter(v => !v.lacks).length, 'check').padEnd(12)}${seconds(step.tookMs).padEnd(7)} `
   const loss = outcome === 'lost' && step.loss ? hanging(INDENT, oneLine(step.loss.summary), look.columns) : []
   const rest = loss.length > 0 ? '' : note
   const lines = fits(head + totals, look)
