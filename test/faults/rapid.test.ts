@@ -52,6 +52,11 @@ describe('the steps of rapid faults', () => {
     expect(Math.max(...lengths)).toBeCloseTo(3, 1)
   })
 
+  it('begin with ten isolations, so that a short run soon has its leader changes', () => {
+    const round = [...drawRound(() => USUAL, new SeededRandom(1), true)]
+    expect(round.slice(1, 11).every(step => step.awaitsElection)).toBe(true)
+  })
+
   it('are of the same kinds for a seed, whichever node leads', () => {
     const kinds = (leader?: number) => steps({leader}).map(step => [step.faults.map(f => f.do), step.lastsMs])
     expect(kinds(1)).toEqual(kinds(undefined))

@@ -6,9 +6,12 @@ import {isolationsUnderLoad, isolationsWithoutCommits} from './isolations.ts'
 import {mixedFaults} from './mixed.ts'
 import type {Pattern, RapidSituation, RapidStep} from './step.ts'
 
-const PATTERNS: readonly Pattern[] = [isolationsUnderLoad, isolationsWithoutCommits, bridges, mixedFaults]
+const PATTERNS: readonly Pattern[] = [isolationsUnderLoad, isolationsWithoutCommits, mixedFaults, bridges]
 
-/** Has each pattern once. A seed gives the same kinds of step in the same order, whichever nodes lead. */
-export function* drawRound(situation: () => RapidSituation, random: Random): Iterable<RapidStep> {
-  for (const pattern of shuffled(random, PATTERNS)) yield* pattern(situation, random)
+/**
+ * Has each pattern once. A short run ends within its first round, so that begins with the patterns that change the
+ * leader most often. A seed gives the same kinds of step in the same order, whichever nodes lead.
+ */
+export function* drawRound(situation: () => RapidSituation, random: Random, isFirst = false): Iterable<RapidStep> {
+  for (const pattern of isFirst ? PATTERNS : shuffled(random, PATTERNS)) yield* pattern(situation, random)
 }

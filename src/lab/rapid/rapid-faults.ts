@@ -167,7 +167,7 @@ export class RapidFaults {
     extendLimit(RECOVERY_FAILOVERS * cluster.failoverTimeoutMs)
     watch.update()
     const leadersBefore = watch.leaderships.length - this.#leaderChanges
-    for (const step of drawRound(situation, this.#random)) {
+    for (const step of drawRound(situation, this.#random, injector.injected === 0)) {
       if (this.#hasFinding) break
       extendLimit(step.lastsMs)
       await this.#requests.beginStep(step, () => injector.inject(step))
