@@ -150,7 +150,7 @@ export class RapidFaults {
       if (roundsWithoutChange > 0) this.#pace.slowDown()
     } while (!isOver() && roundsWithoutChange < ROUNDS_WITHOUT_CHANGE_MAX)
 
-    await run.check('writes-resume', ...SAFETY.filter(name => this.#hasEvidenceFor(name)))
+    await run.check('writes-resume', ...SAFETY)
     const done = `${rapidWorkOf(this.counts)} of ${count(wanted, 'leader change')}`
     if (isComplete()) return true
     if (leftMs() <= 0) run.outOfTime(`stopped after ${done}`)
@@ -255,11 +255,6 @@ export class RapidFaults {
     // The traffic shows a leader most clearly on a healed cluster.
     const leader = this.#watch.source === 'traffic' ? await cluster.observedLeader() : undefined
     if (leader !== undefined) this.#watch.saw(leader)
-  }
-
-  /** A few steps may have killed no node. */
-  #hasEvidenceFor(name: CheckName): boolean {
-    return name !== 'no-unexpected-exit' || this.#context.evidence.exits.length > 0
   }
 }
 
