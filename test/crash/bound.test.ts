@@ -88,6 +88,8 @@ function remaindersOf(step: Step): Array<Remainder | undefined> {
 function* everyLoss(history: DiskHistory, cut: number, fileSystem: FileSystemModel): Generator<Loss> {
   const losable = losableSteps(history, cut, fileSystem)
   const options = losable.map(remaindersOf)
+  // A journal turns most choices into the same few losses.
+  const seen = new Set<string>()
   for (let nth = options.reduce((product, {length}) => product * length, 1) - 1; nth >= 0; nth--) {
     let rest = nth
     const chosen = options.map(all => {
@@ -95,7 +97,10 @@ function* everyLoss(history: DiskHistory, cut: number, fileSystem: FileSystemMod
       rest = Math.floor(rest / all.length)
       return one
     })
-    yield allowedLoss(history, cut, fileSystem, losable, step => chosen[losable.indexOf(step)])
+    const loss = allowedLoss(history, cut, fileSystem, losable, step => chosen[losable.indexOf(step)])
+    const key = JSON.stringify([...loss].map(([{index}, remainder]) => [index, remainder]))
+    if (!seen.has(key)) yield loss
+    seen.add(key)
   }
 }
 
@@ -174,6 +179,10 @@ it('meets every condition on one or two changes that some disk meets', () => com
 
 it('does so by POSIX for an append that a later one follows in the same new block', () => {
   expect(gapsOf(['create new', 'write new 0 A*512', 'write new 512 B*100'], 'posix')).toEqual([])
+})
+
+it('does so by POSIX for a sector that survives alone in a new file', () => {
+  expect(gapsOf(['create new', 'write new 0 A*512', 'write new 512 B*1024'], 'posix')).toEqual([])
 })
 
 it('does so in longer traces', {tags: 'long'}, () => compare(5, sized({long: 200, large: 1_500})))

@@ -68,9 +68,11 @@ export function lostAlone({history, cut, fileSystem, losable}: PowerLoss, {step:
   return allowedLoss(history, cut, fileSystem, losable, choose)
 }
 
-/** The largest loss that lacks this change. */
+/** The largest loss that lacks this change. A write also keeps the creation of its file, or no disk would show it. */
 export function keptAlone({history, cut, fileSystem, losable}: PowerLoss, {step: target, part}: Change): Loss {
-  const others = new Set(losableSteps(history, cut, fileSystem, step => step === target))
+  const createsFile = ({operation, inode}: Step): boolean =>
+    isWrite(target) && operation.kind === 'create' && inode === target.inode
+  const others = new Set(losableSteps(history, cut, fileSystem, step => step === target || createsFile(step)))
   const ofPart =
     part && isWrite(target) && (part.unit === 'length' ? ONLY_LENGTH : only(target, rangeOfPart(target, part)))
   const choose = (step: Step): Remainder | undefined =>
