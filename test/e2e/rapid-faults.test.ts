@@ -20,7 +20,7 @@ async function verify(...args: string[]) {
 
 /** A mistake ends the run at once, so the count only has to make a miss very unlikely. */
 const findMistake = (mistake: string) =>
-  verify('raft', '-e', './engine.ts', '--set', `mistake=${mistake}`, '--leader-changes', '1000', '--fail-fast')
+  verify('raft', '-e', './reordering.ts', '--set', `mistake=${mistake}`, '--leader-changes', '1000', '--fail-fast')
 
 it('a correct server passes, and its leader changes are counted without its state', async () => {
   const {code, report, failed} = await verify('raft', '-e', './stateless.ts', '--leader-changes', '10')
@@ -58,6 +58,14 @@ for (const mistake of PROTOCOL_MISTAKES)
   it(`the mistake ${mistake} is found`, {tags: 'long', timeout: 900_000}, async () => {
     expect((await findMistake(mistake)).code).toBe(1)
   })
+
+it.for(['3', '5'])('the same server passes without a mistake on %s nodes', {
+  tags: 'long',
+  timeout: 900_000,
+}, async nodes => {
+  const {code, failed} = await verify('raft', '-e', './reordering.ts', '-n', nodes, '--leader-changes', '60')
+  expect({code, failed}).toEqual({code: 0, failed: []})
+})
 
 it('verify all --for requires leader changes, and counts them', {tags: 'long', timeout: 900_000}, async () => {
   const out = join(home.dir, 'out')

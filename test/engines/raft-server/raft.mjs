@@ -2,7 +2,6 @@
 
 const HEARTBEAT_MS = 30
 const ELECTION_MS = {min: 120, spread: 120}
-const ENTRIES_PER_MESSAGE = 200
 
 export class Raft {
   role = 'follower'
@@ -14,6 +13,7 @@ export class Raft {
   #storage
   #send
   #snapshotLag
+  #entriesPerMessage
   #mistake
   #keysLeftOutOfSnapshots
   #timer
@@ -27,12 +27,13 @@ export class Raft {
   #reads = []
   #writes = []
 
-  constructor({id, peers, storage, send, snapshotLag = Infinity, mistake}) {
+  constructor({id, peers, storage, send, snapshotLag = Infinity, entriesPerMessage = 200, mistake}) {
     this.#id = id
     this.#peers = peers
     this.#storage = storage
     this.#send = (to, message) => send(to, {...message, from: id, term: storage.term})
     this.#snapshotLag = snapshotLag
+    this.#entriesPerMessage = entriesPerMessage
     this.#mistake = mistake
     this.#keysLeftOutOfSnapshots = new Set(
       mistake === 'snapshot-since-start' ? storage.entries.map(({key}) => key) : [],
@@ -128,7 +129,7 @@ export class Raft {
     const log = this.#storage.entries
     // A follower that needs a snapshot rejects this request, which shows that it is there to receive one.
     const after = this.#needsSnapshot(peer) ? this.applied : this.#progress.get(peer).next - 1
-    const entries = log.slice(after + 1, after + 1 + ENTRIES_PER_MESSAGE)
+    const entries = log.slice(after + 1, after + 1 + this.#entriesPerMessage)
     const request = {after, afterTerm: log[after].term, entries, commit: this.commit, round: this.#round}
     this.#send(peer, {type: 'append', ...request})
   }

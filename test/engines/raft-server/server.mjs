@@ -1,4 +1,5 @@
 // A small replicated key-value store. Clients and peers send it one JSON object a line, over TCP.
+import {randomInt} from 'node:crypto'
 import {mkdirSync} from 'node:fs'
 import {connect, createServer} from 'node:net'
 import {join} from 'node:path'
@@ -7,22 +8,23 @@ import {MISTAKES} from './mistakes.mjs'
 import {Raft} from './raft.mjs'
 import {Storage} from './storage.mjs'
 
-const {id, dir, clientPort, peerPort, peers, snapshotLag, mistake} = JSON.parse(process.argv[2])
+const {id, dir, clientPort, peerPort, peers, mistake, connectionsPerPeer = 1, ...tuning} = JSON.parse(process.argv[2])
 if (mistake !== undefined && !Object.hasOwn(MISTAKES, mistake)) throw new Error(`Unknown mistake ${mistake}.`)
 
 const connections = new Map()
 const storage = new Storage(dir, mistake)
-const raft = new Raft({id, peers: peers.map(peer => peer.id), storage, send, snapshotLag, mistake})
+const raft = new Raft({id, peers: peers.map(peer => peer.id), storage, send, mistake, ...tuning})
 
 /** A message is lost if its connection breaks. The next one opens a new connection. */
 function send(to, message) {
-  if (!connections.has(to)) {
+  const name = `${to} ${randomInt(connectionsPerPeer)}`
+  if (!connections.has(name)) {
     const {host, port} = peers.find(peer => peer.id === to)
     const socket = connect({host, port, noDelay: true}).resume()
-    connections.set(to, socket)
-    socket.on('error', () => undefined).on('close', () => connections.delete(to))
+    connections.set(name, socket)
+    socket.on('error', () => undefined).on('close', () => connections.delete(name))
   }
-  connections.get(to).write(`${JSON.stringify(message)}\n`)
+  connections.get(name).write(`${JSON.stringify(message)}\n`)
 }
 
 function listen(port, onMessage) {

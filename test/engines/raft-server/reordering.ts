@@ -1,0 +1,4 @@
+// Some mistakes do harm only if messages overtake each other, or if a follower needs several to catch up.
+import {raftServer, state} from './definition.ts'
+
+export default raftServer({state}, {connectionsPerPeer: 4, entriesPerMessage: 32})
