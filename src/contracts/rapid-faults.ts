@@ -3,11 +3,14 @@ import type {Need} from './capabilities.ts'
 /** What a cluster needs for rapid faults. */
 export const RAPID_FAULTS_NEED: readonly Need[] = ['links', 'failover', 'acks-all']
 
+/** An engine that allows no more than this for a failover has short timeouts, and so gets its faults quickly. */
+export const QUICK_FAILOVER_MS = 5_000
+
 /** What rapid faults have done to one cluster. */
 export interface RapidCounts {
   /** The faults that were injected. Heals are not counted. */
   faults: number
-  /** The new leaders that were seen under these faults. Absent: the engine shows no leader. */
+  /** The new leaders that were seen under these faults, at most one in each step. Absent: the engine shows no leader. */
   leaderChanges?: number
   /** The measured time to replace an isolated leader, which sets the pace. */
   electionMs: number

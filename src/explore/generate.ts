@@ -1,6 +1,7 @@
 // Swarm testing (Groce et al., ISSTA 2012): each run omits some faults and workloads, so the others occur more often.
 import {oneOf, type Random} from '../base/random.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
+import {QUICK_FAILOVER_MS} from '../contracts/rapid-faults.ts'
 import {type FaultName, faultNamed} from '../faults/catalogue.ts'
 import type {LoadSpec} from '../lab/api.ts'
 import type {Incident} from '../lab/schedule/model.ts'
@@ -10,7 +11,7 @@ import {faultCount, type TestCase} from './test-case.ts'
 
 const FAULTS_PER_ROUND = 10
 /** The leader changes of one run with rapid faults. An engine that allows more time for a failover gets fewer. */
-const RAPID_LEADER_CHANGES = {usual: 25, ofQuickEngine: 100, quickFailoverMs: 5_000}
+const RAPID_LEADER_CHANGES = {usual: 25, ofQuickEngine: 100}
 /** Only these test what a node has persisted, so they are omitted less often. */
 const CRASHES: readonly FaultName[] = ['kill', 'power-loss', 'power-loss-many']
 
@@ -40,8 +41,8 @@ export function drawTestCase(space: SearchSpace, random: Random, rounds = 1): Te
 
 /** Rapid faults add requests of their own, so the load is light. A store is used through its `kv` workload. */
 export function rapidTestCase({failoverMs, has}: SearchSpace): TestCase {
-  const {ofQuickEngine, quickFailoverMs, usual} = RAPID_LEADER_CHANGES
-  const leaderChanges = failoverMs <= quickFailoverMs ? ofQuickEngine : usual
+  const {ofQuickEngine, usual} = RAPID_LEADER_CHANGES
+  const leaderChanges = failoverMs <= QUICK_FAILOVER_MS ? ofQuickEngine : usual
   const load: LoadSpec = {partitions: 1, rate: 20, ...(has('kv') && {workloads: ['kv']})}
   return {cluster: {}, load, incidents: [[{do: 'rapid', leaderChanges}]]}
 }

@@ -10,10 +10,9 @@ import {contractOf} from '../../engines/index.ts'
 import {writeSummary} from '../../report/json.ts'
 import {type Report, runName, type SummaryReport} from '../../report/report.ts'
 import type {HostLine} from '../../report/run-events.ts'
-import {RapidRuns} from '../../runner/batch/rapid-runs.ts'
+import {RapidRuns, rapidJobsOf} from '../../runner/batch/rapid-runs.ts'
 import {reachOf, whyNoPowerLossIn} from '../../runner/batch/reach.ts'
 import {isCutShort, RequiredSuites} from '../../runner/batch/required-suites.ts'
-import {jobsOf} from '../../runner/batch/schedule.ts'
 import type {FinishedRun} from '../../runner/batch/summary.ts'
 import {runTimed} from '../../runner/batch/timed.ts'
 import type {ResolvedRun} from '../../runner/resolved-run.ts'
@@ -26,8 +25,6 @@ import type {PlannedRun} from './plan.ts'
 const OVERTIME_SHARE = 0.2
 /** A brief form is required, so it may plan to use this share of overtime. */
 const BRIEF_OVERTIME_SHARE = 0.1
-/** Even a heavy broker mostly waits under rapid faults, so this many times the usual runs may share idle CPUs. */
-const RAPID_OVERCOMMIT = 4
 
 export interface TimedCommand {
   planned: readonly PlannedRun[]
@@ -125,7 +122,7 @@ class TimedVerification {
     })
     const stop = AbortSignal.any([this.#failure.signal, this.#overtime.signal])
     const runs: RapidRuns = new RapidRuns({
-      jobs: flags.jobs ? {min: 1, max: flags.jobs} : jobsOf(contractOf(raft), RAPID_OVERCOMMIT),
+      jobs: flags.jobs ? {min: 1, max: flags.jobs} : rapidJobsOf(contractOf(raft)),
       mayStart: () => !this.#isStopped && Date.now() < this.#endsAtMs,
       run: leaderChanges => this.#runOne(planned(leaderChanges, seeds?.u32().toString(16)), this.#endsAtMs),
       repeat: async (leaderChanges, seed) => {

@@ -166,16 +166,17 @@ export class RapidFaults {
     const situation = (): RapidSituation => ({nodes, leader: watch.leader, electionMs: this.#pace.electionMs})
     extendLimit(RECOVERY_FAILOVERS * cluster.failoverTimeoutMs)
     watch.update()
-    const leadersBefore = watch.leaderships.length - this.#leaderChanges
     for (const step of drawRound(situation, this.#random, injector.injected === 0)) {
       if (this.#hasFinding) break
+      const leadersBefore = watch.leaderships.length
       extendLimit(step.lastsMs)
       await this.#requests.beginStep(step, () => injector.inject(step))
       const traffic = watch.source === 'traffic' && !injector.hasNetworkFaults ? await cluster.traffic() : undefined
       await this.#awaitEndOf(step)
       if (traffic) watch.sawTraffic(traffic, await cluster.traffic(), nodes)
       watch.update()
-      this.#leaderChanges = watch.leaderships.length - leadersBefore
+      // A starved cluster elects leaders all the time, and would otherwise complete the work with a single fault.
+      if (watch.leaderships.length > leadersBefore && injector.injected > 0) this.#leaderChanges++
       if (isOver() || injector.restartingMs > RESTART_MS_MAX) break
     }
     await injector.end()

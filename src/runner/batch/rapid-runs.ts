@@ -1,12 +1,14 @@
 // The rapid faults of `verify all --for`. Their required work is a number of leader changes, to which several clusters
 // contribute at once, because each mostly waits for its timers.
 import {formatCount} from '../../base/units.ts'
-import {type RapidCounts, rapidWorkOf, sumRapidCounts} from '../../contracts/rapid-faults.ts'
+import type {EngineContract} from '../../contracts/engine.ts'
+import {QUICK_FAILOVER_MS, type RapidCounts, rapidWorkOf, sumRapidCounts} from '../../contracts/rapid-faults.ts'
 import type {WorkItem} from '../../contracts/work.ts'
 import {count} from '../../judge/words.ts'
 import {type ReachRow, type Report, verdictsOf} from '../../report/report.ts'
 import {type Jobs, runWhileWanted} from './job-limit.ts'
 import {isCutShort} from './required-suites.ts'
+import {jobsOf} from './schedule.ts'
 import {wasSkipped} from './summary.ts'
 
 export const REQUIRED_LEADER_CHANGES = 60
@@ -18,6 +20,8 @@ const OF_ONE_RUN = {required: 20, optional: 100, repeat: 200}
 const REPEATS = 5
 /** With elections as quick as this, so many leader changes take about two minutes of one cluster. */
 const QUICK = {electionMsMax: 500, leaderChanges: 250}
+/** Even a heavy broker mostly waits under rapid faults, so this many times the usual runs may share idle CPUs. */
+const RAPID_OVERCOMMIT = 4
 const NAME = 'leader changes under rapid faults'
 
 export interface RapidRunsOptions {
@@ -30,6 +34,12 @@ export interface RapidRunsOptions {
   repeat(leaderChanges: number, seed: string): Promise<Report>
   /** Called when `work` may have changed. */
   changed(): void
+}
+
+/** A cluster with short timeouts hardly waits. Several of them starve each other until no election completes. */
+export function rapidJobsOf(contract: EngineContract): Jobs {
+  const jobs = jobsOf(contract, RAPID_OVERCOMMIT)
+  return contract.rules.leaderWithinMs <= QUICK_FAILOVER_MS ? {...jobs, min: 1} : jobs
 }
 
 export class RapidRuns {
