@@ -3,8 +3,12 @@ import type {Need} from './capabilities.ts'
 /** What a cluster needs for rapid faults. */
 export const RAPID_FAULTS_NEED: readonly Need[] = ['links', 'failover', 'acks-all']
 
-/** An engine that allows no more than this for a failover has short timeouts, and so gets its faults quickly. */
-export const QUICK_FAILOVER_MS = 5_000
+const QUICK_FAILOVER_MS = 5_000
+
+/** Before an election has been timed, only the engine's limit for a failover says how quickly faults will follow. */
+export function hasShortTimeouts(failoverMs: number): boolean {
+  return failoverMs <= QUICK_FAILOVER_MS
+}
 
 /** What rapid faults have done to one cluster. */
 export interface RapidCounts {

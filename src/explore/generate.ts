@@ -1,7 +1,7 @@
 // Swarm testing (Groce et al., ISSTA 2012): each run omits some faults and workloads, so the others occur more often.
 import {oneOf, type Random} from '../base/random.ts'
 import type {NodeSettings} from '../contracts/node-config.ts'
-import {QUICK_FAILOVER_MS} from '../contracts/rapid-faults.ts'
+import {hasShortTimeouts} from '../contracts/rapid-faults.ts'
 import {type FaultName, faultNamed} from '../faults/catalogue.ts'
 import type {LoadSpec} from '../lab/api.ts'
 import type {Incident} from '../lab/schedule/model.ts'
@@ -42,7 +42,7 @@ export function drawTestCase(space: SearchSpace, random: Random, rounds = 1): Te
 /** Rapid faults add requests of their own, so the load is light. A store is used through its `kv` workload. */
 export function rapidTestCase({failoverMs, has}: SearchSpace): TestCase {
   const {ofQuickEngine, usual} = RAPID_LEADER_CHANGES
-  const leaderChanges = failoverMs <= QUICK_FAILOVER_MS ? ofQuickEngine : usual
+  const leaderChanges = hasShortTimeouts(failoverMs) ? ofQuickEngine : usual
   const load: LoadSpec = {partitions: 1, rate: 20, ...(has('kv') && {workloads: ['kv']})}
   return {cluster: {}, load, incidents: [[{do: 'rapid', leaderChanges}]]}
 }

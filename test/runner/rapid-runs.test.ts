@@ -14,10 +14,14 @@ const report = (leaderChanges: number, more = {}) =>
 const OUT_OF_TIME = {result: 'unknown', partial: true, leftOpen: [{reason: 'out of time'}]}
 
 /** `reports` are those of the first runs. Later ones pass with the leader changes that were asked for. */
-async function required(reports: Report[] = [], {repeats = [] as Report[], jobs = 1, startsMax = Infinity} = {}) {
+async function required(
+  reports: Report[] = [],
+  {repeats = [] as Report[], jobs = 1, startsMax = Infinity, hasShortTimeouts = false} = {},
+) {
   const seen = {started: 0, running: 0, together: 0, seeds: [] as string[]}
   const runs = new RapidRuns({
     jobs: {min: jobs, max: jobs},
+    hasShortTimeouts,
     mayStart: () => seen.started < startsMax,
     async run(leaderChanges) {
       const result = reports[seen.started++] ?? report(leaderChanges)
@@ -48,6 +52,11 @@ describe('the required rapid faults', () => {
     const {runs, seen} = await required([report(0, {rapidFaults: {faults: 99, leaderChanges: 60, electionMs}})])
     await runs.runIfQuick()
     expect(seen.started).toBe(started)
+  })
+
+  it('are left to one cluster if the program has short timeouts', async () => {
+    const {runs, started} = await required([], {jobs: 8, hasShortTimeouts: true})
+    expect({started, result: runs.work.result}).toEqual({started: 1, result: 'pass'})
   })
 
   it('stay open while one leader change is missing', async () => {

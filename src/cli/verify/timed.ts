@@ -4,7 +4,7 @@ import {join} from 'node:path'
 import {SeededRandom} from '../../base/random.ts'
 import {formatDuration, parseDuration} from '../../base/units.ts'
 import {lacksOfEngine, lacksOfSize, unmetNeed} from '../../contracts/capabilities.ts'
-import {RAPID_FAULTS_NEED} from '../../contracts/rapid-faults.ts'
+import {hasShortTimeouts, RAPID_FAULTS_NEED} from '../../contracts/rapid-faults.ts'
 import type {OpenItem} from '../../contracts/work.ts'
 import {contractOf} from '../../engines/index.ts'
 import {writeSummary} from '../../report/json.ts'
@@ -123,6 +123,7 @@ class TimedVerification {
     const stop = AbortSignal.any([this.#failure.signal, this.#overtime.signal])
     const runs: RapidRuns = new RapidRuns({
       jobs: flags.jobs ? {min: 1, max: flags.jobs} : rapidJobsOf(contractOf(raft)),
+      hasShortTimeouts: hasShortTimeouts(contractOf(raft).rules.leaderWithinMs),
       mayStart: () => !this.#isStopped && Date.now() < this.#endsAtMs,
       run: leaderChanges => this.#runOne(planned(leaderChanges, seeds?.u32().toString(16)), this.#endsAtMs),
       repeat: async (leaderChanges, seed) => {

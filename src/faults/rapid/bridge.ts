@@ -4,10 +4,10 @@ import {chance, type Random, shuffled} from '../../base/random.ts'
 import type {DirectedLink} from '../../contracts/faults.ts'
 import {allLinks, drawMs, type ElectionTimes, type RapidSituation, type RapidStep, shaped} from './step.ts'
 
-const STEPS = 6
-const STEP_LENGTH: ElectionTimes = {min: 2, max: 5}
+const STEPS = 12
+const STEP_LENGTH: ElectionTimes = {min: 1, max: 3.5}
 /** On all links. With much more jitter than this, no election completes. */
-const JITTER: ElectionTimes = {min: 0.2, max: 1.6}
+const JITTER: ElectionTimes = {min: 0.4, max: 1.6}
 /** From the bridge to one half, while the other half can still win elections. */
 const LATENCY: ElectionTimes = {min: 0.6, max: 2.5}
 
@@ -20,13 +20,13 @@ function drawStep({electionMs, leader, nodes}: RapidSituation, random: Random): 
   const [bridge, ...followers] = shuffled(random, nodes).filter(node => node !== leader)
   const half = followers.slice(0, Math.floor(nodes.length / 2))
   const toHalf = half.map((node): DirectedLink => [bridge, node])
-  const faults = chance(random, 0.5)
+  const faults = chance(random, 0.6)
     ? shaped(allLinks(nodes), {jitterMs: drawMs(random, JITTER, electionMs)})
     : shaped(toHalf, {latencyMs: drawMs(random, LATENCY, electionMs)})
   const outsideBridge = allLinks(nodes.filter(node => node !== bridge))
   const betweenHalves = outsideBridge.filter(([from, to]) => half.includes(from) !== half.includes(to))
   if (betweenHalves.length > 0) faults.push({do: 'partition', links: betweenHalves})
   // A restarted bridge must remember its vote.
-  const kill = chance(random, 0.1) ? bridge : undefined
+  const kill = chance(random, 0.05) ? bridge : undefined
   return {healsEarlier: true, faults, kill, lastsMs: drawMs(random, STEP_LENGTH, electionMs)}
 }

@@ -2,7 +2,7 @@
 // contribute at once, because each mostly waits for its timers.
 import {formatCount} from '../../base/units.ts'
 import type {EngineContract} from '../../contracts/engine.ts'
-import {QUICK_FAILOVER_MS, type RapidCounts, rapidWorkOf, sumRapidCounts} from '../../contracts/rapid-faults.ts'
+import {hasShortTimeouts, type RapidCounts, rapidWorkOf, sumRapidCounts} from '../../contracts/rapid-faults.ts'
 import type {WorkItem} from '../../contracts/work.ts'
 import {count} from '../../judge/words.ts'
 import {type ReachRow, type Report, verdictsOf} from '../../report/report.ts'
@@ -26,6 +26,8 @@ const NAME = 'leader changes under rapid faults'
 
 export interface RapidRunsOptions {
   jobs: Jobs
+  /** Starting a cluster then takes about as long as its share of the required work, so one cluster does all of it. */
+  hasShortTimeouts: boolean
   /** False once the time has ended, or the command has been stopped. */
   mayStart(): boolean
   /** Runs `raft --leader-changes` with a new seed. */
@@ -39,7 +41,7 @@ export interface RapidRunsOptions {
 /** A cluster with short timeouts hardly waits. Several of them starve each other until no election completes. */
 export function rapidJobsOf(contract: EngineContract): Jobs {
   const jobs = jobsOf(contract, RAPID_OVERCOMMIT)
-  return contract.rules.leaderWithinMs <= QUICK_FAILOVER_MS ? {...jobs, min: 1} : jobs
+  return hasShortTimeouts(contract.rules.leaderWithinMs) ? {...jobs, min: 1} : jobs
 }
 
 export class RapidRuns {
@@ -53,8 +55,9 @@ export class RapidRuns {
   }
 
   async runRequired(): Promise<void> {
-    const missing = (running: number): number => REQUIRED_LEADER_CHANGES - this.#checked - running * OF_ONE_RUN.required
-    await this.#runWhile(this.#options.jobs, running => missing(running) > 0, OF_ONE_RUN.required)
+    const {jobs} = this.#options
+    const ofOneRun = this.#options.hasShortTimeouts ? REQUIRED_LEADER_CHANGES : OF_ONE_RUN.required
+    await this.#runWhile(jobs, running => this.#checked + running * ofOneRun < REQUIRED_LEADER_CHANGES, ofOneRun)
   }
 
   /**
