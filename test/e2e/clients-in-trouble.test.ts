@@ -44,7 +44,7 @@ describe('clients of a cluster in trouble', {timeout: 240_000}, () => {
       expect((await home.ok('topic', 'describe', 'orders', '--json')).stdout.trim().split('\n')).toHaveLength(3)
       expect(JSON.parse((await home.run(['produce', 'orders', '--json'], {input: 'd\n'})).stdout).records).toBe(1)
       await home.ok('topic', 'create', `made-${node}`, '--partitions', '1')
-      const {acked, missing} = JSON.parse((await home.ok('load', '--for', '1s', '--json')).stdout)
+      const {acked, missing} = JSON.parse((await home.ok('load', '--for', '5s', '--json')).stdout)
       expect([acked > 0, missing]).toEqual([true, 0])
       await home.ok('heal')
     }
@@ -67,15 +67,16 @@ describe('clients of a cluster in trouble', {timeout: 240_000}, () => {
     await home.ok('mark', mark)
     const load = home.start(['load', '--json'])
     const totals = outcome(load)
-    const told = (what: string, name: string) =>
+    const told = (what: string, name: string, withinMs: number) =>
       until(
         async () => {
           const lines = (await home.ok('events', '--json', '--since', mark)).stdout.trim().split('\n')
           return lines.map(line => JSON.parse(line)).find(({kind, data}) => kind === 'load' && data[name] > 0)
         },
-        {what, withinMs: 10_000, everyMs: 200},
+        {what, withinMs, everyMs: 200},
       )
-    await told('the first writes', 'acked')
+    // This wait includes the start of the command, whose speed is not tested here.
+    await told('the first writes', 'acked', 60_000)
     const member = home.start(['consume', 'load', '--group', mark])
     try {
       const partitions = new Set<string>()
@@ -86,7 +87,7 @@ describe('clients of a cluster in trouble', {timeout: 240_000}, () => {
       const reads = () => until(async () => partitions.size === 3 || undefined, {what: 'records', withinMs: 25_000})
       await reads()
       await home.ok(verb, '--leader', '-t', 'load')
-      await told('writes go on before the fault is healed', 'stoodMs')
+      await told('writes go on before the fault is healed', 'stoodMs', 10_000)
       partitions.clear()
       await reads()
     } finally {
