@@ -14,7 +14,7 @@ export function hasShortTimeouts(failoverMs: number): boolean {
 export interface RapidCounts {
   /** The faults that were injected. Heals are not counted. */
   faults: number
-  /** The new leaders that were seen under these faults, at most one in each step. Absent: the engine shows no leader. */
+  /** The new leaders that were seen, at most one in each step. Absent: the engine shows no leader. */
   leaderChanges?: number
   /** The measured time to replace an isolated leader, which sets the pace. */
   electionMs: number

@@ -1,5 +1,5 @@
-// Suites on a correct broker, when the time of `verify all --for` ends early. Their evidence only grows, so the earliest
-// deadline is the hardest. The large size tries one before every step.
+// Suites on a correct broker, when the time of `verify all --for` ends early. Their evidence only grows, so the
+// earliest deadline is the hardest. The large size tries one before every step.
 import {mkdtempSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect, it, vi} from 'vitest'

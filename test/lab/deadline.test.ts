@@ -1,5 +1,5 @@
 // The deadline of `verify all --for`, before each step of each suite. The suites and the checks are real. Only the
-// steps that read back are executed, on a cluster where the load has done almost nothing: the least that a run can have.
+// steps that read back are executed, on a cluster where the load has done almost nothing.
 import {describe, expect, it} from 'vitest'
 import recovery from '../../labs/recovery.ts'
 import type {Need} from '../../src/contracts/capabilities.ts'
