@@ -209,6 +209,8 @@ export interface Operation {
    * change.
    */
   group?: string
+  /** For a read that was sent to one node without asking which node leads: that node. */
+  node?: NodeId
   /** For a read: the partition was reassigned to the process just before it, or the process sought another offset. */
   reassigned?: boolean
   /** One of the final reads, which cover everything from the log start to the high watermark. */

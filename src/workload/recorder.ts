@@ -19,6 +19,7 @@ type Invocation = Pick<
   | 'stable'
   | 'table'
   | 'key'
+  | 'node'
   | 'reassigned'
   | 'topicMissing'
   | 'unreadable'

@@ -7,7 +7,7 @@ const POLL_MS = 50
 
 /** Lets the clients of a load run at their full rate, at a lower one, or not at all apart from single writes. */
 export class Throttle {
-  /** While this is set, no client begins a request. */
+  /** While this is set, the clients that use this throttle begin no request, not even a single write. */
   isSuspended = false
   #isLowered = false
   /** While the load is paused: the partitions that have acknowledged a single write. */

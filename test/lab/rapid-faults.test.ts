@@ -5,7 +5,7 @@ import type {RapidStep} from '../../src/faults/rapid/step.ts'
 import {RapidInjector} from '../../src/lab/rapid/injector.ts'
 import {type LeaderSource, LeaderWatch} from '../../src/lab/rapid/leader-watch.ts'
 import {Pace} from '../../src/lab/rapid/pace.ts'
-import {everyNodeKnowsLogEnd, RapidRequests} from '../../src/lab/rapid/requests.ts'
+import {RapidRequests} from '../../src/lab/rapid/requests.ts'
 import {Timeline} from '../../src/lab/rapid/timeline.ts'
 import type {EveryNode} from '../../src/workload/every-node/pace.ts'
 import {Throttle} from '../../src/workload/throttle.ts'
@@ -174,16 +174,6 @@ describe('the requests under rapid faults', () => {
     late.abort()
     await new Promise(setImmediate)
     expect(() => requests.throwIfFailed()).toThrow(RangeError)
-  })
-
-  it.each([
-    ['the embedded broker', {}, ['kafka-protocol', 'internals'], true],
-    ['another Kafka broker', {}, ['kafka-protocol'], false],
-    ['a log that only its leader serves', {}, [], true],
-    ['a log with local reads', {localReads: true}, [], false],
-    ['a log with local, linearizable reads', {localReads: true, linearizableReads: true}, [], true],
-  ])('check the end of the log on every node of %s: %j %j %s', (_, rules, has: string[], isChecked) => {
-    expect(everyNodeKnowsLogEnd({highWatermarkMayLag: false, ...rules}, need => has.includes(need))).toBe(isChecked)
   })
 })
 

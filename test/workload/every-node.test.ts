@@ -9,7 +9,6 @@ const TARGET: EveryNode = {
   mayLead: node => node === 1,
   everyMs: () => 1,
   writesAtOnce: () => 1,
-  knowsLogEnd: true,
   writing: () => () => undefined,
 }
 
@@ -44,10 +43,7 @@ describe('requests to every node', () => {
     expect(used).toEqual(['1.0', '1.1', '2.0', '2.0'])
   })
 
-  it.each([
-    [true, 9],
-    [false, undefined],
-  ])('with knowsLogEnd %s, record the records of a read and the end %s', async (knowsLogEnd, highWatermark) => {
+  it('record which node served a read', async () => {
     const history = new Recorder(() => 0)
     const stop = new AbortController()
     const records = [{offset: 5, value: 'v'}]
@@ -61,8 +57,8 @@ describe('requests to every node', () => {
       from: 5,
       fetcherOf: () => ({read}),
     } as never)
-    await log.run({...TARGET, knowsLogEnd, writesAtOnce: () => 0}, stop.signal)
-    expect(history.operations).toMatchObject([{records, highWatermark}])
+    await log.run({...TARGET, writesAtOnce: () => 0}, stop.signal)
+    expect(history.operations).toMatchObject([{records, highWatermark: 9, node: 1}])
   })
 
   it("record a node's copy up to its first end, although it grows, and without that end", async () => {

@@ -68,7 +68,12 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
     }
   }
   const asked = [...p.reads, ...p.lists]
-  const reported = heightsOf(asked, c, o => (o.result === 'ok' ? o.highWatermark : undefined))
+  const endOf = (o: Operation): Offset | undefined => (o.result === 'ok' ? o.highWatermark : undefined)
+  // A contradiction with a read that was sent to any node may be permitted, so it must not hide one that is not.
+  const reported = [
+    heightsOf(asked, c, o => (o.node === undefined ? endOf(o) : undefined)),
+    heightsOf(asked, c, o => (o.node === undefined ? undefined : endOf(o))),
+  ]
   for (const at of asked) {
     const o = c.history[at]
     if (o.result !== 'ok' || o.highWatermark === undefined) continue
@@ -84,8 +89,8 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
       }))
     const acked = sent.before(o.invokedAtMs)
     const isKept = acked !== undefined && survived(c.history[acked.place], p, c, drain)
-    const earlier = reported.before(o.invokedAtMs)
-    if (earlier && earlier.height > high)
+    const earlier = reported.map(ends => ends.before(o.invokedAtMs)).find(end => end && end.height > high)
+    if (earlier)
       anomalies.add('stale-high-watermark', () => ({
         key: p.key,
         offset: high,

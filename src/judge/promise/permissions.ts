@@ -66,9 +66,11 @@ const DOCUMENTED = {
   concurrentCommit: 'a fetch reports the high watermark from before it read the records (Partition.readRecords)',
   logStart:
     'all in-sync replicas crashed before the log start offset was checkpointed (UnifiedLog.maybeIncrementLogStartOffset)',
+  followerFetch: 'a follower serves a fetch with its own high watermark (KIP-392; FetchParams.fetchOnlyLeader)',
   groupOffset: 'a new coordinator responds from its lagging high watermark (CoordinatorLoaderImpl)',
 } as const
 const OWN_CLIENT_LAG = 'the end of a log lags around a leader change, because reads do not ask a quorum'
+const LOCAL_READ = 'a node serves reads from its own copy, which may lag (localReads)'
 
 export class Permissions {
   readonly #evidence: Evidence
@@ -305,7 +307,8 @@ export class Permissions {
     const [earlier, later = earlier] = operations
     if (kind === 'deleted-read')
       return this.mayForgetLogStart(key, endedAt(earlier), endedAt(later)) ? DOCUMENTED.logStart : undefined
-    if (!rules?.highWatermarkMayLag) return undefined
+    const ofAnyNode = kind === 'stale-high-watermark' ? this.#whyNodeMayLag(key, earlier, later) : undefined
+    if (ofAnyNode !== undefined || !rules?.highWatermarkMayLag) return ofAnyNode
     if (kind === 'stale-high-watermark' && this.#mayLag(key, earlier, later, FIRST_FETCH_MS))
       return this.#about.lacks?.['kafka-protocol'] ? OWN_CLIENT_LAG : DOCUMENTED.highWatermark
     // Each response contradicts the operation before it. The history does not always show which one is stale.
@@ -315,6 +318,25 @@ export class Permissions {
     if (kind === 'read-above-high-watermark' && this.#wasCommittedMeanwhile(key, offset, later))
       return DOCUMENTED.concurrentCommit
     return undefined
+  }
+
+  /**
+   * Rapid faults send reads to every node, so two responses may come from different replicas.
+   * That explains nothing if the stale one came from a node that had led undisturbed for the time of an election.
+   */
+  #whyNodeMayLag(partition: GroupName, earlier: Operation, stale: Operation): string | undefined {
+    const {engine, lacks, leaderWithinMs} = this.#about
+    const isSentToAnyNode = earlier.node !== undefined || stale.node !== undefined
+    if (!engine || !isSentToAnyNode || engine.rules.linearizableReads) return undefined
+    // A follower may apply an entry before its leader does.
+    if (engine.rules.localReads) return LOCAL_READ
+    const period = {fromMs: earlier.invokedAtMs - leaderWithinMs, toMs: endedAt(stale)}
+    const timeline = this.#timeline(partition)
+    const isFromLeader =
+      stale.node === undefined ? !timeline.leaderDisturbed(period) : timeline.ledUndisturbed(stale.node, period)
+    if (isFromLeader) return undefined
+    if (!lacks?.['kafka-protocol']) return DOCUMENTED.followerFetch
+    return engine.rules.highWatermarkMayLag ? OWN_CLIENT_LAG : undefined
   }
 
   /**
@@ -343,9 +365,14 @@ export class Permissions {
   /** The high watermark did pass the record during that fetch if the next fetch reports it above the record. */
   #wasCommittedMeanwhile(partition: GroupName, offset: number, read: Operation): boolean {
     const next = this.#evidence.history.find(
-      o => o.invokedAtMs >= endedAt(read) && o.highWatermark !== undefined && `${o.topic}/${o.partition}` === partition,
+      o =>
+        o.invokedAtMs >= endedAt(read) &&
+        o.highWatermark !== undefined &&
+        o.node === read.node &&
+        `${o.topic}/${o.partition}` === partition,
     )
-    return !next || (next.highWatermark ?? 0) > offset || this.#mayLag(partition, read, next)
+    if (!next || (next.highWatermark ?? 0) > offset) return true
+    return this.#mayLag(partition, read, next) || this.#whyNodeMayLag(partition, read, next) !== undefined
   }
 
   /** Did all copies crash between a deletion and a read, and before the new log start offset was checkpointed? */

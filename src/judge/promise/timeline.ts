@@ -88,6 +88,11 @@ export class PartitionTimeline {
     return this.sawElection(period) || this.faultsIn(period).some(f => this.#mayHaveLed(f.nodes, f.atMs))
   }
 
+  /** Did this node lead throughout the period, as far as is known, with no fault on it? */
+  ledUndisturbed(node: NodeId, period: Period): boolean {
+    return this.#leaderAt(period.fromMs) === node && !this.leaderDisturbed(period)
+  }
+
   /** Could a replaced leader still respond in this period? Not if every fault on a leader ended its process. */
   formerLeaderMayRespond(period: Period): boolean {
     const onLeader = this.faultsIn(period).filter(f => this.#mayHaveLed(f.nodes, f.atMs))
@@ -160,10 +165,15 @@ export class PartitionTimeline {
   }
 
   #mayHaveLed(nodes: readonly NodeId[], atMs: number): boolean {
+    const leader = this.#leaderAt(atMs)
+    return leader === undefined || nodes.includes(leader)
+  }
+
+  /** The leader of the highest epoch that had been reported by this time. */
+  #leaderAt(atMs: number): NodeId | undefined {
     const known = this.#views.filter(v => v.atMs <= atMs && v.state.leader !== 0)
-    if (known.length === 0) return true
-    const newest = known.reduce((a, b) => (b.state.epoch >= a.state.epoch ? b : a))
-    return nodes.includes(newest.state.leader)
+    if (known.length === 0) return undefined
+    return known.reduce((a, b) => (b.state.epoch >= a.state.epoch ? b : a)).state.leader
   }
 
   #findElections(partition: GroupName, {changes}: Evidence): void {

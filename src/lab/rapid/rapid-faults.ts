@@ -5,6 +5,7 @@ import type {GroupName} from '../../base/ids.ts'
 import {nodeNames} from '../../base/node-names.ts'
 import {SeededRandom} from '../../base/random.ts'
 import {describeCpuShare, formatDuration} from '../../base/units.ts'
+import type {EngineRules} from '../../contracts/engine.ts'
 import {type RapidCounts, rapidWorkOf} from '../../contracts/rapid-faults.ts'
 import {isDown} from '../../contracts/supervisor-protocol.ts'
 import {drawRound} from '../../faults/rapid/round.ts'
@@ -24,7 +25,7 @@ import {calibrate} from './election-time.ts'
 import {RapidInjector} from './injector.ts'
 import {type LeaderSource, LeaderWatch} from './leader-watch.ts'
 import {Pace} from './pace.ts'
-import {everyNodeKnowsLogEnd, RapidRequests, type ReadRules} from './requests.ts'
+import {RapidRequests} from './requests.ts'
 import {Timeline} from './timeline.ts'
 
 /** Paces the requests until an election has been timed. */
@@ -52,7 +53,7 @@ export interface RapidContext {
   throttle: Throttle
   run: RunningLab
   evidence: Evidence
-  rules: ReadRules
+  rules: Pick<EngineRules, 'localReads'>
   /** The time that is left for faults. */
   leftMs(): number
   /** Moves the lab's time limit, which cannot know how many rounds a program needs. */
@@ -71,7 +72,7 @@ export class RapidFaults {
   #leaderChanges = 0
 
   constructor(context: RapidContext) {
-    const {cluster, evidence, load, rules, run, throttle} = context
+    const {cluster, evidence, load, run, throttle} = context
     const {group, source} = observableGroup(cluster, load)
     this.#context = context
     this.#watch = new LeaderWatch(
@@ -86,7 +87,6 @@ export class RapidFaults {
       send: (target, stop) => load.sendToEveryNode(target, stop),
       throttle,
       watch: this.#watch,
-      knowsLogEnd: everyNodeKnowsLogEnd(rules, need => cluster.has(need)),
       runningBrokers: () => cluster.brokers.map(({id}) => id).filter(id => isUp(cluster, id)),
       electionMs: () => this.#pace.electionMs,
       signal: run.signal,

@@ -1,7 +1,5 @@
 // Decides which node gets how many requests under rapid faults.
 import type {NodeId} from '../../base/ids.ts'
-import type {Need} from '../../contracts/capabilities.ts'
-import type {EngineRules} from '../../contracts/engine.ts'
 import type {RapidStep} from '../../faults/rapid/step.ts'
 import {after} from '../../workload/after.ts'
 import type {EveryNode} from '../../workload/every-node/pace.ts'
@@ -14,29 +12,15 @@ const WRITES_IN_BURST = 4
 /** In election times: how long the requests in flight get to end after a heal. */
 const IN_FLIGHT_ELECTIONS = 3
 
-export type ReadRules = Pick<EngineRules, 'highWatermarkMayLag' | 'linearizableReads' | 'localReads'>
-
 export interface RequestContext {
   /** Sends requests until `stop` is aborted, and resolves once those in flight have ended. */
   send(target: EveryNode, stop: AbortSignal): Promise<void>
   /** Controls the lab's own load. */
   throttle: Pick<Throttle, 'isSuspended'>
   watch: Pick<LeaderWatch, 'mayLead' | 'writing'>
-  knowsLogEnd: EveryNode['knowsLogEnd']
   runningBrokers(): NodeId[]
   electionMs(): number
   signal: AbortSignal
-}
-
-/**
- * The reads go to followers too, which an ordinary client does not ask. A follower that serves them from its own copy
- * reports the end of that copy. Kafka's protocol allows this from Fetch v11 on (`FetchParams.fetchOnlyLeader`), but the
- * embedded broker, which alone shows its internals, refuses such a read.
- */
-export function everyNodeKnowsLogEnd(rules: ReadRules, has: (need: Need) => boolean): boolean {
-  if (rules.linearizableReads) return true
-  const mayFetchFromFollower = has('kafka-protocol') && !has('internals')
-  return !rules.localReads && !rules.highWatermarkMayLag && !mayFetchFromFollower
 }
 
 export class RapidRequests {
@@ -88,10 +72,9 @@ export class RapidRequests {
   }
 
   #target(): EveryNode {
-    const {electionMs, knowsLogEnd, runningBrokers, watch} = this.#context
+    const {electionMs, runningBrokers, watch} = this.#context
     const {everyMsMax, everyMsMin, perElection} = REQUESTS
     return {
-      knowsLogEnd,
       nodes: runningBrokers,
       mayLead: node => this.#writable?.includes(node) || watch.mayLead(node),
       writing: node => watch.writing(node),

@@ -1,4 +1,4 @@
-import type {Offset} from '../../base/ids.ts'
+import type {NodeId, Offset} from '../../base/ids.ts'
 import {KafkaConnection} from '../../client/connection.ts'
 import {type Fetched, fetchOver} from '../../client/consumer.ts'
 import type {LogAddress} from '../../contracts/log-client.ts'
@@ -21,21 +21,24 @@ export function kafkaNodeFetcher(access: Access, to: Address, name: string): Nod
   }
 }
 
+/** What each of a reader's operations records about it. */
+type Reader = LogAddress & {process: string; node?: NodeId}
+
 /** Reads one partition from one node, whether it leads or not. */
 export class OneNodeReader {
   readonly #fetcher: NodeFetcher
   readonly #history: Recorder
-  readonly #at: LogAddress & {process: string}
+  readonly #at: Reader
   #from: Offset
 
-  constructor(fetcher: NodeFetcher, history: Recorder, at: LogAddress & {process: string}, from: Offset) {
+  constructor(fetcher: NodeFetcher, history: Recorder, at: Reader, from: Offset) {
     this.#fetcher = fetcher
     this.#history = history
     this.#at = at
     this.#from = from
   }
 
-  async read({recordsEnd = true, withinMs}: {recordsEnd?: boolean; withinMs: number}): Promise<string> {
+  async read({withinMs}: {withinMs: number}): Promise<string> {
     const from = this.#from
     const operation = this.#history.invoke({...this.#at, do: 'read', from})
     const response = await this.#fetcher.read(this.#at, from, withinMs)
@@ -43,7 +46,7 @@ export class OneNodeReader {
       this.#history.ended(operation, 'info', response.error)
       return response.error
     }
-    this.#history.read(operation, response.records, recordsEnd ? response.highWatermark : undefined)
+    this.#history.read(operation, response.records, response.highWatermark)
     this.#from = (response.records.at(-1)?.offset ?? from - 1) + 1
     // Labs recognize a successful read by this text.
     return `high watermark ${response.highWatermark}`

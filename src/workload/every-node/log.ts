@@ -42,9 +42,8 @@ export class EveryNodeLog {
         const ended = target.writing(node)
         ended((await writer.append(this.#context.nextValue())) !== undefined)
       })
-    const options = {withinMs: READ_MS, recordsEnd: target.knowsLogEnd}
     const read = async (node: NodeId): Promise<void> => {
-      if (target.mayLead(node)) await this.#readers.use(node, async reader => reader?.read(options))
+      if (target.mayLead(node)) await this.#readers.use(node, async reader => reader?.read({withinMs: READ_MS}))
     }
     return sendToEveryNode(target, stop, {read, write})
   }
@@ -89,6 +88,6 @@ export class EveryNodeLog {
     const fetcher = fetcherOf?.(node, process)
     if (!fetcher) return undefined
     this.#fetchers.push(fetcher)
-    return new OneNodeReader(fetcher, history, {process, ...log}, from)
+    return new OneNodeReader(fetcher, history, {process, node, ...log}, from)
   }
 }

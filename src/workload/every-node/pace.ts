@@ -8,8 +8,6 @@ const OTHER_NODES_EVERY = 4
 
 /** Where requests go, and how often. */
 export interface EveryNode {
-  /** Any node that serves a read has to know where the log ends. Otherwise only the records of a read are checked. */
-  knowsLogEnd: boolean
   /** The running nodes that serve clients. */
   nodes(): NodeId[]
   /** May this node believe that it leads? */
