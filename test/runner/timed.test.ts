@@ -78,6 +78,11 @@ describe('the time of verify all', () => {
     expect((await timed(330, {width: 1})).started).toEqual([...BRIEF, 'crash-points'])
   })
 
+  it('goes to the rapid faults of a quick program right after the search with one job', async () => {
+    const {started} = await timed(330, {width: 1, hasRapid: true})
+    expect(started[started.indexOf('crash-points') + 1]).toBe('quick rapid faults')
+  })
+
   it('goes to nothing that is ruled out, or after a stop', async () => {
     expect((await timed(330, {ruledOut: 'network'})).started.join()).not.toContain('network')
     expect((await timed(330, {width: 1, stopsAfter: BRIEF[0]})).started).toEqual([BRIEF[0]])

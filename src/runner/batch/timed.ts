@@ -74,11 +74,12 @@ export async function runTimed<T extends Run>(tasks: TimedTasks<T>, options: Tim
   }
   const runFaults = (): Promise<void> => runBrief().then(() => tasks.rapid?.runRequired())
   const runMoreRapid = async (): Promise<void> => tasks.rapid?.runOptional()
-  if (width === 1) return runFaults().then(runSearch).then(runWhole).then(runMoreRapid)
+  const runQuickRapid = async (): Promise<void> => tasks.rapid?.runIfQuick()
+  if (width === 1) return runFaults().then(runSearch).then(runQuickRapid).then(runWhole).then(runMoreRapid)
   const search = runSearch()
   const faults = runFaults()
   const required = faults.then(() => Promise.race([search, searched()]))
-  const quickRapid = faults.then(() => tasks.rapid?.runIfQuick())
+  const quickRapid = faults.then(runQuickRapid)
   const ends = await Promise.allSettled([
     search,
     required.then(runWhole),
