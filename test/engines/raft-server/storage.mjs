@@ -19,7 +19,9 @@ export class Storage {
     const path = join(dir, 'log')
     this.#file = openSync(path, 'a')
     const text = readFileSync(path, 'latin1')
-    const complete = text.slice(0, text.lastIndexOf('\n') + 1)
+    // A power loss may keep later pages of the last write and lose an earlier one, which then reads as zeros.
+    const [beforeHole] = text.split('\0', 1)
+    const complete = beforeHole.slice(0, beforeHole.lastIndexOf('\n') + 1)
     for (const line of complete.split('\n').slice(0, -1)) this.#apply(JSON.parse(line))
     ftruncateSync(this.#file, complete.length)
     fsyncSync(this.#file)
