@@ -1,10 +1,16 @@
 import {codeBlock, codeSpan, text} from '../base/markdown-text.ts'
 import type {KillTrace} from '../contracts/kill-trace.ts'
+import {recordCountsLine} from '../judge/record-counts.ts'
+import type {Verdict} from '../judge/verdict.ts'
 import {failuresIn} from '../report/findings.ts'
 import {killCaption, killLines} from '../report/kill-traces.ts'
+import {recordsLine} from '../report/records-line.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
 import {counted, shortened} from './describe.ts'
 import {losesPower, type TestCase} from './test-case.ts'
+
+/** These lines of a verdict point to files that the reader does not have. */
+const LOCAL_LABELS: readonly string[] = ['see', 'lab']
 
 interface Parts {
   name: string
@@ -21,7 +27,8 @@ interface Parts {
 
 /** A Markdown summary for a reader who knows the broker, but not chronik. */
 export function bugReport(o: Parts): string {
-  const {chronik, cluster, machine, steps} = o.report
+  const {chronik, cluster, machine} = o.report
+  const failures = failuresIn(verdictsOf(o.report)).map(([first]) => first)
   const {failed, total} = o.replays
   const settings = Object.entries({...o.testCase.cluster.settings, ...cluster?.settings})
     .map(([name, value]) => `${name}=${value}`)
@@ -45,11 +52,10 @@ export function bugReport(o: Parts): string {
     [
       '| Failed check | Expected | Observed |',
       '|---|---|---|',
-      ...failuresIn(verdictsOf(o.report)).map(
-        ([v]) => `| ${[v.title, v.expected, shortened(v.seen)].map(text).join(' | ')} |`,
-      ),
+      ...failures.map(v => `| ${[v.title, v.expected, shortened(v.seen)].map(text).join(' | ')} |`),
     ].join('\n'),
-    steps.flatMap(step => (step.note ? `- ${text(`${step.title}: ${step.note}`)}` : [])).join('\n'),
+    stepNotes(o.report),
+    ...failures.map(evidenceOf),
     ...(o.kills ?? []).map(kill => `${text(killCaption(kill))}:\n\n${codeBlock(killLines(kill))}`),
     '## Reproduce',
     `${total > 0 ? `It failed in ${failed} of ${counted(total, 'replay')}, each on a new cluster.` : 'It was not replayed.'} Save the lab below as ${codeSpan(`${o.name}.ts`)}, and run:`,
@@ -58,6 +64,20 @@ export function bugReport(o: Parts): string {
     ...(settings.length > 0 ? ['## Settings', codeBlock(settings)] : []),
   ]
   return `${sections.filter(Boolean).join('\n\n')}\n`
+}
+
+function stepNotes(report: Report): string {
+  const {records, steps} = report
+  const explained = (note: string): string =>
+    records && note === recordCountsLine(records) ? recordsLine(records, report) : note
+  return steps.flatMap(({note, title}) => (note ? `- ${text(`${title}: ${explained(note)}`)}` : [])).join('\n')
+}
+
+/** The requests that show a failure and, under rapid faults, the leaders and faults around them. */
+function evidenceOf({lines, title}: Verdict): string {
+  const shown = lines.filter(({label}) => !LOCAL_LABELS.includes(label))
+  if (shown.length === 0) return ''
+  return `${text(title)}:\n\n${codeBlock(shown.map(line => `${line.label.padEnd(6)} ${line.text}`))}`
 }
 
 function workload({load = {}}: TestCase): string {

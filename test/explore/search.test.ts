@@ -101,6 +101,17 @@ describe('search', () => {
     expect(settings).toContain('\nmin.insync.replicas=1\nnum.io.threads=2\n')
   })
 
+  it("gives a failure's requests and faults in its summary, and no path into the run folder", async () => {
+    const lines = [
+      {label: 'client', text: 'put "a" on n3 -> ok'},
+      {label: 'faults', text: '1.000 s  n1 leads term 7'},
+      {label: 'see', text: 'RUN/history.jsonl'},
+    ]
+    await searched(new FakeRunner(() => reportWith([{...LOST, lines}])), {runsMax: 1})
+    const summary = readFileSync(join(outDir, 'lost-records.md'), 'utf8')
+    expect(lines.map(({text}) => summary.includes(text))).toEqual([true, true, false])
+  })
+
   it('does not shrink one finding into another', async () => {
     const runner = new FakeRunner(testCase => reportWith([pauses(testCase) > 1 ? LOST : {check: 'P5'}]))
     const {findings} = await searched(runner)
