@@ -3,12 +3,14 @@
  * @typedef {object} Part
  * @property {string} about
  * @property {string[]} [files] Test files that only this part runs.
- * @property {string[]} [repeats] Test files of CI that this part runs whole, at a larger size (test/helpers/sized.ts).
+ * @property {string[]} [repeats] Test files of CI that this part runs whole: at a larger size (test/helpers/sized.ts),
+ *   and with their tests that have the tag `long`.
  * @property {(file: string) => boolean} [variantsOf] Instead of those: the files whose tests with the tag `long` it runs.
  * @property {number} [workers] How many files run at once, where tests mostly wait. By default, one for each core.
  */
 
-const USER_PROGRAMS = /^test\/e2e\/(adapter-new|app|engine-.*|languages|rapid-faults|smallest-engine|testing)\.test/
+const USER_PROGRAMS = /^test\/e2e\/(adapter-new|engine-.*|smallest-engine)\.test/
+const SERVICES = /^test\/e2e\/(app|languages|testing)\.test/
 
 /** @type {Record<string, Part>} The parts of `npm run test:long`, in their order. */
 export const PARTS = {
@@ -35,24 +37,30 @@ export const PARTS = {
   },
   variants: {
     about: 'most tests with the tag "long"',
-    variantsOf: file => !USER_PROGRAMS.test(file),
+    variantsOf: file => !USER_PROGRAMS.test(file) && !SERVICES.test(file),
     workers: 3,
   },
   'user-programs': {
-    about: 'the tests with the tag "long" of adapters, engine files and services',
+    about: 'the tests with the tag "long" of adapters and engine files',
     variantsOf: file => USER_PROGRAMS.test(file),
-    workers: 3,
+  },
+  services: {
+    about: 'the tests with the tag "long" of verify app and of test clusters',
+    variantsOf: file => SERVICES.test(file),
+  },
+  'raft-mistakes': {
+    about: "rapid faults and Raft's events find the mistakes that are planted in a Raft server",
+    files: ['test/e2e/crash-events.test.ts'],
+    repeats: ['test/e2e/rapid-faults.test.ts'],
+  },
+  'crash-bugs': {
+    about: 'the crash search finds planted bugs, and its model agrees with ext4 and XFS',
+    files: ['test/e2e/crash-bugs.test.ts', 'test/file-systems/real.test.ts'],
+    repeats: ['test/file-systems/same-rules.test.ts'],
   },
   'self-test': {
-    about: 'the suites and the crash search find planted bugs, and its model agrees with ext4 and XFS',
-    files: [
-      'test/e2e/crash-bugs.test.ts',
-      'test/e2e/crash-events.test.ts',
-      'test/e2e/self-test.test.ts',
-      'test/e2e/written-bugs.test.ts',
-      'test/file-systems/real.test.ts',
-    ],
-    repeats: ['test/file-systems/same-rules.test.ts'],
+    about: 'the suites find the bugs that are planted in the embedded broker',
+    files: ['test/e2e/self-test.test.ts', 'test/e2e/written-bugs.test.ts'],
   },
   usage: {
     about: 'clusters of many kinds, a busy machine, deadlines, the files of old releases, and npm install',

@@ -69,14 +69,15 @@ it.for(['3', '5'])('the same server passes without a mistake on %s nodes', {
 
 it('verify all --for requires leader changes, and counts them', {tags: 'long', timeout: 900_000}, async () => {
   const out = join(home.dir, 'out')
-  const {code} = await home.run(['verify', 'all', '-e', './engine.ts', '--for', '2m', '--out', out])
+  // In less time, the crash search may not get through its first trace beside other tests, and the result is unknown.
+  const {code, stdout} = await home.run(['verify', 'all', '-e', './engine.ts', '--for', '4m', '--out', out])
   const {
     reach = [],
     open = [],
     requiredDoneMs,
   }: SummaryReport = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
   const rows = reach.filter(({of}) => of === 'leaders')
-  expect(code).toBe(0)
+  expect(code, stdout).toBe(0)
   expect(rows[0].isReached).toBe(true)
   // On a slow machine the count stays open, and the required work is then not complete.
   const isOpen = open.some(({kind}) => kind === 'fault')
