@@ -30,8 +30,6 @@ export const embedded: Engine = {
       commitOnDisk: true,
       winnerForgetsItsVote: false,
       opaqueTopics: false,
-      // `retention.bytes` counts whole WAL segments, in which every batch and every HardState is padded to a sector.
-      recordOverheadBytes: 4_096,
       cutsAndFetchesAgain: false,
       highWatermarkMayLag: false,
       cutOffNodesMislead: false,

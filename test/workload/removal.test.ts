@@ -5,6 +5,7 @@ import {effectsOf} from '../../src/workload/calls/workload-check.ts'
 import type {KeyedRecord, RemovalClient, RetentionLimits} from '../../src/workload/removal/client.ts'
 import {removal} from '../../src/workload/removal/index.ts'
 import {about, evidence} from '../judge/evidence.ts'
+import {KAFKA} from '../judge/incident.ts'
 import {runWorkload, verdictOf} from './calls/run-workload.ts'
 
 type Stored = KeyedRecord & {offset: number}
@@ -204,7 +205,7 @@ describe('the check', () => {
     ['the newest value of a key', 'lost', [put(0), put(1, 'b'), ...reads([1], 2)], {maxPerKey: 1}, false],
     ['a late overwrite', undefined, [put(0), appendUnknown, put(2, 'b'), ...reads([1, 2], 3)], {maxPerKey: 1}],
     ['retention by size', undefined, [put(0, 'a', 900), put(1, 'a', 900), ...reads([1], 2)], {maxBytes: 1_500}],
-    ['retention below the size', 'lost', [...puts(0, 1), ...reads([1], 2)], {maxBytes: 1_500}],
+    ['retention below the size', 'lost', [...puts(0, 1), ...reads([1], 2)], {maxBytes: 9_000}],
     ['too many records', 'over a limit', [...puts(0, 1), ...reads([0, 1], 2)], {maxRecords: 1}],
     ['expiry', undefined, [put(0), ...reads([], 1, 10, 2_000)], {maxAgeMs: 2_000}],
     ['early expiry', 'lost', [put(0), ...reads([], 1, 10, 1_000)], {maxAgeMs: 2_000}],
@@ -334,6 +335,12 @@ describe('the check', () => {
     const calls = callsOf([...puts(0, 1), ...reads([1], 2)], {maxBytes: 1_500})
     const engine = {...about.engine, rules: {recordOverheadBytes}} as never
     expect(verdictOf(removal, {calls}, {engine}).result).toBe(result)
+  })
+
+  it("allows for the padding of the embedded broker's WAL, and of no other engine's", () => {
+    const calls = callsOf([...puts(0, 1), ...reads([1], 2)], {maxBytes: 1_500})
+    const results = [undefined, KAFKA.engine].map(engine => verdictOf(removal, {calls}, {engine}).result)
+    expect(results).toEqual(['pass', 'fail'])
   })
 
   it('permits early expiry after a clock fault', () => {

@@ -59,6 +59,11 @@ const LOG_START_CHECKPOINT_MS = 60_000
  * (UnifiedLog.maybeUpdateHighWatermark). That may take one `replica.fetch.backoff.ms`, 1 s by default.
  */
 const FIRST_FETCH_MS = 2_000
+/**
+ * The embedded broker's `retention.bytes` counts whole WAL segments, in which every batch and every HardState is padded
+ * to a sector (docs/embedded-broker.md).
+ */
+const EMBEDDED_RECORD_OVERHEAD_BYTES = 4_096
 
 /** Sources are those of Apache Kafka 4.3.1; docs/internals/permitted-losses.md explains each. */
 const DOCUMENTED = {
@@ -168,7 +173,8 @@ export class Permissions {
 
   /** What a limit on a topic's size may count for each record beside its value, if the engine declares that. */
   get recordOverheadBytes(): number | undefined {
-    return this.#about.engine?.rules.recordOverheadBytes
+    const {engine} = this.#about
+    return engine ? engine.rules.recordOverheadBytes : EMBEDDED_RECORD_OVERHEAD_BYTES
   }
 
   /** The faults that permit the loss of a workload's write. */
