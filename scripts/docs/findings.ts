@@ -30,10 +30,10 @@ export function findingsReference(): string[] {
   ])
 }
 
-function commandOf({reproduction, search, needsAdapter}: Finding): string {
+function commandOf({reproduction, search, needsAdapter, withEngineFile = 'verify crash-points'}: Finding): string {
   if (search) return code(`chronik ${search}`)
   if (needsAdapter) return '`crash`, with [an adapter](your-program.md#a-storage-library)'
-  if (!reproduction) return '`verify crash-points`, with [an engine file](your-program.md)'
+  if (!reproduction) return `${code(withEngineFile)}, with [an engine file](your-program.md)`
   const variables = Object.entries(reproduction.env ?? {}).map(([name, value]) => `${name}=${value} `)
   return code(`${variables.join('')}chronik ${reproduction.command}`)
 }

@@ -16,6 +16,8 @@ export interface Finding {
   search?: string
   /** A finding with neither command needs an engine file or an adapter that chronik does not ship. */
   needsAdapter?: true
+  /** What follows `chronik` to show it with an engine file. Default: `verify crash-points`. */
+  withEngineFile?: string
   control?: Control
 }
 

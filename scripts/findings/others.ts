@@ -90,6 +90,14 @@ export const OTHERS: readonly Finding[] = [
     text: 'A kill just after the creation of the journal leaves it empty. Every later start fails, because an empty file cannot be mapped.',
   },
   {
+    id: 'pysyncobj-snapshot-commit',
+    program: 'PySyncObj 0.3.17',
+    kind: 'new',
+    text: 'A former leader that begins to receive a snapshot commits its own uncommitted entries. It acknowledges writes that the cluster does not have, and serves stale reads.',
+    upstream: 'Like ScyllaDB 9965',
+    withEngineFile: 'explore --faults rapid',
+  },
+  {
     id: 'seaweedfs-raft-single-node',
     program: 'seaweedfs/raft 1.2.4',
     kind: 'new',
