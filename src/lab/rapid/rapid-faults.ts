@@ -143,9 +143,13 @@ export class RapidFaults {
       const before = rapidWorkOf(this.counts)
       await this.#requests.during(() => this.#injectRound(isOver))
       const recovery = await this.#awaitRecovery()
+      const acceptsWrites = recovery === 'complete' || recovery === 'a node is behind'
       // A node that stays behind has often diverged, which says more than the timeout.
-      if (recovery !== 'none') await this.#readReplicas()
-      if (run.reportFailures(SAFETY) || recovery !== 'complete') return recovery !== 'none'
+      if (acceptsWrites) await this.#readReplicas()
+      const hasFailed = run.reportFailures(SAFETY)
+      // This follows the checks of safety, because a report leads with its first failure.
+      if (recovery === 'no writes') await run.check('writes-resume')
+      if (hasFailed || recovery !== 'complete') return acceptsWrites
       roundsWithoutChange = rapidWorkOf(this.counts) > before ? 0 : roundsWithoutChange + 1
       if (roundsWithoutChange > 0) this.#pace.slowDown()
     } while (!isOver() && roundsWithoutChange < ROUNDS_WITHOUT_CHANGE_MAX)
@@ -211,8 +215,8 @@ export class RapidFaults {
     return this.#watch.hasTwoInOneTerm || this.#context.evidence.exits.some(exit => !exit.asked)
   }
 
-  /** Progress is required only now. Unless the recovery is complete, a verdict says what is missing. */
-  async #awaitRecovery(): Promise<'complete' | 'a node is behind' | 'none'> {
+  /** Progress is required only now. A node that is down or behind gets a verdict here. */
+  async #awaitRecovery(): Promise<'complete' | 'a node is behind' | 'a node is down' | 'no writes'> {
     const {cluster, load, run} = this.#context
     const hasExited = (): boolean => cluster.snapshot().nodes.some(isDown)
     if (hasExited()) return this.#reportExit()
@@ -224,10 +228,7 @@ export class RapidFaults {
       mayTimeOut: true,
     })
     if (hasExited()) return this.#reportExit()
-    if (acknowledged < WRITES_AFTER_HEAL) {
-      await run.check('writes-resume')
-      return 'none'
-    }
+    if (acknowledged < WRITES_AFTER_HEAL) return 'no writes'
     const caughtUp = await Promise.all(cluster.nodes.map(node => cluster.seen(node.caughtUp, within)))
     if (hasExited()) return this.#reportExit()
     const behind = cluster.nodes.filter((_, at) => !caughtUp[at]).map(({id}) => id)
@@ -241,11 +242,11 @@ export class RapidFaults {
     return 'a node is behind'
   }
 
-  async #reportExit(): Promise<'none'> {
+  async #reportExit(): Promise<'a node is down'> {
     const {run} = this.#context
     const [exits] = await run.check('no-unexpected-exit')
     if (exits.result === 'pass') run.check.that('all nodes run after healing', undefined, {seen: 'a node is down'})
-    return 'none'
+    return 'a node is down'
   }
 
   /** A restart in the next round could rebuild a replica that differs now. */
