@@ -4,6 +4,7 @@ import {recordCountsLine} from '../judge/record-counts.ts'
 import type {Verdict} from '../judge/verdict.ts'
 import {failuresIn} from '../report/findings.ts'
 import {killCaption, killLines} from '../report/kill-traces.ts'
+import {verdictLinesBlock} from '../report/markdown.ts'
 import {recordsLine} from '../report/records-line.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
 import {counted, shortened} from './describe.ts'
@@ -77,7 +78,7 @@ function stepNotes(report: Report): string {
 function evidenceOf({lines, title}: Verdict): string {
   const shown = lines.filter(({label}) => !LOCAL_LABELS.includes(label))
   if (shown.length === 0) return ''
-  return `${text(title)}:\n\n${codeBlock(shown.map(line => `${line.label.padEnd(6)} ${line.text}`))}`
+  return `${text(title)}:\n\n${verdictLinesBlock(shown)}`
 }
 
 function workload({load = {}}: TestCase): string {

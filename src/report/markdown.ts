@@ -1,7 +1,7 @@
 import {codeBlock, codeCell, codeSpan, labelledCommand, text} from '../base/markdown-text.ts'
 import {describeRemoved} from '../contracts/power-loss.ts'
 import {coverageWords, describeCoverage, gapsOf} from '../crash/coverage-words.ts'
-import {outcomeOf} from '../judge/verdict.ts'
+import {outcomeOf, type VerdictLine} from '../judge/verdict.ts'
 import {hardStateWords} from '../judge/words.ts'
 import {goneNotes} from './accepted-findings.ts'
 import {repeatWords, runsOfFailure} from './distinct-failures.ts'
@@ -64,7 +64,7 @@ export function markdownReport(report: Report): string {
     out.push(`## ${WORD[outcomeOf(v)]} ${v.number} ${text(v.title)}${nodes}`, '')
     out.push(`- expected: ${text(v.expected)}`, `- seen: ${text(v.seen)}`)
     if (v.because) out.push(`- because: ${text(v.because)}`)
-    if (v.lines.length > 0) out.push('', codeBlock(v.lines.map(l => `${l.label.padEnd(6)} ${atRun(l.text, '.')}`)))
+    if (v.lines.length > 0) out.push('', verdictLinesBlock(v.lines.map(l => ({...l, text: atRun(l.text, '.')}))))
     for (const kill of v.kills ?? []) out.push('', `${text(killCaption(kill))}:`, '', codeBlock(killLines(kill)))
     out.push('')
   }
@@ -116,6 +116,11 @@ export function markdownReport(report: Report): string {
     out.push(`| ${IN_TABLE[outcomeOf(v)]} | ${v.number} | ${idOf(v)}${text(v.title)} | ${text(v.seen || v.because)} |`)
   out.push('', '</details>', '', labelledCommand('Again:', report.again), '')
   return out.join('\n')
+}
+
+/** A verdict's lines as a code block, with their labels in a column. */
+export function verdictLinesBlock(lines: readonly VerdictLine[]): string {
+  return codeBlock(lines.map(line => `${line.label.padEnd(6)} ${line.text}`))
 }
 
 function openWorkSection(of: Report | SummaryReport): string[] {

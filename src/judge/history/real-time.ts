@@ -68,11 +68,11 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
     }
   }
   const asked = [...p.reads, ...p.lists]
-  const endOf = (o: Operation): Offset | undefined => (o.result === 'ok' ? o.highWatermark : undefined)
+  const highWatermarkOf = (o: Operation): Offset | undefined => (o.result === 'ok' ? o.highWatermark : undefined)
   // A contradiction with a read that was sent to any node may be permitted, so it must not hide one that is not.
   const reported = [
-    heightsOf(asked, c, o => (o.node === undefined ? endOf(o) : undefined)),
-    heightsOf(asked, c, o => (o.node === undefined ? undefined : endOf(o))),
+    heightsOf(asked, c, o => (o.node === undefined ? highWatermarkOf(o) : undefined)),
+    heightsOf(asked, c, o => (o.node === undefined ? undefined : highWatermarkOf(o))),
   ]
   for (const at of asked) {
     const o = c.history[at]
