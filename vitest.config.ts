@@ -23,7 +23,7 @@ const INTEGRATION = [
   'test/{kafka-volume/recorded,rabbitmq-volume/verify}.test.ts',
   'test/{cli/wal-left-out,remedies/advice,remedies/situations}.test.ts',
   // Real processes and servers
-  'test/{file-systems,io/node/file-trace,io/node/undo-journal,lab/crash-command,programs}/**/*.test.ts',
+  'test/{file-systems,crash/tracer,crash/subjects/programs,io/node/undo-journal,programs}/**/*.test.ts',
   'test/{supervisor/faults,supervisor/processes,workload}/*.test.ts',
   'test/{cli/wal-unsupported,engines/attached,engines/chronik-server,library/cluster,runner}.test.ts',
 ]

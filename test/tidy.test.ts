@@ -7,7 +7,7 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)))
 
 const list = (names: string) => names.split(' ')
 const COMMAND_LINE = list(
-  'formats io contracts client inspect crash judge engines faults supervisor replica-logs app workload evidence report lab runner explore tui',
+  'formats io contracts client inspect crash/tracer crash judge engines faults supervisor replica-logs app workload evidence report lab crash/subjects runner explore tui',
 )
 
 /**
@@ -21,23 +21,27 @@ const MODULES: Record<string, readonly string[]> = {
   io: list('contracts'),
   client: list('formats io'),
   inspect: list('formats io'),
-  'source-lines': list('contracts io'),
+  'crash/tracer': list('contracts io'),
+  'source-lines': list('crash/tracer contracts io'),
   judge: list('inspect contracts'),
-  crash: list('judge source-lines io contracts'),
+  crash: list('judge source-lines crash/tracer io contracts'),
   restart: list('judge io contracts'),
   workload: list('client judge contracts formats io'),
-  engines: list('workload inspect client contracts io formats'),
-  faults: list('crash contracts formats io'),
-  supervisor: list('faults engines crash inspect client contracts io formats'),
+  engines: list('workload crash/tracer inspect client contracts io formats'),
+  faults: list('crash crash/tracer contracts formats io'),
+  supervisor: list('faults engines crash crash/tracer inspect client contracts io formats'),
   'replica-logs': list('supervisor engines inspect contracts io'),
   app: list('faults workload judge client io formats'),
   evidence: list('replica-logs faults supervisor engines inspect judge contracts io formats'),
   report: list('evidence replica-logs engines crash inspect judge contracts io'),
   lab: list(
-    'report evidence app workload faults supervisor engines restart crash inspect judge client contracts io formats',
+    'report evidence app workload faults supervisor engines restart crash crash/tracer inspect judge client contracts io formats',
+  ),
+  'crash/subjects': list(
+    'lab report evidence workload faults supervisor engines restart crash crash/tracer inspect judge client contracts io formats',
   ),
   runner: list(
-    'lab report evidence app workload faults supervisor engines restart crash inspect judge client contracts io formats',
+    'crash/subjects lab report evidence app workload faults supervisor engines restart crash crash/tracer inspect judge client contracts io formats',
   ),
   explore: list('runner lab report evidence workload faults supervisor engines judge contracts io'),
   library: list('faults supervisor engines client contracts io'),
@@ -221,7 +225,7 @@ describe('tidy', () => {
     // It asks the system about processes in every command: execa would take longer to load than that takes.
     const asking = ['src/supervisor/processes/process-id.ts']
     // It starts hundreds of checks a second, and execa's streams and promises would cost more than a small one does.
-    const frequent = ['src/io/node/metadata.ts', 'src/lab/crash-command/traced-shell.ts']
+    const frequent = ['src/crash/subjects/directory/traced-shell.ts', 'src/io/node/metadata.ts']
     const direct = files.filter(file => imports.get(file)?.includes('node:child_process'))
     expect(direct.sort()).toEqual([...frequent, ...asking])
   })
@@ -297,7 +301,7 @@ function sourceFiles(dir: string): string[] {
 function moduleOf(file: string): string {
   return file
     .split('/')
-    .slice(1, file.startsWith('src/embedded/') ? 3 : 2)
+    .slice(1, /^src\/(embedded|crash\/(tracer|subjects))\//.test(file) ? 3 : 2)
     .join('/')
 }
 

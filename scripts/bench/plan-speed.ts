@@ -1,16 +1,16 @@
 // `plan-speed SHAPE STEPS`, with --expose-gc: the CPU time and memory for modelling and planning a trace, as JSON.
 import {CLUSTER_PLAN} from '../../src/crash/plan/cluster-plan.ts'
 import {Plan} from '../../src/crash/plan/plan.ts'
-import type {Series} from '../../src/crash/plan/task.ts'
+import type {TaskGroup} from '../../src/crash/plan/task.ts'
 import {SHAPES, SyntheticTimeline} from './synthetic-trace.ts'
 
 const WARM_UP_STEPS = 5_000
 const [shape, steps] = [SHAPES[process.argv[2] as keyof typeof SHAPES], Number(process.argv[3])]
 
-function plan(length: number): Series[] {
+function plan(length: number): TaskGroup[] {
   const timeline = new SyntheticTimeline(shape, length)
   for (const disk of timeline.disks.values()) disk.compact()
-  return new Plan(CLUSTER_PLAN, {replicas: 1, powerLoss: 'all-nodes', fileSystem: 'ext4'}).of(timeline).series
+  return new Plan(CLUSTER_PLAN, {replicas: 1, powerLoss: 'all-nodes', fileSystem: 'ext4'}).of(timeline).group
 }
 
 function usedMegabytes(): number {
@@ -22,7 +22,7 @@ function usedMegabytes(): number {
 
 plan(WARM_UP_STEPS)
 const before = {megabytes: usedMegabytes(), cpu: process.cpuUsage()}
-const series = plan(steps)
+const group = plan(steps)
 const {user, system} = process.cpuUsage(before.cpu)
 const megabytes = usedMegabytes() - before.megabytes
-process.stdout.write(JSON.stringify({ms: (user + system) / 1_000, megabytes, series: series.length}))
+process.stdout.write(JSON.stringify({ms: (user + system) / 1_000, megabytes, group: group.length}))

@@ -2,7 +2,7 @@
 import type {NodeId} from '../../src/base/ids.ts'
 import {DiskHistory} from '../../src/crash/model/disk-history.ts'
 import {type Acknowledgement, Timeline} from '../../src/crash/trace/timeline.ts'
-import {markerRecord, type OperationKind, parseRecords} from '../../src/io/node/file-trace/records.ts'
+import {markerRecord, type OperationKind, parseRecords} from '../../src/crash/tracer/records.ts'
 
 export const SHAPES = {
   /** Small appends and many replaced files, with hardly any sync. */

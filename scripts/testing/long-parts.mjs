@@ -28,7 +28,7 @@ export const PARTS = {
       'test/fuzz/decoders.test.ts',
       'test/fuzz/wal-images.test.ts',
       'test/inspect/hostile.test.ts',
-      'test/io/node/file-trace/stacks.test.ts',
+      'test/crash/tracer/stacks.test.ts',
       'test/report/loss-is-reported.test.ts',
       'test/source-lines/damaged-binaries.test.ts',
       'test/supervisor/files/lock.test.ts',

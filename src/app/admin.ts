@@ -9,7 +9,7 @@ import * as beatRequests from '../formats/kafka/generated/consumer-group-heartbe
 import * as beatResponses from '../formats/kafka/generated/consumer-group-heartbeat-response.ts'
 import * as deleteRequests from '../formats/kafka/generated/delete-groups-request.ts'
 import * as deleteResponses from '../formats/kafka/generated/delete-groups-response.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import type {Member} from './members.ts'
 import {cannotTest, PARTITIONS, partitionsOf, REQUEST_MS} from './spec.ts'
 
@@ -46,7 +46,7 @@ export async function createTopics(cluster: KafkaCluster, names: readonly string
   for (const topic of names)
     for (const partition of PARTITIONS) {
       const at = {topic, partition, withinMs: REQUEST_MS}
-      if (!(await given.until(async () => 'offset' in (await endOf(cluster, 'latest', at)), ADMIN_WAIT)))
+      if (!(await timeoutClock.until(async () => 'offset' in (await endOf(cluster, 'latest', at)), ADMIN_WAIT)))
         throw cannotTest(`${topic}/${partition} has no leader`)
     }
   return userTopics(cluster)
@@ -97,7 +97,7 @@ export async function wipe(cluster: KafkaCluster, groups: ReadonlySet<string>): 
     )
     if (!isGone) throw cannotTest(`the group ${name} could not be deleted for the fault-free run`)
   }
-  const isEmpty = await given.until(async () => {
+  const isEmpty = await timeoutClock.until(async () => {
     const topics = await userTopics(cluster)
     for (const {name} of topics) await removeTopic(cluster, name, ADMIN_WAIT.withinMs)
     return topics.length === 0
@@ -114,7 +114,7 @@ function outcome({errorCode}: {errorCode: number}): object {
 }
 
 function untilGone(remove: () => Promise<object>): Promise<boolean | undefined> {
-  return given.until(async () => {
+  return timeoutClock.until(async () => {
     const result = await remove()
     return !('error' in result) || GONE.has(String(result.error))
   }, ADMIN_WAIT)

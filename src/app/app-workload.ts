@@ -1,5 +1,5 @@
 import {EXIT, messageOf} from '../base/errors.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {accountsOf, missingOn} from '../judge/app/account.ts'
 import type {AppCase} from '../judge/app/app-case.ts'
 import {learnBaseline} from '../judge/app/baseline.ts'
@@ -128,7 +128,7 @@ export class AppWorkload implements Workload {
     }
     progress.acceptsDeadLetters = false
     for (const account of accounts) if (missingOn(account) !== undefined) this.#reported.add(account.input.number)
-    this.#fromMs = given.now()
+    this.#fromMs = timeoutClock.now()
     this.#first = seen.inputs.findLastIndex(input => input.sentAtMs <= (end.untilMs ?? this.#fromMs)) + 1
     return about
   }
@@ -189,7 +189,7 @@ export class AppWorkload implements Workload {
       await session.waits.until('a repeatable baseline', () => typeof learn() !== 'string', spec.graceMs)
     const baseline = learn()
     if (typeof baseline === 'string') throw session.untestable(baseline)
-    this.#fromMs = given.now()
+    this.#fromMs = timeoutClock.now()
     return baseline
   }
 
@@ -205,7 +205,7 @@ export class AppWorkload implements Workload {
     const isSame = inputs.every(({number, result}) => result !== 'ok' || session.seen.inputs[number].result === 'ok')
     if (!isFinished || !isSame || session.seen.lives.some(incarnation => incarnation.alone))
       throw session.untestable('it did not process all inputs in a second run without faults')
-    this.#fromMs = given.now()
+    this.#fromMs = timeoutClock.now()
     return session.outputs.finalValues(baseline.aggregates)
   }
 
@@ -214,7 +214,7 @@ export class AppWorkload implements Workload {
     const values = ((await sent?.read()) ?? [])
       .map(row => this.#o.serde.comparable(row))
       .filter(value => !this.#reportedValues.has(value))
-    const untilMs = given.now()
+    const untilMs = timeoutClock.now()
     await drainWrites(this.session, untilMs, values)
     const unsent = values.filter(value => !outputs.arrived.has(value))
     for (const value of unsent) this.#reportedValues.add(value)

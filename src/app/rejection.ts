@@ -1,5 +1,5 @@
 // Writes that fail with an error that clients do not retry. The service may retry, stop, or write dead letters.
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {type Account, awaitsRetry, isAcknowledged} from '../judge/app/account.ts'
 import {isRejected, REJECTION} from '../judge/app/dead-letters.ts'
 import type {Write} from '../judge/app/evidence.ts'
@@ -41,7 +41,7 @@ function rejectableTopics({progress, seen}: Session): string[] {
  */
 async function restartStopped(session: Session, instances: readonly number[], rejected: Write[]): Promise<void> {
   const {progress, service, spec, waits} = session
-  const healedAtMs = given.now()
+  const healedAtMs = timeoutClock.now()
   const startAll = (): Promise<unknown> => Promise.all(instances.map(instance => add(session, instance)))
   const stopped = (): number[] => stoppedInstances(session, rejected, healedAtMs)
   await startAll()

@@ -3,7 +3,7 @@ import {setTimeout as pause} from 'node:timers/promises'
 import {messageOf, systemCode} from '../base/errors.ts'
 import type {KafkaCluster} from '../client/metadata.ts'
 import {Producer} from '../client/producer.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {type Input, partitionName} from '../judge/app/evidence.ts'
 import type {AppFunctions} from './config.ts'
 import {httpRequest, isUrl} from './http.ts'
@@ -111,7 +111,7 @@ class Timeouts {
 
   start(abort: () => void): void {
     this.#cancels.get(abort)?.()
-    this.#cancels.set(abort, given.after(FEED_TIMEOUT_MS, abort))
+    this.#cancels.set(abort, timeoutClock.after(FEED_TIMEOUT_MS, abort))
   }
 
   /** An endpoint that takes one request at a time has not begun with the later ones yet. */

@@ -1,6 +1,6 @@
 import {mkdirSync} from 'node:fs'
 import {join} from 'node:path'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import type {Incarnation} from '../judge/app/evidence.ts'
 import {Instance} from './instance.ts'
 import {fill} from './placeholders.ts'
@@ -73,11 +73,11 @@ export class Service {
     const command = spec.command.map(word => fill(word, values))
     const logStart = logSize(log)
     const running: Running = {process: new Instance({command, cwd: spec.cwd, env, log}), proxy, isStopping: false}
-    const incarnation: Incarnation = {instance, beganAtMs: given.now()}
+    const incarnation: Incarnation = {instance, beganAtMs: timeoutClock.now()}
     lives.push(incarnation)
     this.#running.set(instance, running)
     void running.process.ended.then(how => {
-      incarnation.endedAtMs = given.now()
+      incarnation.endedAtMs = timeoutClock.now()
       proxy.close()
       this.#running.delete(instance)
       if (running.isStopping) return

@@ -2,8 +2,8 @@ import type {ChronikError} from '../base/errors.ts'
 import {KafkaCluster} from '../client/metadata.ts'
 import type {Codecs} from '../formats/kafka/codecs.ts'
 import {nodeClock} from '../io/node/clock.ts'
-import {given} from '../io/node/given-time.ts'
 import {nodeNetwork} from '../io/node/network.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {type AppEvidence, type AppFault, DONE_ROWS, emptyAppEvidence} from '../judge/app/evidence.ts'
 import {isInternal} from '../judge/app/topics.ts'
 import {count} from '../judge/words.ts'
@@ -64,7 +64,7 @@ export class Session {
   constructor(o: SessionOptions, prefix: string) {
     const {spec} = o
     const {signal} = this.#running
-    const now = (): number => given.now()
+    const now = (): number => timeoutClock.now()
     const onError = (error: unknown): void => this.#running.abort(error)
     const source = spec.inputs.length > 0 ? 'topics' : spec.kinds.length > 0 ? 'feed' : 'none'
     const outputTopics = spec.done === undefined ? spec.outputs : [...spec.outputs, DONE_ROWS]
@@ -140,7 +140,7 @@ export class Session {
   }
 
   recordFault(text: string, more: Omit<AppFault, 'text' | 'atMs'> = {}): void {
-    this.seen.faults.push({text, atMs: given.now(), ...more})
+    this.seen.faults.push({text, atMs: timeoutClock.now(), ...more})
   }
 
   expel(instance: number): Promise<void> {

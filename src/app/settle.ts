@@ -1,5 +1,5 @@
 // The waits that end a step or a fault-free run.
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {type Account, awaitsRetry, overtakenAmong} from '../judge/app/account.ts'
 import type {AppCase, Dropout} from '../judge/app/app-case.ts'
 import {diedWithIt} from '../judge/app/writer-checks.ts'
@@ -17,7 +17,9 @@ export async function quiesce(session: Session): Promise<boolean> {
   progress.touch()
   await settle(session, 'the service to finish', () => isQuiet(session) || session.isStalled)
   const isFinished = inputs.areSettled && progress.isFinished
-  const busy = seen.outputTopics.find(topic => given.now() - (outputs.changedAtMs.get(topic) ?? -QUIET_MS) < QUIET_MS)
+  const busy = seen.outputTopics.find(
+    topic => timeoutClock.now() - (outputs.changedAtMs.get(topic) ?? -QUIET_MS) < QUIET_MS,
+  )
   if (isFinished && busy !== undefined)
     throw session.untestable(
       `${busy} keeps changing although no input is pending. For periodic results, use --aggregate, and --ignore for their timestamps`,
@@ -35,7 +37,8 @@ function isQuiet({inputs, outputs, progress, seen, spec}: Session): boolean {
   if (outputs.changedAtMs.size === 0)
     return progress.stalledMs > (seen.outputTopics.length > 0 ? spec.graceMs : QUIET_MS)
   const quietMs = isCommitted && seen.source === 'topics' ? QUIET_MS : QUIET_UNCOMMITTED_MS
-  if (Math.min(progress.stalledMs, given.now() - Math.max(...outputs.changedAtMs.values())) <= quietMs) return false
+  if (Math.min(progress.stalledMs, timeoutClock.now() - Math.max(...outputs.changedAtMs.values())) <= quietMs)
+    return false
   return isCommitted || !progress.accounts.some(account => awaitsRetry(account, seen))
 }
 

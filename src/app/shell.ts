@@ -1,6 +1,6 @@
 import {execa} from 'execa'
 import {shellWord} from '../base/shell-word.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {fill, type Placeholders} from './placeholders.ts'
 
 const TIMEOUT_MS = 20_000
@@ -35,7 +35,7 @@ export async function runShell(
       // It has exited already.
     }
   }
-  const cancel = given.after(TIMEOUT_MS, kill)
+  const cancel = timeoutClock.after(TIMEOUT_MS, kill)
   signal.addEventListener('abort', kill)
   const {exitCode, stdout, stderr, isMaxBuffer, signal: killedBy} = await child
   cancel()

@@ -1,5 +1,5 @@
 import {formatDuration} from '../base/units.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {cannotTest, POLL_MS} from './spec.ts'
 
 const REPORT_FIRST_MS = 10_000
@@ -39,7 +39,7 @@ export class Waits {
       }
       return holds()
     }
-    return (await given.until(poll, {withinMs, everyMs: POLL_MS})) === true
+    return (await timeoutClock.until(poll, {withinMs, everyMs: POLL_MS})) === true
   }
 
   /** Like `until`, but also gives up when the service has stalled. */

@@ -5,7 +5,7 @@ import {shellWord} from '../base/shell-word.ts'
 import {formatDuration, parseDuration, wholeNumber} from '../base/units.ts'
 import {withCommand, wrapText} from '../base/wrap.ts'
 import type {Requester} from '../contracts/action.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import type {ClusterSpec} from '../supervisor/files/spec.ts'
 import {type ClusterEntry, type ClusterPlace, connect, locate, readCluster} from '../supervisor/registry.ts'
@@ -276,13 +276,13 @@ export abstract class BaseCommand extends Command {
   /** Rejects with exit code 3 if `work` takes longer than --timeout. */
   protected async within<T>(work: Promise<T>, what: string, ms = this.timeoutMs): Promise<T> {
     let forget = (): void => undefined
-    const account = given.account()
+    const account = timeoutClock.account()
     const late = new Promise<never>((_, reject) => {
       const end = (): void => {
         const words = [`${what}: no response within ${formatDuration(ms)}`, account() ?? []].flat()
         reject(new ChronikError('CHRONIK_TIMEOUT', EXIT.unknown, words.join('; ')))
       }
-      forget = given.after(ms, end)
+      forget = timeoutClock.after(ms, end)
     })
     try {
       return await Promise.race([work, late])

@@ -2,23 +2,23 @@
 
 import type {AcceptedList} from '../contracts/accepted-findings.ts'
 import type {ControlResult, CrashCoverage, Sensitivity} from '../contracts/crash-search.ts'
-import {Budget, type Timings} from './budget.ts'
 import type {SharedChecks} from './check/checker.ts'
 import {Coverage, type SiteResult} from './check/coverage.ts'
 import {PairCoverage} from './check/pair-coverage.ts'
 import {SecondCrashes} from './check/second-crashes.ts'
 import {SecondStarts} from './check/second-starts.ts'
 import type {SearchRecord} from './continuation/search-record.ts'
-import {Crew} from './crew.ts'
 import type {Culprit} from './diagnosis/causes.ts'
 import type {Diagnosis} from './diagnosis/diagnose.ts'
 import {Findings} from './finding/findings.ts'
-import {Ledger} from './ledger.ts'
 import type {LostStep} from './model/crash-state.ts'
 import type {Selection} from './plan/plan.ts'
 import {isEvidenceFor} from './plan/regression.ts'
-import type {PlanOptions, Series} from './plan/task.ts'
-import type {Lane} from './schedule.ts'
+import type {PlanOptions, TaskGroup} from './plan/task.ts'
+import {Budget, type Timings} from './scheduling/budget.ts'
+import {Ledger} from './scheduling/ledger.ts'
+import type {Activity} from './scheduling/schedule.ts'
+import {WorkerPool} from './scheduling/worker-pool.ts'
 import {type EventScript, isOptional, type Outcome, type TraceScript} from './subject.ts'
 import {caveatsOf, usesAio} from './trace/caveats.ts'
 import {areSiblings} from './trace/sites.ts'
@@ -76,12 +76,12 @@ export class SearchState {
   readonly ledger = new Ledger()
   readonly coverage = new Coverage()
   readonly pairs: PairCoverage
-  readonly crew = new Crew()
+  readonly pool = new WorkerPool()
   /** Present if the search is repeatable. */
   readonly secondCrashes: SecondCrashes | undefined
   readonly secondStarts = new SecondStarts()
   /** What the scheduler balances. */
-  readonly progress = {running: perLane(), spentMs: perLane(), turns: new Map<string, number>()}
+  readonly progress = {running: perActivity(), spentMs: perActivity(), turns: new Map<string, number>()}
   /** The optional jobs that a worker has taken. */
   readonly claimed = new Set<string>()
   /** Those of the required states of each script. */
@@ -139,7 +139,8 @@ export class SearchState {
     for (const {name} of scripts.filter(one => !isOptional(one)))
       this.ledger.require(traceKey(name), {kind: 'trace', name})
     for (const [at, {name, isOptional, whyUnreachable: detail}] of events.entries()) {
-      const [key, item] = [eventKey(name), {kind: 'event', name} as const]
+      const key = eventKey(name)
+      const item = {kind: 'event', name} as const
       if (at % shard.count !== shard.index - 1) {
         if (detail === undefined && !isOptional) this.ledger.note(key, item, {result: 'open', reason: 'other shard'})
       } else if (detail !== undefined) this.ledger.note(key, item, {result: 'not applicable', detail})
@@ -156,30 +157,30 @@ export class SearchState {
     return result
   }
 
-  noteResult(series: Series, result: SiteResult): void {
+  noteResult(group: TaskGroup, result: SiteResult): void {
     const {only} = this.options
-    this.coverage.add(series, result)
-    if (result === 'pass' || result === 'screened') this.hasEvidence ||= !only?.finding || isEvidenceFor(only, series)
+    this.coverage.add(group, result)
+    if (result === 'pass' || result === 'screened') this.hasEvidence ||= !only?.finding || isEvidenceFor(only, group)
   }
 
   /**
    * Would this loss only show known harm again? With `script`, that includes damage that the cluster has repaired
    * there. Under another workload, the same damage may do harm.
    */
-  spares(lost: LostStep, series: Partial<Series>, script?: string): boolean {
+  isKnownToHarm(lost: LostStep, group: Partial<TaskGroup>, script?: string): boolean {
     const {site} = lost.step
     for (const {lost: known, result, isWarning, script: seenIn} of this.localDamage.values()) {
       if (
         !known ||
         (result !== 'fail' && result !== 'pass') ||
-        (result === 'fail' && !series.isWarning && this.findings.isExhaustive) ||
+        (result === 'fail' && !group.isWarning && this.findings.isExhaustive) ||
         (known.isTorn && !lost.isTorn) ||
-        (isWarning && !series.isWarning)
+        (isWarning && !group.isWarning)
       )
         continue
       if (result === 'fail' ? areSiblings(known.site, site) : known.site === site && seenIn === script) return true
     }
-    return this.findings.spares(lost, series)
+    return this.findings.isKnownToHarm(lost, group)
   }
 
   noteTraced({script, implied, caveats, disks}: Timeline): void {
@@ -206,6 +207,6 @@ export class SearchState {
   }
 }
 
-function perLane(): Record<Lane, number> {
+function perActivity(): Record<Activity, number> {
   return {diagnosis: 0, trace: 0, event: 0, screen: 0, check: 0, sensitivity: 0}
 }

@@ -9,18 +9,18 @@ import {count} from '../judge/words.ts'
 import {earlierProgress} from './continuation/earlier-runs.ts'
 import type {Identity} from './continuation/progress-file.ts'
 import {SearchRecord} from './continuation/search-record.ts'
-import {describeCoverage} from './coverage-words.ts'
 import {FindingReporter, type ReporterOptions} from './finding/reporter.ts'
 import type {TitledJudgement} from './finding/verdict.ts'
 import {nameOfSite} from './model/power-loss.ts'
 import {occurrencesOf, scriptsFor} from './plan/regression.ts'
+import {timeLeft} from './scheduling/time-left.ts'
+import {runWorkers} from './scheduling/workers.ts'
 import {type SearchOptions, SearchState} from './search-state.ts'
 import {weakTestWarning} from './sensitivity/verdict.ts'
 import {FailedByItself, isOptional, type Subject, type TraceScript, Untraceable} from './subject.ts'
-import {coverageOf, judgeCoverage, notesOf, originalOf} from './summary.ts'
-import {timeLeft} from './time-left.ts'
+import {describeCoverage} from './summary/coverage-words.ts'
+import {coverageOf, judgeCoverage, notesOf, originalOf} from './summary/summary.ts'
 import {MAIN_SCRIPT, type Timeline} from './trace/timeline.ts'
-import {runWorkers} from './workers.ts'
 
 /** The run that a search is part of: the user's choices, and where its results go. */
 export interface SearchHost
@@ -111,7 +111,8 @@ export class CrashSearch {
     // An interrupted lab takes no verdict once its abort listeners have run.
     const reportFindings = (): void => {
       stopProgress()
-      const [coverage, found] = [coverageOf(search), reporter.update(originalOf(search))]
+      const coverage = coverageOf(search)
+      const found = reporter.update(originalOf(search))
       this.record?.save(coverage, found)
       this.notes.push(...(this.record?.notes ?? []), ...reporter.notes)
       for (const {title, judgement} of this.#withEarlier(found)) this.#host.judged(title, judgement)
@@ -169,7 +170,8 @@ export class CrashSearch {
     const {emit} = this.#host
     let text = ''
     const update = (): void => {
-      const [coverage, pending] = [coverageOf(search), reporter.update(originalOf(search))]
+      const coverage = coverageOf(search)
+      const pending = reporter.update(originalOf(search))
       const {ms, isReliable} = timeLeft(search)
       const estimate =
         isReliable && ms >= PROGRESS_MS.terminal ? `, about ${formatDuration(ms)} for the required work` : ''

@@ -3,11 +3,11 @@
 import type {NodeId} from '../base/ids.ts'
 import type {CrashProgram} from '../contracts/crash-search.ts'
 import type {LoneRecovery} from '../contracts/lone-node.ts'
-import type {FileOperation} from '../io/node/file-trace/records.ts'
 import type {Caller} from '../source-lines/interpreters/frames.ts'
 import type {Image} from './model/image.ts'
 import type {Durability, Planner} from './plan/task.ts'
 import type {CrashState, Injection, Timeline} from './trace/timeline.ts'
+import type {FileOperation} from './tracer/records.ts'
 import type {Failed, Violation} from './violation.ts'
 
 export type {Durability, Failed, Violation}

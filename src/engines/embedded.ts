@@ -13,7 +13,7 @@ import type {GroupChange, NodeLive} from '../contracts/node-state.ts'
 import {RESPONSE_BYTES_MAX} from '../contracts/rpc.ts'
 import {NoResponse, SocketClient} from '../io/node/socket-client.ts'
 import type {Engine, IncarnationMonitor, ProcessIncarnation} from './engine.ts'
-import {withWriteTracking} from './write-tracking/index.ts'
+import {withWriteTracking} from './write-tracking.ts'
 
 const FIRST_LINE_BYTES_MAX = 65_536
 const WATCH_AGAIN_MS = 100

@@ -1,5 +1,5 @@
 import {performance} from 'node:perf_hooks'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {ClockTrack, wallAt} from './clock-track.ts'
 import {EvidenceWriter, type StoredEvidence} from './stored-evidence.ts'
 
@@ -45,7 +45,7 @@ export class EvidenceRecorder {
   }
 
   #sampleClocks(): void {
-    this.#clock.at([given.now(), performance.timeOrigin + performance.now()])
+    this.#clock.at([timeoutClock.now(), performance.timeOrigin + performance.now()])
   }
 
   #write(): void {

@@ -3,8 +3,8 @@ import {UsageError} from '../base/errors.ts'
 import {nearest} from '../base/nearest.ts'
 import {oneLine} from '../base/one-line.ts'
 import type {Site} from '../crash/trace/sites.ts'
-import {type FaultRule, PATTERN_BYTES_MAX} from '../io/node/file-trace/control.ts'
-import type {OperationKind} from '../io/node/file-trace/records.ts'
+import {type FaultRule, PATTERN_BYTES_MAX} from '../crash/tracer/control.ts'
+import type {OperationKind} from '../crash/tracer/records.ts'
 
 export interface FilePoint extends Pick<FaultRule, 'kinds' | 'byOpen' | 'pattern'> {
   when: 'before' | 'after'

@@ -1,7 +1,7 @@
 import {FrameSplitter, LENGTH_BYTES} from '../base/frame-splitter.ts'
 import {type RequestHeader, readRequestHeader} from '../formats/kafka/request-header.ts'
 import {WireReader} from '../formats/kafka/wire.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 
 const REQUEST_CORRELATION_AT = LENGTH_BYTES + 4
 /** The sender is paused when this much waits behind a held message. */
@@ -202,7 +202,7 @@ export class Interceptor {
       flow.resume()
       for (const bytes of hold.waiting.splice(0)) flow.send(bytes)
       if (flow.isCut()) settle('lost')
-      else if (isRequest && until === 'response') cancelTimer = given.after(RESPONSE_MS, () => settle('sent'))
+      else if (isRequest && until === 'response') cancelTimer = timeoutClock.after(RESPONSE_MS, () => settle('sent'))
       else settle('sent')
     }
     return {release, delivery}

@@ -23,7 +23,7 @@ import {OPERATION_TYPES, type OperationType} from '../workload/background/operat
 import type {AnyWorkload} from '../workload/calls/definition.ts'
 import type {TransactionCall, TransactionHeld} from '../workload/transactions/calls.ts'
 import type {ConformanceClient} from './conformance-api.ts'
-import type {CrashAdapter, CrashCommand, CrashProgram, CrashSelector, CrashStates} from './crash-states/api.ts'
+import type {CrashAdapter, CrashCommand, CrashProgram, CrashSelector, CrashStates} from './crash-states-api.ts'
 import type {LogExtent, Logs} from './logs-api.ts'
 import type {RapidResult, RapidSpec} from './rapid/api.ts'
 import type {LateRequests} from './requests-api.ts'

@@ -15,7 +15,7 @@ import type {EngineContract} from '../contracts/engine.ts'
 import {brokersOf} from '../contracts/layout.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {allCodecs} from '../formats/kafka/codecs.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import type {AppCase} from '../judge/app/app-case.ts'
 import {describeBaseline} from '../judge/app/baseline.ts'
 import {appChecks} from '../judge/app/checks.ts'
@@ -184,7 +184,7 @@ export class LabApp implements App {
     const stop = new AbortController()
     const running = workload.run(stop.signal)
     await workload.processed(workload.few, spec.standsMs)
-    const faultMs = given.now()
+    const faultMs = timeoutClock.now()
     await run()
     stop.abort()
     await running

@@ -24,8 +24,8 @@ import type {
   TransactionCall,
   Writer,
 } from './api.ts'
-import type {CrashStates} from './crash-states/api.ts'
-import {crashSelector} from './crash-states/selector-schema.ts'
+import {crashSelector} from './crash-selector-schema.ts'
+import type {CrashStates} from './crash-states-api.ts'
 import type {Restarts} from './restart/api.ts'
 
 /** The arguments of a `chronik/lab` method, by name and in order. */

@@ -31,7 +31,7 @@ import type {RequestFault} from '../faults/kinds/request.ts'
 import {CHAOS_FAULTS} from '../faults/nemesis.ts'
 import type {Codecs} from '../formats/kafka/codecs.ts'
 import {CRASH_POINTS, type CrashPoint} from '../io/crash-points.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {lastingDamage} from '../judge/damage.ts'
 import type {DiskReading} from '../judge/evidence.ts'
 import {replicasOf} from '../judge/replicas.ts'
@@ -397,7 +397,7 @@ export class LabCluster implements Cluster {
     return {
       ...armed,
       triggered: async ({withinMs}) => {
-        await given.until(isDecided, {withinMs, everyMs: POLL_MS})
+        await timeoutClock.until(isDecided, {withinMs, everyMs: POLL_MS})
         return record?.landed === true
       },
     }

@@ -5,7 +5,7 @@ import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
 import {contractOf} from '../engines/index.ts'
 import {type Access, clientPorts} from '../io/node/client-ports.ts'
 import {nodeClock} from '../io/node/clock.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import type {Address, Clock} from '../io/ports.ts'
 import {type ConformanceRun, judgeConformanceRuns, RUNS_MAX, unplannedElection} from '../judge/conformance.ts'
 import type {Evidence} from '../judge/evidence.ts'
@@ -30,8 +30,8 @@ const REPORTED_MS = 300
 /** Limits exclude the time spent waiting for a CPU. */
 export const givenClock: Clock = {
   ...nodeClock,
-  monotonicMs: () => given.now(),
-  after: (ms, run) => ({cancel: given.after(ms, run)}),
+  monotonicMs: () => timeoutClock.now(),
+  after: (ms, run) => ({cancel: timeoutClock.after(ms, run)}),
 }
 
 export interface ConformanceContext {
@@ -114,7 +114,7 @@ export class LabConformanceClient implements ConformanceClient {
       foreign,
     })
     const topic = `visited-${++this.#runs}`
-    const beganMs = given.now()
+    const beganMs = timeoutClock.now()
     try {
       const wrong = await runTestCase(asker, testCase, {
         topic,

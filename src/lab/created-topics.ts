@@ -1,7 +1,7 @@
 import {appendFileSync, readFileSync, rmSync} from 'node:fs'
 import {join} from 'node:path'
 import type {Admin} from 'kafkajs'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import type {KafkaClients} from '../workload/clients/kafkajs.ts'
 
 /** In the cluster directory: the topics that the next run may delete, one name per line. */
@@ -67,7 +67,7 @@ function namesIn(path: string): Set<string> {
  */
 async function deleteThose(clients: KafkaClients, which: (name: string) => boolean): Promise<string[]> {
   let why: unknown
-  const others = await given.until(
+  const others = await timeoutClock.until(
     async () => {
       let admin: Admin | undefined
       try {

@@ -8,7 +8,7 @@ export {
   type CrashCommandResult,
   type CrashSearchOptions,
   crashCommand,
-} from './crash-command/crash-command.ts'
+} from './crash-command.ts'
 export {type Damage, DamageTest} from './damage/damage-test.ts'
 export type {
   Incident,

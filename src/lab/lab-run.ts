@@ -39,7 +39,7 @@ import type {
 } from './api.ts'
 import {NotSeen} from './cluster-observer.ts'
 import {hasLeader, isClusterError, restoreCluster} from './continue-on-failure.ts'
-import type {CrashStates} from './crash-states/api.ts'
+import type {CrashStates} from './crash-states-api.ts'
 import type {Deadline} from './deadline.ts'
 import type {StormWatch} from './elections/storm-watch.ts'
 import {type FailureContext, stepLines} from './failure-context.ts'

@@ -2,7 +2,7 @@
 import {setTimeout} from 'node:timers/promises'
 import type {NodeId} from '../base/ids.ts'
 import type {LinkTraffic} from '../contracts/faults.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 
 /** The quietest of a leader's links carries so many times as much as any link between followers. */
 const FACTOR = 4
@@ -35,16 +35,16 @@ export async function watchForLeader(
   traffic: () => Promise<LinkTraffic[]>,
   o: {nodes: readonly NodeId[]; accepts(node: NodeId): boolean; withinMs: number; signal: AbortSignal},
 ): Promise<NodeId | undefined> {
-  let window = {fromMs: given.now(), links: await traffic()}
+  let window = {fromMs: timeoutClock.now(), links: await traffic()}
   let seen: NodeId[] = []
-  for (const untilMs = given.now() + o.withinMs; given.now() < untilMs; ) {
+  for (const untilMs = timeoutClock.now() + o.withinMs; timeoutClock.now() < untilMs; ) {
     await setTimeout(SAMPLE_MS, undefined, {signal: o.signal})
     const links = await traffic()
     const leader = leaderBetween(window.links, links, o.nodes)
-    if (leader === undefined && given.now() - window.fromMs < WINDOW_MS) continue
+    if (leader === undefined && timeoutClock.now() - window.fromMs < WINDOW_MS) continue
     seen = leader === undefined ? [] : [...seen.filter(one => one === leader), leader]
     if (leader !== undefined && seen.length >= WINDOWS && o.accepts(leader)) return leader
-    window = {fromMs: given.now(), links}
+    window = {fromMs: timeoutClock.now(), links}
   }
   return undefined
 }

@@ -1,5 +1,5 @@
 import {describeCpuShare} from '../base/units.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 
 /** A condition has to stay impossible for this long before its wait ends: the lab may be about to start a node. */
 const IMPOSSIBLE_FOR_MS = 2_000
@@ -82,7 +82,7 @@ export class WaitLimits {
     const share = this.#isStalled && !this.#wasRestarted ? SHORT_WAIT : 1
     const limitMs = this.#hasFailed ? Math.min(wantedMs, share * this.#electionMs) : wantedMs
     this.#wasRestarted = false
-    const began = {ms: given.now(), wallMs: performance.now()}
+    const began = {ms: timeoutClock.now(), wallMs: performance.now()}
     let wasSlow = false
     const result = await run({
       ms: limitMs,
@@ -91,9 +91,9 @@ export class WaitLimits {
         wasSlow = true
       },
     })
-    const [givenMs, tookMs] = [given.now() - began.ms, performance.now() - began.wallMs]
-    const wasStarved = givenMs >= limitMs && givenMs < STARVED_BELOW * tookMs
-    if (!isMet(result) && limitMs > 0) this.#busy = wasStarved ? describeCpuShare(tookMs, tookMs - givenMs) : undefined
+    const [clockMs, tookMs] = [timeoutClock.now() - began.ms, performance.now() - began.wallMs]
+    const wasStarved = clockMs >= limitMs && clockMs < STARVED_BELOW * tookMs
+    if (!isMet(result) && limitMs > 0) this.#busy = wasStarved ? describeCpuShare(tookMs, tookMs - clockMs) : undefined
     if (!isMet(result) && limitMs > 0 && !this.#isStalled) await this.onTimeout?.({wasSlow})
     if (!this.#hasFailed || isMet(result)) return result
     this.ranOut[limitMs < wantedMs ? 'shortened' : 'full']++
@@ -117,7 +117,7 @@ function lasting(whyImpossible: WhyImpossible): WhyImpossible {
   let sinceMs: number | undefined
   return () => {
     const why = whyImpossible()
-    sinceMs = why === undefined ? undefined : (sinceMs ?? given.now())
-    return given.now() - (sinceMs ?? Infinity) >= IMPOSSIBLE_FOR_MS ? why : undefined
+    sinceMs = why === undefined ? undefined : (sinceMs ?? timeoutClock.now())
+    return timeoutClock.now() - (sinceMs ?? Infinity) >= IMPOSSIBLE_FOR_MS ? why : undefined
   }
 }

@@ -10,7 +10,7 @@ import type {Action} from '../faults/catalogue.ts'
 import type {RequestFault} from '../faults/kinds/request.ts'
 import {findLeader} from '../faults/leader.ts'
 import {clientPorts} from '../io/node/client-ports.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {accessTo} from '../supervisor/access.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import {takeDown} from '../supervisor/take-down.ts'
@@ -178,7 +178,7 @@ export class Cluster implements AsyncDisposable {
 
   /** Polls until `condition` returns neither undefined nor false, and returns that value. Default timeout: 30 s. */
   async until<T>(condition: (state: ClusterState) => T | undefined | false, {withinMs = WITHIN_MS} = {}): Promise<T> {
-    const found = await given.until(async () => condition(await this.#look()), {withinMs, everyMs: POLL_MS})
+    const found = await timeoutClock.until(async () => condition(await this.#look()), {withinMs, everyMs: POLL_MS})
     if (found !== undefined) return found
     const last = this.#snapshot.nodes.map(n => `n${n.id} ${n.state}`).join(', ')
     throw new ChronikError(

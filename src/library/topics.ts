@@ -2,7 +2,7 @@ import {ChronikError, EXIT} from '../base/errors.ts'
 import {makeTopic, removeTopic} from '../client/admin.ts'
 import type {KafkaCluster} from '../client/metadata.ts'
 import {nameOf} from '../client/producer.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 
 export interface TopicOptions {
   /** Default: 1. */
@@ -24,7 +24,7 @@ export async function createTopic(cluster: KafkaCluster, name: string, o: TopicO
   const wanted = {name, numPartitions: partitions, replicationFactor: replicas, configs}
   const {errorCode, errorMessage} = await makeTopic(cluster, wanted, WITHIN_MS)
   if (errorCode !== 0) throw refused(name, errorMessage ?? nameOf(errorCode))
-  const led = await given.until(
+  const led = await timeoutClock.until(
     async () => {
       const [topic] = await cluster.refresh([name], RESPONSE_TIMEOUT_MS).catch(() => [])
       return topic?.partitions.length === partitions && topic.partitions.every(p => p.leader >= 0)

@@ -1,5 +1,5 @@
 import {EXIT} from '../base/errors.ts'
-import {coverageWords} from '../crash/coverage-words.ts'
+import {coverageWords} from '../crash/summary/coverage-words.ts'
 import {openLines} from '../judge/open-work.ts'
 import {outcomeOf} from '../judge/verdict.ts'
 import {recordsLine} from './records-line.ts'

@@ -1,6 +1,6 @@
 import {codeBlock, codeCell, codeSpan, labelledCommand, text} from '../base/markdown-text.ts'
 import {describeRemoved} from '../contracts/power-loss.ts'
-import {coverageWords, describeCoverage, gapsOf} from '../crash/coverage-words.ts'
+import {coverageWords, describeCoverage, gapsOf} from '../crash/summary/coverage-words.ts'
 import {outcomeOf, type VerdictLine} from '../judge/verdict.ts'
 import {hardStateWords} from '../judge/words.ts'
 import {goneNotes} from './accepted-findings.ts'

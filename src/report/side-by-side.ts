@@ -1,4 +1,4 @@
-import {sitesWords} from '../crash/coverage-words.ts'
+import {sitesWords} from '../crash/summary/coverage-words.ts'
 import {DEFAULT_ENGINE, withRelease} from '../engines/index.ts'
 import {isViolation, outcomeOf, type WithResult, worstLoss, worstOfStep} from '../judge/verdict.ts'
 import {hardStateWords} from '../judge/words.ts'

@@ -4,7 +4,7 @@ import pMap from 'p-map'
 import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
 import type {FieldDifference, FlatState, IgnoredField, Scope, Transition} from '../contracts/generated-calls.ts'
 import {type CallSequence, isCrash, type Restart, type ServerPlan} from '../contracts/restart-case.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {hasTimer} from './arguments.ts'
 import {Catalogue} from './catalogue.ts'
 import type {Control} from './control.ts'
@@ -228,11 +228,11 @@ class Batch {
     if (!copies) return false
     const behind = ({scope}: SequenceRun, state: FlatState): FieldDifference[] =>
       this.#unexplained(copies.behind(state, scope), state, scope)
-    const untilMs = given.now() + copies.catchUpMs
+    const untilMs = timeoutClock.now() + copies.catchUpMs
     const late = this.#live.filter(run => behind(run, states.get(run) ?? {}).length > 0)
     for (let waiting = late; waiting.length > 0; ) {
       await this.#pause(this.#quietMs)
-      const isLastRead = given.now() > untilMs
+      const isLastRead = timeoutClock.now() > untilMs
       waiting = await this.#filter(waiting, async run => {
         const state = await this.#read(run.scope)
         if (UNREADABLE in state) run.unknown = `${state[UNREADABLE]}`
@@ -386,9 +386,9 @@ class Batch {
 
   /** On a busy machine it waits longer, but at most three times as long. */
   async #pause(ms: number): Promise<void> {
-    const untilMs = given.now() + ms
+    const untilMs = timeoutClock.now() + ms
     await setTimeout(ms, undefined, {signal: this.#signal})
-    await setTimeout(Math.min(2 * ms, Math.max(0, untilMs - given.now())), undefined, {signal: this.#signal})
+    await setTimeout(Math.min(2 * ms, Math.max(0, untilMs - timeoutClock.now())), undefined, {signal: this.#signal})
   }
 }
 

@@ -1,7 +1,7 @@
 import {setTimeout} from 'node:timers/promises'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {formatDuration} from '../base/units.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 
 const RETRY_MS = 50
 
@@ -10,7 +10,7 @@ export function limited<T>(ms: number, outer: AbortSignal, work: (signal: AbortS
   outer.throwIfAborted()
   const own = new AbortController()
   const abort = (): void => own.abort(outer.reason)
-  const cancel = given.after(ms, () =>
+  const cancel = timeoutClock.after(ms, () =>
     own.abort(new ChronikError('CHRONIK_TIMEOUT', EXIT.unknown, `no response within ${formatDuration(ms)}`)),
   )
   outer.addEventListener('abort', abort)
@@ -30,11 +30,11 @@ export async function retried<T>(
   work: (signal: AbortSignal) => Promise<T>,
   failed?: () => Promise<void>,
 ): Promise<T> {
-  for (const untilMs = given.now() + ms; ; await setTimeout(RETRY_MS, undefined, {signal}))
+  for (const untilMs = timeoutClock.now() + ms; ; await setTimeout(RETRY_MS, undefined, {signal}))
     try {
       return await limited(ms, signal, work)
     } catch (error) {
       await failed?.()
-      if (given.now() > untilMs) throw error
+      if (timeoutClock.now() > untilMs) throw error
     }
 }

@@ -1,7 +1,7 @@
 import {messageOf} from '../base/errors.ts'
 import type {Requester} from '../contracts/action.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {type ClusterPlace, connect} from '../supervisor/registry.ts'
 
 /** A heal waits for links, a start for a leader and for nodes that catch up. */
@@ -26,7 +26,7 @@ export async function awaitRelease(place: ClusterPlace, who: Requester, withinMs
         snapshot = await client.snapshot()
         return snapshot.heldBy === undefined
       }
-      if (snapshot.heldBy !== undefined) await given.until(isFree, {withinMs, everyMs: POLL_MS})
+      if (snapshot.heldBy !== undefined) await timeoutClock.until(isFree, {withinMs, everyMs: POLL_MS})
       if (snapshot.heldBy !== undefined)
         return {
           whole: false,

@@ -1,6 +1,6 @@
 import {performance} from 'node:perf_hooks'
 import {describeCpuShare} from '../base/units.ts'
-import {WITHHELD_TIMES_MAX} from '../io/node/given-time.ts'
+import {WITHHELD_TIMES_MAX} from '../io/node/timeout-clock.ts'
 
 /** A lab that hangs is ended after this long, unless it says itself that it takes longer. */
 const LAB_WITHIN_MS = 180_000

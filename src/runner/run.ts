@@ -9,9 +9,9 @@ import {ChronikError, EXIT, environmentError, isDiskFull, messageOf} from '../ba
 import {oneLine} from '../base/one-line.ts'
 import {packageVersion, programArgs} from '../base/package-root.ts'
 import {NO_TUNING} from '../base/tuning/switch.ts'
+import {STACKS} from '../crash/tracer/control.ts'
 import {type ChildLog, openChildLog} from '../io/node/child-log.ts'
-import {STACKS} from '../io/node/file-trace/control.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {WRITE_TRACKING} from '../io/node/undo-journal/mechanism.ts'
 import {worstLoss} from '../judge/verdict.ts'
 import {acceptedReport, goneNotes} from '../report/accepted-findings.ts'
@@ -76,7 +76,7 @@ export function startSuite(run: ResolvedRun, emit: (line: HostLine) => void): Ru
   let forgetEnding = (): void => undefined
   const limit = new RunLimit(run.withinMs, () => {
     child.stdin?.write('interrupt\n')
-    forgetEnding = given.after(ENDING_MS, () => child.kill('SIGKILL'))
+    forgetEnding = timeoutClock.after(ENDING_MS, () => child.kill('SIGKILL'))
   })
   let interrupted = false
   let rerun: RunningSuite | undefined

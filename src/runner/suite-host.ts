@@ -11,12 +11,14 @@ import {shellWord} from '../base/shell-word.ts'
 import {lacksOfSize, unmetNeed} from '../contracts/capabilities.ts'
 import {brokersOf} from '../contracts/layout.ts'
 import {sumRapidCounts} from '../contracts/rapid-faults.ts'
+import {LabCrashStates, loadTracedWorkloads} from '../crash/subjects/cluster/cluster-search.ts'
+import type {ClusterVariant} from '../crash/subjects/cluster/routed-subject.ts'
 import {contractOf} from '../engines/index.ts'
 import {EvidenceBook} from '../evidence/evidence-book.ts'
 import {EvidenceRecorder} from '../evidence/evidence-recorder.ts'
 import {lackingOf} from '../evidence/lacking.ts'
 import {allCodecs} from '../formats/kafka/codecs.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {importUserModule} from '../io/node/user-module.ts'
 import type {Address} from '../io/ports.ts'
 import {conclude} from '../judge/conclusion.ts'
@@ -32,8 +34,6 @@ import {LAB_OPTIONS} from '../lab/argument-schemas.ts'
 import {labClients} from '../lab/clients.ts'
 import {LabCluster} from '../lab/cluster.ts'
 import {LabConformanceClient} from '../lab/conformance.ts'
-import {LabCrashStates, loadTracedWorkloads} from '../lab/crash-states/crash-states.ts'
-import type {ClusterVariant} from '../lab/crash-states/routed-subject.ts'
 import {CreatedTopics} from '../lab/created-topics.ts'
 import {Deadline} from '../lab/deadline.ts'
 import {StormWatch} from '../lab/elections/storm-watch.ts'
@@ -70,17 +70,20 @@ import {type ClusterSize, CRASH_POINTS, scratchSize, tooFewNodes} from './suites
 import {scratchRequest, tracedCluster} from './temporary-cluster.ts'
 
 /** All times and limits of a run use this clock, which excludes the time spent waiting for a CPU. */
-const now = (): number => given.now()
+const now = (): number => timeoutClock.now()
 /** The time for comparing the replicas, in failover timeouts. It does not count against the lab's own limit. */
 const COMPARISON_FAILOVERS = 12
 const WITHHELD_REPORT_MS = 1_000
 
 /** Runs one lab to its end, and writes its events to file descriptor 3. Never rejects. */
 export async function runSuite(run: HostedRun, signal: AbortSignal): Promise<void> {
-  given.watch()
+  timeoutClock.watch()
   const times: Record<string, number> = {}
   let end: HostEnd = {times, table: [], interrupted: false, stopped: 0}
-  const withheldTimer = setInterval(() => emit({say: 'withheld', ms: Math.round(given.withheldMs)}), WITHHELD_REPORT_MS)
+  const withheldTimer = setInterval(
+    () => emit({say: 'withheld', ms: Math.round(timeoutClock.withheldMs)}),
+    WITHHELD_REPORT_MS,
+  )
   try {
     const lab = await loadLab(run.lab.path)
     emit({say: 'lab', ...lab.about})
@@ -360,7 +363,7 @@ async function onCluster(
     },
   })
   let error: unknown
-  given.waitsFor(snapshot.supervisorPid)
+  timeoutClock.waitsFor(snapshot.supervisorPid)
   const writer = new EvidenceRecorder(run.runDir, {evidence: book.evidence, judged: context.judged})
   const replay = (): object => ({actions: labCluster.actions, load: load.spec, cluster: lab.about.cluster})
   const writePlan = (): void =>
@@ -458,7 +461,7 @@ async function onCluster(
   Object.assign(times, context.times)
   return {
     times,
-    withheldMs: Math.round(given.withheldMs),
+    withheldMs: Math.round(timeoutClock.withheldMs),
     load: load.report(),
     faults: [...new Set(book.evidence.faults.flatMap(({what, landed}) => (landed ? what : [])))],
     rapidFaults: sumRapidCounts(context.rapidRuns.map(({counts}) => counts)),

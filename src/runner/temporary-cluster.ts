@@ -1,9 +1,9 @@
 // The temporary clusters of a run.
 import type {NodeSettings} from '../contracts/node-config.ts'
+import type {ClusterVariant} from '../crash/subjects/cluster/routed-subject.ts'
 import {contractOf} from '../engines/index.ts'
 import type {Lab} from '../lab/api.ts'
-import type {ClusterVariant} from '../lab/crash-states/routed-subject.ts'
-import type {NewCluster} from '../lab/crash-states/traced-cluster.ts'
+import type {NewCluster} from '../lab/new-cluster.ts'
 import {startLimitMs} from '../supervisor/start-limit.ts'
 import {scratch, type UpRequest} from '../supervisor/up.ts'
 import type {HostedRun} from './resolved-run.ts'

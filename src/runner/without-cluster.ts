@@ -2,7 +2,7 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {SeededRandom} from '../base/random.ts'
 import {EvidenceBook} from '../evidence/evidence-book.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import type {Lab, LabContext} from '../lab/api.ts'
 import {ApiGuard} from '../lab/api-guard.ts'
 import {LabRun, LabStopped} from '../lab/lab-run.ts'
@@ -35,7 +35,7 @@ export function contextWithoutCluster(
     restarts,
     seed: new SeededRandom(run.request.seed).u32(),
     signal,
-    book: new EvidenceBook(() => given.now()),
+    book: new EvidenceBook(() => timeoutClock.now()),
     about: () => ({nodes: [], quorum: 0, replicas: 1, leaderWithinMs: 0, losesUnsynced: true}),
     again: '',
     title: lab.about.name,
@@ -64,7 +64,7 @@ export async function runWithoutCluster(
   context.close()
   return {
     times: context.times,
-    withheldMs: Math.round(given.withheldMs),
+    withheldMs: Math.round(timeoutClock.withheldMs),
     table: [],
     interrupted: signal.aborted,
     stopped: 0,

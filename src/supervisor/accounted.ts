@@ -1,12 +1,12 @@
 import {ChronikError} from '../base/errors.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 
 /**
  * Runs an operation that waits. If a wait expired because the machine was busy, `busy` gets the figures; an error
  * includes them itself.
  */
 export async function accounted<T>(run: () => Promise<T>, busy: (text: string) => void): Promise<T> {
-  const account = given.account()
+  const account = timeoutClock.account()
   try {
     const done = await run()
     const text = account()

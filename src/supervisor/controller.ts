@@ -17,7 +17,7 @@ import {contractOf, lossyClusterCommand} from '../engines/index.ts'
 import type {Action} from '../faults/catalogue.ts'
 import {actionArguments, definitionOf} from '../faults/catalogue.ts'
 import {findLeader} from '../faults/leader.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {accounted} from './accounted.ts'
 import {withSeparateControllers} from './attached/controllers.ts'
 import {shutdownOrder} from './brokers.ts'
@@ -211,7 +211,7 @@ export class Controller implements Cluster {
       }
       const forget = this.onChange(look)
       // The condition is evaluated once even with a timeout of 0.
-      const forgetLimit = given.after(withinMs, () => end(undefined))
+      const forgetLimit = timeoutClock.after(withinMs, () => end(undefined))
       const end = (found: T | undefined): void => {
         forgetLimit()
         forget()

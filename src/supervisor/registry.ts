@@ -15,7 +15,7 @@ import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {shellWord} from '../base/shell-word.ts'
 import type {Requester} from '../contracts/action.ts'
 import {SUPERVISOR_GONE} from '../contracts/node-config.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {SupervisorClient} from './client.ts'
 import {isOfFolder, type OfFolder} from './files/folder-id.ts'
 import {type ClusterSpec, readSpec} from './files/spec.ts'
@@ -131,7 +131,7 @@ export async function connect(
 ): Promise<SupervisorClient> {
   const entry = readCluster(place)
   if (entry.state !== 'up' || !entry.supervisor) throw notUp(entry)
-  given.waitsFor(entry.supervisor.pid)
+  timeoutClock.waitsFor(entry.supervisor.pid)
   return SupervisorClient.connect(entry.supervisor.socket, who, o)
 }
 

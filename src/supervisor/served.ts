@@ -2,7 +2,7 @@ import type {GroupName} from '../base/ids.ts'
 import {majorityOf} from '../base/majority.ts'
 import {isObserver} from '../contracts/first-members.ts'
 import {contractOf} from '../engines/index.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {withoutDeleted} from './deleted-topics.ts'
 import {showsLeader} from './leaders.ts'
 import type {NodeHandle} from './processes/node-handle.ts'
@@ -47,7 +47,7 @@ export async function unserved(cluster: Waiting, withinMs: number): Promise<Grou
 
 /** For engines whose partitions are Raft groups that report every change. */
 async function unservedByGroups(cluster: Waiting, withinMs: number): Promise<GroupName[]> {
-  const untilMs = given.now() + withinMs
+  const untilMs = timeoutClock.now() + withinMs
   const leader = (): NodeHandle | undefined => cluster.leader(cluster.metadataGroup)?.node
   let reading = await leader()?.ask()
   const topics = reading?.live?.topics ?? []
@@ -65,8 +65,9 @@ async function unservedByGroups(cluster: Waiting, withinMs: number): Promise<Gro
     }
     return true
   }
-  const waitMs = (): number => Math.min(untilMs - given.now(), ASKED_EVERY_MS + LATER_PER_PARTITION_MS * left.length)
-  while (!(await cluster.until(isOver, waitMs())) && given.now() < untilMs) {
+  const waitMs = (): number =>
+    Math.min(untilMs - timeoutClock.now(), ASKED_EVERY_MS + LATER_PER_PARTITION_MS * left.length)
+  while (!(await cluster.until(isOver, waitMs())) && timeoutClock.now() < untilMs) {
     if (!isOutdated()) continue
     reading = await leader()?.ask()
     left = withoutDeleted(left, reading ? [reading] : [])
@@ -101,6 +102,6 @@ async function unservedByMetadata(cluster: Waiting, withinMs: number): Promise<G
     left = without.map(p => `${p.topic}/${p.partition}`)
     return left.length === 0 || undefined
   }
-  await given.until(isOver, {withinMs, everyMs: ASKED_EVERY_MS})
+  await timeoutClock.until(isOver, {withinMs, everyMs: ASKED_EVERY_MS})
   return left
 }

@@ -11,8 +11,8 @@ import type {SupervisorReply} from '../contracts/supervisor-protocol.ts'
 import {actionRecord} from '../faults/action-record.ts'
 import {type Action, changesNodes} from '../faults/catalogue.ts'
 import {nodeClock} from '../io/node/clock.ts'
-import {given} from '../io/node/given-time.ts'
 import {readLines} from '../io/node/read-lines.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {logAction} from './action-log.ts'
 import type {Controller} from './controller.ts'
 import {newestState} from './newest-state.ts'
@@ -154,7 +154,7 @@ export class Server {
       this.#requestMs + (request.call === 'act' ? lastsMs(request.action, this.#controller.nodes.length) : 0)
     const late = new Promise<never>((_, reject) => {
       const message = `${request.call}: timed out after ${formatDuration(withinMs)}`
-      forget = given.after(withinMs, () =>
+      forget = timeoutClock.after(withinMs, () =>
         reject(new ChronikError('CHRONIK_TIMEOUT', EXIT.unknown, message, {next: 'chronik events'})),
       )
     })

@@ -2,7 +2,7 @@ import {ChronikError, EXIT} from '../base/errors.ts'
 import {formatDuration} from '../base/units.ts'
 import type {Requester} from '../contracts/action.ts'
 import {contractOf, type EngineRef} from '../engines/index.ts'
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {lastHeard, startingNodes} from './last-heard.ts'
 import type {ClusterPlace} from './registry.ts'
 
@@ -31,7 +31,7 @@ export async function withStartLimit<T>(
     const message = `${place.name} did not start within ${formatDuration(withinMs)}: nothing was left running.`
     late.abort(new ChronikError('CHRONIK_TIMEOUT', EXIT.unknown, `${message}${heard.join('')}`))
   }
-  const forget = given.after(withinMs, () => void giveUp())
+  const forget = timeoutClock.after(withinMs, () => void giveUp())
   try {
     return await start(signal ? AbortSignal.any([signal, late.signal]) : late.signal)
   } catch (error) {

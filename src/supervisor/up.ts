@@ -10,8 +10,8 @@ import type {NodeSettings} from '../contracts/node-config.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {plannedSize} from '../engines/layout.ts'
 import {openChildLog} from '../io/node/child-log.ts'
-import {given} from '../io/node/given-time.ts'
 import {makeFolder, makeTemporaryFolder} from '../io/node/make-folder.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {WRITE_TRACKING} from '../io/node/undo-journal/mechanism.ts'
 import {SupervisorClient} from './client.ts'
 import {changesHost, withRequestedHost} from './files/client-host.ts'
@@ -223,8 +223,8 @@ async function checkAsked(r: UpRequest, spec: ClusterSpec): Promise<void> {
  */
 async function waitForOther(r: UpRequest, who: Requester, pid: number, begun: number): Promise<UpResult> {
   let messages = false
-  given.waitsFor(pid)
-  const isOurTurn = await given.until(
+  timeoutClock.waitsFor(pid)
+  const isOurTurn = await timeoutClock.until(
     async () => {
       const entry = readCluster(r.place)
       if (!messages && entry.state === 'starting') {

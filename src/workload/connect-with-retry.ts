@@ -1,4 +1,4 @@
-import {given} from '../io/node/given-time.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 
 const CONNECT_WITHIN_MS = 10_000
 const RETRY_MS = 50
@@ -6,7 +6,7 @@ const RETRY_MS = 50
 /** Retries the creation of a client, which can time out on a busy machine. This is safe: nothing is written yet. */
 export async function connectWithRetry<T>(make: () => Promise<T>): Promise<T> {
   let why: unknown
-  const made = await given.until(
+  const made = await timeoutClock.until(
     async () => {
       try {
         return {client: await make()}

@@ -1,4 +1,4 @@
-import {given, WITHHELD_TIMES_MAX} from '../io/node/given-time.ts'
+import {timeoutClock, WITHHELD_TIMES_MAX} from '../io/node/timeout-clock.ts'
 import {after} from './after.ts'
 
 /**
@@ -6,13 +6,13 @@ import {after} from './after.ts'
  * clients would do more per step on a slower machine, and slow it down further. Resolves at once when `signal` is
  * aborted.
  *
- * `given.after` is for timeouts: it would report an extended pause as a wait affected by CPU starvation.
+ * `timeoutClock.after` is for timeouts: it would report an extended pause as a wait affected by CPU starvation.
  */
 export async function rest(ms: number, signal?: AbortSignal): Promise<void> {
-  const untilMs = given.now() + ms
+  const untilMs = timeoutClock.now() + ms
   let leftMs = ms
   for (let prolonged = 0; prolonged <= WITHHELD_TIMES_MAX && leftMs >= 1 && !signal?.aborted; prolonged++) {
     await after(leftMs, signal)
-    leftMs = untilMs - given.now()
+    leftMs = untilMs - timeoutClock.now()
   }
 }

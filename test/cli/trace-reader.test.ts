@@ -1,8 +1,8 @@
 import {expect, it} from 'vitest'
 import {TraceReader} from '../../src/cli/wal/trace-reader.ts'
 import {traceLine} from '../../src/cli/wal/trace-text.ts'
-import type {TraceControl} from '../../src/io/node/file-trace/control.ts'
-import type {FileOperation, OperationKind} from '../../src/io/node/file-trace/records.ts'
+import type {TraceControl} from '../../src/crash/tracer/control.ts'
+import type {FileOperation, OperationKind} from '../../src/crash/tracer/records.ts'
 
 /** A trace in memory, whose positions count records. */
 class Trace {

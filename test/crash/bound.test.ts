@@ -147,13 +147,11 @@ function conditionsOf(survivals: Array<[string, boolean]>): string[] {
 /** The conditions that some disk meets and no required state does, and the states that the model does not allow. */
 function gapsOf(commands: string[], fileSystem: FileSystemModel): string[] {
   const history = historyOf(...SETUP, ...commands)
-  const {series, extent} = new Plan(COMMAND_PLAN, {powerLoss: 'all-nodes', replicas: 1, fileSystem}).of(
-    new Run(history),
-  )
+  const {group, extent} = new Plan(COMMAND_PLAN, {powerLoss: 'all-nodes', replicas: 1, fileSystem}).of(new Run(history))
   expect(extent).toBe('every state')
   const gaps: string[] = []
   const met = new Set<string>()
-  for (const action of series.flatMap(({required}) => required.map(task => task.action()))) {
+  for (const action of group.flatMap(({required}) => required.map(task => task.action()))) {
     if ('rule' in action) continue
     const state = stateOf(action, () => false)
     const [cut, loss] = [cutOf(state, 1), state.losses.get(1) ?? new Map()]

@@ -6,9 +6,9 @@ import {selectorOf} from '../../src/crash/finding/selector.ts'
 import {withPowerLoss} from '../../src/crash/model/crash-state.ts'
 import {errorsAt} from '../../src/crash/plan/injections.ts'
 import type {Failed, Replay} from '../../src/crash/subject.ts'
-import {coverageOf, judgeCoverage, originalOf} from '../../src/crash/summary.ts'
+import {coverageOf, judgeCoverage, originalOf} from '../../src/crash/summary/summary.ts'
 import {type CrashState, cutOf, endOf, isCleanStop} from '../../src/crash/trace/timeline.ts'
-import {crashSelector} from '../../src/lab/crash-states/selector-schema.ts'
+import {crashSelector} from '../../src/lab/crash-selector-schema.ts'
 import {type FakeProgram, FakeSubject, failedWith, openOf, resultOf, searched, store} from './fake-program.ts'
 
 const BUGS = [

@@ -4,9 +4,10 @@ import {ROOT} from '../../src/crash/model/image.ts'
 import {CLUSTER_PLAN} from '../../src/crash/plan/cluster-plan.ts'
 import {ruleSince} from '../../src/crash/plan/injections.ts'
 import type {Planner} from '../../src/crash/plan/task.ts'
+import {Worker} from '../../src/crash/scheduling/worker.ts'
 import {type SearchOptions, SearchState} from '../../src/crash/search-state.ts'
 import type {CheckOptions, MissedReplay, Outcome, Replay, Subject, Violation} from '../../src/crash/subject.ts'
-import {coverageOf, judgeCoverage} from '../../src/crash/summary.ts'
+import {coverageOf, judgeCoverage} from '../../src/crash/summary/summary.ts'
 import {pathMatcher} from '../../src/crash/trace/sites.ts'
 import {
   type Acknowledgement,
@@ -15,13 +16,7 @@ import {
   type Injection,
   Timeline,
 } from '../../src/crash/trace/timeline.ts'
-import {Worker} from '../../src/crash/worker.ts'
-import {
-  type FileOperation,
-  markerRecord,
-  type OperationKind,
-  parseRecords,
-} from '../../src/io/node/file-trace/records.ts'
+import {type FileOperation, markerRecord, type OperationKind, parseRecords} from '../../src/crash/tracer/records.ts'
 
 const [BLANK] = parseRecords(markerRecord('write'))
 

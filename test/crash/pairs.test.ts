@@ -2,16 +2,16 @@
 import {describe, expect, it} from 'vitest'
 import type {LoneRecovery} from '../../src/contracts/lone-node.ts'
 import type {CallStack} from '../../src/contracts/source-lines.ts'
-import {addShards} from '../../src/crash/check/site-results.ts'
 import {DiskHistory} from '../../src/crash/model/disk-history.ts'
 import type {Image} from '../../src/crash/model/image.ts'
 import type {Step} from '../../src/crash/model/step.ts'
 import {ADAPTER_PLAN} from '../../src/crash/plan/command-plan.ts'
 import {Plan} from '../../src/crash/plan/plan.ts'
 import type {SearchState} from '../../src/crash/search-state.ts'
-import {coverageOf} from '../../src/crash/summary.ts'
+import {addShards} from '../../src/crash/summary/site-results.ts'
+import {coverageOf} from '../../src/crash/summary/summary.ts'
 import {pairOf} from '../../src/crash/trace/call-paths.ts'
-import {stackOf} from '../../src/io/node/file-trace/stacks.ts'
+import {stackOf} from '../../src/crash/tracer/stacks.ts'
 import {type FakeProgram, FakeRun, FakeSubject, failedWith, resultOf, searchOn, store} from './fake-program.ts'
 
 /** `libc.so.6+1 store+2` */
@@ -137,8 +137,8 @@ describe('on a cluster', () => {
 it("an adapter's long script requires both crashes for 32 pairs of a site, with the same keys in each trace", async () => {
   const requiredOf = async () => {
     const timeline = Object.assign(await new FakeSubject(manyCallers(false), CALLERS).trace(), {script: 'long'})
-    const {series} = new Plan(ADAPTER_PLAN, {fileSystem: 'ext4', replicas: 1, powerLoss: 'all-nodes'}).of(timeline)
-    return series.filter(one => one.isOfPairs && one.site.call === 'write').map(one => one.required.map(({key}) => key))
+    const {group} = new Plan(ADAPTER_PLAN, {fileSystem: 'ext4', replicas: 1, powerLoss: 'all-nodes'}).of(timeline)
+    return group.filter(one => one.isOfPairs && one.site.call === 'write').map(one => one.required.map(({key}) => key))
   }
   const keys = await requiredOf()
   expect(keys.map(all => new Set(all).size)).toEqual([32, 32])

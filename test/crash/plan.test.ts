@@ -3,7 +3,7 @@ import {fileSystemsAllowing} from '../../src/crash/model/crash-state.ts'
 import {CLUSTER_PLAN} from '../../src/crash/plan/cluster-plan.ts'
 import {CONTEXTS_MAX, contextsOf} from '../../src/crash/plan/contexts.ts'
 import {Plan} from '../../src/crash/plan/plan.ts'
-import {coverageOf, judgeCoverage} from '../../src/crash/summary.ts'
+import {coverageOf, judgeCoverage} from '../../src/crash/summary/summary.ts'
 import {siteName} from '../../src/crash/trace/sites.ts'
 import {FakeRun, FakeSubject, failedWith, openOf, resultOf, searched, store} from './fake-program.ts'
 
@@ -43,7 +43,7 @@ it('gives each site of the trace to one shard', async () => {
     ...new Set(
       new Plan(CLUSTER_PLAN, {fileSystem: 'ext4', replicas: 1, shard})
         .of(timeline)
-        .series.map(({site}) => siteName(site)),
+        .group.map(({site}) => siteName(site)),
     ),
   ]
   expect([1, 2, 3].flatMap(index => sitesOf({index, count: 3})).sort()).toEqual(sitesOf().sort())

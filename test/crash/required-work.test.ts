@@ -3,10 +3,10 @@ import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
 import {CLUSTER_PLAN} from '../../src/crash/plan/cluster-plan.ts'
 import {COMMAND_PLAN} from '../../src/crash/plan/command-plan.ts'
-import {type Candidate, choose} from '../../src/crash/schedule.ts'
+import {type Candidate, choose} from '../../src/crash/scheduling/schedule.ts'
 import type {SearchState} from '../../src/crash/search-state.ts'
 import {type Subject, Untraceable} from '../../src/crash/subject.ts'
-import {coverageOf} from '../../src/crash/summary.ts'
+import {coverageOf} from '../../src/crash/summary/summary.ts'
 import {sized} from '../helpers/sized.ts'
 import {FakeSubject, resultOf, searchOn, store} from './fake-program.ts'
 
@@ -112,7 +112,7 @@ describe.each(PLANS)('the plan of %s', (_, planner) => {
 describe('the scheduler', () => {
   const idle = {diagnosis: 0, trace: 0, event: 0, screen: 0, check: 0, sensitivity: 0}
   const progress = {isRequiredPending: true, running: idle, spentMs: idle, turns: new Map<string, number>()}
-  const state: Candidate = {priority: 'required', lane: 'check', groups: ['kill', 'a']}
+  const state: Candidate = {priority: 'required', activity: 'check', categories: ['kill', 'a']}
 
   it('takes no optional work while required work is left', () => {
     const optional = {...state, priority: 'optional'} as const
@@ -121,8 +121,8 @@ describe('the scheduler', () => {
     expect(choose([optional], {...progress, isRequiredPending: false})).toBe(optional)
   })
 
-  it('prefers the lane with fewer workers and less time, and then the groups with fewer turns', () => {
-    const [event, other] = [{...state, lane: 'event'} as const, {...state, groups: ['kill', 'b']}]
+  it('prefers the activity with fewer workers and less time, and then the categories with fewer turns', () => {
+    const [event, other] = [{...state, activity: 'event'} as const, {...state, categories: ['kill', 'b']}]
     expect(choose([state, event], {...progress, running: {...idle, check: 1}})).toBe(event)
     expect(choose([state, event], {...progress, spentMs: {...idle, check: 1}})).toBe(event)
     expect(choose([state, other], {...progress, turns: new Map([['a', 1]])})).toBe(other)

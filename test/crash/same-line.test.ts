@@ -6,8 +6,8 @@ import {describeLosses} from '../../src/crash/finding/describe.ts'
 import type {Finding} from '../../src/crash/finding/findings.ts'
 import {groupedByLine} from '../../src/crash/finding/same-line.ts'
 import {Image} from '../../src/crash/model/image.ts'
+import {CommandTimeline} from '../../src/crash/subjects/directory/command-timeline.ts'
 import {endOf, killAt} from '../../src/crash/trace/timeline.ts'
-import {CommandTimeline} from '../../src/lab/crash-command/command-timeline.ts'
 import {historyOf} from './trace.ts'
 
 /** `frames`: `save:3 put:9`. Each ten lines are in one file. */

@@ -1,9 +1,9 @@
 import {expect, it} from 'vitest'
-import {Budget} from '../../src/crash/budget.ts'
 import {SecondCrashes} from '../../src/crash/check/second-crashes.ts'
 import type {Suspect} from '../../src/crash/finding/findings.ts'
+import {Budget} from '../../src/crash/scheduling/budget.ts'
+import {type CommandState, CommandTimeline} from '../../src/crash/subjects/directory/command-timeline.ts'
 import {endOf} from '../../src/crash/trace/timeline.ts'
-import {type CommandState, CommandTimeline} from '../../src/lab/crash-command/command-timeline.ts'
 import {historyOf} from './trace.ts'
 
 function recoveryOf(text: string, script = 'main') {

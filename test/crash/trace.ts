@@ -2,12 +2,7 @@
 import {DiskHistory} from '../../src/crash/model/disk-history.ts'
 import {Image} from '../../src/crash/model/image.ts'
 import {SparseFile} from '../../src/crash/model/sparse-file.ts'
-import {
-  type FileOperation,
-  markerRecord,
-  type OperationKind,
-  parseRecords,
-} from '../../src/io/node/file-trace/records.ts'
+import {type FileOperation, markerRecord, type OperationKind, parseRecords} from '../../src/crash/tracer/records.ts'
 
 /** A trailing `!` makes a call fail. A text such as `x*5000` is repeated. */
 function operationsOf(commands: readonly string[]): FileOperation[] {

@@ -3,8 +3,8 @@ import {join} from 'node:path'
 import {afterAll, beforeEach, describe, expect, it} from 'vitest'
 import {shellWord} from '../../src/base/shell-word.ts'
 import {type Report, verdictsOf} from '../../src/report/report.ts'
+import {canTrace} from '../crash/subjects/programs/search.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
-import {canTrace} from '../lab/crash-command/search.ts'
 
 // Each crash state starts the adapter, and the shim of a version manager would take most of that time.
 const python = spawnSync('python3', ['-c', 'import sys; print(sys.executable)'], {encoding: 'utf8'}).stdout?.trim()

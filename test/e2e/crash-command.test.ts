@@ -2,8 +2,8 @@ import {readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it, onTestFinished, vi} from 'vitest'
 import {crashCommand} from '../../src/lab/entry.ts'
+import {canTrace} from '../crash/subjects/programs/search.ts'
 import {Home, outcome, projectRoot} from '../helpers/chronik.ts'
-import {canTrace} from '../lab/crash-command/search.ts'
 import {reportSchema} from '../report/report-schema.ts'
 
 const COMMAND = {setup: 'echo old > f', run: './save.sh', check: 'test -s f'}

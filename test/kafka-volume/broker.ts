@@ -7,7 +7,7 @@ import type {KafkaInstall} from '../../src/engines/kafka/find.ts'
 import {PORT_TAKEN} from '../../src/engines/kafka/log.ts'
 import {LOG4J2} from '../../src/engines/kafka/logging.ts'
 import {SharedJvm} from '../../src/engines/kafka/lone/shared-jvm.ts'
-import {given} from '../../src/io/node/given-time.ts'
+import {timeoutClock} from '../../src/io/node/timeout-clock.ts'
 import {takeAny} from '../../src/supervisor/files/ports.ts'
 
 export const CLUSTER_ID = 'Y2hyb25pay1maXh0dXJlcw'
@@ -155,7 +155,7 @@ export class RealKafka {
     })
     if (!stop) throw new Error('The JVM does not start.')
     const hasEnded = (): boolean => ['exit', 'lost', 'misconfigured'].some(event => events.has(event))
-    await given.until(() => events.has('started') || hasEnded(), {withinMs, everyMs: 10})
+    await timeoutClock.until(() => events.has('started') || hasEnded(), {withinMs, everyMs: 10})
     if (lines.some(line => PORT_TAKEN.test(line))) {
       await stop()
       throw new Error('Address already in use')

@@ -5,8 +5,8 @@ import {FETCH} from '../../src/client/consumer.ts'
 import {READ_COMMITTED} from '../../src/formats/kafka/isolation.ts'
 import {BATCH_HEADER_BYTES, readBatchHeader} from '../../src/formats/record-batch.ts'
 import {nodeClock} from '../../src/io/node/clock.ts'
-import {given} from '../../src/io/node/given-time.ts'
 import {nodeNetwork} from '../../src/io/node/network.ts'
+import {timeoutClock} from '../../src/io/node/timeout-clock.ts'
 import type {Outcome} from '../helpers/damage-agreement.ts'
 import type {RealKafka, WarmBroker} from './broker.ts'
 
@@ -52,7 +52,7 @@ async function served({port, isRunning}: WarmBroker): Promise<string[]> {
   const items: string[] = []
   for (const [topic, first] of Object.entries(FIRST_OFFSETS)) {
     const isLoaded = async (): Promise<boolean> => !isRunning() || (await batchAt(topic, first)).length > 0
-    await given.until(isLoaded, {withinMs: items.length > 0 ? LEADER_MS : 2 * LEADER_MS, everyMs: 50})
+    await timeoutClock.until(isLoaded, {withinMs: items.length > 0 ? LEADER_MS : 2 * LEADER_MS, everyMs: 50})
     for (let offset = first; ; ) {
       const bytes = await batchAt(topic, offset)
       const batch = bytes.length >= BATCH_HEADER_BYTES ? readBatchHeader(bytes) : undefined

@@ -7,7 +7,7 @@ import {packageRoot} from '../../src/base/package-root.ts'
 import {AGENT, AGENT_SOURCE} from '../../src/engines/rabbitmq/agent.ts'
 import {environment, vmArguments} from '../../src/engines/rabbitmq/config.ts'
 import {compile, findServer, type Server} from '../../src/engines/rabbitmq/program.ts'
-import {given} from '../../src/io/node/given-time.ts'
+import {timeoutClock} from '../../src/io/node/timeout-clock.ts'
 import {freePorts} from '../../src/supervisor/files/ports.ts'
 
 export const NODE = 'n1@localhost'
@@ -128,7 +128,7 @@ class Vm {
 
   /** False if it exits, or does not print this in time. */
   async until(printed: RegExp, withinMs: number): Promise<boolean> {
-    await given.until(() => this.hasExited || printed.test(this.output), {withinMs, everyMs: 20})
+    await timeoutClock.until(() => this.hasExited || printed.test(this.output), {withinMs, everyMs: 20})
     return !this.hasExited && printed.test(this.output)
   }
 

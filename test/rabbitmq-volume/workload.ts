@@ -1,8 +1,8 @@
 import {cpSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {basename, join} from 'node:path'
 import type {ChannelModel, ConfirmChannel} from 'amqplib'
-import {given} from '../../src/io/node/given-time.ts'
 import {directoriesIn} from '../../src/io/node/live-files.ts'
+import {timeoutClock} from '../../src/io/node/timeout-clock.ts'
 import type {Outcome} from '../helpers/damage-agreement.ts'
 import {type Broker, NODE, type RealRabbitMq} from './broker.ts'
 
@@ -56,7 +56,7 @@ export async function writeStates(rabbitmq: RealRabbitMq, work: string): Promise
       cpSync(dir, join(work, `${state}-older`), {recursive: true})
       broker.vm.signal('SIGCONT')
       await steps[1](channel)
-      await given.until(() => areNamesSaved(dir), {withinMs: 30_000, everyMs: 100})
+      await timeoutClock.until(() => areNamesSaved(dir), {withinMs: 30_000, everyMs: 100})
     } catch (cause) {
       throw new Error(broker.output().slice(-6_000), {cause})
     } finally {
@@ -119,7 +119,7 @@ async function failingQueues(broker: Broker, backlog: Backlog): Promise<string[]
       .then(result => {
         isDone = result
       })
-    await given.until(() => isDone !== undefined, {withinMs: ANSWER_MS, everyMs: 10})
+    await timeoutClock.until(() => isDone !== undefined, {withinMs: ANSWER_MS, everyMs: 10})
     return isDone === true
   }
   const queues = Object.keys(backlog)

@@ -4,7 +4,7 @@ import {expect, it} from 'vitest'
 import {covers} from '../../src/judge/accepted-findings.ts'
 import type {Report} from '../../src/report/report.ts'
 import {acceptedList, addAccepted} from '../../src/runner/accepted-file.ts'
-import {temporaryFolder} from '../lab/crash-command/search.ts'
+import {temporaryFolder} from '../crash/subjects/programs/search.ts'
 
 const SIGNATURE = {cause: 'not-synced', call: 'write', file: '*.log', fault: 'power-loss', harm: 'loss'} as const
 const ENTRY = {reason: 'known', ...SIGNATURE}

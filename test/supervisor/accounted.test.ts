@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import {ChronikError, EXIT} from '../../src/base/errors.ts'
-import {given} from '../../src/io/node/given-time.ts'
+import {timeoutClock} from '../../src/io/node/timeout-clock.ts'
 import {accounted} from '../../src/supervisor/accounted.ts'
 
 /** No timer and no answer is heard meanwhile, as on a machine that gives no time. */
@@ -11,7 +11,7 @@ function standStill(ms: number): void {
 /** Waits for a fact that comes 30 ms after the machine has time again, and gives up after 200 ms. */
 async function waitThroughStandStill(): Promise<string | undefined> {
   let fact: string | undefined
-  const found = given.until(() => fact, {withinMs: 200, everyMs: 5})
+  const found = timeoutClock.until(() => fact, {withinMs: 200, everyMs: 5})
   await new Promise(resolve => setTimeout(resolve, 20))
   standStill(500)
   setTimeout(() => {

@@ -1,10 +1,10 @@
 import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
-import {given} from '../../src/io/node/given-time.ts'
+import {timeoutClock} from '../../src/io/node/timeout-clock.ts'
 import {rest} from '../../src/workload/rest.ts'
 
 /** How long a rest of 200 ms takes on the wall when the machine gives the run this share of its time. */
 async function tookMs(share: number, signal?: AbortSignal): Promise<number> {
-  vi.spyOn(given, 'now').mockImplementation(() => Date.now() * share)
+  vi.spyOn(timeoutClock, 'now').mockImplementation(() => Date.now() * share)
   const ended = rest(200, signal).then(() => Date.now())
   await vi.runAllTimersAsync()
   return ended

@@ -1,5 +1,5 @@
 import {describe, expect, it, onTestFinished, vi} from 'vitest'
-import {given} from '../../src/io/node/given-time.ts'
+import {timeoutClock} from '../../src/io/node/timeout-clock.ts'
 import {readHistory} from '../../src/judge/history.ts'
 import {Appender} from '../../src/workload/appender.ts'
 import {LogClientSource} from '../../src/workload/clients/checked-client.ts'
@@ -38,7 +38,7 @@ async function written(kind: string) {
   const open = () => (kind === 'queue' ? setsInQueue : setsInStore)(client, sets)
   const source = new LogClientSource(open, () => [{id: 1, host: '', port: 0}])
   const clients = new LogClientDriver(source, 1_000)
-  const now = () => given.now()
+  const now = () => timeoutClock.now()
   const history = new Recorder(now)
   const appender = new Appender(clients, history, {name: 'writer', kind: 'plain', acks: -1, ...LOG})
   await appender.connect()
@@ -184,7 +184,7 @@ it('gives all pages of a read one grace period, and the next read another', asyn
   const set = (await written('store')).sets.of(LOG)
   set.visibleWithinMs = 3_000
   let nowMs = 0
-  for (const clock of [given, performance]) {
+  for (const clock of [timeoutClock, performance]) {
     const spy = vi.spyOn(clock, 'now').mockImplementation(() => nowMs)
     onTestFinished(() => spy.mockRestore())
   }

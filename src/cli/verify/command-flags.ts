@@ -2,7 +2,7 @@
 import {UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {shellWord} from '../../base/shell-word.ts'
-import {withAbsolutePrograms} from '../../lab/crash-command/shell-programs.ts'
+import {withAbsolutePrograms} from '../../crash/subjects/directory/shell-programs.ts'
 import {COMMAND_PARTS} from '../../report/request.ts'
 import {CRASH_POINTS, isLabFile} from '../../runner/suites.ts'
 import type {VerifyFlags} from './flags.ts'

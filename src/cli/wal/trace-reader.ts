@@ -3,7 +3,7 @@
 import type {NodeId} from '../../base/ids.ts'
 import {DiskHistory, isChange, type Step} from '../../crash/model/disk-history.ts'
 import {PAGE_BYTES} from '../../crash/model/sparse-file.ts'
-import {type FileOperation, monotonicMs} from '../../io/node/file-trace/records.ts'
+import {type FileOperation, monotonicMs} from '../../crash/tracer/records.ts'
 import type {NodeTrace} from './node-traces.ts'
 
 export interface TraceRow {

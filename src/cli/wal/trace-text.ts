@@ -2,7 +2,7 @@
 import {clockTime} from '../../base/units.ts'
 import {hanging} from '../../base/wrap.ts'
 import {describeOperation, errorName, shownPath, siteOf} from '../../crash/trace/sites.ts'
-import type {FileOperation} from '../../io/node/file-trace/records.ts'
+import type {FileOperation} from '../../crash/tracer/records.ts'
 import {sanitise} from '../render/sanitise.ts'
 import {painted} from '../terminal.ts'
 import type {Durability, TraceRow} from './trace-reader.ts'

@@ -3,7 +3,7 @@ import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import {STARTER_LANGUAGES, writeAdapterStarter} from '../../cli/adapter-starters.ts'
 import {BaseCommand} from '../../cli/base.ts'
-import {STORE_KINDS} from '../../lab/adapter/protocol.ts'
+import {STORE_KINDS} from '../../crash/subjects/adapter/protocol.ts'
 
 const LANGUAGES = 'go, rust, python, java, c or javascript'
 const EXAMPLE = 'chronik adapter new --language go'

@@ -3,7 +3,7 @@ import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {ENGINE_KINDS, engineStarter} from '../../cli/engine-starters.ts'
 import {scaffold} from '../../cli/scaffold.ts'
-import {powerLossSupport} from '../../engines/write-tracking/mechanism.ts'
+import {powerLossSupport} from '../../crash/tracer/mechanism.ts'
 
 export default class EngineNew extends BaseCommand {
   static override summary = 'Create an engine file, which describes your own broker, in the current directory.'

@@ -2,7 +2,7 @@
 import type {CrashFault, FaultCoverage, SiteCoverage} from '../../contracts/crash-search.ts'
 import {type Result as Verdict, worst} from '../../judge/verdict.ts'
 import type {Step} from '../model/step.ts'
-import type {Cell, Series} from '../plan/task.ts'
+import type {Cell, TaskGroup} from '../plan/task.ts'
 import {type Site, siteName, siteOf} from '../trace/sites.ts'
 
 /** `screened`: it has passed on a lone node. */
@@ -43,10 +43,10 @@ export class Coverage {
   }
 
   /** Lists the required faults, and the replays at their sites. Others are listed only once they were tried. */
-  expect(all: readonly Series[]): void {
-    for (const series of all) if (series.required.length > 0) this.#resultsOf(series)
-    for (const series of all)
-      if (!REQUIRED.includes(series.fault) && this.#sites.has(siteName(series.site))) this.#resultsOf(series)
+  expect(all: readonly TaskGroup[]): void {
+    for (const group of all) if (group.required.length > 0) this.#resultsOf(group)
+    for (const group of all)
+      if (!REQUIRED.includes(group.fault) && this.#sites.has(siteName(group.site))) this.#resultsOf(group)
   }
 
   add(cell: Cell, result: SiteResult): void {

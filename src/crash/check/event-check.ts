@@ -2,9 +2,9 @@
 import type {NodeId} from '../../base/ids.ts'
 import {FILE_SYSTEM_MODELS} from '../../contracts/power-loss.ts'
 import type {Ending} from '../../contracts/work.ts'
-import type {Job, Jobs} from '../jobs.ts'
 import {crashesDuring, type EventCrash} from '../plan/events.ts'
 import {stateOf} from '../plan/task.ts'
+import type {Job, Jobs} from '../scheduling/jobs.ts'
 import type {Screen} from '../screen/screen.ts'
 import {ATTEMPTS, eventKey, type SearchState} from '../search-state.ts'
 import {type Failed, FailedByItself, SearchTimeOver, type Subject, Untraceable} from '../subject.ts'
@@ -48,12 +48,12 @@ export class EventCheck {
   #offer(script: string, key: string): void {
     const run = async (): Promise<Ending | undefined> => this.#settle(script, key, await this.#trace(script, key))
     const priority = this.#search.options.events?.some(one => one.name === script && one.isSlow) ? 'required' : 'broad'
-    this.#jobs.add({priority, lane: 'event', groups: ['trace', script], traces: true, jobs: [{key, run}]})
+    this.#jobs.add({priority, activity: 'event', categories: ['trace', script], traces: true, jobs: [{key, run}]})
   }
 
   #offerOptional(script: string, key: string): void {
     const jobs = [{key, run: () => this.#trace(script)}]
-    this.#jobs.add({priority: 'optional', lane: 'event', groups: [script], traces: true, jobs})
+    this.#jobs.add({priority: 'optional', activity: 'event', categories: [script], traces: true, jobs})
   }
 
   /** A script may miss its event by chance, so it gets further attempts. */
@@ -100,15 +100,18 @@ export class EventCheck {
   }
 
   #addCrashes(timeline: Timeline, event: TracedEvent, ofEvent: string | undefined): void {
-    const [{ledger, options}, {script}] = [this.#search, timeline]
-    const [firstLeaders, result] = [new Set<NodeId>(), this.#search.eventResult(script)]
+    const {ledger, options} = this.#search
+    const {script} = timeline
+    const firstLeaders = new Set<NodeId>()
+    const result = this.#search.eventResult(script)
     const run = `${script} ${++result.runs}`
     let hasFailed = false
     const check = async (crash: EventCrash, key?: string): Promise<Ending> => {
       // The states after a failure would mostly show the same bug.
       if (hasFailed && !options.only) return {result: 'open', reason: 'after a failure'}
       const screen = key !== undefined && crash.isLocal ? this.#screen : undefined
-      const isScreened = (await screen?.resultOf(stateOf(crash, lost => this.#search.spares(lost, {})))) === 'pass'
+      const isScreened =
+        (await screen?.resultOf(stateOf(crash, lost => this.#search.isKnownToHarm(lost, {})))) === 'pass'
       const outcome = isScreened ? ({result: 'pass'} as const) : await this.#full.outcomeOf(crash, {key})
       if (event.isReached) result.states++
       if ('firstLeader' in outcome && outcome.firstLeader) firstLeaders.add(outcome.firstLeader)
@@ -121,8 +124,8 @@ export class EventCheck {
     for (const {key} of required) ledger.require(key, {kind: 'state', name: `the event ${script}`})
     // No other worker can check these, so the first precedes this worker's next event, and the others its sites.
     const jobs = required.map(({crash, key}): Job => ({key, run: () => check(crash, key)}))
-    this.#jobs.add({priority: 'first', lane: 'event', groups: [], jobs: jobs.slice(0, 1)})
-    this.#jobs.add({priority: 'required', lane: 'event', groups: [script], jobs: jobs.slice(1)})
+    this.#jobs.add({priority: 'first', activity: 'event', categories: [], jobs: jobs.slice(0, 1)})
+    this.#jobs.add({priority: 'required', activity: 'event', categories: [script], jobs: jobs.slice(1)})
     if (options.only) return
     const mayReach = (): boolean => result.runs < ATTEMPTS && !result.isUnreachable
     const repeat = async (): Promise<undefined> => {
@@ -138,7 +141,7 @@ export class EventCheck {
       result.isExhausted ||= event.isReached && !hasFailed
       yield {key: `end ${run}`, run: repeat}
     }
-    this.#jobs.add({priority: 'optional', lane: 'event', groups: [script], jobs: optional()})
+    this.#jobs.add({priority: 'optional', activity: 'event', categories: [script], jobs: optional()})
   }
 
   #report(timeline: Timeline, {violations: [violation], evidence}: Failed): void {

@@ -5,7 +5,7 @@ import {investigate} from '../diagnosis/investigation.ts'
 import {describeState} from '../finding/describe.ts'
 import type {Finding, Suspect} from '../finding/findings.ts'
 import {asKill, keeping, lostSteps} from '../model/crash-state.ts'
-import {type Crash, type Purpose, type Series, stateOf, type Task} from '../plan/task.ts'
+import {type Crash, type Purpose, stateOf, type Task, type TaskGroup} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Outcome, Scope, Subject} from '../subject.ts'
 import {siteOf} from '../trace/sites.ts'
@@ -62,16 +62,17 @@ export class FullCheck {
   }
 
   /** Undefined: an optional power loss has nothing to remove. */
-  async run(series: Series, {key, action: make, suspicion}: Task, isRequired: boolean): Promise<Ending | undefined> {
-    const [action, purpose] = [make(), {series, key: isRequired ? key : undefined}]
+  async run(group: TaskGroup, {key, action: make, suspicion}: Task, isRequired: boolean): Promise<Ending | undefined> {
+    const action = make()
+    const purpose = {group, key: isRequired ? key : undefined}
     if ('rule' in action) return this.inject(action, purpose)
-    if (!isRequired && action.variant && this.#stateOf(action, series).losses.size === 0) return undefined
+    if (!isRequired && action.variant && this.#stateOf(action, group).losses.size === 0) return undefined
     // After a crash, a repair looks like a bug: a torn tail is truncated in place.
-    if (suspicion && !series.timeline.origin) this.#search.suspicions.set(keyOf(suspicion), suspicion)
+    if (suspicion && !group.timeline.origin) this.#search.suspicions.set(keyOf(suspicion), suspicion)
     return this.check(action, purpose)
   }
 
-  inject(injection: Injection, purpose: Purpose & {series: Series}): Promise<Ending> {
+  inject(injection: Injection, purpose: Purpose & {group: TaskGroup}): Promise<Ending> {
     this.#injections++
     return this.#injector.run(injection, purpose)
   }
@@ -82,12 +83,13 @@ export class FullCheck {
 
   /** Adds the outcome to the coverage, and makes a failure a suspect. */
   async outcomeOf(crash: Crash, purpose: Purpose): Promise<Outcome> {
-    const [{findings, ledger}, {series, key}] = [this.#search, purpose]
-    const state = this.#stateOf(crash, series)
+    const {findings, ledger} = this.#search
+    const {group, key} = purpose
+    const state = this.#stateOf(crash, group)
     const scope = this.#scopeOf(crash, state, purpose)
     const outcome = await this.#check(state, scope, key !== undefined)
-    const isPossible = !series?.isWarning || findings.isPossible(state)
-    if (series && isPossible) this.#search.noteResult(series, outcome.result)
+    const isPossible = !group?.isWarning || findings.isPossible(state)
+    if (group && isPossible) this.#search.noteResult(group, outcome.result)
     // Even in optional work, a check without a verdict may have met a bug.
     if (outcome.result === 'unknown' && isPossible && key === undefined)
       ledger.note(`unknown ${describeState(state)}`, {kind: 'state', name: describeState(state)}, endingOf(outcome))
@@ -107,13 +109,14 @@ export class FullCheck {
     return outcome
   }
 
-  #stateOf(crash: Crash, series: Partial<Series> = {}): CrashState {
-    return stateOf(crash, lost => this.#search.spares(lost, series))
+  #stateOf(crash: Crash, group: Partial<TaskGroup> = {}): CrashState {
+    return stateOf(crash, lost => this.#search.isKnownToHarm(lost, group))
   }
 
   #scopeOf(crash: Crash, state: CrashState, purpose: Purpose): Scope {
     const {findings, skippedWorkloads, secondStarts, options} = this.#search
-    const [{writes, startsFirst}, skipped] = [crash, findings.skippedWorkloads]
+    const {writes, startsFirst} = crash
+    const skipped = findings.skippedWorkloads
     for (const name of skipped) skippedWorkloads.add(name)
     if (this.#subject.planner.isCheap || options.only) return {skipped, writes, startsFirst}
     const startsOnce = !secondStarts.wants(crash, state, purpose) || undefined
@@ -159,15 +162,15 @@ export class FullCheck {
   /** False: the time ran out first. */
   async diagnose(suspect: Suspect): Promise<boolean> {
     const {findings, coverage, ledger, budget} = this.#search
-    const {state, series, crash, key = ''} = suspect
-    const hasKnownLoss = (): boolean => keeping(state, lost => findings.spares(lost, series ?? {})) !== state
+    const {state, group, crash, key = ''} = suspect
+    const hasKnownLoss = (): boolean => keeping(state, lost => findings.isKnownToHarm(lost, group ?? {})) !== state
     let ending: Ending = {result: 'fail'}
     let rest: Crash | undefined
     if (!hasKnownLoss() && !findings.isExplained(suspect)) {
       const finding = await investigate(suspect, this.#checker, this.#search)
       if (finding.undecided === 'no time') return false
       findings.add(finding, suspect)
-      if (series?.isOwnCrash && key === series.required[0].key && !hasKnownLoss()) findings.markOwnCrash(finding)
+      if (group?.isOwnCrash && key === group.required[0].key && !hasKnownLoss()) findings.markOwnCrash(finding)
       ending = findings.endingOf(finding)
       if (findings.isExhaustive) rest = withoutLoss(suspect, finding)
       const {culprit} = finding
@@ -178,10 +181,10 @@ export class FullCheck {
     if (hasKnownLoss()) rest = crash
     if (rest) {
       // The known bug may have hidden another one in this state.
-      if (series && findings.isPossible(state)) coverage.withdraw(series)
+      if (group && findings.isPossible(state)) coverage.withdraw(group)
       const canRepeat = !this.#search.isOver && budget.allows('required')
-      ending = canRepeat ? await this.check(rest, {series, key: suspect.key}) : {result: 'open', reason: 'out of time'}
-    } else if (series) findings.noteFailure(series)
+      ending = canRepeat ? await this.check(rest, {group, key: suspect.key}) : {result: 'open', reason: 'out of time'}
+    } else if (group) findings.noteFailure(group)
     ledger.end(key, ending)
     return true
   }

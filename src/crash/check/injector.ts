@@ -2,14 +2,14 @@
 import type {Ending} from '../../contracts/work.ts'
 import {investigateReplay} from '../diagnosis/investigation.ts'
 import {crashesAfter} from '../plan/injections.ts'
-import type {Crash, Purpose, Series} from '../plan/task.ts'
+import type {Crash, Purpose, TaskGroup} from '../plan/task.ts'
 import {ATTEMPTS, type SearchState} from '../search-state.ts'
 import type {Subject} from '../subject.ts'
 import {siteName} from '../trace/sites.ts'
 import {type Injection, killAt} from '../trace/timeline.ts'
 
 type Check = (crash: Crash, purpose: Purpose) => Promise<Ending>
-type OfSeries = Purpose & {series: Series}
+type OfGroup = Purpose & {group: TaskGroup}
 
 export class Injector {
   readonly #subject: Subject
@@ -23,8 +23,8 @@ export class Injector {
   }
 
   /** Tries a fault from the first start, and then from a saved state, because a bug may need the restart. */
-  async run(injection: Injection, purpose: OfSeries): Promise<Ending> {
-    const {series, key} = purpose
+  async run(injection: Injection, purpose: OfGroup): Promise<Ending> {
+    const {group, key} = purpose
     let ending = await this.#runOnce(injection, purpose)
     for (let tried = 1; key !== undefined && tried < ATTEMPTS && isMiss(ending) && this.#hasTime; tried++)
       ending = await this.#runOnce(injection, purpose)
@@ -35,8 +35,8 @@ export class Injector {
     }
     if (key === undefined && ending.result === 'open' && ending.reason === 'no verdict')
       this.#search.ledger.note(
-        `unknown error ${siteName(series.site)}`,
-        {kind: 'error', name: siteName(series.site)},
+        `unknown error ${siteName(group.site)}`,
+        {kind: 'error', name: siteName(group.site)},
         ending,
       )
     return ending
@@ -46,8 +46,9 @@ export class Injector {
     return !this.#search.isOver && this.#search.budget.allows('required')
   }
 
-  async #runOnce(injection: Injection, purpose: OfSeries): Promise<Ending> {
-    const [search, {series}] = [this.#search, purpose]
+  async #runOnce(injection: Injection, purpose: OfGroup): Promise<Ending> {
+    const search = this.#search
+    const {group} = purpose
     const replay = await this.#subject.replay(injection)
     if ('missed' in replay) return {result: 'open', reason: replay.missed, detail: replay.detail}
     // The saved state is that of a kill, which may do harm without any error.
@@ -58,8 +59,8 @@ export class Injector {
     if (failed) {
       const finding = await investigateReplay({timeline, failed}, injection, this.#subject, search)
       search.findings.add(finding)
-      search.findings.noteFailure(series)
-      search.noteResult(series, 'fail')
+      search.findings.noteFailure(group)
+      search.noteResult(group, 'fail')
       // A crash that is accepted, or about to be, must not hide what it does to the disk.
       if (search.findings.whyWarning(finding) !== 'accepted') {
         if (!search.options.accepted?.isWritten) return search.findings.endingOf(finding)
@@ -69,7 +70,7 @@ export class Injector {
     }
     if (whyUndecided !== undefined) {
       endings.push({result: 'open', reason: 'no verdict', detail: whyUndecided})
-      search.noteResult(series, 'unknown')
+      search.noteResult(group, 'unknown')
     }
     for (const crash of crashesAfter(timeline, injection, search.options))
       endings.push(search.isOver ? {result: 'open', reason: 'out of time'} : await this.#check(crash, purpose))

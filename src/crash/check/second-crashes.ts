@@ -1,6 +1,6 @@
 // Chooses the recovery in which each required second crash is tried, so that every run of a program chooses the same.
 import type {Findings} from '../finding/findings.ts'
-import type {Ledger} from '../ledger.ts'
+import type {Ledger} from '../scheduling/ledger.ts'
 import {MAIN_SCRIPT, type Timeline} from '../trace/timeline.ts'
 import {contentsOf} from './checker.ts'
 

@@ -14,13 +14,13 @@ export class SecondStarts {
   #optional = 0
 
   /** A recovery that keeps a partial record loses what it appends, so the first such state of each site has one. */
-  wants(crash: Crash, state: CrashState, {series, key}: Purpose): boolean {
+  wants(crash: Crash, state: CrashState, {group, key}: Purpose): boolean {
     if (isCleanStop(state) || state.timeline.injected || crash.writes !== undefined) return true
     // These are planned for the harm that only later writes show.
-    if (series?.needsCluster && !series.isEssential) return true
+    if (group?.needsCluster && !group.isEssential) return true
     const isKillAfterWrite = state.losses.size === 0 && state.step !== undefined && isWrite(state.step)
-    if (series && (isKillAfterWrite || lostSteps(state).some(({isTorn}) => isTorn))) {
-      const kind = [siteName(series.site), isKillAfterWrite].join('|')
+    if (group && (isKillAfterWrite || lostSteps(state).some(({isTorn}) => isTorn))) {
+      const kind = [siteName(group.site), isKillAfterWrite].join('|')
       if (!this.#chosen.has(kind)) this.#chosen.set(kind, crash)
       if (this.#chosen.get(kind) === crash) return true
     }

@@ -1,10 +1,10 @@
 // Enters the plan of a timeline in the ledger, and makes jobs of it for the screen and the full check.
 import type {Ending} from '../../contracts/work.ts'
-import type {Job, Jobs} from '../jobs.ts'
-import type {Requirement} from '../ledger.ts'
 import {Plan} from '../plan/plan.ts'
-import type {Planner, Series, Task} from '../plan/task.ts'
-import type {Priority} from '../schedule.ts'
+import type {Planner, Task, TaskGroup} from '../plan/task.ts'
+import type {Job, Jobs} from '../scheduling/jobs.ts'
+import type {Requirement} from '../scheduling/ledger.ts'
+import type {Priority} from '../scheduling/schedule.ts'
 import type {Screen} from '../screen/screen.ts'
 import type {SearchState} from '../search-state.ts'
 import {siteName} from '../trace/sites.ts'
@@ -34,18 +34,18 @@ export class StateJobs {
   /** Which second crashes does this recovery add? `isRequired`: its first crash is. */
   wants(recovery: Timeline, isRequired: boolean): 'required' | 'optional' | undefined {
     const {ledger, secondCrashes} = this.#search
-    const isNew = ({required}: Series): boolean =>
+    const isNew = ({required}: TaskGroup): boolean =>
       required.some(({key}) => secondCrashes?.wouldTake(key, recovery) ?? !ledger.has(key))
-    if (!isRequired && !this.#hasRoom) return undefined
-    if (isRequired && this.#plan.of(recovery).series.some(isNew)) return 'required'
-    return this.#hasRoom && this.#plan.hasNewContexts(recovery) ? 'optional' : undefined
+    if (!isRequired && !this.#canKeepRecovery) return undefined
+    if (isRequired && this.#plan.of(recovery).group.some(isNew)) return 'required'
+    return this.#canKeepRecovery && this.#plan.hasNewContexts(recovery) ? 'optional' : undefined
   }
 
   /** Without `isRequired`, it adds no required work, but helps with what other timelines have added. */
   async add(timeline: Timeline, isRequired: boolean): Promise<void> {
     const {ledger, coverage, pairs} = this.#search
-    const {series: all, ofOthers, extent} = this.#plan.of(timeline)
-    const hasOptional = !timeline.origin || this.#hasRoom
+    const {group: all, ofOthers, extent} = this.#plan.of(timeline)
+    const hasOptional = !timeline.origin || this.#canKeepRecovery
     if (timeline.origin && hasOptional) this.#plan.markSeen(timeline)
     const ownSites = new Set(timeline.origin ? [] : all.map(({site}) => siteName(site)))
     for (const [node, disk] of timeline.disks) {
@@ -55,60 +55,66 @@ export class StateJobs {
     }
     if (isRequired) {
       if (!timeline.origin && this.#search.extent !== 'each kind of state') this.#search.extent = extent
-      for (const series of ofOthers)
-        for (const {key} of series.required) ledger.note(key, itemOf(series), {result: 'open', reason: 'other shard'})
-      for (const series of all)
-        for (const [nth, {key}] of series.required.entries())
-          ledger.require(key, {...itemOf(series), isEssential: (nth === 0 && series.isEssential) || undefined})
+      for (const group of ofOthers)
+        for (const {key} of group.required) ledger.note(key, itemOf(group), {result: 'open', reason: 'other shard'})
+      for (const group of all)
+        for (const [nth, {key}] of group.required.entries())
+          ledger.require(key, {...itemOf(group), isEssential: (nth === 0 && group.isEssential) || undefined})
       coverage.expect(all)
       const keys = all.flatMap(({required}) => required.map(({key}) => key))
       if (!timeline.origin) this.#search.keysOfScripts.set(timeline.script, keys)
       else for (const key of keys) this.#search.secondCrashes?.offer(key, timeline)
     }
     const screen = (await this.#screen?.add(timeline)) ? this.#screen : undefined
-    for (const series of all) {
-      const own = series.needsCluster ? undefined : screen
-      this.#addRequired(series, own?.showsWrites ? own : undefined)
-      if (isRequired && own && !own.showsWrites && isSimple(series) && !timeline.origin) this.#addStarts(series, own)
-      if (series.isOfPairs) this.#addPairs(series, series.optional?.() ?? [], own?.showsWrites ? own : undefined)
-      else if (hasOptional && series.optional)
-        for (const one of new Set([own, undefined])) this.#addOptional(series, one)
+    for (const group of all) {
+      const own = group.needsCluster ? undefined : screen
+      this.#addRequired(group, own?.showsWrites ? own : undefined)
+      if (isRequired && own && !own.showsWrites && isSimple(group) && !timeline.origin) this.#addStarts(group, own)
+      if (group.isOfPairs) this.#addPairs(group, group.optional?.() ?? [], own?.showsWrites ? own : undefined)
+      else if (hasOptional && group.optional) for (const one of new Set([own, undefined])) this.#addOptional(group, one)
     }
   }
 
-  get #hasRoom(): boolean {
+  get #canKeepRecovery(): boolean {
     return this.#jobs.recoveries < RECOVERIES_MAX
   }
 
   /** A state goes to the cluster if the lone node has no evidence about it. */
-  #addRequired(series: Series, screen: Screen | undefined): void {
+  #addRequired(group: TaskGroup, screen: Screen | undefined): void {
     const {ledger, budget, options} = this.#search
     const timings = screen ? budget.screens : budget.states
     const jobOf = (task: Task): Job => ({
       key: task.key,
       run: () =>
         timings.time(async () => {
-          const screened = await screen?.run(series, task)
-          return this.#recorded(task.key, series, task, screened ?? (await this.#full.run(series, task, true)))
+          const screened = await screen?.run(group, task)
+          return this.#recorded(task.key, group, task, screened ?? (await this.#full.run(group, task, true)))
         }),
     })
     const priorityOf = ({key}: Task): Priority => {
-      if (series.isEssential) return 'first'
-      if (firstCrashOf(series) || options.record?.hasPassed(key)) return 'later'
-      if (screen) return isSimple(series) ? 'broad' : 'required'
-      return isSimple(series) || series.needsCluster || this.#isCheap ? 'required' : 'later'
+      if (group.isEssential) return 'first'
+      if (firstCrashOf(group) || options.record?.hasPassed(key)) return 'later'
+      if (screen) return isSimple(group) ? 'broad' : 'required'
+      return isSimple(group) || group.needsCluster || this.#isCheap ? 'required' : 'later'
     }
-    const tasks = series.required.filter(({key}) => ledger.has(key))
+    const tasks = group.required.filter(({key}) => ledger.has(key))
     for (const {key} of tasks) this.#search.timingsOf.set(key, timings)
-    const second = series.timeline.origin && this.#search.secondCrashes
+    const second = group.timeline.origin && this.#search.secondCrashes
     function* jobsOf(priority: Priority): Generator<Job> {
       for (const task of tasks)
-        if (priorityOf(task) === priority && (second?.belongsTo(task.key, series.timeline) ?? true)) yield jobOf(task)
+        if (priorityOf(task) === priority && (second?.belongsTo(task.key, group.timeline) ?? true)) yield jobOf(task)
     }
     const isReady = second && (() => second.mayBegin)
     for (const priority of new Set(tasks.map(priorityOf))) {
       const jobs = jobsOf(priority)
-      this.#jobs.add({priority, lane: screen ? 'screen' : 'check', groups: groupsOf(series), series, jobs, isReady})
+      this.#jobs.add({
+        priority,
+        activity: screen ? 'screen' : 'check',
+        categories: categoriesOf(group),
+        group,
+        jobs,
+        isReady,
+      })
     }
   }
 
@@ -116,62 +122,69 @@ export class StateJobs {
    * A node that cannot start is the most common bug, and the cheapest to find. A start says nothing about its data, so
    * it closes no item. If it fails, the cluster checks that state at once.
    */
-  #addStarts(series: Series, screen: Screen): void {
+  #addStarts(group: TaskGroup, screen: Screen): void {
     const {ledger} = this.#search
     const run = async (task: Task): Promise<undefined> => {
-      if (!ledger.isWaiting(task.key) || (await screen.startsAlone(series, task)) !== false) return
+      if (!ledger.isWaiting(task.key) || (await screen.startsAlone(group, task)) !== false) return
       if (!ledger.claim(task.key)) return
-      const ending = this.#recorded(task.key, series, task, await this.#full.run(series, task, true))
+      const ending = this.#recorded(task.key, group, task, await this.#full.run(group, task, true))
       if (ending) ledger.end(task.key, ending)
       if (ending?.result === 'pass') screen.noteNeededPeers(task)
     }
-    const jobs = series.required.map((task): Job => ({key: `start ${task.key}`, run: () => run(task)}))
-    this.#jobs.add({priority: 'broad', lane: 'screen', groups: groupsOf(series), series, jobs, isUnlisted: true})
+    const jobs = group.required.map((task): Job => ({key: `start ${task.key}`, run: () => run(task)}))
+    this.#jobs.add({
+      priority: 'broad',
+      activity: 'screen',
+      categories: categoriesOf(group),
+      group,
+      jobs,
+      isUnlisted: true,
+    })
   }
 
-  #addOptional(series: Series, screen: Screen | undefined): void {
-    const [lane, {record}] = [screen ? 'screen' : 'check', this.#search.options] as const
+  #addOptional(group: TaskGroup, screen: Screen | undefined): void {
+    const activity = screen ? 'screen' : 'check'
+    const {record} = this.#search.options
     const run = async (task: Task): Promise<Ending | undefined> =>
-      this.#recorded(`${lane} ${task.key}`, series, task, await (screen ?? this.#full).run(series, task, false))
+      this.#recorded(`${activity} ${task.key}`, group, task, await (screen ?? this.#full).run(group, task, false))
     function* jobs(isFirstOnly = false): Generator<Job> {
       let first: Task | undefined
-      for (const task of series.optional?.() ?? []) {
+      for (const task of group.optional?.() ?? []) {
         first ??= task
-        if ((screen && !screen.accepts(series)) || (isFirstOnly && task.step !== first.step)) return
-        if (!record?.hasPassed(`${lane} ${task.key}`)) yield {key: task.key, run: () => run(task)}
+        if ((screen && !screen.accepts(group)) || (isFirstOnly && task.step !== first.step)) return
+        if (!record?.hasPassed(`${activity} ${task.key}`)) yield {key: task.key, run: () => run(task)}
       }
     }
-    const source = {priority: 'optional', lane, groups: groupsOf(series), series} as const
+    const source = {priority: 'optional', activity, categories: categoriesOf(group), group} as const
     // Only the runs of a single node are short enough to extend the search for them.
-    const isReady = (): boolean => series.timeline.disks.size === 1 || this.#search.budget.allows('optional')
-    if (hasFirstErrors(series)) this.#jobs.add({...source, jobs: jobs(true), isNew: true, isReady})
+    const isReady = (): boolean => group.timeline.disks.size === 1 || this.#search.budget.allows('optional')
+    if (hasFirstErrors(group)) this.#jobs.add({...source, jobs: jobs(true), isNew: true, isReady})
     this.#jobs.add({...source, jobs: jobs()})
   }
 
   /** Each is tried once: on a lone node, or on the cluster if that has no evidence about it. */
-  #addPairs(series: Series, tasks: Iterable<Task>, screen: Screen | undefined): void {
+  #addPairs(group: TaskGroup, tasks: Iterable<Task>, screen: Screen | undefined): void {
     const {pairs, options} = this.#search
     const run = async (task: Task): Promise<undefined> => {
-      const ending =
-        screen?.accepts(series) === false ? undefined : await (screen ?? this.#full).run(series, task, false)
-      if (screen && !ending) this.#addPairs(series, [task], undefined)
+      const ending = screen?.accepts(group) === false ? undefined : await (screen ?? this.#full).run(group, task, false)
+      if (screen && !ending) this.#addPairs(group, [task], undefined)
       // Without an ending, the power loss has nothing to remove, and leaves what the kill does.
-      else this.#recorded(task.key, series, task, ending ?? {result: 'pass'})
+      else this.#recorded(task.key, group, task, ending ?? {result: 'pass'})
     }
     function* jobs(): Generator<Job> {
       for (const task of tasks) {
-        if ((task.step && pairs.hasTried(task.step, series.fault)) || options.record?.hasPassed(task.key)) continue
+        if ((task.step && pairs.hasTried(task.step, group.fault)) || options.record?.hasPassed(task.key)) continue
         yield {key: task.key, run: () => run(task)}
       }
     }
-    const lane = screen ? 'screen' : 'check'
-    this.#jobs.add({priority: 'optional', lane, groups: groupsOf(series), series, jobs: jobs(), isNew: true})
+    const activity = screen ? 'screen' : 'check'
+    this.#jobs.add({priority: 'optional', activity, categories: categoriesOf(group), group, jobs: jobs(), isNew: true})
   }
 
-  #recorded(key: string, series: Series, {step}: Task, ending: Ending | undefined): Ending | undefined {
+  #recorded(key: string, group: TaskGroup, {step}: Task, ending: Ending | undefined): Ending | undefined {
     const {findings, options, pairs} = this.#search
     const hasVerdict = ending?.result === 'pass' || ending?.result === 'fail'
-    if (step && hasVerdict && isSimple(series) && !series.timeline.origin) pairs.addTried(step, series.fault)
+    if (step && hasVerdict && isSimple(group) && !group.timeline.origin) pairs.addTried(step, group.fault)
     // After a failure, a state may have passed only because its harmful losses were left out.
     if (ending?.result === 'pass' && !findings.hasFailure) options.record?.addPassed(key)
     return ending
@@ -179,21 +192,21 @@ export class StateJobs {
 }
 
 /** A server needs no error for a pass, but those at one operation of each site precede all that is repeated. */
-function hasFirstErrors({kind, required, timeline: {origin, script}}: Series): boolean {
+function hasFirstErrors({kind, required, timeline: {origin, script}}: TaskGroup): boolean {
   return kind === 'error' && required.length === 0 && !origin && script === MAIN_SCRIPT
 }
 
 /** These two cover a site. */
-function isSimple({kind}: Series): boolean {
+function isSimple({kind}: TaskGroup): boolean {
   return kind === 'kill' || kind === 'everything lost'
 }
 
-function itemOf({fault, site, timeline}: Series): Requirement {
+function itemOf({fault, site, timeline}: TaskGroup): Requirement {
   const name = `${siteName(site)}${firstCrashOf({timeline}) ? ' in a recovery' : ''}`
   return {kind: fault === 'error' ? 'error' : 'state', name}
 }
 
 /** All second crashes together get as many turns as one kind of first crash. */
-function groupsOf({kind, site, timeline}: Series): string[] {
+function categoriesOf({kind, site, timeline}: TaskGroup): string[] {
   return [firstCrashOf({timeline}) ? 'second crash' : kind, `at ${siteName(site)}`]
 }

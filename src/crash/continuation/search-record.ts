@@ -10,8 +10,8 @@ import {type CrashCoverage, PROGRESS_FILE} from '../../contracts/crash-search.ts
 import {covers, isOfRestart, withAcceptance} from '../../judge/accepted-findings.ts'
 import {fail, unknown} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
-import {statesWords} from '../coverage-words.ts'
 import type {TitledJudgement} from '../finding/verdict.ts'
+import {statesWords} from '../summary/coverage-words.ts'
 import {addProgress, failureKey, type Progress, type StoredFailure, writeProgress} from './progress-file.ts'
 
 const SAVE_MS = 20_000

@@ -48,7 +48,8 @@ export async function firstHarmful(
   isHarmful: (at: number) => Promise<boolean>,
   oneByOne = 1,
 ): Promise<number> {
-  let [harmless, harmful] = [-1, last]
+  let harmless = -1
+  let harmful = last
   for (let distance = 1; harmful - harmless > 1; distance += distance < oneByOne ? 1 : distance) {
     const at = harmless < 0 ? Math.max(0, last - distance) : (harmless + harmful) >> 1
     if (await isHarmful(at)) harmful = at

@@ -1,14 +1,14 @@
 // Gets the stacks of Python and Node.js for a finding. Their hooks are slow and change the program, so only an extra
 // run of its timeline has them, and nothing else is taken from that run. So it is with Java under the tracer.
 import type {CallStack} from '../../contracts/source-lines.ts'
-import type {FileOperation} from '../../io/node/file-trace/records.ts'
-import {stackOf} from '../../io/node/file-trace/stacks.ts'
 import {isOfInterpreter, lacksJavaFrames} from '../../source-lines/interpreters/callers.ts'
-import type {Budget} from '../budget.ts'
 import type {Finding} from '../finding/findings.ts'
 import type {Step} from '../model/step.ts'
+import type {Budget} from '../scheduling/budget.ts'
 import type {HookedRunLimits, Subject} from '../subject.ts'
 import {cutOf, type Timeline} from '../trace/timeline.ts'
+import type {FileOperation} from '../tracer/records.ts'
+import {stackOf} from '../tracer/stacks.ts'
 import {injectedStep} from './error.ts'
 import {SameCaller} from './same-caller.ts'
 

@@ -102,7 +102,8 @@ export async function investigateReplay(
   {findings, budget}: SearchState,
 ): Promise<Finding> {
   const state = endOf(timeline, injection.node)
-  const [step, repeats] = [injectedStep(state), {tried: 1, failed: 1}]
+  const step = injectedStep(state)
+  const repeats = {tried: 1, failed: 1}
   const seen = {
     state,
     violation: failed.violations[0],

@@ -80,7 +80,8 @@ async function classify(timeline: Timeline, {node, step}: Occurrence, probe: Pro
 async function acknowledgedEarly(state: CrashState, probe: Probe): Promise<Hypothesis | undefined> {
   const {timeline, node} = state
   if (!timeline.printedBy) return undefined
-  const [changes, cut] = [timeline.ownSteps(node).filter(isChange), cutOf(state, node)]
+  const changes = timeline.ownSteps(node).filter(isChange)
+  const cut = cutOf(state, node)
   const control = killAt(timeline, node, changes.findLast(({index}) => index < cut)?.operation.endedMs ?? -Infinity)
   for (const step of changes.filter(({index}) => index >= cut).slice(0, UPDATE_STEPS_MAX)) {
     const later = {...killAt(timeline, node, step.operation.endedMs), atMs: state.atMs}

@@ -28,7 +28,8 @@ export async function explainMappedWrites(kill: CrashState, probe: Probe): Promi
   let sites = [...new Set(pending.map(({step}) => nameOfSite(step)))]
   if (sites.length === 0 || !(await helps(sites))) return undefined
   while (sites.length > 1) {
-    const [earlier, later] = [sites.slice(0, sites.length / 2), sites.slice(sites.length / 2)]
+    const earlier = sites.slice(0, sites.length / 2)
+    const later = sites.slice(sites.length / 2)
     sites = (await helps(earlier)) ? earlier : later
   }
   const mappedWrites = at(sites)

@@ -16,7 +16,9 @@ export async function explainPowerLoss(failure: Failure, experiments: Experiment
   const {state, control, guilty} = await isolate(reduced, probe)
   const {timeline} = state
   const {node, step} = guilty
-  const [disk, cut, site] = [timeline.disk(node), cutOf(state, node), nameOfSite(step)]
+  const disk = timeline.disk(node)
+  const cut = cutOf(state, node)
+  const site = nameOfSite(step)
   const last = node === state.node ? state.step : disk.steps[cut - 1]
   const tested = {state: {...state, node, step: last}, control, lost: {site, isTorn: false}}
   const rename = step.entries.length > 0 ? undefined : renameAfter(disk, step, cut)
@@ -67,7 +69,8 @@ async function explainByKill(
   experiments: Experiments,
 ): Promise<Hypothesis | undefined> {
   const {probe} = experiments
-  const [{timeline}, {node, step}] = [state, guilty]
+  const {timeline} = state
+  const {node, step} = guilty
   const [{violation}] = (await probe(state)).failures
   const emptied = step.entries.length > 0 ? undefined : emptiedBefore(timeline.disk(node), step)
   const kills = [...(emptied ? [killAt(timeline, node, emptied.operation.endedMs)] : []), killBefore(timeline, guilty)]
@@ -119,7 +122,8 @@ async function isolate(
     const kept = new Set(lost.slice(0, count).map(({step}) => step))
     return keeping(state, ({step}) => kept.has(step))
   }
-  let [harmful, harmless] = [0, lost.length]
+  let harmful = 0
+  let harmless = lost.length
   while (harmless - harmful > 1) {
     const count = (harmful + harmless) >> 1
     if (await fails(probe, keepingFirst(count))) harmful = count

@@ -1,11 +1,11 @@
 // Finds the caller of an operation in another run of the same script. Two runs need not make the same operations.
 import type {NodeId} from '../../base/ids.ts'
 import type {NamedFrame} from '../../contracts/source-lines.ts'
-import type {FileOperation} from '../../io/node/file-trace/records.ts'
 import {type Caller, commonFrames} from '../../source-lines/interpreters/frames.ts'
 import type {Step} from '../model/step.ts'
 import type {HookedRun} from '../subject.ts'
 import type {Timeline} from '../trace/timeline.ts'
+import type {FileOperation} from '../tracer/records.ts'
 
 /** So many operations on each side are part of the narrow description. */
 const NEIGHBOURS = 2
@@ -33,7 +33,8 @@ export class SameCaller {
     for (const {operation, wide, narrow} of [...theirs.values()].flat())
       for (const key of [wide, narrow]) (alike.get(key) ?? alike.set(key, []).get(key))?.push(operation)
     for (const node of original.disks.keys()) {
-      const [ours, others] = [describe(original, node, reachedMs), theirs.get(node) ?? []]
+      const ours = describe(original, node, reachedMs)
+      const others = theirs.get(node) ?? []
       const differsAt = ours.findIndex(({call}, at) => call !== others[at]?.call)
       for (const [at, {operation, wide, narrow}] of ours.entries()) {
         const isInStep = differsAt < 0 || at + NEIGHBOURS < differsAt
@@ -71,7 +72,8 @@ export class SameCaller {
 function describe(timeline: Timeline, node: NodeId, untilMs = Infinity): Description[] {
   const steps = timeline.ownSteps(node).filter(({operation}) => operation.endedMs <= untilMs)
   const nameOf = (step: Step | undefined): string => `${step?.site}${step?.operation.isInjected ? ' fails' : ''}`
-  const [before, after] = [previousOnFile(steps), previousOnFile(steps.toReversed())]
+  const before = previousOnFile(steps)
+  const after = previousOnFile(steps.toReversed())
   return steps.map((step, at) => {
     const {operation} = step
     const wide = [nameOf(step), timeline.phaseOf(step), nameOf(before.get(step)), nameOf(after.get(step))].join('\n')

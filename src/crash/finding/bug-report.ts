@@ -31,8 +31,11 @@ export function bugReport(findings: SameLine, {program, known, redact = String, 
   const {shareable, sentence, block, list} = writerWith(redact)
   const [finding] = findings
   const {state, violation, culprit} = finding
-  const [first, losses, code] = [firstCrashOf(state), describeLosses(state), codeLines(codeOf(finding))]
-  const [harm, explanation] = [shareable(describeHarm(finding)), culprit && explanationOf(state, culprit)]
+  const first = firstCrashOf(state)
+  const losses = describeLosses(state)
+  const code = codeLines(codeOf(finding))
+  const harm = shareable(describeHarm(finding))
+  const explanation = culprit && explanationOf(state, culprit)
   const output = violation.traceback ?? violation.output ?? []
   const others = describeOthers(findings)
   const hasCrash = culprit !== undefined || !isCleanStop(state)

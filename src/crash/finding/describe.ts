@@ -46,7 +46,8 @@ export function describeState(state: CrashState, culprit?: Culprit): string {
 /** The operations near the crash and near the guilty one, and the first few that were lost. */
 export function operationsAround(state: CrashState, guilty: Step | undefined, distance: number): OperationAtCrash[] {
   const {steps} = state.timeline.disk(state.node)
-  const [cut, loss] = [cutOf(state, state.node), state.losses.get(state.node)]
+  const cut = cutOf(state, state.node)
+  const loss = state.losses.get(state.node)
   const around = (index: number, reach: number): Step[] => steps.slice(Math.max(0, index - reach), index + reach)
   const half = Math.floor(distance / 2)
   const ofCause = guilty ? [...around(guilty.index, half), guilty] : []
@@ -104,7 +105,8 @@ function describeLoss(step: Step, remainder: Remainder): string {
   if (!isTorn(remainder))
     return `${describeOperation(operation, {brief: true})}${keepsSize ? ' (it reads as zeros)' : ''}`
   const lost = formatCount(operation.length - keptBytes(remainder))
-  const [hasStart, hasEnd] = [from === operation.at, to === operation.at + operation.length]
+  const hasStart = from === operation.at
+  const hasEnd = to === operation.at + operation.length
   const part = gap
     ? `${lost} bytes at ${formatCount(gap.from)}`
     : hasStart || hasEnd

@@ -12,7 +12,7 @@ import {pendingMappedWrites} from '../diagnosis/mapped.ts'
 import {fileSystemsAllowing, type LostStep} from '../model/crash-state.ts'
 import {nameOfSite} from '../model/power-loss.ts'
 import type {Step} from '../model/step.ts'
-import type {Crash, Purpose, Series} from '../plan/task.ts'
+import type {Crash, Purpose, TaskGroup} from '../plan/task.ts'
 import {type Failure, harmKindOf, type Scope, type Subject, symptomOf, type Violation} from '../subject.ts'
 import {areSiblings, siteName} from '../trace/sites.ts'
 import {type CrashState, firstCrashOf} from '../trace/timeline.ts'
@@ -173,7 +173,8 @@ export class Findings {
 
   /** `suspect`: the failure whose diagnosis it is. */
   add(finding: Finding, suspect: Failure = finding): void {
-    const [key, isWarning] = [this.#keyOf(finding), !this.isPossible(finding.state)]
+    const key = this.#keyOf(finding)
+    const isWarning = !this.isPossible(finding.state)
     if (!this.isKnown(finding)) this.#byKey.set(key, finding)
     for (const one of [finding, suspect]) this.#diagnosedHarms.add(harmKindOf(one))
     const cause = this.#causeOf(finding)
@@ -197,13 +198,11 @@ export class Findings {
   }
 
   /** Would this loss only show a known bug again? One that has given a warning is still tried on the real model. */
-  spares({step, isTorn}: LostStep, {isWarning = false}: Partial<Series>): boolean {
+  isKnownToHarm({step, isTorn}: LostStep, {isWarning = false}: Partial<TaskGroup>): boolean {
     if (this.#harmful.length === 0 || step.site === this.#only?.finding?.lost) return false
     if (!isWarning && this.isExhaustive) return false
-    const [site, ofDirectory] = [
-      nameOfSite(step),
-      step.entries.length > 0 && keyOf(culprit('directory-not-synced', step)),
-    ]
+    const site = nameOfSite(step)
+    const ofDirectory = step.entries.length > 0 && keyOf(culprit('directory-not-synced', step))
     // A lab may be testing the sibling.
     const isSame = (other: string): boolean => (this.#only ? other === site : areSiblings(other, site))
     return this.#harmful.some(
@@ -213,30 +212,31 @@ export class Findings {
     )
   }
 
-  /** Records that a series has shown a bug that cannot be left out of its further states. */
-  noteFailure(series: Series): void {
-    this.#duplicates.set(groupOf(series), (this.#duplicates.get(groupOf(series)) ?? 0) + 1)
+  /** Records that a group has shown a bug that cannot be left out of its further states. */
+  noteFailure(group: TaskGroup): void {
+    this.#duplicates.set(siteAndFaultOf(group), (this.#duplicates.get(siteAndFaultOf(group)) ?? 0) + 1)
   }
 
-  /** Returns a test for the series whose further states wait for a diagnosis. */
-  awaitsDiagnosis(): (series: Series) => boolean {
-    const groups = new Set([...this.suspects].flatMap(({series}) => (series ? groupOf(series) : [])))
-    return series => groups.size > 0 && groups.has(groupOf(series))
+  /** Returns a test for the group whose further states wait for a diagnosis. */
+  awaitsDiagnosis(): (group: TaskGroup) => boolean {
+    const groups = new Set([...this.suspects].flatMap(({group}) => (group ? siteAndFaultOf(group) : [])))
+    return group => groups.size > 0 && groups.has(siteAndFaultOf(group))
   }
 
-  showsOnlyKnownBugs(series: Series): boolean {
-    if (this.#only?.finding || (!series.isWarning && this.isExhaustive)) return false
+  showsOnlyKnownBugs(group: TaskGroup): boolean {
+    if (this.#only?.finding || (!group.isWarning && this.isExhaustive)) return false
     const warnings = [...this.#byKey.values()].filter(one => this.whyWarning(one) === 'other file system').length
     return (
-      (series.isWarning && warnings >= WARNINGS_MAX) || (this.#duplicates.get(groupOf(series)) ?? 0) >= DUPLICATES_MAX
+      (group.isWarning && warnings >= WARNINGS_MAX) ||
+      (this.#duplicates.get(siteAndFaultOf(group)) ?? 0) >= DUPLICATES_MAX
     )
   }
 
   /** The workloads that fail wherever the crash is. */
   get skippedWorkloads(): string[] {
     if (this.isExhaustive) return []
-    const waiting = [...this.suspects].flatMap(({violation, series}) =>
-      series?.isWarning ? [] : (violation.workload ?? []),
+    const waiting = [...this.suspects].flatMap(({violation, group}) =>
+      group?.isWarning ? [] : (violation.workload ?? []),
     )
     return [...new Set([...this.#failingWorkloads, ...waiting.filter((name, at) => waiting.indexOf(name) < at)])].sort()
   }
@@ -257,7 +257,8 @@ export class Findings {
   #keyOf(diagnosis: Diagnosed): string {
     const signature = this.#accepted && signatureOf(diagnosis)
     if (signature) return JSON.stringify(signature)
-    const [cause, harm] = [this.#causeOf(diagnosis), harmKindOf(diagnosis)]
+    const cause = this.#causeOf(diagnosis)
+    const harm = harmKindOf(diagnosis)
     const harms = [...(this.#harmsOfCause.get(cause) ?? [])]
     const isFolded = harms.length >= HARMS_MAX.ofCause && !harms.includes(harm)
     // A loss is never left out for other harm.
@@ -298,6 +299,6 @@ function isAfter({timeline, cuts}: CrashState, site: string): boolean {
   return [...cuts].some(([node, cut]) => timeline.ownSteps(node, cut).some(step => nameOfSite(step) === site))
 }
 
-function groupOf({site, fault, timeline, isWarning = false}: Series): string {
+function siteAndFaultOf({site, fault, timeline, isWarning = false}: TaskGroup): string {
   return [siteName(site), fault, timeline.origin !== undefined, isWarning].join('|')
 }

@@ -19,8 +19,10 @@ interface FolderOptions extends Pick<Reported, 'known' | 'redact'> {
 }
 
 export function writeFinding(all: SameLine, dir: string, {known, redact, rerun}: FolderOptions): void {
-  const [[finding], file] = [all, `${basename(dir)}.ts`]
-  const [program, stacks] = [programOf(finding), codeLines(wholeCodeOf(finding))]
+  const [finding] = all
+  const file = `${basename(dir)}.ts`
+  const program = programOf(finding)
+  const stacks = codeLines(wholeCodeOf(finding))
   const files = {
     ...finding.evidence(),
     ...program.files,

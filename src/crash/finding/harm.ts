@@ -26,7 +26,8 @@ function conditionOfFile({state, culprit}: Pick<Finding, 'state' | 'culprit'>): 
   const {kind, path, to} = culprit.step.operation
   const name = (kind !== 'symlink' && to) || path
   const contentOf = (of: typeof state) => [...imageOf(of, state.node).walk()].find(one => one.path === name)?.content
-  const [file, intact] = [contentOf(state), contentOf({...state, losses: new Map()})]
+  const file = contentOf(state)
+  const intact = contentOf({...state, losses: new Map()})
   const condition = (): string | undefined => {
     if (!file) return 'is missing'
     if (!(file instanceof SparseFile)) return undefined

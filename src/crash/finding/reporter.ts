@@ -81,7 +81,9 @@ export class FindingReporter {
 
   /** The lab is written again whenever the search has learnt more about the program. */
   #present(findings: SameLine, {path, files}: Saved): TitledJudgement {
-    const [[finding], original, known] = [findings, this.#original, this.#knownAs(findings)]
+    const [finding] = findings
+    const original = this.#original
+    const known = this.#knownAs(findings)
     const saved = files && isWritten(() => writeLab(finding, path, original)) ? files : undefined
     const whyWarning = this.#findings.whyWarning(finding)
     return verdictOf(findings, {known, original, saved, whyWarning, accepted: this.#options.accepted})

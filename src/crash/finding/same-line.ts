@@ -12,7 +12,8 @@ const INTERRUPTED_UPDATES = ['created-in-place', 'truncated-before-unlink', 'tem
 /** Keeps the order. `resultOf`: findings with different results stay apart, so a warning cannot stand for a failure. */
 export function groupedByLine(findings: readonly Finding[], resultOf: (finding: Finding) => unknown): SameLine[] {
   const keyOf = (finding: Finding, cause: string | undefined = finding.culprit?.cause): unknown => {
-    const [line, same] = [guiltyLineOf(finding), SAME_BUG.find(all => all.some(one => one === cause))]
+    const line = guiltyLineOf(finding)
+    const same = SAME_BUG.find(all => all.some(one => one === cause))
     return line === undefined ? finding : JSON.stringify([line, same ?? cause, resultOf(finding)])
   }
   const keys = new Set(findings.map(finding => keyOf(finding)))

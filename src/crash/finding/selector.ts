@@ -20,7 +20,8 @@ export function selectorOf(finding: Finding, original?: OriginalProgram): CrashS
 
 function selectorOfState(state: CrashState, expected: ExpectedFinding, guilty?: CrashState['step']): CrashSelector {
   const {injected} = state.timeline
-  const [timeline, {node, step = guilty}] = [injected?.source ?? state.timeline, injected ?? state]
+  const timeline = injected?.source ?? state.timeline
+  const {node, step = guilty} = injected ?? state
   if (!step) return {finding: expected}
   const {call, file} = siteOf((guilty ?? step).operation)
   const variant = state.losses.size > 0 ? state.variant : undefined

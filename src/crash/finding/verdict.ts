@@ -45,9 +45,12 @@ export function verdictOf(findings: SameLine, presentation: Presentation): Title
   const {known, original, accepted, saved} = presentation
   const whyWarning = presentation.whyWarning === 'accepted' ? undefined : presentation.whyWarning
   const {state, violation, culprit, repeats, fileSystems} = finding
-  const [first, isEarly] = [firstCrashOf(state), isBeforeFirstAcknowledgement(state)]
+  const first = firstCrashOf(state)
+  const isEarly = isBeforeFirstAcknowledgement(state)
   const hasCrash = culprit !== undefined || !isCleanStop(state)
-  const [harm, code, explanation] = [describeHarm(finding), codeOf(finding), culprit && explanationOf(state, culprit)]
+  const harm = describeHarm(finding)
+  const code = codeOf(finding)
+  const explanation = culprit && explanationOf(state, culprit)
   const lines = [
     ...labelled('first', first && [describeState(first)]),
     ...labelled('trace', hasCrash ? traceLines(state, culprit?.step, DISTANCE.terminal) : []),

@@ -28,7 +28,8 @@ export class Blocks {
   /** What a write depends on, before it is applied. `isDurable` takes the index of a step. */
   needsOf(write: Step, isDurable: (index: number) => boolean): Pick<Step, 'journalPosition' | 'newBlocksFrom'> {
     const {at, length} = write.operation
-    let [journalPosition, newBlocksFrom] = [grows(write) ? write.index : -1, Infinity]
+    let journalPosition = grows(write) ? write.index : -1
+    let newBlocksFrom = Infinity
     for (let page = Math.floor(at / PAGE_BYTES); page * PAGE_BYTES < at + length; page++) {
       const block = this.#blocks.get(page)
       journalPosition = Math.max(journalPosition, block ? addedAt(block, at + length) : write.index)

@@ -100,13 +100,15 @@ function aligned({from, to}: Range, bytes: number): Range {
 }
 
 function overlap(step: Step, range: Range): Range | undefined {
-  const [from, to] = [Math.max(rangeOf(step).from, range.from), Math.min(rangeOf(step).to, range.to)]
+  const from = Math.max(rangeOf(step).from, range.from)
+  const to = Math.min(rangeOf(step).to, range.to)
   return from < to ? {from, to} : undefined
 }
 
 /** The same write of another node or run may be shorter, so an index beyond its end means its last part. */
 function rangeOfPart(step: Step, {unit, index}: ChangePart): Range {
-  const [whole, bytes] = [rangeOf(step), BYTES[unit === 'sector' ? unit : 'page']]
+  const whole = rangeOf(step)
+  const bytes = BYTES[unit === 'sector' ? unit : 'page']
   const from = aligned(whole, bytes).from + Math.min(index, unitsIn(whole, bytes) - 1) * bytes
   return overlap(step, {from, to: from + bytes}) ?? whole
 }

@@ -2,14 +2,8 @@
 import {constants} from 'node:fs'
 import {StringPool} from '../../base/string-pool.ts'
 import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../contracts/power-loss.ts'
-import {
-  type FileOperation,
-  markerRecord,
-  type OperationKind,
-  parseRecords,
-  readOnlyCopy,
-} from '../../io/node/file-trace/records.ts'
 import {isSync, siteName, siteOf} from '../trace/sites.ts'
+import {type FileOperation, markerRecord, type OperationKind, parseRecords, readOnlyCopy} from '../tracer/records.ts'
 import {Durability} from './durability.ts'
 import {type Content, Image, type Inode, isSpecial, ROOT} from './image.ts'
 import type {InodeMap} from './image-files.ts'

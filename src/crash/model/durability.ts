@@ -1,8 +1,8 @@
 // Follows the steps of a history, and records in each what it depends on and which sync makes it durable.
 import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../contracts/power-loss.ts'
 import {committedBy, type SyncedPositions} from '../../io/file-system-rules.ts'
-import type {FileOperation} from '../../io/node/file-trace/records.ts'
 import {isSync} from '../trace/sites.ts'
+import type {FileOperation} from '../tracer/records.ts'
 import {Blocks} from './blocks.ts'
 import type {Image, Inode} from './image.ts'
 import {SparseFile} from './sparse-file.ts'
@@ -211,7 +211,8 @@ export class Durability {
   #commit(synced: SyncedPositions): void {
     const at = this.#steps.length - 1
     for (const fileSystem of FILE_SYSTEM_MODELS) {
-      const [before, upTo] = [this.committedUpTo(Infinity, fileSystem), committedBy(synced, fileSystem)]
+      const before = this.committedUpTo(Infinity, fileSystem)
+      const upTo = committedBy(synced, fileSystem)
       if (upTo <= before) continue
       this.#commits[fileSystem].push({at, upTo})
       const shared = new Map<Step['committedAt'], Step['committedAt']>()
@@ -246,7 +247,8 @@ export class Durability {
   }
 
   #blocksOf(inode: Inode): Blocks {
-    const [changes, initial] = [this.#changesOf(inode), this.#base.get(inode)]
+    const changes = this.#changesOf(inode)
+    const initial = this.#base.get(inode)
     changes.blocks ??= new Blocks(initial instanceof SparseFile ? initial : undefined)
     return changes.blocks
   }

@@ -33,7 +33,8 @@ export function imageAfter(history: DiskHistory, cut: number, loss: Loss): Image
     if (!isWrite(step) || !data) return
     const file = image.file(step.inode)
     const keep = (start: number, end: number): void => {
-      const [from, to] = [Math.max(start, at), Math.min(end, at + length)]
+      const from = Math.max(start, at)
+      const to = Math.min(end, at + length)
       if (from < to) file.write(from, data.subarray(from - at, to - at))
     }
     for (const {from, to} of keptRanges(remainder)) keep(from, to)
@@ -70,7 +71,8 @@ function survivorsAfterLoss(
   const files = new Map<Inode, Survivors>()
   for (const step of steps.slice(0, cut)) {
     if (!changesData(step)) continue
-    const [file, remainder] = [files.get(step.inode), remainderOf(step)]
+    const file = files.get(step.inode)
+    const remainder = remainderOf(step)
     if (remainder) {
       if (file) markKeptParts(file, step, remainder)
       else files.set(step.inode, {sectors: new Map(), journalPosition: -1})

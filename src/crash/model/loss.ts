@@ -54,7 +54,8 @@ export function keptBytes({from, to, gap}: Remainder): number {
 
 /** What is left of a write without these bytes. Its length is kept. Undefined: it has none of them. */
 export function withoutRange(step: Step, lost: Range): Remainder | undefined {
-  const [from, to] = [step.operation.at, step.operation.at + step.operation.length]
+  const from = step.operation.at
+  const to = step.operation.at + step.operation.length
   if (lost.to <= from || lost.from >= to) return undefined
   if (lost.from <= from && lost.to >= to) return grows(step) ? ONLY_LENGTH : NOTHING
   return withGap({from, to, keepsSize: true}, lost)

@@ -28,7 +28,8 @@ export class RestoredFiles {
 
   /** Undefined: the file may have changed. */
   contentsOf(path: string, {dev, ino, ctimeNs, mtimeMs}: BigIntStats): SparseFile | undefined {
-    const [last, file] = [this.#last, this.#last?.files.get(path)]
+    const last = this.#last
+    const file = this.#last?.files.get(path)
     if (last?.dev !== dev || file?.ino !== ino) return undefined
     return ctimeNs < last.endedNs && Math.abs(Number(mtimeMs) - last.mtimeMs) <= 1 ? file.contents : undefined
   }

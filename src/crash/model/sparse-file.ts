@@ -53,7 +53,8 @@ export class SparseFile {
 
   zero(from: number, to: number): void {
     for (const page of pagesWithin(this.#pages, Math.floor(from / PAGE_BYTES), Math.ceil(to / PAGE_BYTES))) {
-      const [start, end] = [Math.max(0, from - page * PAGE_BYTES), Math.min(PAGE_BYTES, to - page * PAGE_BYTES)]
+      const start = Math.max(0, from - page * PAGE_BYTES)
+      const end = Math.min(PAGE_BYTES, to - page * PAGE_BYTES)
       if (end - start === PAGE_BYTES) {
         this.#pages.delete(page)
         this.#owned?.delete(page)

@@ -1,5 +1,5 @@
 import type {FileSystemModel} from '../../contracts/power-loss.ts'
-import type {FileOperation} from '../../io/node/file-trace/records.ts'
+import type {FileOperation} from '../tracer/records.ts'
 import type {Image, Inode} from './image.ts'
 import {PAGE_BYTES} from './sparse-file.ts'
 
@@ -86,7 +86,8 @@ export function applyStep(image: Image, step: Step): void {
 
 /** The number of items that pass the test, all of which precede those that do not. */
 export function partitionPoint<T>(items: readonly T[], test: (item: T) => boolean): number {
-  let [low, high] = [0, items.length]
+  let low = 0
+  let high = items.length
   while (low < high) {
     const middle = (low + high) >>> 1
     if (test(items[middle])) low = middle + 1

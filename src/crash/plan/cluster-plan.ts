@@ -7,10 +7,10 @@ import {canMeetFault, siteOf} from '../trace/sites.ts'
 import {killAfter, killAt, killDuring, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import type {Context} from './contexts.ts'
 import {everythingLost, singleChange} from './crashes.ts'
-import {type Actions, asWarnings, type Distinction, eachKind, seriesAt} from './each-kind.ts'
+import {type Actions, asWarnings, type Distinction, eachKind, groupAt} from './each-kind.ts'
 import {eachPair} from './each-pair.ts'
-import {earliestOf, errorSeries, killsAt} from './injections.ts'
-import type {Planner, PlanOptions, Series, Task} from './task.ts'
+import {earliestOf, errorGroups, killsAt} from './injections.ts'
+import type {Planner, PlanOptions, Task, TaskGroup} from './task.ts'
 
 const LONG_RECOVERY_WRITES_MAX = 1_000
 const HEADER_BYTES_MAX = 32
@@ -25,7 +25,7 @@ export const CLUSTER_PLAN: Planner = {
   plan(timeline, sites, options) {
     const {powerLoss, hasUnsyncedMetadata} = options
     const single = powerLoss === 'all-nodes' && !timeline.origin ? byPlace : undefined
-    const series = [
+    const group = [
       ...atEarlyAcknowledgements(timeline, options),
       ...eachKind(timeline, sites, options, {
         kill: bySuspicion,
@@ -38,17 +38,17 @@ export const CLUSTER_PLAN: Planner = {
       ...sites.flatMap(contexts => onWholeCluster(timeline, contexts, options)),
       ...asWarnings(posix => eachKind(timeline, sites, posix, {}), options),
     ]
-    return {series, extent: 'each kind of state'}
+    return {group, extent: 'each kind of state'}
   },
 }
 
-function onWholeCluster(timeline: Timeline, contexts: readonly Context[], options: PlanOptions): Series[] {
+function onWholeCluster(timeline: Timeline, contexts: readonly Context[], options: PlanOptions): TaskGroup[] {
   const killEach: Actions = at =>
     timeline.disks.size > 1 && canMeetFault(at.step.operation) ? [['', () => killsAt(timeline, at)]] : []
   const ofKind = {needsCluster: true, occurrencesOf: earliestOf}
   return [
-    ...errorSeries(timeline, contexts),
-    ...seriesAt(timeline, contexts, {...ofKind, kind: 'all nodes', fault: 'all-nodes', actions: killEach}),
+    ...errorGroups(timeline, contexts),
+    ...groupAt(timeline, contexts, {...ofKind, kind: 'all nodes', fault: 'all-nodes', actions: killEach}),
     ...(timeline.origin
       ? []
       : [
@@ -60,7 +60,7 @@ function onWholeCluster(timeline: Timeline, contexts: readonly Context[], option
 }
 
 /** A torn tail that recovery keeps does harm only after further writes, so a lone node does not show it. */
-function tornLog(timeline: Timeline, contexts: readonly Context[], options: PlanOptions): Series[] {
+function tornLog(timeline: Timeline, contexts: readonly Context[], options: PlanOptions): TaskGroup[] {
   const {powerLoss, fileSystem} = options
   const actions: Actions = ({node, step}) =>
     isWrite(step) && step.site === logSiteOf(timeline, node)
@@ -73,17 +73,18 @@ function tornLog(timeline: Timeline, contexts: readonly Context[], options: Plan
           ])
       : []
   const distinction = powerLoss === 'all-nodes' ? () => [] : undefined
-  const series = {kind: 'torn log', fault: 'power-loss', needsCluster: true, actions, distinction} as const
-  return powerLoss ? seriesAt(timeline, contexts, series) : []
+  const group = {kind: 'torn log', fault: 'power-loss', needsCluster: true, actions, distinction} as const
+  return powerLoss ? groupAt(timeline, contexts, group) : []
 }
 
 /**
  * A kill between the header of a record and its body leaves such a tail too. Where the log is not known, any file that
  * is written like that may be it.
  */
-function headerAlone(timeline: Timeline, contexts: readonly Context[]): Series[] {
+function headerAlone(timeline: Timeline, contexts: readonly Context[]): TaskGroup[] {
   const isHeader = ({node, step}: Occurrence): boolean => {
-    const [next, {at, length}] = [timeline.disk(node).steps.at(step.index + 1), step.operation]
+    const next = timeline.disk(node).steps.at(step.index + 1)
+    const {at, length} = step.operation
     if (!next || !isWrite(step) || length > HEADER_BYTES_MAX || step.operation.isMapped) return false
     const isContinued = isWrite(next) && next.inode === step.inode && next.operation.at === at + length
     return isContinued && step.site === (logSiteOf(timeline, node) ?? step.site)
@@ -94,11 +95,11 @@ function headerAlone(timeline: Timeline, contexts: readonly Context[]): Series[]
   })
   const actions: Actions = at => [['', () => ({kill: killAfter(timeline, at)})]]
   const distinction: Distinction = ({place}) => [place]
-  return seriesAt(timeline, own, {kind: 'header alone', fault: 'kill', needsCluster: true, actions, distinction})
+  return groupAt(timeline, own, {kind: 'header alone', fault: 'kill', needsCluster: true, actions, distinction})
 }
 
 /** The files that a crash leaves behind may matter only when the same operation comes again. */
-function longRecovery(timeline: Timeline, contexts: readonly Context[]): Series[] {
+function longRecovery(timeline: Timeline, contexts: readonly Context[]): TaskGroup[] {
   const actions: Actions = at => {
     const action = () => {
       const before = timeline.acknowledgements().filter(({atMs}) => atMs <= at.step.operation.endedMs)
@@ -107,11 +108,11 @@ function longRecovery(timeline: Timeline, contexts: readonly Context[]): Series[
     return at.step.entries.length > 0 ? [['', action]] : []
   }
   const withRecords = contexts.filter(one => one.hasRecords)
-  return seriesAt(timeline, withRecords, {kind: 'long recovery', fault: 'kill', needsCluster: true, actions})
+  return groupAt(timeline, withRecords, {kind: 'long recovery', fault: 'kill', needsCluster: true, actions})
 }
 
 /** Crashes right after an acknowledgement that came too early: the first in each phase, and then the others. */
-function atEarlyAcknowledgements(timeline: Timeline, options: PlanOptions): Series[] {
+function atEarlyAcknowledgements(timeline: Timeline, options: PlanOptions): TaskGroup[] {
   const early = timeline.origin ? [] : earlyAcknowledgements(timeline, options.replicas)
   return (options.powerLoss === 'all-nodes' ? ['written', 'synced'] : ['written']).flatMap(before => {
     const [kind, fault] = before === 'written' ? (['acknowledged-before-write', 'kill'] as const) : NOT_SYNCED

@@ -6,8 +6,8 @@ import {everythingLost} from './crashes.ts'
 import {asWarnings, type Distinction, eachKind} from './each-kind.ts'
 import {eachPair} from './each-pair.ts'
 import {allRequired, everyState} from './every-state.ts'
-import {errorSeries, errorsAt} from './injections.ts'
-import type {Planner, PlanOptions, Series, Task, TimelinePlan} from './task.ts'
+import {errorGroups, errorsAt} from './injections.ts'
+import type {Planner, PlanOptions, Task, TaskGroup, TimelinePlan} from './task.ts'
 
 /** A trace with more states is long. */
 const STATES_MAX = 3_000
@@ -29,9 +29,9 @@ export const ADAPTER_PLAN: Planner = {
   plan(timeline, sites, options) {
     if (timeline.origin || timeline.script === MAIN_SCRIPT) return COMMAND_PLAN.plan(timeline, sites, options)
     // A long script repeats the main one, except at its rolls, flushes and merges.
-    const {series, extent} = ofRecovery(timeline, sites, options)
+    const {group, extent} = ofRecovery(timeline, sites, options)
     const pairs = eachPair(timeline, sites, options, 'required')
-    return {series: [...atAcknowledgements(timeline, options), ...pairs, ...series], extent}
+    return {group: [...atAcknowledgements(timeline, options), ...pairs, ...group], extent}
   },
 }
 
@@ -39,19 +39,19 @@ function ofRun(timeline: Timeline, sites: readonly Context[][], options: PlanOpt
   const all = everyState(timeline, options)
   const warnings = asWarnings(posix => everyState(timeline, posix), options)
   const small = allRequired(all, STATES_MAX)
-  if (small) return {series: [...small, ...everyError(timeline), ...warnings], extent: 'every state'}
-  const isOfWholeDisk = ({kind}: Series): boolean => kind === 'kill' || kind === 'everything lost'
+  if (small) return {group: [...small, ...everyError(timeline), ...warnings], extent: 'every state'}
+  const isOfWholeDisk = ({kind}: TaskGroup): boolean => kind === 'kill' || kind === 'everything lost'
   const ofWholeDisks = allRequired(all.filter(isOfWholeDisk), STATES_MAX)
   const whole = ofWholeDisks ? undefined : byContext
   const kinds = {kill: whole, 'everything lost': whole, 'one change lost': byContext, 'one change kept': byContext}
-  const series = [
+  const group = [
     ...(ofWholeDisks ?? [...atAcknowledgements(timeline, options), ...eachPair(timeline, sites, options, 'required')]),
     ...eachKind(timeline, sites, options, {...kinds, isThorough: true}).map(one => ({...one, optional: undefined})),
-    ...sites.flatMap(contexts => errorSeries(timeline, contexts, ({neighbours}) => neighbours.slice(0, 2))),
+    ...sites.flatMap(contexts => errorGroups(timeline, contexts, ({neighbours}) => neighbours.slice(0, 2))),
     ...all.filter(one => !ofWholeDisks || !isOfWholeDisk(one)),
     ...warnings,
   ]
-  return {series, extent: 'each kind of state'}
+  return {group, extent: 'each kind of state'}
 }
 
 /** Most recoveries repeat each other, so they count as one long trace. */
@@ -62,29 +62,29 @@ function ofRecovery(timeline: Timeline, sites: readonly Context[][], options: Pl
     'one change lost': byPlace,
     'one change kept': byPlace,
   }
-  const series = [
+  const group = [
     ...eachKind(timeline, sites, options, {...kinds, isThorough: true}),
-    ...sites.flatMap(contexts => errorSeries(timeline, contexts, () => [])),
+    ...sites.flatMap(contexts => errorGroups(timeline, contexts, () => [])),
     ...asWarnings(posix => eachKind(timeline, sites, posix, {}), options),
   ]
-  return {series, extent: 'each kind of state'}
+  return {group, extent: 'each kind of state'}
 }
 
-function everyError(timeline: Timeline): Series[] {
-  const bySite = new Map<string, Series & {required: Task[]}>()
+function everyError(timeline: Timeline): TaskGroup[] {
+  const bySite = new Map<string, TaskGroup & {required: Task[]}>()
   for (const node of timeline.disks.keys())
     for (const step of timeline.ownSteps(node))
       for (const injection of errorsAt(timeline, {node, step})) {
         const site = siteOf(step.operation)
-        const series = bySite.get(step.site) ?? {kind: 'error', site, fault: 'error', timeline, required: []}
-        bySite.set(step.site, series)
-        series.required.push({key: ['error', step.site, series.required.length].join('|'), action: () => injection})
+        const group = bySite.get(step.site) ?? {kind: 'error', site, fault: 'error', timeline, required: []}
+        bySite.set(step.site, group)
+        group.required.push({key: ['error', step.site, group.required.length].join('|'), action: () => injection})
       }
   return [...bySite.values()]
 }
 
 /** Any of them may be early. Those between the same two sites are of one kind, and its first and last are tried. */
-function atAcknowledgements(timeline: Timeline, options: PlanOptions): Series[] {
+function atAcknowledgements(timeline: Timeline, options: PlanOptions): TaskGroup[] {
   const [[node, disk]] = timeline.disks
   const kinds = new Map<string, [first: number, last: number]>()
   for (const {atMs} of timeline.acknowledgements()) {

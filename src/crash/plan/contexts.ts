@@ -206,7 +206,8 @@ function ordered(candidates: readonly Candidate[]): Candidate[] {
   })
   const result: Candidate[] = []
   while (left.length > 0 && result.length < CONTEXTS_MAX) {
-    let [best, lowest] = [0, Infinity]
+    let best = 0
+    let lowest = Infinity
     for (let at = 0; at < left.length; at++) {
       let cost = left[at].candidate.hasRecords ? 0 : 0.5
       for (const feature of left[at].features) cost += feature.cost

@@ -8,7 +8,7 @@ import {killAfter, killDuring, type Occurrence, type Timeline} from '../trace/ti
 import type {Context} from './contexts.ts'
 import {everythingLost, lastMoment, momentAfter, singleChange} from './crashes.ts'
 import {STATE_KINDS, type StateKind} from './every-state.ts'
-import type {Action, PlanOptions, Series, Task} from './task.ts'
+import type {Action, PlanOptions, Task, TaskGroup} from './task.ts'
 
 /** Which operations of a site count as different. One context with each result is required. Undefined: none is. */
 export type Distinction = ((context: Context) => unknown[]) | undefined
@@ -26,10 +26,10 @@ export function eachKind(
   sites: readonly Context[][],
   options: PlanOptions,
   distinctions: Partial<Distinctions>,
-): Series[] {
+): TaskGroup[] {
   return (options.powerLoss ? STATE_KINDS : STATE_KINDS.slice(0, 1)).flatMap(kind =>
     sites.flatMap(contexts =>
-      seriesAt(timeline, contexts, {
+      groupAt(timeline, contexts, {
         kind,
         fault: kind === 'kill' ? kind : 'power-loss',
         model: options.fileSystem,
@@ -41,7 +41,7 @@ export function eachKind(
   )
 }
 
-interface SeriesOptions extends Pick<Series, 'kind' | 'fault' | 'needsCluster'> {
+interface GroupOptions extends Pick<TaskGroup, 'kind' | 'fault' | 'needsCluster'> {
   actions: Actions
   distinction?: Distinction
   isThorough?: boolean
@@ -50,15 +50,15 @@ interface SeriesOptions extends Pick<Series, 'kind' | 'fault' | 'needsCluster'> 
   occurrencesOf?(context: Context): Occurrence[]
 }
 
-/** A series for the site of these contexts, if it has a task there. */
-export function seriesAt(timeline: Timeline, contexts: readonly Context[], options: SeriesOptions): Series[] {
-  const {actions, distinction, isThorough = false, model, occurrencesOf = one => one.occurrences, ...series} = options
+/** A group for the site of these contexts, if it has a task there. */
+export function groupAt(timeline: Timeline, contexts: readonly Context[], options: GroupOptions): TaskGroup[] {
+  const {actions, distinction, isThorough = false, model, occurrencesOf = one => one.occurrences, ...group} = options
   const own = contexts.filter(one => actions(occurrencesOf(one)[0], false).length > 0)
   if (own.length === 0) return []
   const {step} = own[0].occurrences[0]
   const tasksAt = (context: Context, at: Occurrence, id: unknown[], inFull: boolean): Task[] =>
     actions(at, inFull).map(([name, action]) => ({
-      key: [series.kind, model, step.site, timeline.origin !== undefined, name, ...id].join('|'),
+      key: [group.kind, model, step.site, timeline.origin !== undefined, name, ...id].join('|'),
       action,
       suspicion: context.suspicion,
       step: at.step,
@@ -76,7 +76,7 @@ export function seriesAt(timeline: Timeline, contexts: readonly Context[], optio
         if (at) yield* tasksAt(context, at, [nth, context.key, context.hasRecords && timeline.script], true)
       }
   }
-  return [{...series, site: siteOf(step.operation), timeline, required: [...required.values()], optional}]
+  return [{...group, site: siteOf(step.operation), timeline, required: [...required.values()], optional}]
 }
 
 /** A change is lost when the most depends on it, and kept when the least before it is durable. */
@@ -113,9 +113,9 @@ function sampleOfChanges(step: Step, fileSystem: FileSystemModel, hasEnds: boole
 }
 
 /** The states that only POSIX allows, as one kind of optional work. */
-export function asWarnings(plan: (options: PlanOptions) => Series[], options: PlanOptions): Series[] {
+export function asWarnings(plan: (options: PlanOptions) => TaskGroup[], options: PlanOptions): TaskGroup[] {
   if (options.fileSystem === 'posix') return []
   return plan({...options, fileSystem: 'posix'})
     .filter(({fault}) => fault === 'power-loss')
-    .map(series => ({...series, kind: 'warning', isWarning: true, required: []}))
+    .map(group => ({...group, kind: 'warning', isWarning: true, required: []}))
 }

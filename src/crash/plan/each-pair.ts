@@ -5,25 +5,26 @@ import {siteOf} from '../trace/sites.ts'
 import {killAfter, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import type {Context} from './contexts.ts'
 import {everythingLost, momentAfter} from './crashes.ts'
-import type {PlanOptions, Series, Task} from './task.ts'
+import type {PlanOptions, Task, TaskGroup} from './task.ts'
 
 /** Further pairs of one site in one trace are optional. */
 const REQUIRED_MAX = 32
 
-/** `sites`: the contexts of each site. A recovery has no such series. */
+/** `sites`: the contexts of each site. A recovery has no such group. */
 export function eachPair(
   timeline: Timeline,
   sites: readonly Context[][],
   options: PlanOptions,
   need: 'required' | 'optional',
-): Series[] {
+): TaskGroup[] {
   if (timeline.origin) return []
-  const [bySite, requiredMax] = [occurrencesOfPairs(timeline), need === 'required' ? REQUIRED_MAX : 0]
+  const bySite = occurrencesOfPairs(timeline)
+  const requiredMax = need === 'required' ? REQUIRED_MAX : 0
   const kinds = options.powerLoss ? (['kill', 'everything lost'] as const) : (['kill'] as const)
   return sites.flatMap(contexts => {
     const {step} = contexts[0].occurrences[0]
     const pairs = [...(bySite.get(step.site) ?? [])].map(([pair, all]) => [pair, chosen(pair, all, contexts)] as const)
-    return (pairs.length > 0 ? kinds : []).map((kind): Series => {
+    return (pairs.length > 0 ? kinds : []).map((kind): TaskGroup => {
       const tasks = pairs.map(
         ([pair, at]): Task => ({
           key: [kind, options.fileSystem, pair].join('|'),

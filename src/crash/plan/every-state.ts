@@ -7,7 +7,7 @@ import {isWrite, type Step} from '../model/step.ts'
 import {siteOf} from '../trace/sites.ts'
 import {type CrashState, cutOf, killAt, killDuring, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import {everythingLost, singleChange} from './crashes.ts'
-import type {PlanOptions, Series, Task} from './task.ts'
+import type {PlanOptions, Task, TaskGroup} from './task.ts'
 
 export const STATE_KINDS = ['kill', 'everything lost', 'one change lost', 'one change kept'] as const
 export type StateKind = (typeof STATE_KINDS)[number]
@@ -21,8 +21,8 @@ interface CrashPoint extends Occurrence {
   isDuring?: true
 }
 
-/** One series for each site and kind, with all its states as optional tasks. */
-export function everyState(timeline: Timeline, options: PlanOptions): Series[] {
+/** One group for each site and kind, with all its states as optional tasks. */
+export function everyState(timeline: Timeline, options: PlanOptions): TaskGroup[] {
   const bySite = new Map<string, CrashPoint[]>()
   for (const point of crashPointsOf(timeline))
     if (!bySite.get(point.step.site)?.push(point)) bySite.set(point.step.site, [point])
@@ -40,17 +40,17 @@ export function everyState(timeline: Timeline, options: PlanOptions): Series[] {
   )
 }
 
-/** The same series with all their tasks required. Undefined: there are more than `most`. */
-export function allRequired(all: readonly Series[], most: number): Series[] | undefined {
+/** The same group with all their tasks required. Undefined: there are more than `most`. */
+export function allRequired(all: readonly TaskGroup[], most: number): TaskGroup[] | undefined {
   let left = most
-  const result: Series[] = []
-  for (const series of all) {
+  const result: TaskGroup[] = []
+  for (const group of all) {
     const required: Task[] = []
-    for (const task of series.optional?.() ?? []) {
+    for (const task of group.optional?.() ?? []) {
       if (left-- === 0) return undefined
       required.push(task)
     }
-    result.push({...series, required, optional: undefined})
+    result.push({...group, required, optional: undefined})
   }
   return result
 }

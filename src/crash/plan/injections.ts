@@ -1,13 +1,13 @@
 // Crash states that no trace contains: the program runs again, with a fault at one site.
 import {constants} from 'node:os'
-import type {FaultRule} from '../../io/node/file-trace/control.ts'
-import type {FileOperation} from '../../io/node/file-trace/records.ts'
 import {grows, isChange, type Step} from '../model/disk-history.ts'
 import {canMeetFault, isSync, pathMatcher, siteOf} from '../trace/sites.ts'
 import {endOf, type Injection, killAfter, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import type {FaultRule} from '../tracer/control.ts'
+import type {FileOperation} from '../tracer/records.ts'
 import type {Context} from './contexts.ts'
-import {type Actions, type Distinction, seriesAt} from './each-kind.ts'
-import type {Crash, PlanOptions, Series} from './task.ts'
+import {type Actions, type Distinction, groupAt} from './each-kind.ts'
+import type {Crash, PlanOptions, TaskGroup} from './task.ts'
 
 const {EIO, ENOSPC} = constants.errno
 const NEED_SPACE = ['create', 'mkdir', 'allocate', 'mknod', 'bind', 'setxattr']
@@ -32,10 +32,10 @@ function errorsFor(step: Step): Action[] {
 }
 
 /** The errors at the site of these contexts. */
-export function errorSeries(timeline: Timeline, contexts: readonly Context[], distinction?: Distinction): Series[] {
+export function errorGroups(timeline: Timeline, contexts: readonly Context[], distinction?: Distinction): TaskGroup[] {
   const actions: Actions = at => errorsFor(at.step).map((_, nth) => [`${nth}`, () => errorsAt(timeline, at)[nth]])
-  const series = {kind: 'error', fault: 'error', needsCluster: true, occurrencesOf: earliestOf} as const
-  return seriesAt(timeline, contexts, {...series, actions, distinction})
+  const group = {kind: 'error', fault: 'error', needsCluster: true, occurrencesOf: earliestOf} as const
+  return groupAt(timeline, contexts, {...group, actions, distinction})
 }
 
 /** The earliest occurrence needs the shortest run, and a new run is the most likely to have it. */
@@ -85,10 +85,8 @@ export function hasHitOtherCall(replay: Timeline, injection: Injection): boolean
   const step = replay.ownSteps(node).find(({operation}) => operation.isInjected)
   if (step?.operation.kind !== injection.step.operation.kind) return false
   const hit = {...injection, step}
-  const [planned, actual] = [
-    countedBefore(source, injection, rule.pattern ?? ''),
-    countedBefore(replay, hit, rule.pattern ?? ''),
-  ]
+  const planned = countedBefore(source, injection, rule.pattern ?? '')
+  const actual = countedBefore(replay, hit, rule.pattern ?? '')
   const failures = (calls: FileOperation[]): number => calls.filter(({error}) => error !== 0).length
   if (failures(planned) !== failures(actual)) return true
   return failures(planned) > 0 && nameChangesBefore(replay, hit) < nameChangesBefore(source, injection)

@@ -5,8 +5,8 @@ import type {CrashCoverage, CrashSelector} from '../../contracts/crash-search.ts
 import {matchesSite, siteName} from '../trace/sites.ts'
 import {firstCrashOf, type Timeline} from '../trace/timeline.ts'
 import {CONTEXTS_MAX, type Context, contextsOf} from './contexts.ts'
-import {regressionSeries} from './regression.ts'
-import type {Cell, Planner, PlanOptions, Series, TimelinePlan} from './task.ts'
+import {regressionGroups} from './regression.ts'
+import type {Cell, Planner, PlanOptions, TaskGroup, TimelinePlan} from './task.ts'
 
 export interface Selection {
   only?: CrashSelector
@@ -16,8 +16,8 @@ export interface Selection {
 }
 
 export interface Planned extends TimelinePlan {
-  /** The series of other shards. */
-  ofOthers: Series[]
+  /** The group of other shards. */
+  ofOthers: TaskGroup[]
   contexts: Context[][]
 }
 
@@ -41,9 +41,9 @@ export class Plan {
 
   /** Would second crashes in this recovery be unlike those that are planned? */
   hasNewContexts(recovery: Timeline): boolean {
-    const {series, contexts} = this.of(recovery)
+    const {group, contexts} = this.of(recovery)
     return (
-      series.some(one => one.optional) &&
+      group.some(one => one.optional) &&
       contexts.some(all => {
         const seen = this.#seen.get(siteOfContexts(all)) ?? new Set()
         return seen.size < CONTEXTS_MAX && all.some(({key}) => !seen.has(key))
@@ -66,18 +66,18 @@ export class Plan {
     const contexts = [...contextsOf(timeline, fileSystem).values()]
       .map(all => (isSecond || only?.finding ? all : inPhase(all, only?.during)))
       .sort((a, b) => isUsual(a) - isUsual(b) || occurrencesIn(a) - occurrencesIn(b))
-    const {series: all, extent} = this.#planner.plan(timeline, contexts, this.#options)
-    let series = all
+    const {group: all, extent} = this.#planner.plan(timeline, contexts, this.#options)
+    let group = all
     if (only?.finding) {
       const scope = {isWhole: this.#planner.isCheap, hasOptional: forMs !== undefined}
-      series = regressionSeries(timeline, all, only, {...this.#options, ...scope})
+      group = regressionGroups(timeline, all, only, {...this.#options, ...scope})
     }
     // A selector names the first crash. Any second crash may follow it.
-    else if (only) series = isSecond ? all.map(one => ({...one, required: []})) : selected(all, only)
+    else if (only) group = isSecond ? all.map(one => ({...one, required: []})) : selected(all, only)
     // Only the shard of a crash sees its recovery.
-    const isOwn = ({site}: Series): boolean =>
+    const isOwn = ({site}: TaskGroup): boolean =>
       !shard || isSecond || crc32(utf8(siteName(site))) % shard.count === shard.index - 1
-    return {series: series.filter(isOwn), ofOthers: series.filter(one => !isOwn(one)), extent, contexts}
+    return {group: group.filter(isOwn), ofOthers: group.filter(one => !isOwn(one)), extent, contexts}
   }
 }
 
@@ -95,14 +95,14 @@ function inPhase(contexts: Context[], phase: string | undefined): Context[] {
 }
 
 /** A fault that the selector names is required, even if it is optional otherwise. */
-function selected(all: readonly Series[], selector: CrashSelector): Series[] {
+function selected(all: readonly TaskGroup[], selector: CrashSelector): TaskGroup[] {
   const selects = ({site, fault}: Cell): boolean => matchesSite(selector, site) && (selector.fault ?? fault) === fault
   const own = all.filter(selects)
   const sites = new Set(own.flatMap(({site, required}) => (required.length > 0 ? siteName(site) : [])))
-  return own.map(series => {
-    if (!selector.fault || series.isWarning || sites.has(siteName(series.site))) return series
-    const [first] = series.optional?.() ?? []
-    if (first) sites.add(siteName(series.site))
-    return first ? {...series, required: [first]} : series
+  return own.map(group => {
+    if (!selector.fault || group.isWarning || sites.has(siteName(group.site))) return group
+    const [first] = group.optional?.() ?? []
+    if (first) sites.add(siteName(group.site))
+    return first ? {...group, required: [first]} : group
   })
 }

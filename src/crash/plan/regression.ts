@@ -7,7 +7,7 @@ import {filesOf, matchesSite, siteName, siteOf} from '../trace/sites.ts'
 import {firstCrashOf, killAfter, MAIN_SCRIPT, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import {lastMoment, powerLossAt} from './crashes.ts'
 import {errorsAt, killsAt} from './injections.ts'
-import type {Action, PlanOptions, Series, Task} from './task.ts'
+import type {Action, PlanOptions, Task, TaskGroup} from './task.ts'
 
 /** How many tasks repeat the crash of the finding. A new run may miss an occurrence, so fewer replays are required. */
 const SAME_CRASH = {tasks: 8, requiredReplays: 2}
@@ -42,13 +42,13 @@ interface RegressionOptions extends PlanOptions {
   hasOptional: boolean
 }
 
-/** `planned`: the series of a search without a selector. */
-export function regressionSeries(
+/** `planned`: the group of a search without a selector. */
+export function regressionGroups(
   timeline: Timeline,
-  planned: readonly Series[],
+  planned: readonly TaskGroup[],
   selector: CrashSelector,
   options: RegressionOptions,
-): Series[] {
+): TaskGroup[] {
   const {file, finding} = selector
   const {after, original} = finding ?? {}
   const isSecond = firstCrashOf({timeline}) !== undefined
@@ -56,7 +56,7 @@ export function regressionSeries(
   const canHaveIt = isSecond === (after?.fault !== undefined)
   const onFile = sitesOnFile(timeline, file)
   const isNew = (site: string): boolean => !timeline.origin && original?.sites.includes(site) === false
-  const isWanted = ({site, isEssential}: Series): boolean =>
+  const isWanted = ({site, isEssential}: TaskGroup): boolean =>
     options.isWhole || isEssential || ((canHaveIt || !isSecond) && onFile.has(siteName(site))) || isNew(siteName(site))
   const others = planned
     .filter(one => !one.isWarning && isWanted(one))
@@ -66,8 +66,8 @@ export function regressionSeries(
   return [...firstCrashes, ...(own ? [{...own, isOwnCrash: true}] : []), ...similar, ...others]
 }
 
-/** Does a pass in this series say something about the bug? */
-export function isEvidenceFor({file, finding}: CrashSelector, {timeline, site}: Series): boolean {
+/** Does a pass in this group say something about the bug? */
+export function isEvidenceFor({file, finding}: CrashSelector, {timeline, site}: TaskGroup): boolean {
   const isSecond = firstCrashOf({timeline}) !== undefined
   if (file === undefined) return true
   return (isSecond || finding?.after?.fault === undefined) && sitesOnFile(timeline, file).has(siteName(site))
@@ -78,13 +78,14 @@ function sitesOnFile(timeline: Timeline, file: string | undefined): Set<string> 
   return new Set(allOf(timeline).flatMap(one => (concerns(one) ? one.step.site : [])))
 }
 
-function sameCrash(timeline: Timeline, selector: CrashSelector, options: RegressionOptions): Series[] {
+function sameCrash(timeline: Timeline, selector: CrashSelector, options: RegressionOptions): TaskGroup[] {
   const {fault = 'kill', finding} = selector
   const selected = occurrencesOf(timeline, selector)
   if (selected.length === 0) return []
   const at = (site: string): Occurrence[] => allOf(timeline).filter(({step}) => nameOfSite(step) === site)
-  const series = (name: string, all: Occurrence[], actions: (one: Occurrence) => Action[]): Series[] => {
-    const [kind, site] = [`the same ${name}`, siteOf(selected[0].step.operation)]
+  const group = (name: string, all: Occurrence[], actions: (one: Occurrence) => Action[]): TaskGroup[] => {
+    const kind = `the same ${name}`
+    const site = siteOf(selected[0].step.operation)
     // Each first crash has a recovery of its own.
     const run = [timeline.script, timeline.origin?.step?.site, timeline.origin?.variant?.loses]
     const tasks = mostSimilar(timeline, all, selector)
@@ -98,18 +99,19 @@ function sameCrash(timeline: Timeline, selector: CrashSelector, options: Regress
     return tasks.length > 0 ? [{kind, site, fault, timeline, required, optional, isEssential: true}] : []
   }
   const moments = finding?.crashAt ? at(finding.crashAt) : selected
-  if (fault === 'error') return series('error', moments, one => errorsAt(timeline, one))
-  if (fault === 'all-nodes') return series('kill of each node', moments, one => [killsAt(timeline, one)])
+  if (fault === 'error') return group('error', moments, one => errorsAt(timeline, one))
+  if (fault === 'all-nodes') return group('kill of each node', moments, one => [killsAt(timeline, one)])
   if (fault === 'kill')
-    return series('kill', moments, one => [{kill: killAfter(timeline, one), writes: finding?.writes}])
-  const [variants, onAllNodes] = [variantsOf(finding, options), options.powerLoss === 'all-nodes']
+    return group('kill', moments, one => [{kill: killAfter(timeline, one), writes: finding?.writes}])
+  const variants = variantsOf(finding, options)
+  const onAllNodes = options.powerLoss === 'all-nodes'
   const lasting = variants.filter(variant => !isTear(variant))
   return [
-    ...series('power loss', moments, one =>
+    ...group('power loss', moments, one =>
       // Only the node of the site is in the middle of a write.
       variants.map(variant => ({...powerLossAt(timeline, one, variant), onAllNodes: onAllNodes && !isTear(variant)})),
     ),
-    ...series('loss at the last moment', finding?.lost ? at(finding.lost) : [], one =>
+    ...group('loss at the last moment', finding?.lost ? at(finding.lost) : [], one =>
       lasting.map(variant => ({kill: lastMoment(timeline, one, options.fileSystem), variant, onAllNodes})),
     ),
   ]
@@ -129,7 +131,8 @@ function mostSimilar(timeline: Timeline, all: Occurrence[], {during, finding}: C
   const firstRecordMs = timeline.acknowledgements()[0]?.atMs ?? 0
   const groups = new Map<string, {distance: number; members: Occurrence[]}>()
   for (const one of all) {
-    const [between, phase] = [neighboursOf(timeline, one), timeline.phaseOf(one.step)]
+    const between = neighboursOf(timeline, one)
+    const phase = timeline.phaseOf(one.step)
     const isWithoutRecords = finding?.harm === 'loss' && one.step.operation.endedMs < firstRecordMs
     const differences = between.filter((site, side) => site !== finding?.between?.[side]).length
     const distance = 2 * differences + Number(!isDuring(phase, during)) + Number(isWithoutRecords)

@@ -56,14 +56,14 @@ export interface Cell {
 }
 
 /** One kind of crash at one site of a timeline. */
-export interface Series extends Cell {
+export interface TaskGroup extends Cell {
   kind: string
   timeline: Timeline
   /** The tasks that a pass needs. */
   required: readonly Task[]
   /** Those that follow as time allows. */
   optional?(): Iterable<Task>
-  /** It precedes all other series, and no flag lets its first task stay open. */
+  /** It precedes all other group, and no flag lets its first task stay open. */
   isEssential?: boolean
   /** In a regression test: its first task is the crash that has failed. */
   isOwnCrash?: boolean
@@ -71,19 +71,19 @@ export interface Series extends Cell {
   needsCluster?: boolean
   /** Its states need a weaker file system than that of the run, so they can give only a warning. */
   isWarning?: boolean
-  /** It has one task for each call path of its site. The optional ones precede those of other series. */
+  /** It has one task for each call path of its site. The optional ones precede those of other group. */
   isOfPairs?: true
 }
 
 /** What a check belongs to. */
 export interface Purpose {
-  series?: Series
+  group?: TaskGroup
   /** That of its item in the ledger. Absent: it is optional. */
   key?: string
 }
 
 export interface TimelinePlan {
-  series: Series[]
+  group: TaskGroup[]
   extent: NonNullable<CrashCoverage['extent']>
 }
 
@@ -97,10 +97,10 @@ export interface Planner {
   advice: string
 }
 
-/** `spares`: the operations that survive. A power loss that can remove nothing leaves the state of the kill. */
-export function stateOf({kill, variant, onAllNodes}: Crash, spares: (lost: LostStep) => boolean): CrashState {
-  if (!variant) return keeping(kill, spares)
+/** `isKnownToHarm`: the operations that survive. A power loss that can remove nothing leaves the state of the kill. */
+export function stateOf({kill, variant, onAllNodes}: Crash, isKnownToHarm: (lost: LostStep) => boolean): CrashState {
+  if (!variant) return keeping(kill, isKnownToHarm)
   const whole = withPowerLoss(kill, variant, onAllNodes ? kill.cuts.keys() : [kill.node])
-  const state = whole && keeping(whole, spares)
+  const state = whole && keeping(whole, isKnownToHarm)
   return state && state.losses.size > 0 ? state : kill
 }

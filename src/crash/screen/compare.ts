@@ -33,7 +33,8 @@ export function deviationOf(
     return {harm: 'loss', message: `lacks ${count(lost.length, 'acknowledged write')} that it had stored`}
   // A log that is gone later may be in the middle of its deletion.
   for (const [name, after] of later?.logs ?? []) {
-    const [before, now] = [earlier?.logs.get(name), reading.logs.get(name)]
+    const before = earlier?.logs.get(name)
+    const now = reading.logs.get(name)
     if (before && !now) return {harm: 'loss', message: `lacks ${name}`}
     for (const compare of [inVote, inRecords, inNumbers]) {
       const deviation = now && compare(before ?? {name}, now, after)
@@ -64,7 +65,8 @@ function inVote({name, term, vote}: LogReading, now: LogReading, after: LogReadi
 }
 
 function inRecords({name, records, end = 0}: LogReading, now: LogReading, after: LogReading): Deviation | undefined {
-  const [held, later] = [now.records, after.records]
+  const held = now.records
+  const later = after.records
   if (!held) return undefined
   const isLasting = (offset: number): boolean =>
     later?.has(offset) === true && later.get(offset) === records?.get(offset)
@@ -89,7 +91,8 @@ function inNumbers(before: LogReading, now: LogReading, after: LogReading): Devi
   if (!mayBeTruncated && now.end !== undefined && now.end < end)
     return {harm: 'loss', message: `had ${name} up to ${formatCount(end)}, and restarts at ${formatCount(now.end)}`}
   for (const [counter, least] of Object.entries(counters)) {
-    const [value, most] = [now.counters?.[counter], after.counters?.[counter]]
+    const value = now.counters?.[counter]
+    const most = after.counters?.[counter]
     if (value === undefined || most === undefined || (value >= least && value <= Math.max(least, most))) continue
     const message = `restarts with ${counter} ${value} in ${name}, but with ${least} after an earlier crash and ${most} after a later one`
     return {harm: 'wrong-data', message}

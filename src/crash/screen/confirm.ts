@@ -7,7 +7,7 @@ import {fileSystemsAllowing} from '../model/crash-state.ts'
 import {powerLossAt} from '../plan/crashes.ts'
 import {killsAt} from '../plan/injections.ts'
 import {neighboursOf, occurrencesOf} from '../plan/regression.ts'
-import {type Crash, type Series, stateOf} from '../plan/task.ts'
+import {type Crash, stateOf, type TaskGroup} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Outcome, Subject} from '../subject.ts'
 import {canMeetFault, siteName, siteOf} from '../trace/sites.ts'
@@ -32,12 +32,12 @@ export async function confirmDamage(
   cluster: Cluster,
   damage: Diagnosis,
   crash: Crash,
-  series: Series,
+  group: TaskGroup,
 ): Promise<Outcome['result'] | undefined> {
   const {subject, search, full} = cluster
   const {state, violation, repeats} = damage
   for (const one of [...sameLossOnAllNodes(damage, crash), {kill: state}, crash]) {
-    const {result} = await full.outcomeOf(one, {series})
+    const {result} = await full.outcomeOf(one, {group})
     if (result === 'fail' || result === 'unknown') return result
   }
   // The node has started among its peers, or the damage is not the same each time.
@@ -52,7 +52,7 @@ export async function confirmDamage(
   const results = new Set<Attempt>()
   for (const attempt of attempts) {
     const hasTime = !search.isOver && search.budget.canDiagnose
-    if (results.add(hasTime ? await attempt(cluster, state, series) : 'no time').has('fail')) return 'fail'
+    if (results.add(hasTime ? await attempt(cluster, state, group) : 'no time').has('fail')) return 'fail'
   }
   if (results.has('unknown')) return 'unknown'
   if (results.has('no time') || (isPromised && !results.has('pass'))) {
@@ -60,7 +60,7 @@ export async function confirmDamage(
       ? (['out of time', 'there was no time to try that'] as const)
       : (['not reached', 'no run reached that crash'] as const)
     const detail = `${violation.message}, and ${why} without intact replicas`
-    const item = {kind: 'state', name: siteName(series.site), isEssential: true} as const
+    const item = {kind: 'state', name: siteName(group.site), isEssential: true} as const
     search.ledger.note(`damage ${item.name}`, item, {result: 'open', reason, detail})
     return 'unknown'
   }
@@ -75,15 +75,15 @@ function sameLossOnAllNodes({lost}: Diagnosis, crash: Crash): Crash[] {
   return state && state.losses.size > 0 ? [{kill: state}] : []
 }
 
-async function onAllNodes({full}: Cluster, {timeline, node, step}: CrashState, series: Series): Promise<Attempt> {
+async function onAllNodes({full}: Cluster, {timeline, node, step}: CrashState, group: TaskGroup): Promise<Attempt> {
   if (!step || !canMeetFault(step.operation)) return 'not applicable'
-  return attemptOf(await full.inject(killsAt(timeline, {node, step}), {series: {...series, fault: 'all-nodes'}}))
+  return attemptOf(await full.inject(killsAt(timeline, {node, step}), {group: {...group, fault: 'all-nodes'}}))
 }
 
 async function withOneReplica(
   {search, full, timelineOf}: Cluster,
   state: CrashState,
-  series: Series,
+  group: TaskGroup,
 ): Promise<Attempt> {
   const {node, step, variant, losses} = state
   const script = search.options.scripts?.find(one => one.oneReplicaOf === state.timeline.script)?.name
@@ -96,7 +96,7 @@ async function withOneReplica(
   // Some files, such as a Raft log, exist only with replication.
   if (!at) return 'not applicable'
   const crash = variant && losses.size > 0 ? powerLossAt(timeline, at, variant) : {kill: killAfter(timeline, at)}
-  return attemptOf(await full.check(crash, {series: {...series, timeline}}))
+  return attemptOf(await full.check(crash, {group: {...group, timeline}}))
 }
 
 function attemptOf(ending: Ending): Attempt {

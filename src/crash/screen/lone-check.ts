@@ -50,7 +50,8 @@ export class LoneCheck {
   /** A disk that equals an earlier one is not started again, unless that one has failed. */
   async check(state: CrashState): Promise<LoneOutcome> {
     const {timeline, node} = state
-    const [image, loss] = [imageOf(state, node), state.losses.get(node)]
+    const image = imageOf(state, node)
+    const loss = state.losses.get(node)
     const digest = digestOf(node, image)
     const isNew = !this.#kept.has(digest)
     const recovered = await this.#recover(timeline, node, digest, () => image)
@@ -90,7 +91,8 @@ export class LoneCheck {
   /** `isComplete`: it has a later reference, and an earlier one unless the node could not have started alone yet. */
   async #expectationOf(state: CrashState): Promise<{expectation: Expectation; isComplete: boolean}> {
     const {timeline, node} = state
-    const [disk, intact] = [timeline.disk(node), lastIntactCut(state, this.#options.fsyncs)]
+    const disk = timeline.disk(node)
+    const intact = lastIntactCut(state, this.#options.fsyncs)
     // A recovery is short, and what it starts from has passed already.
     const cuts = timeline.origin
       ? [disk.steps.length - timeline.ownSteps(node).length, disk.steps.length]
@@ -108,7 +110,8 @@ export class LoneCheck {
   }
 
   #quietCutsOf(disk: DiskHistory): number[] {
-    const [most, known] = [this.#options.references(), this.#quietCuts.get(disk)]
+    const most = this.#options.references()
+    const known = this.#quietCuts.get(disk)
     const cuts = known?.most === most ? known.cuts : quietCuts(disk, most)
     this.#quietCuts.set(disk, {most, cuts})
     return cuts

@@ -20,7 +20,8 @@ export interface Reading {
 }
 
 export function readingOf(recovered: readonly RecoveredLog[], timeline: Pick<Timeline, 'idsIn'>): Reading {
-  const [logs, ids] = [new Map<string, LogReading>(), new Set<string>()]
+  const logs = new Map<string, LogReading>()
+  const ids = new Set<string>()
   const searched = (content: string | Uint8Array): Uint8Array => {
     const bytes = typeof content === 'string' ? utf8(content) : content
     for (const id of timeline.idsIn(bytes)) ids.add(id)

@@ -4,7 +4,7 @@ import type {Ending} from '../../contracts/work.ts'
 import {Checker} from '../check/checker.ts'
 import {keyOf} from '../diagnosis/causes.ts'
 import {type Diagnosis, diagnose} from '../diagnosis/diagnose.ts'
-import {type Crash, type Series, stateOf, type Task} from '../plan/task.ts'
+import {type Crash, stateOf, type Task, type TaskGroup} from '../plan/task.ts'
 import type {LocalDamage, SearchState} from '../search-state.ts'
 import type {Failure, LoneNodes, Outcome} from '../subject.ts'
 import {siteName} from '../trace/sites.ts'
@@ -13,19 +13,19 @@ import {LoneCheck, type LoneOutcome} from './lone-check.ts'
 
 /** For the trace of one node. More of them show damage to records that exist only briefly. */
 const REFERENCES = {required: 6, optional: 48}
-/** A series is left to the cluster after so many states that did not pass. */
+/** A group is left to the cluster after so many states that did not pass. */
 const SETBACKS_MAX = 2
 const SCOPE = {skipped: []}
 
 /** Checks a state that has damaged a lone node on the cluster. */
-export type Confirm = (diagnosis: Diagnosis, crash: Crash, series: Series) => Promise<Outcome['result'] | undefined>
+export type Confirm = (diagnosis: Diagnosis, crash: Crash, group: TaskGroup) => Promise<Outcome['result'] | undefined>
 
 export class Screen {
   readonly #search: SearchState
   readonly #nodes: LoneNodes
   readonly #confirm: Confirm
   readonly #lone: LoneCheck
-  readonly #setbacks = new WeakMap<Series, number>()
+  readonly #setbacks = new WeakMap<TaskGroup, number>()
   readonly #neededPeers = new Map<NodeId, number>()
   #disks = 0
 
@@ -59,8 +59,8 @@ export class Screen {
     return true
   }
 
-  accepts(series: Series): boolean {
-    return (this.#setbacks.get(series) ?? 0) < SETBACKS_MAX
+  accepts(group: TaskGroup): boolean {
+    return (this.#setbacks.get(group) ?? 0) < SETBACKS_MAX
   }
 
   /** Only checks a state, and follows up nothing. Undefined: the lone node has no evidence about it. */
@@ -72,17 +72,17 @@ export class Screen {
   }
 
   /** Undefined: only the cluster can decide it. */
-  async run(series: Series, {action: make, suspicion}: Task): Promise<Ending | undefined> {
+  async run(group: TaskGroup, {action: make, suspicion}: Task): Promise<Ending | undefined> {
     const action = make()
-    if (suspicion && !series.timeline.origin) this.#search.suspicions.set(keyOf(suspicion), suspicion)
-    return 'kill' in action ? this.#try(action, series) : undefined
+    if (suspicion && !group.timeline.origin) this.#search.suspicions.set(keyOf(suspicion), suspicion)
+    return 'kill' in action ? this.#try(action, group) : undefined
   }
 
   /** Only starts the crashed node. False: it does not start. Undefined: it often needs its peers for that. */
-  async startsAlone(series: Series, task: Task): Promise<boolean | undefined> {
+  async startsAlone(group: TaskGroup, task: Task): Promise<boolean | undefined> {
     const crash = task.action()
     if (!('kill' in crash) || (this.#neededPeers.get(crash.kill.node) ?? 0) >= SETBACKS_MAX) return undefined
-    const state = stateOf({...crash, onAllNodes: false}, lost => this.#search.spares(lost, series))
+    const state = stateOf({...crash, onAllNodes: false}, lost => this.#search.isKnownToHarm(lost, group))
     const disksBefore = this.#disks
     const starts = await this.#lone.starts(state)
     this.#search.counts.started += this.#disks - disksBefore
@@ -102,32 +102,34 @@ export class Screen {
     return outcome
   }
 
-  async #try(crash: Crash, series: Series): Promise<Ending | undefined> {
+  async #try(crash: Crash, group: TaskGroup): Promise<Ending | undefined> {
     const search = this.#search
-    const state = stateOf({...crash, onAllNodes: false}, lost => search.spares(lost, series, series.timeline.script))
+    const state = stateOf({...crash, onAllNodes: false}, lost =>
+      search.isKnownToHarm(lost, group, group.timeline.script),
+    )
     const outcome = await this.#check(state)
     if (outcome.result === 'pass') {
       if (!outcome.hasEvidence) return undefined
-      if (!series.isWarning) search.noteResult(series, 'screened')
+      if (!group.isWarning) search.noteResult(group, 'screened')
       return {result: 'pass'}
     }
     let result: LocalDamage['result']
     if (outcome.result === 'fail') {
       const known = search.localDamage.size
-      const damage = await this.#investigate({...outcome, state, violation: outcome.violations[0]}, crash, series)
+      const damage = await this.#investigate({...outcome, state, violation: outcome.violations[0]}, crash, group)
       // That loss may have hidden another one.
       if (damage.lost && damage.result && search.localDamage.size > known && !search.isOver)
-        return this.#try(crash, series)
+        return this.#try(crash, group)
       result = damage.result
     }
-    this.#setbacks.set(series, (this.#setbacks.get(series) ?? 0) + 1)
+    this.#setbacks.set(group, (this.#setbacks.get(group) ?? 0) + 1)
     if (result !== 'fail' || !search.findings.isPossible(state) || search.findings.isExhaustive) return undefined
-    search.noteResult(series, 'fail')
+    search.noteResult(group, 'fail')
     return {result: 'open', reason: 'after a failure'}
   }
 
   /** A diagnosis on the lone node costs less than one check of the cluster, and tells known damage from new. */
-  async #investigate(failure: Failure, crash: Crash, series: Series): Promise<LocalDamage> {
+  async #investigate(failure: Failure, crash: Crash, group: TaskGroup): Promise<LocalDamage> {
     const {localDamage, findings, budget} = this.#search
     const {node, timeline} = failure.state
     const checker = new Checker(state => this.#lone.check({...state, node}))
@@ -139,14 +141,14 @@ export class Screen {
     const {culprit, lost, violation, state} = diagnosis
     const damage: LocalDamage = {lost, script: timeline.script, isWarning: !findings.isPossible(state)}
     // Without a cause, only damage of the same kind at the same site counts as the same.
-    const cause = culprit ? keyOf(culprit) : [series.fault, siteName(series.site)]
+    const cause = culprit ? keyOf(culprit) : [group.fault, siteName(group.site)]
     const site = findings.isExhaustive ? culprit?.step.site : undefined
     const key = [cause, site, lost?.site, violation.harm, damage.isWarning, damage.script].join('|')
     const known = localDamage.get(key)
     if (known) return known
     localDamage.set(key, damage)
     const isReported = culprit !== undefined && findings.isKnown(diagnosis)
-    damage.result = isReported ? 'fail' : await this.#confirm(diagnosis, crash, series)
+    damage.result = isReported ? 'fail' : await this.#confirm(diagnosis, crash, group)
     return damage
   }
 }

@@ -1,6 +1,6 @@
 // After the required work, shows whether the test could have failed. Its states are never findings.
 import type {ControlResult} from '../../contracts/crash-search.ts'
-import type {Jobs} from '../jobs.ts'
+import type {Jobs} from '../scheduling/jobs.ts'
 import type {Screen} from '../screen/screen.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Subject} from '../subject.ts'
@@ -37,19 +37,20 @@ export class SensitivityCheck {
       sensitivity.emptied = await this.#resultOf([emptiedState(timeline, options)], true)
       if (sites.length > 0) sensitivity.withoutSyncs = await this.#resultOf(statesWithoutSyncs(timeline, options), true)
     })
-    if (isFirst) this.#jobs.add({priority: 'control', lane: 'check', groups: [], jobs: [controls]})
+    if (isFirst) this.#jobs.add({priority: 'control', activity: 'check', categories: [], jobs: [controls]})
     const jobs = sites.map(site =>
       afterPass(`without ${site}`, async () => {
         const result = await this.#resultOf(statesWithoutSyncs(timeline, options, site), false)
         if (result) sensitivity.syncs.set(site, result)
       }),
     )
-    this.#jobs.add({priority: 'optional', lane: 'sensitivity', groups: [], jobs})
+    this.#jobs.add({priority: 'optional', activity: 'sensitivity', categories: [], jobs})
   }
 
   /** `confirms`: the whole program repeats a pass of the lone node. Undefined: there was no time or no verdict. */
   async #resultOf(states: Iterable<CrashState>, confirms: boolean): Promise<ControlResult | undefined> {
-    const [search, subject] = [this.#search, this.#subject]
+    const search = this.#search
+    const subject = this.#subject
     const hasTime = (): boolean => !search.isOver && search.budget.allows(confirms ? 'required' : 'optional')
     const undecided: CrashState[] = []
     for (const state of states) {

@@ -32,7 +32,8 @@ export function* statesWithoutSyncs(timeline: Timeline, options: PlanOptions, si
   for (const loses of ['everything', 'data'] as const) yield* lossAt(end, {loses, fileSystem})
   const node = [...timeline.disks.keys()].find(one => timeline.ownSteps(one).some(isOmitted))
   if (node === undefined) return
-  const [real, disk] = [timeline.disk(node), disks.get(node) as DiskHistory]
+  const real = timeline.disk(node)
+  const disk = disks.get(node) as DiskHistory
   const single = (kill: CrashState, loses: 'one' | 'others', step: Step): CrashState[] =>
     lossAt(kill, {loses, ...siteChangeOf(real, cutOf(kill, node), {step}), fileSystem})
   for (const sync of spread(timeline.ownSteps(node).filter(isOmitted))) {
@@ -68,7 +69,8 @@ function spread<T>(all: readonly T[]): T[] {
 function withLosses(kill: CrashState, variant: Variant, disks: ReadonlyMap<NodeId, DiskHistory>): CrashState[] {
   const losses = new Map<NodeId, Loss>()
   for (const [node, disk] of disks) {
-    const [loss, {steps}] = [lossOf(disk, cutOf(kill, node), variant), kill.timeline.disk(node)]
+    const loss = lossOf(disk, cutOf(kill, node), variant)
+    const {steps} = kill.timeline.disk(node)
     if (loss) losses.set(node, new Map([...loss].map(([{index}, remainder]) => [steps[index], remainder])))
   }
   return losses.size > 0 ? [{...kill, variant, losses}] : []

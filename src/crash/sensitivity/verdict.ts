@@ -29,7 +29,8 @@ export function weakTestWarning(
 /** Observations for the report that are no verdicts. */
 export function sensitivityNotes({sensitivity, sites, work = []}: CrashCoverage): string[] {
   const named = (result: string): string[] => sites.filter(site => site.withoutSync === result).map(siteName)
-  const [needed, others] = [named('fails'), named('passes')]
+  const needed = named('fails')
+  const others = named('passes')
   const hasPassed = work.every(({result}) => result !== 'open' && result !== 'fail')
   return [
     hasPassed && !sensitivity && 'It was not shown that this test can fail: there was no time, or no verdict.',

@@ -1,8 +1,8 @@
 // Reduces a stack to its call path: the part that tells the callers of a site apart, and is the same in each run.
 import {basename} from 'node:path'
 import type {CallStack, CodeAddress, NamedFrame} from '../../contracts/source-lines.ts'
-import {stackOf} from '../../io/node/file-trace/stacks.ts'
 import type {Step} from '../model/step.ts'
+import {stackOf} from '../tracer/stacks.ts'
 
 /** A commit of etcd is 14 frames below its compaction. Frames further out are mostly those of a scheduler. */
 const DEPTH = 16

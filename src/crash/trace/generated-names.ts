@@ -1,7 +1,7 @@
 // Learns which file names a program generates, by comparing its runs. `filePattern` has to guess that from one name,
 // and takes some short random ones for words.
 import {basename, dirname} from 'node:path'
-import type {FileOperation} from '../../io/node/file-trace/records.ts'
+import type {FileOperation} from '../tracer/records.ts'
 
 /** With two runs, one pair of random names in sixty would share its first character. */
 const RUNS = 3

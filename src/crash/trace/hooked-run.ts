@@ -1,8 +1,8 @@
 // Makes a run in which Python and Node.js log their stacks.
 import type {NodeId} from '../../base/ids.ts'
-import type {InterpreterHooks} from '../../io/node/file-trace/interpreter-hooks.ts'
 import {callersOf} from '../../source-lines/interpreters/callers.ts'
 import type {HookedRun} from '../subject.ts'
+import type {InterpreterHooks} from '../tracer/interpreter-hooks.ts'
 import type {Timeline} from './timeline.ts'
 
 /** `run` fills the timeline, ends all processes, and returns `reachedMs`. */

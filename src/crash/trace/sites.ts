@@ -1,6 +1,6 @@
 // Groups file operations into sites: the same call on the same kind of file.
 import {formatCount} from '../../base/units.ts'
-import type {FileOperation, OperationKind} from '../../io/node/file-trace/records.ts'
+import type {FileOperation, OperationKind} from '../tracer/records.ts'
 
 export interface Site {
   kind: OperationKind

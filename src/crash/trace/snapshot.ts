@@ -13,7 +13,8 @@ export function snapshotWrite(
   node: NodeId,
   absence: {fromMs: number; toMs: number},
 ): Step | undefined {
-  const [writes, acknowledgements] = [firstWritesSoFar(timeline, node), timeline.acknowledgements()]
+  const writes = firstWritesSoFar(timeline, node)
+  const acknowledgements = timeline.acknowledgements()
   const writesOf = (matches: (atMs: number) => boolean): Array<Step | undefined> =>
     acknowledgements.filter(({atMs}) => matches(atMs)).map(({id}) => writes.get(id))
   const later = writesOf(atMs => atMs > absence.toMs).findLast(step => step !== undefined)

@@ -2,11 +2,11 @@
 
 import type {NodeId} from '../../base/ids.ts'
 import type {CrashFault} from '../../contracts/crash-search.ts'
-import type {FaultRule} from '../../io/node/file-trace/control.ts'
 import {DiskHistory, isChange, type Step} from '../model/disk-history.ts'
 import type {Image} from '../model/image.ts'
 import {imageAfter, type Loss, type Variant} from '../model/power-loss.ts'
 import {SparseFile} from '../model/sparse-file.ts'
+import type {FaultRule} from '../tracer/control.ts'
 import type {TracedEvent} from './event.ts'
 
 export const MAIN_SCRIPT = 'main'
@@ -127,7 +127,9 @@ export function cutOf({cuts}: CrashState, node: NodeId): number {
 }
 
 export function imageOf(state: CrashState, node: NodeId): Image {
-  const [disk, cut, loss] = [state.timeline.disk(node), cutOf(state, node), state.losses.get(node)]
+  const disk = state.timeline.disk(node)
+  const cut = cutOf(state, node)
+  const loss = state.losses.get(node)
   const image = loss ? imageAfter(disk, cut, loss) : disk.imageAt(cut)
   if (state.isEmptied) for (const {content} of image.walk()) if (content instanceof SparseFile) content.truncate(0)
   return image
@@ -151,7 +153,8 @@ export function disksAfter(state: CrashState): Map<NodeId, DiskHistory> {
 /** A write through a mapping cannot extend its file. */
 function withMappedWrites(image: Image, writes: readonly Step[]): Image {
   for (const {inode, operation} of writes) {
-    const [file, {at, data}] = [image.file(inode), operation]
+    const file = image.file(inode)
+    const {at, data} = operation
     if (data && at < file.size) file.write(at, data.subarray(0, file.size - at))
   }
   return image

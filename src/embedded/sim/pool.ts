@@ -1,7 +1,7 @@
 import {Worker} from 'node:worker_threads'
 import {messageOf} from '../../base/errors.ts'
 import {formatDuration} from '../../base/units.ts'
-import {type GivenTime, given} from '../../io/node/given-time.ts'
+import {type TimeoutClock, timeoutClock} from '../../io/node/timeout-clock.ts'
 import type {Task, TaskDone} from './task.ts'
 
 /** A message from a worker. */
@@ -40,7 +40,7 @@ export class Pool {
   readonly #busy = new Map<Worker, Waiting>()
   readonly #pulses = new Map<Worker, {pulse: Int32Array; seen: number; atMs: number}>()
   readonly #spinsMs: number
-  readonly #clock: Pick<GivenTime, 'now' | 'watch'>
+  readonly #clock: Pick<TimeoutClock, 'now' | 'watch'>
   #unwatch: (() => void) | undefined
   readonly size: number
   #number = 0
@@ -49,7 +49,12 @@ export class Pool {
   /**
    * `program` is the built sim-worker. An event that takes longer than `spinsMs` by `clock` counts as an endless loop.
    */
-  constructor(program: string, size: number, spinsMs = SPINS_MS, clock: Pick<GivenTime, 'now' | 'watch'> = given) {
+  constructor(
+    program: string,
+    size: number,
+    spinsMs = SPINS_MS,
+    clock: Pick<TimeoutClock, 'now' | 'watch'> = timeoutClock,
+  ) {
     this.#clock = clock
     this.#program = program
     this.size = size

@@ -1,11 +1,11 @@
 // Decides whether a node's connections to its peers are intercepted, and starts it accordingly.
 import type {NodeConfig} from '../../contracts/node-config.ts'
+import {builtLibrary} from '../../crash/tracer/library.ts'
+import {availableMechanism} from '../../crash/tracer/mechanism.ts'
+import {programAt} from '../../crash/tracer/program.ts'
 import type {EngineNode} from '../api.ts'
 import type {EngineCluster, NodeLaunch} from '../engine.ts'
-import {withWriteTracking} from '../write-tracking/index.ts'
-import {builtLibrary} from '../write-tracking/library.ts'
-import {availableMechanism} from '../write-tracking/mechanism.ts'
-import {programAt} from '../write-tracking/program.ts'
+import {withWriteTracking} from '../write-tracking.ts'
 import type {Definition} from './definition.ts'
 
 interface Start {

@@ -6,7 +6,7 @@ import {type GroupName, groupName, type NodeId} from '../../base/ids.ts'
 import {sameJson} from '../../base/same-json.ts'
 import {sharedCall} from '../../base/shared-call.ts'
 import type {PartitionState} from '../../contracts/node-state.ts'
-import {given} from '../../io/node/given-time.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import {within} from '../../io/node/within.ts'
 import type {
   Address,
@@ -102,7 +102,7 @@ export class PollingMonitor implements NodeMonitor {
   }
 
   async #awaitReady(): Promise<void> {
-    const beganMs = given.now()
+    const beganMs = timeoutClock.now()
     while (!this.#closed) {
       try {
         await this.#probe()
@@ -110,7 +110,7 @@ export class PollingMonitor implements NodeMonitor {
         return this.#process.ready()
       } catch (error) {
         if (this.#isLastingMistake(error)) return this.#process.failed(messageOf(error))
-        if (given.now() - beganMs > READY_MS)
+        if (timeoutClock.now() - beganMs > READY_MS)
           return this.#process.failed(`not ready within ${READY_MS / 1_000} s: ${messageOf(error)}`)
       }
       await delay(READY_POLL_MS)
@@ -118,7 +118,7 @@ export class PollingMonitor implements NodeMonitor {
   }
 
   #isLastingMistake(error: unknown): boolean {
-    const nowMs = given.now()
+    const nowMs = timeoutClock.now()
     this.#mistakeSinceMs = isMistake(error) ? (this.#mistakeSinceMs ?? nowMs) : undefined
     return nowMs - (this.#mistakeSinceMs ?? nowMs) > MISTAKE_MS
   }

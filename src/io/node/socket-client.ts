@@ -1,7 +1,7 @@
 import net from 'node:net'
 import {ChronikError, type ErrorShape} from '../../base/errors.ts'
-import {given} from './given-time.ts'
 import {readLines} from './read-lines.ts'
+import {timeoutClock} from './timeout-clock.ts'
 
 /** A request got no response: the connection was closed, or it timed out. */
 export class NoResponse extends Error {
@@ -57,7 +57,7 @@ export class SocketClient {
         reject(error)
       }
       if (o.withinMs !== undefined)
-        forget = given.after(o.withinMs, () => failed(new NoResponse('late', `nothing for ${o.withinMs} ms`)))
+        forget = timeoutClock.after(o.withinMs, () => failed(new NoResponse('late', `nothing for ${o.withinMs} ms`)))
       socket.once('error', failed)
       socket.once('connect', () => {
         forget()
@@ -103,7 +103,7 @@ export class SocketClient {
         }
         this.#waiting.set(id, {onResponse, refused: reject, progress: o.progress})
         const late = (): void => reject(new NoResponse('late', `no answer to ${request.call} for ${o.withinMs} ms`))
-        if (o.withinMs !== undefined) forget = given.after(o.withinMs, late)
+        if (o.withinMs !== undefined) forget = timeoutClock.after(o.withinMs, late)
         this.#socket.write(`${JSON.stringify({id, ...request})}\n`)
       })
     } finally {

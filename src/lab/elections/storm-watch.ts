@@ -1,7 +1,7 @@
 // Lowers the load during an election storm, and finds out whether the load is what stalls the cluster.
 import type {GroupChange} from '../../contracts/node-state.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
-import {given} from '../../io/node/given-time.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import {NOT_HIGHER} from '../../judge/checks/live.ts'
 import {lastingDamage} from '../../judge/damage.ts'
 import type {Evidence} from '../../judge/evidence.ts'
@@ -24,7 +24,7 @@ export interface StormContext {
   /** The number of partitions that the load writes to. 0: it does not run, or has clients that cannot be paused. */
   pausablePartitions(): number
   signal: AbortSignal
-  clock?: Pick<typeof given, 'now' | 'until'>
+  clock?: Pick<typeof timeoutClock, 'now' | 'until'>
 }
 
 /** What happened without the load, after a wait had timed out. */
@@ -50,7 +50,7 @@ export class StormWatch {
 
   constructor(context: StormContext) {
     this.#context = context
-    this.#clock = context.clock ?? given
+    this.#clock = context.clock ?? timeoutClock
   }
 
   /** For the report. */

@@ -2,7 +2,7 @@
 import type {NodeId} from '../../base/ids.ts'
 import {actionArguments} from '../../faults/catalogue.ts'
 import type {PartitionAction} from '../../faults/kinds/partition.ts'
-import {given} from '../../io/node/given-time.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import type {LabCluster} from '../cluster.ts'
 import type {LeaderWatch} from './leader-watch.ts'
 import {ELECTION_MS_MIN} from './pace.ts'
@@ -41,7 +41,7 @@ export async function calibrate(
 
 async function findLeader(cluster: LabCluster, watch: LeaderWatch, signal: AbortSignal): Promise<void> {
   const until = <T>(found: () => T | undefined, withinMs: number): Promise<T | undefined> =>
-    given.until(
+    timeoutClock.until(
       () => {
         signal.throwIfAborted()
         return found()
@@ -101,7 +101,7 @@ async function awaitSuccessor(
   old: NodeId,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const cutByMs = given.now() + ELECTION_MS_MIN
+  const cutByMs = timeoutClock.now() + ELECTION_MS_MIN
   const isReplaced = async (): Promise<boolean> => {
     if (signal.aborted || watch.source === undefined) return true
     // The traffic of two nodes does not show which of them leads, but an acknowledgement shows that one does.
@@ -109,5 +109,5 @@ async function awaitSuccessor(
     if (watch.source !== 'acknowledgements') await cluster.seen(() => true, {withinMs: 0})
     return (currentLeader(watch) ?? old) !== old
   }
-  return (await given.until(isReplaced, {withinMs: 2 * cluster.failoverTimeoutMs, everyMs: POLL_MS})) === true
+  return (await timeoutClock.until(isReplaced, {withinMs: 2 * cluster.failoverTimeoutMs, everyMs: POLL_MS})) === true
 }

@@ -16,7 +16,7 @@ import type {SupervisorClient} from '../../supervisor/client.ts'
 import {nodeConfigs} from '../../supervisor/files/plan.ts'
 import {readSpec} from '../../supervisor/files/spec.ts'
 import {takeDown} from '../../supervisor/take-down.ts'
-import type {NewCluster} from '../crash-states/traced-cluster.ts'
+import type {NewCluster} from '../new-cluster.ts'
 
 const CLOSE_MS = 60_000
 const ALL = {role: 'all'} as const

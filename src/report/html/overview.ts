@@ -1,6 +1,6 @@
 // The top of the page: one sentence, the logs that the first failure concerns, and a table.
 
-import {coverageWords} from '../../crash/coverage-words.ts'
+import {coverageWords} from '../../crash/summary/coverage-words.ts'
 import {openWords} from '../../judge/open-work.ts'
 import {isViolation, outcomeOf} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'

@@ -6,7 +6,7 @@ import {
   type FaultCoverage,
   type SiteCoverage,
 } from '../../contracts/crash-search.ts'
-import {coverageWords} from '../../crash/coverage-words.ts'
+import {coverageWords} from '../../crash/summary/coverage-words.ts'
 import {text} from './escape.ts'
 
 const FAULT_WORDS: Record<CrashFault, string> = {

@@ -1,7 +1,7 @@
 // The kv workload reads through each node. A client that throws a follower's refusal makes that node look broken.
 import {nodeNames} from '../../base/node-names.ts'
 import type {Broker, ClientFactory} from '../../contracts/log-client.ts'
-import {given} from '../../io/node/given-time.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import {ClientSource, type GuardedClient} from '../../workload/clients/guarded-client.ts'
 import type {KvClient} from '../../workload/kv/client.ts'
 
@@ -27,7 +27,7 @@ export async function failedNodeReads(
       error = 'error' in called ? called.error : undefined
       return error === undefined
     }
-    await given.until(succeeds, {withinMs, everyMs: RETRY_MS})
+    await timeoutClock.until(succeeds, {withinMs, everyMs: RETRY_MS})
     await client.close()
     return error
   }

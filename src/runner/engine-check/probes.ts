@@ -12,8 +12,8 @@ import {contractOf, ownDiskReader} from '../../engines/index.ts'
 import {damageableFiles} from '../../evidence/node-files.ts'
 import {readNode} from '../../inspect/node.ts'
 import {clientPorts} from '../../io/node/client-ports.ts'
-import {given} from '../../io/node/given-time.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import {filesBelow} from '../../io/node/undo-journal/files-below.ts'
 import {hasJournal, readHeader} from '../../io/node/undo-journal/journal.ts'
 import {whyDataIsOutside} from '../../io/node/undo-journal/outside-data.ts'
@@ -302,7 +302,7 @@ export class EngineProbes {
       if (failure) error = `n${id} ${state} (${detail}).${quotedOutput(failure)}`
       return failure !== undefined || (storm()?.tookMs ?? 0) >= STORM_MS_MAX
     }
-    await given.until(isOver, {withinMs: this.#contract.rules.leaderWithinMs, everyMs: RETRY_MS})
+    await timeoutClock.until(isOver, {withinMs: this.#contract.rules.leaderWithinMs, everyMs: RETRY_MS})
     if (error === undefined) return
     const elections = storm()
     throw new Error(`${what} failed: ${error}${elections ? `; ${stormWords(elections)}` : ''}`)

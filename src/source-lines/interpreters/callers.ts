@@ -1,8 +1,8 @@
 // Gives the operations of a run with hooks their stacks in Python, Node.js or Java.
 import {basename} from 'node:path'
 import type {CallStack} from '../../contracts/source-lines.ts'
-import type {InterpreterHooks} from '../../io/node/file-trace/interpreter-hooks.ts'
-import type {FileOperation} from '../../io/node/file-trace/records.ts'
+import type {InterpreterHooks} from '../../crash/tracer/interpreter-hooks.ts'
+import type {FileOperation} from '../../crash/tracer/records.ts'
 import type {Caller} from './frames.ts'
 import {nodeFrames} from './node-calls.ts'
 import {pythonCallers} from './python-stacks.ts'

@@ -2,7 +2,7 @@
 import {readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import type {NamedFrame} from '../../contracts/source-lines.ts'
-import type {FileOperation, OperationKind} from '../../io/node/file-trace/records.ts'
+import type {FileOperation, OperationKind} from '../../crash/tracer/records.ts'
 import {commonFrames} from './frames.ts'
 
 /** `open` is the truncation by O_TRUNC. */

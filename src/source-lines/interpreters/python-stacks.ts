@@ -2,7 +2,7 @@
 import {existsSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import type {NamedFrame} from '../../contracts/source-lines.ts'
-import {PYTHON_STACKS} from '../../io/node/file-trace/interpreter-hooks.ts'
+import {PYTHON_STACKS} from '../../crash/tracer/interpreter-hooks.ts'
 import type {Caller} from './frames.ts'
 
 const HEAD_BYTES = 16

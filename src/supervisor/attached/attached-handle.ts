@@ -8,7 +8,7 @@ import {NOT_MANAGED} from '../../engines/attached/contract.ts'
 import {describeExit, whyNot} from '../../engines/attached/index.ts'
 import type {AttachedEngine, EngineCluster} from '../../engines/engine.ts'
 import type {Action} from '../../faults/catalogue.ts'
-import {given} from '../../io/node/given-time.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import {within} from '../../io/node/within.ts'
 import {type NodeEvents, NodeHandle} from '../processes/node-handle.ts'
 import {FETCHED, logFileOf} from './attached.ts'
@@ -98,7 +98,7 @@ export class AttachedHandle extends NodeHandle {
   async begin(): Promise<{said: string}> {
     const {node} = this.config
     void this.#follow()
-    await given.until(() => this.#incarnation, {withinMs: BEGIN_MS, everyMs: POLL_MS})
+    await timeoutClock.until(() => this.#incarnation, {withinMs: BEGIN_MS, everyMs: POLL_MS})
     this.#known = true
     if (this.#incarnation) return {said: `n${node} responds`}
     this.become('unknown', 'no response yet')
@@ -199,7 +199,7 @@ export class AttachedHandle extends NodeHandle {
       const ms = await this.#runCommand('start')
       // The fetched files belong to the previous incarnation. Until a start, they are all that is known.
       rmSync(this.#fetched, {recursive: true, force: true})
-      await given.until(() => this.#incarnation, {withinMs: UP_MS, everyMs: POLL_MS})
+      await timeoutClock.until(() => this.#incarnation, {withinMs: UP_MS, everyMs: POLL_MS})
       if (!this.#incarnation)
         throw failed(
           `n${node}: the start command finished after ${ms} ms, but ${this.label} did not respond within ${UP_MS / 1_000} s.`,

@@ -3,9 +3,9 @@ import {constants} from 'node:os'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {causesErrors, type DiskFaults} from '../../contracts/inside.ts'
 import {describeOperation} from '../../crash/trace/sites.ts'
+import {type FaultRule, IO_URING_REFUSED, RULES_MAX, TraceControl} from '../../crash/tracer/control.ts'
+import {type FileOperation, monotonicMs} from '../../crash/tracer/records.ts'
 import {type FilePoint, parseFilePattern} from '../../faults/file-point.ts'
-import {type FaultRule, IO_URING_REFUSED, RULES_MAX, TraceControl} from '../../io/node/file-trace/control.ts'
-import {type FileOperation, monotonicMs} from '../../io/node/file-trace/records.ts'
 
 /** The last slot belongs to `verify crash-points`. */
 const SLOTS = Array.from({length: RULES_MAX - 1}, (_, slot) => slot)

@@ -6,7 +6,7 @@ import type {Fact, Outcome} from '../../contracts/fact.ts'
 import type {DiskFaults, InsideRequest} from '../../contracts/inside.ts'
 import {describeOperation} from '../../crash/trace/sites.ts'
 import type {Action} from '../../faults/catalogue.ts'
-import {given} from '../../io/node/given-time.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import {type NodeHandle, notRunning} from '../processes/node-handle.ts'
 import {type ArmedRules, diskRules} from './file-rules.ts'
 import type {Fault, FaultList} from './list.ts'
@@ -91,7 +91,7 @@ export class InsideFaults {
     const rules = n.fileRules.injectDisk(request.trouble)
     this.#armed.set(fault, rules)
     this.#refreshing ??= setInterval(() => this.refresh(), REFRESH_MS).unref()
-    await given.until(() => rules.status().fired > 0 || !n.running, FIRST_HIT)
+    await timeoutClock.until(() => rules.status().fired > 0 || !n.running, FIRST_HIT)
     this.refresh()
     if (fault.proof) return {seen: fault.proof}
     const missing = n.running ? 'armed, but no file operation has matched yet' : 'its process exited'

@@ -7,7 +7,7 @@ import type {Fact, Outcome} from '../../contracts/fact.ts'
 import {type DirectedLink, type LinkView, udpNotice, udpPortsOf} from '../../contracts/faults.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import type {Action} from '../../faults/catalogue.ts'
-import {given} from '../../io/node/given-time.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import {isTooSlow, type LinkHold, type Links} from '../links/links.ts'
 import type {Fault, FaultList} from './list.ts'
 import {RequestFaults} from './requests.ts'
@@ -91,7 +91,7 @@ export class NetworkFaults {
       return {fact: 'healed', name: fault.name, how: NOT_PROBED}
     }
     let shut: LinkView[] = []
-    const how = await given.until(
+    const how = await timeoutClock.until(
       async () => {
         const views = (await links.probe(hold)).filter(v => v.faults.length === 0 && this.#able(v))
         shut = views.filter(v => v.seen !== 'passes')
@@ -136,7 +136,7 @@ export class NetworkFaults {
     const hold = holdOf(fault)
     let missing = ''
     let views: LinkView[] = []
-    const seen = await given.until(
+    const seen = await timeoutClock.until(
       async () => {
         views = await this.#links().probe(hold)
         const open = views.filter(v => v.seen === 'passes' || (v.seen !== 'cut' && this.#able(v)))

@@ -6,7 +6,7 @@ import {oneLine} from '../../base/one-line.ts'
 import type {EnginePorts} from '../../contracts/engine.ts'
 import {LOOPBACK} from '../../contracts/node-config.ts'
 import {enginePorts} from '../../engines/index.ts'
-import {given} from '../../io/node/given-time.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import {portOwner} from '../processes/port-owner.ts'
 import type {ClusterSpec} from './spec.ts'
 
@@ -109,7 +109,7 @@ export async function needPorts(spec: ClusterSpec, timeoutMs: number): Promise<v
 export async function takePorts(spec: ClusterSpec, timeoutMs: number): Promise<boolean> {
   const ports = portsOf(spec).map(({port}) => port)
   if (timeoutMs === 0) return take(ports)
-  return (await given.until(() => take(ports), {withinMs: timeoutMs, everyMs: 20})) ?? false
+  return (await timeoutClock.until(() => take(ports), {withinMs: timeoutMs, everyMs: 20})) ?? false
 }
 
 function portsOf(spec: ClusterSpec): Array<{port: number; what: string}> {

@@ -10,7 +10,7 @@ import type {GroupState} from '../../contracts/node-state.ts'
 import type {Rebuild} from '../../contracts/rebuild.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import {findLeader} from '../../faults/leader.ts'
-import {given} from '../../io/node/given-time.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import {withoutDeleted} from '../deleted-topics.ts'
 import {newDisk} from '../files/node-folder.ts'
 import {type SpecNode, writeSpec} from '../files/spec.ts'
@@ -226,7 +226,7 @@ export class EmbeddedMembers extends MembershipChange {
       if (found === undefined && this.context.hasLostQuorum()) throw this.noLeader()
       return found
     }
-    return given.until(poll, {withinMs: this.context.withinMs, everyMs: POLL_MS})
+    return timeoutClock.until(poll, {withinMs: this.context.withinMs, everyMs: POLL_MS})
   }
 }
 

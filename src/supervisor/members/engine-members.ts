@@ -10,7 +10,7 @@ import {isObserver, NODE_NUMBER_MAX} from '../../contracts/first-members.ts'
 import type {NodeConfig} from '../../contracts/node-config.ts'
 import type {EngineMembership, ReplicaMove} from '../../engines/engine.ts'
 import {contractOf, maxNodesOf} from '../../engines/index.ts'
-import {given} from '../../io/node/given-time.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import {brokersAmong} from '../brokers.ts'
 import {newDisk} from '../files/node-folder.ts'
 import {type SpecNode, writeSpec} from '../files/spec.ts'
@@ -201,10 +201,10 @@ export class EngineMembers extends MembershipChange<EngineMembersContext> {
     for (const planned of moves) {
       const {replicas} = all.find(p => p.group === planned.group) as Placement
       const last = this.#requested.get(planned.group)
-      if (last && (replicas.length > last.size || given.now() - last.atMs < REPEAT_MS)) continue
+      if (last && (replicas.length > last.size || timeoutClock.now() - last.atMs < REPEAT_MS)) continue
       const canWork = last && this.node(last.move.to).state === 'up' && !replicas.includes(last.move.to)
       const move = canWork ? last.move : planned
-      this.#requested.set(move.group, {move, size: replicas.length, atMs: given.now()})
+      this.#requested.set(move.group, {move, size: replicas.length, atMs: timeoutClock.now()})
       await this.context.membership.move?.(this.#via(), move).catch(error => errors.push(error))
     }
     if (errors.length > 0) throw errors[0]
@@ -381,7 +381,7 @@ export class EngineMembers extends MembershipChange<EngineMembersContext> {
         return false
       }
     }
-    if (await waitingFor(what, given.until(poll, {withinMs, everyMs}))) return
+    if (await waitingFor(what, timeoutClock.until(poll, {withinMs, everyMs}))) return
     const why = [missing, lastError].filter(Boolean).join('; ')
     const message = `Gave up waiting for ${what} after ${withinMs / 1_000} s: ${why}. Repeat the command to continue.`
     throw new ChronikError('CHRONIK_TIMEOUT', EXIT.unknown, message, {next: 'chronik status'})

@@ -11,9 +11,9 @@ import {describeOperation} from '../../crash/trace/sites.ts'
 import type {Engine, EngineCluster} from '../../engines/engine.ts'
 import {parseFilePoint} from '../../faults/file-point.ts'
 import {type ChildLog, openChildLog} from '../../io/node/child-log.ts'
-import {given} from '../../io/node/given-time.ts'
 import {GUARD_DISMISSED, guarded} from '../../io/node/guarded.ts'
 import {newMark} from '../../io/node/process-mark.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import {within} from '../../io/node/within.ts'
 import {type ArmedRules, FileRules} from '../faults/file-rules.ts'
 import {isCrash, isCrashSignal} from './crash.ts'
@@ -363,7 +363,7 @@ export class ProcessHandle extends NodeHandle {
   async stop(by: string): Promise<{forced: boolean}> {
     if (this.paused) await this.resume()
     this.#isInGracePeriod = this.signal('SIGTERM', 'stopped', by)
-    const forget = given.after(this.#graceMs, () => {
+    const forget = timeoutClock.after(this.#graceMs, () => {
       this.#isInGracePeriod = false
       this.#graceIsOver = true
       this.#kill()
@@ -434,7 +434,7 @@ export class ProcessHandle extends NodeHandle {
     const {id} = this
     if (!id) return undefined
     const areAllStopped = (): boolean => this.paused && (this.#tree?.confirmStopped() ?? isStopped(id))
-    const isConfirmed = await given.until(areAllStopped, {withinMs: STOPPED_MS, everyMs: 2})
+    const isConfirmed = await timeoutClock.until(areAllStopped, {withinMs: STOPPED_MS, everyMs: 2})
     return isConfirmed ? `pid ${id.pid} is in the stopped state` : undefined
   }
 

@@ -1,7 +1,7 @@
 import {readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import type {NodeId} from '../../base/ids.ts'
-import {given} from '../../io/node/given-time.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import {folderId, isOfFolder, type OfFolder} from '../files/folder-id.ts'
 import {isAlive, type ProcessId, signalProcess} from './process-id.ts'
 
@@ -86,9 +86,9 @@ export function stillThere(list: readonly ListedProcess[]): Array<ListedProcess 
  */
 export async function endLeftOvers(dir: string): Promise<ListedProcess[]> {
   const list = listedProcesses(dir)
-  await given.until(() => stillThere(list).length === 0, {withinMs: NOTICE_MS, everyMs: POLL_MS})
+  await timeoutClock.until(() => stillThere(list).length === 0, {withinMs: NOTICE_MS, everyMs: POLL_MS})
   const ended = stillThere(list).filter(p => signalProcess(p, 'SIGKILL'))
-  await given.until(() => stillThere(ended).length === 0, {withinMs: GONE_MS, everyMs: POLL_MS})
+  await timeoutClock.until(() => stillThere(ended).length === 0, {withinMs: GONE_MS, everyMs: POLL_MS})
   rmSync(listPath(dir), {force: true})
   return ended
 }

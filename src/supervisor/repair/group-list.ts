@@ -7,8 +7,8 @@ import type {Fact} from '../../contracts/fact.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import {encodeGroupsLine, readGroupsLog} from '../../inspect/groups-log.ts'
 import {logsOnDisk} from '../../inspect/node.ts'
-import {given} from '../../io/node/given-time.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import {ASIDE} from '../faults/damage-file.ts'
 import {sync} from '../files/node-folder.ts'
 import type {Journal} from '../journal.ts'
@@ -86,7 +86,7 @@ const topicOf = (group: GroupName): string => group.slice(0, group.lastIndexOf('
 async function askOthers(n: NodeHandle, w: ListingContext): Promise<PeerKnowledge | {why: string}> {
   const {node} = n.config
   let why = ''
-  const found = await given.until(
+  const found = await timeoutClock.until(
     async () => {
       const others = w.nodes.filter(other => other.config.node !== node)
       const known = knownBy(await Promise.all(others.map(other => other.ask())))

@@ -9,8 +9,8 @@ import type {Fact} from '../../contracts/fact.ts'
 import type {GroupState} from '../../contracts/node-state.ts'
 import type {Rebuild} from '../../contracts/rebuild.ts'
 import {groupPlaces, readNode} from '../../inspect/node.ts'
-import {given} from '../../io/node/given-time.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import {withoutDeleted} from '../deleted-topics.ts'
 import {ASIDE} from '../faults/damage-file.ts'
 import {sync, writeRebuild} from '../files/node-folder.ts'
@@ -121,7 +121,7 @@ const metadataFirst = (a: GroupName, b: GroupName): number =>
  */
 async function rebuildFor(group: GroupName, node: NodeId, w: RepairContext): Promise<Rebuild | 'deleted'> {
   let why = ''
-  const rebuild = await given.until(
+  const rebuild = await timeoutClock.until(
     async () => {
       const found = await others(group, node, w)
       if ('order' in found) return found.order
@@ -202,7 +202,7 @@ async function caughtUp(
 ): Promise<Record<'rebuilt' | 'left', GroupName[]>> {
   let rebuilt = groups
   let left: GroupName[] = []
-  await given.until(
+  await timeoutClock.until(
     async () => {
       const asked = w.nodes.filter(other => other === n || other.group(METADATA_GROUP)?.serving)
       const readings = await Promise.all(asked.map(other => other.ask()))

@@ -3,7 +3,7 @@ import type {NodeId} from '../../base/ids.ts'
 import {formatDuration} from '../../base/units.ts'
 import {type NodeEffect, type Requester, shortName} from '../../contracts/action.ts'
 import type {Fact} from '../../contracts/fact.ts'
-import {given} from '../../io/node/given-time.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import type {Journal} from '../journal.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {allDone} from './verb.ts'
@@ -105,7 +105,7 @@ function inTime(exited: Promise<void>, waitMs: number, signal: AbortSignal): Pro
       resolve(dead)
     }
     const gone = (): void => end(false)
-    const forget = given.after(waitMs, gone)
+    const forget = timeoutClock.after(waitMs, gone)
     signal.addEventListener('abort', gone, {once: true})
     if (signal.aborted) gone()
     void exited.then(() => end(true))

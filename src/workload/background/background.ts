@@ -2,7 +2,7 @@ import type {NodeId, Offset} from '../../base/ids.ts'
 import {SeededRandom} from '../../base/random.ts'
 import {KafkaCluster} from '../../client/metadata.ts'
 import {type Access, clientPorts} from '../../io/node/client-ports.ts'
-import {given} from '../../io/node/given-time.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import type {Address} from '../../io/ports.ts'
 import type {CheckName} from '../../judge/checks/index.ts'
 import type {KafkaDriver} from '../clients/kafka-driver.ts'
@@ -109,7 +109,7 @@ export class BackgroundWorkload implements Workload {
         return running.catch(() => undefined)
       },
     }
-    await given.until(async () => (running || this.#context.signal.aborted ? true : undefined), {
+    await timeoutClock.until(async () => (running || this.#context.signal.aborted ? true : undefined), {
       withinMs,
       everyMs: RETRY_MS,
     })
@@ -120,7 +120,7 @@ export class BackgroundWorkload implements Workload {
 
   async finalRead(withinMs: number): Promise<void> {
     const read = (worker: Worker): Promise<unknown> =>
-      given.until(() => worker.read?.() ?? true, {withinMs, everyMs: RETRY_MS})
+      timeoutClock.until(() => worker.read?.() ?? true, {withinMs, everyMs: RETRY_MS})
     // A deletion without a response may still take effect, so the read starts after it.
     const place = {topic: this.#topic, partition: 0, from: this.#trimmer.deletedTo}
     await Promise.all([

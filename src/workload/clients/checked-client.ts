@@ -1,7 +1,7 @@
 import type {Fetched} from '../../client/consumer.ts'
 import type {Sent} from '../../client/producer.ts'
 import type {Broker, LogAddress, LogClient, LogClientFactory, ReadResult} from '../../contracts/log-client.ts'
-import {given} from '../../io/node/given-time.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import {brief, ClientSource, fieldsOf, type GuardedClient, type GuardOptions, InvalidResult} from './guarded-client.ts'
 
 const DEADLINES_MS = {create: 6_000, append: 2_000, read: 3_000, close: 1_000}
@@ -50,7 +50,7 @@ export class CheckedClient {
       error = 'error' in called ? called.error : undefined
       return error === undefined || this.#client.isClosed || this.#source.violation !== undefined
     }
-    await given.until(attempt, {withinMs, everyMs: RETRY_MS})
+    await timeoutClock.until(attempt, {withinMs, everyMs: RETRY_MS})
     return error
   }
 

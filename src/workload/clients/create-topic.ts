@@ -1,6 +1,6 @@
 import type {Admin, ITopicConfig} from 'kafkajs'
 import {ChronikError, EXIT} from '../../base/errors.ts'
-import {given} from '../../io/node/given-time.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 
 const RETRY_MS = 20
 const RETRIABLE: ReadonlySet<string | undefined> = new Set(['UNKNOWN_TOPIC_OR_PARTITION', 'LEADER_NOT_AVAILABLE'])
@@ -18,7 +18,7 @@ export async function createTopic(admin: Admin, topic: ITopicConfig, withinMs: n
   let existedBefore: boolean | undefined
   let exists = false
   let why: unknown
-  const partitions = await given.until(
+  const partitions = await timeoutClock.until(
     async () => {
       try {
         existedBefore ??= (await admin.listTopics()).includes(name)

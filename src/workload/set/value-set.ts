@@ -1,7 +1,7 @@
 // Jepsen's set workload: add unique values, and read them all back. It is the basic workload of an engine without a
 // log. The values are numbered here, and those numbers take the place of offsets in the history.
 import type {AppendResult, LogAddress, ReadResult} from '../../contracts/log-client.ts'
-import {given} from '../../io/node/given-time.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import type {Operation} from '../../judge/evidence.ts'
 import {IncompleteResult} from '../clients/guarded-client.ts'
 import {rejectionIn} from './results.ts'
@@ -130,7 +130,7 @@ export class ValueSet {
 
   /** Fails a page, so that it is repeated, while its values may still become visible. A read waits only once. */
   #requireOverdue(missing: ReadonlyMap<number, Element>, from: number, next: number): void {
-    const nowMs = given.now()
+    const nowMs = timeoutClock.now()
     const fresh: GracePeriod = {dueAtMs: nowMs + this.visibleWithinMs, end: this.#end()}
     const waited = this.#waited.get(from)
     for (const [number, element] of missing) element.grace ??= waited && number < waited.end ? waited : fresh

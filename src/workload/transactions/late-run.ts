@@ -3,7 +3,7 @@ import {endOf} from '../../client/consumer.ts'
 import type {KafkaCluster} from '../../client/metadata.ts'
 import {nameOf} from '../../client/producer.ts'
 import {TopicReader} from '../../client/topic-reader.ts'
-import {given} from '../../io/node/given-time.ts'
+import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import type {LateRequestHistory, ScriptedTransaction} from '../../judge/late-request.ts'
 import type {LateCase, Script} from './late-cases.ts'
 import {RETRIABLE, type Request, ScriptedProducer, type ScriptedProducerOptions} from './scripted-producer.ts'
@@ -147,7 +147,7 @@ export class LateRun implements Script {
       }
       return unstable.length === 0
     }
-    await given.until(areStable, {withinMs, everyMs: POLL_MS})
+    await timeoutClock.until(areStable, {withinMs, everyMs: POLL_MS})
     return unstable
   }
 
@@ -157,7 +157,7 @@ export class LateRun implements Script {
       const end = await endOf(client, 'latest', {topic, partition, withinMs}, committed)
       return 'offset' in end ? end.offset : undefined
     }
-    const offset = await given.until(ask, {withinMs, everyMs: POLL_MS})
+    const offset = await timeoutClock.until(ask, {withinMs, everyMs: POLL_MS})
     if (offset === undefined) throw new Inconclusive(`${topic}/${partition} has no leader`)
     return offset
   }
@@ -182,7 +182,7 @@ export class LateRun implements Script {
       },
     })
     const isAtEnd = (): boolean => LATE_PARTITIONS.every(p => (reader.reached(p) ?? -1) >= ends[p])
-    const reached = given.until(isAtEnd, {withinMs, everyMs: POLL_MS}).finally(() => reader.stop())
+    const reached = timeoutClock.until(isAtEnd, {withinMs, everyMs: POLL_MS}).finally(() => reader.stop())
     const [isRead] = await Promise.all([reached, reader.run()])
     if (isRead && problem === undefined) return values.sort()
     throw new Inconclusive(`${topic} cannot be read: ${problem ?? reader.lastError ?? 'no progress'}`)

@@ -27,12 +27,12 @@ export function logOf(at: TopicPartition): Log {
 }
 
 /** Needs fake timers. Time passes only while something waits. */
-export const given = {
+export const timeoutClock = {
   now: (): number => performance.now(),
   async until(holds: () => unknown, {withinMs}: {withinMs: number}): Promise<true | undefined> {
-    for (const endMs = given.now() + withinMs; !(await holds()); vi.advanceTimersByTime(TICK_MS)) {
-      if (given.now() >= endMs) return undefined
-      if (given.now() > RUN_MS_MAX) throw new Error('the run does not end')
+    for (const endMs = timeoutClock.now() + withinMs; !(await holds()); vi.advanceTimersByTime(TICK_MS)) {
+      if (timeoutClock.now() >= endMs) return undefined
+      if (timeoutClock.now() > RUN_MS_MAX) throw new Error('the run does not end')
     }
     return true
   },

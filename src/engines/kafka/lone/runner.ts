@@ -3,7 +3,7 @@ import {readdirSync} from 'node:fs'
 import {delimiter, join} from 'node:path'
 import {packageRoot} from '../../../base/package-root.ts'
 import type {LoneRecovery, LoneRunner} from '../../../contracts/lone-node.ts'
-import {given} from '../../../io/node/given-time.ts'
+import {timeoutClock} from '../../../io/node/timeout-clock.ts'
 import {type EngineNode, isOlder} from '../../api.ts'
 import {findKafka, type KafkaInstall} from '../find.ts'
 import {javaEnv, jvmOptions} from '../jvm.ts'
@@ -72,7 +72,7 @@ async function recover(jvm: SharedJvm, node: EngineNode, release: string, signal
   // The time may have run out while the JVM was replaced.
   const isLate = signal.aborted
   const until = (isDone: () => boolean, withinMs: number): Promise<unknown> =>
-    given.until(() => signal.aborted || progress.hasFailed || isDone(), {withinMs, everyMs: 10})
+    timeoutClock.until(() => signal.aborted || progress.hasFailed || isDone(), {withinMs, everyMs: 10})
   try {
     await until(() => progress.hasStarted, Infinity)
     await until(() => progress.hasRecovered, AFTER_START_MS)

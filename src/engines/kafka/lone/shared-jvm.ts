@@ -3,8 +3,8 @@ import {Buffer} from 'node:buffer'
 import {createInterface} from 'node:readline'
 import type {Writable} from 'node:stream'
 import {execa, type Subprocess} from 'execa'
-import {given} from '../../../io/node/given-time.ts'
 import {GUARD_DISMISSED, guarded} from '../../../io/node/guarded.ts'
+import {timeoutClock} from '../../../io/node/timeout-clock.ts'
 
 const READY_MS = 30_000
 const STOP_MS = 5_000
@@ -121,7 +121,7 @@ class JvmProcess {
   /** `stopped`: the node's threads have ended and its directory is unlocked. `leaked`: they have not, or it is not. */
   async #awaits(id: number, wanted: 'ready' | 'stopped', withinMs: number): Promise<boolean> {
     const hasCome = await new Promise<boolean>(resolve => {
-      const cancel = given.after(withinMs, () => resolve(false))
+      const cancel = timeoutClock.after(withinMs, () => resolve(false))
       this.#listeners.set(id, event => {
         if (![wanted, 'leaked', 'lost'].includes(event)) return
         cancel()

@@ -2,8 +2,8 @@ import {existsSync, realpathSync} from 'node:fs'
 import {join} from 'node:path'
 import {isUtf8Name} from '../file-names.ts'
 import {filesOfProcess} from '../files-of-process.ts'
-import {given} from '../given-time.ts'
 import {kernelText} from '../kernel-text.ts'
+import {timeoutClock} from '../timeout-clock.ts'
 import {idAt} from './file-id.ts'
 import {entriesBelow, filesBelow} from './files-below.ts'
 import {type NameChange, readHeader, readJournal, WRITEBACK_SECONDS} from './journal.ts'
@@ -67,7 +67,7 @@ function pathNotInUtf8(root: string, names: readonly NameChange[]): string | und
  */
 export async function writerHasEnded(side: string): Promise<boolean> {
   const {pid, mechanism} = readHeader(side)
-  if (await given.until(() => !hasJournalOpen(pid, side), {withinMs: CLOSE_MS, everyMs: 5})) return true
+  if (await timeoutClock.until(() => !hasJournalOpen(pid, side), {withinMs: CLOSE_MS, everyMs: 5})) return true
   return (
     mechanism === 'ptrace' && !kernelText(`/proc/${readHeader(side).writer}/status`).includes(`TracerPid:\t${pid}\n`)
   )

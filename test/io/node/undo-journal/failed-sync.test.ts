@@ -1,6 +1,6 @@
 import {constants} from 'node:os'
 import {describe, expect, it} from 'vitest'
-import {TraceControl} from '../../../../src/io/node/file-trace/control.ts'
+import {TraceControl} from '../../../../src/crash/tracer/control.ts'
 import {Machine, runs, UNAVAILABLE} from './machine.ts'
 
 const PRELUDE = `

@@ -1,5 +1,5 @@
 import {beforeEach, expect, it} from 'vitest'
-import {compileLibrary} from '../../../../src/engines/write-tracking/library.ts'
+import {compileLibrary} from '../../../../src/crash/tracer/library.ts'
 import {onPath} from '../../../../src/io/node/on-path.ts'
 import {Machine, UNAVAILABLE} from './machine.ts'
 

@@ -1,0 +1,260 @@
+// A store behind an adapter as the subject of the crash search. chronik supplies its workloads and its check.
+import {type Explanation, explainCommand, shownLine, withLastLines} from '../../../base/program-output.ts'
+import {formatCount} from '../../../base/units.ts'
+import type {CrashAdapter} from '../../../contracts/crash-search.ts'
+import {timeoutClock} from '../../../io/node/timeout-clock.ts'
+import type {Image} from '../../model/image.ts'
+import {ADAPTER_PLAN} from '../../plan/command-plan.ts'
+import {type Failed, FailedByItself, type Program, type TraceScript, Untraceable} from '../../subject.ts'
+import type {Injection} from '../../trace/timeline.ts'
+import {monotonicMs} from '../../tracer/records.ts'
+import {NODE} from '../directory/command-timeline.ts'
+import {DirectorySubject, type Limits, type Performed, type SubjectOptions} from '../directory/directory-subject.ts'
+import type {TracedDirectory, TracedRun} from '../directory/traced-directory.ts'
+import type {ShellPeer} from '../directory/traced-shell.ts'
+import {type AdapterState, AdapterTimeline} from './adapter-timeline.ts'
+import {Broken, GivenUp, StoreClient} from './client.ts'
+import {learnStore, optionalRequests, SMALL_VALUE_BYTES, tryValueSize, VALUE_SIZES} from './conformance.ts'
+import {Conversation, NoResponse} from './conversation.ts'
+import type {Anomaly} from './model.ts'
+import {evidenceOf, programOfAdapter} from './program.ts'
+import {isWrite, requestText, responseText, type Store} from './protocol.ts'
+import {LARGEST_VALUE_BYTES, LONG_SCRIPT, recover, reread, SCRIPTS, type ScriptContext} from './scripts.ts'
+
+const EXIT_MS = 2_000
+/** The time for a response in the first conversation, unless the user has set one. */
+const FIRST_RESPONSE_MS = 10_000
+/** After an error, a store may wait for disk space for ever. It is killed after a multiple of its slowest response. */
+const STALL = {factor: 10, minMs: 1_000}
+const STEPS_AFTER_ERROR = 12
+/** An open-ended part of a script ends early at these limits, and looks for new sites after so many steps. */
+const REPEATS = {ms: 5_000, tracedBytes: 48_000_000, stride: 10}
+
+/** What the first subject finds out for all. */
+export interface Learned {
+  store?: Store
+  longestResponseMs: number
+  notes: Set<string>
+}
+
+/** How a conversation has ended. */
+interface Talk {
+  run: TracedRun
+  conversation: Conversation
+  ending: Broken | NoResponse | undefined
+  /** What it printed after its input had ended. */
+  lateLines: string[]
+}
+
+export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
+  readonly planner = ADAPTER_PLAN
+  readonly program: Program
+  readonly scripts: readonly TraceScript[] = [{name: LONG_SCRIPT}]
+  readonly #adapter: CrashAdapter
+  readonly #learned: Learned
+
+  constructor(adapter: CrashAdapter, directory: TracedDirectory, options: SubjectOptions, learned: Learned) {
+    super(adapter, directory, options)
+    this.#adapter = adapter
+    this.#learned = learned
+    this.program = programOfAdapter(adapter)
+  }
+
+  protected newTimeline(start: Image | AdapterState): AdapterTimeline {
+    return new AdapterTimeline(start)
+  }
+
+  protected async testBeforeRun(image: Image): Promise<void> {
+    if (/\s/.test(this.directory.path))
+      throw new Untraceable('the path of the temporary directory has a space, which no request may have; set TMPDIR')
+    let store = undefined as Store | undefined
+    const timeline = new AdapterTimeline(image)
+    const first = await this.#talk(timeline, this.limitsOf('check'), async conversation => {
+      conversation.isStrict = true
+      conversation.isStalled = ms => ms > (this.#adapter.timeoutMs ?? FIRST_RESPONSE_MS)
+      store = await learnStore(conversation)
+    })
+    const mistake = mistakeIn(first)
+    if (mistake !== undefined || !store) throw new FailedByItself('exit', `${whoIsWrong(first)}: ${mistake}`)
+    this.requireUsable(timeline, first.run)
+    this.#learned.store = {...store, valueBytesMax: await this.#largestValue(image, store)}
+    const {kind, supports} = store
+    const lacking = optionalRequests(kind).filter(name => !supports.has(name))
+    if (lacking.length > 0)
+      this.#learned.notes.add(`Not tested, because the adapter lacks them: ${lacking.join(', ')}.`)
+  }
+
+  protected async testAfterRun(end: AdapterState): Promise<void> {
+    await this.succeeding('check', limits => this.perform(new AdapterTimeline(end), limits))
+  }
+
+  protected whatFailed(part: string, ending: string): string {
+    return part === 'setup' ? `the setup ${ending}` : `without any crash, ${ending}`
+  }
+
+  protected async perform(
+    timeline: AdapterTimeline,
+    limits: Limits,
+    injection?: Injection,
+    original?: AdapterTimeline,
+  ): Promise<Performed> {
+    const script = SCRIPTS[timeline.script]
+    if (!script) throw new Untraceable(`an adapter has no script named ${timeline.script}`)
+    const talk = await this.#talk(
+      timeline,
+      limits,
+      async conversation => {
+        const context = this.#contextOf(timeline, conversation, injection, original)
+        if (!timeline.origin) return script(context)
+        await recover(context)
+        timeline.recoveryCalls = conversation.calls.length
+        if (!injection) await reread(context)
+      },
+      injection,
+    )
+    const {run, conversation, ending} = talk
+    if (original) return {...run, isSuccess: !ending}
+    if (!injection) this.#learned.longestResponseMs = Math.max(this.#learned.longestResponseMs, conversation.longestMs)
+    const log = [...conversation.strayLines, run.log].join('\n')
+    const evidence = () => ({...evidenceOf(timeline.earlier, conversation.calls, ending?.call), [`n${NODE}.log`]: log})
+    // After an injected error, a store may exit or stall. What counts is its recovery.
+    if (ending instanceof NoResponse && run.hasMetFault) {
+      if (conversation.wasKilled)
+        this.#learned.notes.add('After some injected errors, the store stopped responding, and was killed.')
+      return {...run, log, evidence}
+    }
+    if (!ending && !run.isUntraced) return {...run, log, evidence, isSuccess: true}
+    if (!ending || run.isUntraced) return {...run, ending: `the adapter ${run.ending}`}
+    const anomaly = anomalyOf(ending, run)
+    const failed: Failed = {result: 'fail', violations: [{...anomaly, ...explanationOf(ending, run, log)}], evidence}
+    return {...run, log, isSuccess: false, isLate: run.isLate && !!injection, ending: anomaly.message, failed}
+  }
+
+  protected override endRecovery(recovery: AdapterTimeline): void {
+    if (recovery.recoveryCalls) recovery.endAt(recovery.answeredAtMs(recovery.recoveryCalls - 1))
+  }
+
+  async #largestValue(image: Image, store: Store): Promise<number> {
+    for (const valueBytesMax of VALUE_SIZES) {
+      const limits = this.limitsOf('check')
+      const tried = await this.#talk(new AdapterTimeline(image), limits, one =>
+        tryValueSize(one, {...store, valueBytesMax}),
+      )
+      if (!tried.ending) return valueBytesMax
+      // A store may refuse a value. Once it has accepted one, it must reopen and return it.
+      const {request} = tried.ending.call
+      if (!isWrite(request) || request[0] === 'pop')
+        throw new FailedByItself('exit', `${whoIsWrong(tried)}: ${mistakeIn(tried)}`)
+      if (valueBytesMax === LARGEST_VALUE_BYTES)
+        this.#learned.notes.add(`Values of ${formatCount(valueBytesMax)} bytes were not used: ${mistakeIn(tried)}.`)
+    }
+    return SMALL_VALUE_BYTES
+  }
+
+  #contextOf(
+    timeline: AdapterTimeline,
+    conversation: Conversation,
+    injection: Injection | undefined,
+    original?: AdapterTimeline,
+  ): ScriptContext {
+    const {directory} = this
+    const client = new StoreClient(conversation, this.#learned.store as Store, timeline.earlier)
+    const source = (injection?.source as AdapterTimeline | undefined) ?? original
+    if (injection) {
+      client.mayFail = () => directory.hasMetFault
+      conversation.isStalled = ms =>
+        ms > Math.max(STALL.minMs, STALL.factor * this.#learned.longestResponseMs) && directory.hasMetFault
+    }
+    let stepsAfterError = 0
+    return {
+      client,
+      phase: name => void timeline.phases.push({name, fromMs: monotonicMs()}),
+      async whileSitesAreNew({min, max}, step) {
+        const nth = timeline.repeats.push(0) - 1
+        const beganMs = timeoutClock.now()
+        let sum = 0
+        let sumAtNewSite = 0
+        let sites = directory.progress().sites
+        for (let isDone = false; !isDone; ) {
+          sum += await step()
+          const steps = ++timeline.repeats[nth]
+          if (source)
+            isDone = directory.hasMetFault ? ++stepsAfterError >= STEPS_AFTER_ERROR : steps >= source.repeats[nth]
+          if (source || steps % REPEATS.stride > 0) continue
+          const progress = directory.progress()
+          if (progress.sites > sites) [sites, sumAtNewSite] = [progress.sites, sum]
+          const isCostly = progress.bytes > REPEATS.tracedBytes || timeoutClock.now() - beganMs > REPEATS.ms
+          isDone = isCostly || sum >= Math.min(max, Math.max(min, 2 * sumAtNewSite))
+        }
+      },
+    }
+  }
+
+  async #talk(
+    timeline: AdapterTimeline,
+    limits: Limits,
+    script: (conversation: Conversation) => Promise<void>,
+    injection?: Injection,
+  ): Promise<Talk> {
+    let talked = undefined as Omit<Talk, 'run'> | undefined
+    const talk = async (peer: ShellPeer): Promise<void> => {
+      const conversation = new Conversation(peer, this.directory.path, timeline.earlier.length + 1)
+      talked = {conversation, ending: undefined, lateLines: []}
+      try {
+        await script(conversation)
+      } catch (error) {
+        if (error instanceof Broken || error instanceof NoResponse) talked.ending = error
+        else if (!(error instanceof GivenUp)) throw error
+      } finally {
+        talked.lateLines = await conversation.end(EXIT_MS)
+      }
+    }
+    const call = {...limits, command: this.#adapter.adapter, cwd: process.cwd(), tracesOutput: true, input: talk}
+    const run = await this.directory.run(timeline, call, injection?.rule)
+    this.options.signal.throwIfAborted()
+    timeline.setCalls(talked?.conversation.calls ?? [])
+    return {...(talked as Omit<Talk, 'run'>), run}
+  }
+}
+
+function anomalyOf(ending: Broken | NoResponse, run: TracedRun): Anomaly {
+  if (ending instanceof Broken) return ending.anomaly
+  const {request} = ending.call
+  if (run.isLate)
+    return {harm: 'unavailable', message: `"${requestText(request)}" does not return`, anomalies: ['hang']}
+  const when = request[0] === 'open' ? 'while it opens the store' : `in "${requestText(request)}"`
+  return {harm: 'exit', message: `the program ${run.ending} ${when}`, anomalies: [`${request[0]}: ${run.how}`]}
+}
+
+/** A store that still responds gives its error message in its response. */
+function explanationOf(ending: Broken | NoResponse, run: TracedRun, log: string): Explanation {
+  const said = explainCommand(log, {hasExited: ending instanceof NoResponse && !run.isLate})
+  if (ending instanceof NoResponse) return said
+  const {response} = ending.call
+  return {...said, error: (response?.is === 'error' && shownLine(response.words.join(' '))) || undefined}
+}
+
+function whoIsWrong({ending}: Talk): string {
+  const isOfStore = ending instanceof Broken && ending.call.request[0] !== 'describe'
+  return isOfStore ? 'the adapter or its library fails without any fault' : 'the adapter is wrong'
+}
+
+/** Quotes the request and the response. Undefined: all is well. */
+function mistakeIn({run, conversation, ending, lateLines}: Talk): string | undefined {
+  const withLog = (text: string): string => withLastLines(text, explainCommand(run.log).output)
+  if (run.isUntraced) return `it ${run.ending}`
+  if (!ending) {
+    if (lateLines.length > 0) return `it prints more lines than it gets requests, such as "${lateLines[0]}"`
+    return conversation.wasKilled ? 'it does not exit at the end of its input' : undefined
+  }
+  const {request, response} = ending.call
+  const asked = `to "${requestText(request)}"`
+  if (ending instanceof Broken) {
+    const hasNoReason = response?.is !== 'ok' && request[0] !== 'describe'
+    return `${asked}, it responds "${response && responseText(response)}"${hasNoReason ? '' : `: ${ending.message}`}`
+  }
+  if (ending.line !== undefined)
+    return `${asked}, it responds "${ending.line}". A response begins with ok, error or unsupported, and logs belong on standard error`
+  if (!conversation.wasKilled && !run.isLate) return withLog(`${asked}, it does not respond, and ${run.ending}`)
+  return `${asked}, it does not respond in time (--command-timeout). End each response with a line break, and flush it`
+}

@@ -1,0 +1,90 @@
+// A traced conversation with an adapter. The trace has the time of each response.
+import {createHash} from 'node:crypto'
+import type {Image} from '../../model/image.ts'
+import {partitionPoint} from '../../model/step.ts'
+import type {Acknowledgement, CrashState} from '../../trace/timeline.ts'
+import {CommandTimeline} from '../directory/command-timeline.ts'
+import type {TimedCall} from './conversation.ts'
+import {isOk} from './model.ts'
+import {type Call, isWrite, requestText, responseText} from './protocol.ts'
+
+export type AdapterState = CrashState<AdapterTimeline>
+
+/** What a check expects does not depend on these. */
+const PLAIN_READS = new Set(['get', 'keys', 'voted'])
+
+export class AdapterTimeline extends CommandTimeline {
+  /** The calls before its origin. */
+  readonly earlier: readonly Call[]
+  /** How many steps each open-ended part of its script has made. */
+  readonly repeats: number[] = []
+  /** In a recovery: the number of calls that get second crashes. */
+  recoveryCalls: number | undefined
+  #calls: Array<{call: Call; answeredAtMs: number}> = []
+  /** The beginning and the end of each call that matters, with a digest of the history up to there. */
+  #events: Array<{isAfter(atMs: number): boolean; digest: Buffer}> = []
+  readonly #firstDigest: Buffer
+
+  constructor(start: Image | AdapterState) {
+    super(start)
+    const origin = 'timeline' in start ? start : undefined
+    this.earlier = origin?.timeline.historyAt(origin.atMs) ?? []
+    this.#firstDigest = origin?.timeline.printedBy(origin.atMs) ?? Buffer.alloc(0)
+  }
+
+  override setOutput(_: Buffer, writes: Parameters<CommandTimeline['setOutput']>[1]): void {
+    super.setOutput(Buffer.alloc(0), writes)
+  }
+
+  /** After `setOutput`. A call begins right after the response to the one before it. */
+  setCalls(calls: readonly TimedCall[]): void {
+    this.#calls = calls.map(call => ({
+      call,
+      answeredAtMs: call.outputEnd === undefined ? Infinity : this.printedAtMs(call.outputEnd),
+    }))
+    let digest = this.#firstDigest
+    const add = (text: string, isAfter: (atMs: number) => boolean): void => {
+      digest = createHash('sha1').update(digest).update(text).digest()
+      this.#events.push({isAfter, digest})
+    }
+    for (const [nth, {call, answeredAtMs}] of this.#calls.entries()) {
+      const {request, response} = call
+      const beganMs = this.#calls[nth - 1]?.answeredAtMs ?? -Infinity
+      if (PLAIN_READS.has(request[0])) continue
+      if (isWrite(request)) add(requestText(request), atMs => atMs > beganMs)
+      if (!response) continue
+      const text = response.is === 'ok' ? responseText({...response, words: response.words.slice(-1)}) : response.is
+      add(`${request[0]} ${text}`, atMs => atMs >= answeredAtMs)
+    }
+  }
+
+  /** The time of the response to its nth call. */
+  answeredAtMs(nth: number): number {
+    return this.#calls[nth].answeredAtMs
+  }
+
+  /** The calls that had begun, with the responses that had been printed. */
+  historyAt(atMs: number): Call[] {
+    const answered = partitionPoint(this.#calls, ({answeredAtMs}) => answeredAtMs <= atMs)
+    const hasBegun = atMs > (this.#calls[answered - 1]?.answeredAtMs ?? -Infinity)
+    const next = hasBegun ? this.#calls.at(answered)?.call : undefined
+    const own = this.#calls.slice(0, answered).map(({call}) => call)
+    return [...this.earlier, ...own, ...(next ? [{number: next.number, request: next.request}] : [])]
+  }
+
+  /** A digest of the history, which takes the place of a command's output. */
+  override printedBy(atMs: number): Buffer {
+    return this.#events[this.responsesBy(atMs) - 1]?.digest ?? this.#firstDigest
+  }
+
+  override responsesBy(atMs: number): number {
+    return partitionPoint(this.#events, event => event.isAfter(atMs))
+  }
+
+  override acknowledgements(): Acknowledgement[] {
+    const all = [...this.earlier.map(call => ({call, answeredAtMs: -Infinity})), ...this.#calls]
+    return all.flatMap(({call, answeredAtMs: atMs}) =>
+      isWrite(call.request) && isOk(call) ? {id: `${call.number}`, atMs} : [],
+    )
+  }
+}

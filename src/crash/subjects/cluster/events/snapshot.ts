@@ -1,0 +1,72 @@
+// A follower is away until its peers have compacted their logs, and then receives a snapshot.
+import {formatCount} from '../../../../base/units.ts'
+import {timeoutClock} from '../../../../io/node/timeout-clock.ts'
+import {firstWritesSoFar} from '../../../trace/acknowledgements.ts'
+import type {TracedEvent} from '../../../trace/event.ts'
+import {shownPath} from '../../../trace/sites.ts'
+import {snapshotWrite} from '../../../trace/snapshot.ts'
+import {monotonicMs} from '../../../tracer/records.ts'
+import type {Session} from '../session.ts'
+import {RaftGroup, Unreachable} from './raft-group.ts'
+
+/**
+ * Only the follower's return shows whether its peers still had the entries, so each absence is longer than the last.
+ * Many programs compact when they restart. hashicorp/raft keeps 10,240 entries behind a snapshot by default.
+ */
+const ABSENCES = [
+  {writes: 500, restartsPeers: false},
+  {writes: 1_500, restartsPeers: true},
+  {writes: 12_000, restartsPeers: false},
+]
+const ABSENCE_MS_MAX = 20_000
+const BATCH = {writes: 100, writers: 8}
+
+export async function installSnapshot(session: Session, event: TracedEvent): Promise<string> {
+  const group = new RaftGroup(session)
+  const {timeline} = session
+  let longest = 0
+  let writeMs = 0
+  // The log of a partition may be its data, which no number of writes compacts.
+  const absences = session.cluster.lab.has('partition-leaders') ? ABSENCES.slice(0, -1) : ABSENCES
+  for (const {writes, restartsPeers} of absences) {
+    // An absence that the time limit would end long before its last write shows no more than the one before it.
+    if (!restartsPeers && writes * writeMs > 2 * ABSENCE_MS_MAX) break
+    const {
+      leader,
+      followers: [node, ...others],
+    } = await group.roles({mayGuess: true})
+    await group.awaitCatchUp(node)
+    session.phase('the absence of a follower')
+    const start = await group.stop([node])
+    const leftAtMs = monotonicMs()
+    let missed = 0
+    const beganMs = timeoutClock.now()
+    for (; missed < writes && timeoutClock.now() < beganMs + ABSENCE_MS_MAX; missed += BATCH.writes)
+      await group.write(BATCH.writes, {writers: BATCH.writers})
+    ;[longest, writeMs] = [Math.max(longest, missed), (timeoutClock.now() - beganMs) / missed]
+    if (restartsPeers) {
+      const startPeers = await group.stop([leader, ...others])
+      await startPeers()
+      await session.write(1)
+    }
+    session.phase('the return of a follower')
+    const fromMs = monotonicMs()
+    event.operations = {node, fromMs, nearMs: fromMs}
+    await start()
+    await group.awaitCatchUp(node)
+    // A node may report that it has caught up while it still fetches the snapshot's data.
+    await session.settle(500, 3_000)
+    await session.write(3)
+    await session.settle(200, 2_000)
+    const write = snapshotWrite(timeline, node, {fromMs: leftAtMs, toMs: fromMs})
+    if (write) {
+      event.operations.nearMs = write.operation.endedMs
+      return `n${node} missed ${formatCount(missed)} writes, and received them in ${shownPath(write.operation.path)} instead of its log`
+    }
+    if (restartsPeers && firstWritesSoFar(timeline, node).size === 0)
+      throw new Unreachable('records are not stored verbatim, so the trace cannot tell a snapshot from entries')
+  }
+  throw new Unreachable(
+    `a follower that had missed ${formatCount(longest)} writes was not seen to get a snapshot; let the program compact its log sooner, or declare rules: {sendsSnapshots: false}`,
+  )
+}

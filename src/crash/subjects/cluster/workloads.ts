@@ -1,0 +1,101 @@
+// The workloads, in the traced run and after each recovery.
+import {WORKLOAD_NAMES} from '../../../contracts/workload-names.ts'
+import {timeoutClock} from '../../../io/node/timeout-clock.ts'
+import {runCheck} from '../../../judge/check.ts'
+import {emptyEvidence} from '../../../judge/evidence.ts'
+import type {Verdict} from '../../../judge/verdict.ts'
+import {definedWorkloads} from '../../../lab/workloads.ts'
+import {CallHistory} from '../../../workload/calls/call-history.ts'
+import type {DefinedWorkload} from '../../../workload/calls/defined-workload.ts'
+import {checkOf} from '../../../workload/calls/workload-check.ts'
+import {Workloads} from '../../../workload/workload.ts'
+import {TOPIC_TAG} from '../../trace/sites.ts'
+import {monotonicMs} from '../../tracer/records.ts'
+import {faultsBefore} from './crash-faults.ts'
+import {afterFinalRead, retryMsOf} from './final-read-limit.ts'
+import {placementsOf} from './one-replica.ts'
+import type {Session} from './session.ts'
+
+const STOP_MS = 2_000
+/** A traced workload ends at the first of these limits. */
+const RUN = {ms: 4_000, calls: 600}
+const POLL_MS = 20
+
+/** Runs one workload, in a phase that has its name. */
+export async function runWorkload(session: Session, name: string): Promise<void> {
+  const workloads = (await workloadsOf(session)).filter(({definition}) => definition.name === name)
+  if (workloads.length === 0) return
+  session.phase(name)
+  await whileRunning(session, workloads, () => awaitCalls(session, RUN.calls))
+}
+
+/** Sets up these workloads, runs them until `work` has ended, and stops them. */
+export async function whileRunning(
+  session: Session,
+  workloads: readonly DefinedWorkload[],
+  work: () => Promise<void>,
+): Promise<void> {
+  const running = new Workloads()
+  try {
+    await session.interruptible(Promise.all(workloads.map(workload => running.start(workload))))
+    await work()
+    await session.interruptible(Promise.all(workloads.map(workload => running.stop(workload, STOP_MS))))
+  } finally {
+    running.close()
+    // An interrupted set-up has clients too.
+    for (const workload of workloads) workload.close()
+  }
+}
+
+/** Waits for so many more calls of the running workloads, or for the time of a traced workload. */
+export function awaitCalls(session: Session, count: number): Promise<void> {
+  const {timeline, ended} = session
+  const wanted = timeline.calls.length + count
+  const isDone = (): boolean => ended.aborted || timeline.calls.length >= wanted
+  return session.interruptible(timeoutClock.until(isDone, {withinMs: RUN.ms, everyMs: POLL_MS}))
+}
+
+/** The verdicts of the workloads that had begun before the crash, by name. */
+export async function checkWorkloads(session: Session, skipped: readonly string[]): Promise<Map<string, Verdict>> {
+  const {calls, history} = session.timeline
+  const hasBegun = (name: string): boolean => calls.some(call => call.workload === name && call.result === 'ok')
+  if (calls.length === 0) return new Map()
+  const retryMs = Math.max(...Array.from(new Set(calls.map(call => call.workload)), name => retryMsOf(session, name)))
+  const all = await workloadsOf(session, retryMs)
+  const begun = all.filter(({definition: {name}}) => hasBegun(name) && !skipped.includes(name))
+  if (begun.length === 0) return new Map()
+  const beganMs = monotonicMs()
+  try {
+    await session.interruptible(Promise.all(begun.map(workload => workload.finalRead(session.limitMs / 2))))
+  } finally {
+    for (const workload of begun) workload.close()
+  }
+  const read = {retryMs, tookMs: monotonicMs() - beganMs}
+  const faults = faultsBefore(session.timeline, 'other workloads')
+  const readings = await placementsOf(session)
+  const evidence = {...emptyEvidence(), readings, calls, history: [...history.operations], faults}
+  return new Map(
+    begun.map(({definition}) => {
+      const verdict = runCheck(checkOf(definition, {mayBeEmpty: true}), evidence, session.options.about, '')
+      return [definition.name, afterFinalRead(session, definition.name, verdict, read)]
+    }),
+  )
+}
+
+/** The built-in workloads that the engine supports, and the user's. */
+export async function workloadsOf(session: Session, retryMs = session.limitMs): Promise<DefinedWorkload[]> {
+  const {cluster, timeline, options, ended} = session
+  const clients = await cluster.workloadAccess()
+  return definedWorkloads([...WORKLOAD_NAMES, ...options.workloads], clients, {
+    replicas: options.about.replicas,
+    signal: ended,
+    history: new CallHistory(timeline.calls, monotonicMs),
+    tag: TOPIC_TAG,
+    seed: 0,
+    failoverTimeoutMs: retryMs / 2,
+    brokers: () => clients.brokers().map(broker => broker.id),
+    isHealed: () => cluster.lab.snapshot().nodes.every(node => node.state === 'up'),
+    // Failovers would take too long.
+    async *eachLeader() {},
+  })
+}

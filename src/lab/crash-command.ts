@@ -1,0 +1,114 @@
+// The crash search on a command, for a test runner.
+
+import {join, resolve} from 'node:path'
+import {ChronikError, EXIT, type ExitCode} from '../base/errors.ts'
+import {packageRoot} from '../base/package-root.ts'
+import type {AcceptedFinding} from '../contracts/accepted-findings.ts'
+import type {CrashCoverage, CrashFinding, CrashProgram} from '../contracts/crash-search.ts'
+import type {FileSystemModel} from '../contracts/power-loss.ts'
+import type {OpenItem} from '../contracts/work.ts'
+import type {Report} from '../report/report.ts'
+
+export type CrashCommandOptions = CrashProgram & CrashSearchOptions
+
+export interface CrashSearchOptions {
+  /** Where a program that is given as `./name` is found. Default: the current directory. */
+  cwd?: string
+  /** Default: `process.env`. */
+  env?: Record<string, string | undefined>
+  /** The time for the search. What it leaves open makes the result partial. */
+  forMs?: number
+  /** A partial result is a problem, and has the exit code 3. */
+  strict?: boolean
+  /** Default: ext4. */
+  fileSystem?: FileSystemModel
+  /** Ends the search at its first finding. */
+  failFast?: boolean
+  /** The file of accepted findings, as for `--accepted`. Its path is relative to `cwd`. */
+  accepted?: string
+  jobs?: number
+  /** An empty or new folder for the reports. Default: one among the stored runs. */
+  out?: string
+  signal?: AbortSignal
+}
+
+export interface CrashCommandResult {
+  /** Only `pass` shows that all required work was done, and that nothing was found. */
+  result: 'pass' | 'fail' | 'unknown'
+  /** With `unknown`: nothing failed, and `forMs` accepts all that is open. */
+  partial?: true
+  /** That of the command. It is 0 for a pass, and for a partial result without `strict`. */
+  exitCode: number
+  /** The required work that has no verdict. */
+  open: OpenItem[]
+  /** One sentence for each check that has failed or has no verdict. Empty if the exit code is 0. */
+  problems: string[]
+  /** The bugs that fail the run. Their `dir` is relative to the one below. */
+  findings: CrashFinding[]
+  /** The bugs that `accepted` lists, and its entries that were not found again. */
+  accepted: CrashFinding[]
+  gone: AcceptedFinding[]
+  coverage?: CrashCoverage
+  /** The run folder, with report.html and report.json. */
+  dir: string
+}
+
+/** Does what `chronik crash` does, but is `strict` only on request. Rejects only if the run could not be made. */
+export async function crashCommand(options: CrashCommandOptions): Promise<CrashCommandResult> {
+  const {cwd = process.cwd(), env = process.env, signal, out} = options
+  const args = [join(packageRoot(), 'bin', 'run.js'), 'verify', 'crash-points', '--json', ...flagsOf(options)]
+  // Imported lazily, because every lab loads this module.
+  const [{execa}, {runsRoot}] = await Promise.all([import('execa'), import('../supervisor/registry.ts')])
+  const ended = await execa(process.execPath, args, {cwd, env, extendEnv: false, cancelSignal: signal, reject: false})
+  signal?.throwIfAborted()
+  if (!ended.stdout) throw ended
+  const report: Partial<Report> = JSON.parse(ended.stdout)
+  const {error, steps = [], result, partial, exitCode = EXIT.unknown, open = [], coverage, run = ''} = report
+  if (error) throw new ChronikError(error.code, (error.exitCode ?? EXIT.unknown) as ExitCode, error.message)
+  const checks = steps.flatMap(step => step.checks).filter(one => one.result === 'fail' || one.result === 'unknown')
+  return {
+    result: result === 'pass' || result === 'fail' ? result : 'unknown',
+    ...(partial && {partial}),
+    exitCode,
+    open,
+    problems:
+      exitCode === EXIT.ok
+        ? []
+        : checks.map(({title, seen, because}) => [title, seen, because].filter(Boolean).join(': ')),
+    findings: checks.flatMap(one => (one.result === 'fail' && one.crash) || []),
+    accepted: steps.flatMap(step => step.checks).flatMap(one => (one.accepted && one.crash) || []),
+    gone: report.acceptedFindings?.gone ?? [],
+    coverage,
+    dir: out === undefined ? join(runsRoot(env), run) : resolve(cwd, out),
+  }
+}
+
+function flagsOf({
+  setup,
+  run,
+  check,
+  adapter,
+  timeoutMs,
+  forMs,
+  fileSystem,
+  accepted,
+  jobs,
+  out,
+  failFast,
+  strict,
+}: CrashCommandOptions): string[] {
+  const durations = {'command-timeout': timeoutMs && `${timeoutMs}ms`, for: forMs && `${forMs}ms`}
+  const values = Object.entries({
+    setup,
+    run,
+    check,
+    adapter,
+    'file-system': fileSystem,
+    accepted,
+    jobs,
+    out,
+    ...durations,
+  })
+  const given = values.flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`))
+  return [...given, ...(failFast ? ['--fail-fast'] : []), ...(strict ? ['--strict'] : [])]
+}

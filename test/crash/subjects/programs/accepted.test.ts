@@ -1,0 +1,99 @@
+import {describe, expect, it} from 'vitest'
+import type {AcceptedList} from '../../../../src/contracts/accepted-findings.ts'
+import type {CrashCommand} from '../../../../src/contracts/crash-search.ts'
+import {acceptedReport} from '../../../../src/report/accepted-findings.ts'
+import {canTrace, searched} from './search.ts'
+
+const SAVE = {
+  setup: 'echo old > f',
+  check: 'read -r v < f; if read -r _; then [ "$v" = new ]; else [ "$v" = new ] || [ "$v" = old ]; fi',
+}
+const IN_PLACE = {...SAVE, run: 'set -e; echo new > f; sync f; echo saved'}
+
+const lists = new Map<CrashCommand, AcceptedList>()
+
+/** Accepts all that this command has. */
+async function listOf(command: CrashCommand) {
+  const empty = {file: 'accepted.json', scope: {}, entries: []}
+  if (!lists.has(command)) {
+    const {verdicts} = await searched(command, {accepted: {...empty, isWritten: true}, failFast: false})
+    const entries = verdicts.flatMap(({signature}) => (signature ? {...signature, reason: 'known'} : []))
+    lists.set(command, {...empty, entries})
+  }
+  return lists.get(command)!
+}
+
+describe.runIf(canTrace)('a search with accepted findings', () => {
+  it('does all required work, and passes', async () => {
+    const accepted = await listOf(IN_PLACE)
+    const changed = {...IN_PLACE, run: 'set -e; echo x > g; echo new > f; sync f; echo saved'}
+    const {result, verdicts, coverage} = await searched(changed, {accepted})
+    expect([result, coverage?.work?.filter(item => item.result === 'open')]).toEqual(['pass', []])
+    expect(verdicts.flatMap(one => (one.accepted ? one.crash?.cause : []))).toContain('rewritten-in-place')
+    expect(acceptedReport(accepted, verdicts, coverage).unmatched).toEqual([])
+  })
+
+  it.each([
+    ['not-synced f', 'set -e; echo new > f; echo saved'],
+    ['error-ignored f', 'echo new > f; sync f || exit; echo saved'],
+    ['deleted-too-early f', 'set -e; echo new > f; sync f; echo new > t; sync t; rm f; mv t f; sync .; echo saved'],
+  ])('fails for a second bug in the same file: %s', async (cause, run) => {
+    const {result, causes} = await searched({...SAVE, run}, {accepted: await listOf(IN_PLACE)})
+    expect([result, causes[0]]).toEqual(['fail', cause])
+  })
+
+  it('checks a state again without the accepted loss', async () => {
+    const both = {run: 'set -e; echo 1 > a; echo 1 > b; echo saved', check: '! read -r _ || { [ -s a ] && [ -s b ]; }'}
+    const one = {...both, run: 'set -e; echo 1 > b; sync b; echo 1 > a; echo saved'}
+    const {causes} = await searched(both, {accepted: await listOf(one)})
+    expect(causes[0]).toMatch(/ b$/)
+  })
+
+  it('fails for a bug that needs a second crash, on several workers', async () => {
+    const recover = '[ ! -e f ] || [ -s f ] || exit; if [ -e t ]; then echo x > f; sync f; rm t; fi'
+    const command = {run: 'set -e; : > t; sync t .; rm t; echo done', check: recover}
+    const {result, causes} = await searched(command, {accepted: await listOf(IN_PLACE), jobs: 2})
+    expect([result, causes[0]]).toEqual(['fail', 'created-in-place f'])
+  })
+
+  it('writes a list that has what a crash after an error does to the disk', async () => {
+    const run = 'echo new > t && sync t || { rm f; kill -SEGV $$; }; mv t f && sync . && echo saved'
+    const command = {...SAVE, run}
+    expect((await searched(command, {accepted: await listOf(command)})).result).toBe('pass')
+  })
+
+  it('fails while the reason is missing', async () => {
+    const list = await listOf(IN_PLACE)
+    const accepted = {...list, entries: list.entries.map(entry => ({...entry, reason: ''}))}
+    expect((await searched(IN_PLACE, {accepted})).result).toBe('fail')
+  })
+
+  it('reports an entry as gone only after a whole search', async () => {
+    const accepted = await listOf(IN_PLACE)
+    const fixed = {...SAVE, run: 'set -e; echo new > t; sync t; mv t f; sync .; echo saved'}
+    const goneIn = async (shard?: {index: number; count: number}) => {
+      const {verdicts, coverage} = await searched(fixed, {accepted, shard})
+      return acceptedReport(accepted, verdicts, coverage).gone
+    }
+    expect([await goneIn(), await goneIn({index: 1, count: 2})]).toEqual([accepted.entries, []])
+  })
+
+  it('does not take a bug before the first acknowledgement for a later one', async () => {
+    const check = '[ ! -e a1 ] || [ -s a1 ] && { [ ! -e a2 ] || [ -s a2 ]; }'
+    const early = {run: 'set -e; echo x > a1; sync a1; echo ready', check}
+    const accepted = await listOf(early)
+    expect(accepted.entries[0]).toMatchObject({cause: 'created-in-place', beforeFirstAcknowledgement: true})
+    const {findings} = await searched({run: `${early.run}; echo x > a2; sync a2`, check}, {accepted})
+    expect([findings[0].file, findings[0].isBeforeFirstAcknowledgement]).toEqual(['*', undefined])
+  })
+})
+
+it.runIf(canTrace)('lists a finding last if nothing had been acknowledged', async () => {
+  const run = 'set -e; echo x > a; sync a; echo ready; echo x > b; sync b'
+  const {findings} = await searched(
+    {run, check: 'for f in a b; do [ ! -e $f ] || [ -s $f ] || exit; done'},
+    {failFast: false},
+  )
+  const all = findings.map(one => `${one.file} ${one.isBeforeFirstAcknowledgement ?? false}`)
+  expect(all.filter((one, at) => one !== all[at - 1])).toEqual(['b false', 'a true'])
+})

@@ -1,0 +1,52 @@
+import {mkdtempSync, rmSync} from 'node:fs'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {onTestFinished} from 'vitest'
+import type {CrashCoverage, CrashProgram, CrashSelector} from '../../../../src/contracts/crash-search.ts'
+import {type CommandContext, CommandCrashStates} from '../../../../src/crash/subjects/program-search.ts'
+import {whyNoTracing} from '../../../../src/crash/tracer/tracer.ts'
+import {conclude} from '../../../../src/judge/conclusion.ts'
+import type {Judgement} from '../../../../src/judge/verdict.ts'
+import {workOf} from '../../../../src/judge/work-of-verdicts.ts'
+
+export const canTrace = process.platform === 'linux' && (await whyNoTracing()) === undefined
+
+export function temporaryFolder() {
+  const dir = mkdtempSync(join(tmpdir(), 'chronik-test-'))
+  onTestFinished(() => rmSync(dir, {recursive: true, force: true}))
+  return dir
+}
+
+/** Runs the search in this process. */
+export async function searched(command: CrashProgram, options: Partial<CommandContext> & {only?: CrashSelector} = {}) {
+  const verdicts: Judgement[] = []
+  const runDir = temporaryFolder()
+  let coverage: CrashCoverage | undefined
+  const states = new CommandCrashStates(command, {
+    env: process.env,
+    signal: new AbortController().signal,
+    runDir,
+    jobs: 1,
+    failFast: true,
+    rerun: lab => lab,
+    judged: (_, judgement) => verdicts.push(judgement),
+    note() {},
+    time() {},
+    emit(line) {
+      if (line.say === 'search') coverage = line.coverage
+    },
+    ...options,
+  })
+  await states.check(options.only).finally(() => states.close())
+  const findings = verdicts.flatMap(one => (one.result === 'fail' && one.crash) || [])
+  const causes = findings.map(({cause, file}) => `${cause} ${file}`)
+  return {
+    result: conclude(workOf(verdicts)).result,
+    verdicts,
+    findings,
+    causes,
+    coverage,
+    runDir,
+    notes: states.findings,
+  }
+}
