@@ -1,6 +1,7 @@
 // `plan-speed SHAPE STEPS`, with --expose-gc: the CPU time and memory for modelling and planning a trace, as JSON.
 import {CLUSTER_PLAN} from '../../src/crash/plan/cluster-plan.ts'
-import {Plan} from '../../src/crash/plan/plan.ts'
+import {TimelinePlans} from '../../src/crash/plan/timeline-plans.ts'
+import {wholeSearch} from '../../src/crash/plan/whole-search.ts'
 import type {TaskGroup} from '../../src/crash/plan/task.ts'
 import {SHAPES, SyntheticTimeline} from './synthetic-trace.ts'
 
@@ -10,7 +11,8 @@ const [shape, steps] = [SHAPES[process.argv[2] as keyof typeof SHAPES], Number(p
 function plan(length: number): TaskGroup[] {
   const timeline = new SyntheticTimeline(shape, length)
   for (const disk of timeline.disks.values()) disk.compact()
-  return new Plan(CLUSTER_PLAN, {replicas: 1, powerLoss: 'all-nodes', fileSystem: 'ext4'}).of(timeline).group
+  const request = {replicas: 1, powerLoss: 'all-nodes', fileSystem: 'ext4'} as const
+  return new TimelinePlans(wholeSearch({planner: CLUSTER_PLAN}, request).work, request).of(timeline).groups
 }
 
 function usedMegabytes(): number {

@@ -1,16 +1,19 @@
 // What the search needs from the thing under test: a cluster, a single node or a command.
 
+import type {EventScript, TraceScript} from './trace/script.ts'
 import type {NodeId} from '../base/ids.ts'
 import type {CrashProgram} from '../contracts/crash-search.ts'
 import type {LoneRecovery} from '../contracts/lone-node.ts'
 import type {Caller} from '../source-lines/interpreters/frames.ts'
 import type {Image} from './model/image.ts'
-import type {Durability, Planner} from './plan/task.ts'
+import type {Planner} from './plan/search-plan.ts'
+import type {Durability} from './plan/task.ts'
 import type {CrashState, Injection, Timeline} from './trace/timeline.ts'
 import type {FileOperation} from './tracer/records.ts'
 import type {Failed, Violation} from './violation.ts'
 
-export type {Durability, Failed, Violation}
+export {isOptional} from './trace/script.ts'
+export type {Durability, EventScript, Failed, TraceScript, Violation}
 
 /** One instance of the program, with disks of its own. Its methods are called one at a time. */
 export interface Subject {
@@ -64,26 +67,6 @@ export interface LoneNodes {
   readonly mayShowRecords?: boolean
   /** Default: it can start the nodes of every timeline. */
   accepts?(timeline: Timeline): boolean
-}
-
-/** A run that is traced separately, such as one workload. */
-export interface TraceScript {
-  name: string
-  /** A pass does not need it. */
-  isOptional?: boolean
-  /** It repeats that script without replication, and is optional. */
-  oneReplicaOf?: string
-}
-
-export function isOptional(script: TraceScript): boolean {
-  return script.isOptional === true || script.oneReplicaOf !== undefined
-}
-
-export interface EventScript extends Pick<TraceScript, 'name' | 'isOptional'> {
-  /** It follows the other events. */
-  isSlow?: boolean
-  /** Present if the script cannot run on this program. */
-  whyUnreachable?: string
 }
 
 /** What a finding's folder says about the program. It has no secrets. */

@@ -17,7 +17,7 @@ import {
 } from '../../src/crash/model/loss.ts'
 import {grows, isWrite, type Step} from '../../src/crash/model/step.ts'
 import {COMMAND_PLAN} from '../../src/crash/plan/command-plan.ts'
-import {Plan} from '../../src/crash/plan/plan.ts'
+import {plansOf} from './trace.ts'
 import {stateOf} from '../../src/crash/plan/task.ts'
 import {cutOf, Timeline} from '../../src/crash/trace/timeline.ts'
 import {sized} from '../helpers/sized.ts'
@@ -147,11 +147,11 @@ function conditionsOf(survivals: Array<[string, boolean]>): string[] {
 /** The conditions that some disk meets and no required state does, and the states that the model does not allow. */
 function gapsOf(commands: string[], fileSystem: FileSystemModel): string[] {
   const history = historyOf(...SETUP, ...commands)
-  const {group, extent} = new Plan(COMMAND_PLAN, {powerLoss: 'all-nodes', replicas: 1, fileSystem}).of(new Run(history))
+  const {groups, extent} = plansOf(COMMAND_PLAN, {powerLoss: 'all-nodes', replicas: 1, fileSystem}).of(new Run(history))
   expect(extent).toBe('every state')
   const gaps: string[] = []
   const met = new Set<string>()
-  for (const action of group.flatMap(({required}) => required.map(task => task.action()))) {
+  for (const action of groups.flatMap(({required}) => required.map(task => task.action()))) {
     if ('rule' in action) continue
     const state = stateOf(action, () => false)
     const [cut, loss] = [cutOf(state, 1), state.losses.get(1) ?? new Map()]

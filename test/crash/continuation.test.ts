@@ -7,13 +7,12 @@ import {earlierProgress} from '../../src/crash/continuation/earlier-runs.ts'
 import {addProgress, readProgress} from '../../src/crash/continuation/progress-file.ts'
 import {SearchRecord} from '../../src/crash/continuation/search-record.ts'
 import {verdictOf} from '../../src/crash/finding/verdict.ts'
-import type {SearchOptions} from '../../src/crash/search-state.ts'
 import {digestsOf, filesOfCommand, withDependencies} from '../../src/crash/subjects/program-files.ts'
 import {addShards} from '../../src/crash/summary/site-results.ts'
 import {coverageOf} from '../../src/crash/summary/summary.ts'
 import {conclude} from '../../src/judge/conclusion.ts'
 import {continuationOf} from '../../src/runner/continuation.ts'
-import {resultOf, searched, store} from './fake-program.ts'
+import {resultOf, searched, store, type TestOptions} from './fake-program.ts'
 
 const IDENTITY = {'the release': '1'}
 let root: string
@@ -28,7 +27,7 @@ function recordOf(name: string, after?: string, identity = IDENTITY) {
   return new SearchRecord(earlierProgress(identity, wanted).progress, join(root, name))
 }
 
-async function run(name: string, after: string | undefined, options: Partial<SearchOptions>, ...bugs: string[]) {
+async function run(name: string, after: string | undefined, options: TestOptions, ...bugs: string[]) {
   const record = recordOf(name, after)
   const {search, findings} = await searched(store(...bugs), {record, ...options})
   const [coverage, verdicts] = [coverageOf(search), findings.map(finding => verdictOf([finding], {}))]

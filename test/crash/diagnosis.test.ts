@@ -84,7 +84,7 @@ describe('a lab', () => {
       disk.call('fsync', '.')
     }
     const {search, findings} = await searched({...store(), put}, {only})
-    expect([search.findings.whyWarning(findings[0]), resultOf(search)]).toEqual([warning, result])
+    expect([search.severity.whyWarning(findings[0]), resultOf(search)]).toEqual([warning, result])
   })
 
   it('is unknown if no trace has an operation on its file', async () => {
@@ -157,7 +157,7 @@ it('reports one cause once, however many workloads it harms, and checks the rest
     },
   })
   expect(causes.sort()).toEqual(['incomplete-write log', 'not-recovered scratch.tmp'])
-  expect(search.findings.skippedWorkloads).toEqual(['kv', 'queue'])
+  expect(search.knownBugs.skippedWorkloads).toEqual(['kv', 'queue'])
   expect(coverageOf(search).covered).toBe(coverageOf(search).sites.length)
 })
 

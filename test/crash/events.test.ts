@@ -1,18 +1,17 @@
 import {expect, it} from 'vitest'
 import {selectorOf} from '../../src/crash/finding/selector.ts'
 import {crashesDuring} from '../../src/crash/plan/events.ts'
-import type {SearchOptions} from '../../src/crash/search-state.ts'
 import {type Failed, SearchTimeOver, Untraceable} from '../../src/crash/subject.ts'
 import {coverageOf, judgeCoverage} from '../../src/crash/summary/summary.ts'
 import type {TracedEvent} from '../../src/crash/trace/event.ts'
 import {snapshotWrite} from '../../src/crash/trace/snapshot.ts'
-import {FakeRun, FakeSubject, failedWith, openOf, resultOf, searchOn, store} from './fake-program.ts'
+import {FakeRun, FakeSubject, failedWith, openOf, resultOf, searchOn, store, type TestOptions} from './fake-program.ts'
 
 const PLAN = {powerLoss: 'all-nodes', replicas: 1, fileSystem: 'ext4'} as const
 const REACHED = {isReached: true, detail: 'seen', moments: []}
 
 /** Only the script of the event has the bugs. Without `event`, it cannot be traced. */
-async function searchWith(event?: Partial<TracedEvent>, bugs: string[] = [], only?: SearchOptions['only']) {
+async function searchWith(event?: Partial<TracedEvent>, bugs: string[] = [], only?: TestOptions['only']) {
   const subject = Object.assign(new FakeSubject(store(), 3), {
     async trace(script?: string) {
       if (script === undefined) return new FakeSubject(store(), 3).trace()
@@ -77,7 +76,7 @@ it('starts a replica first more often while it has not led', async () => {
 })
 
 /** Each run of an event takes ten checks' time, and reaches it from its `reachedFrom`th run on. */
-async function timedSearch(options: Partial<SearchOptions>, reachedFrom = 1) {
+async function timedSearch(options: TestOptions, reachedFrom = 1) {
   const checksAtEvents: number[] = []
   const subject: FakeSubject = Object.assign(new FakeSubject(store(), 3), {
     async trace(script?: string) {

@@ -1,9 +1,11 @@
 // A subject that runs in memory: a program is two functions on a fake file system, and a check takes one fake second.
+import type {CrashSelector} from '../../src/contracts/crash-search.ts'
+import {choosePlan} from '../../src/crash/plan/choose-plan.ts'
 import {DiskHistory} from '../../src/crash/model/disk-history.ts'
 import {ROOT} from '../../src/crash/model/image.ts'
 import {CLUSTER_PLAN} from '../../src/crash/plan/cluster-plan.ts'
 import {ruleSince} from '../../src/crash/plan/injections.ts'
-import type {Planner} from '../../src/crash/plan/task.ts'
+import type {Planner} from '../../src/crash/plan/search-plan.ts'
 import {Worker} from '../../src/crash/scheduling/worker.ts'
 import {type SearchOptions, SearchState} from '../../src/crash/search-state.ts'
 import type {CheckOptions, MissedReplay, Outcome, Replay, Subject, Violation} from '../../src/crash/subject.ts'
@@ -192,7 +194,9 @@ export class FakeSubject implements Subject {
   }
 }
 
-export async function searched(program: FakeProgram, options: Partial<SearchOptions> = {}, checkMs = 1_000) {
+export type TestOptions = Partial<SearchOptions & Pick<Subject, 'scripts' | 'events'>> & {only?: CrashSelector}
+
+export async function searched(program: FakeProgram, options: TestOptions = {}, checkMs = 1_000) {
   const subject = new FakeSubject(program)
   const search = await searchOn([subject], options, () => checkMs * subject.checked.length)
   const causes = search.findings.all.map(({culprit}) => culprit && `${culprit.cause} ${culprit.file}`)
@@ -202,22 +206,25 @@ export async function searched(program: FakeProgram, options: Partial<SearchOpti
 /** One worker for each subject. */
 export async function searchOn(
   subjects: Subject[],
-  options: Partial<SearchOptions>,
+  options: TestOptions,
   now: () => number,
   begins?: (search: SearchState) => void,
 ) {
   const all = {...subjects[0].promise, fileSystem: 'ext4' as const, signal: new AbortController().signal, ...options}
-  const search = new SearchState(all, 0, now)
+  const first = await subjects[0].trace(options.only?.script)
+  const {scripts, events, only} = options
+  const plan = choosePlan({planner: subjects[0].planner, scripts, events}, all, only, first)
+  const search = new SearchState(plan, all, 0, now)
   begins?.(search)
   const workers = subjects.map(subject => new Worker(subject, search))
-  await workers[0].begin(await subjects[0].trace(options.only?.script))
+  await workers[0].begin(first)
   await Promise.all(workers.map(worker => worker.run()))
   return search
 }
 
 /** `pass`, `fail`, `unknown` or `partial`, as a run with these flags would end. */
 export function resultOf(search: SearchState) {
-  const fails = search.findings.all.some(one => !search.findings.whyWarning(one))
+  const fails = search.findings.all.some(one => !search.severity.whyWarning(one))
   const {result, partial} = judgeCoverage(search)
   return fails ? 'fail' : partial ? 'partial' : result
 }

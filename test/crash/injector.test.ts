@@ -30,7 +30,7 @@ async function withErrors(code: FakeProgram) {
   const runs = replay.mock.calls.flatMap(([{source, from, step}]) =>
     source.origin ? [] : `${step.operation.path} from ${from ? 'saved' : 'start'}`,
   )
-  const sites = result.search.coverage.sites.filter(({call}) => call === 'mkdir')
+  const sites = result.search.results.coverage.sites.filter(({call}) => call === 'mkdir')
   return {...result, runs, coverage: Object.fromEntries(sites.map(({file, faults}) => [file, faults.error]))}
 }
 

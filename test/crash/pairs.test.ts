@@ -6,7 +6,7 @@ import {DiskHistory} from '../../src/crash/model/disk-history.ts'
 import type {Image} from '../../src/crash/model/image.ts'
 import type {Step} from '../../src/crash/model/step.ts'
 import {ADAPTER_PLAN} from '../../src/crash/plan/command-plan.ts'
-import {Plan} from '../../src/crash/plan/plan.ts'
+import {plansOf} from './trace.ts'
 import type {SearchState} from '../../src/crash/search-state.ts'
 import {addShards} from '../../src/crash/summary/site-results.ts'
 import {coverageOf} from '../../src/crash/summary/summary.ts'
@@ -93,10 +93,9 @@ describe('on a cluster', () => {
     const {elapsedMs, requiredDoneMs} = state.budget
     expect(resultOf(state)).toBe('pass')
     expect(elapsedMs).toBeLessThanOrEqual(1.2 * requiredDoneMs!)
-    const repeatable = await search({isRepeatable: true}, 10_000)
-    expect(coverage.work).toEqual(repeatable.coverage.work)
     expect(coverage.stacks!.tried).toBeLessThan(CALLERS)
-    expect(state.counts.states).toBeGreaterThan(repeatable.state.counts.states)
+    expect(elapsedMs).toBeGreaterThan(requiredDoneMs!)
+    expect(coverage.work).toEqual((await search({forMs: 10 * elapsedMs}, 10_000)).coverage.work)
   })
 
   it.each([
@@ -116,7 +115,7 @@ describe('on a cluster', () => {
     const subject = Object.assign(new FakeSubject(program, CALLERS), {alone: {recover}})
     let search: SearchState
     const now = () => {
-      if (search?.pairs.counts?.tried === CALLERS + 1) search.isStopped = true
+      if (search?.results.pairs.counts?.tried === CALLERS + 1) search.stop()
       return 1_000 * subject.checked.length
     }
     const {stacks} = coverageOf(await searchOn([subject], {forMs: 2_000_000}, now, one => (search = one)))
@@ -137,8 +136,8 @@ describe('on a cluster', () => {
 it("an adapter's long script requires both crashes for 32 pairs of a site, with the same keys in each trace", async () => {
   const requiredOf = async () => {
     const timeline = Object.assign(await new FakeSubject(manyCallers(false), CALLERS).trace(), {script: 'long'})
-    const {group} = new Plan(ADAPTER_PLAN, {fileSystem: 'ext4', replicas: 1, powerLoss: 'all-nodes'}).of(timeline)
-    return group.filter(one => one.isOfPairs && one.site.call === 'write').map(one => one.required.map(({key}) => key))
+    const {groups} = plansOf(ADAPTER_PLAN, {fileSystem: 'ext4', replicas: 1, powerLoss: 'all-nodes'}).of(timeline)
+    return groups.filter(one => one.isOfPairs && one.site.call === 'write').map(one => one.required.map(({key}) => key))
   }
   const keys = await requiredOf()
   expect(keys.map(all => new Set(all).size)).toEqual([32, 32])

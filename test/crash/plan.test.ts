@@ -2,7 +2,7 @@ import {expect, it} from 'vitest'
 import {fileSystemsAllowing} from '../../src/crash/model/crash-state.ts'
 import {CLUSTER_PLAN} from '../../src/crash/plan/cluster-plan.ts'
 import {CONTEXTS_MAX, contextsOf} from '../../src/crash/plan/contexts.ts'
-import {Plan} from '../../src/crash/plan/plan.ts'
+import {plansOf} from './trace.ts'
 import {coverageOf, judgeCoverage} from '../../src/crash/summary/summary.ts'
 import {siteName} from '../../src/crash/trace/sites.ts'
 import {FakeRun, FakeSubject, failedWith, openOf, resultOf, searched, store} from './fake-program.ts'
@@ -41,9 +41,9 @@ it('gives each site of the trace to one shard', async () => {
   const timeline = await new FakeSubject(store()).trace()
   const sitesOf = (shard?: {index: number; count: number}) => [
     ...new Set(
-      new Plan(CLUSTER_PLAN, {fileSystem: 'ext4', replicas: 1, shard})
+      plansOf(CLUSTER_PLAN, {fileSystem: 'ext4', replicas: 1, shard})
         .of(timeline)
-        .group.map(({site}) => siteName(site)),
+        .groups.map(({site}) => siteName(site)),
     ),
   ]
   expect([1, 2, 3].flatMap(index => sitesOf({index, count: 3})).sort()).toEqual(sitesOf().sort())
@@ -79,7 +79,7 @@ it('reports a timeout only if the whole time limit is not enough', async () => {
     ...store(),
     outcome: (_, __, checks) => (checks === 3 ? failedWith({harm: 'unavailable'}) : undefined),
   })
-  expect([slow.causes, slow.search.counts.slow]).toEqual([[], 1])
+  expect([slow.causes, slow.search.results.counts.slow]).toEqual([[], 1])
   const stuck = await searched({
     ...store(),
     outcome: ({step}) => (step?.operation.kind === 'unlink' ? failedWith({harm: 'unavailable'}) : undefined),

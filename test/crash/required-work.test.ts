@@ -35,7 +35,7 @@ async function searchedOn(machine: Machine, planner: Subject['planner'], bugs: s
     nowMs += mishap === 'delay' ? 600_000 : machine.checkMs
     if (mishap === 'interrupt') abort.abort()
     // Optional work adds nothing to the list.
-    if (search?.budget.requiredDoneMs !== undefined) search.isStopped = true
+    if (search?.budget.requiredDoneMs !== undefined) search.stop()
     for (let turns = calls % 3; turns > 0; turns--) await Promise.resolve()
     return mishap === 'drop'
   }
@@ -55,7 +55,7 @@ async function searchedOn(machine: Machine, planner: Subject['planner'], bugs: s
       replay: async injection => ((await isDropped()) ? {missed: 'not reached'} : subject.replay(injection)),
     }
   })
-  const further = planner.isCheap ? {} : {scripts: [{name: 'kv'}], events: [{name: 'vote'}]}
+  const further = planner === COMMAND_PLAN ? {} : {scripts: [{name: 'kv'}], events: [{name: 'vote'}]}
   const options = {...further, signal: abort.signal, failFast: true, forMs: machine.hasLimit ? 2_400_000 : undefined}
   return searchOn(
     subjects,

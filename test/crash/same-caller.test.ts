@@ -1,7 +1,7 @@
 import {expect, it} from 'vitest'
 import {withInterpreterStacks} from '../../src/crash/diagnosis/interpreter-stacks.ts'
 import {SameCaller} from '../../src/crash/diagnosis/same-caller.ts'
-import type {Finding} from '../../src/crash/finding/findings.ts'
+import type {Finding} from '../../src/crash/finding/finding.ts'
 import type {HookedRun, HookedRunLimits} from '../../src/crash/subject.ts'
 import {killAt, Timeline} from '../../src/crash/trace/timeline.ts'
 import type {Caller} from '../../src/source-lines/interpreters/frames.ts'

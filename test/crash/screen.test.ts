@@ -2,12 +2,20 @@ import {describe, expect, it} from 'vitest'
 import type {LoneRecovery} from '../../src/contracts/lone-node.ts'
 import {DiskHistory} from '../../src/crash/model/disk-history.ts'
 import type {Image} from '../../src/crash/model/image.ts'
-import {timeLeft} from '../../src/crash/scheduling/time-left.ts'
-import type {SearchOptions, SearchState} from '../../src/crash/search-state.ts'
+import type {SearchState} from '../../src/crash/search-state.ts'
 import {FailedByItself, Untraceable} from '../../src/crash/subject.ts'
 import {coverageOf, judgeCoverage} from '../../src/crash/summary/summary.ts'
 import {isCleanStop} from '../../src/crash/trace/timeline.ts'
-import {type FakeProgram, FakeRun, FakeSubject, failedWith, openOf, searchOn, store} from './fake-program.ts'
+import {
+  type FakeProgram,
+  FakeRun,
+  FakeSubject,
+  failedWith,
+  openOf,
+  searchOn,
+  store,
+  type TestOptions,
+} from './fake-program.ts'
 
 const MS = {alone: 1_000, cluster: 20_000}
 
@@ -54,21 +62,17 @@ function withoutNewest(recovery: LoneRecovery): LoneRecovery {
     : recovery
 }
 
-async function screened(
-  subject: ScreenedSubject,
-  options: Partial<SearchOptions> = {},
-  begins?: (one: SearchState) => void,
-) {
+async function screened(subject: ScreenedSubject, options: TestOptions = {}, begins?: (one: SearchState) => void) {
   const now = () => MS.alone * subject.starts + MS.cluster * subject.checked.length
   const search = await searchOn([subject], options, now, begins)
-  const findings = search.findings.all.map(one => [one.culprit?.cause, search.findings.whyWarning(one)])
-  const cells = new Set(search.coverage.sites.flatMap(site => Object.values(site.faults)))
+  const findings = search.findings.all.map(one => [one.culprit?.cause, search.severity.whyWarning(one)])
+  const cells = new Set(search.results.coverage.sites.flatMap(site => Object.values(site.faults)))
   return {search, findings, cells, coverage: coverageOf(search), result: judgeCoverage(search).result}
 }
 
 it('covers every site of a correct program with few checks of the cluster, and flags nothing', async () => {
   const {search, coverage, cells, result} = await screened(new ScreenedSubject(store()))
-  expect([result, coverage.covered, search.localDamage.size]).toEqual(['pass', coverage.sites.length, 0])
+  expect([result, coverage.covered, search.localDamage.byCause.size]).toEqual(['pass', coverage.sites.length, 0])
   expect(coverage.states).toBeLessThan(coverage.screened!)
   expect([...cells]).toEqual(expect.arrayContaining(['screened', 'passed']))
 })
@@ -86,10 +90,10 @@ it.each([
   let isFlagged = () => false
   const outcome: FakeProgram['outcome'] = state => (isFlagged() || isCleanStop(state) ? undefined : {result: 'pass'})
   const {search, findings} = await screened(new ScreenedSubject({...store(bug), outcome}), {failFast: true}, one => {
-    isFlagged = () => one.localDamage.size > 0
+    isFlagged = () => one.localDamage.byCause.size > 0
   })
   expect(findings[0]).toEqual([cause, undefined])
-  expect([...search.localDamage.values()].map(one => one.result)).toContain('fail')
+  expect([...search.localDamage.byCause.values()].map(one => one.result)).toContain('fail')
 })
 
 it('requires a torn log on the cluster, because only a later write may show its harm', async () => {
@@ -120,7 +124,7 @@ it.each<[string, (recovery: LoneRecovery, start: number) => LoneRecovery]>([
       Object.defineProperty(search.budget, 'requiredDoneMs', {
         set() {
           checks = subject.checked.length
-          search.isStopped = true
+          search.stop()
         },
       })
     })
@@ -176,7 +180,7 @@ describe('damage that the cluster does not show', () => {
   it('is no finding if the node only fails to start alone', async () => {
     const {search, findings} = await screened(new ScreenedSubject({...store('id in place'), outcome: () => pass}))
     expect(findings).toEqual([])
-    expect(search.unconfirmed.length).toBeGreaterThan(0)
+    expect(search.localDamage.unconfirmed.length).toBeGreaterThan(0)
   })
 })
 
@@ -231,7 +235,7 @@ it.each([
 ])('with the optional script %s, the result is %s', async (name, expected) => {
   const options = {scripts: [{name, isOptional: true}], forMs: 2_000_000}
   const {result, search} = await screened(new ScreenedSubject(store()), options)
-  expect([result, [...search.untraceable.keys()]]).toEqual([expected, [name]])
+  expect([result, [...search.traces.untraceable.keys()]]).toEqual([expected, [name]])
 })
 
 describe('a lone node that shows no records', () => {
@@ -247,7 +251,7 @@ describe('a lone node that shows no records', () => {
 
   it('closes no item by starting', async () => {
     const {search, coverage} = await screened(new ScreenedSubject(store(), withoutRecords), {forMs: 4 * MS.cluster})
-    expect([search.counts.started > 10, coverage.covered, coverage.screened]).toEqual([true, 0, undefined])
+    expect([search.results.counts.started > 10, coverage.covered, coverage.screened]).toEqual([true, 0, undefined])
   })
 })
 
@@ -258,7 +262,7 @@ it('gives no estimate until it has timed the work that is left, and then one tha
     const end = one.ledger.end.bind(one.ledger)
     one.ledger.end = (...args) => {
       end(...args)
-      const {ms, isReliable} = timeLeft(one)
+      const {ms, isReliable} = one.timeLeft.ofSearch(1)
       if (one.ledger.pending > 0) estimates.push({endMs: one.budget.elapsedMs + ms, isReliable})
     }
   })

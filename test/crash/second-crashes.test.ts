@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
 import {SecondCrashes} from '../../src/crash/check/second-crashes.ts'
-import type {Suspect} from '../../src/crash/finding/findings.ts'
+import type {Suspect} from '../../src/crash/finding/finding.ts'
 import {Budget} from '../../src/crash/scheduling/budget.ts'
 import {type CommandState, CommandTimeline} from '../../src/crash/subjects/directory/command-timeline.ts'
 import {endOf} from '../../src/crash/trace/timeline.ts'
@@ -36,15 +36,10 @@ it('begins after the last first crash and its diagnosis, and then keeps its choi
   expect(second.belongsTo('key', long)).toBe(true)
 })
 
-it('a repeatable search does optional work only with a time limit', () => {
-  const allows = (forMs?: number) => new Budget({isRepeatable: true, forMs}, 0, () => 0).allows('optional')
-  expect([allows(), allows(1_000)]).toEqual([false, true])
-})
-
 it('leaves a minute for what is new after required work that was slow', () => {
   const clock = {ms: 0}
-  const budget = new Budget({}, 0, () => clock.ms)
+  const budget = new Budget({optional: 'untried'}, 0, () => clock.ms)
   budget.requiredDoneMs = 120_000
-  const allowedAt = (ms: number) => Object.assign(clock, {ms}) && [budget.allows('new'), budget.allows('optional')]
+  const allowedAt = (ms: number) => Object.assign(clock, {ms}) && [budget.allows('untried'), budget.allows('optional')]
   expect([...allowedAt(170_000), ...allowedAt(190_000)]).toEqual([true, false, false, false])
 })

@@ -1,4 +1,7 @@
 // Builds the history of a disk from short commands, such as `write a 0 hello`.
+import type {Planner} from '../../src/crash/plan/search-plan.ts'
+import {TimelinePlans} from '../../src/crash/plan/timeline-plans.ts'
+import {type PlanRequest, wholeSearch} from '../../src/crash/plan/whole-search.ts'
 import {DiskHistory} from '../../src/crash/model/disk-history.ts'
 import {Image} from '../../src/crash/model/image.ts'
 import {SparseFile} from '../../src/crash/model/sparse-file.ts'
@@ -59,3 +62,7 @@ export const durable = (name: string, text: string) => [
   `fsync ${name}`,
   'fsync .',
 ]
+
+export function plansOf(planner: Planner, request: PlanRequest) {
+  return new TimelinePlans(wholeSearch({planner}, request).work, request)
+}

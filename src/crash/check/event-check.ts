@@ -6,11 +6,15 @@ import {crashesDuring, type EventCrash} from '../plan/events.ts'
 import {stateOf} from '../plan/task.ts'
 import type {Job, Jobs} from '../scheduling/jobs.ts'
 import type {Screen} from '../screen/screen.ts'
-import {ATTEMPTS, eventKey, type SearchState} from '../search-state.ts'
+import {eventKey} from '../scheduling/ledger.ts'
+import type {SearchState} from '../search-state.ts'
 import {type Failed, FailedByItself, SearchTimeOver, type Subject, Untraceable} from '../subject.ts'
 import type {TracedEvent} from '../trace/event.ts'
 import {endOf, type Timeline} from '../trace/timeline.ts'
 import {endingOf, type FullCheck} from './full-check.ts'
+
+/** A required event gets so many runs, because a script can miss it by chance. */
+const ATTEMPTS = 3
 
 export class EventCheck {
   readonly #subject: Subject
@@ -25,18 +29,16 @@ export class EventCheck {
     this.#jobs = jobs
     this.#full = full
     this.#screen = screen
-    for (const script of search.events.keys())
+    for (const script of search.events.results.keys())
       if (search.ledger.has(eventKey(script))) this.#offer(script, eventKey(script))
       else this.#offerOptional(script, eventKey(script))
   }
 
-  /** For a selector that names the script of an event. Unless it names only a site, all its states are required. */
+  /** Takes the first trace of a search, if that is the trace of an event. */
   addSelected(timeline: Timeline): void {
-    const {ledger, options} = this.#search
-    const {finding, file, call} = options.only ?? {}
-    if (!finding && (file ?? call) !== undefined && !timeline.event?.failed) return
-    // Harm without a crash may depend on a race, so its regression test has several runs.
-    const runs = finding && file === undefined ? ATTEMPTS : 1
+    const {ledger, plan} = this.#search
+    const runs = plan.work.runsOfFirstEvent?.(timeline) ?? 0
+    if (runs === 0) return
     const keys = Array.from({length: runs}, (_, nth) => `${eventKey(timeline.script)} ${nth}`)
     for (const key of keys) ledger.require(key, {kind: 'event', name: timeline.script, isEssential: true})
     for (const key of keys.slice(1)) this.#offer(timeline.script, key)
@@ -47,7 +49,7 @@ export class EventCheck {
 
   #offer(script: string, key: string): void {
     const run = async (): Promise<Ending | undefined> => this.#settle(script, key, await this.#trace(script, key))
-    const priority = this.#search.options.events?.some(one => one.name === script && one.isSlow) ? 'required' : 'broad'
+    const priority = this.#search.plan.work.events.some(one => one.name === script && one.isSlow) ? 'required' : 'broad'
     this.#jobs.add({priority, activity: 'event', categories: ['trace', script], traces: true, jobs: [{key, run}]})
   }
 
@@ -58,16 +60,15 @@ export class EventCheck {
 
   /** A script may miss its event by chance, so it gets further attempts. */
   #settle(script: string, key: string, ending: Ending): Ending | undefined {
-    const {ledger, misses} = this.#search
+    const {ledger, events} = this.#search
     if (ending.result !== 'open' || ending.reason !== 'not reached') return ending
-    misses.set(key, (misses.get(key) ?? 0) + 1)
-    if (misses.get(key) === ATTEMPTS || this.#search.eventResult(script).isUnreachable) return ending
+    if (events.addMiss(key) === ATTEMPTS || events.resultOf(script).isUnreachable) return ending
     ledger.release(key, ending)
     this.#offer(script, key)
     return undefined
   }
 
-  /** `key`: that of the event in the ledger. Absent: this run is a repeat. */
+  /** `key` is that of the event in the ledger. An optional run has none. */
   async #trace(script: string, key?: string): Promise<Ending> {
     try {
       const {traces, isOver} = this.#search.budget
@@ -85,14 +86,14 @@ export class EventCheck {
 
   #add(timeline: Timeline, key: string | undefined): Ending {
     const {event = {isReached: false, detail: 'its script has no event', moments: []}, script} = timeline
-    const result = this.#search.eventResult(script)
+    const result = this.#search.events.resultOf(script)
     if (event.failed) {
       result.confirmedBy = event.failed.violations[0].message
       this.#report(timeline, event.failed)
       return {result: 'fail'}
     }
     for (const disk of timeline.disks.values()) disk.compact()
-    this.#search.noteTraced(timeline)
+    this.#search.traces.add(timeline)
     if (event.isReached) result.confirmedBy ??= event.detail
     result.isUnreachable = event.isUnreachable
     this.#addCrashes(timeline, event, event.isReached ? key : undefined)
@@ -100,33 +101,34 @@ export class EventCheck {
   }
 
   #addCrashes(timeline: Timeline, event: TracedEvent, ofEvent: string | undefined): void {
-    const {ledger, options} = this.#search
+    const {ledger, options, plan, knownBugs} = this.#search
+    const requiresEveryCrash = plan.work.runsOfFirstEvent !== undefined
     const {script} = timeline
     const firstLeaders = new Set<NodeId>()
-    const result = this.#search.eventResult(script)
+    const result = this.#search.events.resultOf(script)
     const run = `${script} ${++result.runs}`
     let hasFailed = false
     const check = async (crash: EventCrash, key?: string): Promise<Ending> => {
       // The states after a failure would mostly show the same bug.
-      if (hasFailed && !options.only) return {result: 'open', reason: 'after a failure'}
+      if (hasFailed && !requiresEveryCrash) return {result: 'open', reason: 'after a failure'}
       const screen = key !== undefined && crash.isLocal ? this.#screen : undefined
       const isScreened =
         (await screen?.resultOf(stateOf(crash, lost => this.#search.isKnownToHarm(lost, {})))) === 'pass'
       const outcome = isScreened ? ({result: 'pass'} as const) : await this.#full.outcomeOf(crash, {key})
       if (event.isReached) result.states++
       if ('firstLeader' in outcome && outcome.firstLeader) firstLeaders.add(outcome.firstLeader)
-      hasFailed ||= outcome.result === 'fail' && !this.#search.findings.isExhaustive
+      hasFailed ||= outcome.result === 'fail' && knownBugs.areSkipped
       return endingOf(outcome)
     }
     const required = [...crashesDuring(timeline, event, options, new Set(event.correlated?.replicas))]
-      .filter(crash => ofEvent !== undefined && (crash.isRequired || options.only))
+      .filter(crash => ofEvent !== undefined && (crash.isRequired || requiresEveryCrash))
       .map((crash, nth) => ({crash, key: `${ofEvent} state ${nth}`}))
     for (const {key} of required) ledger.require(key, {kind: 'state', name: `the event ${script}`})
     // No other worker can check these, so the first precedes this worker's next event, and the others its sites.
     const jobs = required.map(({crash, key}): Job => ({key, run: () => check(crash, key)}))
     this.#jobs.add({priority: 'first', activity: 'event', categories: [], jobs: jobs.slice(0, 1)})
     this.#jobs.add({priority: 'required', activity: 'event', categories: [script], jobs: jobs.slice(1)})
-    if (options.only) return
+    if (requiresEveryCrash) return
     const mayReach = (): boolean => result.runs < ATTEMPTS && !result.isUnreachable
     const repeat = async (): Promise<undefined> => {
       // Each run has other timings.
@@ -145,7 +147,7 @@ export class EventCheck {
   }
 
   #report(timeline: Timeline, {violations: [violation], evidence}: Failed): void {
-    this.#search.findings.add({
+    this.#search.addFinding({
       state: endOf(timeline, violation.nodes?.[0]),
       violation,
       evidence,

@@ -1,9 +1,8 @@
 // Checks crash states on the whole program, and diagnoses those that fail.
 import type {Ending} from '../../contracts/work.ts'
-import {keyOf} from '../diagnosis/causes.ts'
 import {investigate} from '../diagnosis/investigation.ts'
 import {describeState} from '../finding/describe.ts'
-import type {Finding, Suspect} from '../finding/findings.ts'
+import type {Finding, Suspect} from '../finding/finding.ts'
 import {asKill, keeping, lostSteps} from '../model/crash-state.ts'
 import {type Crash, type Purpose, stateOf, type Task, type TaskGroup} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
@@ -31,14 +30,14 @@ export class FullCheck {
   #injections = 0
 
   constructor(subject: Subject, search: SearchState, recoveries: Recoveries) {
-    const {budget, counts, sharedChecks} = search
+    const {budget, results, shared} = search
     this.#subject = subject
     this.#search = search
     this.#recoveries = recoveries
     this.#checker = new Checker(
       (...args) => budget.checks.time(() => subject.check(...args)),
-      () => counts.states++,
-      sharedChecks,
+      () => results.counts.states++,
+      shared.checks,
     )
     this.#injector = new Injector(subject, search, (crash, purpose) => this.check(crash, purpose))
   }
@@ -48,27 +47,24 @@ export class FullCheck {
     return this.#checker.states + this.#injections
   }
 
-  /** The regression test of a restart that fails only sometimes repeats it. */
+  /** A plan may repeat the restart, because it can fail only sometimes. */
   async tryCleanRestart(timeline: Timeline, key?: string): Promise<Ending> {
-    const {only} = this.#search.options
     const kill = endOf(timeline)
     let ending = await this.check({kill}, {key})
-    const repeats = only?.finding && only.file === undefined ? RECOVERIES_MAX - 1 : 0
-    for (let nth = 0; nth < repeats && ending.result === 'pass'; nth++) {
+    for (let nth = 1; nth < this.#search.plan.work.cleanRestarts && ending.result === 'pass'; nth++) {
       this.#checker.forget(kill, {skipped: []})
       ending = await this.check({kill}, {key})
     }
     return ending
   }
 
-  /** Undefined: an optional power loss has nothing to remove. */
-  async run(group: TaskGroup, {key, action: make, suspicion}: Task, isRequired: boolean): Promise<Ending | undefined> {
-    const action = make()
-    const purpose = {group, key: isRequired ? key : undefined}
+  /** Returns undefined if the task is an optional power loss that has nothing to remove. */
+  async run(group: TaskGroup, task: Task, isRequired: boolean): Promise<Ending | undefined> {
+    const action = task.action()
+    const purpose = {group, key: isRequired ? task.key : undefined}
     if ('rule' in action) return this.inject(action, purpose)
     if (!isRequired && action.variant && this.#stateOf(action, group).losses.size === 0) return undefined
-    // After a crash, a repair looks like a bug: a torn tail is truncated in place.
-    if (suspicion && !group.timeline.origin) this.#search.suspicions.set(keyOf(suspicion), suspicion)
+    this.#search.results.addSuspicion(group, task)
     return this.check(action, purpose)
   }
 
@@ -83,13 +79,13 @@ export class FullCheck {
 
   /** Adds the outcome to the coverage, and makes a failure a suspect. */
   async outcomeOf(crash: Crash, purpose: Purpose): Promise<Outcome> {
-    const {findings, ledger} = this.#search
+    const {findings, severity, ledger, results} = this.#search
     const {group, key} = purpose
     const state = this.#stateOf(crash, group)
     const scope = this.#scopeOf(crash, state, purpose)
     const outcome = await this.#check(state, scope, key !== undefined)
-    const isPossible = !group?.isWarning || findings.isPossible(state)
-    if (group && isPossible) this.#search.noteResult(group, outcome.result)
+    const isPossible = !group?.isWarning || severity.isPossible(state)
+    if (group && isPossible) results.add(group, outcome.result)
     // Even in optional work, a check without a verdict may have met a bug.
     if (outcome.result === 'unknown' && isPossible && key === undefined)
       ledger.note(`unknown ${describeState(state)}`, {kind: 'state', name: describeState(state)}, endingOf(outcome))
@@ -114,22 +110,22 @@ export class FullCheck {
   }
 
   #scopeOf(crash: Crash, state: CrashState, purpose: Purpose): Scope {
-    const {findings, skippedWorkloads, secondStarts, options} = this.#search
+    const {knownBugs, results, shared, plan} = this.#search
     const {writes, startsFirst} = crash
-    const skipped = findings.skippedWorkloads
-    for (const name of skipped) skippedWorkloads.add(name)
-    if (this.#subject.planner.isCheap || options.only) return {skipped, writes, startsFirst}
-    const startsOnce = !secondStarts.wants(crash, state, purpose) || undefined
+    const skipped = knownBugs.skippedWorkloads
+    for (const name of skipped) results.skippedWorkloads.add(name)
+    if (!plan.checks.samples) return {skipped, writes, startsFirst}
+    const startsOnce = !shared.secondStarts.wants(crash, state, purpose) || undefined
     return {skipped, writes, startsFirst, startsOnce, keys: crash.isAtEnd ? 'once' : 'sample'}
   }
 
   /** Also plans second crashes, during this recovery. */
   async #check(state: CrashState, scope: Scope, isRequired: boolean): Promise<Outcome> {
-    const {findings, counts, ledger} = this.#search
+    const {findings, severity, results, ledger} = this.#search
     const {origin, event} = state.timeline
     let wanted: ReturnType<Recoveries['wants']>
     const wantsTrace = (recovery: Timeline): boolean => {
-      const isFirstCrash = !origin && !event && !scope.writes && findings.isPossible(state)
+      const isFirstCrash = !origin && !event && !scope.writes && severity.isPossible(state)
       wanted = isFirstCrash ? this.#recoveries.wants(recovery, isRequired) : undefined
       return wanted !== undefined
     }
@@ -141,7 +137,7 @@ export class FullCheck {
       if (outcome.result !== 'unknown' && !isTimeout) return outcome
       // A slow machine can cause a timeout, or leave a check without a verdict.
       const again = await this.#checker.checkThoroughly(state, options)
-      if (again.result === 'pass') counts.slow++
+      if (again.result === 'pass') results.counts.slow++
       return again
     }
     let outcome = await decided(await this.#checker.check(state, options))
@@ -159,38 +155,50 @@ export class FullCheck {
     return outcome
   }
 
-  /** False: the time ran out first. */
+  /** Explains a failure, and checks its state again without that bug. Returns false if the time has run out first. */
   async diagnose(suspect: Suspect): Promise<boolean> {
-    const {findings, coverage, ledger, budget} = this.#search
-    const {state, group, crash, key = ''} = suspect
-    const hasKnownLoss = (): boolean => keeping(state, lost => findings.isKnownToHarm(lost, group ?? {})) !== state
+    const {findings, severity, knownBugs, results, ledger, budget} = this.#search
+    const {state, group, crash, key} = suspect
     let ending: Ending = {result: 'fail'}
     let rest: Crash | undefined
-    if (!hasKnownLoss() && !findings.isExplained(suspect)) {
+    if (!this.#hasKnownLoss(suspect) && !knownBugs.explains(suspect)) {
       const finding = await investigate(suspect, this.#checker, this.#search)
       if (finding.undecided === 'no time') return false
-      findings.add(finding, suspect)
-      if (group?.isOwnCrash && key === group.required[0].key && !hasKnownLoss()) findings.markOwnCrash(finding)
-      ending = findings.endingOf(finding)
-      if (findings.isExhaustive) rest = withoutLoss(suspect, finding)
-      const {culprit} = finding
-      if (culprit && [undefined, 'accepted'].includes(findings.whyWarning(finding)))
-        coverage.blame({site: siteOf(culprit.step.operation), fault: faultOf(finding.state)})
+      this.#addFinding(finding, suspect)
+      ending = severity.endingOf(finding)
+      if (!knownBugs.areSkipped) rest = withoutLoss(suspect, finding)
     }
     findings.suspects.delete(suspect)
-    if (hasKnownLoss()) rest = crash
+    if (this.#hasKnownLoss(suspect)) rest = crash
     if (rest) {
       // The known bug may have hidden another one in this state.
-      if (group && findings.isPossible(state)) coverage.withdraw(group)
+      if (group && severity.isPossible(state)) results.coverage.withdraw(group)
       const canRepeat = !this.#search.isOver && budget.allows('required')
-      ending = canRepeat ? await this.check(rest, {group, key: suspect.key}) : {result: 'open', reason: 'out of time'}
-    } else if (group) findings.noteFailure(group)
-    ledger.end(key, ending)
+      ending = canRepeat ? await this.check(rest, {group, key}) : {result: 'open', reason: 'out of time'}
+    } else if (group) knownBugs.addDuplicate(group)
+    if (key !== undefined) ledger.end(key, ending)
     return true
+  }
+
+  #addFinding(finding: Finding, suspect: Suspect): void {
+    const {severity, results} = this.#search
+    const {group, key} = suspect
+    this.#search.addFinding(finding, suspect)
+    const isOwnCrash = group?.isOwnCrash && key === group.required[0].key
+    if (isOwnCrash && !this.#hasKnownLoss(suspect)) severity.markOwnCrash(finding)
+    const {culprit, state} = finding
+    if (culprit && [undefined, 'accepted'].includes(severity.whyWarning(finding)))
+      results.coverage.blame({site: siteOf(culprit.step.operation), fault: faultOf(state)})
+  }
+
+  #hasKnownLoss({state, group}: Suspect): boolean {
+    return keeping(state, lost => this.#search.knownBugs.isKnownToHarm(lost, group ?? {})) !== state
   }
 }
 
-/** The same crash, in which the operations survive whose loss the finding explains. Undefined: it has lost none. */
+/**
+ * The same crash, in which the operations survive whose loss the finding explains. It is undefined if none was lost.
+ */
 function withoutLoss({state, crash}: Suspect, {lost}: Finding): Crash | undefined {
   const kill = keeping(state, ({step, isTorn}) => step.site === lost?.site && (isTorn || !lost.isTorn))
   return lostSteps(kill).length < lostSteps(state).length ? {...crash, kill, variant: undefined} : undefined

@@ -3,13 +3,16 @@ import type {Ending} from '../../contracts/work.ts'
 import {investigateReplay} from '../diagnosis/investigation.ts'
 import {crashesAfter} from '../plan/injections.ts'
 import type {Crash, Purpose, TaskGroup} from '../plan/task.ts'
-import {ATTEMPTS, type SearchState} from '../search-state.ts'
+import type {SearchState} from '../search-state.ts'
 import type {Subject} from '../subject.ts'
 import {siteName} from '../trace/sites.ts'
 import {type Injection, killAt} from '../trace/timeline.ts'
 
 type Check = (crash: Crash, purpose: Purpose) => Promise<Ending>
 type OfGroup = Purpose & {group: TaskGroup}
+
+/** A required error gets so many runs, because a run can miss its operation by chance. */
+const ATTEMPTS = 3
 
 export class Injector {
   readonly #subject: Subject
@@ -58,19 +61,19 @@ export class Injector {
     const endings: Ending[] = []
     if (failed) {
       const finding = await investigateReplay({timeline, failed}, injection, this.#subject, search)
-      search.findings.add(finding)
-      search.findings.noteFailure(group)
-      search.noteResult(group, 'fail')
+      search.addFinding(finding)
+      search.knownBugs.addDuplicate(group)
+      search.results.add(group, 'fail')
       // A crash that is accepted, or about to be, must not hide what it does to the disk.
-      if (search.findings.whyWarning(finding) !== 'accepted') {
-        if (!search.options.accepted?.isWritten) return search.findings.endingOf(finding)
-        endings.push(search.findings.endingOf(finding))
+      if (search.severity.whyWarning(finding) !== 'accepted') {
+        if (search.plan.failures.skipsKnownBugs !== 'never') return search.severity.endingOf(finding)
+        endings.push(search.severity.endingOf(finding))
       }
       if (whyInexact !== undefined) return {result: 'open', reason: 'inexact trace', detail: whyInexact}
     }
     if (whyUndecided !== undefined) {
       endings.push({result: 'open', reason: 'no verdict', detail: whyUndecided})
-      search.noteResult(group, 'unknown')
+      search.results.add(group, 'unknown')
     }
     for (const crash of crashesAfter(timeline, injection, search.options))
       endings.push(search.isOver ? {result: 'open', reason: 'out of time'} : await this.#check(crash, purpose))

@@ -1,7 +1,7 @@
 // Enters the plan of a timeline in the ledger, and makes jobs of it for the screen and the full check.
 import type {Ending} from '../../contracts/work.ts'
-import {Plan} from '../plan/plan.ts'
-import type {Planner, Task, TaskGroup} from '../plan/task.ts'
+import {coversSite, type Task, type TaskGroup} from '../plan/task.ts'
+import {TimelinePlans} from '../plan/timeline-plans.ts'
 import type {Job, Jobs} from '../scheduling/jobs.ts'
 import type {Requirement} from '../scheduling/ledger.ts'
 import type {Priority} from '../scheduling/schedule.ts'
@@ -15,61 +15,49 @@ import type {FullCheck} from './full-check.ts'
 const RECOVERIES_MAX = 16
 
 export class StateJobs {
-  readonly #plan: Plan
-  readonly #isCheap: boolean
+  readonly #plans: TimelinePlans
   readonly #search: SearchState
   readonly #jobs: Jobs
   readonly #full: FullCheck
   readonly #screen: Screen | undefined
 
-  constructor(planner: Planner, search: SearchState, jobs: Jobs, full: FullCheck, screen?: Screen) {
-    this.#plan = new Plan(planner, search.options)
-    this.#isCheap = planner.isCheap
+  constructor(search: SearchState, jobs: Jobs, full: FullCheck, screen?: Screen) {
+    this.#plans = new TimelinePlans(search.plan.work, search.options)
     this.#search = search
     this.#jobs = jobs
     this.#full = full
     this.#screen = screen
   }
 
-  /** Which second crashes does this recovery add? `isRequired`: its first crash is. */
+  /** Which second crashes does this recovery add? `isRequired` says whether its first crash is required. */
   wants(recovery: Timeline, isRequired: boolean): 'required' | 'optional' | undefined {
-    const {ledger, secondCrashes} = this.#search
+    const {ledger} = this.#search
+    const {secondCrashes} = this.#search.shared
     const isNew = ({required}: TaskGroup): boolean =>
       required.some(({key}) => secondCrashes?.wouldTake(key, recovery) ?? !ledger.has(key))
     if (!isRequired && !this.#canKeepRecovery) return undefined
-    if (isRequired && this.#plan.of(recovery).group.some(isNew)) return 'required'
-    return this.#canKeepRecovery && this.#plan.hasNewContexts(recovery) ? 'optional' : undefined
+    if (isRequired && this.#plans.of(recovery).groups.some(isNew)) return 'required'
+    return this.#canKeepRecovery && this.#plans.hasNewContexts(recovery) ? 'optional' : undefined
   }
 
-  /** Without `isRequired`, it adds no required work, but helps with what other timelines have added. */
+  /** Without `isRequired`, the timeline adds no required work, but helps with what other timelines have added. */
   async add(timeline: Timeline, isRequired: boolean): Promise<void> {
-    const {ledger, coverage, pairs} = this.#search
-    const {group: all, ofOthers, extent} = this.#plan.of(timeline)
+    const {coverage, pairs} = this.#search.results
+    const {groups} = this.#plans.of(timeline)
     const hasOptional = !timeline.origin || this.#canKeepRecovery
-    if (timeline.origin && hasOptional) this.#plan.markSeen(timeline)
-    const ownSites = new Set(timeline.origin ? [] : all.map(({site}) => siteName(site)))
+    if (timeline.origin && hasOptional) this.#plans.markSeen(timeline)
+    const ownSites = new Set(timeline.origin ? [] : groups.map(({site}) => siteName(site)))
     for (const [node, disk] of timeline.disks) {
       coverage.addTraced(timeline.ownSteps(node), isRequired)
       for (const step of timeline.ownSteps(node)) if (ownSites.has(step.site)) pairs.addTraced(step)
       disk.compact()
     }
-    if (isRequired) {
-      if (!timeline.origin && this.#search.extent !== 'each kind of state') this.#search.extent = extent
-      for (const group of ofOthers)
-        for (const {key} of group.required) ledger.note(key, itemOf(group), {result: 'open', reason: 'other shard'})
-      for (const group of all)
-        for (const [nth, {key}] of group.required.entries())
-          ledger.require(key, {...itemOf(group), isEssential: (nth === 0 && group.isEssential) || undefined})
-      coverage.expect(all)
-      const keys = all.flatMap(({required}) => required.map(({key}) => key))
-      if (!timeline.origin) this.#search.keysOfScripts.set(timeline.script, keys)
-      else for (const key of keys) this.#search.secondCrashes?.offer(key, timeline)
-    }
+    if (isRequired) this.#enterInLedger(timeline)
     const screen = (await this.#screen?.add(timeline)) ? this.#screen : undefined
-    for (const group of all) {
+    for (const group of groups) {
       const own = group.needsCluster ? undefined : screen
       this.#addRequired(group, own?.showsWrites ? own : undefined)
-      if (isRequired && own && !own.showsWrites && isSimple(group) && !timeline.origin) this.#addStarts(group, own)
+      if (isRequired && own && !own.showsWrites && coversSite(group) && !timeline.origin) this.#addStarts(group, own)
       if (group.isOfPairs) this.#addPairs(group, group.optional?.() ?? [], own?.showsWrites ? own : undefined)
       else if (hasOptional && group.optional) for (const one of new Set([own, undefined])) this.#addOptional(group, one)
     }
@@ -79,9 +67,27 @@ export class StateJobs {
     return this.#jobs.recoveries < RECOVERIES_MAX
   }
 
+  #enterInLedger(timeline: Timeline): void {
+    const {ledger, results, traces, timeLeft, shared} = this.#search
+    const {groups, ofOthers, extent} = this.#plans.of(timeline)
+    for (const group of ofOthers)
+      for (const {key} of group.required) ledger.note(key, itemOf(group), {result: 'open', reason: 'other shard'})
+    for (const group of groups)
+      for (const [nth, {key}] of group.required.entries())
+        ledger.require(key, {...itemOf(group), isEssential: (nth === 0 && group.isEssential) || undefined})
+    results.coverage.expect(groups)
+    const keys = groups.flatMap(({required}) => required.map(({key}) => key))
+    if (timeline.origin) {
+      for (const key of keys) shared.secondCrashes?.offer(key, timeline)
+    } else {
+      traces.addExtent(extent)
+      timeLeft.addScript(timeline.script, keys)
+    }
+  }
+
   /** A state goes to the cluster if the lone node has no evidence about it. */
   #addRequired(group: TaskGroup, screen: Screen | undefined): void {
-    const {ledger, budget, options} = this.#search
+    const {ledger, budget, options, plan, timeLeft, shared} = this.#search
     const timings = screen ? budget.screens : budget.states
     const jobOf = (task: Task): Job => ({
       key: task.key,
@@ -94,12 +100,11 @@ export class StateJobs {
     const priorityOf = ({key}: Task): Priority => {
       if (group.isEssential) return 'first'
       if (firstCrashOf(group) || options.record?.hasPassed(key)) return 'later'
-      if (screen) return isSimple(group) ? 'broad' : 'required'
-      return isSimple(group) || group.needsCluster || this.#isCheap ? 'required' : 'later'
+      return plan.work.priorityOf(group, screen !== undefined)
     }
     const tasks = group.required.filter(({key}) => ledger.has(key))
-    for (const {key} of tasks) this.#search.timingsOf.set(key, timings)
-    const second = group.timeline.origin && this.#search.secondCrashes
+    for (const {key} of tasks) timeLeft.addTask(key, timings)
+    const second = group.timeline.origin && shared.secondCrashes
     function* jobsOf(priority: Priority): Generator<Job> {
       for (const task of tasks)
         if (priorityOf(task) === priority && (second?.belongsTo(task.key, group.timeline) ?? true)) yield jobOf(task)
@@ -138,7 +143,7 @@ export class StateJobs {
       categories: categoriesOf(group),
       group,
       jobs,
-      isUnlisted: true,
+      claimed: 'in the pool',
     })
   }
 
@@ -162,9 +167,10 @@ export class StateJobs {
     this.#jobs.add({...source, jobs: jobs()})
   }
 
-  /** Each is tried once: on a lone node, or on the cluster if that has no evidence about it. */
+  /** Each pair is tried once: on a lone node, or on the cluster if that has no evidence about it. */
   #addPairs(group: TaskGroup, tasks: Iterable<Task>, screen: Screen | undefined): void {
-    const {pairs, options} = this.#search
+    const {options} = this.#search
+    const {pairs} = this.#search.results
     const run = async (task: Task): Promise<undefined> => {
       const ending = screen?.accepts(group) === false ? undefined : await (screen ?? this.#full).run(group, task, false)
       if (screen && !ending) this.#addPairs(group, [task], undefined)
@@ -182,9 +188,9 @@ export class StateJobs {
   }
 
   #recorded(key: string, group: TaskGroup, {step}: Task, ending: Ending | undefined): Ending | undefined {
-    const {findings, options, pairs} = this.#search
+    const {findings, options, results} = this.#search
     const hasVerdict = ending?.result === 'pass' || ending?.result === 'fail'
-    if (step && hasVerdict && isSimple(group) && !group.timeline.origin) pairs.addTried(step, group.fault)
+    if (step && hasVerdict && coversSite(group) && !group.timeline.origin) results.pairs.addTried(step, group.fault)
     // After a failure, a state may have passed only because its harmful losses were left out.
     if (ending?.result === 'pass' && !findings.hasFailure) options.record?.addPassed(key)
     return ending
@@ -194,11 +200,6 @@ export class StateJobs {
 /** A server needs no error for a pass, but those at one operation of each site precede all that is repeated. */
 function hasFirstErrors({kind, required, timeline: {origin, script}}: TaskGroup): boolean {
   return kind === 'error' && required.length === 0 && !origin && script === MAIN_SCRIPT
-}
-
-/** These two cover a site. */
-function isSimple({kind}: TaskGroup): boolean {
-  return kind === 'kill' || kind === 'everything lost'
 }
 
 function itemOf({fault, site, timeline}: TaskGroup): Requirement {

@@ -2,7 +2,7 @@
 // run of its timeline has them, and nothing else is taken from that run. So it is with Java under the tracer.
 import type {CallStack} from '../../contracts/source-lines.ts'
 import {isOfInterpreter, lacksJavaFrames} from '../../source-lines/interpreters/callers.ts'
-import type {Finding} from '../finding/findings.ts'
+import type {Finding} from '../finding/finding.ts'
 import type {Step} from '../model/step.ts'
 import type {Budget} from '../scheduling/budget.ts'
 import type {HookedRunLimits, Subject} from '../subject.ts'

@@ -1,7 +1,7 @@
 // Turns a suspect into a finding: its diagnosis, and the further experiments that only a new finding is worth.
 import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../contracts/power-loss.ts'
 import type {Checker} from '../check/checker.ts'
-import type {Finding, Suspect} from '../finding/findings.ts'
+import type {Finding, Suspect} from '../finding/finding.ts'
 import {fileSystemsAllowing, keeping, withPowerLoss} from '../model/crash-state.ts'
 import {nameOfSite} from '../model/power-loss.ts'
 import {killsAt} from '../plan/injections.ts'
@@ -39,7 +39,7 @@ async function findingOf(suspect: Suspect, checker: Checker, search: SearchState
   const first = await diagnosed(separatesBugs)
   // The search for the cause has ended at a known bug with other harm, which may have hidden this one.
   const isHidden = findings.isKnown(first[0]) && harmKindOf(first[0]) !== harmKindOf(suspect)
-  const second = isHidden && !separatesBugs && findings.hasNewHarm(suspect) ? await diagnosed(true) : undefined
+  const second = isHidden && !separatesBugs && search.knownBugs.hasNewHarm(suspect) ? await diagnosed(true) : undefined
   const [diagnosis, probe] = second && findings.isOfOtherFile(second[0]) ? second : first
   const finding: Finding = {...diagnosis, subject, scope, fileSystems: fileSystemsAllowing(diagnosis.state)}
   if (!fsyncs && mayLackMappedWrites(diagnosis)) finding.isUnconfirmed = true

@@ -5,7 +5,7 @@ import {linesOf} from '../../source-lines/lookup.ts'
 import {injectedStep} from '../diagnosis/error.ts'
 import type {Step} from '../model/step.ts'
 import {siteOf} from '../trace/sites.ts'
-import type {Finding} from './findings.ts'
+import type {Finding} from './finding.ts'
 
 const FRAMES_MAX = 3
 /** Many packages have these files. */

@@ -9,7 +9,7 @@ import {disksAfter} from '../trace/timeline.ts'
 import {bugReport, type Reported} from './bug-report.ts'
 import {codeLines, wholeCodeOf} from './code.ts'
 import {headlineOf} from './describe.ts'
-import type {Finding} from './findings.ts'
+import type {Finding} from './finding.ts'
 import type {SameLine} from './same-line.ts'
 import {selectorOf} from './selector.ts'
 

@@ -4,7 +4,7 @@ import {formatCount} from '../../base/units.ts'
 import {SparseFile} from '../model/sparse-file.ts'
 import {shownPath} from '../trace/sites.ts'
 import {imageOf} from '../trace/timeline.ts'
-import type {Finding} from './findings.ts'
+import type {Finding} from './finding.ts'
 
 const QUOTE_CHARACTERS = 60
 /** So much of an error tells whether a message quotes it already. */

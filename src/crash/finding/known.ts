@@ -2,7 +2,7 @@
 import type {KnownFinding} from '../../contracts/crash-search.ts'
 import {pathMatcher} from '../trace/sites.ts'
 import type {Timeline} from '../trace/timeline.ts'
-import type {Finding} from './findings.ts'
+import type {Finding} from './finding.ts'
 
 export function knownAs(
   {state, culprit, violation}: Finding,

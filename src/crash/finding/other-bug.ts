@@ -12,17 +12,20 @@ export const SAME_BUG: ReadonlyArray<ReadonlyArray<Culprit['cause']>> = [
 ]
 
 /** True only if a diagnosis has shown another cause, at an operation where the original program may have had it too. */
-export function isOtherBug({culprit, violation, state}: Diagnosis, only: CrashSelector): boolean {
-  const {cause, harm, original} = only.finding ?? {}
+export function isOtherBug(
+  {culprit, violation, state}: Pick<Diagnosis, 'culprit' | 'violation' | 'state'>,
+  selector: CrashSelector,
+): boolean {
+  const {cause, harm, original} = selector.finding ?? {}
   if (!culprit || (cause === undefined && violation.harm === harm)) return false
   const {operation, site} = culprit.step
-  const isOnFile = filesOf(operation).includes(only.file ?? '')
+  const isOnFile = filesOf(operation).includes(selector.file ?? '')
   const isSameCause =
     culprit.cause === cause || SAME_BUG.some(all => all.includes(culprit.cause) && all.some(one => one === cause))
-  const isSameDirectory = cause === 'directory-not-synced' && culprit.file === directoryOf(only.file)
+  const isSameDirectory = cause === 'directory-not-synced' && culprit.file === directoryOf(selector.file)
   if (isSameCause && (isOnFile || isSameDirectory)) return false
-  const isSameKindOfFault = (faultOf(state) === 'error') === (only.fault === 'error')
-  if (matchesSite(only, siteOf(operation)) && violation.harm === harm && isSameKindOfFault) return false
+  const isSameKindOfFault = (faultOf(state) === 'error') === (selector.fault === 'error')
+  if (matchesSite(selector, siteOf(operation)) && violation.harm === harm && isSameKindOfFault) return false
   // The lab of an earlier release does not list the operations, so any on its file may be new.
   if (!original) return !isOnFile
   return (original.failing ?? original.sites).includes(site)

@@ -1,5 +1,6 @@
 // Keeps the folders of a search's findings up to date while it runs, so that they outlast a process that dies.
 
+import type {Severity} from './severity.ts'
 import {existsSync} from 'node:fs'
 import {join} from 'node:path'
 import {isDeepStrictEqual} from 'node:util'
@@ -34,12 +35,14 @@ interface Saved {
 
 export class FindingReporter {
   readonly #findings: Findings
+  readonly #severity: Severity
   readonly #options: ReporterOptions
   readonly #saved: Saved[] = []
   #original: OriginalProgram | undefined
 
-  constructor(findings: Findings, options: ReporterOptions) {
+  constructor(findings: Findings, severity: Severity, options: ReporterOptions) {
     this.#findings = findings
+    this.#severity = severity
     this.#options = options
   }
 
@@ -63,16 +66,16 @@ export class FindingReporter {
   /** The findings that get one sentence instead of a verdict. */
   get notes(): string[] {
     const causes = this.#findings.all.flatMap(one =>
-      one.culprit && this.#findings.isNote(one) ? describeCause(one.culprit) : [],
+      one.culprit && this.#severity.isNote(one) ? describeCause(one.culprit) : [],
     )
     return causes.length > 0 ? [`Only --file-system posix would fail because ${some([...new Set(causes)])}.`] : []
   }
 
   /** A list of accepted findings has an entry for each file and harm, so then each is a finding of its own. */
   #reported(): SameLine[] {
-    const all = this.#findings.all.filter(finding => !this.#findings.isNote(finding))
+    const all = this.#findings.all.filter(finding => !this.#severity.isNote(finding))
     if (this.#options.accepted) return all.map(finding => [finding])
-    return groupedByLine(all, finding => [this.#findings.whyWarning(finding), finding.isUnconfirmed])
+    return groupedByLine(all, finding => [this.#severity.whyWarning(finding), finding.isUnconfirmed])
   }
 
   #knownAs(findings: SameLine): KnownFinding | undefined {
@@ -85,7 +88,7 @@ export class FindingReporter {
     const original = this.#original
     const known = this.#knownAs(findings)
     const saved = files && isWritten(() => writeLab(finding, path, original)) ? files : undefined
-    const whyWarning = this.#findings.whyWarning(finding)
+    const whyWarning = this.#severity.whyWarning(finding)
     return verdictOf(findings, {known, original, saved, whyWarning, accepted: this.#options.accepted})
   }
 

@@ -1,6 +1,6 @@
 // Groups the findings that have the same cause at the same source line, because one change fixes them all.
 import {guiltyLineOf} from './code.ts'
-import type {Finding} from './findings.ts'
+import type {Finding} from './finding.ts'
 import {SAME_BUG} from './other-bug.ts'
 
 /** The first is reported, and names the others. */

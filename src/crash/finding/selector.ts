@@ -5,7 +5,7 @@ import {nameOfSite} from '../model/power-loss.ts'
 import {neighboursOf} from '../plan/regression.ts'
 import {siteOf} from '../trace/sites.ts'
 import {type CrashState, faultOf, isCleanStop} from '../trace/timeline.ts'
-import type {Finding} from './findings.ts'
+import type {Finding} from './finding.ts'
 
 export function selectorOf(finding: Finding, original?: OriginalProgram): CrashSelector {
   const {state, culprit, lost, violation, scope, fileSystems} = finding

@@ -9,7 +9,8 @@ import {firstCrashOf, isCleanStop} from '../trace/timeline.ts'
 import {explanationOf} from './advice.ts'
 import {codeLines, codeOf} from './code.ts'
 import {describeLosses, describeState, headlineOf, operationsAround, traceLines} from './describe.ts'
-import type {Finding, Findings} from './findings.ts'
+import type {Finding} from './finding.ts'
+import type {WarningReason} from './severity.ts'
 import {describeHarm} from './harm.ts'
 import type {SameLine} from './same-line.ts'
 import {selectorOf} from './selector.ts'
@@ -34,7 +35,7 @@ export interface TitledJudgement {
 export interface Presentation {
   known?: KnownFinding
   original?: OriginalProgram
-  whyWarning?: ReturnType<Findings['whyWarning']>
+  whyWarning?: WarningReason
   accepted?: AcceptedList
   /** Its folder, relative to that of the run, and the command for its lab. */
   saved?: {dir: string; rerun: string}
@@ -114,7 +115,7 @@ export function describeFileSystems({fileSystems}: Finding): string {
   return real.length > 0 ? `possible on ${real.join(' and ')}` : 'possible on a file system that guarantees only POSIX'
 }
 
-function describeWarning(why: NonNullable<Presentation['whyWarning']>, {fileSystems}: Finding): string {
+function describeWarning(why: WarningReason, {fileSystems}: Finding): string {
   if (why === 'repaired') return 'the cluster recovers from this crash, so replication repairs or hides the damage'
   return why === 'other bug'
     ? 'this is another bug, at an operation that the original program had too; it fails verify crash-points'

@@ -10,7 +10,8 @@ import {everythingLost, singleChange} from './crashes.ts'
 import {type Actions, asWarnings, type Distinction, eachKind, groupAt} from './each-kind.ts'
 import {eachPair} from './each-pair.ts'
 import {earliestOf, errorGroups, killsAt} from './injections.ts'
-import type {Planner, PlanOptions, Task, TaskGroup} from './task.ts'
+import type {Planner} from './search-plan.ts'
+import {coversSite, type PlanOptions, type Task, type TaskGroup} from './task.ts'
 
 const LONG_RECOVERY_WRITES_MAX = 1_000
 const HEADER_BYTES_MAX = 32
@@ -19,13 +20,21 @@ const bySuspicion: Distinction = ({suspicion}) => [suspicion?.cause]
 const byPlace: Distinction = ({place, isLarge}) => [place, isLarge]
 
 export const CLUSTER_PLAN: Planner = {
-  isCheap: false,
+  priorityOf(group, isOnLoneNode) {
+    if (isOnLoneNode) return coversSite(group) ? 'broad' : 'required'
+    // A single change on the whole cluster takes long, and seldom fails.
+    return coversSite(group) || group.needsCluster ? 'required' : 'later'
+  },
+  optional: 'untried',
+  checks: {samples: true, sensitivityStatesMax: 3, hasDigests: false},
+  workers: {perCpu: 1, tracesInLimitMin: 4, waitsForFirstCheck: false, sharedScripts: 'first'},
+  withSelector: {workersMax: 1, regressionKeeps: 'those near the bug'},
   advice:
     'let the client read from the program itself and not from a cache, and let the program keep all its data in the directory of its node',
   plan(timeline, sites, options) {
     const {powerLoss, hasUnsyncedMetadata} = options
     const single = powerLoss === 'all-nodes' && !timeline.origin ? byPlace : undefined
-    const group = [
+    const groups = [
       ...atEarlyAcknowledgements(timeline, options),
       ...eachKind(timeline, sites, options, {
         kill: bySuspicion,
@@ -38,7 +47,7 @@ export const CLUSTER_PLAN: Planner = {
       ...sites.flatMap(contexts => onWholeCluster(timeline, contexts, options)),
       ...asWarnings(posix => eachKind(timeline, sites, posix, {}), options),
     ]
-    return {group, extent: 'each kind of state'}
+    return {groups, extent: 'each kind of state'}
   },
 }
 

@@ -7,7 +7,8 @@ import {asWarnings, type Distinction, eachKind} from './each-kind.ts'
 import {eachPair} from './each-pair.ts'
 import {allRequired, everyState} from './every-state.ts'
 import {errorGroups, errorsAt} from './injections.ts'
-import type {Planner, PlanOptions, Task, TaskGroup, TimelinePlan} from './task.ts'
+import type {Planner} from './search-plan.ts'
+import {coversSite, type PlanOptions, type Task, type TaskGroup, type TimelinePlan} from './task.ts'
 
 /** A trace with more states is long. */
 const STATES_MAX = 3_000
@@ -17,21 +18,25 @@ const byUnsynced: Distinction = ({unsyncedSites}) => unsyncedSites.toSorted()
 const byPlace: Distinction = ({place, isLarge}) => [place, isLarge]
 
 export const COMMAND_PLAN: Planner = {
-  isCheap: true,
+  priorityOf: () => 'required',
+  optional: 'untried',
+  checks: {samples: false, sensitivityStatesMax: 40, hasDigests: true},
+  workers: {perCpu: 2, tracesInLimitMin: 0, waitsForFirstCheck: true, sharedScripts: 'all'},
+  withSelector: {regressionKeeps: 'all'},
   advice:
     'let --run print a line after each change that must be durable, and let --check read those lines from its standard input and fail unless it finds each change; make sure that the run turns on the log or the syncs of the library',
   plan: (timeline, sites, options) => (timeline.origin ? ofRecovery : ofRun)(timeline, sites, options),
 }
 
 export const ADAPTER_PLAN: Planner = {
-  isCheap: true,
+  ...COMMAND_PLAN,
   advice: 'let the adapter keep the store in the directory that open names, and read from the store itself',
   plan(timeline, sites, options) {
     if (timeline.origin || timeline.script === MAIN_SCRIPT) return COMMAND_PLAN.plan(timeline, sites, options)
     // A long script repeats the main one, except at its rolls, flushes and merges.
-    const {group, extent} = ofRecovery(timeline, sites, options)
+    const {groups, extent} = ofRecovery(timeline, sites, options)
     const pairs = eachPair(timeline, sites, options, 'required')
-    return {group: [...atAcknowledgements(timeline, options), ...pairs, ...group], extent}
+    return {groups: [...atAcknowledgements(timeline, options), ...pairs, ...groups], extent}
   },
 }
 
@@ -39,19 +44,18 @@ function ofRun(timeline: Timeline, sites: readonly Context[][], options: PlanOpt
   const all = everyState(timeline, options)
   const warnings = asWarnings(posix => everyState(timeline, posix), options)
   const small = allRequired(all, STATES_MAX)
-  if (small) return {group: [...small, ...everyError(timeline), ...warnings], extent: 'every state'}
-  const isOfWholeDisk = ({kind}: TaskGroup): boolean => kind === 'kill' || kind === 'everything lost'
-  const ofWholeDisks = allRequired(all.filter(isOfWholeDisk), STATES_MAX)
+  if (small) return {groups: [...small, ...everyError(timeline), ...warnings], extent: 'every state'}
+  const ofWholeDisks = allRequired(all.filter(coversSite), STATES_MAX)
   const whole = ofWholeDisks ? undefined : byContext
   const kinds = {kill: whole, 'everything lost': whole, 'one change lost': byContext, 'one change kept': byContext}
-  const group = [
+  const groups = [
     ...(ofWholeDisks ?? [...atAcknowledgements(timeline, options), ...eachPair(timeline, sites, options, 'required')]),
     ...eachKind(timeline, sites, options, {...kinds, isThorough: true}).map(one => ({...one, optional: undefined})),
     ...sites.flatMap(contexts => errorGroups(timeline, contexts, ({neighbours}) => neighbours.slice(0, 2))),
-    ...all.filter(one => !ofWholeDisks || !isOfWholeDisk(one)),
+    ...all.filter(one => !ofWholeDisks || !coversSite(one)),
     ...warnings,
   ]
-  return {group, extent: 'each kind of state'}
+  return {groups, extent: 'each kind of state'}
 }
 
 /** Most recoveries repeat each other, so they count as one long trace. */
@@ -62,12 +66,12 @@ function ofRecovery(timeline: Timeline, sites: readonly Context[][], options: Pl
     'one change lost': byPlace,
     'one change kept': byPlace,
   }
-  const group = [
+  const groups = [
     ...eachKind(timeline, sites, options, {...kinds, isThorough: true}),
     ...sites.flatMap(contexts => errorGroups(timeline, contexts, () => [])),
     ...asWarnings(posix => eachKind(timeline, sites, posix, {}), options),
   ]
-  return {group, extent: 'each kind of state'}
+  return {groups, extent: 'each kind of state'}
 }
 
 function everyError(timeline: Timeline): TaskGroup[] {

@@ -40,7 +40,7 @@ export function everyState(timeline: Timeline, options: PlanOptions): TaskGroup[
   )
 }
 
-/** The same group with all their tasks required. Undefined: there are more than `most`. */
+/** The same groups with all their tasks required. Undefined: there are more than `most`. */
 export function allRequired(all: readonly TaskGroup[], most: number): TaskGroup[] | undefined {
   let left = most
   const result: TaskGroup[] = []

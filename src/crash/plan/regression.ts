@@ -1,5 +1,6 @@
 // The plan of a finding's lab: the states of a new trace that are most like the one that failed, and then those in
 // which a wrong fix would show.
+import type {Planner} from './search-plan.ts'
 import type {CrashSelector, ExpectedFinding} from '../../contracts/crash-search.ts'
 import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
 import {isTear, nameOfSite, TEARS, type Variant} from '../model/power-loss.ts'
@@ -32,17 +33,23 @@ export function occurrencesOf(timeline: Timeline, selector: CrashSelector): Occu
   return allOf(timeline).filter(({step}) => matchesSite(selector, siteOf(step.operation)))
 }
 
+/** Says whether a regression test lacks the operation at which its finding had its only crash. */
+export function lacksOperationOf(timeline: Timeline, selector: CrashSelector): boolean {
+  const {finding} = selector
+  return finding !== undefined && !finding.after && occurrencesOf(timeline, selector).length === 0
+}
+
 function allOf(timeline: Timeline): Occurrence[] {
   return [...timeline.disks.keys()].flatMap(node => timeline.ownSteps(node).map(step => ({node, step})))
 }
 
 interface RegressionOptions extends PlanOptions {
-  /** It keeps all required states of the search. */
-  isWhole: boolean
+  /** The required tasks of the whole search that it keeps. */
+  keeps: Planner['withSelector']['regressionKeeps']
   hasOptional: boolean
 }
 
-/** `planned`: the group of a search without a selector. */
+/** `planned`: the groups of a search without a selector. */
 export function regressionGroups(
   timeline: Timeline,
   planned: readonly TaskGroup[],
@@ -57,7 +64,10 @@ export function regressionGroups(
   const onFile = sitesOnFile(timeline, file)
   const isNew = (site: string): boolean => !timeline.origin && original?.sites.includes(site) === false
   const isWanted = ({site, isEssential}: TaskGroup): boolean =>
-    options.isWhole || isEssential || ((canHaveIt || !isSecond) && onFile.has(siteName(site))) || isNew(siteName(site))
+    options.keeps === 'all' ||
+    isEssential ||
+    ((canHaveIt || !isSecond) && onFile.has(siteName(site))) ||
+    isNew(siteName(site))
   const others = planned
     .filter(one => !one.isWarning && isWanted(one))
     .map(one => (options.hasOptional ? one : {...one, optional: undefined}))

@@ -8,7 +8,6 @@ import type {Variant} from '../model/power-loss.ts'
 import type {Step} from '../model/step.ts'
 import type {Site} from '../trace/sites.ts'
 import type {CrashState, Injection, Timeline} from '../trace/timeline.ts'
-import type {Context} from './contexts.ts'
 
 export interface Durability {
   /** Absent: the program promises nothing after a power loss. `one-node`: it acknowledges before its fsync. */
@@ -63,7 +62,7 @@ export interface TaskGroup extends Cell {
   required: readonly Task[]
   /** Those that follow as time allows. */
   optional?(): Iterable<Task>
-  /** It precedes all other group, and no flag lets its first task stay open. */
+  /** It precedes all other groups, and no flag lets its first task stay open. */
   isEssential?: boolean
   /** In a regression test: its first task is the crash that has failed. */
   isOwnCrash?: boolean
@@ -71,7 +70,7 @@ export interface TaskGroup extends Cell {
   needsCluster?: boolean
   /** Its states need a weaker file system than that of the run, so they can give only a warning. */
   isWarning?: boolean
-  /** It has one task for each call path of its site. The optional ones precede those of other group. */
+  /** It has one task for each call path of its site. The optional ones precede those of other groups. */
   isOfPairs?: true
 }
 
@@ -83,24 +82,21 @@ export interface Purpose {
 }
 
 export interface TimelinePlan {
-  group: TaskGroup[]
+  groups: TaskGroup[]
   extent: NonNullable<CrashCoverage['extent']>
 }
 
-/** It depends on the trace and the flags alone. */
-export interface Planner {
-  /** `contexts`: those of each site. */
-  plan(timeline: Timeline, contexts: readonly Context[][], options: PlanOptions): TimelinePlan
-  /** Traces and checks are so quick that a regression test repeats the whole search, and every worker takes part. */
-  isCheap: boolean
-  /** What to strengthen in a test that accepts a loss. */
-  advice: string
-}
-
-/** `isKnownToHarm`: the operations that survive. A power loss that can remove nothing leaves the state of the kill. */
+/**
+ * The operations that are known to do harm survive. A power loss that can remove nothing leaves the state of the kill.
+ */
 export function stateOf({kill, variant, onAllNodes}: Crash, isKnownToHarm: (lost: LostStep) => boolean): CrashState {
   if (!variant) return keeping(kill, isKnownToHarm)
   const whole = withPowerLoss(kill, variant, onAllNodes ? kill.cuts.keys() : [kill.node])
   const state = whole && keeping(whole, isKnownToHarm)
   return state && state.losses.size > 0 ? state : kill
+}
+
+/** A kill and the loss of everything together cover a site. */
+export function coversSite({kind}: TaskGroup): boolean {
+  return kind === 'kill' || kind === 'everything lost'
 }

@@ -1,4 +1,5 @@
 // Says which work still fits the time of a search.
+import type {WorkPolicy} from '../plan/search-plan.ts'
 
 /** Without a limit from the user, required work may take this long. */
 const DEFAULT_LIMIT_MS = 2_700_000
@@ -44,29 +45,26 @@ export class Timings {
 
 interface BudgetOptions {
   forMs?: number
-  /** There is little optional work, so all of it is done. */
-  isShort?: boolean
-  /** How much optional work fits depends on the machine, so none is done without `forMs`. */
-  isRepeatable?: boolean
+  optional: WorkPolicy['optional']
 }
 
 export class Budget {
   readonly traces: Timings
   readonly checks: Timings
-  /** Of the required crash states that went to a lone node first, and of the others. */
+  /** The times of the required crash states that went to a lone node first, and those of the others. */
   readonly screens: Timings
   readonly states: Timings
   readonly limitMs: number
-  /** When no required work was left. */
+  /** The time at which no required work was left. */
   requiredDoneMs: number | undefined
-  readonly #optional: 'all' | 'usual' | 'none'
+  readonly #optional: WorkPolicy['optional']
   readonly #now: () => number
   readonly #beganMs: number
 
   /** `spentMs`: what the first trace has taken. */
-  constructor({forMs, isShort, isRepeatable}: BudgetOptions, spentMs: number, now: () => number) {
+  constructor({forMs, optional}: BudgetOptions, spentMs: number, now: () => number) {
     this.limitMs = forMs ?? DEFAULT_LIMIT_MS
-    this.#optional = forMs !== undefined || isShort ? 'all' : isRepeatable ? 'none' : 'usual'
+    this.#optional = optional
     this.#now = now
     this.#beganMs = now() - spentMs
     this.traces = new Timings(now)
@@ -81,14 +79,14 @@ export class Budget {
   }
 
   /** Is a check or a trace likely to end in time? Most scripts are far shorter than the first, and can be given up. */
-  allows(work: 'required' | 'new' | 'optional', traces = false): boolean {
+  allows(work: 'required' | 'untried' | 'optional', {traces = false, elapsedMs = this.elapsedMs} = {}): boolean {
     const traceMs = work === 'required' ? this.traces.leastMs : this.traces.averageMs
-    const endMs = this.elapsedMs + this.checks.averageMs + (traces ? traceMs : 0)
+    const endMs = elapsedMs + this.checks.averageMs + (traces ? traceMs : 0)
     const usualMs = Math.min(Math.max(USUAL.checks * (this.checks.firstMs ?? 0), USUAL.minMs), USUAL.maxMs)
     const doneMs = this.requiredDoneMs ?? 0
-    const newMs = work === 'new' ? Math.min(doneMs + Math.max(NEW.share * doneMs, NEW.minMs), this.limitMs) : 0
+    const newMs = work === 'untried' ? Math.min(doneMs + Math.max(NEW.share * doneMs, NEW.minMs), this.limitMs) : 0
     const mostMs = Math.max(usualMs, newMs)
-    return endMs <= {all: this.limitMs, usual: mostMs, none: -1}[work === 'required' ? 'all' : this.#optional]
+    return endMs <= {all: this.limitMs, untried: mostMs, none: -1}[work === 'required' ? 'all' : this.#optional]
   }
 
   /** A trace that is still running is given up. */

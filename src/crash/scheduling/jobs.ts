@@ -6,24 +6,28 @@ import type {Timeline} from '../trace/timeline.ts'
 import {type Candidate, choose, isRequired} from './schedule.ts'
 
 export interface Job {
-  /** That of its item in the ledger, if it is required. Only one worker runs the jobs with one key. */
+  /** Only one worker runs the jobs with one key. The key of a required job is that of its item in the ledger. */
   key: string
-  /** Undefined: it has no item, or has given it back for another attempt. */
+  /** Returns undefined if the job has no item, or has given it back for another attempt. */
   run(): Promise<Ending | undefined>
 }
 
 export interface JobSource extends Candidate {
   jobs: Iterator<Job>
-  /** Its jobs trace a script, which takes longer than a check. */
+  /**
+   * Where a worker claims these jobs. Those in the ledger close their items. Those that no other worker has are claimed
+   * `nowhere`, and they also ignore the time limit, because their source has considered it.
+   */
+  claimed: 'in the ledger' | 'in the pool' | 'nowhere'
+  /** These jobs trace a script, which takes longer than a check. */
   traces?: boolean
   group?: TaskGroup
-  /** False: its jobs must wait. */
+  /** The jobs wait for as long as this returns false. */
   isReady?(): boolean
-  /** No other worker has its jobs, so they are not claimed. */
-  isPrivate?: true
-  /** Its jobs can fail the search, but have no item in the ledger. */
-  isUnlisted?: true
 }
+
+/** By default, required jobs are claimed in the ledger, and the others in the pool. */
+export type NewJobs = Omit<JobSource, 'jobs' | 'claimed'> & {jobs: Iterable<Job>; claimed?: JobSource['claimed']}
 
 /** The sources that the scheduler cannot tell apart. They take turns. */
 interface Slot extends Candidate {
@@ -45,34 +49,38 @@ export class Jobs {
     return this.#recoveries.size
   }
 
-  add({jobs, ...rest}: Omit<JobSource, 'jobs'> & {jobs: Iterable<Job>}): void {
-    const {priority, activity, isNew} = rest
-    const categories = rest.categories.map(name => `${activity} ${priority === 'optional'} ${name}`)
+  add(added: NewJobs): void {
+    const {priority, activity, isNew, claimed = isRequired(priority) ? 'in the ledger' : 'in the pool'} = added
+    // The turns of one activity, and those of optional work, say nothing about the others.
+    const categories = added.categories.map(name => `${activity} ${priority === 'optional'} ${name}`)
+    const source = {...added, categories, claimed, jobs: added.jobs[Symbol.iterator]()}
     const key = [priority, activity, isNew, ...categories].join('|')
-    const source = {...rest, categories, jobs: jobs[Symbol.iterator]()}
-    if (!this.#slots.get(key)?.sources.push(source))
-      this.#slots.set(key, {priority, activity, categories, isNew, sources: [source]})
+    const slot = this.#slots.get(key) ?? {priority, activity, categories, isNew, sources: []}
+    this.#slots.set(key, slot)
+    slot.sources.push(source)
     this.#count(source, 1)
   }
 
-  /** Claims the next job. `extra`: sources that are offered only this time. */
+  /** Claims the next job. The `extra` sources are offered only this time. */
   next(extra: readonly JobSource[] = []): {source: JobSource; job: Job} | undefined {
-    const {ledger, progress} = this.#search
+    const {ledger, pool} = this.#search
     const canRun = this.#canRun()
-    const slots = [...extra.map(one => ({...one, sources: [one]})), ...this.#slots.values()].filter(({sources}) =>
-      sources.some(one => one.isPrivate || canRun(one)),
-    )
-    for (;;) {
-      const slot = choose(slots, {...progress, isRequiredPending: ledger.pending > 0})
-      if (!slot) return undefined
-      for (const source of slot.sources.filter(one => one.isPrivate || canRun(one))) {
+    const progress = {...pool.progress, isRequiredPending: ledger.pending > 0}
+    const offered = [...extra.map(one => ({...one, sources: [one]})), ...this.#slots.values()]
+    const slots = new Set(offered.filter(({sources}) => sources.some(canRun)))
+    for (let slot = choose(slots, progress); slot; slot = choose(slots, progress)) {
+      for (const source of slot.sources.filter(canRun)) {
         const job = this.#claim(source)
         slot.sources.splice(slot.sources.indexOf(source), 1)
-        if (job && slot.sources.push(source)) return {source, job}
+        if (job) {
+          slot.sources.push(source)
+          return {source, job}
+        }
         this.#count(source, -1)
       }
-      slots.splice(slots.indexOf(slot), 1)
+      slots.delete(slot)
     }
+    return undefined
   }
 
   /** Claims another job of the same source, because the last one had nothing new to check. */
@@ -87,29 +95,30 @@ export class Jobs {
     else this.#recoveries.delete(group.timeline)
   }
 
+  /** Returns a test that is valid until the next job has run. */
   #canRun(): (source: JobSource) => boolean {
-    const {budget, findings} = this.#search
-    const isWaiting = findings.awaitsDiagnosis()
-    const allowed = [false, true].map(traces => [budget.allows('required', traces), budget.allows('optional', traces)])
-    const allowsNew = budget.allows('new')
-    return ({priority, traces = false, group, isReady, isNew}) =>
-      (isNew ? allowsNew : allowed[Number(traces)][Number(priority === 'optional')]) &&
-      (isReady?.() ?? true) &&
-      !(group && isWaiting(group))
+    const {budget, knownBugs} = this.#search
+    const awaitsDiagnosis = knownBugs.awaitsDiagnosis()
+    const {elapsedMs} = budget
+    return ({priority, claimed, traces, group, isReady, isNew}) => {
+      if (claimed === 'nowhere') return true
+      const optional = isNew ? 'untried' : 'optional'
+      if (!budget.allows(priority === 'optional' ? optional : 'required', {traces, elapsedMs})) return false
+      return (isReady?.() ?? true) && !(group && awaitsDiagnosis(group))
+    }
   }
 
-  #claim({jobs, priority, activity, group, isPrivate, isUnlisted}: JobSource): Job | undefined {
-    const {ledger, findings, claimed} = this.#search
-    const showsKnownBugs = group !== undefined && findings.showsOnlyKnownBugs(group)
-    if ((priority === 'optional' || isUnlisted) && showsKnownBugs) return undefined
+  #claim({jobs, activity, group, claimed}: JobSource): Job | undefined {
+    const {ledger, knownBugs, pool} = this.#search
+    const isGivenUp = group !== undefined && knownBugs.hasGivenUp(group)
+    if (isGivenUp && claimed !== 'in the ledger') return undefined
     for (let next = jobs.next(); !next.done; next = jobs.next()) {
-      const {key} = next.value
-      if (isPrivate) return next.value
-      if (!isRequired(priority) || isUnlisted) {
-        if (claimed.size < claimed.add(`${activity} ${key}`).size) return next.value
-      } else if (ledger.claim(key)) {
-        if (!showsKnownBugs) return next.value
-        ledger.end(key, {result: 'open', reason: 'after a failure'})
+      const job = next.value
+      if (claimed === 'nowhere') return job
+      if (claimed === 'in the pool' && pool.claim(`${activity} ${job.key}`)) return job
+      if (claimed === 'in the ledger' && ledger.claim(job.key)) {
+        if (!isGivenUp) return job
+        ledger.end(job.key, {result: 'open', reason: 'after a failure'})
       }
     }
     return undefined

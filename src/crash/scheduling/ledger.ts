@@ -1,4 +1,5 @@
 // The required work of one search. Planning enters each item as open, and only a check's verdict closes it.
+import {invariant} from '../../base/invariant.ts'
 import type {Ending, WorkItem} from '../../contracts/work.ts'
 
 export type Requirement = Pick<WorkItem, 'kind' | 'name' | 'isEssential'>
@@ -6,12 +7,21 @@ export type Requirement = Pick<WorkItem, 'kind' | 'name' | 'isEssential'>
 interface Entry extends Requirement {
   status: 'waiting' | 'running' | 'ended'
   ending: Ending
-  /** Equal for the entries that are listed together, with the ending for which it was made. */
-  group?: {key: string; ending: Ending}
+  /** The key is equal for the entries that are listed together. It was made for this ending. */
+  listed?: {key: string; ending: Ending}
 }
 
 const UNTRIED: Ending = {result: 'open', reason: 'out of time'}
 
+export function traceKey(script: string): string {
+  return `trace ${script}`
+}
+
+export function eventKey(script: string): string {
+  return `event ${script}`
+}
+
+/** An item goes from waiting to running to ended. Any other step is a bug in chronik, and throws. */
 export class Ledger {
   readonly #entries = new Map<string, Entry>()
   #pending = 0
@@ -27,12 +37,12 @@ export class Ledger {
     for (const entry of this.#entries.values()) {
       const {kind, name, isEssential, ending} = entry
       // The progress line asks every second, for thousands of entries.
-      if (entry.group?.ending !== ending)
-        entry.group = {
+      if (entry.listed?.ending !== ending)
+        entry.listed = {
           key: [kind, name, isEssential, ending.result, 'reason' in ending && ending.reason].join('|'),
           ending,
         }
-      const {key} = entry.group
+      const {key} = entry.listed
       const item = items.get(key) ?? {...ending, kind, name, count: 0, ...(isEssential && {isEssential})}
       items.set(key, item)
       item.count++
@@ -65,25 +75,35 @@ export class Ledger {
     if (!this.#entries.has(key)) this.#entries.set(key, {...requirement, status: 'ended', ending})
   }
 
-  /** False: another worker has it, or it has ended. */
+  /** Returns false if another worker has the item, or if it has ended. */
   claim(key: string): boolean {
-    const entry = this.#entries.get(key)
-    if (entry?.status !== 'waiting') return false
+    const entry = this.#entryOf(key)
+    if (entry.status !== 'waiting') return false
     entry.status = 'running'
     return true
   }
 
   /** Gives a claimed item back, with what it ends as unless another attempt follows. */
   release(key: string, ending: Ending & {result: 'open'}): void {
-    const entry = this.#entries.get(key)
-    if (entry?.status === 'running') Object.assign(entry, {status: 'waiting', ending})
+    const entry = this.#entryOf(key)
+    invariant(entry.status === 'running', 'only a running item is given back', {key, status: entry.status})
+    entry.status = 'waiting'
+    entry.ending = ending
   }
 
   /** A diagnosis may revise a verdict, but nothing closes an item that has ended as open. */
   end(key: string, ending: Ending): void {
+    const entry = this.#entryOf(key)
+    invariant(entry.status !== 'waiting', 'an item is claimed before it ends', {key})
+    if (entry.status === 'ended' && entry.ending.result === 'open') return
+    if (entry.status === 'running') this.#pending--
+    entry.status = 'ended'
+    entry.ending = ending
+  }
+
+  #entryOf(key: string): Entry {
     const entry = this.#entries.get(key)
-    if (!entry || (entry.status === 'ended' && entry.ending.result === 'open')) return
-    if (entry.status !== 'ended') this.#pending--
-    Object.assign(entry, {status: 'ended', ending})
+    invariant(entry, 'the ledger has each item that is worked on', {key})
+    return entry
   }
 }

@@ -12,7 +12,7 @@ export type Activity = 'diagnosis' | 'trace' | 'event' | 'screen' | 'check' | 's
 const PRIORITIES = ['first', 'broad', 'required', 'later', 'control', 'optional'] as const
 export type Priority = (typeof PRIORITIES)[number]
 
-/** Its work precedes all that is optional. */
+/** Required work precedes all other work. */
 export function isRequired(priority: Priority): boolean {
   return priority !== 'control' && priority !== 'optional'
 }
@@ -20,7 +20,10 @@ export function isRequired(priority: Priority): boolean {
 export interface Candidate {
   priority: Priority
   activity: Activity
-  /** Such as its kind of crash and its site. Work in categories that have had few turns comes first. */
+  /**
+   * The categories of the work, such as its kind of crash and its site. Work in categories that have had few turns
+   * comes first.
+   */
   categories: readonly string[]
   /** It tries what nothing has tried yet, so it precedes the other work of its activity. */
   isNew?: boolean
@@ -34,7 +37,9 @@ export interface Progress {
   turns: ReadonlyMap<string, number>
 }
 
-/** Among equals, it is the first. Optional work waits for all required work, which needs the processors. */
+/**
+ * Among equal candidates, the first is chosen. Optional work waits for all required work, which needs the processors.
+ */
 export function choose<T extends Candidate>(candidates: Iterable<T>, progress: Progress): T | undefined {
   const {isRequiredPending, running, spentMs, turns} = progress
   let best: {candidate: T; rank: number[]} | undefined
@@ -42,7 +47,7 @@ export function choose<T extends Candidate>(candidates: Iterable<T>, progress: P
     const {priority, activity, categories, isNew} = candidate
     if (!isRequired(priority) && isRequiredPending) continue
     let taken = 0
-    for (const group of categories) taken += turns.get(group) ?? 0
+    for (const category of categories) taken += turns.get(category) ?? 0
     const rank = [PRIORITIES.indexOf(priority), running[activity], spentMs[activity], isNew ? 0 : 1, taken]
     if (!best || isLower(rank, best.rank)) best = {candidate, rank}
   }

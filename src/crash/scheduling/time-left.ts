@@ -1,26 +1,62 @@
 // Estimates how long the required work that is left will take.
-
-import type {SearchState} from '../search-state.ts'
-import type {Timings} from './budget.ts'
+import type {Budget, Timings} from './budget.ts'
+import type {Ledger} from './ledger.ts'
 
 /** The first states of a kind do work that later ones share, so an average needs this share of them. */
 const TIMED_SHARE_MIN = 0.2
-/** The checks that follow the trace of an event or a workload, besides those of new sites. */
+/** The number of checks that follow the trace of an event or a workload, besides those of new sites. */
 const CHECKS_PER_TRACE = 4
 
-/** `isReliable`: every workload is traced, and each kind of state that is left has been timed. */
-export function timeLeft(search: SearchState): {ms: number; isReliable: boolean} {
-  const {budget, ledger, timingsOf, workers} = search
-  const left = new Map<Timings, number>()
-  let ms = 0
-  let isTraced = true
-  for (const [key, kind] of ledger.unfinished()) {
-    const timings = timingsOf.get(key)
-    const isScript = kind === 'trace' || kind === 'event'
-    ms += isScript ? budget.traces.averageMs + CHECKS_PER_TRACE * budget.checks.averageMs : search.stateMs(key)
-    if (timings) left.set(timings, (left.get(timings) ?? 0) + 1)
-    isTraced &&= kind !== 'trace'
+export class TimeLeft {
+  readonly #ledger: Ledger
+  readonly #budget: Budget
+  readonly #keysOfScripts = new Map<string, readonly string[]>()
+  readonly #timings = new Map<string, Timings>()
+
+  constructor(ledger: Ledger, budget: Budget) {
+    this.#ledger = ledger
+    this.#budget = budget
   }
-  const isTimed = [...left].every(([{count}, waiting]) => count >= TIMED_SHARE_MIN * (count + waiting))
-  return {ms: ms / workers, isReliable: isTraced && isTimed}
+
+  /** The scripts whose required states have been planned. */
+  get scripts(): Iterable<string> {
+    return this.#keysOfScripts.keys()
+  }
+
+  addScript(script: string, requiredKeys: readonly string[]): void {
+    this.#keysOfScripts.set(script, requiredKeys)
+  }
+
+  /** `timings` has the times of the tasks that are like this one. */
+  addTask(key: string, timings: Timings): void {
+    this.#timings.set(key, timings)
+  }
+
+  /** Returns the time that one worker needs for the states of a script that no worker has taken yet. */
+  ofScript(script: string): number {
+    const waiting = this.#keysOfScripts.get(script)?.filter(key => this.#ledger.isWaiting(key)) ?? []
+    return waiting.reduce((ms, key) => ms + this.#ofTask(key), 0)
+  }
+
+  /** The estimate `isReliable` once every workload is traced, and each kind of state that is left has been timed. */
+  ofSearch(workers: number): {ms: number; isReliable: boolean} {
+    const {traces, checks} = this.#budget
+    const tasksLeft = new Map<Timings, number>()
+    let ms = 0
+    let isTraced = true
+    for (const [key, kind] of this.#ledger.unfinished()) {
+      const isScript = kind === 'trace' || kind === 'event'
+      ms += isScript ? traces.averageMs + CHECKS_PER_TRACE * checks.averageMs : this.#ofTask(key)
+      const timings = this.#timings.get(key)
+      if (timings) tasksLeft.set(timings, (tasksLeft.get(timings) ?? 0) + 1)
+      isTraced &&= kind !== 'trace'
+    }
+    const isTimed = [...tasksLeft].every(([{count}, waiting]) => count >= TIMED_SHARE_MIN * (count + waiting))
+    return {ms: ms / workers, isReliable: isTraced && isTimed}
+  }
+
+  #ofTask(key: string): number {
+    const timings = this.#timings.get(key)
+    return (timings?.count ? timings : this.#budget.checks).averageMs
+  }
 }

@@ -1,25 +1,63 @@
-/** Lets the workers of a search wait for each other. One that has no job may get one from the job of another. */
+// What the workers of a search know about each other: who is waiting, what is running, and what has been taken.
+import type {Activity, Progress} from './schedule.ts'
+
 export class WorkerPool {
-  #workers = 0
+  /** The number of workers that have been started. */
+  size = 1
+  /** The symptoms that are being diagnosed. */
+  readonly diagnoses = new Set<string>()
+  readonly #running = perActivity()
+  readonly #spentMs = perActivity()
+  readonly #turns = new Map<string, number>()
+  readonly #claimed = new Set<string>()
+  #members = 0
   #waiting: Array<(hasWork: boolean) => void> = []
 
+  /** The figures that the scheduler balances. */
+  get progress(): Omit<Progress, 'isRequiredPending'> {
+    return {running: this.#running, spentMs: this.#spentMs, turns: this.#turns}
+  }
+
   join(): void {
-    this.#workers++
+    this.#members++
   }
 
   leave(): void {
-    this.#workers--
-    this.wake()
+    this.#members--
+    this.#wake()
   }
 
-  /** False: no other worker is busy, so no job will come. */
+  /** Claims a job that has no item in the ledger. Returns false if another worker has claimed it. */
+  claim(key: string): boolean {
+    if (this.#claimed.has(key)) return false
+    this.#claimed.add(key)
+    return true
+  }
+
+  beginTurn(activity: Activity, categories: readonly string[]): void {
+    for (const category of categories) this.#turns.set(category, (this.#turns.get(category) ?? 0) + 1)
+    this.#running[activity]++
+  }
+
+  /** The turn may have given jobs to the workers that wait. */
+  endTurn(activity: Activity, tookMs: number): void {
+    this.#running[activity]--
+    this.#spentMs[activity] += tookMs
+    this.#wake()
+  }
+
+  /** Waits for the end of another worker's turn. Returns false if no other worker is busy, so that no job will come. */
   async waitForWork(): Promise<boolean> {
-    if (this.#waiting.length + 1 < this.#workers) return new Promise(resolve => this.#waiting.push(resolve))
+    if (this.#waiting.length + 1 < this.#members) return new Promise(resolve => this.#waiting.push(resolve))
     for (const resolve of this.#waiting.splice(0)) resolve(false)
     return false
   }
 
-  wake(): void {
+  #wake(): void {
     for (const resolve of this.#waiting.splice(0)) resolve(true)
   }
+}
+
+function perActivity(): Record<Activity, number> {
+  return {diagnosis: 0, trace: 0, event: 0, screen: 0, check: 0, sensitivity: 0}
 }

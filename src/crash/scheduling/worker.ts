@@ -1,19 +1,20 @@
 // Runs the jobs of one instance of the subject: it traces scripts, checks their crash states, and diagnoses failures.
+import type {Activity, Priority} from './schedule.ts'
 import {setImmediate} from 'node:timers/promises'
 import type {Ending} from '../../contracts/work.ts'
 import {EventCheck} from '../check/event-check.ts'
 import {FullCheck} from '../check/full-check.ts'
 import {StateJobs} from '../check/state-jobs.ts'
-import type {Suspect} from '../finding/findings.ts'
+import type {Suspect} from '../finding/finding.ts'
 import {crashBeforeStop} from '../plan/crashes.ts'
 import {confirmDamage} from '../screen/confirm.ts'
 import {Screen} from '../screen/screen.ts'
-import {type SearchState, traceKey} from '../search-state.ts'
+import type {SearchState} from '../search-state.ts'
+import {traceKey} from './ledger.ts'
 import {SensitivityCheck} from '../sensitivity/sensitivity-check.ts'
 import {FailedByItself, isOptional, SearchTimeOver, type Subject, symptomOf, Untraceable} from '../subject.ts'
 import {MAIN_SCRIPT, type Timeline} from '../trace/timeline.ts'
 import {type Job, type JobSource, Jobs} from './jobs.ts'
-import {isRequired as isRequiredWork} from './schedule.ts'
 
 export class Worker {
   readonly #subject: Subject
@@ -24,7 +25,7 @@ export class Worker {
   readonly #states: StateJobs
   readonly #events: EventCheck
   readonly #sensitivity: SensitivityCheck
-  /** By script. Undefined: it could not be traced. */
+  /** This worker's trace of each script. It is undefined if the script could not be traced. */
   readonly #timelines = new Map<string, Timeline | undefined>()
   /** Suspects for which the time has run out. */
   readonly #abandoned = new Set<Suspect>()
@@ -38,15 +39,13 @@ export class Worker {
       add: (recovery, isRequired) => this.#states.add(recovery, isRequired),
     })
     const cluster = {subject, search, full: this.#full, timelineOf: (script: string) => this.#timelineOf(script, false)}
-    // A regression test or a site has few states, so the whole cluster checks them.
-    const {finding, file, call} = search.options.only ?? {}
-    const alone = (finding ?? file ?? call) === undefined ? subject.alone : undefined
+    const alone = search.plan.checks.usesLoneNodes ? subject.alone : undefined
     const screen = alone && new Screen(alone, search, (...damage) => confirmDamage(cluster, ...damage))
     this.#screen = screen
-    this.#states = new StateJobs(subject.planner, search, this.#jobs, this.#full, screen)
+    this.#states = new StateJobs(search, this.#jobs, this.#full, screen)
     this.#events = new EventCheck(subject, search, this.#jobs, this.#full, screen)
     this.#sensitivity = new SensitivityCheck(subject, search, this.#jobs, screen)
-    for (const script of search.options.scripts ?? []) {
+    for (const script of search.plan.work.scripts) {
       const isRequired = !isOptional(script)
       const jobs = [{key: traceKey(script.name), run: () => this.#trace(script.name, isRequired)}]
       this.#jobs.add({
@@ -78,8 +77,8 @@ export class Worker {
     try {
       while (!search.isOver) {
         // The other workers would take the CPU from a diagnosis that is about to end the search.
-        const mayWork = !(search.endsAtFirstBug && search.diagnoses.size > 0)
-        const next = mayWork ? this.#jobs.next([...this.#diagnosis(), ...this.#help()]) : undefined
+        const mayWork = !(search.plan.failures.endsAtFirstFailure && search.pool.diagnoses.size > 0)
+        const next = mayWork ? this.#jobs.next([...this.#diagnosis(), ...this.#traceToShare()]) : undefined
         if (next) await this.#perform(next.source, next.job)
         else if (!(await search.pool.waitForWork())) return
       }
@@ -90,28 +89,22 @@ export class Worker {
 
   /** A turn lasts until one job of its source has run the program. */
   async #perform(source: JobSource, first: Job): Promise<void> {
-    const search = this.#search
-    const {activity, categories, priority} = source
-    const {progress, budget, ledger, counts, pool} = search
+    const {budget, ledger, pool, results} = this.#search
     const beganMs = budget.elapsedMs
     const startsBefore = this.#starts
-    for (const group of categories) progress.turns.set(group, (progress.turns.get(group) ?? 0) + 1)
-    progress.running[activity]++
-    const isOfLedger = isRequiredWork(priority) && !source.isUnlisted
+    pool.beginTurn(source.activity, source.categories)
     for (let job: Job | undefined = first; job; ) {
       const ending = await job.run()
-      if (ending && isOfLedger) ledger.end(job.key, ending)
+      if (ending && source.claimed === 'in the ledger') ledger.end(job.key, ending)
       // Many jobs in a row may have nothing to check, and timers must still run.
       await setImmediate()
-      job = this.#starts === startsBefore && !search.isOver ? this.#jobs.nextOf(source) : undefined
+      job = this.#starts === startsBefore && !this.#search.isOver ? this.#jobs.nextOf(source) : undefined
     }
-    progress.running[activity]--
-    progress.spentMs[activity] += budget.elapsedMs - beganMs
     if (ledger.pending === 0) {
       budget.requiredDoneMs ??= budget.elapsedMs
-      counts.screenedUntilDone ??= counts.screened
+      results.counts.screenedUntilDone ??= results.counts.screened
     }
-    pool.wake()
+    pool.endTurn(source.activity, budget.elapsedMs - beganMs)
   }
 
   get #starts(): number {
@@ -121,13 +114,13 @@ export class Worker {
   async #trace(script: string, isRequired: boolean): Promise<Ending> {
     const timeline = await this.#timelineOf(script, isRequired)
     if (timeline) return {result: 'pass'}
-    const detail = this.#search.untraceable.get(script)
+    const detail = this.#search.traces.untraceable.get(script)
     return {result: 'open', reason: detail === undefined ? 'out of time' : 'inexact trace', detail}
   }
 
   /** Only the first trace of a required script adds required work. Another one can help with it. */
   async #timelineOf(script: string, isRequired: boolean): Promise<Timeline | undefined> {
-    const {budget, ledger, untraceable} = this.#search
+    const {budget, ledger, traces} = this.#search
     if (this.#timelines.has(script) && !isRequired) return this.#timelines.get(script)
     this.#timelines.set(script, undefined)
     const timeline = await budget.traces
@@ -135,7 +128,7 @@ export class Worker {
       .catch(error => {
         if (error instanceof SearchTimeOver) return undefined
         if (!(error instanceof Untraceable)) throw error
-        untraceable.set(script, error.message)
+        traces.addUntraceable(script, error.message)
         const ending = {result: 'open', reason: 'no verdict', detail: error.message} as const
         if (error instanceof FailedByItself) ledger.note(`failed ${script}`, {kind: 'trace', name: script}, ending)
         return undefined
@@ -149,9 +142,9 @@ export class Worker {
   }
 
   async #add(timeline: Timeline, isRequired: boolean): Promise<void> {
-    const {ledger, options} = this.#search
+    const {ledger, options, plan} = this.#search
     const {script, whyPartial} = timeline
-    this.#search.noteTraced(timeline)
+    this.#search.traces.add(timeline)
     if (whyPartial !== undefined && isRequired)
       ledger.note(
         `rest of ${script}`,
@@ -159,8 +152,8 @@ export class Worker {
         {result: 'open', reason: 'inexact trace', detail: whyPartial},
       )
     await this.#states.add(timeline, isRequired)
+    if (!plan.work.coversProgram) return
     if (isRequired) this.#sensitivity.add(timeline, script === MAIN_SCRIPT)
-    if (options.only) return
     // Harm that lasts is the same after every later crash, so only the workload's own check shows it.
     const key = `end of ${script}`
     const isEssential = script === MAIN_SCRIPT || undefined
@@ -176,41 +169,42 @@ export class Worker {
   }
 
   /** A trace of its own lets this worker share the states of a script, if enough of them are left. */
-  #help(): JobSource[] {
-    const {budget, ledger, options, keysOfScripts} = this.#search
-    const first = options.only?.script ?? MAIN_SCRIPT
-    const {isCheap} = this.#subject.planner
-    const script = [first, ...(isCheap ? keysOfScripts.keys() : [])].find(one => !this.#timelines.has(one))
+  #traceToShare(): JobSource[] {
+    const {budget, ledger, plan, timeLeft} = this.#search
+    const {firstScript} = plan.work
+    const sharesAll = plan.workers.sharedScripts === 'all'
+    const script = [firstScript, ...(sharesAll ? timeLeft.scripts : [])].find(one => !this.#timelines.has(one))
     if (script === undefined) return []
-    const waiting = keysOfScripts.get(script)?.filter(key => ledger.isWaiting(key)) ?? []
-    const leftMs = waiting.reduce((ms, key) => ms + this.#search.stateMs(key), 0)
-    const isWorthIt = (isCheap && script === first) || leftMs > 2 * budget.traces.averageMs
+    const isWorthIt = (sharesAll && script === firstScript) || timeLeft.ofScript(script) > 2 * budget.traces.averageMs
     const isRequired = ledger.pending > 0
-    if ((isRequired && !isWorthIt) || !budget.allows(isRequired ? 'required' : 'optional', true)) return []
-    const run = async (): Promise<undefined> => void (await this.#timelineOf(script, false))
-    const jobs = [{key: '', run}].values()
-    return [{priority: isRequired ? 'later' : 'optional', activity: 'trace', categories: [], jobs, isPrivate: true}]
+    if ((isRequired && !isWorthIt) || !budget.allows(isRequired ? 'required' : 'optional', {traces: true})) return []
+    return [ownJob(isRequired ? 'later' : 'optional', 'trace', () => this.#timelineOf(script, false))]
   }
 
   /** A new symptom comes first, and then the state that has lost the least. */
   #diagnosis(): JobSource[] {
-    const {findings, diagnoses, budget} = this.#search
+    const {findings, pool, budget} = this.#search
     if (!budget.canDiagnose) return []
     const isNew = (one: Suspect): boolean => !one.group?.isWarning && !findings.hasSymptomOf(one)
     const sizeOf = ({state}: Suspect): number => [...state.losses.values()].reduce((sum, loss) => sum + loss.size, 0)
     const [suspect] = [...findings.suspects]
-      .filter(one => one.subject === this.#subject && !this.#abandoned.has(one) && !diagnoses.has(symptomOf(one)))
+      .filter(one => one.subject === this.#subject && !this.#abandoned.has(one) && !pool.diagnoses.has(symptomOf(one)))
       .filter(one => budget.allows('required') || !findings.hasSymptomOf(one))
       .sort((a, b) => Number(isNew(b)) - Number(isNew(a)) || sizeOf(a) - sizeOf(b))
     if (!suspect) return []
-    const run = async (): Promise<undefined> => {
-      diagnoses.add(symptomOf(suspect))
-      const isDone = await this.#full.diagnose(suspect).finally(() => diagnoses.delete(symptomOf(suspect)))
+    const diagnose = async (): Promise<void> => {
+      pool.diagnoses.add(symptomOf(suspect))
+      const isDone = await this.#full.diagnose(suspect).finally(() => pool.diagnoses.delete(symptomOf(suspect)))
       if (!isDone) this.#abandoned.add(suspect)
     }
-    const jobs = [{key: '', run}].values()
-    return [
-      {priority: isNew(suspect) ? 'first' : 'required', activity: 'diagnosis', categories: [], jobs, isPrivate: true},
-    ]
+    return [ownJob(isNew(suspect) ? 'first' : 'required', 'diagnosis', diagnose)]
   }
+}
+
+/** Returns the source of one job that no other worker can do, and that has no item in the ledger. */
+function ownJob(priority: Priority, activity: Activity, work: () => Promise<unknown>): JobSource {
+  const run = async (): Promise<undefined> => {
+    await work()
+  }
+  return {priority, activity, categories: [], claimed: 'nowhere', jobs: [{key: activity, run}].values()}
 }

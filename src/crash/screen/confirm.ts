@@ -42,10 +42,10 @@ export async function confirmDamage(
   }
   // The node has started among its peers, or the damage is not the same each time.
   if (violation.harm === 'exit' || violation.harm === 'unavailable' || repeats.failed < repeats.tried) {
-    search.unconfirmed.push(violation.message)
+    search.localDamage.unconfirmed.push(violation.message)
     return undefined
   }
-  if (!search.findings.isPossible(state)) return 'pass'
+  if (!search.severity.isPossible(state)) return 'pass'
   // Without fsync, a program promises nothing for a power loss of all its copies.
   const isPromised = state.losses.size === 0 || search.options.powerLoss === 'all-nodes'
   const attempts = isPromised ? [onAllNodes, withOneReplica] : []
@@ -86,7 +86,7 @@ async function withOneReplica(
   group: TaskGroup,
 ): Promise<Attempt> {
   const {node, step, variant, losses} = state
-  const script = search.options.scripts?.find(one => one.oneReplicaOf === state.timeline.script)?.name
+  const script = search.plan.work.scripts.find(one => one.oneReplicaOf === state.timeline.script)?.name
   if (script === undefined || !step) return 'not applicable'
   const timeline = await timelineOf(script)
   if (!timeline) return 'missed'

@@ -5,7 +5,8 @@ import {Checker} from '../check/checker.ts'
 import {keyOf} from '../diagnosis/causes.ts'
 import {type Diagnosis, diagnose} from '../diagnosis/diagnose.ts'
 import {type Crash, stateOf, type Task, type TaskGroup} from '../plan/task.ts'
-import type {LocalDamage, SearchState} from '../search-state.ts'
+import type {SearchState} from '../search-state.ts'
+import type {LocalDamage} from './local-damage.ts'
 import type {Failure, LoneNodes, Outcome} from '../subject.ts'
 import {siteName} from '../trace/sites.ts'
 import type {CrashState, Timeline} from '../trace/timeline.ts'
@@ -72,9 +73,9 @@ export class Screen {
   }
 
   /** Undefined: only the cluster can decide it. */
-  async run(group: TaskGroup, {action: make, suspicion}: Task): Promise<Ending | undefined> {
-    const action = make()
-    if (suspicion && !group.timeline.origin) this.#search.suspicions.set(keyOf(suspicion), suspicion)
+  async run(group: TaskGroup, task: Task): Promise<Ending | undefined> {
+    const action = task.action()
+    this.#search.results.addSuspicion(group, task)
     return 'kill' in action ? this.#try(action, group) : undefined
   }
 
@@ -85,7 +86,7 @@ export class Screen {
     const state = stateOf({...crash, onAllNodes: false}, lost => this.#search.isKnownToHarm(lost, group))
     const disksBefore = this.#disks
     const starts = await this.#lone.starts(state)
-    this.#search.counts.started += this.#disks - disksBefore
+    this.#search.results.counts.started += this.#disks - disksBefore
     return starts
   }
 
@@ -98,7 +99,7 @@ export class Screen {
   async #check(state: CrashState): Promise<LoneOutcome> {
     const disksBefore = this.#disks
     const outcome = await this.#lone.check(state)
-    this.#search.counts.screened += this.#disks - disksBefore
+    this.#search.results.counts.screened += this.#disks - disksBefore
     return outcome
   }
 
@@ -110,27 +111,27 @@ export class Screen {
     const outcome = await this.#check(state)
     if (outcome.result === 'pass') {
       if (!outcome.hasEvidence) return undefined
-      if (!group.isWarning) search.noteResult(group, 'screened')
+      if (!group.isWarning) search.results.add(group, 'screened')
       return {result: 'pass'}
     }
     let result: LocalDamage['result']
     if (outcome.result === 'fail') {
-      const known = search.localDamage.size
+      const known = search.localDamage.byCause.size
       const damage = await this.#investigate({...outcome, state, violation: outcome.violations[0]}, crash, group)
       // That loss may have hidden another one.
-      if (damage.lost && damage.result && search.localDamage.size > known && !search.isOver)
+      if (damage.lost && damage.result && search.localDamage.byCause.size > known && !search.isOver)
         return this.#try(crash, group)
       result = damage.result
     }
     this.#setbacks.set(group, (this.#setbacks.get(group) ?? 0) + 1)
-    if (result !== 'fail' || !search.findings.isPossible(state) || search.findings.isExhaustive) return undefined
-    search.noteResult(group, 'fail')
+    if (result !== 'fail' || !search.severity.isPossible(state) || !search.knownBugs.areSkipped) return undefined
+    search.results.add(group, 'fail')
     return {result: 'open', reason: 'after a failure'}
   }
 
   /** A diagnosis on the lone node costs less than one check of the cluster, and tells known damage from new. */
   async #investigate(failure: Failure, crash: Crash, group: TaskGroup): Promise<LocalDamage> {
-    const {localDamage, findings, budget} = this.#search
+    const {localDamage, findings, severity, knownBugs, budget} = this.#search
     const {node, timeline} = failure.state
     const checker = new Checker(state => this.#lone.check({...state, node}))
     // Each state that times out takes as long as one of the cluster.
@@ -139,14 +140,14 @@ export class Screen {
     const probe = checker.probeFor(failure.violation, SCOPE, hasTime)
     const diagnosis = await diagnose(failure, {probe, isKnown: one => findings.isKnown({...failure, ...one})})
     const {culprit, lost, violation, state} = diagnosis
-    const damage: LocalDamage = {lost, script: timeline.script, isWarning: !findings.isPossible(state)}
+    const damage: LocalDamage = {lost, script: timeline.script, isWarning: !severity.isPossible(state)}
     // Without a cause, only damage of the same kind at the same site counts as the same.
     const cause = culprit ? keyOf(culprit) : [group.fault, siteName(group.site)]
-    const site = findings.isExhaustive ? culprit?.step.site : undefined
+    const site = knownBugs.areSkipped ? undefined : culprit?.step.site
     const key = [cause, site, lost?.site, violation.harm, damage.isWarning, damage.script].join('|')
-    const known = localDamage.get(key)
+    const known = localDamage.byCause.get(key)
     if (known) return known
-    localDamage.set(key, damage)
+    localDamage.byCause.set(key, damage)
     const isReported = culprit !== undefined && findings.isKnown(diagnosis)
     damage.result = isReported ? 'fail' : await this.#confirm(diagnosis, crash, group)
     return damage

@@ -7,9 +7,6 @@ import type {Subject} from '../subject.ts'
 import type {CrashState, Timeline} from '../trace/timeline.ts'
 import {emptiedState, statesWithoutSyncs, syncSitesOf} from './states.ts'
 
-/** So many states without any sync go to the whole program, if none has failed on a lone node. */
-const FULL_CHECKS_MAX = {cheap: 40, other: 3}
-
 export class SensitivityCheck {
   readonly #subject: Subject
   readonly #search: SearchState
@@ -25,8 +22,8 @@ export class SensitivityCheck {
 
   /** `isFirst`: it is the first trace of the search. */
   add(timeline: Timeline, isFirst: boolean): void {
-    const {options, sensitivity, findings} = this.#search
-    if (options.only) return
+    const {options, findings} = this.#search
+    const {sensitivity} = this.#search.results
     // Without fsync, a program may lose data anyway.
     const sites = options.powerLoss === 'all-nodes' ? syncSitesOf(timeline) : []
     const afterPass = (key: string, work: () => Promise<void>) => ({
@@ -60,7 +57,7 @@ export class SensitivityCheck {
       if (alone === undefined || confirms) undecided.push(state)
     }
     let result: ControlResult | undefined = 'passes'
-    for (const state of undecided.slice(0, FULL_CHECKS_MAX[subject.planner.isCheap ? 'cheap' : 'other'])) {
+    for (const state of undecided.slice(0, search.plan.checks.sensitivityStatesMax)) {
       if (!hasTime()) return undefined
       const outcome = await subject.check(state, {skipped: [], startsOnce: true, keys: 'sample'})
       if (outcome.result === 'fail') return 'fails'

@@ -14,7 +14,6 @@ import {count} from '../../judge/words.ts'
 import {isCovered} from '../check/coverage.ts'
 import {describeCause} from '../diagnosis/causes.ts'
 import {describeState} from '../finding/describe.ts'
-import {timeLeft} from '../scheduling/time-left.ts'
 import type {SearchState} from '../search-state.ts'
 import {sensitivityNotes} from '../sensitivity/verdict.ts'
 import {isOptional} from '../subject.ts'
@@ -26,14 +25,16 @@ import {isOnlyScreenedSite} from './site-results.ts'
 const NOTES_MAX = 5
 
 export function coverageOf(search: SearchState): CrashCoverage {
-  const {coverage, counts, options, implied, traced, extent} = search
-  const {syncs, ...sensitivity} = search.sensitivity
+  const {options, traces, plan} = search
+  const {coverage, counts, pairs} = search.results
+  const {syncs, ...sensitivity} = search.results.sensitivity
+  const {coversProgram} = plan.work
   const work = workOf(search)
   const sites = coverage.sites.map(site => ({...site, withoutSync: syncs.get(siteName(site))}))
   const open = work.filter(item => item.result === 'open')
   const covered = sites.filter(isCovered).length
   const names = (all: string[]): string[] | undefined => (all.length > 0 ? all : undefined)
-  const scripts = (options.scripts ?? []).filter(({name}) => !traced.has(name))
+  const scripts = plan.work.scripts.filter(({name}) => !traces.hasTraced(name))
   const hasOpenStates = open.some(
     ({kind, reason}) => (kind === 'state' || kind === 'error') && reason === 'out of time',
   )
@@ -41,17 +42,17 @@ export function coverageOf(search: SearchState): CrashCoverage {
     states: counts.states,
     screened: counts.screened || undefined,
     work,
-    extent: options.only ? undefined : extent,
+    extent: coversProgram ? traces.extent : undefined,
     sensitivity: (sensitivity.emptied ?? sensitivity.withoutSyncs) ? sensitivity : undefined,
     sites,
     events: eventsOf(search, work),
     covered,
-    stacks: options.only ? undefined : search.pairs.counts,
+    stacks: coversProgram ? pairs.counts : undefined,
     untraced: names(scripts.filter(one => !isOptional(one)).map(({name}) => name)),
     skipped: names(scripts.filter(isOptional).map(({name}) => name)),
-    absent: options.only ? undefined : names([...implied].flatMap(([name, hasAppeared]) => (hasAppeared ? [] : name))),
+    absent: coversProgram ? names(traces.absent) : undefined,
     hasUntriedOperations: (hasOpenStates && covered === sites.length) || undefined,
-    usesAio: search.usesAio || undefined,
+    usesAio: traces.usesAio || undefined,
     neededMs: neededMsOf(search, open),
     shard: options.shard,
     leftToOthers: options.shard && coverage.unplanned,
@@ -59,39 +60,34 @@ export function coverageOf(search: SearchState): CrashCoverage {
   }
 }
 
-/** The ledger, and one more item if nothing in it shows what the search is about. */
+/** Returns the items of the ledger, and one more if none of them shows anything about the subject. */
 function workOf(search: SearchState): WorkItem[] {
-  const {ledger, options, findings, coverage, hasEvidence, events} = search
-  const {only, shard} = options
+  const {ledger, findings, results, events} = search
+  const {evidence} = search.plan.work
   const {items} = ledger
   if (findings.hasFailure && search.isOver)
     return items.map(item => (isLate(item) ? {...item, reason: 'after a failure'} : item))
-  const isOfEvent = only !== undefined && only.file === undefined && events.size > 0
-  const isOfRestart = only?.finding !== undefined && only.file === undefined
-  const hasNoSite = shard !== undefined && !only && coverage.sites.length === 0
-  if (hasEvidence || isOfEvent || isOfRestart || hasNoSite || findings.hasFailure) return items
+  if (results.hasEvidence || findings.hasFailure) return items
+  if (!evidence.isNeeded({hasEvents: events.results.size > 0, hasSites: results.coverage.sites.length > 0}))
+    return items
   const item = {kind: 'state', name: 'a crash at any site', result: 'open', isEssential: true} as const
   if (items.some(isLate)) return [...items, {...item, reason: 'out of time'}]
-  const run = only?.finding?.after?.fault ? 'no recovery' : 'no trace'
-  const detail = only?.finding
-    ? `${run} has an operation on ${only.file} that could be checked, so nothing shows that the bug is fixed`
-    : only && 'no site of the trace matches the selector'
-  return [...items, {...item, reason: 'not reached', detail}]
+  return [...items, {...item, reason: 'not reached', detail: evidence.whyAbsent}]
 }
 
 function isLate(item: WorkItem): item is OpenItem {
   return item.result === 'open' && item.reason === 'out of time'
 }
 
-function neededMsOf(search: SearchState, open: readonly OpenItem[]): number | undefined {
-  return open.some(isLate) ? Math.round(search.budget.elapsedMs + timeLeft(search).ms) : undefined
+function neededMsOf({budget, timeLeft, pool}: SearchState, open: readonly OpenItem[]): number | undefined {
+  return open.some(isLate) ? Math.round(budget.elapsedMs + timeLeft.ofSearch(pool.size).ms) : undefined
 }
 
 /** An event without a checked state is not reached. */
 function eventsOf({events}: SearchState, work: readonly WorkItem[]): EventCoverage[] | undefined {
   const items = work.filter(item => item.kind === 'event' && !(item.result === 'open' && item.reason === 'other shard'))
-  const all = [...new Set([...items.map(({name}) => name), ...events.keys()])].map((name): EventCoverage => {
-    const {confirmedBy, states = 0, isExhausted = false} = events.get(name) ?? {}
+  const all = [...new Set([...items.map(({name}) => name), ...events.results.keys()])].map((name): EventCoverage => {
+    const {confirmedBy, states = 0, isExhausted = false} = events.results.get(name) ?? {}
     const own = items.filter(item => item.name === name)
     if (confirmedBy !== undefined && (states > 0 || own.some(({result}) => result === 'fail')))
       return {name, isReached: true, detail: confirmedBy, states, ...(!isExhausted && {isCutShort: true})}
@@ -106,8 +102,10 @@ function eventsOf({events}: SearchState, work: readonly WorkItem[]): EventCovera
 
 /** What the regression test of a finding must know about this program. */
 export function originalOf(search: SearchState): OriginalProgram {
-  const {coverage, extent, ledger, findings, options} = search
-  const isWhole = extent === 'every state' && !options.only && !options.shard && findings.suspects.size === 0
+  const {traces, ledger, findings, options, plan} = search
+  const {coverage} = search.results
+  const isWhole =
+    traces.extent === 'every state' && plan.work.coversProgram && !options.shard && findings.suspects.size === 0
   // Where a site's states are left after failures, it is among those that fail.
   const isDone = ledger.items.every(item => item.result !== 'open' || item.reason === 'after a failure')
   return {sites: coverage.traced.sort(), failing: isWhole && isDone ? coverage.failing.sort() : undefined}
@@ -120,7 +118,7 @@ export function judgeCoverage(search: SearchState): Judgement {
   const work = coverage.work ?? []
   const {result, isPartial, open} = conclude(work, {hasTimeLimit: forMs !== undefined, isShard: shard !== undefined})
   const parts = {expected: 'a verdict on all required work', seen: describeCoverage(coverage)}
-  if (search.hasUnobservedFiles) parts.seen += `; ${UNOBSERVED_MAPPINGS}`
+  if (search.traces.hasUnobservedFiles) parts.seen += `; ${UNOBSERVED_MAPPINGS}`
   if (result === 'pass') return {...pass(parts), source: 'client history', work}
   const advice = coverage.neededMs === undefined ? [] : [timeAdvice(coverage)]
   const because = [...openLines(open), ...advice].join('; ') || 'a state has failed'
@@ -129,7 +127,9 @@ export function judgeCoverage(search: SearchState): Judgement {
 
 /** Observations for the report that are no verdicts. */
 export function notesOf(search: SearchState): string[] {
-  const {findings, suspicions, counts, skippedWorkloads, unconfirmed} = search
+  const {findings, traces} = search
+  const {suspicions, counts, skippedWorkloads} = search.results
+  const {unconfirmed} = search.localDamage
   const coverage = coverageOf(search)
   const {all} = findings
   const {stacks} = coverage
@@ -137,16 +137,14 @@ export function notesOf(search: SearchState): string[] {
     all.flatMap(({culprit}) => (culprit ? [culprit.file, siteOf(culprit.step.operation).file] : [])),
   )
   const failed = new Set(coverage.sites.filter(site => Object.values(site.faults).includes('failed')).map(siteName))
-  const harmless = [...suspicions.values()].filter(
-    one => !blamed.has(one.file) && !failed.has(siteName(siteOf(one.step.operation))),
-  )
+  const harmless = suspicions.filter(one => !blamed.has(one.file) && !failed.has(siteName(siteOf(one.step.operation))))
   const screenedOnly = coverage.sites.filter(isOnlyScreenedSite).length
   const undiagnosed = [...findings.suspects].filter(({violation}) => !all.some(one => one.violation === violation))
   return [
-    ...search.caveats,
+    ...traces.caveats,
     harmless.length > 0 &&
       `These patterns did no harm in the states tried: ${some(harmless.map(describeCause), NOTES_MAX)}.`,
-    ...[...search.untraceable].map(([script, why]) => `A trace of ${script} could not be used: ${why}.`),
+    ...[...traces.untraceable].map(([script, why]) => `A trace of ${script} could not be used: ${why}.`),
     unconfirmed.length > 0 &&
       `${count(unconfirmed.length, 'state')} failed on a lone node, and passed on the cluster. The first: ${unconfirmed[0]}.`,
     ...gapsOf(coverage),

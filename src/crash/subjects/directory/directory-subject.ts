@@ -11,7 +11,7 @@ import {timeoutClock} from '../../../io/node/timeout-clock.ts'
 import {isCrash, isCrashSignal} from '../../../supervisor/processes/crash.ts'
 import type {Image} from '../../model/image.ts'
 import {hasHitOtherCall} from '../../plan/injections.ts'
-import type {Planner} from '../../plan/task.ts'
+import type {Planner} from '../../plan/search-plan.ts'
 import {
   type CheckOptions,
   type Durability,

@@ -1,0 +1,47 @@
+// Decides which diagnoses show the same bug.
+import {keyOf} from '../diagnosis/causes.ts'
+import {harmKindOf, symptomOf} from '../subject.ts'
+import {SAME_BUG} from './other-bug.ts'
+import {type Diagnosed, signatureOf} from './signature.ts'
+
+/**
+ * A check may quote its data, and so never fail twice alike. Only so many kinds of harm of one cause are told apart.
+ */
+const HARMS_MAX = 3
+
+export class BugKeys {
+  readonly #usesSignatures: boolean
+  /** For each cause, the kinds of harm that are a finding of their own. */
+  readonly #harmsOfCause = new Map<string, Set<string>>()
+
+  /** `usesSignatures`: the run has a list of accepted findings, in which each signature is a bug of its own. */
+  constructor(usesSignatures: boolean) {
+    this.#usesSignatures = usesSignatures
+  }
+
+  /** The key is equal for diagnoses with the same cause and the same kind of harm. */
+  of(diagnosis: Diagnosed): string {
+    const signature = this.#usesSignatures && signatureOf(diagnosis)
+    if (signature) return JSON.stringify(signature)
+    const cause = causeOf(diagnosis)
+    const harm = harmKindOf(diagnosis)
+    const harms = [...(this.#harmsOfCause.get(cause) ?? [])]
+    const isBeyondLimit = harms.length >= HARMS_MAX && !harms.includes(harm)
+    // A loss is never left out for other harm.
+    return `${cause}|${isBeyondLimit && diagnosis.violation.harm !== 'loss' ? harms.at(-1) : harm}`
+  }
+
+  add(diagnosis: Diagnosed): void {
+    const cause = causeOf(diagnosis)
+    const harms = this.#harmsOfCause.get(cause) ?? new Set()
+    if (harms.size < HARMS_MAX) this.#harmsOfCause.set(cause, harms.add(harmKindOf(diagnosis)))
+  }
+}
+
+/** The symptom stands for a cause that is not known. */
+function causeOf(diagnosis: Diagnosed): string {
+  const {culprit} = diagnosis
+  if (!culprit) return symptomOf(diagnosis)
+  const cause = SAME_BUG.find(causes => causes.includes(culprit.cause))?.[0] ?? culprit.cause
+  return keyOf({...culprit, cause})
+}

@@ -1,0 +1,66 @@
+// Decides whether a finding fails the run, or is only a warning or a note.
+import type {Ending} from '../../contracts/work.ts'
+import {reasonFor} from '../../judge/accepted-findings.ts'
+import {fileSystemsAllowing} from '../model/crash-state.ts'
+import type {FailurePolicy} from '../plan/search-plan.ts'
+import type {PlanRequest} from '../plan/whole-search.ts'
+import type {CrashState} from '../trace/timeline.ts'
+import type {BugKeys} from './bug-keys.ts'
+import type {Finding} from './finding.ts'
+import {signatureOf} from './signature.ts'
+
+export type WarningReason = 'other file system' | 'other bug' | 'repaired' | 'accepted'
+
+export class Severity {
+  readonly #request: PlanRequest
+  readonly #policy: FailurePolicy
+  readonly #keys: BugKeys
+  /** The keys of the findings that a regression test's own crash has shown. */
+  readonly #ofOwnCrash = new Set<string>()
+
+  constructor(request: PlanRequest, policy: FailurePolicy, keys: BugKeys) {
+    this.#request = request
+    this.#policy = policy
+    this.#keys = keys
+  }
+
+  /** Returns why a finding does not fail the run, or undefined if it does. */
+  whyWarning(finding: Finding): WarningReason | undefined {
+    const {fileSystem, accepted} = this.#request
+    if (finding.isRepaired) return 'repaired'
+    if (!finding.fileSystems.includes(fileSystem)) return 'other file system'
+    if (this.#policy.isOtherBug?.(finding) && !this.#ofOwnCrash.has(this.#keys.of(finding))) return 'other bug'
+    const isAccepted = accepted && !finding.isUnconfirmed && reasonFor(signatureOf(finding), accepted)
+    return isAccepted ? 'accepted' : undefined
+  }
+
+  isWarning(finding: Finding): boolean {
+    return this.whyWarning(finding) !== undefined
+  }
+
+  /** Most programs rely on the fsync of a file to make its name durable, so that gets only a sentence. */
+  isNote({culprit, fileSystems}: Finding): boolean {
+    const isOnlyOfPosix = this.#request.fileSystem !== 'posix' && fileSystems.every(model => model === 'posix')
+    return isOnlyOfPosix && !this.#policy.warnsOfDirectories && culprit?.cause === 'directory-not-synced'
+  }
+
+  /** Says whether the file system of the run can leave this state. */
+  isPossible(state: CrashState): boolean {
+    return fileSystemsAllowing(state).includes(this.#request.fileSystem)
+  }
+
+  /**
+   * Returns how the item ends whose state has shown this finding. A warning says nothing about the rest of that state.
+   */
+  endingOf(finding: Finding): Ending {
+    const why = this.whyWarning(finding)
+    if (why === 'accepted') return {result: 'not applicable', detail: 'it shows an accepted finding'}
+    if (why !== undefined) return {result: 'not applicable', detail: 'it shows a bug that is a warning'}
+    return finding.isUnconfirmed ? {result: 'open', reason: 'no verdict'} : {result: 'fail'}
+  }
+
+  /** A regression test fails for its own crash, whatever the diagnosis calls it. */
+  markOwnCrash(finding: Finding): void {
+    this.#ofOwnCrash.add(this.#keys.of(finding))
+  }
+}

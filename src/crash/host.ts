@@ -1,0 +1,29 @@
+// The run that a search is part of: the user's choices, and where the results go.
+import type {CrashCoverage} from '../contracts/crash-search.ts'
+import type {FileSystemModel} from '../contracts/power-loss.ts'
+import type {Judgement} from '../judge/verdict.ts'
+import type {ReporterOptions} from './finding/reporter.ts'
+import type {TitledJudgement} from './finding/verdict.ts'
+
+export interface SearchHost extends ReporterOptions {
+  signal: AbortSignal
+  /** The user's time limit. */
+  forMs?: number
+  /** The search is the main part of a command that ends at this time, which replaces `forMs`. */
+  endsAtWallMs?: number
+  shard?: CrashCoverage['shard']
+  /** The first failure ends the search. */
+  failFast?: boolean
+  fileSystem?: FileSystemModel
+  /** The number of workers. By default, it is what fits the CPUs and the memory. */
+  jobs?: number
+  judged(title: string, judgement: Judgement): void
+  note(text: string): void
+  time(name: string, ms: number): void
+  emit(
+    line:
+      | {say: 'progress' | 'waiting'; text: string}
+      | {say: 'extend'; ms: number}
+      | {say: 'search'; coverage: CrashCoverage; pending: TitledJudgement[]},
+  ): void
+}

@@ -1,0 +1,19 @@
+// Chooses among the three plans.
+import type {CrashSelector} from '../../contracts/crash-search.ts'
+import type {Timeline} from '../trace/timeline.ts'
+import {regressionTest} from './regression-test.ts'
+import type {SearchPlan} from './search-plan.ts'
+import {selectedSites} from './selected-sites.ts'
+import {type PlannedSubject, type PlanRequest, wholeSearch} from './whole-search.ts'
+
+/** `first`: the first trace of the search. */
+export function choosePlan(
+  subject: PlannedSubject,
+  request: PlanRequest,
+  selector: CrashSelector | undefined,
+  first: Timeline,
+): SearchPlan {
+  if (!selector) return wholeSearch(subject, request)
+  if (selector.finding) return regressionTest(subject, request, selector, first)
+  return selectedSites(subject, request, selector)
+}

@@ -1,0 +1,59 @@
+// The plan of a search without a selector.
+import type {AcceptedList} from '../../contracts/accepted-findings.ts'
+import type {CrashCoverage} from '../../contracts/crash-search.ts'
+import type {Subject} from '../subject.ts'
+import {MAIN_SCRIPT} from '../trace/timeline.ts'
+import type {FailurePolicy, SearchPlan} from './search-plan.ts'
+import type {PlanOptions} from './task.ts'
+
+/** What a plan needs to know about the subject. Its scripts are known once it has been traced. */
+export type PlannedSubject = Pick<Subject, 'planner' | 'scripts' | 'events'>
+
+/** The user's flags. */
+export interface PlanRequest extends PlanOptions {
+  forMs?: number
+  shard?: CrashCoverage['shard']
+  failFast?: boolean
+  accepted?: AcceptedList
+}
+
+export function wholeSearch({planner, scripts = [], events = []}: PlannedSubject, request: PlanRequest): SearchPlan {
+  const {forMs, shard, failFast = false, accepted} = request
+  // A list of accepted findings is compared with the findings of each run, so all runs must check the same states.
+  const mustBeReproducible = accepted !== undefined && planner.checks.hasDigests
+  return {
+    work: {
+      firstScript: MAIN_SCRIPT,
+      scripts,
+      events,
+      tasksOf: (timeline, contexts) => planner.plan(timeline, contexts, request),
+      contextsToTry: (_timeline, ofSite) => ofSite,
+      priorityOf: planner.priorityOf,
+      optional: forMs !== undefined ? 'all' : mustBeReproducible ? 'none' : planner.optional,
+      cleanRestarts: 1,
+      coversProgram: true,
+      // All sites may belong to other shards.
+      evidence: {counts: () => true, isNeeded: ({hasSites}) => hasSites || shard === undefined},
+    },
+    checks: {
+      usesLoneNodes: true,
+      samples: planner.checks.samples,
+      sensitivityStatesMax: planner.checks.sensitivityStatesMax,
+      secondCrashGoesTo: mustBeReproducible ? 'lowest digest' : 'first traced',
+    },
+    workers: planner.workers,
+    failures: {
+      endsAtFirstFailure: failFast,
+      skipsKnownBugs: skipsKnownBugsWith(accepted),
+      limitsDuplicates: true,
+      treatsSiblingsAlike: true,
+      warnsOfDirectories: false,
+    },
+  }
+}
+
+/** A list that is being written must get every finding, even after the first failure. */
+function skipsKnownBugsWith(accepted: AcceptedList | undefined): FailurePolicy['skipsKnownBugs'] {
+  if (!accepted) return 'always'
+  return accepted.isWritten ? 'never' : 'after a failure'
+}
