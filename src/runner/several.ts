@@ -10,14 +10,14 @@ export async function several<T, R>(
 ): Promise<R[]> {
   const results: Array<{number: number; result: R}> = []
   let next = 0
-  const lane = async (): Promise<void> => {
+  const worker = async (): Promise<void> => {
     while (next < tasks.length && !stop()) {
       const number = next++
       results.push({number, result: await run(tasks[number], number)})
     }
   }
-  // Wait for all of them, even if one throws.
-  const lanes = await Promise.allSettled(Array.from({length: Math.min(width, tasks.length)}, lane))
-  for (const outcome of lanes) if (outcome.status === 'rejected') throw outcome.reason
+  // All workers are awaited, even if one throws.
+  const outcomes = await Promise.allSettled(Array.from({length: Math.min(width, tasks.length)}, worker))
+  for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
   return results.sort((a, b) => a.number - b.number).map(r => r.result)
 }

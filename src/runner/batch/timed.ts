@@ -47,7 +47,8 @@ export async function runTimed<T extends Run>(tasks: TimedTasks<T>, options: Tim
   const {endsAtMs, width, now, isStopped, applies, searched, run} = options
   const briefMs: number[] = []
   const waiting = inOrder(tasks.whole, WHOLE_ORDER).map(task => ({task, hadMs: 0}))
-  let lanes = 0
+  // The number of workers that have begun to run the whole suites.
+  let workers = 0
   const runBrief = async (): Promise<void> => {
     for (const task of inOrder(tasks.brief, BRIEF_ORDER)) {
       const beganMs = now()
@@ -60,13 +61,13 @@ export async function runTimed<T extends Run>(tasks: TimedTasks<T>, options: Tim
     if (tasks.search && !isStopped() && now() < endsAtMs && applies(tasks.search)) await run(tasks.search, endsAtMs)
   }
   const runWhole = async (): Promise<void> => {
-    lanes++
+    workers++
     const averageMs = briefMs.reduce((sum, ms) => sum + ms, 0) / Math.max(1, briefMs.length)
     for (let next = waiting.shift(); next && !isStopped(); next = waiting.shift()) {
       const {task, hadMs} = next
       const leftMs = endsAtMs - now()
       const sharing = 1 + waiting.filter(other => applies(other.task) && (hadMs > 0 || other.hadMs === 0)).length
-      const shareMs = Math.min(leftMs, Math.max((lanes * leftMs) / sharing, SHARE_MIN * averageMs))
+      const shareMs = Math.min(leftMs, Math.max((workers * leftMs) / sharing, SHARE_MIN * averageMs))
       if (!applies(task) || leftMs <= averageMs || shareMs < REPEAT_GROWTH * hadMs) continue
       const {isCutShort} = await run(task, now() + shareMs)
       if (isCutShort) waiting.push({task, hadMs: shareMs})
