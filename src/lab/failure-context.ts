@@ -6,7 +6,6 @@ import {changesFiles} from '../judge/damage.ts'
 import type {Evidence, FaultRecord} from '../judge/evidence.ts'
 import type {Verdict, VerdictLine} from '../judge/verdict.ts'
 import {describePanic, type Panic, panicIn, quoted} from '../supervisor/processes/node-panics.ts'
-import {labLine} from './source-location.ts'
 
 const NODES_SHOWN = 3
 /** The checks that are unknown when the cluster makes no progress: those of waits, and of the final read. */
@@ -86,13 +85,10 @@ export class FailureContext {
   }
 }
 
-/** The files that a step has damaged by these faults, and the line of the lab that asked for the check. */
-export function stepLines(faults: readonly FaultRecord[]): VerdictLine[] {
+/** The files that a step has damaged by these faults. */
+export function damageLines(faults: readonly FaultRecord[]): VerdictLine[] {
   const damage = faults.filter(f => changesFiles(f) && !f.restored)
-  const lines = damage.slice(-3).map(f => ({label: 'damage', text: `n${f.nodes[0]} ${f.what}: ${f.why}`}))
-  const line = labLine()
-  if (line !== undefined) lines.push({label: 'lab', text: line})
-  return lines.map(one => ({...one, context: true}))
+  return damage.slice(-3).map(f => ({label: 'damage', text: `n${f.nodes[0]} ${f.what}: ${f.why}`, context: true}))
 }
 
 function sizeOf(file: string): number {

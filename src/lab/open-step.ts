@@ -1,15 +1,10 @@
 // A step of a lab that has begun, and how it is timed.
-import type {Mark} from '../evidence/evidence-book.ts'
 import type {StepReport} from '../report/results.ts'
-import type {WaitLimits} from './wait-limits.ts'
 
 export type OpenStep = StepReport & {
   beganMs: number
   /** By the wall clock, like the duration of the whole run. */
   beganWallMs: number
-  mark: Mark
-  /** The number of waits that had timed out when it began. */
-  ranOut: WaitLimits['ranOut']
   /** Begun by a check that a lab made outside of its steps; the next step ends it. */
   betweenSteps: boolean
   /** The searches and the rapid faults do not measure with the lab's clock. */
@@ -20,7 +15,7 @@ const DURATION = /\d ?m?s\b/
 
 /** The report of a step that ends now, which is `endedMs` on the lab's clock. */
 export function withTimes(step: OpenStep, endedMs: number): StepReport {
-  const {beganMs, beganWallMs, notesWallTimes, mark: _, betweenSteps: __, ranOut: ___, ...rest} = step
+  const {beganMs, beganWallMs, notesWallTimes, betweenSteps: _, ...rest} = step
   const report: StepReport = {...rest, atMs: Math.round(beganMs), tookMs: Math.round(performance.now() - beganWallMs)}
   if (!notesWallTimes && DURATION.test(step.note))
     report.withheldMs = Math.max(0, Math.round(report.tookMs - (endedMs - beganMs)))

@@ -1,4 +1,4 @@
-// Runs a lab on a command. No cluster starts, so the lab has only `crashStates` and its own checks.
+// Runs the crash search of a command or an adapter, or a lab that tests one. No cluster starts.
 
 import {UsageError} from '../base/errors.ts'
 import {REDACTED, redactText} from '../base/secrets.ts'
@@ -8,13 +8,14 @@ import {variablesIn} from '../crash/subjects/directory/portable.ts'
 import {withAbsolutePrograms} from '../crash/subjects/directory/shell-programs.ts'
 import {CommandCrashStates} from '../crash/subjects/program-search.ts'
 import type {Lab} from '../lab/api.ts'
+import {StepRecorder} from '../lab/step-recorder.ts'
 import {COMMAND_PARTS} from '../report/request.ts'
-import {emit, type HostEnd, searchHostOf} from './hosting.ts'
+import type {ClusterReport} from '../report/results.ts'
+import {aborted, emit, type HostEnd, searchHostOf} from './hosting.ts'
 import type {HostedRun} from './resolved-run.ts'
-import {CRASH_POINTS} from './suites.ts'
-import {contextWithoutCluster, runWithoutCluster} from './without-cluster.ts'
+import {contextWithoutCluster, recorderOptionsOf, runGuarded, runWithoutCluster} from './without-cluster.ts'
 
-/** The flags replace the parts of the lab's own command. Undefined: the lab runs on a cluster. */
+/** The command that a run tests; undefined if there is none. The flags replace the parts of the lab's own command. */
 export function commandOf(
   {request, cluster, commandEnv = process.env}: HostedRun,
   {about}: Lab,
@@ -45,20 +46,63 @@ export function commandOf(
   return {setup, run, check, timeoutMs, needsEnv}
 }
 
-export async function onCommand(
+/**
+ * The search of `chronik crash`, and of `verify crash-points` with a command. `suite` only names the run: its code is
+ * for a cluster. The two steps have the same ids and titles as there.
+ */
+export function searchCommand(
   run: HostedRun,
-  lab: Lab,
+  suite: Lab,
   command: CrashProgram,
   signal: AbortSignal,
 ): Promise<HostEnd> {
-  const crashStates = new CommandCrashStates(command, {
-    ...searchHostOf(run, signal, () => context),
+  const recorder = new StepRecorder(recorderOptionsOf(run, suite, signal))
+  const crashStates = crashStatesOf(run, command, signal, () => recorder)
+  const search = async (): Promise<void> => {
+    let isTraced = false
+    await recorder.step({id: 'trace', title: 'file operations traced'}, async () => {
+      isTraced = await crashStates.trace()
+    })
+    if (isTraced) await recorder.step({id: 'crash-states', title: 'a crash at each of them'}, () => crashStates.check())
+  }
+  return runOnCommand(crashStates, recorder, () => Promise.race([search(), aborted(signal)]))
+}
+
+/** Runs a user's lab, such as the regression test of a finding. It has only `crashStates` and its own checks. */
+export function onCommand(run: HostedRun, lab: Lab, command: CrashProgram, signal: AbortSignal): Promise<HostEnd> {
+  const crashStates: CommandCrashStates = crashStatesOf(run, command, signal, () => context)
+  const context = contextWithoutCluster(run, lab, signal, {reason: 'tests a command', crashStates})
+  return runOnCommand(crashStates, context, () => runGuarded(lab, context))
+}
+
+function crashStatesOf(
+  run: HostedRun,
+  command: CrashProgram,
+  signal: AbortSignal,
+  recorder: () => StepRecorder,
+): CommandCrashStates {
+  return new CommandCrashStates(command, {
+    ...searchHostOf(run, signal, recorder),
     env: run.commandEnv ?? process.env,
-    recorded: run.lab.typed === CRASH_POINTS ? {continuation: run.continuation} : undefined,
+    recorded: run.lab.isCrashSearch ? {continuation: run.continuation} : undefined,
   })
-  const context = contextWithoutCluster(run, lab, signal, 'tests a command', {crashStates})
-  const texts = Object.fromEntries(COMMAND_PARTS.map(part => [part, command[part] && redactText(command[part]).shown]))
-  emit({say: 'cluster', cluster: {scratch: true, name: 'command', nodes: 1, engine: 'command', command: texts}})
-  const end = await runWithoutCluster(lab, context, signal, () => crashStates.close())
+}
+
+async function runOnCommand(
+  crashStates: CommandCrashStates,
+  recorder: StepRecorder,
+  work: () => Promise<void>,
+): Promise<HostEnd> {
+  emit({say: 'cluster', cluster: commandReport(crashStates.command)})
+  const end = await runWithoutCluster(recorder, work, () => crashStates.close())
   return {...end, findings: crashStates.findings}
+}
+
+/**
+ * For compatibility with released reports, a command is described in the field `cluster`, as one node of the engine
+ * `command`. No such cluster or engine exists.
+ */
+function commandReport(command: CrashProgram): ClusterReport {
+  const texts = Object.fromEntries(COMMAND_PARTS.map(part => [part, command[part] && redactText(command[part]).shown]))
+  return {scratch: true, name: 'command', nodes: 1, engine: 'command', command: texts}
 }

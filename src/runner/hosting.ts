@@ -4,8 +4,9 @@ import {ChronikError, EXIT} from '../base/errors.ts'
 import {echoRedactor} from '../base/secrets.ts'
 import {parseDuration} from '../base/units.ts'
 import type {SearchHost} from '../crash/search.ts'
-import {type LabRun, LabStopped} from '../lab/lab-run.ts'
+import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {messageInPlace} from '../lab/source-location.ts'
+import {LabStopped, type StepRecorder} from '../lab/step-recorder.ts'
 import {rerunCommand} from '../report/request.ts'
 import type {HostLine} from '../report/run-events.ts'
 import {secretsOf} from './redaction.ts'
@@ -26,7 +27,17 @@ const SET_BY_LAB = {
   accepted: undefined,
 }
 
-export function searchHostOf(run: HostedRun, signal: AbortSignal, context: () => LabRun): Omit<SearchHost, 'known'> {
+/** All times and limits of a run use this clock, which excludes the time spent waiting for a CPU. */
+export function now(): number {
+  return timeoutClock.now()
+}
+
+/** Connects a search to its run. `recorder` is a function, because a lab's context is built after its search. */
+export function searchHostOf(
+  run: HostedRun,
+  signal: AbortSignal,
+  recorder: () => StepRecorder,
+): Omit<SearchHost, 'known'> {
   const {request, runDir, endsAtWallMs, jobs, shard, failFast, accepted} = run
   return {
     signal,
@@ -40,9 +51,9 @@ export function searchHostOf(run: HostedRun, signal: AbortSignal, context: () =>
     accepted,
     rerun: suite => rerunCommand({...request, suite, ...SET_BY_LAB}),
     redact: echoRedactor(secretsOf(run, process.env)),
-    judged: (title, judgement) => context().foundElsewhere(title, judgement),
-    note: text => context().note(text),
-    time: (name, ms) => context().time(name, ms),
+    judged: (title, judgement) => recorder().foundElsewhere(title, judgement),
+    note: text => recorder().note(text),
+    time: (name, ms) => recorder().time(name, ms),
     emit,
   }
 }
@@ -66,7 +77,7 @@ export function errorOf(thrown: unknown): {code: string; message: string; exitCo
   return {code: 'CHRONIK_LAB_FAILED', message: messageInPlace(thrown), exitCode: EXIT.unknown}
 }
 
-/** Synchronous, so that an event is written even if the process exits next. */
+/** Writes an event. It is synchronous, so that the event is written even if the process exits next. */
 export function emit(line: HostLine): void {
   const bytes = Buffer.from(`${JSON.stringify(line)}\n`)
   for (let at = 0; at < bytes.length; ) {

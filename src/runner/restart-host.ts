@@ -9,7 +9,7 @@ import {DEFAULT_LIMIT_MS, RestartSearch} from '../restart/search.ts'
 import {emit, type HostEnd, searchHostOf} from './hosting.ts'
 import type {HostedRun} from './resolved-run.ts'
 import {RestartServers} from './restart-servers.ts'
-import {contextWithoutCluster, runWithoutCluster} from './without-cluster.ts'
+import {contextWithoutCluster, runGuarded, runWithoutCluster} from './without-cluster.ts'
 
 /** A server mostly waits, for quiet and for restarts. */
 const WORKERS = {lightweight: 3, other: 1}
@@ -47,12 +47,15 @@ export async function onOwnServers(run: HostedRun, lab: Lab, signal: AbortSignal
     },
     check: search.check.bind(search),
   }
-  const context = contextWithoutCluster(run, lab, signal, 'has servers of its own', {restarts})
+  const context = contextWithoutCluster(run, lab, signal, {reason: 'has servers of its own', restarts})
   const nodes = Math.max(...(servers?.sizes ?? [1]))
   const engine = run.engine ?? DEFAULT_ENGINE
   emit({say: 'cluster', cluster: {scratch: true, name: 'scratch', nodes, engine, release: servers?.release}})
-  const skipped = {...lab, run: async () => unmet && context.skip({title: lab.about.name}, unmet)}
-  const end = await runWithoutCluster(unmet ? skipped : lab, context, signal, async () => servers?.close())
+  const work = async (): Promise<void> => {
+    if (unmet) context.skip({title: lab.about.name}, unmet)
+    else await runGuarded(lab, context)
+  }
+  const end = await runWithoutCluster(context, work, async () => servers?.close())
   return {...end, findings: search?.tally.notes, leftOpen: search && isShare ? leftOpenBy(search, lab) : undefined}
 }
 

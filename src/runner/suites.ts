@@ -16,6 +16,17 @@ export interface Suite
   requires?: readonly Need[]
 }
 
+/** The properties of the suites that the runner treats differently from other labs. */
+export interface SuiteTraits {
+  /**
+   * The suite is the crash search. It keeps to a time limit by itself, divides its crash states among shards, and
+   * stores its progress for `--continue`. It can test a command instead of a cluster.
+   */
+  isCrashSearch?: true
+  /** If the suite is the only run, `--jobs` is the number of its own workers. */
+  hasWorkers?: true
+}
+
 /** The number of brokers, and of separate controllers. */
 export interface ClusterSize {
   nodes: number
@@ -34,7 +45,7 @@ const FORMER_NAMES: ReadonlyMap<string, string> = new Map([
 /** `verify all` includes this suite only with `--to`. */
 export const UPGRADE = 'upgrade'
 
-/** Alone, this suite divides its crash states among `--jobs` and `--shard`. */
+/** The suite of the crash search. */
 export const CRASH_POINTS = 'crash-points'
 /** This suite takes `--for` too. */
 export const RESTART = 'restart'
@@ -42,6 +53,11 @@ export const RESTART = 'restart'
 export const RAFT = 'raft'
 /** The lab behind `verify app`. It needs a service, so it is not a suite. */
 const APP = 'app'
+
+const TRAITS: Readonly<Partial<Record<string, SuiteTraits>>> = {
+  [CRASH_POINTS]: {isCrashSearch: true, hasWorkers: true},
+  [RESTART]: {hasWorkers: true},
+}
 
 const LABS = join(packageRoot(), 'dist', 'labs')
 
@@ -131,7 +147,7 @@ export function appLab(): LabModule {
   return {name: APP, path: builtInPath(APP), typed: APP}
 }
 
-export interface LabModule extends Pick<Suite, 'requires' | 'cluster' | 'typicalMs' | 'hasBriefForm'> {
+export interface LabModule extends SuiteTraits, Pick<Suite, 'requires' | 'cluster' | 'typicalMs' | 'hasBriefForm'> {
   /** The suite's name, or the file name without its extension. */
   name: string
   path: string
@@ -165,7 +181,7 @@ export function findLab(word: string, cwd = process.cwd()): LabModule {
         next: 'npm run build',
       },
     )
-  if (suite) return {...suite, name: word, path: builtInPath(name), typed: word}
+  if (suite) return {...suite, ...TRAITS[name], name: word, path: builtInPath(name), typed: word}
   const like = nearest(
     word,
     SUITES.map(s => s.name),

@@ -1,69 +1,52 @@
-// Runs a lab for which the suite host starts no cluster.
-import {ChronikError, EXIT} from '../base/errors.ts'
+// Runs a lab or a search for which the suite host starts no cluster.
 import {SeededRandom} from '../base/random.ts'
-import {EvidenceBook} from '../evidence/evidence-book.ts'
 import {timeoutClock} from '../io/node/timeout-clock.ts'
-import type {Lab, LabContext} from '../lab/api.ts'
+import type {Lab} from '../lab/api.ts'
 import {ApiGuard} from '../lab/api-guard.ts'
-import {LabRun, LabStopped} from '../lab/lab-run.ts'
-import {aborted, emit, errorOf, type HostEnd, isVerdict} from './hosting.ts'
+import {LabWithoutCluster, type LabWithoutClusterOptions} from '../lab/lab-without-cluster.ts'
+import {LabStopped, type StepRecorder, type StepRecorderOptions} from '../lab/step-recorder.ts'
+import {aborted, emit, errorOf, type HostEnd, isVerdict, now} from './hosting.ts'
 import type {HostedRun} from './resolved-run.ts'
 
-/** `why` completes "this lab …". */
+export function recorderOptionsOf(run: HostedRun, lab: Lab, signal: AbortSignal): StepRecorderOptions {
+  return {title: lab.about.name, again: '', failFast: run.failFast ?? false, signal, now, emit}
+}
+
 export function contextWithoutCluster(
   run: HostedRun,
   lab: Lab,
   signal: AbortSignal,
-  why: string,
-  {crashStates, restarts}: Partial<Pick<LabContext, 'crashStates' | 'restarts'>>,
-): LabRun {
-  const absent = <Part extends object>(name: string): Part =>
-    new Proxy({} as Part, {
-      get() {
-        throw new ChronikError('CHRONIK_LAB', EXIT.usage, `${name} needs a cluster, and this lab ${why}`)
-      },
-    })
-  return new LabRun({
-    cluster: absent('cluster'),
-    app: absent('app'),
-    load: absent('load'),
-    logs: absent('logs'),
-    topics: absent('topics'),
-    conformance: absent('conformance'),
-    lateRequests: absent('lateRequests'),
-    crashStates: crashStates ?? absent('crashStates'),
-    restarts,
-    seed: new SeededRandom(run.request.seed).u32(),
-    signal,
-    book: new EvidenceBook(() => timeoutClock.now()),
-    about: () => ({nodes: [], quorum: 0, replicas: 1, leaderWithinMs: 0, losesUnsynced: true}),
-    again: '',
-    title: lab.about.name,
-    failFast: run.failFast ?? false,
-    emit,
-  })
+  parts: Pick<LabWithoutClusterOptions, 'reason' | 'crashStates' | 'restarts'>,
+): LabWithoutCluster {
+  const seed = new SeededRandom(run.request.seed).u32()
+  return new LabWithoutCluster({...recorderOptionsOf(run, lab, signal), seed, ...parts})
 }
 
-/** `close` removes what the lab has started. */
+/** Runs a lab's code, with its calls validated. An interruption does not wait for that code. */
+export async function runGuarded(lab: Lab, context: LabWithoutCluster): Promise<void> {
+  const guard = new ApiGuard()
+  await Promise.race([lab.run(guard.guard(context)), aborted(context.signal)])
+  context.notAwaited(guard.notAwaited())
+}
+
+/** Runs `work`, which adds its steps to `recorder`, and returns the last event. `close` removes what it has started. */
 export async function runWithoutCluster(
-  lab: Lab,
-  context: LabRun,
-  signal: AbortSignal,
+  recorder: StepRecorder,
+  work: () => Promise<void>,
   close: () => Promise<void>,
 ): Promise<HostEnd> {
+  const {signal} = recorder
   let error: unknown
   try {
-    const guard = new ApiGuard()
-    await Promise.race([lab.run(guard.guard(context)), aborted(signal)])
-    context.notAwaited(guard.notAwaited())
+    await work()
   } catch (thrown) {
-    if (!signal.aborted) context.failed(thrown)
+    if (!signal.aborted) recorder.failed(thrown)
     error = signal.aborted || thrown instanceof LabStopped || isVerdict(thrown) ? undefined : thrown
   }
   await close()
-  context.close()
+  recorder.close()
   return {
-    times: context.times,
+    times: recorder.times,
     withheldMs: Math.round(timeoutClock.withheldMs),
     table: [],
     interrupted: signal.aborted,

@@ -61,3 +61,10 @@ it('every suite and scenario starts the background workload, unless it counts th
     labs.filter(file => !/(crowd|background): true|startWith(Crowd|Background)\(/.test(readFileSync(file, 'utf8'))),
   ).toEqual(['labs/durability.ts', 'labs/restart.ts'])
 })
+
+it('only crash-points is the crash search, and only it and restart have workers of their own', () => {
+  const labs = SUITES.flatMap(({name}) => findRuns(name)).map(({lab}) => lab)
+  expect(labs.filter(lab => lab.isCrashSearch).map(lab => lab.name)).toEqual(['crash-points'])
+  expect(labs.flatMap(lab => (lab.hasWorkers ? lab.name : [])).sort()).toEqual(['crash-points', 'restart'])
+  expect(findLab('./labs/crash-points.ts').isCrashSearch).toBeUndefined()
+})

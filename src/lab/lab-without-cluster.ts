@@ -1,0 +1,92 @@
+import {ChronikError, EXIT} from '../base/errors.ts'
+import {lacks} from '../evidence/lacking.ts'
+import {runCheck} from '../judge/check.ts'
+import {type About, emptyEvidence} from '../judge/evidence.ts'
+import type {App, Check, Cluster, ConformanceClient, LabContext, LateRequests, Load, Logs, Topics} from './api.ts'
+import type {CrashStates} from './crash-states-api.ts'
+import {historyVerdict} from './history-verdict.ts'
+import {namedCheck} from './named-check.ts'
+import type {RapidResult} from './rapid/api.ts'
+import type {Restarts} from './restart/api.ts'
+import {NO_RESTARTS} from './restart/unavailable.ts'
+import {type StepName, type StepOptions, StepRecorder, type StepRecorderOptions} from './step-recorder.ts'
+
+export interface LabWithoutClusterOptions extends StepRecorderOptions {
+  seed: number
+  /** Why the lab has no cluster. It completes "this lab …". */
+  reason: string
+  crashStates?: CrashStates
+  restarts?: Restarts
+}
+
+/** A lab may ask for a built-in check even without a cluster. The check then finds no nodes and no evidence. */
+const NO_NODES: About = {nodes: [], quorum: 0, replicas: 1, leaderWithinMs: 0, losesUnsynced: true}
+
+/** The context of a lab that tests a command, or that starts servers of its own. */
+export class LabWithoutCluster extends StepRecorder implements LabContext {
+  readonly cluster: Cluster
+  readonly app: App
+  readonly load: Load
+  readonly logs: Logs
+  readonly topics: Topics
+  readonly conformance: ConformanceClient
+  readonly visitor: ConformanceClient
+  readonly lateRequests: LateRequests
+  readonly crashStates: CrashStates
+  readonly restarts: Restarts
+  readonly check: Check = this.#checks()
+  readonly seed: number
+  readonly isBrief = false
+  readonly leaderChanges = undefined
+
+  constructor(options: LabWithoutClusterOptions) {
+    super(options)
+    const {reason} = options
+    this.cluster = needsCluster('cluster', reason)
+    this.app = needsCluster('app', reason)
+    this.load = needsCluster('load', reason)
+    this.logs = needsCluster('logs', reason)
+    this.topics = needsCluster('topics', reason)
+    this.conformance = needsCluster('conformance', reason)
+    this.visitor = this.conformance
+    this.lateRequests = needsCluster('lateRequests', reason)
+    this.crashStates = options.crashStates ?? needsCluster('crashStates', reason)
+    this.restarts = options.restarts ?? NO_RESTARTS
+    this.seed = options.seed
+  }
+
+  /** Only labs on a cluster are given a deadline, so every repetition fits. */
+  fitting(wanted: number): number {
+    return wanted
+  }
+
+  async rapidFaults(): Promise<RapidResult> {
+    throw lacks('rapid faults need a cluster')
+  }
+
+  protected override async runStep(name: StepName, run: () => Promise<unknown>, options: StepOptions): Promise<void> {
+    this.throwIfStopped()
+    // The choice between two titles is a use of the cluster, and gets the same error as any other.
+    if (options.titleIfGuessed !== undefined) await this.cluster.showsLeader()
+    return super.runStep(name, run, options)
+  }
+
+  #checks(): Check {
+    const byIds = async (...ids: string[]): ReturnType<Check> =>
+      ids.map(id => this.add(runCheck(namedCheck(id), emptyEvidence(), NO_NODES, this.again)))
+    return Object.assign(byIds, this.assertions(), {
+      replicas: async () => undefined,
+      workloads: () => [],
+      history: (title: string) => this.add(historyVerdict(title, emptyEvidence(), NO_NODES, this.again)),
+    })
+  }
+}
+
+/** Stands for a part of the context that needs a cluster. A lab may destructure the part; only its use is an error. */
+function needsCluster<Part extends object>(name: string, reason: string): Part {
+  return new Proxy({} as Part, {
+    get() {
+      throw new ChronikError('CHRONIK_LAB', EXIT.usage, `${name} needs a cluster, and this lab ${reason}`)
+    },
+  })
+}
