@@ -1,10 +1,11 @@
 import {Flags} from '@oclif/core'
 import {type ExitCode, UsageError} from '../base/errors.ts'
 import {BaseCommand} from '../cli/base.ts'
-import {VerifyCommand} from '../cli/verify/command.ts'
-import {requireQuotedCommands} from '../cli/verify/command-flags.ts'
+import {requireQuotedCommands, requireValidCommand} from '../cli/verify/command-flags.ts'
+import {continuationFor} from '../cli/verify/continue-flags.ts'
 import {type VerifyFlags, verifyFlags} from '../cli/verify/flags.ts'
-import {selectedCalls} from '../cli/verify/plan.ts'
+import {planCommandSearch} from '../cli/verify/plan.ts'
+import {RunCommand} from '../cli/verify/run-command.ts'
 import {CRASH_POINTS} from '../runner/suites.ts'
 
 const {cluster, dir, yes, ...baseFlags} = BaseCommand.baseFlags
@@ -14,7 +15,7 @@ function shared<Name extends keyof typeof verifyFlags>(name: Name, summary: stri
   return {...verifyFlags[name], summary, helpGroup: undefined}
 }
 
-export default class Crash extends VerifyCommand {
+export default class Crash extends RunCommand {
   static override summary = 'Crash a library or a command at each file operation, and check its data.'
   static override usage = '--adapter CMD | --run CMD --check CMD [FLAGS]'
   static override examples = [
@@ -43,14 +44,21 @@ export default class Crash extends VerifyCommand {
     strict: Flags.boolean({hidden: true}),
   }
 
-  protected execute(given: VerifyFlags): Promise<ExitCode> {
+  protected async execute(given: VerifyFlags): Promise<ExitCode> {
     requireQuotedCommands(given, this.words)
     if (this.words.length > 0 || (given.adapter ?? given.run ?? given.check) === undefined)
       throw new UsageError(
         `Specify --adapter, or --run and --check. For a server or a cluster, use chronik verify ${CRASH_POINTS} -e ENGINE.`,
         'chronik crash --help',
       )
+    requireValidCommand(given, CRASH_POINTS, this.placeTyped)
+    // An unfinished search never exits 0.
     const flags = {...given, strict: true}
-    return this.runSuites(selectedCalls([CRASH_POINTS], flags, false), flags)
+    const planned = await planCommandSearch(flags)
+    const continuation = continuationFor(flags, {isOneSearch: true})
+    const {report} = await this.runOne(
+      this.resolved({...planned, continuation, jobs: flags.jobs, out: flags.out}, flags),
+    )
+    return report.exitCode
   }
 }

@@ -1,4 +1,4 @@
-// Turns the command line of `verify` into a list of runs.
+// Turns the command line of `verify` into a list of runs, and that of `crash` into one.
 import {resolve} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
@@ -11,7 +11,7 @@ import {parseIncidents} from '../../lab/incidents.ts'
 import type {RunOptions} from '../../report/request.ts'
 import {plantNamed} from '../../runner/plants.ts'
 import {engineOptionsAsTyped, type ResolvedRun} from '../../runner/resolved-run.ts'
-import {currentName, findLab, findRuns, SCENARIOS, SUITES, UPGRADE} from '../../runner/suites.ts'
+import {CRASH_POINTS, currentName, findLab, findRuns, SCENARIOS, SUITES, UPGRADE} from '../../runner/suites.ts'
 import {chosenEngines} from '../engine-choice.ts'
 import {commandFlagsOf} from './command-flags.ts'
 import {flagsForSuite, runOptionsOf, type VerifyFlags} from './flags.ts'
@@ -104,7 +104,6 @@ export async function planRuns(calls: readonly SuiteCall[]): Promise<PlannedRun[
     const choices = engines.get(key) ?? (await chosenEngines(flags))
     engines.set(key, choices)
     if (flags.plant !== undefined && !plants.has(flags.plant)) plants.set(flags.plant, await plantNamed(flags.plant))
-    const acceptedFile = flags['write-accepted'] ?? flags.accepted
     for (const choice of choices) {
       if (flags.controllers) plannedSize({...choice, ...size, ...choice.layout})
       const upgrade = call.suite === UPGRADE ? await upgradeOf(choice, flags.to) : undefined
@@ -116,14 +115,14 @@ export async function planRuns(calls: readonly SuiteCall[]): Promise<PlannedRun[
         engineOptions,
         lab: findLab(call.suite),
         only: flags.incidents === undefined ? undefined : parseIncidents(flags.incidents),
-        accepted: acceptedFile === undefined ? undefined : await acceptedOf(acceptedFile, choice, flags),
+        accepted: await acceptedOf(flags, choice.engine),
         options: runOptionsOf({
           ...flags,
           ...resolved,
           'kafka-home': resolved.kafkaHome,
           set: flags.set,
           workload,
-          accepted: acceptedFile && resolve(acceptedFile),
+          accepted: acceptedPathOf(flags),
           ...commandFlagsOf(flags),
         }),
       })
@@ -132,9 +131,30 @@ export async function planRuns(calls: readonly SuiteCall[]): Promise<PlannedRun[
   return runs
 }
 
-async function acceptedOf(file: string, {engine}: EngineChoice, flags: VerifyFlags): Promise<PlannedRun['accepted']> {
+/** The crash search of a command or an adapter. It has no engine. */
+export async function planCommandSearch(flags: VerifyFlags): Promise<Pick<PlannedRun, 'lab' | 'accepted' | 'options'>> {
+  return {
+    lab: findLab(CRASH_POINTS),
+    accepted: await acceptedOf(flags),
+    options: runOptionsOf({...flags, accepted: acceptedPathOf(flags), ...commandFlagsOf(flags)}),
+  }
+}
+
+function acceptedFileOf(flags: VerifyFlags): string | undefined {
+  return flags['write-accepted'] ?? flags.accepted
+}
+
+/** The request has an absolute path, so that the run can be repeated from any directory. */
+function acceptedPathOf(flags: VerifyFlags): string | undefined {
+  const file = acceptedFileOf(flags)
+  return file && resolve(file)
+}
+
+async function acceptedOf(flags: VerifyFlags, engine?: EngineChoice['engine']): Promise<PlannedRun['accepted']> {
+  const file = acceptedFileOf(flags)
+  if (file === undefined) return undefined
   if (file === '') throw new UsageError('The name of the file of accepted findings is empty.')
-  // Imported lazily, because few runs need its schema.
+  // The module is imported lazily, because few runs need its schema.
   const {acceptedList} = await import('../../runner/accepted-file.ts')
   return acceptedList(file, {engine, fileSystem: flags['file-system']}, flags['write-accepted'] !== undefined)
 }
@@ -145,7 +165,8 @@ async function upgradeOf(from: EngineChoice, to: string | undefined): Promise<En
   const target = await chooseEngine(to)
   if (target.engine !== from.engine)
     throw new UsageError(`--to must name another release of ${from.engine}.`, UPGRADE_EXAMPLE)
-  const [old, next] = [await releaseOf(from), await releaseOf(target)]
+  const old = await releaseOf(from)
+  const next = await releaseOf(target)
   if (old === next || (old && next && isOlder(next, old)))
     throw new UsageError(`--to must name a newer release${old ? ` than ${old}` : ''}.`, UPGRADE_EXAMPLE)
   const {release, binary, kafkaHome} = target.engineOptions ?? {}

@@ -17,7 +17,7 @@ import type {FinishedRun} from '../../runner/batch/summary.ts'
 import {runTimed} from '../../runner/batch/timed.ts'
 import type {ResolvedRun} from '../../runner/resolved-run.ts'
 import {makeRunDir} from '../../runner/runs.ts'
-import {CRASH_POINTS, RAFT, scratchSize} from '../../runner/suites.ts'
+import {RAFT, scratchSize} from '../../runner/suites.ts'
 import type {VerifyFlags} from './flags.ts'
 import type {PlannedRun} from './plan.ts'
 
@@ -71,7 +71,7 @@ class TimedVerification {
     this.#command = command
     this.#top = flags.out === undefined ? undefined : makeRunDir('all', {out: flags.out, atWallMs: this.#beganWallMs})
     this.#width = Math.min(2, flags.jobs ?? 2)
-    this.#search = applicable.find(({lab}) => lab.typed === CRASH_POINTS)
+    this.#search = applicable.find(({lab}) => lab.isCrashSearch)
     const suites = applicable.filter(one => one !== this.#search)
     this.#brief = suites.flatMap(one => (one.lab.hasBriefForm ? {...one, options: {...one.options, brief: true}} : []))
     this.#whole = suites.map(one => ({...one, options: {...one.options, strict: undefined}}))

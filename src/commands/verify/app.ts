@@ -5,7 +5,7 @@ import {withConfigFile} from '../../cli/app/config-file.ts'
 import {type AppFlags, appFlags, STEP_NAMES, withoutDefaults} from '../../cli/app/flags.ts'
 import {appSpecOf, EXAMPLE} from '../../cli/app/spec.ts'
 import {chosenEngines, engineFlags, settingFlags} from '../../cli/engine-choice.ts'
-import {VerifyCommand} from '../../cli/verify/command.ts'
+import {RunCommand} from '../../cli/verify/run-command.ts'
 import {fileSummary} from '../../engines/settings.ts'
 import {nemesisFaults} from '../../faults/nemesis.ts'
 import type {NemesisSpec} from '../../lab/api.ts'
@@ -17,7 +17,7 @@ import {appLab} from '../../runner/suites.ts'
 const RANDOM_FOR_MS = 30_000
 const RANDOM_EVERY_MS = 3_000
 
-export default class VerifyApp extends VerifyCommand {
+export default class VerifyApp extends RunCommand {
   static override summary = 'Test your service while brokers, the network and its own instances fail.'
   static override usage =
     '[--input TOPIC | --feed CMD|URL] [--output TOPIC] [--done CMD] [--value TEXT] [--duplicates allowed] [--steps LIST] [-e ENGINE] [--set K=V]... [--options FILE] -- COMMAND...'

@@ -1,0 +1,85 @@
+import {EXIT} from '../../base/errors.ts'
+import {hasCommand, type RunOptions} from '../../report/request.ts'
+import type {HostLine} from '../../report/run-events.ts'
+import type {FinishedRun} from '../../runner/batch/summary.ts'
+import type {ResolvedRun} from '../../runner/resolved-run.ts'
+import {drawSeed, type RunningSuite, startSuite} from '../../runner/run.ts'
+import {BaseCommand} from '../base.ts'
+import {LiveRun} from '../live-run.ts'
+import {clearLine} from '../progress.ts'
+import type {VerifyFlags} from './flags.ts'
+
+/** How a run is printed. */
+export interface RunLayout {
+  /** The command has other runs too. */
+  several: boolean
+  /** Other runs are in progress at the same time. */
+  beside: boolean
+}
+
+/** A run as it is planned: with the options that were given, and not yet with a request. */
+type UnresolvedRun = Omit<ResolvedRun, 'request' | 'who'> & {options: RunOptions}
+
+/** The base of the commands that start a suite host. It prints each run, and stops it on an interruption. */
+export abstract class RunCommand extends BaseCommand {
+  readonly #running = new Set<RunningSuite>()
+  #interrupts = 0
+
+  protected get isInterrupted(): boolean {
+    return this.#interrupts > 0
+  }
+
+  /** Completes a planned run with its request, its seed, and the flags that are no part of a request. */
+  protected resolved({options, ...run}: UnresolvedRun, flags: VerifyFlags): Omit<ResolvedRun, 'who'> {
+    return {
+      ...run,
+      request: {suite: run.lab.typed, ...this.typedPlace, ...options, seed: options.seed ?? drawSeed()},
+      commandEnv: hasCommand(options) || run.lab.foreign ? process.env : undefined,
+      failFast: flags['fail-fast'],
+      keepAlways: flags.keep === 'always',
+    }
+  }
+
+  /** Runs one lab and prints it. `stop` ends it early, and with `isSilent` only its progress is shown. */
+  protected async runOne(
+    run: Omit<ResolvedRun, 'who'>,
+    layout: RunLayout = {several: false, beside: false},
+    {stop, onEvent, isSilent}: {stop?: AbortSignal; onEvent?(line: HostLine): void; isSilent?: boolean} = {},
+  ): Promise<FinishedRun> {
+    const screen = isSilent ? {...this.screen, out: () => undefined, json: () => undefined} : this.screen
+    const live = new LiveRun(screen, {...run.request, suite: run.lab.name, out: run.out}, layout)
+    const withinMs = this.typed.has('timeout') ? this.timeoutMs : undefined
+    const running = startSuite({...run, withinMs, who: this.requester}, line => {
+      live.report(line)
+      onEvent?.(line)
+    })
+    live.dir = running.dir
+    this.track(running)
+    stop?.addEventListener('abort', running.interrupt)
+    const report = await running.done.finally(() => stop?.removeEventListener('abort', running.interrupt))
+    if (stop?.aborted && report.interrupted && report.result !== 'fail') live.stopped(report)
+    else live.end(report)
+    if (run.accepted?.isWritten) {
+      const {addAccepted} = await import('../../runner/accepted-file.ts')
+      this.inform([addAccepted(run.accepted.file, [report])])
+    }
+    return {dir: running.dir, report}
+  }
+
+  /** The first interruption lets the runs clean up, the second kills them, and the third exits. */
+  protected track(run: RunningSuite): void {
+    this.ignoreClosedPipe()
+    this.#running.add(run)
+    const forget = (): boolean => this.#running.delete(run)
+    run.done.then(forget, forget)
+    this.onInterrupt((_signal, times) => {
+      this.#interrupts = times
+      if (times === 1) {
+        clearLine(this.screen)
+        this.note('Interrupted: healing faults, stopping nodes and writing the report …')
+        for (const one of this.#running) one.interrupt()
+      } else if (times === 2) for (const one of this.#running) one.kill()
+      else this.leave(EXIT.interrupted, 'Interrupted three times. To find leftover processes:', 'chronik doctor')
+    })
+  }
+}
