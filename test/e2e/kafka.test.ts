@@ -50,7 +50,10 @@ describe('real Apache Kafka', {timeout: 1_200_000}, () => {
     const run = await chronik('verify', 'power-loss', '--engine', 'kafka', '--out', out)
     // All of them, unless the machine was so slow that the system had written some back.
     const lost = expect.stringMatching(/^LOST [\d,]+ of 2,000 \(permitted: .*flush.messages=1 prevents it\)$/)
-    expect(verdictsOf(report(out)).map(v => v.loss?.summary ?? v.result)).toEqual(['pass', 'pass', lost, 'pass'])
+    const steps = report(out).steps.map(({checks}) => checks.map(v => v.loss?.summary ?? v.result))
+    // Each step checks its history, and then compares the replicas.
+    const intact = ['pass', 'pass']
+    expect(steps).toEqual([intact, intact, [lost, 'pass'], intact])
     expect(run.stdout).toMatch(/^LOST +3 +power loss on all nodes[\s\S]*^LOST [\d,]+ of 8,000/m)
     expect(run.code).toBe(0)
   })

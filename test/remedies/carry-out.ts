@@ -145,7 +145,9 @@ export function describeRemedies({broker, scenarios, deploy, cases}: Suite): voi
           if (error instanceof ChronikError) return []
           throw error
         })
-        if (!step?.scripts.length) {
+        // Damage can hide that a node is the only one. The step then names its condition, which does not hold here.
+        const needsPeers = size === 1 && step?.id === 'replace-node'
+        if (!step?.scripts.length || needsPeers) {
           tally[step ? 'in words' : 'without a step']++
           continue
         }
