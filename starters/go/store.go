@@ -7,8 +7,12 @@ import (
 	"path/filepath"
 )
 
-// Store is a stand-in for your library. It keeps its state in one JSON file, which each write replaces atomically.
-type Store struct{ dir string }
+// Store is a stand-in for your library. It keeps its state in memory, and in one JSON file that each write replaces
+// atomically.
+type Store struct {
+	dir   string
+	state state
+}
 
 type state struct {
 	// only kv
@@ -21,9 +25,13 @@ type state struct {
 }
 
 func Open(dir string) (*Store, error) {
-	db := &Store{dir}
+	db := &Store{dir: dir}
 	// The last process may have died between a rename and its sync.
-	return db, db.syncDir()
+	err := db.syncDir()
+	if err == nil {
+		db.state, err = db.load()
+	}
+	return db, err
 }
 
 // Close does nothing, because no file stays open between calls.
@@ -34,24 +42,19 @@ func (db *Store) Rewrite() error { return db.update(func(*state) {}) }
 // only kv
 
 func (db *Store) Get(key string) (value string, found bool, err error) {
-	s, err := db.load()
-	value, found = s.Pairs[key]
-	return value, found, err
+	value, found = db.state.Pairs[key]
+	return value, found, nil
 }
 
 func (db *Store) Keys() (keys []string, err error) {
-	s, err := db.load()
-	for key := range s.Pairs {
+	for key := range db.state.Pairs {
 		keys = append(keys, key)
 	}
-	return keys, err
+	return keys, nil
 }
 
 func (db *Store) Put(keysAndValues ...string) error {
 	return db.update(func(s *state) {
-		if s.Pairs == nil {
-			s.Pairs = map[string]string{}
-		}
 		for i := 0; i < len(keysAndValues); i += 2 {
 			s.Pairs[keysAndValues[i]] = keysAndValues[i+1]
 		}
@@ -65,8 +68,7 @@ func (db *Store) Delete(key string) error {
 // only log
 
 func (db *Store) Read() (first uint64, values []string, err error) {
-	s, err := db.load()
-	return s.Compacted + 1, s.Values, err
+	return db.state.Compacted + 1, db.state.Values, nil
 }
 
 func (db *Store) Append(index uint64, added ...string) error {
@@ -77,7 +79,7 @@ func (db *Store) Append(index uint64, added ...string) error {
 	if index != first+uint64(len(values)) {
 		return errors.New("the index does not follow the last entry")
 	}
-	return db.update(func(s *state) { s.Values = append(values, added...) })
+	return db.update(func(s *state) { s.Values = append(s.Values, added...) })
 }
 
 func (db *Store) Truncate(index uint64) error {
@@ -93,8 +95,7 @@ func (db *Store) Compact(index uint64) error {
 }
 
 func (db *Store) Vote() (term, node uint64, err error) {
-	s, err := db.load()
-	return s.Term, s.Node, err
+	return db.state.Term, db.state.Node, nil
 }
 
 func (db *Store) SetVote(term, node uint64) error {
@@ -130,10 +131,16 @@ func (db *Store) load() (s state, err error) {
 }
 
 func (db *Store) update(change func(*state)) error {
-	s, err := db.load()
-	if err != nil {
-		return err
+	// The change is made on a copy, which takes effect once it is saved.
+	s := db.state
+	// only kv
+	s.Pairs = map[string]string{}
+	for key, value := range db.state.Pairs {
+		s.Pairs[key] = value
 	}
+	// only log queue
+	s.Values = append([]string(nil), s.Values...)
+	// end only
 	change(&s)
 	file, err := os.Create(filepath.Join(db.dir, "data.tmp"))
 	if err != nil {
@@ -145,6 +152,7 @@ func (db *Store) update(change func(*state)) error {
 	if err := os.Rename(file.Name(), filepath.Join(db.dir, "data")); err != nil {
 		return err
 	}
+	db.state = s
 	return db.syncDir()
 }
 

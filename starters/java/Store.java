@@ -1,7 +1,6 @@
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
@@ -10,39 +9,42 @@ import java.util.List;
 import java.util.Optional;
 // end only
 
-/** A stand-in for your library. It keeps a list of words in one file, which each write replaces atomically. */
+/** A stand-in for your library. It keeps a list of words in memory, and in one file that each write replaces atomically. */
 class Store {
     private final Path directory;
+    private List<String> stored;
 
     Store(Path directory) throws IOException {
         this.directory = directory;
         // The last process may have died between a rename and its sync.
         sync(directory);
+        var file = directory.resolve("data");
+        stored = Files.notExists(file) ? List.of() : Files.readAllLines(file);
     }
 
     /** No file stays open between calls. */
     void close() {}
 
     void rewrite() throws IOException {
-        save(load());
+        save(words());
     }
 
     // only kv
     Optional<String> get(String key) throws IOException {
-        var words = load();
+        var words = words();
         int at = find(words, key);
         return at < 0 ? Optional.empty() : Optional.of(words.get(at + 1));
     }
 
     List<String> keys() throws IOException {
-        var words = load();
+        var words = words();
         var keys = new ArrayList<String>();
         for (int i = 0; i < words.size(); i += 2) keys.add(words.get(i));
         return keys;
     }
 
     void put(List<String> keysAndValues) throws IOException {
-        var words = load();
+        var words = words();
         for (int i = 0; i < keysAndValues.size(); i += 2) {
             remove(words, keysAndValues.get(i));
             words.addAll(keysAndValues.subList(i, i + 2));
@@ -51,7 +53,7 @@ class Store {
     }
 
     void delete(String key) throws IOException {
-        var words = load();
+        var words = words();
         remove(words, key);
         save(words);
     }
@@ -68,47 +70,47 @@ class Store {
 
     // only log
     long firstIndex() throws IOException {
-        return Long.parseLong(loadLog().get(2));
+        return Long.parseLong(logWords().get(2));
     }
 
     List<String> values() throws IOException {
-        var words = loadLog();
+        var words = logWords();
         return words.subList(3, words.size());
     }
 
     void append(long index, List<String> values) throws IOException {
-        var words = loadLog();
+        var words = logWords();
         if (position(index) != words.size()) throw new IOException("the index does not follow the last entry");
         words.addAll(values);
         save(words);
     }
 
     void truncate(long index) throws IOException {
-        save(loadLog().subList(0, position(index)));
+        save(logWords().subList(0, position(index)));
     }
 
     void compact(long index) throws IOException {
         if (index <= firstIndex()) return;
-        var words = loadLog();
+        var words = logWords();
         words.subList(3, position(index)).clear();
         words.set(2, Long.toString(index));
         save(words);
     }
 
     List<String> vote() throws IOException {
-        return loadLog().subList(0, 2);
+        return logWords().subList(0, 2);
     }
 
     void setVote(String term, String node) throws IOException {
-        var words = loadLog();
+        var words = logWords();
         words.set(0, term);
         words.set(1, node);
         save(words);
     }
 
     /** The term, the node and the first index, then the values. */
-    private List<String> loadLog() throws IOException {
-        var words = load();
+    private List<String> logWords() throws IOException {
+        var words = words();
         if (words.isEmpty()) words.addAll(List.of("0", "0", "1"));
         return words;
     }
@@ -119,31 +121,29 @@ class Store {
 
     // only queue
     void push(String value) throws IOException {
-        var values = load();
+        var values = words();
         values.add(value);
         save(values);
     }
 
     Optional<String> pop() throws IOException {
-        var values = load();
+        var values = words();
         if (values.isEmpty()) return Optional.empty();
         save(values.subList(1, values.size()));
         return Optional.of(values.get(0));
     }
 
     // end only
-    private List<String> load() throws IOException {
-        try {
-            return new ArrayList<>(Files.readAllLines(directory.resolve("data")));
-        } catch (NoSuchFileException absent) {
-            return new ArrayList<>();
-        }
+    /** Returns a copy, which takes effect once it is saved. */
+    private List<String> words() {
+        return new ArrayList<>(stored);
     }
 
     private void save(List<String> words) throws IOException {
         var temporary = Files.write(directory.resolve("data.tmp"), words);
         sync(temporary);
         Files.move(temporary, directory.resolve("data"), StandardCopyOption.ATOMIC_MOVE);
+        stored = words;
         sync(directory);
     }
 

@@ -1,4 +1,4 @@
-// A stand-in for your library. It keeps its state in one JSON file, which each write replaces atomically.
+// A stand-in for your library. It keeps its state in memory, and appends each change to a file as one line of JSON.
 import {closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 
@@ -13,108 +13,152 @@ const EMPTY = {
   // end only
 }
 
+/** Each function returns the fields of the state that its change replaces. */
+const CHANGES = {
+  restore: (_, state) => state,
+  // only kv
+  put: ({pairs}, added) => ({pairs: [...new Map([...pairs, ...added])]}),
+  delete: ({pairs}, key) => ({pairs: pairs.filter(([other]) => other !== key)}),
+  // only log queue
+  append: ({values}, added) => ({values: [...values, ...added]}),
+  // only log
+  truncate: ({first, values}, index) => ({values: values.slice(0, index - first)}),
+  compact: ({first, values}, index) => ({first: index, values: values.slice(index - first)}),
+  vote: (_, vote) => ({vote}),
+  // only queue
+  pop: ({values}) => ({values: values.slice(1)}),
+  // end only
+}
+
 export class Store {
   #directory
+  #state = EMPTY
+  /** Only a file that this store has written is appended to, because any other may end with a partial line. */
+  #file
 
   constructor(directory) {
     this.#directory = directory
-    // The last process may have died between a rename and its sync.
-    withFile(directory, 'r', fsyncSync)
+    for (const change of readChanges(join(directory, 'data'))) this.#apply(change)
   }
 
-  /** No file stays open between calls. */
-  close() {}
+  close() {
+    const file = this.#file
+    this.#file = undefined
+    if (file !== undefined) closeSync(file)
+  }
 
+  /** Replaces the file atomically with one that holds the whole state in its first line. */
   rewrite() {
-    this.#update({})
+    this.close()
+    const temporary = join(this.#directory, 'data.tmp')
+    this.#file = openSync(temporary, 'w')
+    this.#closingOnError(() => {
+      this.#append(['restore', this.#state])
+      renameSync(temporary, join(this.#directory, 'data'))
+      syncDirectory(this.#directory)
+    })
   }
 
   // only kv
   get(key) {
-    return new Map(this.#load().pairs).get(key)
+    return this.#state.pairs.find(([other]) => other === key)?.[1]
   }
 
   keys() {
-    return this.#load().pairs.map(([key]) => key)
+    return this.#state.pairs.map(([key]) => key)
   }
 
   put(keysAndValues) {
-    const pairs = new Map(this.#load().pairs)
-    for (let i = 0; i < keysAndValues.length; i += 2) pairs.set(keysAndValues[i], keysAndValues[i + 1])
-    this.#update({pairs: [...pairs]})
+    const pairs = []
+    for (let i = 0; i < keysAndValues.length; i += 2) pairs.push(keysAndValues.slice(i, i + 2))
+    this.#commit(['put', pairs])
   }
 
   delete(key) {
-    this.#update({pairs: this.#load().pairs.filter(([other]) => other !== key)})
+    this.#commit(['delete', key])
   }
 
   // only log
   read() {
-    return this.#load()
+    return this.#state
   }
 
   append(index, added) {
-    const {first, values} = this.#load()
+    const {first, values} = this.#state
     if (index !== first + values.length) throw new Error(`index ${index} does not follow the last entry`)
-    this.#update({values: [...values, ...added]})
+    this.#commit(['append', added])
   }
 
   truncate(index) {
-    const {first, values} = this.#load()
-    this.#update({values: values.slice(0, index - first)})
+    this.#commit(['truncate', index])
   }
 
   compact(index) {
-    const {first, values} = this.#load()
-    if (index > first) this.#update({first: index, values: values.slice(index - first)})
+    if (index > this.#state.first) this.#commit(['compact', index])
   }
 
   vote() {
-    return this.#load().vote
+    return this.#state.vote
   }
 
   setVote(term, node) {
-    this.#update({vote: [term, node]})
+    this.#commit(['vote', [term, node]])
   }
 
   // only queue
   push(value) {
-    this.#update({values: [...this.#load().values, value]})
+    this.#commit(['append', [value]])
   }
 
   pop() {
-    const [oldest, ...values] = this.#load().values
-    if (oldest !== undefined) this.#update({values})
+    const [oldest] = this.#state.values
+    if (oldest !== undefined) this.#commit(['pop'])
     return oldest
   }
 
   // end only
-  #load() {
+  #commit(change) {
+    if (this.#file === undefined) this.rewrite()
+    this.#closingOnError(() => this.#append(change))
+    this.#apply(change)
+  }
+
+  #append(change) {
+    writeFileSync(this.#file, `${JSON.stringify(change)}\n`)
+    fsyncSync(this.#file)
+  }
+
+  #apply([name, argument]) {
+    this.#state = {...this.#state, ...CHANGES[name](this.#state, argument)}
+  }
+
+  /** After an error, nobody knows what the file holds, so the next change begins a new one. */
+  #closingOnError(write) {
     try {
-      return JSON.parse(readFileSync(join(this.#directory, 'data'), 'utf8'))
+      write()
     } catch (error) {
-      if (error.code === 'ENOENT') return EMPTY
+      this.close()
       throw error
     }
   }
-
-  #update(changes) {
-    const text = JSON.stringify({...this.#load(), ...changes})
-    const temporary = join(this.#directory, 'data.tmp')
-    withFile(temporary, 'w', file => {
-      writeFileSync(file, text)
-      fsyncSync(file)
-    })
-    renameSync(temporary, join(this.#directory, 'data'))
-    withFile(this.#directory, 'r', fsyncSync)
-  }
 }
 
-function withFile(path, flags, use) {
-  const file = openSync(path, flags)
+/** A crash can leave the last line incomplete. Its change was not acknowledged. */
+function readChanges(path) {
+  const changes = []
   try {
-    use(file)
+    for (const line of readFileSync(path, 'utf8').split('\n').slice(0, -1)) changes.push(JSON.parse(line))
+  } catch (error) {
+    if (error.code !== 'ENOENT' && !(error instanceof SyntaxError)) throw error
+  }
+  return changes
+}
+
+function syncDirectory(path) {
+  const directory = openSync(path, 'r')
+  try {
+    fsyncSync(directory)
   } finally {
-    closeSync(file)
+    closeSync(directory)
   }
 }

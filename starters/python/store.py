@@ -1,5 +1,6 @@
-"""A stand-in for your library. It keeps a list of words in one file, which each write replaces atomically."""
+"""A stand-in for your library. It keeps its state in memory, and appends each change to a file as one line of JSON."""
 
+import json
 import os
 from pathlib import Path
 
@@ -7,93 +8,145 @@ from pathlib import Path
 class Store:
     def __init__(self, directory):
         self._directory = Path(directory)
-        # The last process may have died between a rename and its sync.
-        self._sync_directory()
+        # Only a file that this store has written is appended to, because any other may end with a partial line.
+        self._file = None
+        self._state = {
+            # only kv
+            "pairs": {},
+            # only log
+            "vote": [0, 0],
+            "first": 1,
+            # only log queue
+            "values": [],
+            # end only
+        }
+        for change in read_changes(self._directory / "data"):
+            self._apply(*change)
 
     def close(self):
-        """No file stays open between calls."""
+        file, self._file = self._file, None
+        if file is not None:
+            os.close(file)
 
     def rewrite(self):
-        self._save(self._load())
+        """Replaces the file atomically with one that holds the whole state in its first line."""
+        self.close()
+        temporary = self._directory / "data.tmp"
+        file = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o666)
+        try:
+            append_change(file, ["restore", self._state])
+            temporary.replace(self._directory / "data")
+            sync_directory(self._directory)
+        except OSError:
+            os.close(file)
+            raise
+        self._file = file
 
     # only kv
     def get(self, key):
-        return self._pairs().get(key)
+        return self._state["pairs"].get(key)
 
     def keys(self):
-        return list(self._pairs())
+        return list(self._state["pairs"])
 
     def put(self, pairs):
-        self._save(word for pair in (self._pairs() | pairs).items() for word in pair)
+        self._commit("put", pairs)
 
     def delete(self, key):
-        self._save(word for pair in self._pairs().items() if pair[0] != key for word in pair)
-
-    def _pairs(self):
-        words = self._load()
-        return dict(zip(words[::2], words[1::2]))
+        self._commit("delete", key)
 
     # only log
     def read(self):
-        _, first, values = self._log()
-        return first, values
+        return self._state["first"], self._state["values"]
 
     def append(self, index, added):
-        vote, first, values = self._log()
-        if index != first + len(values):
+        if index != self._state["first"] + len(self._state["values"]):
             raise ValueError(f"index {index} does not follow the last entry")
-        self._save([*vote, first, *values, *added])
+        self._commit("append", added)
 
     def truncate(self, index):
-        vote, first, values = self._log()
-        self._save([*vote, first, *values[: index - first]])
+        self._commit("truncate", index)
 
     def compact(self, index):
-        vote, first, values = self._log()
-        if index > first:
-            self._save([*vote, index, *values[index - first :]])
+        if index > self._state["first"]:
+            self._commit("compact", index)
 
     def vote(self):
-        return self._log()[0]
+        return self._state["vote"]
 
     def set_vote(self, term, node):
-        _, first, values = self._log()
-        self._save([term, node, first, *values])
-
-    def _log(self):
-        term, node, first, *values = self._load() or [0, 0, 1]
-        return (term, node), int(first), values
+        self._commit("vote", [term, node])
 
     # only queue
     def push(self, value):
-        self._save([*self._load(), value])
+        self._commit("append", [value])
 
     def pop(self):
-        values = self._load()
-        if not values:
+        if not self._state["values"]:
             return None
-        self._save(values[1:])
-        return values[0]
+        oldest = self._state["values"][0]
+        self._commit("pop", None)
+        return oldest
 
     # end only
-    def _load(self):
+    def _commit(self, name, argument):
+        if self._file is None:
+            self.rewrite()
         try:
-            return (self._directory / "data").read_text().split()
-        except FileNotFoundError:
-            return []
+            append_change(self._file, [name, argument])
+        except OSError:
+            # Nobody knows what the file holds now, so the next change begins a new one.
+            self.close()
+            raise
+        self._apply(name, argument)
 
-    def _save(self, words):
-        temporary = self._directory / "data.tmp"
-        with temporary.open("w") as file:
-            file.write(" ".join(map(str, words)))
-            file.flush()
-            os.fsync(file.fileno())
-        temporary.replace(self._directory / "data")
-        self._sync_directory()
+    def _apply(self, name, argument):
+        state = self._state
+        if name == "restore":
+            state.update(argument)
+        # only kv
+        elif name == "put":
+            state["pairs"].update(argument)
+        elif name == "delete":
+            state["pairs"].pop(argument, None)
+        # only log queue
+        elif name == "append":
+            state["values"].extend(argument)
+        # only log
+        elif name == "truncate":
+            del state["values"][argument - state["first"] :]
+        elif name == "compact":
+            del state["values"][: argument - state["first"]]
+            state["first"] = argument
+        elif name == "vote":
+            state["vote"] = argument
+        # only queue
+        elif name == "pop":
+            del state["values"][0]
+        # end only
 
-    def _sync_directory(self):
-        descriptor = os.open(self._directory, os.O_RDONLY)
-        try:
-            os.fsync(descriptor)
-        finally:
-            os.close(descriptor)
+
+def read_changes(path):
+    """A crash can leave the last line incomplete. Its change was not acknowledged."""
+    changes = []
+    try:
+        for line in path.read_bytes().split(b"\n")[:-1]:
+            changes.append(json.loads(line.decode()))
+    except (FileNotFoundError, ValueError):
+        pass
+    return changes
+
+
+def append_change(file, change):
+    line = (json.dumps(change) + "\n").encode()
+    while line:
+        line = line[os.write(file, line) :]
+    os.fsync(file)
+
+
+def sync_directory(path):
+    directory = os.open(path, os.O_RDONLY)
+    try:
+        os.fsync(directory)
+    finally:
+        os.close(directory)

@@ -1,38 +1,44 @@
-//! A stand-in for your library. It keeps a list of words in one file, which each write replaces atomically.
+//! A stand-in for your library. It keeps a list of words in memory, and in one file that each write replaces atomically.
 
+use std::cell::RefCell;
 use std::fs::{self, File};
 use std::io::{ErrorKind, Result, Write};
 use std::path::PathBuf;
 
 pub struct Store {
     directory: PathBuf,
+    words: RefCell<Vec<String>>,
 }
 
 impl Store {
     pub fn open(directory: &str) -> Result<Self> {
         // The last process may have died between a rename and its sync.
         File::open(directory)?.sync_all()?;
-        let directory = directory.into();
-        Ok(Self { directory })
+        let directory = PathBuf::from(directory);
+        let words = RefCell::new(match fs::read_to_string(directory.join("data")) {
+            Err(error) if error.kind() == ErrorKind::NotFound => vec![],
+            text => text?.lines().map(String::from).collect(),
+        });
+        Ok(Self { directory, words })
     }
 
     pub fn rewrite(&self) -> Result<()> {
-        self.save(&self.load()?)
+        self.save(&self.words())
     }
 
     // only kv
     pub fn get(&self, key: &str) -> Result<Option<String>> {
-        let words = self.load()?;
+        let words = self.words.borrow();
         let pair = words.chunks(2).find(|pair| pair[0] == key);
         Ok(pair.map(|pair| pair[1].clone()))
     }
 
     pub fn keys(&self) -> Result<Vec<String>> {
-        Ok(self.load()?.into_iter().step_by(2).collect())
+        Ok(self.words().into_iter().step_by(2).collect())
     }
 
     pub fn put(&self, keys_and_values: &[&str]) -> Result<()> {
-        let mut words = self.load()?;
+        let mut words = self.words();
         for pair in keys_and_values.chunks(2) {
             words = Self::without(&words, pair[0]);
             words.extend(pair.iter().map(|word| word.to_string()));
@@ -41,7 +47,7 @@ impl Store {
     }
 
     pub fn delete(&self, key: &str) -> Result<()> {
-        self.save(&Self::without(&self.load()?, key))
+        self.save(&Self::without(&self.words(), key))
     }
 
     fn without(words: &[String], key: &str) -> Vec<String> {
@@ -86,7 +92,7 @@ impl Store {
 
     fn load_log(&self) -> Result<([u64; 2], u64, Vec<String>)> {
         let number = |word: &str| word.parse().map_err(|_| ErrorKind::InvalidData);
-        Ok(match &self.load()?[..] {
+        Ok(match &self.words()[..] {
             [term, node, first, values @ ..] => {
                 let vote = [number(term)?, number(node)?];
                 (vote, number(first)?, values.to_vec())
@@ -102,32 +108,31 @@ impl Store {
 
     // only queue
     pub fn push(&self, value: &str) -> Result<()> {
-        let mut values = self.load()?;
+        let mut values = self.words();
         values.push(value.into());
         self.save(&values)
     }
 
     pub fn pop(&self) -> Result<Option<String>> {
-        match &self.load()?[..] {
+        match &self.words()[..] {
             [oldest, rest @ ..] => self.save(rest).map(|()| Some(oldest.clone())),
             [] => Ok(None),
         }
     }
 
     // end only
-    fn load(&self) -> Result<Vec<String>> {
-        match fs::read_to_string(self.directory.join("data")) {
-            Err(error) if error.kind() == ErrorKind::NotFound => Ok(vec![]),
-            text => Ok(text?.split_whitespace().map(String::from).collect()),
-        }
+    /// Returns a copy, which takes effect once it is saved.
+    fn words(&self) -> Vec<String> {
+        self.words.borrow().clone()
     }
 
     fn save(&self, words: &[String]) -> Result<()> {
         let temporary = self.directory.join("data.tmp");
         let mut file = File::create(&temporary)?;
-        file.write_all(words.join(" ").as_bytes())?;
+        file.write_all(words.join("\n").as_bytes())?;
         file.sync_all()?;
         fs::rename(temporary, self.directory.join("data"))?;
+        self.words.replace(words.to_vec());
         File::open(&self.directory)?.sync_all()
     }
 }
