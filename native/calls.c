@@ -175,6 +175,7 @@ static enum effect maps(struct call *call, int protection, int flags, int fd) {
   if ((fd_flags(call, fd, 0) & O_ACCMODE) != O_RDWR) return NO_EFFECT;
   if (protection & PROT_WRITE) watch_pages(call->borrowed);
   if (!will_map(call->borrowed, protection & PROT_WRITE)) return NO_EFFECT;
+  notice(MAPS_FILES);
   if (protection & PROT_WRITE) describe_file(&call->op, MAP, call->borrowed, 0, 0);
   else has_read_only_mapping = 1;
   return MAPS;

@@ -35,6 +35,8 @@ void expect_close(int thread, int fd) {
 
 int expects_close(void) { return __atomic_load_n(&count, __ATOMIC_RELAXED) > 0; }
 
+void forget_closes(void) { count = 0; }
+
 LARGE_FRAME void notice_closes(void) {
   struct file_id closed[FILES];
   int found = 0;

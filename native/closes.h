@@ -7,5 +7,6 @@
 /** This descriptor of a thread has truncated its file to 0. Thread 0 is this process. */
 void expect_close(int thread, int fd);
 int expects_close(void);
+void forget_closes(void);
 /** Journals and traces the closes since the last call. The caller holds no lock. */
 void notice_closes(void);

@@ -28,6 +28,10 @@ struct control *control(void) {
 
 int is_trace_only(void) { return control() && control()->tracking == TRACE_ONLY; }
 
+int is_reused(void) { return control() && control()->run; }
+
+int is_paused(void) { return control() && control()->is_paused; }
+
 void notice(enum notice what) {
   if (control()) __atomic_or_fetch(&control()->notices, what, __ATOMIC_RELEASE);
 }

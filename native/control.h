@@ -1,7 +1,7 @@
 /*
  * The file `faults` in the journal's directory. chronik writes it, and the program's file operations read it through a
- * shared mapping. Without the file, nothing is traced and no fault is injected. src/io/node/file-trace/control.ts has
- * the same layout.
+ * shared mapping. Without the file, nothing is traced and no fault is injected. src/crash/tracer/control.ts has the
+ * same layout.
  */
 #pragma once
 #include <stdint.h>
@@ -24,7 +24,7 @@ enum action {
 
 enum tracking {
   FULL_TRACKING = 0,
-  TRACE_ONLY = 1, /* the disk will be discarded: syncs are recorded but not made, and no pages are saved for an undo */
+  TRACE_ONLY = 1, /* the disk will be discarded: syncs are recorded but not made, and nothing is saved for an undo */
   NO_TRACKING = 2, /* the next process is started without the tracer and the library */
 };
 
@@ -43,6 +43,7 @@ enum unrecorded {
 enum notice {
   REFUSED_IO_URING = 1,
   SETS_ATTRIBUTES = 2,
+  MAPS_FILES = 4, /* with a shared mapping that is writable, or can become so */
 };
 
 enum space_limit {
@@ -78,13 +79,18 @@ struct control {
   uint32_t notices;
   uint32_t needs_whole_trace; /* the command is killed at the first operation that is not recorded */
   uint32_t records;           /* their number, if the trace has data */
-  char unrecorded_path[200];  /* the end of that operation's path */
+  char unrecorded_path[192];  /* the end of that operation's path */
+  uint32_t run;               /* counts the runs of a process that chronik reuses; 0 for any other process */
+  uint16_t is_paused;         /* chronik does not need the rest of this run's trace */
+  uint16_t ignores_output;    /* the process does not stop when it prints, so the trace has no PRINT records */
   struct rule rules[RULES];
 };
 
 /** Maps the file at the first call. 0 if there is none. */
 struct control *control(void);
 int is_trace_only(void);
+int is_reused(void);
+int is_paused(void);
 void notice(enum notice what);
 /** Writes the path of a file in the journal's directory to `out`, which has PATH_BYTES. */
 char *side_path(char *out, const char *name);

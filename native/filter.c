@@ -45,6 +45,13 @@ static struct sock_filter rules[] = {
   PASS,
 };
 
+/** It precedes `rules` for a process whose standard output is not traced. */
+static struct sock_filter output[] = {
+  LOAD(arch), SKIP_UNLESS(BPF_JEQ, OWN_ARCH, 6),
+  LOAD(nr), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_write, 1, 0), SKIP_UNLESS(BPF_JEQ, SYS_writev, 3),
+  LOAD(args[0]), SKIP_UNLESS(BPF_JEQ, STDOUT_FILENO, 1), PASS,
+};
+
 static struct sock_filter sends[] = {
   LOAD(arch), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, OWN_ARCH, 1, 0), PASS,
   LOAD(nr), STOP_AT(SYS_sendto), STOP_AT(SYS_sendmsg), STOP_AT(SYS_sendmmsg),
@@ -74,7 +81,13 @@ static int install(struct sock_fprog program) {
   return prctl(PR_SET_SECCOMP, (long)SECCOMP_MODE_FILTER, &program, 0L, 0L);
 }
 
-int install_filter(void) { return install((struct sock_fprog){sizeof rules / sizeof *rules, rules}); }
+int install_filter(int ignores_output) {
+  struct sock_filter all[(sizeof output + sizeof rules) / sizeof *rules];
+  size_t first_bytes = ignores_output ? sizeof output : 0;
+  memcpy(all, output, first_bytes);
+  memcpy((char *)all + first_bytes, rules, sizeof rules);
+  return install((struct sock_fprog){(first_bytes + sizeof rules) / sizeof *rules, all});
+}
 
 int filter_sends(void) { return install((struct sock_fprog){sizeof sends / sizeof *sends, sends}); }
 

@@ -55,6 +55,8 @@ static size_t root_bytes;
 static struct table *table;
 static struct slot *slots;
 static struct local *locals;
+/** The slots that have been in use, so that they can be emptied without reading the whole table. */
+static unsigned used_slots[SLOTS], used_count;
 static int table_lock, names_lock, sync_all_lock;
 /** The last metadata change of the processes before this one. */
 static uint64_t inherited_change;
@@ -218,6 +220,7 @@ static struct slot *find_slot(uint64_t ino, uint64_t device, int make) {
   if (!make) return 0;
   if (!free) give_up(FULL);
   else {
+    if (!free->ino && used_count < SLOTS) used_slots[used_count++] = free - slots;
     free->device = device;
     __atomic_store_n(&free->ino, ino, __ATOMIC_RELEASE);
   }
@@ -292,6 +295,7 @@ static void write_image(int fd, struct image *head, const void *bytes) {
 
 /** A record without data. */
 static void write_record(struct slot *slot, struct image head) {
+  if (is_trace_only()) return;
   int fd = open_images(slot);
   write_image(fd, &head, 0);
   if (fd >= 0) sys(SYS_close, fd);
@@ -653,7 +657,7 @@ void has_synced(struct sync *s) {
 void sync_failed(struct sync *s) {
   if (!s->slot || !s->is_whole || s->slot->mapped) return;
   lock(&local(s->slot)->lock);
-  if (s->slot->ino == s->ino) record_dropped(s->slot, s->to);
+  if (s->slot->ino == s->ino && !is_trace_only()) record_dropped(s->slot, s->to);
   unlock(&local(s->slot)->lock);
   /* The pages are clean now, and ext4 commits the length nevertheless. */
   has_synced(s);
@@ -760,6 +764,7 @@ static char *name(char *to, const char *path) {
 static void write_name(char what, uint64_t count, const char *from, struct file_id id, const char *to, struct file_id replaced) {
   static char line[6 * PATH_BYTES + 200];
   char path[PATH_BYTES], *end = line;
+  if (is_trace_only()) return;
   uint64_t now = seconds();
   *end++ = what, *end++ = ' ';
   end = number(end, count), *end++ = ' ';
@@ -803,6 +808,15 @@ static void forget_file(struct slot *slot, struct file_id id) {
     __atomic_store_n(&slot->ino, GONE, __ATOMIC_RELEASE);
   }
   unlock(&it->lock);
+}
+
+void forget_files(void) {
+  while (used_count > 0) {
+    struct slot *slot = slots + used_slots[--used_count];
+    if (local(slot)->is_mapped) sys(SYS_close, local(slot)->fd);
+    memset(local(slot), 0, sizeof(struct local));
+    memset(slot, 0, sizeof *slot);
+  }
 }
 
 static void forget_kept(int all) {
@@ -890,8 +904,8 @@ uint64_t will_change_name(char what, const char *from, const char *to) {
   *text(created_path, what == 'c' ? from : "") = 0;
   *text(entered_path, to && !below(from) && below(to) ? to : "") = 0;
   if (to && !(below(from) && below(to))) table->has_outside_names = 1;
-  /* A file that leaves the directory may be deleted there unseen. */
-  if (what == 'r' || what == 'n') keep_file(what == 'n' && below(to) ? to : from, count);
+  /* A file that leaves the directory may be deleted there unseen. A reused process forgets its files after each run. */
+  if ((what == 'r' || what == 'n') && !is_reused()) keep_file(what == 'n' && below(to) ? to : from, count);
   write_name(what, count, from, id, to, other);
   return count;
 }

@@ -166,6 +166,8 @@ int holds_root(const char *path);
 /** Makes this process the writer of the journal, as its first change does. 0 if the journal is unusable. */
 int claim(void);
 int has_claimed(void);
+/** Forgets every file, because chronik has restored the directory. Only the tracer of a reused process calls it. */
+void forget_files(void);
 void cannot_see(enum unseen what);
 void changed_by(int thread);
 /** 0 unless this is a regular file below the directory. Here and below, a descriptor opened with O_PATH will do. */

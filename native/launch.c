@@ -109,7 +109,8 @@ int main(int count, char **words) {
   int omits_syncs = count > 2 && strcmp(words[1], "--no-sync") == 0;
   int traces_files = !omits_syncs && (watching() || !has_routes());
   if (traces_files || has_routes()) start_tracer(words);
-  if ((traces_files && install_filter() != 0) || (has_routes() && filter_connections() != 0)) fail(CANNOT_TRACE, "seccomp", errno);
+  int ignores_output = watching() && control() && control()->ignores_output;
+  if ((traces_files && install_filter(ignores_output) != 0) || (has_routes() && filter_connections() != 0)) fail(CANNOT_TRACE, "seccomp", errno);
   int stops_at_sends = traces_files && watching() && control() && control()->records_data && !control()->is_command;
   if (stops_at_sends && filter_sends() != 0) fail(CANNOT_TRACE, "seccomp", errno);
   if (traces_files && (fsync(-1) != -1 || errno != EBADF)) fail(CANNOT_TRACE, "seccomp with ptrace", errno);

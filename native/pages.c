@@ -119,7 +119,7 @@ static struct watched *find(const struct slot *slot) {
   return 0;
 }
 
-static int is_recording(void) { return control() && control()->records_data && !control()->unrecorded; }
+static int is_recording(void) { return control() && control()->records_data && !control()->unrecorded && !is_paused(); }
 
 /** The trace is locked. */
 static struct watched *watch(const struct slot *slot, int fd) {
@@ -164,14 +164,21 @@ void pages_changed(const struct slot *slot, uint64_t from, uint64_t to) {
   unlock_trace();
 }
 
+static void forget(struct watched *it) {
+  sys(SYS_close, it->fd);
+  if (it->capacity) sys(SYS_munmap, it->copy, it->capacity * PAGE), sys(SYS_munmap, it->states, it->capacity);
+  *it = files[--count];
+}
+
 /** The journal frees the slot of a deleted file. */
 static void forget_deleted(void) {
-  for (struct watched *it = files + count; it-- > files;) {
-    if (it->slot->ino == it->ino) continue;
-    sys(SYS_close, it->fd);
-    if (it->capacity) sys(SYS_munmap, it->copy, it->capacity * PAGE), sys(SYS_munmap, it->states, it->capacity);
-    *it = files[--count];
-  }
+  for (struct watched *it = files + count; it-- > files;)
+    if (it->slot->ino != it->ino) forget(it);
+}
+
+void forget_pages(void) {
+  while (count > 0) forget(files + count - 1);
+  credit = INITIAL_CREDIT;
 }
 
 static int compare_all(int is_first_pass) {

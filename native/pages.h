@@ -16,3 +16,5 @@ void demand_pages(int fd, uint64_t from, uint64_t to);
 void pages_changed(const struct slot *slot, uint64_t from, uint64_t to);
 /** All its records have the same time, because the order of their writes is not known. */
 void observe_pages(void);
+/** Stops watching all files, because chronik has replaced them. */
+void forget_pages(void);

@@ -147,23 +147,37 @@ LARGE_FRAME static void rotate(void) {
   sys(SYS_renameat2, AT_FDCWD, path, AT_FDCWD, side_path(older, "trace.1"), 0);
 }
 
+/** A command's tracer keeps its trace open, which is never rotated. The library must not hold a descriptor of the program. */
+LARGE_FRAME static int open_trace(int *stays_open) {
+  static int kept = -1;
+  char path[PATH_BYTES];
+#ifdef TRACER
+  *stays_open = is_command() && control()->records_data;
+#else
+  *stays_open = 0;
+#endif
+  int fd = kept >= 0 ? kept : sys(SYS_openat, AT_FDCWD, side_path(path, "trace"), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+  if (*stays_open) kept = fd;
+  return fd;
+}
+
 /**
  * Writes a record whose head is the first part, and whose last `in_file` bytes come from `fd`. `trace_bytes` advances
  * last, so a process that is killed here leaves no partial record. The trace is locked.
  */
 LARGE_FRAME static int write_record(const struct iovec *parts, int count, int fd, uint64_t in_file) {
-  char path[PATH_BYTES];
   const struct record *head = parts->iov_base;
-  int into = sys(SYS_openat, AT_FDCWD, side_path(path, "trace"), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+  int stays_open, into = open_trace(&stays_open);
   int is_written = into >= 0 && sys(SYS_lseek, into, control()->trace_bytes, SEEK_SET) >= 0 &&
                    sys(SYS_writev, into, parts, count) == (long)(head->bytes - in_file) && (!in_file || copy_range(into, fd, head->at, in_file));
   if (is_written) control()->trace_bytes += head->bytes;
-  if (into >= 0) sys(SYS_close, into);
+  if (into >= 0 && !stays_open) sys(SYS_close, into);
   return is_written;
 }
 
 static void append_locked(const struct operation *op, struct details of) {
   struct control *it = control();
+  if (it->is_paused) return;
   const char *name = *op->path ? op->path : op->to;
   uint64_t data = data_bytes(op, &of);
   if (it->records_data && it->trace_bytes + data > TRACE_BYTES_MAX) cannot_record(TOO_MANY_BYTES, name);

@@ -2,12 +2,16 @@
 #define _GNU_SOURCE
 #include "tracer.h"
 #include "calls.h"
+#include "closes.h"
 #include "code-map.h"
+#include "mappings.h"
+#include "pages.h"
 #include "python.h"
 #include "registers.h"
 #include "routes.h"
 #include "stacks.h"
 #include "system.h"
+#include <limits.h>
 #include <linux/ptrace.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -143,6 +147,50 @@ static void perform(struct pending *it) {
   resume(PTRACE_SYSCALL, call->thread, 0);
 }
 
+/** Between two runs of a reused process, chronik restores the directory without the tracer seeing it. */
+static void notice_new_run(void) {
+  static uint32_t run;
+  if (!is_reused() || run == control()->run) return;
+  run = control()->run;
+  forget_pages();
+  forget_closes();
+  forget_files();
+  mappings_changed();
+}
+
+/** While nothing is recorded, the frequent calls need no attention. Returns whether this is one of them. */
+static int resumes_at_once(int thread, long number) {
+  if (!is_paused()) return 0;
+  switch (number) {
+    case SYS_fsync:
+    case SYS_fdatasync: skip_call(thread, 0); break;
+    case SYS_write:
+    case SYS_pwrite64:
+    case SYS_writev:
+    case SYS_openat:
+    case SYS_ftruncate:
+    case SYS_fallocate:
+    case SYS_unlinkat:
+    case SYS_renameat:
+#ifdef SYS_open
+    case SYS_unlink:
+    case SYS_rename:
+#endif
+      break;
+    default: return 0;
+  }
+  resume(PTRACE_CONT, thread, 0);
+  return 1;
+}
+
+/**
+ * A pipe takes a short write whole, so a reused process needs no second stop for it. The record then exists before
+ * chronik reads the response and begins the next run. chronik compares the recorded lengths with what it has read.
+ */
+static int is_short_print(const struct call *call) {
+  return is_reused() && call->op.kind == PRINT && call->number == SYS_write && (unsigned long)call->args[2] <= PIPE_BUF;
+}
+
 static void begin(struct pending *it) {
   it->waits_for = 0;
   enum effect effect = takes_python_text(&it->call) ? NO_EFFECT : before_call(&it->call);
@@ -153,10 +201,11 @@ static void begin(struct pending *it) {
   }
   if (it->holds) changed_by(it->call.thread);
   const struct fault *fault = &it->call.fault;
-  if (!it->call.is_omitted || it->holds || fault->kills_before || is_delayed(fault)) return perform(it);
+  int is_result_known = it->call.is_omitted || is_short_print(&it->call);
+  if (!is_result_known || it->holds || fault->kills_before || is_delayed(fault)) return perform(it);
   /* Its result is known and no call waits for it, so it needs no second stop. */
-  skip_call(it->call.thread, 0);
-  after_call(&it->call, 0);
+  if (it->call.is_omitted) skip_call(it->call.thread, 0);
+  after_call(&it->call, it->call.is_omitted ? 0 : it->call.args[2]);
   ask_python(&it->call);
   resume(PTRACE_CONT, it->call.thread, 0);
   drop(it);
@@ -197,6 +246,8 @@ static void call_entered(int thread) {
     resume(PTRACE_CONT, thread, 0);
     return;
   }
+  notice_new_run();
+  if (resumes_at_once(thread, info.seccomp.nr)) return;
   struct pending *earlier = *link_to(thread);
   int is_repeated = earlier && earlier->is_repeated;
   if (is_repeated) drop(earlier);

@@ -10,7 +10,7 @@
 #define X32_CALLS 0x40000000
 
 /** Makes this process and its descendants stop for the tracer at each call that may change a file. 0, or -1. */
-int install_filter(void);
+int install_filter(int ignores_output);
 /** The same for the other calls with which a server can acknowledge a write. */
 int filter_sends(void);
 /** The same for the calls of routes.h. */

@@ -1,4 +1,5 @@
 // What the workers of one search share. Each part has one job, and guards its own state.
+import {ProcessReuse} from './check/process-reuse.ts'
 import {CheckResults} from './check/check-results.ts'
 import type {SharedChecks} from './check/checker.ts'
 import {EventLog} from './check/event-log.ts'
@@ -33,6 +34,7 @@ interface SharedChoices {
   secondCrashes: SecondCrashes | undefined
   secondStarts: SecondStarts
   checks: SharedChecks
+  reuse: ProcessReuse
 }
 
 export class SearchState {
@@ -73,7 +75,9 @@ export class SearchState {
       secondCrashes: ordersRecoveries ? new SecondCrashes(this.ledger, this.findings) : undefined,
       secondStarts: new SecondStarts(),
       checks: new Map(),
+      reuse: new ProcessReuse(),
     }
+    this.shared.reuse.onDistrust(() => options.record?.forgetPassed())
     this.#requireScripts()
     this.#requireEvents()
   }

@@ -36,13 +36,15 @@ export interface Subject {
   /** Starts the program from a state of one of its own timelines, and checks what it has recovered. */
   check(state: CrashState, options: CheckOptions): Promise<Outcome>
   /** Repeats a run with a fault. */
-  replay(injection: Injection): Promise<Replay | MissedReplay>
+  replay(injection: Injection, options?: Pick<CheckOptions, 'reusesProcess'>): Promise<Replay | MissedReplay>
   /**
    * Repeats one of its own timelines with the hooks of Python and Node.js. A run that fails or is late gives what it
    * has. The subject learns nothing from it.
    */
   repeatWithHooks?(original: Timeline, limits: HookedRunLimits): Promise<HookedRun>
   readonly canPreload?: true
+  /** Present if a check or a replay can reuse a running process. It ends the processes that are kept for that. */
+  stopReusedProcesses?(): Promise<void>
 }
 
 export interface HookedRunLimits {
@@ -128,14 +130,24 @@ export interface CheckOptions extends Scope {
    * far longer than usual.
    */
   isThorough?: boolean
+  /**
+   * The program is not started for this state, but is still running from an earlier one. That is much faster, but what
+   * it remembers may change the result. Such a run returns no recovery.
+   */
+  reusesProcess?: boolean
   /** Says whether the trace of this recovery is needed. It is returned only if it rebuilds the disks exactly. */
   wantsTrace?(recovery: Timeline): boolean
 }
 
-export type Outcome =
-  | {result: 'pass'; recovery?: Timeline; firstLeader?: NodeId}
-  | {result: 'unknown'; because: string}
-  | Failed
+export interface Passed {
+  result: 'pass'
+  recovery?: Timeline
+  firstLeader?: NodeId
+  /** What the program has responded, in a form that is equal for two checks of one state. */
+  responses?: string
+}
+
+export type Outcome = Passed | {result: 'unknown'; because: string} | Failed
 
 export interface Replay {
   timeline: Timeline

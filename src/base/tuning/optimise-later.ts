@@ -10,7 +10,15 @@ const BUDGET = {usual: 67_584, high: 1_000_000}
  * this flag.
  */
 export function optimiseLater({forMs}: {forMs: number}): void {
-  if (!isTuned() || !process.versions.node.startsWith('20.')) return
-  setFlagsFromString(`--interrupt-budget=${BUDGET.high}`)
-  setTimeout(() => setFlagsFromString(`--interrupt-budget=${BUDGET.usual}`), forMs).unref()
+  setBudget(BUDGET.high)
+  setTimeout(optimiseNow, forMs).unref()
+}
+
+/** Ends that restriction early, in a process that is about to run the same code thousands of times. */
+export function optimiseNow(): void {
+  setBudget(BUDGET.usual)
+}
+
+function setBudget(bytes: number): void {
+  if (isTuned() && process.versions.node.startsWith('20.')) setFlagsFromString(`--interrupt-budget=${bytes}`)
 }

@@ -24,7 +24,7 @@ export class Checker {
   readonly #check: Subject['check']
   readonly #onNewState: () => void
   readonly #shared: SharedChecks | undefined
-  readonly #outcomes = new WeakMap<Timeline, Map<string, Outcome[]>>()
+  #outcomes = new WeakMap<Timeline, Map<string, Outcome[]>>()
   readonly #passed = new WeakMap<Timeline, Set<string>>()
 
   constructor(check: Subject['check'], onNewState: () => void = () => undefined, shared?: SharedChecks) {
@@ -44,12 +44,15 @@ export class Checker {
     if (own && this.#passedOf(state.timeline).has(own)) return {result: 'pass'}
     this.states++
     this.#onNewState()
-    let changesDisk = false
+    // Without a trace, nothing shows that the recovery changes nothing.
+    let changesDisk = true
     const wantsTrace = (recovery: Timeline): boolean => {
       changesDisk = [...recovery.disks.keys()].some(node => recovery.ownSteps(node).some(isChange))
       return options.wantsTrace?.(recovery) ?? false
     }
-    const outcome = this.#run(state, {...options, wantsTrace}, outcomes)
+    // The recovery from a second crash gets no further crash, so it need not be traced.
+    const isTraced = options.wantsTrace !== undefined && !state.timeline.origin
+    const outcome = this.#run(state, {...options, wantsTrace: isTraced ? wantsTrace : undefined}, outcomes)
     const isPass = outcome.then(
       ({result}) => result === 'pass',
       () => false,
@@ -69,11 +72,16 @@ export class Checker {
     this.#passedOf(state.timeline).delete(ownDiskOf(state, scope) ?? '')
   }
 
+  forgetAll(): void {
+    this.#outcomes = new WeakMap()
+    this.#shared?.clear()
+  }
+
   /** Replaces the first outcome of a state with one for which the program has had its whole time limit. */
   checkThoroughly(state: CrashState, options: CheckOptions): Promise<Outcome> {
     const outcomes = this.#outcomesOf(state, options)
     outcomes.shift()
-    return this.#run(state, {...options, isThorough: true}, outcomes)
+    return this.#run(state, {...options, isThorough: true, reusesProcess: false}, outcomes)
   }
 
   /**

@@ -1,4 +1,5 @@
 // Checks crash states on the whole program, and diagnoses those that fail.
+import {checkReusing} from './reusing-check.ts'
 import type {Ending} from '../../contracts/work.ts'
 import {investigate} from '../diagnosis/investigation.ts'
 import {describeState} from '../finding/describe.ts'
@@ -35,11 +36,12 @@ export class FullCheck {
     this.#search = search
     this.#recoveries = recoveries
     this.#checker = new Checker(
-      (...args) => budget.checks.time(() => subject.check(...args)),
+      (state, options) => budget.checks.time(() => checkReusing(subject, shared.reuse, state, options)),
       () => results.counts.states++,
       shared.checks,
     )
-    this.#injector = new Injector(subject, search, (crash, purpose) => this.check(crash, purpose))
+    shared.reuse.onDistrust(() => this.#checker.forgetAll())
+    this.#injector = new Injector(subject, search, this)
   }
 
   /** The number of different states that it has checked, and of the faults that it has injected. */
@@ -61,7 +63,8 @@ export class FullCheck {
   /** Returns undefined if the task is an optional power loss that has nothing to remove. */
   async run(group: TaskGroup, task: Task, isRequired: boolean): Promise<Ending | undefined> {
     const action = task.action()
-    const purpose = {group, key: isRequired ? task.key : undefined}
+    // The few tasks on which a regression test depends always get a new process.
+    const purpose = {group, key: isRequired ? task.key : undefined, reusesProcess: !group.isEssential}
     if ('rule' in action) return this.inject(action, purpose)
     if (!isRequired && action.variant && this.#stateOf(action, group).losses.size === 0) return undefined
     this.#search.results.addSuspicion(group, task)
@@ -83,7 +86,7 @@ export class FullCheck {
     const {group, key} = purpose
     const state = this.#stateOf(crash, group)
     const scope = this.#scopeOf(crash, state, purpose)
-    const outcome = await this.#check(state, scope, key !== undefined)
+    const outcome = await this.#check(state, scope, purpose)
     const isPossible = !group?.isWarning || severity.isPossible(state)
     if (group && isPossible) results.add(group, outcome.result)
     // Even in optional work, a check without a verdict may have met a bug.
@@ -105,6 +108,34 @@ export class FullCheck {
     return outcome
   }
 
+  /**
+   * Says whether a crash passes and needs no further work. Otherwise it leaves no suspect and no second crash behind,
+   * because its timeline comes from a reused process, and the caller makes that again in a new one.
+   */
+  async passesPlainly(crash: Crash, purpose: Purpose): Promise<boolean> {
+    const state = this.#stateOf(crash, purpose.group)
+    const scope = this.#scopeOf(crash, state, purpose)
+    let hasSecondCrashes = false
+    const wantsTrace = (recovery: Timeline): boolean => {
+      hasSecondCrashes ||= this.#secondCrashesOf(state, scope, recovery, purpose.key !== undefined) !== undefined
+      return false
+    }
+    const {result} = await this.#checker.check(state, {...scope, wantsTrace, reusesProcess: true})
+    if (hasSecondCrashes) this.#checker.forget(state, scope)
+    return result === 'pass' && !hasSecondCrashes
+  }
+
+  #secondCrashesOf(
+    state: CrashState,
+    scope: Scope,
+    recovery: Timeline,
+    isRequired: boolean,
+  ): ReturnType<Recoveries['wants']> {
+    const {origin, event} = state.timeline
+    const isFirstCrash = !origin && !event && !scope.writes && this.#search.severity.isPossible(state)
+    return isFirstCrash ? this.#recoveries.wants(recovery, isRequired) : undefined
+  }
+
   #stateOf(crash: Crash, group: Partial<TaskGroup> = {}): CrashState {
     return stateOf(crash, lost => this.#search.isKnownToHarm(lost, group))
   }
@@ -120,16 +151,15 @@ export class FullCheck {
   }
 
   /** Also plans second crashes, during this recovery. */
-  async #check(state: CrashState, scope: Scope, isRequired: boolean): Promise<Outcome> {
-    const {findings, severity, results, ledger} = this.#search
-    const {origin, event} = state.timeline
+  async #check(state: CrashState, scope: Scope, purpose: Purpose): Promise<Outcome> {
+    const {findings, results, ledger} = this.#search
+    const isRequired = purpose.key !== undefined
     let wanted: ReturnType<Recoveries['wants']>
     const wantsTrace = (recovery: Timeline): boolean => {
-      const isFirstCrash = !origin && !event && !scope.writes && severity.isPossible(state)
-      wanted = isFirstCrash ? this.#recoveries.wants(recovery, isRequired) : undefined
+      wanted = this.#secondCrashesOf(state, scope, recovery, isRequired)
       return wanted !== undefined
     }
-    const options = {...scope, wantsTrace}
+    const options = {...scope, wantsTrace, reusesProcess: purpose.reusesProcess}
     const decided = async (outcome: Outcome): Promise<Outcome> => {
       const isTimeout =
         outcome.result === 'fail' &&
@@ -176,7 +206,8 @@ export class FullCheck {
       const canRepeat = !this.#search.isOver && budget.allows('required')
       ending = canRepeat ? await this.check(rest, {group, key}) : {result: 'open', reason: 'out of time'}
     } else if (group) knownBugs.addDuplicate(group)
-    if (key !== undefined) ledger.end(key, ending)
+    // The item waits again if reuse has been given up since its check.
+    if (key !== undefined && ledger.hasEnded(key)) ledger.end(key, ending)
     return true
   }
 

@@ -8,7 +8,11 @@ import type {Subject} from '../subject.ts'
 import {siteName} from '../trace/sites.ts'
 import {type Injection, killAt} from '../trace/timeline.ts'
 
-type Check = (crash: Crash, purpose: Purpose) => Promise<Ending>
+interface Checks {
+  check(crash: Crash, purpose: Purpose): Promise<Ending>
+  passesPlainly(crash: Crash, purpose: Purpose): Promise<boolean>
+}
+
 type OfGroup = Purpose & {group: TaskGroup}
 
 /** A required error gets so many runs, because a run can miss its operation by chance. */
@@ -17,16 +21,42 @@ const ATTEMPTS = 3
 export class Injector {
   readonly #subject: Subject
   readonly #search: SearchState
-  readonly #check: Check
+  readonly #checks: Checks
 
-  constructor(subject: Subject, search: SearchState, check: Check) {
+  constructor(subject: Subject, search: SearchState, checks: Checks) {
     this.#subject = subject
     this.#search = search
-    this.#check = check
+    this.#checks = checks
+  }
+
+  /**
+   * Only a pass of a reused process counts. Anything else is tried again in a new one, and so is a sample of passes.
+   */
+  async run(injection: Injection, purpose: OfGroup): Promise<Ending> {
+    const {reuse} = this.#search.shared
+    const hasPassed = await this.#passesInReusedProcess(injection, purpose)
+    if (hasPassed && reuse.isTrusted && !reuse.isSample(`error ${injection.rule.action}`)) {
+      this.#search.results.add(purpose.group, 'pass')
+      return {result: 'pass'}
+    }
+    const ending = await this.#runInNewProcess(injection, purpose)
+    if (hasPassed && ending.result === 'fail') reuse.distrust('it passed an injected error that a new one failed')
+    return ending
+  }
+
+  async #passesInReusedProcess(injection: Injection, purpose: OfGroup): Promise<boolean> {
+    const search = this.#search
+    const canReuse = this.#subject.stopReusedProcesses && search.shared.reuse.isTrusted
+    if (!canReuse || !purpose.reusesProcess || injection.fault !== 'error') return false
+    const replay = await this.#subject.replay(injection, {reusesProcess: true})
+    if ('missed' in replay || replay.failed || replay.whyUndecided !== undefined) return false
+    const crashes = crashesAfter(replay.timeline, injection, search.options)
+    for (const crash of crashes) if (search.isOver || !(await this.#checks.passesPlainly(crash, purpose))) return false
+    return crashes.length > 0
   }
 
   /** Tries a fault from the first start, and then from a saved state, because a bug may need the restart. */
-  async run(injection: Injection, purpose: OfGroup): Promise<Ending> {
+  async #runInNewProcess(injection: Injection, purpose: OfGroup): Promise<Ending> {
     const {group, key} = purpose
     let ending = await this.#runOnce(injection, purpose)
     for (let tried = 1; key !== undefined && tried < ATTEMPTS && isMiss(ending) && this.#hasTime; tried++)
@@ -55,7 +85,7 @@ export class Injector {
     const replay = await this.#subject.replay(injection)
     if ('missed' in replay) return {result: 'open', reason: replay.missed, detail: replay.detail}
     // The saved state is that of a kill, which may do harm without any error.
-    if (injection.from && (await this.#check({kill: injection.from}, {})).result === 'fail')
+    if (injection.from && (await this.#checks.check({kill: injection.from}, {})).result === 'fail')
       return {result: 'open', reason: 'after a failure'}
     const {timeline, failed, whyInexact, whyUndecided} = replay
     const endings: Ending[] = []
@@ -76,7 +106,7 @@ export class Injector {
       search.results.add(group, 'unknown')
     }
     for (const crash of crashesAfter(timeline, injection, search.options))
-      endings.push(search.isOver ? {result: 'open', reason: 'out of time'} : await this.#check(crash, purpose))
+      endings.push(search.isOver ? {result: 'open', reason: 'out of time'} : await this.#checks.check(crash, purpose))
     // A failure is reported as a finding in any case, and its diagnosis may close the item.
     const [ending] = [
       ...endings.filter(one => one.result === 'open'),

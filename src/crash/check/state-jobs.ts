@@ -1,4 +1,5 @@
 // Enters the plan of a timeline in the ledger, and makes jobs of it for the screen and the full check.
+import {shapeOf} from '../plan/shape.ts'
 import type {Ending} from '../../contracts/work.ts'
 import {coversSite, type Task, type TaskGroup} from '../plan/task.ts'
 import {TimelinePlans} from '../plan/timeline-plans.ts'
@@ -20,6 +21,8 @@ export class StateJobs {
   readonly #jobs: Jobs
   readonly #full: FullCheck
   readonly #screen: Screen | undefined
+  /** The ledger has every required second crash of the recoveries with these shapes. Most recoveries repeat one. */
+  readonly #plannedShapes = new Set<string>()
 
   constructor(search: SearchState, jobs: Jobs, full: FullCheck, screen?: Screen) {
     this.#plans = new TimelinePlans(search.plan.work, search.options)
@@ -36,7 +39,12 @@ export class StateJobs {
     const isNew = ({required}: TaskGroup): boolean =>
       required.some(({key}) => secondCrashes?.wouldTake(key, recovery) ?? !ledger.has(key))
     if (!isRequired && !this.#canKeepRecovery) return undefined
-    if (isRequired && this.#plans.of(recovery).groups.some(isNew)) return 'required'
+    if (isRequired) {
+      const shape = shapeOf(recovery, this.#search.options.fileSystem)
+      if (!this.#plannedShapes.has(shape) && this.#plans.of(recovery).groups.some(isNew)) return 'required'
+      // With `secondCrashes`, a later recovery of the same shape can still take them over.
+      if (!secondCrashes) this.#plannedShapes.add(shape)
+    }
     return this.#canKeepRecovery && this.#plans.hasNewContexts(recovery) ? 'optional' : undefined
   }
 
@@ -63,8 +71,9 @@ export class StateJobs {
     }
   }
 
+  /** Another recovery can wait for optional second crashes. */
   get #canKeepRecovery(): boolean {
-    return this.#jobs.recoveries < RECOVERIES_MAX
+    return this.#search.plan.work.optional === 'all' && this.#jobs.recoveries < RECOVERIES_MAX
   }
 
   #enterInLedger(timeline: Timeline): void {
@@ -97,10 +106,10 @@ export class StateJobs {
           return this.#recorded(task.key, group, task, screened ?? (await this.#full.run(group, task, true)))
         }),
     })
-    const priorityOf = ({key}: Task): Priority => {
+    const priorityOf = ({key, isLikelyToFail}: Task): Priority => {
       if (group.isEssential) return 'first'
       if (firstCrashOf(group) || options.record?.hasPassed(key)) return 'later'
-      return plan.work.priorityOf(group, screen !== undefined)
+      return isLikelyToFail ? 'broad' : plan.work.priorityOf(group, screen !== undefined)
     }
     const tasks = group.required.filter(({key}) => ledger.has(key))
     for (const {key} of tasks) timeLeft.addTask(key, timings)
@@ -161,10 +170,8 @@ export class StateJobs {
       }
     }
     const source = {priority: 'optional', activity, categories: categoriesOf(group), group} as const
-    // Only the runs of a single node are short enough to extend the search for them.
-    const isReady = (): boolean => group.timeline.disks.size === 1 || this.#search.budget.allows('optional')
-    if (hasFirstErrors(group)) this.#jobs.add({...source, jobs: jobs(true), isNew: true, isReady})
-    this.#jobs.add({...source, jobs: jobs()})
+    if (hasFirstErrors(group)) this.#jobs.add({...source, jobs: jobs(true), isNew: true})
+    if (this.#search.plan.work.optional === 'all') this.#jobs.add({...source, jobs: jobs()})
   }
 
   /** Each pair is tried once: on a lone node, or on the cluster if that has no evidence about it. */

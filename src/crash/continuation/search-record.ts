@@ -49,6 +49,11 @@ export class SearchRecord {
     this.#tasks.add(digestOf(task))
   }
 
+  /** Takes back every pass, also those of earlier runs. */
+  forgetPassed(): void {
+    this.#tasks.clear()
+  }
+
   /** The failures of earlier runs that are not among these. The program is the same, so it still has them. */
   carriedOver(findings: readonly TitledJudgement[], accepted?: AcceptedList): TitledJudgement[] {
     const repeated = new Set(this.#failuresOf(findings).map(failureKey))

@@ -1,4 +1,5 @@
 // Copies an image to and from a real directory.
+import {listInHashOrder} from './directory-order.ts'
 import {
   type BigIntStats,
   chmodSync,
@@ -118,6 +119,8 @@ export function writeImage(image: Image, root: string, restored?: RestoredFiles)
     inodes.set(idOf(stats), inode)
   }
   restoreMetadata(metadata)
+  if (restored?.isInMemory(root))
+    for (const [path, {content}] of entries) if (content instanceof Map && content.size > 1) listInHashOrder(path)
   for (const {path, inode, mode} of metadata)
     if (isSpecial(mode)) inodes.set(idOf(lstatSync(pathBytes(path), {bigint: true})), inode)
   if (restored) restored.hasAttributes = hasAttributes

@@ -1,4 +1,5 @@
 // The plan of a command, whose checks take milliseconds.
+import {markLikelyFailures} from './likely-failures.ts'
 import {siteOf} from '../trace/sites.ts'
 import {killAt, MAIN_SCRIPT, type Timeline} from '../trace/timeline.ts'
 import type {Context} from './contexts.ts'
@@ -19,13 +20,17 @@ const byPlace: Distinction = ({place, isLarge}) => [place, isLarge]
 
 export const COMMAND_PLAN: Planner = {
   priorityOf: () => 'required',
-  optional: 'untried',
+  optional: 'none',
   checks: {samples: false, sensitivityStatesMax: 40, hasDigests: true},
-  workers: {perCpu: 2, tracesInLimitMin: 0, waitsForFirstCheck: true, sharedScripts: 'all'},
+  workers: {perCpu: 1.5, tracesInLimitMin: 0, waitsForFirstCheck: true, sharedScripts: 'all'},
   withSelector: {regressionKeeps: 'all'},
   advice:
     'let --run print a line after each change that must be durable, and let --check read those lines from its standard input and fail unless it finds each change; make sure that the run turns on the log or the syncs of the library',
-  plan: (timeline, sites, options) => (timeline.origin ? ofRecovery : ofRun)(timeline, sites, options),
+  plan(timeline, sites, options) {
+    if (timeline.origin) return ofRecovery(timeline, sites, options)
+    const {groups, extent} = ofRun(timeline, sites, options)
+    return {groups: markLikelyFailures(timeline, groups), extent}
+  },
 }
 
 export const ADAPTER_PLAN: Planner = {
@@ -82,7 +87,7 @@ function everyError(timeline: Timeline): TaskGroup[] {
         const site = siteOf(step.operation)
         const group = bySite.get(step.site) ?? {kind: 'error', site, fault: 'error', timeline, required: []}
         bySite.set(step.site, group)
-        group.required.push({key: ['error', step.site, group.required.length].join('|'), action: () => injection})
+        group.required.push({key: ['error', step.site, group.required.length].join('|'), step, action: () => injection})
       }
   return [...bySite.values()]
 }

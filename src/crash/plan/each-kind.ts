@@ -114,7 +114,7 @@ function sampleOfChanges(step: Step, fileSystem: FileSystemModel, hasEnds: boole
 
 /** The states that only POSIX allows, as one kind of optional work. */
 export function asWarnings(plan: (options: PlanOptions) => TaskGroup[], options: PlanOptions): TaskGroup[] {
-  if (options.fileSystem === 'posix') return []
+  if (options.fileSystem === 'posix' || options.omitsWarnings) return []
   return plan({...options, fileSystem: 'posix'})
     .filter(({fault}) => fault === 'power-loss')
     .map(group => ({...group, kind: 'warning', isWarning: true, required: []}))

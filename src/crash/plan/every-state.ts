@@ -92,6 +92,7 @@ function* statesAt(timeline: Timeline, point: CrashPoint, kind: StateKind, optio
     for (const change of changesOf(one, options.fileSystem))
       yield {
         key: [key, nth, change.part?.unit, change.part?.index].join('|'),
+        step,
         action: () => singleChange(moment, loses, change, options),
       }
 }

@@ -32,7 +32,6 @@ export function selectedSites(subject: PlannedSubject, request: PlanRequest, sel
       contextsToTry: (timeline, ofSite) => (isRecovery(timeline) ? ofSite : inPhase(ofSite, selector.during)),
       // The operations of a site are crashed as in any other script.
       runsOfFirstEvent: ({event}) => (namesSite && !event?.failed ? 0 : 1),
-      optional: request.forMs === undefined ? subject.planner.optional : 'all',
       coversProgram: false,
       evidence: {
         counts: () => true,

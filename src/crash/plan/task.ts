@@ -18,6 +18,8 @@ export interface Durability {
 }
 
 export interface PlanOptions extends Durability {
+  /** The search has no time for the states that can give only a warning, so they need not be planned. */
+  omitsWarnings?: boolean
   fileSystem: FileSystemModel
 }
 
@@ -46,6 +48,8 @@ export interface Task {
   suspicion?: Culprit
   /** The operation that it is planned at. */
   step?: Step
+  /** It is among those that fail most often, so it precedes the other required tasks. */
+  isLikelyToFail?: boolean
 }
 
 /** One fault at one site. */
@@ -79,6 +83,8 @@ export interface Purpose {
   group?: TaskGroup
   /** That of its item in the ledger. Absent: it is optional. */
   key?: string
+  /** A pass in a reused process is enough. */
+  reusesProcess?: boolean
 }
 
 export interface TimelinePlan {

@@ -21,15 +21,17 @@ export function wholeSearch({planner, scripts = [], events = []}: PlannedSubject
   const {forMs, shard, failFast = false, accepted} = request
   // A list of accepted findings is compared with the findings of each run, so all runs must check the same states.
   const mustBeReproducible = accepted !== undefined && planner.checks.hasDigests
+  const optional = forMs === undefined ? planner.optional : 'all'
+  const options = {...request, omitsWarnings: optional !== 'all'}
   return {
     work: {
       firstScript: MAIN_SCRIPT,
       scripts,
       events,
-      tasksOf: (timeline, contexts) => planner.plan(timeline, contexts, request),
+      tasksOf: (timeline, contexts) => planner.plan(timeline, contexts, options),
       contextsToTry: (_timeline, ofSite) => ofSite,
       priorityOf: planner.priorityOf,
-      optional: forMs !== undefined ? 'all' : mustBeReproducible ? 'none' : planner.optional,
+      optional,
       cleanRestarts: 1,
       coversProgram: true,
       // All sites may belong to other shards.

@@ -3,10 +3,8 @@ import type {WorkPolicy} from '../plan/search-plan.ts'
 
 /** Without a limit from the user, required work may take this long. */
 const DEFAULT_LIMIT_MS = 2_700_000
-/** Without one, optional work fills the time of so many checks, within these bounds. */
-const USUAL = {checks: 100, minMs: 100_000, maxMs: 300_000}
-/** Beyond that, untried pairs and first errors get this share of the time of the required work, or the minimum. */
-const NEW = {share: 0.2, minMs: 60_000}
+/** Without one, untried pairs and errors get this share of the time of the required work, or the minimum. */
+const UNTRIED = {share: 0.2, minMs: 60_000}
 /** A diagnosis may exceed the time limit by this share of it. */
 const OVERTIME_SHARE = 0.25
 /** The run that finds the source lines of a finding may end so much later than a diagnosis. */
@@ -14,7 +12,6 @@ const STACKS_OVERTIME_MS = 10_000
 
 /** The times of one kind of work. */
 export class Timings {
-  firstMs: number | undefined
   leastMs = Infinity
   count = 0
   readonly #now: () => number
@@ -29,7 +26,6 @@ export class Timings {
   }
 
   add(ms: number): void {
-    this.firstMs ??= ms
     this.leastMs = Math.min(this.leastMs, ms)
     this.count++
     this.#totalMs += ms
@@ -82,11 +78,11 @@ export class Budget {
   allows(work: 'required' | 'untried' | 'optional', {traces = false, elapsedMs = this.elapsedMs} = {}): boolean {
     const traceMs = work === 'required' ? this.traces.leastMs : this.traces.averageMs
     const endMs = elapsedMs + this.checks.averageMs + (traces ? traceMs : 0)
-    const usualMs = Math.min(Math.max(USUAL.checks * (this.checks.firstMs ?? 0), USUAL.minMs), USUAL.maxMs)
+    if (endMs > this.limitMs) return false
+    if (work === 'required' || this.#optional === 'all') return true
+    if (work !== 'untried' || this.#optional === 'none') return false
     const doneMs = this.requiredDoneMs ?? 0
-    const newMs = work === 'untried' ? Math.min(doneMs + Math.max(NEW.share * doneMs, NEW.minMs), this.limitMs) : 0
-    const mostMs = Math.max(usualMs, newMs)
-    return endMs <= {all: this.limitMs, untried: mostMs, none: -1}[work === 'required' ? 'all' : this.#optional]
+    return endMs <= doneMs + Math.max(UNTRIED.share * doneMs, UNTRIED.minMs)
   }
 
   /** A trace that is still running is given up. */

@@ -63,6 +63,10 @@ export class Ledger {
     return this.#entries.get(key)?.status === 'waiting'
   }
 
+  hasEnded(key: string): boolean {
+    return this.#entryOf(key).status === 'ended'
+  }
+
   /** An item that another trace has entered already stays as it is. */
   require(key: string, requirement: Requirement): void {
     if (this.#entries.has(key)) return
@@ -99,6 +103,16 @@ export class Ledger {
     if (entry.status === 'running') this.#pending--
     entry.status = 'ended'
     entry.ending = ending
+  }
+
+  /** Makes an item wait again, because the checks that have closed it cannot be trusted. An open item stays open. */
+  reopen(key: string): void {
+    const entry = this.#entryOf(key)
+    invariant(entry.status === 'ended', 'only an item that has ended is reopened', {key, status: entry.status})
+    if (entry.ending.result === 'open') return
+    entry.status = 'waiting'
+    entry.ending = UNTRIED
+    this.#pending++
   }
 
   #entryOf(key: string): Entry {

@@ -29,6 +29,8 @@ export class Worker {
   readonly #timelines = new Map<string, Timeline | undefined>()
   /** Suspects for which the time has run out. */
   readonly #abandoned = new Set<Suspect>()
+  /** The required jobs that a reused process may have helped to close. */
+  readonly #doneWithReuse: Array<{source: JobSource; job: Job}> = []
 
   constructor(subject: Subject, search: SearchState) {
     this.#subject = subject
@@ -45,6 +47,7 @@ export class Worker {
     this.#states = new StateJobs(search, this.#jobs, this.#full, screen)
     this.#events = new EventCheck(subject, search, this.#jobs, this.#full, screen)
     this.#sensitivity = new SensitivityCheck(subject, search, this.#jobs, screen)
+    search.shared.reuse.onDistrust(() => this.#repeatJobsDoneWithReuse())
     for (const script of search.plan.work.scripts) {
       const isRequired = !isOptional(script)
       const jobs = [{key: traceKey(script.name), run: () => this.#trace(script.name, isRequired)}]
@@ -94,8 +97,7 @@ export class Worker {
     const startsBefore = this.#starts
     pool.beginTurn(source.activity, source.categories)
     for (let job: Job | undefined = first; job; ) {
-      const ending = await job.run()
-      if (ending && source.claimed === 'in the ledger') ledger.end(job.key, ending)
+      await this.#runJob(source, job)
       // Many jobs in a row may have nothing to check, and timers must still run.
       await setImmediate()
       job = this.#starts === startsBefore && !this.#search.isOver ? this.#jobs.nextOf(source) : undefined
@@ -105,6 +107,30 @@ export class Worker {
       results.counts.screenedUntilDone ??= results.counts.screened
     }
     pool.endTurn(source.activity, budget.elapsedMs - beganMs)
+  }
+
+  async #runJob(source: JobSource, job: Job): Promise<void> {
+    const {ledger, shared} = this.#search
+    const mayReuse = this.#subject.stopReusedProcesses && source.group && shared.reuse.isTrusted
+    const ending = await job.run()
+    if (!ending || source.claimed !== 'in the ledger') return
+    ledger.end(job.key, ending)
+    if (!mayReuse) return
+    this.#doneWithReuse.push({source, job})
+    if (!shared.reuse.isTrusted) this.#repeatJobsDoneWithReuse()
+  }
+
+  #repeatJobsDoneWithReuse(): void {
+    for (const {source, job} of this.#doneWithReuse.splice(0)) {
+      this.#search.ledger.reopen(job.key)
+      this.#jobs.add({
+        priority: source.priority,
+        activity: source.activity,
+        categories: [],
+        group: source.group,
+        jobs: [job],
+      })
+    }
   }
 
   get #starts(): number {

@@ -1,5 +1,7 @@
 // `crashStates` of a lab that tests a command.
 
+import {optimiseNow} from '../../base/tuning/optimise-later.ts'
+import {memoryFolder} from './directory/memory-disk.ts'
 import {existsSync} from 'node:fs'
 import {some} from '../../base/lists.ts'
 import type {Continuation, CrashProgram, CrashSelector} from '../../contracts/crash-search.ts'
@@ -33,11 +35,13 @@ export class CommandCrashStates implements CrashStates {
     names: new GeneratedNames(),
     longestMs: {setup: 0, run: 0, check: 0},
     background: {isEndless: false},
+    memory: {isUsable: false},
   }
   readonly #learned: Learned = {longestResponseMs: 0, notes: new Set()}
   #first: CommandSubject | AdapterSubject | undefined
 
   constructor(command: CrashProgram, context: CommandContext) {
+    optimiseNow()
     this.command = command
     this.#context = context
     this.#search = new CrashSearch(() => this.#newSubject(), {
@@ -69,21 +73,30 @@ export class CommandCrashStates implements CrashStates {
   }
 
   async #newSubject(): Promise<CommandSubject | AdapterSubject> {
-    const {env, signal, redact} = this.#context
+    const {signal, redact} = this.#context
     const why = process.platform === 'linux' ? await whyNoTracing() : 'tracing needs Linux'
     if (why !== undefined) throw new Untraceable(`the run cannot be crashed: ${why}`)
     await this.#openRecord()
     signal.throwIfAborted()
-    const directory = new TracedDirectory(env, this.#calibration.names)
-    this.#directories.push(directory)
+    const newDirectoryInMemory = (): TracedDirectory | undefined => {
+      const folder = memoryFolder(this.#context.env)
+      return folder === undefined ? undefined : this.#newDirectory(folder)
+    }
+    const directory = (this.#calibration.memory.isUsable && newDirectoryInMemory()) || this.#newDirectory()
     const {command} = this
-    const options = {...this.#calibration, signal, redact, isFirst: !this.#first}
+    const options = {...this.#calibration, signal, redact, isFirst: !this.#first, newDirectoryInMemory}
     const subject =
       command.adapter === undefined
         ? new CommandSubject(command, directory, options)
         : new AdapterSubject(command, directory, options, this.#learned)
     this.#first ??= subject
     return subject
+  }
+
+  #newDirectory(parent?: string): TracedDirectory {
+    const directory = new TracedDirectory(this.#context.env, this.#calibration.names, parent)
+    this.#directories.push(directory)
+    return directory
   }
 
   async #openRecord(): Promise<void> {

@@ -75,9 +75,12 @@ const HEAD = {
   notices: 44,
   needsWholeTrace: 48,
   unrecordedPath: 56,
+  run: 248,
+  isPaused: 252,
+  ignoresOutput: 254,
 }
 /** The bits of `enum notice`. */
-const NOTICE = {refusedIoUring: 1, setsAttributes: 2}
+const NOTICE = {refusedIoUring: 1, setsAttributes: 2, mapsFiles: 4}
 /** In the order of `enum unrecorded`, from 1. */
 const UNRECORDED: ReadonlyArray<(file: string) => string> = [
   file => `the trace could not be stored at an operation on ${file}; the disk may be full`,
@@ -98,6 +101,7 @@ export class TraceControl {
   readonly #side: string
   readonly #path: string
   readonly #stacks: StoredStacks = new Map()
+  #runs = 0
 
   /** `side`: the directory of the node's undo journal. */
   constructor(side: string) {
@@ -126,6 +130,29 @@ export class TraceControl {
     writeFileSync(this.#path, page, {mode: 0o600})
   }
 
+  /**
+   * Discards the trace and the faults of a command that stays running, and tells its tracer that the directory has been
+   * restored. The command must be idle. Its traces have data, but no stacks. `tracesOutput` takes effect only when
+   * the command starts.
+   */
+  beginRunOfReusedProcess({tracesOutput}: {tracesOutput: boolean}): void {
+    const head = Buffer.alloc(RULE_BYTES * (RULES_MAX + 1))
+    head.writeUInt32LE(VERSION, 0)
+    head.writeUInt16LE(1, HEAD.recordsData)
+    head.writeUInt32LE(TRACKING.indexOf('trace-only'), HEAD.tracking)
+    head.writeUInt32LE(1, HEAD.isCommand)
+    head.writeUInt32LE(1, HEAD.needsWholeTrace)
+    head.writeUInt32LE(++this.#runs, HEAD.run)
+    head.writeUInt16LE(Number(!tracesOutput), HEAD.ignoresOutput)
+    // The tracer has the file mapped, so it is overwritten in place.
+    writeAt(this.#path, 0, head)
+  }
+
+  /** While the trace of a reused process is paused, its operations are not recorded and cost less. */
+  setPaused(isPaused: boolean): void {
+    writeAt(this.#path, HEAD.isPaused, u32(Number(isPaused)).subarray(0, 2))
+  }
+
   /** Appends an event to the trace. The node must be down. */
   mark(kind: 'start' | 'power-loss'): void {
     if (!this.exists) this.reset()
@@ -152,7 +179,7 @@ export class TraceControl {
   get whyIncomplete(): string | undefined {
     const reason = this.#number(HEAD.unrecorded)
     if (reason === 0) return undefined
-    const path = readAt(this.#path, HEAD.unrecordedPath, RULE_BYTES - HEAD.unrecordedPath)
+    const path = readAt(this.#path, HEAD.unrecordedPath, HEAD.run - HEAD.unrecordedPath)
     return UNRECORDED[reason - 1](decodeName(path.subarray(0, path.indexOf(0))).replace(/^data\//, '') || 'a file')
   }
 
@@ -163,6 +190,11 @@ export class TraceControl {
 
   get hasRefusedIoUring(): boolean {
     return (this.#number(HEAD.notices) & NOTICE.refusedIoUring) !== 0
+  }
+
+  /** The program may have written to a file through a shared mapping. */
+  get hasMappedFiles(): boolean {
+    return (this.#number(HEAD.notices) & NOTICE.mapsFiles) !== 0
   }
 
   /** The program has given a file extended attributes. */

@@ -6,10 +6,9 @@ import {timeoutClock} from '../../../io/node/timeout-clock.ts'
 import type {Image} from '../../model/image.ts'
 import {ADAPTER_PLAN} from '../../plan/command-plan.ts'
 import {type Failed, FailedByItself, type Program, type TraceScript, Untraceable} from '../../subject.ts'
-import type {Injection} from '../../trace/timeline.ts'
 import {monotonicMs} from '../../tracer/records.ts'
 import {NODE} from '../directory/command-timeline.ts'
-import {DirectorySubject, type Limits, type Performed, type SubjectOptions} from '../directory/directory-subject.ts'
+import {type Conditions, DirectorySubject, type Performed, type SubjectOptions} from '../directory/directory-subject.ts'
 import type {TracedDirectory, TracedRun} from '../directory/traced-directory.ts'
 import type {ShellPeer} from '../directory/traced-shell.ts'
 import {type AdapterState, AdapterTimeline} from './adapter-timeline.ts'
@@ -18,7 +17,7 @@ import {learnStore, optionalRequests, SMALL_VALUE_BYTES, tryValueSize, VALUE_SIZ
 import {Conversation, NoResponse} from './conversation.ts'
 import type {Anomaly} from './model.ts'
 import {evidenceOf, programOfAdapter} from './program.ts'
-import {isWrite, requestText, responseText, type Store} from './protocol.ts'
+import {isWrite, outlineOf, requestText, responseText, type Store} from './protocol.ts'
 import {LARGEST_VALUE_BYTES, LONG_SCRIPT, recover, reread, SCRIPTS, type ScriptContext} from './scripts.ts'
 
 const EXIT_MS = 2_000
@@ -60,6 +59,10 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
     this.program = programOfAdapter(adapter)
   }
 
+  stopReusedProcesses(): Promise<void> {
+    return this.directory.stopReusedProcesses()
+  }
+
   protected newTimeline(start: Image | AdapterState): AdapterTimeline {
     return new AdapterTimeline(start)
   }
@@ -69,7 +72,7 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
       throw new Untraceable('the path of the temporary directory has a space, which no request may have; set TMPDIR')
     let store = undefined as Store | undefined
     const timeline = new AdapterTimeline(image)
-    const first = await this.#talk(timeline, this.limitsOf('check'), async conversation => {
+    const first = await this.#talk(timeline, {limits: this.limitsOf('check')}, async conversation => {
       conversation.isStrict = true
       conversation.isStalled = ms => ms > (this.#adapter.timeoutMs ?? FIRST_RESPONSE_MS)
       store = await learnStore(conversation)
@@ -85,45 +88,43 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
   }
 
   protected async testAfterRun(end: AdapterState): Promise<void> {
-    await this.succeeding('check', limits => this.perform(new AdapterTimeline(end), limits))
+    await this.succeeding('check', limits => this.perform(new AdapterTimeline(end), {limits}))
   }
 
   protected whatFailed(part: string, ending: string): string {
     return part === 'setup' ? `the setup ${ending}` : `without any crash, ${ending}`
   }
 
-  protected async perform(
-    timeline: AdapterTimeline,
-    limits: Limits,
-    injection?: Injection,
-    original?: AdapterTimeline,
-  ): Promise<Performed> {
+  protected async perform(timeline: AdapterTimeline, conditions: Conditions<AdapterTimeline>): Promise<Performed> {
+    const {injection, original, reusesProcess, needsTrace} = conditions
     const script = SCRIPTS[timeline.script]
     if (!script) throw new Untraceable(`an adapter has no script named ${timeline.script}`)
-    const talk = await this.#talk(
-      timeline,
-      limits,
-      async conversation => {
-        const context = this.#contextOf(timeline, conversation, injection, original)
-        if (!timeline.origin) return script(context)
-        await recover(context)
-        timeline.recoveryCalls = conversation.calls.length
-        if (!injection) await reread(context)
-      },
-      injection,
-    )
+    const talk = await this.#talk(timeline, conditions, async conversation => {
+      const context = this.#contextOf(timeline, conversation, conditions)
+      if (!timeline.origin) return script(context)
+      if (!injection && !needsTrace) conversation.pauseTrace()
+      await recover(context)
+      // The trace of a reused process ends here by itself.
+      if (!reusesProcess || injection) timeline.recoveryCalls = conversation.calls.length
+      if (injection) return
+      conversation.pauseTrace()
+      await reread(context)
+    })
     const {run, conversation, ending} = talk
     if (original) return {...run, isSuccess: !ending}
-    if (!injection) this.#learned.longestResponseMs = Math.max(this.#learned.longestResponseMs, conversation.longestMs)
+    if (!injection && !reusesProcess)
+      this.#learned.longestResponseMs = Math.max(this.#learned.longestResponseMs, conversation.longestMs)
     const log = [...conversation.strayLines, run.log].join('\n')
     const evidence = () => ({...evidenceOf(timeline.earlier, conversation.calls, ending?.call), [`n${NODE}.log`]: log})
+    const lacksOutput = reusesProcess && injection && timeline.printedBytes !== conversation.printedBytes
     // After an injected error, a store may exit or stall. What counts is its recovery.
     if (ending instanceof NoResponse && run.hasMetFault) {
       if (conversation.wasKilled)
         this.#learned.notes.add('After some injected errors, the store stopped responding, and was killed.')
-      return {...run, log, evidence}
+      return {...run, log, evidence, lacksOutput}
     }
-    if (!ending && !run.isUntraced) return {...run, log, evidence, isSuccess: true}
+    if (!ending && !run.isUntraced)
+      return {...run, log, evidence, lacksOutput, isSuccess: true, responses: outlineOf(conversation.calls)}
     if (!ending || run.isUntraced) return {...run, ending: `the adapter ${run.ending}`}
     const anomaly = anomalyOf(ending, run)
     const failed: Failed = {result: 'fail', violations: [{...anomaly, ...explanationOf(ending, run, log)}], evidence}
@@ -137,7 +138,7 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
   async #largestValue(image: Image, store: Store): Promise<number> {
     for (const valueBytesMax of VALUE_SIZES) {
       const limits = this.limitsOf('check')
-      const tried = await this.#talk(new AdapterTimeline(image), limits, one =>
+      const tried = await this.#talk(new AdapterTimeline(image), {limits}, one =>
         tryValueSize(one, {...store, valueBytesMax}),
       )
       if (!tried.ending) return valueBytesMax
@@ -154,8 +155,7 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
   #contextOf(
     timeline: AdapterTimeline,
     conversation: Conversation,
-    injection: Injection | undefined,
-    original?: AdapterTimeline,
+    {injection, original}: Conditions<AdapterTimeline>,
   ): ScriptContext {
     const {directory} = this
     const client = new StoreClient(conversation, this.#learned.store as Store, timeline.earlier)
@@ -192,9 +192,8 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
 
   async #talk(
     timeline: AdapterTimeline,
-    limits: Limits,
+    {limits, injection, reusesProcess}: Conditions<AdapterTimeline>,
     script: (conversation: Conversation) => Promise<void>,
-    injection?: Injection,
   ): Promise<Talk> {
     let talked = undefined as Omit<Talk, 'run'> | undefined
     const talk = async (peer: ShellPeer): Promise<void> => {
@@ -206,13 +205,17 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
         if (error instanceof Broken || error instanceof NoResponse) talked.ending = error
         else if (!(error instanceof GivenUp)) throw error
       } finally {
-        talked.lateLines = await conversation.end(EXIT_MS)
+        if (reusesProcess && conversation.isClosed && !talked.ending) conversation.leave()
+        else talked.lateLines = await conversation.end(EXIT_MS)
       }
     }
     const call = {...limits, command: this.#adapter.adapter, cwd: process.cwd(), tracesOutput: true, input: talk}
-    const run = await this.directory.run(timeline, call, injection?.rule)
+    const run = reusesProcess
+      ? await this.directory.runInReusedProcess(timeline, call, injection ? 'errors' : 'checks', injection?.rule)
+      : await this.directory.run(timeline, call, injection?.rule)
     this.options.signal.throwIfAborted()
-    timeline.setCalls(talked?.conversation.calls ?? [])
+    // No crash state is derived from a check in a reused process.
+    if (!reusesProcess || injection) timeline.setCalls(talked?.conversation.calls ?? [])
     return {...(talked as Omit<Talk, 'run'>), run}
   }
 }

@@ -2,7 +2,7 @@
 import {createHash} from 'node:crypto'
 import {errorKind} from '../../../base/error-kind.ts'
 import {SeededRandom} from '../../../base/random.ts'
-import type {Conversation} from './conversation.ts'
+import type {AnsweredCall, Conversation} from './conversation.ts'
 import {KvModel} from './kv-model.ts'
 import {LogModel} from './log-model.ts'
 import type {Anomaly, Intent, Model} from './model.ts'
@@ -15,6 +15,8 @@ const ERRORS_MAX = 3
 const OPEN_ATTEMPTS = 2
 /** A batch has three values, and no line may have 64 KiB, at which Go's line reader stops by default. */
 const BATCH_VALUE_BYTES_MAX = 20_000
+
+const KEPT_VALUES = {count: 2_000, bytesMax: 13_000}
 
 /** Ends a script, because the store has broken its promise in this call. */
 export class Broken extends Error {
@@ -94,8 +96,7 @@ export class StoreClient {
 
   /** Reads all that can be read without a change. */
   async read(): Promise<void> {
-    let last: Call | undefined
-    for await (last of this.#conversation.ask(this.#model.reads())) this.#judge(last)
+    const last = await this.#conversation.ask(this.#model.reads(), call => this.#judge(call))
     const anomaly = this.#model.afterReads?.()
     if (anomaly && last) throw new Broken(anomaly, last)
   }
@@ -110,7 +111,7 @@ export class StoreClient {
 
   /** `isOptional`: it may be unsupported. */
   async send(request: Request, isOptional = false): Promise<Response> {
-    const call = (await this.#conversation.ask([request]).next()).value as Call & {response: Response}
+    const call = (await this.#conversation.ask([request])) as AnsweredCall
     if (!(isOptional && call.response.is === 'unsupported')) this.#judge(call)
     return call.response
   }
@@ -128,9 +129,18 @@ export class StoreClient {
   }
 }
 
-/** It begins with its id, and cannot be compressed much. */
+/** Every run of a script has the same values, so the small ones are kept. */
+const values = new Map<string, string>()
+
+/** A value begins with its id, and cannot be compressed much. */
 function valueWithId(id: string, bytes: number): string {
+  const key = `${id}${bytes}`
+  const known = values.get(key)
+  if (known !== undefined) return known
   const outputLength = Math.max(3, bytes)
   const rest = createHash('shake256', {outputLength}).update(id).digest('base64url')
-  return id + rest.slice(0, Math.max(1, bytes - id.length))
+  const value = id + rest.slice(0, Math.max(1, bytes - id.length))
+  if (values.size === KEPT_VALUES.count) values.clear()
+  if (bytes <= KEPT_VALUES.bytesMax) values.set(key, value)
+  return value
 }

@@ -1,8 +1,8 @@
 // Tries each request once without any fault, and learns what the adapter supports.
 import {Broken, StoreClient} from './client.ts'
-import type {Conversation} from './conversation.ts'
+import type {AnsweredCall, Conversation} from './conversation.ts'
 import type {Intent} from './model.ts'
-import {type Call, STORE_KINDS, type Store, type StoreKind} from './protocol.ts'
+import {STORE_KINDS, type Store, type StoreKind} from './protocol.ts'
 import {LARGEST_VALUE_BYTES} from './scripts.ts'
 
 /** The largest that a store accepts is used. */
@@ -28,7 +28,7 @@ export function optionalRequests(kind: StoreKind): string[] {
 
 /** Throws `Broken` or `NoResponse`. */
 export async function learnStore(conversation: Conversation): Promise<Store> {
-  const described = (await conversation.ask([['describe']]).next()).value as Required<Call>
+  const described = (await conversation.ask([['describe']])) as AnsweredCall
   const [kind, durability, ...rest] = described.response.words.filter(Boolean)
   const isValid = ['durable', 'buffered'].includes(durability) && rest.length === 0 && described.response.is === 'ok'
   if (!isValid || !STORE_KINDS.includes(kind as StoreKind)) {

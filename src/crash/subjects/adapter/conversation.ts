@@ -11,6 +11,8 @@ export interface TimedCall extends Call {
   outputEnd?: number
 }
 
+export type AnsweredCall = Call & {response: Response}
+
 /** The adapter has exited, was killed, or has printed what is no response. */
 export class NoResponse extends Error {
   readonly call: Call
@@ -37,6 +39,9 @@ export class Conversation {
   readonly #dir: string
   readonly #firstNumber: number
   readonly #lines: Array<{text: string; end: number}> = []
+  /** The last line of the output, which has not ended yet. */
+  #rest = ''
+  #linesEnd = 0
   #hasEnded = false
   #wake = (): void => undefined
 
@@ -44,41 +49,42 @@ export class Conversation {
     this.#peer = peer
     this.#dir = dir
     this.#firstNumber = firstNumber
-    let rest = ''
-    let end = 0
-    peer.output.on('data', (chunk: Buffer) => {
-      const [first, ...others] = chunk.toString('latin1').split('\n')
-      const lines = [rest + first, ...others]
-      rest = lines.pop() ?? ''
-      for (const text of lines) {
-        end += text.length + 1
-        this.#lines.push({text, end})
-      }
-      if (rest.length > 4 * OUTPUT_BYTES_MAX) this.#kill()
-      this.#wake()
-    })
-    peer.output.on('close', () => {
-      this.#hasEnded = true
-      this.#wake()
-    })
+    peer.output.on('data', this.#onData).on('close', this.#onClose)
+  }
+
+  /** The number of bytes that the adapter has printed in this conversation. */
+  get printedBytes(): number {
+    return this.#linesEnd + this.#rest.length
+  }
+
+  /** The last request has closed the store, and the adapter has printed nothing since its response. */
+  get isClosed(): boolean {
+    const last = this.calls.at(-1)
+    return last?.request[0] === 'close' && last.response?.is === 'ok' && last.outputEnd === this.printedBytes
   }
 
   get nextNumber(): number {
     return this.#firstNumber + this.calls.length
   }
 
-  /** Sends all at once, so only requests that change nothing may be sent together. Throws `NoResponse`. */
-  async *ask(requests: readonly Request[]): AsyncGenerator<Call & {response: Response}> {
+  /**
+   * Sends all requests at once, so only those that change nothing may be sent together. It passes each call to
+   * `onResponse`, and returns the last one. Throws `NoResponse`.
+   */
+  async ask(
+    requests: readonly Request[],
+    onResponse?: (call: AnsweredCall) => void,
+  ): Promise<AnsweredCall | undefined> {
     const lines = requests.map(request => `${request[0] === 'open' ? `open ${this.#dir}` : request.join(' ')}\n`)
     this.#peer.input.write(lines.join(''))
+    let answered: AnsweredCall | undefined
     for (const request of requests) {
       const call: TimedCall = {number: this.nextNumber, request}
       this.calls.push(call)
-      const beganMs = timeoutClock.now()
-      const response = await this.#unlessStalled(this.isStalled, () => this.#responseTo(call))
-      this.longestMs = Math.max(this.longestMs, timeoutClock.now() - beganMs)
-      yield Object.assign(call, {response})
+      answered = Object.assign(call, {response: this.#takeResponse(call) ?? (await this.#awaitResponse(call))})
+      onResponse?.(answered)
     }
+    return answered
   }
 
   /** Ends its input, and waits for the end of its output. Returns the lines that it has printed without a request. */
@@ -93,11 +99,50 @@ export class Conversation {
     return this.#lines.splice(0).map(({text}) => shortLine(text))
   }
 
-  async #responseTo(call: TimedCall): Promise<Response> {
-    for (;;) {
-      while (this.#lines.length === 0 && !this.#hasEnded) await this.#next()
-      const line = this.#lines.shift()
-      if (!line) throw new NoResponse(call)
+  /** Leaves the adapter running for another conversation. */
+  leave(): void {
+    this.#peer.output.off('data', this.#onData).off('close', this.#onClose)
+  }
+
+  /** Says that the rest of the conversation need not be traced. Only a reused process makes use of that. */
+  pauseTrace(): void {
+    this.#peer.pauseTrace?.()
+  }
+
+  readonly #onData = (chunk: Buffer): void => {
+    const [first, ...others] = chunk.toString('latin1').split('\n')
+    const lines = [this.#rest + first, ...others]
+    this.#rest = lines.pop() ?? ''
+    for (const text of lines) {
+      this.#linesEnd += text.length + 1
+      this.#lines.push({text, end: this.#linesEnd})
+    }
+    if (this.#rest.length > 4 * OUTPUT_BYTES_MAX) this.#kill()
+    this.#wake()
+  }
+
+  readonly #onClose = (): void => {
+    this.#hasEnded = true
+    this.#wake()
+  }
+
+  async #awaitResponse(call: TimedCall): Promise<Response> {
+    const beganMs = timeoutClock.now()
+    const response = await this.#unlessStalled(this.isStalled, async () => {
+      for (;;) {
+        if (this.#hasEnded) throw new NoResponse(call)
+        await this.#next()
+        const response = this.#takeResponse(call)
+        if (response) return response
+      }
+    })
+    this.longestMs = Math.max(this.longestMs, timeoutClock.now() - beganMs)
+    return response
+  }
+
+  /** Returns undefined if the response has not arrived yet. */
+  #takeResponse(call: TimedCall): Response | undefined {
+    for (let line = this.#lines.shift(); line; line = this.#lines.shift()) {
       const response = parseResponse(line.text)
       if (response) {
         call.outputEnd = line.end
@@ -107,6 +152,7 @@ export class Conversation {
       if (this.isStrict) throw new NoResponse(call, decoded(shortLine(line.text)))
       if (this.strayLines.length < STRAY_LINES_MAX) this.strayLines.push(decoded(shortLine(line.text)))
     }
+    return undefined
   }
 
   #next(): Promise<void> {

@@ -85,6 +85,8 @@ export class KvModel implements Model {
 }
 
 /** The keys of a write, with their new values. */
-function pairsOf([, ...words]: Request): Array<[key: string, value: string | undefined]> {
-  return Array.from({length: Math.ceil(words.length / 2)}, (_, nth) => [words[2 * nth], words.at(2 * nth + 1)])
+function pairsOf(request: Request): Array<[key: string, value: string | undefined]> {
+  const pairs: ReturnType<typeof pairsOf> = []
+  for (let at = 1; at < request.length; at += 2) pairs.push([request[at], request.at(at + 1)])
+  return pairs
 }

@@ -40,7 +40,8 @@ export function isWrite([name]: Request): boolean {
 
 /** Undefined: the line is no response. */
 export function parseResponse(line: string): Response | undefined {
-  const [is, ...words] = line.replace(/\r$/, '').split(' ')
+  const words = (line.endsWith('\r') ? line.slice(0, -1) : line).split(' ')
+  const is = words.shift()
   return is === 'ok' || is === 'error' || is === 'unsupported' ? {is, words} : undefined
 }
 
@@ -71,4 +72,17 @@ export function shortLine(line: string): string {
 /** `"put k1 v3.Ab3xQ" (request 3)` */
 export function callText({request, number}: Call): string {
   return `"${requestText(request)}" (request ${number})`
+}
+
+/**
+ * Returns a text that is equal for two conversations that had the same responses. It leaves out what may vary: the
+ * order of the keys, and how much of a log has been compacted so far.
+ */
+export function outlineOf(calls: readonly Call[]): string {
+  return calls
+    .map(({request: [name], response}) => {
+      const words = response?.words ?? []
+      return name === 'keys' ? words.length : words.at(-1)?.slice(0, WORD_CHARACTERS)
+    })
+    .join(' ')
 }

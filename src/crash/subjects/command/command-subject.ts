@@ -6,11 +6,11 @@ import type {CrashCommand} from '../../../contracts/crash-search.ts'
 import type {Image} from '../../model/image.ts'
 import {COMMAND_PLAN} from '../../plan/command-plan.ts'
 import {FailedByItself, type Program, Untraceable, type Violation} from '../../subject.ts'
-import {endOf, type Injection} from '../../trace/timeline.ts'
+import {endOf} from '../../trace/timeline.ts'
 import {type CommandState, CommandTimeline, NODE} from '../directory/command-timeline.ts'
 import {
   DirectorySubject,
-  type Limits,
+  type Conditions,
   type Part,
   type Performed,
   type SubjectOptions,
@@ -37,7 +37,10 @@ export class CommandSubject extends DirectorySubject<CommandTimeline> {
     return new CommandTimeline(start)
   }
 
-  protected async perform(timeline: CommandTimeline, limits: Limits, injection?: Injection): Promise<Performed> {
+  protected async perform(
+    timeline: CommandTimeline,
+    {limits, injection}: Conditions<CommandTimeline>,
+  ): Promise<Performed> {
     const isCheck = timeline.origin !== undefined
     const input = timeline.printedBy(Infinity)
     const call = {...limits, command: isCheck ? this.#command.check : this.#command.run, input, tracesOutput: !isCheck}

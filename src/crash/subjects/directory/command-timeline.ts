@@ -43,6 +43,11 @@ export class CommandTimeline extends Timeline {
     return this.#output.subarray(0, this.#prints[this.responsesBy(atMs) - 1]?.end ?? 0)
   }
 
+  /** The number of bytes that the trace shows as printed. */
+  get printedBytes(): number {
+    return this.#prints.at(-1)?.end ?? 0
+  }
+
   /** When so many bytes had been printed. */
   protected printedAtMs(bytes: number): number {
     return this.#prints[partitionPoint(this.#prints, print => print.end < bytes)]?.atMs ?? this.endedAtMs

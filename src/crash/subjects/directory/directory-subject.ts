@@ -1,5 +1,6 @@
 // A program that runs in a traced directory, as the subject of the crash search. Its check is its recovery.
 
+import {behavesAlike, suitsMemory} from './memory-disk.ts'
 import {existsSync} from 'node:fs'
 import {errorKind} from '../../../base/error-kind.ts'
 import {some} from '../../../base/lists.ts'
@@ -21,6 +22,7 @@ import {
   type HookedRunLimits,
   type MissedReplay,
   type Outcome,
+  type Passed,
   type Program,
   type Replay,
   type Subject,
@@ -48,6 +50,8 @@ export interface Calibration {
   longestMs: Record<Part, number>
   /** A process of the run has outlasted its time limit. */
   background: {isEndless: boolean}
+  /** The program works in memory as it does on a disk. */
+  memory: {isUsable: boolean}
 }
 
 export interface SubjectOptions extends Calibration {
@@ -55,6 +59,8 @@ export interface SubjectOptions extends Calibration {
   /** It tests the user's commands, and learns the generated names. */
   isFirst: boolean
   redact?(text: string): string
+  /** Returns undefined if no memory is available for that. */
+  newDirectoryInMemory(): TracedDirectory | undefined
 }
 
 export interface Performed extends TracedRun {
@@ -62,6 +68,25 @@ export interface Performed extends TracedRun {
   failed?: Failed
   /** The files for a finding's folder, if the run has crashed. */
   evidence?(): Record<string, string>
+  responses?: Passed['responses']
+  /** The trace does not have the time of each acknowledgement. */
+  lacksOutput?: boolean
+}
+
+interface Traced<T> {
+  timeline: T
+  run: Performed
+}
+
+/** How a run or a check is made. */
+export interface Conditions<T> {
+  limits: Limits
+  injection?: Injection
+  /** The run only repeats this one, with hooks. */
+  original?: T
+  reusesProcess?: boolean
+  /** In a reused process, a check is traced only with this. */
+  needsTrace?: boolean
 }
 
 export abstract class DirectorySubject<T extends CommandTimeline> implements Subject {
@@ -71,7 +96,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
   abstract readonly program: Program
   /** The paths outside the directory that the run has changed, first those that still exist. */
   outside: string[] = []
-  protected readonly directory: TracedDirectory
+  protected directory: TracedDirectory
   protected readonly options: SubjectOptions
   readonly #given: CrashProgram
   #afterSetup: Image | undefined
@@ -83,8 +108,8 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
   }
 
   protected abstract newTimeline(start: Image | CrashState<T>): T
-  /** Makes the run, or the check if the timeline has an origin. `original`: it only repeats that one with hooks. */
-  protected abstract perform(timeline: T, limits: Limits, injection?: Injection, original?: T): Promise<Performed>
+  /** Makes the run, or the check if the timeline has an origin. */
+  protected abstract perform(timeline: T, conditions: Conditions<T>): Promise<Performed>
   /** These throw if the user's part is wrong. */
   protected abstract testBeforeRun(image: Image): Promise<void>
   protected abstract testAfterRun(end: CrashState<T>): Promise<void>
@@ -95,14 +120,12 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
 
   async trace(script = MAIN_SCRIPT): Promise<T> {
     const calibrates = this.options.isFirst && !this.#afterSetup
-    const image = await this.#setUp()
+    let inMemory: Traced<T> | undefined
     if (calibrates) {
-      await this.testBeforeRun(image)
-      await this.#learn(image)
+      await this.testBeforeRun(await this.#setUp())
+      inMemory = await this.#tryMemory(await this.#learn(await this.#setUp()))
     }
-    const timeline = this.newTimeline(image)
-    timeline.script = script
-    const run = await this.succeeding('run', limits => this.perform(timeline, limits))
+    const {timeline, run} = inMemory?.timeline.script === script ? inMemory : await this.#traceScript(script)
     this.requireUsable(timeline, run)
     if (run.hasLeftProcesses)
       timeline.whyPartial =
@@ -114,11 +137,16 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     return timeline
   }
 
-  async check(state: CrashState<T>, {isThorough, wantsTrace}: CheckOptions): Promise<Outcome> {
+  async check(state: CrashState<T>, {isThorough, wantsTrace, reusesProcess}: CheckOptions): Promise<Outcome> {
     this.options.signal.throwIfAborted()
     const recovery = this.newTimeline(state)
     const beganMs = timeoutClock.now()
-    const {failed, isSuccess, ending} = await this.perform(recovery, this.limitsOf('check', !isThorough))
+    const conditions = {
+      limits: this.limitsOf('check', !isThorough),
+      reusesProcess,
+      needsTrace: wantsTrace !== undefined,
+    }
+    const {failed, isSuccess, ending, responses} = await this.perform(recovery, conditions)
     this.options.signal.throwIfAborted()
     if (failed) return this.#withoutSecrets(failed)
     if (!isSuccess) return {result: 'unknown', because: ending}
@@ -126,21 +154,29 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     if (isThorough) this.options.longestMs.check = Math.max(this.options.longestMs.check, timeoutClock.now() - beganMs)
     const whole = recovery.disk(NODE)
     this.endRecovery(recovery)
-    const isTraced = wantsTrace?.(recovery) && this.directory.whyIncomplete(whole) === undefined
-    return {result: 'pass', recovery: isTraced ? recovery : undefined}
+    const isTraced = wantsTrace?.(recovery) && !reusesProcess && this.directory.whyIncomplete(whole) === undefined
+    return {result: 'pass', recovery: isTraced ? recovery : undefined, responses}
   }
 
-  /** A run that takes far longer than usual is repeated with its whole time limit. */
-  async replay(injection: Injection, usesShortTimeout = true): Promise<Replay | MissedReplay> {
+  replay(injection: Injection, {reusesProcess = false} = {}): Promise<Replay | MissedReplay> {
+    return this.#replay(injection, {reusesProcess, usesShortTimeout: true})
+  }
+
+  /** A run in a new process that takes far longer than usual is repeated with its whole time limit. */
+  async #replay(
+    injection: Injection,
+    {reusesProcess = false, usesShortTimeout = false},
+  ): Promise<Replay | MissedReplay> {
     this.options.signal.throwIfAborted()
     const origin = injection.source.origin as CrashState<T> | undefined
     const timeline = this.newTimeline(origin ?? (await this.#setUp()))
     timeline.script = injection.source.script
     const part = origin ? 'check' : 'run'
     const limits = this.limitsOf(part, usesShortTimeout)
-    const run = await this.perform(timeline, limits, injection)
+    const run = await this.perform(timeline, {limits, injection, reusesProcess})
     const isCutShort = run.isLate || (part === 'run' && run.hasLeftProcesses && !this.options.background.isEndless)
-    if (isCutShort && usesShortTimeout) return this.replay(injection, false)
+    if (isCutShort && usesShortTimeout && !reusesProcess) return this.#replay(injection, {usesShortTimeout: false})
+    if (run.lacksOutput) return {missed: 'inexact trace'}
     const failsByItself = run.failed !== undefined && !run.hasMetFault
     if (!failsByItself && (!run.hasMetFault || hasHitOtherCall(timeline, injection))) return {missed: 'not reached'}
     timeline.injected = injection
@@ -175,7 +211,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     timeline.script = script
     const backgroundMs = Math.min(withinMs, this.limitsOf(origin ? 'check' : 'run').backgroundMs)
     return hookedRun(timeline, new Map([[NODE, this.directory.hooks]]), async () => {
-      const perform = () => this.perform(timeline, {withinMs, backgroundMs}, injected, original)
+      const perform = () => this.perform(timeline, {limits: {withinMs, backgroundMs}, injection: injected, original})
       const run = await (isPreloaded ? this.directory.preloaded(perform) : perform())
       if (origin && !injected) this.endRecovery(timeline)
       const isComplete = injected ? run.hasMetFault && !run.isLate : run.isSuccess
@@ -225,14 +261,48 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     return {...failed, violations}
   }
 
-  /** From the run on this disk, or from the check of this state. */
-  #learn(start: Image | CrashState<T>): Promise<void> {
-    const existing = Array.from(this.newTimeline(start).disk(NODE).current.walk(), ({path}) => path)
-    return this.options.names.learn(existing, async () => {
-      const timeline = this.newTimeline(start)
-      await this.succeeding(timeline.origin ? 'check' : 'run', limits => this.perform(timeline, limits))
+  /** Learns the generated names from the run on this disk, or from the check of this state. Returns its last trace. */
+  async #learn(start: Image | CrashState<T>): Promise<T> {
+    let timeline = this.newTimeline(start)
+    const existing = Array.from(timeline.disk(NODE).current.walk(), ({path}) => path)
+    await this.options.names.learn(existing, async () => {
+      timeline = this.newTimeline(start)
+      await this.succeeding(timeline.origin ? 'check' : 'run', limits => this.perform(timeline, {limits}))
       return timeline.ownSteps(NODE).map(({operation}) => operation)
     })
+    return timeline
+  }
+
+  async #traceScript(script: string): Promise<Traced<T>> {
+    const timeline = this.newTimeline(await this.#setUp())
+    timeline.script = script
+    return {timeline, run: await this.succeeding('run', limits => this.perform(timeline, {limits}))}
+  }
+
+  /** Moves to a directory in memory, if a run there succeeds and is like this one on the disk. Returns that run. */
+  async #tryMemory(onDisk: T): Promise<Traced<T> | undefined> {
+    const inMemory = suitsMemory(onDisk.disk(NODE)) ? this.options.newDirectoryInMemory() : undefined
+    if (!inMemory) return undefined
+    const before = {directory: this.directory, afterSetup: this.#afterSetup}
+    this.directory = inMemory
+    this.#afterSetup = undefined
+    const traced = await this.#traceScript(MAIN_SCRIPT).catch(error => {
+      if (error instanceof Untraceable) return undefined
+      throw error
+    })
+    const isAlike =
+      traced !== undefined &&
+      this.#whyUnusable(traced.timeline, traced.run) === undefined &&
+      behavesAlike(onDisk.disk(NODE), traced.timeline.disk(NODE), this.options.names)
+    this.options.memory.isUsable = isAlike
+    if (isAlike) {
+      await before.directory.close()
+      return traced
+    }
+    this.directory = before.directory
+    this.#afterSetup = before.afterSetup
+    await inMemory.close()
+    return undefined
   }
 
   async #setUp(): Promise<Image> {

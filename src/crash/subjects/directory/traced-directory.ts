@@ -1,11 +1,12 @@
 // The simulated disk of a command: a temporary directory that can be set to any crash state.
+import {type ReusedFor, ReusedProcess, type Talk} from './reused-process.ts'
 import {mkdirSync, realpathSync} from 'node:fs'
 import {join} from 'node:path'
 import {execaSync} from 'execa'
 import {systemCode} from '../../../base/errors.ts'
 import {makeTemporaryFolder} from '../../../io/node/make-folder.ts'
 import {executable} from '../../../io/node/on-path.ts'
-import {beginIncarnation, forgetAll, hasJournal, readHeader} from '../../../io/node/undo-journal/journal.ts'
+import {beginIncarnation, hasJournal, readHeader, removeJournal} from '../../../io/node/undo-journal/journal.ts'
 import {whyDataIsOutside} from '../../../io/node/undo-journal/outside-data.ts'
 import type {DiskHistory} from '../../model/disk-history.ts'
 import {readFileIfAny} from '../../model/file-contents.ts'
@@ -20,7 +21,7 @@ import {libraryFor} from '../../tracer/library.ts'
 import {programAt} from '../../tracer/program.ts'
 import {type FileOperation, monotonicMs} from '../../tracer/records.ts'
 import {type CommandTimeline, NODE} from './command-timeline.ts'
-import {type ShellCall, type ShellResult, TracedShell} from './traced-shell.ts'
+import {type ShellCall, type ShellOptions, type ShellResult, TracedShell} from './traced-shell.ts'
 
 /** The working directory. Paths are shown relative to it, as they are for a node. */
 export const WORK = 'data'
@@ -42,30 +43,35 @@ export interface TracedRun extends ShellResult {
 export class TracedDirectory {
   readonly hooks: InterpreterHooks
   readonly #env: NodeJS.ProcessEnv
+  readonly #top: string
   readonly #root: string
   readonly #side: string
   readonly #control: TraceControl
   readonly #shell: TracedShell
+  readonly #reused = new Map<ReusedFor, ReusedProcess>()
   readonly #names: GeneratedNames
-  readonly #restored = new RestoredFiles()
+  readonly #restored = new RestoredFiles({seesMappings: true})
   /** The last trace was that of a check, with data and without a fault. */
   #isPlain = false
   /** While it is set, this library takes the place of the tracer. */
   #library: string | undefined
+  /** The journal and the trace of the command that is running, or has just run. */
+  #last: {side: string; control: TraceControl}
   #progress = {sites: new Set<string>(), bytes: 0}
 
-  constructor(env: NodeJS.ProcessEnv, names: GeneratedNames) {
+  /** `parent`: the directory in which it is created. By default, that is the one for temporary files. */
+  constructor(env: NodeJS.ProcessEnv, names: GeneratedNames, parent?: string) {
     this.#names = names
-    const top = realpathSync(makeTemporaryFolder('chronik-command-'))
+    const top = realpathSync(makeTemporaryFolder('chronik-command-', parent))
+    this.#top = top
     this.#root = join(top, 'disk')
     this.#side = join(top, 'trace')
-    const [cwd, TMPDIR] = [WORK, TEMPORARY].map(name => join(this.#root, name))
-    for (const dir of [cwd, TMPDIR, this.#side]) mkdirSync(dir, {recursive: true})
+    for (const dir of [this.path, join(this.#root, TEMPORARY), this.#side]) mkdirSync(dir, {recursive: true})
     this.#control = new TraceControl(this.#side)
     this.hooks = new InterpreterHooks(this.#side)
     this.#env = env
-    const own = {TMPDIR, CHRONIK_UNSYNCED_ROOT: this.#root, CHRONIK_UNSYNCED_SIDE: this.#side}
-    this.#shell = new TracedShell({cwd, env: {...env, ...own}, side: this.#side, removes: top})
+    this.#last = {side: this.#side, control: this.#control}
+    this.#shell = new TracedShell(this.#shellOptions(this.#side))
   }
 
   /** The directory in which a command keeps its files. */
@@ -73,15 +79,15 @@ export class TracedDirectory {
     return join(this.#root, WORK)
   }
 
-  /** Of the command that is running, or has just run. */
+  /** The command that is running, or has just run, has met its injected fault. */
   get hasMetFault(): boolean {
-    return this.#control.fired(SLOT) > 0
+    return this.#last.control.fired(SLOT) > 0
   }
 
   /** How many sites the running command has had so far, and the size of its trace. */
   progress(): {sites: number; bytes: number} {
     const {sites, bytes} = this.#progress
-    const {operations, end} = this.#control.readFrom(bytes)
+    const {operations, end} = this.#last.control.readFrom(bytes)
     for (const one of operations)
       if (one.kind !== 'print' && one.kind !== 'outside') sites.add(siteName(siteOf(this.#names.mark(one))))
     this.#progress.bytes = end
@@ -96,34 +102,44 @@ export class TracedDirectory {
 
   /** Restores the disk of a new timeline, runs a command on it, and ends the timeline. */
   async run(timeline: CommandTimeline, call: ShellCall, rule?: FaultRule): Promise<TracedRun> {
+    await this.#stopBusyProcesses()
     const disk = timeline.disk(NODE)
     disk.bind(this.#restore(disk.current))
     // A check need not be traced to give a verdict.
     this.#beginTrace({recordsData: true, needsWholeTrace: call.tracesOutput}, rule)
     this.#progress = {sites: new Set(), bytes: 0}
     const result = await this.#runShell(call)
-    const unrecorded = this.#control.whyIncomplete
-    if (unrecorded !== undefined) {
-      timeline.endedAtMs = monotonicMs()
-      const stopped = call.tracesOutput && {
-        isSuccess: false,
-        isUntraced: true,
-        ending: `cannot be traced: ${unrecorded}`,
-        log: '',
-      }
-      return {...result, ...stopped, outside: [], hasMetFault: false}
+    return this.#endTimeline(timeline, call, result)
+  }
+
+  /** Does the same in a process that stays running. Its trace has no stacks, and ends where the call pauses it. */
+  async runInReusedProcess(
+    timeline: CommandTimeline,
+    call: Talk,
+    use: ReusedFor,
+    rule?: FaultRule,
+  ): Promise<TracedRun> {
+    const reused = this.#reused.get(use) ?? new ReusedProcess(this.#root, use, this.#shellOptions(join(this.#top, use)))
+    this.#reused.set(use, reused)
+    const disk = timeline.disk(NODE)
+    do {
+      await this.#stopBusyProcesses()
+      disk.bind(this.#restore(disk.current))
+    } while (!reused.isIdle)
+    this.#last = reused
+    this.#progress = {sites: new Set(), bytes: 0}
+    let trace: FileOperation[] | undefined
+    const pauseTrace = (): void => {
+      trace ??= this.#readTrace(timeline)
+      reused.control.setPaused(true)
     }
-    const {operations, failedCalls} = this.#control.readFrom(0)
-    for (const call of failedCalls) disk.failedCalls.push(call)
-    for (const one of operations) if (one.kind !== 'print' && one.kind !== 'outside') disk.add(this.#names.mark(one))
-    this.#withAccess(() => disk.addLastMappedWrites(path => readFileIfAny(join(this.#root, path))))
-    timeline.endedAtMs = monotonicMs()
-    const of = (kind: FileOperation['kind']): FileOperation[] => operations.filter(one => one.kind === kind)
-    if (call.tracesOutput) timeline.setOutput(result.output, of('print'))
-    if (this.#control.hasRefusedIoUring) timeline.caveats.add(`${IO_URING_REFUSED}. The program ran without it.`)
-    if (operations.some(comesFromElsewhere)) timeline.caveats.add(SAME_FILE_SYSTEM)
-    const outside = of('outside').filter(({path}) => !NO_FILES.test(path))
-    return {...result, outside, hasMetFault: this.hasMetFault}
+    const result = await reused.run({...call, input: peer => call.input({...peer, pauseTrace})}, SLOT, rule)
+    this.#noteChangesOfLastRun()
+    return this.#endTimeline(timeline, call, result, trace)
+  }
+
+  async stopReusedProcesses(): Promise<void> {
+    for (const reused of this.#reused.values()) await reused.stop()
   }
 
   /** The library misses some calls, so the traces of these runs must decide nothing. */
@@ -142,9 +158,10 @@ export class TracedDirectory {
 
   /** Why the disk of the last timeline does not describe the directory; undefined if it does. */
   whyIncomplete(disk: DiskHistory): string | undefined {
-    const {trouble} = readHeader(this.#side)
+    const {trouble} = readHeader(this.#last.side)
     if (trouble !== undefined) return trouble
-    if (this.#control.whyIncomplete !== undefined) return this.#control.whyIncomplete
+    const unrecorded = this.#last.control.whyIncomplete
+    if (unrecorded !== undefined) return unrecorded
     const path = this.#withAccess(() => differenceOnDisk(disk.current, this.#root, disk.mapped, this.#restored))
     return path && `it changes ${shownPath(path)} in a way that the trace does not show`
   }
@@ -160,19 +177,70 @@ export class TracedDirectory {
   }
 
   /** Kills the running command, and removes the directory. */
-  close(): Promise<void> {
-    return this.#shell.close()
+  async close(): Promise<void> {
+    await Promise.all([this.#shell, ...this.#reused.values()].map(one => one.close()))
+  }
+
+  #shellOptions(side: string): ShellOptions {
+    const own = {TMPDIR: join(this.#root, TEMPORARY), CHRONIK_UNSYNCED_ROOT: this.#root, CHRONIK_UNSYNCED_SIDE: side}
+    return {cwd: this.path, env: {...this.#env, ...own}, side, removes: this.#top}
+  }
+
+  /** A library may go on working after it is closed, which would change the disk of the next run. */
+  async #stopBusyProcesses(): Promise<void> {
+    for (const reused of this.#reused.values()) if (!reused.isIdle) await reused.stop()
+  }
+
+  /** Adds the file operations of the last run to its timeline, and returns all of its records. */
+  #readTrace(timeline: CommandTimeline): FileOperation[] {
+    const disk = timeline.disk(NODE)
+    const {operations, failedCalls} = this.#last.control.readFrom(0)
+    for (const call of failedCalls) disk.failedCalls.push(call)
+    for (const one of operations) if (one.kind !== 'print' && one.kind !== 'outside') disk.add(this.#names.mark(one))
+    this.#withAccess(() => disk.addLastMappedWrites(path => readFileIfAny(join(this.#root, path))))
+    return operations
+  }
+
+  /** `trace` is present if it has been read already. */
+  #endTimeline(timeline: CommandTimeline, call: ShellCall, result: ShellResult, trace?: FileOperation[]): TracedRun {
+    const {control} = this.#last
+    const unrecorded = control.whyIncomplete
+    if (unrecorded !== undefined) {
+      timeline.endedAtMs = monotonicMs()
+      const stopped = call.tracesOutput && {
+        isSuccess: false,
+        isUntraced: true,
+        ending: `cannot be traced: ${unrecorded}`,
+        log: '',
+      }
+      return {...result, ...stopped, outside: [], hasMetFault: false}
+    }
+    const operations = trace ?? this.#readTrace(timeline)
+    timeline.endedAtMs = monotonicMs()
+    const of = (kind: FileOperation['kind']): FileOperation[] => operations.filter(one => one.kind === kind)
+    if (call.tracesOutput) timeline.setOutput(result.output, of('print'))
+    if (control.hasRefusedIoUring) timeline.caveats.add(`${IO_URING_REFUSED}. The program ran without it.`)
+    if (operations.some(comesFromElsewhere)) timeline.caveats.add(SAME_FILE_SYSTEM)
+    const outside = of('outside').filter(({path}) => !NO_FILES.test(path))
+    return {...result, outside, hasMetFault: this.hasMetFault}
+  }
+
+  #noteChangesOfLastRun(): void {
+    const {control} = this.#last
+    this.#restored.hasAttributes ||= control.hasSetAttributes
+    this.#restored.hasMappedFiles ||= control.hasMappedFiles
   }
 
   async #runShell(call: ShellCall): Promise<ShellResult> {
     const {hooks} = this
+    this.#last = {side: this.#side, control: this.#control}
     const result = await this.#shell.run({
       ...call,
       command: hooks.keptBy(call.command),
       env: hooks.variables(this.#env),
       library: this.#library,
     })
-    this.#restored.hasAttributes ||= this.#control.hasSetAttributes
+    this.#noteChangesOfLastRun()
     return this.#control.hasRefusedIoUring ? {...result, ending: `${result.ending} (${IO_URING_REFUSED})`} : result
   }
 
@@ -189,7 +257,7 @@ export class TracedDirectory {
     const isUnused = hasJournal(this.#side) && this.#control.isUnused && !readHeader(this.#side).trouble
     if (isUnused && this.#isPlain && isPlain) return
     this.#isPlain = isPlain
-    if (hasJournal(this.#side)) forgetAll(this.#side)
+    removeJournal(this.#side)
     beginIncarnation(this.#side, this.#library ? 'preload' : 'ptrace')
     this.#control.reset({...options, isCommand: true})
     this.#control.setTracking('trace-only')

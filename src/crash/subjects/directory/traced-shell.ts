@@ -24,9 +24,12 @@ const GUARD =
 
 /** The standard input and output of a running command. */
 export interface ShellPeer {
+  pid: number
   input: Writable
   output: Readable
   kill(): void
+  /** Present if the process is reused. It says that the rest of this run need not be traced. */
+  pauseTrace?(): void
 }
 
 export interface ShellCall {
@@ -61,14 +64,22 @@ export interface ShellResult {
   log: string
 }
 
+export interface ShellOptions {
+  cwd: string
+  env: NodeJS.ProcessEnv
+  /** The directory of the journal. */
+  side: string
+  /** The directory that is removed with this shell. */
+  removes: string
+}
+
 export class TracedShell {
   readonly #side: string
   readonly #options: {cwd: string; env: NodeJS.ProcessEnv}
   readonly #guard: ChildProcess
   #group: number | undefined
 
-  /** `side`: the journal's directory. `removes`: the directory that goes with this shell. */
-  constructor(o: {cwd: string; env: NodeJS.ProcessEnv; side: string; removes: string}) {
+  constructor(o: ShellOptions) {
     this.#side = o.side
     this.#options = {cwd: o.cwd, env: o.env}
     this.#guard = spawn('/bin/sh', ['-c', GUARD, 'chronik-guard', o.removes], {
@@ -96,7 +107,9 @@ export class TracedShell {
     const requestsFd = typeof input === 'function' ? openSync(inputPath, 'r+') : undefined
     if (typeof input !== 'function') writeFileSync(inputPath, input)
     const log = new NamedPipe(join(this.#side, 'log'), 'end')
-    const output = tracesOutput ? new NamedPipe(join(this.#side, 'output'), 'start') : undefined
+    // A function that talks to the command reads the output itself.
+    const keeps = typeof input === 'function' ? 'nothing' : 'start'
+    const output = tracesOutput ? new NamedPipe(join(this.#side, 'output'), keeps) : undefined
     const stdio = [openSync(inputPath, 'r'), (output ?? log).writeFd, log.writeFd]
     const env: NodeJS.ProcessEnv = {...this.#options.env, ...further, PWD: cwd}
     const preload = `LD_PRELOAD=${[library, env.LD_PRELOAD].filter(Boolean).join(':')}`
@@ -111,7 +124,12 @@ export class TracedShell {
     })
     const talk =
       typeof input === 'function' && output
-        ? input({input: new Socket({fd: requestsFd, readable: false}), output: output.socket, kill: () => this.#kill()})
+        ? input({
+            pid: child.pid ?? 0,
+            input: new Socket({fd: requestsFd, readable: false}),
+            output: output.socket,
+            kill: () => this.#kill(),
+          })
         : undefined
     talk?.catch(() => this.#kill())
     const [code, signal] = await once(child, 'exit').finally(cancel)
@@ -170,11 +188,11 @@ class NamedPipe {
   #bytes = 0
 
   /** `keeps`: the part of too long an output that is kept. */
-  constructor(path: string, keeps: 'start' | 'end') {
+  constructor(path: string, keeps: 'start' | 'end' | 'nothing') {
     const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK)
     this.writeFd = openSync(path, constants.O_WRONLY)
     this.socket = new Socket({fd, writable: false}).on('data', (chunk: Buffer) => {
-      if (keeps === 'start' && this.#bytes > OUTPUT_BYTES_MAX) return
+      if (keeps === 'nothing' || (keeps === 'start' && this.#bytes > OUTPUT_BYTES_MAX)) return
       this.#chunks.push(chunk)
       this.#bytes += chunk.length
       while (keeps === 'end' && this.#bytes > SHOWN_BYTES_MAX) this.#bytes -= this.#chunks.shift()?.length ?? 0

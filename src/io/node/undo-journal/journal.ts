@@ -239,11 +239,12 @@ function prepare(side: string, beganMs: number, mechanism: Mechanism): void {
 /** Empties the journal, so that everything counts as synced. */
 export function forgetAll(side: string): void {
   const {mechanism} = readHeader(side)
-  clear(side)
+  removeJournal(side)
   prepare(side, 0, mechanism)
 }
 
-function clear(side: string): void {
+/** `beginIncarnation` makes a new one. */
+export function removeJournal(side: string): void {
   for (const name of PARTS) rmSync(join(side, name), {recursive: true, force: true})
 }
 
@@ -258,7 +259,7 @@ function discardOld(side: string): number {
     ...slots(table).map(file => file.seenMs),
     ...nameLines(side).map(line => Number(line.split(' ')[2]) * 1_000 || 0),
   ]
-  clear(side)
+  removeJournal(side)
   return troubleIn(table) ? Date.now() : times.reduce((a, b) => Math.max(a, b), 0)
 }
 

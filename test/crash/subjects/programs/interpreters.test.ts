@@ -40,6 +40,8 @@ async function traced({files, run, check = 'true', env}: Program) {
     ...calibration,
     signal: new AbortController().signal,
     isFirst: false,
+    memory: {isUsable: false},
+    newDirectoryInMemory: () => undefined,
   })
   const extraRuns = vi.spyOn(subject, 'repeatWithHooks')
 

@@ -1,0 +1,48 @@
+// Decides whether the passes of a reused process can be trusted. A library may remember something between two
+// openings, such as a cache, and so pass a state that a new process would fail, as after a real crash.
+
+/** Of each kind of work, the 1st, 4th, 16th and so on are also done in a new process, and then one in so many. */
+const SAMPLE = {factor: 4, distanceMax: 256}
+/** A reused process may time out so often on a state that a new one passes, because a busy machine can cause that. */
+const TIMEOUTS_MAX = 2
+
+export class ProcessReuse {
+  readonly #counts = new Map<string, {done: number; nextSample: number}>()
+  readonly #listeners: Array<() => void> = []
+  #timeouts = 0
+  #whyDistrusted: string | undefined
+
+  get isTrusted(): boolean {
+    return this.#whyDistrusted === undefined
+  }
+
+  /** A clause about the first disagreement between a reused and a new process. */
+  get whyDistrusted(): string | undefined {
+    return this.#whyDistrusted
+  }
+
+  /** Counts a pass of a reused process, and says whether a new process must repeat it. */
+  isSample(kind: string): boolean {
+    const count = this.#counts.get(kind) ?? {done: 0, nextSample: 1}
+    this.#counts.set(kind, count)
+    if (++count.done < count.nextSample) return false
+    count.nextSample = Math.min(SAMPLE.factor * count.done, count.done + SAMPLE.distanceMax)
+    return true
+  }
+
+  /** The listener must have every pass repeated that may come from a reused process. */
+  onDistrust(listener: () => void): void {
+    this.#listeners.push(listener)
+  }
+
+  distrust(why: string): void {
+    if (!this.isTrusted) return
+    this.#whyDistrusted = why
+    for (const listener of this.#listeners) listener()
+  }
+
+  /** A reused process has timed out on a state that a new one has passed. */
+  noteTimeout(): void {
+    if (++this.#timeouts > TIMEOUTS_MAX) this.distrust('it stopped responding on states that a new one passed')
+  }
+}

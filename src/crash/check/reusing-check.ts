@@ -1,0 +1,54 @@
+// Checks a state in a reused process first. Only its pass counts: everything that is reported comes from a new process.
+import {lostSteps} from '../model/crash-state.ts'
+import type {CheckOptions, Outcome, Subject} from '../subject.ts'
+import type {CrashState, Timeline} from '../trace/timeline.ts'
+import type {ProcessReuse} from './process-reuse.ts'
+
+export async function checkReusing(
+  subject: Subject,
+  reuse: ProcessReuse,
+  state: CrashState,
+  options: CheckOptions,
+): Promise<Outcome> {
+  const inNewProcess = (): Promise<Outcome> => subject.check(state, {...options, reusesProcess: false})
+  if (!options.reusesProcess || !subject.stopReusedProcesses) return inNewProcess()
+  if (!reuse.isTrusted) {
+    await subject.stopReusedProcesses()
+    return inNewProcess()
+  }
+
+  // The trace of a reused process has no stacks, so a recovery that gets second crashes is made again.
+  let isTraceWanted = false
+  const wantsTrace = (recovery: Timeline): boolean => {
+    isTraceWanted = options.wantsTrace?.(recovery) ?? false
+    return false
+  }
+  const reused = await subject.check(state, {...options, wantsTrace: options.wantsTrace && wantsTrace})
+  if (reused.result === 'pass' && !isTraceWanted && reuse.isTrusted && !reuse.isSample(kindOf(state))) return reused
+
+  let outcome = await inNewProcess()
+  if (reused.result === 'pass' && outcome.result !== 'pass') {
+    // The new process may have failed only because the reused one holds a port, or a lock outside the directory.
+    await subject.stopReusedProcesses()
+    reuse.distrust('it passed a state that a new one failed')
+    outcome = await inNewProcess()
+  }
+  if (outcome.result !== 'pass') return outcome
+  if (reused.result === 'pass') {
+    if (reused.responses !== outcome.responses) reuse.distrust('it read other data than a new one')
+  } else if (isTimeout(reused)) reuse.noteTimeout()
+  else reuse.distrust('it failed a state that a new one passed')
+  return outcome
+}
+
+/** A recovery takes another path after each of these, so each has samples of its own. */
+function kindOf(state: CrashState): string {
+  const {origin, injected, script} = state.timeline
+  const loss = lostSteps(state).some(({isTorn}) => isTorn) ? 'torn write' : 'power loss'
+  const history = origin ? 'second crash' : injected ? 'error' : script
+  return `${state.losses.size > 0 ? loss : 'kill'} ${history}`
+}
+
+function isTimeout(outcome: Outcome): boolean {
+  return outcome.result === 'fail' && outcome.violations.every(({anomalies}) => anomalies?.includes('hang'))
+}
