@@ -1,5 +1,5 @@
 // A stand-in for your library. It keeps its state in memory, and appends each change to a file as one line of JSON.
-import {closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync} from 'node:fs'
+import {closeSync, fsyncSync, openSync, readdirSync, readFileSync, renameSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 
 const EMPTY = {
@@ -38,6 +38,7 @@ export class Store {
 
   constructor(directory) {
     this.#directory = directory
+    if (!readdirSync(directory).includes('data')) return
     for (const change of readChanges(join(directory, 'data'))) this.#apply(change)
   }
 
@@ -149,7 +150,7 @@ function readChanges(path) {
   try {
     for (const line of readFileSync(path, 'utf8').split('\n').slice(0, -1)) changes.push(JSON.parse(line))
   } catch (error) {
-    if (error.code !== 'ENOENT' && !(error instanceof SyntaxError)) throw error
+    if (!(error instanceof SyntaxError)) throw error
   }
   return changes
 }

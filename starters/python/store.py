@@ -20,8 +20,9 @@ class Store:
             "values": [],
             # end only
         }
-        for change in read_changes(self._directory / "data"):
-            self._apply(*change)
+        if "data" in os.listdir(directory):
+            for change in read_changes(self._directory / "data"):
+                self._apply(*change)
 
     def close(self):
         file, self._file = self._file, None
@@ -132,7 +133,7 @@ def read_changes(path):
     try:
         for line in path.read_bytes().split(b"\n")[:-1]:
             changes.append(json.loads(line.decode()))
-    except (FileNotFoundError, ValueError):
+    except ValueError:
         pass
     return changes
 
