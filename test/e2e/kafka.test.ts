@@ -1,7 +1,7 @@
 import {execFileSync} from 'node:child_process'
 import {readFileSync, rmSync, truncateSync} from 'node:fs'
 import {dirname, join} from 'node:path'
-import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {afterEach, beforeAll, beforeEach, describe, expect, it} from 'vitest'
 import {cacheDir} from '../../src/engines/releases.ts'
 import type {Report} from '../../src/report/report.ts'
 import {verdictsOf} from '../../src/report/report.ts'
@@ -13,10 +13,10 @@ beforeAll(requireKafka)
 // Most of a suite's time goes to starting JVMs, which takes several times as long on a busy machine.
 describe('real Apache Kafka', {timeout: 1_200_000}, () => {
   let home: Home
-  beforeAll(() => {
+  beforeEach(() => {
     home = new Home()
   })
-  afterAll(async () => {
+  afterEach(async () => {
     await home.remove()
   })
 
@@ -107,10 +107,10 @@ describe('real Apache Kafka', {timeout: 1_200_000}, () => {
     await home.ok('cluster', 'attach', '--bootstrap-server', JSON.parse(up.stdout).bootstrap[0], ...told, '-c', 'seen')
     const out = join(home.dir, 'attached')
     const run = await chronik('verify', 'recovery', '-c', 'seen', '--yes', '--out', out)
+    expect(run.code, run.stdout).toBe(0)
     const all = verdictsOf(report(out))
     expect(all.filter(v => v.result === 'fail')).toEqual([])
     expect(new Set(all.flatMap(v => (v.lacks === 'per-node-state' ? v.check : [])))).toEqual(new Set(['L2', 'L3']))
-    expect(run.code, run.stdout).toBe(0)
     await home.ok('cluster', 'purge', '-c', 'seen', '--yes')
     await home.ok('cluster', 'purge', '-c', 'far', '--yes')
   })

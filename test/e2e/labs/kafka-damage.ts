@@ -1,8 +1,9 @@
 // Files of real Kafka nodes are damaged while they are dead. Each step has to fail at the check named for it: what
-// Kafka does about damage is not silent here.
-import {readFileSync, writeFileSync} from 'node:fs'
+// Kafka does about damage is not silent here. The files are changed without the fault `damage`, because the checks do
+// not compare a node with a copy from before that fault.
+import {readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {lab, type NodeHandle} from 'chronik/lab'
+import {lab} from 'chronik/lab'
 
 const QUORUM_STATE = 'data/__cluster_metadata-0/quorum-state'
 const LOG = 'data/__cluster_metadata-0/00000000000000000000.log'
@@ -14,12 +15,16 @@ function inTheMiddle(log: Buffer): number {
   return end - 1
 }
 
+function flip(path: string, byte: number): void {
+  const bytes = readFileSync(path)
+  bytes[byte] ^= 1
+  writeFileSync(path, bytes)
+}
+
 export default lab(
   {name: 'kafka-damage', steps: 4, proves: 'Damage that Kafka goes on from is seen.'},
   async ({cluster, load, check, step}) => {
     const within = {withinMs: cluster.patienceMs}
-    const damage = (n: NodeHandle, how: 'flip' | 'drop-file', path: string, byte?: number) =>
-      cluster.act({do: 'damage', who: {nodes: [n.id]}, how, path, ...(byte === undefined ? {} : {byte})})
     const file = (id: number, path: string) =>
       cluster.until(s => join(s.snapshot.nodes.find(v => v.id === id)?.dataDir ?? '', path), within)
     await load.start({acks: 'all'})
@@ -32,7 +37,7 @@ export default lab(
       const n = cluster.node(voter.node)
       await n.kill()
       await n.disk()
-      await damage(n, 'drop-file', QUORUM_STATE)
+      rmSync(await file(n.id, QUORUM_STATE))
       await n.start()
       await cluster.seen(n.caughtUp, within)
       await check('D8', 'D8e')
@@ -64,7 +69,8 @@ export default lab(
       const n = await cluster.follower()
       await n.kill()
       await n.disk()
-      await damage(n, 'flip', LOG, inTheMiddle(readFileSync(await file(n.id, LOG))))
+      const log = await file(n.id, LOG)
+      flip(log, inTheMiddle(readFileSync(log)))
       await n.start()
       await cluster.seen(n.caughtUp, within)
       await n.kill()
@@ -78,7 +84,7 @@ export default lab(
       await cluster.kill({role: 'all'})
       await cluster.disks()
       const middle = inTheMiddle(readFileSync(await file(cluster.nodes[0].id, LOG)))
-      for (const n of cluster.nodes) await damage(n, 'flip', LOG, middle)
+      for (const n of cluster.nodes) flip(await file(n.id, LOG), middle)
       await cluster.start({role: 'all'})
       await cluster.seen(s => s.readings.some(r => r.live?.groups[0]?.serving), within)
       await cluster.kill({role: 'all'})
