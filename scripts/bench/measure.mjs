@@ -1,7 +1,7 @@
 // What the benchmarks share: medians, processes, a row of the table.
 import {spawn, spawnSync} from 'node:child_process'
 import {mkdtempSync, readFileSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {cpus, tmpdir} from 'node:os'
 import {dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
 
@@ -67,6 +67,11 @@ export function cpuSeconds(pid) {
   }
   const text = spawnSync('ps', ['-o', 'time=', '-p', String(pid)], {encoding: 'utf8'}).stdout.trim()
   return text.split(':').reduce((sum, part) => sum * 60 + Number(part), 0)
+}
+
+/** The time for which the machine's processors have been busy. It includes detached processes, such as a tracer. */
+export function machineCpuMs() {
+  return cpus().reduce((sum, {times}) => sum + times.user + times.nice + times.sys + times.irq, 0)
 }
 
 /** The nodes of a running cluster, as `status --json` tells. */

@@ -5,7 +5,7 @@ import {homedir} from 'node:os'
 import {join, resolve} from 'node:path'
 import {root} from './measure.mjs'
 
-export const OLD = '7c97355f'
+export const OLD = '723a57a1'
 
 /** npm runs a script in the root of the package. */
 export const typedPath = path => resolve(process.env.INIT_CWD ?? '.', path)
