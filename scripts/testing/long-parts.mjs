@@ -28,6 +28,7 @@ export const PARTS = {
       'test/fuzz/decoders.test.ts',
       'test/fuzz/wal-images.test.ts',
       'test/inspect/hostile.test.ts',
+      'test/crash/shape.test.ts',
       'test/crash/tracer/stacks.test.ts',
       'test/report/loss-is-reported.test.ts',
       'test/source-lines/damaged-binaries.test.ts',
@@ -58,6 +59,10 @@ export const PARTS = {
     files: ['test/e2e/crash-bugs.test.ts', 'test/file-systems/real.test.ts'],
     repeats: ['test/file-systems/same-rules.test.ts'],
   },
+  'planted-store': {
+    about: 'the crash search finds the mistakes that are planted in a storage library, and passes it without them',
+    repeats: ['test/e2e/planted-store.test.ts'],
+  },
   'self-test': {
     about: 'the suites find the bugs that are planted in the embedded broker',
     files: ['test/e2e/self-test.test.ts', 'test/e2e/written-bugs.test.ts'],
@@ -73,17 +78,13 @@ export const PARTS = {
     repeats: ['test/e2e/package.test.ts'],
     workers: 3,
   },
+  kafka: {
+    about: 'Apache Kafka; needs Java and Maven',
+    files: ['test/e2e/kafka.test.ts', 'test/e2e/kafka-controllers.test.ts', 'test/e2e/kafka-secured.test.ts'],
+  },
   brokers: {
-    about: 'Apache Kafka, etcd, NATS and RabbitMQ; needs Java, Maven, Go, and RabbitMQ or micromamba',
-    files: [
-      'test/e2e/etcd.test.ts',
-      'test/e2e/kafka-controllers.test.ts',
-      'test/e2e/kafka-secured.test.ts',
-      'test/e2e/kafka.test.ts',
-      'test/e2e/nats.test.ts',
-      'test/e2e/rabbitmq.test.ts',
-    ],
-    workers: 3,
+    about: 'etcd, NATS and RabbitMQ; needs Go, and RabbitMQ or micromamba',
+    files: ['test/e2e/etcd.test.ts', 'test/e2e/nats.test.ts', 'test/e2e/rabbitmq.test.ts'],
   },
   damage: {
     about: 'the predictions of wal verify against starts of the four brokers on damaged files',

@@ -1,8 +1,9 @@
 // What the workers of one search share. Each part has one job, and guards its own state.
-import {ProcessReuse} from './check/process-reuse.ts'
+
 import {CheckResults} from './check/check-results.ts'
 import type {SharedChecks} from './check/checker.ts'
 import {EventLog} from './check/event-log.ts'
+import {ProcessReuse} from './check/process-reuse.ts'
 import {SecondCrashes} from './check/second-crashes.ts'
 import {SecondStarts} from './check/second-starts.ts'
 import type {SearchRecord} from './continuation/search-record.ts'

@@ -1,6 +1,5 @@
 // What the search needs from the thing under test: a cluster, a single node or a command.
 
-import type {EventScript, TraceScript} from './trace/script.ts'
 import type {NodeId} from '../base/ids.ts'
 import type {CrashProgram} from '../contracts/crash-search.ts'
 import type {LoneRecovery} from '../contracts/lone-node.ts'
@@ -8,6 +7,7 @@ import type {Caller} from '../source-lines/interpreters/frames.ts'
 import type {Image} from './model/image.ts'
 import type {Planner} from './plan/search-plan.ts'
 import type {Durability} from './plan/task.ts'
+import type {EventScript, TraceScript} from './trace/script.ts'
 import type {CrashState, Injection, Timeline} from './trace/timeline.ts'
 import type {FileOperation} from './tracer/records.ts'
 import type {Failed, Violation} from './violation.ts'

@@ -17,11 +17,10 @@ import {
 } from '../../src/crash/model/loss.ts'
 import {grows, isWrite, type Step} from '../../src/crash/model/step.ts'
 import {COMMAND_PLAN} from '../../src/crash/plan/command-plan.ts'
-import {plansOf} from './trace.ts'
 import {stateOf} from '../../src/crash/plan/task.ts'
 import {cutOf, Timeline} from '../../src/crash/trace/timeline.ts'
 import {sized} from '../helpers/sized.ts'
-import {durable, historyOf} from './trace.ts'
+import {durable, historyOf, plansOf} from './trace.ts'
 
 const [SECTOR, PAGE] = [512, 4_096]
 const SETUP = durable('old', `o*${3 * PAGE}`)

@@ -1,8 +1,8 @@
 // A subject that runs in memory: a program is two functions on a fake file system, and a check takes one fake second.
 import type {CrashSelector} from '../../src/contracts/crash-search.ts'
-import {choosePlan} from '../../src/crash/plan/choose-plan.ts'
 import {DiskHistory} from '../../src/crash/model/disk-history.ts'
 import {ROOT} from '../../src/crash/model/image.ts'
+import {choosePlan} from '../../src/crash/plan/choose-plan.ts'
 import {CLUSTER_PLAN} from '../../src/crash/plan/cluster-plan.ts'
 import {ruleSince} from '../../src/crash/plan/injections.ts'
 import type {Planner} from '../../src/crash/plan/search-plan.ts'

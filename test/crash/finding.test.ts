@@ -45,7 +45,7 @@ it('writes the disk, the output, a report, a script and a lab', async () => {
 it('gives a warning no loss', async () => {
   const verdicts = await verdictsOf(
     store('no directory fsync'),
-    {jobs: 1},
+    {jobs: 1, forMs: 600_000},
     {call: 'create', file: 'log', fault: 'power-loss'},
   )
   expect(verdicts.map(({result, warning, loss}) => [result, warning, loss])).toEqual([

@@ -6,13 +6,13 @@ import {DiskHistory} from '../../src/crash/model/disk-history.ts'
 import type {Image} from '../../src/crash/model/image.ts'
 import type {Step} from '../../src/crash/model/step.ts'
 import {ADAPTER_PLAN} from '../../src/crash/plan/command-plan.ts'
-import {plansOf} from './trace.ts'
 import type {SearchState} from '../../src/crash/search-state.ts'
 import {addShards} from '../../src/crash/summary/site-results.ts'
 import {coverageOf} from '../../src/crash/summary/summary.ts'
 import {pairOf} from '../../src/crash/trace/call-paths.ts'
 import {stackOf} from '../../src/crash/tracer/stacks.ts'
 import {type FakeProgram, FakeRun, FakeSubject, failedWith, resultOf, searchOn, store} from './fake-program.ts'
+import {plansOf} from './trace.ts'
 
 /** `libc.so.6+1 store+2` */
 function stack(text: string): CallStack {

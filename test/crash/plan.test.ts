@@ -2,10 +2,10 @@ import {expect, it} from 'vitest'
 import {fileSystemsAllowing} from '../../src/crash/model/crash-state.ts'
 import {CLUSTER_PLAN} from '../../src/crash/plan/cluster-plan.ts'
 import {CONTEXTS_MAX, contextsOf} from '../../src/crash/plan/contexts.ts'
-import {plansOf} from './trace.ts'
 import {coverageOf, judgeCoverage} from '../../src/crash/summary/summary.ts'
 import {siteName} from '../../src/crash/trace/sites.ts'
 import {FakeRun, FakeSubject, failedWith, openOf, resultOf, searched, store} from './fake-program.ts'
+import {plansOf} from './trace.ts'
 
 it.each([
   'ext4',

@@ -1,10 +1,11 @@
 // Builds the history of a disk from short commands, such as `write a 0 hello`.
-import type {Planner} from '../../src/crash/plan/search-plan.ts'
-import {TimelinePlans} from '../../src/crash/plan/timeline-plans.ts'
-import {type PlanRequest, wholeSearch} from '../../src/crash/plan/whole-search.ts'
+
 import {DiskHistory} from '../../src/crash/model/disk-history.ts'
 import {Image} from '../../src/crash/model/image.ts'
 import {SparseFile} from '../../src/crash/model/sparse-file.ts'
+import type {Planner} from '../../src/crash/plan/search-plan.ts'
+import {TimelinePlans} from '../../src/crash/plan/timeline-plans.ts'
+import {type PlanRequest, wholeSearch} from '../../src/crash/plan/whole-search.ts'
 import {type FileOperation, markerRecord, type OperationKind, parseRecords} from '../../src/crash/tracer/records.ts'
 
 /** A trailing `!` makes a call fail. A text such as `x*5000` is repeated. */

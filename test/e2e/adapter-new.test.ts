@@ -53,13 +53,12 @@ describe.for(STARTER_LANGUAGES)('the starter in %s', {tags: 'long'}, language =>
   // The kinds of one language share the code that writes and syncs.
   const oneKind = STORE_KINDS[STARTER_LANGUAGES.indexOf(language) % STORE_KINDS.length]
   const kinds = sized<readonly StoreKind[]>({long: [oneKind], large: STORE_KINDS})
-  // A whole search starts the adapter some thousand times, which is quickest in C.
-  const isWhole = sized({long: language === 'c', large: true})
-  const search = isWhole ? ['crash'] : ['verify', 'crash-points', '--for', '40s']
 
-  it.for(kinds)(`for %s passes ${isWhole ? 'the search' : 'the start of the search'}`, async (kind, context) => {
+  it.for(kinds)('for %s passes the search', {timeout: 600_000}, async (kind, context) => {
     context.skip(process.platform !== 'linux', 'needs Linux')
-    const {stdout} = await home.ok(...search, '--adapter', await built(language, kind, context), '--json')
-    expect((JSON.parse(stdout) as Report).coverage?.states).toBeGreaterThan(0)
+    const {stdout} = await home.ok('crash', '--adapter', await built(language, kind, context), '--json')
+    const report = JSON.parse(stdout) as Report
+    expect(report).toMatchObject({result: 'pass', open: []})
+    expect(report.coverage?.states).toBeGreaterThan(100)
   })
 })

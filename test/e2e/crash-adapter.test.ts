@@ -1,14 +1,7 @@
-import {spawnSync} from 'node:child_process'
-import {join} from 'node:path'
 import {afterAll, beforeEach, describe, expect, it} from 'vitest'
-import {shellWord} from '../../src/base/shell-word.ts'
 import {type Report, verdictsOf} from '../../src/report/report.ts'
-import {canTrace} from '../crash/subjects/programs/search.ts'
-import {Home, projectRoot} from '../helpers/chronik.ts'
-
-// Each crash state starts the adapter, and the shim of a version manager would take most of that time.
-const python = spawnSync('python3', ['-c', 'import sys; print(sys.executable)'], {encoding: 'utf8'}).stdout?.trim()
-const QUEUE = `${shellWord(python ?? '')} -S ${shellWord(join(projectRoot, 'test/fixtures/adapters/queue.py'))}`
+import {canTrace, QUEUE} from '../crash/subjects/programs/search.ts'
+import {Home} from '../helpers/chronik.ts'
 
 const home = new Home()
 afterAll(() => home.remove())
@@ -19,10 +12,10 @@ async function crash(adapter: string, ...flags: string[]): Promise<{code: number
 }
 
 describe('chronik crash --adapter', {timeout: 900_000}, () => {
-  beforeEach(({skip}) => skip(!canTrace || !python, 'needs Linux with ptrace, and Python'))
+  beforeEach(({skip}) => skip(!canTrace || !QUEUE, 'needs Linux with ptrace, and Python'))
 
   it('passes a correct queue, and leaves no required work open', async () => {
-    const {code, report} = await crash(QUEUE)
+    const {code, report} = await crash(`${QUEUE}`)
     expect(verdictsOf(report).filter(verdict => verdict.result !== 'pass')).toEqual([])
     expect({code, report}).toMatchObject({code: 0, report: {result: 'pass', open: []}})
     expect(report.coverage?.states).toBeGreaterThan(100)

@@ -1,5 +1,5 @@
 // Checks crash states on the whole program, and diagnoses those that fail.
-import {checkReusing} from './reusing-check.ts'
+
 import type {Ending} from '../../contracts/work.ts'
 import {investigate} from '../diagnosis/investigation.ts'
 import {describeState} from '../finding/describe.ts'
@@ -12,6 +12,7 @@ import {siteOf} from '../trace/sites.ts'
 import {type CrashState, endOf, faultOf, type Injection, type Timeline} from '../trace/timeline.ts'
 import {Checker} from './checker.ts'
 import {Injector} from './injector.ts'
+import {checkReusing} from './reusing-check.ts'
 
 /** A kill between an operation and its record makes one trace inexact, but hardly so many in a row. */
 const RECOVERIES_MAX = 6

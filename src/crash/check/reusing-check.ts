@@ -28,10 +28,10 @@ export async function checkReusing(
 
   let outcome = await inNewProcess()
   if (reused.result === 'pass' && outcome.result !== 'pass') {
-    // The new process may have failed only because the reused one holds a port, or a lock outside the directory.
     await subject.stopReusedProcesses()
     reuse.distrust('it passed a state that a new one failed')
-    outcome = await inNewProcess()
+    // The new process may not have started only because the reused one held a port, or a lock outside the directory.
+    if (!showsDamage(outcome)) outcome = await inNewProcess()
   }
   if (outcome.result !== 'pass') return outcome
   if (reused.result === 'pass') {
@@ -47,6 +47,10 @@ function kindOf(state: CrashState): string {
   const loss = lostSteps(state).some(({isTorn}) => isTorn) ? 'torn write' : 'power loss'
   const history = origin ? 'second crash' : injected ? 'error' : script
   return `${state.losses.size > 0 ? loss : 'kill'} ${history}`
+}
+
+function showsDamage(outcome: Outcome): boolean {
+  return outcome.result === 'fail' && outcome.violations.some(({harm}) => harm === 'loss' || harm === 'wrong-data')
 }
 
 function isTimeout(outcome: Outcome): boolean {

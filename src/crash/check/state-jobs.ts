@@ -1,6 +1,7 @@
 // Enters the plan of a timeline in the ledger, and makes jobs of it for the screen and the full check.
-import {shapeOf} from '../plan/shape.ts'
+
 import type {Ending} from '../../contracts/work.ts'
+import {shapeOf} from '../plan/shape.ts'
 import {coversSite, type Task, type TaskGroup} from '../plan/task.ts'
 import {TimelinePlans} from '../plan/timeline-plans.ts'
 import type {Job, Jobs} from '../scheduling/jobs.ts'
@@ -170,7 +171,7 @@ export class StateJobs {
       }
     }
     const source = {priority: 'optional', activity, categories: categoriesOf(group), group} as const
-    if (hasFirstErrors(group)) this.#jobs.add({...source, jobs: jobs(true), isNew: true})
+    if (isUntriedFault(group)) this.#jobs.add({...source, jobs: jobs(true), isNew: true})
     if (this.#search.plan.work.optional === 'all') this.#jobs.add({...source, jobs: jobs()})
   }
 
@@ -204,9 +205,13 @@ export class StateJobs {
   }
 }
 
-/** A server needs no error for a pass, but those at one operation of each site precede all that is repeated. */
-function hasFirstErrors({kind, required, timeline: {origin, script}}: TaskGroup): boolean {
-  return kind === 'error' && required.length === 0 && !origin && script === MAIN_SCRIPT
+/**
+ * A server needs no error for a pass, and no power loss if it does not fsync its metadata. But those at one operation
+ * of each site precede all that is repeated.
+ */
+function isUntriedFault({kind, required, timeline: {origin, script}}: TaskGroup): boolean {
+  const isOfWholeSite = kind === 'error' || kind === 'everything lost'
+  return isOfWholeSite && required.length === 0 && !origin && script === MAIN_SCRIPT
 }
 
 function itemOf({fault, site, timeline}: TaskGroup): Requirement {

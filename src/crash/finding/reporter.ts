@@ -1,6 +1,5 @@
 // Keeps the folders of a search's findings up to date while it runs, so that they outlast a process that dies.
 
-import type {Severity} from './severity.ts'
 import {existsSync} from 'node:fs'
 import {join} from 'node:path'
 import {isDeepStrictEqual} from 'node:util'
@@ -13,6 +12,7 @@ import type {Findings} from './findings.ts'
 import {removeFinding, writeFinding, writeLab} from './folder.ts'
 import {knownAs} from './known.ts'
 import {groupedByLine, type SameLine} from './same-line.ts'
+import type {Severity} from './severity.ts'
 import {type TitledJudgement, verdictOf} from './verdict.ts'
 
 export interface ReporterOptions {

@@ -10,10 +10,10 @@ import {explanationOf} from './advice.ts'
 import {codeLines, codeOf} from './code.ts'
 import {describeLosses, describeState, headlineOf, operationsAround, traceLines} from './describe.ts'
 import type {Finding} from './finding.ts'
-import type {WarningReason} from './severity.ts'
 import {describeHarm} from './harm.ts'
 import type {SameLine} from './same-line.ts'
 import {selectorOf} from './selector.ts'
+import type {WarningReason} from './severity.ts'
 import {isBeforeFirstAcknowledgement, signatureOf} from './signature.ts'
 
 /** How many operations are shown on each side of the crash. */

@@ -1,5 +1,5 @@
-// ext4 and XFS list a directory in no useful order, and tmpfs in that of creation. There, a recovery that forgets to sort
-// its files would work by luck.
+// ext4 and XFS list a directory in no useful order, and tmpfs in that of creation. There, a recovery that forgets to
+// sort its files would work by luck.
 import {opendirSync, renameSync} from 'node:fs'
 import {crc32} from '../../base/crc32.ts'
 import {pathBytes} from '../../io/node/file-names.ts'

@@ -1,5 +1,5 @@
 // Copies an image to and from a real directory.
-import {listInHashOrder} from './directory-order.ts'
+
 import {
   type BigIntStats,
   chmodSync,
@@ -16,6 +16,7 @@ import {
 import {decodeName, pathBytes} from '../../io/node/file-names.ts'
 import {type FileMetadata, readAttributes, restoreMetadata} from '../../io/node/metadata.ts'
 import {type FileId, idOf} from '../../io/node/undo-journal/file-id.ts'
+import {listInHashOrder} from './directory-order.ts'
 import {createFile, hasContents, isMostlyHoles, readFile} from './file-contents.ts'
 import {type Content, Image, type Inode, isSpecial, ROOT} from './image.ts'
 import type {FilesByPath, RestoredFiles} from './restored-files.ts'

@@ -1,5 +1,5 @@
 // The plan of a command, whose checks take milliseconds.
-import {markLikelyFailures} from './likely-failures.ts'
+
 import {siteOf} from '../trace/sites.ts'
 import {killAt, MAIN_SCRIPT, type Timeline} from '../trace/timeline.ts'
 import type {Context} from './contexts.ts'
@@ -8,6 +8,7 @@ import {asWarnings, type Distinction, eachKind} from './each-kind.ts'
 import {eachPair} from './each-pair.ts'
 import {allRequired, everyState} from './every-state.ts'
 import {errorGroups, errorsAt} from './injections.ts'
+import {markLikelyFailures} from './likely-failures.ts'
 import type {Planner} from './search-plan.ts'
 import {coversSite, type PlanOptions, type Task, type TaskGroup, type TimelinePlan} from './task.ts'
 

@@ -1,6 +1,6 @@
 // The plan of a finding's lab: the states of a new trace that are most like the one that failed, and then those in
 // which a wrong fix would show.
-import type {Planner} from './search-plan.ts'
+
 import type {CrashSelector, ExpectedFinding} from '../../contracts/crash-search.ts'
 import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
 import {isTear, nameOfSite, TEARS, type Variant} from '../model/power-loss.ts'
@@ -8,6 +8,7 @@ import {filesOf, matchesSite, siteName, siteOf} from '../trace/sites.ts'
 import {firstCrashOf, killAfter, MAIN_SCRIPT, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import {lastMoment, powerLossAt} from './crashes.ts'
 import {errorsAt, killsAt} from './injections.ts'
+import type {Planner} from './search-plan.ts'
 import type {Action, PlanOptions, Task, TaskGroup} from './task.ts'
 
 /** How many tasks repeat the crash of the finding. A new run may miss an occurrence, so fewer replays are required. */

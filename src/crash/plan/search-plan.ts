@@ -27,7 +27,7 @@ export interface WorkPolicy {
   contextsToTry(timeline: Timeline, ofSite: Context[]): Context[]
   /** Returns the place of a group's required tasks in the order of the work. */
   priorityOf(group: TaskGroup, isOnLoneNode: boolean): Priority
-  /** The optional work that is done. `untried` is the pairs and the errors that no task has tried yet. */
+  /** The optional work that is done. `untried` is the pairs, and the faults that a site has not had yet. */
   optional: 'all' | 'untried' | 'none'
   /** How often the restart after the clean stop of the first trace is checked. */
   cleanRestarts: number

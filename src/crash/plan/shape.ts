@@ -1,8 +1,8 @@
 // Recognises the recoveries that have the same plan, which takes much less time than planning them.
 import {createHash} from 'node:crypto'
 import type {FileSystemModel} from '../../contracts/power-loss.ts'
-import {persistedAt} from '../model/loss.ts'
 import {partCounts} from '../model/changes.ts'
+import {persistedAt} from '../model/loss.ts'
 import {PAGE_BYTES} from '../model/sparse-file.ts'
 import {grows, isChange, type Step} from '../model/step.ts'
 import {firstCrashOf, type Timeline} from '../trace/timeline.ts'

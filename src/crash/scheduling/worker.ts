@@ -1,5 +1,5 @@
 // Runs the jobs of one instance of the subject: it traces scripts, checks their crash states, and diagnoses failures.
-import type {Activity, Priority} from './schedule.ts'
+
 import {setImmediate} from 'node:timers/promises'
 import type {Ending} from '../../contracts/work.ts'
 import {EventCheck} from '../check/event-check.ts'
@@ -10,11 +10,12 @@ import {crashBeforeStop} from '../plan/crashes.ts'
 import {confirmDamage} from '../screen/confirm.ts'
 import {Screen} from '../screen/screen.ts'
 import type {SearchState} from '../search-state.ts'
-import {traceKey} from './ledger.ts'
 import {SensitivityCheck} from '../sensitivity/sensitivity-check.ts'
 import {FailedByItself, isOptional, SearchTimeOver, type Subject, symptomOf, Untraceable} from '../subject.ts'
 import {MAIN_SCRIPT, type Timeline} from '../trace/timeline.ts'
 import {type Job, type JobSource, Jobs} from './jobs.ts'
+import {traceKey} from './ledger.ts'
+import type {Activity, Priority} from './schedule.ts'
 
 export class Worker {
   readonly #subject: Subject

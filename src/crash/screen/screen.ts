@@ -6,10 +6,10 @@ import {keyOf} from '../diagnosis/causes.ts'
 import {type Diagnosis, diagnose} from '../diagnosis/diagnose.ts'
 import {type Crash, stateOf, type Task, type TaskGroup} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
-import type {LocalDamage} from './local-damage.ts'
 import type {Failure, LoneNodes, Outcome} from '../subject.ts'
 import {siteName} from '../trace/sites.ts'
 import type {CrashState, Timeline} from '../trace/timeline.ts'
+import type {LocalDamage} from './local-damage.ts'
 import {LoneCheck, type LoneOutcome} from './lone-check.ts'
 
 /** For the trace of one node. More of them show damage to records that exist only briefly. */

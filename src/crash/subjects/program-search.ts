@@ -1,9 +1,8 @@
 // `crashStates` of a lab that tests a command.
 
-import {optimiseNow} from '../../base/tuning/optimise-later.ts'
-import {memoryFolder} from './directory/memory-disk.ts'
 import {existsSync} from 'node:fs'
 import {some} from '../../base/lists.ts'
+import {optimiseNow} from '../../base/tuning/optimise-later.ts'
 import type {Continuation, CrashProgram, CrashSelector} from '../../contracts/crash-search.ts'
 import {DEFAULT_FILE_SYSTEM} from '../../contracts/power-loss.ts'
 import {KNOWN_FINDINGS} from '../../engines/known-findings.ts'
@@ -15,6 +14,7 @@ import {whyNoTracing} from '../tracer/tracer.ts'
 import {AdapterSubject, type Learned} from './adapter/adapter-subject.ts'
 import {CommandSubject} from './command/command-subject.ts'
 import type {Calibration} from './directory/directory-subject.ts'
+import {memoryFolder} from './directory/memory-disk.ts'
 import {identityOf} from './directory/program.ts'
 import {TracedDirectory} from './directory/traced-directory.ts'
 

@@ -9,8 +9,8 @@ import {FailedByItself, type Program, Untraceable, type Violation} from '../../s
 import {endOf} from '../../trace/timeline.ts'
 import {type CommandState, CommandTimeline, NODE} from '../directory/command-timeline.ts'
 import {
-  DirectorySubject,
   type Conditions,
+  DirectorySubject,
   type Part,
   type Performed,
   type SubjectOptions,

@@ -1,6 +1,5 @@
 // A program that runs in a traced directory, as the subject of the crash search. Its check is its recovery.
 
-import {behavesAlike, suitsMemory} from './memory-disk.ts'
 import {existsSync} from 'node:fs'
 import {errorKind} from '../../../base/error-kind.ts'
 import {some} from '../../../base/lists.ts'
@@ -32,6 +31,7 @@ import type {GeneratedNames} from '../../trace/generated-names.ts'
 import {hookedRun} from '../../trace/hooked-run.ts'
 import {type CrashState, endOf, type Injection, MAIN_SCRIPT} from '../../trace/timeline.ts'
 import {type CommandTimeline, NODE} from './command-timeline.ts'
+import {behavesAlike, suitsMemory} from './memory-disk.ts'
 import {type TracedDirectory, type TracedRun, WORK} from './traced-directory.ts'
 import type {ShellCall, ShellResult} from './traced-shell.ts'
 

@@ -1,6 +1,5 @@
 // Decides whether a simulated disk can be kept in memory, where its file operations cost much less.
-import type {GeneratedNames} from '../../trace/generated-names.ts'
-import {siteName, siteOf} from '../../trace/sites.ts'
+
 import {accessSync, closeSync, constants, mkdtempSync, openSync, rmSync, statfsSync} from 'node:fs'
 import {freemem} from 'node:os'
 import {join} from 'node:path'
@@ -8,6 +7,8 @@ import {systemCode} from '../../../base/errors.ts'
 import type {DiskHistory, Step} from '../../model/disk-history.ts'
 import {TMPFS} from '../../model/restored-files.ts'
 import {PAGE_BYTES, SparseFile} from '../../model/sparse-file.ts'
+import type {GeneratedNames} from '../../trace/generated-names.ts'
+import {siteName, siteOf} from '../../trace/sites.ts'
 
 const SHARED_MEMORY = '/dev/shm'
 /** One worker's trace alone may have 1 GiB. */

@@ -1,5 +1,5 @@
 // The simulated disk of a command: a temporary directory that can be set to any crash state.
-import {type ReusedFor, ReusedProcess, type Talk} from './reused-process.ts'
+
 import {mkdirSync, realpathSync} from 'node:fs'
 import {join} from 'node:path'
 import {execaSync} from 'execa'
@@ -21,6 +21,7 @@ import {libraryFor} from '../../tracer/library.ts'
 import {programAt} from '../../tracer/program.ts'
 import {type FileOperation, monotonicMs} from '../../tracer/records.ts'
 import {type CommandTimeline, NODE} from './command-timeline.ts'
+import {type ReusedFor, ReusedProcess, type Talk} from './reused-process.ts'
 import {type ShellCall, type ShellOptions, type ShellResult, TracedShell} from './traced-shell.ts'
 
 /** The working directory. Paths are shown relative to it, as they are for a node. */

@@ -1,7 +1,10 @@
+import {spawnSync} from 'node:child_process'
 import {mkdtempSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
+import {fileURLToPath} from 'node:url'
 import {onTestFinished} from 'vitest'
+import {shellWord} from '../../../../src/base/shell-word.ts'
 import type {CrashCoverage, CrashProgram, CrashSelector} from '../../../../src/contracts/crash-search.ts'
 import {type CommandContext, CommandCrashStates} from '../../../../src/crash/subjects/program-search.ts'
 import {whyNoTracing} from '../../../../src/crash/tracer/tracer.ts'
@@ -10,6 +13,12 @@ import type {Judgement} from '../../../../src/judge/verdict.ts'
 import {workOf} from '../../../../src/judge/work-of-verdicts.ts'
 
 export const canTrace = process.platform === 'linux' && (await whyNoTracing()) === undefined
+
+// The shim of a version manager would take most of the time of a start.
+const python = spawnSync('python3', ['-c', 'import sys; print(sys.executable)'], {encoding: 'utf8'}).stdout?.trim()
+const queue = fileURLToPath(new URL('../../../fixtures/adapters/queue.py', import.meta.url))
+/** The command of an adapter with a short search. It is undefined without Python. */
+export const QUEUE = python ? `${shellWord(python)} -S ${shellWord(queue)}` : undefined
 
 export function temporaryFolder() {
   const dir = mkdtempSync(join(tmpdir(), 'chronik-test-'))

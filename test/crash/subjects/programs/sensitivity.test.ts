@@ -18,8 +18,8 @@ describe.runIf(canTrace)('a command that passes', () => {
     expect(verdicts.filter(one => one.warning)).toHaveLength(warnings)
   })
 
-  it('says which of its syncs are needed', async () => {
-    const {coverage, verdicts} = await searched({setup, check: STRICT, run: `${REPLACE} && sync f`})
+  it('says which of its syncs are needed, if it has a time limit', async () => {
+    const {coverage, verdicts} = await searched({setup, check: STRICT, run: `${REPLACE} && sync f`}, {forMs: 120_000})
     const syncs = coverage?.sites.flatMap(({file, withoutSync}) => (withoutSync ? `${file} ${withoutSync}` : []))
     expect(syncs?.sort()).toEqual(['data fails', 'f passes', 't fails'])
     expect([coverage?.sensitivity?.withoutSyncs, verdicts.some(one => one.warning)]).toEqual(['fails', false])
