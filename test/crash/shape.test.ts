@@ -47,7 +47,7 @@ function recoveryOf(kinds: ReadonlyArray<(typeof KINDS)[number]>, sizes: number[
 }
 
 function requiredKeys(recovery: Timeline, fileSystem: FileSystemModel): string[] {
-  const {groups} = plansOf(ADAPTER_PLAN, {powerLoss: 'all-nodes', fileSystem}).of(recovery)
+  const {groups} = plansOf(ADAPTER_PLAN, {powerLoss: 'all-nodes', replicas: 1, fileSystem}).of(recovery)
   return groups.flatMap(({required}) => required.map(({key}) => key)).sort()
 }
 

@@ -188,7 +188,7 @@ export class DiskHistory {
     const entries = entry(path, kind === 'exchange' ? other : removes ? undefined : inode).concat(
       kind === 'symlink' ? [] : entry(to, inode),
     )
-    this.#addStep(operation, inode, entries, other !== undefined)
+    this.#addStep(operation, inode, entries, other)
   }
 
   #namedInode(operation: FileOperation): Inode {
@@ -205,7 +205,7 @@ export class DiskHistory {
     return inode
   }
 
-  #addStep(operation: FileOperation, inode: Inode, entries: readonly Entry[] = NONE, replaces = false): void {
+  #addStep(operation: FileOperation, inode: Inode, entries: readonly Entry[] = NONE, replaced?: Inode): void {
     const content = this.current.get(inode)
     const index = this.steps.length
     const sizeBefore = content instanceof SparseFile ? content.size : 0
@@ -216,7 +216,7 @@ export class DiskHistory {
       inode,
       entries,
       sizeBefore,
-      replaces,
+      replaced,
       follows: NONE,
       journalPosition: -1,
       newBlocksFrom: Infinity,
@@ -267,7 +267,7 @@ function unsyncedCopy(step: Step, cut: number): Step {
   const failedAt = step.failedAt < cut ? step.failedAt : Infinity
   const committedAt = step.committedAt === UNCOMMITTED ? UNCOMMITTED : commitsBefore(step, cut)
   // A spread would be several times slower, and give the copies a hidden class of their own.
-  const {index, operation, site, inode, entries, sizeBefore, replaces, follows, journalPosition, newBlocksFrom} = step
+  const {index, operation, site, inode, entries, sizeBefore, replaced, follows, journalPosition, newBlocksFrom} = step
   return {
     index,
     operation,
@@ -275,7 +275,7 @@ function unsyncedCopy(step: Step, cut: number): Step {
     inode,
     entries,
     sizeBefore,
-    replaces,
+    replaced,
     follows,
     journalPosition,
     newBlocksFrom,

@@ -141,7 +141,7 @@ export class Durability {
     else if (changesAttributes(step)) step.follows = attributes ? [attributes.index] : []
     else if (resize >= 0 && changesData(this.#steps[resize])) step.follows = [resize]
     this.#track(step)
-    if (step.replaces && operation.kind === 'rename') this.flush(inode, index)
+    if (step.replaced !== undefined && operation.kind === 'rename') this.flush(inode, index)
     if (operation.isSynced) this.#syncInode(step, index + 1, [step])
   }
 

@@ -22,8 +22,8 @@ export interface Step {
   entries: readonly Entry[]
   /** The length of its file before it. */
   sizeBefore: number
-  /** A rename that replaced another file. */
-  replaces: boolean
+  /** The file that had the new name before a rename. */
+  replaced: Inode | undefined
   /** The steps that reach the disk before it on every file system: a resize, or a change of the same name or mode. */
   follows: readonly number[]
   /**

@@ -16,8 +16,8 @@ import {coversSite, type PlanOptions, type Task, type TaskGroup, type TimelinePl
 const STATES_MAX = 3_000
 
 const byContext: Distinction = ({key}) => [key]
-const byUnsynced: Distinction = ({unsyncedSites}) => unsyncedSites.toSorted()
-const byPlace: Distinction = ({place, isLarge}) => [place, isLarge]
+const byUnsynced: Distinction = ({unsyncedSites, atStake}) => [atStake, ...unsyncedSites.toSorted()]
+const byPlace: Distinction = ({place, isLarge, atStake}) => [atStake, place, isLarge]
 
 export const COMMAND_PLAN: Planner = {
   priorityOf: () => 'required',
@@ -74,7 +74,7 @@ function ofRecovery(timeline: Timeline, sites: readonly Context[][], options: Pl
   }
   const groups = [
     ...eachKind(timeline, sites, options, {...kinds, isThorough: true}),
-    ...sites.flatMap(contexts => errorGroups(timeline, contexts, () => [])),
+    ...sites.flatMap(contexts => errorGroups(timeline, contexts, ({atStake}) => [atStake])),
     ...asWarnings(posix => eachKind(timeline, sites, posix, {}), options),
   ]
   return {groups, extent: 'each kind of state'}

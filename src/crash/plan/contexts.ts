@@ -7,6 +7,7 @@ import type {Step} from '../model/disk-history.ts'
 import {persistedAt} from '../model/power-loss.ts'
 import {PAGE_BYTES} from '../model/sparse-file.ts'
 import type {Occurrence, Timeline} from '../trace/timeline.ts'
+import {recordsAtStake} from './records-at-stake.ts'
 
 /** The occurrences of a site with the same phase, neighbouring operations and unsynced changes. */
 export interface Context {
@@ -23,6 +24,8 @@ export interface Context {
   unsyncedSites: string[]
   /** Some write was acknowledged before it, so a crash can do more harm. */
   hasRecords: boolean
+  /** In a recovery that removes data from its file: the acknowledged writes to that file, up to two. */
+  atStake: number
   suspicion?: Culprit
   /** A sample from the whole run, in the order in which they are tried. */
   occurrences: Occurrence[]
@@ -48,7 +51,8 @@ export function contextsOf(timeline: Timeline, fileSystem: FileSystemModel): Map
 type NameId = number
 const NO_NAME: NameId = 0
 
-interface Candidate extends Pick<Context, 'phase' | 'hasRecords' | 'suspicion' | 'isLarge' | 'occurrences'> {
+interface Candidate
+  extends Pick<Context, 'phase' | 'hasRecords' | 'atStake' | 'suspicion' | 'isLarge' | 'occurrences'> {
   /** The nearest first. */
   before: NameId[]
   after: NameId[]
@@ -69,6 +73,7 @@ class Candidates {
     if (own.length === 0) return
     const sites = own.map(step => this.#idOf(step.site))
     const firstRecordMs = timeline.acknowledgements()[0]?.atMs ?? Infinity
+    const atStake = recordsAtStake(timeline, node)
     const unsynced = new UnsyncedSites(fileSystem)
     for (const step of disk.unsyncedAt(own[0].index))
       if (persistedAt(step, fileSystem) >= own[0].index) unsynced.advance(step, this.#idOf(step.site))
@@ -78,6 +83,7 @@ class Candidates {
       this.#add({
         phase: timeline.phaseOf(step),
         hasRecords: firstRecordMs <= endedMs,
+        atStake: atStake[at],
         suspicion: suspicionOf(disk, step),
         isLarge: kind === 'write' && length > PAGE_BYTES,
         before: distinctBefore(sites, at),
@@ -88,12 +94,12 @@ class Candidates {
     }
   }
 
-  describe({phase, hasRecords, suspicion, isLarge, occurrences, ...ids}: Candidate): Context {
+  describe({phase, hasRecords, atStake, suspicion, isLarge, occurrences, ...ids}: Candidate): Context {
     const [before, after, unsyncedSites] = [ids.before, ids.after, ids.unsynced].map(all =>
       all.map(id => this.#names[id]),
     )
     const {site} = occurrences[0].step
-    const parts = [site, phase, hasRecords, isLarge, suspicion?.cause, before, after, unsyncedSites.toSorted()]
+    const parts = [site, phase, hasRecords, atStake, isLarge, suspicion?.cause, before, after, unsyncedSites.toSorted()]
     const key = createHash('sha1').update(parts.join('|')).digest('base64')
     const neighbours = [`-1 ${before[0]}`, `1 ${after[0]}`, `2 ${after[1]}`]
     const place = [...after, undefined].findIndex(other => other !== site)
@@ -105,19 +111,21 @@ class Candidates {
       isLarge,
       unsyncedSites,
       hasRecords,
+      atStake,
       suspicion,
       occurrences: sampled(occurrences),
     }
   }
 
   #add(candidate: Candidate): void {
-    const {phase, hasRecords, suspicion, isLarge, before, after, unsynced, occurrences} = candidate
+    const {phase, hasRecords, atStake, suspicion, isLarge, before, after, unsynced, occurrences} = candidate
     const {site} = occurrences[0].step
     const group = [this.#idOf(site), this.#idOf(phase), this.#idOf(suspicion?.cause ?? '')]
     const flags = 2 * Number(hasRecords) + Number(isLarge)
     const key = String.fromCodePoint(
       ...group,
       flags,
+      atStake,
       ...before,
       NO_NAME,
       ...after,

@@ -6,13 +6,15 @@ import {persistedAt} from '../model/loss.ts'
 import {PAGE_BYTES} from '../model/sparse-file.ts'
 import {grows, isChange, type Step} from '../model/step.ts'
 import {firstCrashOf, type Timeline} from '../trace/timeline.ts'
+import {recordsAtStake} from './records-at-stake.ts'
 
 /** A plan tries the first, the middle and the last part of a write, so more parts than these add no task. */
 const PARTS_MAX = 3
 
 /**
  * The result has everything about a recovery on which the keys of its required tasks depend: its operations, the
- * unsynced changes that it begins with, and when each becomes durable. Their data and exact sizes may differ.
+ * unsynced changes that it begins with, when each becomes durable, and the records at stake. Their data and exact sizes
+ * may differ.
  */
 export function shapeOf(recovery: Timeline, fileSystem: FileSystemModel): string {
   const features: unknown[] = [recovery.script, firstCrashOf({timeline: recovery}) === undefined]
@@ -27,7 +29,7 @@ export function shapeOf(recovery: Timeline, fileSystem: FileSystemModel): string
       const flags = [isSynced, isMapped, isAsynchronous, isUnnamed, error]
       return [step.site, recovery.phaseOf(step), persistedAfter, ...extent, ...flags]
     }
-    features.push(node, disk.unsyncedAt(first).map(describe), 'own', own.map(describe))
+    features.push(node, disk.unsyncedAt(first).map(describe), 'own', own.map(describe), recordsAtStake(recovery, node))
   }
   return createHash('sha1').update(features.join()).digest('base64')
 }

@@ -71,3 +71,11 @@ describe.runIf(canTrace)('a command', () => {
     expect(results.map(({result}) => result)).toEqual(['fail', 'pass'])
   })
 })
+
+it.runIf(canTrace)('crashes a recovery that has an acknowledged record to lose, and not only the first', async () => {
+  const run = 'set -e; for word in one two three; do printf $word >>log; echo . >>log; sync log; echo $word; done'
+  const repair = `if grep -aqv '^[a-z]*[.]$' log; then good=$(grep -a '^[a-z]*[.]$' log); echo "$good" >log; sync log; fi`
+  const check = `${repair}; for word in $(cat); do grep -aqx "$word." log || exit 1; done`
+  const {causes} = await searched({setup: 'echo zero. >log', run, check})
+  expect(causes).toEqual(['rewritten-in-place log'])
+})
