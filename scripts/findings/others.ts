@@ -26,7 +26,8 @@ export const OTHERS: readonly Finding[] = [
     text: 'The list of feature flags is rewritten in place without an fsync. After a power loss soon after the first start, the node cannot boot.',
     reproduction: {
       command: example('rabbitmq-feature-flags', 'rabbitmq'),
-      shows: /the power loss removed .*feature_flags[\s\S]*BOOT FAILED/,
+      // `rabbit_feature_flags` expects one term in that file, and reads none.
+      shows: /BOOT FAILED[\s\S]*\{case_clause,\{ok,\[\]\}\}/,
     },
   },
   {
