@@ -101,11 +101,11 @@ it('gives a missed event three attempts', async () => {
   expect((await timedSearch({forMs: 500_000}, Infinity)).result).toBe('partial')
 })
 
-it('passes without an optional event, and runs it once after the required work if it has a time limit', async () => {
+it('passes without an optional event, and tries it after the required work if it has a time limit', async () => {
   const events = [{name: 'vote', isOptional: true}]
   expect(await timedSearch({events}, Infinity)).toEqual({result: 'pass', checksAtEvents: []})
   const {result, checksAtEvents} = await timedSearch({events, forMs: 600_000}, Infinity)
-  expect([result, checksAtEvents.length, checksAtEvents[0] > 4]).toEqual(['pass', 1, true])
+  expect([result, checksAtEvents.length, checksAtEvents[0] > 4]).toEqual(['pass', 3, true])
 })
 
 it.each([

@@ -132,6 +132,7 @@ describe('for generated histories', () => {
       for (const {operation} of history.steps.slice(cut)) fork.add(operation)
       const withoutInodes = ({inode: _inode, entries: _entries, ...step}: Step): object => ({
         ...step,
+        replaced: step.replaced !== undefined,
         operation: undefined,
       })
       expect(fork.steps.map(withoutInodes)).toEqual(history.steps.map(withoutInodes))
