@@ -303,6 +303,12 @@ static enum effect opens_ring(struct call *call, uint32_t entries, long paramete
   return refuses(call, ENOSYS);
 }
 
+/** Only a process whose standard output is not traced stops when it makes `fd` its output. */
+static enum effect redirects_output(struct call *call, int fd) {
+  if (borrow(call, fd) >= 0 && slot_of(call->borrowed)) notice(REDIRECTS_OUTPUT);
+  return NO_EFFECT;
+}
+
 static enum effect decode(struct call *call) {
   const long *a = call->args;
   switch (call->number) {
@@ -374,6 +380,11 @@ static enum effect decode(struct call *call) {
     case SYS_sendto:
     case SYS_sendmsg:
     case SYS_sendmmsg: return sends(-1);
+
+#ifdef SYS_dup2
+    case SYS_dup2:
+#endif
+    case SYS_dup3: return redirects_output(call, a[0]);
 
     case SYS_io_submit: return will_submit(call) ? SUBMITS : NO_EFFECT;
     case SYS_io_getevents:

@@ -43,7 +43,8 @@ enum unrecorded {
 enum notice {
   REFUSED_IO_URING = 1,
   SETS_ATTRIBUTES = 2,
-  MAPS_FILES = 4, /* with a shared mapping that is writable, or can become so */
+  MAPS_FILES = 4,       /* with a shared mapping that is writable, or can become so */
+  REDIRECTS_OUTPUT = 8, /* to a watched file, while `ignores_output` keeps those writes out of the trace */
 };
 
 enum space_limit {

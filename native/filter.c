@@ -45,11 +45,19 @@ static struct sock_filter rules[] = {
   PASS,
 };
 
-/** It precedes `rules` for a process whose standard output is not traced. */
+#ifdef SYS_dup2
+#define OLD_DUP SYS_dup2
+#else
+#define OLD_DUP SYS_dup3
+#endif
+
+/** It precedes `rules` for a process whose standard output is not traced. That process stops when it redirects it. */
 static struct sock_filter output[] = {
-  LOAD(arch), SKIP_UNLESS(BPF_JEQ, OWN_ARCH, 6),
+  LOAD(arch), SKIP_UNLESS(BPF_JEQ, OWN_ARCH, 12),
   LOAD(nr), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_write, 1, 0), SKIP_UNLESS(BPF_JEQ, SYS_writev, 3),
   LOAD(args[0]), SKIP_UNLESS(BPF_JEQ, STDOUT_FILENO, 1), PASS,
+  LOAD(nr), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_dup3, 1, 0), SKIP_UNLESS(BPF_JEQ, OLD_DUP, 3),
+  LOAD(args[1]), STOP_AT(STDOUT_FILENO),
 };
 
 static struct sock_filter sends[] = {

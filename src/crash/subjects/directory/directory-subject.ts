@@ -137,7 +137,8 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     return timeline
   }
 
-  async check(state: CrashState<T>, {isThorough, wantsTrace, reusesProcess}: CheckOptions): Promise<Outcome> {
+  async check(state: CrashState<T>, options: CheckOptions): Promise<Outcome> {
+    const {isThorough, wantsTrace, reusesProcess} = options
     this.options.signal.throwIfAborted()
     const recovery = this.newTimeline(state)
     const beganMs = timeoutClock.now()
@@ -146,8 +147,9 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
       reusesProcess,
       needsTrace: wantsTrace !== undefined,
     }
-    const {failed, isSuccess, ending, responses} = await this.perform(recovery, conditions)
+    const {failed, isSuccess, ending, responses, lacksWrites} = await this.perform(recovery, conditions)
     this.options.signal.throwIfAborted()
+    if (lacksWrites) return this.check(state, options)
     if (failed) return this.#withoutSecrets(failed)
     if (!isSuccess) return {result: 'unknown', because: ending}
     // The store of a long script takes longer to read than that of the first one.

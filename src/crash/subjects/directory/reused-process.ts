@@ -43,15 +43,15 @@ export class ReusedProcess {
   readonly control: TraceControl
   readonly side: string
   readonly #root: string
-  readonly #use: ReusedFor
   readonly #shell: TracedShell
+  #tracesOutput: boolean
   #running: Running | undefined
 
   /** `root`: the simulated disk. */
   constructor(root: string, use: ReusedFor, options: ShellOptions) {
     mkdirSync(options.side)
     this.#root = root
-    this.#use = use
+    this.#tracesOutput = use === 'errors'
     this.side = options.side
     this.control = new TraceControl(options.side)
     this.#shell = new TracedShell(options)
@@ -65,7 +65,7 @@ export class ReusedProcess {
 
   /** Makes one run on the disk as it is. The rule goes into this slot of the control file. */
   async run(call: Talk, slot: number, rule: FaultRule | undefined): Promise<ShellResult> {
-    this.control.beginRunOfReusedProcess({tracesOutput: this.#use === 'errors'})
+    this.control.beginRunOfReusedProcess({tracesOutput: this.#tracesOutput})
     if (rule) this.control.setRule(slot, rule)
     this.#running ??= await this.#start(call)
     const running = this.#running
@@ -84,6 +84,17 @@ export class ReusedProcess {
     running.traceBytes = this.control.traceBytes
     if (++running.runs === RUNS_MAX || this.#holdsFiles(running)) await this.stop()
     return {...STILL_RUNNING, isLate}
+  }
+
+  /**
+   * Says whether the trace of the last run may lack writes, because they went through a redirected standard output. If
+   * so, the process is replaced by one whose output is traced.
+   */
+  async replaceIfRedirected(): Promise<boolean> {
+    if (!this.control.hasRedirectedOutput) return false
+    this.#tracesOutput = true
+    await this.stop()
+    return true
   }
 
   /** Kills the process. The next run starts another. */

@@ -39,6 +39,8 @@ export interface TracedRun extends ShellResult {
   hasMetFault: boolean
   /** It was stopped, because it does what the tracer cannot record. */
   isUntraced?: boolean
+  /** A reused process has made writes that are not in its trace. Its next run will have them. */
+  lacksWrites?: boolean
 }
 
 export class TracedDirectory {
@@ -136,7 +138,8 @@ export class TracedDirectory {
     }
     const result = await reused.run({...call, input: peer => call.input({...peer, pauseTrace})}, SLOT, rule)
     this.#noteChangesOfLastRun()
-    return this.#endTimeline(timeline, call, result, trace)
+    const run = this.#endTimeline(timeline, call, result, trace)
+    return {...run, lacksWrites: await reused.replaceIfRedirected()}
   }
 
   async stopReusedProcesses(): Promise<void> {

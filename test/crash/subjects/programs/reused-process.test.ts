@@ -1,7 +1,13 @@
+import {once} from 'node:events'
 import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {describe, expect, it} from 'vitest'
+import {describe, expect, it, onTestFinished} from 'vitest'
 import {shellWord} from '../../../../src/base/shell-word.ts'
+import {isWrite} from '../../../../src/crash/model/step.ts'
+import {CommandTimeline, NODE} from '../../../../src/crash/subjects/directory/command-timeline.ts'
+import type {Talk} from '../../../../src/crash/subjects/directory/reused-process.ts'
+import {TracedDirectory} from '../../../../src/crash/subjects/directory/traced-directory.ts'
+import {GeneratedNames} from '../../../../src/crash/trace/generated-names.ts'
 import {canTrace, QUEUE, searched, temporaryFolder} from './search.ts'
 
 /** Searches the states at the queue's writes, and counts the starts of the adapter. */
@@ -32,4 +38,28 @@ describe.runIf(canTrace && QUEUE)('a process that stays running', {timeout: 120_
     expect(result).toBe('pass')
     expect(starts).toBeGreaterThan(states)
   })
+})
+
+it.runIf(canTrace)('a reused process traces its standard output once it has redirected that to a file', async () => {
+  const directory = new TracedDirectory(process.env, new GeneratedNames())
+  onTestFinished(() => directory.close())
+  const talk: Talk = {
+    command: 'while read -r word; do echo "$word" >>log; echo ok; done',
+    withinMs: 10_000,
+    backgroundMs: 0,
+    tracesOutput: true,
+    async input(peer) {
+      peer.input.write('word\n')
+      await once(peer.output, 'data')
+    },
+  }
+  const run = async () => {
+    const timeline = new CommandTimeline(directory.read())
+    const {lacksWrites} = await directory.runInReusedProcess(timeline, talk, 'checks')
+    return {lacksWrites, hasWrite: timeline.ownSteps(NODE).some(isWrite)}
+  }
+  expect([await run(), await run()]).toEqual([
+    {lacksWrites: true, hasWrite: false},
+    {lacksWrites: false, hasWrite: true},
+  ])
 })
