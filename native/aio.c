@@ -67,10 +67,12 @@ static struct context *context_of(int pid, uint64_t address) {
   return free;
 }
 
-LARGE_FRAME static void drop(struct request *it) {
+/** `error`: the kernel has rejected it. */
+LARGE_FRAME static void drop(struct request *it, int error) {
   struct change change;
   struct operation op;
-  if (it->is_in_flight) describe_file(&op, COMPLETION, it->fd, it->at, 0), record_operation(&op, it->fd, 0);
+  int is_withdrawn = it->is_write && error && control() && control()->records_data;
+  if (it->is_in_flight || is_withdrawn) describe_file(&op, COMPLETION, it->fd, it->at, 0), record_operation(&op, it->fd, error);
   /* The new modification time must not look like a write that was missed. */
   if (it->is_write && begin_change(&change, it->fd)) end_change(&change, 0);
   for (struct request *other = requests; it->is_write && other < requests + count; other++)
@@ -104,7 +106,7 @@ LARGE_FRAME static int begin_write(struct call *call, struct request *it, const 
   if (!control()) return 1;
   it->is_in_flight = (flags & O_DIRECT) && control()->records_data;
   op.stack = stack_of(call);
-  op.flags |= IS_ASYNCHRONOUS | (it->is_in_flight ? IS_IN_FLIGHT : 0);
+  op.flags |= IS_ASYNCHRONOUS | (it->is_in_flight ? IS_IN_FLIGHT : 0) | (is_atomic(block->aio_rw_flags) ? IS_ATOMIC : 0);
   void *data = (void *)sys(SYS_mmap, 0, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
   if (data == MAP_FAILED) return cannot_record(NOT_STORED, op.path), 1;
   if (!control()->records_data || gather(it->context->pid, parts, part_count, data, bytes)) record_write(&op, it->fd, data);
@@ -157,7 +159,7 @@ void has_submitted(struct call *call, long result) {
   for (struct request *it = requests + count; it-- > requests;) {
     if (it->submission != call) continue;
     it->submission = 0;
-    if (it->index >= result) drop(it);
+    if (it->index >= result) drop(it, result == DIED ? 0 : EINVAL);
   }
   unlock(&requests_lock);
 }
@@ -180,7 +182,7 @@ static void end_request(const struct context *context, const struct io_event *ev
     /* Without a trace of data, a program is not stopped at each acknowledgement, so this may be too late. */
     if (it->syncs && !reapers && !(control() && control()->records_data)) cannot_see(LINUX_AIO);
     if (it->syncs && event->res >= it->is_write) end_sync(it, event->res);
-    return drop(it);
+    return drop(it, event->res < 0 ? -event->res : 0);
   }
 }
 
@@ -197,7 +199,7 @@ static void examine(struct context *context) {
     if (exists) end_request(context, &event);
   }
   for (struct request *it = requests + count; !exists && it-- > requests;)
-    if (it->context == context) drop(it);
+    if (it->context == context) drop(it, 0);
 }
 
 void notice_events(void) {

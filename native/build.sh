@@ -19,7 +19,7 @@ for cpu in x64:x86_64 arm64:aarch64; do
   done
   # Not by `cc`, which would add and export its own memcpy and maths functions.
   $ZIG ld.lld -shared -s -z now --eh-frame-hdr -o "$objects/library" "$objects"/*.o
-  $ZIG cc -target "${cpu#*:}-linux-musl" $flags -static -s -DTRACER -o "$objects/tracer" $shared filter.c registers.c metadata.c unix-peers.c python.c tracer.c launch.c
+  $ZIG cc -target "${cpu#*:}-linux-musl" $flags -static -s -DTRACER -o "$objects/tracer" $shared filter.c registers.c metadata.c unix-peers.c python.c reaper.c tracer.c launch.c
   # Moved into place: a broker may be running with the ones before.
   mv "$objects/library" "unsynced-${cpu%:*}.so"
   mv "$objects/tracer" "tracer-${cpu%:*}"

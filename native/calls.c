@@ -24,6 +24,7 @@
 #define WRITE_SYNCS_INODE 4   /* RWF_SYNC */
 #define WRITE_APPENDS 0x10    /* RWF_APPEND */
 #define WRITE_IN_PLACE 0x20   /* RWF_NOAPPEND */
+#define WRITE_ATOMIC 0x40     /* RWF_ATOMIC */
 #define SHIFTS_BYTES (8 | 32) /* FALLOC_FL_COLLAPSE_RANGE, FALLOC_FL_INSERT_RANGE */
 #define KEEPS_LENGTH 1        /* FALLOC_FL_KEEP_SIZE */
 #define ZEROES_BYTES (2 | 16) /* FALLOC_FL_PUNCH_HOLE, FALLOC_FL_ZERO_RANGE */
@@ -77,6 +78,8 @@ int syncs_data(long flags, int how) { return (flags & O_DSYNC) || (how & WRITE_S
 
 int syncs_inode(long flags, int how) { return (flags & O_SYNC) == O_SYNC || (how & WRITE_SYNCS_INODE); }
 
+int is_atomic(int how) { return (how & WRITE_ATOMIC) != 0; }
+
 /** Whatever a server sends may acknowledge a write through a mapping. A command does that by printing. */
 static enum effect sends(int own_fd) {
   struct file file;
@@ -103,6 +106,7 @@ static enum effect writes(struct call *call, int fd, int64_t at, long vector, ui
   describe_file(&call->op, WRITE, call->borrowed, offset, bytes);
   if (call->change.syncs) call->op.flags |= IS_SYNCED;
   if (call->change.syncs_inode) call->op.flags |= SYNCS_INODE;
+  if (is_atomic(how)) call->op.flags |= IS_ATOMIC;
   return effect;
 }
 
@@ -122,14 +126,14 @@ static enum effect cuts(struct call *call, int own_fd, uint64_t at) {
   return effect;
 }
 
-static enum effect allocates(struct call *call, int fd, int mode, uint64_t at, uint64_t bytes) {
-  enum effect effect = mode & SHIFTS_BYTES ? cuts(call, borrow(call, fd), at) : changes(call, borrow(call, fd));
+static enum effect allocates(struct call *call, int own_fd, int mode, uint64_t at, uint64_t bytes) {
+  enum effect effect = mode & SHIFTS_BYTES ? cuts(call, own_fd, at) : changes(call, own_fd);
   if (effect != CHANGES) return effect;
   call->shifts_bytes = mode & SHIFTS_BYTES;
   if (call->shifts_bytes) return effect;
   call->change.resizes = 1;
   will_write(&call->change, at, bytes);
-  describe_file(&call->op, ALLOCATE, call->borrowed, at, bytes);
+  describe_file(&call->op, ALLOCATE, own_fd, at, bytes);
   call->op.flags |= (mode & KEEPS_LENGTH ? KEEPS_SIZE : 0) | (mode & ZEROES_BYTES ? ZEROES : 0);
   return effect;
 }
@@ -202,6 +206,16 @@ static enum effect syncs_mapping(struct call *call, long address, uint64_t bytes
   struct extent extents[EXTENTS];
   if (!(flags & MS_SYNC)) return NO_EFFECT;
   return syncs(call, extents, mapped_at(call->thread, address, bytes, extents, EXTENTS));
+}
+
+/** MADV_REMOVE punches a hole into a mapped file, which a comparison of its pages would skip. */
+static enum effect advises(struct call *call, long address, uint64_t bytes, int advice) {
+  struct extent extents[EXTENTS];
+  int count = advice == MADV_REMOVE ? mapped_at(call->thread, address, (bytes + PAGE - 1) / PAGE * PAGE, extents, EXTENTS) : 0;
+  if (count > 1) cannot_record_file(MAPPED_FILE, extents->fd);
+  if (count != 1) return NO_EFFECT;
+  call->opened = reopen(extents->fd, O_PATH);
+  return allocates(call, call->opened, ZEROES_BYTES | KEEPS_LENGTH, extents->from, extents->to - extents->from);
 }
 
 /** The kind for a letter of `will_change_name`. `creates` corrects LINK. */
@@ -324,7 +338,7 @@ static enum effect decode(struct call *call) {
       if (a[1] == 0) call->emptied = a[0];
       return cuts(call, borrow(call, a[0]), a[1]);
     case SYS_truncate: return cuts(call, open_path(call, AT_FDCWD, a[0], FOLLOWS), a[1]);
-    case SYS_fallocate: return allocates(call, a[0], a[1], a[2], a[3]);
+    case SYS_fallocate: return allocates(call, borrow(call, a[0]), a[1], a[2], a[3]);
     case SYS_ioctl: return (int)a[1] == CLONE_FILE || (int)a[1] == CLONE_RANGE ? clones(call, a[0]) : NO_EFFECT;
     /* Nothing to undo, but the new modification time must not look like a write that was missed. */
     case SYS_utimensat: return changes(call, open_at(call, a[0], a[1], a[3]));
@@ -350,6 +364,7 @@ static enum effect decode(struct call *call) {
     case SYS_mremap: return has_mappings() ? MAPS : NO_EFFECT;
     case SYS_mprotect:
     case SYS_pkey_mprotect: return protects(call, a[0], a[1], a[2]);
+    case SYS_madvise: return advises(call, a[0], a[1], a[2]);
     case SYS_msync: return syncs_mapping(call, a[0], a[1], a[2]);
 
     case SYS_openat: return opens(call, a[0], a[1], a[2], 0);
@@ -441,6 +456,40 @@ enum effect before_call(struct call *call) {
   return call->effect;
 }
 
+LARGE_FRAME static int exists(const char *name) {
+  char path[PATH_BYTES];
+  struct file file;
+  *text(text(text(path, root_directory()), "/"), name) = 0;
+  return look(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, &file) == 0;
+}
+
+static int has_changed_name(const struct operation *op) {
+  switch (op->kind) {
+    case RENAME: return *op->path && !exists(op->path);
+    case UNLINK:
+    case RMDIR: return !exists(op->path);
+    case EXCHANGE: return 0;
+    default: return exists(*op->to ? op->to : op->path);
+  }
+}
+
+/**
+ * The result of a call whose thread has died within it, as when another thread exits. No other call has changed its
+ * file or any name meanwhile, so the disk shows whether it was made. DIED: it was not, or the disk does not tell.
+ */
+static long result_on_disk(const struct call *call) {
+  const struct operation *op = &call->op;
+  struct file file;
+  if (call->fault.error) return -call->fault.error;
+  if (call->fault.kills_before) return DIED;
+  if (call->effect == CHANGES_NAME || (call->effect == CREATES && call->name)) return has_changed_name(op) ? 0 : DIED;
+  if (call->effect != CHANGES || look(call->opened >= 0 ? call->opened : call->borrowed, "", 0, &file) != 0) return DIED;
+  if (op->kind == TRUNCATE) return file.size == op->at ? 0 : DIED;
+  if (op->kind == ALLOCATE) return file.size > call->change.size ? 0 : DIED;
+  /* The record gets its bytes from the file, so an overwrite that was not made changes nothing. */
+  return file.size <= op->at ? DIED : (long)(file.size - op->at < op->length ? file.size - op->at : op->length);
+}
+
 /** Runs while the call still holds its file or the names, so that the trace has the order of their changes. */
 static void record_call(struct call *call, long result) {
   struct operation *op = &call->op;
@@ -468,7 +517,7 @@ static void record_call(struct call *call, long result) {
 void after_call(struct call *call, long result) {
   if (call->effect == NO_EFFECT || call->effect == MUST_WAIT) return;
   if (call->effect == CREATES && result >= 0) borrow(call, result);
-  record_call(call, result);
+  record_call(call, result == DIED && call->op.kind ? result_on_disk(call) : result);
   switch (call->effect) {
     case CHANGES:
       end_change(&call->change, result);

@@ -65,6 +65,7 @@ void after_call(struct call *call, long result);
 int appends(long flags, int how);
 int syncs_data(long flags, int how);
 int syncs_inode(long flags, int how);
+int is_atomic(int how);
 
 /* Access to the calling thread, which each source of calls implements. */
 

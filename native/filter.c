@@ -32,6 +32,7 @@ static struct sock_filter rules[] = {
   STOP_AT(SYS_fsync), STOP_AT(SYS_fdatasync), STOP_AT(SYS_sync), STOP_AT(SYS_syncfs),
 
   STOP_WITH(SYS_mmap, 3, MAP_SHARED), STOP_AT(SYS_mremap), STOP_WITH(SYS_msync, 2, MS_SYNC),
+  SKIP_UNLESS(BPF_JEQ, SYS_madvise, 4), LOAD(args[2]), STOP_AT(MADV_REMOVE), PASS,
   STOP_WITH(SYS_mprotect, 2, PROT_WRITE), STOP_WITH(SYS_pkey_mprotect, 2, PROT_WRITE),
 
   STOP_WITH(SYS_openat, 2, OPEN_CHANGES), STOP_AT(NR_OPENAT2), STOP_AT(SYS_unlinkat), STOP_AT(SYS_mkdirat), STOP_AT(SYS_mknodat),

@@ -1,6 +1,7 @@
 /*
  * tracer PROGRAM [ARGUMENT...]   runs the program, and journals its changes below CHRONIK_UNSYNCED_ROOT
  * tracer --no-sync PROGRAM ...   runs it without a journal, on a disk that will be discarded: its syncs do nothing
+ * tracer --reap PROGRAM ...      runs it without tracing, below a process that reaps its orphans (reaper.h)
  * tracer                         only tests whether tracing is permitted
  * tracer --print-attributes      see metadata.h
  * tracer --restore-metadata
@@ -15,6 +16,7 @@
 #include "control.h"
 #include "journal.h"
 #include "metadata.h"
+#include "reaper.h"
 #include "routes.h"
 #include "system.h"
 #include "tracer.h"
@@ -106,6 +108,9 @@ int main(int count, char **words) {
   if (count == 2 && strcmp(words[1], "--print-attributes") == 0) return print_attributes();
   if (count == 2 && strcmp(words[1], "--restore-metadata") == 0) return restore_metadata();
   if (count == 2 && strcmp(words[1], "--print-unix-peers") == 0) return print_unix_peers();
+  int only_reaps = count > 2 && strcmp(words[1], "--reap") == 0;
+  if (only_reaps || count < 2) continue_below_reaper(words);
+  if (only_reaps) run(words + 2);
   int omits_syncs = count > 2 && strcmp(words[1], "--no-sync") == 0;
   int traces_files = !omits_syncs && (watching() || !has_routes());
   if (traces_files || has_routes()) start_tracer(words);

@@ -225,6 +225,9 @@ void sync(void) { journalled(SYS_sync); }
 int syncfs(int fd) { return journalled(SYS_syncfs, fd); }
 
 int msync(void *at, size_t bytes, int flags) { return journalled(SYS_msync, at, bytes, flags); }
+int madvise(void *at, size_t bytes, int advice) {
+  return advice == MADV_REMOVE ? journalled(SYS_madvise, at, bytes, advice) : sys(SYS_madvise, at, bytes, advice);
+}
 int mprotect(void *at, size_t bytes, int protection) { return journalled(SYS_mprotect, at, bytes, protection); }
 void *mremap(void *at, size_t bytes, size_t new_bytes, int flags, ...) {
   return (void *)journalled(SYS_mremap, at, bytes, new_bytes, flags, OPTIONAL(void *, flags & ~MREMAP_MAYMOVE));

@@ -25,7 +25,7 @@ enum kind {
   OUTSIDE,  /* a change to a file outside the directory; its path is absolute */
   MKNOD, BIND, /* a new named pipe, socket or device */
   CHMOD, SETXATTR, REMOVEXATTR,
-  COMPLETION, /* not an operation: the write at `at` that was in flight has ended */
+  COMPLETION, /* not an operation: the asynchronous write at `at` has ended; with an error, it was never made */
   STACK,      /* not an operation: `at` is a key, and the data its frames (stacks.h) */
 };
 
@@ -46,6 +46,7 @@ enum operation_flag {
   IS_IN_FLIGHT = 0x2000,   /* an asynchronous write with O_DIRECT, which an fsync does not wait for */
   WAS_SYNCED_OUTSIDE = 0x4000, /* the file that comes in has not been written since its fsync */
   HAS_STACK = 0x8000,          /* only in a record */
+  IS_ATOMIC = 0x10000,         /* a write with RWF_ATOMIC */
 };
 
 struct operation {

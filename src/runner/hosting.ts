@@ -25,6 +25,7 @@ const SET_BY_LAB = {
   adapter: undefined,
   commandTimeout: undefined,
   accepted: undefined,
+  allowDataLoss: undefined,
 }
 
 /** All times and limits of a run use this clock, which excludes the time spent waiting for a CPU. */
@@ -45,6 +46,7 @@ export function searchHostOf(
     forMs: request.for === undefined ? undefined : parseDuration(request.for),
     endsAtWallMs,
     fileSystem: request.fileSystem,
+    allowsDataLoss: request.allowDataLoss,
     jobs,
     shard,
     failFast,

@@ -28,6 +28,7 @@ const BYTES = {page: PAGE_BYTES, sector: SECTOR_BYTES}
 /** How many parts of each unit a step has. A unit that would only repeat a larger one has none. */
 export function partCounts(step: Step, fileSystem: FileSystemModel): Array<[ChangePart['unit'], number]> {
   if (!isWrite(step)) return truncatesIntoBlock(step) ? [['last block', 1]] : []
+  if (step.operation.isAtomic) return []
   const {from, to} = rangeOf(step)
   const {hasJournal} = RULES[fileSystem]
   const pages = unitsIn({from, to}, PAGE_BYTES)

@@ -70,6 +70,11 @@ export class DiskHistory {
     return this.steps.slice(0, cut).filter(step => step.durableAt >= cut)
   }
 
+  /** The writes whose pages a failed fsync has marked as clean before the cut. Any power loss removes them. */
+  failedWritesAt(cut: number): Step[] {
+    return this.steps.filter(step => step.failedAt < cut)
+  }
+
   /** The number of steps that had completed at this time. */
   cutAt(atMs: number): number {
     return partitionPoint(this.steps, step => step.operation.endedMs <= atMs)

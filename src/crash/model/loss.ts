@@ -118,7 +118,8 @@ function allowedRemainders(...[history, cut, fileSystem, losable, choose]: Param
   for (const step of losable) {
     const chosen = choose(step)
     const isDependent = step.journalPosition >= firstLostEntry || step.follows.some(isLost)
-    const remainder = isDependent && chosen !== ONLY_LAST_BLOCK ? NOTHING : chosen
+    const isLostWhole = isDependent || (step.operation.isAtomic && chosen !== undefined && isTorn(chosen))
+    const remainder = isLostWhole && chosen !== ONLY_LAST_BLOCK ? NOTHING : chosen
     if (!remainder) continue
     remainders[step.index] = remainder
     if (rules.hasJournal && !isWrite(step)) firstLostEntry = Math.min(firstLostEntry, step.index)

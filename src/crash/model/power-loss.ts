@@ -72,7 +72,7 @@ export function lossOf(history: DiskHistory, cut: number, variant: Variant): Los
     ? history.steps.slice(Math.max(0, cut - 1), cut).filter(isWrite)
     : losableSteps(history, cut, fileSystem)
   const loss = allowedLoss(history, cut, fileSystem, losable, chooserOf(variant, losable))
-  return loss.size > 0 ? loss : undefined
+  return loss.size > 0 || (loses === 'everything' && history.failedWritesAt(cut).length > 0) ? loss : undefined
 }
 
 function lossOfChange(history: DiskHistory, cut: number, variant: Variant & SingleChange): Loss | undefined {

@@ -214,7 +214,8 @@ export class TraceControl {
   readFrom(from: number): {operations: FileOperation[]; failedCalls: FileOperation[]; end: number} {
     const end = this.traceBytes
     const records = end > from ? parseRecords(readAt(join(this.#side, 'trace'), from, end - from), this.#stacks) : []
-    return {operations: records.filter(isOperation), failedCalls: records.filter(one => !isOperation(one)), end}
+    const made = withoutRejectedWrites(records)
+    return {operations: made.filter(isOperation), failedCalls: made.filter(one => !isOperation(one)), end}
   }
 
   /** The operations that precede those of the current file. */
@@ -282,6 +283,18 @@ export class TraceControl {
 
 function isOperation({error, isInjected}: FileOperation): boolean {
   return error === 0 || isInjected
+}
+
+/** A write of Linux AIO is recorded when it is submitted. Only its completion says that the kernel has rejected it. */
+function withoutRejectedWrites(records: FileOperation[]): FileOperation[] {
+  const withdrawn = new Set<FileOperation | undefined>()
+  for (const [nth, completion] of records.entries()) {
+    if (completion.kind !== 'completion' || completion.error === 0) continue
+    const isItsWrite = (one: FileOperation): boolean =>
+      one.kind === 'write' && one.isAsynchronous === true && one.file === completion.file && one.at === completion.at
+    withdrawn.add(completion).add(records.slice(0, nth).findLast(one => isItsWrite(one) && !withdrawn.has(one)))
+  }
+  return withdrawn.size > 0 ? records.filter(one => !withdrawn.has(one)) : records
 }
 
 function u32(value: number): Buffer {

@@ -85,6 +85,8 @@ export interface FileOperation {
   isAsynchronous?: boolean
   /** Such a write with O_DIRECT. An fsync covers it only after the `completion` with its file and offset. */
   isInFlight?: boolean
+  /** A write with RWF_ATOMIC, which reaches the disk whole or not at all. */
+  isAtomic?: boolean
   /** A sync of `length` bytes from `at`, and not of the whole file. */
   isOfRange?: boolean
   /** The file comes from outside the directory, and has not been written since an fsync there. */
@@ -177,6 +179,7 @@ function parseRecord(record: Buffer, strings: StringPool, stacks: StoredStacks):
   if (flag(0x800)) operation.isOfRange = true
   if (flag(0x2000)) operation.isInFlight = true
   if (flag(0x4000)) operation.wasSyncedOutside = true
+  if (flag(0x10000)) operation.isAtomic = true
   if (flag(0x1000) && copy) operation.attributes = copy
   return operation
 }

@@ -5,6 +5,8 @@ import {tracerPath} from '../../io/node/tracer-path.ts'
 export {tracerPath}
 
 const PROBE_MS = 30_000
+const HOW_TO_PERMIT =
+  'set the sysctl kernel.yama.ptrace_scope to 0 or 1; in a container, also allow ptrace with --cap-add SYS_PTRACE'
 
 let isPermitted = false
 
@@ -22,5 +24,6 @@ export async function whyNoTracing(): Promise<string | undefined> {
   })
   isPermitted = !probe.failed
   const output = probe.stderr?.replace(/^chronik-tracer: /, '') || probe.shortMessage
-  return isPermitted ? undefined : `tracing is not available here (${oneLine(output ?? '')})`
+  const advice = /^ptrace: (Operation not permitted|Permission denied)/.test(output ?? '') ? `; ${HOW_TO_PERMIT}` : ''
+  return isPermitted ? undefined : `tracing is not available here (${oneLine(output ?? '')})${advice}`
 }

@@ -1,6 +1,18 @@
+import {accessSync, constants} from 'node:fs'
 import {join} from 'node:path'
 import {packageRoot} from '../../base/package-root.ts'
 
 export function tracerPath(): string {
   return join(packageRoot(), 'native', `tracer-${process.arch}`)
+}
+
+/** The command, below a process that reaps its orphans where one can run here. native/reaper.h says why. */
+export function withReaper(command: readonly string[]): readonly string[] {
+  if (process.platform !== 'linux') return command
+  try {
+    accessSync(tracerPath(), constants.X_OK)
+    return [tracerPath(), '--reap', ...command]
+  } catch {
+    return command
+  }
 }

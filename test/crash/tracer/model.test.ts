@@ -113,6 +113,18 @@ submit(AIO_FSYNC, log); reap()`,
     ])
   })
 
+  test('leaves out a write of Linux AIO that the kernel has rejected', async () => {
+    const code = `f = rw('m', os.O_DIRECT); submit(AIO_WRITE, f, b'unaligned', 4097); reap()`
+    expect(await traced(PAGES, code)).toMatchObject({steps: [], difference: undefined})
+  })
+
+  test('records a hole that madvise punches into a mapped file', async () => {
+    expect(await traced(PAGES, `${MAP}\nm.madvise(mmap.MADV_REMOVE, 4096, 4096); os.fsync(fd)`)).toMatchObject({
+      steps: ['allocate m at 4,096 > 1', 'fsync m'],
+      difference: undefined,
+    })
+  })
+
   test('does not let an fsync cover a direct write of Linux AIO that is in flight', async () => {
     const {steps} = await traced(
       PAGES,
