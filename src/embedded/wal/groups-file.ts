@@ -7,6 +7,7 @@ import {encodeGroupsLine} from '../../formats/groups-line.ts'
 import type {Disk, DiskFile} from '../../io/ports.ts'
 import {isUnreadable, UNREADABLE} from './read-error.ts'
 import {readFully} from './segment-reader.ts'
+import {syncOrTruncate} from './sync-or-truncate.ts'
 import type {Damage} from './types.ts'
 
 const FILE = 'groups.log'
@@ -160,7 +161,7 @@ class OpenGroupsFile implements GroupsFile {
       throw error
     }
     try {
-      await this.#file.sync()
+      await syncOrTruncate(this.#file, this.#size)
     } catch (error) {
       this.#dead = {error}
       throw error

@@ -9,6 +9,7 @@ import {RESERVE_FILE, withReserve} from './reserve.ts'
 import {countBatch, type HeadState, sealBytes, writeHead} from './segment-ends.ts'
 import type {Segment} from './segment-scan.ts'
 import {noteEntries} from './sidecars.ts'
+import {syncOrTruncate} from './sync-or-truncate.ts'
 import type {GroupLogOptions} from './types.ts'
 
 /** The head of a segment that changes where the log begins. */
@@ -212,7 +213,7 @@ export class SegmentFiles {
       await this.#durable(() => segment.file.sync(), segment.path)
       throw error
     }
-    await this.#durable(() => segment.file.sync(), segment.path)
+    await this.#durable(() => syncOrTruncate(segment.file, segment.size), segment.path)
     countBatch(segment, bytes, records)
   }
 

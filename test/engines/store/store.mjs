@@ -117,7 +117,11 @@ function persist(line) {
   try {
     if (mode !== 'no-fsync') fs.fsyncSync(active)
   } catch (error) {
-    if (mode !== 'fsync-error-ignored') throw error
+    if (mode !== 'fsync-error-ignored') {
+      // The next start would read the record from the page cache, although no disk has it.
+      fs.ftruncateSync(active, fs.fstatSync(active).size - Buffer.byteLength(line))
+      throw error
+    }
   }
   if (++written < SEGMENT_RECORDS) return
   if (segments.length >= SEGMENTS_MAX) merge()
