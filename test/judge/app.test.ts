@@ -32,6 +32,18 @@ describe('checks of a service with inputs', () => {
     expect(lines.at(-1)).toEqual({label: 'cause', text: 'offsets are committed before the output is acknowledged'})
   })
 
+  it('names that cause although a later input of its batch has been written to another topic', () => {
+    const seen = faultFree()
+    seen.outputs.splice(2, 2)
+    const [, later] = seen.writes.splice(2, 2)
+    seen.inputs[3].key = seen.inputs[2].key
+    seen.writes.push({...later, topic: 'audit', askedAtMs: 121})
+    seen.commits[2].askedAtMs = 122
+    seen.lives[0].endedAtMs = 124
+    const {lines} = judged(seen)['every input has its output']
+    expect(lines).toContainEqual({label: 'cause', text: 'offsets are committed before the output is acknowledged'})
+  })
+
   it('a write that was refused, not sent again and committed all the same is told so', () => {
     const seen = faultFree()
     seen.outputs.splice(1, 1)

@@ -80,9 +80,12 @@ function isUsual(topic: string, {input}: Account, {inputs, outputs}: AppEvidence
   return outputs.some(o => o.number === first?.number && o.topic === topic)
 }
 
-/** Did the instance that had it at that time end before it produced an output for a later input with its key? */
+/**
+ * Did the instance that had it at that time end before it produced an output for a later input with its key? An earlier
+ * output on another topic does not count, because a service may write a whole batch to one topic first.
+ */
 function wasInterrupted(
-  {input}: Account,
+  account: Account,
   instance: number,
   atMs: number,
   {inputs, lives, writes}: AppEvidence,
@@ -90,8 +93,11 @@ function wasInterrupted(
   const incarnation = lives.findLast(l => l.instance === instance && l.beganAtMs <= atMs)
   const endedAtMs = incarnation?.endedAtMs
   if (endedAtMs === undefined) return false
+  const {input} = account
+  const topic = missingOn(account)
+  const further = writes.filter(w => topic === DONE_ROWS || w.topic === topic || w.askedAtMs > atMs)
   const isLater = (n: number): boolean => n > input.number && inputs[n]?.key === input.key
-  return !writes.some(w => w.askedAtMs < endedAtMs && isAcknowledged(w) && w.numbers.some(isLater))
+  return !further.some(w => w.askedAtMs < endedAtMs && isAcknowledged(w) && w.numbers.some(isLater))
 }
 
 export function whyRepeated({input, writes}: Account, seen: AppEvidence): Cause | undefined {
