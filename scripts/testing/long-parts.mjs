@@ -68,15 +68,14 @@ export const PARTS = {
     files: ['test/e2e/self-test.test.ts', 'test/e2e/written-bugs.test.ts'],
   },
   usage: {
-    about: 'clusters of many kinds, a busy machine, deadlines, the files of old releases, and npm install',
-    files: [
-      'test/e2e/ordinary.test.ts',
-      'test/e2e/busy.test.ts',
-      'test/e2e/compat.test.ts',
-      'test/e2e/deadline.test.ts',
-    ],
+    about: 'clusters of many kinds, deadlines, the files of old releases, and npm install',
+    files: ['test/e2e/ordinary.test.ts', 'test/e2e/compat.test.ts', 'test/e2e/deadline.test.ts'],
     repeats: ['test/e2e/package.test.ts'],
     workers: 3,
+  },
+  'busy-machine': {
+    about: 'no false failure with few CPUs or much load; it runs alone, because it takes the CPUs from other tests',
+    files: ['test/e2e/busy.test.ts'],
   },
   kafka: {
     about: 'Apache Kafka; needs Java and Maven',
