@@ -34,6 +34,7 @@ export default class Crash extends RunCommand {
     'fail-fast': shared('fail-fast', 'stop at the first finding'),
     'file-system': {...shared('file-system', 'ext4 (default), xfs or posix'), helpValue: 'NAME'},
     'command-timeout': shared('command-timeout', 'time limit of each command (default: 30s)'),
+    'allow-data-loss': shared('allow-data-loss', 'the check may accept empty files, as for a cache'),
     accepted: shared('accepted', 'the findings in this file do not fail the run'),
     'write-accepted': shared('write-accepted', 'add the new findings to that file'),
     jobs: shared('jobs', 'number of parallel checks'),

@@ -17,6 +17,8 @@ export interface CrashSignature {
   workload?: string
   /** The kinds of anomaly that the check has reported. */
   anomalies?: string[]
+  /** The kinds of request whose data it loses, such as `delete`. An entry of an earlier release lacks it. */
+  requests?: string[]
   /** The program had acknowledged nothing yet. */
   beforeFirstAcknowledgement?: true
 }

@@ -99,7 +99,9 @@ export interface SiteChange {
 /** What the search that found a bug has seen of the program. */
 export interface OriginalProgram {
   sites: string[]
-  /** The sites at which states failed. Present only if every state was tried, so that the others had no bug. */
+  /** The bugs that it has found, as `not-synced log: loss`. Absent in the labs of earlier releases. */
+  bugs?: string[]
+  /** Only in the labs of earlier releases: the sites at which states failed, if every state was tried. */
   failing?: string[]
 }
 

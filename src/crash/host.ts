@@ -15,6 +15,8 @@ export interface SearchHost extends ReporterOptions {
   /** The first failure ends the search. */
   failFast?: boolean
   fileSystem?: FileSystemModel
+  /** The program may lose all its data, so the test need not reject an emptied disk. */
+  allowsDataLoss?: boolean
   /** The number of workers. By default, it is what fits the CPUs and the memory. */
   jobs?: number
   judged(title: string, judgement: Judgement): void

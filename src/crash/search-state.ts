@@ -71,7 +71,7 @@ export class SearchState {
     this.severity = new Severity(options, plan.failures, keys)
     this.findings = new Findings(keys, this.severity)
     this.knownBugs = new KnownBugs(plan.failures, this.findings, this.severity)
-    const ordersRecoveries = plan.checks.secondCrashGoesTo === 'lowest digest'
+    const ordersRecoveries = plan.checks.secondCrashGoesTo === 'earliest crash'
     this.shared = {
       secondCrashes: ordersRecoveries ? new SecondCrashes(this.ledger, this.findings) : undefined,
       secondStarts: new SecondStarts(),

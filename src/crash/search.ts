@@ -63,10 +63,20 @@ export class CrashSearch {
   }
 
   #optionsFor(first: FirstTrace, selector: CrashSelector | undefined): SearchOptions {
-    const {signal, endsAtWallMs, shard, failFast, accepted} = this.#host
+    const {signal, endsAtWallMs, shard, failFast, accepted, allowsDataLoss} = this.#host
     // The time limit includes the first trace.
     const forMs = endsAtWallMs === undefined ? this.#host.forMs : first.tookMs + Math.max(0, endsAtWallMs - Date.now())
     const fileSystem = selector?.finding?.fileSystem ?? this.#host.fileSystem ?? DEFAULT_FILE_SYSTEM
-    return {...first.subject.promise, fileSystem, forMs, shard, failFast, accepted, signal, record: this.record}
+    return {
+      ...first.subject.promise,
+      fileSystem,
+      forMs,
+      shard,
+      failFast,
+      accepted,
+      allowsDataLoss,
+      signal,
+      record: this.record,
+    }
   }
 }

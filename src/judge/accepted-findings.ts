@@ -15,7 +15,7 @@ export function isOfRestart(signature: Signature): signature is RestartSignature
   return 'differences' in signature
 }
 
-/** An entry also covers the same finding with less harm: fewer kinds of anomaly, or nothing acknowledged. */
+/** An entry also covers the same finding with less harm: fewer kinds of anomaly or request, or nothing acknowledged. */
 export function covers(entry: Signature, found: Signature): boolean {
   if (isOfRestart(entry))
     return isOfRestart(found) && includesAll(entry.differences, found.differences) && sameJson(entry.case, found.case)
@@ -26,6 +26,7 @@ function coversCrash(entry: CrashSignature, found: CrashSignature): boolean {
   return (
     EXACT.every(field => entry[field] === found[field]) &&
     includesAll(entry.anomalies, found.anomalies) &&
+    (entry.requests === undefined || includesAll(entry.requests, found.requests)) &&
     (!entry.beforeFirstAcknowledgement || found.beforeFirstAcknowledgement === true)
   )
 }

@@ -24,6 +24,8 @@ export interface CrashSearchOptions {
   fileSystem?: FileSystemModel
   /** Ends the search at its first finding. */
   failFast?: boolean
+  /** The check may accept the loss of all data, as that of a cache does. */
+  allowDataLoss?: boolean
   /** The file of accepted findings, as for `--accepted`. Its path is relative to `cwd`. */
   accepted?: string
   jobs?: number
@@ -96,6 +98,7 @@ function flagsOf({
   out,
   failFast,
   strict,
+  allowDataLoss,
 }: CrashCommandOptions): string[] {
   const durations = {'command-timeout': timeoutMs && `${timeoutMs}ms`, for: forMs && `${forMs}ms`}
   const values = Object.entries({
@@ -110,5 +113,6 @@ function flagsOf({
     ...durations,
   })
   const given = values.flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`))
-  return [...given, ...(failFast ? ['--fail-fast'] : []), ...(strict ? ['--strict'] : [])]
+  const switches = Object.entries({'fail-fast': failFast, strict, 'allow-data-loss': allowDataLoss})
+  return [...given, ...switches.flatMap(([name, isSet]) => (isSet ? `--${name}` : []))]
 }

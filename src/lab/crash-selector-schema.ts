@@ -20,7 +20,13 @@ const finding = z.strictObject({
   lost: text,
   variant: text,
   change: change.optional(),
-  original: z.strictObject({sites: z.array(z.string()), failing: z.array(z.string()).optional()}).optional(),
+  original: z
+    .strictObject({
+      sites: z.array(z.string()),
+      bugs: z.array(z.string()).optional(),
+      failing: z.array(z.string()).optional(),
+    })
+    .optional(),
   fileSystem: z.enum(FILE_SYSTEM_MODELS).optional(),
   writes: z.number().int().min(1).optional(),
 })

@@ -36,6 +36,8 @@ export interface RunOptions {
   commandTimeout?: string
   /** The file of accepted findings. */
   accepted?: string
+  /** The crash search may pass although its test accepts an emptied disk. */
+  allowDataLoss?: boolean
   /** Only the brief form of the suite. */
   brief?: boolean
   /** Only the rapid faults of `raft`, until the leader has changed so many times. */

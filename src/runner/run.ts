@@ -12,6 +12,7 @@ import {NO_TUNING} from '../base/tuning/switch.ts'
 import {STACKS} from '../crash/tracer/control.ts'
 import {type ChildLog, openChildLog} from '../io/node/child-log.ts'
 import {timeoutClock} from '../io/node/timeout-clock.ts'
+import {withReaper} from '../io/node/tracer-path.ts'
 import {WRITE_TRACKING} from '../io/node/undo-journal/mechanism.ts'
 import {worstLoss} from '../judge/verdict.ts'
 import {acceptedReport, goneNotes} from '../report/accepted-findings.ts'
@@ -358,7 +359,9 @@ function hostLine(text: string): HostLine | undefined {
 
 /** The host exits by itself when its standard input closes, after it has released its cluster. */
 function startHost(log: ChildLog, env: NodeJS.ProcessEnv) {
-  return execa(process.execPath, [`--max-old-space-size=${HEAP_MB}`, ...HEAP_AT_START, ...programArgs('suite-host')], {
+  const flags = [`--max-old-space-size=${HEAP_MB}`, ...HEAP_AT_START]
+  const [program, ...args] = withReaper([process.execPath, ...flags, ...programArgs('suite-host')])
+  return execa(program, args, {
     stdio: ['pipe', log, log, 'pipe'],
     env,
     extendEnv: false,

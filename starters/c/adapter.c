@@ -21,7 +21,7 @@ static int handle(const char *request, struct words args, struct words *out) {
         *out = (struct words){description, 2};
         return 0;
     }
-    // Turn on synced writes. Lower size limits to about 32 KiB, so that segments roll and memtables flush.
+    // Turn on synced writes. Lower segments to about 64 KiB, and memtables or checkpoints to 1 MiB.
     if (!strcmp(request, "open")) return store_open(args.at[0], &db);
     if (!strcmp(request, "close")) return store_close(db);
     // only kv

@@ -21,7 +21,7 @@ func handle(request string, args []string) (words []string, err error) {
 		// If writes are durable only after a sync, answer "buffered" and add the request "sync".
 		return []string{"kv", "durable"}, nil
 	case "open":
-		// Turn on synced writes. Lower size limits to about 32 KiB, so that segments roll and memtables flush.
+		// Turn on synced writes. Lower segments to about 64 KiB, and memtables or checkpoints to 1 MiB.
 		db, err = Open(args[0])
 		return nil, err
 	case "close":

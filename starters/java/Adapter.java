@@ -17,7 +17,7 @@ public class Adapter {
         switch (request) {
             // If writes are durable only after a sync, answer "buffered" and add the request "sync".
             case "describe" -> response.addAll(List.of("kv", "durable"));
-            // Turn on synced writes. Lower size limits to about 32 KiB, so that segments roll and memtables flush.
+            // Turn on synced writes. Lower segments to about 64 KiB, and memtables or checkpoints to 1 MiB.
             case "open" -> db = new Store(Path.of(args.get(0)));
             case "close" -> db.close();
             // only kv

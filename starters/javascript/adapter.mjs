@@ -10,7 +10,7 @@ const handlers = {
   // If writes are durable only after a sync, answer "buffered" and add the request "sync".
   describe: () => ['kv', 'durable'],
   open(directory) {
-    // Turn on synced writes. Lower size limits to about 32 KiB, so that segments roll and memtables flush.
+    // Turn on synced writes. Lower segments to about 64 KiB, and memtables or checkpoints to 1 MiB.
     db = new Store(directory)
   },
   close: () => db.close(),

@@ -18,9 +18,9 @@ import {
 import {grows, isWrite, type Step} from '../../src/crash/model/step.ts'
 import {COMMAND_PLAN} from '../../src/crash/plan/command-plan.ts'
 import {stateOf} from '../../src/crash/plan/task.ts'
-import {cutOf, Timeline} from '../../src/crash/trace/timeline.ts'
+import {cutOf, imageOf, Timeline} from '../../src/crash/trace/timeline.ts'
 import {sized} from '../helpers/sized.ts'
-import {durable, historyOf, plansOf} from './trace.ts'
+import {durable, filesIn, historyOf, plansOf} from './trace.ts'
 
 const [SECTOR, PAGE] = [512, 4_096]
 const SETUP = durable('old', `o*${3 * PAGE}`)
@@ -182,4 +182,21 @@ it('does so by POSIX for a sector that survives alone in a new file', () => {
   expect(gapsOf(['create new', 'write new 0 A*512', 'write new 512 B*1024'], 'posix')).toEqual([])
 })
 
-it('does so in longer traces', {tags: 'long'}, () => compare(5, sized({long: 200, large: 1_500})))
+it('does not tear a write with RWF_ATOMIC', () => {
+  const history = historyOf(...SETUP, `write old 0 A*${2 * PAGE}`)
+  history.steps[SETUP.length].operation.isAtomic = true
+  const {groups} = plansOf(COMMAND_PLAN, {powerLoss: 'all-nodes', replicas: 1, fileSystem: 'xfs'}).of(new Run(history))
+  const crashes = groups.flatMap(({required}) => required.map(task => task.action())).filter(one => 'kill' in one)
+  const contents = crashes.map(
+    crash =>
+      filesIn(
+        imageOf(
+          stateOf(crash, () => false),
+          1,
+        ),
+      ).old,
+  )
+  expect(new Set(contents)).toEqual(new Set([`(o*${3 * PAGE})`, `(A*${2 * PAGE})(o*${PAGE})`]))
+})
+
+it('meets those conditions in longer traces', {tags: 'long'}, () => compare(5, sized({long: 200, large: 1_500})))

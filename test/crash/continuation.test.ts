@@ -46,10 +46,10 @@ it('short runs try other states first, and never add up to a pass', async () => 
 })
 
 it('finds a bug that was added after a pass, and reaches further optional work without one', async () => {
-  const first = await run('a', undefined, {forMs: 120_000})
+  const first = await run('a', undefined, {forMs: 200_000})
   expect(resultOf(first.search)).toBe('pass')
-  expect(resultOf((await run('b', 'a', {forMs: 120_000}, 'no checksum')).search)).toBe('fail')
-  expect((await run('c', 'a', {forMs: 120_000})).stored.tasks.length).toBeGreaterThan(first.stored.tasks.length)
+  expect(resultOf((await run('b', 'a', {forMs: 200_000}, 'no checksum')).search)).toBe('fail')
+  expect((await run('c', 'a', {forMs: 200_000})).stored.tasks.length).toBeGreaterThan(first.stored.tasks.length)
 })
 
 it('a failure stays through runs that do not reach it, and is reported once by one that does', async () => {

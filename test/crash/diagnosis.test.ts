@@ -71,11 +71,15 @@ describe('a lab', () => {
   })
 
   it.each([
-    [['rename away', 'rename log'], 'other bug', 'pass'],
-    [[], undefined, 'fail'],
-  ])('if the original program also had %j, another bug in its file is: %s', async (sites, warning, result) => {
+    [{bugs: ['not-atomic away: loss']}, 'other bug', 'pass'],
+    [{bugs: ['not-atomic away: exit']}, undefined, 'fail'],
+    [{sites: ['rename away', 'rename log']}, undefined, 'fail'],
+    // The labs of earlier releases list no bugs.
+    [{sites: ['rename away', 'rename log'], bugs: undefined}, 'other bug', 'pass'],
+    [{bugs: undefined}, undefined, 'fail'],
+  ])('if the original program had %j, another bug in its file is: %s', async (original, warning, result) => {
     const only = await labOf('no checksum')
-    only.finding!.original!.sites.push(...sites)
+    Object.assign(only.finding!.original!, original)
     const put: FakeProgram['put'] = (disk, value, count) => {
       store().put(disk, value, count)
       if (count !== 7) return

@@ -23,7 +23,7 @@ import {type FileOperation, markerRecord, type OperationKind, parseRecords} from
 const [BLANK] = parseRecords(markerRecord('write'))
 
 /** The program exits. */
-class Exit extends Error {}
+export class Exit extends Error {}
 
 export class FakeRun extends Timeline {
   readonly acknowledged: Acknowledgement[]

@@ -2,7 +2,7 @@
 import {describe, expect, it} from 'vitest'
 import {ProcessReuse} from '../../src/crash/check/process-reuse.ts'
 import {checkReusing} from '../../src/crash/check/reusing-check.ts'
-import {COMMAND_PLAN} from '../../src/crash/plan/command-plan.ts'
+import {ADAPTER_PLAN} from '../../src/crash/plan/command-plan.ts'
 import type {CheckOptions, Outcome} from '../../src/crash/subject.ts'
 import {type CrashState, endOf} from '../../src/crash/trace/timeline.ts'
 import {FakeSubject, failedWith, resultOf, searchOn, store} from './fake-program.ts'
@@ -14,7 +14,7 @@ const HANG = failedWith({harm: 'unavailable', anomalies: ['hang']})
 
 /** `inReusedProcess` may replace the true outcome of a check there. */
 class ReusingSubject extends FakeSubject {
-  override planner = COMMAND_PLAN
+  override planner = ADAPTER_PLAN
   readonly passedIn = {reused: [] as string[], new: [] as string[]}
   readonly #inReusedProcess: (checks: number) => Outcome | undefined
 

@@ -35,12 +35,12 @@ async function searchedOn(machine: Machine, planner: Subject['planner'], bugs: s
     nowMs += mishap === 'delay' ? 600_000 : machine.checkMs
     if (mishap === 'interrupt') abort.abort()
     // Optional work adds nothing to the list.
-    if (search?.budget.requiredDoneMs !== undefined) search.stop()
+    if (search?.results.hasTriedControls) search.stop()
     for (let turns = calls % 3; turns > 0; turns--) await Promise.resolve()
     return mishap === 'drop'
   }
   const subjects = Array.from({length: machine.workers}, (): Subject => {
-    const subject = new FakeSubject(store(...bugs), 3)
+    const subject = new FakeSubject(store(...bugs), bugs.length > 0 ? 3 : 1)
     return {
       planner,
       promise: subject.promise,

@@ -62,6 +62,11 @@ function withoutNewest(recovery: LoneRecovery): LoneRecovery {
     : recovery
 }
 
+/** The states after an injected error always need the cluster. */
+function checksWithoutErrors({checked}: ScreenedSubject) {
+  return checked.filter(({timeline}) => !timeline.injected && !timeline.origin?.timeline.injected).length
+}
+
 async function screened(subject: ScreenedSubject, options: TestOptions = {}, begins?: (one: SearchState) => void) {
   const now = () => MS.alone * subject.starts + MS.cluster * subject.checked.length
   const search = await searchOn([subject], options, now, begins)
@@ -71,9 +76,10 @@ async function screened(subject: ScreenedSubject, options: TestOptions = {}, beg
 }
 
 it('covers every site of a correct program with few checks of the cluster, and flags nothing', async () => {
-  const {search, coverage, cells, result} = await screened(new ScreenedSubject(store()))
+  const subject = new ScreenedSubject(store())
+  const {search, coverage, cells, result} = await screened(subject)
   expect([result, coverage.covered, search.localDamage.byCause.size]).toEqual(['pass', coverage.sites.length, 0])
-  expect(coverage.states).toBeLessThan(coverage.screened!)
+  expect(checksWithoutErrors(subject)).toBeLessThan(coverage.screened!)
   expect([...cells]).toEqual(expect.arrayContaining(['screened', 'passed']))
 })
 
@@ -123,7 +129,7 @@ it.each<[string, (recovery: LoneRecovery, start: number) => LoneRecovery]>([
     await screened(subject, {forMs: 10_000_000}, search => {
       Object.defineProperty(search.budget, 'requiredDoneMs', {
         set() {
-          checks = subject.checked.length
+          checks = checksWithoutErrors(subject)
           search.stop()
         },
       })

@@ -19,6 +19,7 @@ const PLANTED: Record<RaftEvent, {mistake: string; harms: Harm[]}> = {
 const CASES: Array<[RaftEvent, engine: string]> = [
   ...RAFT_EVENTS.map((event): [RaftEvent, string] => [event, 'with-snapshots']),
   ['vote', 'without-indexes'],
+  ['snapshot', 'denies-snapshots'],
 ]
 
 const home = new Home()

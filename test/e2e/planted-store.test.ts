@@ -36,6 +36,7 @@ const MISTAKES = [
   {store: 'log', name: 'truncate-no-fsync', does: 'acknowledges a truncation without an fsync'},
   {store: 'log', name: 'compact-deletes-first', does: 'deletes segments before it stores the new first index'},
   {store: 'log', name: 'truncate-keeps-later-segments', does: 'truncates one segment, and leaves the later ones'},
+  {store: 'log', name: 'truncate-deletes-oldest-first', does: 'deletes the segments of a truncation from the front'},
 ]
 /** One for each kind of fault: a power loss, a torn write, an error, and a kill. */
 const IN_CI = ['table-no-fsync', 'torn-tail-kept', 'fsync-error-ignored', 'vote-in-two-files']

@@ -2,7 +2,9 @@ import {existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, w
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {PROGRESS_FILE} from '../../src/contracts/crash-search.ts'
 import type {WorkItem} from '../../src/contracts/work.ts'
+import {writeProgress} from '../../src/crash/continuation/progress-file.ts'
 import {writeManifest} from '../../src/runner/batch/manifest.ts'
 import {mergeShards} from '../../src/runner/batch/merge.ts'
 import {assignShards, defaultJobs, longestFirst, parseShard} from '../../src/runner/batch/schedule.ts'
@@ -142,6 +144,17 @@ describe('merging shards', () => {
     expect(merged).toMatchObject({result: 'pass', exitCode: 0, open: []})
     expect(totalsLine(merged)).toContain('2 runs: 2 passed')
     expect(mergeShards(shards.slice(1), out)).toMatchObject({exitCode: 3, open: [{kind: 'state'}, {kind: 'run'}]})
+  })
+
+  it('refuses the shards of different programs', () => {
+    const shardOf = (index: number, digest: string) => {
+      const dir = searchShard(index, [`site ${index}`], [])
+      const progress = {identity: {'the contents of save.sh': digest}, runs: [], tasks: [], failures: []}
+      writeProgress(join(dir, 'runs', `${index}-crash-points`, PROGRESS_FILE), progress)
+      return dir
+    }
+    expect(() => mergeShards([shardOf(1, 'old'), shardOf(2, 'new')], out)).toThrow('save.sh')
+    expect(mergeShards([shardOf(1, 'new'), shardOf(2, 'new')], out).exitCode).toBe(0)
   })
 
   it('names a missing shard of a search', () => {

@@ -121,6 +121,9 @@ export const runFlags = {
     }),
     'power-loss': Flags.boolean({summary: 'simulate a power loss on every kill, which can discard unsynced data'}),
     'file-system': fileSystemFlag(),
+    'allow-data-loss': Flags.boolean({
+      summary: 'let a crash search pass whose check accepts the loss of all data, as that of a cache does',
+    }),
     promise: Flags.option({
       options: PROMISES,
       helpValue: 'NAME',

@@ -20,6 +20,8 @@ export class CheckResults {
   }
   /** `syncs` has the result without the syncs of each site. */
   readonly sensitivity: Sensitivity & {syncs: Map<string, ControlResult>} = {syncs: new Map()}
+  /** The control states have been checked, with or without a verdict. */
+  hasTriedControls = false
   /** The workloads that were left out of some checks, because they had failed. */
   readonly skippedWorkloads = new Set<string>()
   readonly #evidence: EvidencePolicy

@@ -6,6 +6,7 @@ import type {Probe} from '../diagnosis/hypothesis.ts'
 import {isChange} from '../model/disk-history.ts'
 import {digestOf} from '../model/image-digest.ts'
 import {type CheckOptions, type Outcome, type Scope, SearchTimeOver, type Subject, type Violation} from '../subject.ts'
+import {contentsOf} from '../trace/state-digest.ts'
 import {type CrashState, imageOf, isCleanStop, type Timeline} from '../trace/timeline.ts'
 
 /** The checks that all workers have begun, by the digest of the disk and the output. */
@@ -16,6 +17,8 @@ interface SharedOutcome {
   changesDisk: boolean
   /** Its recovery could get second crashes. */
   isFirstCrash: boolean
+  /** It follows an injected error, so its recovery is the last choice for them. */
+  followsError: boolean
 }
 
 export class Checker {
@@ -61,7 +64,12 @@ export class Checker {
     if (digest)
       this.#shared?.set(
         digest,
-        isPass.then(isPass => ({isPass, changesDisk, isFirstCrash: !state.timeline.origin})),
+        isPass.then(isPass => ({
+          isPass,
+          changesDisk,
+          isFirstCrash: !state.timeline.origin,
+          followsError: state.timeline.injected !== undefined,
+        })),
       )
     return outcome
   }
@@ -165,19 +173,12 @@ function ownDiskOf(state: CrashState, {skipped, writes, startsFirst, startsOnce,
   return JSON.stringify([node, digestOf(imageOf(state, node)), timeline.responsesBy(atMs), others, skipped, startsOnce])
 }
 
-/** Undefined: a check depends on more than the disk and the output. */
-export function contentsOf(state: CrashState): string | undefined {
-  const printed = state.timeline.printedBy?.(state.atMs)
-  if (!printed || state.mappedWrites) return undefined
-  const hash = createHash('sha1').update(printed)
-  for (const node of state.cuts.keys()) hash.update(digestOf(imageOf(state, node)))
-  return hash.digest('base64')
-}
-
 /** What a kill has left unsynced can still be lost in the recovery, so its second crashes are its own. */
-function passesLike(state: CrashState, {isPass, changesDisk, isFirstCrash}: SharedOutcome): boolean {
+function passesLike(state: CrashState, {isPass, changesDisk, isFirstCrash, followsError}: SharedOutcome): boolean {
   const {timeline, cuts, losses} = state
-  const hasUnsynced = ([node, cut]: [number, number]): boolean => timeline.disk(node).unsyncedAt(cut).length > 0
+  const hasUnsynced = ([node, cut]: [number, number]): boolean =>
+    timeline.disk(node).unsyncedAt(cut).length > 0 || timeline.disk(node).failedWritesAt(cut).length > 0
   if (!isPass || !changesDisk || timeline.origin) return isPass
+  if (followsError && !timeline.injected) return false
   return isFirstCrash && (losses.size > 0 || ![...cuts].some(hasUnsynced))
 }

@@ -16,7 +16,6 @@ export class Coverage {
   readonly #sites = new Map<string, {site: Site; faults: Map<CrashFault, SiteResult[]>}>()
   readonly #traced = new Map<string, Site>()
   readonly #inRequiredTraces = new Set<string>()
-  readonly #failing = new Set<string>()
 
   /** Takes the steps of a trace, whether or not they are planned. */
   addTraced(steps: readonly Step[], isRequired: boolean): void {
@@ -29,11 +28,6 @@ export class Coverage {
   /** The names of the sites of all traces. */
   get traced(): string[] {
     return [...this.#traced.keys()]
-  }
-
-  /** Those at which a state has failed, or which have caused a failure. */
-  get failing(): string[] {
-    return [...this.#failing]
   }
 
   /** The sites of required traces that have no fault. */
@@ -51,13 +45,11 @@ export class Coverage {
 
   add(cell: Cell, result: SiteResult): void {
     const results = this.#resultsOf(cell)
-    if (result === 'fail') this.#failing.add(siteName(cell.site))
     if (result === 'fail' || !results.includes(result)) results.push(result)
   }
 
   /** Marks the site of a bug's cause, unless it belongs to another shard. */
   blame(cell: Cell): void {
-    this.#failing.add(siteName(cell.site))
     if (this.#sites.has(siteName(cell.site))) this.add(cell, 'fail')
   }
 

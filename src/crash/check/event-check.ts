@@ -96,6 +96,7 @@ export class EventCheck {
     this.#search.traces.add(timeline)
     if (event.isReached) result.confirmedBy ??= event.detail
     result.isUnreachable = event.isUnreachable
+    if (event.isDeclaredAbsent) return {result: 'not applicable', detail: event.detail}
     this.#addCrashes(timeline, event, event.isReached ? key : undefined)
     return event.isReached ? {result: 'pass'} : {result: 'open', reason: 'not reached', detail: event.detail}
   }

@@ -5,6 +5,7 @@ import {investigate} from '../diagnosis/investigation.ts'
 import {describeState} from '../finding/describe.ts'
 import type {Finding, Suspect} from '../finding/finding.ts'
 import {asKill, keeping, lostSteps} from '../model/crash-state.ts'
+import {interruptsHandlingOfFsync} from '../plan/inherited-damage.ts'
 import {type Crash, type Purpose, stateOf, type Task, type TaskGroup} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Outcome, Scope, Subject} from '../subject.ts'
@@ -17,9 +18,13 @@ import {checkReusing} from './reusing-check.ts'
 /** A kill between an operation and its record makes one trace inexact, but hardly so many in a row. */
 const RECOVERIES_MAX = 6
 
+/** Checks a state again for this item of the ledger, in a new process. */
+export type Repetition = (key: string) => Promise<Ending>
+
 /** Plans the second crashes of recoveries. */
 export interface Recoveries {
-  wants(recovery: Timeline, isRequired: boolean): 'required' | 'optional' | undefined
+  /** With `repeat`, the recovery was in a reused process, and its second crashes may be planned later. */
+  wants(recovery: Timeline, isRequired: boolean, repeat?: Repetition): 'required' | 'optional' | undefined
   add(recovery: Timeline, isRequired: boolean): Promise<void>
 }
 
@@ -113,12 +118,14 @@ export class FullCheck {
    * Says whether a crash passes and needs no further work. Otherwise it leaves no suspect and no second crash behind,
    * because its timeline comes from a reused process, and the caller makes that again in a new one.
    */
-  async passesPlainly(crash: Crash, purpose: Purpose): Promise<boolean> {
+  async passesPlainly(crash: Crash, purpose: Purpose, repeatRun: Repetition): Promise<boolean> {
     const state = this.#stateOf(crash, purpose.group)
     const scope = this.#scopeOf(crash, state, purpose)
+    const repeat = this.#repetitionOf(state, scope, repeatRun)
     let hasSecondCrashes = false
     const wantsTrace = (recovery: Timeline): boolean => {
-      hasSecondCrashes ||= this.#secondCrashesOf(state, scope, recovery, purpose.key !== undefined) !== undefined
+      hasSecondCrashes ||=
+        this.#secondCrashesOf(state, scope, recovery, purpose.key !== undefined, repeat) !== undefined
       return false
     }
     const {result} = await this.#checker.check(state, {...scope, wantsTrace, reusesProcess: true})
@@ -131,10 +138,20 @@ export class FullCheck {
     scope: Scope,
     recovery: Timeline,
     isRequired: boolean,
+    repeat: Repetition | undefined,
   ): ReturnType<Recoveries['wants']> {
     const {origin, event} = state.timeline
     const isFirstCrash = !origin && !event && !scope.writes && this.#search.severity.isPossible(state)
-    return isFirstCrash ? this.#recoveries.wants(recovery, isRequired) : undefined
+    return isFirstCrash && !interruptsHandlingOfFsync(state)
+      ? this.#recoveries.wants(recovery, isRequired, repeat)
+      : undefined
+  }
+
+  #repetitionOf(state: CrashState, scope: Scope, repeat: Repetition): Repetition {
+    return key => {
+      this.#checker.forget(state, scope)
+      return repeat(key)
+    }
   }
 
   #stateOf(crash: Crash, group: Partial<TaskGroup> = {}): CrashState {
@@ -153,11 +170,18 @@ export class FullCheck {
 
   /** Also plans second crashes, during this recovery. */
   async #check(state: CrashState, scope: Scope, purpose: Purpose): Promise<Outcome> {
-    const {findings, results, ledger} = this.#search
+    const {findings, results, ledger, shared} = this.#search
     const isRequired = purpose.key !== undefined
+    const isReused = purpose.reusesProcess && this.#subject.stopReusedProcesses && shared.reuse.isTrusted
+    const inNewProcess: Repetition = async key => {
+      const ending = await this.check({kill: state}, {group: purpose.group, key})
+      if (ending.result === 'fail') shared.reuse.distrust('it passed a state that a new one failed')
+      return ending
+    }
+    const repeat = isReused ? this.#repetitionOf(state, scope, inNewProcess) : undefined
     let wanted: ReturnType<Recoveries['wants']>
     const wantsTrace = (recovery: Timeline): boolean => {
-      wanted = this.#secondCrashesOf(state, scope, recovery, isRequired)
+      wanted = this.#secondCrashesOf(state, scope, recovery, isRequired, repeat)
       return wanted !== undefined
     }
     const options = {...scope, wantsTrace, reusesProcess: purpose.reusesProcess}

@@ -1,16 +1,16 @@
 // Tries the faults that need a new run, and checks the disk after each, however that run has ended.
 import type {Ending} from '../../contracts/work.ts'
 import {investigateReplay} from '../diagnosis/investigation.ts'
-import {crashesAfter} from '../plan/injections.ts'
+import {crashesAfterKills} from '../plan/injections.ts'
 import type {Crash, Purpose, TaskGroup} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Subject} from '../subject.ts'
 import {siteName} from '../trace/sites.ts'
-import {type Injection, killAt} from '../trace/timeline.ts'
+import {type Injection, killAt, type Timeline} from '../trace/timeline.ts'
 
 interface Checks {
   check(crash: Crash, purpose: Purpose): Promise<Ending>
-  passesPlainly(crash: Crash, purpose: Purpose): Promise<boolean>
+  passesPlainly(crash: Crash, purpose: Purpose, repeatRun: (key: string) => Promise<Ending>): Promise<boolean>
 }
 
 type OfGroup = Purpose & {group: TaskGroup}
@@ -50,22 +50,18 @@ export class Injector {
     if (!canReuse || !purpose.reusesProcess || injection.fault !== 'error') return false
     const replay = await this.#subject.replay(injection, {reusesProcess: true})
     if ('missed' in replay || replay.failed || replay.whyUndecided !== undefined) return false
-    const crashes = crashesAfter(replay.timeline, injection, search.options)
-    for (const crash of crashes) if (search.isOver || !(await this.#checks.passesPlainly(crash, purpose))) return false
+    const repeatRun = (key: string): Promise<Ending> => this.#runInNewProcess(injection, {...purpose, key})
+    const crashes = this.#crashesOf(replay.timeline, purpose)
+    for (const crash of crashes)
+      if (!this.#hasTime || !(await this.#checks.passesPlainly(crash, purpose, repeatRun))) return false
     return crashes.length > 0
   }
 
-  /** Tries a fault from the first start, and then from a saved state, because a bug may need the restart. */
   async #runInNewProcess(injection: Injection, purpose: OfGroup): Promise<Ending> {
     const {group, key} = purpose
-    let ending = await this.#runOnce(injection, purpose)
-    for (let tried = 1; key !== undefined && tried < ATTEMPTS && isMiss(ending) && this.#hasTime; tried++)
-      ending = await this.#runOnce(injection, purpose)
-    const restarted = fromSavedState(injection)
-    if (restarted && (ending.result === 'pass' || isMiss(ending)) && this.#hasTime) {
-      const again = await this.#runOnce(restarted, purpose)
-      if (!isMiss(again)) ending = again
-    }
+    const ending = await (injection.needsOneRun
+      ? this.#runUntilReached(waysToReach(injection), purpose)
+      : this.#runFromBothStarts(injection, purpose))
     if (key === undefined && ending.result === 'open' && ending.reason === 'no verdict')
       this.#search.ledger.note(
         `unknown error ${siteName(group.site)}`,
@@ -73,6 +69,35 @@ export class Injector {
         ending,
       )
     return ending
+  }
+
+  /** Tries a fault from the first start, and then from a saved state, because a bug may need the restart. */
+  async #runFromBothStarts(injection: Injection, purpose: OfGroup): Promise<Ending> {
+    const attempts = Array.from({length: purpose.key === undefined ? 1 : ATTEMPTS}, () => injection)
+    const ending = await this.#runUntilReached(attempts, purpose)
+    const restarted = fromSavedState(injection)
+    if (!restarted || !(ending.result === 'pass' || isMiss(ending)) || !this.#hasTime) return ending
+    const again = await this.#runOnce(restarted, purpose)
+    return isMiss(again) ? ending : again
+  }
+
+  async #runUntilReached([first, ...others]: readonly Injection[], purpose: OfGroup): Promise<Ending> {
+    let ending = await this.#runOnce(first, purpose)
+    for (const injection of others) {
+      if (!isMiss(ending)) break
+      ending = this.#hasTime ? await this.#runOnce(injection, purpose) : ending
+    }
+    return ending
+  }
+
+  /** Returns no crash if the trace does not show the fault. */
+  #crashesOf(run: Timeline, {key}: Purpose): Crash[] {
+    const {plan, options, traces} = this.#search
+    if (run.injected?.fault === 'all-nodes') return crashesAfterKills(run, options)
+    if (!run.failedStep) return []
+    const {groups, extent} = plan.work.tasksAfterError(run)
+    if (key !== undefined) traces.addExtent(extent)
+    return groups.flatMap(({required}) => required.map(task => task.action())).filter(action => 'kill' in action)
   }
 
   get #hasTime(): boolean {
@@ -90,7 +115,7 @@ export class Injector {
     const {timeline, failed, whyInexact, whyUndecided} = replay
     const endings: Ending[] = []
     if (failed) {
-      const finding = await investigateReplay({timeline, failed}, injection, this.#subject, search)
+      const finding = await investigateReplay({timeline, failed}, timeline.injected ?? injection, this.#subject, search)
       search.addFinding(finding)
       search.knownBugs.addDuplicate(group)
       search.results.add(group, 'fail')
@@ -105,8 +130,8 @@ export class Injector {
       endings.push({result: 'open', reason: 'no verdict', detail: whyUndecided})
       search.results.add(group, 'unknown')
     }
-    for (const crash of crashesAfter(timeline, injection, search.options))
-      endings.push(search.isOver ? {result: 'open', reason: 'out of time'} : await this.#checks.check(crash, purpose))
+    for (const crash of this.#crashesOf(timeline, purpose))
+      endings.push(this.#hasTime ? await this.#checks.check(crash, purpose) : {result: 'open', reason: 'out of time'})
     // A failure is reported as a finding in any case, and its diagnosis may close the item.
     const [ending] = [
       ...endings.filter(one => one.result === 'open'),
@@ -125,4 +150,10 @@ function fromSavedState(injection: Injection): Injection | undefined {
   const {source, node, step} = injection
   const atMs = source.savedAtMs.findLast(ms => ms <= step.operation.endedMs)
   return atMs === undefined ? undefined : {...injection, from: killAt(source, node, atMs)}
+}
+
+/** The shortest run comes first. Which node reaches a site, and how often, differs between runs. */
+function waysToReach(injection: Injection): Injection[] {
+  const anywhere = {...injection, rule: {...injection.rule, skip: 0}, isOnAnyNode: true} as const
+  return [fromSavedState(injection) ?? injection, fromSavedState(anywhere) ?? anywhere, anywhere]
 }

@@ -8,6 +8,7 @@ const TIMEOUTS_MAX = 2
 
 export class ProcessReuse {
   readonly #counts = new Map<string, {done: number; nextSample: number}>()
+  readonly #killedSites = new Set<string>()
   readonly #listeners: Array<() => void> = []
   #timeouts = 0
   #whyDistrusted: string | undefined
@@ -28,6 +29,13 @@ export class ProcessReuse {
     if (++count.done < count.nextSample) return false
     count.nextSample = Math.min(SAMPLE.factor * count.done, count.done + SAMPLE.distanceMax)
     return true
+  }
+
+  /** Says whether this is the first pass after a kill at its site, which a new process must repeat too. */
+  isFirstKillAt(site: string): boolean {
+    const isFirst = !this.#killedSites.has(site)
+    this.#killedSites.add(site)
+    return isFirst
   }
 
   /** The listener must have every pass repeated that may come from a reused process. */

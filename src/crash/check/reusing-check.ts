@@ -24,7 +24,7 @@ export async function checkReusing(
     return false
   }
   const reused = await subject.check(state, {...options, wantsTrace: options.wantsTrace && wantsTrace})
-  if (reused.result === 'pass' && !isTraceWanted && reuse.isTrusted && !reuse.isSample(kindOf(state))) return reused
+  if (reused.result === 'pass' && !isTraceWanted && reuse.isTrusted && !isSample(reuse, state)) return reused
 
   let outcome = await inNewProcess()
   if (reused.result === 'pass' && outcome.result !== 'pass') {
@@ -39,6 +39,12 @@ export async function checkReusing(
   } else if (isTimeout(reused)) reuse.noteTimeout()
   else reuse.distrust('it failed a state that a new one passed')
   return outcome
+}
+
+function isSample(reuse: ProcessReuse, state: CrashState): boolean {
+  const {timeline, step, losses} = state
+  const isPlainKill = step && losses.size === 0 && !timeline.origin && !timeline.injected
+  return (isPlainKill && reuse.isFirstKillAt(step.site)) || reuse.isSample(kindOf(state))
 }
 
 /** A recovery takes another path after each of these, so each has samples of its own. */

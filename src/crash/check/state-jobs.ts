@@ -1,6 +1,7 @@
 // Enters the plan of a timeline in the ledger, and makes jobs of it for the screen and the full check.
 
 import type {Ending} from '../../contracts/work.ts'
+import {isWriteOrSync} from '../plan/injections.ts'
 import {shapeOf} from '../plan/shape.ts'
 import {coversSite, type Task, type TaskGroup} from '../plan/task.ts'
 import {TimelinePlans} from '../plan/timeline-plans.ts'
@@ -11,7 +12,8 @@ import type {Screen} from '../screen/screen.ts'
 import type {SearchState} from '../search-state.ts'
 import {siteName} from '../trace/sites.ts'
 import {firstCrashOf, MAIN_SCRIPT, type Timeline} from '../trace/timeline.ts'
-import type {FullCheck} from './full-check.ts'
+import type {FullCheck, Repetition} from './full-check.ts'
+import {rankOf, type SecondCrashes} from './second-crashes.ts'
 
 /** So many recoveries may wait for optional second crashes. Each keeps its timeline in memory. */
 const RECOVERIES_MAX = 16
@@ -22,8 +24,8 @@ export class StateJobs {
   readonly #jobs: Jobs
   readonly #full: FullCheck
   readonly #screen: Screen | undefined
-  /** The ledger has every required second crash of the recoveries with these shapes. Most recoveries repeat one. */
-  readonly #plannedShapes = new Set<string>()
+  /** For each shape, the rank from which a recovery adds no required second crash. Most recoveries repeat a shape. */
+  readonly #plannedShapes = new Map<string, string>()
 
   constructor(search: SearchState, jobs: Jobs, full: FullCheck, screen?: Screen) {
     this.#plans = new TimelinePlans(search.plan.work, search.options)
@@ -34,18 +36,9 @@ export class StateJobs {
   }
 
   /** Which second crashes does this recovery add? `isRequired` says whether its first crash is required. */
-  wants(recovery: Timeline, isRequired: boolean): 'required' | 'optional' | undefined {
-    const {ledger} = this.#search
-    const {secondCrashes} = this.#search.shared
-    const isNew = ({required}: TaskGroup): boolean =>
-      required.some(({key}) => secondCrashes?.wouldTake(key, recovery) ?? !ledger.has(key))
-    if (!isRequired && !this.#canKeepRecovery) return undefined
-    if (isRequired) {
-      const shape = shapeOf(recovery, this.#search.options.fileSystem)
-      if (!this.#plannedShapes.has(shape) && this.#plans.of(recovery).groups.some(isNew)) return 'required'
-      // With `secondCrashes`, a later recovery of the same shape can still take them over.
-      if (!secondCrashes) this.#plannedShapes.add(shape)
-    }
+  wants(recovery: Timeline, isRequired: boolean, repeat?: Repetition): 'required' | 'optional' | undefined {
+    if (isRequired && this.#addsRequiredWork(recovery) && !(repeat && this.#postpones(recovery, repeat)))
+      return 'required'
     return this.#canKeepRecovery && this.#plans.hasNewContexts(recovery) ? 'optional' : undefined
   }
 
@@ -72,13 +65,53 @@ export class StateJobs {
     }
   }
 
+  #addsRequiredWork(recovery: Timeline): boolean {
+    const {ledger, options, shared} = this.#search
+    // The restart after a clean stop belongs to every shard, and a regression test treats it differently.
+    const shape = `${shapeOf(recovery, options.fileSystem)} ${firstCrashOf({timeline: recovery}) === undefined}`
+    const rank = shared.secondCrashes ? rankOf(recovery) : ''
+    const plannedFrom = this.#plannedShapes.get(shape)
+    if (plannedFrom !== undefined && rank >= plannedFrom) return false
+    const {groups, extent} = this.#plans.of(recovery)
+    const isNew = (group: TaskGroup): boolean =>
+      group.required.some(({key}) => this.#chooserFor(group)?.wouldTake(key, recovery) ?? !ledger.has(key))
+    if (groups.some(isNew)) return true
+    // These tasks depend on more than the shape: on the output, or on the first crash of a regression test.
+    const hasOwnTasks = extent === 'every state' || groups.some(({isEssential}) => isEssential)
+    if (!hasOwnTasks) this.#plannedShapes.set(shape, rank)
+    return false
+  }
+
+  /** Reserves the second crashes of a recovery in a reused process. Returns false if they are needed at once. */
+  #postpones(recovery: Timeline, repeat: Repetition): boolean {
+    const {ledger, shared} = this.#search
+    const {secondCrashes} = shared
+    const {groups} = this.#plans.of(recovery)
+    if (!secondCrashes || secondCrashes.mayRepeat || groups.some(({isEssential}) => isEssential)) return false
+    const keys = groups.flatMap(({required}) => required.map(({key}) => key))
+    const reservation = secondCrashes.reserve(keys, recovery)
+    if (!reservation) return true
+    const {key, isNeeded} = reservation
+    const run = async (): Promise<Ending> =>
+      isNeeded() ? repeat(key) : {result: 'not applicable', detail: 'an earlier crash has the same recovery'}
+    ledger.require(key, {kind: 'state', name: 'a recovery that gets second crashes'})
+    const isReady = (): boolean => secondCrashes.mayRepeat
+    this.#jobs.add({priority: 'later', activity: 'check', categories: ['recovery'], jobs: [{key, run}], isReady})
+    return true
+  }
+
+  /** Absent for a first crash, and for a second one that goes to the first recovery that is traced. */
+  #chooserFor({timeline, isEssential}: TaskGroup): SecondCrashes | undefined {
+    return timeline.origin && !isEssential ? this.#search.shared.secondCrashes : undefined
+  }
+
   /** Another recovery can wait for optional second crashes. */
   get #canKeepRecovery(): boolean {
     return this.#search.plan.work.optional === 'all' && this.#jobs.recoveries < RECOVERIES_MAX
   }
 
   #enterInLedger(timeline: Timeline): void {
-    const {ledger, results, traces, timeLeft, shared} = this.#search
+    const {ledger, results, traces, timeLeft} = this.#search
     const {groups, ofOthers, extent} = this.#plans.of(timeline)
     for (const group of ofOthers)
       for (const {key} of group.required) ledger.note(key, itemOf(group), {result: 'open', reason: 'other shard'})
@@ -86,18 +119,15 @@ export class StateJobs {
       for (const [nth, {key}] of group.required.entries())
         ledger.require(key, {...itemOf(group), isEssential: (nth === 0 && group.isEssential) || undefined})
     results.coverage.expect(groups)
+    traces.addExtent(extent)
+    for (const group of groups) for (const {key} of group.required) this.#chooserFor(group)?.offer(key, timeline)
     const keys = groups.flatMap(({required}) => required.map(({key}) => key))
-    if (timeline.origin) {
-      for (const key of keys) shared.secondCrashes?.offer(key, timeline)
-    } else {
-      traces.addExtent(extent)
-      timeLeft.addScript(timeline.script, keys)
-    }
+    if (!timeline.origin) timeLeft.addScript(timeline.script, keys)
   }
 
   /** A state goes to the cluster if the lone node has no evidence about it. */
   #addRequired(group: TaskGroup, screen: Screen | undefined): void {
-    const {ledger, budget, options, plan, timeLeft, shared} = this.#search
+    const {ledger, budget, options, plan, timeLeft} = this.#search
     const timings = screen ? budget.screens : budget.states
     const jobOf = (task: Task): Job => ({
       key: task.key,
@@ -114,7 +144,7 @@ export class StateJobs {
     }
     const tasks = group.required.filter(({key}) => ledger.has(key))
     for (const {key} of tasks) timeLeft.addTask(key, timings)
-    const second = group.timeline.origin && shared.secondCrashes
+    const second = this.#chooserFor(group)
     function* jobsOf(priority: Priority): Generator<Job> {
       for (const task of tasks)
         if (priorityOf(task) === priority && (second?.belongsTo(task.key, group.timeline) ?? true)) yield jobOf(task)
@@ -206,11 +236,11 @@ export class StateJobs {
 }
 
 /**
- * A server needs no error for a pass, and no power loss if it does not fsync its metadata. But those at one operation
- * of each site precede all that is repeated.
+ * A server needs errors only at its writes and syncs, and no power loss if it does not fsync its metadata. But those at
+ * one operation of each other site precede all that is repeated.
  */
-function isUntriedFault({kind, required, timeline: {origin, script}}: TaskGroup): boolean {
-  const isOfWholeSite = kind === 'error' || kind === 'everything lost'
+function isUntriedFault({kind, site, required, timeline: {origin, script}}: TaskGroup): boolean {
+  const isOfWholeSite = (kind === 'error' && !isWriteOrSync(site)) || kind === 'everything lost'
   return isOfWholeSite && required.length === 0 && !origin && script === MAIN_SCRIPT
 }
 

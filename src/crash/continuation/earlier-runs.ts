@@ -31,7 +31,7 @@ export function earlierProgress(identity: Identity, wanted?: Continuation): {pro
   throw new ChronikError('CHRONIK_CANNOT_CONTINUE', EXIT.usage, message)
 }
 
-function differencesOf(then: Identity, now: Identity): string[] {
+export function differencesOf(then: Identity, now: Identity): string[] {
   return Object.keys({...now, ...then})
     .filter(part => then[part] !== now[part])
     .map(part => `${part} (was ${then[part] ?? 'absent'}, is ${now[part] ?? 'absent'})`)

@@ -69,7 +69,7 @@ export function readProgress(path: string): Progress | undefined {
     const stored: unknown = JSON.parse(text)
     return z.object({schema: z.int()}).parse(stored).schema === SCHEMA ? schema.parse(stored) : undefined
   } catch (cause) {
-    const message = `Cannot continue: ${path} is damaged. Delete it, or omit --continue.`
+    const message = `${path} is damaged, so that search can be neither continued nor merged.`
     throw new ChronikError('CHRONIK_PROGRESS_DAMAGED', EXIT.usage, message, {cause})
   }
 }

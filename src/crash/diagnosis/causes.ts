@@ -47,7 +47,8 @@ export const CAUSES = {
   },
   'fsync-error-ignored': {
     text: 'the program continues after a failed fsync of FILE',
-    advice: 'Linux discards the pages, and the next fsync succeeds: fail the request, and exit or rewrite the data',
+    advice:
+      'fail the request, and truncate or rewrite its data; Linux never writes those pages, but still reads them from its cache, even after a restart of the program',
   },
   'error-ignored': {
     text: 'the program does not handle a failed or short operation on FILE',
@@ -86,7 +87,8 @@ export function keyOf({cause, file}: Pick<Culprit, 'cause' | 'file'>): string {
 
 export function describeCause({cause, file}: Pick<Culprit, 'cause' | 'file'>): string {
   const directory = file === 'data' || file === '.' ? 'the data directory' : `the directory ${file}`
-  return CAUSES[cause].text.replace('FILE', () => (cause === 'directory-not-synced' ? directory : file))
+  const isOfDirectory = cause === 'directory-not-synced' || (cause === 'fsync-error-ignored' && file === 'data')
+  return CAUSES[cause].text.replace('FILE', () => (isOfDirectory ? directory : file))
 }
 
 /** The next operations on the same file. */

@@ -1,7 +1,7 @@
 // Reduces a failure to the one operation that causes it, and tests that explanation before anybody sees it.
 import {asKill} from '../model/crash-state.ts'
 import {type Failure, SearchTimeOver} from '../subject.ts'
-import {explainError, injectedStep} from './error.ts'
+import {explainByCachedPages, explainError, injectedStep} from './error.ts'
 import type {Experiments, Hypothesis, Probe} from './hypothesis.ts'
 import {explainKill} from './kill.ts'
 import {explainPowerLoss} from './power-loss.ts'
@@ -46,7 +46,8 @@ async function explain(failure: Failure, experiments: Experiments): Promise<Hypo
   const injected = injectedStep(failure.state)
   if (injected) return explainError(failure, injected, experiments)
   const [ofKill] = (await experiments.probe(asKill(failure.state))).failures
-  return ofKill ? explainKill(ofKill, experiments) : explainPowerLoss(failure, experiments)
+  if (ofKill) return explainKill(ofKill, experiments)
+  return (await explainByCachedPages(failure, experiments.probe)) ?? explainPowerLoss(failure, experiments)
 }
 
 async function confirm(

@@ -6,15 +6,14 @@ import type {Failure} from '../subject.ts'
 import {isSync} from '../trace/sites.ts'
 import {type CrashState, cutOf, endOf, killBefore} from '../trace/timeline.ts'
 import {culprit} from './causes.ts'
-import {type Experiments, fails, type Hypothesis} from './hypothesis.ts'
+import {type Experiments, fails, type Hypothesis, type Probe} from './hypothesis.ts'
 import {explainKill} from './kill.ts'
 import {explainPowerLoss} from './power-loss.ts'
 
 /** The operation that failed or was shortened before this crash. */
 export function injectedStep(state: CrashState): Step | undefined {
-  const {timeline} = state
-  const node = timeline.injected?.node
-  return node === undefined ? node : timeline.ownSteps(node, cutOf(state, node)).find(step => step.operation.isInjected)
+  const failed = state.timeline.failedStep
+  return failed && failed.step.index < cutOf(state, failed.node) ? failed.step : undefined
 }
 
 export async function explainError(
@@ -43,23 +42,66 @@ export async function explainError(
   const hasContinued =
     hasAcknowledged || timeline.ownSteps(node, cutOf(state, node)).some(one => one.index > step.index && isChange(one))
   const [ofKill] = (await probe(asKill(state))).failures
-  if (!ofKill && isSync(step.operation) && state.variant) {
-    // The same pages can be lost without an error, in a power loss before the fsync.
-    const plain = withPowerLoss(before, {loses: 'zeroed', fileSystem: state.variant.fileSystem}, [node])
-    const ofFile = plain && keeping(plain, lost => lost.step.inode !== step.inode)
-    const [ofLoss] = ofFile ? (await probe(ofFile)).failures : []
-    if (ofLoss && (!hasContinued || ofLoss.violation.harm === failure.violation.harm))
-      return explainPowerLoss(ofLoss, experiments)
-    return {
-      culprit: culprit(hasContinued ? 'fsync-error-ignored' : 'incomplete-write', step),
-      state,
-      control: asKill(state),
-    }
-  }
+  if (!ofKill && isSync(step.operation)) return explainFailedSync(failure, step, hasContinued, experiments)
   if (!ofKill) return state.losses.get(node)?.size ? explainPowerLoss(failure, experiments) : undefined
   if (!hasContinued && !step.operation.error)
     return {culprit: culprit('incomplete-write', step), state, control: before}
   // Harm that is over by the end of the run comes from the moment of the kill.
   if (!(await fails(probe, endOf(timeline, node)))) return explainKill(ofKill, experiments)
   return {culprit: culprit('error-ignored', step), state: ofKill.state, control: before}
+}
+
+/** A kill at the same moment must be harmless. */
+async function explainFailedSync(
+  failure: Failure,
+  sync: Step,
+  hasContinued: boolean,
+  experiments: Experiments,
+): Promise<Hypothesis | undefined> {
+  const {probe} = experiments
+  const {timeline, node, variant} = failure.state
+  if (!variant) return undefined
+  const state = withFailedPagesLost(failure.state)
+  if (!state || !(await fails(probe, state))) {
+    const ofLoss = await explainPowerLoss(failure, experiments)
+    const wouldHaveBeenSynced =
+      (ofLoss?.culprit.cause === 'directory-not-synced' || ofLoss?.culprit.cause === 'not-synced') &&
+      isCoveredBy(sync, ofLoss.culprit.step)
+    // Other states still lose the same operation without an error, so it is not named as lost.
+    return wouldHaveBeenSynced && hasContinued
+      ? {culprit: culprit('fsync-error-ignored', sync), state: ofLoss.state, control: ofLoss.control}
+      : ofLoss
+  }
+  // The same pages can be lost without an error, in a power loss before the fsync.
+  const before = killBefore(timeline, {node, step: sync})
+  const plain = withPowerLoss(before, {loses: 'zeroed', fileSystem: variant.fileSystem}, [node])
+  const ofFile = plain && keeping(plain, lost => lost.step.inode !== sync.inode)
+  const [ofLoss] = ofFile ? (await probe(ofFile)).failures : []
+  if (ofLoss && (!hasContinued || ofLoss.violation.harm === failure.violation.harm))
+    return explainPowerLoss(ofLoss, experiments)
+  const cause = hasContinued ? 'fsync-error-ignored' : 'incomplete-write'
+  return {culprit: culprit(cause, sync), state, control: asKill(state)}
+}
+
+/**
+ * The program has ended after a failed fsync, and its recovery has relied on the pages that were still in the cache.
+ * A kill at the same moment must be harmless. Undefined: those pages are not the cause.
+ */
+export async function explainByCachedPages({state}: Failure, probe: Probe): Promise<Hypothesis | undefined> {
+  const sync = state.timeline.origin?.timeline.failedStep?.step
+  const withoutPages = sync && withFailedPagesLost(state)
+  if (!sync || !withoutPages || !(await fails(probe, withoutPages))) return undefined
+  return {culprit: culprit('fsync-error-ignored', sync), state: withoutPages, control: asKill(state)}
+}
+
+/** The same crash, which loses only the pages of a failed fsync. Undefined: there are none. */
+function withFailedPagesLost(state: CrashState): CrashState | undefined {
+  const {timeline, node, variant} = state
+  if (!variant || timeline.disk(node).failedWritesAt(cutOf(state, node)).length === 0) return undefined
+  return withPowerLoss(state, {loses: 'nothing', fileSystem: variant.fileSystem}, [node])
+}
+
+function isCoveredBy(sync: Step, change: Step): boolean {
+  const isOfSameFile = change.inode === sync.inode || change.entries.some(({directory}) => directory === sync.inode)
+  return change.index < sync.index && isOfSameFile
 }

@@ -6,6 +6,7 @@ import type {CrashState} from '../trace/timeline.ts'
 import {isBeforeFirstAcknowledgement} from './signature.ts'
 
 const START_AGAIN = 'let the next start repeat a creation that did not finish'
+const FAIL_REQUEST = 'fail the request, because the new names in that directory are not durable'
 const OVERWRITE =
   'do not overwrite the only copy: write the data to a log or a second copy first, with a checksum, and fsync that'
 
@@ -14,6 +15,7 @@ export function explanationOf(state: CrashState, culprit: Culprit): {cause: stri
   const usual = {cause: describeCause(culprit), advice: CAUSES[cause].advice}
   const isNewStore = isBeforeFirstAcknowledgement(state) && !state.timeline.origin
   const ofCreation = `${CAUSES['created-in-place'].advice}${isNewStore ? `; or ${START_AGAIN}` : ''}`
+  if (cause === 'fsync-error-ignored' && step.operation.isDirectory) return {...usual, advice: FAIL_REQUEST}
   if (cause === 'created-in-place') return {...usual, advice: ofCreation}
   if (cause === 'not-atomic' && isNewStore)
     return {...usual, advice: `create the store under a temporary name and rename it, or ${START_AGAIN}`}

@@ -28,6 +28,9 @@ export function describeState(state: CrashState, culprit?: Culprit): string {
     const {call, file} = siteOf(step.operation)
     return `${call} of ${file}, during ${of.phaseOf(step)}`
   }
+  const earlier = timeline.origin?.timeline.injected
+  if (earlier && !injected && culprit?.step.operation.isInjected)
+    return `error in ${at(earlier.step, earlier.source)}, then a restart and a ${fault}`
   const describe = (): string => {
     if (injected?.fault === 'error' && (!culprit || culprit.step.operation.isInjected))
       return `error in ${at(injected.step, injected.source)}, then a ${fault}`
@@ -88,7 +91,7 @@ export function traceLines(state: CrashState, guilty: Step | undefined, distance
 export function describeLosses(state: CrashState): string[] {
   const {timeline, losses, node} = state
   const disk = timeline.disk(node)
-  const failed = disk.steps.filter(step => step.failedAt < cutOf(state, node) && losses.has(node))
+  const failed = losses.has(node) ? disk.failedWritesAt(cutOf(state, node)) : []
   const lost = [...(losses.get(node) ?? [])].map(([step, remainder]) => describeLoss(step, remainder))
   const others = [...losses.keys()].filter(other => other !== node)
   return [

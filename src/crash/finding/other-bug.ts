@@ -4,6 +4,7 @@ import type {Culprit} from '../diagnosis/causes.ts'
 import type {Diagnosis} from '../diagnosis/diagnose.ts'
 import {filesOf, matchesSite, siteOf} from '../trace/sites.ts'
 import {faultOf} from '../trace/timeline.ts'
+import type {Violation} from '../violation.ts'
 
 /** Causes that one fix removes, if they concern the same file. */
 export const SAME_BUG: ReadonlyArray<ReadonlyArray<Culprit['cause']>> = [
@@ -11,7 +12,12 @@ export const SAME_BUG: ReadonlyArray<ReadonlyArray<Culprit['cause']>> = [
   ['acknowledged-before-write', 'not-synced'],
 ]
 
-/** True only if a diagnosis has shown another cause, at an operation where the original program may have had it too. */
+/** `not-synced log: loss`. It is equal for diagnoses of one bug in two versions of a program. */
+export function nameOfBug({cause, file}: Culprit, {harm}: Violation): string {
+  return `${SAME_BUG.find(causes => causes.includes(cause))?.[0] ?? cause} ${file}: ${harm}`
+}
+
+/** True only if a diagnosis has shown another bug, which the original program was seen to have too. */
 export function isOtherBug(
   {culprit, violation, state}: Pick<Diagnosis, 'culprit' | 'violation' | 'state'>,
   selector: CrashSelector,
@@ -26,7 +32,8 @@ export function isOtherBug(
   if (isSameCause && (isOnFile || isSameDirectory)) return false
   const isSameKindOfFault = (faultOf(state) === 'error') === (selector.fault === 'error')
   if (matchesSite(selector, siteOf(operation)) && violation.harm === harm && isSameKindOfFault) return false
-  // The lab of an earlier release does not list the operations, so any on its file may be new.
+  if (original?.bugs) return original.bugs.includes(nameOfBug(culprit, violation))
+  // The labs of earlier releases list only the operations of the original, or nothing.
   if (!original) return !isOnFile
   return (original.failing ?? original.sites).includes(site)
 }

@@ -8,10 +8,11 @@ import {some} from '../../base/lists.ts'
 import type {AcceptedList} from '../../contracts/accepted-findings.ts'
 import {CRASH_STATES_DIR, type KnownFinding, type OriginalProgram} from '../../contracts/crash-search.ts'
 import {describeCause} from '../diagnosis/causes.ts'
+import type {Finding} from './finding.ts'
 import type {Findings} from './findings.ts'
 import {removeFinding, writeFinding, writeLab} from './folder.ts'
 import {knownAs} from './known.ts'
-import {groupedByLine, type SameLine} from './same-line.ts'
+import {groupedByEntry, groupedByLine, type SameLine} from './same-line.ts'
 import type {Severity} from './severity.ts'
 import {type TitledJudgement, verdictOf} from './verdict.ts'
 
@@ -71,11 +72,11 @@ export class FindingReporter {
     return causes.length > 0 ? [`Only --file-system posix would fail because ${some([...new Set(causes)])}.`] : []
   }
 
-  /** A list of accepted findings has an entry for each file and harm, so then each is a finding of its own. */
   #reported(): SameLine[] {
     const all = this.#findings.all.filter(finding => !this.#severity.isNote(finding))
-    if (this.#options.accepted) return all.map(finding => [finding])
-    return groupedByLine(all, finding => [this.#severity.whyWarning(finding), finding.isUnconfirmed])
+    const {accepted} = this.#options
+    const resultOf = (finding: Finding): unknown => [this.#severity.whyWarning(finding), finding.isUnconfirmed]
+    return accepted ? groupedByEntry(all, accepted, resultOf) : groupedByLine(all, resultOf)
   }
 
   #knownAs(findings: SameLine): KnownFinding | undefined {

@@ -1,7 +1,10 @@
 // Groups the findings that have the same cause at the same source line, because one change fixes them all.
+import type {AcceptedList} from '../../contracts/accepted-findings.ts'
+import {covers} from '../../judge/accepted-findings.ts'
 import {guiltyLineOf} from './code.ts'
 import type {Finding} from './finding.ts'
 import {SAME_BUG} from './other-bug.ts'
+import {signatureOf} from './signature.ts'
 
 /** The first is reported, and names the others. */
 export type SameLine = [Finding, ...Finding[]]
@@ -26,6 +29,25 @@ export function groupedByLine(findings: readonly Finding[], resultOf: (finding: 
     // A loss stays first, because the run reports what it has lost from the first.
     else if (isGeneral(group[0]) && !isGeneral(finding) && group[0].violation.harm !== 'loss') group.unshift(finding)
     else group.push(finding)
+  }
+  return [...groups.values()]
+}
+
+/**
+ * A list of accepted findings has an entry for each file and harm. So with one, findings are grouped only if they differ
+ * in their requests alone, and the same entry accepts them, or none does.
+ */
+export function groupedByEntry(
+  findings: readonly Finding[],
+  {entries}: AcceptedList,
+  resultOf: (finding: Finding) => unknown,
+): SameLine[] {
+  const groups = new Map<unknown, SameLine>()
+  for (const finding of findings) {
+    const signature = signatureOf(finding)
+    const entry = signature && entries.findIndex(one => one.reason !== '' && covers(one, signature))
+    const key = signature ? JSON.stringify([{...signature, requests: undefined}, entry, resultOf(finding)]) : finding
+    if (!groups.get(key)?.push(finding)) groups.set(key, [finding])
   }
   return [...groups.values()]
 }

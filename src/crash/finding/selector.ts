@@ -2,6 +2,7 @@
 import type {CrashSelector, ExpectedFinding, OriginalProgram, SiteChange} from '../../contracts/crash-search.ts'
 import {DEFAULT_FILE_SYSTEM} from '../../contracts/power-loss.ts'
 import {nameOfSite} from '../model/power-loss.ts'
+import type {Step} from '../model/step.ts'
 import {neighboursOf} from '../plan/regression.ts'
 import {siteOf} from '../trace/sites.ts'
 import {type CrashState, faultOf, isCleanStop} from '../trace/timeline.ts'
@@ -15,7 +16,9 @@ export function selectorOf(finding: Finding, original?: OriginalProgram): CrashS
   const fileSystem = fileSystems.includes(DEFAULT_FILE_SYSTEM) ? undefined : fileSystems.at(-1)
   const expected = {harm, cause: culprit?.cause, lost: lost?.site, writes: scope.writes, fileSystem, after, original}
   if (!culprit && isCleanStop(state)) return {script, finding: {harm, original}}
-  return {script, ...selectorOfState(state, expected, culprit?.step)}
+  // The operation that failed before a restart is not in the trace of the recovery.
+  const isInherited = culprit?.step.operation.isInjected && !state.timeline.injected
+  return {script, ...selectorOfState(state, expected, isInherited ? undefined : culprit?.step)}
 }
 
 function selectorOfState(state: CrashState, expected: ExpectedFinding, guilty?: CrashState['step']): CrashSelector {
@@ -23,14 +26,17 @@ function selectorOfState(state: CrashState, expected: ExpectedFinding, guilty?: 
   const timeline = injected?.source ?? state.timeline
   const {node, step = guilty} = injected ?? state
   if (!step) return {finding: expected}
-  const {call, file} = siteOf((guilty ?? step).operation)
+  // A trace without the error lacks the sites of its handler, so the error then stands for them.
+  const isInTrace = (one: Step): boolean => timeline.ownSteps(node).some(({site}) => site === one.site)
+  const selected = guilty && (!injected || isInTrace(guilty)) ? guilty : step
+  const {call, file} = siteOf(selected.operation)
   const variant = state.losses.size > 0 ? state.variant : undefined
   const finding = {
     ...expected,
     lost: variant && (expected.lost ?? ('site' in variant ? variant.site : undefined)),
     variant: variant?.loses,
     change: variant && 'nth' in variant ? changeOf(variant) : undefined,
-    crashAt: guilty && nameOfSite(guilty) !== nameOfSite(step) ? nameOfSite(step) : undefined,
+    crashAt: nameOfSite(selected) !== nameOfSite(step) ? nameOfSite(step) : undefined,
     between: neighboursOf(timeline, {node, step}),
     occurrence: timeline.ownSteps(node, step.index).filter(({site}) => site === step.site).length,
   }

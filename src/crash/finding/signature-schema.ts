@@ -14,5 +14,6 @@ export const crashSignatureSchema = z.strictObject({
   harm: z.enum(HARMS),
   workload: text.optional(),
   anomalies: z.array(text).optional(),
+  requests: z.array(text).optional(),
   beforeFirstAcknowledgement: z.literal(true).optional(),
 })

@@ -14,7 +14,7 @@ import {describeHarm} from './harm.ts'
 import type {SameLine} from './same-line.ts'
 import {selectorOf} from './selector.ts'
 import type {WarningReason} from './severity.ts'
-import {isBeforeFirstAcknowledgement, signatureOf} from './signature.ts'
+import {isBeforeFirstAcknowledgement, signatureOfGroup} from './signature.ts'
 
 /** How many operations are shown on each side of the crash. */
 const DISTANCE = {terminal: 3, report: 10}
@@ -96,7 +96,7 @@ export function verdictOf(findings: SameLine, presentation: Presentation): Title
     return {title, judgement: {...unknown({...parts, because}), crash}}
   }
   const loss = violation.harm === 'loss' ? {loss: {permitted: false, summary: violation.message}} : {}
-  return {title, judgement: withAcceptance({...failed, ...loss}, signatureOf(finding), accepted)}
+  return {title, judgement: withAcceptance({...failed, ...loss}, signatureOfGroup(findings), accepted)}
 }
 
 /** What the same line does to other files, or what other harm it does. */
@@ -118,7 +118,7 @@ export function describeFileSystems({fileSystems}: Finding): string {
 function describeWarning(why: WarningReason, {fileSystems}: Finding): string {
   if (why === 'repaired') return 'the cluster recovers from this crash, so replication repairs or hides the damage'
   return why === 'other bug'
-    ? 'this is another bug, at an operation that the original program had too; it fails verify crash-points'
+    ? 'this is another bug, which the original program had too; it fails verify crash-points'
     : `it fails the run with --file-system ${fileSystems.at(-1)}`
 }
 

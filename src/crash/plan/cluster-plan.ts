@@ -5,22 +5,27 @@ import {isWrite} from '../model/step.ts'
 import {earlyAcknowledgements, logSiteOf} from '../trace/acknowledgements.ts'
 import {canMeetFault, siteOf} from '../trace/sites.ts'
 import {killAfter, killAt, killDuring, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import {atEndOfErrorRun, withDeviations} from './after-error.ts'
 import type {Context} from './contexts.ts'
 import {everythingLost, singleChange} from './crashes.ts'
 import {type Actions, asWarnings, type Distinction, eachKind, groupAt} from './each-kind.ts'
 import {eachPair} from './each-pair.ts'
-import {earliestOf, errorGroups, killsAt} from './injections.ts'
+import {afterFailedFsync} from './inherited-damage.ts'
+import {earliestOf, errorGroups, killsAt, oneErrorAt} from './injections.ts'
 import type {Planner} from './search-plan.ts'
 import {coversSite, type PlanOptions, type Task, type TaskGroup} from './task.ts'
 
 const LONG_RECOVERY_WRITES_MAX = 1_000
 const HEADER_BYTES_MAX = 32
 
-const bySuspicion: Distinction = ({suspicion}) => [suspicion?.cause]
+/** A file with one acknowledged write may hold only its header, so more must be at stake in a second crash. */
+const bySuspicion: Distinction = ({suspicion, atStake}) => [suspicion?.cause, atStake > 1]
 const byPlace: Distinction = ({place, isLarge}) => [place, isLarge]
 
 export const CLUSTER_PLAN: Planner = {
   priorityOf(group, isOnLoneNode) {
+    // An error needs a new run, and so takes the longest.
+    if (group.fault === 'error') return 'later'
     if (isOnLoneNode) return coversSite(group) ? 'broad' : 'required'
     // A single change on the whole cluster takes long, and seldom fails.
     return coversSite(group) || group.needsCluster ? 'required' : 'later'
@@ -33,12 +38,19 @@ export const CLUSTER_PLAN: Planner = {
     'let the client read from the program itself and not from a cache, and let the program keep all its data in the directory of its node',
   plan(timeline, sites, options) {
     const {powerLoss, hasUnsyncedMetadata} = options
+    const wholeDisks = {kill: bySuspicion, 'everything lost': hasUnsyncedMetadata ? undefined : bySuspicion}
+    const {failedStep} = timeline
+    if (failedStep) {
+      // The order of the operations differs between any two runs, so only new sites are those of an error handler.
+      const ofHandler = eachKind(timeline, withDeviations(sites, ['failed', 'new site']), options, wholeDisks)
+      return {groups: [...atEndOfErrorRun(timeline, failedStep, options), ...ofHandler]}
+    }
     const single = powerLoss === 'all-nodes' && !timeline.origin ? byPlace : undefined
     const groups = [
       ...atEarlyAcknowledgements(timeline, options),
+      ...afterFailedFsync(timeline, options),
       ...eachKind(timeline, sites, options, {
-        kill: bySuspicion,
-        'everything lost': hasUnsyncedMetadata ? undefined : bySuspicion,
+        ...wholeDisks,
         'one change lost': single,
         'one change kept': single,
       }),
@@ -61,6 +73,7 @@ function onWholeCluster(timeline: Timeline, contexts: readonly Context[], option
     ...(timeline.origin
       ? []
       : [
+          ...oneErrorAt(timeline, contexts),
           ...tornLog(timeline, contexts, options),
           ...headerAlone(timeline, contexts),
           ...longRecovery(timeline, contexts),

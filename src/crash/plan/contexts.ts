@@ -3,11 +3,13 @@ import {createHash} from 'node:crypto'
 import type {NodeId} from '../../base/ids.ts'
 import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import {type Culprit, suspicionOf} from '../diagnosis/causes.ts'
-import type {Step} from '../model/disk-history.ts'
-import {persistedAt} from '../model/power-loss.ts'
+import {persistedAt} from '../model/loss.ts'
 import {PAGE_BYTES} from '../model/sparse-file.ts'
+import type {Step} from '../model/step.ts'
 import type {Occurrence, Timeline} from '../trace/timeline.ts'
+import {type Deviation, deviationsOf} from './deviations.ts'
 import {recordsAtStake} from './records-at-stake.ts'
+import {UnsyncedSites} from './unsynced-sites.ts'
 
 /** The occurrences of a site with the same phase, neighbouring operations and unsynced changes. */
 export interface Context {
@@ -27,6 +29,8 @@ export interface Context {
   /** In a recovery that removes data from its file: the acknowledged writes to that file, up to two. */
   atStake: number
   suspicion?: Culprit
+  /** Present in a run with an injected error. */
+  deviation?: Deviation
   /** A sample from the whole run, in the order in which they are tried. */
   occurrences: Occurrence[]
 }
@@ -34,16 +38,24 @@ export interface Context {
 /** The number of different sites on each side that belong to a context. */
 const NEIGHBOURS = 3
 const NEIGHBOURHOOD = 12
-const UNSYNCED_SITES_MAX = 6
 const OCCURRENCES_MAX = 8
 export const CONTEXTS_MAX = 32
 /** Concurrent threads give nearly every operation other neighbours, so only so many are kept in each phase. */
 const CANDIDATES_MAX = 128
 
-/** The contexts of each site, the most promising first. It takes time in proportion to the length of the trace. */
+/**
+ * The contexts of each site, the most promising first. It takes time in proportion to the length of the trace. Of a run
+ * with an injected error, only the operations count that deviate from the run without it.
+ */
 export function contextsOf(timeline: Timeline, fileSystem: FileSystemModel): Map<string, Context[]> {
   const candidates = new Candidates()
-  for (const node of timeline.disks.keys()) candidates.addAll(timeline, node, fileSystem)
+  const {injected, failedStep} = timeline
+  if (injected && failedStep) {
+    const deviations = deviationsOf(timeline, failedStep, injected.source, fileSystem)
+    candidates.addAll(timeline, failedStep.node, fileSystem, deviations)
+  } else {
+    for (const node of timeline.disks.keys()) candidates.addAll(timeline, node, fileSystem)
+  }
   return new Map([...candidates.bySite].map(([site, all]) => [site, ordered(all).map(one => candidates.describe(one))]))
 }
 
@@ -52,7 +64,7 @@ type NameId = number
 const NO_NAME: NameId = 0
 
 interface Candidate
-  extends Pick<Context, 'phase' | 'hasRecords' | 'atStake' | 'suspicion' | 'isLarge' | 'occurrences'> {
+  extends Pick<Context, 'phase' | 'hasRecords' | 'atStake' | 'suspicion' | 'deviation' | 'isLarge' | 'occurrences'> {
   /** The nearest first. */
   before: NameId[]
   after: NameId[]
@@ -67,24 +79,26 @@ class Candidates {
   readonly #names = ['']
   readonly #ids = new Map<string, NameId>([['', NO_NAME]])
 
-  addAll(timeline: Timeline, node: NodeId, fileSystem: FileSystemModel): void {
+  addAll(timeline: Timeline, node: NodeId, fileSystem: FileSystemModel, deviations?: Map<Step, Deviation>): void {
     const disk = timeline.disk(node)
     const own = timeline.ownSteps(node)
     if (own.length === 0) return
     const sites = own.map(step => this.#idOf(step.site))
     const firstRecordMs = timeline.acknowledgements()[0]?.atMs ?? Infinity
     const atStake = recordsAtStake(timeline, node)
-    const unsynced = new UnsyncedSites(fileSystem)
+    const unsynced = new UnsyncedSites(fileSystem, ({site}) => this.#idOf(site))
     for (const step of disk.unsyncedAt(own[0].index))
-      if (persistedAt(step, fileSystem) >= own[0].index) unsynced.advance(step, this.#idOf(step.site))
+      if (persistedAt(step, fileSystem) >= own[0].index) unsynced.advance(step)
     for (const [at, step] of own.entries()) {
       const {kind, length, endedMs} = step.operation
-      unsynced.advance(step, sites[at])
+      unsynced.advance(step)
+      if (deviations && !deviations.has(step)) continue
       this.#add({
         phase: timeline.phaseOf(step),
         hasRecords: firstRecordMs <= endedMs,
         atStake: atStake[at],
         suspicion: suspicionOf(disk, step),
+        deviation: deviations?.get(step),
         isLarge: kind === 'write' && length > PAGE_BYTES,
         before: distinctBefore(sites, at),
         after: sites.slice(at + 1, at + 1 + NEIGHBOURS),
@@ -94,7 +108,7 @@ class Candidates {
     }
   }
 
-  describe({phase, hasRecords, atStake, suspicion, isLarge, occurrences, ...ids}: Candidate): Context {
+  describe({phase, hasRecords, atStake, suspicion, deviation, isLarge, occurrences, ...ids}: Candidate): Context {
     const [before, after, unsyncedSites] = [ids.before, ids.after, ids.unsynced].map(all =>
       all.map(id => this.#names[id]),
     )
@@ -113,14 +127,15 @@ class Candidates {
       hasRecords,
       atStake,
       suspicion,
+      deviation,
       occurrences: sampled(occurrences),
     }
   }
 
   #add(candidate: Candidate): void {
-    const {phase, hasRecords, atStake, suspicion, isLarge, before, after, unsynced, occurrences} = candidate
+    const {phase, hasRecords, atStake, suspicion, deviation, isLarge, before, after, unsynced, occurrences} = candidate
     const {site} = occurrences[0].step
-    const group = [this.#idOf(site), this.#idOf(phase), this.#idOf(suspicion?.cause ?? '')]
+    const group = [site, phase, suspicion?.cause ?? '', deviation ?? ''].map(name => this.#idOf(name))
     const flags = 2 * Number(hasRecords) + Number(isLarge)
     const key = String.fromCodePoint(
       ...group,
@@ -133,7 +148,10 @@ class Candidates {
       ...unsynced.toSorted((a, b) => a - b),
     )
     if (this.#byKey.get(key)?.occurrences.push(occurrences[0])) return
-    if (increment(this.#counts, String.fromCodePoint(...group)) >= CANDIDATES_MAX) return
+    const groupKey = String.fromCodePoint(...group)
+    const count = this.#counts.get(groupKey) ?? 0
+    if (count === CANDIDATES_MAX) return
+    this.#counts.set(groupKey, count + 1)
     this.#byKey.set(key, candidate)
     if (!this.bySite.get(site)?.push(candidate)) this.bySite.set(site, [candidate])
   }
@@ -153,45 +171,6 @@ function distinctBefore(sites: readonly NameId[], end: number): NameId[] {
   return distinct
 }
 
-/** Returns the count before. */
-function increment<Key>(counts: Map<Key, number>, key: Key, by = 1): number {
-  const before = counts.get(key) ?? 0
-  counts.set(key, before + by)
-  return before
-}
-
-/** Follows a trace, and knows the sites that have changes which are not yet persisted. */
-class UnsyncedSites {
-  readonly #fileSystem: FileSystemModel
-  readonly #counts = new Map<NameId, number>()
-  readonly #persistedBy = new Map<number, NameId[]>()
-  readonly #latestLast: NameId[] = []
-
-  constructor(fileSystem: FileSystemModel) {
-    this.#fileSystem = fileSystem
-  }
-
-  /** The most recent ones, the latest first. */
-  get latest(): NameId[] {
-    return this.#latestLast.slice(-UNSYNCED_SITES_MAX).reverse()
-  }
-
-  advance(step: Step, site: NameId): void {
-    for (const other of this.#persistedBy.get(step.index) ?? [])
-      if (increment(this.#counts, other, -1) === 1) this.#remove(other)
-    this.#persistedBy.delete(step.index)
-    const until = persistedAt(step, this.#fileSystem)
-    if (until <= step.index) return
-    if (increment(this.#counts, site) > 0) this.#remove(site)
-    this.#latestLast.push(site)
-    if (until < Infinity && !this.#persistedBy.get(until)?.push(site)) this.#persistedBy.set(until, [site])
-  }
-
-  #remove(site: NameId): void {
-    this.#latestLast.splice(this.#latestLast.lastIndexOf(site), 1)
-  }
-}
-
 /** Something that contexts can have in common. Its cost grows with the number of chosen ones that have it. */
 interface Feature {
   uses: number
@@ -207,10 +186,10 @@ function ordered(candidates: readonly Candidate[]): Candidate[] {
     return known[position].get(value) as Feature
   }
   const left = candidates.map(candidate => {
-    const {phase, before, after, suspicion, occurrences} = candidate
+    const {phase, before, after, suspicion, deviation, occurrences} = candidate
     const isLarge = occurrences[0].step.operation.length > PAGE_BYTES
     const kind = suspicion ? `${suspicion.cause} ${isLarge}` : isLarge
-    return {candidate, features: [phase, before[0], after[0], after[1], kind].map(featureOf)}
+    return {candidate, features: [deviation ?? phase, before[0], after[0], after[1], kind].map(featureOf)}
   })
   const result: Candidate[] = []
   while (left.length > 0 && result.length < CONTEXTS_MAX) {

@@ -66,3 +66,9 @@ export function singleChange(
 export function everythingLost(kill: CrashState, {fileSystem, powerLoss}: PlanOptions): Crash {
   return {kill, variant: {loses: 'everything', fileSystem}, onAllNodes: powerLoss === 'all-nodes'}
 }
+
+/** The kill, and the loss of everything if a pass needs that. */
+export function crashesAt(kill: CrashState, options: PlanOptions): Crash[] {
+  const needsPowerLoss = options.powerLoss !== undefined && !options.hasUnsyncedMetadata
+  return needsPowerLoss ? [{kill}, everythingLost(kill, options)] : [{kill}]
+}

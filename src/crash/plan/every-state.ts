@@ -1,5 +1,5 @@
 // The whole bound. At each crash point: nothing lost, everything lost, each unsynced change lost alone, and each kept
-// alone. A crash point follows each operation and each acknowledgement.
+// alone. A crash point follows each operation and each acknowledgement. In a run with an error, they begin there.
 import {createHash} from 'node:crypto'
 import {changesOf} from '../model/changes.ts'
 import {losableSteps} from '../model/loss.ts'
@@ -7,6 +7,7 @@ import {isWrite, type Step} from '../model/step.ts'
 import {siteOf} from '../trace/sites.ts'
 import {type CrashState, cutOf, killAt, killDuring, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import {everythingLost, singleChange} from './crashes.ts'
+import {shapeOf} from './shape.ts'
 import type {PlanOptions, Task, TaskGroup} from './task.ts'
 
 export const STATE_KINDS = ['kill', 'everything lost', 'one change lost', 'one change kept'] as const
@@ -24,7 +25,7 @@ interface CrashPoint extends Occurrence {
 /** One group for each site and kind, with all its states as optional tasks. */
 export function everyState(timeline: Timeline, options: PlanOptions): TaskGroup[] {
   const bySite = new Map<string, CrashPoint[]>()
-  for (const point of crashPointsOf(timeline))
+  for (const point of crashPointsOf(timeline, options))
     if (!bySite.get(point.step.site)?.push(point)) bySite.set(point.step.site, [point])
   return (options.powerLoss ? STATE_KINDS : STATE_KINDS.slice(0, 1)).flatMap(kind =>
     [...bySite.values()].map(points => ({
@@ -47,7 +48,7 @@ export function allRequired(all: readonly TaskGroup[], most: number): TaskGroup[
   for (const group of all) {
     const required: Task[] = []
     for (const task of group.optional?.() ?? []) {
-      if (left-- === 0) return undefined
+      if (left-- < 1) return undefined
       required.push(task)
     }
     result.push({...group, required, optional: undefined})
@@ -55,8 +56,12 @@ export function allRequired(all: readonly TaskGroup[], most: number): TaskGroup[
   return result
 }
 
-function crashPointsOf(timeline: Timeline): CrashPoint[] {
-  const acknowledgements = timeline.acknowledgements()
+function crashPointsOf(timeline: Timeline, {fileSystem}: PlanOptions): CrashPoint[] {
+  const {origin, failedStep} = timeline
+  // Recoveries that make the same operations after the same output share their tasks, so only one of them is crashed.
+  const kindOfRecovery = origin && [shapeOf(timeline, fileSystem), origin.timeline.responsesBy(origin.atMs)]
+  const fromMs = failedStep?.step.operation.endedMs ?? -Infinity
+  const acknowledgements = timeline.acknowledgements().filter(({atMs}) => atMs > (origin?.atMs ?? -Infinity))
   return [...timeline.disks].flatMap(([node, disk]) => {
     const own = timeline.ownSteps(node)
     if (own.length === 0) return []
@@ -67,8 +72,10 @@ function crashPointsOf(timeline: Timeline): CrashPoint[] {
         return isWrite(step) && step.operation.isSynced ? [{...after, isDuring: true as const}, after] : after
       }),
       ...acknowledgements.map(({atMs}) => ({step: before(atMs), atMs, name: ''})),
-    ].sort((a, b) => a.atMs - b.atMs)
-    let key = `${timeline.script} ${node}`
+    ]
+      .filter(({atMs}) => atMs >= fromMs)
+      .sort((a, b) => a.atMs - b.atMs)
+    let key = [timeline.script, node, kindOfRecovery].join(' ')
     return points.flatMap(({name, ...point}, nth) => {
       key = createHash('sha1').update(`${key}|${name}`).digest('base64')
       // No crash lies between writes that were seen at the same time.

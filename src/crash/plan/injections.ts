@@ -1,8 +1,8 @@
 // Crash states that no trace contains: the program runs again, with a fault at one site.
 import {constants} from 'node:os'
-import {grows, isChange, type Step} from '../model/disk-history.ts'
+import {grows, type Step} from '../model/disk-history.ts'
 import {canMeetFault, isSync, pathMatcher, siteOf} from '../trace/sites.ts'
-import {endOf, type Injection, killAfter, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import {endOf, type Injection, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import type {FaultRule} from '../tracer/control.ts'
 import type {FileOperation} from '../tracer/records.ts'
 import type {Context} from './contexts.ts'
@@ -11,8 +11,6 @@ import type {Crash, PlanOptions, TaskGroup} from './task.ts'
 
 const {EIO, ENOSPC} = constants.errno
 const NEED_SPACE = ['create', 'mkdir', 'allocate', 'mknod', 'bind', 'setxattr']
-/** A crash follows each of so many changes after an error, which are those of its handling. */
-const CHANGES_AFTER_ERROR = 3
 
 type Action = Pick<FaultRule, 'action' | 'value'>
 
@@ -38,8 +36,32 @@ export function errorGroups(timeline: Timeline, contexts: readonly Context[], di
   return groupAt(timeline, contexts, {...group, actions, distinction})
 }
 
+/**
+ * One required error at a site that writes or syncs. It follows an acknowledgement if the site has such an operation.
+ * An append is cut short by a full disk, because what it leaves behind is the hardest to handle.
+ */
+export function oneErrorAt(timeline: Timeline, contexts: readonly Context[]): TaskGroup[] {
+  const usable = contexts.filter(
+    ({occurrences: [{step}]}) => isWriteOrSync(step.operation) && errorsFor(step).length > 0,
+  )
+  const withRecords = usable.filter(({hasRecords}) => hasRecords)
+  const occurrences = (withRecords.length > 0 ? withRecords : usable).flatMap(one => one.occurrences)
+  if (occurrences.length === 0) return []
+  const [at] = earliestOf({occurrences})
+  const action = (): Injection => {
+    const error = grows(at.step) ? ({action: 'fill-once'} as const) : ({action: 'fail', value: EIO} as const)
+    return {...at, source: timeline, fault: 'error', rule: ruleFor(timeline, at, error), needsOneRun: true}
+  }
+  const required = [{key: `one error|${at.step.site}`, step: at.step, action}]
+  return [{kind: 'error', site: siteOf(at.step.operation), fault: 'error', timeline, required, needsCluster: true}]
+}
+
+export function isWriteOrSync(operation: Pick<FileOperation, 'kind'>): boolean {
+  return operation.kind === 'write' || isSync(operation)
+}
+
 /** The earliest occurrence needs the shortest run, and a new run is the most likely to have it. */
-export function earliestOf({occurrences}: Context): Occurrence[] {
+export function earliestOf({occurrences}: Pick<Context, 'occurrences'>): Occurrence[] {
   return [occurrences.reduce((a, b) => (b.step.operation.endedMs < a.step.operation.endedMs ? b : a))]
 }
 
@@ -51,7 +73,7 @@ export function killsAt(source: Timeline, at: Occurrence): Injection {
 
 /** The rule for a run that has reached this moment of the source. */
 export function ruleSince(injection: Injection, fromMs: number): FaultRule {
-  return ruleFor(injection.source, injection, injection.rule, fromMs)
+  return injection.isOnAnyNode ? injection.rule : ruleFor(injection.source, injection, injection.rule, fromMs)
 }
 
 /** Selects the same occurrence of the step's site in a new run. */
@@ -101,23 +123,9 @@ function nameChangesBefore(timeline: Timeline, {node, step}: Occurrence): number
     .filter(({entries, operation: {path, to}}) => entries.length > 0 && [path, to].some(isConcerned)).length
 }
 
-/** The crashes to try after a fault, however its run has ended. None: the trace does not show the fault. */
-export function crashesAfter(timeline: Timeline, {fault, node}: Injection, options: PlanOptions): Crash[] {
-  const {powerLoss, fileSystem} = options
-  const end = endOf(timeline, node)
-  if (fault === 'all-nodes') {
-    const losses = powerLoss === 'all-nodes' ? (['everything', 'data', 'prefix', 'zeros'] as const) : []
-    return [{kill: end}, ...losses.map(loses => ({kill: end, variant: {loses, fileSystem}, onAllNodes: true}))]
-  }
-  const own = timeline.ownSteps(node)
-  const failed = own.find(step => step.operation.isInjected)
-  if (!failed) return []
-  const later = own.filter(step => step.index > failed.index && isChange(step)).slice(0, CHANGES_AFTER_ERROR)
-  // A failed fsync does harm only with a power loss, and a program may rely on one before it restarts.
-  const losesPages = powerLoss && isSync(failed.operation) && !failed.operation.isDirectory
-  const variant = losesPages ? ({loses: 'nothing', fileSystem} as const) : undefined
-  const kills = [...[failed, ...later].map(step => killAfter(timeline, {node, step})), end]
-  const crashes: Crash[] = kills.map(kill => ({kill, variant}))
-  if (powerLoss !== 'all-nodes' || isSync(failed.operation)) return crashes
-  return [...crashes, {kill: end, variant: {loses: 'everything', fileSystem}}]
+/** The crashes at the end of a run in which each node was killed at a site. */
+export function crashesAfterKills(timeline: Timeline, {powerLoss, fileSystem}: PlanOptions): Crash[] {
+  const kill = endOf(timeline, timeline.injected?.node)
+  const losses = powerLoss === 'all-nodes' ? (['everything', 'data', 'prefix', 'zeros'] as const) : []
+  return [{kill}, ...losses.map(loses => ({kill, variant: {loses, fileSystem}, onAllNodes: true}))]
 }

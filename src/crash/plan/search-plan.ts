@@ -23,6 +23,8 @@ export interface WorkPolicy {
   events: readonly EventScript[]
   /** Returns the tasks of one trace. */
   tasksOf(timeline: Timeline, contexts: readonly Context[][]): TimelinePlan
+  /** Returns the tasks of a run with an injected error. All of them belong to the item of that error. */
+  tasksAfterError(timeline: Timeline): TimelinePlan
   /** Returns those contexts of one site at which tasks are planned. */
   contextsToTry(timeline: Timeline, ofSite: Context[]): Context[]
   /** Returns the place of a group's required tasks in the order of the work. */
@@ -62,10 +64,10 @@ export interface CheckPolicy {
   /** At most so many states of one sensitivity check go to the whole program. */
   sensitivityStatesMax: number
   /**
-   * Many recoveries have the same second crash. It goes to the first of them that is traced, or to the one with the
-   * lowest digest, which is the same in every run.
+   * Many recoveries have the same second crash. It goes to the first of them that is traced, or to the one from the
+   * earliest crash, which is the same in every run.
    */
-  secondCrashGoesTo: 'first traced' | 'lowest digest'
+  secondCrashGoesTo: 'first traced' | 'earliest crash'
 }
 
 /** Each worker needs traces of its own, so a further worker pays off only if traces are short enough. */

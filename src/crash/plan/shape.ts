@@ -5,7 +5,8 @@ import {partCounts} from '../model/changes.ts'
 import {persistedAt} from '../model/loss.ts'
 import {PAGE_BYTES} from '../model/sparse-file.ts'
 import {grows, isChange, type Step} from '../model/step.ts'
-import {firstCrashOf, type Timeline} from '../trace/timeline.ts'
+import type {Timeline} from '../trace/timeline.ts'
+import {inheritedDamageOf} from './inherited-damage.ts'
 import {recordsAtStake} from './records-at-stake.ts'
 
 /** A plan tries the first, the middle and the last part of a write, so more parts than these add no task. */
@@ -13,11 +14,12 @@ const PARTS_MAX = 3
 
 /**
  * The result has everything about a recovery on which the keys of its required tasks depend: its operations, the
- * unsynced changes that it begins with, when each becomes durable, and the records at stake. Their data and exact sizes
- * may differ.
+ * unsynced changes that it begins with, when each becomes durable, the records at stake, and the damage that it
+ * inherits. Their data and exact sizes may differ.
  */
 export function shapeOf(recovery: Timeline, fileSystem: FileSystemModel): string {
-  const features: unknown[] = [recovery.script, firstCrashOf({timeline: recovery}) === undefined]
+  const followsError = recovery.origin?.timeline.injected !== undefined
+  const features: unknown[] = [recovery.script, followsError, inheritedDamageOf(recovery)]
   for (const [node, disk] of recovery.disks) {
     const own = recovery.ownSteps(node)
     const first = disk.steps.length - own.length

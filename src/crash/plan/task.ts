@@ -89,7 +89,8 @@ export interface Purpose {
 
 export interface TimelinePlan {
   groups: TaskGroup[]
-  extent: NonNullable<CrashCoverage['extent']>
+  /** Absent: this trace does not limit the extent of the search. */
+  extent?: CrashCoverage['extent']
 }
 
 /**

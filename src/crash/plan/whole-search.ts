@@ -3,6 +3,7 @@ import type {AcceptedList} from '../../contracts/accepted-findings.ts'
 import type {CrashCoverage} from '../../contracts/crash-search.ts'
 import type {Subject} from '../subject.ts'
 import {MAIN_SCRIPT} from '../trace/timeline.ts'
+import {contextsOf} from './contexts.ts'
 import type {FailurePolicy, SearchPlan} from './search-plan.ts'
 import type {PlanOptions} from './task.ts'
 
@@ -15,12 +16,11 @@ export interface PlanRequest extends PlanOptions {
   shard?: CrashCoverage['shard']
   failFast?: boolean
   accepted?: AcceptedList
+  allowsDataLoss?: boolean
 }
 
 export function wholeSearch({planner, scripts = [], events = []}: PlannedSubject, request: PlanRequest): SearchPlan {
   const {forMs, shard, failFast = false, accepted} = request
-  // A list of accepted findings is compared with the findings of each run, so all runs must check the same states.
-  const mustBeReproducible = accepted !== undefined && planner.checks.hasDigests
   const optional = forMs === undefined ? planner.optional : 'all'
   const options = {...request, omitsWarnings: optional !== 'all'}
   return {
@@ -29,6 +29,11 @@ export function wholeSearch({planner, scripts = [], events = []}: PlannedSubject
       scripts,
       events,
       tasksOf: (timeline, contexts) => planner.plan(timeline, contexts, options),
+      tasksAfterError: timeline =>
+        planner.plan(timeline, [...contextsOf(timeline, request.fileSystem).values()], {
+          ...request,
+          omitsWarnings: true,
+        }),
       contextsToTry: (_timeline, ofSite) => ofSite,
       priorityOf: planner.priorityOf,
       optional,
@@ -41,7 +46,7 @@ export function wholeSearch({planner, scripts = [], events = []}: PlannedSubject
       usesLoneNodes: true,
       samples: planner.checks.samples,
       sensitivityStatesMax: planner.checks.sensitivityStatesMax,
-      secondCrashGoesTo: mustBeReproducible ? 'lowest digest' : 'first traced',
+      secondCrashGoesTo: planner.checks.hasDigests ? 'earliest crash' : 'first traced',
     },
     workers: planner.workers,
     failures: {

@@ -38,7 +38,7 @@ export class Worker {
     this.#search = search
     this.#jobs = new Jobs(search)
     this.#full = new FullCheck(subject, search, {
-      wants: (recovery, isRequired) => this.#states.wants(recovery, isRequired),
+      wants: (...args) => this.#states.wants(...args),
       add: (recovery, isRequired) => this.#states.add(recovery, isRequired),
     })
     const cluster = {subject, search, full: this.#full, timelineOf: (script: string) => this.#timelineOf(script, false)}
@@ -170,13 +170,19 @@ export class Worker {
 
   async #add(timeline: Timeline, isRequired: boolean): Promise<void> {
     const {ledger, options, plan} = this.#search
-    const {script, whyPartial} = timeline
+    const {script, whyPartial, whyUndecided} = timeline
     this.#search.traces.add(timeline)
     if (whyPartial !== undefined && isRequired)
       ledger.note(
         `rest of ${script}`,
         {kind: 'trace', name: script},
         {result: 'open', reason: 'inexact trace', detail: whyPartial},
+      )
+    if (whyUndecided !== undefined)
+      ledger.note(
+        whyUndecided,
+        {kind: 'trace', name: script},
+        {result: 'open', reason: 'no verdict', detail: whyUndecided},
       )
     await this.#states.add(timeline, isRequired)
     if (!plan.work.coversProgram) return

@@ -1,4 +1,5 @@
-// After the required work, shows whether the test could have failed. Its states are never findings.
+// After the required work, shows whether the test could have failed. Its states are never findings, but a pass
+// needs one of them to be rejected.
 import type {ControlResult} from '../../contracts/crash-search.ts'
 import type {Jobs} from '../scheduling/jobs.ts'
 import type {Screen} from '../screen/screen.ts'
@@ -33,6 +34,7 @@ export class SensitivityCheck {
     const controls = afterPass('controls', async () => {
       sensitivity.emptied = await this.#resultOf([emptiedState(timeline, options)], true)
       if (sites.length > 0) sensitivity.withoutSyncs = await this.#resultOf(statesWithoutSyncs(timeline, options), true)
+      this.#search.results.hasTriedControls = this.#hasTime('required')
     })
     if (isFirst) this.#jobs.add({priority: 'control', activity: 'check', categories: [], jobs: [controls]})
     const jobs = sites.map(site =>
@@ -44,11 +46,15 @@ export class SensitivityCheck {
     this.#jobs.add({priority: 'optional', activity: 'sensitivity', categories: [], jobs})
   }
 
+  #hasTime(work: 'required' | 'optional'): boolean {
+    return !this.#search.isOver && this.#search.budget.allows(work)
+  }
+
   /** `confirms`: the whole program repeats a pass of the lone node. Undefined: there was no time or no verdict. */
   async #resultOf(states: Iterable<CrashState>, confirms: boolean): Promise<ControlResult | undefined> {
     const search = this.#search
     const subject = this.#subject
-    const hasTime = (): boolean => !search.isOver && search.budget.allows(confirms ? 'required' : 'optional')
+    const hasTime = (): boolean => this.#hasTime(confirms ? 'required' : 'optional')
     const undecided: CrashState[] = []
     for (const state of states) {
       if (!hasTime()) return undefined

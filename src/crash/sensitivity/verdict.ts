@@ -1,11 +1,23 @@
 // Tells the user what the states of the sensitivity check have shown.
 import {some} from '../../base/lists.ts'
 import type {CrashCoverage, Sensitivity} from '../../contracts/crash-search.ts'
+import type {WorkItem} from '../../contracts/work.ts'
 import {fail} from '../../judge/verdict.ts'
 import type {TitledJudgement} from '../finding/verdict.ts'
 import {siteName} from '../trace/sites.ts'
 
 const SITES_MAX = 8
+
+const IS_BLIND =
+  'the test passes even with every file emptied, so it cannot fail; if any loss is acceptable, add --allow-data-loss'
+
+/** A test that rejects none of the control states proves nothing. */
+export function sensitivityItem({emptied, withoutSyncs}: Sensitivity, hasTriedAll: boolean): WorkItem {
+  const item = {kind: 'check', name: 'a failure on a disk that has lost its data'} as const
+  if (emptied === 'fails' || withoutSyncs === 'fails') return {...item, result: 'pass'}
+  if (emptied === undefined && !hasTriedAll) return {...item, result: 'open', reason: 'out of time'}
+  return {...item, result: 'open', reason: 'no verdict', detail: emptied === 'passes' ? IS_BLIND : undefined}
+}
 
 /** Undefined: the test has detected a loss, or nothing shows that it cannot. `advice`: what to strengthen. */
 export function weakTestWarning(
@@ -27,13 +39,11 @@ export function weakTestWarning(
 }
 
 /** Observations for the report that are no verdicts. */
-export function sensitivityNotes({sensitivity, sites, work = []}: CrashCoverage): string[] {
+export function sensitivityNotes({sites}: CrashCoverage): string[] {
   const named = (result: string): string[] => sites.filter(site => site.withoutSync === result).map(siteName)
   const needed = named('fails')
   const others = named('passes')
-  const hasPassed = work.every(({result}) => result !== 'open' && result !== 'fail')
   return [
-    hasPassed && !sensitivity && 'It was not shown that this test can fail: there was no time, or no verdict.',
     needed.length > 0 && `A state fails without each of these syncs: ${some(needed, SITES_MAX)}.`,
     others.length > 0 &&
       `No state failed without these syncs, so each is either redundant or not tested: ${some(others, SITES_MAX)}.`,

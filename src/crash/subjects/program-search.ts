@@ -12,6 +12,7 @@ import {Untraceable} from '../subject.ts'
 import {GeneratedNames} from '../trace/generated-names.ts'
 import {whyNoTracing} from '../tracer/tracer.ts'
 import {AdapterSubject, type Learned} from './adapter/adapter-subject.ts'
+import {WrittenFiles} from './adapter/written-files.ts'
 import {CommandSubject} from './command/command-subject.ts'
 import type {Calibration} from './directory/directory-subject.ts'
 import {memoryFolder} from './directory/memory-disk.ts'
@@ -37,7 +38,7 @@ export class CommandCrashStates implements CrashStates {
     background: {isEndless: false},
     memory: {isUsable: false},
   }
-  readonly #learned: Learned = {longestResponseMs: 0, notes: new Set()}
+  readonly #learned: Learned = {longestResponseMs: 0, writtenFiles: new WrittenFiles(), notes: new Set()}
   #first: CommandSubject | AdapterSubject | undefined
 
   constructor(command: CrashProgram, context: CommandContext) {
@@ -56,7 +57,13 @@ export class CommandCrashStates implements CrashStates {
   get findings(): string[] {
     const outside = this.#first?.outside.filter(existsSync) ?? []
     const note = `The run also changed ${some(outside, PATHS_MAX)}, outside its directory. No crash state reverts that.`
-    return [...(outside.length > 0 ? [note] : []), ...this.#learned.notes, ...this.#search.notes]
+    const {writtenFiles, notes} = this.#learned
+    return [
+      ...(outside.length > 0 ? [note] : []),
+      ...(writtenFiles.note ? [writtenFiles.note] : []),
+      ...notes,
+      ...this.#search.notes,
+    ]
   }
 
   trace(): Promise<boolean> {

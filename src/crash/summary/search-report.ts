@@ -66,7 +66,10 @@ export class SearchReport {
       this.#withEarlier([]).some(({judgement}) => judgement.result === 'fail')
     const isUndecided = ledger.items.some(item => item.result === 'open' && item.reason === 'no verdict')
     if (!hasFailed || isUndecided) judged(RECOVERS, judgeCoverage(search))
-    const warning = hasFailed || findings.hasBug ? undefined : weakTestWarning(search.results.sensitivity, advice)
+    const warning =
+      hasFailed || findings.hasBug || options.allowsDataLoss
+        ? undefined
+        : weakTestWarning(search.results.sensitivity, advice)
     if (warning) judged(warning.title, warning.judgement)
     const summary = `${describeCoverage(coverageOf(search))} in ${Math.round(tookMs / 1_000)} s`
     const stopped = options.failFast ? '; --fail-fast ended the search at the first finding' : ''

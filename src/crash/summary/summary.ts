@@ -14,8 +14,9 @@ import {count} from '../../judge/words.ts'
 import {isCovered} from '../check/coverage.ts'
 import {describeCause} from '../diagnosis/causes.ts'
 import {describeState} from '../finding/describe.ts'
+import {nameOfBug} from '../finding/other-bug.ts'
 import type {SearchState} from '../search-state.ts'
-import {sensitivityNotes} from '../sensitivity/verdict.ts'
+import {sensitivityItem, sensitivityNotes} from '../sensitivity/verdict.ts'
 import {isOptional} from '../subject.ts'
 import {UNOBSERVED_MAPPINGS} from '../trace/caveats.ts'
 import {siteName, siteOf} from '../trace/sites.ts'
@@ -64,7 +65,7 @@ export function coverageOf(search: SearchState): CrashCoverage {
 function workOf(search: SearchState): WorkItem[] {
   const {ledger, findings, results, events} = search
   const {evidence} = search.plan.work
-  const {items} = ledger
+  const items = [...ledger.items, ...sensitivityItemsOf(search)]
   if (findings.hasFailure && search.isOver)
     return items.map(item => (isLate(item) ? {...item, reason: 'after a failure'} : item))
   if (results.hasEvidence || findings.hasFailure) return items
@@ -73,6 +74,12 @@ function workOf(search: SearchState): WorkItem[] {
   const item = {kind: 'state', name: 'a crash at any site', result: 'open', isEssential: true} as const
   if (items.some(isLate)) return [...items, {...item, reason: 'out of time'}]
   return [...items, {...item, reason: 'not reached', detail: evidence.whyAbsent}]
+}
+
+/** A finding has shown that the test can fail. */
+function sensitivityItemsOf({plan, options, findings, results}: SearchState): WorkItem[] {
+  const isNeeded = plan.work.coversProgram && !options.allowsDataLoss && !findings.hasBug
+  return isNeeded ? [sensitivityItem(results.sensitivity, results.hasTriedControls)] : []
 }
 
 function isLate(item: WorkItem): item is OpenItem {
@@ -101,14 +108,9 @@ function eventsOf({events}: SearchState, work: readonly WorkItem[]): EventCovera
 }
 
 /** What the regression test of a finding must know about this program. */
-export function originalOf(search: SearchState): OriginalProgram {
-  const {traces, ledger, findings, options, plan} = search
-  const {coverage} = search.results
-  const isWhole =
-    traces.extent === 'every state' && plan.work.coversProgram && !options.shard && findings.suspects.size === 0
-  // Where a site's states are left after failures, it is among those that fail.
-  const isDone = ledger.items.every(item => item.result !== 'open' || item.reason === 'after a failure')
-  return {sites: coverage.traced.sort(), failing: isWhole && isDone ? coverage.failing.sort() : undefined}
+export function originalOf({results, findings}: SearchState): OriginalProgram {
+  const bugs = findings.diagnosed.flatMap(({culprit, violation}) => (culprit ? nameOfBug(culprit, violation) : []))
+  return {sites: results.coverage.traced.sort(), bugs: [...new Set(bugs)].sort()}
 }
 
 /** The verdict on the work that gave no finding. The findings have verdicts of their own. */

@@ -6,6 +6,8 @@ export interface TracedEvent {
   isReached: boolean
   /** Another run would miss it too. */
   isUnreachable?: true
+  /** The engine has declared that it does not happen, so a pass does not need it. */
+  isDeclaredAbsent?: true
   /** What has confirmed it, or why it was missed. */
   detail: string
   moments: Array<{node: NodeId; atMs: number}>

@@ -23,6 +23,15 @@ export interface Occurrence {
   step: Step
 }
 
+export interface Phase {
+  name: string
+  fromMs: number
+  /** Its requests are meant to change several files, so each situation in them needs a crash. */
+  isWide?: boolean
+  /** A recovery has had all its writes acknowledged, and now closes the store. */
+  isClosing?: boolean
+}
+
 /** A fault for a new run, at the operation that corresponds to one of an earlier run. */
 export interface Injection extends Occurrence {
   source: Timeline
@@ -32,6 +41,12 @@ export interface Injection extends Occurrence {
   rule: FaultRule
   /** A saved state of the source, from which the run continues its script. Default: it repeats all of the source. */
   from?: CrashState
+  /** One run that meets the error is enough, from whichever start, at whichever operation of the site. */
+  needsOneRun?: true
+  /** Earlier operations between the same sites get the same error, so its handling needs fewer crashes. */
+  isRepetition?: boolean
+  /** The rule is set on all nodes, because the node that reaches the site differs between runs. */
+  isOnAnyNode?: true
 }
 
 /** All times are those of `monotonicMs`, which the traces of all nodes share. A subject adds what its clients saw. */
@@ -39,7 +54,7 @@ export abstract class Timeline {
   /** The state that it starts from. Undefined: the disks before the first start. */
   readonly origin: CrashState | undefined
   disks: ReadonlyMap<NodeId, DiskHistory>
-  readonly phases: Array<{name: string; fromMs: number}> = []
+  readonly phases: Phase[] = []
   /** The script that it has run, or that its origin has. */
   script: string
   /** How many replicas its topics have, if not as many as the subject's promise says. */
@@ -52,6 +67,8 @@ export abstract class Timeline {
   event: TracedEvent | undefined
   /** Present if the program may have made further operations after its end. */
   whyPartial: string | undefined
+  /** Present if the program has misbehaved in a way that no crash state explains. The search then cannot pass. */
+  whyUndecided: string | undefined
   /** For each kind of operation that the program is expected to make, in words: whether this run has made one. */
   implied: ReadonlyMap<string, boolean> = new Map()
   /** Sentences about the run that limit what a result shows, besides those of `caveatsOf`. */
@@ -78,9 +95,23 @@ export abstract class Timeline {
    */
   printedBy?(atMs: number): Uint8Array
 
+  /**
+   * Present if acknowledgements are of several kinds, such as `put` and `delete`. Undefined: the loss of these writes
+   * has nothing to do with this acknowledgement.
+   */
+  requestOf?(acknowledgement: Acknowledgement, lost: readonly string[]): string | undefined
+
   /** How many responses of any kind the program had given. With the disks, it determines what a check expects. */
   responsesBy(atMs: number): number {
     return this.acknowledgements().filter(one => one.atMs <= atMs).length
+  }
+
+  /** The operation that has met the injected error. */
+  get failedStep(): Occurrence | undefined {
+    if (this.injected?.fault !== 'error') return undefined
+    const {node} = this.injected
+    const step = this.ownSteps(node).find(({operation}) => operation.isInjected)
+    return step && {node, step}
   }
 
   disk(node: NodeId): DiskHistory {

@@ -35,7 +35,7 @@ export class TraceLog {
     return this.#hasUnobservedFiles
   }
 
-  /** The smallest extent that the plan of a required script has. */
+  /** The smallest extent that the plan of a required trace has. */
   get extent(): CrashCoverage['extent'] {
     return this.#extent
   }
@@ -58,6 +58,6 @@ export class TraceLog {
   }
 
   addExtent(extent: CrashCoverage['extent']): void {
-    if (this.#extent !== 'each kind of state') this.#extent = extent
+    if (extent && this.#extent !== 'each kind of state') this.#extent = extent
   }
 }

@@ -3,7 +3,12 @@ import {join} from 'node:path'
 import {isDeepStrictEqual} from 'node:util'
 import * as z from 'zod'
 import {UsageError} from '../../base/errors.ts'
+import {some} from '../../base/lists.ts'
+import {oneLine} from '../../base/one-line.ts'
+import {PROGRESS_FILE} from '../../contracts/crash-search.ts'
 import type {WorkItem} from '../../contracts/work.ts'
+import {differencesOf} from '../../crash/continuation/earlier-runs.ts'
+import {readProgress} from '../../crash/continuation/progress-file.ts'
 import {addShards} from '../../crash/summary/site-results.ts'
 import {mergeAccepted} from '../../report/accepted-findings.ts'
 import {writeSummary} from '../../report/json.ts'
@@ -42,6 +47,7 @@ export function mergeShards(
     const source = folder && join(folder.dir, 'runs', id)
     return {id, shard, source, report: source === undefined ? undefined : readReport(source)}
   })
+  checkSameProgram(planned.flatMap(({source, report}) => (source && report?.coverage?.shard ? source : [])))
   if (needsAccepted && !planned.some(({report}) => report?.acceptedFindings))
     throw new UsageError('--write-accepted needs shards that ran with --accepted.')
   const top = makeRunDir('merged', {out, atWallMs: Date.now()})
@@ -120,6 +126,20 @@ function difference(a: ShardManifest, b: ShardManifest): string | undefined {
   const flag = Object.keys({...a.flags, ...b.flags}).find(name => !isDeepStrictEqual(a.flags[name], b.flags[name]))
   if (flag !== undefined) return longFlag(flag)
   return isDeepStrictEqual(a.runs, b.runs) ? undefined : 'their suites'
+}
+
+/** The shards of a crash search add up only if all have tested the same program. Early releases did not record that. */
+function checkSameProgram(runDirs: readonly string[]): void {
+  const [first, ...others] = runDirs.flatMap(dir => {
+    const file = join(dir, PROGRESS_FILE)
+    const identity = existsSync(file) ? readProgress(file)?.identity : undefined
+    return identity ? {dir, identity} : []
+  })
+  for (const {dir, identity} of others) {
+    const differences = differencesOf(first.identity, identity)
+    if (differences.length > 0)
+      throw new UsageError(oneLine(`Cannot merge ${first.dir} and ${dir}: the second differs in ${some(differences)}.`))
+  }
 }
 
 /** An earlier report in `out` is deleted, which must not take an input with it. */

@@ -12,7 +12,7 @@ fn handle(slot: &mut Option<Store>, request: &[&str]) -> Result<String, Box<dyn 
     match *request {
         // If writes are durable only after a sync, answer "buffered" and add the request "sync".
         ["describe"] => response.extend(["kv", "durable"].map(String::from)),
-        // Turn on synced writes. Lower size limits to about 32 KiB, so that segments roll and memtables flush.
+        // Turn on synced writes. Lower segments to about 64 KiB, and memtables or checkpoints to 1 MiB.
         ["open", directory] => *slot = Some(Store::open(directory)?),
         ["close"] => *slot = None,
         // only kv

@@ -1,14 +1,20 @@
 // A store behind an adapter as the subject of the crash search. chronik supplies its workloads and its check.
 import {type Explanation, explainCommand, shownLine, withLastLines} from '../../../base/program-output.ts'
-import {formatCount} from '../../../base/units.ts'
+import {formatCount, formatDuration} from '../../../base/units.ts'
 import type {CrashAdapter} from '../../../contracts/crash-search.ts'
-import {timeoutClock} from '../../../io/node/timeout-clock.ts'
 import type {Image} from '../../model/image.ts'
 import {ADAPTER_PLAN} from '../../plan/command-plan.ts'
 import {type Failed, FailedByItself, type Program, type TraceScript, Untraceable} from '../../subject.ts'
 import {monotonicMs} from '../../tracer/records.ts'
 import {NODE} from '../directory/command-timeline.ts'
-import {type Conditions, DirectorySubject, type Performed, type SubjectOptions} from '../directory/directory-subject.ts'
+import {
+  type Conditions,
+  DirectorySubject,
+  hasCrashed,
+  type Part,
+  type Performed,
+  type SubjectOptions,
+} from '../directory/directory-subject.ts'
 import type {TracedDirectory, TracedRun} from '../directory/traced-directory.ts'
 import type {ShellPeer} from '../directory/traced-shell.ts'
 import {type AdapterState, AdapterTimeline} from './adapter-timeline.ts'
@@ -18,21 +24,25 @@ import {Conversation, NoResponse} from './conversation.ts'
 import type {Anomaly} from './model.ts'
 import {evidenceOf, programOfAdapter} from './program.ts'
 import {isWrite, outlineOf, requestText, responseText, type Store} from './protocol.ts'
+import {Repeats} from './repeats.ts'
 import {LARGEST_VALUE_BYTES, LONG_SCRIPT, recover, reread, SCRIPTS, type ScriptContext} from './scripts.ts'
+import type {WrittenFiles} from './written-files.ts'
 
 const EXIT_MS = 2_000
 /** The time for a response in the first conversation, unless the user has set one. */
 const FIRST_RESPONSE_MS = 10_000
-/** After an error, a store may wait for disk space for ever. It is killed after a multiple of its slowest response. */
+/** After an error, a response counts as stalled after a multiple of the slowest one without any. */
 const STALL = {factor: 10, minMs: 1_000}
-const STEPS_AFTER_ERROR = 12
-/** An open-ended part of a script ends early at these limits, and looks for new sites after so many steps. */
-const REPEATS = {ms: 5_000, tracedBytes: 48_000_000, stride: 10}
+/** In a script, `--command-timeout` limits each response, and so many times as much the whole of it. */
+const SCRIPT_TIMEOUTS = 20
 
 /** What the first subject finds out for all. */
 export interface Learned {
   store?: Store
   longestResponseMs: number
+  /** After an error, the store has not responded within its whole time limit. Further stalls get less time. */
+  hasHung?: boolean
+  writtenFiles: WrittenFiles
   notes: Set<string>
 }
 
@@ -61,6 +71,16 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
 
   stopReusedProcesses(): Promise<void> {
     return this.directory.stopReusedProcesses()
+  }
+
+  override async trace(script?: string): Promise<AdapterTimeline> {
+    const timeline = await super.trace(script)
+    this.#learned.writtenFiles.add(timeline)
+    return timeline
+  }
+
+  protected override timeLimitOf(part: Part): number {
+    return super.timeLimitOf(part) * (part === 'run' ? SCRIPT_TIMEOUTS : 1)
   }
 
   protected newTimeline(start: Image | AdapterState): AdapterTimeline {
@@ -112,22 +132,26 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
     })
     const {run, conversation, ending} = talk
     if (original) return {...run, isSuccess: !ending}
-    if (!injection && !reusesProcess)
+    if (!injection && !reusesProcess && !ending)
       this.#learned.longestResponseMs = Math.max(this.#learned.longestResponseMs, conversation.longestMs)
     const log = [...conversation.strayLines, run.log].join('\n')
     const evidence = () => ({...evidenceOf(timeline.earlier, conversation.calls, ending?.call), [`n${NODE}.log`]: log})
     const lacksOutput = reusesProcess && injection && timeline.printedBytes !== conversation.printedBytes
-    // After an injected error, a store may exit or stall. What counts is its recovery.
+    // After an injected error, a store may exit. What counts is its recovery.
     if (ending instanceof NoResponse && run.hasMetFault) {
-      if (conversation.wasKilled)
-        this.#learned.notes.add('After some injected errors, the store stopped responding, and was killed.')
-      return {...run, log, evidence, lacksOutput}
+      const hasHung = conversation.wasKilled || run.isLate
+      return {...run, log, evidence, lacksOutput, whyUndecided: hasHung ? this.#judgeHang(ending, talk) : undefined}
     }
     if (!ending && !run.isUntraced)
       return {...run, log, evidence, lacksOutput, isSuccess: true, responses: outlineOf(conversation.calls)}
     if (!ending || run.isUntraced) return {...run, ending: `the adapter ${run.ending}`}
-    const anomaly = anomalyOf(ending, run)
-    const failed: Failed = {result: 'fail', violations: [{...anomaly, ...explanationOf(ending, run, log)}], evidence}
+    const hasHung = run.isLate || conversation.wasKilled
+    const anomaly = anomalyOf(ending, run, hasHung)
+    const failed: Failed = {
+      result: 'fail',
+      violations: [{...anomaly, ...explanationOf(ending, hasHung, log)}],
+      evidence,
+    }
     return {...run, log, isSuccess: false, isLate: run.isLate && !!injection, ending: anomaly.message, failed}
   }
 
@@ -142,9 +166,9 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
         tryValueSize(one, {...store, valueBytesMax}),
       )
       if (!tried.ending) return valueBytesMax
-      // A store may refuse a value. Once it has accepted one, it must reopen and return it.
+      // A store may refuse a value, but not crash or hang. Once it has accepted one, it must reopen and return it.
       const {request} = tried.ending.call
-      if (!isWrite(request) || request[0] === 'pop')
+      if (!isWrite(request) || request[0] === 'pop' || tried.run.isLate || hasCrashed(tried.run))
         throw new FailedByItself('exit', `${whoIsWrong(tried)}: ${mistakeIn(tried)}`)
       if (valueBytesMax === LARGEST_VALUE_BYTES)
         this.#learned.notes.add(`Values of ${formatCount(valueBytesMax)} bytes were not used: ${mistakeIn(tried)}.`)
@@ -155,39 +179,44 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
   #contextOf(
     timeline: AdapterTimeline,
     conversation: Conversation,
-    {injection, original}: Conditions<AdapterTimeline>,
+    {injection, original, reusesProcess}: Conditions<AdapterTimeline>,
   ): ScriptContext {
     const {directory} = this
     const client = new StoreClient(conversation, this.#learned.store as Store, timeline.earlier)
     const source = (injection?.source as AdapterTimeline | undefined) ?? original
-    if (injection) {
-      client.mayFail = () => directory.hasMetFault
-      conversation.isStalled = ms =>
-        ms > Math.max(STALL.minMs, STALL.factor * this.#learned.longestResponseMs) && directory.hasMetFault
-    }
-    let stepsAfterError = 0
+    if (injection) client.mayFail = () => directory.hasMetFault
+    if (injection || !timeline.origin) conversation.isStalled = ms => this.#isStalled(ms, reusesProcess)
     return {
       client,
-      phase: name => void timeline.phases.push({name, fromMs: monotonicMs()}),
-      async whileSitesAreNew({min, max}, step) {
-        const nth = timeline.repeats.push(0) - 1
-        const beganMs = timeoutClock.now()
-        let sum = 0
-        let sumAtNewSite = 0
-        let sites = directory.progress().sites
-        for (let isDone = false; !isDone; ) {
-          sum += await step()
-          const steps = ++timeline.repeats[nth]
-          if (source)
-            isDone = directory.hasMetFault ? ++stepsAfterError >= STEPS_AFTER_ERROR : steps >= source.repeats[nth]
-          if (source || steps % REPEATS.stride > 0) continue
-          const progress = directory.progress()
-          if (progress.sites > sites) [sites, sumAtNewSite] = [progress.sites, sum]
-          const isCostly = progress.bytes > REPEATS.tracedBytes || timeoutClock.now() - beganMs > REPEATS.ms
-          isDone = isCostly || sum >= Math.min(max, Math.max(min, 2 * sumAtNewSite))
-        }
-      },
+      phase: (name, options) => void timeline.phases.push({name, fromMs: monotonicMs(), ...options}),
+      repeats: new Repeats(timeline, directory, source),
     }
+  }
+
+  /** A store may wait for as long as its disk is full, so it gets space again before its silence counts. */
+  #isStalled(waitedMs: number, reusesProcess = false): boolean {
+    const {store, longestResponseMs, hasHung} = this.#learned
+    const stallMs = Math.max(STALL.minMs, STALL.factor * longestResponseMs)
+    if (this.directory.hasMetFault && waitedMs > stallMs) {
+      if (store?.mayBlock) return true
+      this.directory.freeSpace()
+      if ((hasHung || reusesProcess) && waitedMs > 2 * stallMs) return true
+    }
+    return waitedMs > this.timeLimitOf('check')
+  }
+
+  /** Returns why the error has no verdict, or undefined if the adapter has declared that its store may block. */
+  #judgeHang({call}: NoResponse, {conversation}: Talk): string | undefined {
+    if (this.#learned.store?.mayBlock) {
+      this.#learned.notes.add('After some injected errors, the store stopped responding, as its adapter allows.')
+      return undefined
+    }
+    const limitMs = this.timeLimitOf('check')
+    this.#learned.hasHung ||= conversation.longestMs >= limitMs
+    return (
+      `after the error, ${call.request[0]} gets no response within ${formatDuration(limitMs)}, although the disk works ` +
+      'again; if that is intended, add may-block to the response to describe'
+    )
   }
 
   async #talk(
@@ -220,18 +249,17 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
   }
 }
 
-function anomalyOf(ending: Broken | NoResponse, run: TracedRun): Anomaly {
+function anomalyOf(ending: Broken | NoResponse, run: TracedRun, hasHung: boolean): Anomaly {
   if (ending instanceof Broken) return ending.anomaly
   const {request} = ending.call
-  if (run.isLate)
-    return {harm: 'unavailable', message: `"${requestText(request)}" does not return`, anomalies: ['hang']}
+  if (hasHung) return {harm: 'unavailable', message: `"${requestText(request)}" does not return`, anomalies: ['hang']}
   const when = request[0] === 'open' ? 'while it opens the store' : `in "${requestText(request)}"`
   return {harm: 'exit', message: `the program ${run.ending} ${when}`, anomalies: [`${request[0]}: ${run.how}`]}
 }
 
 /** A store that still responds gives its error message in its response. */
-function explanationOf(ending: Broken | NoResponse, run: TracedRun, log: string): Explanation {
-  const said = explainCommand(log, {hasExited: ending instanceof NoResponse && !run.isLate})
+function explanationOf(ending: Broken | NoResponse, hasHung: boolean, log: string): Explanation {
+  const said = explainCommand(log, {hasExited: ending instanceof NoResponse && !hasHung})
   if (ending instanceof NoResponse) return said
   const {response} = ending.call
   return {...said, error: (response?.is === 'error' && shownLine(response.words.join(' '))) || undefined}

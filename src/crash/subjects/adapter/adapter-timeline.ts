@@ -81,6 +81,11 @@ export class AdapterTimeline extends CommandTimeline {
     return partitionPoint(this.#events, event => event.isAfter(atMs))
   }
 
+  override requestOf({id}: Acknowledgement, lost: readonly string[]): string | undefined {
+    const calls = [...this.earlier, ...this.#calls.map(({call}) => call)]
+    return lost.includes(id) ? calls.find(({number}) => `${number}` === id)?.request[0] : undefined
+  }
+
   override acknowledgements(): Acknowledgement[] {
     const all = [...this.earlier.map(call => ({call, answeredAtMs: -Infinity})), ...this.#calls]
     return all.flatMap(({call, answeredAtMs: atMs}) =>

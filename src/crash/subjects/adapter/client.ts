@@ -5,7 +5,7 @@ import {SeededRandom} from '../../../base/random.ts'
 import type {AnsweredCall, Conversation} from './conversation.ts'
 import {KvModel} from './kv-model.ts'
 import {LogModel} from './log-model.ts'
-import type {Anomaly, Intent, Model} from './model.ts'
+import {type Anomaly, BATCH, type Intent, type Model} from './model.ts'
 import {type Call, type Request, type Response, requestText, type Store, shortLine} from './protocol.ts'
 import {QueueModel} from './queue-model.ts'
 
@@ -13,8 +13,11 @@ const MODELS = {kv: KvModel, log: LogModel, queue: QueueModel}
 /** After so many errors in a row, the store is reopened. */
 const ERRORS_MAX = 3
 const OPEN_ATTEMPTS = 2
-/** A batch has three values, and no line may have 64 KiB, at which Go's line reader stops by default. */
-const BATCH_VALUE_BYTES_MAX = 20_000
+/** All values of a batch together. No line may have 64 KiB, at which Go's line reader stops by default. */
+const BATCH_BYTES_MAX = 60_000
+/** They tell the values of one request apart. */
+const SUFFIXES = ['', ...'bcdefghijklmnopqrstuvwxyz']
+export const BATCH_VALUES_MAX = SUFFIXES.length
 
 const KEPT_VALUES = {count: 2_000, bytesMax: 13_000}
 
@@ -74,19 +77,20 @@ export class StoreClient {
   }
 
   /** Returns the number of bytes that it has sent. */
-  async write(intent: Intent, bytes: number): Promise<number> {
-    const request = await this.requestFor(intent, bytes)
+  async write(intent: Intent, bytes: number, reach?: number): Promise<number> {
+    const request = await this.requestFor(intent, bytes, reach)
     this.#errors = (await this.send(request)).is === 'ok' ? 0 : this.#errors + 1
     if (this.#errors === ERRORS_MAX) await this.reopen()
     return request.reduce((sum, word) => sum + word.length, 0)
   }
 
-  async requestFor(intent: Intent, bytes: number): Promise<Request> {
+  async requestFor(intent: Intent, bytes: number, reach?: number): Promise<Request> {
     let nth = 0
-    const most = Math.min(bytes, this.store.valueBytesMax, intent === 'batch' ? BATCH_VALUE_BYTES_MAX : Infinity)
-    const value = (): string => valueWithId(`v${this.#conversation.nextNumber}${['', 'b', 'c'][nth++]}.`, most)
+    const share = intent === 'batch' ? Math.floor(BATCH_BYTES_MAX / (reach ?? BATCH)) : Infinity
+    const most = Math.min(bytes, this.store.valueBytesMax, share)
+    const value = (): string => valueWithId(`v${this.#conversation.nextNumber}${SUFFIXES[nth++]}.`, most)
     for (let attempt = 0; ; attempt++) {
-      const request = this.#model.write(intent, {random: this.#random, value})
+      const request = this.#model.write(intent, {random: this.#random, value, reach})
       if (request) return request
       if (attempt === 2) throw new GivenUp()
       if (attempt === 1) await this.reopen()

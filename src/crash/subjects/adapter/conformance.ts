@@ -30,15 +30,18 @@ export function optionalRequests(kind: StoreKind): string[] {
 export async function learnStore(conversation: Conversation): Promise<Store> {
   const described = (await conversation.ask([['describe']])) as AnsweredCall
   const [kind, durability, ...rest] = described.response.words.filter(Boolean)
-  const isValid = ['durable', 'buffered'].includes(durability) && rest.length === 0 && described.response.is === 'ok'
+  const mayBlock = rest.join(' ') === 'may-block'
+  const isValid =
+    ['durable', 'buffered'].includes(durability) && (mayBlock || rest.length === 0) && described.response.is === 'ok'
   if (!isValid || !STORE_KINDS.includes(kind as StoreKind)) {
-    const message = `it must be "ok", then one of ${STORE_KINDS.join(', ')}, then durable or buffered`
+    const message = `it must be "ok", then one of ${STORE_KINDS.join(', ')}, then durable or buffered, and optionally may-block`
     throw new Broken({harm: 'wrong-data', message}, described)
   }
   const supports = new Set<string>()
   const store = {
     kind: kind as StoreKind,
     isBuffered: durability === 'buffered',
+    mayBlock,
     supports,
     valueBytesMax: SMALL_VALUE_BYTES,
   }

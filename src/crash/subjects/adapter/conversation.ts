@@ -128,16 +128,18 @@ export class Conversation {
 
   async #awaitResponse(call: TimedCall): Promise<Response> {
     const beganMs = timeoutClock.now()
-    const response = await this.#unlessStalled(this.isStalled, async () => {
-      for (;;) {
-        if (this.#hasEnded) throw new NoResponse(call)
-        await this.#next()
-        const response = this.#takeResponse(call)
-        if (response) return response
-      }
-    })
-    this.longestMs = Math.max(this.longestMs, timeoutClock.now() - beganMs)
-    return response
+    try {
+      return await this.#unlessStalled(this.isStalled, async () => {
+        for (;;) {
+          if (this.#hasEnded) throw new NoResponse(call)
+          await this.#next()
+          const response = this.#takeResponse(call)
+          if (response) return response
+        }
+      })
+    } finally {
+      this.longestMs = Math.max(this.longestMs, timeoutClock.now() - beganMs)
+    }
   }
 
   /** Returns undefined if the response has not arrived yet. */

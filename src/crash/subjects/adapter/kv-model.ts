@@ -1,6 +1,6 @@
 // A key-value store. Each key is a register, and a batch changes all its keys or none.
 import {oneOf} from '../../../base/random.ts'
-import {type Anomaly, type Choices, type Intent, isOk, type Model} from './model.ts'
+import {type Anomaly, BATCH, type Choices, type Intent, isOk, type Model} from './model.ts'
 import {type Call, callText, type Request, type Store, shortWord, valueIn} from './protocol.ts'
 import {Register} from './register.ts'
 
@@ -45,7 +45,7 @@ export class KvModel implements Model {
     return undefined
   }
 
-  write(intent: Intent, {random, value}: Choices): Request {
+  write(intent: Intent, {random, value, reach}: Choices): Request {
     const all = [...this.#keys.keys()]
     const present = all.filter(key => this.#register(key).hasValue)
     // They are not in order, as in most stores.
@@ -53,9 +53,12 @@ export class KvModel implements Model {
     const {supports} = this.#store
     if (intent === 'churn') return ['put', `large${random.below(CHURNED_KEYS)}`, value()]
     if (intent === 'add' || present.length === 0) return ['put', newKey(), value()]
-    if (intent === 'batch' && supports.has('batch'))
-      return ['batch', newKey(), value(), oneOf(random, present), value(), newKey(1), value()]
-    if (intent === 'remove' && supports.has('delete')) return ['delete', oneOf(random, present)]
+    if (intent === 'batch' && supports.has('batch')) {
+      const further = Array.from({length: (reach ?? BATCH) - 2}, (_, nth) => newKey(nth + 1))
+      return ['batch', ...[newKey(), oneOf(random, present), ...further].flatMap(key => [key, value()])]
+    }
+    if (intent === 'remove' && supports.has('delete'))
+      return ['delete', reach ? present[present.length - 1] : oneOf(random, present)]
     const deleted = intent === 'other' ? all.find(key => !present.includes(key)) : undefined
     return ['put', deleted ?? oneOf(random, present), value()]
   }

@@ -1,9 +1,8 @@
 // The storage of a Raft node: a log without gaps, and the term with its vote.
-import {type Anomaly, type Choices, type Intent, isOk, type Model, wrongValue} from './model.ts'
+import {type Anomaly, BATCH, type Choices, type Intent, isOk, type Model, wrongValue} from './model.ts'
 import {type Call, callText, type Request, type Store, shortWord, valueIn} from './protocol.ts'
 import {Register} from './register.ts'
 
-const BATCH = 3
 const TRUNCATED_MAX = 5
 /** With `churn`, a log of more entries is compacted. */
 const CHURNED = {max: 24, kept: 8}
@@ -53,21 +52,24 @@ export class LogModel implements Model {
     return this.#store.supports.has('vote') ? [['read'], ['voted']] : [['read']]
   }
 
-  write(intent: Intent, {random, value}: Choices): Request | undefined {
+  write(intent: Intent, {random, value, reach}: Choices): Request | undefined {
     if (!this.#current) return undefined
     const last = this.#current.last?.index ?? 0
     const {supports} = this.#store
     const kept = last - this.#compactedTo + 1
     // A crash must not take the entries behind the compacted ones, so those are durable.
     const durable = Math.min(...this.#possible.map(one => one?.index ?? 0))
-    const wanted = intent === 'remove' ? last - Math.ceil((2 * kept) / 3) + 1 : last - CHURNED.kept
+    const keptByRemoval = reach === undefined ? Math.ceil((2 * kept) / 3) : 1
+    const wanted = intent === 'remove' ? last - keptByRemoval + 1 : last - CHURNED.kept
     const compactTo = Math.min(wanted, durable)
     const compacts = intent === 'remove' || (intent === 'churn' && kept > CHURNED.max)
     if (compacts && supports.has('compact') && compactTo > this.#compactedTo) return ['compact', `${compactTo}`]
-    if (intent === 'replace' && supports.has('truncate') && kept > 1)
-      return ['truncate', `${last - random.below(Math.min(TRUNCATED_MAX, kept - 1))}`, value()]
+    if (intent === 'replace' && supports.has('truncate') && kept > 1) {
+      const removed = reach ? Math.min(reach, kept - 1) : 1 + random.below(Math.min(TRUNCATED_MAX, kept - 1))
+      return ['truncate', `${last - removed + 1}`, value()]
+    }
     if (intent === 'other' && supports.has('vote')) return ['vote', `${this.#nextTerm}`, `${1 + random.below(5)}`]
-    return ['append', `${last + 1}`, ...Array.from({length: intent === 'batch' ? BATCH : 1}, value)]
+    return ['append', `${last + 1}`, ...Array.from({length: intent === 'batch' ? (reach ?? BATCH) : 1}, value)]
   }
 
   get #nextTerm(): number {
@@ -118,7 +120,7 @@ export class LogModel implements Model {
     if (lost && (seen === undefined || this.#values.includes(seen))) {
       const what = seen === undefined ? `is missing (${rangeText(first, end)})` : `has the value ${shortWord(seen)}`
       const message = `entry ${lost.index} ${what}, although ${callText(lost.call)} was acknowledged as durable`
-      return {harm: 'loss', message}
+      return {harm: 'loss', message, lost: [`${lost.call.number}`]}
     }
     return {harm: 'wrong-data', message: this.#whyImpossible(first, values)}
   }

@@ -6,12 +6,17 @@ import {type Call, type Request, shortWord} from './protocol.ts'
 /** Each kind of store has a request for each. `churn` writes without making the store larger. */
 export type Intent = 'add' | 'batch' | 'replace' | 'remove' | 'other' | 'churn'
 
-export type Anomaly = Pick<Violation, 'harm' | 'message' | 'anomalies'>
+/** The usual number of values in a batch. */
+export const BATCH = 3
+
+export type Anomaly = Pick<Violation, 'harm' | 'message' | 'anomalies' | 'lost'>
 
 export interface Choices {
   random: Random
   /** Returns a new value each time. */
   value(): string
+  /** How many values a batch has, or how many of the latest ones a request removes. By default, those are few. */
+  reach?: number
 }
 
 /** A call that has failed, or has no response, may or may not have had its effect. */

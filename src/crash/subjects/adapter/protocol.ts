@@ -9,6 +9,8 @@ export interface Store {
   kind: StoreKind
   /** A write is durable only at the next `sync`. */
   isBuffered: boolean
+  /** After an error, it may never respond again. */
+  mayBlock?: boolean
   /** The optional requests that it answers. */
   supports: ReadonlySet<string>
   valueBytesMax: number

@@ -76,7 +76,7 @@ export class QueueModel implements Model {
     const lost = this.#items.slice(0, at).find(({isRequired}) => isRequired)
     if (lost) {
       const message = `the queue lacks ${shortWord(lost.value)}, although ${callText(lost.push)} was acknowledged as durable`
-      return {harm: 'loss', message}
+      return {harm: 'loss', message, lost: [`${lost.push.number}`]}
     }
     if (!item) return undefined
     this.#next = at + 1

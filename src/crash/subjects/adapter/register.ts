@@ -49,8 +49,9 @@ export class Register {
       return {harm: 'wrong-data', message: `${this.#name} has ${wrongValue(value, written)}`}
     }
     const seen = value === undefined ? 'is missing' : `has the older value ${shortWord(value)}`
-    const lost = callText(this.#versions[this.#durable].call as Call)
-    return {harm: 'loss', message: `${this.#name} ${seen}, although ${lost} was acknowledged as durable`}
+    const lost = this.#versions[this.#durable].call as Call
+    const message = `${this.#name} ${seen}, although ${callText(lost)} was acknowledged as durable`
+    return {harm: 'loss', message, lost: [`${lost.number}`]}
   }
 
   /** Whether it may have any value, or none. */

@@ -1,16 +1,16 @@
 // The workloads and the check of a store. They are the same in every run, so that a result in CI does not vary.
-import {MAIN_SCRIPT} from '../../trace/timeline.ts'
-import type {StoreClient} from './client.ts'
+import {MAIN_SCRIPT, type Phase} from '../../trace/timeline.ts'
+import {BATCH_VALUES_MAX, type StoreClient} from './client.ts'
 import type {Intent} from './model.ts'
+import type {Repeats} from './repeats.ts'
 
 export const LONG_SCRIPT = 'many writes'
 export const LARGEST_VALUE_BYTES = 60_000
 
 export interface ScriptContext {
   client: StoreClient
-  phase(name: string): void
-  /** Repeats `step` until the sum of its results is enough. */
-  whileSitesAreNew(limits: {min: number; max: number}, step: () => Promise<number>): Promise<void>
+  phase(name: string, options?: Pick<Phase, 'isWide' | 'isClosing'>): void
+  repeats: Repeats
 }
 
 type Script = (context: ScriptContext) => Promise<void>
@@ -31,10 +31,13 @@ const MIX: readonly Intent[] = [
 /** Its length and that of `MIX` have no common factor, so that each kind of write gets several sizes. */
 const SIZES = [12, 700, 40, 5_000, 20, 150, 13_000]
 const GROWTH: readonly Intent[] = ['add', 'batch', 'add', 'remove', 'add', 'other', 'batch', 'add', 'remove', 'replace']
+const SMALL_BYTES = 100
 const SYNC_EVERY = 3
 const SMALL_WRITES = {min: 120, max: 1_000}
 /** LevelDB and its descendants flush their first table at 4 MB. */
 const LARGE_BYTES = {min: 5_000_000, max: 12_000_000}
+/** The number of large values that a wide request concerns. It grows until such requests remove several files. */
+const REACHES = [3, 6, 12, 24, 48]
 
 async function create({client, phase}: ScriptContext): Promise<void> {
   phase('the creation of the store')
@@ -73,7 +76,7 @@ async function mixedWrites(context: ScriptContext): Promise<void> {
 }
 
 async function manyWrites(context: ScriptContext): Promise<void> {
-  const {client, phase, whileSitesAreNew} = context
+  const {client, phase, repeats} = context
   let nth = 0
   const write = async (intent: Intent, bytes: number): Promise<number> => {
     const sent = await client.write(intent, bytes)
@@ -82,15 +85,48 @@ async function manyWrites(context: ScriptContext): Promise<void> {
   }
   await create(context)
   phase('many small writes')
-  await whileSitesAreNew(SMALL_WRITES, () => write(GROWTH[nth % GROWTH.length], 100).then(() => 1))
+  await repeats.whileSitesAreNew(SMALL_WRITES, () => write(GROWTH[nth % GROWTH.length], SMALL_BYTES).then(() => 1))
   phase('many large writes')
   // With a low limit on values, as many writes are made as without one.
   const scale = LARGEST_VALUE_BYTES / client.store.valueBytesMax
-  await whileSitesAreNew(LARGE_BYTES, async () => scale * (await write('churn', LARGEST_VALUE_BYTES)))
+  await repeats.whileSitesAreNew(LARGE_BYTES, async () => scale * (await write('churn', LARGEST_VALUE_BYTES)))
+  await repeats.untilSeveralFiles(REACHES, reach => wideRequests(context, reach))
   phase('maintenance')
   await client.maintain()
-  await write('add', 100)
+  await write('add', SMALL_BYTES)
   await close(context)
+}
+
+/** Returns the smallest number of files that one of its removals has deleted or truncated. */
+async function wideRequests({client, phase, repeats}: ScriptContext, reach: number): Promise<number> {
+  const {kind, supports} = client.store
+  const fill = async (): Promise<void> => {
+    phase('many large writes')
+    for (let nth = 0; nth < reach; nth++) await client.write('add', LARGEST_VALUE_BYTES)
+    await client.sync()
+  }
+  const removal = async (name: string, work: () => Promise<unknown>): Promise<number> => {
+    await fill()
+    phase(name, {isWide: true})
+    return repeats.filesRemovedBy(async () => {
+      await work()
+      await client.sync()
+    })
+  }
+  const deleteAll = async (): Promise<void> => {
+    for (let nth = 0; nth < reach; nth++) await client.write('remove', SMALL_BYTES, reach)
+    await client.maintain()
+  }
+
+  phase('a large batch', {isWide: true})
+  await client.write('batch', LARGEST_VALUE_BYTES, Math.min(reach, BATCH_VALUES_MAX))
+  const removed: number[] = []
+  if (supports.has('truncate'))
+    removed.push(await removal('a long truncation', () => client.write('replace', SMALL_BYTES, reach)))
+  if (supports.has('compact'))
+    removed.push(await removal('a long compaction', () => client.write('remove', SMALL_BYTES, reach)))
+  if (supports.has('delete') || kind === 'queue') removed.push(await removal('many deletions', deleteAll))
+  return Math.min(...removed)
 }
 
 async function close({client, phase}: ScriptContext): Promise<void> {
@@ -110,6 +146,7 @@ export async function recover({client, phase}: ScriptContext): Promise<void> {
   await client.write('add', 40)
   await client.write('other', 5_000)
   await client.sync()
+  phase('closing after recovery', {isClosing: true})
   await client.close()
 }
 

@@ -52,7 +52,7 @@ interface SubjectOptions extends SessionOptions {
   exits: TraceExits
 }
 
-const SMALL_VALUES = `No write was acknowledged after a value of ${formatCount(LARGE_VALUE_BYTES)} bytes, which may be a bug. Only small values were used after that.`
+const SMALL_VALUES = `no write was acknowledged after a value of ${formatCount(LARGE_VALUE_BYTES)} bytes, so only small values were used; let the program store or refuse such a value`
 
 export class ClusterSubject implements Subject {
   readonly promise: Durability
@@ -238,7 +238,7 @@ export class ClusterSubject implements Subject {
       why ??= 'the nodes changed no file in their directories'
     if (why !== undefined) throw new Untraceable(why)
     if (cluster.refusal) session.timeline.caveats.add(`${cluster.refusal}. The program ran without it.`)
-    if (session.options.hasSmallValues) session.timeline.caveats.add(SMALL_VALUES)
+    if (session.options.hasSmallValues) session.timeline.whyUndecided = SMALL_VALUES
     session.timeline.savedAtMs = savedMoments(session.timeline)
     const dirs = cluster.nodes.map(node => node.dataDir)
     session.timeline.implied = impliedSites(await engineOf(cluster.lab.snapshot()), session.timeline, dirs)

@@ -38,22 +38,23 @@ export class ClusterReplay {
   /** `stages`: all those of the source. */
   async run(stages: readonly Stage[]): Promise<Replay | MissedReplay> {
     const session = this.#session
-    const {fault, node, from} = this.#injection
+    const {fault, from} = this.#injection
     const {cluster, timeline, options} = session
-    let hasFired = false
+    let node: NodeId | undefined
     try {
       // A node may exit or stall after a fault. What counts is its recovery.
       await this.#runStages(stages).catch(error => {
         options.signal.throwIfAborted()
         if (!(error instanceof Violated || this.#hasFired || from)) throw error
       })
-      hasFired = this.#hasFired
-      if (hasFired) await (fault === 'error' ? writeAfterError(session, node) : writeUntilAllAreKilled(session))
+      node = this.#nodeWithFault()
+      if (node !== undefined)
+        await (fault === 'error' ? writeAfterError(session, node) : writeUntilAllAreKilled(session))
     } finally {
       await session.end()
     }
-    if (!hasFired) return {missed: 'not reached'}
-    timeline.injected = this.#injection
+    if (node === undefined) return {missed: 'not reached'}
+    timeline.injected = {...this.#injection, node}
     const crash = fault === 'error' && session.crashOf(node)
     const detail = cluster.whyIncomplete(timeline)
     if (crash) return {timeline, failed: session.failed([crash]), whyInexact: detail}
@@ -64,22 +65,41 @@ export class ClusterReplay {
     return this.#controls.some(control => control.fired(SLOT) > 0)
   }
 
+  /** Undefined: no rule has fired. An error that was waiting on all nodes is withdrawn from those that have not met it. */
+  #nodeWithFault(): NodeId | undefined {
+    if (!this.#hasFired) return undefined
+    if (!this.#injection.isOnAnyNode) return this.#injection.node
+    const {nodes} = this.#session.cluster
+    for (const {control} of nodes) if (control.fired(SLOT) === 0) control.setRule(SLOT, undefined)
+    return nodes.find(({control}) => control.fired(SLOT) > 0)?.id
+  }
+
   async #runStages(stages: readonly Stage[]): Promise<void> {
     const session = this.#session
-    const injection = this.#injection
-    const {source, from, fault, node} = injection
+    const {source, from, step, isOnAnyNode} = this.#injection
     if (from) {
       await restart(session)
       session.requireNoExit()
     }
-    this.#controls = session.cluster.nodes.flatMap(({id, control}) =>
-      fault === 'all-nodes' || id === node ? control : [],
-    )
-    for (const control of this.#controls) control.setRule(SLOT, from ? ruleSince(injection, from.atMs) : injection.rule)
     // Only a rule that counts from the first start can still select its operation in a later stage.
     const first = from ? source.stagesFromMs.indexOf(from.atMs) : 0
-    for (const stage of from ? stages.slice(first, first + 1) : stages)
-      if (!this.#hasFired) await stage(session, source)
+    // The first operation of a site may be another one than the planned one, such as an fsync at the start.
+    const planned = source.stagesFromMs.findLastIndex(ms => ms <= step.operation.endedMs)
+    const armed = isOnAnyNode ? Math.max(first, planned) : first
+    for (let nth = first; nth < (from ? first + 1 : stages.length) && !this.#hasFired; nth++) {
+      if (nth === armed) this.#setRule()
+      await stages[nth](session, source)
+    }
+  }
+
+  #setRule(): void {
+    const injection = this.#injection
+    const {from, fault, node, isOnAnyNode, rule} = injection
+    const isOnAllNodes = fault === 'all-nodes' || isOnAnyNode
+    this.#controls = this.#session.cluster.nodes.flatMap(({id, control}) =>
+      isOnAllNodes || id === node ? control : [],
+    )
+    for (const control of this.#controls) control.setRule(SLOT, from ? ruleSince(injection, from.atMs) : rule)
   }
 }
 

@@ -10,7 +10,6 @@ import {clientPorts} from '../../../io/node/client-ports.ts'
 import {timeoutClock} from '../../../io/node/timeout-clock.ts'
 import {nameOfSite} from '../../model/power-loss.ts'
 import {TOPIC_TAG} from '../../trace/sites.ts'
-import {monotonicMs} from '../../tracer/records.ts'
 import type {ClusterTimeline} from './cluster-timeline.ts'
 import {LOG, type Session} from './session.ts'
 import type {TracedNode} from './traced-cluster.ts'
@@ -22,10 +21,13 @@ export type Stage = (session: Session, source?: ClusterTimeline) => Promise<void
 const BATCH = 50
 const FEW_WRITES = 5
 /** The limits of the main write phase. Within them it ends when no site is new. */
-const WRITES = {min: 300, usual: 1_100, max: 2_500}
-const WRITES_MS = {min: 2_500, max: 15_000}
+const WRITES = {min: 1_100, max: 2_500}
+/** The phase lasts at least so long, which gives background work its time. */
+const WRITES_MS_MIN = 2_500
+/** Once the phase has taken this long, several clients share the remaining writes. A clock never lowers their number. */
+const SLOW_WRITES = {afterMs: 5_000, writers: 10}
 const SLOW_DISK = {slot: 13, ms: 20, writes: 12, writesWithOneFast: 6}
-const MAINTENANCE_MS = 4_000
+const MAINTENANCE = {rounds: 70, roundMs: 50}
 const REQUEST_MS = 5_000
 const AT_ONCE = {'segment.ms': '300', 'file.delete.delay.ms': '200'}
 const MAINTAINED_TOPICS = {
@@ -52,8 +54,7 @@ export async function writeFew(session: Session): Promise<void> {
 /** A replay writes as many records as its source, so that it reaches the same operations. */
 export async function writeMany(session: Session, source?: ClusterTimeline): Promise<void> {
   session.phase('writes')
-  session.timeline.mainWrites = source?.mainWrites ?? 0
-  await (source ? session.write(source.mainWrites) : writeWhileSitesAreNew(session))
+  await writeWhileSitesAreNew(session, source)
   await observeTerms(session)
   await session.write(BATCH, {writers: 3})
 }
@@ -81,25 +82,21 @@ export function countSites({cluster, timeline}: Session): number {
 }
 
 /** Rolls and merges come after many writes, and background work after some time. */
-async function writeWhileSitesAreNew(session: Session): Promise<void> {
-  // On a busy machine the same writes take longer, and the trace must not be shorter for that.
+async function writeWhileSitesAreNew(session: Session, source: ClusterTimeline | undefined): Promise<void> {
   const beganMs = timeoutClock.now()
-  let writes = 0
-  let writesAtNewSite = 0
+  let wanted = source?.mainWrites ?? WRITES.min
   let sites = 0
-  for (let isDone = false; !isDone; ) {
-    writes += BATCH
+  for (let writes = BATCH; writes <= wanted; writes += BATCH) {
     // A node's exit may end the trace within this batch.
     session.timeline.mainWrites = writes
-    await session.write(BATCH)
+    const isSlow = timeoutClock.now() - beganMs > SLOW_WRITES.afterMs
+    await session.write(BATCH, {writers: isSlow ? SLOW_WRITES.writers : 1})
+    if (source) continue
     const known = sites
     sites = countSites(session)
-    if (sites > known) writesAtNewSite = writes
-    const tookMs = timeoutClock.now() - beganMs
-    const wanted = Math.max(2 * writesAtNewSite, tookMs < 2 * WRITES_MS.min ? WRITES.usual : WRITES.min)
-    isDone = writes >= Math.min(wanted, WRITES.max) || tookMs > WRITES_MS.max
+    if (sites > known) wanted = Math.min(Math.max(wanted, 2 * writes), WRITES.max)
   }
-  await setTimeout(Math.max(0, beganMs + WRITES_MS.min - timeoutClock.now()))
+  if (!source) await setTimeout(Math.max(0, beganMs + WRITES_MS_MIN - timeoutClock.now()))
 }
 
 /**
@@ -170,12 +167,12 @@ async function maintainTopics(session: Session): Promise<void> {
     }
     if (topics.length === 0) return
     session.phase('retention and compaction')
-    for (let n = 0, untilMs = monotonicMs() + MAINTENANCE_MS; monotonicMs() < untilMs; n++) {
+    for (let n = 0; n < MAINTENANCE.rounds; n++) {
       const record = {key: utf8(`key-${n % 3}`), value: utf8(`value-${n}`.padEnd(500, '.'))}
       await Promise.all([
         ...topics.map(topic => producer.sendAll(topic, 0, [record])),
         session.write(1),
-        setTimeout(50),
+        setTimeout(MAINTENANCE.roundMs),
       ])
     }
     session.phase('topic deletion')

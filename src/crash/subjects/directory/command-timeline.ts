@@ -2,11 +2,14 @@
 import {DiskHistory} from '../../model/disk-history.ts'
 import type {Image} from '../../model/image.ts'
 import {partitionPoint} from '../../model/step.ts'
+import {filePattern} from '../../trace/sites.ts'
 import {type Acknowledgement, type CrashState, disksAfter, Timeline} from '../../trace/timeline.ts'
 import {monotonicMs} from '../../tracer/records.ts'
 
 /** The only node of a command. */
 export const NODE = 1
+
+const WORD_BYTES_MAX = 40
 
 export type CommandState = CrashState<CommandTimeline>
 
@@ -59,6 +62,14 @@ export class CommandTimeline extends Timeline {
 
   acknowledgements(): Acknowledgement[] {
     return this.#prints
+  }
+
+  /** The first word of what it has printed, without numbers and generated names. */
+  override requestOf({atMs}: Acknowledgement, _lost: readonly string[]): string | undefined {
+    const nth = this.responsesBy(atMs) - 1
+    const printed = this.#output.subarray(this.#prints[nth - 1]?.end ?? 0, this.#prints[nth].end)
+    const word = /[A-Za-z][\w-]*/.exec(printed.subarray(0, WORD_BYTES_MAX).toString('latin1'))?.[0]
+    return word && filePattern(word)
   }
 
   idsIn(): string[] {

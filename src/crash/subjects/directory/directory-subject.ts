@@ -71,6 +71,8 @@ export interface Performed extends TracedRun {
   responses?: Passed['responses']
   /** The trace does not have the time of each acknowledgement. */
   lacksOutput?: boolean
+  /** It has stopped responding after the injected error, and was killed. */
+  whyUndecided?: string
 }
 
 interface Traced<T> {
@@ -87,6 +89,10 @@ export interface Conditions<T> {
   reusesProcess?: boolean
   /** In a reused process, a check is traced only with this. */
   needsTrace?: boolean
+}
+
+export function hasCrashed({how, log}: ShellResult): boolean {
+  return isCrash(how, () => withoutFrames(linesOf(log)))
 }
 
 export abstract class DirectorySubject<T extends CommandTimeline> implements Subject {
@@ -185,8 +191,8 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     if (failsByItself) return {timeline, whyUndecided: `before any error was injected, ${run.ending}`}
     const detail = this.directory.whyIncomplete(timeline.disk(NODE))
     // A check is not expected to handle errors, but the library that it calls must not crash.
-    const hasCrashed = part === 'run' ? isCrash(run.how, () => withoutFrames(linesOf(run.log))) : isCrashSignal(run.how)
-    if (injection.fault === 'error' && hasCrashed) {
+    const isCrashed = part === 'run' ? hasCrashed(run) : isCrashSignal(run.how)
+    if (injection.fault === 'error' && isCrashed) {
       const said = explainCommand(run.log, {hasExited: !isCrashSignal(run.how)})
       const anomalies = said.error ? [errorKind(said.error)] : undefined
       const violation = {harm: 'exit', message: `the ${part} crashes (${run.how})`, anomalies, ...said} as const
@@ -202,7 +208,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     const limit = `${formatDuration(limits.withinMs)} (--command-timeout)`
     return {
       timeline,
-      whyUndecided: isCutShort ? `after the error, the ${part} does not end within ${limit}` : undefined,
+      whyUndecided: isCutShort ? `after the error, the ${part} does not end within ${limit}` : run.whyUndecided,
     }
   }
 
@@ -248,8 +254,12 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     if (why !== undefined) throw new Untraceable(`the run cannot be crashed: ${why}`)
   }
 
+  protected timeLimitOf(_part: Part): number {
+    return this.#given.timeoutMs ?? TIMEOUT_MS
+  }
+
   protected limitsOf(part: Part, usesShortTimeout = false): Limits {
-    const {timeoutMs = TIMEOUT_MS} = this.#given
+    const timeoutMs = this.timeLimitOf(part)
     const usualMs = Math.max(USUAL_TIME.minMs, USUAL_TIME.factor * this.options.longestMs[part])
     const withinMs = usesShortTimeout ? Math.min(timeoutMs, usualMs) : timeoutMs
     const backgroundMs = part === 'run' && !this.options.background.isEndless ? withinMs : BACKGROUND_MS[part]

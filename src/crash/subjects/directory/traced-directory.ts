@@ -60,7 +60,7 @@ export class TracedDirectory {
   #library: string | undefined
   /** The journal and the trace of the command that is running, or has just run. */
   #last: {side: string; control: TraceControl}
-  #progress = {sites: new Set<string>(), bytes: 0}
+  #progress = {sites: new Set<string>(), removals: 0, bytes: 0}
 
   /** `parent`: the directory in which it is created. By default, that is the one for temporary files. */
   constructor(env: NodeJS.ProcessEnv, names: GeneratedNames, parent?: string) {
@@ -87,14 +87,21 @@ export class TracedDirectory {
     return this.#last.control.fired(SLOT) > 0
   }
 
-  /** How many sites the running command has had so far, and the size of its trace. */
-  progress(): {sites: number; bytes: number} {
-    const {sites, bytes} = this.#progress
-    const {operations, end} = this.#last.control.readFrom(bytes)
-    for (const one of operations)
-      if (one.kind !== 'print' && one.kind !== 'outside') sites.add(siteName(siteOf(this.#names.mark(one))))
-    this.#progress.bytes = end
-    return {sites: sites.size, bytes: end}
+  /** A disk that an injected fault has filled has space again. */
+  freeSpace(): void {
+    this.#last.control.setFreeBytes(undefined)
+  }
+
+  /** What the running command has done so far: its sites, the files it has deleted or truncated, and its trace's size. */
+  progress(): {sites: number; removals: number; bytes: number} {
+    const progress = this.#progress
+    const {operations, end} = this.#last.control.readFrom(progress.bytes)
+    for (const one of operations) {
+      if (one.kind !== 'print' && one.kind !== 'outside') progress.sites.add(siteName(siteOf(this.#names.mark(one))))
+      if (one.kind === 'unlink' || (one.kind === 'truncate' && !one.byOpen)) progress.removals++
+    }
+    progress.bytes = end
+    return {...progress, sites: progress.sites.size}
   }
 
   /** Runs a command on what the last one has left, and keeps no trace. */
@@ -110,7 +117,7 @@ export class TracedDirectory {
     disk.bind(this.#restore(disk.current))
     // A check need not be traced to give a verdict.
     this.#beginTrace({recordsData: true, needsWholeTrace: call.tracesOutput}, rule)
-    this.#progress = {sites: new Set(), bytes: 0}
+    this.#progress = {sites: new Set(), removals: 0, bytes: 0}
     const result = await this.#runShell(call)
     return this.#endTimeline(timeline, call, result)
   }
@@ -130,7 +137,7 @@ export class TracedDirectory {
       disk.bind(this.#restore(disk.current))
     } while (!reused.isIdle)
     this.#last = reused
-    this.#progress = {sites: new Set(), bytes: 0}
+    this.#progress = {sites: new Set(), removals: 0, bytes: 0}
     let trace: FileOperation[] | undefined
     const pauseTrace = (): void => {
       trace ??= this.#readTrace(timeline)

@@ -32,3 +32,12 @@ it('keeps the latest acknowledged writes behind many failed attempts', () => {
 it('reads every key of a short history', () => {
   expect(sampleOfWrites(sends(70), idOf, crash())).toHaveLength(70)
 })
+
+it('reads every key of a file that was renamed just before the crash', () => {
+  const run = new FakeRun()
+  run.open('old')
+  run.write('old', 'v333 v334 v335')
+  run.call('rename', 'old', {to: 'away'})
+  const sample = sampleOfWrites(sends(1_000), idOf, endOf(run.end())).map(idOf)
+  expect(sample).toEqual(expect.arrayContaining(['v333', 'v334', 'v335']))
+})

@@ -42,6 +42,21 @@ describe.runIf(canTrace)('a search with accepted findings', () => {
     expect([result, causes[0]]).toEqual(['fail', cause])
   })
 
+  it('fails once an accepted loss concerns another kind of request, unless its entry names none', async () => {
+    const storeWith = (sync: string) => ({
+      setup: ': > log',
+      run: `set -e; echo put 1 >> log; ${sync}; echo put 1; echo delete 1 >> log; echo delete 1`,
+      check: 'while read -r line; do grep -aqx "$line" log || exit; done',
+    })
+    const accepted = await listOf(storeWith('sync log'))
+    expect(accepted.entries).toMatchObject([{cause: 'not-synced', requests: ['delete']}])
+    const ofEarlierRelease = {...accepted, entries: accepted.entries.map(entry => ({...entry, requests: undefined}))}
+    const resultWith = async (sync: string, list: AcceptedList) =>
+      (await searched(storeWith(sync), {accepted: list})).result
+    expect([await resultWith('sync log', accepted), await resultWith(':', accepted)]).toEqual(['pass', 'fail'])
+    expect(await resultWith(':', ofEarlierRelease)).toBe('pass')
+  })
+
   it('checks a state again without the accepted loss', async () => {
     const both = {run: 'set -e; echo 1 > a; echo 1 > b; echo saved', check: '! read -r _ || { [ -s a ] && [ -s b ]; }'}
     const one = {...both, run: 'set -e; echo 1 > b; sync b; echo 1 > a; echo saved'}

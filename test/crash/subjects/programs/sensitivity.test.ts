@@ -6,10 +6,26 @@ const setup = 'echo old > f'
 const STRICT = 'v=$(cat f); [ "$v" = new ] || { [ "$v" = old ] && ! grep -q saved; }'
 const REPLACE = 'echo new > t && sync t && mv t f && sync . && echo saved'
 
+describe.runIf(canTrace).each([
+  [{run: 'echo new > f', check: 'true'}, {emptied: 'passes'}],
+  [
+    {setup, run: REPLACE, check: '[ -e f ]'},
+    {emptied: 'passes', withoutSyncs: 'passes'},
+  ],
+])('the test %j, which rejects no control state,', (command, sensitivity) => {
+  it('is unknown', async () => {
+    const {result, coverage} = await searched(command)
+    expect([result, coverage?.sensitivity]).toEqual(['unknown', sensitivity])
+  })
+
+  it('passes if any loss is acceptable', async () => {
+    const {result, verdicts} = await searched(command, {allowsDataLoss: true})
+    expect([result, verdicts.some(one => one.warning)]).toEqual(['pass', false])
+  })
+})
+
 describe.runIf(canTrace)('a command that passes', () => {
   it.each([
-    [{run: 'echo new > f', check: 'true'}, {emptied: 'passes'}, 1],
-    [{setup, run: REPLACE, check: '[ -e f ]'}, {emptied: 'passes', withoutSyncs: 'passes'}, 1],
     [{setup, run: 'echo a > g && sync g', check: 'grep -q old f'}, {emptied: 'fails', withoutSyncs: 'passes'}, 1],
     [{setup, run: 'echo a > g', check: 'grep -q old f'}, {emptied: 'fails'}, 0],
   ])('%j has the controls %j, and %i warnings', async (command, sensitivity, warnings) => {

@@ -11,7 +11,7 @@ import {missWorkloads} from './absent-follower.ts'
 import {prepareCorrelatedCrashes} from './correlated-crash.ts'
 import {overwriteEntries, pauseLeader, returnLeadership} from './deposed-leader.ts'
 import {Missed, Unreachable} from './raft-group.ts'
-import {installSnapshot} from './snapshot.ts'
+import {DeclaredAbsent, installSnapshot} from './snapshot.ts'
 import {grantVote} from './vote.ts'
 
 interface EventScript {
@@ -53,8 +53,7 @@ export function whyUnreachable(lab: LabCluster, name: RaftEvent, hasWorkloads: b
   if (!lab.has('failover')) return lab.whyNot('failover')
   if (name === 'absent follower' && !hasWorkloads) return 'only the basic workload applies; the engine needs workloads'
   const {needs, withIsr} = EVENTS[name]
-  const {acksFromIsr: hasIsr, sendsSnapshots} = contractOf(lab.snapshot()).rules
-  if (name === 'snapshot' && sendsSnapshots === false) return 'the engine declares that it sends no snapshots'
+  const {acksFromIsr: hasIsr} = contractOf(lab.snapshot()).rules
   if (hasIsr && withIsr) return withIsr
   // The leader of an ISR is in the metadata.
   // The usual cluster has no proxies, and so may not show a leader that the cluster of the event does.
@@ -75,6 +74,7 @@ export async function runEvent(session: Session, name: RaftEvent): Promise<void>
       if (!isMiss(error)) throw error
       event.detail ||= error.message
       if (error instanceof Unreachable) event.isUnreachable = true
+      if (error instanceof DeclaredAbsent) event.isDeclaredAbsent = true
     }
     session.requireNoExit()
   }

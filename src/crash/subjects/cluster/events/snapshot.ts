@@ -1,5 +1,6 @@
 // A follower is away until its peers have compacted their logs, and then receives a snapshot.
 import {formatCount} from '../../../../base/units.ts'
+import {contractOf} from '../../../../engines/index.ts'
 import {timeoutClock} from '../../../../io/node/timeout-clock.ts'
 import {firstWritesSoFar} from '../../../trace/acknowledgements.ts'
 import type {TracedEvent} from '../../../trace/event.ts'
@@ -21,13 +22,21 @@ const ABSENCES = [
 const ABSENCE_MS_MAX = 20_000
 const BATCH = {writes: 100, writers: 8}
 
+const WRONGLY_DECLARED =
+  'The engine declares that it sends no snapshots, but a follower got one, which was tested. Remove that rule.'
+
+/** No snapshot was seen, and the engine has declared that there is none. */
+export class DeclaredAbsent extends Unreachable {}
+
+/** The declaration only excuses a snapshot that is not seen. One that is seen gets its crashes like any other. */
 export async function installSnapshot(session: Session, event: TracedEvent): Promise<string> {
   const group = new RaftGroup(session)
   const {timeline} = session
   let longest = 0
   let writeMs = 0
+  const isDeclaredAbsent = contractOf(session.cluster.lab.snapshot()).rules.sendsSnapshots === false
   // The log of a partition may be its data, which no number of writes compacts.
-  const absences = session.cluster.lab.has('partition-leaders') ? ABSENCES.slice(0, -1) : ABSENCES
+  const absences = isDeclaredAbsent || session.cluster.lab.has('partition-leaders') ? ABSENCES.slice(0, -1) : ABSENCES
   for (const {writes, restartsPeers} of absences) {
     // An absence that the time limit would end long before its last write shows no more than the one before it.
     if (!restartsPeers && writes * writeMs > 2 * ABSENCE_MS_MAX) break
@@ -60,12 +69,14 @@ export async function installSnapshot(session: Session, event: TracedEvent): Pro
     await session.settle(200, 2_000)
     const write = snapshotWrite(timeline, node, {fromMs: leftAtMs, toMs: fromMs})
     if (write) {
+      if (isDeclaredAbsent) timeline.caveats.add(WRONGLY_DECLARED)
       event.operations.nearMs = write.operation.endedMs
       return `n${node} missed ${formatCount(missed)} writes, and received them in ${shownPath(write.operation.path)} instead of its log`
     }
-    if (restartsPeers && firstWritesSoFar(timeline, node).size === 0)
+    if (!isDeclaredAbsent && restartsPeers && firstWritesSoFar(timeline, node).size === 0)
       throw new Unreachable('records are not stored verbatim, so the trace cannot tell a snapshot from entries')
   }
+  if (isDeclaredAbsent) throw new DeclaredAbsent('the engine declares that it sends no snapshots, and none was seen')
   throw new Unreachable(
     `a follower that had missed ${formatCount(longest)} writes was not seen to get a snapshot; let the program compact its log sooner, or declare rules: {sendsSnapshots: false}`,
   )

@@ -1,0 +1,28 @@
+// The crashes of a run with an injected error. They are those of any trace, at the operations that the error has
+// changed, and at the end of the run, where any harm shows that lasts.
+import {siteOf} from '../trace/sites.ts'
+import {endOf, killAt, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import type {Context} from './contexts.ts'
+import {crashesAt} from './crashes.ts'
+import type {Deviation} from './deviations.ts'
+import type {PlanOptions, TaskGroup} from './task.ts'
+
+/** Keeps the contexts with one of these deviations, and the sites that have any. */
+export function withDeviations(sites: readonly Context[][], wanted: readonly Deviation[]): Context[][] {
+  return sites
+    .map(contexts => contexts.filter(({deviation}) => deviation && wanted.includes(deviation)))
+    .filter(contexts => contexts.length > 0)
+}
+
+/**
+ * The end of the run, and the first acknowledgement after the error, which may be that of the failed write. The end
+ * comes first: of equal states only the first is checked, and only the end gets a restart on the same page cache.
+ */
+export function atEndOfErrorRun(timeline: Timeline, {node, step}: Occurrence, options: PlanOptions): TaskGroup[] {
+  const acknowledgement = timeline.acknowledgements().find(({atMs}) => atMs > step.operation.endedMs)
+  const moments = [endOf(timeline, node), ...(acknowledgement ? [killAt(timeline, node, acknowledgement.atMs)] : [])]
+  const required = moments
+    .flatMap(kill => crashesAt(kill, options))
+    .map((crash, nth) => ({key: `after the error|${nth}`, action: () => crash}))
+  return [{kind: 'after the error', site: siteOf(step.operation), fault: 'error', timeline, required}]
+}
