@@ -1,8 +1,4 @@
-/*
- * What each system call means for the journal. filter.c has to list the same calls.
- *
- * sync_file_range is not here: it promises nothing about what a power loss leaves.
- */
+/* What each system call means for the journal. filter.c has to list the same calls. */
 #define _GNU_SOURCE
 #include "calls.h"
 #include "aio.h"
@@ -155,6 +151,13 @@ static enum effect syncs(struct call *call, const struct extent *extents, int co
   enum kind kind = call->number == SYS_fsync ? FSYNC : call->number == SYS_fdatasync ? FDATASYNC : MSYNC;
   describe_file(&call->op, kind, call->syncs.of->fd, 0, 0);
   return SYNCS;
+}
+
+/** sync_file_range promises nothing about a power loss. It is recorded for the reports, because programs rely on it. */
+static enum effect starts_writeback(struct call *call, int own_fd) {
+  if (own_fd < 0 || !control() || !control()->records_data || !is_below(own_fd, 1)) return NO_EFFECT;
+  describe_file(&call->op, WRITEBACK, own_fd, 0, 0);
+  return UNWATCHED;
 }
 
 static int is_on_root_device(int fd) {
@@ -357,6 +360,7 @@ static enum effect decode(struct call *call) {
 
     case SYS_fsync:
     case SYS_fdatasync: return syncs(call, &(struct extent){borrow(call, a[0]), 0, TO_THE_END}, 1);
+    case SYS_sync_file_range: return starts_writeback(call, borrow(call, a[0]));
     case SYS_sync: return syncs_all(call, -1);
     case SYS_syncfs: return borrow(call, a[0]) < 0 ? NO_EFFECT : syncs_all(call, call->borrowed);
 
@@ -428,7 +432,8 @@ static void shorten(struct call *call) {
 
 /** A sync that the kernel may refuse for its arguments is made, so that the trace does not show it as successful. */
 static int may_omit(struct call *call) {
-  if ((call->effect != SYNCS && call->effect != SYNCS_ALL) || call->number == SYS_msync || !is_trace_only()) return 0;
+  int is_sync = call->effect == SYNCS || call->effect == SYNCS_ALL || (call->effect == UNWATCHED && call->op.kind == WRITEBACK);
+  if (!is_sync || call->number == SYS_msync || !is_trace_only()) return 0;
   return call->number == SYS_sync || !(fd_flags(call, call->args[0], 0) & O_PATH);
 }
 

@@ -29,7 +29,7 @@ static struct sock_filter rules[] = {
   STOP_AT(SYS_setxattr), STOP_AT(SYS_lsetxattr), STOP_AT(SYS_fsetxattr), STOP_AT(NR_SETXATTRAT),
   STOP_AT(SYS_removexattr), STOP_AT(SYS_lremovexattr), STOP_AT(SYS_fremovexattr), STOP_AT(NR_REMOVEXATTRAT),
 
-  STOP_AT(SYS_fsync), STOP_AT(SYS_fdatasync), STOP_AT(SYS_sync), STOP_AT(SYS_syncfs),
+  STOP_AT(SYS_fsync), STOP_AT(SYS_fdatasync), STOP_AT(SYS_sync), STOP_AT(SYS_syncfs), STOP_AT(SYS_sync_file_range),
 
   STOP_WITH(SYS_mmap, 3, MAP_SHARED), STOP_AT(SYS_mremap), STOP_WITH(SYS_msync, 2, MS_SYNC),
   SKIP_UNLESS(BPF_JEQ, SYS_madvise, 4), LOAD(args[2]), STOP_AT(MADV_REMOVE), PASS,
@@ -79,12 +79,6 @@ static struct sock_filter without_syncs[] = {
   PASS,
 };
 
-static struct sock_filter without_writeback[] = {
-  LOAD(arch), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, OWN_ARCH, 1, 0), PASS,
-  LOAD(nr), OMIT(SYS_sync_file_range),
-  PASS,
-};
-
 static int install(struct sock_fprog program) {
   if (prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L) != 0) return -1;
   return prctl(PR_SET_SECCOMP, (long)SECCOMP_MODE_FILTER, &program, 0L, 0L);
@@ -101,7 +95,5 @@ int install_filter(int ignores_output) {
 int filter_sends(void) { return install((struct sock_fprog){sizeof sends / sizeof *sends, sends}); }
 
 int filter_connections(void) { return install((struct sock_fprog){sizeof connections / sizeof *connections, connections}); }
-
-int omit_writeback(void) { return install((struct sock_fprog){sizeof without_writeback / sizeof *without_writeback, without_writeback}); }
 
 int omit_syncs(void) { return install((struct sock_fprog){sizeof without_syncs / sizeof *without_syncs, without_syncs}); }

@@ -221,6 +221,7 @@ ON_ATTRIBUTES(f, int)
 
 int fsync(int fd) { return journalled(SYS_fsync, fd); }
 int fdatasync(int fd) { return journalled(SYS_fdatasync, fd); }
+int sync_file_range(int fd, off_t at, off_t bytes, unsigned flags) { return journalled(SYS_sync_file_range, fd, at, bytes, flags); }
 void sync(void) { journalled(SYS_sync); }
 int syncfs(int fd) { return journalled(SYS_syncfs, fd); }
 

@@ -27,6 +27,7 @@ enum kind {
   CHMOD, SETXATTR, REMOVEXATTR,
   COMPLETION, /* not an operation: the asynchronous write at `at` has ended; with an error, it was never made */
   STACK,      /* not an operation: `at` is a key, and the data its frames (stacks.h) */
+  WRITEBACK,  /* a sync_file_range, which makes nothing durable */
 };
 
 enum operation_flag {

@@ -17,8 +17,6 @@ int filter_sends(void);
 int filter_connections(void);
 /** Makes the syncs of this process and its descendants succeed without effect. It needs no tracer. 0, or -1. */
 int omit_syncs(void);
-/** The same for sync_file_range alone, which is not traced. */
-int omit_writeback(void);
 /** Starts to trace a process and all that it will start. They are killed if this process dies. 0, or -1. */
 int attach(int pid);
 /** Journals the calls of the traced processes until the last one has ended. */

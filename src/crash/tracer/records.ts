@@ -35,6 +35,8 @@ export const OPERATION_KINDS = [
   'setxattr',
   'removexattr',
   'completion',
+  'stack',
+  'writeback',
 ] as const
 export type OperationKind = (typeof OPERATION_KINDS)[number]
 
@@ -99,7 +101,7 @@ export interface FileOperation {
 
 const HEAD_BYTES = 64
 /** The one kind of record that is no operation. */
-const STACK = 29
+const STACK = OPERATION_KINDS.indexOf('stack') + 1
 const KEY_BYTES = 8
 const ZEROS = Buffer.alloc(1 << 20)
 
