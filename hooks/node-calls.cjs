@@ -1,5 +1,6 @@
 // Logs each call of `fs` that may change the traced directory, with the program's stack, and again when it has ended.
 // Most operations are made on other threads, so src/source-lines/interpreters matches them by call, path and time.
+const {createHook, executionAsyncResource} = require('node:async_hooks')
 const fs = require('node:fs')
 const {findSourceMap, syncBuiltinESMExports} = require('node:module')
 const {basename, dirname, join, resolve} = require('node:path')
@@ -17,11 +18,16 @@ const TARGET = {
 const ON_NAMES = new Set(['mkdtemp', 'unlink', 'rmdir', 'rm', 'rename', 'link', 'symlink'])
 /** graceful-fs replaces the functions of `fs`, so it counts as a part of it. */
 const RUNTIME_FILE = /^node:|\/node_modules\/graceful-fs\//
+const PACKAGE = /^.*\/node_modules\/(@[^/]+\/)?[^/]+\//
+/** The kinds of asynchronous resource whose callbacks continue the work of their creator. */
+const CALLBACKS = new Set(['FSREQCALLBACK', 'Immediate', 'TickObject'])
 
 const root = process.env.CHRONIK_UNSYNCED_ROOT
 const {appendFileSync, existsSync, readlinkSync} = fs
 const realpathSync = fs.realpathSync.native
 const log = join(__dirname, `node-${process.pid}-${threadId}.jsonl`)
+/** For each of those resources, the stack at its creation. */
+const scheduledBy = new WeakMap()
 let isLogging = false
 let lastId = 0
 /** While a stream works, the stack of the call that it works for. */
@@ -43,8 +49,26 @@ function append(entry) {
   isLogging = false
 }
 
-/** The program's frames, the innermost first. */
+/**
+ * The program's frames, the innermost first. A helper package often makes its call from a callback, where no other
+ * code is on the stack. The frames that have scheduled that callback are then added.
+ */
 function currentStack() {
+  const frames = synchronousStack()
+  const packages = new Set(frames.map(({file}) => PACKAGE.exec(file)?.[0]))
+  if (packages.size !== 1 || packages.has(undefined)) return frames
+  return [...frames, ...(scheduledBy.get(executionAsyncResource()) ?? [])].slice(0, FRAMES_MAX)
+}
+
+function followCallbacks() {
+  createHook({
+    init(_id, type, _trigger, resource) {
+      if (CALLBACKS.has(type)) attempt(() => scheduledBy.set(resource, currentStack()))
+    },
+  }).enable()
+}
+
+function synchronousStack() {
   const {stackTraceLimit, prepareStackTrace} = Error
   const holder = {}
   const sites = attempt(() => {
@@ -206,5 +230,6 @@ if (root) {
   wrapCalls(fs, 'callback')
   wrapCalls(fs.promises, 'promise')
   wrapFirstHandle(wrapStreams())
+  followCallbacks()
   syncBuiltinESMExports()
 }

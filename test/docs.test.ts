@@ -90,7 +90,7 @@ describe('docs', () => {
     const defined = [...read('docs/glossary.md').matchAll(/^\| (.+?) \|/gm)].flatMap(([, terms]) => terms.split(', '))
     const ofRuns = ['node', 'lab', 'suite', 'step', 'check', 'promise', 'required work', 'shard', 'incident']
     const ofSearch = ['trace', 'site', 'stack', 'covered', 'screened', 'lone node', 'Raft event', 'finding']
-    const ofCounts = ['crash state', 'cluster state', 'kind of file operation', 'every crash', 'each kind of crash']
+    const ofCounts = ['crash state', 'cluster state', 'every crash', 'each kind of crash']
     expect([...ofRuns, ...ofSearch, ...ofCounts].filter(term => !defined.includes(term))).toEqual([])
   })
 

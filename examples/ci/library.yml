@@ -11,19 +11,25 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 22
-      - run: npm ci
+      # The archive that `npm pack` has made of chronik. The project needs no package.json.
+      - run: npm install --global ./tools/chronik-*.tgz
       # Replace these two steps with the build of your adapter.
       - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
       - run: go build -o adapter ./cmd/adapter
-      # To accept findings, add --accepted chronik-accepted.json. An unfinished search exits 3.
-      - run: npx --no-install chronik crash --adapter ./adapter --out chronik-report
-      - if: ${{ !cancelled() && hashFiles('chronik-report/report.md') != '' }}
-        run: cat chronik-report/report.md >> "$GITHUB_STEP_SUMMARY"
+      # The regression tests that `chronik finding save` has added. They use chronik-accepted.json if it exists.
+      - if: ${{ hashFiles('crash-tests/*') != '' }}
+        run: chronik verify crash-tests --out chronik-tests
+      # An unfinished search exits 3.
+      - run: |
+          accepted=$(if [ -f chronik-accepted.json ]; then echo --accepted=chronik-accepted.json; fi)
+          chronik crash --adapter ./adapter $accepted --out chronik-report
+      - if: ${{ !cancelled() && hashFiles('chronik-*/report.md') != '' }}
+        run: cat chronik-*/report.md >> "$GITHUB_STEP_SUMMARY"
       # Unlike an artifact, an archive also keeps empty directories and the modes of files.
-      - if: ${{ !cancelled() && hashFiles('chronik-report/report.json') != '' }}
-        run: tar -czf chronik-report.tar.gz chronik-report
+      - if: ${{ !cancelled() && hashFiles('chronik-*/report.json') != '' }}
+        run: tar -czf chronik-report.tar.gz chronik-*/
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v5
         with:

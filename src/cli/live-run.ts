@@ -2,9 +2,12 @@ import {join} from 'node:path'
 import {wrapWords} from '../base/wrap.ts'
 import {type Report, runName} from '../report/report.ts'
 import type {RunRequest} from '../report/request.ts'
+import type {NumberedVerdict} from '../report/results.ts'
 import type {HostLine} from '../report/run-events.ts'
 import {
   afterSteps,
+  commandResultLines,
+  commandStepLines,
   errorLine,
   headLine,
   interruptedLine,
@@ -12,13 +15,16 @@ import {
   lastLine,
   reportWords,
   settingLines,
+  shownLines,
   stepLines,
 } from '../report/tty.ts'
 import {progressOf} from '../runner/batch/required-suites.ts'
 import {runsRoot} from '../supervisor/registry.ts'
 import {withInvocation} from './invocation.ts'
-import {clearLine, showProgress, showRunEvent} from './progress.ts'
+import {clearLine, showProgress, showRunEvent, showWaiting} from './progress.ts'
+import {runArgument} from './reported-run.ts'
 import {tildePath} from './status-table.ts'
+import {StepPosition} from './step-position.ts'
 import {painted, terminalColumns} from './terminal.ts'
 
 /** Where a command prints, and how. */
@@ -34,8 +40,8 @@ export interface Screen {
 type Shown = Pick<RunRequest, 'suite' | 'seed' | 'plant' | 'powerLoss' | 'brief' | 'leaderChanges'> & {out?: string}
 
 /**
- * Prints a run: each step as it ends, then the state table and the totals. With `beside`, other runs are in progress,
- * so everything is printed at the end.
+ * Prints a run: each step as it ends and each finding of a search, then the state table and the totals. With
+ * `beside`, other runs are in progress, so everything is printed at the end.
  */
 export class LiveRun {
   readonly #screen: Screen
@@ -43,7 +49,11 @@ export class LiveRun {
   readonly #several: boolean
   readonly #beside: boolean
   readonly #kept: string[] = []
-  #steps: number | undefined
+  /** The numbers of the verdicts that have been printed in full. */
+  readonly #shown = new Set<string>()
+  readonly #position = new StepPosition()
+  #isOfCommand = false
+  #progress: string | undefined
   /** The run folder. */
   dir = ''
 
@@ -57,14 +67,29 @@ export class LiveRun {
   report(line: HostLine): void {
     const name = this.#beside ? `${this.#request.suite}  ` : ''
     // The brief form of a suite has fewer steps than it states.
-    if (line.say === 'lab' && !this.#request.brief) this.#steps = line.steps
-    if (line.say === 'cluster')
+    if (line.say !== 'lab' || !this.#request.brief) this.#position.take(line)
+    if (line.say === 'progress') this.#progress = line.text
+    if (line.say === 'cluster') {
+      this.#isOfCommand = line.cluster.command !== undefined
       this.#during([
         ...wrapWords(headLine({...this.#request, cluster: line.cluster}), terminalColumns()),
         ...settingLines(line.cluster, this.#look),
       ])
-    else if (line.say === 'stepDone') this.#during(stepLines(line.step, this.#look))
-    else showRunEvent(this.#screen, line, name, this.#steps)
+    } else if (line.say === 'stepDone') {
+      this.#progress = undefined
+      this.#during((this.#isOfCommand ? commandResultLines : stepLines)(line.step, this.#look))
+    } else if (line.say === 'step' && this.#isOfCommand) this.#during(commandStepLines(line, this.#look))
+    else if (line.say === 'show') this.#show(line.verdict)
+    else if (line.say === 'verdict' && line.verdict.restart?.dir) this.#show(line.verdict)
+    else showRunEvent(this.#screen, line, name, this.#position)
+  }
+
+  /** The progress follows at once, also in a pipe, so that nobody takes a finding for the end of the run. */
+  #show(verdict: NumberedVerdict): void {
+    if (this.#beside) return
+    this.#print(shownLines(verdict, this.#look, this.#shown.has(verdict.number)))
+    this.#shown.add(verdict.number)
+    if (this.#progress !== undefined) showWaiting(this.#screen, this.#progress)
   }
 
   end(report: Report): void {
@@ -93,6 +118,8 @@ export class LiveRun {
     return {
       paint: (text, tone) => painted(text, tone, this.#screen.colour),
       runPath: tildePath(ownFolder ? this.dir : join(runsRoot(), 'latest')),
+      run: runArgument(this.dir),
+      shown: this.#shown,
       columns: terminalColumns(),
       spell: withInvocation,
     }
@@ -108,6 +135,6 @@ export class LiveRun {
     if (this.#beside) this.#kept.push(...lines)
     else this.#print(lines)
     // A lab may wait before its first step, and between two.
-    showProgress(this.#screen, `running ${this.#request.suite}`)
+    showProgress(this.#screen, this.#isOfCommand ? 'tracing file operations' : `running ${this.#request.suite}`)
   }
 }

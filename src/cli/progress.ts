@@ -1,11 +1,12 @@
 // Says what a long command is doing: on one erasable line of a terminal, or on separate lines of stderr in a pipe.
 import {oneLine} from '../base/one-line.ts'
 import type {HostLine} from '../report/run-events.ts'
+import type {StepPosition} from './step-position.ts'
 import {WIDTH} from './terminal.ts'
 
 /** In a pipe, the current activity is printed after this much silence, and then at longer intervals. */
 const SILENCE_MS = 10_000
-const REPEAT_MS = 60_000
+const REPEAT_MS = 30_000
 
 export interface Output {
   asJson: boolean
@@ -50,14 +51,10 @@ export async function whileWaiting<T>(output: Output, awaited: string | (() => s
   }
 }
 
-/**
- * Shows what an event of a run says about its progress. `prefix` tells parallel runs apart. `steps` is the number of
- * the lab's steps, if that is known.
- */
-export function showRunEvent(output: Output, line: HostLine, prefix = '', steps = 0): void {
+/** Shows what an event of a run says about its progress. `prefix` tells parallel runs apart. */
+export function showRunEvent(output: Output, line: HostLine, prefix = '', position?: StepPosition): void {
   if (line.say === 'step') {
-    const total = line.number <= steps ? ` of ${steps}` : ''
-    showProgress(output, `${prefix}${line.number}${total}  ${oneLine(line.title)}`)
+    showProgress(output, `${prefix}${position?.wordsAt(line.number) ?? `step ${line.number}`}: ${oneLine(line.title)}`)
   } else if (line.say === 'progress') showProgress(output, `${prefix}${oneLine(line.text)}`)
   else if (line.say === 'waiting') showWaiting(output, `${prefix}waiting for ${oneLine(line.text)}`)
 }

@@ -1,6 +1,8 @@
+import {basename, dirname, relative} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import type {Report} from '../report/report.ts'
 import {findRun, type RunEntry} from '../runner/runs.ts'
+import {runsRoot} from '../supervisor/registry.ts'
 import {tildePath} from './status-table.ts'
 
 /**
@@ -17,4 +19,11 @@ export function reportedRun(words: readonly string[], help: string): RunEntry & 
       `${tildePath(run.dir)} has no report.json: the run was aborted or is still in progress.`,
     )
   return {...run, report}
+}
+
+/** Returns the shortest argument that selects this run, also after further runs. */
+export function runArgument(dir: string): string {
+  if (dirname(dir) === runsRoot()) return basename(dir)
+  const path = relative(process.cwd(), dir)
+  return path === '' || path.startsWith('..') ? dir : `./${path}`
 }

@@ -3,6 +3,9 @@ import type {Harm} from './crash-search.ts'
 import type {FileSystemModel} from './power-loss.ts'
 import type {RestartCase} from './restart-case.ts'
 
+/** The usual name of that file, at the top of a project. */
+export const ACCEPTED_FILE = 'chronik-accepted.json'
+
 export const SIGNATURE_FAULTS = ['kill', 'power-loss', 'error'] as const
 
 /** What identifies a finding of the crash search in other traces. */

@@ -1,7 +1,7 @@
 // What the crash search reports: its coverage, and each finding.
 import type {NodeId} from '../base/ids.ts'
 import type {FileSystemModel} from './power-loss.ts'
-import type {SourceLines} from './source-lines.ts'
+import type {SourceExcerpt, SourceLines} from './source-lines.ts'
 import type {OpenReason, WorkItem} from './work.ts'
 
 /** In a run folder: the labs and folders of its findings. */
@@ -215,12 +215,48 @@ export interface OperationAtCrash {
   /** `kept`: not durable, but present in this state. `failed`: by an injected error. `later`: after the crash. */
   outcome: 'durable' | 'kept' | 'discarded' | 'torn' | 'failed' | 'later'
   isCause?: true
+  /** For an adapter: the request that was in progress. */
+  request?: string
+  /** The response to that request, if this is its last operation, and it came before the crash. */
+  response?: string
+}
+
+/** A file that the interrupted update has changed, or that the crash has damaged. */
+export interface FileAtCrash {
+  path: string
+  /** The offset at which the excerpts begin. */
+  excerptAt: number
+  /** At the last response before the guilty operation. Each version is absent if the file did not exist. */
+  before?: FileVersion
+  /** After a power loss: the file as the program had written it. */
+  written?: FileVersion
+  after?: FileVersion
+  /** The first and the last byte in which `after` differs from `written`, or after a kill from `before`. */
+  differs?: {from: number; to: number}
+}
+
+export interface FileVersion {
+  bytes: number
+  /** Printable ASCII, with `·` for a zero and `¤` for any other byte. It is empty if it may have a secret. */
+  excerpt: string
 }
 
 /** Where the program has made an operation of a finding. */
 export interface OperationCode extends SourceLines {
-  role: 'guilty' | 'lost'
+  /**
+   * `error`: the call that has failed, if the guilty one is another. `handler`: the harmful operation of the error
+   * handler. `recovery`: the first operation of the failed recovery on the guilty file.
+   */
+  role: 'guilty' | 'lost' | 'error' | 'handler' | 'recovery'
   call: string
+  /** The lines around one of the frames, if its source file is on this machine. */
+  source?: SourceExcerpt
+}
+
+export interface FailedCell {
+  call: string
+  file: string
+  fault: CrashFault
 }
 
 /** The optional fields after `selector` are absent in the runs of earlier releases. */
@@ -250,6 +286,11 @@ export interface CrashFinding {
   operations?: OperationAtCrash[]
   /** Up to three frames for each operation. */
   code?: OperationCode[]
+  files?: FileAtCrash[]
+  /** The sites and faults whose failures it explains. */
+  cells?: FailedCell[]
+  /** For an adapter: the number of requests before the first crash, besides the first `open` and the reads. */
+  requests?: number
 }
 
 /** A bug that docs/findings.md lists. A finding must match each field that is present. */

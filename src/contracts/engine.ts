@@ -134,7 +134,10 @@ export interface BrokerRules {
   highWatermarkMayLag: boolean
   /** A read returns every record that was acknowledged before it began, so a stale read fails H10. */
   linearizableReads?: boolean
-  /** False: a follower always catches up from the log, so the crash search can pass without seeing a snapshot. Default: true. */
+  /**
+   * False: a follower always catches up from the log, so the crash search can pass without seeing a snapshot. Default:
+   * true.
+   */
   sendsSnapshots?: boolean
   /**
    * A node serves reads from its own copy. Otherwise it may forward them, so chronik also makes each node the leader

@@ -45,3 +45,12 @@ export interface SourceLines {
   /** Present if the frames lack lines: how to get them. */
   advice?: string
 }
+
+/** A few lines of a source file. */
+export interface SourceExcerpt {
+  file: string
+  /** The line of the frame. */
+  line: number
+  firstLine: number
+  lines: string[]
+}

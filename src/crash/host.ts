@@ -19,12 +19,18 @@ export interface SearchHost extends ReporterOptions {
   allowsDataLoss?: boolean
   /** The number of workers. By default, it is what fits the CPUs and the memory. */
   jobs?: number
-  judged(title: string, judgement: Judgement): void
+  /** The keys of the wider searches that earlier regression tests of the same command line have passed. */
+  passedSearches?: readonly string[]
+  /** `number`: the one that `show` has given it. */
+  judged(title: string, judgement: Judgement, number?: string): void
+  /** Prints a verdict that is not final yet. Returns its number, which is new unless one is given. */
+  show?(title: string, judgement: Judgement, number?: string): string | undefined
   note(text: string): void
   time(name: string, ms: number): void
   emit(
     line:
-      | {say: 'progress' | 'waiting'; text: string}
+      | {say: 'progress'; text: string}
+      | {say: 'widerSearch'; key: string}
       | {say: 'extend'; ms: number}
       | {say: 'search'; coverage: CrashCoverage; pending: TitledJudgement[]},
   ): void

@@ -8,7 +8,7 @@ import {SecondCrashes} from './check/second-crashes.ts'
 import {SecondStarts} from './check/second-starts.ts'
 import type {SearchRecord} from './continuation/search-record.ts'
 import {BugKeys} from './finding/bug-keys.ts'
-import type {Finding} from './finding/finding.ts'
+import type {Finding, Suspect} from './finding/finding.ts'
 import {Findings} from './finding/findings.ts'
 import {KnownBugs} from './finding/known-bugs.ts'
 import {Severity} from './finding/severity.ts'
@@ -21,7 +21,7 @@ import {eventKey, Ledger, traceKey} from './scheduling/ledger.ts'
 import {TimeLeft} from './scheduling/time-left.ts'
 import {WorkerPool} from './scheduling/worker-pool.ts'
 import {LocalDamageLog} from './screen/local-damage.ts'
-import {type Failure, isOptional} from './subject.ts'
+import {isOptional} from './subject.ts'
 import {TraceLog} from './trace/trace-log.ts'
 
 export interface SearchOptions extends PlanRequest {
@@ -66,7 +66,7 @@ export class SearchState {
     this.options = options
     this.budget = new Budget({forMs: options.forMs, optional: plan.work.optional}, spentMs, now)
     this.timeLeft = new TimeLeft(this.ledger, this.budget)
-    this.results = new CheckResults(plan.work.evidence, options.powerLoss !== undefined)
+    this.results = new CheckResults(plan.work.evidence, options.powerLoss !== undefined, this.ledger)
     const keys = new BugKeys(options.accepted !== undefined)
     this.severity = new Severity(options, plan.failures, keys)
     this.findings = new Findings(keys, this.severity)
@@ -94,9 +94,11 @@ export class SearchState {
   }
 
   /** `suspect`: the failure whose diagnosis the finding is. */
-  addFinding(finding: Finding, suspect: Failure = finding): void {
+  addFinding(finding: Finding, suspect?: Suspect): void {
     this.findings.add(finding)
-    this.knownBugs.add(finding, suspect)
+    this.knownBugs.add(finding, suspect ?? finding)
+    if (!suspect?.group?.isOwnCrash || suspect.key !== suspect.group.required[0].key) return
+    if (!this.knownBugs.hasKnownLoss(suspect)) this.severity.markOwnCrash(finding)
   }
 
   /** Says whether this loss would only show known harm again. With `script`, harm counts that was repaired there. */

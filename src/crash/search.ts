@@ -1,4 +1,5 @@
 // The entry point of the crash search. docs/internals/crash-search.md explains its stages.
+import {createHash} from 'node:crypto'
 import type {Continuation, CrashSelector} from '../contracts/crash-search.ts'
 import {DEFAULT_FILE_SYSTEM} from '../contracts/power-loss.ts'
 import {earlierProgress} from './continuation/earlier-runs.ts'
@@ -7,11 +8,13 @@ import {SearchRecord} from './continuation/search-record.ts'
 import {type FirstTrace, TRACE_MS, traceFirst, traceFor} from './first-trace.ts'
 import type {SearchHost} from './host.ts'
 import {choosePlan} from './plan/choose-plan.ts'
+import {lacksOperationOf} from './plan/regression.ts'
 import {firstScriptFor} from './plan/selected-sites.ts'
 import {checkAndDiagnose} from './scheduling/workers.ts'
 import {type SearchOptions, SearchState} from './search-state.ts'
 import type {Subject} from './subject.ts'
 import {SearchReport} from './summary/search-report.ts'
+import type {Timeline} from './trace/timeline.ts'
 
 export type {SearchHost}
 
@@ -33,8 +36,9 @@ export class CrashSearch {
   async check(selector?: CrashSelector): Promise<void> {
     const first = await this.#traceFirst(firstScriptFor(selector))
     if (!first) return
-    const options = this.#optionsFor(first, selector)
     const timeline = await traceFor(first, selector, this.notes)
+    const hasHadWiderSearch = selector?.finding && this.#hasHadWiderSearch(first.subject, timeline, selector)
+    const options = {...this.#optionsFor(first, selector), hasHadWiderSearch}
 
     const plan = choosePlan(first.subject, options, selector, timeline)
     const search = new SearchState(plan, options, first.tookMs)
@@ -60,6 +64,17 @@ export class CrashSearch {
   #traceFirst(script?: string): Promise<FirstTrace | undefined> {
     this.#first ??= traceFirst(this.#newSubject, this.#host, script)
     return this.#first
+  }
+
+  /** The regression tests of one command have the same wider search, so a folder of them needs it only once. */
+  #hasHadWiderSearch({program}: Subject, timeline: Timeline, selector: CrashSelector): boolean {
+    if (!program.command) return false
+    const parts = [program.command, timeline.script, selector.finding?.fileSystem, lacksOperationOf(timeline, selector)]
+    const key = createHash('sha1').update(JSON.stringify(parts)).digest('hex')
+    const hasHadIt = this.#host.passedSearches?.includes(key) ?? false
+    if (hasHadIt) this.notes.push('The wider search has passed in an earlier test of this command.')
+    else this.#host.emit({say: 'widerSearch', key})
+    return hasHadIt
   }
 
   #optionsFor(first: FirstTrace, selector: CrashSelector | undefined): SearchOptions {

@@ -43,8 +43,30 @@ export interface Subject {
    */
   repeatWithHooks?(original: Timeline, limits: HookedRunLimits): Promise<HookedRun>
   readonly canPreload?: true
+  /** Present if chronik supplies the workload, so that it can try a shorter one. */
+  readonly workloads?: Workloads
+  /** Checks a state only for the trace of its recovery, which it returns whatever the outcome is. */
+  traceRecovery?(state: CrashState): Promise<Timeline>
   /** Present if a check or a replay can reuse a running process. It ends the processes that are kept for that. */
   stopReusedProcesses?(): Promise<void>
+}
+
+/** Variations of the workload that has led to a crash. That crash must not be in a recovery. */
+export interface Workloads {
+  /**
+   * Traces the requests that had begun before the crash, and a clean close. With `check`, the store is then reopened
+   * for the writes of that check. Returns undefined if the run fails.
+   */
+  traceUntil(crash: CrashState, check?: Timeline): Promise<Timeline | undefined>
+  /** Traces ever smaller parts of those requests. Each is derived from the last one for which `stillFails` was true. */
+  shrink(crash: CrashState, test: ShrinkingTest): Promise<void>
+}
+
+export interface ShrinkingTest {
+  /** The ids of the writes that the crash has lost, which a smaller workload probably needs. */
+  lost: readonly string[]
+  stillFails(run: Timeline): Promise<boolean>
+  mayGoOn(): boolean
 }
 
 export interface HookedRunLimits {
@@ -135,6 +157,8 @@ export interface CheckOptions extends Scope {
    * it remembers may change the result. Such a run returns no recovery.
    */
   reusesProcess?: boolean
+  /** Says whether a failure is a known one that the run accepts. A new process need not confirm it then. */
+  isAccepted?(failed: Failed): boolean
   /** Says whether the trace of this recovery is needed. It is returned only if it rebuilds the disks exactly. */
   wantsTrace?(recovery: Timeline): boolean
 }

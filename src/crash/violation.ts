@@ -17,6 +17,8 @@ export interface Violation {
   isLocal?: boolean
   /** The ids of the acknowledged writes that are gone. */
   lost?: string[]
+  /** For an adapter: the requests of the failed check without its reads, and then the one that has shown the harm. */
+  requests?: string[]
   /** The lines of the program's output that explain it. */
   output?: string[]
   /** The program's own error message, on one line. */

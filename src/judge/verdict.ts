@@ -81,6 +81,8 @@ export interface Verdict {
   accepted?: string
   /** What an entry in that list must name. Absent: it cannot be accepted. */
   signature?: Signature
+  /** Present if it stands for more failures than `signature` covers: the entries that accept them all. */
+  acceptedBy?: Signature[]
   /** For a loss on tracked disks: the kills that may have caused it. */
   kills?: KillTrace[]
   /** For a workload that failed: the first anomaly of each kind, and the methods whose effects that kind has undone. */

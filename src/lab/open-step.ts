@@ -9,13 +9,15 @@ export type OpenStep = StepReport & {
   betweenSteps: boolean
   /** The searches and the rapid faults do not measure with the lab's clock. */
   notesWallTimes?: true
+  /** How many numbers it has given out. A search gets one for a finding before that is a verdict. */
+  numbered: number
 }
 
 const DURATION = /\d ?m?s\b/
 
 /** The report of a step that ends now, which is `endedMs` on the lab's clock. */
 export function withTimes(step: OpenStep, endedMs: number): StepReport {
-  const {beganMs, beganWallMs, notesWallTimes, betweenSteps: _, ...rest} = step
+  const {beganMs, beganWallMs, notesWallTimes, betweenSteps: _, numbered: __, ...rest} = step
   const report: StepReport = {...rest, atMs: Math.round(beganMs), tookMs: Math.round(performance.now() - beganWallMs)}
   if (!notesWallTimes && DURATION.test(step.note))
     report.withheldMs = Math.max(0, Math.round(report.tookMs - (endedMs - beganMs)))

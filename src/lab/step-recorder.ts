@@ -34,6 +34,8 @@ export interface StepOptions {
 export interface NewVerdict extends Verdict {
   /** The state of the cluster or of the machine cannot explain it. A mistake in the lab is such a case. */
   onAnyMachine?: boolean
+  /** Present if it has been printed with this number. */
+  number?: string
 }
 
 export interface StepRecorderOptions {
@@ -155,14 +157,33 @@ export class StepRecorder {
   }
 
   /** Adds the verdict of a search. A search starts programs of its own, so the lab's cluster cannot explain it. */
-  foundElsewhere(title: string, judgement: Judgement): void {
-    this.add({...this.ownFields(title), ...judgement, onAnyMachine: true})
+  foundElsewhere(title: string, judgement: Judgement, number?: string): void {
+    this.add({...this.ownFields(title), ...judgement, number, onAnyMachine: true})
     if (this.openStep) this.openStep.notesWallTimes = true
+  }
+
+  /** Prints a verdict that a search will add later, and returns the number to add it with. */
+  show(title: string, judgement: Judgement, known?: string): string | undefined {
+    if (this.isClosed) return undefined
+    const number = known ?? this.#nextNumber()
+    this.#emit({say: 'show', verdict: {...this.ownFields(title), ...judgement, number}})
+    return number
+  }
+
+  #nextNumber(): string {
+    const step = this.#stepOfVerdict()
+    return `${step.number}.${++step.numbered}`
+  }
+
+  #stepOfVerdict(): OpenStep {
+    return this.openStep ?? this.begin({title: this.title}, true)
   }
 
   /** Turns an error of the lab into a verdict, unless it has one already. */
   failed(thrown: unknown): void {
     if (thrown instanceof LabStopped || (thrown !== undefined && thrown === this.failure)) return
+    // The work that an interruption has cancelled is not a failure of the lab.
+    if (this.signal.aborted && thrown === this.signal.reason) return
     this.failure = thrown
     this.reportError(thrown)
   }
@@ -252,12 +273,12 @@ export class StepRecorder {
   }
 
   /** Numbers and emits a verdict. One that is made outside of a step begins a step, which the next one ends. */
-  protected add({onAnyMachine: _, ...verdict}: NewVerdict): Verdict {
+  protected add({onAnyMachine: _, number, ...verdict}: NewVerdict): Verdict {
     const line = verdict.result === 'fail' && !verdict.crash ? labLine() : undefined
     if (line !== undefined) verdict.lines = [...verdict.lines, {label: 'lab', text: line, context: true}]
     if (this.isClosed) return verdict
-    const step = this.openStep ?? this.begin({title: this.title}, true)
-    const numbered: NumberedVerdict = {...verdict, number: `${step.number}.${step.checks.length + 1}`}
+    const step = this.#stepOfVerdict()
+    const numbered: NumberedVerdict = {...verdict, number: number ?? this.#nextNumber()}
     step.checks.push(numbered)
     this.#emit({say: 'verdict', step: step.number, verdict: numbered})
     return verdict
@@ -279,13 +300,14 @@ export class StepRecorder {
       tookMs: 0,
       note: betweenSteps ? this.#notesBetweenSteps.join(', ') : '',
       checks: [],
+      numbered: 0,
       betweenSteps,
       beganMs: beganWithLab ? this.#beganMs : this.now(),
       beganWallMs: beganWithLab ? this.#beganWallMs : performance.now(),
     }
     this.#notesBetweenSteps = []
     this.openStep = step
-    this.#emit({say: 'step', number, title, atMs: Math.round(step.beganMs)})
+    this.#emit({say: 'step', number, id, title, atMs: Math.round(step.beganMs)})
     return step
   }
 

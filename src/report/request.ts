@@ -117,7 +117,7 @@ export function redactRequest(request: RunRequest): Redaction<RunRequest> {
 }
 
 /** The command that repeats a run, without its secrets. */
-export function rerunCommand(request: RunRequest): string {
+export function rerunCommand(request: RunRequest, {hasSeed = true} = {}): string {
   const {suite, seed, app, ...options} = redactRequest(request).shown
   const appFlags = Object.entries(app?.flags ?? {}).flatMap(([name, values]) => values.flatMap(v => [`--${name}`, v]))
   const {strict, ...ofCrash} = options
@@ -128,8 +128,7 @@ export function rerunCommand(request: RunRequest): string {
     suite,
     ...optionArguments(options),
     ...appFlags,
-    '--seed',
-    seed,
+    ...(hasSeed ? ['--seed', seed] : []),
     ...(app ? ['--', ...app.command] : []),
   ]
   return `chronik verify ${words.map(shellArgument).join(' ')}`

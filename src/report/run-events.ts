@@ -12,15 +12,19 @@ export type HostLine =
   | {say: 'cluster'; cluster: ClusterReport}
   /** Replaces the settings of `cluster` with those of the crash search's clusters. */
   | {say: 'settings'; given: GivenSettings}
-  | {say: 'step'; number: number; title: string; atMs?: number}
+  | {say: 'step'; number: number; id?: string; title: string; atMs?: number}
   | {say: 'progress'; text: string}
   /** A wait has lasted ten seconds. `text` names the condition, and follows the words "waiting for". */
   | {say: 'waiting'; text: string}
   /** The run needs up to this much more time than its lab has declared. */
   | {say: 'extend'; ms: number}
   | {say: 'verdict'; step: number; verdict: NumberedVerdict}
+  /** A search prints this verdict at once. It may change, and `verdict` gives it later with the same number. */
+  | {say: 'show'; verdict: NumberedVerdict}
+  /** A regression test goes on to the whole search that this key identifies. */
+  | {say: 'widerSearch'; key: string}
   /** Replaces the last such line. `pending`: findings that are no verdicts yet, to report if the host dies. */
-  | {say: 'search'; coverage: CrashCoverage; pending: Array<{title: string; judgement: Judgement}>}
+  | {say: 'search'; coverage: CrashCoverage; pending: Array<{title: string; judgement: Judgement; number?: string}>}
   | {say: 'stepDone'; step: StepReport}
   /** For how long processes of the run had to wait for a CPU so far. */
   | {say: 'withheld'; ms: number}

@@ -57,6 +57,9 @@ export const TIME_WORDS: Readonly<Record<string, string>> = {
   restartMs: 'full restart until a leader is elected',
   recoveryMs: 'fastest recovery from a crash state',
   crashStateMs: 'time per crash state',
+  screenedStateMs: 'time per screened state',
+  fullCheckMs: 'average check of a crash state',
+  allSitesMs: 'required work of the crash search',
   totalMs: 'total run time',
 }
 
@@ -92,7 +95,7 @@ export function openWorkList(of: Partial<Concluded>): string[] {
   return hasOpenWork(of) ? openLines(of.open ?? []).map(line => oneLine(line)) : []
 }
 
-type Totals = Pick<Report, 'counts' | 'coverage' | 'loss'> & Partial<Concluded>
+type Totals = Pick<Report, 'counts' | 'coverage' | 'loss' | 'cluster'> & Partial<Concluded>
 
 /** What a run lost, its counts or its open work, and what its crash search covered. */
 export function resultLine(run: Totals): string {
@@ -101,13 +104,24 @@ export function resultLine(run: Totals): string {
 
 /** The part of `resultLine` that precedes the coverage. */
 export function beforeCoverage(run: Totals): string {
-  return `${totalsOf(run)}${hasOpenWork(run) ? '; checked:' : ','}`
+  return `${totalsOf(run)}${hasOpenWork(run) || run.cluster?.command ? '; checked:' : ','}`
 }
 
 function totalsOf(run: Totals): string {
-  const {counts, loss} = run
+  const {counts, loss, cluster, coverage} = run
+  if (cluster?.command && (coverage || counts.unknown > 0)) return totalsOfCommand(run)
   const failed = `${counts.failed} failed${toleratedWords(counts)}`
   return `${loss ? `${oneLine(loss.summary)}; ` : ''}${hasOpenWork(run) ? openWorkLine(run, failed) : countsLine(counts)}`
+}
+
+/** The search of a command counts findings. Its two steps are no tests that have passed. */
+function totalsOfCommand(run: Totals): string {
+  const {counts, result} = run
+  const findings = `${counts.failed > 0 ? count(counts.failed, 'finding') : 'no findings'}${toleratedWords(counts)}`
+  if (hasOpenWork(run)) return openWorkLine(run, findings)
+  const undecided =
+    counts.unknown > 0 && result !== 'fail' ? `, ${count(counts.unknown, 'check')} without a verdict` : ''
+  return `${result === 'pass' || result === 'fail' ? WORD[result] : 'UNKNOWN'}: ${findings}${undecided}`
 }
 
 const TEXT_MAX = 300

@@ -3,12 +3,14 @@ import {oneLine} from '../base/one-line.ts'
 import {hanging, visibleLength, withCommand, wrapText, wrapWords} from '../base/wrap.ts'
 import {describeRemoved} from '../contracts/power-loss.ts'
 import {briefCoverage, crashesWords} from '../crash/summary/coverage-words.ts'
+import {progressAtEnd} from '../crash/summary/progress.ts'
 import {CHECK_IDS} from '../judge/checks/index.ts'
 import {isViolation, type Outcome, outcomeOf, type VerdictLine} from '../judge/verdict.ts'
 import {count, hardStateWords} from '../judge/words.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {causeOf, type Finding, failuresIn, fixOf, unknownsIn} from './findings.ts'
 import {briefKillLines} from './kill-traces.ts'
+import {nextCommands} from './next-commands.ts'
 import {recordsLine} from './records-line.ts'
 import {countsOf, type Report, runName, verdictsOf} from './report.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from './results.ts'
@@ -29,6 +31,8 @@ import {
 const SHORT = 100
 
 const INDENT = '      '
+const TRACE_STEP = 'trace'
+const SITE = 'A site is one call on one kind of file.'
 
 export type Tone = 'good' | 'bad' | 'warn' | 'dim' | 'strong'
 
@@ -37,6 +41,10 @@ export interface Look {
   paint(text: string, tone: Tone): string
   /** The run folder as it is typed. */
   runPath: string
+  /** The argument that selects the run in a later command: its id, or else its folder. */
+  run?: string
+  /** The numbers of the verdicts that were printed in full while the run went on. */
+  shown?: ReadonlySet<string>
   /** How wide the terminal is. Undefined for a file or a pipe, where each finding stays on one line. */
   columns?: number
   /** Spells a command so that it runs in this terminal. */
@@ -66,7 +74,8 @@ export function headLine(o: {
 }): string {
   const {cluster} = o
   const [where, ...what] = clusterWords(cluster)
-  const head = `${runName({suite: o.suite, request: o})} on ${where}: ${what.join(', ')}`
+  const isSearch = cluster.command && o.suite === 'crash-points'
+  const head = `${isSearch ? 'Crash search of' : `${runName({suite: o.suite, request: o})} on`} ${where}: ${what.join(', ')}`
   if (cluster.directories || cluster.command) return oneLine(head)
   const planted = o.plant ? `, planted ${o.plant}` : ''
   const {program} = cluster
@@ -82,6 +91,33 @@ export function settingLines({notes = [], warnings = []}: ClusterReport, look: L
   const lines = (word: string, texts: string[]): string[] =>
     texts.flatMap(text => hanging(`${word}  `, oneLine(text), look.columns))
   return [...lines(look.paint('NOTE', 'dim'), notes), ...lines(look.paint('WARN', 'warn'), warnings)]
+}
+
+/** The line with which a step of a command's run begins. Its trace has a line only when it has ended. */
+export function commandStepLines(step: Pick<StepReport, 'number' | 'id' | 'title'>, look: Look): string[] {
+  return step.id === TRACE_STEP ? [] : hanging(stepHead(step, look), oneLine(step.title), look.columns)
+}
+
+/** The result of such a step, unless its findings say that. */
+export function commandResultLines(step: StepReport, look: Look): string[] {
+  const outcome = outcomeOf(step)
+  if (step.id === TRACE_STEP && outcome === 'pass')
+    return hanging(stepHead(step, look), `traced ${oneLine(step.note)}. ${SITE}`, look.columns)
+  if (outcome === 'fail' || outcome === 'unknown') return []
+  const why = step.checks.find(v => v.result === 'not applicable' && !v.warning)?.because
+  const text = oneLine((outcome === 'not applicable' && why) || step.note || step.title)
+  return hanging(`${look.paint(...WORD[outcome])}  ${step.number}  `, text, look.columns)
+}
+
+function stepHead({number}: Pick<StepReport, 'number'>, look: Look): string {
+  return `${look.paint('STEP', 'dim')}  ${number}  `
+}
+
+/** A verdict that is printed while its run goes on. */
+export function shownLines(v: NumberedVerdict, look: Look, isAgain = false): string[] {
+  if (v.result === 'pass') return headed(v, `${oneLine(v.title)}: ${oneLine(v.seen)}; the wider search follows`, look)
+  const again = {label: 'note', text: `this replaces the earlier example of ${v.number}, and needs less to happen`}
+  return verdictLines(isAgain ? {...v, lines: [again, ...v.lines]} : v, look)
 }
 
 /** One line for a step, when it ends. What its checks found follows the last step, each finding once. */
@@ -130,6 +166,7 @@ function findingLines(report: Report, look: Look): string[] {
   }
   const failures = failuresIn(verdicts).flatMap(finding => {
     const [v] = finding
+    if (look.shown?.has(v.number)) return reminderLines(v, look)
     // Several checks report the same loss.
     const times = finding.filter(other => other.check === v.check).length
     const title = `${v.title}${v.loss && !v.crash ? `: ${v.loss.summary}` : ''}${times > 1 ? ` (${times} times)` : ''}`
@@ -151,6 +188,14 @@ function findingLines(report: Report, look: Look): string[] {
       .flatMap(line => detailLines(line, look)),
   ])
   return [...failures, ...undecided]
+}
+
+/** A finding that has been printed is only named, with the similar failures that were found since. */
+function reminderLines(v: NumberedVerdict, look: Look): string[] {
+  const from = v.crash ? v.lines.findIndex(({label}) => label === 'also') : -1
+  const end = v.lines.findIndex(({label}, at) => at > from && label !== '')
+  const others = from < 0 ? [] : v.lines.slice(from, end)
+  return [...headed(v, `${oneLine(v.title)} (see above)`, look), ...others.flatMap(line => detailLines(line, look))]
 }
 
 /** What the nodes printed or the clients got. Many verdicts have the same, and the terminal shows each once. */
@@ -209,7 +254,14 @@ function foundWords({because, check, expected, result, seen, warning}: NumberedV
 function verdictLines(v: NumberedVerdict, look: Look): string[] {
   const head = hasDetails(v) ? headed(v, titleAndNodes(v), look) : verdictLine(v, look, false)
   const trace = briefKillLines(v.kills).map((text, at) => ({label: at === 0 ? 'trace' : '', text}))
-  return [...head, ...[...v.lines, ...trace].flatMap(l => detailLines(l, look))]
+  return [...head, ...[...v.lines, ...trace].flatMap(l => detailLines(l, look)), ...nextCommandLines(v, look)]
+}
+
+/** The commands that act on a stored finding. They stay whole, so that they can be copied. */
+function nextCommandLines(v: NumberedVerdict, look: Look): string[] {
+  if (look.run === undefined) return []
+  const commands = nextCommands(v, look.run).map(({command}) => spelled(command, look))
+  return commands.map((command, at) => `${INDENT}${(at === 0 ? 'next' : '').padEnd(5)} ${command}`)
 }
 
 function hasDetails({lines}: NumberedVerdict): boolean {
@@ -330,7 +382,7 @@ export function lastLine(report: Report, look: Look): string {
     look.paint(text, result === 'fail' ? 'bad' : result === 'pass' && !loss ? 'good' : 'warn')
   const took = isClean ? `    ${seconds(report.tookMs)}` : ''
   const totals = paint(resultLine(report)) + took
-  const based = basis ? [`based on ${oneLine(basis.summary)}`] : []
+  const based = basis && !report.cluster?.command ? [`based on ${oneLine(basis.summary)}`] : []
   const again = spelled(oneLine(report.again), look)
   const line = [totals, ...(isClean ? based : [`rerun: ${again}`])].join('    ')
   if (fits(line, look)) return line
@@ -354,6 +406,10 @@ export function lastLine(report: Report, look: Look): string {
 
 /** `Interrupted in step 3. Temporary cluster removed, 3 processes stopped. Report (interrupted): …` */
 export function interruptedLine(report: Report, look: Look): string {
+  if (report.cluster?.command) {
+    const when = report.coverage ? `after ${progressAtEnd(report.coverage)}` : 'before the first crash'
+    return wrapText(`Interrupted ${when}. Report (interrupted): ${look.runPath}/report.html`, look.columns)
+  }
   const step = report.interruptedIn === undefined ? '' : ` in step ${report.interruptedIn}`
   const scratch =
     report.stopped === undefined
@@ -363,7 +419,7 @@ export function interruptedLine(report: Report, look: Look): string {
   const left = report.error
     ? ` ${oneLine(report.error.message)}`
     : ' The cluster is still running; all faults are healed.'
-  const cluster = report.cluster?.command ? '' : report.cluster?.scratch ? scratch : left
+  const cluster = report.cluster?.scratch ? scratch : left
   const text = `Interrupted${step}.${report.cluster ? cluster : early} Report (interrupted): ${look.runPath}/report.html`
   const next = report.error?.next
   return withCommand(next ? `${text}\nTry:` : text, next && spelled(oneLine(next), look), look.columns)
@@ -375,7 +431,9 @@ export function reportLines(report: Report, look: Look): string[] {
   if (report.cluster)
     lines.push(...wrapWords(headLine({...report.request, ...report, cluster: report.cluster}), look.columns))
   if (report.cluster) lines.push(...settingLines(report.cluster, look))
-  for (const step of report.steps) lines.push(...stepLines(step, look))
+  for (const step of report.steps)
+    if (report.cluster?.command) lines.push(...commandStepLines(step, look), ...commandResultLines(step, look))
+    else lines.push(...stepLines(step, look))
   lines.push(...afterSteps(report, look))
   if (report.error) lines.push(errorLine(report.error, look))
   lines.push(reportWords(look))

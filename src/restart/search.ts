@@ -2,9 +2,11 @@
 
 import {setMaxListeners} from 'node:events'
 import {SeededRandom} from '../base/random.ts'
+import {timeLeftWords} from '../base/time-left.ts'
 import {formatCount} from '../base/units.ts'
 import type {RestartCase, ServerPlan} from '../contracts/restart-case.ts'
 import type {WorkItem} from '../contracts/work.ts'
+import {count} from '../judge/words.ts'
 import {AcceptedCases, kindsIn} from './accepted-cases.ts'
 import {Batches, type BatchOptions, type BatchResult} from './batch.ts'
 import {Control} from './control.ts'
@@ -137,9 +139,18 @@ export class RestartSearch {
         await this.#timed('investigation', () => this.#investigate(suspect))
       else if (nodes !== undefined) await this.#timed(nodes, () => this.#testServer(nodes))
       else return
-      const {sequences} = this.tally.counts
-      this.#host.progress(`sequences: ${formatCount(sequences)}, findings: ${this.#reporter.count}`)
+      this.#host.progress(this.#progress())
     }
+  }
+
+  /** `420 of 1,200 comparisons, 3 min left, 1 finding`. Investigations take further time, which is not known. */
+  #progress(): string {
+    const {done, total} = this.tally.progress
+    const estimateMs = ((performance.now() - this.#beganMs) / done) * (total - done)
+    const hasEstimate = this.#host.forMs === undefined && done > 0 && done < total
+    const left = hasEstimate ? Math.min(estimateMs, this.#leftMs()) : this.#host.forMs && this.#leftMs()
+    const work = `${formatCount(done)} of ${formatCount(total)} comparisons`
+    return [work, ...(left ? [timeLeftWords(left)] : []), count(this.#reporter.count, 'finding')].join(', ')
   }
 
   async #timed(type: number | 'investigation', work: () => Promise<void>): Promise<void> {

@@ -3,6 +3,7 @@ import {formatCount} from '../base/units.ts'
 import type {IgnoredField} from '../contracts/generated-calls.ts'
 import type {RestartCounts, ServerPlan} from '../contracts/restart-case.ts'
 import type {WorkItem} from '../contracts/work.ts'
+import {count} from '../judge/words.ts'
 import {type BatchResult, type Compared, UNSETTLED_AFTER_RESTART} from './batch.ts'
 import type {SequenceRun} from './sequence-run.ts'
 import type {Servers} from './server.ts'
@@ -91,6 +92,13 @@ export class Tally {
     return [...this.#required.keys()].some(name => name.endsWith(sizeOf(nodes)) && this.#missing(name) > 0)
   }
 
+  /** The number of required comparisons that have been made, and of all. */
+  get progress(): {done: number; total: number} {
+    const total = [...this.#required.values()].reduce((sum, required) => sum + required, 0)
+    const left = [...this.#required.keys()].reduce((sum, name) => sum + Math.max(0, this.#missing(name)), 0)
+    return {done: total - left, total}
+  }
+
   #missing(name: string): number {
     return (this.#required.get(name) ?? 0) - (this.#compared.get(name) ?? 0)
   }
@@ -151,12 +159,10 @@ export class Tally {
     const replays = this.#servers.calls.replay
       ? `Writes were replayed in ${formatCount(withReplay)} of ${formatCount(afterCrash)} starts after a crash.`
       : `Starts that replay writes were not counted: ${NO_REPLAY}.`
+    const ignored = `Fields that the broker may change were ignored by ${count(this.#ignored.size, 'rule')}; the report lists them.`
     return [
       ...(afterCrash > 0 ? [replays] : []),
-      ...this.summary.ignored.map(
-        ({field, reason, count}) =>
-          `Ignored in ${formatCount(count)} comparisons: ${field.replaceAll('\\/', '/')}. ${reason}`,
-      ),
+      ...(this.#ignored.size > 0 ? [ignored] : []),
       ...unknown.map(([why, count]) => `Unknown for ${formatCount(count)} of the sequences: ${why}.`),
       ...(unused.length > 0 ? [`Never accepted in a sequence that was compared: ${unused.join(', ')}.`] : []),
     ]

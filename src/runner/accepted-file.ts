@@ -10,6 +10,7 @@ import {RESTARTS} from '../contracts/restart-case.ts'
 import {crashSignatureSchema} from '../crash/finding/signature-schema.ts'
 import {DEFAULT_ENGINE} from '../engines/index.ts'
 import {covers} from '../judge/accepted-findings.ts'
+import type {Verdict} from '../judge/verdict.ts'
 import {count} from '../judge/words.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
 
@@ -49,16 +50,39 @@ export function addAccepted(file: string, reports: readonly Report[]): string {
   const entries = existsSync(file) ? readEntries(file) : []
   const known = entries.length
   for (const report of reports)
-    for (const {result, signature, title, seen} of verdictsOf(report)) {
+    for (const verdict of verdictsOf(report)) {
       const scope = report.acceptedFindings?.scope
-      if (!scope || result !== 'fail' || !signature) continue
-      if (!entries.some(entry => isIn(scope, entry) && covers(entry, signature)))
-        entries.push({reason: '', title: `${title}: ${seen}`, ...scope, ...signature})
+      if (scope && verdict.result === 'fail') addEntries(entries, verdict, scope, '')
     }
   if (entries.length > known || !existsSync(file)) attempt(file, 'write', () => writeEntries(file, entries))
   const blank = entries.filter(({reason}) => reason === '').length
   const next = blank > 0 ? ` Fill in ${count(blank, 'reason')} there, and run again with --accepted.` : ''
   return `Added ${count(entries.length - known, 'finding')} to ${file}.${next}`
+}
+
+/** Lists one finding of a stored run with its reason. Returns the number of entries that were added or completed. */
+export function acceptFinding(file: string, verdict: Verdict, run: AcceptedScope, reason: string): number {
+  const entries = existsSync(file) ? readEntries(file) : []
+  const changed = addEntries(entries, verdict, withoutDefaults(run), reason)
+  // A report may come from a bundle that was modified.
+  if (!entries.every(entry => ofCrash.safeParse(entry).success || ofRestart.safeParse(entry).success))
+    throw invalid('The report describes this finding in a way that no list can hold.')
+  if (changed > 0) attempt(file, 'write', () => writeEntries(file, entries))
+  return changed
+}
+
+/** An entry that covers a failure already gets the reason if it has none. */
+function addEntries(entries: AcceptedFinding[], verdict: Verdict, scope: AcceptedScope, reason: string): number {
+  const {signature, acceptedBy, title, seen} = verdict
+  let changed = 0
+  for (const one of acceptedBy ?? (signature ? [signature] : [])) {
+    const covering = entries.filter(entry => isIn(scope, entry) && covers(entry, one))
+    if (covering.some(entry => entry.reason !== '' || reason === '')) continue
+    if (covering.length > 0) covering[0].reason = reason
+    else entries.push({reason, title: `${title}: ${seen}`, ...scope, ...one})
+    changed++
+  }
+  return changed
 }
 
 function withoutDefaults({engine, fileSystem}: AcceptedScope): AcceptedScope {
@@ -121,7 +145,7 @@ function attempt<T>(file: string, verb: 'read' | 'write', work: () => T): T {
   } catch (error) {
     const code = systemCode(error)
     if (code === undefined) throw error
-    if (code === 'ENOENT' && verb === 'read') throw invalid(`No file ${file}. --write-accepted creates it.`)
+    if (code === 'ENOENT' && verb === 'read') throw invalid(`No file ${file}. chronik finding accept creates it.`)
     throw invalid(`Cannot ${verb} ${file}: ${messageOf(error)}.`)
   }
 }

@@ -4,7 +4,7 @@ import {verdictsOf} from '../report/report.ts'
 import type {StepReport} from '../report/results.ts'
 import type {HostLine} from '../report/run-events.ts'
 
-type Finding = {title: string; judgement: Judgement}
+type Finding = {title: string; judgement: Judgement; number?: string}
 
 /** Collects the events of a suite host. */
 export class HostEvents {
@@ -53,8 +53,10 @@ export class HostEvents {
       add({say: 'step', number: this.steps.length + 1, title: 'the run ended early'})
     const step = this.#open
     if (!step) return lines
-    for (const {title, judgement} of findings) {
-      const number = `${step.number}.${step.checks.length + 1}`
+    const taken = [...step.checks, ...findings].map(({number}) => Number(number?.split('.')[1] ?? 0))
+    let last = Math.max(0, ...taken)
+    for (const {title, judgement, ...shown} of findings) {
+      const number = shown.number ?? `${step.number}.${++last}`
       add({say: 'verdict', step: step.number, verdict: {check: 'E', title, again: '', ...judgement, number}})
     }
     const result = worstOfStep(step.checks, {endedEarly: true})

@@ -7,7 +7,7 @@ import type {SearchHost} from '../crash/search.ts'
 import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {messageInPlace} from '../lab/source-location.ts'
 import {LabStopped, type StepRecorder} from '../lab/step-recorder.ts'
-import {rerunCommand} from '../report/request.ts'
+import {hasCommand, rerunCommand} from '../report/request.ts'
 import type {HostLine} from '../report/run-events.ts'
 import {secretsOf} from './redaction.ts'
 import type {HostedRun} from './resolved-run.ts'
@@ -39,7 +39,7 @@ export function searchHostOf(
   signal: AbortSignal,
   recorder: () => StepRecorder,
 ): Omit<SearchHost, 'known'> {
-  const {request, runDir, endsAtWallMs, jobs, shard, failFast, accepted} = run
+  const {request, runDir, endsAtWallMs, jobs, shard, failFast, accepted, passedSearches} = run
   return {
     signal,
     runDir,
@@ -51,9 +51,11 @@ export function searchHostOf(
     shard,
     failFast,
     accepted,
-    rerun: suite => rerunCommand({...request, suite, ...SET_BY_LAB}),
+    passedSearches,
+    rerun: suite => rerunCommand({...request, suite, ...SET_BY_LAB}, {hasSeed: !hasCommand(request)}),
     redact: echoRedactor(secretsOf(run, process.env)),
-    judged: (title, judgement) => recorder().foundElsewhere(title, judgement),
+    judged: (...verdict) => recorder().foundElsewhere(...verdict),
+    show: (...verdict) => recorder().show(...verdict),
     note: text => recorder().note(text),
     time: (name, ms) => recorder().time(name, ms),
     emit,

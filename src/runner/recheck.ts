@@ -24,15 +24,21 @@ export interface Rechecked {
  * Judges every verdict of a report again, on the evidence that the run left behind. Pure checks, so the same evidence
  * gives the same verdict. `own`: the user's workloads. Code is never loaded from a run folder, which may be foreign.
  */
-export function recheck(report: Report, stored: StoredEvidence, own: readonly AnyWorkload[] = []): Rechecked[] {
+export function recheck(
+  report: Report,
+  stored: StoredEvidence | undefined,
+  own: readonly AnyWorkload[] = [],
+): Rechecked[] {
   return verdictsOf(report).map((was): Rechecked => {
+    if (report.cluster?.command) return {was, why: 'a command leaves no history', same: true}
     if (was.check === 'E') return {was, why: 'asserted by the lab', same: true}
     if (was.because === STALLED) return {was, why: 'its wait was shortened', same: true}
-    const judged = stored.judged.find(j => j.number === was.number)
+    const judged = stored?.judged.find(j => j.number === was.number)
     const check = CHECKS.get(was.check) ?? workloadCheckOf(was, own)
     if (!check && was.check.startsWith(checkIdOf('')))
       return {was, why: 'its workload needs --workload FILE', same: true}
-    if (!judged || (!check && was.check !== 'H')) return {was, why: 'its evidence was not stored', same: true}
+    if (!stored || !judged || (!check && was.check !== 'H'))
+      return {was, why: 'its evidence was not stored', same: true}
     const evidence = asJudged(stored, judged)
     const now =
       was.check === 'H' || !check

@@ -27,6 +27,8 @@ export interface ResolvedRun extends Partial<EngineChoice> {
   shard?: Shard
   continuation?: Continuation
   accepted?: AcceptedList
+  /** The keys of the wider searches that earlier regression tests of this command line have passed. */
+  passedSearches?: readonly string[]
   /** When it has to end, if it is part of `verify all --for`. */
   endsAtWallMs?: number
   /** What an earlier run of that command has found out about the program. */

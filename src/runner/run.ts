@@ -19,7 +19,7 @@ import {acceptedReport, goneNotes} from '../report/accepted-findings.ts'
 import {basisOf} from '../report/basis.ts'
 import {writeReports} from '../report/json.ts'
 import {countsOf, type Report} from '../report/report.ts'
-import {redactRequest, rerunCommand} from '../report/request.ts'
+import {hasCommand, redactRequest, rerunCommand} from '../report/request.ts'
 import type {NumberedVerdict} from '../report/results.ts'
 import type {HostLine} from '../report/run-events.ts'
 import {concludeRun} from '../report/run-work.ts'
@@ -223,7 +223,8 @@ function hostDied(how: string, log: string, foreign: boolean): NonNullable<Repor
 function runFolder(run: ResolvedRun, atWallMs: number): {dir: string; log: ChildLog} {
   let dir = run.out ?? runsRoot()
   try {
-    dir = makeRunDir(run.lab.name, {out: run.out, atWallMs})
+    const name = run.lab.isCrashSearch && hasCommand(run.request) ? 'crash' : run.lab.name
+    dir = makeRunDir(name, {out: run.out, atWallMs})
     return {dir, log: openChildLog(join(dir, 'suite-host.log'))}
   } catch (error) {
     throw reportWriteError(dir, error)
@@ -249,7 +250,7 @@ export function assemble(
   events: HostEvents,
   o: {dir: string; startedWallMs: number; tookMs: number; interrupted: boolean; error?: Report['error']},
 ): Report {
-  const again = rerunCommand(run.request)
+  const again = rerunCommand(run.request, {hasSeed: !events.cluster?.cluster.command || !events.search})
   const steps = events.steps.map(s => ({
     ...s,
     checks: s.checks.map((c): NumberedVerdict => ({...c, again: c.again || again})),

@@ -1,5 +1,5 @@
 // Finds the labs that `verify` can run. A built-in suite is a file in labs/; the build indexes their options.
-import {existsSync, readdirSync, readFileSync} from 'node:fs'
+import {existsSync, readdirSync, readFileSync, statSync} from 'node:fs'
 import {basename, extname, join, resolve} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {nearest} from '../base/nearest.ts'
@@ -135,12 +135,28 @@ export function formerNameOf(suite: string): string | undefined {
 
 /** The runs that a suite name or path stands for. */
 export function findRuns(word: string): Array<{lab: LabModule; powerLoss?: true}> {
+  if (isLabFolder(word)) return labFilesIn(word).map(file => ({lab: findLab(file)}))
   if (currentName(word) !== SCENARIOS || SUITES.length === 0) return [{lab: findLab(word)}]
   return readdirSync(join(LABS, SCENARIOS))
     .filter(file => extname(file) !== '.map')
     .sort()
     .map(file => `${word}/${basename(file, extname(file))}`)
     .map(context => ({lab: findLab(context), ...(needsPowerLoss(currentName(context)) ? {powerLoss: true} : {})}))
+}
+
+/** A folder that is named like a suite must be written as a path, such as `./recovery`. */
+export function isLabFolder(word: string): boolean {
+  const name = currentName(word)
+  const isSuite = name === 'all' || ONE_SCENARIO.test(name) || SUITES.some(suite => suite.name === name)
+  return !isSuite && existsSync(word) && statSync(word).isDirectory()
+}
+
+/** Helpers can be in a folder below it, or have a name that begins with `_`. */
+function labFilesIn(folder: string): string[] {
+  const names = readdirSync(folder).filter(name => isLabFile(name) && !/^[._]|\.d\.m?ts$/.test(name))
+  if (names.length === 0)
+    throw new UsageError(`${folder} has no tests: no file in it ends in .ts or .js.`, 'chronik finding save --help')
+  return names.sort((a, b) => a.localeCompare(b, 'en', {numeric: true})).map(name => join(folder, name))
 }
 
 export function appLab(): LabModule {

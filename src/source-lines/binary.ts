@@ -1,5 +1,5 @@
 // Looks up the addresses of one ELF file: in Go's table, then in DWARF, then among its symbols.
-import {basename} from 'node:path'
+import {basename, resolve} from 'node:path'
 import {once} from '../base/once.ts'
 import {attempt} from './attempt.ts'
 import {debugFileOf, supplementOf} from './debug-files.ts'
@@ -78,6 +78,7 @@ export class Binary {
         ...(name ? {function: shortName(demangled)} : addressFrame(this.#elf.path, address)),
         file: source?.file,
         line,
+        path: file && resolve(found?.directory ?? '/', file),
         package: source?.package ?? this.#package(),
         advice: file ? undefined : this.#advice(demangled),
       }
@@ -90,7 +91,10 @@ export class Binary {
   }
 
   #package(): Package {
-    return this.#installedPackage() ?? {name: basename(this.#elf.path)}
+    const {path} = this.#elf
+    // The extension of a Python or npm package has the version of that package.
+    const ofScripts = /\/((site|dist)-packages|node_modules)\//.test(path) ? sourceFileOf(path).package : undefined
+    return ofScripts ?? this.#installedPackage() ?? {name: basename(path)}
   }
 
   #advice({language}: Demangled): string | undefined {

@@ -13,6 +13,8 @@ export type Package = NonNullable<SourceFrame['package']>
 
 /** One of the program's own frames. Its texts are still untrusted. */
 export interface OwnFrame extends SourceFrame {
+  /** The absolute path of its source file on the machine that has built or runs it. It is never shown. */
+  path?: string
   /** How to get the line, if there is none. */
   advice?: string
   /** Whether `function` is only an address. */

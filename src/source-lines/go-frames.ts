@@ -21,7 +21,7 @@ export function ownGoFrames(frames: RawFrame[], program: GoProgram): OwnFrame[] 
     const place = inModuleCache(file, program) ?? inPackage(file, importPath, program)
     if (place.module?.path === 'golang.org/x/sys' || importPath.startsWith('golang.org/x/sys/')) return []
     const owner = place.module && {name: place.module.path, version: place.module.version}
-    return [{function: shortName, file: place.file, line, package: owner}]
+    return [{function: shortName, file: place.file, line, package: owner, path: file}]
   })
 }
 

@@ -14,6 +14,7 @@ const TEXT_MAX = 200
 const BINARIES_MAX = 16
 
 const results = new WeakMap<CallStack, SourceLines>()
+const sourcePaths = new WeakMap<SourceFrame, string>()
 /** By path and identity, the most recently used last. */
 const binaries = new Map<string, Binary>()
 
@@ -22,6 +23,11 @@ export function linesOf(stack: CallStack): SourceLines {
   const lines = results.get(stack) ?? attempt(() => lookUp(stack)) ?? {frames: []}
   results.set(stack, lines)
   return lines
+}
+
+/** Returns the path of the source file of a frame that `linesOf` has returned, if that is known. */
+export function sourcePathOf(frame: SourceFrame): string | undefined {
+  return sourcePaths.get(frame)
 }
 
 function lookUp({frames, firstSeenMs = Number.POSITIVE_INFINITY}: CallStack): SourceLines {
@@ -62,13 +68,15 @@ function binaryAt(path: string, seenMs = Number.POSITIVE_INFINITY): Binary | und
   return binary
 }
 
-function shown({function: name, file, line, package: owner}: OwnFrame): SourceFrame {
-  return {
+function shown({function: name, file, line, path, package: owner}: OwnFrame): SourceFrame {
+  const frame = {
     function: safe(name || '<unknown>'),
     ...(file && {file: safe(file)}),
     ...(file && line && line > 0 && {line}),
     ...(owner && {package: {name: safe(owner.name), ...(owner.version && {version: safe(owner.version)})}}),
   }
+  if (path !== undefined) sourcePaths.set(frame, path)
+  return frame
 }
 
 /** Keeps the end of a long text, which has the function's or the file's own name. */

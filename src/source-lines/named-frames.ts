@@ -26,9 +26,9 @@ function ofJvm({function: name, file, line}: NamedFrame): OwnFrame | undefined {
 function ofPython({function: name, file, line}: NamedFrame): OwnFrame | undefined {
   if (!file || file.startsWith('<frozen ')) return undefined
   const [, version, module] = PYTHON_LIBRARY.exec(file) ?? []
-  if (!module) return {function: name, ...sourceFileOf(file), line}
+  if (!module) return {function: name, ...sourceFileOf(file), line, path: file}
   return PYTHON_STORES.test(module)
-    ? {function: name, file: module, line, package: {name: 'Python', version}}
+    ? {function: name, file: module, line, path: file, package: {name: 'Python', version}}
     : undefined
 }
 
@@ -37,6 +37,6 @@ function ofNode({function: name, file, line}: NamedFrame): OwnFrame | undefined 
   if (!file || /^(node:|<anonymous>$|native$)/.test(file)) return undefined
   const path = file.startsWith('file:') ? (attempt(() => fileURLToPath(file)) ?? basename(file)) : file
   // A `data:` URL is the whole source of its module.
-  const source = path.startsWith('data:') ? {} : sourceFileOf(path)
+  const source = path.startsWith('data:') ? {} : {...sourceFileOf(path), path}
   return {function: name.replace(/^(async )?(Object\.)?/, '') || '<anonymous>', ...source, line}
 }

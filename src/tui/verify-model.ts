@@ -43,6 +43,8 @@ export function withRunEvent(view: VerifyView, line: HostLine): VerifyView {
     case 'extend':
     case 'search':
     case 'settings':
+    case 'show':
+    case 'widerSearch':
     case 'withheld':
       return view
     case 'verdict':

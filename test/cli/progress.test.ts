@@ -1,5 +1,7 @@
 import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
 import {clearLine, showRunEvent, whileWaiting} from '../../src/cli/progress.ts'
+import {StepPosition} from '../../src/cli/step-position.ts'
+import type {NumberedVerdict, StepReport} from '../../src/report/results.ts'
 import {StartProgress} from '../../src/cli/start-progress.ts'
 
 const OUTPUT = {asJson: false, quiet: false}
@@ -28,13 +30,17 @@ describe('progress in a pipe', () => {
     vi.advanceTimersByTime(9_000)
     expect(printed).toEqual([])
     vi.advanceTimersByTime(1_000)
-    expect(printed).toEqual(['..    2  leader killed\n'])
+    expect(printed).toEqual(['..    step 2: leader killed\n'])
   })
 
-  it('shows the number of steps, if the lab states it', () => {
-    showRunEvent(OUTPUT, STEP, '', 9)
+  it('shows the number of steps, the time left and the failures', () => {
+    const position = new StepPosition()
+    position.take({say: 'lab', name: 'raft', proves: '', steps: 9})
+    position.take({say: 'verdict', step: 1, verdict: {result: 'fail'} as NumberedVerdict})
+    position.take({say: 'stepDone', step: {tookMs: 3_000} as StepReport})
+    showRunEvent(OUTPUT, STEP, '', position)
     vi.advanceTimersByTime(10_000)
-    expect(printed).toEqual(['..    2 of 9  leader killed\n'])
+    expect(printed).toEqual(['..    step 2 of 9, 24 s left, 1 failure: leader killed\n'])
   })
 
   it('names a long wait at once, with its run', () => {
@@ -62,7 +68,7 @@ describe('progress in a pipe', () => {
 
   it.each([{quiet: true}, {asJson: true}])('is left out with %j', flags => {
     showRunEvent({...OUTPUT, ...flags}, {say: 'waiting', text: 'a leader'})
-    vi.advanceTimersByTime(60_000)
+    vi.advanceTimersByTime(30_000)
     expect(printed).toEqual([])
   })
 })

@@ -1,7 +1,7 @@
 import {mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {afterEach, beforeEach, expect, it} from 'vitest'
+import {afterEach, beforeEach, expect, it, onTestFinished, vi} from 'vitest'
 import type {CrashSelector} from '../../src/contracts/crash-search.ts'
 import {CrashSearch, type SearchHost} from '../../src/crash/search.ts'
 import {KNOWN_FINDINGS} from '../../src/engines/known-findings.ts'
@@ -40,6 +40,31 @@ it('writes the disk, the output, a report, a script and a lab', async () => {
   expect(readdirSync(dir).sort()).toEqual(['n1', 'n1.log', 'report.md', 'start.sh'])
   expect(readFileSync(join(dir, 'n1/manifest'), 'utf8')).not.toBe('valid')
   expect(readFileSync(`${dir}.ts`, 'utf8')).toContain('file: "manifest"')
+})
+
+it('shows a finding while the search goes on, and reports it under the same number', async () => {
+  vi.useFakeTimers({toFake: ['setInterval', 'clearInterval']})
+  onTestFinished(() => void vi.useRealTimers())
+  const events: string[] = []
+  const outcome = () => {
+    events.push('check')
+    vi.advanceTimersByTime(1_000)
+    return undefined
+  }
+  await verdictsOf(
+    {...store('manifest unsynced'), outcome},
+    {
+      jobs: 1,
+      show: (_title, {crash}) => {
+        events.push(`show ${crash?.dir}`)
+        return '2.7'
+      },
+      judged: (_title, {crash}, number) => crash && events.push(`verdict ${number} ${crash.dir}`),
+    },
+  )
+  const dir = 'crash-states/1-renamed-before-fsync'
+  expect(events.filter(event => event !== 'check')).toEqual([`show ${dir}`, `verdict 2.7 ${dir}`])
+  expect(events.indexOf(`show ${dir}`)).toBeLessThan(events.lastIndexOf('check'))
 })
 
 it('gives a warning no loss', async () => {

@@ -84,7 +84,7 @@ it('repeats a script as far as its first finding, and at most once more', async 
   for (const step of [1, 0, 3, 4].map(at => steps[at])) {
     const finding = {subject: {repeatWithHooks}, state: killAt(original, 1, step.operation.endedMs)}
     const {stacks} = await withInterpreterStacks(finding as Finding, {msForStacks: 1})
-    expect(stacks?.get(step)?.frames).toMatchObject([{line: step.index}])
+    expect(stacks?.get(step)?.frames.at(-1)).toMatchObject({line: step.index})
   }
   expect(asked).toEqual([steps[1].operation.endedMs, Infinity])
 })

@@ -261,18 +261,18 @@ describe('a lone node that shows no records', () => {
   })
 })
 
-it('gives no estimate until it has timed the work that is left, and then one that holds', async () => {
+it('estimates the time of the work that is left', async () => {
   const subject = new ScreenedSubject(store())
-  const estimates: Array<{endMs: number; isReliable: boolean}> = []
+  const estimates: number[] = []
   const {search} = await screened(subject, {}, one => {
     const end = one.ledger.end.bind(one.ledger)
     one.ledger.end = (...args) => {
       end(...args)
-      const {ms, isReliable} = one.timeLeft.ofSearch(1)
-      if (one.ledger.pending > 0) estimates.push({endMs: one.budget.elapsedMs + ms, isReliable})
+      const {pending, size} = one.ledger
+      if (pending > 0 && pending < size / 2) estimates.push(one.budget.elapsedMs + one.timeLeft.ofSearch(1))
     }
   })
-  const ratios = estimates.flatMap(({endMs, isReliable}) => (isReliable ? endMs / search.budget.requiredDoneMs! : []))
-  expect([estimates[0].isReliable, ratios.length > 10]).toEqual([false, true])
+  const ratios = estimates.map(endMs => endMs / search.budget.requiredDoneMs!)
+  expect(ratios.length).toBeGreaterThan(10)
   expect([Math.min(...ratios) > 0.5, Math.max(...ratios) < 2]).toEqual([true, true])
 })

@@ -49,7 +49,11 @@ function masked(text: string): string {
 
 /** The verdicts and the diagnosis of a crash search. Its trace and log depend on the program's version and on timing. */
 function conclusions(output: string): string[] {
-  return output.match(/^(PASS|FAIL) +[\d.]+|^ +(cause|fix|where) .*|^\d+ passed, \d+ failed, \d+ unknown/gm) ?? []
+  return (
+    output.match(
+      /^(PASS|FAIL)( +[\d.]+|: \w+ findings?)|^ +(cause|fix|where) .*|^\d+ passed, \d+ failed, \d+ unknown/gm,
+    ) ?? []
+  )
 }
 
 /** With a heading, it follows only that section. */

@@ -38,6 +38,25 @@ const MISTAKES = [
   {store: 'log', name: 'truncate-keeps-later-segments', does: 'truncates one segment, and leaves the later ones'},
   {store: 'log', name: 'truncate-deletes-oldest-first', does: 'deletes the segments of a truncation from the front'},
 ]
+/** The mistakes of each cause. One that is not listed here needs no crash, and so has no cause. */
+const CAUSES: Record<string, string[]> = {
+  'not-synced': ['wal-no-fsync', 'delete-no-fsync', 'truncate-no-fsync', 'recovered-tail-not-synced'],
+  'renamed-before-fsync': ['table-no-fsync', 'manifest-no-fsync'],
+  'directory-not-synced': ['vote-no-dirsync'],
+  'deleted-too-early': [
+    'wal-deleted-before-manifest',
+    'full-merge-deletes-inputs-first',
+    'compact-deletes-first',
+    'truncate-deletes-oldest-first',
+  ],
+  'incomplete-write': ['torn-tail-kept', 'checksum-not-verified'],
+  'created-in-place': ['empty-segment-refused'],
+  'rewritten-in-place': ['repair-rewrites-in-place'],
+  'fsync-error-ignored': ['fsync-error-ignored'],
+  'error-ignored': ['table-write-error-ignored', 'short-write', 'goes-on-after-failed-write'],
+  'temporary-file-left': ['temp-reused', 'temp-blocks'],
+  'not-atomic': ['batch-split-at-segment-end', 'vote-in-two-files'],
+}
 /** One for each kind of fault: a power loss, a torn write, an error, and a kill. */
 const IN_CI = ['table-no-fsync', 'torn-tail-kept', 'fsync-error-ignored', 'vote-in-two-files']
 
@@ -65,9 +84,16 @@ describe.runIf(canTrace && hasCompiler)('chronik crash on a store', {timeout: 60
   })
 
   const mistakes = sized({ci: MISTAKES.filter(({name}) => IN_CI.includes(name)), long: MISTAKES})
-  it.each(mistakes)('finds $name, which $does', async ({store, name}) => {
+  const requestCounts: number[] = []
+  it.each(mistakes)('finds $name, which $does, and gives no wrong cause', async ({store, name}) => {
     const {code, others} = await crash(store, name)
-    expect(code).toBe(1)
-    expect(others).toContainEqual(expect.objectContaining({result: 'fail', crash: expect.anything()}))
+    const [finding] = others.flatMap(({result, crash}) => (result === 'fail' && crash) || [])
+    expect([code, finding?.harm]).toEqual([1, expect.any(String)])
+    expect([undefined, Object.keys(CAUSES).find(cause => CAUSES[cause].includes(name))]).toContain(finding.cause)
+    requestCounts.push(finding.requests ?? Infinity)
+  })
+
+  it('shows the median finding with at most five requests', () => {
+    expect(requestCounts.sort((a, b) => a - b)[Math.floor(requestCounts.length / 2)]).toBeLessThanOrEqual(5)
   })
 })

@@ -95,10 +95,13 @@ function problemOfArguments(command: Command.Cached, words: string[], isInline: 
   return command.id === 'verify' ? problemOfSuites(positional, given) : undefined
 }
 
+/** `chronik finding save` creates it in the user's project. */
+const FOLDER_OF_TESTS = 'crash-tests'
+
 function problemOfSuites(suites: string[], flags: Record<string, true>): string | undefined {
   const isOpen = (word: string): boolean => word === 'all' || PLACEHOLDER.test(word)
   try {
-    for (const suite of suites) if (!isOpen(suite) && !isLabFile(suite)) findRuns(suite)
+    for (const suite of suites) if (!isOpen(suite) && !isLabFile(suite) && suite !== FOLDER_OF_TESTS) findRuns(suite)
     if (suites.length > 0 && !suites.some(isOpen)) requireSuitesFor(flags, suites)
     return undefined
   } catch (error) {

@@ -35,13 +35,13 @@ describe('a search that has left work open', () => {
       for (const part of ['PARTIAL', '212 crashes (out of time)', 'rename manifest']) expect(text).toContain(part)
     for (const text of [terminal(report).join('\n'), markdownReport(report), heading(html)])
       expect(text).not.toMatch(/PASS|passed|\?\?\?\?/)
-    expect(terminal(report).at(-1)).toMatch(/^PARTIAL.*212 crashes.*8 of 82 kinds/)
+    expect(terminal(report).at(-1)).toMatch(/^PARTIAL.*212 crashes.*8 of 82 sites/)
     expect(junitReport(report)).toContain('tests="1" failures="0" errors="0" skipped="1"')
   })
 
   it('fits 80 columns, and ends with its coverage', () => {
     expect(terminal(report, 80).filter(line => line.length > 80)).toEqual([])
-    expect(terminal(report, 80).at(-1)).toContain('8 of 82 kinds')
+    expect(terminal(report, 80).at(-1)).toContain('8 of 82 sites')
   })
 
   it('exits 3 with --strict, which its rerun keeps, and has a JUnit error', () => {

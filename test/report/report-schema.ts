@@ -43,7 +43,10 @@ const operationAtCrash = z.strictObject({
   text: z.string(),
   outcome: z.enum(['durable', 'kept', 'discarded', 'torn', 'failed', 'later']),
   isCause: z.literal(true).optional(),
+  request: z.string().optional(),
+  response: z.string().optional(),
 })
+const fileVersion = z.strictObject({bytes: count, excerpt: z.string()}).optional()
 
 const item = {
   kind: z.enum(['check', 'suite', 'run', 'trace', 'state', 'error', 'event', 'comparison', 'difference']),
@@ -145,7 +148,7 @@ const check = z.strictObject({
       code: z
         .array(
           z.strictObject({
-            role: z.enum(['guilty', 'lost']),
+            role: z.enum(['guilty', 'lost', 'error', 'handler', 'recovery']),
             call: z.string(),
             frames: z.array(
               z.strictObject({
@@ -156,9 +159,26 @@ const check = z.strictObject({
               }),
             ),
             advice: z.string().optional(),
+            source: z
+              .strictObject({file: z.string(), line: count, firstLine: count, lines: z.array(z.string())})
+              .optional(),
           }),
         )
         .optional(),
+      files: z
+        .array(
+          z.strictObject({
+            path: z.string(),
+            excerptAt: count,
+            before: fileVersion,
+            written: fileVersion,
+            after: fileVersion,
+            differs: z.strictObject({from: count, to: count}).optional(),
+          }),
+        )
+        .optional(),
+      cells: z.array(z.strictObject({call: z.string(), file: z.string(), fault: z.enum(CRASH_FAULTS)})).optional(),
+      requests: count.optional(),
     })
     .optional(),
   kills: z
@@ -169,7 +189,7 @@ const check = z.strictObject({
         step: count.optional(),
         operations: z.array(
           operationAtCrash
-            .omit({isCause: true})
+            .omit({isCause: true, request: true, response: true})
             .extend({index: z.number().int(), outcome: z.enum(['durable', 'unsynced', 'failed'])}),
         ),
       }),
@@ -210,6 +230,7 @@ const check = z.strictObject({
   signature: z
     .union([crashSignatureSchema, z.strictObject({differences: z.array(z.string()), case: z.looseObject({})})])
     .optional(),
+  acceptedBy: z.array(crashSignatureSchema).optional(),
   work,
   partial,
   source: z.literal('client history').optional(),

@@ -36,9 +36,9 @@ const pageWith = (crash: Partial<CrashFinding>): string =>
 
 describe('the page of a search', () => {
   it.each([FINDING, WARNING])('opens on the harm and one lane per file ($result)', finding => {
-    const header = between(htmlReport(searchReport([RECOVERED, finding]), dir), '<header>', '</header>')
-    const lanes = between(header, '<tbody>', '</tbody>')
-    expect(between(header, 'class="lead"', '</p>')).toContain(finding.seen)
+    const page = htmlReport(searchReport([RECOVERED, finding]), dir)
+    const lanes = between(between(page, 'class="lanes"', '</figure>'), '<tbody>', '</tbody>')
+    expect(between(page, 'class="lead"', '</p>')).toContain(finding.seen)
     expect(all(lanes, /scope="row">([^<]+)/g)).toEqual(['wal/000001.log', 'data.tmp'])
     expect(all(lanes, /class="(?!minor)(?:op )?([^"]+)/g).join()).toBe(
       'durable,durable,torn,crash,later,kept,discarded cause,kept,crash',
@@ -52,6 +52,31 @@ describe('the page of a search', () => {
     expect(all(page, /href="\.\/crash-states\/1\/([^"]+)/g)).toEqual(['n1.log', 'report.md', 'start.sh'])
     expect(page).not.toMatch(/idle-cluster|id="timeline"/)
     expect(between(page, '<body>', '<script')).not.toMatch(/topic|offset/)
+  })
+
+  it('shows the requests above the operations, the changed files and the source', () => {
+    const operation = {index: 1, call: 'write', path: 'db', text: 'write db', outcome: 'kept'} as const
+    const source = {file: 'db.py', line: 8, firstLine: 7, lines: ['def save():', '    write(a < b)']}
+    const page = pageWith({
+      operations: [{...operation, request: 'put a <v>', response: 'ok'}],
+      files: [{path: 'db', excerptAt: 0, before: {bytes: 9, excerpt: 'a<old'}, after: {bytes: 9, excerpt: 'a<new'}}],
+      code: [{role: 'guilty', call: 'write', frames: [], source}],
+    })
+    expect(all(between(page, 'class="requests"', '</tr>'), /<span[^>]*>([^<]+)/g)).toEqual(['put a', '→ ok'])
+    expect(all(between(page, 'class="files"', '</figure>'), /<td><code>(.*?)<\/code>/g)).toEqual([
+      'a&#60;old',
+      'a&#60;<mark>new</mark>',
+    ])
+    expect(between(page, 'class="source"', '</figure>')).toMatch(/<mark>.* 8<\/span> {6}write\(a &#60; b\)<\/mark>/)
+  })
+
+  it('links a failed cell to its finding', () => {
+    const coverage = coverageOf(1, 1)
+    coverage.sites[0] = {call: 'rename', file: 'db', faults: {kill: 'failed', error: 'failed'}}
+    const crash: CrashFinding = {isPossibleOnExt4: true, selector: {}, cells: [{call: 'rename', file: 'db', fault: 'kill'}]}
+    const page = htmlReport(searchReport([{...FINDING, crash}], {coverage}), dir)
+    const links = all(between(page, 'class="sites"', '</table>'), /href="#([^"]+)/g)
+    expect(links).toEqual(all(page, /class="verdict fail" id="([^"]+)/g))
   })
 
   it('shows the end of a long output', () => {

@@ -28,7 +28,7 @@ describe('the coverage of a search', () => {
     const report = searchReport([one])
     expect(reportSchema.parse(report).coverage?.covered).toBe(8)
     for (const text of rendered(report)) expect(text).toMatch(/8 of 82 (sites|kinds)/)
-    for (const columns of WIDTHS) expect(terminal(report, columns).at(-1)).toContain('8 of 82 kinds')
+    for (const columns of WIDTHS) expect(terminal(report, columns).at(-1)).toContain('8 of 82 sites')
   })
 
   it('counts screened and cluster states separately', () => {
@@ -65,7 +65,7 @@ describe('the coverage of a search', () => {
         )
           .split('\n')
           .at(-1),
-      ).toContain('16 of 164 kinds')
+      ).toContain('16 of 164 sites')
   })
 })
 

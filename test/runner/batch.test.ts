@@ -100,7 +100,7 @@ describe('merging shards', () => {
   ])('names a site that its own shard did not see; with %o, it exits %i', (flags, exitCode) => {
     const summary = mergeShards([searchShard(1, ['a'], ['rarefile'], flags), searchShard(2, ['b'], [], flags)], out)
     expect(summary).toMatchObject({result: 'unknown', exitCode, partial: 'for' in flags || undefined})
-    expect(totalsLine(summary)).toMatch(/^(PARTIAL|UNKNOWN).*open: 1 crash .* 2 of 3 kinds/s)
+    expect(totalsLine(summary)).toMatch(/^(PARTIAL|UNKNOWN).*open: 1 crash .* 2 of 3 sites/s)
     for (const name of ['report.md', 'report.html']) expect(readFileSync(join(out, name), 'utf8')).toContain('rarefile')
   })
 

@@ -18,7 +18,7 @@ yours    chronik crash --adapter CMD  test a library; first: adapter new
 
 More: cluster (status ls down purge add remove replace attach) topic produce
       consume load logs hardstate events mark restart resume repair quorum
-      request fault nemesis explore sim doctor autocomplete, verify app
+      request fault nemesis explore sim finding doctor autocomplete, verify app
 
 Select NODES with 1 2 3, --leader --follower --followers --random --minority
 --majority or --all, and a cluster with -c NAME. Use --json for JSON output.

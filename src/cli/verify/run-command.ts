@@ -23,7 +23,10 @@ type UnresolvedRun = Omit<ResolvedRun, 'request' | 'who'> & {options: RunOptions
 /** The base of the commands that start a suite host. It prints each run, and stops it on an interruption. */
 export abstract class RunCommand extends BaseCommand {
   readonly #running = new Set<RunningSuite>()
+  /** The keys of the wider searches that regression tests have passed. */
+  readonly #passedSearches: string[] = []
   #interrupts = 0
+  #hasCluster = true
 
   protected get isInterrupted(): boolean {
     return this.#interrupts > 0
@@ -49,7 +52,11 @@ export abstract class RunCommand extends BaseCommand {
     const screen = isSilent ? {...this.screen, out: () => undefined, json: () => undefined} : this.screen
     const live = new LiveRun(screen, {...run.request, suite: run.lab.name, out: run.out}, layout)
     const withinMs = this.typed.has('timeout') ? this.timeoutMs : undefined
-    const running = startSuite({...run, withinMs, who: this.requester}, line => {
+    const widerSearches: string[] = []
+    if (hasCommand(run.request)) this.#hasCluster = false
+    const running = startSuite({...run, withinMs, passedSearches: this.#passedSearches, who: this.requester}, line => {
+      if (line.say === 'cluster') this.#hasCluster = !line.cluster.command
+      if (line.say === 'widerSearch') widerSearches.push(line.key)
       live.report(line)
       onEvent?.(line)
     })
@@ -57,6 +64,8 @@ export abstract class RunCommand extends BaseCommand {
     this.track(running)
     stop?.addEventListener('abort', running.interrupt)
     const report = await running.done.finally(() => stop?.removeEventListener('abort', running.interrupt))
+    // A bug that is only a warning in one test may fail another.
+    if (report.result === 'pass' && !report.counts.warnings) this.#passedSearches.push(...widerSearches)
     if (stop?.aborted && report.interrupted && report.result !== 'fail') live.stopped(report)
     else live.end(report)
     if (run.accepted?.isWritten) {
@@ -76,7 +85,7 @@ export abstract class RunCommand extends BaseCommand {
       this.#interrupts = times
       if (times === 1) {
         clearLine(this.screen)
-        this.note('Interrupted: healing faults, stopping nodes and writing the report …')
+        if (this.#hasCluster) this.note('Interrupted: healing faults, stopping nodes and writing the report …')
         for (const one of this.#running) one.interrupt()
       } else if (times === 2) for (const one of this.#running) one.kill()
       else this.leave(EXIT.interrupted, 'Interrupted three times. To find leftover processes:', 'chronik doctor')

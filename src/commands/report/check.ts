@@ -12,7 +12,7 @@ import {readEvidence, type StoredEvidence} from '../../evidence/stored-evidence.
 import type {DataLoss} from '../../judge/verdict.ts'
 import {isViolation, outcomeOf, worstLoss} from '../../judge/verdict.ts'
 import {loadWorkload} from '../../lab/own-workload.ts'
-import {countsOf} from '../../report/report.ts'
+import {countsOf, type Report} from '../../report/report.ts'
 import {type Concluded, circumstancesOf, concluded, workOfStoredRun} from '../../report/run-work.ts'
 import {resultLine, WORD} from '../../report/text.ts'
 import {detailLines} from '../../report/tty.ts'
@@ -27,6 +27,7 @@ export interface RecheckedRun extends Concluded {
   checks: Rechecked[]
   loss?: DataLoss
   coverage?: CrashCoverage
+  cluster?: Report['cluster']
   /** The run did not reach all of its checks. */
   endedEarly: boolean
 }
@@ -62,14 +63,9 @@ export default class ReportCheck extends BaseCommand {
 /** Evaluates a stored run again. Throws if the run has no evidence. */
 export function judgeAgain(run: RunEntry, own: readonly AnyWorkload[] = [], {isStrict = false} = {}): RecheckedRun {
   const stored = evidenceOf(run.dir)
-  if (run.report?.cluster?.command)
-    throw new ChronikError(
-      'CHRONIK_NO_EVIDENCE',
-      EXIT.unknown,
-      'The check of a command leaves no history to check again.',
-      {next: run.report.again},
-    )
-  if (!run.report || !stored)
+  // The search of a command stores no history, so its verdicts are carried over.
+  const hasEvidence = stored !== undefined || run.report?.cluster?.command !== undefined
+  if (!run.report || !hasEvidence)
     throw new ChronikError(
       'CHRONIK_NO_EVIDENCE',
       EXIT.unknown,
@@ -92,6 +88,7 @@ export function judgeAgain(run: RunEntry, own: readonly AnyWorkload[] = [], {isS
     }),
     loss: worstLoss(verdicts),
     coverage: run.report.coverage,
+    cluster: run.report.cluster,
     endedEarly,
   }
 }

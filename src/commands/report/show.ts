@@ -1,7 +1,7 @@
 import {EXIT, type ExitCode} from '../../base/errors.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {withInvocation} from '../../cli/invocation.ts'
-import {reportedRun} from '../../cli/reported-run.ts'
+import {reportedRun, runArgument} from '../../cli/reported-run.ts'
 import {tildePath} from '../../cli/status-table.ts'
 import {painted, terminalColumns} from '../../cli/terminal.ts'
 import {reportLines} from '../../report/tty.ts'
@@ -19,6 +19,7 @@ export default class ReportShow extends BaseCommand {
       for (const line of reportLines(run.report, {
         paint: (text, tone) => painted(text, tone, this.colour),
         runPath: tildePath(run.dir),
+        run: runArgument(run.dir),
         columns: terminalColumns(),
         spell: withInvocation,
       }))

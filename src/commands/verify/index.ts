@@ -1,29 +1,33 @@
+import {existsSync} from 'node:fs'
 import {type ExitCode, UsageError} from '../../base/errors.ts'
 import {VerifyCommand} from '../../cli/verify/command.ts'
 import {requireQuotedCommands} from '../../cli/verify/command-flags.ts'
 import {flagOutside, type VerifyFlags, verifyFlags} from '../../cli/verify/flags.ts'
 import {rerunCalls, selectedCalls} from '../../cli/verify/plan.ts'
-import {CRASH_POINTS, isLabFile} from '../../runner/suites.ts'
+import {ACCEPTED_FILE} from '../../contracts/accepted-findings.ts'
+import {CRASH_POINTS, isLabFile, isLabFolder} from '../../runner/suites.ts'
 
 export default class Verify extends VerifyCommand {
   static override summary =
     'Run test suites that inject faults and check for data loss. Uses a temporary cluster unless -c NAME is given.'
   static override description = "--timeout limits each run. By default, that is the suite's own limit."
-  static override usage = 'SUITE|FILE|all... [FLAGS]'
+  static override usage = 'SUITE|FILE|DIR|all... [FLAGS]'
   static override examples = [
     'chronik verify recovery',
     'chronik verify recovery --plant guess-payload-kind',
     'chronik verify durability --engine kafka@3.9.1 --config server.properties',
     'chronik verify upgrade --engine kafka@3.9.1 --to kafka@4.3.1',
     'chronik verify ./my-lab.ts',
+    'chronik verify crash-tests',
     'chronik verify all --engine ./mine.ts --for 10m',
     'chronik verify all --shard 1/4 --out shard-1',
   ]
   static override strict = false
   static override flags = verifyFlags
 
-  protected async execute(flags: VerifyFlags): Promise<ExitCode> {
+  protected async execute(given: VerifyFlags): Promise<ExitCode> {
     const {words} = this
+    const flags = words.length > 0 && words.every(isLabFolder) ? this.#forFolders(given) : given
     if (flags['self-test']) {
       if (words.length > 0 || flagOutside(flags, ['self-test', 'keep']))
         throw new UsageError(
@@ -50,5 +54,12 @@ export default class Verify extends VerifyCommand {
       )
     const calls = flags['rerun-failed'] ? await rerunCalls(words, flags) : selectedCalls(words, flags, this.placeTyped)
     return this.runSuites(calls, flags)
+  }
+
+  /** A regression test has workers of its own, so the tests run one at a time. The project's accepted list applies. */
+  #forFolders(flags: VerifyFlags): VerifyFlags {
+    const usesList = (flags.accepted ?? flags['write-accepted']) === undefined && existsSync(ACCEPTED_FILE)
+    if (usesList) this.inform([`The findings in ${ACCEPTED_FILE} are accepted.`])
+    return {...flags, jobs: flags.jobs ?? 1, ...(usesList && {accepted: ACCEPTED_FILE})}
   }
 }

@@ -3,12 +3,15 @@ import type {ControlResult, Sensitivity} from '../../contracts/crash-search.ts'
 import {type Culprit, keyOf} from '../diagnosis/causes.ts'
 import type {EvidencePolicy} from '../plan/search-plan.ts'
 import type {Task, TaskGroup} from '../plan/task.ts'
+import type {Ledger} from '../scheduling/ledger.ts'
 import {Coverage, type SiteResult} from './coverage.ts'
+import {FirstStep} from './first-step.ts'
 import {PairCoverage} from './pair-coverage.ts'
 
 export class CheckResults {
   readonly coverage = new Coverage()
   readonly pairs: PairCoverage
+  readonly firstStep: FirstStep
   readonly counts = {
     states: 0,
     screened: 0,
@@ -28,7 +31,8 @@ export class CheckResults {
   readonly #suspicions = new Map<string, Culprit>()
   #hasEvidence = false
 
-  constructor(evidence: EvidencePolicy, hasPowerLoss: boolean) {
+  constructor(evidence: EvidencePolicy, hasPowerLoss: boolean, ledger: Ledger) {
+    this.firstStep = new FirstStep(ledger)
     this.#evidence = evidence
     this.pairs = new PairCoverage(hasPowerLoss)
   }

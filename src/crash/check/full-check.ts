@@ -2,13 +2,14 @@
 
 import type {Ending} from '../../contracts/work.ts'
 import {investigate} from '../diagnosis/investigation.ts'
+import {withoutAcceptedLoss} from '../finding/accepted-loss.ts'
 import {describeState} from '../finding/describe.ts'
 import type {Finding, Suspect} from '../finding/finding.ts'
 import {asKill, keeping, lostSteps} from '../model/crash-state.ts'
 import {interruptsHandlingOfFsync} from '../plan/inherited-damage.ts'
 import {type Crash, type Purpose, stateOf, type Task, type TaskGroup} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
-import type {Outcome, Scope, Subject} from '../subject.ts'
+import type {CheckOptions, Outcome, Scope, Subject} from '../subject.ts'
 import {siteOf} from '../trace/sites.ts'
 import {type CrashState, endOf, faultOf, type Injection, type Timeline} from '../trace/timeline.ts'
 import {Checker} from './checker.ts'
@@ -93,6 +94,9 @@ export class FullCheck {
     const state = this.#stateOf(crash, group)
     const scope = this.#scopeOf(crash, state, purpose)
     const outcome = await this.#check(state, scope, purpose)
+    if (group && outcome.result === 'fail') results.firstStep.addFailure(group)
+    const rest = outcome.result === 'fail' ? withoutAcceptedLoss(state, outcome, this.#search) : undefined
+    if (rest) return this.outcomeOf({...crash, kill: rest, variant: undefined}, purpose)
     const isPossible = !group?.isWarning || severity.isPossible(state)
     if (group && isPossible) results.add(group, outcome.result)
     // Even in optional work, a check without a verdict may have met a bug.
@@ -128,9 +132,16 @@ export class FullCheck {
         this.#secondCrashesOf(state, scope, recovery, purpose.key !== undefined, repeat) !== undefined
       return false
     }
-    const {result} = await this.#checker.check(state, {...scope, wantsTrace, reusesProcess: true})
+    const isAccepted = this.#acceptsIn(state)
+    const outcome = await this.#checker.check(state, {...scope, wantsTrace, isAccepted, reusesProcess: true})
+    const rest = outcome.result === 'fail' ? withoutAcceptedLoss(state, outcome, this.#search) : undefined
+    if (rest) return this.passesPlainly({...crash, kill: rest, variant: undefined}, purpose, repeatRun)
     if (hasSecondCrashes) this.#checker.forget(state, scope)
-    return result === 'pass' && !hasSecondCrashes
+    return outcome.result === 'pass' && !hasSecondCrashes
+  }
+
+  #acceptsIn(state: CrashState): CheckOptions['isAccepted'] {
+    return failed => withoutAcceptedLoss(state, failed, this.#search) !== undefined
   }
 
   #secondCrashesOf(
@@ -184,7 +195,7 @@ export class FullCheck {
       wanted = this.#secondCrashesOf(state, scope, recovery, isRequired, repeat)
       return wanted !== undefined
     }
-    const options = {...scope, wantsTrace, reusesProcess: purpose.reusesProcess}
+    const options = {...scope, wantsTrace, isAccepted: this.#acceptsIn(state), reusesProcess: purpose.reusesProcess}
     const decided = async (outcome: Outcome): Promise<Outcome> => {
       const isTimeout =
         outcome.result === 'fail' &&
@@ -216,15 +227,18 @@ export class FullCheck {
     const {state, group, crash, key} = suspect
     let ending: Ending = {result: 'fail'}
     let rest: Crash | undefined
-    if (!this.#hasKnownLoss(suspect) && !knownBugs.explains(suspect)) {
+    if (!knownBugs.hasKnownLoss(suspect) && !knownBugs.explains(suspect)) {
       const finding = await investigate(suspect, this.#checker, this.#search)
       if (finding.undecided === 'no time') return false
-      this.#addFinding(finding, suspect)
+      this.#blame(finding)
+      if (group) findings.addCell(finding, group)
       ending = severity.endingOf(finding)
       if (!knownBugs.areSkipped) rest = withoutLoss(suspect, finding)
+    } else if (group && knownBugs.explains(suspect)) {
+      for (const finding of findings.failingLike(suspect)) findings.addCell(finding, group)
     }
     findings.suspects.delete(suspect)
-    if (this.#hasKnownLoss(suspect)) rest = crash
+    if (knownBugs.hasKnownLoss(suspect)) rest = crash
     if (rest) {
       // The known bug may have hidden another one in this state.
       if (group && severity.isPossible(state)) results.coverage.withdraw(group)
@@ -236,19 +250,13 @@ export class FullCheck {
     return true
   }
 
-  #addFinding(finding: Finding, suspect: Suspect): void {
-    const {severity, results} = this.#search
-    const {group, key} = suspect
-    this.#search.addFinding(finding, suspect)
-    const isOwnCrash = group?.isOwnCrash && key === group.required[0].key
-    if (isOwnCrash && !this.#hasKnownLoss(suspect)) severity.markOwnCrash(finding)
+  #blame(finding: Finding): void {
+    const {severity, results, findings} = this.#search
     const {culprit, state} = finding
-    if (culprit && [undefined, 'accepted'].includes(severity.whyWarning(finding)))
-      results.coverage.blame({site: siteOf(culprit.step.operation), fault: faultOf(state)})
-  }
-
-  #hasKnownLoss({state, group}: Suspect): boolean {
-    return keeping(state, lost => this.#search.knownBugs.isKnownToHarm(lost, group ?? {})) !== state
+    if (!culprit || ![undefined, 'accepted'].includes(severity.whyWarning(finding))) return
+    const cell = {site: siteOf(culprit.step.operation), fault: faultOf(state)}
+    results.coverage.blame(cell)
+    findings.addCell(finding, cell)
   }
 }
 

@@ -116,7 +116,8 @@ export class Injector {
     const endings: Ending[] = []
     if (failed) {
       const finding = await investigateReplay({timeline, failed}, timeline.injected ?? injection, this.#subject, search)
-      search.addFinding(finding)
+      search.results.firstStep.addFailure(group)
+      search.findings.addCell(finding, group)
       search.knownBugs.addDuplicate(group)
       search.results.add(group, 'fail')
       // A crash that is accepted, or about to be, must not hide what it does to the disk.

@@ -25,6 +25,7 @@ export async function checkReusing(
   }
   const reused = await subject.check(state, {...options, wantsTrace: options.wantsTrace && wantsTrace})
   if (reused.result === 'pass' && !isTraceWanted && reuse.isTrusted && !isSample(reuse, state)) return reused
+  if (reused.result === 'fail' && options.isAccepted?.(reused)) return reused
 
   let outcome = await inNewProcess()
   if (reused.result === 'pass' && outcome.result !== 'pass') {

@@ -119,6 +119,7 @@ export class StateJobs {
       for (const [nth, {key}] of group.required.entries())
         ledger.require(key, {...itemOf(group), isEssential: (nth === 0 && group.isEssential) || undefined})
     results.coverage.expect(groups)
+    for (const group of groups) results.firstStep.add(group)
     traces.addExtent(extent)
     for (const group of groups) for (const {key} of group.required) this.#chooserFor(group)?.offer(key, timeline)
     const keys = groups.flatMap(({required}) => required.map(({key}) => key))

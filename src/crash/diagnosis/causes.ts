@@ -70,6 +70,15 @@ export interface Culprit {
   cause: Cause
   file: string
   step: Step
+  /** With an error that the program has noticed: the operation of its error handler that does the harm. */
+  inHandler?: Step
+}
+
+/** With these, the writer may be correct, and the recovery does not handle what it has left. */
+const OF_RECOVERY: readonly Cause[] = ['incomplete-write', 'not-atomic', 'temporary-file-left', 'not-recovered']
+
+export function isFaultOfRecovery({cause}: Culprit): boolean {
+  return OF_RECOVERY.includes(cause)
 }
 
 /** How many steps around one are searched for the operation that it belongs to. */

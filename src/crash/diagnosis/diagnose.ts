@@ -11,8 +11,8 @@ export const REPEATS = 3
 
 export interface Diagnosis extends Failure, Partial<Pick<Hypothesis, 'culprit' | 'lost'>> {
   repeats: {tried: number; failed: number}
-  /** Why there is no culprit. */
-  undecided?: 'intermittent' | 'not isolated' | 'no time' | 'no crash'
+  /** Why there is no culprit. `no crash`: the traced run has failed. `clean stop`: the restart after one fails. */
+  undecided?: 'intermittent' | 'not isolated' | 'no time' | 'no crash' | 'clean stop'
 }
 
 export interface DiagnosisContext extends Experiments {

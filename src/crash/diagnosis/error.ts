@@ -2,13 +2,17 @@
 
 import {asKill, keeping, withPowerLoss} from '../model/crash-state.ts'
 import {isChange, type Step} from '../model/disk-history.ts'
-import type {Failure} from '../subject.ts'
+import {type Failure, harmKindOf} from '../subject.ts'
 import {isSync} from '../trace/sites.ts'
-import {type CrashState, cutOf, endOf, killBefore} from '../trace/timeline.ts'
+import {type CrashState, cutOf, endOf, killAt, killBefore, type Timeline} from '../trace/timeline.ts'
 import {culprit} from './causes.ts'
-import {type Experiments, fails, type Hypothesis, type Probe} from './hypothesis.ts'
+import {type Experiments, fails, firstHarmful, type Hypothesis, type Probe} from './hypothesis.ts'
 import {explainKill} from './kill.ts'
 import {explainPowerLoss} from './power-loss.ts'
+import {crashesLike} from './similar-crashes.ts'
+
+/** So many operations after an error may belong to its handler. */
+const HANDLER_STEPS_MAX = 12
 
 /** The operation that failed or was shortened before this crash. */
 export function injectedStep(state: CrashState): Step | undefined {
@@ -46,9 +50,85 @@ export async function explainError(
   if (!ofKill) return state.losses.get(node)?.size ? explainPowerLoss(failure, experiments) : undefined
   if (!hasContinued && !step.operation.error)
     return {culprit: culprit('incomplete-write', step), state, control: before}
-  // Harm that is over by the end of the run comes from the moment of the kill.
-  if (!(await fails(probe, endOf(timeline, node)))) return explainKill(ofKill, experiments)
-  return {culprit: culprit('error-ignored', step), state: ofKill.state, control: before}
+  const [atEnd] = (await probe(endOf(timeline, node))).failures
+  return atEnd ? explainLastingHarm(ofKill, atEnd, step, experiments) : explainPassingHarm(ofKill, step, experiments)
+}
+
+/** Harm that is over by the end of the run is due to the kill's moment, unless the failed write was acknowledged. */
+async function explainPassingHarm(
+  ofKill: Failure,
+  failed: Step,
+  experiments: Experiments,
+): Promise<Hypothesis | undefined> {
+  const {probe} = experiments
+  const {timeline, node} = ofKill.state
+  const acknowledgement = timeline.acknowledgements().find(({atMs}) => atMs > failed.operation.endedMs)
+  if (!acknowledgement || !ofKill.violation.lost?.includes(acknowledgement.id)) return explainKill(ofKill, experiments)
+  const [failure] = (await probe(killAt(timeline, node, acknowledgement.atMs))).failures
+  if (!failure) return explainKill(ofKill, experiments)
+  const withoutError = await failureWithoutError(failure, probe)
+  if (withoutError) return explainKill(withoutError, experiments)
+  const control = killBefore(timeline, {node, step: failed})
+  return {culprit: culprit('error-ignored', failed), state: failure.state, control}
+}
+
+async function explainLastingHarm(
+  ofKill: Failure,
+  atEnd: Failure,
+  failed: Step,
+  experiments: Experiments,
+): Promise<Hypothesis | undefined> {
+  const {probe} = experiments
+  const {timeline, node} = ofKill.state
+  const first = await firstHarmfulChange(ofKill.state, failed, probe)
+  // A disk that stays full interrupts later updates too, as a kill would.
+  const withoutError = first && (await failureWithoutError(first, probe))
+  if (withoutError) return explainKill(withoutError, experiments)
+  const inHandler = first && (await harmfulCleanUp(first.state, failed, probe))
+  // If the run does the same harm when it is left alone, the bug needs no kill.
+  const isSameHarm = harmKindOf(atEnd) === harmKindOf(ofKill) && atEnd.violation.lost?.[0] === ofKill.violation.lost?.[0]
+  return {
+    culprit: {...culprit('error-ignored', failed), inHandler},
+    state: isSameHarm && timeline.printedBy ? atEnd.state : ofKill.state,
+    control: killBefore(timeline, {node, step: failed}),
+  }
+}
+
+/** Returns the kill after the change with which the harm begins. It is undefined unless that follows the error. */
+async function firstHarmfulChange(state: CrashState, failed: Step, probe: Probe): Promise<Failure | undefined> {
+  const {timeline, node} = state
+  const later = timeline.ownSteps(node, cutOf(state, node)).filter(one => one.index > failed.index && isChange(one))
+  const killAfterStep = (step: Step): CrashState => killAt(timeline, node, step.operation.endedMs)
+  const last = later.at(-1)
+  if (!last || (await fails(probe, killAfterStep(failed))) || !(await fails(probe, killAfterStep(last)))) return undefined
+  const at = await firstHarmful(later.length - 1, nth => fails(probe, killAfterStep(later[nth])))
+  return (await probe(killAfterStep(later[at]))).failures.at(0)
+}
+
+/** Returns the failure of the same kill in the run without the error, if that does the same harm. */
+async function failureWithoutError(failure: Failure, probe: Probe): Promise<Failure | undefined> {
+  const {injected} = failure.state.timeline
+  const [state] = injected ? crashesLike(failure.state, injected.source) : []
+  const [other] = state ? (await probe(state)).failures : []
+  return other && harmKindOf(other) === harmKindOf(failure) ? other : undefined
+}
+
+/**
+ * Returns the last step of this kill if it deletes, truncates or renames because of the error. A program that has not
+ * noticed the error goes on with the operations of the run without it.
+ */
+async function harmfulCleanUp({timeline, node, step}: CrashState, failed: Step, probe: Probe): Promise<Step | undefined> {
+  const {injected} = timeline
+  if (!injected || !step || !isCleanUp(step) || step.index - failed.index > HANDLER_STEPS_MAX) return undefined
+  // A short write is followed by an attempt to write the rest.
+  const nextSiteAfter = (of: Timeline, {index}: Step): string | undefined =>
+    of.ownSteps(node).find(one => one.index > index && one.site !== failed.site)?.site
+  const hasNoticed = nextSiteAfter(timeline, failed) !== nextSiteAfter(injected.source, injected.step)
+  return hasNoticed && !(await fails(probe, killBefore(timeline, {node, step}))) ? step : undefined
+}
+
+function isCleanUp({operation: {kind}}: Step): boolean {
+  return kind === 'unlink' || kind === 'rmdir' || kind === 'truncate' || kind === 'rename'
 }
 
 /** A kill at the same moment must be harmless. */

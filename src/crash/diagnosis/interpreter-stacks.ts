@@ -1,7 +1,7 @@
 // Gets the stacks of Python and Node.js for a finding. Their hooks are slow and change the program, so only an extra
 // run of its timeline has them, and nothing else is taken from that run. So it is with Java under the tracer.
 import type {CallStack} from '../../contracts/source-lines.ts'
-import {isOfInterpreter, lacksJavaFrames} from '../../source-lines/interpreters/callers.ts'
+import {extensionFramesOf, isOfInterpreter, lacksJavaFrames} from '../../source-lines/interpreters/callers.ts'
 import type {Finding} from '../finding/finding.ts'
 import type {Step} from '../model/step.ts'
 import type {Budget} from '../scheduling/budget.ts'
@@ -32,13 +32,14 @@ export async function withInterpreterStacks(finding: Finding, budget: TimeLeft):
     ({operation}) => isOfInterpreter(operation) || (subject.canPreload && lacksJavaFrames(operation)),
   )
   // A recovery inherits the steps that were not durable at the first crash.
-  for (let timeline: Timeline | undefined = state.timeline; timeline && left.length > 0; ) {
+  const last = finding.recovery?.timeline ?? state.timeline
+  for (let timeline: Timeline | undefined = last; timeline && left.length > 0; ) {
     const own = operationsOf(timeline)
     const steps = left.filter(({operation}) => own.has(operation))
     const callers = steps.length > 0 ? await callersFor(steps, timeline, subject, budget) : undefined
     for (const step of steps) {
       const frames = callers?.framesOf(step.operation) ?? []
-      if (frames.length > 0) stacks.set(step, stackOf(frames))
+      if (frames.length > 0) stacks.set(step, stackOf([...extensionFramesOf(step.operation), ...frames]))
     }
     left = left.filter(({operation}) => !own.has(operation))
     timeline = timeline.origin?.timeline
@@ -46,10 +47,11 @@ export async function withInterpreterStacks(finding: Finding, budget: TimeLeft):
   return stacks.size > 0 ? {...finding, stacks} : finding
 }
 
-function stepsOf({state, culprit}: Finding): Step[] {
+function stepsOf({state, culprit, recovery}: Finding): Step[] {
   const last = state.timeline.disk(state.node).steps[cutOf(state, state.node) - 1]
   const lost = [...state.losses.values()].flatMap(loss => [...loss.keys()])
-  return [culprit?.step, injectedStep(state), state.step, last, ...lost].filter(step => step !== undefined)
+  const shown = [culprit?.step, culprit?.inHandler, recovery?.step, injectedStep(state), state.step, last, ...lost]
+  return shown.filter(step => step !== undefined)
 }
 
 function operationsOf(timeline: Timeline): Set<FileOperation> {

@@ -6,41 +6,73 @@ import {fileSystemsAllowing, keeping, withPowerLoss} from '../model/crash-state.
 import {nameOfSite} from '../model/power-loss.ts'
 import {killsAt} from '../plan/injections.ts'
 import type {SearchState} from '../search-state.ts'
-import {type Failed, harmKindOf, type Replay, SearchTimeOver, type Subject, symptomOf} from '../subject.ts'
+import {type Failed, harmKindOf, type Replay, type Scope, SearchTimeOver, type Subject, symptomOf} from '../subject.ts'
 import {canMeetFault} from '../trace/sites.ts'
 import {type CrashState, endOf, type Injection} from '../trace/timeline.ts'
 import {culprit} from './causes.ts'
-import {type Diagnosis, diagnose, REPEATS} from './diagnose.ts'
+import {type Diagnosis, type DiagnosisContext, diagnose, REPEATS} from './diagnose.ts'
 import {injectedStep} from './error.ts'
+import {smallestExampleOf} from './example.ts'
 import {fails, type Probe} from './hypothesis.ts'
 import {withInterpreterStacks} from './interpreter-stacks.ts'
+import {withMildestFaults} from './milder-faults.ts'
+import {withRecoveryOperation} from './recovery-operation.ts'
+import {FaultRepeater} from './same-faults.ts'
 
+/** Adds the finding to the search, unless the time has run out first. */
 export async function investigate(suspect: Suspect, checker: Checker, search: SearchState): Promise<Finding> {
   const finding = await findingOf(suspect, checker, search)
-  const isDiscarded = search.findings.isKnown(finding) || finding.undecided === 'no time'
-  return isDiscarded ? finding : withInterpreterStacks(finding, search.budget)
+  if (finding.undecided !== 'no time') await addWithDetails(finding, search, suspect)
+  return finding
+}
+
+/** The finding counts at once. Its example and its source lines take time, and it is not printed before it has them. */
+async function addWithDetails(finding: Finding, search: SearchState, suspect?: Suspect): Promise<void> {
+  const {findings, severity, budget, options} = search
+  const isNew = !findings.isKnown(finding)
+  search.addFinding(finding, suspect)
+  if (!isNew) return
+  findings.incomplete.add(finding)
+  try {
+    const hasTime = (): boolean => budget.canDiagnose && !options.signal.aborted
+    const mayShrink = severity.isWarning(finding) ? () => false : budget.forShrinking()
+    const example = await budget.examples.time(() => smallestExampleOf(finding, {hasTime, mayShrink}))
+    const shown = example ?? finding
+    const detailed = await withInterpreterStacks(hasTime() ? await withRecoveryOperation(shown) : shown, budget)
+    Object.assign(finding, example ? {example: detailed} : detailed)
+  } finally {
+    findings.incomplete.delete(finding)
+  }
 }
 
 async function findingOf(suspect: Suspect, checker: Checker, search: SearchState): Promise<Finding> {
-  const {subject, scope, violation} = suspect
+  const {subject} = suspect
+  const scope = scopeOfDiagnosis(suspect)
   const {findings, budget, options} = search
   const separatesBugs = options.accepted !== undefined
   const fsyncs = options.powerLoss === 'all-nodes'
-  const diagnosed = async (isExact: boolean): Promise<[Diagnosis, Probe]> => {
-    const probe = checker.probeFor(violation, scope, () => budget.canDiagnose && !search.isOver, isExact)
-    const diagnosis = await diagnose(suspect, {
+  const contextOf = (isExact: boolean): DiagnosisContext => {
+    const probe = checker.probeFor(suspect.violation, scope, () => budget.canDiagnose && !search.isOver, isExact)
+    return {
       probe,
       separatesBugs,
       isKnown: hypothesis => findings.isKnown(hypothesis),
       failsAfterRealKill: fsyncs ? state => failsAfterRealKill(state, subject, probe) : undefined,
-    })
-    return [diagnosis, probe]
+    }
   }
-  const first = await diagnosed(separatesBugs)
+  let context = contextOf(separatesBugs)
+  let diagnosis = await diagnose(suspect, context)
   // The search for the cause has ended at a known bug with other harm, which may have hidden this one.
-  const isHidden = findings.isKnown(first[0]) && harmKindOf(first[0]) !== harmKindOf(suspect)
-  const second = isHidden && !separatesBugs && search.knownBugs.hasNewHarm(suspect) ? await diagnosed(true) : undefined
-  const [diagnosis, probe] = second && findings.isOfOtherFile(second[0]) ? second : first
+  const isHidden = findings.isKnown(diagnosis) && harmKindOf(diagnosis) !== harmKindOf(suspect)
+  if (isHidden && !separatesBugs && search.knownBugs.hasNewHarm(suspect)) {
+    const exact = contextOf(true)
+    const other = await diagnose(suspect, exact)
+    if (findings.isOfOtherFile(other)) [context, diagnosis] = [exact, other]
+  }
+  const isNew = !findings.isKnown(diagnosis) && diagnosis.undecided !== 'no time'
+  if (isNew) diagnosis = await withoutNeedlessFaults(diagnosis, new FaultRepeater(subject, scope), context, search)
+
+  const {probe} = context
   const finding: Finding = {...diagnosis, subject, scope, fileSystems: fileSystemsAllowing(diagnosis.state)}
   if (!fsyncs && mayLackMappedWrites(diagnosis)) finding.isUnconfirmed = true
   if (findings.isKnown(diagnosis) || diagnosis.undecided === 'no time') return finding
@@ -55,6 +87,33 @@ async function findingOf(suspect: Suspect, checker: Checker, search: SearchState
   const again = await subject.check(diagnosis.state, {...scope, isThorough: true})
   const isSame = again.result === 'fail' && symptomOf({violation: again.violations[0]}) === symptomOf(diagnosis)
   return isSame ? {...finding, violation: again.violations[0], evidence: again.evidence} : finding
+}
+
+/** A sample of keys depends on the state, so a control could pass only because it does not read the lost key. */
+function scopeOfDiagnosis({scope, violation}: Suspect): Scope {
+  return scope.keys === 'sample' && violation.harm === 'loss' ? {...scope, keys: 'once'} : scope
+}
+
+async function withoutNeedlessFaults(
+  diagnosis: Diagnosis,
+  repeater: FaultRepeater,
+  context: DiagnosisContext,
+  {findings, severity}: SearchState,
+): Promise<Diagnosis> {
+  if (diagnosis.undecided === 'intermittent') return diagnosis
+  const {probe} = context
+  const confirm = async (state: CrashState): Promise<Diagnosis | undefined> => {
+    const milder = await diagnose((await probe(state)).failures[0], context)
+    // A failure without a cause gives way to one with the same harm that has a cause.
+    const isSameBug = diagnosis.culprit ? findings.areSameBug(milder, diagnosis) : milder.culprit !== undefined
+    return isSameBug && severity.isPossible(milder.state) ? milder : undefined
+  }
+  try {
+    return await withMildestFaults(diagnosis, {repeater, probe, confirm})
+  } catch (error) {
+    if (error instanceof SearchTimeOver) return diagnosis
+    throw error
+  }
 }
 
 /**
@@ -94,31 +153,37 @@ async function fileSystemsWithHarm({state, lost}: Diagnosis, probe: Probe): Prom
   return FILE_SYSTEM_MODELS.filter(model => models.has(model))
 }
 
-/** A failure during the run with an error. The run without the error is its control. */
+/** Adds the finding for a failure during the run with an error. The run without the error is its control. */
 export async function investigateReplay(
   {timeline, failed}: Replay & {failed: Failed},
   injection: Injection,
   subject: Subject,
-  {findings, budget}: SearchState,
+  search: SearchState,
 ): Promise<Finding> {
   const state = endOf(timeline, injection.node)
   const step = injectedStep(state)
   const repeats = {tried: 1, failed: 1}
-  const seen = {
+  const finding: Finding = {
     state,
     violation: failed.violations[0],
     evidence: failed.evidence,
     repeats,
     subject,
     scope: {skipped: []},
+    fileSystems: fileSystemsAllowing(state),
+    culprit: step && culprit('error-ignored', step),
+    isOfErrorRun: true,
   }
-  const finding = {...seen, fileSystems: fileSystemsAllowing(state), culprit: step && culprit('error-ignored', step)}
-  if (findings.isKnown(finding)) return finding
-  for (; repeats.tried < REPEATS && budget.canDiagnose; repeats.tried++) {
-    const again = await subject.replay(injection)
-    if ('failed' in again && again.failed) repeats.failed++
+  if (!search.findings.isKnown(finding)) {
+    for (; repeats.tried < REPEATS && search.budget.canDiagnose; repeats.tried++) {
+      const again = await subject.replay(injection)
+      if ('failed' in again && again.failed) repeats.failed++
+    }
+    if (repeats.failed < REPEATS) {
+      finding.culprit = undefined
+      finding.undecided = repeats.failed < repeats.tried ? 'intermittent' : 'no time'
+    }
   }
-  if (repeats.failed === REPEATS) return withInterpreterStacks(finding, budget)
-  const undecided = repeats.failed < repeats.tried ? 'intermittent' : 'no time'
-  return withInterpreterStacks({...finding, culprit: undefined, undecided}, budget)
+  await addWithDetails(finding, search)
+  return finding
 }

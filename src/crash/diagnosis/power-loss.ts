@@ -69,8 +69,10 @@ async function explainByKill(
   experiments: Experiments,
 ): Promise<Hypothesis | undefined> {
   const {probe} = experiments
-  const {timeline} = state
   const {node, step} = guilty
+  // A step that a recovery has inherited can be interrupted only in the run that has made it.
+  const {origin} = state.timeline
+  const timeline = origin && !state.timeline.ownSteps(node).includes(step) ? origin.timeline : state.timeline
   const [{violation}] = (await probe(state)).failures
   const emptied = step.entries.length > 0 ? undefined : emptiedBefore(timeline.disk(node), step)
   const kills = [...(emptied ? [killAt(timeline, node, emptied.operation.endedMs)] : []), killBefore(timeline, guilty)]
@@ -80,7 +82,7 @@ async function explainByKill(
     // An unsynced write through a mapping is another bug, because no kill loses it.
     if (!found || found.state.losses.size > 0) continue
     // Other writes of the site may still show a missing fsync.
-    const isWholeSite = found.culprit.step === emptied || step.entries.length > 0
+    const isWholeSite = found.culprit.step.operation === emptied?.operation || step.entries.length > 0
     return isWholeSite ? {...found, lost: {site: nameOfSite(step), isTorn: false}} : found
   }
   return undefined

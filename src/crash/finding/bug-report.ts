@@ -4,13 +4,17 @@ import {codeBlock, text} from '../../base/markdown-text.ts'
 import {packageVersion} from '../../base/package-root.ts'
 import {redactText} from '../../base/secrets.ts'
 import type {KnownFinding} from '../../contracts/crash-search.ts'
+import {injectedStep} from '../diagnosis/error.ts'
+import {faultsOf} from '../diagnosis/same-faults.ts'
 import type {Program} from '../subject.ts'
 import {firstCrashOf, isCleanStop} from '../trace/timeline.ts'
 import {explanationOf} from './advice.ts'
 import {codeLines, codeOf, wholeCodeOf} from './code.ts'
 import {describeLosses, describeState, headlineOf, traceLines} from './describe.ts'
+import {type Finding, shownOf} from './finding.ts'
 import {describeHarm} from './harm.ts'
-import type {SameLine} from './same-line.ts'
+import {requestLines} from './requests.ts'
+import type {SameFix} from './same-fix.ts'
 import {isBeforeFirstAcknowledgement} from './signature.ts'
 import {describeFileSystems, describeOthers, describeRepeats} from './verdict.ts'
 
@@ -27,9 +31,9 @@ export interface Reported {
   test: {file: string; command: string}
 }
 
-export function bugReport(findings: SameLine, {program, known, redact = String, test}: Reported): string {
+export function bugReport(findings: SameFix, {program, known, redact = String, test}: Reported): string {
   const {shareable, sentence, block, list} = writerWith(redact)
-  const [finding] = findings
+  const finding = shownOf(findings[0])
   const {state, violation, culprit} = finding
   const first = firstCrashOf(state)
   const losses = describeLosses(state)
@@ -37,6 +41,7 @@ export function bugReport(findings: SameLine, {program, known, redact = String, 
   const harm = shareable(describeHarm(finding))
   const explanation = culprit && explanationOf(state, culprit)
   const output = violation.traceback ?? violation.output ?? []
+  const requests = requestLines(finding)
   const others = describeOthers(findings)
   const hasCrash = culprit !== undefined || !isCleanStop(state)
   const title = `${faultWords(finding)}: ${harm}`
@@ -44,7 +49,7 @@ export function bugReport(findings: SameLine, {program, known, redact = String, 
     `# ${text(title.length > TITLE_CHARACTERS ? `${title.slice(0, TITLE_CHARACTERS).replace(/\s+\S*$/, '')} …` : title)}`,
     '## Program and version',
     block([
-      ...packagesOf(findings),
+      ...packagesOf(finding),
       ...program.summary.map(line => line.replace(INSTALLED_AT, '')),
       `Linux ${process.arch}`,
     ]),
@@ -54,16 +59,17 @@ export function bugReport(findings: SameLine, {program, known, redact = String, 
       `${first ? 'Second crash' : 'Trigger'}: ${headlineOf(finding)}.`,
       losses.length > 0 && `Changes that have not reached the disk: ${losses.join('; ')}.`,
       `Result: ${harm}.`,
-      isBeforeFirstAcknowledgement(state) && 'No write had been acknowledged yet.',
+      isBeforeFirstAcknowledgement(state) && violation.harm !== 'loss' && 'No write had been acknowledged yet.',
       known && `It matches a known bug: ${known.title}.`,
     ]),
+    requests.length > 0 && `The requests to the adapter, without reads:\n\n${block(requests)}`,
     output.length > 0 && `The output after the crash:\n\n${block(output)}`,
     hasCrash && '## Cause',
     explanation && sentence(`In short, ${explanation.cause}.`),
     code.length > 0 && block(code),
     hasCrash &&
       `The file operations around the crash:\n\n${block(traceLines(state, culprit?.step, OPERATIONS_AROUND))}`,
-    others.length > 0 && `The same line also causes:\n\n${list(others)}`,
+    others.length > 0 && `The same mistake also causes:\n\n${list(others)}`,
     explanation && sentence(`Suggested fix: ${explanation.advice}.`),
     '## How to reproduce it',
     sentence(`${methodOf(finding)} The failure was ${describeRepeats(finding)}.`),
@@ -94,20 +100,24 @@ function writerWith(redact: (text: string) => string): Writer {
   }
 }
 
-function faultWords({state, culprit}: SameLine[0]): string {
+function faultWords({state, culprit}: Finding): string {
   const {injected, event} = state.timeline
   if (event?.failed) return 'Without a crash'
   if (!culprit && isCleanStop(state)) return 'After a restart'
-  const isOfError = injected?.fault === 'error' && (!culprit || culprit.step.operation.isInjected)
-  if (isOfError) return `After a failed ${injected.step.operation.kind}`
-  return state.losses.size > 0 ? 'After a power loss' : 'After a kill'
+  const crash = state.losses.size > 0 ? 'a power loss' : 'a kill'
+  if (!injected || !injectedStep(state)) return `After ${crash}`
+  const needsCrash = state.losses.size > 0 || (culprit !== undefined && !culprit.step.operation.isInjected)
+  return `After a failed ${injected.step.operation.kind}${needsCrash ? ` and ${crash}` : ''}`
 }
 
-function methodOf(finding: SameLine[0]): string {
-  const {losses, timeline} = finding.state
+function methodOf(finding: Finding): string {
+  const {state} = finding
+  const {losses} = state
+  const recorded = `The test tool chronik ${packageVersion()} recorded the file operations of the unchanged program.`
+  if (isCleanStop(state)) return `${recorded} It then started the program again on the files that it had left.`
   return [
-    `The test tool chronik ${packageVersion()} recorded the file operations of the unchanged program.`,
-    timeline.injected?.fault === 'error' && 'It made one system call fail, as on a full or faulty disk.',
+    recorded,
+    faultsOf(state).some(fault => 'error' in fault) && 'It made one system call fail, as on a full or faulty disk.',
     losses.size > 0
       ? `It then started the program on files that lack unsynced changes, as after a power loss. That is ${describeFileSystems(finding)}.`
       : 'It then started the program on the files as they were at that moment, as after SIGKILL.',
@@ -116,8 +126,8 @@ function methodOf(finding: SameLine[0]): string {
     .join(' ')
 }
 
-/** The libraries on the stacks, the innermost first. */
-function packagesOf([finding]: SameLine): string[] {
-  const packages = wholeCodeOf(finding).flatMap(({frames}) => frames.flatMap(frame => frame.package ?? []))
+/** The libraries on the stacks. The outermost is the one under test, and comes first. */
+function packagesOf(finding: Finding): string[] {
+  const packages = wholeCodeOf(finding).flatMap(({frames}) => frames.toReversed().flatMap(frame => frame.package ?? []))
   return [...new Set(packages.flatMap(({name, version}) => (version ? `${name} ${version}` : [])))]
 }

@@ -1,10 +1,12 @@
 // The source lines of a finding: where the program made the guilty operation, and the lost one.
 import type {OperationCode} from '../../contracts/crash-search.ts'
 import type {SourceFrame, SourceLines} from '../../contracts/source-lines.ts'
+import {excerptOf} from '../../source-lines/excerpt.ts'
 import {linesOf} from '../../source-lines/lookup.ts'
 import {injectedStep} from '../diagnosis/error.ts'
 import type {Step} from '../model/step.ts'
 import {siteOf} from '../trace/sites.ts'
+import {operationWords} from './code-words.ts'
 import type {Finding} from './finding.ts'
 
 const FRAMES_MAX = 3
@@ -20,17 +22,26 @@ const IO_NAMES: ReadonlyArray<[calls: RegExp, names: RegExp]> = [
   [/^(unlink|rmdir)/, /^(unlink|remove|delete)_?(file|all)?$/i],
   [/^(truncate|allocate)/, /^(f?truncate|(f|pre)?allocate)$/i],
 ]
+/** A package with more frames than this does work of its own, and is no helper. */
+const HELPER_FRAMES_MAX = 4
 
-type Located = Pick<Finding, 'state' | 'culprit' | 'lost' | 'stacks'>
+type Located = Pick<Finding, 'state' | 'culprit' | 'lost' | 'stacks' | 'recovery'>
 
 /** With all of the program's frames. An operation about which nothing is known is left out. */
 export function wholeCodeOf(finding: Located): OperationCode[] {
-  const {state, culprit, lost} = finding
-  const guilty = culprit?.step ?? injectedStep(state)
+  const {state, culprit, lost, recovery} = finding
+  const failed = injectedStep(state)
+  const guilty = culprit?.step ?? failed
   const losses = [...(state.losses.get(state.node)?.keys() ?? [])]
-  const lostStep = guilty && losses.includes(guilty) ? undefined : losses.find(({site}) => site === lost?.site)
-  const roles = [['guilty', guilty] as const, ['lost', lostStep] as const]
-  return roles.flatMap(([role, step]) => {
+  const steps: Record<OperationCode['role'], Step | undefined> = {
+    guilty,
+    lost: guilty && losses.includes(guilty) ? undefined : losses.find(({site}) => site === lost?.site),
+    error: failed === guilty ? undefined : failed,
+    handler: culprit?.inHandler,
+    recovery: recovery?.step,
+  }
+  return (Object.keys(steps) as Array<OperationCode['role']>).flatMap(role => {
+    const step = steps[role]
     const lines = step && linesAt(finding, step)
     return step && lines && (lines.frames.length > 0 || lines.advice)
       ? {role, call: step.operation.isMapped ? 'mmap' : siteOf(step.operation).call, ...lines}
@@ -39,22 +50,25 @@ export function wholeCodeOf(finding: Located): OperationCode[] {
 }
 
 export function codeOf(finding: Located): OperationCode[] {
-  return wholeCodeOf(finding).map(code => ({...code, frames: shownFrames(code)}))
+  return wholeCodeOf(finding).map(code => {
+    const frames = shownFrames(code)
+    const frame = helperDepth(code.frames) > 0 ? code.frames.at(skippedDepth(code)) : frames.at(0)
+    const source = frame && excerptOf(frame)
+    return {...code, frames, ...(source && {source})}
+  })
 }
 
-/** Equal for findings with the same guilty line. Without lines, the callers must be equal too. Undefined: not known. */
-export function guiltyLineOf(finding: Located): string | undefined {
-  const [guilty] = finding.culprit ? wholeCodeOf(finding).filter(({role}) => role === 'guilty') : []
-  const frames = guilty?.frames.slice(ioLayerDepth(guilty.call, guilty.frames)) ?? []
-  if (frames.length === 0) return undefined
-  return JSON.stringify(frames[0].line === undefined ? frames.slice(0, FRAMES_MAX) : frames[0])
+/** Returns the frames of one operation, from the first one that does more than pass the call on. */
+export function ownFramesOf(finding: Located, role: OperationCode['role']): SourceFrame[] {
+  const code = wholeCodeOf(finding).find(one => one.role === role)
+  return code ? code.frames.slice(skippedDepth(code)) : []
 }
 
 /** `rename at store.go:88 in save`, `from store.go:40 in Put` */
 export function codeLines(all: readonly OperationCode[]): string[] {
-  const lines = all.flatMap(({role, call, frames}) => {
-    const first = `${role === 'lost' ? 'lost ' : ''}${call === 'mmap' ? 'write through the mapping' : call} at`
-    const texts = frames.map((frame, at) => `${at > 0 ? 'from' : first} ${frameText(frame)}`)
+  const lines = all.flatMap(code => {
+    const {frames} = code
+    const texts = frames.map((frame, at) => `${at > 0 ? 'from' : `${operationWords(code)} at`} ${frameText(frame)}`)
     return texts.length > 0 && frames.every(({file}) => file === undefined) ? texts.join(', ') : texts
   })
   return [...lines, ...new Set(all.flatMap(({advice}) => advice ?? []))]
@@ -71,11 +85,29 @@ function linesAt({stacks}: Located, step: Step): SourceLines | undefined {
   return stack && linesOf(stack)
 }
 
-/** Below a deep I/O layer, it begins with the outermost function of that layer. */
-function shownFrames({call, frames}: OperationCode): SourceFrame[] {
-  const depth = ioLayerDepth(call, frames)
-  const first = depth < FRAMES_MAX ? 0 : depth - 1
-  return frames.slice(first, first + FRAMES_MAX)
+/** Below a deep I/O layer or helper package, it begins with the outermost function of that. */
+function shownFrames(code: OperationCode): SourceFrame[] {
+  const depth = skippedDepth(code)
+  const first = depth < FRAMES_MAX - 1 || (depth < FRAMES_MAX && helperDepth(code.frames) === 0) ? 0 : depth - 1
+  return code.frames.slice(first, first + FRAMES_MAX)
+}
+
+function skippedDepth({call, frames}: OperationCode): number {
+  return Math.max(ioLayerDepth(call, frames), helperDepth(frames))
+}
+
+/**
+ * The number of innermost frames that belong to a package which the library under test only uses. That library is the
+ * one that the outermost file calls, which is the adapter or the main program.
+ */
+function helperDepth(frames: readonly SourceFrame[]): number {
+  const outermost = frames.at(-1)
+  const library = frames.findLast(({file}) => file !== undefined && file !== outermost?.file)
+  const helper = frames.at(0)?.package
+  if (!library || helper?.version === undefined) return 0
+  if ([library, outermost].some(frame => frame?.package?.name === helper.name)) return 0
+  const depth = frames.findIndex(frame => frame.package?.name !== helper.name)
+  return depth <= HELPER_FRAMES_MAX && frames[0].file !== undefined ? depth : 0
 }
 
 /**

@@ -4,10 +4,11 @@ import {nodeNames} from '../../base/node-names.ts'
 import {formatCount} from '../../base/units.ts'
 import type {OperationAtCrash} from '../../contracts/crash-search.ts'
 import type {Culprit} from '../diagnosis/causes.ts'
+import {injectedStep} from '../diagnosis/error.ts'
 import {grows, type Step} from '../model/disk-history.ts'
 import {isTorn, keptBytes, type Remainder} from '../model/loss.ts'
 import {describeOperation, shownPath, siteOf} from '../trace/sites.ts'
-import {type CrashState, cutOf, firstCrashOf, isCleanStop} from '../trace/timeline.ts'
+import {type CrashState, cutOf, firstCrashOf, type Injection, isCleanStop, type Timeline} from '../trace/timeline.ts'
 
 /** Without a cause, the last operation may have nothing to do with the harm, so the headline does not name it. */
 export function headlineOf({state, culprit}: {state: CrashState; culprit?: Culprit}): string {
@@ -17,33 +18,56 @@ export function headlineOf({state, culprit}: {state: CrashState; culprit?: Culpr
   return `${losses.size > 0 ? 'power loss' : 'kill'} during ${timeline.phaseOf(step)}${first}`
 }
 
-/** `kill after rename of manifest, during writes`. It names the guilty operation, or else the last one. */
+/**
+ * `kill after rename of manifest, during writes`. It names the guilty operation, or else the last one, and an error
+ * that has preceded the crash.
+ */
 export function describeState(state: CrashState, culprit?: Culprit): string {
-  if (state.timeline.event?.failed) return `${state.timeline.phases.at(-1)?.name}, without a crash`
+  const {event, phases, injected, origin} = state.timeline
+  if (event?.failed) return `${phases.at(-1)?.name}, without a crash`
   if (!culprit && isCleanStop(state)) return 'restart after a clean stop'
-  const {timeline, losses} = state
-  const {injected} = timeline
-  const fault = losses.size > 0 ? 'power loss' : 'kill'
-  const at = (step: Step, of = timeline): string => {
-    const {call, file} = siteOf(step.operation)
-    return `${call} of ${file}, during ${of.phaseOf(step)}`
-  }
-  const earlier = timeline.origin?.timeline.injected
+  const earlier = origin?.timeline.injected
   if (earlier && !injected && culprit?.step.operation.isInjected)
-    return `error in ${at(earlier.step, earlier.source)}, then a restart and a ${fault}`
-  const describe = (): string => {
-    if (injected?.fault === 'error' && (!culprit || culprit.step.operation.isInjected))
-      return `error in ${at(injected.step, injected.source)}, then a ${fault}`
-    if (injected?.fault === 'all-nodes')
-      return `${fault} of each node after ${culprit ? at(culprit.step) : at(injected.step, injected.source)}`
-    const step = culprit?.step ?? state.step
-    if (!step) return `${fault} before the first file operation`
-    // The trace has the time at which such a write was seen, and not when it was made.
-    if (step.operation.isMapped) return `${fault} after write of ${siteOf(step.operation).file} through a mapping`
-    return `${fault} ${step.index < cutOf(state, state.node) ? 'after' : 'before'} ${at(step)}`
+    return `error in ${operationWords(earlier.step, earlier.source)}, then a restart and a ${faultWords(state)}`
+  const faults = injectedStep(state) ? describeError(state, culprit) : describeCrash(state, culprit)
+  if (injected?.from) return `restart, then ${faults}`
+  return firstCrashOf(state) ? `${faults} from a first crash` : faults
+}
+
+function describeError(state: CrashState, culprit: Culprit | undefined): string {
+  const {timeline, atMs, losses} = state
+  const {step, source} = timeline.injected as Injection
+  if (culprit && !culprit.step.operation.isInjected) {
+    const {call, file} = siteOf(step.operation)
+    return `error in ${call} of ${file}, then a ${describeCrash(state, culprit)}`
   }
-  if (injected?.from) return `restart, then ${describe()}`
-  return firstCrashOf(state) ? `${describe()} from a first crash` : describe()
+  // A cluster is killed at the end of such a run, but a command has ended by itself.
+  const hasEnded = timeline.printedBy !== undefined && atMs >= timeline.endedAtMs && losses.size === 0
+  return `error in ${operationWords(step, source)}${hasEnded ? '' : `, then a ${faultWords(state)}`}`
+}
+
+function describeCrash(state: CrashState, culprit: Culprit | undefined): string {
+  const {timeline} = state
+  const {injected} = timeline
+  const fault = faultWords(state)
+  if (injected?.fault === 'all-nodes') {
+    const words = culprit ? operationWords(culprit.step, timeline) : operationWords(injected.step, injected.source)
+    return `${fault} of each node after ${words}`
+  }
+  const step = culprit?.step ?? state.step
+  if (!step) return `${fault} before the first file operation`
+  // The trace has the time at which such a write was seen, and not when it was made.
+  if (step.operation.isMapped) return `${fault} after write of ${siteOf(step.operation).file} through a mapping`
+  return `${fault} ${step.index < cutOf(state, state.node) ? 'after' : 'before'} ${operationWords(step, timeline)}`
+}
+
+function faultWords({losses}: CrashState): string {
+  return losses.size > 0 ? 'power loss' : 'kill'
+}
+
+function operationWords(step: Step, timeline: Timeline): string {
+  const {call, file} = siteOf(step.operation)
+  return `${call} of ${file}, during ${timeline.phaseOf(step)}`
 }
 
 /** The operations near the crash and near the guilty one, and the first few that were lost. */
@@ -63,6 +87,13 @@ export function operationsAround(state: CrashState, guilty: Step | undefined, di
     if (step.failedAt < cut) return loss ? 'discarded' : 'kept'
     return step.durableAt < cut ? 'durable' : 'kept'
   }
+  const requests = state.timeline.requestsBy?.(state.atMs) ?? []
+  const requestOf = ({index, operation: {endedMs: atMs}}: Step): Pick<OperationAtCrash, 'request' | 'response'> => {
+    const sent = requests.find(({beganMs, endedMs}) => beganMs < atMs && atMs <= endedMs)
+    if (!sent) return {}
+    const isLast = (steps.at(index + 1)?.operation.endedMs ?? Infinity) > sent.endedMs
+    return {request: sent.request, ...(isLast && sent.response !== undefined && {response: sent.response})}
+  }
   return [...shown]
     .sort((a, b) => a.index - b.index)
     .map(step => ({
@@ -72,6 +103,7 @@ export function operationsAround(state: CrashState, guilty: Step | undefined, di
       text: describeOperation(step.operation),
       outcome: outcomeOf(step),
       ...(step === guilty && {isCause: true as const}),
+      ...requestOf(step),
     }))
 }
 
@@ -84,7 +116,15 @@ export function traceLines(state: CrashState, guilty: Step | undefined, distance
       index === cutOf(state, state.node) - 1 && 'crash',
     ]
     const mark = marks.some(Boolean) ? `   <- ${marks.filter(Boolean).join(', ')}` : ''
-    return [...(at > 0 && index > all[at - 1].index + 1 ? ['…'] : []), `${prefix}${text}${mark}`]
+    const writebacks = state.timeline
+      .disk(state.node)
+      .writebacks.filter(({cut}) => cut === index + 1)
+      .map(({path}) => `${prefix}sync_file_range ${shownPath(path)}, which makes nothing durable`)
+    return [
+      ...(at > 0 && index > all[at - 1].index + 1 ? ['…'] : []),
+      `${prefix}${text}${mark}`,
+      ...new Set(writebacks),
+    ]
   })
 }
 

@@ -1,19 +1,29 @@
 // The bugs that a search has found, each once, and the failures that wait for a diagnosis.
+import type {FailedCell} from '../../contracts/crash-search.ts'
+import {faultRankOf} from '../diagnosis/milder-faults.ts'
 import {fileSystemsAllowing} from '../model/crash-state.ts'
+import type {Cell} from '../plan/task.ts'
 import {type Failure, symptomOf, type Violation} from '../subject.ts'
-import {type CrashState, firstCrashOf} from '../trace/timeline.ts'
+import type {CrashState} from '../trace/timeline.ts'
 import type {BugKeys} from './bug-keys.ts'
 import type {Finding, Suspect} from './finding.ts'
 import type {Severity} from './severity.ts'
 import {type Diagnosed, isBeforeFirstAcknowledgement} from './signature.ts'
 
+/** It is higher than any rank of a state's faults. */
+const FAULT_RANKS = 1_000
+
 export class Findings {
   readonly suspects = new Set<Suspect>()
+  /** The findings that still wait for their example and their source lines. */
+  readonly incomplete = new Set<Finding>()
   readonly #keys: BugKeys
   readonly #severity: Severity
   readonly #byKey = new Map<string, Finding>()
   /** Damage that the cluster repairs is kept apart, so that it cannot stand for a failure of the cluster. */
   readonly #repaired = new Map<string, Finding>()
+  /** For each bug, the sites and faults at which it has shown. */
+  readonly #cells = new Map<string, Map<string, FailedCell>>()
   readonly #undiagnosed = new WeakMap<Suspect, Finding>()
 
   constructor(keys: BugKeys, severity: Severity) {
@@ -75,9 +85,24 @@ export class Findings {
     return known !== undefined && !known.isUnconfirmed && this.#weightOf(known.state) <= this.#weightOf(diagnosis.state)
   }
 
+  areSameBug(one: Diagnosed, other: Diagnosed): boolean {
+    return this.#keys.of(one) === this.#keys.of(other)
+  }
+
   add(finding: Finding): void {
     if (!this.isKnown(finding)) this.#byKey.set(this.#keys.of(finding), finding)
     this.#keys.add(finding)
+  }
+
+  /** Records that a failure at this site has shown the bug of this diagnosis. */
+  addCell(diagnosis: Diagnosed, {site: {call, file}, fault}: Cell): void {
+    const key = this.#keys.of(diagnosis)
+    const cells = this.#cells.get(key) ?? new Map()
+    this.#cells.set(key, cells.set([call, file, fault].join('|'), {call, file, fault}))
+  }
+
+  cellsOf(diagnosis: Diagnosed): FailedCell[] {
+    return [...(this.#cells.get(this.#keys.of(diagnosis))?.values() ?? [])]
   }
 
   addRepaired(finding: Finding): void {
@@ -92,13 +117,9 @@ export class Findings {
 
   /** The weight is lower for a state that needs less to happen, or in which more is at stake. */
   #weightOf(state: CrashState): number {
-    return rankBy([
-      !this.#severity.isPossible(state),
-      isBeforeFirstAcknowledgement(state),
-      firstCrashOf(state) !== undefined,
-      state.timeline.injected !== undefined,
-      state.losses.size > 0,
-    ])
+    const rank = rankBy([!this.#severity.isPossible(state), isBeforeFirstAcknowledgement(state)])
+    // The run in which each node is killed is harder to repeat than one kill of all.
+    return rank * FAULT_RANKS + faultRankOf(state) + (state.timeline.injected?.fault === 'all-nodes' ? 5 : 0)
   }
 }
 

@@ -9,8 +9,8 @@ import {disksAfter} from '../trace/timeline.ts'
 import {bugReport, type Reported} from './bug-report.ts'
 import {codeLines, wholeCodeOf} from './code.ts'
 import {headlineOf} from './describe.ts'
-import type {Finding} from './finding.ts'
-import type {SameLine} from './same-line.ts'
+import {type Finding, shownOf} from './finding.ts'
+import type {SameFix} from './same-fix.ts'
 import {selectorOf} from './selector.ts'
 
 interface FolderOptions extends Pick<Reported, 'known' | 'redact'> {
@@ -18,8 +18,8 @@ interface FolderOptions extends Pick<Reported, 'known' | 'redact'> {
   rerun(lab: string): string
 }
 
-export function writeFinding(all: SameLine, dir: string, {known, redact, rerun}: FolderOptions): void {
-  const [finding] = all
+export function writeFinding(all: SameFix, dir: string, {known, redact, rerun}: FolderOptions): void {
+  const finding = shownOf(all[0])
   const file = `${basename(dir)}.ts`
   const program = programOf(finding)
   const stacks = codeLines(wholeCodeOf(finding))
@@ -60,7 +60,7 @@ function labSource(name: string, finding: Finding, original: OriginalProgram | u
 export default lab(
   ${literal({name, proves: 'The program recovers from this crash.', ...subject}, '  ')},
   ({crashStates, step}) =>
-    step(${JSON.stringify(headlineOf(finding))}, () =>
+    step(${JSON.stringify(headlineOf(shownOf(finding)))}, () =>
       crashStates.check(${literal(selectorOf(finding, original), '      ')}),
     ),
 )

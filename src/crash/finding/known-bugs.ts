@@ -2,7 +2,7 @@
 import {culprit, keyOf} from '../diagnosis/causes.ts'
 import type {Hypothesis} from '../diagnosis/hypothesis.ts'
 import {pendingMappedWrites} from '../diagnosis/mapped.ts'
-import type {LostStep} from '../model/crash-state.ts'
+import {keeping, type LostStep} from '../model/crash-state.ts'
 import {nameOfSite} from '../model/power-loss.ts'
 import type {FailurePolicy} from '../plan/search-plan.ts'
 import type {TaskGroup} from '../plan/task.ts'
@@ -107,6 +107,11 @@ export class KnownBugs {
       if (ofDirectory !== undefined && known.cause === ofDirectory) return true
       return isSameSite(known.site) && (isTorn || !known.isTorn)
     })
+  }
+
+  /** Says whether a failing state has lost an operation whose loss is known to do harm. */
+  hasKnownLoss({state, group = {}}: {state: CrashState; group?: Partial<TaskGroup>}): boolean {
+    return keeping(state, lost => this.isKnownToHarm(lost, group)) !== state
   }
 
   /** Records that a group has shown a bug that cannot be left out of its further states. */

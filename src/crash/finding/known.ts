@@ -1,5 +1,6 @@
 // Recognises the bugs that docs/findings.md lists. That marks a finding, and never changes its verdict.
 import type {KnownFinding} from '../../contracts/crash-search.ts'
+import {firstRunOf} from '../diagnosis/same-faults.ts'
 import {pathMatcher} from '../trace/sites.ts'
 import type {Timeline} from '../trace/timeline.ts'
 import type {Finding} from './finding.ts'
@@ -15,11 +16,6 @@ export function knownAs(
     (!workload || workload === violation.workload) &&
     (!anomalies || violation.anomalies?.every(kind => anomalies.includes(kind)) === true)
   return table.find(known => matches(known) && writes(firstRunOf(state.timeline), known.programWrites))
-}
-
-function firstRunOf(timeline: Timeline): Timeline {
-  const earlier = timeline.injected?.source ?? timeline.origin?.timeline
-  return earlier ? firstRunOf(earlier) : timeline
 }
 
 function writes({disks}: Timeline, pattern: string): boolean {

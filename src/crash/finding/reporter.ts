@@ -6,13 +6,19 @@ import {isDeepStrictEqual} from 'node:util'
 import {systemCode} from '../../base/errors.ts'
 import {some} from '../../base/lists.ts'
 import type {AcceptedList} from '../../contracts/accepted-findings.ts'
-import {CRASH_STATES_DIR, type KnownFinding, type OriginalProgram} from '../../contracts/crash-search.ts'
+import {
+  CRASH_STATES_DIR,
+  type FileAtCrash,
+  type KnownFinding,
+  type OriginalProgram,
+} from '../../contracts/crash-search.ts'
 import {describeCause} from '../diagnosis/causes.ts'
-import type {Finding} from './finding.ts'
+import {changedFiles} from './changed-files.ts'
+import {type Finding, shownOf} from './finding.ts'
 import type {Findings} from './findings.ts'
 import {removeFinding, writeFinding, writeLab} from './folder.ts'
 import {knownAs} from './known.ts'
-import {groupedByEntry, groupedByLine, type SameLine} from './same-line.ts'
+import {groupedByEntry, groupedByFix, type SameFix} from './same-fix.ts'
 import type {Severity} from './severity.ts'
 import {type TitledJudgement, verdictOf} from './verdict.ts'
 
@@ -26,19 +32,31 @@ export interface ReporterOptions {
   redact?(text: string): string
 }
 
-interface Saved {
-  findings: SameLine
-  path: string
-  /** Absent: its files could not be written. */
-  files?: {dir: string; rerun: string}
-  verdict?: TitledJudgement
+/** One finding as the user knows it. It keeps its folder and its number when a milder example replaces it. */
+export interface Entry {
+  /** Its verdict, as far as the search has got. */
+  verdict: TitledJudgement
+  /** The finding that the verdict shows. It is absent as long as the failure has no complete diagnosis. */
+  shows?: Finding
+}
+
+interface Saved extends Entry {
+  findings: SameFix
+  /** Relative to the run folder. */
+  dir: string
+  /** False if its files could not be written. */
+  hasFiles: boolean
+  files: FileAtCrash[]
 }
 
 export class FindingReporter {
   readonly #findings: Findings
   readonly #severity: Severity
   readonly #options: ReporterOptions
+  /** The complete findings. Those that have since been merged into another one keep their place. */
   readonly #saved: Saved[] = []
+  /** The failures without a complete diagnosis. Their folders come last, and give way to any new finding. */
+  #provisional: Saved[] = []
   #original: OriginalProgram | undefined
 
   constructor(findings: Findings, severity: Severity, options: ReporterOptions) {
@@ -47,21 +65,20 @@ export class FindingReporter {
     this.#options = options
   }
 
-  /** Writes what has changed, and returns all verdicts. */
-  update(original?: OriginalProgram): TitledJudgement[] {
-    const all = this.#reported()
-    const isCurrent = ({findings}: Saved, at: number): boolean =>
-      findings.length === all[at]?.length &&
-      findings.every((one, nth) => one.violation === all[at][nth].violation && one.undecided === all[at][nth].undecided)
-    const changed = this.#saved.findIndex((saved, at) => !isCurrent(saved, at))
-    for (const {path} of changed < 0 ? [] : this.#saved.splice(changed)) removeFinding(path)
-    for (const findings of all.slice(this.#saved.length)) this.#saved.push(this.#save(findings, this.#saved.length + 1))
-    const isStale = !isDeepStrictEqual(original, this.#original)
+  /** Writes what has changed, and returns all entries, the most serious first. */
+  update(original: OriginalProgram, {isLast = false} = {}): Entry[] {
+    const isStale = isLast || !isDeepStrictEqual(original, this.#original)
     this.#original = original
-    return this.#saved.map((saved, at) => {
-      saved.verdict = (!isStale && saved.verdict) || this.#present(all[at], saved)
-      return saved.verdict
-    })
+    const all = this.#findings.all.filter(finding => !this.#severity.isNote(finding))
+    const {incomplete, diagnosed} = this.#findings
+    const isComplete = (one: Finding): boolean => !incomplete.has(one) && (diagnosed.includes(one) || !!one.isRepaired)
+    const current: Saved[] = []
+    for (const group of this.#grouped(all.filter(isComplete))) current.push(this.#saveComplete(group, current))
+    this.#saveProvisional(all.filter(one => !isComplete(one)))
+    const entries = [...current, ...this.#provisional]
+    if (isStale) for (const saved of entries) saved.verdict = this.#present(saved)
+    const rankOf = ({findings}: Saved): number => Math.min(...findings.map(one => all.indexOf(one)))
+    return entries.sort((a, b) => rankOf(a) - rankOf(b))
   }
 
   /** The findings that get one sentence instead of a verdict. */
@@ -72,35 +89,71 @@ export class FindingReporter {
     return causes.length > 0 ? [`Only --file-system posix would fail because ${some([...new Set(causes)])}.`] : []
   }
 
-  #reported(): SameLine[] {
-    const all = this.#findings.all.filter(finding => !this.#severity.isNote(finding))
+  #grouped(all: readonly Finding[]): SameFix[] {
     const {accepted} = this.#options
     const resultOf = (finding: Finding): unknown => [this.#severity.whyWarning(finding), finding.isUnconfirmed]
-    return accepted ? groupedByEntry(all, accepted, resultOf) : groupedByLine(all, resultOf)
+    return accepted ? groupedByEntry(all, accepted, resultOf) : groupedByFix(all, resultOf)
   }
 
-  #knownAs(findings: SameLine): KnownFinding | undefined {
+  /** `taken`: the entries that other groups have. */
+  #saveComplete(findings: SameFix, taken: readonly Saved[]): Saved {
+    const hasBugOf = (saved: Saved): boolean =>
+      saved.findings.some(one => findings.some(other => this.#findings.areSameBug(one, other)))
+    const known = this.#saved.find(saved => !taken.includes(saved) && hasBugOf(saved))
+    if (known && isSameList(known.findings, findings)) return known
+    if (known) {
+      removeFinding(join(this.#options.runDir, known.dir))
+      return Object.assign(known, this.#write(findings, known.dir), {shows: findings[0]})
+    }
+    this.#saveProvisional([])
+    const saved = {...this.#write(findings, this.#newDir(findings[0])), shows: findings[0]}
+    this.#saved.push(saved)
+    return saved
+  }
+
+  #saveProvisional(all: readonly Finding[]): void {
+    const known = this.#provisional.map(({findings}) => findings[0])
+    if (isSameList(known, all)) return
+    for (const {dir} of this.#provisional.splice(0)) removeFinding(join(this.#options.runDir, dir))
+    for (const finding of all) this.#provisional.push(this.#write([finding], this.#newDir(finding)))
+  }
+
+  #newDir(finding: Finding): string {
+    for (let number = this.#saved.length + this.#provisional.length + 1; ; number++) {
+      const dir = `${CRASH_STATES_DIR}/${number}-${shownOf(finding).culprit?.cause ?? 'crash'}`
+      // A lab may search more than once.
+      if (!existsSync(join(this.#options.runDir, dir))) return dir
+    }
+  }
+
+  #write(findings: SameFix, dir: string): Saved {
+    const {runDir, redact = String} = this.#options
+    const options = {...this.#options, known: this.#knownAs(findings)}
+    const hasFiles = isWritten(() => writeFinding(findings, join(runDir, dir), options))
+    const saved = {findings, dir, hasFiles, files: changedFiles(shownOf(findings[0]), redact)}
+    return {...saved, verdict: this.#present(saved)}
+  }
+
+  #knownAs(findings: SameFix): KnownFinding | undefined {
     return findings.map(finding => knownAs(finding, this.#options.known)).find(Boolean)
   }
 
   /** The lab is written again whenever the search has learnt more about the program. */
-  #present(findings: SameLine, {path, files}: Saved): TitledJudgement {
+  #present({findings, dir, hasFiles, files}: Omit<Saved, 'verdict'>): TitledJudgement {
     const [finding] = findings
+    const {runDir, rerun, accepted} = this.#options
     const original = this.#original
-    const known = this.#knownAs(findings)
-    const saved = files && isWritten(() => writeLab(finding, path, original)) ? files : undefined
+    const path = join(runDir, dir)
+    const hasLab = hasFiles && isWritten(() => writeLab(finding, path, original))
+    const saved = hasLab ? {dir, rerun: rerun(`${path}.ts`)} : undefined
     const whyWarning = this.#severity.whyWarning(finding)
-    return verdictOf(findings, {known, original, saved, whyWarning, accepted: this.#options.accepted})
+    const cells = findings.flatMap(one => this.#findings.cellsOf(one))
+    return verdictOf(findings, {known: this.#knownAs(findings), original, saved, whyWarning, accepted, files, cells})
   }
+}
 
-  #save(findings: SameLine, number: number): Saved {
-    const dir = `${CRASH_STATES_DIR}/${number}-${findings[0].culprit?.cause ?? 'crash'}`
-    const path = join(this.#options.runDir, dir)
-    // A lab may search more than once.
-    if (existsSync(path)) return this.#save(findings, number + 1)
-    const isSaved = isWritten(() => writeFinding(findings, path, {...this.#options, known: this.#knownAs(findings)}))
-    return {findings, path, files: isSaved ? {dir, rerun: this.#options.rerun(`${path}.ts`)} : undefined}
-  }
+function isSameList(one: readonly Finding[], other: readonly Finding[]): boolean {
+  return one.length === other.length && one.every((finding, at) => finding === other[at])
 }
 
 /** A full disk must not cost the verdict. */

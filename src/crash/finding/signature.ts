@@ -3,6 +3,7 @@ import type {CrashSignature} from '../../contracts/accepted-findings.ts'
 import type {Culprit} from '../diagnosis/causes.ts'
 import type {Diagnosis} from '../diagnosis/diagnose.ts'
 import {injectedStep} from '../diagnosis/error.ts'
+import {firstRunOf} from '../diagnosis/same-faults.ts'
 import {SparseFile} from '../model/sparse-file.ts'
 import {siteOf} from '../trace/sites.ts'
 import {type CrashState, isCleanStop, type Timeline} from '../trace/timeline.ts'
@@ -43,11 +44,39 @@ export function signatureOf({state, culprit, violation, undecided}: Diagnosed): 
   }
 }
 
-/** That of the first finding, with the requests of all. */
-export function signatureOfGroup([first, ...others]: readonly Diagnosed[]): CrashSignature | undefined {
-  const signature = signatureOf(first)
-  if (!signature?.requests) return signature
-  return {...signature, requests: [...new Set([first, ...others].flatMap(one => requestsOf(one) ?? []))].sort()}
+/** Findings that differ only in their requests share a signature. There is none unless each finding has one. */
+export function signaturesOf(findings: readonly Diagnosed[], of = signatureOf): CrashSignature[] {
+  const all = new Map<string, CrashSignature>()
+  for (const signature of findings.map(of)) {
+    if (!signature) return []
+    const key = JSON.stringify({...signature, requests: undefined})
+    const requests = signature.requests && [...new Set([...(all.get(key)?.requests ?? []), ...signature.requests])]
+    all.set(key, {...signature, requests: requests?.sort()})
+  }
+  return [...all.values()]
+}
+
+export function isMissingSync({cause}: Culprit): boolean {
+  return cause === 'not-synced' || cause === 'directory-not-synced'
+}
+
+/**
+ * Returns the signature with every kind of request that leaves the guilty site unsynced in the trace. A search without
+ * a list stops at the first kind, but a user who accepts the missing fsync means all that the program has today.
+ */
+export function widestSignatureOf(finding: Diagnosed): CrashSignature | undefined {
+  const {state, culprit} = finding
+  const signature = signatureOf(finding)
+  if (!signature?.requests || !culprit || !isMissingSync(culprit)) return signature
+  const run = firstRunOf(state.timeline)
+  const disk = run.disk(state.node)
+  const kinds = run.acknowledgements().flatMap((acknowledgement, nth, all) => {
+    const cut = disk.cutAt(acknowledgement.atMs)
+    const own = disk.steps.slice(disk.cutAt(all[nth - 1]?.atMs ?? -Infinity), cut)
+    const isUnsynced = own.some(({site, durableAt}) => site === culprit.step.site && durableAt >= cut)
+    return (isUnsynced && run.requestOf?.(acknowledgement, [acknowledgement.id])) || []
+  })
+  return {...signature, requests: [...new Set([...signature.requests, ...kinds])].sort()}
 }
 
 /** The kind of the request that has made the guilty operation. It is empty for an operation in the background. */

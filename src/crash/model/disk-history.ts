@@ -31,6 +31,8 @@ export class DiskHistory {
   readonly unobserved = new Map<Inode, string>()
   /** The number of steps before the first such mapping. */
   unobservedFrom = Infinity
+  /** The calls of sync_file_range, which makes nothing durable. `cut` is the number of steps before each. */
+  readonly writebacks: Array<{inode: Inode; path: string; cut: number}> = []
   readonly #mappedBy = new Map<Inode, FileOperation['stack']>()
   /** What was on the disk before the first step. New inodes begin empty, so that any step can be left out. */
   readonly #base: Image
@@ -102,6 +104,7 @@ export class DiskHistory {
     for (const step of this.steps.slice(0, cut)) fork.steps.push(step.durableAt < cut ? step : unsyncedCopy(step, cut))
     fork.#nextInode = this.#nextInode
     for (const [inode, path] of this.unobserved) fork.unobserved.set(inode, path)
+    for (const writeback of this.writebacks) if (writeback.cut <= cut) fork.writebacks.push(writeback)
     fork.unobservedFrom = this.unobservedFrom < cut ? this.unobservedFrom : Infinity
     fork.#durability.resume(this.#durability)
     return fork
@@ -129,6 +132,8 @@ export class DiskHistory {
     else if (kind === 'completion') this.#durability.complete(operation)
     else if (kind === 'power-loss') this.#durability.syncAll(this.steps.length)
     else if (kind === 'close') this.#durability.flush(this.#inodeOf({...operation, isUnnamed: true}), this.steps.length)
+    else if (kind === 'writeback') 
+      this.writebacks.push({inode: this.#inodeOf(operation), path: operation.path, cut: this.steps.length})
     else if (kind === 'map') this.#addMapping(operation)
     else if (kind === 'contents') this.#addContents(operation)
     else if (!isOnNames) this.#addStep(operation, this.#inodeOf(operation))

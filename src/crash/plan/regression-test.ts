@@ -2,7 +2,7 @@
 import type {CrashSelector} from '../../contracts/crash-search.ts'
 import {isOtherBug} from '../finding/other-bug.ts'
 import type {Timeline} from '../trace/timeline.ts'
-import {isEvidenceFor, lacksOperationOf, regressionGroups} from './regression.ts'
+import {isEvidenceFor, lacksOperationOf, type RegressionOptions, regressionGroups} from './regression.ts'
 import type {SearchPlan} from './search-plan.ts'
 import {otherRequiredScripts, selectedSites} from './selected-sites.ts'
 import {type PlannedSubject, type PlanRequest, wholeSearch} from './whole-search.ts'
@@ -22,7 +22,7 @@ export function regressionTest(
   const isAtOperation = selector.file !== undefined
   const options = {
     ...request,
-    keeps: subject.planner.withSelector.regressionKeeps,
+    keeps: keptBy(subject, request, selector),
     hasOptional: request.forMs !== undefined,
   }
   // A fix may have moved the operation to another script.
@@ -41,6 +41,7 @@ export function regressionTest(
       optional: 'all',
       cleanRestarts: isAtOperation ? 1 : REPEATS.cleanRestarts,
       runsOfFirstEvent: () => (isAtOperation ? 1 : REPEATS.events),
+      firstStep: {isAtOperation},
       evidence: {
         counts: group => isEvidenceFor(selector, group),
         isNeeded: () => isAtOperation,
@@ -56,4 +57,10 @@ export function regressionTest(
       isOtherBug: diagnosis => isOtherBug(diagnosis, selector),
     },
   }
+}
+
+/** A test of a second crash needs other tasks in any case, because they lead to the recoveries. */
+function keptBy({planner}: PlannedSubject, request: PlanRequest, selector: CrashSelector): RegressionOptions['keeps'] {
+  if (!request.hasHadWiderSearch) return planner.withSelector.regressionKeeps
+  return selector.finding?.after?.fault ? 'those near the bug' : 'none'
 }

@@ -9,10 +9,11 @@ import {firstCrashOf, killAfter, MAIN_SCRIPT, type Occurrence, type Timeline} fr
 import {lastMoment, powerLossAt} from './crashes.ts'
 import {errorsAt, killsAt} from './injections.ts'
 import type {Planner} from './search-plan.ts'
-import type {Action, PlanOptions, Task, TaskGroup} from './task.ts'
+import {type Action, coversSite, type PlanOptions, type Task, type TaskGroup} from './task.ts'
 
 /** How many tasks repeat the crash of the finding. A new run may miss an occurrence, so fewer replays are required. */
 const SAME_CRASH = {tasks: 8, requiredReplays: 2}
+const NEAREST_TASKS = 2
 const OCCURRENCES_MAX = 64
 /** Earlier releases had one script, which ran all workloads in this phase, just before its clean stop. */
 const ALL_WORKLOADS = 'other workloads'
@@ -44,9 +45,9 @@ function allOf(timeline: Timeline): Occurrence[] {
   return [...timeline.disks.keys()].flatMap(node => timeline.ownSteps(node).map(step => ({node, step})))
 }
 
-interface RegressionOptions extends PlanOptions {
+export interface RegressionOptions extends PlanOptions {
   /** The required tasks of the whole search that it keeps. */
-  keeps: Planner['withSelector']['regressionKeeps']
+  keeps: Planner['withSelector']['regressionKeeps'] | 'none'
   hasOptional: boolean
 }
 
@@ -70,11 +71,25 @@ export function regressionGroups(
     ((canHaveIt || !isSecond) && onFile.has(siteName(site))) ||
     isNew(siteName(site))
   const others = planned
-    .filter(one => !one.isWarning && isWanted(one))
+    .filter(one => !one.isWarning && options.keeps !== 'none' && isWanted(one))
     .map(one => (options.hasOptional ? one : {...one, optional: undefined}))
   const firstCrashes = after?.fault && !timeline.origin ? sameCrash(timeline, after, options) : []
   const [own, ...similar] = canHaveIt && file !== undefined ? sameCrash(timeline, selector, options) : []
-  return [...firstCrashes, ...(own ? [{...own, isOwnCrash: true}] : []), ...similar, ...others]
+  const nearest = own || timeline.origin ? [] : nearestCrashes(planned, onFile)
+  const firstStep = [...firstCrashes, ...(own ? [{...own, isOwnCrash: true}] : []), ...similar, ...nearest]
+  return [...firstStep.map(group => ({...group, isOfFirstStep: true})), ...others]
+}
+
+/** A few kills and power losses at each site of the file. They answer for a crash whose operation a fix has removed. */
+function nearestCrashes(planned: readonly TaskGroup[], sites: ReadonlySet<string>): TaskGroup[] {
+  return planned
+    .filter(group => coversSite(group) && !group.isWarning && group.required.length > 0)
+    .filter(({site}) => sites.has(siteName(site)))
+    .map(group => {
+      const tasks = spread(group.required).slice(0, NEAREST_TASKS)
+      const required = tasks.map(task => ({...task, key: `nearest|${task.key}`}))
+      return {...group, required, optional: undefined, isEssential: true}
+    })
 }
 
 /** Does a pass in this group say something about the bug? */

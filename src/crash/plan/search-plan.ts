@@ -44,6 +44,8 @@ export interface WorkPolicy {
    */
   coversProgram: boolean
   evidence: EvidencePolicy
+  /** Present in a regression test, which reports on its own crash before it searches further. */
+  firstStep?: {isAtOperation: boolean}
 }
 
 /** A search cannot pass unless one of its states has shown something about its subject. */

@@ -70,6 +70,8 @@ export interface TaskGroup extends Cell {
   isEssential?: boolean
   /** In a regression test: its first task is the crash that has failed. */
   isOwnCrash?: boolean
+  /** In a regression test: it is part of the answer to whether that crash still does harm. */
+  isOfFirstStep?: boolean
   /** A lone node cannot show its harm, which needs other nodes or a running client. */
   needsCluster?: boolean
   /** Its states need a weaker file system than that of the run, so they can give only a warning. */

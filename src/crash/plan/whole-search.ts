@@ -17,6 +17,8 @@ export interface PlanRequest extends PlanOptions {
   failFast?: boolean
   accepted?: AcceptedList
   allowsDataLoss?: boolean
+  /** For a regression test: the search that follows its own crash has passed in an earlier test of the same command. */
+  hasHadWiderSearch?: boolean
 }
 
 export function wholeSearch({planner, scripts = [], events = []}: PlannedSubject, request: PlanRequest): SearchPlan {

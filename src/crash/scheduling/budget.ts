@@ -10,6 +10,9 @@ const OVERTIME_SHARE = 0.25
 /** The run that finds the source lines of a finding may end so much later than a diagnosis. */
 const STACKS_OVERTIME_MS = 10_000
 
+/** The time for the shrinking of one finding, and of all findings of a search together. */
+const SHRINKING_MS = {ofFinding: 5_000, ofSearch: 25_000}
+
 /** The times of one kind of work. */
 export class Timings {
   leastMs = Infinity
@@ -19,6 +22,10 @@ export class Timings {
 
   constructor(now: () => number) {
     this.#now = now
+  }
+
+  get totalMs(): number {
+    return this.#totalMs
   }
 
   get averageMs(): number {
@@ -50,6 +57,8 @@ export class Budget {
   /** The times of the required crash states that went to a lone node first, and those of the others. */
   readonly screens: Timings
   readonly states: Timings
+  /** The searches for the smallest example of a finding. */
+  readonly examples: Timings
   readonly limitMs: number
   /** The time at which no required work was left. */
   requiredDoneMs: number | undefined
@@ -67,6 +76,7 @@ export class Budget {
     this.checks = new Timings(now)
     this.screens = new Timings(now)
     this.states = new Timings(now)
+    this.examples = new Timings(now)
     this.traces.add(spentMs)
   }
 
@@ -90,6 +100,12 @@ export class Budget {
 
   get canDiagnose(): boolean {
     return this.elapsedMs + this.checks.averageMs < this.limitMs * (1 + OVERTIME_SHARE)
+  }
+
+  /** Returns a test of whether the shrinking that begins now may try another workload. */
+  forShrinking(): () => boolean {
+    const endMs = this.elapsedMs + Math.min(SHRINKING_MS.ofFinding, SHRINKING_MS.ofSearch - this.examples.totalMs)
+    return () => this.elapsedMs < endMs
   }
 
   get msForStacks(): number {

@@ -17,6 +17,10 @@ export function traceKey(script: string): string {
   return `trace ${script}`
 }
 
+export function restartKey(script: string): string {
+  return `restart ${script}`
+}
+
 export function eventKey(script: string): string {
   return `event ${script}`
 }
@@ -29,6 +33,10 @@ export class Ledger {
   /** The number of items that are waiting or running. */
   get pending(): number {
     return this.#pending
+  }
+
+  get size(): number {
+    return this.#entries.size
   }
 
   /** Equal items are listed once, with their number. */
@@ -61,6 +69,12 @@ export class Ledger {
 
   isWaiting(key: string): boolean {
     return this.#entries.get(key)?.status === 'waiting'
+  }
+
+  /** Returns undefined for an item that is waiting or running. */
+  resultOf(key: string): Ending['result'] | undefined {
+    const {status, ending} = this.#entryOf(key)
+    return status === 'ended' ? ending.result : undefined
   }
 
   hasEnded(key: string): boolean {

@@ -2,8 +2,6 @@
 import type {Budget, Timings} from './budget.ts'
 import type {Ledger} from './ledger.ts'
 
-/** The first states of a kind do work that later ones share, so an average needs this share of them. */
-const TIMED_SHARE_MIN = 0.2
 /** The number of checks that follow the trace of an event or a workload, besides those of new sites. */
 const CHECKS_PER_TRACE = 4
 
@@ -38,21 +36,15 @@ export class TimeLeft {
     return waiting.reduce((ms, key) => ms + this.#ofTask(key), 0)
   }
 
-  /** The estimate `isReliable` once every workload is traced, and each kind of state that is left has been timed. */
-  ofSearch(workers: number): {ms: number; isReliable: boolean} {
+  /** Returns the time that these workers need for all required work that is known so far. */
+  ofSearch(workers: number): number {
     const {traces, checks} = this.#budget
-    const tasksLeft = new Map<Timings, number>()
     let ms = 0
-    let isTraced = true
     for (const [key, kind] of this.#ledger.unfinished()) {
       const isScript = kind === 'trace' || kind === 'event'
       ms += isScript ? traces.averageMs + CHECKS_PER_TRACE * checks.averageMs : this.#ofTask(key)
-      const timings = this.#timings.get(key)
-      if (timings) tasksLeft.set(timings, (tasksLeft.get(timings) ?? 0) + 1)
-      isTraced &&= kind !== 'trace'
     }
-    const isTimed = [...tasksLeft].every(([{count}, waiting]) => count >= TIMED_SHARE_MIN * (count + waiting))
-    return {ms: ms / workers, isReliable: isTraced && isTimed}
+    return ms / workers
   }
 
   #ofTask(key: string): number {

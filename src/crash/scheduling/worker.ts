@@ -14,7 +14,7 @@ import {SensitivityCheck} from '../sensitivity/sensitivity-check.ts'
 import {FailedByItself, isOptional, SearchTimeOver, type Subject, symptomOf, Untraceable} from '../subject.ts'
 import {MAIN_SCRIPT, type Timeline} from '../trace/timeline.ts'
 import {type Job, type JobSource, Jobs} from './jobs.ts'
-import {traceKey} from './ledger.ts'
+import {restartKey, traceKey} from './ledger.ts'
 import type {Activity, Priority} from './schedule.ts'
 
 export class Worker {
@@ -68,7 +68,7 @@ export class Worker {
     if (timeline.event?.failed) return
     this.#timelines.set(timeline.script, timeline)
     await this.#add(timeline, true)
-    const key = `restart ${timeline.script}`
+    const key = restartKey(timeline.script)
     this.#search.ledger.require(key, {kind: 'state', name: 'the restart after a clean stop'})
     this.#search.ledger.claim(key)
     onPlanned?.()
@@ -163,7 +163,7 @@ export class Worker {
     if (!timeline) return undefined
     this.#timelines.set(script, timeline)
     await this.#add(timeline, isRequired)
-    const jobs = [{key: `restart ${script}`, run: () => this.#full.tryCleanRestart(timeline)}]
+    const jobs = [{key: restartKey(script), run: () => this.#full.tryCleanRestart(timeline)}]
     if (script !== MAIN_SCRIPT) this.#jobs.add({priority: 'optional', activity: 'check', categories: ['restart'], jobs})
     return timeline
   }

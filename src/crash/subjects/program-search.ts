@@ -49,7 +49,7 @@ export class CommandCrashStates implements CrashStates {
       ...context,
       known: KNOWN_FINDINGS,
       // The user's check has taken the place of a client history.
-      judged: (title, judgement) => context.judged(title, {...judgement, source: undefined}),
+      judged: (title, judgement, number) => context.judged(title, {...judgement, source: undefined}, number),
     })
   }
 

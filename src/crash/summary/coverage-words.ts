@@ -17,11 +17,11 @@ export function statesWords({states, screened}: Pick<CrashCoverage, 'states' | '
 }
 
 /** `8 of 82 sites`. Separate searches are added up. */
-export function sitesWords(searches: readonly CrashCoverage[], noun = 'site', plural = `${noun}s`): string {
+export function sitesWords(searches: readonly CrashCoverage[]): string {
   const covered = searches.reduce((sum, one) => sum + one.covered, 0)
   const sites = searches.reduce((sum, one) => sum + one.sites.length, 0)
-  if (sites === 0) return `no ${plural} traced`
-  const totals = `${formatCount(covered)} of ${formatCount(sites)} ${sites === 1 ? noun : plural}`
+  if (sites === 0) return 'no sites traced'
+  const totals = `${formatCount(covered)} of ${count(sites, 'site')}`
   const partial = searches.some(one => one.hasUntriedOperations && !one.work) ? ', not at every operation' : ''
   if (searches.length > 1) return `${totals} in ${searches.length} searches${partial}`
   const [{shard, earlier, untraced, missingShards}] = searches
@@ -35,11 +35,6 @@ export function sitesWords(searches: readonly CrashCoverage[], noun = 'site', pl
   ].join('')
 }
 
-/** The same for a last line, whose reader may not know what a site is. */
-export function operationsWords(searches: readonly CrashCoverage[]): string {
-  return sitesWords(searches, 'kind of file operation', 'kinds of file operation')
-}
-
 /** `931 crashes (31 on the whole cluster)` */
 export function crashesWords({states, screened = 0}: CrashCoverage): string {
   return `${formatCount(states + screened)} crashes (${formatCount(states)} on the whole cluster)`
@@ -48,7 +43,7 @@ export function crashesWords({states, screened = 0}: CrashCoverage): string {
 /** For the last line of a run. It has the crashes if they are of two kinds. */
 export function briefCoverage(coverage: CrashCoverage): string {
   const {screened, extent, work = []} = coverage
-  const words = `${screened ? `${crashesWords(coverage)} at ` : ''}${operationsWords([coverage])}`
+  const words = `${screened ? `${crashesWords(coverage)} at ` : ''}${sitesWords([coverage])}`
   return extent && work.every(({result}) => result !== 'open') ? `${words}, ${EXTENTS[extent]}` : words
 }
 

@@ -1,16 +1,17 @@
-// Tells the host about a search: its progress while it runs, its findings when it ends, and then its verdict.
-import {formatDuration} from '../../base/units.ts'
-import {count} from '../../judge/words.ts'
-import {FindingReporter} from '../finding/reporter.ts'
+// Tells the host about a search: its progress and each finding while it runs, and then its verdict.
+
+import {type Entry, FindingReporter} from '../finding/reporter.ts'
 import type {TitledJudgement} from '../finding/verdict.ts'
 import type {SearchHost} from '../host.ts'
+import {restartKey} from '../scheduling/ledger.ts'
 import type {SearchState} from '../search-state.ts'
 import {weakTestWarning} from '../sensitivity/verdict.ts'
 import {describeCoverage} from './coverage-words.ts'
+import {progressOf} from './progress.ts'
 import {coverageOf, judgeCoverage, notesOf, originalOf} from './summary.ts'
 
 const RECOVERS = 'the program recovers from each crash state'
-const PROGRESS_MS = {terminal: 1_000, pipe: 30_000}
+const PROGRESS_MS = 1_000
 
 export class SearchReport {
   readonly #search: SearchState
@@ -19,7 +20,9 @@ export class SearchReport {
   readonly #reporter: FindingReporter
   /** The time of the first trace, which the search's clock includes. */
   readonly #traceMs: number
-  #progressText = ''
+  /** What has been printed of each entry, and with which number. */
+  readonly #shown = new Map<Entry, {finding: Entry['shows']; number?: string}>()
+  #hasShownFirstStep = false
 
   /** The report adds its observations to `notes`. */
   constructor(search: SearchState, host: SearchHost, notes: string[]) {
@@ -32,16 +35,10 @@ export class SearchReport {
 
   /** Shows the progress of the work, and reports the findings however it ends. */
   async follow(work: () => Promise<void>): Promise<void> {
-    const {signal, emit} = this.#host
-    const timers = [
-      setInterval(() => this.#showProgress(), PROGRESS_MS.terminal),
-      setInterval(
-        () => emit({say: 'waiting', text: `more recoveries; so far ${this.#progressText}`}),
-        PROGRESS_MS.pipe,
-      ),
-    ]
+    const {signal} = this.#host
+    const timer = setInterval(() => this.#showProgress(), PROGRESS_MS)
     const end = (): void => {
-      for (const timer of timers) clearInterval(timer)
+      clearInterval(timer)
       this.#reportFindings()
     }
     // An interrupted lab takes no verdict once its abort listeners have run.
@@ -82,23 +79,48 @@ export class SearchReport {
   #showProgress(): void {
     const search = this.#search
     const coverage = coverageOf(search)
-    const pending = this.#reporter.update(originalOf(search))
-    const {ms, isReliable} = search.timeLeft.ofSearch(search.pool.size)
-    const hasEstimate = isReliable && ms >= PROGRESS_MS.terminal
-    const estimate = hasEstimate ? `, about ${formatDuration(ms)} for the required work` : ''
-    this.#progressText = `${describeCoverage(coverage)}, ${findingWords(pending)}${estimate}`
-    this.#host.emit({say: 'progress', text: this.#progressText})
+    const entries = this.#reporter.update(originalOf(search))
+    const diagnosed = entries.filter(({shows}) => shows)
+    this.#host.emit({say: 'progress', text: progressOf(search, diagnosed.length)})
+    this.#showFirstStep()
+    for (const entry of diagnosed) this.#show(entry)
+    const pending = entries.map(entry => this.#numbered(entry))
     this.#host.emit({say: 'search', coverage, pending: this.#withEarlier(pending)})
     search.options.record?.update(coverage, pending)
+  }
+
+  /** A finding is printed again if a milder example has replaced it. */
+  #show(entry: Entry): void {
+    const {verdict, shows} = entry
+    const shown = this.#shown.get(entry)
+    if (shown?.finding === shows) return
+    this.#shown.set(entry, {finding: shows, number: this.#host.show?.(verdict.title, verdict.judgement, shown?.number)})
+  }
+
+  #showFirstStep(): void {
+    const {plan, results, findings} = this.#search
+    const {firstStep, firstScript} = plan.work
+    if (!firstStep || this.#hasShownFirstStep || findings.suspects.size > 0) return
+    const verdict = results.firstStep.verdict(restartKey(firstScript), firstStep.isAtOperation)
+    if (!verdict) return
+    this.#hasShownFirstStep = true
+    this.#host.judged(verdict.title, verdict.judgement, this.#host.show?.(verdict.title, verdict.judgement))
+  }
+
+  #numbered(entry: Entry): TitledJudgement {
+    return {...entry.verdict, number: this.#shown.get(entry)?.number}
   }
 
   #reportFindings(): void {
     const {record} = this.#search.options
     const coverage = coverageOf(this.#search)
-    const found = this.#reporter.update(originalOf(this.#search))
+    const entries = this.#reporter.update(originalOf(this.#search), {isLast: true})
+    this.#showFirstStep()
+    for (const entry of entries) if (this.#shown.has(entry)) this.#show(entry)
+    const found = entries.map(entry => this.#numbered(entry))
     record?.save(coverage, found)
     this.#notes.push(...(record?.notes ?? []), ...this.#reporter.notes)
-    for (const {title, judgement} of this.#withEarlier(found)) this.#host.judged(title, judgement)
+    for (const {title, judgement, number} of this.#withEarlier(found)) this.#host.judged(title, judgement, number)
     this.#host.emit({say: 'search', coverage, pending: []})
   }
 
@@ -117,10 +139,4 @@ export class SearchReport {
   #withEarlier(found: TitledJudgement[]): TitledJudgement[] {
     return [...found, ...(this.#search.options.record?.carriedOver(found, this.#host.accepted) ?? [])]
   }
-}
-
-/** `2 findings (first: TITLE)`. A failure is named before a warning. */
-function findingWords(found: readonly TitledJudgement[]): string {
-  const first = found.find(({judgement}) => judgement.result === 'fail') ?? found.at(0)
-  return count(found.length, 'finding') + (first ? ` (${found.length > 1 ? 'first: ' : ''}${first.title})` : '')
 }

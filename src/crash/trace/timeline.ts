@@ -17,6 +17,16 @@ export interface Acknowledgement {
   atMs: number
 }
 
+/** A request and its response, as they are shown. */
+export interface SentRequest {
+  request: string
+  /** Absent: it had none yet. */
+  response?: string
+  /** The time of the previous response. */
+  beganMs: number
+  endedMs: number
+}
+
 /** One operation of one node. */
 export interface Occurrence {
   node: NodeId
@@ -100,6 +110,12 @@ export abstract class Timeline {
    * has nothing to do with this acknowledgement.
    */
   requestOf?(acknowledgement: Acknowledgement, lost: readonly string[]): string | undefined
+
+  /** Present if chronik sends the requests. It returns those of this run that had begun, without plain reads. */
+  requestsBy?(atMs: number): SentRequest[]
+
+  /** Returns the number that the request in progress at this step had in the original workload. */
+  requestNumberOf?(step: Step): number | undefined
 
   /** How many responses of any kind the program had given. With the disks, it determines what a check expects. */
   responsesBy(atMs: number): number {

@@ -26,10 +26,14 @@ export class PageFacts {
   readonly hasSearch: boolean
   /** The lab's own cluster was idle, so its evidence is left out. */
   readonly isSearchOnly: boolean
-  /** The finding of the search with which the page opens. */
   /** The search has run a command, so it has no nodes to name. */
   readonly isOfCommand: boolean
+  /** The argument that selects the run: its id, or the name of the folder that the user has chosen. */
+  readonly run: string
+  /** The finding of the search with which the page opens. */
   readonly headline: NumberedVerdict | undefined
+  /** The first sentence of the page is that finding's harm. */
+  readonly leadsWithHarm: boolean
   /** `report check` has something to read. */
   readonly hasEvidence: boolean
   /** False for a store or a queue, whose topics and offsets only chronik knows. */
@@ -38,6 +42,7 @@ export class PageFacts {
 
   constructor(report: Report, dir: string) {
     this.dir = dir
+    this.run = /^\d{4}-\d\d-\d\dT/.test(report.run) ? report.run : `./${report.run}`
     this.#startWallMs = Date.parse(report.startedAt)
     const stored = readable(dir)
     const verdicts = verdictsOf(report)
@@ -47,6 +52,7 @@ export class PageFacts {
     const {history = [], calls = [], starts = []} = stored?.evidence ?? {}
     const wasUsed = history.length + calls.length + starts.length > 0 || verdicts.some(v => v.check !== 'E')
     this.headline = (first?.crash ?? first?.restart) && first
+    this.leadsWithHarm = this.headline !== undefined && !report.interrupted
     this.isOfCommand = report.cluster?.command !== undefined
     this.hasSearch = report.coverage !== undefined || verdicts.some(v => v.crash ?? v.restart ?? v.restartCounts)
     this.isSearchOnly = this.hasSearch && !wasUsed

@@ -34,6 +34,12 @@ export function fileLanes(all: readonly Shown[], caption: string): string {
     '<th scope="col" class="crash">crash</th>',
     one => `<th scope="col"${classOf(one)}>${text(one.index)}</th>`,
   )}</tr>`
+  const requests = operations.some(one => one.request !== undefined)
+    ? `<tr class="requests"><th scope="row">request</th>${cells(
+        '<td class="crash"></td>',
+        one => `<td${classOf(one)}>${requestMark(one, operations[operations.indexOf(one) - 1])}</td>`,
+      )}</tr>`
+    : ''
   const lanes = [...new Set(operations.map(({path}) => path))].map(
     path =>
       `<tr${classOf(...operations.filter(one => one.path === path))}><th scope="row">${text(path)}</th>${cells(
@@ -42,13 +48,23 @@ export function fileLanes(all: readonly Shown[], caption: string): string {
       )}</tr>`,
   )
   return `<figure class="lanes"><figcaption>${text(caption)}</figcaption>
-<div class="scroll" tabindex="0"><table><thead>${numbers}</thead><tbody>${lanes.join('')}</tbody></table></div>
+<div class="scroll" tabindex="0"><table><thead>${numbers}</thead><tbody>${requests}${lanes.join('')}</tbody></table></div>
 <p class="hint">${legend(operations)}</p>${listing(operations)}</figure>`
 }
 
 function mark({call, isCause, outcome, text: words}: Shown): string {
   const title = text(`${words} (${OUTCOMES[outcome].words})`)
   return `<span class="op ${outcome}${isCause ? ' cause' : ''}" title="${title}">${OUTCOMES[outcome].symbol}${isCause ? ' cause' : ''}<br>${text(call)}</span>`
+}
+
+/** A request is named at its first operation, and answered at its last. A narrow screen may hide the first one. */
+function requestMark({request, response}: Shown, previous: Shown | undefined): string {
+  if (request === undefined) return ''
+  const isRepeated = previous?.request === request && previous.response === undefined
+  const name = `<span class="request${isRepeated ? ' repeated' : ''}" title="${text(request)}">${text(request.split(' ', 2).join(' '))}</span>`
+  if (response === undefined) return name
+  const [word] = response.split(' ')
+  return `${name} <span class="op ${word === 'ok' ? 'durable' : 'failed'}" title="${text(response)}">→ ${text(word)}</span>`
 }
 
 function legend(operations: readonly Shown[]): string {

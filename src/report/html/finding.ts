@@ -7,14 +7,19 @@ import {text} from './escape.ts'
 import {fileLanes} from './file-lanes.ts'
 
 const OUTPUT_BYTES_MAX = 32 << 10
-const LINKS = {'report.md': 'the bug report', 'start.sh': 'starts the program on these disks, without chronik'}
+const LINKS = {
+  'report.md': 'the bug report',
+  'start.sh': 'starts the program on these disks, without chronik',
+  'history.txt': 'all requests and responses, before and after the crash',
+  'stacks.txt': 'the whole stacks',
+}
 /** The name comes from report.json, so it must not lead out of the run folder. */
 const RELATIVE_FOLDER = /^\w[\w.-]*(\/\w[\w.-]*)*$/
 
 export function findingPicture({node, operations = []}: CrashFinding, isOfCommand: boolean): string {
   return fileLanes(
     operations,
-    `The file operations${node === undefined || isOfCommand ? '' : ` of n${node}`} around the crash, numbered as in its trace`,
+    `The file operations${node === undefined || isOfCommand ? '' : ` of n${node}`} around the crash, numbered as in the trace`,
   )
 }
 

@@ -10,7 +10,6 @@ import type {NumberedVerdict} from '../results.ts'
 import {countsLine, hasOpenWork, openWorkList} from '../text.ts'
 import {text} from './escape.ts'
 import type {PageFacts} from './facts.ts'
-import {findingPicture} from './finding.ts'
 import {changeOfFailure} from './log-changes.ts'
 import {logFigures} from './log-figure.ts'
 import {figuresOf} from './restarts.ts'
@@ -18,7 +17,6 @@ import {figuresOf} from './restarts.ts'
 /** The rest is in the verdict's own section. */
 const LINES_MAX = 3
 const CELL_MAX = 240
-const FINDING_LABELS = ['first', 'cause', 'code', 'also', 'fix', 'where', 'known', 'note', 'proof', 'state']
 
 /** The second item is HTML. */
 type Row = [label: string, content: string | undefined]
@@ -49,9 +47,15 @@ export function overview(report: Report, facts: PageFacts): string {
   const table = rows.map(([label, content]) =>
     content ? `<tr><th scope="row">${text(label)}</th><td>${content}</td></tr>` : '',
   )
-  return `<p class="lead">${headline && !report.interrupted ? harmOf(headline) : summary(report)}</p>
-${headline?.crash ? findingPicture(headline.crash, facts.isOfCommand) : change ? logFigures(figuresOf(change, facts)) : ''}
+  return `<p class="lead">${headline && facts.leadsWithHarm ? leadOf(headline) : summary(report)}</p>
+${change && !headline?.crash ? logFigures(figuresOf(change, facts)) : ''}
 <table class="overview"><tbody>${table.join('')}</tbody></table>`
+}
+
+function leadOf(finding: NumberedVerdict): string {
+  const {number, seen, crash, warning, accepted} = finding
+  if (!crash) return harmOf(finding)
+  return `${accepted ? 'Accepted: ' : warning ? 'Warning: ' : ''}<a href="#check-${text(number)}">${text(number)}</a> <strong>${text(seen, CELL_MAX)}</strong>`
 }
 
 function harmOf({number, seen, title, warning, accepted}: NumberedVerdict): string {
@@ -59,7 +63,8 @@ function harmOf({number, seen, title, warning, accepted}: NumberedVerdict): stri
 }
 
 function findingRows(finding: NumberedVerdict, verdicts: readonly NumberedVerdict[]): Row[] {
-  const isShown = (label: string): boolean => (finding.restart ? label !== 'see' : FINDING_LABELS.includes(label))
+  // The section of a crash's finding follows directly.
+  const isShown = (label: string): boolean => finding.restart !== undefined && label !== 'see'
   const rows: Array<[string, string]> = []
   let label = ''
   for (const line of finding.lines) {

@@ -3,10 +3,12 @@ import {
   CRASH_FAULTS,
   type CrashCoverage,
   type CrashFault,
+  type FailedCell,
   type FaultCoverage,
   type SiteCoverage,
 } from '../../contracts/crash-search.ts'
 import {coverageWords} from '../../crash/summary/coverage-words.ts'
+import type {NumberedVerdict} from '../results.ts'
 import {text} from './escape.ts'
 
 const FAULT_WORDS: Record<CrashFault, string> = {
@@ -27,15 +29,16 @@ const CLASS: Record<FaultCoverage, string> = {
 const WITHOUT_SYNC = {fails: 'a state fails', passes: 'none fails: redundant or not tested'}
 const SCREENED_HINT = ' A screened fault has passed on the crashed node alone, and was not tried on the whole cluster.'
 
-export function sitesSection(coverage: CrashCoverage): string {
+/** A failed cell links to its finding among these verdicts. */
+export function sitesSection(coverage: CrashCoverage, verdicts: readonly NumberedVerdict[] = []): string {
   const hasScreened = coverage.sites.some(site => Object.values(site.faults).includes('screened'))
   return `<section id="sites" aria-labelledby="sites-h"><h2 id="sites-h">Sites and faults</h2>
 <p>${text(coverageWords(coverage))}.</p>
 <p class="hint">A site is one kind of call on one kind of file. It counts as covered when a kill and, where it applies, a power loss have a result. A dash marks a fault that does not apply.${hasScreened ? SCREENED_HINT : ''}</p>
-${coverage.sites.length > 0 ? sitesTable(coverage.sites) : ''}</section>`
+${coverage.sites.length > 0 ? sitesTable(coverage.sites, verdicts) : ''}</section>`
 }
 
-function sitesTable(sites: readonly SiteCoverage[]): string {
+function sitesTable(sites: readonly SiteCoverage[], verdicts: readonly NumberedVerdict[]): string {
   const faults = CRASH_FAULTS.filter(fault => sites.some(site => site.faults[fault]))
   const head = faults.map(fault => `<th scope="col">${FAULT_WORDS[fault]}<small>${totals(sites, fault)}</small></th>`)
   const hasSyncs = sites.some(site => site.withoutSync)
@@ -46,7 +49,7 @@ function sitesTable(sites: readonly SiteCoverage[]): string {
     .toSorted((a, b) => rank(a) - rank(b) || a.file.localeCompare(b.file, 'en', {numeric: true}))
     .map(
       site =>
-        `<tr><th scope="row">${text(site.file)}</th><td>${text(site.call)}</td>${faults.map(fault => cell(site.faults[fault])).join('')}${syncCell(site)}</tr>`,
+        `<tr><th scope="row">${text(site.file)}</th><td>${text(site.call)}</td>${faults.map(fault => cell(site.faults[fault], findingsAt(site, fault, verdicts))).join('')}${syncCell(site)}</tr>`,
     )
   return `<p id="site-filter" hidden><label>Filter <input type="search" placeholder="file, call or result"></label> <output class="hint"></output></p>
 <div class="sites" tabindex="0"><table><thead><tr><th scope="col">file</th><th scope="col">call</th>${head.join('')}</tr></thead><tbody>${rows.join('\n')}</tbody></table></div>`
@@ -63,6 +66,13 @@ function totals(sites: readonly SiteCoverage[], fault: CrashFault): string {
   }).join(', ')
 }
 
-function cell(result: FaultCoverage | undefined): string {
-  return result && RESULTS.includes(result) ? `<td class="${CLASS[result]}">${result}</td>` : '<td class="na">–</td>'
+function findingsAt({call, file}: SiteCoverage, fault: CrashFault, verdicts: readonly NumberedVerdict[]): string[] {
+  const isHere = (cell: FailedCell): boolean => cell.call === call && cell.file === file && cell.fault === fault
+  return verdicts.flatMap(({number, crash}) => (crash?.cells?.some(isHere) ? number : []))
+}
+
+function cell(result: FaultCoverage | undefined, findings: readonly string[]): string {
+  if (!result || !RESULTS.includes(result)) return '<td class="na">–</td>'
+  const links = result === 'failed' ? findings.map(one => ` <a href="#check-${text(one)}">${text(one)}</a>`) : []
+  return `<td class="${CLASS[result]}">${result}${links.join('')}</td>`
 }

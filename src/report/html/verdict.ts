@@ -1,9 +1,12 @@
+import type {CrashFinding} from '../../contracts/crash-search.ts'
 import type {Operation} from '../../judge/evidence.ts'
 import {type Cite, outcomeOf, type WithResult} from '../../judge/verdict.ts'
 import {killCaption} from '../kill-traces.ts'
+import {nextCommands} from '../next-commands.ts'
 import type {NumberedVerdict, StepReport} from '../results.ts'
 import {seeCommandOf, WORD} from '../text.ts'
 import {bytesAt, type ShownBytes} from './bytes.ts'
+import {changedFilesFigure, sourceFigures} from './crash-details.ts'
 import {text} from './escape.ts'
 import type {PageFacts} from './facts.ts'
 import {fileLanes} from './file-lanes.ts'
@@ -21,6 +24,8 @@ export const CLASS = {
   'not applicable': 'na',
 } as const
 
+/** The lines of a finding that precede its picture. */
+const STORY_LABELS = ['first', 'calls', 'cause', 'fix']
 const PLACES_MAX = 4
 const OPERATIONS_MAX = 12
 const LOG_BEFORE = 4
@@ -35,23 +40,70 @@ export function badge(of: WithResult): string {
 export function verdictArticle(v: NumberedVerdict, step: StepReport, facts: PageFacts, open: boolean): string {
   const nodes =
     v.nodes.length > 0 ? ` <span class="nodes">${[...new Set(v.nodes)].map(n => `n${text(n)}`).join(' ')}</span>` : ''
+  const body = v.crash ? crashBody(v, v.crash, facts) : checkBody(v, step, facts)
   return `<details class="verdict ${CLASS[outcomeOf(v)]}" id="check-${text(v.number)}"${open ? ' open' : ''}>
 <summary>${badge(v)} <span class="number">${text(v.number)}</span> <strong>${text(v.title)}</strong>${nodes}</summary>
-<dl class="story">
-<dt>What was done</dt><dd>${v.crash ? text(v.title) : doneIn(step, facts)}</dd>
+${body}
+</details>`
+}
+
+/** The summary has the trigger. The picture shows the trace, and the links replace the line about the files. */
+function crashBody(v: NumberedVerdict, crash: CrashFinding, facts: PageFacts): string {
+  const pictured = crash.operations?.length ? ['trace'] : []
+  const rows = (labels: readonly string[]): Array<[string, string]> =>
+    labelledGroups(v.lines).flatMap(
+      ([label, lines]): Array<[string, string]> =>
+        labels.includes(label) ? [[label, lines.map(line => text(line)).join('<br>')]] : [],
+    )
+  const story = [
+    ...(facts.leadsWithHarm && v === facts.headline ? [] : [['harm', text(v.seen)]]),
+    ...rows(STORY_LABELS),
+    ...(v.result === 'unknown' ? [['doubt', text(v.because)]] : []),
+  ]
+  const shown = new Set([...STORY_LABELS, ...pictured, ...(crash.dir ? ['files'] : [])])
+  const details = labelledGroups(v.lines).flatMap(([label, lines]) =>
+    shown.has(label) ? [] : lines.map((line, at) => ({label: at === 0 ? label : '', text: line})),
+  )
+  return `<dl class="story">${story.map(([label, content]) => `<dt>${text(label)}</dt><dd${label === 'calls' ? ' class="calls"' : ''}>${content}</dd>`).join('')}</dl>
+${findingPicture(crash, facts.isOfCommand)}
+${changedFilesFigure(crash)}
+${sourceFigures(crash)}
+${linesTable({...v, lines: details})}
+${commandsOf(v, facts)}
+${findingFiles(crash, v.nodes, facts.dir)}`
+}
+
+/** A line without a label continues the one before it. */
+function labelledGroups(lines: NumberedVerdict['lines']): Array<[label: string, texts: string[]]> {
+  const groups: Array<[string, string[]]> = []
+  for (const line of lines) {
+    const last = line.label === '' ? groups.at(-1) : undefined
+    if (last) last[1].push(line.text)
+    else groups.push([line.label, [line.text]])
+  }
+  return groups
+}
+
+function commandsOf(v: NumberedVerdict, {run}: PageFacts): string {
+  const commands = nextCommands(v, run)
+  return commands.map(({purpose, command}) => `<p class="see">${purpose}: <code>${text(command)}</code></p>`).join('')
+}
+
+function checkBody(v: NumberedVerdict, step: StepReport, facts: PageFacts): string {
+  return `<dl class="story">
+<dt>What was done</dt><dd>${doneIn(step, facts)}</dd>
 <dt>Expected</dt><dd>${text(v.expected)}</dd>
 <dt>${v.result !== 'unknown' ? 'What happened' : 'What was seen'}</dt><dd>${text(v.seen)}</dd>
 ${causeOf(v)}
 </dl>
-${v.crash && v !== facts.headline ? findingPicture(v.crash, facts.isOfCommand) : ''}
 ${linesTable(v)}
+${commandsOf(v, facts)}
 ${kills(v)}
 ${places(v, facts)}
 ${operations(v, facts)}
 ${summaryOf(v)}
-${v.crash ? findingFiles(v.crash, v.nodes, facts.dir) : logLines(v, step, facts)}
-<p class="again">${v.crash || facts.isSearchOnly ? '' : `<button type="button" data-check="${text(v.number)}">Show it in the timeline</button> `}Run it again: <code>${text(v.again)}</code></p>
-</details>`
+${logLines(v, step, facts)}
+<p class="again">${facts.isSearchOnly ? '' : `<button type="button" data-check="${text(v.number)}">Show it in the timeline</button> `}Run it again: <code>${text(v.again)}</code></p>`
 }
 
 function causeOf(v: NumberedVerdict): string {

@@ -2,6 +2,7 @@
 import type {FieldDifference, Json} from '../../contracts/generated-calls.ts'
 import type {Restart, ServerPlan} from '../../contracts/restart-case.ts'
 import {resolved} from '../arguments.ts'
+import {kindOf} from '../differences.ts'
 import type {Evidence} from '../investigation.ts'
 import type {MadeCall, SequenceRun} from '../sequence-run.ts'
 
@@ -19,7 +20,9 @@ export function titleOf({restarts}: ServerPlan, {run, exit}: Evidence): string {
   if (exit) return 'the broker keeps running, and starts again'
   if (run?.failure?.across === 'replica') return 'the replicas are equal'
   if (run?.failure?.isOfCopy) return 'a copy catches up with its origin after a restart'
-  return `the state is the same after ${RESTART_WORDS[restarts[run?.failure?.round ?? 0]].replace(/ that was.*/, '')}`
+  const restart = RESTART_WORDS[restarts[run?.failure?.round ?? 0]].replace(/ that was.*/, '')
+  const difference = run?.failure?.differences.at(0)
+  return `${difference ? kindOf(difference) : 'the state is the same'} after ${restart}`
 }
 
 export function describeServer({nodes, settings}: ServerPlan): string {

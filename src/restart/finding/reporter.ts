@@ -12,6 +12,7 @@ import {conclude} from '../../judge/conclusion.ts'
 import {fail, type Judgement, pass, unknown, type VerdictLine} from '../../judge/verdict.ts'
 import {kindsIn} from '../accepted-cases.ts'
 import type {Batches, BatchResult} from '../batch.ts'
+import {kindOf} from '../differences.ts'
 import {type Diagnosis, type Evidence, kindOfExit, kindsOf, type Repeated, type Suspect} from '../investigation.ts'
 import type {Exit} from '../server.ts'
 import type {Trigger} from '../triggers.ts'
@@ -36,7 +37,7 @@ type Found = Extract<Diagnosis, {result: 'finding'}>
 export class Reporter {
   readonly #batches: Batches
   readonly #host: ReportingHost
-  readonly #findings: Array<{kind: string; triggers: Trigger[]; dir: string}> = []
+  readonly #findings: Array<{kind: string; triggers: Trigger[]; dir: string; wrongField?: string}> = []
   /** The accepted findings that have a verdict. */
   readonly #shown = new Set<RestartSignature>()
 
@@ -50,14 +51,20 @@ export class Reporter {
   }
 
   async report(kind: string, {repeated, isShrunk, needsRestart}: Found, trigger: Trigger): Promise<void> {
-    const same = this.#findings.find(one => one.kind === kind && one.triggers.some(other => other.resembles(trigger)))
+    // With a list, each case needs an entry of its own, so it needs a verdict too.
+    const wrongField = this.#host.accepted ? undefined : wrongFieldIn(repeated)
+    const same = this.#findings.find(
+      one =>
+        one.kind === kind &&
+        (one.triggers.some(other => other.resembles(trigger)) || (wrongField && one.wrongField === wrongField)),
+    )
     if (same) {
       same.triggers.push(trigger)
       return this.#append(join(same.dir, 'report.md'), 'A similar case', repeated.case, repeated)
     }
     const name = `restart-${this.#findings.length + 1}`
     const dir = join(FINDINGS_DIR, name)
-    this.#findings.push({kind, triggers: [trigger], dir})
+    this.#findings.push({kind, triggers: [trigger], dir, wrongField})
     const lab = join(this.#host.runDir, `${dir}.ts`)
     const rerun = this.#host.rerun(lab)
     const control = needsRestart ? 'and in none without a restart' : 'and also without a restart'
@@ -217,6 +224,17 @@ export class Reporter {
     }
     return whyNot === undefined ? `node ${path}` : `none, because ${whyNot}`
   }
+}
+
+/**
+ * Describes a case in which one field, and nothing else, gets another value. Different calls that lead to the same
+ * wrong field have met the same code. That is not so for a number, because a count changes with any lost object.
+ */
+function wrongFieldIn({run, case: {restarts}}: Repeated): string | undefined {
+  const {differences = [], round = 0, across} = run?.failure ?? {}
+  const kinds = new Set(differences.map(kindOf))
+  const hasOtherValue = differences.every(({before, after}) => typeof before === 'string' && typeof after === 'string')
+  return kinds.size === 1 && hasOtherValue ? [...kinds, across, restarts[round]].join('|') : undefined
 }
 
 function describeCounts({

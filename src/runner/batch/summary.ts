@@ -4,7 +4,7 @@ import {packageVersion} from '../../base/package-root.ts'
 import {formatDuration} from '../../base/units.ts'
 import {withCommand, wrapText} from '../../base/wrap.ts'
 import type {WorkItem} from '../../contracts/work.ts'
-import {briefCoverage, operationsWords} from '../../crash/summary/coverage-words.ts'
+import {briefCoverage, sitesWords} from '../../crash/summary/coverage-words.ts'
 import type {Circumstances} from '../../judge/conclusion.ts'
 import {openWords} from '../../judge/open-work.ts'
 import {type Outcome, outcomeOf, worstLoss} from '../../judge/verdict.ts'
@@ -113,6 +113,6 @@ export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: numbe
     : [done, `${count(runs.length, 'run')}: ${counts.join(', ')}`, ...more, ...warnings].filter(Boolean).join('; ')
   const searches = coverage ? [coverage] : runs.flatMap(run => run.coverage ?? [])
   if (searches.length === 0) return wrapText(isComplete ? `${line}; no crash search` : line, columns)
-  const covered = searches.length === 1 ? briefCoverage(searches[0]) : operationsWords(searches)
+  const covered = searches.length === 1 ? briefCoverage(searches[0]) : sitesWords(searches)
   return withCommand(`${line};${isOpen ? ' checked:' : ''}`, covered, columns)
 }

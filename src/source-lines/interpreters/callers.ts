@@ -21,6 +21,15 @@ export function lacksJavaFrames({stack, mappedBy}: FileOperation): boolean {
   return hasModule(stack ?? mappedBy, JDK)
 }
 
+/**
+ * Returns the native frames of an operation up to the first one of Python or Node.js, which is included. Those before
+ * it belong to an extension, such as the C++ code of a database.
+ */
+export function extensionFramesOf({stack}: FileOperation): CallStack['frames'] {
+  const frames = stack?.frames ?? []
+  return frames.slice(0, frames.findIndex(frame => 'module' in frame && INTERPRETER.test(basename(frame.module))) + 1)
+}
+
 function hasModule(stack: CallStack | undefined, name: RegExp): boolean {
   return stack?.frames.some(frame => 'module' in frame && name.test(basename(frame.module))) === true
 }

@@ -22,10 +22,21 @@ import {Broken, GivenUp, StoreClient} from './client.ts'
 import {learnStore, optionalRequests, SMALL_VALUE_BYTES, tryValueSize, VALUE_SIZES} from './conformance.ts'
 import {Conversation, NoResponse} from './conversation.ts'
 import type {Anomaly} from './model.ts'
-import {evidenceOf, programOfAdapter} from './program.ts'
+import {evidenceOf, linesUntil, programOfAdapter} from './program.ts'
 import {isWrite, outlineOf, requestText, responseText, type Store} from './protocol.ts'
 import {Repeats} from './repeats.ts'
-import {LARGEST_VALUE_BYTES, LONG_SCRIPT, recover, reread, SCRIPTS, type ScriptContext} from './scripts.ts'
+import {
+  LARGEST_VALUE_BYTES,
+  LONG_SCRIPT,
+  recover,
+  reread,
+  SCRIPTS,
+  type Script,
+  type ScriptContext,
+  scriptOf,
+} from './scripts.ts'
+import {workloadsOf} from './variations.ts'
+import type {Workload} from './workload.ts'
 import type {WrittenFiles} from './written-files.ts'
 
 const EXIT_MS = 2_000
@@ -59,6 +70,7 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
   readonly planner = ADAPTER_PLAN
   readonly program: Program
   readonly scripts: readonly TraceScript[] = [{name: LONG_SCRIPT}]
+  readonly workloads = workloadsOf((workload, script) => this.#traceWorkload(workload, script))
   readonly #adapter: CrashAdapter
   readonly #learned: Learned
 
@@ -117,11 +129,11 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
 
   protected async perform(timeline: AdapterTimeline, conditions: Conditions<AdapterTimeline>): Promise<Performed> {
     const {injection, original, reusesProcess, needsTrace} = conditions
-    const script = SCRIPTS[timeline.script]
-    if (!script) throw new Untraceable(`an adapter has no script named ${timeline.script}`)
+    if (!SCRIPTS[timeline.script]) throw new Untraceable(`an adapter has no script named ${timeline.script}`)
+    timeline.workload ??= repeatedRunOf(conditions)?.workload
     const talk = await this.#talk(timeline, conditions, async conversation => {
       const context = this.#contextOf(timeline, conversation, conditions)
-      if (!timeline.origin) return script(context)
+      if (!timeline.origin) return scriptFor(timeline, conversation)(context)
       if (!injection && !needsTrace) conversation.pauseTrace()
       await recover(context)
       // The trace of a reused process ends here by itself.
@@ -147,9 +159,11 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
     if (!ending || run.isUntraced) return {...run, ending: `the adapter ${run.ending}`}
     const hasHung = run.isLate || conversation.wasKilled
     const anomaly = anomalyOf(ending, run, hasHung)
+    // The timeline of a run with an error has its requests already.
+    const requests = linesUntil(ending.call, timeline.origin && !injection ? conversation.calls : [])
     const failed: Failed = {
       result: 'fail',
-      violations: [{...anomaly, ...explanationOf(ending, hasHung, log)}],
+      violations: [{...anomaly, ...explanationOf(ending, hasHung, log), requests}],
       evidence,
     }
     return {...run, log, isSuccess: false, isLate: run.isLate && !!injection, ending: anomaly.message, failed}
@@ -157,6 +171,10 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
 
   protected override endRecovery(recovery: AdapterTimeline): void {
     if (recovery.recoveryCalls) recovery.endAt(recovery.answeredAtMs(recovery.recoveryCalls - 1))
+  }
+
+  #traceWorkload(workload: Workload, script: string): Promise<AdapterTimeline | undefined> {
+    return this.traceVariation(timeline => Object.assign(timeline, {workload, script}))
   }
 
   async #largestValue(image: Image, store: Store): Promise<number> {
@@ -179,17 +197,23 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
   #contextOf(
     timeline: AdapterTimeline,
     conversation: Conversation,
-    {injection, original, reusesProcess}: Conditions<AdapterTimeline>,
+    conditions: Conditions<AdapterTimeline>,
   ): ScriptContext {
+    const {injection, reusesProcess} = conditions
     const {directory} = this
     const client = new StoreClient(conversation, this.#learned.store as Store, timeline.earlier)
-    const source = (injection?.source as AdapterTimeline | undefined) ?? original
+    client.hasShortKeys = timeline.workload?.hasShortKeys ?? false
     if (injection) client.mayFail = () => directory.hasMetFault
     if (injection || !timeline.origin) conversation.isStalled = ms => this.#isStalled(ms, reusesProcess)
     return {
       client,
       phase: (name, options) => void timeline.phases.push({name, fromMs: monotonicMs(), ...options}),
-      repeats: new Repeats(timeline, directory, source),
+      repeats: new Repeats(timeline, directory, repeatedRunOf(conditions)),
+      // The adapter has proved itself in the main script. The checks of this trace turn wrong data into a finding.
+      onWrongRead(error) {
+        if (!(error instanceof Broken) || injection || error.anomaly.harm === 'unavailable') throw error
+        timeline.whyUndecided = `without any crash, ${error.message}`
+      },
     }
   }
 
@@ -233,8 +257,10 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
       } catch (error) {
         if (error instanceof Broken || error instanceof NoResponse) talked.ending = error
         else if (!(error instanceof GivenUp)) throw error
+        // A store that only lacks data can still be closed, which saves the start of another process.
+        if (reusesProcess && !injection && isLoss(talked.ending)) await conversation.ask([['close']]).catch(() => undefined)
       } finally {
-        if (reusesProcess && conversation.isClosed && !talked.ending) conversation.leave()
+        if (reusesProcess && conversation.isClosed && (!talked.ending || isLoss(talked.ending))) conversation.leave()
         else talked.lateLines = await conversation.end(EXIT_MS)
       }
     }
@@ -247,6 +273,18 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
     if (!reusesProcess || injection) timeline.setCalls(talked?.conversation.calls ?? [])
     return {...(talked as Omit<Talk, 'run'>), run}
   }
+}
+
+function isLoss(ending: Talk['ending']): boolean {
+  return ending instanceof Broken && ending.anomaly.harm === 'loss'
+}
+
+function repeatedRunOf({injection, original}: Conditions<AdapterTimeline>): AdapterTimeline | undefined {
+  return (injection?.source as AdapterTimeline | undefined) ?? original
+}
+
+function scriptFor({workload, script, stepNumbers}: AdapterTimeline, conversation: Conversation): Script {
+  return workload ? scriptOf(workload, ({number}) => stepNumbers.set(conversation.nextNumber, number)) : SCRIPTS[script]
 }
 
 function anomalyOf(ending: Broken | NoResponse, run: TracedRun, hasHung: boolean): Anomaly {

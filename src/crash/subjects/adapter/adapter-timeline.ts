@@ -1,12 +1,13 @@
 // A traced conversation with an adapter. The trace has the time of each response.
 import {createHash} from 'node:crypto'
 import type {Image} from '../../model/image.ts'
-import {partitionPoint} from '../../model/step.ts'
-import type {Acknowledgement, CrashState} from '../../trace/timeline.ts'
+import {partitionPoint, type Step} from '../../model/step.ts'
+import type {Acknowledgement, CrashState, SentRequest} from '../../trace/timeline.ts'
 import {CommandTimeline} from '../directory/command-timeline.ts'
 import type {TimedCall} from './conversation.ts'
 import {isOk} from './model.ts'
-import {type Call, isWrite, requestText, responseText} from './protocol.ts'
+import {type Call, isRead, isWrite, requestText, responseText} from './protocol.ts'
+import {stepsOf, type Workload, type WorkloadStep} from './workload.ts'
 
 export type AdapterState = CrashState<AdapterTimeline>
 
@@ -20,6 +21,10 @@ export class AdapterTimeline extends CommandTimeline {
   readonly repeats: number[] = []
   /** In a recovery: the number of calls that get second crashes. */
   recoveryCalls: number | undefined
+  /** Present if this run, or the one that it recovers from, has sent a workload instead of its script. */
+  workload: Workload | undefined
+  /** For the first call of each step of that workload, the number of the step. */
+  readonly stepNumbers = new Map<number, number>()
   #calls: Array<{call: Call; answeredAtMs: number}> = []
   /** The beginning and the end of each call that matters, with a digest of the history up to there. */
   #events: Array<{isAfter(atMs: number): boolean; digest: Buffer}> = []
@@ -29,6 +34,7 @@ export class AdapterTimeline extends CommandTimeline {
     super(start)
     const origin = 'timeline' in start ? start : undefined
     this.earlier = origin?.timeline.historyAt(origin.atMs) ?? []
+    this.workload = origin?.timeline.workload
     this.#firstDigest = origin?.timeline.printedBy(origin.atMs) ?? Buffer.alloc(0)
   }
 
@@ -70,6 +76,42 @@ export class AdapterTimeline extends CommandTimeline {
     const next = hasBegun ? this.#calls.at(answered)?.call : undefined
     const own = this.#calls.slice(0, answered).map(({call}) => call)
     return [...this.earlier, ...own, ...(next ? [{number: next.number, request: next.request}] : [])]
+  }
+
+  /** Returns the steps that had begun. A request that has failed is one of them. */
+  stepsBy(atMs: number): WorkloadStep[] {
+    const begun = this.historyAt(atMs)
+    // A `close` is part of a reopening only if an `open` follows, even after this moment.
+    const calls = this.#calls.slice(0, begun.length + 1).map(({call}) => call)
+    const last = begun.at(-1)?.number ?? 0
+    const numbers = new Set(calls.flatMap(call => (call.number <= last ? this.stepNumberOf(call.number) : [])))
+    return stepsOf(calls, ({number}) => this.stepNumberOf(number)).filter(({number}) => numbers.has(number))
+  }
+
+  /** A run of a script numbers its steps like its calls. */
+  stepNumberOf(call: number): number {
+    if (!this.workload) return call
+    const [, step] = [...this.stepNumbers].findLast(([first]) => first <= call) ?? []
+    return step ?? 0
+  }
+
+  override requestNumberOf({operation}: Step): number | undefined {
+    const nth = partitionPoint(this.#calls, ({answeredAtMs}) => answeredAtMs < operation.endedMs)
+    const call = this.origin ? undefined : this.#calls.at(nth)?.call
+    return call && this.stepNumberOf(call.number)
+  }
+
+  override requestsBy(atMs: number): SentRequest[] {
+    return this.historyAt(atMs)
+      .slice(this.earlier.length)
+      .map(({request, response}, nth) => ({request, response, nth}))
+      .filter(({request}) => !isRead(request))
+      .map(({request, response, nth}) => ({
+        request: requestText(request),
+        response: response && responseText(response),
+        beganMs: this.#calls[nth - 1]?.answeredAtMs ?? this.phases[0].fromMs,
+        endedMs: this.#calls[nth].answeredAtMs,
+      }))
   }
 
   /** A digest of the history, which takes the place of a command's output. */

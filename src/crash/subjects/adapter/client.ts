@@ -40,6 +40,7 @@ export class StoreClient {
   readonly store: Store
   /** True once an error has been injected. Until then, every request must succeed. */
   mayFail: () => boolean = () => false
+  hasShortKeys = false
   readonly #conversation: Conversation
   readonly #model: Model
   readonly #random: SeededRandom
@@ -77,20 +78,26 @@ export class StoreClient {
   }
 
   /** Returns the number of bytes that it has sent. */
-  async write(intent: Intent, bytes: number, reach?: number): Promise<number> {
-    const request = await this.requestFor(intent, bytes, reach)
+  async write(intent: Intent, bytes: number, reach?: number, keys?: readonly string[]): Promise<number> {
+    const request = await this.requestFor(intent, bytes, reach, keys)
     this.#errors = (await this.send(request)).is === 'ok' ? 0 : this.#errors + 1
     if (this.#errors === ERRORS_MAX) await this.reopen()
     return request.reduce((sum, word) => sum + word.length, 0)
   }
 
-  async requestFor(intent: Intent, bytes: number, reach?: number): Promise<Request> {
+  async requestFor(intent: Intent, bytes: number, reach?: number, keys?: readonly string[]): Promise<Request> {
     let nth = 0
     const share = intent === 'batch' ? Math.floor(BATCH_BYTES_MAX / (reach ?? BATCH)) : Infinity
     const most = Math.min(bytes, this.store.valueBytesMax, share)
     const value = (): string => valueWithId(`v${this.#conversation.nextNumber}${SUFFIXES[nth++]}.`, most)
     for (let attempt = 0; ; attempt++) {
-      const request = this.#model.write(intent, {random: this.#random, value, reach})
+      const request = this.#model.write(intent, {
+        random: this.#random,
+        value,
+        reach,
+        keys,
+        hasShortKeys: this.hasShortKeys,
+      })
       if (request) return request
       if (attempt === 2) throw new GivenUp()
       if (attempt === 1) await this.reopen()

@@ -42,6 +42,8 @@ export class Conversation {
   /** The last line of the output, which has not ended yet. */
   #rest = ''
   #linesEnd = 0
+  /** The requests that have been sent, and whose responses were not read because an earlier one was wrong. */
+  readonly #unanswered: Request[] = []
   #hasEnded = false
   #wake = (): void => undefined
 
@@ -77,8 +79,9 @@ export class Conversation {
   ): Promise<AnsweredCall | undefined> {
     const lines = requests.map(request => `${request[0] === 'open' ? `open ${this.#dir}` : request.join(' ')}\n`)
     this.#peer.input.write(lines.join(''))
+    this.#unanswered.push(...requests)
     let answered: AnsweredCall | undefined
-    for (const request of requests) {
+    for (let request = this.#unanswered.shift(); request; request = this.#unanswered.shift()) {
       const call: TimedCall = {number: this.nextNumber, request}
       this.calls.push(call)
       answered = Object.assign(call, {response: this.#takeResponse(call) ?? (await this.#awaitResponse(call))})

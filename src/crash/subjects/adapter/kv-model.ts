@@ -3,6 +3,7 @@ import {oneOf} from '../../../base/random.ts'
 import {type Anomaly, BATCH, type Choices, type Intent, isOk, type Model} from './model.ts'
 import {type Call, callText, type Request, type Store, shortWord, valueIn} from './protocol.ts'
 import {Register} from './register.ts'
+import {shortKey} from './workload.ts'
 
 const CHURNED_KEYS = 6
 
@@ -45,11 +46,14 @@ export class KvModel implements Model {
     return undefined
   }
 
-  write(intent: Intent, {random, value, reach}: Choices): Request {
+  write(intent: Intent, {random, value, reach, keys, hasShortKeys}: Choices): Request {
+    if (keys && intent === 'remove') return ['delete', ...keys]
+    if (keys) return [intent === 'batch' ? 'batch' : 'put', ...keys.flatMap(key => [key, value()])]
     const all = [...this.#keys.keys()]
     const present = all.filter(key => this.#register(key).hasValue)
-    // They are not in order, as in most stores.
-    const newKey = (nth = 0): string => `key${((all.length + nth + 1) * 7_919) % 10_007}`
+    // The usual keys are not in order, as in most stores.
+    const newKey = (nth = 0): string =>
+      hasShortKeys ? shortKey(all.length + nth) : `key${((all.length + nth + 1) * 7_919) % 10_007}`
     const {supports} = this.#store
     if (intent === 'churn') return ['put', `large${random.below(CHURNED_KEYS)}`, value()]
     if (intent === 'add' || present.length === 0) return ['put', newKey(), value()]

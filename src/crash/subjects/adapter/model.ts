@@ -17,6 +17,10 @@ export interface Choices {
   value(): string
   /** How many values a batch has, or how many of the latest ones a request removes. By default, those are few. */
   reach?: number
+  /** The keys that the request must have. By default, the model chooses them. */
+  keys?: readonly string[]
+  /** A new key is named like those of a shrunk workload. */
+  hasShortKeys?: boolean
 }
 
 /** A call that has failed, or has no response, may or may not have had its effect. */

@@ -7,7 +7,7 @@ import {NODE} from '../directory/command-timeline.ts'
 import {withRelativePrograms} from '../directory/portable.ts'
 import {shownCommand, summaryOf} from '../directory/program.ts'
 import {TEMPORARY, WORK} from '../directory/traced-directory.ts'
-import {type Call, requestText, responseText} from './protocol.ts'
+import {type Call, isRead, requestText, responseText} from './protocol.ts'
 
 const HISTORY = 'history.txt'
 const REQUESTS = 'requests.txt'
@@ -40,8 +40,7 @@ export function evidenceOf(
   failed = calls[calls.length - 1],
 ): Record<string, string> {
   const sent = calls.filter(({number}) => number <= failed.number)
-  const lineOf = ({number, request, response}: Call): string =>
-    `${String(number).padStart(4)}  ${requestText(request)} -> ${response ? responseText(response) : 'no response'}\n`
+  const lineOf = (call: Call): string => `${String(call.number).padStart(4)}  ${exchangeText(call)}\n`
   const {response} = failed
   // An error's message may name the directory, which differs in each run.
   const last = response?.is === 'ok' ? ['ok', ...response.words].join(' ').trimEnd() : (response?.is ?? '')
@@ -52,6 +51,15 @@ export function evidenceOf(
       .toString()
       .replace(/[^ -~]+/g, '')}\n`,
   }
+}
+
+/** The calls that precede the failed one, without reads, and then that one. */
+export function linesUntil(failed: Call, calls: readonly Call[]): string[] {
+  return [...calls.filter(({number, request}) => number < failed.number && !isRead(request)), failed].map(exchangeText)
+}
+
+function exchangeText({request, response}: Call): string {
+  return `${requestText(request)} -> ${response ? responseText(response) : 'no response'}`
 }
 
 function startScript(adapter: string): string {

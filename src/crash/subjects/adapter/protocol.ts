@@ -33,11 +33,16 @@ export interface Call {
 }
 
 const WRITES = new Set(['put', 'delete', 'batch', 'append', 'truncate', 'compact', 'vote', 'push', 'pop', 'sync'])
+const READS = new Set(['get', 'keys', 'read', 'voted'])
 const WORD_CHARACTERS = 24
 const LINE_CHARACTERS = 300
 
 export function isWrite([name]: Request): boolean {
   return WRITES.has(name)
+}
+
+export function isRead([name]: Request): boolean {
+  return READS.has(name)
 }
 
 /** Undefined: the line is no response. */

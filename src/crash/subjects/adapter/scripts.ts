@@ -3,6 +3,7 @@ import {MAIN_SCRIPT, type Phase} from '../../trace/timeline.ts'
 import {BATCH_VALUES_MAX, type StoreClient} from './client.ts'
 import type {Intent} from './model.ts'
 import type {Repeats} from './repeats.ts'
+import {sentSteps, type Workload, type WorkloadStep} from './workload.ts'
 
 export const LONG_SCRIPT = 'many writes'
 export const LARGEST_VALUE_BYTES = 60_000
@@ -11,9 +12,11 @@ export interface ScriptContext {
   client: StoreClient
   phase(name: string, options?: Pick<Phase, 'isWide' | 'isClosing'>): void
   repeats: Repeats
+  /** Takes the error of the last read of a further script, and throws it again unless the script may go on. */
+  onWrongRead(error: unknown): void
 }
 
-type Script = (context: ScriptContext) => Promise<void>
+export type Script = (context: ScriptContext) => Promise<void>
 
 const MIX: readonly Intent[] = [
   'add',
@@ -44,6 +47,16 @@ async function create({client, phase}: ScriptContext): Promise<void> {
   await client.open()
 }
 
+async function maintain({client, phase}: ScriptContext): Promise<void> {
+  if (client.store.supports.has('maintain')) phase('maintenance')
+  await client.maintain()
+}
+
+async function reopen({client, phase}: ScriptContext): Promise<void> {
+  phase('reopening')
+  await client.reopen()
+}
+
 async function mixedWrites(context: ScriptContext): Promise<void> {
   const {client, phase} = context
   let nth = 0
@@ -54,24 +67,17 @@ async function mixedWrites(context: ScriptContext): Promise<void> {
       if ((nth + 1) % SYNC_EVERY === 0) await client.sync()
     }
   }
-  const maintain = async (): Promise<void> => {
-    phase('maintenance')
-    await client.maintain()
-  }
-  const reopen = async (): Promise<void> => {
-    phase('reopening')
-    await client.reopen()
-  }
   await create(context)
   await write(12)
-  await reopen()
+  await reopen(context)
   await write(9)
-  await maintain()
+  await maintain(context)
   await write(7)
-  await reopen()
+  await reopen(context)
   await write(5)
-  await maintain()
+  await maintain(context)
   await write(3)
+  await client.read()
   await close(context)
 }
 
@@ -91,9 +97,9 @@ async function manyWrites(context: ScriptContext): Promise<void> {
   const scale = LARGEST_VALUE_BYTES / client.store.valueBytesMax
   await repeats.whileSitesAreNew(LARGE_BYTES, async () => scale * (await write('churn', LARGEST_VALUE_BYTES)))
   await repeats.untilSeveralFiles(REACHES, reach => wideRequests(context, reach))
-  phase('maintenance')
-  await client.maintain()
+  await maintain(context)
   await write('add', SMALL_BYTES)
+  await client.read().catch(context.onWrongRead)
   await close(context)
 }
 
@@ -130,13 +136,34 @@ async function wideRequests({client, phase, repeats}: ScriptContext, reach: numb
 }
 
 async function close({client, phase}: ScriptContext): Promise<void> {
-  await client.read()
   phase('closing')
   await client.sync()
   await client.close()
 }
 
 export const SCRIPTS: Readonly<Record<string, Script>> = {[MAIN_SCRIPT]: mixedWrites, [LONG_SCRIPT]: manyWrites}
+
+/** Returns the script that sends a workload. `onStep` is called before each of its steps. */
+export function scriptOf(workload: Workload, onStep: (step: WorkloadStep) => void): Script {
+  return async context => {
+    const {client, phase} = context
+    await create(context)
+    for (const step of sentSteps(workload)) {
+      const {action} = step
+      onStep(step)
+      if (action === 'reopen') await reopen(context)
+      else if (action === 'maintain') await maintain(context)
+      else {
+        phase('writes')
+        await (action === 'sync' ? client.sync() : client.write(action.intent, action.bytes, action.reach, action.keys))
+      }
+    }
+    // The harm of an error may show only in the running store.
+    if (client.mayFail()) await client.read()
+    phase('closing')
+    await client.close()
+  }
+}
 
 /** The part of the check that gets second crashes and errors. */
 export async function recover({client, phase}: ScriptContext): Promise<void> {

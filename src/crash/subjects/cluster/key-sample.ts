@@ -37,7 +37,10 @@ function idsLostIn(crash: CrashState): string[] {
   return lostSteps(crash).flatMap(({step: {operation}}) => (operation.data ? crash.timeline.idsIn(operation.data) : []))
 }
 
-/** The values of the files that were renamed, replaced or deleted just before the crash, or whose renaming it has undone. */
+/**
+ * The values of the files that were renamed, replaced or deleted just before the crash, or whose renaming it has
+ * undone.
+ */
 function idsInMovedFiles(crash: CrashState): string[] {
   const {timeline, node} = crash
   const steps = timeline.disk(node).steps.slice(0, cutOf(crash, node))

@@ -65,7 +65,9 @@ export class ClusterReplay {
     return this.#controls.some(control => control.fired(SLOT) > 0)
   }
 
-  /** Undefined: no rule has fired. An error that was waiting on all nodes is withdrawn from those that have not met it. */
+  /**
+   * Undefined: no rule has fired. An error that was waiting on all nodes is withdrawn from those that have not met it.
+   */
   #nodeWithFault(): NodeId | undefined {
     if (!this.#hasFired) return undefined
     if (!this.#injection.isOnAnyNode) return this.#injection.node

@@ -24,7 +24,9 @@ const FEW_WRITES = 5
 const WRITES = {min: 1_100, max: 2_500}
 /** The phase lasts at least so long, which gives background work its time. */
 const WRITES_MS_MIN = 2_500
-/** Once the phase has taken this long, several clients share the remaining writes. A clock never lowers their number. */
+/**
+ * Once the phase has taken this long, several clients share the remaining writes. A clock never lowers their number.
+ */
 const SLOW_WRITES = {afterMs: 5_000, writers: 10}
 const SLOW_DISK = {slot: 13, ms: 20, writes: 12, writesWithOneFast: 6}
 const MAINTENANCE = {rounds: 70, roundMs: 50}

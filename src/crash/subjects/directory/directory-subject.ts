@@ -166,6 +166,14 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     return {result: 'pass', recovery: isTraced ? recovery : undefined, responses}
   }
 
+  async traceRecovery(state: CrashState<T>): Promise<T> {
+    this.options.signal.throwIfAborted()
+    const recovery = this.newTimeline(state)
+    await this.perform(recovery, {limits: this.limitsOf('check', true), needsTrace: true})
+    this.endRecovery(recovery)
+    return recovery
+  }
+
   replay(injection: Injection, {reusesProcess = false} = {}): Promise<Replay | MissedReplay> {
     return this.#replay(injection, {reusesProcess, usesShortTimeout: true})
   }
@@ -225,6 +233,15 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
       const isComplete = injected ? run.hasMetFault && !run.isLate : run.isSuccess
       return isComplete ? Infinity : undefined
     })
+  }
+
+  /** Makes a run that `prepare` has changed. Returns undefined if it fails, or if its trace is incomplete. */
+  protected async traceVariation(prepare: (timeline: T) => void): Promise<T | undefined> {
+    this.options.signal.throwIfAborted()
+    const timeline = this.newTimeline(await this.#setUp())
+    prepare(timeline)
+    const {isSuccess} = await this.perform(timeline, {limits: this.limitsOf('run', true)})
+    return isSuccess && this.directory.whyIncomplete(timeline.disk(NODE)) === undefined ? timeline : undefined
   }
 
   /** `words`: the sentence for its failure. */

@@ -21,7 +21,7 @@ export function withRelativePrograms<T extends CrashProgram>(command: T, dir: st
       .filter(({name}) => isAbsolute(name) && isInProject(name, dir))
       .reduceRight((rest, {name, from, to}) => {
         const path = relative(dir, name)
-        return rest.slice(0, from) + shellWord(path.startsWith('../../../lab/') ? path : `./${path}`) + rest.slice(to)
+        return rest.slice(0, from) + shellWord(path.startsWith('../') ? path : `./${path}`) + rest.slice(to)
       }, text)
   const parts = COMMAND_PARTS.flatMap(part => (command[part] === undefined ? [] : [[part, convert(command[part])]]))
   return {...command, ...Object.fromEntries(parts)}

@@ -92,7 +92,9 @@ export class TracedDirectory {
     this.#last.control.setFreeBytes(undefined)
   }
 
-  /** What the running command has done so far: its sites, the files it has deleted or truncated, and its trace's size. */
+  /**
+   * What the running command has done so far: its sites, the files it has deleted or truncated, and its trace's size.
+   */
   progress(): {sites: number; removals: number; bytes: number} {
     const progress = this.#progress
     const {operations, end} = this.#last.control.readFrom(progress.bytes)

@@ -35,9 +35,9 @@ describe.runIf(canTrace)('an adapter', {timeout: 120_000}, () => {
   it('loses a write without an fsync of the directory, and the folder repeats that without chronik', async () => {
     const only = {script: 'main', call: 'rename', fault: 'power-loss'} as const
     const {findings, verdicts, runDir} = await searched({adapter: `${STORE} no-directory-sync`}, {only})
-    expect(findings).toMatchObject([{cause: 'directory-not-synced', harm: 'loss'}])
+    expect(findings).toMatchObject([{cause: 'directory-not-synced', harm: 'loss', requests: 1}])
     const dir = join(runDir, findings[0].dir!)
-    const [, key, number] = /^(key\d+) .*\(request (\d+)\)/.exec(verdicts.find(({crash}) => crash)!.seen)!
+    const [, key, number] = /^(\w+) .*\(request (\d+)\)/.exec(verdicts.find(({crash}) => crash)!.seen)!
     expect(readFileSync(join(dir, 'history.txt'), 'utf8')).toMatch(new RegExp(` ${number}  put ${key} .* -> ok\n`))
     expect(spawnSync(join(dir, 'start.sh')).status).toBe(1)
   })

@@ -63,3 +63,22 @@ it.runIf(canTrace)('a reused process traces its standard output once it has redi
     {lacksWrites: false, hasWrite: true},
   ])
 })
+
+it.runIf(canTrace)('a reused process starts although its trace is paused at once', async () => {
+  const directory = new TracedDirectory(process.env, new GeneratedNames())
+  onTestFinished(() => directory.close())
+  let response = ''
+  const talk: Talk = {
+    command: 'while read -r word; do echo ok; done',
+    withinMs: 10_000,
+    backgroundMs: 0,
+    tracesOutput: true,
+    async input(peer) {
+      peer.pauseTrace?.()
+      peer.input.write('word\n')
+      response = String(await Promise.race([once(peer.output, 'data'), once(peer.output, 'close')]))
+    },
+  }
+  await directory.runInReusedProcess(new CommandTimeline(directory.read()), talk, 'checks')
+  expect(response).toBe('ok\n')
+})

@@ -1,0 +1,22 @@
+// The commands with which a user acts on a finding of a stored run.
+import {oneLine} from '../base/one-line.ts'
+import {shellArgument} from './request.ts'
+import type {NumberedVerdict} from './results.ts'
+
+export interface NextCommand {
+  /** What it does, for a page. */
+  purpose: string
+  command: string
+}
+
+/** `run`: the run's id or folder. */
+export function nextCommands({number, result, crash, restart, signature}: NumberedVerdict, run: string): NextCommand[] {
+  if (result !== 'fail') return []
+  const finding = oneLine(`${shellArgument(run)} ${shellArgument(number)}`)
+  const save = `chronik finding save ${finding}`
+  const accept = `chronik finding accept ${finding} --reason 'WHY'`
+  return [
+    ...((crash ?? restart)?.dir ? [{purpose: 'Save it in your project', command: save}] : []),
+    ...(signature ? [{purpose: 'Accept the bug', command: accept}] : []),
+  ]
+}
