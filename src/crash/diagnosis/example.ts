@@ -4,7 +4,7 @@ import {Checker} from '../check/checker.ts'
 import type {Finding} from '../finding/finding.ts'
 import {isBeforeFirstAcknowledgement} from '../finding/signature.ts'
 import {fileSystemsAllowing} from '../model/crash-state.ts'
-import {type Failure, harmKindOf, SearchTimeOver, type Subject, type Workloads} from '../subject.ts'
+import {type Failure, harmKindOf, SearchTimeOver, type Subject, Untraceable, type Workloads} from '../subject.ts'
 import {type CrashState, endOf, isCleanStop, type Timeline} from '../trace/timeline.ts'
 import {keyOf} from './causes.ts'
 import {type Diagnosis, diagnose, REPEATS} from './diagnose.ts'
@@ -30,7 +30,7 @@ export async function smallestExampleOf(finding: Finding, limits: ExampleLimits)
     example = await search.withFewerFaults()
     example = (await search.shrunk(example)) ?? example
   } catch (error) {
-    if (!(error instanceof SearchTimeOver)) throw error
+    if (!(error instanceof SearchTimeOver || error instanceof Untraceable)) throw error
   }
   return example === finding ? undefined : example
 }

@@ -104,9 +104,12 @@ async function withoutNeedlessFaults(
   const {probe} = context
   const confirm = async (state: CrashState): Promise<Diagnosis | undefined> => {
     const milder = await diagnose((await probe(state)).failures[0], context)
-    // A failure without a cause gives way to one with the same harm that has a cause.
-    const isSameBug = diagnosis.culprit ? findings.areSameBug(milder, diagnosis) : milder.culprit !== undefined
-    return isSameBug && severity.isPossible(milder.state) ? milder : undefined
+    if (!severity.isPossible(milder.state)) return undefined
+    if (diagnosis.culprit) return findings.areSameBug(milder, diagnosis) ? milder : undefined
+    // A failure without a cause gives way to one with the same harm that has a cause. Nothing proves that they are one
+    // bug, so that one must fail the run too.
+    const isExcused = severity.isWarning({...milder, fileSystems: fileSystemsAllowing(milder.state)})
+    return milder.culprit && !isExcused ? milder : undefined
   }
   try {
     return await withMildestFaults(diagnosis, {repeater, probe, confirm})

@@ -11,6 +11,9 @@ import {signatureOf} from './signature.ts'
 
 export type WarningReason = 'other file system' | 'other bug' | 'repaired' | 'accepted'
 
+/** The parts of a finding that decide its severity. */
+type Rated = Omit<Finding, 'subject' | 'scope'>
+
 export class Severity {
   readonly #request: PlanRequest
   readonly #policy: FailurePolicy
@@ -25,7 +28,7 @@ export class Severity {
   }
 
   /** Returns why a finding does not fail the run, or undefined if it does. */
-  whyWarning(finding: Finding): WarningReason | undefined {
+  whyWarning(finding: Rated): WarningReason | undefined {
     const {fileSystem, accepted} = this.#request
     if (finding.isRepaired) return 'repaired'
     if (!finding.fileSystems.includes(fileSystem)) return 'other file system'
@@ -34,7 +37,7 @@ export class Severity {
     return isAccepted ? 'accepted' : undefined
   }
 
-  isWarning(finding: Finding): boolean {
+  isWarning(finding: Rated): boolean {
     return this.whyWarning(finding) !== undefined
   }
 
