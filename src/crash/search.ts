@@ -8,13 +8,11 @@ import {SearchRecord} from './continuation/search-record.ts'
 import {type FirstTrace, TRACE_MS, traceFirst, traceFor} from './first-trace.ts'
 import type {SearchHost} from './host.ts'
 import {choosePlan} from './plan/choose-plan.ts'
-import {lacksOperationOf} from './plan/regression.ts'
 import {firstScriptFor} from './plan/selected-sites.ts'
 import {checkAndDiagnose} from './scheduling/workers.ts'
 import {type SearchOptions, SearchState} from './search-state.ts'
 import type {Subject} from './subject.ts'
 import {SearchReport} from './summary/search-report.ts'
-import type {Timeline} from './trace/timeline.ts'
 
 export type {SearchHost}
 
@@ -37,7 +35,7 @@ export class CrashSearch {
     const first = await this.#traceFirst(firstScriptFor(selector))
     if (!first) return
     const timeline = await traceFor(first, selector, this.notes)
-    const hasHadWiderSearch = selector?.finding && this.#hasHadWiderSearch(first.subject, timeline, selector)
+    const hasHadWiderSearch = selector?.finding && this.#hasHadWiderSearch(first.subject, selector)
     const options = {...this.#optionsFor(first, selector), hasHadWiderSearch}
 
     const plan = choosePlan(first.subject, options, selector, timeline)
@@ -67,9 +65,9 @@ export class CrashSearch {
   }
 
   /** The regression tests of one command have the same wider search, so a folder of them needs it only once. */
-  #hasHadWiderSearch({program}: Subject, timeline: Timeline, selector: CrashSelector): boolean {
+  #hasHadWiderSearch({program}: Subject, selector: CrashSelector): boolean {
     if (!program.command) return false
-    const parts = [program.command, timeline.script, selector.finding?.fileSystem, lacksOperationOf(timeline, selector)]
+    const parts = [program.command, selector.finding?.fileSystem]
     const key = createHash('sha1').update(JSON.stringify(parts)).digest('hex')
     const hasHadIt = this.#host.passedSearches?.includes(key) ?? false
     if (hasHadIt) this.notes.push('The wider search has passed in an earlier test of this command.')

@@ -26,7 +26,8 @@ export function regressionTest(
     hasOptional: request.forMs !== undefined,
   }
   // A fix may have moved the operation to another script.
-  const searchesOtherScripts = !first.event && lacksOperationOf(first, selector)
+  const looksInOtherScripts = !first.event && lacksOperationOf(first, selector)
+  const searchesOtherScripts = looksInOtherScripts || options.keeps === 'all'
   const runs = selector.finding?.after?.fault ? 'recovery' : 'trace'
   return {
     work: {
@@ -34,7 +35,8 @@ export function regressionTest(
       scripts: searchesOtherScripts ? otherRequiredScripts(subject, work.firstScript) : work.scripts,
       tasksOf(timeline, contexts) {
         const {groups, extent} = whole.work.tasksOf(timeline, contexts)
-        return {groups: regressionGroups(timeline, groups, selector, options), extent}
+        const hasFirstStep = looksInOtherScripts || options.keeps !== 'all' || timeline.script === first.script
+        return {groups: regressionGroups(timeline, groups, selector, {...options, hasFirstStep}), extent}
       },
       contextsToTry: whole.work.contextsToTry,
       // Without a time limit, the groups above have only a few optional tasks.

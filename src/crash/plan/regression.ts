@@ -49,6 +49,8 @@ export interface RegressionOptions extends PlanOptions {
   /** The required tasks of the whole search that it keeps. */
   keeps: Planner['withSelector']['regressionKeeps'] | 'none'
   hasOptional: boolean
+  /** It is false for the trace of a script that only the wider search needs. */
+  hasFirstStep: boolean
 }
 
 /** `planned`: the groups of a search without a selector. */
@@ -73,6 +75,7 @@ export function regressionGroups(
   const others = planned
     .filter(one => !one.isWarning && options.keeps !== 'none' && isWanted(one))
     .map(one => (options.hasOptional ? one : {...one, optional: undefined}))
+  if (!options.hasFirstStep) return others
   const firstCrashes = after?.fault && !timeline.origin ? sameCrash(timeline, after, options) : []
   const [own, ...similar] = canHaveIt && file !== undefined ? sameCrash(timeline, selector, options) : []
   const nearest = own || timeline.origin ? [] : nearestCrashes(planned, onFile)
