@@ -53,7 +53,7 @@ export const designs: fc.Arbitrary<Design> = fc.record({
 
 const VALUES = ['v101', 'v102', 'v103']
 
-export class CommandRun extends FakeRun {
+class CommandRun extends FakeRun {
   override printedBy(atMs: number) {
     return Buffer.from(this.acknowledged.flatMap(one => (one.atMs <= atMs ? one.id : [])).join())
   }

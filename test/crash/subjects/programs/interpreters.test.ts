@@ -47,7 +47,9 @@ async function traced({files, run, check = 'true', env}: Program) {
 
   async function framesOf(timeline: Timeline, step: Step, budget = AMPLE): Promise<NamedFrame[]> {
     const finding = {subject, state: endOf(timeline), culprit: {step}} as unknown as Finding
-    return ((await withInterpreterStacks(finding, budget)).stacks?.get(step)?.frames ?? []) as NamedFrame[]
+    const frames = (await withInterpreterStacks(finding, budget)).stacks?.get(step)?.frames ?? []
+    // The native frames of an extension come first.
+    return frames.filter(frame => 'runtime' in frame)
   }
 
   /** The sites of the steps whose innermost line in those files does not list them. */
