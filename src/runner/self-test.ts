@@ -29,8 +29,8 @@ export interface ControlTried extends Place {
   name: string
   change: string
   result: Report['result']
-  /** The check that failed, and what it observed. */
-  accused?: {check: string; seen: string}
+  /** The check that failed, what it observed, and the run folder with its evidence. */
+  accused?: {check: string; seen: string; dir?: string}
 }
 
 export interface SelfTest {
@@ -59,8 +59,8 @@ export async function selfTest(
   const failed = new Set<string>()
   const run = async (
     at: Place,
-    {plant, settings}: {plant?: string; settings?: Change['settings']},
-  ): Promise<Report> => {
+    {plant, settings, isControl}: {plant?: string; settings?: Change['settings']; isControl?: boolean},
+  ): Promise<Report & {keptIn?: string}> => {
     const request = {suite: at.lab, plant, powerLoss: at.powerLoss, seed: drawSeed()}
     const only = at.step === undefined ? undefined : [at.step]
     const running = startSuite({request, lab: findLab(at.lab), settings, only, who: o.who}, line =>
@@ -68,7 +68,8 @@ export async function selfTest(
     )
     o.onRun(running)
     const report = await running.done
-    // Failed runs are never pruned, and there would be hundreds.
+    if (isControl && report.result === 'fail') return {...report, keptIn: running.dir}
+    // Failed runs are never pruned, and the planted bugs would leave hundreds.
     removeRun(running.dir)
     return report
   }
@@ -102,7 +103,7 @@ export async function selfTest(
   ]
   const controls = harmless.map((control, at) => async () => {
     const {name, change, settings, lab, step, powerLoss} = control
-    const what = settings ? {settings} : control.harmless ? {plant: name} : {}
+    const what = {isControl: true, ...(settings ? {settings} : control.harmless ? {plant: name} : {})}
     let report = await run(control, what)
     // An unknown result, as on a busy machine, is retried once. A failure is not.
     if (report.result === 'unknown' && !o.stopped()) report = await run(control, what)
@@ -115,7 +116,7 @@ export async function selfTest(
       name,
       change,
       result: report.result,
-      ...(bad ? {accused: {check: bad.check, seen: bad.seen}} : {}),
+      ...(bad ? {accused: {check: bad.check, seen: bad.seen, dir: report.keptIn}} : {}),
     }
   })
   const done: SelfTest = {plants: [], controls: [], vacuous: [], notSought: []}

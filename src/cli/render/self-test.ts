@@ -37,8 +37,10 @@ export function selfTestText(result: SelfTest, colour: boolean): string {
       ...controls.map(c => [c.name, where(c), c.accused ? `FALSE POSITIVE in ${c.accused.check}` : c.result, c.change]),
     ]),
   ]
-  for (const {name, accused, lab} of controls)
+  for (const {name, accused, lab} of controls) {
     if (accused) parts.push(`${name} caused a false positive in ${lab}: ${accused.check} ${oneLine(accused.seen)}`)
+    if (accused?.dir) parts.push(`Its run is in ${oneLine(accused.dir)}`)
+  }
   for (const check of vacuous) parts.push(`VACUOUS  ${check}: no planted bug made it fail`)
   if (notSought.length > 0)
     parts.push(`Not tested on real processes: ${notSought.join(', ')} (covered by sim --self-test)`)
