@@ -64,6 +64,17 @@ it('takes samples of each kind of work, to the end of a long search', () => {
   expect(reuse.isSample('power loss')).toBe(true)
 })
 
+it('ends reuse after three timeouts, and withdraws its passes only after a disagreement', () => {
+  const reuse = new ProcessReuse()
+  let withdrawals = 0
+  reuse.onDistrust(() => withdrawals++)
+  for (let timeouts = 0; timeouts < 3; timeouts++) reuse.noteTimeout()
+  expect([reuse.isTrusted, withdrawals]).toEqual([false, 0])
+  reuse.distrust('it read other data')
+  reuse.distrust('it read other data again')
+  expect(withdrawals).toBe(1)
+})
+
 describe('a search', () => {
   it('checks most states of a correct program only in a reused process', async () => {
     const subject = new ReusingSubject([], () => undefined)

@@ -12,9 +12,14 @@ export class ProcessReuse {
   readonly #listeners: Array<() => void> = []
   #timeouts = 0
   #whyDistrusted: string | undefined
+  #arePassesWithdrawn = false
 
   get isTrusted(): boolean {
     return this.#whyDistrusted === undefined
+  }
+
+  get arePassesWithdrawn(): boolean {
+    return this.#arePassesWithdrawn
   }
 
   /** A clause about the first disagreement between a reused and a new process. */
@@ -44,13 +49,17 @@ export class ProcessReuse {
   }
 
   distrust(why: string): void {
-    if (!this.isTrusted) return
+    if (this.#arePassesWithdrawn) return
+    this.#arePassesWithdrawn = true
     this.#whyDistrusted = why
     for (const listener of this.#listeners) listener()
   }
 
-  /** A reused process has timed out on a state that a new one has passed. */
+  /**
+   * A reused process has timed out on a state that a new one has passed. Timeouts are slow, so they end the reuse.
+   * They cast no doubt on what the process has read, so its earlier passes stand.
+   */
   noteTimeout(): void {
-    if (++this.#timeouts > TIMEOUTS_MAX) this.distrust('it stopped responding on states that a new one passed')
+    if (++this.#timeouts > TIMEOUTS_MAX) this.#whyDistrusted ??= 'it timed out on states that a new one passed'
   }
 }

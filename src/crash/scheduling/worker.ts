@@ -118,7 +118,7 @@ export class Worker {
     ledger.end(job.key, ending)
     if (!mayReuse) return
     this.#doneWithReuse.push({source, job})
-    if (!shared.reuse.isTrusted) this.#repeatJobsDoneWithReuse()
+    if (shared.reuse.arePassesWithdrawn) this.#repeatJobsDoneWithReuse()
   }
 
   #repeatJobsDoneWithReuse(): void {

@@ -8,7 +8,7 @@ import type {SearchState} from '../search-state.ts'
 import {weakTestWarning} from '../sensitivity/verdict.ts'
 import {describeCoverage} from './coverage-words.ts'
 import {progressOf} from './progress.ts'
-import {coverageOf, judgeCoverage, notesOf, originalOf} from './summary.ts'
+import {coverageOf, judgeCoverage, notesOf, notesOnReuse, originalOf} from './summary.ts'
 
 const RECOVERS = 'the program recovers from each crash state'
 const PROGRESS_MS = 1_000
@@ -119,7 +119,7 @@ export class SearchReport {
     for (const entry of entries) if (this.#shown.has(entry)) this.#show(entry)
     const found = entries.map(entry => this.#numbered(entry))
     record?.save(coverage, found)
-    this.#notes.push(...(record?.notes ?? []), ...this.#reporter.notes)
+    this.#notes.push(...(record?.notes ?? []), ...this.#reporter.notes, ...notesOnReuse(this.#search))
     for (const {title, judgement, number} of this.#withEarlier(found)) this.#host.judged(title, judgement, number)
     this.#host.emit({say: 'search', coverage, pending: []})
   }

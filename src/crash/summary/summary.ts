@@ -127,12 +127,18 @@ export function judgeCoverage(search: SearchState): Judgement {
   return {...unknown({...parts, because}), work, ...(isPartial && {partial: true})}
 }
 
+/** Explains why a search has become slow, also if it is then interrupted. */
+export function notesOnReuse({shared: {reuse}}: SearchState): string[] {
+  if (reuse.isTrusted) return []
+  const why = `A reused process could not be trusted, because ${reuse.whyDistrusted}.`
+  return [`Each state needed a new process, which is slower. ${why}`]
+}
+
 /** Observations for the report that are no verdicts. */
 export function notesOf(search: SearchState): string[] {
   const {findings, traces} = search
   const {suspicions, counts, skippedWorkloads} = search.results
   const {unconfirmed} = search.localDamage
-  const {whyDistrusted} = search.shared.reuse
   const coverage = coverageOf(search)
   const {all} = findings
   const {stacks} = coverage
@@ -166,8 +172,6 @@ export function notesOf(search: SearchState): string[] {
       `${count(undiagnosed.length, 'more state')} failed like a finding, with no time left for a diagnosis. The first: ${describeState(undiagnosed[0].state)}.`,
     skippedWorkloads.size > 0 &&
       `After they had failed, these workloads were left out of some checks: ${[...skippedWorkloads].join(', ')}.`,
-    whyDistrusted !== undefined &&
-      `Each state needed a new process, which is slower. A reused process could not be trusted, because ${whyDistrusted}.`,
     counts.slow > 0 && `${count(counts.slow, 'state')} timed out or gave no verdict once, and passed when repeated.`,
   ].filter(note => note !== false)
 }
