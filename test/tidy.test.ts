@@ -69,7 +69,6 @@ const PARTIAL_IMPORTS: ReadonlyArray<{from: string; into: string; only: RegExp}>
   {from: 'judge', into: 'inspect', only: /^src\/inspect\/reading\.ts$/},
   {from: 'crash', into: 'judge', only: /^src\/judge\/(accepted-findings|conclusion|open-work|verdict|words)\.ts$/},
   {from: 'workload', into: 'engines', only: /^src\/engines\/within\.ts$/},
-  {from: 'engines', into: 'inspect', only: /^src\/inspect\/kafka\//},
   {from: 'supervisor', into: 'formats', only: /^src\/formats\/kafka\/request-header\.ts$/},
   {from: 'faults', into: 'formats', only: /^src\/formats\/kafka\//},
   {from: 'tui', into: 'supervisor', only: /^src\/supervisor\/client\.ts$/},

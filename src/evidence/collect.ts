@@ -1,7 +1,7 @@
 import {join} from 'node:path'
 import type {NodeId} from '../base/ids.ts'
+import {readNodeAndRecords} from '../engines/node-logs.ts'
 import type {Codecs} from '../formats/kafka/codecs.ts'
-import {readNodeAndRecords} from '../inspect/client-records.ts'
 import {type ChecksumsAbove, deletedTopicIds} from '../inspect/node.ts'
 import {emptyLog, type GroupReading} from '../inspect/reading.ts'
 import {nodeFiles} from '../io/node/read-only-files.ts'

@@ -7,35 +7,34 @@ import {BATCH_BYTES_MAX, BatchValues} from './batch-values.ts'
 import {type EntryFound, TAG_BATCH} from './batches.ts'
 import {FileWindow, WINDOW_BYTES} from './file-window.ts'
 import {type GroupPlace, readGroup} from './group.ts'
-import {isKafkaNode, readKafkaRecords} from './kafka/node.ts'
 import {eachLiveEntry, type ReadLog} from './live-entries.ts'
-import {type ChecksumsAbove, groupPlaces, namer, readNode} from './node.ts'
+import {type ChecksumsAbove, groupPlaces, namer, readWalNode} from './node.ts'
 import type {GroupReading, RecordFound, Undecoded} from './reading.ts'
 import {topicIdOf} from './topic-file.ts'
 
+export interface NodeAndRecords {
+  groups: GroupReading[]
+  records: RecordFound[]
+  undecoded: Undecoded[]
+}
+
 /**
- * What `readNode` finds in a data directory. With `above`, also the checksums of the entries above that index.
+ * What `readWalNode` finds in a data directory. With `above`, also the checksums of the entries above that index.
  *
  * The same pass finds the records that clients wrote there: by group, in the order of the log, without
  * overwritten entries. With `wanted`, only records with these values. What could not be decoded, for example
  * because its codec is not among `codecs`, is listed in `undecoded`.
  */
-export function readNodeAndRecords(
+export function readWalNodeAndRecords(
   files: ReadOnlyFiles,
   dataDir: string,
   wanted: ReadonlySet<string> | undefined,
   above?: ChecksumsAbove,
   codecs?: Codecs,
-): {groups: GroupReading[]; records: RecordFound[]; undecoded: Undecoded[]} {
+): NodeAndRecords {
   const values = new BatchValues(codecs)
   const {undecoded} = values
   const name = namer(dataDir)
-  if (isKafkaNode(files, dataDir)) {
-    // Kafka's logs start at offset 0 and Raft logs at index 1, so the position before Kafka's first record is -1.
-    const last: ChecksumsAbove = (...log) => above?.(...log) || -1
-    const records = wanted?.size === 0 ? [] : readKafkaRecords(files, dataDir, name, wanted, last, values)
-    return {groups: readNode(files, dataDir, {sums: above}), records, undecoded}
-  }
   const records: RecordFound[] = []
   const alongside = (place: GroupPlace, read: ReadLog): void => {
     if (wanted?.size === 0 || !holdsClientRecords(place)) return
@@ -49,7 +48,7 @@ export function readNodeAndRecords(
       }
     })
   }
-  const groups = readNode(files, dataDir, {sums: above, alongside})
+  const groups = readWalNode(files, dataDir, {sums: above, alongside})
   if (groups.some(g => g.guessed && g.records > 0)) undecoded.push({why: 'only its metadata log is in a known format'})
   return {groups, records, undecoded}
 }
@@ -66,16 +65,9 @@ export type RecordsOfLog = (
 ) => void
 
 /** Reads the client records of a data directory, one log at a time. */
-export function recordsByLog(files: ReadOnlyFiles, dataDir: string, codecs?: Codecs): RecordsOfLog {
+export function walRecordsByLog(files: ReadOnlyFiles, dataDir: string, codecs?: Codecs): RecordsOfLog {
   const values = new BatchValues(codecs)
   const name = namer(dataDir)
-  if (isKafkaNode(files, dataDir))
-    return (group, {from, to}, begin) => {
-      const above = (other: GroupName): Index => (other === group ? from - 1 : Number.POSITIVE_INFINITY)
-      const take = begin()
-      for (const record of readKafkaRecords(files, dataDir, name, undefined, above, values))
-        if (record.index <= to) take(record)
-    }
   const places = new Map(
     groupPlaces(files, dataDir)
       .filter(holdsClientRecords)

@@ -5,7 +5,6 @@ import {EntrySums} from './entry-sums.ts'
 import type {FoldListener} from './fold.ts'
 import {firstLogId, type GroupPlace, readGroup} from './group.ts'
 import {type Listing, readGroupsLog} from './groups-log.ts'
-import {isKafkaNode, readKafkaNode} from './kafka/node.ts'
 import type {ReadLog} from './live-entries.ts'
 import type {GroupReading} from './reading.ts'
 import {firstRecord} from './scan.ts'
@@ -23,13 +22,12 @@ const DELETED_TOPIC = /\.deleted-([^/]+)$/
  * one group, or one segment file; file names are relative to it. With `sums`, memory grows with the entries above the
  * index that it returns. With `only`, the logs of other groups are not read.
  */
-export function readNode(
+export function readWalNode(
   files: ReadOnlyFiles,
   dataDir: string,
   o: {sums?: ChecksumsAbove; only?: GroupName; alongside?: LogVisitor} = {},
 ): GroupReading[] {
   const name = namer(dataDir)
-  if (isKafkaNode(files, dataDir)) return readKafkaNode(files, dataDir, name, o)
   const readings: GroupReading[] = []
   const owned = isOwned(files, plain(dataDir))
   for (const place of groupPlaces(files, dataDir)) {
@@ -57,7 +55,7 @@ export function readNode(
   return readings
 }
 
-/** Called for each log, except Kafka's. If it calls `read`, `readNode` shares that pass over the files. */
+/** Called for each log. If it calls `read`, `readWalNode` shares that pass over the files. */
 type LogVisitor = (place: GroupPlace, read: ReadLog) => void
 
 function both(a: FoldListener | undefined, b: FoldListener | undefined): FoldListener | undefined {

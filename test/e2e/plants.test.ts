@@ -2,7 +2,7 @@ import {dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
 import {Kafka, logLevel} from 'kafkajs'
 import {describe, expect, it} from 'vitest'
-import {readNode} from '../../src/inspect/node.ts'
+import {readNode} from '../../src/engines/node-logs.ts'
 import {nodeFiles} from '../../src/io/node/read-only-files.ts'
 import {Nodes, until} from '../helpers/nodes.ts'
 

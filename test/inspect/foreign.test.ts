@@ -4,7 +4,7 @@ import {describe, expect, it} from 'vitest'
 import {hex32} from '../../src/base/bytes.ts'
 import {FileWindow} from '../../src/inspect/file-window.ts'
 import {ENTRY_TYPES} from '../../src/inspect/kinds.ts'
-import {readNode} from '../../src/inspect/node.ts'
+import {readWalNode} from '../../src/inspect/node.ts'
 import {walk} from '../../src/inspect/walk.ts'
 import {nodeFiles} from '../../src/io/node/read-only-files.ts'
 import {projectRoot} from '../helpers/chronik.ts'
@@ -41,7 +41,7 @@ describe('inspect: files of another writer (no marks, no kinds)', () => {
     [2, {term: 4, vote: 2, commit: 23, at: 3496}, 'Entry type 4 term 2 index 23'],
     [3, {term: 4, vote: 3, commit: 22, at: 3496}, 'Entry type 4 term 3 index 22'],
   ])('node %i has its HardState, 23 entries, and the name of the trap', (node, hardState, trap) => {
-    const [meta] = readNode(nodeFiles, join(fixture, 'before', `node${node}`))
+    const [meta] = readWalNode(nodeFiles, join(fixture, 'before', `node${node}`))
     const lastHardState = meta.hardState && {...meta.hardState}
     expect(lastHardState).toMatchObject({...hardState, file: META})
     expect(meta).toMatchObject({group: '__raft_metadata/0', entries: 23, firstIndex: 1, lastIndex: 23})
@@ -50,7 +50,7 @@ describe('inspect: files of another writer (no marks, no kinds)', () => {
   })
 
   it('topic data in the same framing is opaque, not guessed at', () => {
-    const readings = readNode(nodeFiles, join(fixture, 'before/node1'))
+    const readings = readWalNode(nodeFiles, join(fixture, 'before/node1'))
     const topics = readings.filter(r => r.group !== '__raft_metadata/0')
     expect(topics.map(r => r.group).sort()).toEqual(['alpha/0', 'beta/0'])
     for (const reading of topics) {
@@ -62,6 +62,6 @@ describe('inspect: files of another writer (no marks, no kinds)', () => {
 })
 
 it('the log of chronik-server 2.10.4, whose checksums cover the length, is valid', () => {
-  const [reading] = readNode(nodeFiles, join(import.meta.dirname, '../fixtures/chronik-server/v2.10.4/wal_0_0.log'))
+  const [reading] = readWalNode(nodeFiles, join(import.meta.dirname, '../fixtures/chronik-server/v2.10.4/wal_0_0.log'))
   expect(reading).toMatchObject({hardState: {term: 1, vote: 3, commit: 1}, entries: 1, damage: [], torn: []})
 })

@@ -1,7 +1,7 @@
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../src/base/bytes.ts'
 import {encodeBatch} from '../../src/formats/record-batch.ts'
-import {readNodeAndRecords, recordsByLog} from '../../src/inspect/client-records.ts'
+import {readWalNodeAndRecords, walRecordsByLog} from '../../src/inspect/client-records.ts'
 import {nodeFiles} from '../../src/io/node/read-only-files.ts'
 import {entry, Folder, hardState, SegmentBuilder} from './fixtures.ts'
 
@@ -32,19 +32,19 @@ describe('the entries of a long log', () => {
         {lastIndex: 12_000},
       )
     folder.write('wal/orders/0/wal_0_0.log', log.bytes())
-    const found = readNodeAndRecords(nodeFiles, folder.dir, undefined).records
+    const found = readWalNodeAndRecords(nodeFiles, folder.dir, undefined).records
     expect(found.map(r => r.index)).toEqual(Array.from({length: 4_000}, (_, i) => i + 1))
     expect([found[1_999].value, found[2_000].value, found[3_999].value]).toEqual(['a2000', 'b2001', 'b4000'])
-    const above = readNodeAndRecords(nodeFiles, folder.dir, undefined, () => 3_998).records
+    const above = readWalNodeAndRecords(nodeFiles, folder.dir, undefined, () => 3_998).records
     expect(above.map(r => r.value)).toEqual(['b3999', 'b4000'])
-    expect(readNodeAndRecords(nodeFiles, folder.dir, undefined, () => Number.POSITIVE_INFINITY).records).toEqual([])
+    expect(readWalNodeAndRecords(nodeFiles, folder.dir, undefined, () => Number.POSITIVE_INFINITY).records).toEqual([])
   })
 
   it('can be taken log by log, from one index to another', () => {
     const log = new SegmentBuilder(topic).head().batch(entries(1, 9, 1, n => `a${n}`))
     folder.write('wal/orders/0/wal_0_0.log', log.bytes())
     const values: string[] = []
-    recordsByLog(nodeFiles, folder.dir)('orders/0', {from: 3, to: 5}, () => r => void values.push(r.value))
+    walRecordsByLog(nodeFiles, folder.dir)('orders/0', {from: 3, to: 5}, () => r => void values.push(r.value))
     expect(values).toEqual(['a3', 'a4', 'a5'])
   })
 })

@@ -2,8 +2,8 @@ import {mkdirSync} from 'node:fs'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../src/base/bytes.ts'
 import {encodeBatch} from '../../src/formats/record-batch.ts'
-import {readNodeAndRecords} from '../../src/inspect/client-records.ts'
-import {readNode} from '../../src/inspect/node.ts'
+import {readWalNodeAndRecords} from '../../src/inspect/client-records.ts'
+import {readWalNode} from '../../src/inspect/node.ts'
 import {nodeFiles} from '../../src/io/node/read-only-files.ts'
 import {entry, Folder, hardState, listing, SegmentBuilder} from './fixtures.ts'
 
@@ -29,7 +29,7 @@ describe('inspect: a node', () => {
   it('a valid log gives its HardState with its place, every change of vote, runs of terms', () => {
     folder.write('groups.log', listing('__raft_metadata/0'))
     folder.write(META, segment().bytes())
-    const [reading, ...others] = readNode(nodeFiles, folder.dir)
+    const [reading, ...others] = readWalNode(nodeFiles, folder.dir)
     expect(others).toEqual([])
     expect(reading).toMatchObject({
       group: '__raft_metadata/0',
@@ -61,7 +61,7 @@ describe('inspect: a node', () => {
     folder.write('groups.log', listing('__raft_metadata/0'))
     const sumsOf = (log: SegmentBuilder) => {
       folder.write(META, log.bytes())
-      return readNode(nodeFiles, folder.dir, {sums: () => 0})[0].sums
+      return readWalNode(nodeFiles, folder.dir, {sums: () => 0})[0].sums
     }
     const three = sumsOf(segment())
     expect(three).toMatchObject({from: 1})
@@ -75,7 +75,7 @@ describe('inspect: a node', () => {
     expect(shorter?.crc32).toHaveLength(2)
     expect(shorter?.crc32[0]).toBe(three?.crc32[0])
     expect(shorter?.crc32[1]).not.toBe(three?.crc32[1])
-    expect(readNode(nodeFiles, folder.dir)[0].sums).toBeUndefined()
+    expect(readWalNode(nodeFiles, folder.dir)[0].sums).toBeUndefined()
   })
 
   it('may be pointed at the wal folder, a group or one file', () => {
@@ -83,7 +83,7 @@ describe('inspect: a node', () => {
     folder.write(META, segment().bytes())
     const places = ['wal', 'wal/__meta/__raft_metadata/0', META]
     for (const place of places) {
-      const [reading] = readNode(nodeFiles, folder.path(place))
+      const [reading] = readWalNode(nodeFiles, folder.path(place))
       expect(reading, place).toMatchObject({group: '__raft_metadata/0', entries: 3, damage: []})
       expect(META.endsWith(reading.hardState?.file ?? '?'), place).toBe(true)
     }
@@ -92,7 +92,7 @@ describe('inspect: a node', () => {
   it('a group that is listed and gone is damage', () => {
     folder.write('groups.log', listing('__raft_metadata/0'), listing('orders/1'))
     folder.write(META, segment().bytes())
-    const lost = readNode(nodeFiles, folder.dir).find(r => r.group === 'orders/1')
+    const lost = readWalNode(nodeFiles, folder.dir).find(r => r.group === 'orders/1')
     expect(lost?.damage).toEqual([
       {
         file: 'wal/orders/1/wal_1_0.log',
@@ -107,7 +107,7 @@ describe('inspect: a node', () => {
   it('groups of a deleted topic are passed over', () => {
     folder.write('groups.log', listing('orders/0'), listing('orders/0', '-'))
     folder.write('wal/orders.deleted-abc/0/wal_0_0.log', new SegmentBuilder('orders').head().bytes())
-    expect(readNode(nodeFiles, folder.dir)).toEqual([])
+    expect(readWalNode(nodeFiles, folder.dir)).toEqual([])
   })
 
   it('the last line of the list said that a topic was deleted, and is damaged: the topic is no lost log', () => {
@@ -115,7 +115,7 @@ describe('inspect: a node', () => {
     removal[3] ^= 1
     folder.write('groups.log', listing('orders/0'), removal)
     folder.write('wal/orders.deleted-abc/0/wal_0_0.log', new SegmentBuilder('orders').head().bytes())
-    expect(readNode(nodeFiles, folder.dir)).toEqual([])
+    expect(readWalNode(nodeFiles, folder.dir)).toEqual([])
   })
 
   it('a topic was deleted and made anew, and the line that lists its new log is damaged: the node refuses that log', () => {
@@ -124,17 +124,17 @@ describe('inspect: a node', () => {
     anew[3] ^= 1
     folder.write('groups.log', listing('orders/0', '+', earlier), listing('orders/0', '-', earlier), anew)
     folder.write('wal/orders/0/wal_0_0.log', new SegmentBuilder('orders').head().entry(1).bytes())
-    expect(readNode(nodeFiles, folder.dir)).toMatchObject([{group: 'orders/0', records: 0, damage: [{at: 512}]}])
+    expect(readWalNode(nodeFiles, folder.dir)).toMatchObject([{group: 'orders/0', records: 0, damage: [{at: 512}]}])
     // Removed, and not yet moved aside.
     folder.write('groups.log', listing('orders/0'), listing('orders/0', '-'))
-    expect(readNode(nodeFiles, folder.dir)).toEqual([])
+    expect(readWalNode(nodeFiles, folder.dir)).toEqual([])
   })
 
   it("a node's directory without its list: more than a head is damage, as the node refuses it; a bare copy has none to ask", () => {
     folder.write(META, segment().bytes())
     folder.write('wal/orders.deleted-abc/0/wal_0_0.log', new SegmentBuilder('orders').head().entry(1).bytes())
     folder.write('wal/younger/0/wal_0_0.log', new SegmentBuilder('younger').head().bytes())
-    const damage = (): unknown[] => readNode(nodeFiles, folder.dir).map(g => [g.group, g.damage.map(d => d.at)])
+    const damage = (): unknown[] => readWalNode(nodeFiles, folder.dir).map(g => [g.group, g.damage.map(d => d.at)])
     expect(damage()).toEqual([
       ['__raft_metadata/0', []],
       ['orders/0', []],
@@ -154,7 +154,7 @@ describe('inspect: a node', () => {
       folder.write(`wal/${topic}/0/wal_0_0.log`, new SegmentBuilder(topic).head().entry(1).bytes())
     const named = (topic: string, text: string): string => folder.write(`wal/${topic}/topic.json`, utf8(text))
     const damage = (): string[] =>
-      readNode(nodeFiles, folder.dir).flatMap(g => g.damage.map(d => `${g.group} ${d.file}@${d.at} ${d.why}`))
+      readWalNode(nodeFiles, folder.dir).flatMap(g => g.damage.map(d => `${g.group} ${d.file}@${d.at} ${d.why}`))
     named('orders', '{"formatVersion":1,"topic":"orders","id":"a"}')
     expect(damage()).toEqual([
       'younger/0 wal/younger/topic.json@0 it is missing, but groups.log lists a log of this topic',
@@ -176,7 +176,7 @@ describe('inspect: a node', () => {
         .bytes()
         .subarray(0, whole.size - 1),
     )
-    const [reading] = readNode(nodeFiles, folder.dir)
+    const [reading] = readWalNode(nodeFiles, folder.dir)
     expect(reading).toMatchObject({lastIndex: 3, damage: [], hardState: {term: 2}})
     expect(reading.torn).toMatchObject([{file: META, at: 2048, bytes: 511}])
   })
@@ -185,15 +185,15 @@ describe('inspect: a node', () => {
     const bytes = segment().bytes()
     bytes[512 + 480] ^= 1
     folder.write(META, bytes)
-    const [reading] = readNode(nodeFiles, folder.dir)
+    const [reading] = readWalNode(nodeFiles, folder.dir)
     expect(reading.damage).toMatchObject([{file: META, at: 512}])
     expect(reading.torn).toEqual([])
   })
 
   it('an empty directory holds no groups', () => {
     mkdirSync(folder.path('wal'))
-    expect(readNode(nodeFiles, folder.dir)).toEqual([])
-    expect(readNode(nodeFiles, folder.path('nothing'))).toEqual([])
+    expect(readWalNode(nodeFiles, folder.dir)).toEqual([])
+    expect(readWalNode(nodeFiles, folder.path('nothing'))).toEqual([])
   })
 })
 
@@ -205,13 +205,15 @@ describe('inspect: records of clients', () => {
     const topic = 'orders'
     log.batch([entry(2, 2, {topic, data: batchOf(2, 'c'), tag: 1}), hardState({term: 2, vote: 1, commit: 1}, {topic})])
     folder.write('wal/orders/0/wal_0_0.log', log.bytes())
-    const found = readNodeAndRecords(nodeFiles, folder.dir, undefined).records
+    const found = readWalNodeAndRecords(nodeFiles, folder.dir, undefined).records
     expect(found.map(f => [f.group, f.index, f.offset, f.value])).toEqual([
       ['orders/0', 1, 0, 'a'],
       ['orders/0', 1, 1, 'b'],
       ['orders/0', 2, 2, 'c'],
     ])
     expect(found[0].file).toBe('wal/orders/0/wal_0_0.log')
-    expect(readNodeAndRecords(nodeFiles, folder.dir, new Set(['c', 'lost'])).records.map(f => f.value)).toEqual(['c'])
+    expect(readWalNodeAndRecords(nodeFiles, folder.dir, new Set(['c', 'lost'])).records.map(f => f.value)).toEqual([
+      'c',
+    ])
   })
 })

@@ -1,6 +1,6 @@
 import {type GroupName, splitGroupName} from '../../base/ids.ts'
 import type {NodeLive} from '../../contracts/node-state.ts'
-import {readNode} from '../../inspect/node.ts'
+import {readWalNode} from '../../inspect/node.ts'
 import type {GroupReading} from '../../inspect/reading.ts'
 import {type EvidenceSet, emptyEvidence} from '../../judge/evidence.ts'
 import type {NodeView} from '../broker/node.ts'
@@ -36,7 +36,7 @@ export class Recoveries {
 
   /** Call before the process reads its disk. */
   begins(machine: Machine, incarnation: Incarnation): void {
-    const groups = readNode(machine.disk.readOnly(), '.')
+    const groups = readWalNode(machine.disk.readOnly(), '.')
     // A log that is being rebuilt starts from its rebuild request, whatever an earlier process has left.
     const kept = groups.filter(
       g => !this.#bad.isRebuilding(machine, g.group) && (g.hardState || !hasRebuildRequest(machine, g.group)),

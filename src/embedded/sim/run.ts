@@ -1,5 +1,5 @@
 import {METADATA_GROUP, type NodeId, splitGroupName} from '../../base/ids.ts'
-import {readNodeAndRecords} from '../../inspect/client-records.ts'
+import {readWalNodeAndRecords} from '../../inspect/client-records.ts'
 import {type EvidenceSet, emptyEvidence, type Operation} from '../../judge/evidence.ts'
 import {lostValues} from '../../judge/tables.ts'
 import {type SeenTransactions, tornTransactions} from '../../judge/transactions.ts'
@@ -439,7 +439,7 @@ class Run {
     const nowMs = loop.now / 1_000 + 1
     this.#evidence.disks = machines
       .filter(m => !this.#bad.isWiped(m))
-      .map(machine => ({machine, ...readNodeAndRecords(machine.disk.readOnly(), '.', undefined)}))
+      .map(machine => ({machine, ...readWalNodeAndRecords(machine.disk.readOnly(), '.', undefined)}))
       .map(({machine, groups, records}) => ({
         node: machine.id,
         dir: machine.name,
