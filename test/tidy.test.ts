@@ -30,7 +30,7 @@ const MODULES: Record<string, readonly string[]> = {
   engines: list('workload crash/tracer inspect client contracts io formats'),
   faults: list('crash crash/tracer contracts formats io'),
   supervisor: list('faults engines crash crash/tracer inspect client contracts io formats'),
-  'replica-logs': list('supervisor engines inspect contracts io'),
+  'replica-logs': list('supervisor engines inspect contracts io formats'),
   app: list('faults workload judge client io formats'),
   evidence: list('replica-logs faults supervisor engines inspect judge contracts io formats'),
   report: list('evidence replica-logs engines crash inspect judge contracts io'),

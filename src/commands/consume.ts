@@ -12,7 +12,7 @@ import {SYNC_GROUP} from '../client/group-requests.ts'
 import type {KafkaCluster, TopicSeen} from '../client/metadata.ts'
 import {TopicReader, type Unreadable} from '../client/topic-reader.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
-import {openOldMessage} from '../inspect/kafka/old-messages.ts'
+import {openOldMessage} from '../formats/kafka/old-messages.ts'
 import type {Access} from '../io/node/client-ports.ts'
 import {accessTo} from '../supervisor/access.ts'
 

@@ -1,9 +1,9 @@
 import {dirname, join} from 'node:path'
+import {schemaOfTopic} from '../../formats/kafka/decoded-records.ts'
 import type {ReadOnlyFiles} from '../../io/ports.ts'
 import {readMetaProperties, readOffsetCheckpoint} from './files.ts'
 import {type MetadataImage, readMetadataImage} from './metadata-image.ts'
 import {METADATA_LOG, parsePartitionName} from './names.ts'
-import {schemaOfTopic} from './records.ts'
 import {type Folder, listFolder} from './volume.ts'
 
 export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown'

@@ -1,3 +1,4 @@
+import type {DecodedRecord} from '../../formats/kafka/decoded-records.ts'
 import type {ConfigRecord} from '../../formats/kafka/generated/config-record.ts'
 import type {PartitionChangeRecord} from '../../formats/kafka/generated/partition-change-record.ts'
 import type {RegisterBrokerRecord} from '../../formats/kafka/generated/register-broker-record.ts'
@@ -6,7 +7,6 @@ import type {VotersRecord} from '../../formats/kafka/generated/voters-record.ts'
 import type {ReadOnlyFiles} from '../../io/ports.ts'
 import {LogFile, lastOffsetOf} from './log-file.ts'
 import {offsetInName} from './names.ts'
-import type {DecodedRecord} from './records.ts'
 import {type Folder, latestSnapshot, segmentsOf} from './volume.ts'
 
 interface Assignment {

@@ -1,4 +1,5 @@
 import type {Index} from '../../base/ids.ts'
+import {type DecodedRecord, recordsOf} from '../../formats/kafka/decoded-records.ts'
 import type {ReadOnlyFiles} from '../../io/ports.ts'
 import {BATCH_BYTES_MAX, type BatchValues} from '../batch-values.ts'
 import {EntrySums} from '../entry-sums.ts'
@@ -6,7 +7,6 @@ import {FileWindow} from '../file-window.ts'
 import type {GroupReading, HardStateFound, RecordFound} from '../reading.ts'
 import {readEpochCheckpoint, readOffsetCheckpoint, readPartitionMetadata, readQuorumState} from './files.ts'
 import {METADATA_LOG, parseFileName} from './names.ts'
-import {type DecodedRecord, recordsOf} from './records.ts'
 import {walkKafka} from './segment.ts'
 import type {Entry} from './volume.ts'
 

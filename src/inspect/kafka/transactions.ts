@@ -1,11 +1,11 @@
 import {messageOf} from '../../base/errors.ts'
+import type {DecodedRecord} from '../../formats/kafka/decoded-records.ts'
 import type {TransactionLogValue} from '../../formats/kafka/generated/transaction-log-value.ts'
 import type {BatchHeader} from '../../formats/record-batch.ts'
 import type {ReadOnlyFiles} from '../../io/ports.ts'
 import {ifValid} from './log-dir.ts'
 import {LogFile, lastOffsetOf} from './log-file.ts'
 import {offsetInName} from './names.ts'
-import type {DecodedRecord} from './records.ts'
 import {readProducerSnapshot} from './side-files.ts'
 import {currentFiles, type Folder, segmentsOf} from './volume.ts'
 

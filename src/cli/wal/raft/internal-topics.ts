@@ -1,7 +1,7 @@
 import {plainCodecs} from '../../../formats/kafka/codecs.ts'
+import {type DecodedRecord, recordsOf, schemaOfTopic} from '../../../formats/kafka/decoded-records.ts'
 import {BATCH_HEADER_BYTES, readBatchHeader} from '../../../formats/record-batch.ts'
 import {TAG_BATCH} from '../../../inspect/batches.ts'
-import {type DecodedRecord, recordsOf, schemaOfTopic} from '../../../inspect/kafka/records.ts'
 import type {Seen} from '../../../inspect/walk.ts'
 import {linkedFiles} from '../../../io/node/linked-files.ts'
 

@@ -1,4 +1,4 @@
-import {GROUP_RECORDS, TRANSACTION_RECORDS} from '../../formats/kafka/generated/coordinator-records.ts'
+import {GROUP_RECORDS, TRANSACTION_RECORDS} from './generated/coordinator-records.ts'
 import {FieldReader} from './record-fields.ts'
 
 /** Indexed by `TransactionLogValue.transactionStatus`. */

@@ -1,22 +1,16 @@
 import {fromUtf8} from '../../base/bytes.ts'
-import type {Codecs} from '../../formats/kafka/codecs.ts'
-import {readKRaftVersionRecord} from '../../formats/kafka/generated/kraft-version-record.ts'
-import {readLeaderChangeMessage} from '../../formats/kafka/generated/leader-change-message.ts'
-import {METADATA_RECORDS} from '../../formats/kafka/generated/metadata-records.ts'
-import {readSnapshotFooterRecord} from '../../formats/kafka/generated/snapshot-footer-record.ts'
-import {readSnapshotHeaderRecord} from '../../formats/kafka/generated/snapshot-header-record.ts'
-import {readVotersRecord} from '../../formats/kafka/generated/voters-record.ts'
-import type {WireReader} from '../../formats/kafka/wire.ts'
-import {
-  BATCH_HEADER_BYTES,
-  type BatchHeader,
-  checkRecords,
-  type KafkaRecord,
-  recordsIn,
-} from '../../formats/record-batch.ts'
+import {BATCH_HEADER_BYTES, type BatchHeader, checkRecords, type KafkaRecord, recordsIn} from '../record-batch.ts'
+import type {Codecs} from './codecs.ts'
 import {coordinatorRecord} from './coordinator-records.ts'
+import {readKRaftVersionRecord} from './generated/kraft-version-record.ts'
+import {readLeaderChangeMessage} from './generated/leader-change-message.ts'
+import {METADATA_RECORDS} from './generated/metadata-records.ts'
+import {readSnapshotFooterRecord} from './generated/snapshot-footer-record.ts'
+import {readSnapshotHeaderRecord} from './generated/snapshot-header-record.ts'
+import {readVotersRecord} from './generated/voters-record.ts'
 import {oldRecords} from './old-messages.ts'
 import {FieldReader} from './record-fields.ts'
+import type {WireReader} from './wire.ts'
 
 /** How the keys and values of a log are encoded. `data`: by the user, so they are not decoded. */
 export type LogSchema = 'metadata' | 'offsets' | 'transactions' | 'data'

@@ -1,4 +1,4 @@
-import {WireReader} from '../../formats/kafka/wire.ts'
+import {WireReader} from './wire.ts'
 
 /** Reads fields for display: UUIDs in Kafka's notation (base64url), and 64-bit integers without rounding. */
 export class FieldReader extends WireReader {

@@ -1,7 +1,7 @@
 import {hex32, readInt64, viewOf} from '../../base/bytes.ts'
 import {crc32} from '../../base/crc32.ts'
-import {type Codecs, loadCodec, plainCodecs} from '../../formats/kafka/codecs.ts'
-import type {BatchHeader, KafkaRecord} from '../../formats/record-batch.ts'
+import type {BatchHeader, KafkaRecord} from '../record-batch.ts'
+import {type Codecs, loadCodec, plainCodecs} from './codecs.ts'
 
 /**
  * A message of Kafka before 0.11 (magic 0 and 1), big-endian; Kafka 4 still reads the segments that such a broker wrote
