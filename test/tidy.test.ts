@@ -76,6 +76,21 @@ const PARTIAL_IMPORTS: ReadonlyArray<{from: string; into: string; only: RegExp}>
   {from: 'embedded/wal', into: 'contracts', only: /^src\/contracts\/node-state\.ts$/},
 ]
 
+/**
+ * These show or damage Kafka's files in more detail than an engine's `disk` function gives, so they call Kafka's reader.
+ * They recognise the format by the files, and not by the name of the engine.
+ */
+const READERS_OF_KAFKA_FILES = [
+  'src/cli/wal/kafka/',
+  'src/cli/wal/inspect-command.ts',
+  'src/cli/dashboard/log-items.ts',
+  'src/replica-logs/read/',
+  'src/runner/imported-run.ts',
+  'src/supervisor/faults/log-files.ts',
+]
+/** The parts of `inspect` that Kafka's reader shares with that of the WAL. */
+const SHARED_BY_READERS = /^src\/inspect\/(batch-values|diff|entry-sums|file-window|reading|reread|scan)\.ts$/
+
 /** Modules that run unchanged in production and under virtual time, and so do all I/O through `io`. */
 const PURE = list('formats client judge embedded/formats embedded/raft embedded/wal embedded/broker embedded/plants')
 /** The part of `workload` that the simulator runs. */
@@ -180,7 +195,10 @@ describe('tidy', () => {
     )
     const particular = /^src\/engines\/(embedded\.ts|built-in\.ts|kafka\/|chronik-server\/|nats\/|etcd\/|rabbitmq\/)/
     const outside = [...files, ...sourceFiles(join(root, 'labs'))].filter(file => moduleOf(file) !== 'engines')
-    expect(outside.filter(file => imports.get(file)?.some(target => particular.test(target)))).toEqual([])
+    const readsKafkaFiles = (file: string, target: string) =>
+      target.startsWith('src/engines/kafka/disk/') && READERS_OF_KAFKA_FILES.some(path => file.startsWith(path))
+    const knows = (file: string, target: string) => particular.test(target) && !readsKafkaFiles(file, target)
+    expect(outside.filter(file => imports.get(file)?.some(target => knows(file, target)))).toEqual([])
     const code = (file: string) => readFileSync(join(root, file), 'utf8').replace(/^\s*(\/\/|\/?\*).*/gm, '')
     expect(outside.filter(file => branch.test(code(file)))).toEqual([])
   })
@@ -194,11 +212,12 @@ describe('tidy', () => {
   ])('the engine %s reaches the supervisor through chronik/engine alone', name => {
     // The others are libraries, as a user's engine would have its own. Quirks are not public.
     const allowed = new RegExp(
-      `^src/(engines/((api|go-program)\\.ts|remedies/|defined/(definition|contract)\\.ts|${name}/)|base/|client/|formats/|io/|inspect/${name}/|contracts/lone-node\\.ts)`,
+      `^src/(engines/((api|go-program)\\.ts|remedies/|defined/(definition|contract)\\.ts|${name}/)|base/|client/|formats/|io/|contracts/lone-node\\.ts)`,
     )
     const used = files.filter(file => file.startsWith(`src/engines/${name}/`)).flatMap(file => imports.get(file) ?? [])
     expect(used).toContain('src/engines/api.ts')
-    expect(used.filter(target => target.startsWith('src/') && !allowed.test(target))).toEqual([])
+    const isAllowed = (target: string) => allowed.test(target) || (name === 'kafka' && SHARED_BY_READERS.test(target))
+    expect(used.filter(target => target.startsWith('src/') && !isAllowed(target))).toEqual([])
   })
 
   it('modules form no cycle', () => {

@@ -9,10 +9,10 @@ import {
   readWalNodeAndRecords,
   walRecordsByLog,
 } from '../inspect/client-records.ts'
-import {isKafkaNode, readKafkaNode, readKafkaRecords} from '../inspect/kafka/node.ts'
 import {type ChecksumsAbove, namer, readWalNode} from '../inspect/node.ts'
 import type {GroupReading} from '../inspect/reading.ts'
 import type {ReadOnlyFiles} from '../io/ports.ts'
+import {isKafkaNode, readKafkaNode, readKafkaRecords} from './kafka/disk/node.ts'
 
 /** Reads every log of a node. `readWalNode` describes the options. */
 export function readNode(

@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
 import {concat} from '../../src/base/bytes.ts'
+import {type KafkaSeen, walkKafka} from '../../src/engines/kafka/disk/segment.ts'
 import {encodeBatch, stampBatch} from '../../src/formats/record-batch.ts'
-import {type KafkaSeen, walkKafka} from '../../src/inspect/kafka/segment.ts'
 import {readTail} from '../../src/inspect/tail.ts'
 import type {ReadOnlyFiles} from '../../src/io/ports.ts'
 

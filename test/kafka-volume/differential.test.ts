@@ -2,7 +2,7 @@ import {existsSync, mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:f
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it, onTestFinished, vi} from 'vitest'
-import {METADATA_LOG} from '../../src/inspect/kafka/names.ts'
+import {METADATA_LOG} from '../../src/engines/kafka/disk/names.ts'
 import {expectAgreement, runTrials, tally, tallyText} from '../helpers/damage-agreement.ts'
 import {installedKafka} from '../helpers/installed-kafka.ts'
 import {sized} from '../helpers/sized.ts'

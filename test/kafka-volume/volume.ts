@@ -1,9 +1,9 @@
 import {cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs'
 import {basename, join, relative} from 'node:path'
-import {METADATA_LOG} from '../../src/inspect/kafka/names.ts'
-import type {Finding} from '../../src/inspect/kafka/verify/findings.ts'
-import {verifyKafka} from '../../src/inspect/kafka/verify/index.ts'
-import {findFolders} from '../../src/inspect/kafka/volume.ts'
+import {METADATA_LOG} from '../../src/engines/kafka/disk/names.ts'
+import type {Finding} from '../../src/engines/kafka/disk/verify/findings.ts'
+import {verifyKafka} from '../../src/engines/kafka/disk/verify/index.ts'
+import {findFolders} from '../../src/engines/kafka/disk/volume.ts'
 import {nodeFiles} from '../../src/io/node/read-only-files.ts'
 import type {ReadOnlyFiles} from '../../src/io/ports.ts'
 

@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
-import {REMEDIES as OF_KAFKA} from '../../src/cli/wal/kafka/next-steps.ts'
 import {REMEDIES as OF_ETCD} from '../../src/engines/etcd/disk/next-steps.ts'
+import {REMEDIES as OF_KAFKA} from '../../src/engines/kafka/disk/next-steps.ts'
 import {REMEDIES as OF_NATS} from '../../src/engines/nats/disk/next-steps.ts'
 import {REMEDIES as OF_RABBITMQ} from '../../src/engines/rabbitmq/disk/next-steps.ts'
 import {ETCD_SCENARIOS, YOUNG_ETCD_SCENARIOS} from './etcd.ts'

@@ -1,7 +1,7 @@
 import {messageOf} from '../../base/errors.ts'
 import {type GroupName, METADATA_GROUP} from '../../base/ids.ts'
+import {formatOfNode} from '../../engines/disk-format.ts'
 import {contractOf, ownDiskReader} from '../../engines/index.ts'
-import {formatOfNode} from '../../inspect/format.ts'
 import {nodeFiles} from '../../io/node/read-only-files.ts'
 import {type ClusterPlace, readCluster} from '../../supervisor/registry.ts'
 import type {Feed} from '../../tui/host.ts'

@@ -1,7 +1,7 @@
 // KRaft keeps the epoch and the vote in `quorum-state`. It does not store the high watermark.
 import {messageOf, UsageError} from '../../../base/errors.ts'
-import {type QuorumState, readQuorumState} from '../../../inspect/kafka/files.ts'
-import {currentFiles, type Entry} from '../../../inspect/kafka/volume.ts'
+import {type QuorumState, readQuorumState} from '../../../engines/kafka/disk/files.ts'
+import {currentFiles, type Entry} from '../../../engines/kafka/disk/volume.ts'
 import {sizesOf} from '../../../inspect/reread.ts'
 import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {hardStateWords} from '../../../judge/words.ts'

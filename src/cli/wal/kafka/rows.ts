@@ -1,9 +1,9 @@
 import {isUtf8} from 'node:buffer'
 import {fromUtf8, hex32, toHex} from '../../../base/bytes.ts'
 import {formatCount} from '../../../base/units.ts'
+import type {KafkaSeen} from '../../../engines/kafka/disk/segment.ts'
 import type {DecodedRecord} from '../../../formats/kafka/decoded-records.ts'
 import {fieldsJson} from '../../../formats/kafka/record-fields.ts'
-import type {KafkaSeen} from '../../../inspect/kafka/segment.ts'
 import {sanitise, shortened} from '../../render/sanitise.ts'
 
 const DATA_SHOWN_MAX = 200

@@ -1,6 +1,6 @@
 import {EXIT, type ExitCode} from '../../../base/errors.ts'
-import {openTransactions} from '../../../inspect/kafka/transactions.ts'
-import {isMetadataLog, relist} from '../../../inspect/kafka/volume.ts'
+import {openTransactions} from '../../../engines/kafka/disk/transactions.ts'
+import {isMetadataLog, relist} from '../../../engines/kafka/disk/volume.ts'
 import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {sanitise} from '../../render/sanitise.ts'
 import {columns} from '../../terminal.ts'

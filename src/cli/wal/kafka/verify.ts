@@ -1,11 +1,11 @@
-import {logDirPath, readIdentity} from '../../../inspect/kafka/log-dir.ts'
-import type {FileCheck, Reaction} from '../../../inspect/kafka/verify/findings.ts'
-import {verifyKafka} from '../../../inspect/kafka/verify/index.ts'
-import {REMOTE_INDEX_CACHE} from '../../../inspect/kafka/volume.ts'
+import {logDirPath, readIdentity} from '../../../engines/kafka/disk/log-dir.ts'
+import {nextStepsOf} from '../../../engines/kafka/disk/next-steps.ts'
+import type {FileCheck, Reaction} from '../../../engines/kafka/disk/verify/findings.ts'
+import {verifyKafka} from '../../../engines/kafka/disk/verify/index.ts'
+import {REMOTE_INDEX_CACHE} from '../../../engines/kafka/disk/volume.ts'
 import {linkedFiles} from '../../../io/node/linked-files.ts'
 import type {CheckedFile, Inspection} from '../inspector.ts'
 import {count} from '../text.ts'
-import {nextStepsOf} from './next-steps.ts'
 import {type KafkaSource, kafkaSources} from './sources.ts'
 
 export async function checkFiles(inspection: Inspection): Promise<CheckedFile[]> {

@@ -1,14 +1,14 @@
 // Sorts the findings of a Kafka node by what can be done about them.
 import {join} from 'node:path'
 import {distinct} from '../../../base/lists.ts'
-import type {Peers} from '../../../engines/remedies/steps.ts'
-import type {LogDir} from '../../../inspect/kafka/log-dir.ts'
-import {offsetInName, parsePartitionName} from '../../../inspect/kafka/names.ts'
-import type {FileCheck, Finding, FolderCheck, LogSummary} from '../../../inspect/kafka/verify/findings.ts'
-import {type MetadataSurvey, surveyMetadata} from '../../../inspect/kafka/verify/metadata-survey.ts'
-import {findWrongOffset, type WrongOffset} from '../../../inspect/kafka/verify/wrong-offset.ts'
-import {isMetadataLog} from '../../../inspect/kafka/volume.ts'
 import {linkedFiles} from '../../../io/node/linked-files.ts'
+import type {Peers} from '../../remedies/steps.ts'
+import type {LogDir} from './log-dir.ts'
+import {offsetInName, parsePartitionName} from './names.ts'
+import type {FileCheck, Finding, FolderCheck, LogSummary} from './verify/findings.ts'
+import {type MetadataSurvey, surveyMetadata} from './verify/metadata-survey.ts'
+import {findWrongOffset, type WrongOffset} from './verify/wrong-offset.ts'
+import {isMetadataLog} from './volume.ts'
 
 export type DamageKind =
   | 'repaired'

@@ -1,16 +1,16 @@
-import {formatCount} from '../../base/units.ts'
-import {type Codecs, loadCodec, plainCodecs} from '../../formats/kafka/codecs.ts'
+import {formatCount} from '../../../base/units.ts'
+import {type Codecs, loadCodec, plainCodecs} from '../../../formats/kafka/codecs.ts'
 import {
   countRecords,
   type DecodedRecord,
   type LogSchema,
   recordsOf,
   schemaOfTopic,
-} from '../../formats/kafka/decoded-records.ts'
-import type {BatchHeader} from '../../formats/record-batch.ts'
-import type {ReadOnlyFiles} from '../../io/ports.ts'
-import {BATCH_BYTES_MAX} from '../batch-values.ts'
-import {FileWindow, WINDOW_BYTES} from '../file-window.ts'
+} from '../../../formats/kafka/decoded-records.ts'
+import type {BatchHeader} from '../../../formats/record-batch.ts'
+import {BATCH_BYTES_MAX} from '../../../inspect/batch-values.ts'
+import {FileWindow, WINDOW_BYTES} from '../../../inspect/file-window.ts'
+import type {ReadOnlyFiles} from '../../../io/ports.ts'
 import {type KafkaSeen, walkKafka} from './segment.ts'
 import {type Entry, type Folder, isMetadataLog} from './volume.ts'
 

@@ -1,7 +1,7 @@
 import {basename, dirname, join} from 'node:path'
-import {messageOf} from '../../base/errors.ts'
-import type {ReadOnlyFiles} from '../../io/ports.ts'
-import {FileWindow} from '../file-window.ts'
+import {messageOf} from '../../../base/errors.ts'
+import {FileWindow} from '../../../inspect/file-window.ts'
+import type {ReadOnlyFiles} from '../../../io/ports.ts'
 import {
   type FileRole,
   type KafkaFileKind,

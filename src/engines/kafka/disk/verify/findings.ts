@@ -1,5 +1,5 @@
 import {join} from 'node:path'
-import {messageOf} from '../../../base/errors.ts'
+import {messageOf} from '../../../../base/errors.ts'
 import type {LogDir} from '../log-dir.ts'
 import {parseFileName} from '../names.ts'
 import type {Entry, Folder} from '../volume.ts'

@@ -1,4 +1,4 @@
-import type {ReadOnlyFiles} from '../../../io/ports.ts'
+import type {ReadOnlyFiles} from '../../../../io/ports.ts'
 import {missingQuorumField, readPartitionMetadata, readQuorumState} from '../files.ts'
 import type {LogDir} from '../log-dir.ts'
 import {offsetInName} from '../names.ts'

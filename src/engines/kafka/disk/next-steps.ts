@@ -1,7 +1,8 @@
 // The remedies for a damaged log directory of Kafka.
 import {join} from 'node:path'
 import {distinct, groupedBy, some} from '../../../base/lists.ts'
-import type {Loss, NextStep} from '../../../engines/api.ts'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
+import type {Loss, NextStep} from '../../api.ts'
 import {
   type Command,
   type Commands,
@@ -11,16 +12,15 @@ import {
   removeTree,
   sh,
   Variable,
-} from '../../../engines/remedies/commands.ts'
-import {SECOND_FAILURE} from '../../../engines/remedies/loss.ts'
-import {doubtAbout, filesOf, type Remedy, stepsOf, VERIFY_WHOLE} from '../../../engines/remedies/steps.ts'
-import {CLEAN_SHUTDOWN_FILE} from '../../../inspect/kafka/log-dir.ts'
-import {isKafkaUuid, offsetInName, parsePartitionName} from '../../../inspect/kafka/names.ts'
-import type {FolderCheck} from '../../../inspect/kafka/verify/findings.ts'
-import {METADATA_TOPIC_ID} from '../../../inspect/kafka/verify/metadata-log.ts'
-import {linkedFiles} from '../../../io/node/linked-files.ts'
+} from '../../remedies/commands.ts'
+import {SECOND_FAILURE} from '../../remedies/loss.ts'
+import {doubtAbout, filesOf, type Remedy, stepsOf, VERIFY_WHOLE} from '../../remedies/steps.ts'
 import {type Damage, damageOf, isFatal, type Node, OF_RECORDS} from './damage.ts'
+import {CLEAN_SHUTDOWN_FILE} from './log-dir.ts'
 import {lossesOfMissing, lossesOfTornWrites} from './losses.ts'
+import {isKafkaUuid, offsetInName, parsePartitionName} from './names.ts'
+import type {FolderCheck} from './verify/findings.ts'
+import {METADATA_TOPIC_ID} from './verify/metadata-log.ts'
 
 const DOCS = 'https://kafka.apache.org/documentation/'
 const LOG_START = 'log-start-offset-checkpoint'

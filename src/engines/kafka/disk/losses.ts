@@ -1,13 +1,13 @@
 // What the remedies for a Kafka node lose.
 import {distinct, groupedBy, some} from '../../../base/lists.ts'
-import type {Loss} from '../../../engines/api.ts'
-import {LOST_FSYNC} from '../../../engines/remedies/loss.ts'
-import {isCompacted} from '../../../inspect/kafka/log-dir.ts'
-import {offsetInName, parsePartitionName} from '../../../inspect/kafka/names.ts'
-import type {FolderCheck} from '../../../inspect/kafka/verify/findings.ts'
-import type {MetadataSurvey} from '../../../inspect/kafka/verify/metadata-survey.ts'
-import {latestSnapshot} from '../../../inspect/kafka/volume.ts'
+import type {Loss} from '../../api.ts'
+import {LOST_FSYNC} from '../../remedies/loss.ts'
 import {type Damage, knownEnd, missingOffsets, type Node, OF_RECORDS} from './damage.ts'
+import {isCompacted} from './log-dir.ts'
+import {offsetInName, parsePartitionName} from './names.ts'
+import type {FolderCheck} from './verify/findings.ts'
+import type {MetadataSurvey} from './verify/metadata-survey.ts'
+import {latestSnapshot} from './volume.ts'
 
 /** For the files that Kafka truncates by itself. */
 export function lossesOfTornWrites(damages: readonly Damage[]): Loss[] {
