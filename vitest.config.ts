@@ -20,7 +20,7 @@ const INTEGRATION = [
   'test/{app/behaviours,crash/screen}.test.ts',
   // Recorded and generated corpora
   'test/{conformance/images,embedded/wal/rules,engines/recorded-damage,replica-logs/formats}.test.ts',
-  'test/{kafka-volume/recorded,rabbitmq-volume/verify}.test.ts',
+  'test/engines/{kafka/disk/recorded,rabbitmq/disk/verify}.test.ts',
   'test/{cli/wal-left-out,remedies/advice,remedies/situations}.test.ts',
   // Real processes and servers
   'test/{file-systems,crash/tracer,crash/subjects/programs,io/node/undo-journal,programs}/**/*.test.ts',

@@ -1,8 +1,8 @@
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
+import {fileName, orders, Volume} from '../engines/kafka/disk/volume.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
 import {SegmentBuilder} from '../inspect/fixtures.ts'
-import {fileName, orders, Volume} from '../kafka-volume/volume.ts'
 
 const home = new Home()
 afterAll(() => home.remove())

@@ -3,11 +3,11 @@ import {mkdtempSync, readFileSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect, it} from 'vitest'
+import {RealRabbitMq} from '../engines/rabbitmq/disk/broker.ts'
+import {kindOf, outcomeOf, STATES, UNSEEN_LOSSES, writeStates} from '../engines/rabbitmq/disk/workload.ts'
 import {expectAgreement, runTrials, tally, tallyText} from '../helpers/damage-agreement.ts'
 import {installRabbitMq, RABBITMQ_SERVER} from '../helpers/installed-rabbitmq.ts'
 import {sized} from '../helpers/sized.ts'
-import {RealRabbitMq} from '../rabbitmq-volume/broker.ts'
-import {kindOf, outcomeOf, STATES, UNSEEN_LOSSES, writeStates} from '../rabbitmq-volume/workload.ts'
 
 const MINUTES = 60_000
 const CASES_PER_STATE = sized({long: 20, large: 70})

@@ -1,9 +1,9 @@
 import {mkdtempSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
+import {DAMAGE} from '../engines/kafka/disk/damage.ts'
+import {Volume} from '../engines/kafka/disk/volume.ts'
 import {Home} from '../helpers/chronik.ts'
-import {DAMAGE} from '../kafka-volume/damage.ts'
-import {Volume} from '../kafka-volume/volume.ts'
 import {KAFKA_SCENARIOS, VOLUME} from './kafka.ts'
 import {printedSteps} from './printed.ts'
 

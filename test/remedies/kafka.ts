@@ -14,9 +14,9 @@ import {BATCH_HEADER_BYTES, readBatchHeader} from '../../src/formats/record-batc
 import {nodeClock} from '../../src/io/node/clock.ts'
 import {nodeNetwork} from '../../src/io/node/network.ts'
 import {takeAny} from '../../src/supervisor/files/ports.ts'
-import {CLUSTER_ID, RealKafka, type WarmBroker} from '../kafka-volume/broker.ts'
-import {DAMAGE} from '../kafka-volume/damage.ts'
-import {kindOf, orders, Volume} from '../kafka-volume/volume.ts'
+import {CLUSTER_ID, RealKafka, type WarmBroker} from '../engines/kafka/disk/broker.ts'
+import {DAMAGE} from '../engines/kafka/disk/damage.ts'
+import {kindOf, orders, Volume} from '../engines/kafka/disk/volume.ts'
 import {type Deployment, type Scenario, whileRunning} from './carry-out.ts'
 import {edit, empty, find, flip, flipText, remove} from './files.ts'
 
@@ -25,10 +25,10 @@ const CRC_AT = 17
 const RECORDS = 30
 /** `pair` needs both replicas in sync, so a broker that stops stays an eligible leader of it. */
 const REPLICAS = {orders: [0, 1, 2], pair: [0, 1], local: [0]}
-/** Kafka has written it, by test/kafka-volume/workload.ts. */
+/** Kafka has written it, by test/engines/kafka/disk/workload.ts. */
 export const VOLUME = join(packageRoot(), 'test/fixtures/kafka-volume')
 
-/** By the kinds of damage in test/kafka-volume: the first step, and the records that it loses. */
+/** By the kinds of damage in test/engines/kafka/disk: the first step, and the records that it loses. */
 const FIRST_STEPS: Record<string, [id: string, lost?: number]> = {
   'torn tail after a crash': ['start', 1],
   'zeros at the end after a crash': ['start'],

@@ -3,12 +3,12 @@ import {cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, writeFileSyn
 import {type AddressInfo, createServer} from 'node:net'
 import {dirname, join} from 'node:path'
 import {afterAll, describe, expect, it, onTestFinished} from 'vitest'
-import {rabbitmq} from '../../src/engines/built-in.ts'
-import {serverConfig, validateSettings} from '../../src/engines/rabbitmq/config.ts'
-import {readDataDirectory} from '../../src/engines/rabbitmq/disk/index.ts'
-import {findServer} from '../../src/engines/rabbitmq/program.ts'
-import {isReady, metadataState} from '../../src/engines/rabbitmq/state.ts'
-import {Home, projectRoot} from '../helpers/chronik.ts'
+import {rabbitmq} from '../../../src/engines/built-in.ts'
+import {serverConfig, validateSettings} from '../../../src/engines/rabbitmq/config.ts'
+import {readDataDirectory} from '../../../src/engines/rabbitmq/disk/index.ts'
+import {findServer} from '../../../src/engines/rabbitmq/program.ts'
+import {isReady, metadataState} from '../../../src/engines/rabbitmq/state.ts'
+import {Home, projectRoot} from '../../helpers/chronik.ts'
 
 const home = new Home()
 afterAll(() => home.remove())

@@ -1,6 +1,6 @@
 import {mkdirSync, readdirSync} from 'node:fs'
-import {METADATA_LOG} from '../../src/engines/kafka/disk/names.ts'
-import type {Reaction, Verdict} from '../../src/engines/kafka/disk/verify/findings.ts'
+import {METADATA_LOG} from '../../../../src/engines/kafka/disk/names.ts'
+import type {Reaction, Verdict} from '../../../../src/engines/kafka/disk/verify/findings.ts'
 import {fileName, orders, type Volume} from './volume.ts'
 
 /** `apply` returns the file that `wal verify` must name. The differential test confirms `action` with Kafka. */

@@ -3,12 +3,12 @@ import {createConnection} from 'node:net'
 import {join} from 'node:path'
 import {type ChannelModel, connect} from 'amqplib'
 import {execa, type Subprocess} from 'execa'
-import {packageRoot} from '../../src/base/package-root.ts'
-import {AGENT, AGENT_SOURCE} from '../../src/engines/rabbitmq/agent.ts'
-import {environment, vmArguments} from '../../src/engines/rabbitmq/config.ts'
-import {compile, findServer, type Server} from '../../src/engines/rabbitmq/program.ts'
-import {timeoutClock} from '../../src/io/node/timeout-clock.ts'
-import {freePorts} from '../../src/supervisor/files/ports.ts'
+import {packageRoot} from '../../../../src/base/package-root.ts'
+import {AGENT, AGENT_SOURCE} from '../../../../src/engines/rabbitmq/agent.ts'
+import {environment, vmArguments} from '../../../../src/engines/rabbitmq/config.ts'
+import {compile, findServer, type Server} from '../../../../src/engines/rabbitmq/program.ts'
+import {timeoutClock} from '../../../../src/io/node/timeout-clock.ts'
+import {freePorts} from '../../../../src/supervisor/files/ports.ts'
 
 export const NODE = 'n1@localhost'
 const START_MS = 20_000
@@ -51,7 +51,10 @@ export class RealRabbitMq {
     mkdirSync(this.#configDir, {recursive: true})
     const files = {enabled_plugins: '[].', [`${AGENT}.erl`]: AGENT_SOURCE}
     for (const [name, text] of Object.entries(files)) writeFileSync(join(this.#configDir, name), text)
-    copyFileSync(join(packageRoot(), `test/rabbitmq-volume/${RESTARTS}.erl`), join(this.#configDir, `${RESTARTS}.erl`))
+    copyFileSync(
+      join(packageRoot(), `test/engines/rabbitmq/disk/${RESTARTS}.erl`),
+      join(this.#configDir, `${RESTARTS}.erl`),
+    )
   }
 
   /** In a process of its own. */

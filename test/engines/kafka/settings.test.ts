@@ -1,15 +1,15 @@
 import {fileURLToPath} from 'node:url'
 import {describe, expect, it} from 'vitest'
-import {redactedPair} from '../../src/base/secrets.ts'
-import {requireKnown, settingNotes} from '../../src/engines/broker-settings.ts'
-import {kafka} from '../../src/engines/built-in.ts'
-import {chooseEngine, resolveEngine} from '../../src/engines/index.ts'
-import {configure} from '../../src/engines/kafka/configure.ts'
-import {configuredEngine} from '../../src/engines/settings.ts'
-import {lacksOfSettings, unsafeSettings} from '../../src/runner/settings-in-force.ts'
-import type {ClusterSpec} from '../../src/supervisor/files/spec.ts'
-import {otherOption} from '../../src/supervisor/files/stored-options.ts'
-import {read} from './deployment/read.ts'
+import {redactedPair} from '../../../src/base/secrets.ts'
+import {requireKnown, settingNotes} from '../../../src/engines/broker-settings.ts'
+import {kafka} from '../../../src/engines/built-in.ts'
+import {chooseEngine, resolveEngine} from '../../../src/engines/index.ts'
+import {configure} from '../../../src/engines/kafka/configure.ts'
+import {configuredEngine} from '../../../src/engines/settings.ts'
+import {lacksOfSettings, unsafeSettings} from '../../../src/runner/settings-in-force.ts'
+import type {ClusterSpec} from '../../../src/supervisor/files/spec.ts'
+import {otherOption} from '../../../src/supervisor/files/stored-options.ts'
+import {read} from '../deployment/read.ts'
 
 describe('NAME@VERSION', () => {
   it('selects a release', async () => {
@@ -28,7 +28,7 @@ describe('NAME@VERSION', () => {
 })
 
 describe('server.properties', () => {
-  const config = fileURLToPath(new URL('../fixtures/deployments/compose.yml', import.meta.url))
+  const config = fileURLToPath(new URL('../../fixtures/deployments/compose.yml', import.meta.url))
   const TEXT =
     'min.insync.replicas : 3 \n# a.b=1 \\\n! c.d=2\nlog.cleanup.\\\n  policy compact,\\\n   delete\nplugin.name=a\nplugin.name=\\u00fc'
 

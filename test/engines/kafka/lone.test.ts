@@ -2,11 +2,11 @@ import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it, onTestFinished} from 'vitest'
-import {raiseHighWatermarks, readBeforeStart, readLogs} from '../../src/engines/kafka/lone/disk.ts'
-import {Progress} from '../../src/engines/kafka/lone/progress.ts'
-import {loneProperties, removesRecords} from '../../src/engines/kafka/lone/settings.ts'
-import {type NodeEvent, SharedJvm} from '../../src/engines/kafka/lone/shared-jvm.ts'
-import {volumeNode} from '../helpers/volume-node.ts'
+import {raiseHighWatermarks, readBeforeStart, readLogs} from '../../../src/engines/kafka/lone/disk.ts'
+import {Progress} from '../../../src/engines/kafka/lone/progress.ts'
+import {loneProperties, removesRecords} from '../../../src/engines/kafka/lone/settings.ts'
+import {type NodeEvent, SharedJvm} from '../../../src/engines/kafka/lone/shared-jvm.ts'
+import {volumeNode} from '../../helpers/volume-node.ts'
 
 const STARTED = {event: 'started', text: ''} as const
 const CHECKED = 'DEBUG Log cleanup completed. 0 files deleted in 0 seconds (LogManager)'
@@ -103,7 +103,7 @@ describe('the JVM of lone Kafka nodes', () => {
   }
 
   it('has a jar that was built from the present source', () => {
-    const read = (name: string): Buffer => readFileSync(new URL(`../../java/${name}`, import.meta.url))
+    const read = (name: string): Buffer => readFileSync(new URL(`../../../java/${name}`, import.meta.url))
     expect(read('lone-nodes.jar').includes(read('LoneNodes.java'))).toBe(true)
   })
 

@@ -1,8 +1,8 @@
 import {appendFileSync, mkdirSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect, it} from 'vitest'
-import {encodeBatch, stampBatch} from '../../src/formats/record-batch.ts'
-import {Home} from '../helpers/chronik.ts'
+import {encodeBatch, stampBatch} from '../../../../src/formats/record-batch.ts'
+import {Home} from '../../../helpers/chronik.ts'
 import {fileName} from './volume.ts'
 
 const home = new Home()

@@ -2,7 +2,7 @@
 import {mkdirSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import adler32 from 'adler-32'
-import {crc32} from '../../src/base/crc32.ts'
+import {crc32} from '../../../../src/base/crc32.ts'
 
 export interface Replica {
   /** The WAL, such as `1-3:1 !9-12:2x`: indexes and term. `!` truncates, and a letter is the content. */

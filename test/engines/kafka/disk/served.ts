@@ -1,13 +1,13 @@
 // What a running broker serves of the partitions that workload.ts writes.
-import {crc32} from '../../src/base/crc32.ts'
-import {KafkaConnection} from '../../src/client/connection.ts'
-import {FETCH} from '../../src/client/consumer.ts'
-import {READ_COMMITTED} from '../../src/formats/kafka/isolation.ts'
-import {BATCH_HEADER_BYTES, readBatchHeader} from '../../src/formats/record-batch.ts'
-import {nodeClock} from '../../src/io/node/clock.ts'
-import {nodeNetwork} from '../../src/io/node/network.ts'
-import {timeoutClock} from '../../src/io/node/timeout-clock.ts'
-import type {Outcome} from '../helpers/damage-agreement.ts'
+import {crc32} from '../../../../src/base/crc32.ts'
+import {KafkaConnection} from '../../../../src/client/connection.ts'
+import {FETCH} from '../../../../src/client/consumer.ts'
+import {READ_COMMITTED} from '../../../../src/formats/kafka/isolation.ts'
+import {BATCH_HEADER_BYTES, readBatchHeader} from '../../../../src/formats/record-batch.ts'
+import {nodeClock} from '../../../../src/io/node/clock.ts'
+import {nodeNetwork} from '../../../../src/io/node/network.ts'
+import {timeoutClock} from '../../../../src/io/node/timeout-clock.ts'
+import type {Outcome} from '../../../helpers/damage-agreement.ts'
 import type {RealKafka, WarmBroker} from './broker.ts'
 
 /** The first offset that is compared. The cleaner may change earlier ones at any time. */

@@ -2,9 +2,9 @@ import {mkdtempSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
-import {detect} from '../../src/cli/wal/inspect-command.ts'
-import {exitOfComparisons} from '../../src/cli/wal/verdicts.ts'
-import {readDataDirectory} from '../../src/engines/rabbitmq/disk/index.ts'
+import {detect} from '../../../../src/cli/wal/inspect-command.ts'
+import {exitOfComparisons} from '../../../../src/cli/wal/verdicts.ts'
+import {readDataDirectory} from '../../../../src/engines/rabbitmq/disk/index.ts'
 import {type Replica, writeReplica} from './replica.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'chronik-rabbitmq-'))
