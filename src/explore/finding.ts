@@ -41,7 +41,7 @@ export interface FindingSummary {
 }
 
 /** A failure and its smallest known test case. Its files are rewritten at each improvement, so they survive Ctrl-C. */
-export class Finding {
+export class ScheduleFinding {
   /** Those of the first run. The first is the one that shrinking preserves. */
   readonly symptoms: readonly Symptom[]
   readonly #runner: Runner

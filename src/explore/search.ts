@@ -8,7 +8,7 @@ import {ADJUST_EVERY_MS, JobLimit, type Jobs, loadMeter} from '../runner/batch/j
 import type {Shard} from '../runner/batch/schedule.ts'
 import {Coverage} from './coverage.ts'
 import {needsLossyDisks} from './fault-kinds.ts'
-import {Finding, type ReduceOptions} from './finding.ts'
+import {type ReduceOptions, ScheduleFinding} from './finding.ts'
 import {drawTestCase, rapidTestCase} from './generate.ts'
 import {type RunKind, RunKinds} from './run-kinds.ts'
 import type {Runner, RunResult} from './runner.ts'
@@ -32,8 +32,8 @@ export interface SearchOptions extends Omit<ReduceOptions, 'jobs'> {
   failFast: boolean
   isStrict?: boolean
   outDir: string
-  found(run: number, finding: Finding): void
-  reduced(finding: Finding): void
+  found(run: number, finding: ScheduleFinding): void
+  reduced(finding: ScheduleFinding): void
   warn(text: string): void
 }
 
@@ -47,12 +47,12 @@ const ROUNDS_MAX = 4
 /** Runs random test cases, groups their failures into findings, and reduces each new finding. */
 export class Search {
   readonly coverage = new Coverage()
-  readonly findings: Finding[] = []
+  readonly findings: ScheduleFinding[] = []
   /** Why the search could not continue. */
   error: unknown
   readonly #runner: Runner
   readonly #o: SearchOptions
-  readonly #deferred: Finding[] = []
+  readonly #deferred: ScheduleFinding[] = []
   readonly #workloads: WorkloadChoice
   readonly #limit: JobLimit
   /** The runs of the search that are in progress, and what ends each after its current incident. */
@@ -185,7 +185,7 @@ export class Search {
   #add(number: number, testCase: TestCase, result: RunResult, symptom: Symptom): void {
     const o = this.#o
     const symptoms = [symptom, ...result.symptoms.filter(other => other !== symptom)]
-    const finding = new Finding(
+    const finding = new ScheduleFinding(
       asExecuted(testCase, result.steps, symptom.incident),
       {...result, symptoms},
       this.#runner,
@@ -199,7 +199,7 @@ export class Search {
   }
 
   /** `share`: of the time for shrinking that is left when its turn comes. */
-  #reduce(finding: Finding, share: number): void {
+  #reduce(finding: ScheduleFinding, share: number): void {
     const reduce = async (): Promise<void> => {
       const beganMs = performance.now()
       await finding.reduce({...this.#o, jobs: this.#limit.fitting, shrinkMs: share * this.#shrinkMsLeft})
@@ -275,7 +275,7 @@ export class Search {
   }
 
   /** One bug often fails several checks, and not all of them in every run. */
-  #findingOf({key}: Symptom): Finding | undefined {
+  #findingOf({key}: Symptom): ScheduleFinding | undefined {
     return this.findings.find(finding => finding.symptoms.some(symptom => symptom.key === key))
   }
 

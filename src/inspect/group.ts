@@ -12,7 +12,7 @@ import {readForeign} from './foreign.ts'
 import {decide} from './kinds.ts'
 import {emptyLog, type GroupReading} from './reading.ts'
 import {isMark, magicsAfter, scanAt} from './scan.ts'
-import {type Finding, judgeSegments, readSegment, type Segment, type SegmentFile} from './segments.ts'
+import {judgeSegments, readSegment, type Segment, type SegmentFile, type SegmentFinding} from './segments.ts'
 
 /** One group replica on a disk. */
 export interface GroupPlace {
@@ -93,7 +93,7 @@ function readMarked(
   listener: FoldListener | undefined,
 ): GroupFound {
   const fold = new Fold(listener)
-  const broken: Finding[] = []
+  const broken: SegmentFinding[] = []
   let confState: ConfState | undefined
   let lastBatch = {path: place.segments[0].path, at: 0, end: 0}
   const segments: Segment[] = place.segments.map(file =>
@@ -115,7 +115,7 @@ function readMarked(
     if (why) damage.push({path: lastBatch.path, at: lastBatch.at, bytes: lastBatch.end - lastBatch.at, why, fold: true})
     else damage.push(...snapshotDamage(files, place, fold.marker, reading))
   }
-  const placed = ({path, ...found}: Finding): GroupReading['damage'][number] => ({file: name(path), ...found})
+  const placed = ({path, ...found}: SegmentFinding): GroupReading['damage'][number] => ({file: name(path), ...found})
   reading.torn = torn.map(placed)
   reading.damage = damage.map(placed)
   return {reading, confState, installed: fold.marker.installed, interruptedRotation, recreated: false, marked: true}
@@ -130,11 +130,11 @@ function snapshotDamage(
   place: GroupPlace,
   marker: {index: number; term: number},
   reading: GroupReading,
-): Finding[] {
+): SegmentFinding[] {
   if (marker.index === 0) return []
   const path = `${place.snapshotDir}/snapshot_${marker.index}_${marker.term}.snap`
   const stat = files.stat(path)
-  const found = (why: string): Finding[] => [{path, at: 0, bytes: stat?.size ?? 0, why}]
+  const found = (why: string): SegmentFinding[] => [{path, at: 0, bytes: stat?.size ?? 0, why}]
   if (!stat) return found('the snapshot that the log refers to is missing')
   if (stat.kind !== 'file') return found('the snapshot that the log refers to is not a regular file')
   if (stat.size > SNAPSHOT_BYTES_MAX) return found(`a snapshot of ${stat.size} bytes is too large to be checked`)

@@ -87,7 +87,7 @@ export function readSegment(
   return segment
 }
 
-export interface Finding {
+export interface SegmentFinding {
   path: string
   at: number
   bytes: number
@@ -102,9 +102,9 @@ export interface Finding {
 export function judgeSegments(
   segments: readonly Segment[],
   log: LogIdentity,
-): {torn: Finding[]; damage: Finding[]; interruptedRotation: boolean} {
-  const torn: Finding[] = []
-  const damage: Finding[] = []
+): {torn: SegmentFinding[]; damage: SegmentFinding[]; interruptedRotation: boolean} {
+  const torn: SegmentFinding[] = []
+  const damage: SegmentFinding[] = []
   const reportDamage = (s: Segment, at: number, why: string, chain?: true): void => {
     damage.push({path: s.path, at, bytes: Math.max(0, s.bytes - at), why, chain})
   }

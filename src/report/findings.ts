@@ -5,7 +5,7 @@ import {isViolation, type Verdict} from '../judge/verdict.ts'
 import type {NumberedVerdict} from './results.ts'
 
 /** Verdicts that say the same, in the order of the run. */
-export type Finding = [NumberedVerdict, ...NumberedVerdict[]]
+export type VerdictGroup = [NumberedVerdict, ...NumberedVerdict[]]
 
 /** Checks that fail when acknowledged or committed data is gone, although they count no lost records. */
 const DATA_IS_GONE: ReadonlySet<string> = new Set(['D7', 'D7o', 'D9', 'H1', 'H11', 'H12'])
@@ -16,13 +16,14 @@ export function showsLoss({anomalies, check, loss, result}: Verdict): boolean {
 }
 
 /** The distinct failures: data loss first, then in the order of the run. Warnings come last. */
-export function failuresIn(verdicts: readonly NumberedVerdict[]): Finding[] {
+export function failuresIn(verdicts: readonly NumberedVerdict[]): VerdictGroup[] {
   // A lab may use one title for different things, so its own checks differ by what was seen, numbers aside.
   const keyOf = ({check, crash, loss, number, restart, seen, title}: NumberedVerdict): string =>
     ((crash ?? restart) && number) ??
     loss?.summary ??
     (check === 'E' ? `${title} ${seen.replace(/\d+/g, '#')}` : `${check} ${title}`)
-  const rank = ([{check, loss, warning}]: Finding): number => (warning ? 3 : loss ? 0 : DATA_IS_GONE.has(check) ? 1 : 2)
+  const rank = ([{check, loss, warning}]: VerdictGroup): number =>
+    warning ? 3 : loss ? 0 : DATA_IS_GONE.has(check) ? 1 : 2
   const failed = verdicts.filter(isViolation)
   return grouped(failed, v => `${v.result} ${keyOf(v)} ${fixOf(v)}`).sort((a, b) => rank(a) - rank(b))
 }
@@ -37,7 +38,7 @@ export function killsIn(verdicts: readonly NumberedVerdict[]): KillTrace[] {
 }
 
 /** The unknown verdicts, by their cause. */
-export function unknownsIn(verdicts: readonly NumberedVerdict[]): Finding[] {
+export function unknownsIn(verdicts: readonly NumberedVerdict[]): VerdictGroup[] {
   const unknown = verdicts.filter(v => v.result === 'unknown')
   return grouped(unknown, causeOf)
 }
@@ -51,8 +52,8 @@ export function causeOf({because, cause}: NumberedVerdict): string {
   return cause ?? because
 }
 
-function grouped(verdicts: readonly NumberedVerdict[], keyOf: (v: NumberedVerdict) => string): Finding[] {
-  const groups = new Map<string, Finding>()
+function grouped(verdicts: readonly NumberedVerdict[], keyOf: (v: NumberedVerdict) => string): VerdictGroup[] {
+  const groups = new Map<string, VerdictGroup>()
   for (const v of verdicts) {
     const group = groups.get(keyOf(v))
     if (group) group.push(v)

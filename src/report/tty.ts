@@ -8,7 +8,7 @@ import {CHECK_IDS} from '../judge/checks/index.ts'
 import {isViolation, type Outcome, outcomeOf, type VerdictLine} from '../judge/verdict.ts'
 import {count, hardStateWords} from '../judge/words.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
-import {causeOf, type Finding, failuresIn, fixOf, unknownsIn} from './findings.ts'
+import {causeOf, failuresIn, fixOf, unknownsIn, type VerdictGroup} from './findings.ts'
 import {briefKillLines} from './kill-traces.ts'
 import {nextCommands} from './next-commands.ts'
 import {recordsLine} from './records-line.ts'
@@ -214,7 +214,7 @@ function notOfferedLines(report: Report, look: Look): string[] {
   return length === 0 ? [] : hanging(`${look.paint(...WORD['not applicable'])}  `, text, look.columns)
 }
 
-function unknownLines([v, ...others]: Finding, look: Look, isShort: boolean): string[] {
+function unknownLines([v, ...others]: VerdictGroup, look: Look, isShort: boolean): string[] {
   if (others.length === 0) return verdictLine(v, look, isShort)
   const isSame = others.every(other => other.seen === v.seen && other.because === v.because)
   return headed(v, `and ${others.length} more: ${oneLine(isSame ? foundWords(v) : causeOf(v))}`, look)

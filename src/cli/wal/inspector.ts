@@ -102,7 +102,7 @@ export interface CheckedFile {
   /** Indexes or offsets. */
   range?: {first?: number; last?: number}
   verdict: Verdict
-  findings: Finding[]
+  findings: FileFinding[]
   /** With NOT CHECKED: it may hold something that clients wrote. */
   holdsData?: boolean
   /** `wal verify --all` only counts the file if it is OK. */
@@ -124,7 +124,7 @@ export interface Prediction {
   text: string
 }
 
-export interface Finding {
+export interface FileFinding {
   why: string
   /** Absent if the finding is about the whole file. */
   at?: number

@@ -6,7 +6,14 @@ import {hanging, wrapWords} from '../../base/wrap.ts'
 import {sanitise} from '../render/sanitise.ts'
 import {columns, terminalColumns, wrap} from '../terminal.ts'
 import {type Diagnosis, diagnose, stepLines} from './diagnosis.ts'
-import {type CheckedFile, type Finding, type Inspection, type Inspector, VERDICTS, type Verdict} from './inspector.ts'
+import {
+  type CheckedFile,
+  type FileFinding,
+  type Inspection,
+  type Inspector,
+  VERDICTS,
+  type Verdict,
+} from './inspector.ts'
 import {count, span} from './text.ts'
 import {bySeverity, exitOfDiagnoses, hasUncheckedData} from './verdicts.ts'
 
@@ -120,7 +127,7 @@ function linesOf({verdict, label, log, name, bytes, content, findings}: CheckedF
   return [...after(`${verdict.padEnd(9)}  `, heading), ...reason, ...details.flatMap(line => after(INDENT, line))]
 }
 
-function findingLine(name: string, {at, bytes = 0, torn, why}: Finding): string {
+function findingLine(name: string, {at, bytes = 0, torn, why}: FileFinding): string {
   if (at === undefined) return why
   return `${basename(name)}@${at}  ${count(bytes, 'byte')}${torn && !why.startsWith('torn') ? ', torn' : ''}: ${why}`
 }

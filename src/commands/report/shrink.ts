@@ -9,7 +9,7 @@ import {reportedRun} from '../../cli/reported-run.ts'
 import type {VerifyFlags} from '../../cli/verify/flags.ts'
 import {mergeSettings, storedCall} from '../../cli/verify/stored-requests.ts'
 import {contractOf} from '../../engines/index.ts'
-import {Finding} from '../../explore/finding.ts'
+import {ScheduleFinding} from '../../explore/finding.ts'
 import {LabRunner, type RunResult, type Subject} from '../../explore/runner.ts'
 import {asExecuted} from '../../explore/shrink.ts'
 import {storedTestCase} from '../../explore/stored-run.ts'
@@ -55,7 +55,7 @@ export default class ReportShrink extends BaseCommand {
     try {
       const run = await this.#reproduce(runner, testCase, report)
       if (!run) return EXIT.interrupted
-      const finding = new Finding(
+      const finding = new ScheduleFinding(
         asExecuted(testCase, run.steps, run.symptoms[0].incident),
         {...run, dir},
         runner,

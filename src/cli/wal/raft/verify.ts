@@ -10,7 +10,7 @@ import {emptyCheck, type Phantoms, type SegmentCheck, type SnapshotCheck, verify
 import {fileTreeOf} from '../../../io/node/file-tree.ts'
 import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {hardStateWords} from '../../../judge/words.ts'
-import type {CheckedFile, Finding, Inspection, Verdict} from '../inspector.ts'
+import type {CheckedFile, FileFinding, Inspection, Verdict} from '../inspector.ts'
 import {unreadableFiles} from '../left-out.ts'
 import {count, span} from '../text.ts'
 import {snapshotJson} from './snapshots.ts'
@@ -134,7 +134,7 @@ function segmentFields(check: CheckedSegment): Fields {
   }
 }
 
-function phantomFinding(file: string, {at, guessed, really, records}: Phantoms): Finding {
+function phantomFinding(file: string, {at, guessed, really, records}: Phantoms): FileFinding {
   const shown = `${at.slice(0, PHANTOMS_SHOWN).join(' ')}${records > PHANTOMS_SHOWN ? ' …' : ''}`
   const state = ({hardState}: Phantoms['really']): string => (hardState ? hardStateWords(hardState) : 'no HardState')
   return {

@@ -5,7 +5,7 @@ import {linkedFiles} from '../../../io/node/linked-files.ts'
 import type {Peers} from '../../remedies/steps.ts'
 import type {LogDir} from './log-dir.ts'
 import {offsetInName, parsePartitionName} from './names.ts'
-import type {FileCheck, Finding, FolderCheck, LogSummary} from './verify/findings.ts'
+import type {FileCheck, FolderCheck, KafkaFinding, LogSummary} from './verify/findings.ts'
 import {type MetadataSurvey, surveyMetadata} from './verify/metadata-survey.ts'
 import {findWrongOffset, type WrongOffset} from './verify/wrong-offset.ts'
 import {isMetadataLog} from './volume.ts'
@@ -31,7 +31,7 @@ export type DamageKind =
 
 export const OF_RECORDS: readonly DamageKind[] = ['invalid bytes', 'invalid batch', 'missing records']
 
-export interface Damage extends Finding {
+export interface Damage extends KafkaFinding {
   kind: DamageKind
   file: string
   check: FileCheck
@@ -89,7 +89,7 @@ export async function damageOf(logDir: LogDir, results: readonly FolderCheck[]):
   return [damages, node]
 }
 
-export function isFatal({kafka}: Finding): boolean {
+export function isFatal({kafka}: KafkaFinding): boolean {
   return kafka?.action === 'refuses-to-start' || kafka?.action === 'fails-log-dir'
 }
 
@@ -105,7 +105,7 @@ export function knownEnd({logDir}: FolderCheck, partition: string): number {
   return Math.max(logDir?.recoveryPoints.get(partition) ?? 0, logDir?.highWatermarks.get(partition) ?? 0)
 }
 
-function isDamage({verdict, kafka}: Finding): boolean {
+function isDamage({verdict, kafka}: KafkaFinding): boolean {
   return verdict === 'CORRUPT' || verdict === 'TORN' || (verdict === 'WARNING' && kafka !== undefined)
 }
 
@@ -120,7 +120,12 @@ function peersOf(ids: readonly number[] | undefined, {brokerId}: LogDir): Peers 
   return ids.length > 1 || (brokerId !== undefined && ids[0] !== brokerId) ? 'some' : 'none'
 }
 
-function kindOf({folder, scan, logDir}: FolderCheck, {entry}: FileCheck, finding: Finding, peers: Peers): DamageKind {
+function kindOf(
+  {folder, scan, logDir}: FolderCheck,
+  {entry}: FileCheck,
+  finding: KafkaFinding,
+  peers: Peers,
+): DamageKind {
   const {kind, name, role} = entry
   const action = finding.kafka?.action
   if (folder.kind === 'log directory' && parsePartitionName(name))

@@ -1,7 +1,7 @@
 import {cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs'
 import {basename, join, relative} from 'node:path'
 import {METADATA_LOG} from '../../../../src/engines/kafka/disk/names.ts'
-import type {Finding} from '../../../../src/engines/kafka/disk/verify/findings.ts'
+import type {KafkaFinding} from '../../../../src/engines/kafka/disk/verify/findings.ts'
 import {verifyKafka} from '../../../../src/engines/kafka/disk/verify/index.ts'
 import {findFolders} from '../../../../src/engines/kafka/disk/volume.ts'
 import {nodeFiles} from '../../../../src/io/node/read-only-files.ts'
@@ -14,7 +14,7 @@ export const orders = (offset: number, extension = 'log'): string => `orders-0/$
 export async function findingsIn(
   dir: string,
   files: ReadOnlyFiles = nodeFiles,
-): Promise<Array<Finding & {file: string}>> {
+): Promise<Array<KafkaFinding & {file: string}>> {
   const checks = (await verifyKafka(files, findFolders(files, dir))).flatMap(result => result.files)
   return checks.flatMap(({entry, findings}) => findings.map(finding => ({file: relative(dir, entry.path), ...finding})))
 }

@@ -4,12 +4,12 @@ import {type Batch, isLegacyWrapper, LogFile, lastOffsetOf, SEGMENT_BYTES_MAX} f
 import type {KafkaSeen} from '../segment.ts'
 import {readSideFile} from '../side-files.ts'
 import {checkEpochOrder} from './epochs.ts'
-import {type FileCheck, type Finding, REFUSES_TO_START, type Reaction} from './findings.ts'
+import {type FileCheck, type KafkaFinding, REFUSES_TO_START, type Reaction} from './findings.ts'
 
 interface BatchVisitor {
   batch?(batch: Batch, log: LogFile): void
   /** Bytes that are not a valid batch. */
-  invalid?(finding: Finding, seen: KafkaSeen & {seen: 'invalid'}): void
+  invalid?(finding: KafkaFinding, seen: KafkaSeen & {seen: 'invalid'}): void
 }
 
 /** Verifies the framing, checksum and records of every batch in a segment or snapshot. */

@@ -39,7 +39,7 @@ export const FAILS_LOG_DIR: Reaction = {
 export const repairs = (text: string): Reaction => ({action: 'repairs', text})
 export const unnoticed = (effect: string): Reaction => ({action: 'none', text: `will not repair this: ${effect}`})
 
-export interface Finding {
+export interface KafkaFinding {
   verdict: Verdict
   why: string
   /** The affected bytes. Absent if the finding is about the whole file. */
@@ -54,7 +54,7 @@ const FINDINGS_MAX = 1_000
 /** The result for one file or directory. */
 export class FileCheck {
   readonly entry: Entry
-  readonly findings: Finding[] = []
+  readonly findings: KafkaFinding[] = []
   /** Set for a file that is not verified. Kafka loads only one that is `NOT CHECKED`. */
   skipped?: 'LEFT OVER' | 'IGNORED' | 'NOT CHECKED'
   batches = 0
@@ -69,8 +69,8 @@ export class FileCheck {
     return VERDICTS.find(verdict => this.findings.some(f => f.verdict === verdict)) ?? this.skipped ?? 'OK'
   }
 
-  add(verdict: Verdict, why: string, kafka?: Reaction, place?: {at: number; bytes: number}): Finding {
-    const finding: Finding = {verdict, why, at: place?.at, bytes: place?.bytes, kafka}
+  add(verdict: Verdict, why: string, kafka?: Reaction, place?: {at: number; bytes: number}): KafkaFinding {
+    const finding: KafkaFinding = {verdict, why, at: place?.at, bytes: place?.bytes, kafka}
     if (this.findings.length < FINDINGS_MAX) this.findings.push(finding)
     return finding
   }
@@ -111,7 +111,7 @@ export interface LogSummary {
   readonly hasTransactions: boolean
   readonly epochs: ReadonlyArray<{epoch: number; first: number}>
   /** By the finding about the bytes that had them, and are no batch any more. */
-  readonly holes: ReadonlyMap<Finding, Hole>
+  readonly holes: ReadonlyMap<KafkaFinding, Hole>
   readonly gapsBetweenSegments: readonly Hole[]
   readonly innerGap: Hole | undefined
 }

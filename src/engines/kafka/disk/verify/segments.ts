@@ -10,9 +10,9 @@ import {checkBatches} from './batches.ts'
 import type {EpochRun} from './epochs.ts'
 import {
   type FileCheck,
-  type Finding,
   type FolderCheck,
   type Hole,
+  type KafkaFinding,
   type LogSummary,
   MAY_NOT_START,
   REFUSES_TO_START,
@@ -51,7 +51,7 @@ export class SegmentScan implements LogSummary {
   hasCleanedBatch = false
   validOffsets = 0
   hasTransactions = false
-  readonly holes = new Map<Finding, Hole>()
+  readonly holes = new Map<KafkaFinding, Hole>()
   /** Those that no valid batch has followed yet. */
   readonly #openHoles: Hole[] = []
   readonly #files: ReadOnlyFiles
@@ -116,7 +116,7 @@ export class SegmentScan implements LogSummary {
         this.#add(batch, check)
         indexes.add(batch, log, this.#transactions.add(batch.header))
       },
-      invalid: (finding: Finding, {crcOk, newerMagic, header}) => {
+      invalid: (finding: KafkaFinding, {crcOk, newerMagic, header}) => {
         indexes.stop()
         this.#transactions.open.clear()
         this.endsInDamage = true
