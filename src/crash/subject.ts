@@ -6,18 +6,18 @@ import type {LoneRecovery} from '../contracts/lone-node.ts'
 import type {Caller} from '../source-lines/interpreters/frames.ts'
 import type {Image} from './model/image.ts'
 import type {Planner} from './plan/search-plan.ts'
-import type {Durability} from './plan/task.ts'
+import type {PromisedDurability} from './plan/task.ts'
 import type {EventScript, TraceScript} from './trace/script.ts'
 import type {CrashState, Injection, Timeline} from './trace/timeline.ts'
 import type {FileOperation} from './tracer/records.ts'
 import type {Failed, Violation} from './violation.ts'
 
 export {isOptional} from './trace/script.ts'
-export type {Durability, EventScript, Failed, TraceScript, Violation}
+export type {EventScript, Failed, PromisedDurability, TraceScript, Violation}
 
 /** One instance of the program, with disks of its own. Its methods are called one at a time. */
 export interface Subject {
-  readonly promise: Durability
+  readonly promise: PromisedDurability
   readonly planner: Planner
   readonly program: Program
   /** Present if some scripts start it in another way. */

@@ -70,12 +70,12 @@ export interface FaultType<A extends AnyAction = AnyAction, Name extends string 
   /** The simulator's faults that the name selects in `sim --faults`, unless the simulator has that name itself. */
   simulated?: readonly string[]
   /** Whether `explore` draws it by default, because the engine promises to survive it. Absent: only on request. */
-  isPromised?(engine: Durability): boolean
+  isPromised?(engine: DurabilityTraits): boolean
   /** The order of the random draws is part of every released seed. */
   draw(context: DrawContext): Untargeted<A>
 }
 
-export interface Durability {
+export interface DurabilityTraits {
   fsyncsRecords: boolean
   fsyncsVotes: boolean
   isReplicated: boolean

@@ -13,10 +13,10 @@ export interface TraceRow {
   wallMs: number
   operation: FileOperation
   /** By POSIX, as far as the trace has been read. Undefined: the operation changed nothing. */
-  durability(): Durability | undefined
+  durability(): SyncStatus | undefined
 }
 
-export interface Durability {
+export interface SyncStatus {
   /**
    * `committed`: a name change that is unsynced by POSIX, but in ext4's journal. `dropped`: a write whose pages a
    * failed fsync has marked as clean. `power-loss`: it was still unsynced when the power was cut.
@@ -115,7 +115,7 @@ function pageOf(at: number): number {
   return Math.floor(at / PAGE_BYTES)
 }
 
-function durabilityOf(step: Step, {history, powerLoss, rows}: Period): Durability {
+function durabilityOf(step: Step, {history, powerLoss, rows}: Period): SyncStatus {
   const {entries, failedAt} = step
   const committedAt = step.committedAt.ext4 ?? Infinity
   const isDropped = failedAt < step.durableAt

@@ -5,7 +5,7 @@ import {describeOperation, errorName, shownPath, siteOf} from '../../crash/trace
 import type {FileOperation} from '../../crash/tracer/records.ts'
 import {sanitise} from '../render/sanitise.ts'
 import {painted} from '../terminal.ts'
-import type {Durability, TraceRow} from './trace-reader.ts'
+import type {SyncStatus, TraceRow} from './trace-reader.ts'
 
 export interface TraceLayout {
   showsNode: boolean
@@ -41,7 +41,7 @@ function leadingCells([node, number, time, durable]: string[], {digits, showsNod
   return [...(showsNode ? [node.padEnd(4)] : []), ...cells].join('  ')
 }
 
-function durableCell(row: TraceRow, durability: Durability | undefined): string {
+function durableCell(row: TraceRow, durability: SyncStatus | undefined): string {
   if (!durability) return ''
   const {state, by} = durability
   if (!by) return 'NO'

@@ -4,7 +4,7 @@ import {StringPool} from '../../base/string-pool.ts'
 import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../contracts/power-loss.ts'
 import {isSync, siteName, siteOf} from '../trace/sites.ts'
 import {type FileOperation, markerRecord, type OperationKind, parseRecords, readOnlyCopy} from '../tracer/records.ts'
-import {Durability} from './durability.ts'
+import {DurabilityTracker} from './durability.ts'
 import {type Content, Image, type Inode, isSpecial, ROOT} from './image.ts'
 import type {InodeMap} from './image-files.ts'
 import {PAGE_BYTES, SparseFile} from './sparse-file.ts'
@@ -40,12 +40,12 @@ export class DiskHistory {
   #current: Image | undefined
   readonly #sites = new StringPool()
   #inodes: InodeMap = new Map()
-  readonly #durability: Durability
+  readonly #durability: DurabilityTracker
   #nextInode: Inode
 
   constructor(base = new Image()) {
     this.#base = base
-    this.#durability = new Durability(this.steps, base)
+    this.#durability = new DurabilityTracker(this.steps, base)
     this.#nextInode = base.lastInode() + 1
   }
 
@@ -132,7 +132,7 @@ export class DiskHistory {
     else if (kind === 'completion') this.#durability.complete(operation)
     else if (kind === 'power-loss') this.#durability.syncAll(this.steps.length)
     else if (kind === 'close') this.#durability.flush(this.#inodeOf({...operation, isUnnamed: true}), this.steps.length)
-    else if (kind === 'writeback') 
+    else if (kind === 'writeback')
       this.writebacks.push({inode: this.#inodeOf(operation), path: operation.path, cut: this.steps.length})
     else if (kind === 'map') this.#addMapping(operation)
     else if (kind === 'contents') this.#addContents(operation)

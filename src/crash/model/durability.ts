@@ -44,7 +44,7 @@ interface Commit {
   upTo: number
 }
 
-export class Durability {
+export class DurabilityTracker {
   readonly #steps: readonly Step[]
   readonly #base: Image
   readonly #inodes = new Map<Inode, InodeChanges>()
@@ -65,7 +65,7 @@ export class Durability {
   }
 
   /** Continues from a cut of another history. `steps` already has the steps before the cut. */
-  resume(other: Durability): void {
+  resume(other: DurabilityTracker): void {
     this.#inherited = this.#steps.length
     for (const fileSystem of FILE_SYSTEM_MODELS)
       this.#commits[fileSystem] = other.#commits[fileSystem].filter(({at}) => at < this.#steps.length)

@@ -9,7 +9,7 @@ import type {Step} from '../model/step.ts'
 import type {Site} from '../trace/sites.ts'
 import type {CrashState, Injection, Timeline} from '../trace/timeline.ts'
 
-export interface Durability {
+export interface PromisedDurability {
   /** Absent: the program promises nothing after a power loss. `one-node`: it acknowledges before its fsync. */
   powerLoss?: 'one-node' | 'all-nodes'
   /** It does not fsync its metadata either, so a pass needs no power loss. */
@@ -17,7 +17,7 @@ export interface Durability {
   replicas: number
 }
 
-export interface PlanOptions extends Durability {
+export interface PlanOptions extends PromisedDurability {
   /** The search has no time for the states that can give only a warning, so they need not be planned. */
   omitsWarnings?: boolean
   fileSystem: FileSystemModel

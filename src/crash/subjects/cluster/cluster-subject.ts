@@ -7,7 +7,6 @@ import type {About} from '../../../judge/evidence.ts'
 import {CLUSTER_PLAN} from '../../plan/cluster-plan.ts'
 import {
   type CheckOptions,
-  type Durability,
   type EventScript,
   FailedByItself,
   type HookedRun,
@@ -19,6 +18,7 @@ import {
   type Outcome,
   PORT_TAKEN,
   type Program,
+  type PromisedDurability,
   type Replay,
   type Subject,
   type TraceScript,
@@ -39,7 +39,7 @@ import {LARGE_VALUE_BYTES, Session, type SessionOptions, Violated} from './sessi
 import type {TraceExits} from './trace-exits.ts'
 import type {TracedCluster} from './traced-cluster.ts'
 
-export function durabilityOf({promise, engine, replicas}: About): Durability {
+export function durabilityOf({promise, engine, replicas}: About): PromisedDurability {
   if (promise?.unsynced === undefined) return {powerLoss: 'all-nodes', replicas}
   return {powerLoss: 'one-node', hasUnsyncedMetadata: engine?.rules.createsBeforeFsync, replicas}
 }
@@ -55,7 +55,7 @@ interface SubjectOptions extends SessionOptions {
 const SMALL_VALUES = `no write was acknowledged after a value of ${formatCount(LARGE_VALUE_BYTES)} bytes, so only small values were used; let the program store or refuse such a value`
 
 export class ClusterSubject implements Subject {
-  readonly promise: Durability
+  readonly promise: PromisedDurability
   readonly planner = CLUSTER_PLAN
   readonly program: Program
   readonly alone: LoneNodes | undefined

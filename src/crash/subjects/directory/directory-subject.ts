@@ -14,7 +14,6 @@ import {hasHitOtherCall} from '../../plan/injections.ts'
 import type {Planner} from '../../plan/search-plan.ts'
 import {
   type CheckOptions,
-  type Durability,
   type Failed,
   FailedByItself,
   type HookedRun,
@@ -23,6 +22,7 @@ import {
   type Outcome,
   type Passed,
   type Program,
+  type PromisedDurability,
   type Replay,
   type Subject,
   Untraceable,
@@ -96,7 +96,7 @@ export function hasCrashed({how, log}: ShellResult): boolean {
 }
 
 export abstract class DirectorySubject<T extends CommandTimeline> implements Subject {
-  readonly promise: Durability = {powerLoss: 'all-nodes', replicas: 1}
+  readonly promise: PromisedDurability = {powerLoss: 'all-nodes', replicas: 1}
   readonly canPreload = true
   abstract readonly planner: Planner
   abstract readonly program: Program
