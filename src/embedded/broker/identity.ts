@@ -5,7 +5,7 @@ import type {NodeConfig, NodeIdentity} from '../../contracts/node-config.ts'
 import type {Disk} from '../../io/ports.ts'
 import {isUnreadable, UNREADABLE} from '../wal/read-error.ts'
 import {readFile} from '../wal/segment-reader.ts'
-import type {Damage} from '../wal/types.ts'
+import type {WalDamage} from '../wal/types.ts'
 
 const BYTES_MAX = 65_536
 
@@ -37,6 +37,6 @@ export async function readIdentity(disk: Disk, config: NodeConfig): Promise<Node
 }
 
 /** The error for a corrupt file that the node cannot run without. */
-export function refusesToStart(node: NodeId, {at, file, why}: Damage): ChronikError {
+export function refusesToStart(node: NodeId, {at, file, why}: WalDamage): ChronikError {
   return new ChronikError('CHRONIK_REFUSED', EXIT.environment, `n${node} refuses ${file}@${at}: ${why}`)
 }

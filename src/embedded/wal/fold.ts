@@ -4,7 +4,7 @@ import type {EntryTable} from '../../formats/sidecar.ts'
 import type {Batch} from './batch.ts'
 import {EntryIndex} from './entry-index.ts'
 import type {WalParts} from './parts.ts'
-import type {Damage} from './types.ts'
+import type {WalDamage} from './types.ts'
 
 export interface Marker {
   index: Index
@@ -23,7 +23,7 @@ export class Fold {
   marker: Marker = {index: 0, term: 0, installed: false}
   records = 0
   /** The first batch that contradicts those before it. */
-  broken: Damage | undefined
+  broken: WalDamage | undefined
   readonly #refusesBroken: boolean
   readonly #parts: Pick<WalParts, 'place' | 'reading'>
   #begun = false
@@ -92,7 +92,7 @@ export class Fold {
   }
 
   /** Call at the end of the log. Returns the first contradiction, or why the final state is impossible. */
-  end(): Damage | undefined {
+  end(): WalDamage | undefined {
     const why = this.#refusesBroken && !this.broken ? this.#atEnd() : undefined
     return why === undefined ? this.broken : {...this.#last, why}
   }

@@ -27,7 +27,7 @@ import {type Segment, scanSegment} from './segment-scan.ts'
 import {crcOf, removeSidecar, sidecarPath, writeSidecar} from './sidecars.ts'
 import {SnapshotFiles} from './snapshot-files.ts'
 import {TailCache} from './tail-cache.ts'
-import type {Damage, GroupLog, GroupLogOptions, LogFigures, WriteUnit} from './types.ts'
+import type {GroupLog, GroupLogOptions, LogFigures, WalDamage, WriteUnit} from './types.ts'
 import {LogWriter} from './writer.ts'
 
 /**
@@ -36,7 +36,7 @@ import {LogWriter} from './writer.ts'
  */
 export async function openGroupLog(
   options: GroupLogOptions,
-): Promise<{log: GroupLog; logId: Uint8Array; isFirst: boolean} | {refused: Damage}> {
+): Promise<{log: GroupLog; logId: Uint8Array; isFirst: boolean} | {refused: WalDamage}> {
   const {dir, disk} = options
   if (!options.logId) await disk.makeDir(dir)
   const recovered = await recover(options)

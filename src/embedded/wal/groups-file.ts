@@ -8,7 +8,7 @@ import type {Disk, DiskFile} from '../../io/ports.ts'
 import {isUnreadable, UNREADABLE} from './read-error.ts'
 import {readFully} from './segment-reader.ts'
 import {syncOrTruncate} from './sync-or-truncate.ts'
-import type {Damage} from './types.ts'
+import type {WalDamage} from './types.ts'
 
 const FILE = 'groups.log'
 
@@ -31,12 +31,12 @@ export interface GroupsFile {
   close(): Promise<void>
 }
 
-export async function openGroupsFile(disk: Disk): Promise<{file: GroupsFile} | {refused: Damage}> {
+export async function openGroupsFile(disk: Disk): Promise<{file: GroupsFile} | {refused: WalDamage}> {
   const names = await disk.list('.')
   const born = !names.includes(FILE)
   const handle = await disk.open(FILE, born ? 'create' : 'append')
   const groups = new Map<GroupName, Uint8Array>()
-  const refuse = async (at: number, why: string): Promise<{refused: Damage}> => {
+  const refuse = async (at: number, why: string): Promise<{refused: WalDamage}> => {
     await handle.close()
     return {refused: {file: FILE, at, why}}
   }

@@ -14,7 +14,7 @@ import {readFully, SegmentReader} from './segment-reader.ts'
 import {type ScannedSegment, type Segment, scanSegment} from './segment-scan.ts'
 import {noteEntries, sidecarPath, usableSidecar} from './sidecars.ts'
 import {SnapshotFiles} from './snapshot-files.ts'
-import type {Damage, GroupLogOptions} from './types.ts'
+import type {GroupLogOptions, WalDamage} from './types.ts'
 
 type Cut = RecoveryReport['cuts'][number]
 
@@ -45,7 +45,7 @@ export type Recovered =
       rotation?: {head: boolean}
     }
   | {outcome: 'birth'; leftOvers: string[]}
-  | {outcome: 'refused'; damage: Damage}
+  | {outcome: 'refused'; damage: WalDamage}
 
 interface SegmentName {
   path: string
@@ -55,7 +55,7 @@ interface SegmentName {
 /** The facts for the rules, and the positions that a refusal may report. */
 interface Findings {
   facts: Facts
-  places: Partial<Record<Place, Damage>>
+  places: Partial<Record<Place, WalDamage>>
 }
 
 export function segmentName(partition: number, number: number): string {

@@ -5,7 +5,7 @@ import {encodeSnapshotFile, readSnapshotFile} from '../../formats/snapshot-file.
 import type {Disk} from '../../io/ports.ts'
 import type {WalParts} from './parts.ts'
 import {readFile} from './segment-reader.ts'
-import type {Damage} from './types.ts'
+import type {WalDamage} from './types.ts'
 
 const SNAPSHOT = /^snapshot_\d+_\d+\.snap(\.tmp)?$/
 
@@ -84,7 +84,7 @@ export class SnapshotFiles {
   }
 
   /** The snapshot that a marker names, or why it cannot be read. */
-  async read(name: SnapshotName): Promise<Snapshot | Damage> {
+  async read(name: SnapshotName): Promise<Snapshot | WalDamage> {
     const path = this.pathOf(name)
     let bytes: Uint8Array
     try {

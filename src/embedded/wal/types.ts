@@ -11,7 +11,7 @@ import type {SegmentChecks} from './segment-checks.ts'
 import type {TailBudget} from './tail-cache.ts'
 
 /** Corruption that prevents a node from starting. */
-export interface Damage {
+export interface WalDamage {
   file: string
   /** The end of the file's valid part, or the mark of the batch that contradicts the others. */
   at: number

@@ -11,7 +11,7 @@ import type {Reserve} from '../../wal/reserve.ts'
 import {SegmentChecks} from '../../wal/segment-checks.ts'
 import {snapshotName} from '../../wal/snapshot-files.ts'
 import {TailBudget} from '../../wal/tail-cache.ts'
-import type {Damage, GroupLog, GroupLogOptions} from '../../wal/types.ts'
+import type {GroupLog, GroupLogOptions, WalDamage} from '../../wal/types.ts'
 import type {BrokerParts} from '../parts.ts'
 import {HEARTBEAT_TICKS, type Led} from '../peers/heartbeat.ts'
 import {Waits} from '../waits.ts'
@@ -388,7 +388,7 @@ export class Groups {
     }
   }
 
-  refuse(group: GroupName, {at, file, why}: Damage): undefined {
+  refuse(group: GroupName, {at, file, why}: WalDamage): undefined {
     this.refused.push({group, file, at, why})
     this.#io.log('ERROR', `refuses ${group}: ${file}@${at} ${why}`)
   }

@@ -8,7 +8,7 @@ import {pause} from '../../../io/pause.ts'
 import type {Io} from '../../../io/ports.ts'
 import {isUnreadable, UNREADABLE} from '../../wal/read-error.ts'
 import {readFile} from '../../wal/segment-reader.ts'
-import type {Damage} from '../../wal/types.ts'
+import type {WalDamage} from '../../wal/types.ts'
 import type {Groups} from '../group/groups.ts'
 import type {MetadataImage, Topic} from '../metadata/image.ts'
 import type {BrokerParts} from '../parts.ts'
@@ -383,11 +383,11 @@ export class Topics {
    * The topic id in the directory of this name; undefined when there is none yet. Damage when that id is neither this
    * topic's nor a deleted one's, or cannot be read: the directory may belong to another topic that had this name.
    */
-  async #onDisk(topic: Topic, mine: ReadonlyArray<{partition: number}>): Promise<string | undefined | Damage> {
+  async #onDisk(topic: Topic, mine: ReadonlyArray<{partition: number}>): Promise<string | undefined | WalDamage> {
     const {disk} = this.#io
     const dir = `wal/${topicFolder(topic)}`
     const path = `${dir}/topic.json`
-    const damage = (why: string): Damage => ({file: path, at: 0, why})
+    const damage = (why: string): WalDamage => ({file: path, at: 0, why})
     const names = await disk.list(dir)
     const there = names.includes('topic.json')
     let id: string | undefined

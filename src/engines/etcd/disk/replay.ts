@@ -1,6 +1,6 @@
 import type {WalRecord, WalSnapshot, WalState} from './records.ts'
 import {addedMember} from './requests.ts'
-import {type Damage, type Scanned, scanSegments} from './segments.ts'
+import {type Scanned, type SegmentDamage, scanSegments} from './segments.ts'
 import {Truncations} from './truncations.ts'
 
 type Position = Omit<Scanned, 'content'>
@@ -18,13 +18,13 @@ export class Replay {
   /** The entries that skip indexes. */
   readonly gaps: Array<Position & {from: number; to: number}> = []
   readonly names = new Map<string, string>()
-  damage: Scanned<Damage> | undefined
+  damage: Scanned<SegmentDamage> | undefined
   /** Later records show that the damaged bytes had been fsynced. */
   wasDamageSynced = false
   readonly truncations = new Truncations()
 
   constructor(segments: readonly string[]) {
-    let previous: WalRecord | Damage | undefined
+    let previous: WalRecord | SegmentDamage | undefined
     let hasSynced = false
     for (const scanned of scanSegments(segments)) {
       const {content, file, at, bytes} = scanned

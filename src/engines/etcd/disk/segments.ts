@@ -13,19 +13,19 @@ const SECTOR = 512
 const WINDOW = 1 << 20
 const ZEROS = Buffer.alloc(1 << 16)
 
-export interface Damage {
+export interface SegmentDamage {
   kind: 'damage'
   /** How etcd takes it in the last segment: as the end of the log, as an incomplete write, or as an error. */
   seenAs: 'end' | 'torn' | 'error'
   why: string
 }
 
-export interface Scanned<Content = WalRecord | Damage> extends Required<FilePosition> {
+export interface Scanned<Content = WalRecord | SegmentDamage> extends Required<FilePosition> {
   content: Content
 }
 
 interface Frame {
-  content: WalRecord | Damage
+  content: WalRecord | SegmentDamage
   bytes: number
   /** The stored CRC, if the frame has one. */
   crc?: number
@@ -111,7 +111,7 @@ function frameAt(file: FileReader, at: number, previous: number | undefined): Fr
   return {bytes, crc: envelope?.crc, content: isTorn ? damage('torn', 'a sector of the record is zero') : content}
 }
 
-function validated(envelope: Envelope | undefined, previous: number | undefined): WalRecord | Damage {
+function validated(envelope: Envelope | undefined, previous: number | undefined): WalRecord | SegmentDamage {
   if (!envelope) return damage('error', 'not a record')
   const {crc, data, record} = envelope
   const startsChain = previous === undefined || (record?.kind === 'crc' && data.length === 0)
@@ -160,7 +160,7 @@ function isZero(bytes: Buffer): boolean {
   return bytes.equals(ZEROS.subarray(0, bytes.length))
 }
 
-function damage(seenAs: Damage['seenAs'], why: string): Damage {
+function damage(seenAs: SegmentDamage['seenAs'], why: string): SegmentDamage {
   return {kind: 'damage', seenAs, why}
 }
 

@@ -4,7 +4,7 @@ import type {DiskProblem} from '../../api.ts'
 import {numbersOf} from './layout.ts'
 import type {Member} from './member.ts'
 import {etcdWill, fatal} from './next-start.ts'
-import type {Damage, Scanned} from './segments.ts'
+import type {Scanned, SegmentDamage} from './segments.ts'
 
 /** The damage at which etcd stops reading. */
 export function firstDamage(member: Member): DiskProblem | undefined {
@@ -23,7 +23,7 @@ export function skippedSegments({skipped}: Member): DiskProblem[] {
   return skipped.map(file => ({file, at: 0, problem: 'corrupt', why: 'it is empty, or begins with zeros', nextStart}))
 }
 
-export function damageProblem({tail, wal}: Member, {content, ...position}: Scanned<Damage>): DiskProblem {
+export function damageProblem({tail, wal}: Member, {content, ...position}: Scanned<SegmentDamage>): DiskProblem {
   // A segment gets its name only after its first records have been fsynced.
   const isTorn = position.file === tail && position.at > 0 && content.seenAs !== 'error' && !wal.wasDamageSynced
   return {...position, problem: isTorn ? 'torn' : 'corrupt', why: content.why}

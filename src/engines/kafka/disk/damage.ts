@@ -31,7 +31,7 @@ export type DamageKind =
 
 export const OF_RECORDS: readonly DamageKind[] = ['invalid bytes', 'invalid batch', 'missing records']
 
-export interface Damage extends KafkaFinding {
+export interface KafkaDamage extends KafkaFinding {
   kind: DamageKind
   file: string
   check: FileCheck
@@ -56,7 +56,7 @@ export interface Node {
   salvaged?: MetadataSurvey
 }
 
-export async function damageOf(logDir: LogDir, results: readonly FolderCheck[]): Promise<[Damage[], Node]> {
+export async function damageOf(logDir: LogDir, results: readonly FolderCheck[]): Promise<[KafkaDamage[], Node]> {
   const found = results.flatMap(result =>
     result.files.flatMap(check => check.findings.filter(isDamage).map(finding => ({result, check, finding}))),
   )
@@ -66,7 +66,7 @@ export async function damageOf(logDir: LogDir, results: readonly FolderCheck[]):
     metadata && surveyMetadata(linkedFiles, metadata, skipsDamage).catch(() => undefined)
   const node = {dir: logDir.folder.path, logDir, results, loaded: await survey(false), salvaged: await survey(true)}
   const wrongOffsets = new Map(distinct(found.map(({result}) => result)).map(one => [one, wrongOffsetIn(one)]))
-  const damages = found.map(({result, check, finding}): Damage => {
+  const damages = found.map(({result, check, finding}): KafkaDamage => {
     const {folder} = result
     const partition = folder.kind === 'partition' ? folder.name : check.entry.name
     const isMetadata = folder.kind === 'partition' && isMetadataLog(folder)

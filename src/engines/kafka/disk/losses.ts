@@ -2,7 +2,7 @@
 import {distinct, groupedBy, some} from '../../../base/lists.ts'
 import type {Loss} from '../../api.ts'
 import {LOST_FSYNC} from '../../remedies/loss.ts'
-import {type Damage, knownEnd, missingOffsets, type Node, OF_RECORDS} from './damage.ts'
+import {type KafkaDamage, knownEnd, missingOffsets, type Node, OF_RECORDS} from './damage.ts'
 import {isCompacted} from './log-dir.ts'
 import {offsetInName, parsePartitionName} from './names.ts'
 import type {FolderCheck} from './verify/findings.ts'
@@ -10,7 +10,7 @@ import type {MetadataSurvey} from './verify/metadata-survey.ts'
 import {latestSnapshot} from './volume.ts'
 
 /** For the files that Kafka truncates by itself. */
-export function lossesOfTornWrites(damages: readonly Damage[]): Loss[] {
+export function lossesOfTornWrites(damages: readonly KafkaDamage[]): Loss[] {
   const torn = damages.filter(({check}) => check.entry.kind === 'segment')
   const losses = missingRecords(torn.filter(({peers, isMetadata}) => peers !== 'some' && !isMetadata))
   if (torn.some(({peers, isMetadata}) => peers === 'some' && !isMetadata)) {
@@ -23,7 +23,11 @@ export function lossesOfTornWrites(damages: readonly Damage[]): Loss[] {
 }
 
 /** For a node that goes on without what is damaged. `metadata`: what it then loads. */
-export function lossesOfMissing(damages: readonly Damage[], node: Node, metadata: MetadataSurvey | undefined): Loss[] {
+export function lossesOfMissing(
+  damages: readonly KafkaDamage[],
+  node: Node,
+  metadata: MetadataSurvey | undefined,
+): Loss[] {
   const ofMetadata = damages.filter(({isMetadata}) => isMetadata)
   const ofTopics = damages.filter(({isMetadata, kind}) => !isMetadata && OF_RECORDS.includes(kind))
   const isUnknown = ({folder, scan}: FolderCheck): boolean =>
@@ -48,7 +52,7 @@ function allRecordsOf({folder, files}: FolderCheck): Loss {
   return {kind: 'bounded', atMost, unit: 'record', log: folder.name}
 }
 
-function missingMetadata(damages: readonly Damage[], isCutOut: boolean): Loss {
+function missingMetadata(damages: readonly KafkaDamage[], isCutOut: boolean): Loss {
   const {folder, scan} = damages[0].result
   const covered = offsetInName(latestSnapshot(folder)?.name ?? '')
   const holes = [...(scan?.holes.values() ?? [])].filter(({to = Infinity}) => !isCutOut || to >= covered)
@@ -61,11 +65,11 @@ function missingMetadata(damages: readonly Damage[], isCutOut: boolean): Loss {
   return {kind: 'unbounded', what: `the changes of metadata that are reported as missing${rest}`}
 }
 
-function missingRecords(damages: readonly Damage[]): Loss[] {
+function missingRecords(damages: readonly KafkaDamage[]): Loss[] {
   return [...groupedBy(damages, ({partition}) => partition)].flatMap(([log, own]) => missingFrom(log, own))
 }
 
-function missingFrom(log: string, damages: readonly Damage[]): Loss[] {
+function missingFrom(log: string, damages: readonly KafkaDamage[]): Loss[] {
   const [{result}] = damages
   const {scan} = result
   const expected = knownEnd(result, log)
@@ -77,7 +81,7 @@ function missingFrom(log: string, damages: readonly Damage[]): Loss[] {
   })
   const end = truncations.length > 0 ? Math.min(...truncations) : (scan?.endOffset ?? 0)
   const lastSegment = offsetInName(scan?.segments.at(-1)?.name ?? '')
-  const isAtEnd = ({check, kind}: Damage): boolean =>
+  const isAtEnd = ({check, kind}: KafkaDamage): boolean =>
     kind !== 'invalid bytes' && (check.entry.name === '.' || offsetInName(check.entry.name) >= lastSegment)
   const mayLackEnd =
     !scan || truncations.length > 0 || scan.endsInDamage || expected > end || (missing === 0 && damages.some(isAtEnd))
@@ -89,7 +93,7 @@ function missingFrom(log: string, damages: readonly Damage[]): Loss[] {
 }
 
 /** What a lost record takes with it. */
-function consequences(damages: readonly Damage[], {logDir}: Node): Loss[] {
+function consequences(damages: readonly KafkaDamage[], {logDir}: Node): Loss[] {
   return damages.flatMap(({partition, result: {scan}}) => {
     const losses: Loss[] = []
     // The producer's next marker then decides the transaction, and may abort what was committed.

@@ -15,7 +15,7 @@ import {
 } from '../../remedies/commands.ts'
 import {SECOND_FAILURE} from '../../remedies/loss.ts'
 import {doubtAbout, filesOf, type Remedy, stepsOf, VERIFY_WHOLE} from '../../remedies/steps.ts'
-import {type Damage, damageOf, isFatal, type Node, OF_RECORDS} from './damage.ts'
+import {damageOf, isFatal, type KafkaDamage, type Node, OF_RECORDS} from './damage.ts'
 import {CLEAN_SHUTDOWN_FILE} from './log-dir.ts'
 import {lossesOfMissing, lossesOfTornWrites} from './losses.ts'
 import {isKafkaUuid, offsetInName, parsePartitionName} from './names.ts'
@@ -27,7 +27,7 @@ const LOG_START = 'log-start-offset-checkpoint'
 const CLUSTER_ID = new Variable('CLUSTER_ID')
 const NO_RECORD: Loss = {kind: 'none', what: 'record'}
 
-export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
+export const REMEDIES: ReadonlyArray<Remedy<KafkaDamage, Node>> = [
   {
     id: 'remove-foreign-entry',
     applies: ({kind}) => kind === 'foreign entry',
@@ -303,29 +303,29 @@ export async function nextStepsOf(results: readonly FolderCheck[]): Promise<Next
   return hasPart ? [...steps, VERIFY_WHOLE] : steps
 }
 
-function names(damages: readonly Damage[]): string {
+function names(damages: readonly KafkaDamage[]): string {
   return some(distinct(damages.map(({check}) => check.entry.name)))
 }
 
 /** All of them, because the operator must check a condition for each. */
-function partitions(damages: readonly Damage[]): string {
+function partitions(damages: readonly KafkaDamage[]): string {
   return some(distinct(damages.map(({partition}) => partition)), Infinity)
 }
 
-function ifAlone(damages: readonly Damage[], verb = 'Cut'): string {
+function ifAlone(damages: readonly KafkaDamage[], verb = 'Cut'): string {
   return damages.every(({peers}) => peers === 'none') ? verb : `If no other replica is left, ${verb.toLowerCase()}`
 }
 
-function removeFiles(damages: readonly Damage[]): Commands {
+function removeFiles(damages: readonly KafkaDamage[]): Commands {
   return {stopped: filesOf(damages).map(removeFile)}
 }
 
-function removeLogs(damages: readonly Damage[]): Command[] {
+function removeLogs(damages: readonly KafkaDamage[]): Command[] {
   const dirs = distinct(damages.map(({log, result}) => log ?? result.folder.path))
   return dirs.filter(dir => linkedFiles.stat(dir) !== undefined).map(removeTree)
 }
 
-function removeIndexes(damages: readonly Damage[]): Command[] {
+function removeIndexes(damages: readonly KafkaDamage[]): Command[] {
   const segments = distinct(damages.map(({file}) => file.replace(/(\d{20})[^/]*$/, '$1')))
   return segments.map(segment => sh`rm -f ${segment}.*index`)
 }
@@ -349,7 +349,7 @@ function identityOf(node: Node): [nodeId: number, directoryId: string] | undefin
   return all.find(([, dir]) => dir === logDir.directoryId) ?? (own.length === 1 ? own[0] : undefined)
 }
 
-function topicIdOf({isMetadata, partition}: Damage, {logDir, salvaged}: Node): string | undefined {
+function topicIdOf({isMetadata, partition}: KafkaDamage, {logDir, salvaged}: Node): string | undefined {
   if (isMetadata) return METADATA_TOPIC_ID
   return (
     logDir.image?.topicIds.get(parsePartitionName(partition)?.topic ?? '') ??
@@ -358,7 +358,7 @@ function topicIdOf({isMetadata, partition}: Damage, {logDir, salvaged}: Node): s
 }
 
 /** A newer snapshot is intact, or an intact log leads from an older one, or from offset 0, to this one. */
-function isReplaceable({check, result: {files, scan}}: Damage): boolean {
+function isReplaceable({check, result: {files, scan}}: KafkaDamage): boolean {
   const offset = offsetInName(check.entry.name)
   const intact = files
     .filter(({entry, verdict}) => entry.kind === 'snapshot' && entry.role === 'current' && verdict === 'OK')

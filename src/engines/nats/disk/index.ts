@@ -11,7 +11,7 @@ import {type FileFilter, messagesOf} from './blocks.ts'
 import {type Assignment, assignmentsInCommand, assignmentsInSnapshot} from './commands.ts'
 import {nextStartOf} from './diagnosis.ts'
 import {groupFiles} from './group-files.ts'
-import {type Damage, nextStepsOf, type Stream} from './next-steps.ts'
+import {type NatsDamage, nextStepsOf, type Stream} from './next-steps.ts'
 import {entriesAndMarkers, entriesOf, snapshotsOf, termAndVote} from './raft-group.ts'
 import {type FileItem, trustedConfig} from './side-files.ts'
 import {StoreScan} from './store-scan.ts'
@@ -114,7 +114,7 @@ function peersOf(stream: string, group: string | undefined): Peers {
 }
 
 /** `dir`: the stream or the Raft group that has the problem. */
-function damageOf(problem: DiskProblem, dir: string, streams: readonly Stream[]): Damage {
+function damageOf(problem: DiskProblem, dir: string, streams: readonly Stream[]): NatsDamage {
   const stream = streams.find(({scan, group}) => dir === scan.dir || dir === group)
   if (!stream) return {...problem, dir, log: dir, of: basename(dir) === META_GROUP ? 'metadata' : 'group'}
   if (problem.file.startsWith(join(dir, 'obs/')))

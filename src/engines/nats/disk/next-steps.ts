@@ -42,7 +42,7 @@ export interface Stream {
   group?: string
 }
 
-export interface Damage extends DiskProblem {
+export interface NatsDamage extends DiskProblem {
   /** What the file belongs to. `group`: the Raft group of a consumer, or of an unknown stream. */
   of: 'metadata' | 'group' | 'stream group' | 'messages' | 'stream' | 'consumer'
   /** The directory of that. */
@@ -68,7 +68,7 @@ export const USE_ANOTHER_BACKUP: NextStep = {
   source: GUIDE,
 }
 
-export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
+export const REMEDIES: ReadonlyArray<Remedy<NatsDamage, Node>> = [
   {
     id: 'write-checksum',
     applies: damage => !isHarmless(damage) && isConfig(damage) && hasIntactConfig(damage),
@@ -92,7 +92,7 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
       const alone = damages.filter(
         ({problem, of, stream}) => problem === 'torn' && of === 'messages' && stream?.peers !== 'some',
       )
-      const needsLeader = (damage: Damage): boolean => damage.problem === 'torn' || damage.nextStart === FROM_LEADER
+      const needsLeader = (damage: NatsDamage): boolean => damage.problem === 'torn' || damage.nextStart === FROM_LEADER
       const isFetched = damages.some(damage => needsLeader(damage) && !alone.includes(damage))
       return [...missingMessages(alone), ...(isFetched ? [KEPT_BY_REPLICAS] : [])]
     },
@@ -293,28 +293,28 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
   },
 ]
 
-export function nextStepsOf(damages: readonly Damage[], node: Omit<Node, 'starts'>): NextStep[] {
+export function nextStepsOf(damages: readonly NatsDamage[], node: Omit<Node, 'starts'>): NextStep[] {
   const starts = damages.every(({nextStart}) => nextStart?.action !== 'refuses-to-start')
   const decoded = damages.filter(({problem}) => problem !== 'undecoded')
   return stepsOf(REMEDIES, decoded, {...node, starts})
 }
 
-function isConfig({file}: Damage): boolean {
+function isConfig({file}: NatsDamage): boolean {
   return /\/meta\.(inf|sum)$/.test(file)
 }
 
-function needsConfig(damage: Damage): boolean {
+function needsConfig(damage: NatsDamage): boolean {
   return !isHarmless(damage) && isConfig(damage) && !hasIntactConfig(damage)
 }
 
 /** A change of the configuration would change most digits of its checksum. */
-function hasIntactConfig(damage: Damage): boolean {
+function hasIntactConfig(damage: NatsDamage): boolean {
   if (!isConfig(damage) || Object.keys(configOf(damage.dir)).length === 0) return false
   const stored = `${bytesOf(damage.dir, 'meta.sum')}`
   return damage.file.endsWith('.sum') || [...configChecksum(damage)].filter((c, i) => c !== stored[i]).length === 1
 }
 
-function configChecksum({dir, of}: Damage): string {
+function configChecksum({dir, of}: NatsDamage): string {
   const key = of === 'consumer' ? checksumKeyOf(dir) : basename(dir)
   return checksumOf(key, bytesOf(dir, 'meta.inf') ?? Buffer.alloc(0))
 }
@@ -327,7 +327,7 @@ function removeConfig(dir: string): Command[] {
 type Reset = 'remove' | 'write' | 'none'
 
 /** What makes a consumer with a lost state start no later than it did at first. */
-function resetOf({dir, problem}: Damage): Reset {
+function resetOf({dir, problem}: NatsDamage): Reset {
   if (isEncrypted(dir)) return 'none'
   if (!hasFixedStart(dir)) return 'write'
   return problem === 'corrupt' ? 'remove' : 'none'
@@ -350,29 +350,29 @@ function areInOneAccount(streams: readonly Stream[]): boolean {
   return distinct(streams.map(({account}) => account)).length === 1
 }
 
-function hasInvalidBytes({of, problem, bytes}: Damage): boolean {
+function hasInvalidBytes({of, problem, bytes}: NatsDamage): boolean {
   return of === 'messages' && problem === 'corrupt' && Boolean(bytes)
 }
 
-function streamsOf(damages: readonly Damage[]): Stream[] {
+function streamsOf(damages: readonly NatsDamage[]): Stream[] {
   return distinct(damages.flatMap(({stream}) => stream ?? []))
 }
 
-function names(damages: readonly Damage[]): string {
+function names(damages: readonly NatsDamage[]): string {
   const all = streamsOf(damages).map(({name}) => name)
   return `the stream${all.length > 1 ? 's' : ''} ${some(all, Infinity)}`
 }
 
-function consumers(damages: readonly Damage[]): string {
+function consumers(damages: readonly NatsDamage[]): string {
   return `the consumer ${some(distinct(damages.map(({dir}) => basename(dir))))}`
 }
 
-function inAccount(damages: readonly Damage[]): string {
+function inAccount(damages: readonly NatsDamage[]): string {
   const accounts = streamsOf(damages).flatMap(({account}) => (account === ACCOUNT ? [] : account))
   return accounts.length > 0 ? ` Run nats as a user of the account ${some(distinct(accounts))}.` : ''
 }
 
-function backupsOf(damages: readonly Damage[]): Variable[] {
+function backupsOf(damages: readonly NatsDamage[]): Variable[] {
   return streamsOf(damages).map((_, i, all) => new Variable(all.length > 1 ? `BACKUP${i + 1}` : 'BACKUP'))
 }
 
@@ -391,7 +391,7 @@ function subjectsOf({scan}: Stream): Word {
   return prefix?.length ? `${prefix.join('.')}.>` : new Variable('SUBJECTS')
 }
 
-function missingMessages(damages: readonly Damage[]): Loss[] {
+function missingMessages(damages: readonly NatsDamage[]): Loss[] {
   return streamsOf(damages).flatMap(stream => {
     const own = damages.filter(damage => damage.stream === stream)
     return missingFrom(stream.name, stream.scan, own)

@@ -9,7 +9,7 @@ import {FLAGS_SUFFIX, featureFlags} from './feature-flags.ts'
 import {isCoordination, isSystem, type Layout, layoutOf} from './layout.ts'
 import {Member} from './member.ts'
 import {nextStartOf} from './next-start.ts'
-import {type Damage, nextStepsOf} from './next-steps.ts'
+import {nextStepsOf, type RabbitmqDamage} from './next-steps.ts'
 import {nodeFiles, usesMnesia} from './node-files.ts'
 import {readSingleFile} from './single-file.ts'
 import {RaSystem} from './system.ts'
@@ -20,7 +20,7 @@ const UNUSED = /\/(\.vhost|\.queue_name|segment_name_upgrade_marker)$/
 interface Contents {
   logs: Array<{name: string; log: DiskLog}>
   files?: DiskLog['files']
-  problems(): readonly Damage[]
+  problems(): readonly RabbitmqDamage[]
   /** Absent for a part of a node's directory. */
   node?: Parameters<typeof nextStepsOf>[1]
   /** It has everything on which the node's start depends, in formats that chronik reads. */

@@ -29,7 +29,7 @@ import {entriesFrom, HEADER_BYTES, hasOnlyHeaderDamage} from './wal.ts'
 const DOCS = 'https://www.rabbitmq.com/docs'
 const [FLAGS, OTHER_NODE] = [new Variable('FLAGS'), new Variable('OTHER_NODE')]
 
-export interface Damage extends DiskProblem {
+export interface RabbitmqDamage extends DiskProblem {
   /** The member of a Raft group that it affects alone. */
   member?: Member
   log?: string
@@ -48,7 +48,7 @@ interface Node {
   peers: Peers
 }
 
-export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
+export const REMEDIES: ReadonlyArray<Remedy<RabbitmqDamage, Node>> = [
   {
     id: 'find-wal',
     replaces: 'node',
@@ -229,7 +229,10 @@ export const REMEDIES: ReadonlyArray<Remedy<Damage, Node>> = [
   },
 ]
 
-export function nextStepsOf(damages: readonly Damage[], node: Pick<Node, 'dir' | 'nodeDir' | 'systems'>): NextStep[] {
+export function nextStepsOf(
+  damages: readonly RabbitmqDamage[],
+  node: Pick<Node, 'dir' | 'nodeDir' | 'systems'>,
+): NextStep[] {
   if (damages.length === 0) return []
   const members = node.systems.flatMap(system => system.members)
   const metadata = members.find(({name}) => name === METADATA_GROUP)
@@ -245,7 +248,7 @@ function withStart(step: NextStep): NextStep {
   return step.commands ? {...step, text: `${step.text} Then start the node.`} : step
 }
 
-function hidesEntries(damage: Damage): boolean {
+function hidesEntries(damage: RabbitmqDamage): boolean {
   return !isHarmless(damage) && !/\.dets$/.test(damage.file)
 }
 
@@ -253,19 +256,19 @@ function isWal(file: string): boolean {
   return WAL_NAME.test(basename(file))
 }
 
-function stopsNode({nextStart}: Damage): boolean {
+function stopsNode({nextStart}: RabbitmqDamage): boolean {
   return nextStart?.action === 'refuses-to-start' || nextStart?.action === 'unknown'
 }
 
-function isRepairable({nextStart, file}: Damage): boolean {
+function isRepairable({nextStart, file}: RabbitmqDamage): boolean {
   return nextStart === NEEDS_DELETION || nextStart === STOPS_VHOST || file.endsWith(FLAGS_SUFFIX)
 }
 
-function isOfQueue(damage: Damage): boolean {
+function isOfQueue(damage: RabbitmqDamage): boolean {
   return damage.member?.isQueue === true && !isHarmless(damage)
 }
 
-function isOfNode(damage: Damage): boolean {
+function isOfNode(damage: RabbitmqDamage): boolean {
   if (isHarmless(damage) || isRepairable(damage)) return false
   return stopsNode(damage) || !(isOfQueue(damage) || [LOSES_CLASSIC, LOSES_STREAM].includes(damage.nextStart as never))
 }
@@ -286,7 +289,7 @@ function nameOf(member: Member): string {
   return queueOf(member)?.name ?? member.name
 }
 
-function queues(damages: readonly Damage[]): string {
+function queues(damages: readonly RabbitmqDamage[]): string {
   return some(distinct(damages.flatMap(({member}) => member ?? [])).map(nameOf))
 }
 
@@ -308,7 +311,7 @@ function areFlagsFor({nodeDir}: Node): Check[] {
   ]
 }
 
-function firstBytes(damages: readonly Damage[]): Map<string, number> {
+function firstBytes(damages: readonly RabbitmqDamage[]): Map<string, number> {
   const byFile = [...groupedBy(damages, ({file}) => file)]
   return new Map(byFile.map(([file, own]) => [file, Math.min(...own.map(({at = 0}) => at))]))
 }
