@@ -18,7 +18,7 @@ const FATAL_ERRORS: ReadonlySet<number> = new Set([
 const RETRY_MS = 20
 
 /** `unknown`: it was either committed or aborted, atomically. */
-export type Outcome = 'committed' | 'aborted' | 'unknown'
+export type CommitOutcome = 'committed' | 'aborted' | 'unknown'
 
 interface Written {
   partition: number
@@ -67,7 +67,7 @@ export class TransactionalProducer {
     records: readonly Written[],
     commit: boolean | undefined,
     moved?: TransactionalOffset,
-  ): Promise<Outcome> {
+  ): Promise<CommitOutcome> {
     const until = this.#cluster.clock.monotonicMs() + this.#times.timeoutMs
     const producer = await this.begin()
     if (!producer) return 'aborted'

@@ -122,7 +122,7 @@ export type Loss =
   | {lost: 'entries' | 'for good'; node: NodeId; from: number; to: number}
 
 /** The result of an action: its effect on each node, and what was observed meanwhile. */
-export interface Outcome {
+export interface ActionOutcome {
   did: NodeEffect[]
   facts: Fact[]
 }

@@ -2,7 +2,7 @@ import type {ErrorShape} from '../base/errors.ts'
 import type {GroupName, Index, NodeId, Term} from '../base/ids.ts'
 import type {ExecVerb, Runs} from './attached.ts'
 import type {EngineFile} from './engine.ts'
-import type {Fact, Loss, Outcome} from './fact.ts'
+import type {ActionOutcome, Fact, Loss} from './fact.ts'
 import type {FaultView, LinkView} from './faults.ts'
 import type {JournalEvent} from './journal.ts'
 import type {Layout} from './layout.ts'
@@ -25,7 +25,7 @@ export interface SupervisorResponses {
   snapshot: ClusterSnapshot
   subscribe: ClusterSnapshot
   ask: NodeReading[]
-  act: Outcome
+  act: ActionOutcome
   select: NodeId[]
   links: LinkView[]
   report: {number: number}

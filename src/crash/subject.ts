@@ -34,7 +34,7 @@ export interface Subject {
    */
   trace(script?: string, isLate?: () => boolean): Promise<Timeline>
   /** Starts the program from a state of one of its own timelines, and checks what it has recovered. */
-  check(state: CrashState, options: CheckOptions): Promise<Outcome>
+  check(state: CrashState, options: CheckOptions): Promise<CheckOutcome>
   /** Repeats a run with a fault. */
   replay(injection: Injection, options?: Pick<CheckOptions, 'reusesProcess'>): Promise<Replay | MissedReplay>
   /**
@@ -171,7 +171,7 @@ export interface Passed {
   responses?: string
 }
 
-export type Outcome = Passed | {result: 'unknown'; because: string} | Failed
+export type CheckOutcome = Passed | {result: 'unknown'; because: string} | Failed
 
 export interface Replay {
   timeline: Timeline

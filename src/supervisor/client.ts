@@ -3,7 +3,7 @@ import type {NodeId} from '../base/ids.ts'
 import {packageVersion} from '../base/package-root.ts'
 import type {ActionResult, NodeEffect, Requester, Selector} from '../contracts/action.ts'
 import {describeFact} from '../contracts/describe-facts.ts'
-import type {Fact, Outcome} from '../contracts/fact.ts'
+import type {ActionOutcome, Fact} from '../contracts/fact.ts'
 import type {LinkTraffic, LinkView} from '../contracts/faults.ts'
 import type {JournalEvent} from '../contracts/journal.ts'
 import type {GroupChange} from '../contracts/node-state.ts'
@@ -94,12 +94,12 @@ export class SupervisorClient {
   }
 
   /** `onProgress` gets each observation, as text and as data. */
-  async act(action: Action, onProgress?: (line: string, fact: Fact) => void): Promise<ActionResult & Outcome> {
+  async act(action: Action, onProgress?: (line: string, fact: Fact) => void): Promise<ActionResult & ActionOutcome> {
     const progress = (fact: Fact): void => {
       for (const line of describeFact(fact)) onProgress?.(line, fact)
     }
     const request = {call: 'act', action: inProtocolForm(action) as Action} as const
-    const outcome = (await this.#call(request, {progress: seen => progress(seen as Fact)})) as Outcome
+    const outcome = (await this.#call(request, {progress: seen => progress(seen as Fact)})) as ActionOutcome
     const {facts} = outcome
     const next = definitionOf(action)?.next?.(action, facts) ?? []
     return {did: outcome.did.map(withOutcome), facts, lines: facts.flatMap(describeFact), next}

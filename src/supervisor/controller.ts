@@ -6,7 +6,7 @@ import type {Random} from '../base/random.ts'
 import {formatAge} from '../base/units.ts'
 import type {Requester, Selector} from '../contracts/action.ts'
 import {type Lacks, type Need, withDisksOf} from '../contracts/capabilities.ts'
-import type {Fact, Outcome} from '../contracts/fact.ts'
+import type {ActionOutcome, Fact} from '../contracts/fact.ts'
 import type {LinkTraffic, LinkView} from '../contracts/faults.ts'
 import {isObserver} from '../contracts/first-members.ts'
 import type {NodeConfig, ReadyLine} from '../contracts/node-config.ts'
@@ -254,13 +254,13 @@ export class Controller implements Cluster {
     by: Requester,
     report: (fact: Fact) => void,
     signal: AbortSignal = new AbortController().signal,
-  ): Promise<Outcome> {
+  ): Promise<ActionOutcome> {
     const why = this.nodes[0]?.refuses(action)
     if (why !== undefined) throw new ChronikError('CHRONIK_NO_COMMAND', EXIT.labState, `Not supported: ${why}.`)
     this.require(definitionOf(action)?.needs ?? [])
     const context = {by, report, signal}
     const verb = verbOf(action)
-    const run = (): Promise<Outcome> => {
+    const run = (): Promise<ActionOutcome> => {
       if (!signal.aborted) return verb.run(action, this, context)
       const message = `${action.do}: cancelled, because the client disconnected while the request was queued.`
       throw new ChronikError('CHRONIK_GIVEN_UP', EXIT.interrupted, message)
@@ -285,7 +285,7 @@ export class Controller implements Cluster {
     return this.#waits.track(what, work)
   }
 
-  alsoDo(action: Action, context: ActionContext): Promise<Outcome> {
+  alsoDo(action: Action, context: ActionContext): Promise<ActionOutcome> {
     return verbOf(action).run(action, this, context)
   }
 

@@ -8,7 +8,7 @@ import {ruleSince} from '../../src/crash/plan/injections.ts'
 import type {Planner} from '../../src/crash/plan/search-plan.ts'
 import {Worker} from '../../src/crash/scheduling/worker.ts'
 import {type SearchOptions, SearchState} from '../../src/crash/search-state.ts'
-import type {CheckOptions, MissedReplay, Outcome, Replay, Subject, Violation} from '../../src/crash/subject.ts'
+import type {CheckOptions, CheckOutcome, MissedReplay, Replay, Subject, Violation} from '../../src/crash/subject.ts'
 import {coverageOf, judgeCoverage} from '../../src/crash/summary/summary.ts'
 import {pathMatcher} from '../../src/crash/trace/sites.ts'
 import {
@@ -118,10 +118,10 @@ export interface FakeProgram {
   /** The state before this write is saved. */
   savedBefore?: number
   /** Replaces the outcome of a check. */
-  outcome?(state: CrashState, options: CheckOptions, checks: number): Outcome | undefined
+  outcome?(state: CrashState, options: CheckOptions, checks: number): CheckOutcome | undefined
 }
 
-export const failedWith = (...violations: Array<Omit<Violation, 'message'>>): Outcome => ({
+export const failedWith = (...violations: Array<Omit<Violation, 'message'>>): CheckOutcome => ({
   result: 'fail',
   violations: violations.map(one => ({message: one.harm, ...one})),
   evidence: () => ({'n1.log': 'the output'}),
@@ -154,7 +154,7 @@ export class FakeSubject implements Subject {
     return run.hasMetFault ? {timeline: run.end()} : {missed: 'not reached'}
   }
 
-  async check(state: CrashState, options: CheckOptions): Promise<Outcome> {
+  async check(state: CrashState, options: CheckOptions): Promise<CheckOutcome> {
     this.checked.push(state)
     const replaced = this.#code.outcome?.(state, options, this.checked.length)
     if (replaced) return replaced

@@ -1,7 +1,7 @@
 // Small commands with error handlers and recoveries, some correct and some not, as subjects that run in memory.
 import fc from 'fast-check'
 import {COMMAND_PLAN} from '../../src/crash/plan/command-plan.ts'
-import type {CheckOptions, MissedReplay, Outcome, Replay, Subject} from '../../src/crash/subject.ts'
+import type {CheckOptions, CheckOutcome, MissedReplay, Replay, Subject} from '../../src/crash/subject.ts'
 import type {CrashState, Injection} from '../../src/crash/trace/timeline.ts'
 import {Exit, FakeRun, failedWith} from './fake-program.ts'
 
@@ -78,7 +78,7 @@ export class GeneratedProgram implements Subject {
     return run.hasMetFault ? {timeline: run} : {missed: 'not reached'}
   }
 
-  async check(state: CrashState, options: Partial<CheckOptions> = {}): Promise<Outcome> {
+  async check(state: CrashState, options: Partial<CheckOptions> = {}): Promise<CheckOutcome> {
     const recovery = this.#perform(new CommandRun(state))
     const {values} = recordsIn(recovery.read('data'))
     if (recovery.acknowledged.some(({id}) => !values.includes(id))) return failedWith({harm: 'loss'})

@@ -3,11 +3,11 @@ import {describe, expect, it} from 'vitest'
 import {ProcessReuse} from '../../src/crash/check/process-reuse.ts'
 import {checkReusing} from '../../src/crash/check/reusing-check.ts'
 import {ADAPTER_PLAN} from '../../src/crash/plan/command-plan.ts'
-import type {CheckOptions, Outcome} from '../../src/crash/subject.ts'
+import type {CheckOptions, CheckOutcome} from '../../src/crash/subject.ts'
 import {type CrashState, endOf} from '../../src/crash/trace/timeline.ts'
 import {FakeSubject, failedWith, resultOf, searchOn, store} from './fake-program.ts'
 
-const PASS: Outcome = {result: 'pass'}
+const PASS: CheckOutcome = {result: 'pass'}
 const LOSS = failedWith({harm: 'loss'})
 const EXIT = failedWith({harm: 'exit'})
 const HANG = failedWith({harm: 'unavailable', anomalies: ['hang']})
@@ -16,9 +16,9 @@ const HANG = failedWith({harm: 'unavailable', anomalies: ['hang']})
 class ReusingSubject extends FakeSubject {
   override planner = ADAPTER_PLAN
   readonly passedIn = {reused: [] as string[], new: [] as string[]}
-  readonly #inReusedProcess: (checks: number) => Outcome | undefined
+  readonly #inReusedProcess: (checks: number) => CheckOutcome | undefined
 
-  constructor(bugs: string[], inReusedProcess: (checks: number) => Outcome | undefined) {
+  constructor(bugs: string[], inReusedProcess: (checks: number) => CheckOutcome | undefined) {
     super(store(...bugs), 3)
     this.#inReusedProcess = inReusedProcess
   }
@@ -39,7 +39,7 @@ class ReusingSubject extends FakeSubject {
 const searched = (subject: ReusingSubject) => searchOn([subject], {failFast: true}, () => 0)
 
 describe('the first state of its kind', () => {
-  it.each<[string, Outcome[], Outcome, boolean]>([
+  it.each<[string, CheckOutcome[], CheckOutcome, boolean]>([
     ['passes in both processes', [PASS, PASS], PASS, true],
     ['fails in both', [LOSS, LOSS], LOSS, true],
     ['fails only in the reused one', [LOSS, PASS], PASS, false],

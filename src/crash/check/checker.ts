@@ -5,7 +5,14 @@ import {includesAll} from '../../judge/accepted-findings.ts'
 import type {Probe} from '../diagnosis/hypothesis.ts'
 import {isChange} from '../model/disk-history.ts'
 import {digestOf} from '../model/image-digest.ts'
-import {type CheckOptions, type Outcome, type Scope, SearchTimeOver, type Subject, type Violation} from '../subject.ts'
+import {
+  type CheckOptions,
+  type CheckOutcome,
+  type Scope,
+  SearchTimeOver,
+  type Subject,
+  type Violation,
+} from '../subject.ts'
 import {contentsOf} from '../trace/state-digest.ts'
 import {type CrashState, imageOf, isCleanStop, type Timeline} from '../trace/timeline.ts'
 
@@ -27,7 +34,7 @@ export class Checker {
   readonly #check: Subject['check']
   readonly #onNewState: () => void
   readonly #shared: SharedChecks | undefined
-  #outcomes = new WeakMap<Timeline, Map<string, Outcome[]>>()
+  #outcomes = new WeakMap<Timeline, Map<string, CheckOutcome[]>>()
   readonly #passed = new WeakMap<Timeline, Set<string>>()
 
   constructor(check: Subject['check'], onNewState: () => void = () => undefined, shared?: SharedChecks) {
@@ -37,7 +44,7 @@ export class Checker {
   }
 
   /** Returns the earlier outcome of an equal state, if there is one. */
-  async check(state: CrashState, options: CheckOptions): Promise<Outcome> {
+  async check(state: CrashState, options: CheckOptions): Promise<CheckOutcome> {
     const outcomes = this.#outcomesOf(state, options)
     if (outcomes.length > 0) return outcomes[0]
     const digest = options.wantsTrace && this.#shared && contentsOf(state)
@@ -86,7 +93,7 @@ export class Checker {
   }
 
   /** Replaces the first outcome of a state with one for which the program has had its whole time limit. */
-  checkThoroughly(state: CrashState, options: CheckOptions): Promise<Outcome> {
+  checkThoroughly(state: CrashState, options: CheckOptions): Promise<CheckOutcome> {
     const outcomes = this.#outcomesOf(state, options)
     outcomes.shift()
     return this.#run(state, {...options, isThorough: true, reusesProcess: false}, outcomes)
@@ -117,7 +124,7 @@ export class Checker {
     }
   }
 
-  async #run(state: CrashState, options: CheckOptions, outcomes: Outcome[]): Promise<Outcome> {
+  async #run(state: CrashState, options: CheckOptions, outcomes: CheckOutcome[]): Promise<CheckOutcome> {
     const outcome = await this.#check(state, options)
     // The trace of a recovery is too large to keep for every state.
     outcomes[options.isThorough ? 'unshift' : 'push'](outcome.result === 'pass' ? {result: 'pass'} : outcome)
@@ -130,8 +137,8 @@ export class Checker {
     return passed
   }
 
-  #outcomesOf(state: CrashState, scope: Scope): Outcome[] {
-    const ofTimeline = this.#outcomes.get(state.timeline) ?? new Map<string, Outcome[]>()
+  #outcomesOf(state: CrashState, scope: Scope): CheckOutcome[] {
+    const ofTimeline = this.#outcomes.get(state.timeline) ?? new Map<string, CheckOutcome[]>()
     const identity = identityOf(state, scope)
     const outcomes = ofTimeline.get(identity) ?? []
     this.#outcomes.set(state.timeline, ofTimeline.set(identity, outcomes))

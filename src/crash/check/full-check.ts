@@ -9,7 +9,7 @@ import {asKill, keeping, lostSteps} from '../model/crash-state.ts'
 import {interruptsHandlingOfFsync} from '../plan/inherited-damage.ts'
 import {type Crash, type Purpose, stateOf, type Task, type TaskGroup} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
-import type {CheckOptions, Outcome, Scope, Subject} from '../subject.ts'
+import type {CheckOptions, CheckOutcome, Scope, Subject} from '../subject.ts'
 import {siteOf} from '../trace/sites.ts'
 import {type CrashState, endOf, faultOf, type Injection, type Timeline} from '../trace/timeline.ts'
 import {Checker} from './checker.ts'
@@ -88,7 +88,7 @@ export class FullCheck {
   }
 
   /** Adds the outcome to the coverage, and makes a failure a suspect. */
-  async outcomeOf(crash: Crash, purpose: Purpose): Promise<Outcome> {
+  async outcomeOf(crash: Crash, purpose: Purpose): Promise<CheckOutcome> {
     const {findings, severity, ledger, results} = this.#search
     const {group, key} = purpose
     const state = this.#stateOf(crash, group)
@@ -180,7 +180,7 @@ export class FullCheck {
   }
 
   /** Also plans second crashes, during this recovery. */
-  async #check(state: CrashState, scope: Scope, purpose: Purpose): Promise<Outcome> {
+  async #check(state: CrashState, scope: Scope, purpose: Purpose): Promise<CheckOutcome> {
     const {findings, results, ledger, shared} = this.#search
     const isRequired = purpose.key !== undefined
     const isReused = purpose.reusesProcess && this.#subject.stopReusedProcesses && shared.reuse.isTrusted
@@ -196,7 +196,7 @@ export class FullCheck {
       return wanted !== undefined
     }
     const options = {...scope, wantsTrace, isAccepted: this.#acceptsIn(state), reusesProcess: purpose.reusesProcess}
-    const decided = async (outcome: Outcome): Promise<Outcome> => {
+    const decided = async (outcome: CheckOutcome): Promise<CheckOutcome> => {
       const isTimeout =
         outcome.result === 'fail' &&
         outcome.violations.every(one => one.harm === 'unavailable' && !findings.hasSeen(one))
@@ -268,7 +268,7 @@ function withoutLoss({state, crash}: Suspect, {lost}: Finding): Crash | undefine
   return lostSteps(kill).length < lostSteps(state).length ? {...crash, kill, variant: undefined} : undefined
 }
 
-export function endingOf(outcome: Outcome): Ending {
+export function endingOf(outcome: CheckOutcome): Ending {
   return outcome.result === 'unknown'
     ? {result: 'open', reason: 'no verdict', detail: outcome.because}
     : {result: outcome.result}

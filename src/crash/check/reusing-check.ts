@@ -1,6 +1,6 @@
 // Checks a state in a reused process first. Only its pass counts: everything that is reported comes from a new process.
 import {lostSteps} from '../model/crash-state.ts'
-import type {CheckOptions, Outcome, Subject} from '../subject.ts'
+import type {CheckOptions, CheckOutcome, Subject} from '../subject.ts'
 import type {CrashState, Timeline} from '../trace/timeline.ts'
 import type {ProcessReuse} from './process-reuse.ts'
 
@@ -9,8 +9,8 @@ export async function checkReusing(
   reuse: ProcessReuse,
   state: CrashState,
   options: CheckOptions,
-): Promise<Outcome> {
-  const inNewProcess = (): Promise<Outcome> => subject.check(state, {...options, reusesProcess: false})
+): Promise<CheckOutcome> {
+  const inNewProcess = (): Promise<CheckOutcome> => subject.check(state, {...options, reusesProcess: false})
   if (!options.reusesProcess || !subject.stopReusedProcesses) return inNewProcess()
   if (!reuse.isTrusted) {
     await subject.stopReusedProcesses()
@@ -56,10 +56,10 @@ function kindOf(state: CrashState): string {
   return `${state.losses.size > 0 ? loss : 'kill'} ${history}`
 }
 
-function showsDamage(outcome: Outcome): boolean {
+function showsDamage(outcome: CheckOutcome): boolean {
   return outcome.result === 'fail' && outcome.violations.some(({harm}) => harm === 'loss' || harm === 'wrong-data')
 }
 
-function isTimeout(outcome: Outcome): boolean {
+function isTimeout(outcome: CheckOutcome): boolean {
   return outcome.result === 'fail' && outcome.violations.every(({anomalies}) => anomalies?.includes('hang'))
 }

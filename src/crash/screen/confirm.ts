@@ -9,7 +9,7 @@ import {killsAt} from '../plan/injections.ts'
 import {neighboursOf, occurrencesOf} from '../plan/regression.ts'
 import {type Crash, stateOf, type TaskGroup} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
-import type {Outcome, Subject} from '../subject.ts'
+import type {CheckOutcome, Subject} from '../subject.ts'
 import {canMeetFault, siteName, siteOf} from '../trace/sites.ts'
 import {type CrashState, killAfter, type Timeline} from '../trace/timeline.ts'
 
@@ -22,7 +22,7 @@ export interface Cluster {
 }
 
 /** `missed`: the crash is possible without intact replicas, but no run has got there. */
-type Attempt = Outcome['result'] | 'missed' | 'no time' | 'not applicable'
+type Attempt = CheckOutcome['result'] | 'missed' | 'no time' | 'not applicable'
 
 /**
  * Tries the reduced and the original state, then the same crash on all nodes, and then with one replica. A failure
@@ -33,7 +33,7 @@ export async function confirmDamage(
   damage: Diagnosis,
   crash: Crash,
   group: TaskGroup,
-): Promise<Outcome['result'] | undefined> {
+): Promise<CheckOutcome['result'] | undefined> {
   const {subject, search, full} = cluster
   const {state, violation, repeats} = damage
   for (const one of [...sameLossOnAllNodes(damage, crash), {kill: state}, crash]) {

@@ -1,7 +1,7 @@
 // What the screen has found on lone nodes, and what the cluster has made of it.
 import type {Diagnosis} from '../diagnosis/diagnose.ts'
 import type {LostStep} from '../model/crash-state.ts'
-import type {Outcome} from '../subject.ts'
+import type {CheckOutcome} from '../subject.ts'
 import {areSiblings} from '../trace/sites.ts'
 
 /** One cause of damage on a lone node. */
@@ -11,7 +11,7 @@ export interface LocalDamage extends Pick<Diagnosis, 'lost'> {
   /**
    * The result of the cluster. It is absent while that is being checked, and if the damage comes from starting alone.
    */
-  result?: Outcome['result']
+  result?: CheckOutcome['result']
 }
 
 /** The state whose losses are being chosen. */

@@ -4,7 +4,7 @@ import type {LoneRecovery} from '../../contracts/lone-node.ts'
 import type {DiskHistory} from '../model/disk-history.ts'
 import type {Image} from '../model/image.ts'
 import {digestOf as digestOfImage} from '../model/image-digest.ts'
-import type {LoneNodes, Outcome, Violation} from '../subject.ts'
+import type {CheckOutcome, LoneNodes, Violation} from '../subject.ts'
 import {type CrashState, cutOf, imageOf, type Timeline} from '../trace/timeline.ts'
 import {canShowLoss, deviationOf, type Expectation} from './compare.ts'
 import {type Reading, readingOf} from './reading.ts'
@@ -18,7 +18,7 @@ const KEPT_ITEMS = {max: 200_000, perReading: 200}
 const REFERENCE_ATTEMPTS = 3
 
 /** `hasEvidence`: a loss in this state would have shown. */
-export type LoneOutcome = Exclude<Outcome, {result: 'pass'}> | {result: 'pass'; hasEvidence: boolean}
+export type LoneOutcome = Exclude<CheckOutcome, {result: 'pass'}> | {result: 'pass'; hasEvidence: boolean}
 
 export interface LoneCheckOptions {
   /** The program acknowledges a write only after its fsync. */

@@ -6,7 +6,7 @@ import {keyOf} from '../diagnosis/causes.ts'
 import {type Diagnosis, diagnose} from '../diagnosis/diagnose.ts'
 import {type Crash, stateOf, type Task, type TaskGroup} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
-import type {Failure, LoneNodes, Outcome} from '../subject.ts'
+import type {CheckOutcome, Failure, LoneNodes} from '../subject.ts'
 import {siteName} from '../trace/sites.ts'
 import type {CrashState, Timeline} from '../trace/timeline.ts'
 import type {LocalDamage} from './local-damage.ts'
@@ -19,7 +19,11 @@ const SETBACKS_MAX = 2
 const SCOPE = {skipped: []}
 
 /** Checks a state that has damaged a lone node on the cluster. */
-export type Confirm = (diagnosis: Diagnosis, crash: Crash, group: TaskGroup) => Promise<Outcome['result'] | undefined>
+export type Confirm = (
+  diagnosis: Diagnosis,
+  crash: Crash,
+  group: TaskGroup,
+) => Promise<CheckOutcome['result'] | undefined>
 
 export class Screen {
   readonly #search: SearchState

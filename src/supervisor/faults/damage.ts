@@ -1,7 +1,7 @@
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {Requester} from '../../contracts/action.ts'
 import {describeFact} from '../../contracts/describe-facts.ts'
-import type {Fact, Outcome} from '../../contracts/fact.ts'
+import type {ActionOutcome, Fact} from '../../contracts/fact.ts'
 import type {DiskReader} from '../../engines/disk-reader.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import type {Journal} from '../journal.ts'
@@ -21,7 +21,7 @@ export function damageNodes(
   by: Requester,
   {dir, journal}: Where,
   reader?: DiskReader,
-): Outcome {
+): ActionOutcome {
   const running = who.find(n => n.running)
   if (running) {
     const {node} = running.config
@@ -33,7 +33,7 @@ export function damageNodes(
     )
   }
   const {how, path, byte} = action
-  const done: Outcome = {did: [], facts: []}
+  const done: ActionOutcome = {did: [], facts: []}
   for (const n of who) {
     const {node, dataDir} = n.config
     const file = chooseFile(dataDir, {group: action.who.group, path}, reader)

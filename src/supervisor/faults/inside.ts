@@ -2,7 +2,7 @@ import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {formatCount, formatDuration} from '../../base/units.ts'
 import type {Requester} from '../../contracts/action.ts'
-import type {Fact, Outcome} from '../../contracts/fact.ts'
+import type {ActionOutcome, Fact} from '../../contracts/fact.ts'
 import type {DiskFaults, InsideRequest} from '../../contracts/inside.ts'
 import {describeOperation} from '../../crash/trace/sites.ts'
 import type {Action} from '../../faults/catalogue.ts'
@@ -40,12 +40,12 @@ export class InsideFaults {
     who: readonly NodeHandle[],
     action: Extract<Action, {do: 'clock' | 'disk'}>,
     by: Requester,
-  ): Promise<Outcome> {
+  ): Promise<ActionOutcome> {
     const request: InsideRequest =
       action.do === 'clock' ? {call: 'clock', byMs: action.byMs} : {call: 'disk', trouble: action.trouble}
     const what = request.call === 'clock' ? `wall clock ${moved(request.byMs)}` : describeDisk(request.trouble)
     if (request.call === 'disk') requireSupport(request.trouble, who)
-    const done: Outcome = {did: [], facts: []}
+    const done: ActionOutcome = {did: [], facts: []}
     // In parallel, because confirming a slow disk takes as long as its delay.
     const begun = who.map(n => {
       const {node} = n.config

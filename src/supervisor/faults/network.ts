@@ -3,7 +3,7 @@ import type {NodeId} from '../../base/ids.ts'
 import {distinct} from '../../base/lists.ts'
 import {nodeNames} from '../../base/node-names.ts'
 import type {LinkShape, Requester} from '../../contracts/action.ts'
-import type {Fact, Outcome} from '../../contracts/fact.ts'
+import type {ActionOutcome, Fact} from '../../contracts/fact.ts'
 import {type DirectedLink, type LinkView, udpNotice, udpPortsOf} from '../../contracts/faults.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import type {Action} from '../../faults/catalogue.ts'
@@ -50,7 +50,7 @@ export class NetworkFaults {
     this.requests = new RequestFaults(context.faults, () => this.#links())
   }
 
-  async partition(action: Partition, chosen: NodeId[], by: Requester): Promise<Outcome> {
+  async partition(action: Partition, chosen: NodeId[], by: Requester): Promise<ActionOutcome> {
     const links = this.#links()
     if (action.clients && this.#context.whyNotClients)
       throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${this.#context.whyNotClients}.`)
@@ -68,7 +68,7 @@ export class NetworkFaults {
   }
 
   /** Single directions between nodes, or all links of the chosen ones. */
-  async shape(action: Link, chosen: NodeId[], by: Requester): Promise<Outcome> {
+  async shape(action: Link, chosen: NodeId[], by: Requester): Promise<ActionOutcome> {
     const links = this.#links()
     const {shape, forMs} = action
     const {what, pairs} = linksOf(action, chosen, this.#context.nodes())
@@ -109,7 +109,7 @@ export class NetworkFaults {
     return {fact: 'released', name: fault.name, how: left}
   }
 
-  async #inForce(fault: Fault, forMs: number | undefined, look: () => Promise<Observation>): Promise<Outcome> {
+  async #inForce(fault: Fault, forMs: number | undefined, look: () => Promise<Observation>): Promise<ActionOutcome> {
     const seen: Observation = holdOf(fault).skipsProbes ? {seen: NOT_PROBED} : await look()
     const udp = 'seen' in seen ? udpNotice([seen]) : undefined
     const proof = 'seen' in seen ? `${seen.seen}${udp ? `; ${udp}` : ''}` : undefined

@@ -5,7 +5,7 @@ import {oneLine} from '../../base/one-line.ts'
 import type {Random} from '../../base/random.ts'
 import {formatDuration} from '../../base/units.ts'
 import type {Requester} from '../../contracts/action.ts'
-import type {Fact, Outcome} from '../../contracts/fact.ts'
+import type {ActionOutcome, Fact} from '../../contracts/fact.ts'
 import {kafkaApi} from '../../contracts/kafka-apis.ts'
 import {kafkaError} from '../../faults/errors/error-names.ts'
 import {errorRule} from '../../faults/errors/error-rule.ts'
@@ -46,7 +46,7 @@ export class RequestFaults {
   }
 
   /** `nodes` are the receivers of the request. */
-  async arm(spec: RequestFault, nodes: NodeId[], {by, random, lookUp}: ArmContext): Promise<Outcome> {
+  async arm(spec: RequestFault, nodes: NodeId[], {by, random, lookUp}: ArmContext): Promise<ActionOutcome> {
     validate(spec)
     const {how, topic, error, forMs, probability} = spec
     const links = this.#linksOf(spec.from ?? 'clients', nodes)

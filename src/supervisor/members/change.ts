@@ -4,7 +4,7 @@ import type {NodeId} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
 import type {NodeEffect, Requester} from '../../contracts/action.ts'
 import {describeFact} from '../../contracts/describe-facts.ts'
-import type {Fact, MembersFact, Outcome} from '../../contracts/fact.ts'
+import type {ActionOutcome, Fact, MembersFact} from '../../contracts/fact.ts'
 import {isObserver} from '../../contracts/first-members.ts'
 import {rolesOf} from '../../contracts/layout.ts'
 import {contractOf} from '../../engines/index.ts'
@@ -49,9 +49,9 @@ export abstract class MembershipChange<Context extends MembersContext = MembersC
   }
 
   /** `rebalance`: the new node takes over its share of the replicas. */
-  abstract add(rebalance?: boolean): Promise<Outcome>
-  abstract remove(id: NodeId): Promise<Outcome>
-  abstract replace(id: NodeId): Promise<Outcome>
+  abstract add(rebalance?: boolean): Promise<ActionOutcome>
+  abstract remove(id: NodeId): Promise<ActionOutcome>
+  abstract replace(id: NodeId): Promise<ActionOutcome>
 
   protected get nextId(): NodeId {
     const {lastNodeId = 0, nodes} = this.context.spec
@@ -81,7 +81,7 @@ export abstract class MembershipChange<Context extends MembersContext = MembersC
     this.report({fact: 'member started', node: id, kafka: at(config.kafka), raft, pid: handle.id?.pid})
   }
 
-  protected joined(node: SpecNode): Outcome {
+  protected joined(node: SpecNode): ActionOutcome {
     delete node.joining
     writeSpec(this.context.dir, this.context.spec)
     return this.done(node.id, 'added')
@@ -118,7 +118,7 @@ export abstract class MembershipChange<Context extends MembersContext = MembersC
     this.context.report(fact)
   }
 
-  protected done(node: NodeId, effect: string): Outcome {
+  protected done(node: NodeId, effect: string): ActionOutcome {
     const afterMs = Math.round(performance.now() - this.#begunMs)
     const voters = this.voters.map(n => n.config.node)
     const fact: MembersFact = {

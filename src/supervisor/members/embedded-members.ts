@@ -3,7 +3,7 @@ import {ChronikError, EXIT, messageOf} from '../../base/errors.ts'
 import {type GroupName, groupName, METADATA_GROUP, type NodeId} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {someOf} from '../../contracts/describe-facts.ts'
-import type {Outcome} from '../../contracts/fact.ts'
+import type {ActionOutcome} from '../../contracts/fact.ts'
 import {type FirstMembers, isObserver} from '../../contracts/first-members.ts'
 import type {MembersRequest} from '../../contracts/node-control.ts'
 import type {GroupState} from '../../contracts/node-state.ts'
@@ -21,7 +21,7 @@ const POLL_MS = 40
 
 /** For the embedded broker, which moves replicas and changes its Raft configurations by itself. */
 export class EmbeddedMembers extends MembershipChange {
-  async add(rebalance = false): Promise<Outcome> {
+  async add(rebalance = false): Promise<ActionOutcome> {
     if (rebalance) {
       const message = 'Not supported: --rebalance needs an external broker.'
       throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message, {next: 'chronik cluster add'})
@@ -36,7 +36,7 @@ export class EmbeddedMembers extends MembershipChange {
     return this.joined(node)
   }
 
-  async remove(id: NodeId): Promise<Outcome> {
+  async remove(id: NodeId): Promise<ActionOutcome> {
     const {spec, journal} = this.context
     const handle = this.node(id)
     const {directoryId} = spec.nodes.find(n => n.id === id) as SpecNode
@@ -59,7 +59,7 @@ export class EmbeddedMembers extends MembershipChange {
     return this.done(id, 'removed')
   }
 
-  async replace(id: NodeId): Promise<Outcome> {
+  async replace(id: NodeId): Promise<ActionOutcome> {
     const {spec, dir, journal} = this.context
     const handle = this.node(id)
     const node = spec.nodes.find(n => n.id === id) as SpecNode

@@ -5,7 +5,7 @@ import {nodeNames} from '../../base/node-names.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {someOf} from '../../contracts/describe-facts.ts'
 import type {EngineContract} from '../../contracts/engine.ts'
-import type {Outcome} from '../../contracts/fact.ts'
+import type {ActionOutcome} from '../../contracts/fact.ts'
 import {isObserver, NODE_NUMBER_MAX} from '../../contracts/first-members.ts'
 import type {NodeConfig} from '../../contracts/node-config.ts'
 import type {EngineMembership, ReplicaMove} from '../../engines/engine.ts'
@@ -46,7 +46,7 @@ export class EngineMembers extends MembershipChange<EngineMembersContext> {
   /** The moves that have been requested, each with the number of replicas before it. */
   readonly #requested = new Map<GroupName, {move: ReplicaMove; size: number; atMs: number}>()
 
-  async add(rebalance = false): Promise<Outcome> {
+  async add(rebalance = false): Promise<ActionOutcome> {
     const {membership, spec} = this.context
     if (!spec.nodes.some(n => n.joining)) this.#requireRoom()
     await this.#survey()
@@ -64,7 +64,7 @@ export class EngineMembers extends MembershipChange<EngineMembersContext> {
     return this.joined(node)
   }
 
-  async remove(id: NodeId): Promise<Outcome> {
+  async remove(id: NodeId): Promise<ActionOutcome> {
     const {spec, dir, journal} = this.context
     const node = this.#specOf(id)
     this.requireNoPendingAdd(id)
@@ -83,7 +83,7 @@ export class EngineMembers extends MembershipChange<EngineMembersContext> {
     return this.done(id, 'removed')
   }
 
-  async replace(id: NodeId): Promise<Outcome> {
+  async replace(id: NodeId): Promise<ActionOutcome> {
     const {spec, dir, journal, membership} = this.context
     const node = this.#specOf(id)
     this.requireNoPendingAdd(id)

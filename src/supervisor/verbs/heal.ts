@@ -1,5 +1,5 @@
 import {ChronikError, EXIT} from '../../base/errors.ts'
-import type {Outcome} from '../../contracts/fact.ts'
+import type {ActionOutcome} from '../../contracts/fact.ts'
 import {undoDamages} from '../faults/damage.ts'
 import type {Fault} from '../faults/list.ts'
 import {startOne} from './start.ts'
@@ -13,10 +13,10 @@ export const heal: Verb<'heal'> = {
   waits: ({faults, start}, cluster) => !start && !!faults?.every(name => skipsProbes(cluster.faults.named(name))),
   async run(action, cluster, context) {
     const {by} = context
-    const done: Outcome = {did: [], facts: []}
+    const done: ActionOutcome = {did: [], facts: []}
     const failed: unknown[] = []
     // One failed heal does not prevent the others.
-    const take = async (work: Promise<Outcome>): Promise<void> => {
+    const take = async (work: Promise<ActionOutcome>): Promise<void> => {
       try {
         const {did, facts} = await work
         done.did.push(...did)
@@ -62,7 +62,7 @@ function healRank({kind, undo}: Fault): number {
   return kind === 'pause' ? 0 : 'disarm' in undo ? 2 : 1
 }
 
-async function healOne(fault: Fault, cluster: Cluster, context: ActionContext): Promise<Outcome> {
+async function healOne(fault: Fault, cluster: Cluster, context: ActionContext): Promise<ActionOutcome> {
   const {undo} = fault
   if ('act' in undo) {
     const done = await cluster.alsoDo(undo.act, context)

@@ -4,7 +4,7 @@ import type {NodeId} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {formatDuration} from '../../base/units.ts'
 import {type NodeEffect, shortName} from '../../contracts/action.ts'
-import type {Fact, Outcome} from '../../contracts/fact.ts'
+import type {ActionOutcome, Fact} from '../../contracts/fact.ts'
 import {removedBy} from '../../contracts/power-loss.ts'
 import {groupLabel} from '../../contracts/terms.ts'
 import {contractOf} from '../../engines/index.ts'
@@ -38,7 +38,7 @@ export const kill: Verb<'kill'> = {
   },
 }
 
-async function killNow(action: Kill, cluster: Cluster, context: ActionContext): Promise<Outcome> {
+async function killNow(action: Kill, cluster: Cluster, context: ActionContext): Promise<ActionOutcome> {
   const {by} = context
   const who = await victims(action, cluster)
   startAgainAfter(action.forMs, 'kill', who, cluster, by)
@@ -183,7 +183,12 @@ function labelOf(group: string, {spec}: Cluster): {label?: string} {
 }
 
 /** Interrupts the recovery of a broker that has no crash points. */
-async function killStarting(action: Kill, afterMs: number, cluster: Cluster, context: ActionContext): Promise<Outcome> {
+async function killStarting(
+  action: Kill,
+  afterMs: number,
+  cluster: Cluster,
+  context: ActionContext,
+): Promise<ActionOutcome> {
   const who = await cluster.chosen(action.who)
   const down = who.filter(n => !n.running)
   for (const {node} of down.map(n => n.config))
@@ -196,7 +201,12 @@ async function killStarting(action: Kill, afterMs: number, cluster: Cluster, con
   return killed
 }
 
-async function killAtPoint(action: Kill, point: string, cluster: Cluster, context: ActionContext): Promise<Outcome> {
+async function killAtPoint(
+  action: Kill,
+  point: string,
+  cluster: Cluster,
+  context: ActionContext,
+): Promise<ActionOutcome> {
   requirePoint(point, cluster)
   const who = await victims(action, cluster)
   const facts: Fact[] = []
@@ -256,7 +266,7 @@ function requirePoint(point: string, cluster: Cluster): void {
 }
 
 /** Kills the nodes on which the condition first holds. The role `leader` is resolved at that moment. */
-async function killWhen(action: Kill, when: string, cluster: Cluster, context: ActionContext): Promise<Outcome> {
+async function killWhen(action: Kill, when: string, cluster: Cluster, context: ActionContext): Promise<ActionOutcome> {
   const group = action.who.group ?? cluster.metadataGroup
   const leads = 'role' in action.who && action.who.role === 'leader'
   const who = leads ? [] : await cluster.chosen(action.who)
@@ -273,10 +283,10 @@ async function killWhen(action: Kill, when: string, cluster: Cluster, context: A
 }
 
 /** Repeats kill, wait and start, and resolves the selector each time. Other actions may run in between. */
-async function killRepeatedly(action: Kill, cluster: Cluster, context: ActionContext): Promise<Outcome> {
+async function killRepeatedly(action: Kill, cluster: Cluster, context: ActionContext): Promise<ActionOutcome> {
   const {repeat = 1, forMs = 0, ...once} = action
-  const all: Outcome = {did: [], facts: []}
-  const take = ({did, facts}: Outcome): void => {
+  const all: ActionOutcome = {did: [], facts: []}
+  const take = ({did, facts}: ActionOutcome): void => {
     all.did.push(...did)
     all.facts.push(...facts)
   }

@@ -1,6 +1,6 @@
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
-import type {Outcome} from '../../contracts/fact.ts'
+import type {ActionOutcome} from '../../contracts/fact.ts'
 import {contractOf} from '../../engines/index.ts'
 import type {RemoveAction, ReplaceAction} from '../../faults/kinds/members.ts'
 import type {MembersContext, MembershipChange} from '../members/change.ts'
@@ -50,8 +50,8 @@ async function targetOf(action: RemoveAction | ReplaceAction, cluster: Cluster):
 async function exclusively(
   cluster: Cluster,
   context: ActionContext,
-  run: (change: MembershipChange) => Promise<Outcome>,
-): Promise<Outcome> {
+  run: (change: MembershipChange) => Promise<ActionOutcome>,
+): Promise<ActionOutcome> {
   if (changing.has(cluster)) {
     const message = 'Another node is being added, removed or replaced.'
     throw new ChronikError('CHRONIK_BUSY', EXIT.labState, message, {next: 'chronik events'})

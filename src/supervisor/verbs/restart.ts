@@ -1,4 +1,4 @@
-import type {Outcome} from '../../contracts/fact.ts'
+import type {ActionOutcome} from '../../contracts/fact.ts'
 import {timeoutOf} from '../../faults/action-timeout.ts'
 import {shutdownOrder} from '../brokers.ts'
 import {isLate, served, startOne} from './start.ts'
@@ -11,7 +11,7 @@ export const restart: Verb<'restart'> = {
     const {who: selector, rolling} = action
     const timeoutMs = timeoutOf(action)
     const who = await cluster.chosen(selector)
-    const done: Outcome = {did: [], facts: []}
+    const done: ActionOutcome = {did: [], facts: []}
     for (const group of rolling ? who.map(n => [n]) : [who]) {
       for (const nodes of shutdownOrder(group)) await allDone(nodes.map(n => stopOne(n, cluster, by)))
       const waitMs = timeoutMs !== undefined && isLate(done) ? 0 : timeoutMs

@@ -1,7 +1,7 @@
 import {UsageError} from '../../base/errors.ts'
 import type {Index} from '../../base/ids.ts'
 import type {Requester} from '../../contracts/action.ts'
-import type {Outcome} from '../../contracts/fact.ts'
+import type {ActionOutcome} from '../../contracts/fact.ts'
 import {outOfSync} from '../../contracts/node-state.ts'
 import {contractOf, withRelease} from '../../engines/index.ts'
 import {readNode} from '../../engines/node-logs.ts'
@@ -37,7 +37,7 @@ function markUpgraded(n: NodeHandle, {spec, journal}: Cluster): void {
 }
 
 /** Waits for partition leaders, because a client of any partition may run next. */
-export async function served(done: Outcome, cluster: Cluster, timeoutMs = CAUGHT_UP_MS): Promise<Outcome> {
+export async function served(done: ActionOutcome, cluster: Cluster, timeoutMs = CAUGHT_UP_MS): Promise<ActionOutcome> {
   // A node that has not caught up has used up the action's time limit.
   const groups = await cluster.waitingFor(
     'a leader of every partition',
@@ -47,7 +47,7 @@ export async function served(done: Outcome, cluster: Cluster, timeoutMs = CAUGHT
 }
 
 /** Has a node that was started failed to catch up in time? */
-export function isLate({facts}: Outcome): boolean {
+export function isLate({facts}: ActionOutcome): boolean {
   return facts.some(f => f.fact === 'started' && f.is.now === 'up' && !f.is.caughtUp && !f.is.noQuorum)
 }
 

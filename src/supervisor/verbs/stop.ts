@@ -1,5 +1,5 @@
 import {type Requester, shortName} from '../../contracts/action.ts'
-import type {Outcome} from '../../contracts/fact.ts'
+import type {ActionOutcome} from '../../contracts/fact.ts'
 import {shutdownOrder} from '../brokers.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {startAgainAfter} from './start-again.ts'
@@ -10,7 +10,7 @@ export const stop: Verb<'stop'> = {
   async run({who: selector, forMs}, cluster, {by}) {
     const who = await cluster.chosen(selector)
     startAgainAfter(forMs, 'stop', who, cluster, by)
-    const done: Outcome[] = []
+    const done: ActionOutcome[] = []
     for (const nodes of shutdownOrder(who)) done.push(await onEach(nodes, n => stopOne(n, cluster, by)))
     return {did: done.flatMap(d => d.did), facts: done.flatMap(d => d.facts)}
   },

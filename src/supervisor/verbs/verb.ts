@@ -2,7 +2,7 @@ import type {GroupName, NodeId} from '../../base/ids.ts'
 import type {Random} from '../../base/random.ts'
 import type {NodeEffect, Requester, Selector} from '../../contracts/action.ts'
 import type {Need} from '../../contracts/capabilities.ts'
-import type {Fact, Outcome} from '../../contracts/fact.ts'
+import type {ActionOutcome, Fact} from '../../contracts/fact.ts'
 import type {ReadyLine} from '../../contracts/node-config.ts'
 import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
 import type {EngineMembership} from '../../engines/engine.ts'
@@ -27,7 +27,7 @@ export interface Verb<D extends Action['do']> {
    * network fault without probes needs no turn at all.
    */
   waits?(action: Of<D>, cluster: Cluster): boolean
-  run(action: Of<D>, cluster: Cluster, context: ActionContext): Promise<Outcome>
+  run(action: Of<D>, cluster: Cluster, context: ActionContext): Promise<ActionOutcome>
 }
 
 /** The requester of an action, and the channel for its progress. */
@@ -81,9 +81,9 @@ export interface Cluster {
   membersChanged(): Promise<void>
   inTurn<T>(run: () => Promise<T>): Promise<T>
   /** Queues a separate action. */
-  act(action: Action, by: Requester, report: ActionContext['report'], signal?: AbortSignal): Promise<Outcome>
+  act(action: Action, by: Requester, report: ActionContext['report'], signal?: AbortSignal): Promise<ActionOutcome>
   /** Runs an action as part of the current one, without queueing. */
-  alsoDo(action: Action, context: ActionContext): Promise<Outcome>
+  alsoDo(action: Action, context: ActionContext): Promise<ActionOutcome>
 }
 
 /** What was done to one node. */
@@ -93,7 +93,10 @@ export interface Effect {
 }
 
 /** Applies an operation to several nodes in parallel. */
-export async function onEach(who: readonly NodeHandle[], run: (n: NodeHandle) => Promise<Effect>): Promise<Outcome> {
+export async function onEach(
+  who: readonly NodeHandle[],
+  run: (n: NodeHandle) => Promise<Effect>,
+): Promise<ActionOutcome> {
   const all = await allDone(who.map(run))
   return {did: all.map(a => a.effect), facts: all.flatMap(a => a.facts)}
 }

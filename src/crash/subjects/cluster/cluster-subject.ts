@@ -7,6 +7,7 @@ import type {About} from '../../../judge/evidence.ts'
 import {CLUSTER_PLAN} from '../../plan/cluster-plan.ts'
 import {
   type CheckOptions,
+  type CheckOutcome,
   type EventScript,
   FailedByItself,
   type HookedRun,
@@ -15,7 +16,6 @@ import {
   type LoneNodes,
   type MissedReplay,
   mayTraceAgain,
-  type Outcome,
   PORT_TAKEN,
   type Program,
   type PromisedDurability,
@@ -117,7 +117,7 @@ export class ClusterSubject implements Subject {
     }
   }
 
-  async check(state: ClusterState, options: CheckOptions): Promise<Outcome> {
+  async check(state: ClusterState, options: CheckOptions): Promise<CheckOutcome> {
     const session = this.#session(state.timeline.script, state, !options.isThorough, options.keys === 'sample')
     const outcome = await recover(session, options)
     const because = this.#cluster.clients.violation

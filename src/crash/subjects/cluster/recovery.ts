@@ -16,7 +16,7 @@ import {type Judgement, pass, unknown, type Verdict} from '../../../judge/verdic
 import {workOf} from '../../../judge/work-of-verdicts.ts'
 import {ReplicaComparison} from '../../../lab/replicas/comparison.ts'
 import {kafkaNodeFetcher} from '../../../workload/clients/node-reader.ts'
-import type {CheckOptions, Outcome, Violation} from '../../subject.ts'
+import type {CheckOptions, CheckOutcome, Violation} from '../../subject.ts'
 import {isCleanStop} from '../../trace/timeline.ts'
 import {monotonicMs} from '../../tracer/records.ts'
 import {idOfValue} from './cluster-timeline.ts'
@@ -46,7 +46,7 @@ export const recoveryScript: Script = async session => {
 }
 
 /** Restarts, writes, reads, lets background work run, perhaps kills and restarts again, and reads every replica. */
-export async function recover(session: Session, options: CheckOptions): Promise<Outcome> {
+export async function recover(session: Session, options: CheckOptions): Promise<CheckOutcome> {
   const {timeline, cluster} = session
   const beganMs = monotonicMs()
   try {

@@ -3,10 +3,10 @@
 import {ChronikError} from '../../../base/errors.ts'
 import {
   type CheckOptions,
+  type CheckOutcome,
   type HookedRun,
   type HookedRunLimits,
   type MissedReplay,
-  type Outcome,
   type Program,
   type Replay,
   type Subject,
@@ -79,7 +79,7 @@ export class RoutedSubject implements Subject {
     }
   }
 
-  check(state: ClusterState, options: CheckOptions): Promise<Outcome> {
+  check(state: ClusterState, options: CheckOptions): Promise<CheckOutcome> {
     return this.#subjectOf(state.timeline.script).check(state, options)
   }
 

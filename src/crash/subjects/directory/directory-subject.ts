@@ -14,12 +14,12 @@ import {hasHitOtherCall} from '../../plan/injections.ts'
 import type {Planner} from '../../plan/search-plan.ts'
 import {
   type CheckOptions,
+  type CheckOutcome,
   type Failed,
   FailedByItself,
   type HookedRun,
   type HookedRunLimits,
   type MissedReplay,
-  type Outcome,
   type Passed,
   type Program,
   type PromisedDurability,
@@ -143,7 +143,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     return timeline
   }
 
-  async check(state: CrashState<T>, options: CheckOptions): Promise<Outcome> {
+  async check(state: CrashState<T>, options: CheckOptions): Promise<CheckOutcome> {
     const {isThorough, wantsTrace, reusesProcess} = options
     this.options.signal.throwIfAborted()
     const recovery = this.newTimeline(state)
