@@ -8,6 +8,11 @@ export function text(value: string): string {
   return oneLine(value).replace(/[\\`*_{}[\]<>|#~$]|&(?=\w+;)/g, c => ENTITIES[c] ?? `\\${c}`)
 }
 
+/** Joins the paragraphs of a document, and leaves out those that are absent or empty. */
+export function markdownDocument(paragraphs: ReadonlyArray<string | false | undefined>): string {
+  return `${paragraphs.filter(Boolean).join('\n\n')}\n`
+}
+
 export function codeSpan(value: string): string {
   const fence = fenceFor(value, 1)
   const padding = /^[` ]|[` ]$/.test(value) ? ' ' : ''

@@ -1,4 +1,4 @@
-import {codeBlock, codeSpan, text} from '../base/markdown-text.ts'
+import {codeBlock, codeSpan, markdownDocument, text} from '../base/markdown-text.ts'
 import type {KillTrace} from '../contracts/kill-trace.ts'
 import {recordCountsLine} from '../judge/record-counts.ts'
 import type {Verdict} from '../judge/verdict.ts'
@@ -35,7 +35,7 @@ export function bugReport(o: Parts): string {
     .map(([name, value]) => `${name}=${value}`)
     .concat(cluster?.derived ?? [])
   const controllers = cluster?.controllers ? `, including ${counted(cluster.controllers, 'separate controller')}` : ''
-  const sections = [
+  return markdownDocument([
     `# ${text(o.text)}`,
     '## Environment',
     [
@@ -63,8 +63,7 @@ export function bugReport(o: Parts): string {
     codeBlock([o.command]),
     codeBlock(o.source.trimEnd().split('\n')),
     ...(settings.length > 0 ? ['## Settings', codeBlock(settings)] : []),
-  ]
-  return `${sections.filter(Boolean).join('\n\n')}\n`
+  ])
 }
 
 function stepNotes(report: Report): string {

@@ -28,6 +28,11 @@ export interface VerdictLine {
   context?: true
 }
 
+/** Lines that belong together. Only the first one shows the label. */
+export function labelled(label: string, texts: readonly string[] = []): VerdictLine[] {
+  return texts.map((text, at) => ({label: at === 0 ? label : '', text}))
+}
+
 /** Data that clients wrote and that is gone. */
 export interface DataLoss {
   /** The injected faults exceed what the engine promises to survive. */

@@ -5,7 +5,7 @@ import {describeRemoved} from '../contracts/power-loss.ts'
 import {briefCoverage, crashesWords} from '../crash/summary/coverage-words.ts'
 import {progressAtEnd} from '../crash/summary/progress.ts'
 import {CHECK_IDS} from '../judge/checks/index.ts'
-import {isViolation, type Outcome, outcomeOf, type VerdictLine} from '../judge/verdict.ts'
+import {isViolation, labelled, type Outcome, outcomeOf, type VerdictLine} from '../judge/verdict.ts'
 import {count, hardStateWords} from '../judge/words.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {causeOf, failuresIn, fixOf, unknownsIn, type VerdictGroup} from './findings.ts'
@@ -253,7 +253,7 @@ function foundWords({because, check, expected, result, seen, warning}: NumberedV
 
 function verdictLines(v: NumberedVerdict, look: Look): string[] {
   const head = hasDetails(v) ? headed(v, titleAndNodes(v), look) : verdictLine(v, look, false)
-  const trace = briefKillLines(v.kills).map((text, at) => ({label: at === 0 ? 'trace' : '', text}))
+  const trace = labelled('trace', briefKillLines(v.kills))
   return [...head, ...[...v.lines, ...trace].flatMap(l => detailLines(l, look)), ...nextCommandLines(v, look)]
 }
 

@@ -5,6 +5,7 @@ import {EXIT, type ExitCode, environmentError, UsageError} from '../../base/erro
 import {oneLine} from '../../base/one-line.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {type StoredFinding, storedFinding} from '../../cli/stored-finding.ts'
+import {regressionTestOf} from '../../io/node/finding-files.ts'
 import {makeFolder} from '../../io/node/make-folder.ts'
 import {shellArgument} from '../../report/request.ts'
 
@@ -37,7 +38,7 @@ export default class FindingSave extends BaseCommand {
 
 function testOf({dir, verdict: {crash, restart, number}}: StoredFinding): string {
   const folder = (crash ?? restart)?.dir ?? ''
-  const path = join(dir, `${folder}.ts`)
+  const path = join(dir, regressionTestOf(folder))
   if (!FINDING_FOLDER.test(folder) || !existsSync(path))
     throw new UsageError(`The run has no regression test for ${number}.`, 'chronik report show')
   return readFileSync(path, 'utf8')

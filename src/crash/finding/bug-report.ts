@@ -1,6 +1,6 @@
 // A finding as a bug report for the program's maintainers, who need not know chronik.
 import {withoutLocalPaths} from '../../base/local-paths.ts'
-import {codeBlock, text} from '../../base/markdown-text.ts'
+import {codeBlock, markdownDocument, text} from '../../base/markdown-text.ts'
 import {packageVersion} from '../../base/package-root.ts'
 import {redactText} from '../../base/secrets.ts'
 import type {KnownFinding} from '../../contracts/crash-search.ts'
@@ -45,7 +45,7 @@ export function bugReport(findings: SameFix, {program, known, redact = String, t
   const others = describeOthers(findings)
   const hasCrash = culprit !== undefined || !isCleanStop(state)
   const title = `${faultWords(finding)}: ${harm}`
-  const paragraphs = [
+  return markdownDocument([
     `# ${text(title.length > TITLE_CHARACTERS ? `${title.slice(0, TITLE_CHARACTERS).replace(/\s+\S*$/, '')} …` : title)}`,
     '## Program and version',
     block([
@@ -77,8 +77,7 @@ export function bugReport(findings: SameFix, {program, known, redact = String, t
     program.instructions,
     sentence(`With chronik, the regression test ${test.file} repeats the crash. It passes once the bug is fixed:`),
     block([test.command]),
-  ]
-  return `${paragraphs.filter(Boolean).join('\n\n')}\n`
+  ])
 }
 
 interface Writer {

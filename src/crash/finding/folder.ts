@@ -1,8 +1,8 @@
 // Writes what a maintainer needs of a finding: its disks, its evidence, a bug report, and a lab.
 
-import {mkdirSync, rmSync, writeFileSync} from 'node:fs'
-import {basename, dirname, join} from 'node:path'
+import {basename, join} from 'node:path'
 import type {OriginalProgram} from '../../contracts/crash-search.ts'
+import {BUG_REPORT, makeFindingFolder, regressionTestOf, writeFindingFile} from '../../io/node/finding-files.ts'
 import {writeImage} from '../model/image-files.ts'
 import type {Program} from '../subject.ts'
 import {disksAfter} from '../trace/timeline.ts'
@@ -20,32 +20,24 @@ interface FolderOptions extends Pick<Reported, 'known' | 'redact'> {
 
 export function writeFinding(all: SameFix, dir: string, {known, redact, rerun}: FolderOptions): void {
   const finding = shownOf(all[0])
-  const file = `${basename(dir)}.ts`
+  const file = basename(regressionTestOf(dir))
   const program = programOf(finding)
   const stacks = codeLines(wholeCodeOf(finding))
   const files = {
     ...finding.evidence(),
     ...program.files,
     ...(stacks.length > 0 && {'stacks.txt': `${stacks.join('\n')}\n`}),
-    'report.md': bugReport(all, {program, known, redact, test: {file, command: rerun(`./${file}`)}}),
+    [BUG_REPORT]: bugReport(all, {program, known, redact, test: {file, command: rerun(`./${file}`)}}),
   }
-  for (const [name, contents] of Object.entries(files)) {
-    mkdirSync(dirname(join(dir, name)), {recursive: true, mode: 0o700})
-    writeFileSync(join(dir, name), contents, {mode: name.endsWith('.sh') ? 0o700 : 0o600})
-  }
+  for (const [name, contents] of Object.entries(files)) writeFindingFile(join(dir, name), contents)
   for (const [node, disk] of disksAfter(finding.state)) {
-    mkdirSync(join(dir, `n${node}`), {recursive: true, mode: 0o700})
+    makeFindingFolder(join(dir, `n${node}`))
     writeImage(disk.current, join(dir, `n${node}`))
   }
 }
 
-/** It is written beside the folder, as `DIR.ts`. */
 export function writeLab(finding: Finding, dir: string, original: OriginalProgram | undefined): void {
-  writeFileSync(`${dir}.ts`, labSource(basename(dir), finding, original), {mode: 0o600})
-}
-
-export function removeFinding(dir: string): void {
-  for (const path of [dir, `${dir}.ts`]) rmSync(path, {recursive: true, force: true})
+  writeFindingFile(regressionTestOf(dir), labSource(basename(dir), finding, original))
 }
 
 function programOf({subject, state}: Finding): Program {

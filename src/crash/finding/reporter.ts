@@ -12,11 +12,12 @@ import {
   type KnownFinding,
   type OriginalProgram,
 } from '../../contracts/crash-search.ts'
+import {regressionTestOf, removeFinding} from '../../io/node/finding-files.ts'
 import {describeCause} from '../diagnosis/causes.ts'
 import {changedFiles} from './changed-files.ts'
 import {type Finding, shownOf} from './finding.ts'
 import type {Findings} from './findings.ts'
-import {removeFinding, writeFinding, writeLab} from './folder.ts'
+import {writeFinding, writeLab} from './folder.ts'
 import {knownAs} from './known.ts'
 import {groupedByEntry, groupedByFix, type SameFix} from './same-fix.ts'
 import type {Severity} from './severity.ts'
@@ -145,7 +146,7 @@ export class FindingReporter {
     const original = this.#original
     const path = join(runDir, dir)
     const hasLab = hasFiles && isWritten(() => writeLab(finding, path, original))
-    const saved = hasLab ? {dir, rerun: rerun(`${path}.ts`)} : undefined
+    const saved = hasLab ? {dir, rerun: rerun(regressionTestOf(path))} : undefined
     const whyWarning = this.#severity.whyWarning(finding)
     const cells = findings.flatMap(one => this.#findings.cellsOf(one))
     return verdictOf(findings, {known: this.#knownAs(findings), original, saved, whyWarning, accepted, files, cells})

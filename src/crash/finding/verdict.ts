@@ -9,7 +9,7 @@ import type {
   OriginalProgram,
 } from '../../contracts/crash-search.ts'
 import {withAcceptance} from '../../judge/accepted-findings.ts'
-import {fail, type Judgement, unknown, type VerdictLine} from '../../judge/verdict.ts'
+import {fail, type Judgement, labelled, unknown} from '../../judge/verdict.ts'
 import {count} from '../../judge/words.ts'
 import {siteOf} from '../trace/sites.ts'
 import {firstCrashOf, isCleanStop} from '../trace/timeline.ts'
@@ -126,10 +126,6 @@ export function describeOthers([first, ...others]: SameFix): string[] {
   const describe = (one: Finding): string => `${headlineOf(shownOf(one))}: ${describeHarm(shownOf(one))}`
   const all = [...new Set(others.map(describe))].filter(text => text !== describe(first))
   return all.length > OTHERS_MAX + 1 ? [...all.slice(0, OTHERS_MAX), `and ${all.length - OTHERS_MAX} more`] : all
-}
-
-function labelled(label: string, texts: readonly string[] = []): VerdictLine[] {
-  return texts.map((text, at) => ({label: at === 0 ? label : '', text}))
 }
 
 export function describeFileSystems({fileSystems}: Finding): string {

@@ -1,7 +1,7 @@
 import {distinct, some} from '../../base/lists.ts'
 import {defineCheck} from '../check.ts'
 import type {ExitRecord} from '../evidence.ts'
-import {fail, pass, unknown, type VerdictLine} from '../verdict.ts'
+import {fail, labelled, pass, unknown, type VerdictLine} from '../verdict.ts'
 import {count, nodeWords} from '../words.ts'
 
 export const faultLanded = defineCheck({
@@ -102,7 +102,7 @@ function exitLines(exits: readonly ExitRecord[]): VerdictLine[] {
     .slice(0, 3)
     .flatMap(({node, how, error = [], log}): VerdictLine[] => [
       {label: 'node', text: `n${node} ${how}`},
-      ...error.map((text, i) => ({label: i === 0 ? 'error' : '', text})),
+      ...labelled('error', error),
       ...(log ? [{label: 'log', text: log}] : []),
     ])
 }

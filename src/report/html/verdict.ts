@@ -1,6 +1,6 @@
 import type {CrashFinding} from '../../contracts/crash-search.ts'
 import type {Operation} from '../../judge/evidence.ts'
-import {type Cite, outcomeOf, type WithResult} from '../../judge/verdict.ts'
+import {type Cite, labelled, outcomeOf, type WithResult} from '../../judge/verdict.ts'
 import {killCaption} from '../kill-traces.ts'
 import {nextCommands} from '../next-commands.ts'
 import type {NumberedVerdict, StepReport} from '../results.ts'
@@ -61,9 +61,7 @@ function crashBody(v: NumberedVerdict, crash: CrashFinding, facts: PageFacts): s
     ...(v.result === 'unknown' ? [['doubt', text(v.because)]] : []),
   ]
   const shown = new Set([...STORY_LABELS, ...pictured, ...(crash.dir ? ['files'] : [])])
-  const details = labelledGroups(v.lines).flatMap(([label, lines]) =>
-    shown.has(label) ? [] : lines.map((line, at) => ({label: at === 0 ? label : '', text: line})),
-  )
+  const details = labelledGroups(v.lines).flatMap(([label, lines]) => (shown.has(label) ? [] : labelled(label, lines)))
   return `<dl class="story">${story.map(([label, content]) => `<dt>${text(label)}</dt><dd${label === 'calls' ? ' class="calls"' : ''}>${content}</dd>`).join('')}</dl>
 ${findingPicture(crash, facts.isOfCommand)}
 ${changedFilesFigure(crash)}

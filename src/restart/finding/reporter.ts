@@ -1,15 +1,15 @@
 // Gives each bug one verdict and one folder, and the search its summary.
 
-import {appendFileSync, mkdirSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {codeBlock, text} from '../../base/markdown-text.ts'
+import {codeBlock, markdownDocument, text} from '../../base/markdown-text.ts'
 import {formatCount} from '../../base/units.ts'
 import type {AcceptedList, RestartSignature} from '../../contracts/accepted-findings.ts'
 import {FINDINGS_DIR, type RestartCase, type RestartCounts, type ServerPlan} from '../../contracts/restart-case.ts'
 import type {WorkItem} from '../../contracts/work.ts'
+import {appendToFindingFile, BUG_REPORT, regressionTestOf, writeFindingFile} from '../../io/node/finding-files.ts'
 import {withAcceptance} from '../../judge/accepted-findings.ts'
 import {conclude} from '../../judge/conclusion.ts'
-import {fail, type Judgement, pass, unknown, type VerdictLine} from '../../judge/verdict.ts'
+import {fail, type Judgement, labelled, pass, unknown, type VerdictLine} from '../../judge/verdict.ts'
 import {kindsIn} from '../accepted-cases.ts'
 import type {Batches, BatchResult} from '../batch.ts'
 import {kindOf} from '../differences.ts'
@@ -60,21 +60,21 @@ export class Reporter {
     )
     if (same) {
       same.triggers.push(trigger)
-      return this.#append(join(same.dir, 'report.md'), 'A similar case', repeated.case, repeated)
+      return this.#append(join(same.dir, BUG_REPORT), describeCase('A similar case', repeated.case, repeated))
     }
     const name = `restart-${this.#findings.length + 1}`
     const dir = join(FINDINGS_DIR, name)
     this.#findings.push({kind, triggers: [trigger], dir, wrongField})
-    const lab = join(this.#host.runDir, `${dir}.ts`)
+    const lab = join(this.#host.runDir, regressionTestOf(dir))
     const rerun = this.#host.rerun(lab)
     const control = needsRestart ? 'and in none without a restart' : 'and also without a restart'
     const repeats = `it shows in ${repeated.failed} of ${repeated.tried} copies on a fresh server, ${control}${isShrunk ? '' : '; it is not fully shrunk'}`
-    this.#append(join(dir, 'report.md'), `Failed: ${titleOf(repeated.case, repeated)}`, repeated.case, repeated)
-    appendFileSync(
-      join(this.#host.runDir, dir, 'report.md'),
-      `${text(`Checked again: ${repeats}.`)} This test passes once the bug is fixed:\n\n${codeBlock([rerun])}\n\n`,
-    )
-    writeFileSync(lab, labSource(name, repeated.case), {mode: 0o600})
+    this.#append(join(dir, BUG_REPORT), [
+      ...describeCase(`Failed: ${titleOf(repeated.case, repeated)}`, repeated.case, repeated),
+      `${text(`Checked again: ${repeats}.`)} This test passes once the bug is fixed:`,
+      codeBlock([rerun]),
+    ])
+    writeFindingFile(lab, labSource(name, repeated.case))
     const script = await this.#writeScript(join(this.#host.runDir, dir), repeated)
     const lines = [...labelled('state', [repeats]), ...labelled('script', [script]), ...labelled('see', [rerun])]
     this.#fail(kind, repeated, lines, dir, {differences: kindsIn(repeated), case: repeated.case})
@@ -118,11 +118,11 @@ export class Reporter {
   }
 
   undecided({kind, plan, seen}: Suspect): void {
-    this.#append(join(FINDINGS_DIR, 'undecided.md'), kind, plan, seen)
+    this.#append(join(FINDINGS_DIR, 'undecided.md'), describeCase(kind, plan, seen))
   }
 
   dismissed(kind: string, repeated: Repeated): void {
-    this.#append(join(FINDINGS_DIR, 'without-restart.md'), kind, repeated.case, repeated)
+    this.#append(join(FINDINGS_DIR, 'without-restart.md'), describeCase(kind, repeated.case, repeated))
   }
 
   summarise(work: WorkItem[], counts: RestartCounts): void {
@@ -191,17 +191,9 @@ export class Reporter {
     return judgement
   }
 
-  #append(file: string, heading: string, plan: ServerPlan, evidence: Evidence): void {
-    const path = join(this.#host.runDir, file)
-    const calls = evidence.run ? [codeBlock(describeCalls(plan, evidence.run))] : []
-    const parts = [
-      `# ${text(heading)}`,
-      text(`On ${describeServer(plan)}:`),
-      ...calls,
-      codeBlock(describeEvidence(evidence)),
-    ]
-    mkdirSync(join(path, '..'), {recursive: true, mode: 0o700})
-    appendFileSync(path, `${parts.join('\n\n')}\n\n`, {mode: 0o600})
+  /** The empty line at the end separates these paragraphs from the next case in the file. */
+  #append(file: string, paragraphs: readonly string[]): void {
+    appendToFindingFile(join(this.#host.runDir, file), `${markdownDocument(paragraphs)}\n`)
   }
 
   /** Runs the case alone once more, for the nodes' output and launch. Returns how to run the script, or why not. */
@@ -212,10 +204,9 @@ export class Reporter {
     try {
       await this.#batches.run(one, () => [one], {
         async inspect(server) {
-          for (const [at, output] of server.output().entries())
-            writeFileSync(join(dir, `n${at + 1}.log`), output, {mode: 0o600})
+          for (const [at, output] of server.output().entries()) writeFindingFile(join(dir, `n${at + 1}.log`), output)
           if (script && run && whyNot === undefined)
-            writeFileSync(path, scriptOf(script, one, run, await server.export(dir)), {mode: 0o600})
+            writeFindingFile(path, scriptOf(script, one, run, await server.export(dir)))
         },
       })
     } catch {
@@ -224,6 +215,12 @@ export class Reporter {
     }
     return whyNot === undefined ? `node ${path}` : `none, because ${whyNot}`
   }
+}
+
+/** The paragraphs of one case in a Markdown file. */
+function describeCase(heading: string, plan: ServerPlan, evidence: Evidence): string[] {
+  const calls = evidence.run ? [codeBlock(describeCalls(plan, evidence.run))] : []
+  return [`# ${text(heading)}`, text(`On ${describeServer(plan)}:`), ...calls, codeBlock(describeEvidence(evidence))]
 }
 
 /**
@@ -258,10 +255,6 @@ function describeCounts({
   return Object.entries(counts)
     .flatMap(([name, count]) => (count > 0 || name === 'sequences' ? `${formatCount(count)} ${name}` : []))
     .join(', ')
-}
-
-function labelled(label: string, texts: readonly string[]): VerdictLine[] {
-  return texts.map((line, at) => ({label: at === 0 ? label : '', text: line}))
 }
 
 function labSource(name: string, {steps, ...server}: RestartCase): string {
