@@ -4,7 +4,7 @@ import {accessSync, constants} from 'node:fs'
 import {Flags} from '@oclif/core'
 import {environmentError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
-import {counted} from '../explore/describe.ts'
+import {count} from '../base/plural.ts'
 import type {FindingSummary, ReduceOptions} from '../explore/finding.ts'
 import {makeFolder} from '../io/node/make-folder.ts'
 import {briefKillLines} from '../report/kill-traces.ts'
@@ -52,9 +52,9 @@ export function findingText({
   replays,
   steps,
 }: FindingSummary): string {
-  const rate = replays.total > 0 ? `fails ${replays.failed} of ${counted(replays.total, 'replay')}` : 'not replayed'
+  const rate = replays.total > 0 ? `fails ${replays.failed} of ${count(replays.total, 'replay')}` : 'not replayed'
   return [
-    `${key}: ${counted(originalFaults, 'fault')} -> ${faults}, ${rate}`,
+    `${key}: ${count(originalFaults, 'fault')} -> ${faults}, ${rate}`,
     ...steps.map((step, at) => `${String(at + 1).padStart(3)}  ${step}`),
     ...briefKillLines(kills).map((line, at) => `${at === 0 ? '' : '     '}${oneLine(line)}`),
     `wrote ${lab} and ${markdown}`,

@@ -1,7 +1,7 @@
 // Follows the steps of a lab, for the progress line.
 
+import {count} from '../base/plural.ts'
 import {timeLeftWords} from '../base/time-left.ts'
-import {count} from '../judge/words.ts'
 import type {HostLine} from '../report/run-events.ts'
 
 export class StepPosition {

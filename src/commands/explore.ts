@@ -1,6 +1,7 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {type ExitCode, messageOf, UsageError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
+import {count} from '../base/plural.ts'
 import {formatAge, formatDuration} from '../base/units.ts'
 import {BaseCommand, duration, integer} from '../cli/base.ts'
 import {chosenEngines, controllersFlag, engineFlags, settingFlags} from '../cli/engine-choice.ts'
@@ -14,7 +15,6 @@ import {painted} from '../cli/terminal.ts'
 import {WORKLOAD_NAMES} from '../contracts/workload-names.ts'
 import {contractOf, DEFAULT_ENGINE} from '../engines/index.ts'
 import {fileSummary} from '../engines/settings.ts'
-import {counted} from '../explore/describe.ts'
 import {LabRunner, type Subject} from '../explore/runner.ts'
 import {Search} from '../explore/search.ts'
 import {enabledFaults, RAPID, searchSpace} from '../explore/space.ts'
@@ -123,7 +123,7 @@ export default class Explore extends BaseCommand {
     })
     this.onInterrupt(() => runner.interrupt())
     this.#print(
-      `exploring ${oneLine(flags.engine ?? DEFAULT_ENGINE)} with seed ${seed}, ${jobs.min < jobs.max ? `${jobs.min} to ` : ''}${counted(jobs.max, 'run')} at a time`,
+      `exploring ${oneLine(flags.engine ?? DEFAULT_ENGINE)} with seed ${seed}, ${jobs.min < jobs.max ? `${jobs.min} to ` : ''}${count(jobs.max, 'run')} at a time`,
     )
     this.#print(durationText(forMs, reduce))
     const status = (): string => `${formatAge(elapsedMs())}  ${totals(search)}${activity}`
@@ -188,7 +188,7 @@ function durationText(forMs: number, {shrinkMs, replays}: {shrinkMs: number; rep
 }
 
 function totals({coverage, findings}: Search): string {
-  return `${counted(coverage.runs.total, 'run')}, ${counted(coverage.incidents, 'incident')}, ${counted(coverage.states.size, 'state')}, ${counted(findings.length, 'finding')}`
+  return `${count(coverage.runs.total, 'run')}, ${count(coverage.incidents, 'incident')}, ${count(coverage.states.size, 'state')}, ${count(findings.length, 'finding')}`
 }
 
 function coverageText({coverage, findings}: Search, enabled: readonly string[]): string {
@@ -201,9 +201,7 @@ function coverageText({coverage, findings}: Search, enabled: readonly string[]):
   const lost = runs.permittedLoss > 0 ? `; ${runs.permittedLoss} LOST data as the promise permits` : ''
   return [
     `faults     ${list({...Object.fromEntries(enabled.map(kind => [kind, 0])), ...faults})}`,
-    ...(coverage.leaderChanges > 0
-      ? [`leaders    ${counted(coverage.leaderChanges, 'change')} under rapid faults`]
-      : []),
+    ...(coverage.leaderChanges > 0 ? [`leaders    ${count(coverage.leaderChanges, 'change')} under rapid faults`] : []),
     `triggers   ${list(triggers)}`,
     `workloads  ${list(workloads)}`,
     `runs       ${runs.passed} passed${repeated}, ${runs.failed} failed, ${runs.inconclusive} inconclusive${lost}`,

@@ -1,5 +1,6 @@
 // Which nodes are brokers and which are controllers. In combined mode, every node is both.
 import type {NodeId} from '../base/ids.ts'
+import {count} from '../base/plural.ts'
 
 /** As in Kafka's `process.roles`: a broker holds partitions and serves clients; a controller votes on the metadata. */
 export type ProcessRole = 'broker' | 'controller'
@@ -37,7 +38,6 @@ export function controllersOf<N extends Node>(cluster: Cluster<N>): N[] {
 
 /** `3 nodes`, or `3 brokers + 1 controller`. `nodes` includes the controllers. */
 export function describeSize(nodes: number, controllers = 0): string {
-  const count = (n: number, noun: string): string => `${n} ${noun}${n === 1 ? '' : 's'}`
   if (controllers === 0) return count(nodes, 'node')
   return `${count(nodes - controllers, 'broker')} + ${count(controllers, 'controller')}`
 }

@@ -1,5 +1,6 @@
 import type {NodeId} from '../base/ids.ts'
 import {oneLine} from '../base/one-line.ts'
+import {countWithCommas} from '../base/plural.ts'
 import {formatCount} from '../base/units.ts'
 
 export const FILE_SYSTEM_MODELS = ['posix', 'ext4', 'xfs'] as const
@@ -70,12 +71,8 @@ export function describePossibility(losses: readonly Possibility[]): string | un
   if (!losses.some(l => l.fileSystem)) return undefined
   const files = [...new Set(losses.flatMap(l => l.notOnExt4 ?? []))]
   if (files.length === 0) return `possible on ${losses.some(l => l.fileSystem === 'xfs') ? 'XFS' : 'ext4'}`
-  const others = files.length > 1 ? ` and ${counted(files.length - 1, 'other file')}` : ''
+  const others = files.length > 1 ? ` and ${countWithCommas(files.length - 1, 'other file')}` : ''
   return `permitted by POSIX, but ext4 would differ in ${oneLine(files[0])}${others}`
-}
-
-function counted(n: number, noun: string): string {
-  return `${formatCount(n)} ${noun}${n === 1 ? '' : 's'}`
 }
 
 /** `2 power losses removed 1,040 bytes on n1 n2, most in data/log`. Undefined: there was none. */
@@ -88,7 +85,7 @@ export function describeRemoved(losses: readonly Removed[] = []): string | undef
   const real = losses.filter(removedAnything).sort((a, b) => b.bytes - a.bytes)
   if (real.length === 0) return `${subject} removed no data${space}`
   const nodes = [...new Set(real.map(l => l.node))].sort((a, b) => a - b).map(node => `n${node}`)
-  const changes = total('changes') > 0 ? ` and reverted ${counted(total('changes'), 'file operation')}` : ''
+  const changes = total('changes') > 0 ? ` and reverted ${countWithCommas(total('changes'), 'file operation')}` : ''
   const possibility = describePossibility(real)
-  return `${subject} removed ${counted(total('bytes'), 'byte')}${changes} on ${nodes.join(' ')}, most in ${real[0].files[0]}${space}${possibility ? `; ${possibility}` : ''}`
+  return `${subject} removed ${countWithCommas(total('bytes'), 'byte')}${changes} on ${nodes.join(' ')}, most in ${real[0].files[0]}${space}${possibility ? `; ${possibility}` : ''}`
 }

@@ -1,8 +1,8 @@
 // Makes the first trace of a search, and reports whether the program can be traced at all.
 import {ChronikError} from '../base/errors.ts'
+import {count} from '../base/plural.ts'
 import type {CrashSelector} from '../contracts/crash-search.ts'
 import {notApplicable, pass, unknown} from '../judge/verdict.ts'
-import {count} from '../judge/words.ts'
 import type {SearchHost} from './host.ts'
 import {nameOfSite} from './model/power-loss.ts'
 import {lacksOperationOf} from './plan/regression.ts'

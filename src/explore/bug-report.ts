@@ -1,4 +1,5 @@
 import {codeBlock, codeSpan, markdownDocument, text} from '../base/markdown-text.ts'
+import {count} from '../base/plural.ts'
 import type {KillTrace} from '../contracts/kill-trace.ts'
 import {recordCountsLine} from '../judge/record-counts.ts'
 import type {Verdict} from '../judge/verdict.ts'
@@ -7,7 +8,7 @@ import {killCaption, killLines} from '../report/kill-traces.ts'
 import {verdictLinesBlock} from '../report/markdown.ts'
 import {recordsLine} from '../report/records-line.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
-import {counted, shortened} from './describe.ts'
+import {shortened} from './describe.ts'
 import {losesPower, type TestCase} from './test-case.ts'
 
 /** These lines of a verdict point to files that the reader does not have. */
@@ -34,15 +35,15 @@ export function bugReport(o: Parts): string {
   const settings = Object.entries({...o.testCase.cluster.settings, ...cluster?.settings})
     .map(([name, value]) => `${name}=${value}`)
     .concat(cluster?.derived ?? [])
-  const controllers = cluster?.controllers ? `, including ${counted(cluster.controllers, 'separate controller')}` : ''
+  const controllers = cluster?.controllers ? `, including ${count(cluster.controllers, 'separate controller')}` : ''
   return markdownDocument([
     `# ${text(o.text)}`,
     '## Environment',
     [
-      `- Broker: ${text([cluster?.engine, cluster?.release].filter(Boolean).join(' '))}, ${counted(cluster?.nodes ?? 0, 'node')} on one machine${controllers}`,
+      `- Broker: ${text([cluster?.engine, cluster?.release].filter(Boolean).join(' '))}, ${count(cluster?.nodes ?? 0, 'node')} on one machine${controllers}`,
       ...(cluster?.warnings ?? []).map(warning => `- Unsafe setting: ${text(warning)}`),
       `- Workload: ${workload(o.testCase)}`,
-      `- ${text(`${machine.platform} ${machine.arch}, ${counted(machine.cpus, 'CPU')}, chronik ${chronik}`)}`,
+      `- ${text(`${machine.platform} ${machine.arch}, ${count(machine.cpus, 'CPU')}, chronik ${chronik}`)}`,
     ].join('\n'),
     '## Steps',
     o.steps.map((step, at) => `${at + 1}. ${text(step)}`).join('\n'),
@@ -59,7 +60,7 @@ export function bugReport(o: Parts): string {
     ...failures.map(evidenceOf),
     ...(o.kills ?? []).map(kill => `${text(killCaption(kill))}:\n\n${codeBlock(killLines(kill))}`),
     '## Reproduce',
-    `${total > 0 ? `It failed in ${failed} of ${counted(total, 'replay')}, each on a new cluster.` : 'It was not replayed.'} Save the lab below as ${codeSpan(`${o.name}.ts`)}, and run:`,
+    `${total > 0 ? `It failed in ${failed} of ${count(total, 'replay')}, each on a new cluster.` : 'It was not replayed.'} Save the lab below as ${codeSpan(`${o.name}.ts`)}, and run:`,
     codeBlock([o.command]),
     codeBlock(o.source.trimEnd().split('\n')),
     ...(settings.length > 0 ? ['## Settings', codeBlock(settings)] : []),
@@ -82,7 +83,7 @@ function evidenceOf({lines, title}: Verdict): string {
 
 function workload({load = {}}: TestCase): string {
   return [
-    `unique records are written to ${counted(load.partitions ?? 3, 'partition')} throughout, and read back at the end`,
+    `unique records are written to ${count(load.partitions ?? 3, 'partition')} throughout, and read back at the end`,
     load.groups && 'a consumer group commits offsets',
     load.transactions && 'transactional producers copy the records',
     load.keys && 'keys of a compacted topic are overwritten',

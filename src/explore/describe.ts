@@ -1,6 +1,7 @@
 // Schedules in words, for the terminal, for comments in labs and for bug reports.
 import {nodeNames} from '../base/node-names.ts'
 import {oneLine} from '../base/one-line.ts'
+import {count} from '../base/plural.ts'
 import {sameJson} from '../base/same-json.ts'
 import {formatDuration} from '../base/units.ts'
 import {type Action, actionArguments, definitionOf} from '../faults/catalogue.ts'
@@ -25,10 +26,6 @@ const EVENTS: Record<Trigger, string> = {
   snapshot: 'when a node has written a snapshot',
   recovering: 'while the restarted node catches up',
   'caught-up': 'when the restarted node has caught up',
-}
-
-export function counted(n: number, noun: string): string {
-  return `${n} ${noun}${n === 1 ? '' : 's'}`
 }
 
 /** A check lists several examples; the run's report has them all. */
@@ -67,7 +64,7 @@ function action(step: ScheduleStep, incident: Incident, label: (name: string) =>
     case 'burst':
       return `send a burst of ${step.writes} writes per producer${step.topics ? ` and create ${step.topics} topics` : ''}`
     case 'rapid':
-      return `cut, delay and reset links and kill nodes in rapid succession, until the leader has changed ${counted(step.leaderChanges, 'time')}`
+      return `cut, delay and reset links and kill nodes in rapid succession, until the leader has changed ${count(step.leaderChanges, 'time')}`
     case 'undo': {
       const fault = incident.find(other => other.name === step.step)?.do ?? ''
       if (['kill', 'stop', 'wipe', 'corrupt'].includes(fault)) return `start what step ${label(step.step)} took down`

@@ -1,8 +1,8 @@
 // Says which required work is open, and why.
 import {groupedBy, some} from '../base/lists.ts'
+import {count} from '../base/plural.ts'
 import type {OpenItem, WorkKind} from '../contracts/work.ts'
 import {totalOf} from './conclusion.ts'
-import {count} from './words.ts'
 
 const NOUNS: Record<WorkKind, string> = {
   check: 'check',

@@ -1,4 +1,5 @@
 import type {Index, NodeId, Term} from '../base/ids.ts'
+import {count} from '../base/plural.ts'
 import type {Place} from '../inspect/reading.ts'
 import type {PushedChange} from './evidence.ts'
 import type {Cite} from './verdict.ts'
@@ -40,11 +41,6 @@ export function seeCommand(dir: string, place: Place): string {
 
 export function nodeWords(nodes: readonly NodeId[]): string {
   return nodes.map(n => `n${n}`).join(' ')
-}
-
-/** 1 record, 3 records. */
-export function count(n: number, one: string, many = `${one}s`): string {
-  return `${n} ${n === 1 ? one : many}`
 }
 
 /** Is it the metadata group, under any engine's name for it? Messages omit its name. */

@@ -1,8 +1,8 @@
 // One bug fails every run that meets it, and often several checks in each. The closing summary lists it once.
 import {distinct} from '../base/lists.ts'
 import {oneLine} from '../base/one-line.ts'
+import {count} from '../base/plural.ts'
 import {hanging} from '../base/wrap.ts'
-import {count} from '../judge/words.ts'
 import {failuresIn} from './findings.ts'
 import {type DistinctFailure, type Report, runName, verdictsOf} from './report.ts'
 import type {NumberedVerdict} from './results.ts'

@@ -1,5 +1,6 @@
 // Groups the verdicts of a run into distinct findings, for the terminal. The report keeps every verdict.
 
+import {groupedBy} from '../base/lists.ts'
 import type {KillTrace} from '../contracts/kill-trace.ts'
 import {isViolation, type Verdict} from '../judge/verdict.ts'
 import type {NumberedVerdict} from './results.ts'
@@ -25,7 +26,8 @@ export function failuresIn(verdicts: readonly NumberedVerdict[]): VerdictGroup[]
   const rank = ([{check, loss, warning}]: VerdictGroup): number =>
     warning ? 3 : loss ? 0 : DATA_IS_GONE.has(check) ? 1 : 2
   const failed = verdicts.filter(isViolation)
-  return grouped(failed, v => `${v.result} ${keyOf(v)} ${fixOf(v)}`).sort((a, b) => rank(a) - rank(b))
+  const groups = groupedBy(failed, v => `${v.result} ${keyOf(v)} ${fixOf(v)}`)
+  return [...groups.values()].sort((a, b) => rank(a) - rank(b))
 }
 
 /** The kills of the first failure that has any. */
@@ -40,7 +42,7 @@ export function killsIn(verdicts: readonly NumberedVerdict[]): KillTrace[] {
 /** The unknown verdicts, by their cause. */
 export function unknownsIn(verdicts: readonly NumberedVerdict[]): VerdictGroup[] {
   const unknown = verdicts.filter(v => v.result === 'unknown')
-  return grouped(unknown, causeOf)
+  return [...groupedBy(unknown, causeOf).values()]
 }
 
 /** The change that a verdict advises; empty if it advises none. */
@@ -50,14 +52,4 @@ export function fixOf({lines}: NumberedVerdict): string {
 
 export function causeOf({because, cause}: NumberedVerdict): string {
   return cause ?? because
-}
-
-function grouped(verdicts: readonly NumberedVerdict[], keyOf: (v: NumberedVerdict) => string): VerdictGroup[] {
-  const groups = new Map<string, VerdictGroup>()
-  for (const v of verdicts) {
-    const group = groups.get(keyOf(v))
-    if (group) group.push(v)
-    else groups.set(keyOf(v), [v])
-  }
-  return [...groups.values()]
 }

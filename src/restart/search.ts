@@ -1,12 +1,12 @@
 // The search of `verify restart`. Each worker either tests new sequences or investigates a difference.
 
 import {setMaxListeners} from 'node:events'
+import {count} from '../base/plural.ts'
 import {SeededRandom} from '../base/random.ts'
 import {timeLeftWords} from '../base/time-left.ts'
 import {formatCount} from '../base/units.ts'
 import type {RestartCase, ServerPlan} from '../contracts/restart-case.ts'
 import type {WorkItem} from '../contracts/work.ts'
-import {count} from '../judge/words.ts'
 import {AcceptedCases, kindsIn} from './accepted-cases.ts'
 import {Batches, type BatchOptions, type BatchResult} from './batch.ts'
 import {Control} from './control.ts'

@@ -1,9 +1,10 @@
 // Counts what a search has done, and derives its list of required work.
+
+import {count} from '../base/plural.ts'
 import {formatCount} from '../base/units.ts'
 import type {IgnoredField} from '../contracts/generated-calls.ts'
 import type {RestartCounts, ServerPlan} from '../contracts/restart-case.ts'
 import type {WorkItem} from '../contracts/work.ts'
-import {count} from '../judge/words.ts'
 import {type BatchResult, type Compared, UNSETTLED_AFTER_RESTART} from './batch.ts'
 import type {SequenceRun} from './sequence-run.ts'
 import type {Servers} from './server.ts'

@@ -1,9 +1,10 @@
 // Runs a lab that needs `generated-calls`. It starts servers of its own, so the lab has only `restarts` and its checks.
+
+import {count} from '../base/plural.ts'
 import {parseDuration} from '../base/units.ts'
 import {lacksOfEngine, unmetNeed} from '../contracts/capabilities.ts'
 import type {OpenItem} from '../contracts/work.ts'
 import {contractOf, DEFAULT_ENGINE} from '../engines/index.ts'
-import {count} from '../judge/words.ts'
 import type {Lab} from '../lab/api.ts'
 import {DEFAULT_LIMIT_MS, RestartSearch} from '../restart/search.ts'
 import {emit, type HostEnd, searchHostOf} from './hosting.ts'

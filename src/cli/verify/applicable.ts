@@ -1,7 +1,7 @@
 // Leaves out the planned runs that do not apply, and says why.
 import {ChronikError, EXIT} from '../../base/errors.ts'
+import {count} from '../../base/plural.ts'
 import {contractOf, DEFAULT_ENGINE} from '../../engines/index.ts'
-import {count} from '../../judge/words.ts'
 import {optionArguments, shellArgument} from '../../report/request.ts'
 import {whyNotFor} from '../../runner/suites.ts'
 import type {PlannedRun} from './plan.ts'

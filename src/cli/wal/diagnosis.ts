@@ -21,8 +21,7 @@ export interface Diagnosis {
 /** By the label of the node. */
 export function diagnose(all: readonly CheckedFile[]): Map<string, Diagnosis> {
   const nodes = new Map<string, Diagnosis>()
-  for (const label of new Set(all.map(file => file.label))) {
-    const files = all.filter(file => file.label === label)
+  for (const [label, files] of groupedBy(all, file => file.label)) {
     const [prediction] = files.flatMap(file => file.nextStart ?? []).sort((a, b) => a.rank - b.rank)
     const steps = distinct(files.flatMap(file => file.nextSteps ?? []))
     const byContent = new Map(steps.map(step => [JSON.stringify(step), step]))

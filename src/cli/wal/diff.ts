@@ -1,5 +1,6 @@
 // `wal diff`.
 import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
+import {groupedBy} from '../../base/lists.ts'
 import {formatCount} from '../../base/units.ts'
 import {readSettled} from '../../inspect/reread.ts'
 import {sanitise} from '../render/sanitise.ts'
@@ -55,9 +56,7 @@ export function differentTopics(a: string | undefined, b: string | undefined): s
 
 /** The replicas of each log that has at least two. */
 export function replicasByLog<T>(replicas: readonly T[], logOf: (replica: T) => string): T[][] {
-  const byLog = new Map<string, T[]>()
-  for (const replica of replicas) byLog.set(logOf(replica), [...(byLog.get(logOf(replica)) ?? []), replica])
-  return [...byLog.values()].filter(set => set.length > 1)
+  return [...groupedBy(replicas, logOf).values()].filter(set => set.length > 1)
 }
 
 function linesOf(comparisons: readonly Comparison[], diagrams: DiffDiagrams): string[] {

@@ -1,11 +1,7 @@
 import {basename} from 'node:path'
-import {formatBytes, formatCount} from '../../base/units.ts'
+import {formatBytes} from '../../base/units.ts'
 import type {Tail} from '../../inspect/tail.ts'
 import type {DumpOptions} from './inspector.ts'
-
-export function count(n: number, one: string, many = `${one}s`): string {
-  return `${formatCount(n)} ${n === 1 ? one : many}`
-}
 
 export function span(from: number | undefined, to: number | undefined): string {
   if (from === undefined || to === undefined) return '-'

@@ -1,6 +1,8 @@
 // `wal ls` and `wal verify`.
 import {basename} from 'node:path'
 import {EXIT, type ExitCode} from '../../base/errors.ts'
+import {groupedBy} from '../../base/lists.ts'
+import {countWithCommas} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
 import {hanging, wrapWords} from '../../base/wrap.ts'
 import {sanitise} from '../render/sanitise.ts'
@@ -14,7 +16,7 @@ import {
   VERDICTS,
   type Verdict,
 } from './inspector.ts'
-import {count, span} from './text.ts'
+import {span} from './text.ts'
 import {bySeverity, exitOfDiagnoses, hasUncheckedData} from './verdicts.ts'
 
 const HEADING = ['NODE', 'LOG', 'FILE', 'BYTES', 'CONTENT', 'RANGE', 'VERDICT']
@@ -66,7 +68,7 @@ function fileLines(files: readonly CheckedFile[], all: boolean, width?: number):
   const shown = all ? listed : listed.slice(0, FILES_SHOWN)
   const rest = listed.length - shown.length
   const lines = shown.flatMap(file => linesOf(file, width))
-  if (rest > 0) lines.push(`… and ${count(rest, 'more file')} (see --all)`)
+  if (rest > 0) lines.push(`… and ${countWithCommas(rest, 'more file')} (see --all)`)
   return lines.length > 0 ? ['', ...lines] : []
 }
 
@@ -91,14 +93,11 @@ async function filesOf(inspector: Inspector, inspection: Inspection): Promise<Ch
 
 /** Files of one node that are not checked for the same reason share a line. */
 function withoutRepeats(files: readonly CheckedFile[]): CheckedFile[] {
-  const alike = new Map<unknown, CheckedFile[]>()
-  for (const file of files) {
-    const key = file.verdict === 'NOT CHECKED' ? `${file.label}/${basename(file.name)}/${file.content}` : file
-    if (alike.has(key)) alike.get(key)?.push(file)
-    else alike.set(key, [file])
-  }
+  const alike = groupedBy(files, file =>
+    file.verdict === 'NOT CHECKED' ? `${file.label}/${basename(file.name)}/${file.content}` : file,
+  )
   return [...alike.values()].map(([first, ...others]) => {
-    const name = `${basename(first.name)}  ${count(others.length + 1, 'file')}`
+    const name = `${basename(first.name)}  ${countWithCommas(others.length + 1, 'file')}`
     return others.length === 0 ? first : {...first, log: undefined, name, bytes: undefined}
   })
 }
@@ -118,7 +117,7 @@ function cellsOf({label, log = '-', name, bytes = 0, content, range, verdict}: C
 
 function linesOf({verdict, label, log, name, bytes, content, findings}: CheckedFile, width?: number): string[] {
   const isUnchecked = verdict === 'NOT CHECKED'
-  const size = bytes !== undefined && [count(bytes, 'byte'), ...(isUnchecked ? [] : content)].join(', ')
+  const size = bytes !== undefined && [countWithCommas(bytes, 'byte'), ...(isUnchecked ? [] : content)].join(', ')
   const details = findings.slice(0, FINDINGS_SHOWN).flatMap(one => [findingLine(name, one), ...(one.notes ?? [])])
   if (findings.length > FINDINGS_SHOWN) details.push(`… and ${findings.length - FINDINGS_SHOWN} more (see --json)`)
   const heading = [label, log, name !== '.' && name, size].filter(Boolean).join('  ')
@@ -129,7 +128,7 @@ function linesOf({verdict, label, log, name, bytes, content, findings}: CheckedF
 
 function findingLine(name: string, {at, bytes = 0, torn, why}: FileFinding): string {
   if (at === undefined) return why
-  return `${basename(name)}@${at}  ${count(bytes, 'byte')}${torn && !why.startsWith('torn') ? ', torn' : ''}: ${why}`
+  return `${basename(name)}@${at}  ${countWithCommas(bytes, 'byte')}${torn && !why.startsWith('torn') ? ', torn' : ''}: ${why}`
 }
 
 /** `Not checked: 3 files, 1 with data (db).` */
@@ -140,7 +139,10 @@ function uncheckedLines(files: readonly CheckedFile[], width?: number): string[]
   const names = [...new Set((withData.length > 0 ? withData : unchecked).map(file => basename(file.name)))]
   const named = [...names.slice(0, NAMES_SHOWN), ...(names.length > NAMES_SHOWN ? ['…'] : [])].join(', ')
   const data = withData.length > 0 ? `, ${formatCount(withData.length)} with data` : ' without data'
-  return ['', ...wrapWords(sanitise(`Not checked: ${count(unchecked.length, 'file')}${data} (${named}).`), width)]
+  return [
+    '',
+    ...wrapWords(sanitise(`Not checked: ${countWithCommas(unchecked.length, 'file')}${data} (${named}).`), width),
+  ]
 }
 
 /** Whether the node will start, where its files are, and `3 files: 2 OK, 1 TORN`. */
@@ -156,6 +158,6 @@ function answerOf({label, files, prediction}: Diagnosis, width?: number): string
   return [
     ...wrapWords(sanitise(`${label}  ${start}`), width),
     ...places.map(place => `  ${place}`),
-    ...hanging('  ', `${count(files.length, 'file')}: ${counts.join(', ')}`, width),
+    ...hanging('  ', `${countWithCommas(files.length, 'file')}: ${counts.join(', ')}`, width),
   ]
 }

@@ -1,12 +1,12 @@
 import {Args, Flags, type Interfaces} from '@oclif/core'
 import {UsageError} from '../../base/errors.ts'
 import {PARTITIONS_MAX} from '../../base/ids.ts'
+import {count} from '../../base/plural.ts'
 import {integer} from '../../cli/base.ts'
 import {KafkaCommand, topicProblem} from '../../cli/kafka.ts'
 import {needsKafka} from '../../cli/own-client.ts'
 import {termsOf} from '../../contracts/terms.ts'
 import {contractOf} from '../../engines/index.ts'
-import {count} from '../../judge/words.ts'
 
 export default class TopicCreate extends KafkaCommand {
   static override summary = 'Create a topic. Returns when its partitions have leaders.'

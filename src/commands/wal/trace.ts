@@ -1,10 +1,10 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode} from '../../base/errors.ts'
+import {countWithCommas} from '../../base/plural.ts'
 import {BaseCommand, integer} from '../../cli/base.ts'
 import {Printer} from '../../cli/render/printer.ts'
 import {terminalColumns} from '../../cli/terminal.ts'
 import {nodeTraces} from '../../cli/wal/node-traces.ts'
-import {count} from '../../cli/wal/text.ts'
 import {isNotDurable, TraceReader, type TraceRow} from '../../cli/wal/trace-reader.ts'
 import {type TraceLayout, traceHeading, traceJson, traceLine} from '../../cli/wal/trace-text.ts'
 import {pathMatcher} from '../../crash/trace/sites.ts'
@@ -58,7 +58,9 @@ export default class WalTrace extends BaseCommand {
       }, cluster.name)
     if (this.asJson || this.quiet) return EXIT.ok
     const unsynced = readers.reduce((sum, reader) => sum + reader.unsynced, 0)
-    this.out(`${count(all.length, 'operation')} traced, ${count(unsynced, 'change')} not yet durable.`)
+    this.out(
+      `${countWithCommas(all.length, 'operation')} traced, ${countWithCommas(unsynced, 'change')} not yet durable.`,
+    )
     if (readers.some(reader => reader.hasMappings)) this.out('Writes to memory-mapped files are not shown.')
     return EXIT.ok
   }

@@ -1,5 +1,6 @@
 // Presents a finding as a verdict.
 import {isDeepStrictEqual} from 'node:util'
+import {count} from '../../base/plural.ts'
 import type {AcceptedList} from '../../contracts/accepted-findings.ts'
 import type {
   CrashFinding,
@@ -10,7 +11,6 @@ import type {
 } from '../../contracts/crash-search.ts'
 import {withAcceptance} from '../../judge/accepted-findings.ts'
 import {fail, type Judgement, labelled, unknown} from '../../judge/verdict.ts'
-import {count} from '../../judge/words.ts'
 import {siteOf} from '../trace/sites.ts'
 import {firstCrashOf, isCleanStop} from '../trace/timeline.ts'
 import {explanationOf} from './advice.ts'

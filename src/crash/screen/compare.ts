@@ -1,7 +1,8 @@
 // Compares what a node recovers from a crash with what it recovers from an earlier and a later one. A record, a vote or
 // a log exists for one uninterrupted period, so this needs no knowledge of the workload.
+
+import {count} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
-import {count} from '../../judge/words.ts'
 import type {Violation} from '../subject.ts'
 import type {LogReading, Reading} from './reading.ts'
 

@@ -1,8 +1,8 @@
 // The coverage of the crash search, in words.
 import {some} from '../../base/lists.ts'
+import {count} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
 import type {CrashCoverage, CrashFault} from '../../contracts/crash-search.ts'
-import {count} from '../../judge/words.ts'
 import {isCovered} from '../check/coverage.ts'
 import {siteName} from '../trace/sites.ts'
 

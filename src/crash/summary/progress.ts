@@ -1,9 +1,9 @@
 // The line that shows how far a search has got.
 
+import {count} from '../../base/plural.ts'
 import {timeLeftWords} from '../../base/time-left.ts'
 import {formatCount} from '../../base/units.ts'
 import type {CrashCoverage} from '../../contracts/crash-search.ts'
-import {count} from '../../judge/words.ts'
 import type {SearchState} from '../search-state.ts'
 
 /** The first crashes are slower than the later ones, so the time left is shown only after this share of them. */

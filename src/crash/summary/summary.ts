@@ -1,5 +1,6 @@
 // What a search can claim: its coverage, its list of work, and what it has left out.
 import {some} from '../../base/lists.ts'
+import {count} from '../../base/plural.ts'
 import {
   CRASH_FAULTS,
   type CrashCoverage,
@@ -10,7 +11,6 @@ import type {OpenItem, WorkItem} from '../../contracts/work.ts'
 import {conclude} from '../../judge/conclusion.ts'
 import {openLines} from '../../judge/open-work.ts'
 import {type Judgement, pass, unknown} from '../../judge/verdict.ts'
-import {count} from '../../judge/words.ts'
 import {isCovered} from '../check/coverage.ts'
 import {describeCause} from '../diagnosis/causes.ts'
 import {describeState} from '../finding/describe.ts'

@@ -1,4 +1,4 @@
-import {count} from '../words.ts'
+import {count} from '../../base/plural.ts'
 import {type Account, accountsOf, readsOf, yieldOn} from './account.ts'
 import {type AppEvidence, type Baseline, DONE_ROWS, type Yield} from './evidence.ts'
 import {isReadBack, READ_BACK_MAX} from './topics.ts'

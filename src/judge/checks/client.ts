@@ -1,11 +1,12 @@
 import {some} from '../../base/lists.ts'
+import {count} from '../../base/plural.ts'
 import {type Check, defineCheck, nothingToCheck} from '../check.ts'
 import type {About, DiskReading, Evidence, Operation} from '../evidence.ts'
 import {anomalyText} from '../history/anomaly-text.ts'
 import {type Anomaly, type HistoryReading, readHistory} from '../history.ts'
 import {assess, lostRecords, permittedLoss, reasonsOf, type Tally} from '../promise/assess.ts'
 import {type Cite, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
-import {count, inRun, placeWords} from '../words.ts'
+import {inRun, placeWords} from '../words.ts'
 
 /** A check that fails on some kinds of anomaly in the client history. */
 interface Rule<Id extends string = string, Name extends string = string>

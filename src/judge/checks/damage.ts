@@ -1,9 +1,10 @@
 import type {NodeId} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
+import {count} from '../../base/plural.ts'
 import {defineCheck} from '../check.ts'
 import type {DiskReading, GroupReading} from '../evidence.ts'
 import {type Cite, fail, pass, unknown} from '../verdict.ts'
-import {count, placeCite, placeWords} from '../words.ts'
+import {placeCite, placeWords} from '../words.ts'
 
 interface Damaged {
   disk: DiskReading

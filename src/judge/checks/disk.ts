@@ -1,5 +1,6 @@
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
+import {count} from '../../base/plural.ts'
 import type {Place} from '../../inspect/reading.ts'
 import {defineCheck} from '../check.ts'
 import {wasDamaged} from '../damage.ts'
@@ -7,7 +8,7 @@ import {type About, type DiskReading, type Evidence, type GroupReading, metadata
 import {wasReplaced} from '../node-changes.ts'
 import {isChangedByWorkload, wasDeleted} from '../topic-orders.ts'
 import {type Cite, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
-import {changeCite, count, hardStateWords, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
+import {changeCite, hardStateWords, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
 
 interface Found {
   node: NodeId

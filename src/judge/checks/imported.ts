@@ -1,5 +1,6 @@
 import type {GroupName, Index, NodeId} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
+import {count} from '../../base/plural.ts'
 import {defineCheck} from '../check.ts'
 import {sinceLastDamage} from '../damage.ts'
 import {
@@ -12,7 +13,7 @@ import {
 } from '../evidence.ts'
 import {wasDeleted} from '../topic-orders.ts'
 import {type Cite, fail, pass, unknown, type VerdictLine} from '../verdict.ts'
-import {count, hardStateWords, isMetadata, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
+import {hardStateWords, isMetadata, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
 import {raftLogs} from './disk.ts'
 import {committedRecordsGone} from './topic-replicas.ts'
 

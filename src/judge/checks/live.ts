@@ -1,6 +1,7 @@
 import type {GroupName, NodeId, Term} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
 import {majorityOf} from '../../base/majority.ts'
+import {count} from '../../base/plural.ts'
 import {brokersOf, controllersOf} from '../../contracts/layout.ts'
 import {outOfSync} from '../../contracts/node-state.ts'
 import {hasCommitIndex, NO_COMMIT_INDEX} from '../../contracts/reported-indexes.ts'
@@ -19,7 +20,7 @@ import {mayHaveMoved, wasReplaced} from '../node-changes.ts'
 import {Permissions} from '../promise/permissions.ts'
 import type {Period} from '../promise/timeline.ts'
 import {fail, type Judgement, notApplicable, pass, STALLED, unknown} from '../verdict.ts'
-import {changeCite, changeWords, count, nodeWords} from '../words.ts'
+import {changeCite, changeWords, nodeWords} from '../words.ts'
 import {deathsOf, quorumAgain, withoutQuorum} from './downtime.ts'
 
 export const oneLeaderATerm = defineCheck({

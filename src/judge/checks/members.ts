@@ -1,12 +1,12 @@
 import {formatMembers} from '../../base/format-members.ts'
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
+import {count} from '../../base/plural.ts'
 import type {GroupChange, GroupState, MembersInForce} from '../../contracts/node-state.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import {defineCheck} from '../check.ts'
 import {mayHaveMoved} from '../node-changes.ts'
 import {fail, pass} from '../verdict.ts'
-import {count} from '../words.ts'
 import {noCommonIndex} from './no-common-index.ts'
 
 /**

@@ -1,8 +1,9 @@
 import {distinct, some} from '../../base/lists.ts'
+import {count} from '../../base/plural.ts'
 import {defineCheck} from '../check.ts'
 import type {ExitRecord} from '../evidence.ts'
 import {fail, labelled, pass, unknown, type VerdictLine} from '../verdict.ts'
-import {count, nodeWords} from '../words.ts'
+import {nodeWords} from '../words.ts'
 
 export const faultLanded = defineCheck({
   id: 'P0',

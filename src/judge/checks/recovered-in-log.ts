@@ -1,8 +1,9 @@
 import type {NodeId} from '../../base/ids.ts'
+import {count} from '../../base/plural.ts'
 import type {LoggedState, LogLine} from '../../contracts/node-state.ts'
 import type {DiskReading, GroupReading, Place} from '../evidence.ts'
 import type {Cite, VerdictLine} from '../verdict.ts'
-import {count, hardStateWords, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
+import {hardStateWords, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
 
 /** A node whose logged recovery contradicts its disk. */
 export interface WrongRecovery {

@@ -1,5 +1,6 @@
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
+import {count} from '../../base/plural.ts'
 import type {LoggedState, RecoveryReport, RefusedGroup} from '../../contracts/node-state.ts'
 import type {NodeReading} from '../../contracts/supervisor-protocol.ts'
 import {defineCheck, withNeeds} from '../check.ts'
@@ -9,7 +10,7 @@ import {replicasOf} from '../replicas.ts'
 import {wasDeleted} from '../topic-orders.ts'
 import {lacksTopicOf, wasSeenDeleted} from '../topics-gone.ts'
 import {type Cite, type FaultyEntries, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
-import {count, hardStateWords, isMetadata, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
+import {hardStateWords, isMetadata, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
 import {lastingRaftLogs} from './disk.ts'
 import {
   entriesCause,

@@ -1,5 +1,6 @@
 import type {GroupName, NodeId, Offset} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
+import {count} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
 import {type Terms, termsOf} from '../../contracts/terms.ts'
 import {defineCheck} from '../check.ts'
@@ -8,7 +9,7 @@ import {promised} from '../history/columns.ts'
 import {permittedLoss} from '../promise/assess.ts'
 import {Permissions} from '../promise/permissions.ts'
 import {fail, type Judgement, notApplicable, pass, unknown} from '../verdict.ts'
-import {count, nodeWords, valueWords} from '../words.ts'
+import {nodeWords, valueWords} from '../words.ts'
 
 const EXPECTED = 'every replica has the acknowledged records, and the same records as the other replicas'
 

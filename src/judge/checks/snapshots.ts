@@ -1,7 +1,8 @@
 import {distinct, some} from '../../base/lists.ts'
+import {count} from '../../base/plural.ts'
 import {defineCheck} from '../check.ts'
 import {fail, notApplicable, pass, type VerdictLine} from '../verdict.ts'
-import {count, placeWords} from '../words.ts'
+import {placeWords} from '../words.ts'
 
 /** A snapshot file that a marker may name. */
 const SNAPSHOT_FILE = /(^|\/)snapshot_\d+_\d+\.snap$/

@@ -1,8 +1,8 @@
 import {some} from '../../base/lists.ts'
+import {count} from '../../base/plural.ts'
 import {defineCheck, nothingToCheck} from '../check.ts'
 import {lostValues, tablesIn} from '../tables.ts'
 import {fail, pass, unknown} from '../verdict.ts'
-import {count} from '../words.ts'
 
 const CITES_MAX = 20
 

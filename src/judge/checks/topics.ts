@@ -1,4 +1,5 @@
 import {distinct, some} from '../../base/lists.ts'
+import {count} from '../../base/plural.ts'
 import {brokersOf} from '../../contracts/layout.ts'
 import {defineCheck, nothingToCheck} from '../check.ts'
 import {
@@ -10,7 +11,7 @@ import {
   type WrongTopic,
 } from '../topic-orders.ts'
 import {fail, type Judgement, pass, unknown} from '../verdict.ts'
-import {count, nodeWords} from '../words.ts'
+import {nodeWords} from '../words.ts'
 import {newestMetadata} from './newest-metadata.ts'
 
 export const metadataEqual = defineCheck({

@@ -1,9 +1,9 @@
 import {some} from '../../base/lists.ts'
+import {count} from '../../base/plural.ts'
 import {defineCheck, nothingToCheck} from '../check.ts'
 import type {Operation} from '../evidence.ts'
 import {LEFT_OPEN_MS, offsetsApartFromOutput, tornTransactions, transactionsIn} from '../transactions.ts'
 import {fail, pass, unknown} from '../verdict.ts'
-import {count} from '../words.ts'
 
 const CITES_MAX = 20
 

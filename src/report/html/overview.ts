@@ -1,9 +1,9 @@
 // The top of the page: one sentence, the logs that the first failure concerns, and a table.
 
+import {count} from '../../base/plural.ts'
 import {coverageWords} from '../../crash/summary/coverage-words.ts'
 import {openWords} from '../../judge/open-work.ts'
 import {isViolation, outcomeOf} from '../../judge/verdict.ts'
-import {count} from '../../judge/words.ts'
 import {recordsLine} from '../records-line.ts'
 import {type Report, verdictsOf} from '../report.ts'
 import type {NumberedVerdict} from '../results.ts'

@@ -1,10 +1,11 @@
 // The rapid faults of `verify all --for`. Their required work is a number of leader changes, to which several clusters
 // contribute at once, because each mostly waits for its timers.
+
+import {count} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
 import type {EngineContract} from '../../contracts/engine.ts'
 import {hasShortTimeouts, type RapidCounts, rapidWorkOf, sumRapidCounts} from '../../contracts/rapid-faults.ts'
 import type {WorkItem} from '../../contracts/work.ts'
-import {count} from '../../judge/words.ts'
 import {type ReachRow, type Report, verdictsOf} from '../../report/report.ts'
 import {type Jobs, runWhileWanted} from './job-limit.ts'
 import {isCutShort} from './required-suites.ts'

@@ -1,11 +1,12 @@
 // What the runs of `verify all --for` have reached, what they have not, and what the engine would need for that.
+
+import {count} from '../../base/plural.ts'
 import type {Lacks, Need, UnmetNeed} from '../../contracts/capabilities.ts'
 import {CRASH_FAULTS, type CrashCoverage, type CrashFault} from '../../contracts/crash-search.ts'
 import {NO_COMMIT_INDEX} from '../../contracts/reported-indexes.ts'
 import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
 import {sitesTriedWith, sitesWords, timeAdvice} from '../../crash/summary/coverage-words.ts'
 import {isOnlyScreenedSite} from '../../crash/summary/site-results.ts'
-import {count} from '../../judge/words.ts'
 import {type ReachRow, type Report, runName, verdictsOf} from '../../report/report.ts'
 import {CRASH_POINTS} from '../suites.ts'
 import {isCutShort, progressOf} from './required-suites.ts'

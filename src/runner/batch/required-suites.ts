@@ -1,9 +1,10 @@
 // The required work of `verify all --for`, whatever the time: the crash search, the brief form of each suite that
 // has one, and a number of leader changes under rapid faults. Every other run is optional.
+
+import {count} from '../../base/plural.ts'
 import type {OpenItem, WorkItem} from '../../contracts/work.ts'
 import {type Circumstances, isAcceptedWithTimeLimit} from '../../judge/conclusion.ts'
 import type {Verdict} from '../../judge/verdict.ts'
-import {count} from '../../judge/words.ts'
 import {type Report, runName, type SummaryReport, verdictsOf} from '../../report/report.ts'
 import {concluded, workOfRun} from '../../report/run-work.ts'
 import {type FinishedRun, summaryOf, workOfFinished} from './summary.ts'

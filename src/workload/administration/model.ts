@@ -1,9 +1,10 @@
 // Each property of a topic is a register. It holds the last acknowledged value, or that of any call with an unknown
 // outcome, because such a call may take effect at any later time.
 import {isDeepStrictEqual} from 'node:util'
+import {count} from '../../base/plural.ts'
 import type {About} from '../../judge/evidence.ts'
 import type {LostWrite} from '../../judge/promise/lost-write.ts'
-import {count, valueWords} from '../../judge/words.ts'
+import {valueWords} from '../../judge/words.ts'
 import type {Anomaly, CallOf, FaultEffects, Findings} from '../calls/definition.ts'
 import {isInNone, lastFinalRead, type WholeRead, wholeReads} from '../calls/whole-reads.ts'
 import type {AdministrationClient, TopicDescription, TopicSettings} from './client.ts'

@@ -1,6 +1,7 @@
+import {count} from '../../base/plural.ts'
 import type {About} from '../../judge/evidence.ts'
 import type {Placement} from '../../judge/promise/lost-write.ts'
-import {count, valueWords} from '../../judge/words.ts'
+import {valueWords} from '../../judge/words.ts'
 import type {Anomaly, CallOf, FaultEffects, Findings} from '../calls/definition.ts'
 import {isInNone, lastFinalRead, type WholeRead, wholeReads} from '../calls/whole-reads.ts'
 import type {MembershipCalls, ReplicaSet} from './client.ts'

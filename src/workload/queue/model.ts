@@ -1,5 +1,6 @@
+import {count} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
-import {count, valueWords} from '../../judge/words.ts'
+import {valueWords} from '../../judge/words.ts'
 import type {Anomaly, Findings} from '../calls/definition.ts'
 import {type Message, QueueHistory} from './queue-history.ts'
 import {type QueueCall, queuesIn, replacementOf} from './queues.ts'

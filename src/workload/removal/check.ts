@@ -1,7 +1,7 @@
+import {count} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
 import type {About} from '../../judge/evidence.ts'
 import type {LostWrite} from '../../judge/promise/lost-write.ts'
-import {count} from '../../judge/words.ts'
 import type {Anomaly, FaultEffects, Findings} from '../calls/definition.ts'
 import type {RemovalCall} from './expected-log.ts'
 import {checkersOf, isRead, type Read, type RemovalAnomaly, type TopicChecker} from './topic-checker.ts'

@@ -1,6 +1,7 @@
+import {count} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
 import type {LostWrite} from '../../judge/promise/lost-write.ts'
-import {count, valueWords} from '../../judge/words.ts'
+import {valueWords} from '../../judge/words.ts'
 import type {Anomaly, CallOf, Findings} from '../calls/definition.ts'
 import type {RetriesClient} from './client.ts'
 

@@ -1,5 +1,5 @@
+import {count} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
-import {count} from '../../judge/words.ts'
 import type {Anomaly, FaultEffects, Findings} from '../calls/definition.ts'
 import type {WatchAnomaly} from './anomaly.ts'
 import {Events, type WatchedRange} from './events.ts'

@@ -1,5 +1,6 @@
 import {systemCode} from '../../../base/errors.ts'
 import type {GroupName} from '../../../base/ids.ts'
+import {countWithCommas} from '../../../base/plural.ts'
 import type {DiskProblem, FilePosition, NextStart, NextStep} from '../../../engines/api.ts'
 import type {DecodedLog} from '../../../engines/disk-reader.ts'
 import {readSettled} from '../../../inspect/reread.ts'
@@ -7,7 +8,7 @@ import {fileTreeOf} from '../../../io/node/file-tree.ts'
 import type {CheckedFile, Verdict} from '../inspector.ts'
 import {NOT_READ, unknownFiles, unreadableFiles} from '../left-out.ts'
 import {noLog} from '../targets.ts'
-import {count, span} from '../text.ts'
+import {span} from '../text.ts'
 import {bySeverity} from '../verdicts.ts'
 import {type Disk, holding} from './sources.ts'
 
@@ -173,7 +174,7 @@ function fileOf({disk, nextSteps, whyUndecided, isAuxiliary, ...totals}: FileTot
     log: group,
     name: disk.nameOf(file).split('/').slice(-3).join('/'),
     bytes,
-    content: kind ? [count(records, NOUNS[kind][0], NOUNS[kind][1])] : summary ? [summary] : [],
+    content: kind ? [countWithCommas(records, NOUNS[kind][0], NOUNS[kind][1])] : summary ? [summary] : [],
     range: totals,
     verdict,
     findings: problems.map(problem => ({

@@ -1,5 +1,6 @@
 import {toHex} from '../../../base/bytes.ts'
 import {EXIT, type ExitCode, messageOf, UsageError} from '../../../base/errors.ts'
+import {countWithCommas} from '../../../base/plural.ts'
 import {formatCount} from '../../../base/units.ts'
 import {isLegacyWrapper, LogFile, lastOffsetOf} from '../../../engines/kafka/disk/log-file.ts'
 import {type KafkaSeen, walkKafka} from '../../../engines/kafka/disk/segment.ts'
@@ -15,7 +16,7 @@ import {sanitise} from '../../render/sanitise.ts'
 import {tildePath} from '../../status-table.ts'
 import type {DumpOptions, Inspection} from '../inspector.ts'
 import {LastItems} from '../last-items.ts'
-import {count, noRowsLine, tailLine} from '../text.ts'
+import {noRowsLine, tailLine} from '../text.ts'
 import {BATCH_INDENT, batchJson, batchRow, RECORD_INDENT, recordJson, recordRow} from './rows.ts'
 import {kafkaSources} from './sources.ts'
 import {listOpenTransactions} from './transactions.ts'
@@ -115,9 +116,9 @@ async function dumpLog(folder: Folder, entry: Entry, o: Dump): Promise<void> {
   if (o.asJson || o.at !== undefined) return
   if (end) return o.printer.row(tailLine(end))
   const parts = [
-    count(totals.batches, 'batch', 'batches'),
-    count(totals.records, 'record'),
-    count(log.window.size, 'byte'),
+    countWithCommas(totals.batches, 'batch', 'batches'),
+    countWithCommas(totals.records, 'record'),
+    countWithCommas(log.window.size, 'byte'),
   ]
   if (totals.corrupt > 0) parts.push(`${formatCount(totals.corrupt)} CORRUPT`)
   else if (!totals.endsInvalid) parts.push('all CRCs ok')

@@ -1,3 +1,4 @@
+import {countWithCommas} from '../../../base/plural.ts'
 import {logDirPath, readIdentity} from '../../../engines/kafka/disk/log-dir.ts'
 import {nextStepsOf} from '../../../engines/kafka/disk/next-steps.ts'
 import type {FileCheck, Reaction} from '../../../engines/kafka/disk/verify/findings.ts'
@@ -5,7 +6,6 @@ import {verifyKafka} from '../../../engines/kafka/disk/verify/index.ts'
 import {REMOTE_INDEX_CACHE} from '../../../engines/kafka/disk/volume.ts'
 import {linkedFiles} from '../../../io/node/linked-files.ts'
 import type {CheckedFile, Inspection} from '../inspector.ts'
-import {count} from '../text.ts'
 import {type KafkaSource, kafkaSources} from './sources.ts'
 
 export async function checkFiles(inspection: Inspection): Promise<CheckedFile[]> {
@@ -60,7 +60,7 @@ function fileOf({label, folder, node, broker}: KafkaSource, check: FileCheck): C
     log: logDirPath(folder) === folder.path ? undefined : folder.name,
     name: entry.name,
     bytes: entry.kind === 'directory' ? undefined : entry.bytes,
-    content: hasBatches ? [count(batches, 'batch', 'batches'), count(records, 'record')] : [],
+    content: hasBatches ? [countWithCommas(batches, 'batch', 'batches'), countWithCommas(records, 'record')] : [],
     range: check.offsets,
     verdict,
     findings: findings.map(({kafka, ...finding}, i) => ({

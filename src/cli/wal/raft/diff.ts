@@ -1,10 +1,11 @@
 import {UsageError} from '../../../base/errors.ts'
+import {countWithCommas} from '../../../base/plural.ts'
 import {ComparedLog, diffLogs, type EntryPlace, type LogDiff} from '../../../inspect/diff.ts'
 import {topicIdOf} from '../../../inspect/topic-file.ts'
 import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {differentTopics, pairsOf, replicasByLog} from '../diff.ts'
 import type {Comparison, Inspection, Side, Source} from '../inspector.ts'
-import {count, position} from '../text.ts'
+import {position} from '../text.ts'
 import {labelOf, reloadGroup, segmentSources, versionOf, type WalSource} from './sources.ts'
 
 interface Replica {
@@ -57,7 +58,8 @@ function sideOf({source, log, topicId}: Replica, entry: EntryPlace | undefined, 
     snapshot: log.reading.snapshot.index || undefined,
     damage: damage && `${position(damage)}: ${damage.why}`,
     differing:
-      entry && `term ${entry.term}  ${entry.type}, ${count(entry.dataBytes, 'byte')}  ${position(entry)}${firstByte}`,
+      entry &&
+      `term ${entry.term}  ${entry.type}, ${countWithCommas(entry.dataBytes, 'byte')}  ${position(entry)}${firstByte}`,
     json: {node: source.node, dir: source.place.dir, firstIndex: first, lastIndex: last, commit},
   }
 }

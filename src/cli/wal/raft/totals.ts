@@ -1,8 +1,9 @@
+import {countWithCommas} from '../../../base/plural.ts'
 import {formatCount} from '../../../base/units.ts'
 import type {GroupReading} from '../../../inspect/reading.ts'
 import type {Seen} from '../../../inspect/walk.ts'
 import {sanitise} from '../../render/sanitise.ts'
-import {count, position} from '../text.ts'
+import {position} from '../text.ts'
 
 /** The counts for the last line of a dump. */
 export class Totals {
@@ -32,9 +33,9 @@ export class Totals {
 
   /** `46 records, 24 entries, 3,398 bytes, all CRCs ok, no torn tail` */
   line(o: {marksShown: boolean; reading?: GroupReading}): string {
-    const parts = [count(this.#records, 'record'), count(this.#entries, 'entry', 'entries')]
+    const parts = [countWithCommas(this.#records, 'record'), countWithCommas(this.#entries, 'entry', 'entries')]
     if (this.#marks > 0)
-      parts.push(`${count(this.#marks, 'batch mark')}${o.marksShown ? '' : ' (--kind all shows them)'}`)
+      parts.push(`${countWithCommas(this.#marks, 'batch mark')}${o.marksShown ? '' : ' (--kind all shows them)'}`)
     parts.push(`${formatCount(this.#bytes)} bytes`)
     if (this.#ambiguous > 0)
       parts.push(`${formatCount(this.#ambiguous)} AMBIGUOUS (untyped records, identified by their base offset)`)

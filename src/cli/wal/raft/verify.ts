@@ -1,6 +1,7 @@
 import {basename, relative} from 'node:path'
 import {messageOf} from '../../../base/errors.ts'
 import {groupedBy} from '../../../base/lists.ts'
+import {countWithCommas} from '../../../base/plural.ts'
 import {formatCount} from '../../../base/units.ts'
 import type {NextStep} from '../../../engines/api.ts'
 import {LOST_FSYNC, stated} from '../../../engines/remedies/loss.ts'
@@ -12,7 +13,7 @@ import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {hardStateWords} from '../../../judge/words.ts'
 import type {CheckedFile, FileFinding, Inspection, Verdict} from '../inspector.ts'
 import {unreadableFiles} from '../left-out.ts'
-import {count, span} from '../text.ts'
+import {span} from '../text.ts'
 import {snapshotJson} from './snapshots.ts'
 import {labelOf, reloadGroup, versionOf, type WalSource, walSources} from './sources.ts'
 
@@ -123,7 +124,11 @@ function stepsFor({node}: WalSource, files: readonly CheckedFile[], inspection: 
 function segmentFields(check: CheckedSegment): Fields {
   const {path, records, batches, entries, sealed, faulty, phantoms} = check
   const {firstIndex = null, lastIndex = null, firstTerm = null, lastTerm = null} = check
-  const content = [count(batches, 'batch', 'batches'), count(records, 'record'), count(entries, 'entry', 'entries')]
+  const content = [
+    countWithCommas(batches, 'batch', 'batches'),
+    countWithCommas(records, 'record'),
+    countWithCommas(entries, 'entry', 'entries'),
+  ]
   if (entries > 0) content.push(`term ${span(check.firstTerm, check.lastTerm)}`)
   if (sealed) content.push('sealed')
   return {
@@ -138,7 +143,7 @@ function phantomFinding(file: string, {at, guessed, really, records}: Phantoms):
   const shown = `${at.slice(0, PHANTOMS_SHOWN).join(' ')}${records > PHANTOMS_SHOWN ? ' …' : ''}`
   const state = ({hardState}: Phantoms['really']): string => (hardState ? hardStateWords(hardState) : 'no HardState')
   return {
-    why: `${count(records, 'HardState also reads', 'HardStates also read')} as entries: ${file}@${shown}`,
+    why: `${countWithCommas(records, 'HardState also reads', 'HardStates also read')} as entries: ${file}@${shown}`,
     notes: [
       `  a reader that tries Entry first recovers ${formatCount(guessed.entries)} "entries", ${state(guessed)}`,
       `  actual content: ${formatCount(really.entries)} entries, ${state(really)} (identified by base offset)`,

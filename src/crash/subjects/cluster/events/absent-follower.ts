@@ -1,7 +1,7 @@
 // A follower is away while all workloads change and remove data. Its peers restart before it returns, because many
 // programs compact their logs then, so that it has to catch up from their state and not from their entries.
 
-import {count} from '../../../../judge/words.ts'
+import {count} from '../../../../base/plural.ts'
 import type {TracedEvent} from '../../../trace/event.ts'
 import {monotonicMs} from '../../../tracer/records.ts'
 import type {Session} from '../session.ts'

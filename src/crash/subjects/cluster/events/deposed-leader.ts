@@ -1,9 +1,9 @@
 // The events in which a leader is replaced while it has requests.
 import {setTimeout} from 'node:timers/promises'
 import type {NodeId} from '../../../../base/ids.ts'
+import {count} from '../../../../base/plural.ts'
 import {formatDuration} from '../../../../base/units.ts'
 import type {Operation} from '../../../../judge/evidence.ts'
-import {count} from '../../../../judge/words.ts'
 import {firstWritesSoFar} from '../../../trace/acknowledgements.ts'
 import type {TracedEvent} from '../../../trace/event.ts'
 import {monotonicMs} from '../../../tracer/records.ts'
