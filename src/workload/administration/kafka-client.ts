@@ -1,14 +1,14 @@
 // A consumer is a group without members, and its setting is its committed offset.
 import {createTopic, deleteTopic} from '../../client/admin.ts'
 import {GroupOffsets} from '../../client/group-offsets.ts'
-import {type KafkaCluster, METADATA} from '../../client/metadata.ts'
+import {METADATA} from '../../client/metadata.ts'
 import {nameOf} from '../../client/producer.ts'
-import {TOPIC} from '../../formats/kafka/config-resources.ts'
+import {CONFIG_OPERATIONS, TOPIC} from '../../formats/kafka/config-resources.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import type {MetadataResponse} from '../../formats/kafka/generated/metadata-response.ts'
 import type {KafkaApis} from '../calls/built-in-workload.ts'
 import type {Rejected} from '../calls/definition.ts'
-import {KafkaLogClient} from '../clients/kafka-log-client.ts'
+import {KafkaWorkloadClient} from '../clients/kafka-workload-client.ts'
 import {topicConfigs} from '../clients/topic-configs.ts'
 import {CALLS} from '../conformance/calls.ts'
 import type {AdministrationClient, TopicSettings} from './client.ts'
@@ -19,7 +19,6 @@ const CONFIGS = [
   ['maxAgeMs', 'retention.ms'],
   ['maxBytes', 'retention.bytes'],
 ] as const
-const CONFIG_OPERATIONS = {set: 0, delete: 1}
 
 export const KAFKA_APIS: KafkaApis = {
   Produce: [0, 3, 9],
@@ -35,21 +34,13 @@ export const KAFKA_APIS: KafkaApis = {
   IncrementalAlterConfigs: [44, 0, 1],
 }
 
-export class KafkaAdministrationClient implements AdministrationClient {
-  readonly #cluster: KafkaCluster
-  readonly #log: KafkaLogClient
-
-  constructor(cluster: KafkaCluster) {
-    this.#cluster = cluster
-    this.#log = new KafkaLogClient(cluster)
-  }
-
+export class KafkaAdministrationClient extends KafkaWorkloadClient implements AdministrationClient {
   create: AdministrationClient['create'] = async ({topic, replicas, settings}) => {
     const configs = Object.fromEntries(
       CONFIGS.flatMap(([key, name]) => (key in settings ? [[name, `${settings[key]}`]] : [])),
     )
     const code = await createTopic(
-      this.#cluster,
+      this.cluster,
       {topic, partitions: 1, replicationFactor: replicas, configs},
       CHANGE_MS,
     )
@@ -63,12 +54,12 @@ export class KafkaAdministrationClient implements AdministrationClient {
         : {name, configOperation: CONFIG_OPERATIONS.delete, value: null},
     )
     const resources = [{resourceType: TOPIC, resourceName: topic, configs}]
-    const {responses} = await this.#cluster.any().ask(CALLS.IncrementalAlterConfigs, {resources}, CHANGE_MS)
+    const {responses} = await this.cluster.any().ask(CALLS.IncrementalAlterConfigs, {resources}, CHANGE_MS)
     requireSuccess(responses[0].errorCode)
   }
 
   delete: AdministrationClient['delete'] = async ({topic}) =>
-    requireSuccess(await deleteTopic(this.#cluster, topic, CHANGE_MS))
+    requireSuccess(await deleteTopic(this.cluster, topic, CHANGE_MS))
 
   putConsumer: AdministrationClient['putConsumer'] = ({topic, consumer, setting}) =>
     this.#changeGroup(topic, consumer, offsets => offsets.commit(topic, 0, setting))
@@ -82,11 +73,12 @@ export class KafkaAdministrationClient implements AdministrationClient {
     )
 
   append: AdministrationClient['append'] = ({topic, value}) => {
-    this.#cluster.forget(topic, 0)
-    return this.#log.append({topic, partition: 0}, value)
+    this.cluster.forget(topic, 0)
+    return this.logClient.append({topic, partition: 0}, value)
   }
 
-  read: AdministrationClient['read'] = ({topic, from}, options) => this.#log.read({topic, partition: 0}, from, options)
+  read: AdministrationClient['read'] = ({topic, from}, options) =>
+    this.logClient.read({topic, partition: 0}, from, options)
 
   describe: AdministrationClient['describe'] = async ({topic, consumers: names}) => {
     const metadata = await this.#metadata(topic)
@@ -104,13 +96,9 @@ export class KafkaAdministrationClient implements AdministrationClient {
     }
   }
 
-  close(): void {
-    this.#log.close()
-  }
-
   async #metadata(name: string): Promise<TopicMetadata | undefined> {
     const request = {topics: [{name}], allowAutoTopicCreation: false}
-    const [topic] = (await this.#cluster.any().ask(METADATA, request, REQUEST_MS)).topics
+    const [topic] = (await this.cluster.any().ask(METADATA, request, REQUEST_MS)).topics
     if (topic.errorCode === KafkaError.UNKNOWN_TOPIC_OR_PARTITION) return undefined
     requireSuccess(topic.errorCode)
     return topic
@@ -118,13 +106,13 @@ export class KafkaAdministrationClient implements AdministrationClient {
 
   async #settings(topic: string): Promise<TopicSettings> {
     const names = CONFIGS.map(([, name]) => name)
-    const own = await topicConfigs(this.#cluster.any(), topic, names, REQUEST_MS)
+    const own = await topicConfigs(this.cluster.any(), topic, names, REQUEST_MS)
     return Object.fromEntries(CONFIGS.flatMap(([key, name]) => (own.has(name) ? [[key, Number(own.get(name))]] : [])))
   }
 
   /** -1: none. */
   async #committed(group: string, topic: string): Promise<number> {
-    const result = await new GroupOffsets(this.#cluster, group, REQUEST_MS).read(topic, 0)
+    const result = await new GroupOffsets(this.cluster, group, REQUEST_MS).read(topic, 0)
     if ('error' in result) throw new Error(result.error)
     return result.offset
   }
@@ -137,7 +125,7 @@ export class KafkaAdministrationClient implements AdministrationClient {
     const metadata = await this.#metadata(topic)
     if (!metadata) return {rejected: 'the topic does not exist'}
     const group = groupOf(metadata, consumer)
-    const result = await change(new GroupOffsets(this.#cluster, group, REQUEST_MS), group)
+    const result = await change(new GroupOffsets(this.cluster, group, REQUEST_MS), group)
     if ('error' in result) throw new Error(`${result.error}`)
     return undefined
   }

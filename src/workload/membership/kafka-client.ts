@@ -1,11 +1,11 @@
 // Partition reassignment (KIP-455).
 import {createTopic, reassign} from '../../client/admin.ts'
 import type {KafkaConnection} from '../../client/connection.ts'
-import {type KafkaCluster, METADATA} from '../../client/metadata.ts'
+import {METADATA} from '../../client/metadata.ts'
 import {nameOf} from '../../client/producer.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import type {KafkaApis} from '../calls/built-in-workload.ts'
-import {KafkaLogClient} from '../clients/kafka-log-client.ts'
+import {KafkaWorkloadClient} from '../clients/kafka-workload-client.ts'
 import {CALLS} from '../conformance/calls.ts'
 import type {MembershipClient} from './client.ts'
 
@@ -22,26 +22,19 @@ export const KAFKA_APIS: KafkaApis = {
   ListPartitionReassignments: [46, 0, 0],
 }
 
-export class KafkaMembershipClient implements MembershipClient {
-  readonly #cluster: KafkaCluster
-  readonly #log: KafkaLogClient
+export class KafkaMembershipClient extends KafkaWorkloadClient implements MembershipClient {
   /** All descriptions come from one broker, because another may have older metadata. */
   #broker: KafkaConnection | undefined
 
-  constructor(cluster: KafkaCluster) {
-    this.#cluster = cluster
-    this.#log = new KafkaLogClient(cluster)
-  }
-
   create: MembershipClient['create'] = async ({topic, replicas}) => {
     const wanted = {topic, partitions: 1, replicationFactor: replicas, configs: CONFIGS}
-    const code = await createTopic(this.#cluster, wanted, CHANGE_MS)
+    const code = await createTopic(this.cluster, wanted, CHANGE_MS)
     if (code !== 0 && code !== KafkaError.TOPIC_ALREADY_EXISTS) throw new Error(nameOf(code))
   }
 
-  append: MembershipClient['append'] = ({topic, value}) => this.#log.append({topic, partition: 0}, value)
+  append: MembershipClient['append'] = ({topic, value}) => this.logClient.append({topic, partition: 0}, value)
 
-  read: MembershipClient['read'] = ({topic, from}, options) => this.#log.read({topic, partition: 0}, from, options)
+  read: MembershipClient['read'] = ({topic, from}, options) => this.logClient.read({topic, partition: 0}, from, options)
 
   assign: MembershipClient['assign'] = async ({topic, nodes}) => {
     const through = {any: () => this.#connection()}
@@ -69,12 +62,8 @@ export class KafkaMembershipClient implements MembershipClient {
     }
   }
 
-  close(): void {
-    this.#log.close()
-  }
-
   #connection(): KafkaConnection {
-    this.#broker ??= this.#cluster.any()
+    this.#broker ??= this.cluster.any()
     return this.#broker
   }
 }

@@ -2,14 +2,13 @@
 import {Buffer} from 'node:buffer'
 import {randomUUID} from 'node:crypto'
 import {DESCRIBE_CONFIGS, INCREMENTAL_ALTER_CONFIGS} from '../../client/admin.ts'
-import type {KafkaCluster} from '../../client/metadata.ts'
 import {nameOf} from '../../client/producer.ts'
 import {type AcknowledgeType, ShareConsumer} from '../../client/share-consumer.ts'
 import {BROKER, GROUP} from '../../formats/kafka/config-resources.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import type {KafkaApis} from '../calls/built-in-workload.ts'
 import type {Rejected} from '../calls/definition.ts'
-import {KafkaLogClient} from '../clients/kafka-log-client.ts'
+import {KafkaWorkloadClient} from '../clients/kafka-workload-client.ts'
 import type {Delivery, QueueClient} from './client.ts'
 
 const REQUEST_MS = 3_000
@@ -38,15 +37,8 @@ export const KAFKA_APIS: KafkaApis = {
   IncrementalAlterConfigs: [44, 0, 1],
 }
 
-export class KafkaQueueClient implements QueueClient {
-  readonly #cluster: KafkaCluster
-  readonly #log: KafkaLogClient
+export class KafkaQueueClient extends KafkaWorkloadClient implements QueueClient {
   readonly #consumers = new Map<string, ShareConsumer>()
-
-  constructor(cluster: KafkaCluster) {
-    this.#cluster = cluster
-    this.#log = new KafkaLogClient(cluster)
-  }
 
   create: QueueClient['create'] = async ({queue, replicas, redeliveryMs}, {signal}) => {
     // Before the topic, so that every broker that knows the topic knows this. By default, a group starts at the end.
@@ -54,7 +46,7 @@ export class KafkaQueueClient implements QueueClient {
     // The broker's minimums may be higher.
     for (const [name, value] of Object.entries(SESSION_TIMERS)) await this.#configure(queue, name, value)
     const hasOwnLock = await this.#configure(queue, LOCK_DURATION, String(redeliveryMs))
-    await this.#log.create(queue, {partitions: 1, replicas, signal})
+    await this.logClient.create(queue, {partitions: 1, replicas, signal})
     const error = await this.#consumer(queue).ensureAssigned(FIRST_JOIN_MS)
     if (error !== undefined) throw new Error(error)
     return {
@@ -66,7 +58,7 @@ export class KafkaQueueClient implements QueueClient {
   }
 
   publish: QueueClient['publish'] = async ({queue, value, bytes = 0}) => {
-    const appended = await this.#log.append({topic: queue, partition: 0}, value.padEnd(bytes))
+    const appended = await this.logClient.append({topic: queue, partition: 0}, value.padEnd(bytes))
     return 'rejected' in appended ? appended : undefined
   }
 
@@ -88,9 +80,9 @@ export class KafkaQueueClient implements QueueClient {
   reject: QueueClient['reject'] = ({queue, deliveries, requeue}) =>
     this.#acknowledge(queue, deliveries, requeue ? 'release' : 'reject')
 
-  async close(): Promise<void> {
+  override async close(): Promise<void> {
     await Promise.allSettled([...this.#consumers.values()].map(consumer => consumer.leave(LEAVE_MS)))
-    this.#log.close()
+    await super.close()
   }
 
   async #acknowledge(queue: string, deliveries: Delivery[], type: AcknowledgeType): Promise<Rejected | undefined> {
@@ -103,7 +95,7 @@ export class KafkaQueueClient implements QueueClient {
 
   #consumer(queue: string): ShareConsumer {
     const memberId = Buffer.from(randomUUID().replaceAll('-', ''), 'hex').toString('base64url')
-    const consumer = this.#consumers.get(queue) ?? new ShareConsumer(this.#cluster, {groupId: queue, memberId}, queue)
+    const consumer = this.#consumers.get(queue) ?? new ShareConsumer(this.cluster, {groupId: queue, memberId}, queue)
     this.#consumers.set(queue, consumer)
     return consumer
   }
@@ -111,15 +103,15 @@ export class KafkaQueueClient implements QueueClient {
   /** False if the broker does not permit the value. */
   async #configure(group: string, name: string, value: string): Promise<boolean> {
     const resources = [{resourceType: GROUP, resourceName: group, configs: [{name, value}]}]
-    const [{errorCode}] = (await this.#cluster.any().ask(INCREMENTAL_ALTER_CONFIGS, {resources}, REQUEST_MS)).responses
+    const [{errorCode}] = (await this.cluster.any().ask(INCREMENTAL_ALTER_CONFIGS, {resources}, REQUEST_MS)).responses
     if (errorCode !== 0 && errorCode !== KafkaError.INVALID_CONFIG) throw new Error(nameOf(errorCode))
     return errorCode === 0
   }
 
   /** The default of a group setting, on the queue's leader. */
   async #brokerDefault(queue: string, setting: string): Promise<number> {
-    const node = await this.#cluster.leaderNode(queue, 0, REQUEST_MS)
-    const broker = node === undefined ? undefined : this.#cluster.broker(node)
+    const node = await this.cluster.leaderNode(queue, 0, REQUEST_MS)
+    const broker = node === undefined ? undefined : this.cluster.broker(node)
     const name = `group.${setting}`
     const resources = [{resourceType: BROKER, resourceName: String(node), configurationKeys: [name]}]
     const response = await broker?.ask(DESCRIBE_CONFIGS, {resources}, REQUEST_MS)

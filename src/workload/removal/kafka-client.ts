@@ -4,10 +4,10 @@ import {deleteRecords, INCREMENTAL_ALTER_CONFIGS, makeTopic} from '../../client/
 import {endOf} from '../../client/consumer.ts'
 import {type KafkaCluster, METADATA} from '../../client/metadata.ts'
 import {nameOf, Producer} from '../../client/producer.ts'
-import {TOPIC} from '../../formats/kafka/config-resources.ts'
+import {CONFIG_OPERATIONS, TOPIC} from '../../formats/kafka/config-resources.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import type {KafkaApis} from '../calls/built-in-workload.ts'
-import {KafkaLogClient} from '../clients/kafka-log-client.ts'
+import {KafkaWorkloadClient} from '../clients/kafka-workload-client.ts'
 import {topicConfigs} from '../clients/topic-configs.ts'
 import type {RemovalClient, RetentionLimits, TopicContents} from './client.ts'
 
@@ -17,7 +17,6 @@ const CREATE_MS = 5_000
 const SEGMENT_MS = 1_000
 /** In DeleteRecords. */
 const HIGH_WATERMARK = -1
-const CONFIG_OPERATIONS = {set: 0, delete: 1}
 
 export const KAFKA_APIS: KafkaApis = {
   Produce: [0, 3, 9],
@@ -27,14 +26,11 @@ export const KAFKA_APIS: KafkaApis = {
   DeleteRecords: [21, 0, 2],
 }
 
-export class KafkaRemovalClient implements RemovalClient {
-  readonly #cluster: KafkaCluster
-  readonly #log: KafkaLogClient
+export class KafkaRemovalClient extends KafkaWorkloadClient implements RemovalClient {
   readonly #producer: Producer
 
   constructor(cluster: KafkaCluster) {
-    this.#cluster = cluster
-    this.#log = new KafkaLogClient(cluster)
+    super(cluster)
     this.#producer = new Producer(cluster, {acks: -1, idempotent: false, requestMs: REQUEST_MS, deliveryMs: REQUEST_MS})
   }
 
@@ -42,7 +38,7 @@ export class KafkaRemovalClient implements RemovalClient {
     const create = async (limits: RetentionLimits): Promise<number> => {
       const configs = configsOf(limits).flatMap(({name, value}) => (value === null ? [] : {name, value}))
       const topic = {name, numPartitions: 1, replicationFactor: replicas, configs}
-      return (await makeTopic(this.#cluster, topic, CREATE_MS)).errorCode
+      return (await makeTopic(this.cluster, topic, CREATE_MS)).errorCode
     }
     const limits = supported(wanted)
     let errorCode = await create(limits)
@@ -53,7 +49,7 @@ export class KafkaRemovalClient implements RemovalClient {
   }
 
   configure: RemovalClient['configure'] = async ({topic, limits: wanted, isCompressed}) => {
-    if (!(await this.#cluster.versions(REQUEST_MS)).has(INCREMENTAL_ALTER_CONFIGS.key))
+    if (!(await this.cluster.versions(REQUEST_MS)).has(INCREMENTAL_ALTER_CONFIGS.key))
       return {rejected: 'the broker does not support IncrementalAlterConfigs'}
     const limits = supported(wanted)
     const configs = [...configsOf(limits), {name: 'compression.type', value: isCompressed ? 'gzip' : null}].map(
@@ -63,7 +59,7 @@ export class KafkaRemovalClient implements RemovalClient {
       }),
     )
     const resources = [{resourceType: TOPIC, resourceName: topic, configs}]
-    const [{errorCode}] = (await this.#cluster.any().ask(INCREMENTAL_ALTER_CONFIGS, {resources}, CREATE_MS)).responses
+    const [{errorCode}] = (await this.cluster.any().ask(INCREMENTAL_ALTER_CONFIGS, {resources}, CREATE_MS)).responses
     if (errorCode === KafkaError.INVALID_CONFIG) return {rejected: nameOf(errorCode)}
     if (errorCode !== 0) throw new Error(nameOf(errorCode))
     return {limits}
@@ -71,7 +67,7 @@ export class KafkaRemovalClient implements RemovalClient {
 
   /** A broker describes a topic from its own metadata, from which it also configures its log. */
   readLimits: RemovalClient['readLimits'] = async ({topic}) => {
-    const broker = this.#cluster.any()
+    const broker = this.cluster.any()
     const request = {topics: [{name: topic}], allowAutoTopicCreation: false}
     const {brokers, topics} = await broker.ask(METADATA, request, REQUEST_MS)
     const own = brokers.find(({host, port}) => host === broker.address.host && port === broker.address.port)
@@ -92,12 +88,12 @@ export class KafkaRemovalClient implements RemovalClient {
 
   read: RemovalClient['read'] = async ({topic}, options) => {
     const log = {topic, partition: 0}
-    const start = await endOf(this.#cluster, 'earliest', {...log, withinMs: REQUEST_MS})
+    const start = await endOf(this.cluster, 'earliest', {...log, withinMs: REQUEST_MS})
     if ('error' in start) throw new Error(start.error)
     const records: TopicContents['records'] = []
     let end: number | undefined
     for (let from = start.offset; from < (end ?? Infinity); ) {
-      const read = await this.#log.read(log, from, options)
+      const read = await this.logClient.read(log, from, options)
       if ('missing' in read) return {rejected: 'the topic does not exist'}
       // A new leader's high watermark may lag.
       end = Math.min(end ?? Infinity, read.end)
@@ -108,13 +104,9 @@ export class KafkaRemovalClient implements RemovalClient {
   }
 
   purge: RemovalClient['purge'] = async ({topic, before = HIGH_WATERMARK}) => {
-    const deleted = await deleteRecords(this.#cluster, {topic, partition: 0, withinMs: REQUEST_MS}, before)
+    const deleted = await deleteRecords(this.cluster, {topic, partition: 0, withinMs: REQUEST_MS}, before)
     if ('error' in deleted) throw new Error(deleted.error)
     return {start: Math.max(0, deleted.logStart)}
-  }
-
-  close(): void {
-    this.#log.close()
   }
 }
 

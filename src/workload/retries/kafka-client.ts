@@ -1,39 +1,30 @@
 // A message id is the producer id, epoch and sequence number of an idempotent producer.
 import {utf8} from '../../base/bytes.ts'
-import type {KafkaCluster} from '../../client/metadata.ts'
 import {INIT_PRODUCER_ID, isDefiniteFailure, nameOf, PRODUCE} from '../../client/producer.ts'
 import {KafkaError} from '../../formats/kafka/errors.ts'
 import {encodeBatch} from '../../formats/record-batch.ts'
 import type {KafkaApis} from '../calls/built-in-workload.ts'
-import {KafkaLogClient} from '../clients/kafka-log-client.ts'
+import {KafkaWorkloadClient} from '../clients/kafka-workload-client.ts'
 import type {RetriesClient} from './client.ts'
 
 const REQUEST_MS = 900
 
 export const KAFKA_APIS: KafkaApis = {Produce: [0, 3, 9], Fetch: [1, 4, 11], InitProducerId: [22, 0, 4]}
 
-export class KafkaRetriesClient implements RetriesClient {
-  readonly #cluster: KafkaCluster
-  readonly #log: KafkaLogClient
-
-  constructor(cluster: KafkaCluster) {
-    this.#cluster = cluster
-    this.#log = new KafkaLogClient(cluster)
-  }
-
+export class KafkaRetriesClient extends KafkaWorkloadClient implements RetriesClient {
   create: RetriesClient['create'] = ({topic, replicas}, {signal}) =>
-    this.#log.create(topic, {partitions: 1, replicas, signal})
+    this.logClient.create(topic, {partitions: 1, replicas, signal})
 
-  read: RetriesClient['read'] = ({topic, from}, options) => this.#log.read({topic, partition: 0}, from, options)
+  read: RetriesClient['read'] = ({topic, from}, options) => this.logClient.read({topic, partition: 0}, from, options)
 
   openSession: RetriesClient['openSession'] = async () => {
     const request = {transactionalId: null, transactionTimeoutMs: 60_000}
-    const {errorCode, producerId, producerEpoch} = await this.#cluster.any().ask(INIT_PRODUCER_ID, request, REQUEST_MS)
+    const {errorCode, producerId, producerEpoch} = await this.cluster.any().ask(INIT_PRODUCER_ID, request, REQUEST_MS)
     return errorCode === 0 ? `${producerId}-${producerEpoch}` : {rejected: nameOf(errorCode)}
   }
 
   publish: RetriesClient['publish'] = async ({topic, session, sequence: baseSequence, value}) => {
-    const leader = await this.#cluster.leader(topic, 0, REQUEST_MS)
+    const leader = await this.cluster.leader(topic, 0, REQUEST_MS)
     if (!leader) throw new Error('no leader is known')
     const [producerId, producerEpoch] = session.split('-').map(Number)
     const record = {timestamp: Date.now(), value: utf8(value)}
@@ -44,9 +35,5 @@ export class KafkaRetriesClient implements RetriesClient {
     if (errorCode === KafkaError.DUPLICATE_SEQUENCE_NUMBER) return {}
     if (isDefiniteFailure(errorCode)) return {rejected: nameOf(errorCode)}
     throw new Error(nameOf(errorCode))
-  }
-
-  close(): void {
-    this.#log.close()
   }
 }
