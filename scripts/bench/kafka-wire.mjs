@@ -1,4 +1,4 @@
-// The little of the Kafka protocol that the benchmarks send: Metadata v1, ListOffsets v1, Produce v7, one record batch.
+// The little of the Kafka protocol that the benchmarks send: Metadata v1, Produce v7, one record batch.
 import net from 'node:net'
 
 const CRC32C = Array.from({length: 256}, (_, n) => {
@@ -88,7 +88,7 @@ function produceError(answer, topic) {
 }
 
 /** partition → {host, port} of its leader, as the broker at `bootstrap` says. */
-export async function leadersOf(bootstrap, topic) {
+async function leadersOf(bootstrap, topic) {
   const one = Buffer.alloc(4)
   one.writeInt32BE(1)
   const answer = await askOnce(bootstrap, request(3, 1, 1, Buffer.concat([one, string(topic)])))
@@ -129,34 +129,6 @@ export async function leadersOf(bootstrap, topic) {
   return leaders
 }
 
-/** Does every partition have a leader, and does that one tell where its log ends? */
-export async function areServed(bootstrap, topic, partitions) {
-  const leaders = await leadersOf(bootstrap, topic)
-  if (leaders.size < partitions) return false
-  const led = new Map()
-  for (const [partition, {host, port}] of leaders) {
-    const key = `${host}:${port}`
-    led.set(key, {host, port, partitions: [...(led.get(key)?.partitions ?? []), partition]})
-  }
-  const answers = await Promise.all([...led.values()].map(leader => tellEnds(leader, topic, leader.partitions)))
-  return answers.every(Boolean)
-}
-
-async function tellEnds(leader, topic, partitions) {
-  const body = Buffer.alloc(4 + partitions.length * 12)
-  body.writeInt32BE(partitions.length)
-  for (const [n, partition] of partitions.entries()) {
-    body.writeInt32BE(partition, 4 + n * 12)
-    body.writeBigInt64BE(-1n, 8 + n * 12)
-  }
-  const head = Buffer.alloc(8)
-  head.writeInt32BE(-1)
-  head.writeInt32BE(1, 4)
-  const answer = await askOnce(leader, request(2, 1, 1, Buffer.concat([head, string(topic), body])))
-  const from = 8 + 4 + string(topic).length + 4
-  return partitions.every((_, n) => answer.readInt16BE(from + n * 22 + 4) === 0)
-}
-
 function askOnce({host, port}, bytes) {
   return new Promise((resolve, reject) => {
     const socket = net.connect(port, host)
@@ -181,7 +153,7 @@ const MOVED = new Set([3, 5, 6, 7, 13, 19, 20])
  * the first whole answer takes, 0 when it is not whole; `onAnswer(answer, latencyMs)` gives false when the connection
  * is to be left. `ended` settles when it is closed.
  */
-export function pump({host, port}, bytes, window, answerBytes, onAnswer) {
+function pump({host, port}, bytes, window, answerBytes, onAnswer) {
   const socket = net.connect(port, host)
   socket.setNoDelay(true)
   let kept = Buffer.alloc(0)

@@ -14,11 +14,6 @@ export function median(values) {
   return sorted.length % 2 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2
 }
 
-export function percentile(values, p) {
-  const sorted = [...values].sort((a, b) => a - b)
-  return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * p))]
-}
-
 /** Runs chronik to its end; throws when it does not exit 0. */
 export function chronik(...args) {
   const begun = performance.now()
@@ -29,27 +24,6 @@ export function chronik(...args) {
   if (done.status !== 0)
     throw new Error(`chronik ${args.join(' ')} exited ${done.status}\n${done.stdout}${done.stderr}`)
   return {ms: performance.now() - begun, stdout: done.stdout, stderr: done.stderr}
-}
-
-export function timeOf(command, args) {
-  const begun = performance.now()
-  const done = spawnSync(command, args, {stdio: 'ignore'})
-  if (done.status !== 0) throw new Error(`${command} ${args.join(' ')} exited ${done.status}`)
-  return performance.now() - begun
-}
-
-/** A process that prints one line when it is ready. */
-export function startProcess(args) {
-  const child = spawn(process.execPath, args, {stdio: ['pipe', 'pipe', 'inherit']})
-  return new Promise((resolve, reject) => {
-    let text = ''
-    child.on('error', reject)
-    child.on('exit', code => reject(new Error(`${args[0]} exited ${code}`)))
-    child.stdout.on('data', chunk => {
-      text += chunk
-      if (text.includes('\n')) resolve({child, line: text.slice(0, text.indexOf('\n'))})
-    })
-  })
 }
 
 /** Memory that a process holds, in MB. */

@@ -1,7 +1,7 @@
 // The clusters that benchmarks compare. Kafka always runs without the lab's proxies.
 
 /** The default of KAFKA_JVM_PERFORMANCE_OPTS in Kafka's kafka-run-class.sh. */
-export const KAFKA_PERFORMANCE_OPTIONS = [
+const KAFKA_PERFORMANCE_OPTIONS = [
   '-server',
   '-XX:+UseG1GC',
   '-XX:MaxGCPauseMillis=20',
