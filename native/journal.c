@@ -50,32 +50,103 @@ struct local {
   unsigned char *bits;    /* pages of which this generation has an image */
 };
 
+uint64_t device_of(const struct file *file);
+
+uint64_t now_ns(void);
+uint64_t seconds(void);
+void images_path(char *out, struct file_id id, int which);
+void kept_path(char *out, struct file_id id);
+void dropped_path(char *out, struct file_id id);
+void names_path(char *out, int which);
+
+extern struct table *table;
+/** The last metadata change of the processes before this one. */
+extern uint64_t inherited_change;
+/** Marks the journal as incomplete. Only the first reason is kept. */
+void give_up(enum trouble why);
+struct file_id slot_id(const struct slot *slot);
+/** The number of the last metadata change. */
+uint64_t last_change(void);
+/** Counts a new metadata change, and returns its number. */
+uint64_t next_change(void);
+struct local *local(struct slot *slot);
+/** The slot of a file, or 0. With `make`, a file that has none gets one. */
+struct slot *find_slot(struct file_id id, int make);
+/** Stores the size and time of a file, by which a later unseen change is noticed. */
+void remember_file(struct slot *slot, const struct file *file);
+/** Locks and returns the slot of an open file. 0 if it has none, or if it was freed during the wait. */
+struct slot *lock_slot(int fd, struct file *file);
+/** Iterates over the slots of a device, or of all for 0. `at` starts at 0. */
+struct slot *next_slot(unsigned *at, uint64_t device);
+/** Frees the slot of a file that no longer exists. */
+void forget_file(struct slot *slot, struct file_id id);
+
+/** The durable length of a file that now has `bytes`. Discards the samples that have been written back. */
+uint64_t synced_bytes(struct slot *slot, uint64_t bytes);
+/** Whether this image file holds records that a power loss may need. */
+int has_images(struct slot *slot, int which);
+/** Also switches to the other image file, and empties it, if its records are obsolete. */
+void begin_generation(struct slot *slot);
+/** A record without data. */
+void write_header(struct slot *slot, struct image head);
+/** Appends a record to the file's list of dropped pages, if it has one. */
+void update_dropped(struct slot *slot, enum image_kind kind, uint64_t at, uint64_t bytes);
+/** Starts or extends that list. The images are copied, because the next sync discards them. */
+void record_dropped(struct slot *slot, uint64_t size);
+/** Writes a record of the kind LENGTH, RESIZE or CLOSED. */
+void record_length(struct slot *slot, enum image_kind kind, uint64_t before, uint64_t after, uint64_t change);
+/** Records the length of a file before it changes. */
+void sample_length(struct slot *slot, uint64_t bytes);
+/** Saves the pages of this range that lie within the durable length and have no image in this generation. */
+void save_pages(struct slot *slot, int fd, uint64_t from, uint64_t to, uint64_t synced);
+/** Before a write to this range within the file, records the pages for which it needs new blocks. */
+void record_filled(struct slot *slot, int fd, uint64_t from, uint64_t to);
+
+extern int names_lock;
+/** The last name change of each file, by inode. If two share an entry, a sync commits more than it must. */
+extern uint64_t name_changes[SLOTS];
+/**
+ * Appends `WHAT NUMBER SECOND [FROM ID [TO ID]]`. `WHAT` is as in will_change_name, or s: this directory was synced,
+ * a: all directories were, x: the change failed.
+ */
+void write_name(char what, uint64_t count, const char *from, struct file_id id, const char *to, struct file_id replaced);
+
+/** What a sync of this file commits. The slot is locked. */
+struct commit commit_of(struct slot *slot, int syncs_inode);
+void has_committed(struct commit commit);
+/** Separates the changes that a sync covers from later ones. The slot is locked. */
+void sync_begins(struct sync *s, int fd, uint64_t size, uint64_t from, uint64_t to);
+/** Makes the images before this generation and the samples before `first` obsolete. */
+void file_synced(struct slot *slot, uint64_t generation, uint64_t first);
+/** The slot is locked. It may have been freed since the sync began. */
+void sync_ended(const struct sync *s);
+
 static char root[PATH_BYTES], side[PATH_BYTES];
 static size_t root_bytes;
-static struct table *table;
+struct table *table;
 static struct slot *slots;
 static struct local *locals;
 /** The slots that have been in use, so that they can be emptied without reading the whole table. */
 static unsigned used_slots[SLOTS], used_count;
-static int table_lock, names_lock, sync_all_lock;
-/** The last metadata change of the processes before this one. */
-static uint64_t inherited_change;
-/** The last name change of each file, by inode. If two share an entry, a sync commits more than it must. */
-static uint64_t name_changes[SLOTS];
+static int table_lock;
+int names_lock;
+static int sync_all_lock;
+uint64_t inherited_change;
+uint64_t name_changes[SLOTS];
 static int names_file;
 static uint64_t names_latest[2];
 /** The pid of this process, in a page that fork zeroes in the child. */
 static int *own_pid;
 
-static uint64_t now_ns(void) {
+uint64_t now_ns(void) {
   struct timespec now;
   sys(SYS_clock_gettime, CLOCK_REALTIME, &now);
   return now.tv_sec * SECOND_NS + now.tv_nsec;
 }
 
-static uint64_t seconds(void) { return now_ns() / SECOND_NS; }
+uint64_t seconds(void) { return now_ns() / SECOND_NS; }
 
-static void give_up(enum trouble why) {
+void give_up(enum trouble why) {
   if (table->trouble) return;
   table->error = errno;
   table->trouble = why;
@@ -85,25 +156,25 @@ uint64_t device_number(uint64_t major, uint64_t minor) {
   return (major & 0xfffff000) << 32 | (major & 0xfff) << 8 | (minor & 0xffffff00) << 12 | (minor & 0xff);
 }
 
-static uint64_t device_of(const struct file *file) { return device_number(file->dev_major, file->dev_minor); }
+uint64_t device_of(const struct file *file) { return device_number(file->dev_major, file->dev_minor); }
 
 struct file_id id_of(const struct file *file) { return (struct file_id){device_of(file), file->ino}; }
 
-static struct file_id slot_id(const struct slot *slot) { return (struct file_id){slot->device, slot->ino}; }
+struct file_id slot_id(const struct slot *slot) { return (struct file_id){slot->device, slot->ino}; }
 
 int is_same(struct file_id a, struct file_id b) { return a.device == b.device && a.ino == b.ino; }
 
 char *id_text(char *to, struct file_id id) { return number(text(number(to, id.device), "-"), id.ino); }
 
-static void images_path(char *out, struct file_id id, int which) {
-  *number(text(id_text(text(text(out, side), "/images/"), id), "."), which) = 0;
+void images_path(char *out, struct file_id id, int which) {
+  *number(text(id_text(text(text(out, side_directory()), "/images/"), id), "."), which) = 0;
 }
 
-static void kept_path(char *out, struct file_id id) { *id_text(text(text(out, side), "/kept/"), id) = 0; }
+void kept_path(char *out, struct file_id id) { *id_text(text(text(out, side_directory()), "/kept/"), id) = 0; }
 
-static void dropped_path(char *out, struct file_id id) { *id_text(text(text(out, side), "/dropped/"), id) = 0; }
+void dropped_path(char *out, struct file_id id) { *id_text(text(text(out, side_directory()), "/dropped/"), id) = 0; }
 
-static void names_path(char *out, int which) { *number(text(text(out, side), "/names."), which) = 0; }
+void names_path(char *out, int which) { *number(text(text(out, side_directory()), "/names."), which) = 0; }
 
 int watching(void) {
   static int known;
@@ -159,7 +230,7 @@ LARGE_FRAME int claim(void) {
     return !table->trouble;
   }
   char path[PATH_BYTES];
-  *text(text(path, side), "/table") = 0;
+  *text(text(path, side_directory()), "/table") = 0;
   int fd = sys(SYS_openat, AT_FDCWD, path, O_RDWR | O_CLOEXEC, 0);
   struct table *found = MAP_FAILED;
   if (fd >= 0)
@@ -200,14 +271,14 @@ void changed_by(int thread) {
   if (claim()) table->writer = thread;
 }
 
-static uint64_t last_change(void) { return __atomic_load_n(&table->changes, __ATOMIC_ACQUIRE); }
+uint64_t last_change(void) { return __atomic_load_n(&table->changes, __ATOMIC_ACQUIRE); }
 
-static uint64_t next_change(void) { return __atomic_add_fetch(&table->changes, 1, __ATOMIC_ACQ_REL); }
+uint64_t next_change(void) { return __atomic_add_fetch(&table->changes, 1, __ATOMIC_ACQ_REL); }
 
-static struct local *local(struct slot *slot) { return locals + (slot - slots); }
+struct local *local(struct slot *slot) { return locals + (slot - slots); }
 
 /** A hash table with linear probing. `make`: inserts the file if it is absent. Device 0 matches any. */
-static struct slot *find_slot(uint64_t ino, uint64_t device, int make) {
+static struct slot *probe_slots(uint64_t ino, uint64_t device, int make) {
   struct slot *free = 0;
   unsigned from = (ino * 0x9e3779b97f4a7c15ull) >> 49;
   for (unsigned i = 0; i < SLOTS; i++) {
@@ -227,20 +298,20 @@ static struct slot *find_slot(uint64_t ino, uint64_t device, int make) {
   return free;
 }
 
-static struct slot *find(struct file_id id, int make) {
-  struct slot *slot = find_slot(id.ino, id.device, 0);
+struct slot *find_slot(struct file_id id, int make) {
+  struct slot *slot = probe_slots(id.ino, id.device, 0);
   if (slot || !make) return slot;
   lock(&table_lock);
-  slot = find_slot(id.ino, id.device, 1);
+  slot = probe_slots(id.ino, id.device, 1);
   unlock(&table_lock);
   return slot;
 }
 
 static struct slot *tracked(int fd, struct file *file) {
   if (look(fd, "", 0, file) != 0 || (file->mode & S_IFMT) != S_IFREG) return 0;
-  struct slot *slot = table && *own_pid ? find(id_of(file), 0) : 0;
+  struct slot *slot = table && *own_pid ? find_slot(id_of(file), 0) : 0;
   if (slot) return slot;
-  return is_below(fd, 0) && claim() ? find(id_of(file), 1) : 0;
+  return is_below(fd, 0) && claim() ? find_slot(id_of(file), 1) : 0;
 }
 
 struct slot *slot_of(int fd) {
@@ -248,21 +319,18 @@ struct slot *slot_of(int fd) {
   return tracked(fd, &file);
 }
 
-/** The durable length of a file that now has `bytes`. Discards the samples that have been written back. */
-static uint64_t synced_bytes(struct slot *slot, uint64_t bytes) {
+uint64_t synced_bytes(struct slot *slot, uint64_t bytes) {
   uint64_t old = seconds() - WRITEBACK_SECONDS;
   if (slot->first + SAMPLES < slot->samples) slot->first = slot->samples - SAMPLES;
   while (slot->first < slot->samples && slot->sample[slot->first % SAMPLES].second < old) slot->first++;
   return slot->first < slot->samples ? slot->sample[slot->first % SAMPLES].bytes : bytes;
 }
 
-/** Whether this image file holds records that a power loss may need. */
-static int has_images(struct slot *slot, int which) {
+int has_images(struct slot *slot, int which) {
   return local(slot)->newest[which] >= slot->generation && local(slot)->latest[which] + WRITEBACK_SECONDS >= seconds();
 }
 
-/** Also switches to the other image file, and empties it, if its records are obsolete. */
-static void begin_generation(struct slot *slot) {
+void begin_generation(struct slot *slot) {
   struct local *it = local(slot);
   slot->last_generation++;
   it->bits_second = seconds();
@@ -293,16 +361,14 @@ static void write_image(int fd, struct image *head, const void *bytes) {
   if (sys(SYS_writev, fd, parts, 2) != all) give_up(NOT_WRITTEN);
 }
 
-/** A record without data. */
-static void write_record(struct slot *slot, struct image head) {
+void write_header(struct slot *slot, struct image head) {
   if (is_trace_only()) return;
   int fd = open_images(slot);
   write_image(fd, &head, 0);
   if (fd >= 0) sys(SYS_close, fd);
 }
 
-/** Appends a record to the file's list of dropped pages, if it has one. */
-LARGE_FRAME static void update_dropped(struct slot *slot, enum image_kind kind, uint64_t at, uint64_t bytes) {
+LARGE_FRAME void update_dropped(struct slot *slot, enum image_kind kind, uint64_t at, uint64_t bytes) {
   char path[PATH_BYTES];
   if (!table->has_failed_sync) return;
   dropped_path(path, slot_id(slot));
@@ -312,8 +378,7 @@ LARGE_FRAME static void update_dropped(struct slot *slot, enum image_kind kind, 
   sys(SYS_close, fd);
 }
 
-/** Starts or extends that list. The images are copied, because the next sync discards them. */
-LARGE_FRAME static void record_dropped(struct slot *slot, uint64_t size) {
+LARGE_FRAME void record_dropped(struct slot *slot, uint64_t size) {
   char path[PATH_BYTES];
   dropped_path(path, slot_id(slot));
   int into = sys(SYS_openat, AT_FDCWD, path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
@@ -327,14 +392,13 @@ LARGE_FRAME static void record_dropped(struct slot *slot, uint64_t size) {
   update_dropped(slot, FAILED, synced_bytes(slot, local(slot)->size), size);
 }
 
-static void record_length(struct slot *slot, enum image_kind kind, uint64_t before, uint64_t after, uint64_t change) {
+void record_length(struct slot *slot, enum image_kind kind, uint64_t before, uint64_t after, uint64_t change) {
   if (local(slot)->bits_second + WRITEBACK_SECONDS < seconds()) begin_generation(slot);
-  write_record(slot, (struct image){IMAGE, kind, before, after, slot->last_generation, seconds(), change});
+  write_header(slot, (struct image){IMAGE, kind, before, after, slot->last_generation, seconds(), change});
   local(slot)->sampled_change = change;
 }
 
-/** Records the length of a file before it changes. */
-static void sample_length(struct slot *slot, uint64_t bytes) {
+void sample_length(struct slot *slot, uint64_t bytes) {
   struct local *it = local(slot);
   uint64_t now = seconds(), change = last_change(), last = slot->samples - 1;
   it->allocations++;
@@ -348,8 +412,7 @@ static void sample_length(struct slot *slot, uint64_t bytes) {
   __atomic_store_n(&slot->samples, slot->samples + 1, __ATOMIC_RELEASE);
 }
 
-/** Saves the pages of this range that lie within the durable length and have no image in this generation. */
-static void save_pages(struct slot *slot, int fd, uint64_t from, uint64_t to, uint64_t synced) {
+void save_pages(struct slot *slot, int fd, uint64_t from, uint64_t to, uint64_t synced) {
   if (to > synced) to = synced;
   if (from >= to || is_trace_only()) return;
   struct local *it = local(slot);
@@ -396,8 +459,7 @@ static void save_pages(struct slot *slot, int fd, uint64_t from, uint64_t to, ui
   if (source >= 0) sys(SYS_close, source);
 }
 
-/** Before a write to this range within the file, records the pages for which it needs new blocks. */
-static void record_filled(struct slot *slot, int fd, uint64_t from, uint64_t to) {
+void record_filled(struct slot *slot, int fd, uint64_t from, uint64_t to) {
   uint64_t change = last_change(), end = (to + PAGE - 1) / PAGE;
   /* The order matters only while an earlier metadata change can be lost. */
   int source = from < to && change > table->committed ? reopen(fd, O_RDONLY) : -1;
@@ -407,7 +469,7 @@ static void record_filled(struct slot *slot, int fd, uint64_t from, uint64_t to)
     if (!pages) continue;
     if (pages > end - page) pages = end - page;
     local(slot)->allocated_change = change;
-    write_record(slot, (struct image){IMAGE, FILLED, page * PAGE, pages * PAGE, slot->last_generation, seconds(), change});
+    write_header(slot, (struct image){IMAGE, FILLED, page * PAGE, pages * PAGE, slot->last_generation, seconds(), change});
   }
   sys(SYS_close, source);
 }
@@ -427,14 +489,13 @@ static int has_unseen_change(struct slot *slot, const struct file *file) {
   return file->size > 0 && modified > table->began_ns + TICK_NS && modified > slot->seen_ns + TICK_NS;
 }
 
-static void remember(struct slot *slot, const struct file *file) {
+void remember_file(struct slot *slot, const struct file *file) {
   local(slot)->size = file->size;
   local(slot)->modified_ns = nanoseconds(file->modified);
   slot->seen_ns = now_ns();
 }
 
-/** Locks and returns the slot of an open file. 0 if it has none, or if it was freed during the wait. */
-static struct slot *locked(int fd, struct file *file) {
+struct slot *lock_slot(int fd, struct file *file) {
   struct slot *slot = tracked(fd, file);
   if (!slot) return 0;
   struct local *it = local(slot);
@@ -452,7 +513,7 @@ static struct slot *locked(int fd, struct file *file) {
     it->latest[0] = it->latest[1] = seconds();
   }
   it->is_known = 1;
-  remember(slot, file);
+  remember_file(slot, file);
   return slot;
 }
 
@@ -460,7 +521,7 @@ static struct commit commit_now(void) { return (struct commit){last_change(), 0}
 
 static uint64_t later(uint64_t a, uint64_t b) { return a > b ? a : b; }
 
-static struct commit commit_of(struct slot *slot, int syncs_inode) {
+struct commit commit_of(struct slot *slot, int syncs_inode) {
   struct local *it = local(slot);
   /* When a write through a mapping or past the library was made is not known. */
   if (slot->unseen || (slot->mapped && (syncs_inode || it->allocations != it->synced_allocations))) return commit_now();
@@ -469,7 +530,7 @@ static struct commit commit_of(struct slot *slot, int syncs_inode) {
   return (struct commit){syncs_inode ? later(change, later(it->modified_change, name)) : change, name};
 }
 
-static void has_committed(struct commit commit) {
+void has_committed(struct commit commit) {
   lock(&names_lock);
   if (table->committed < commit.change) table->committed = commit.change;
   if (table->committed_name < commit.name) table->committed_name = commit.name;
@@ -487,8 +548,7 @@ static int was_cut(struct slot *slot, uint64_t size) {
   return 0;
 }
 
-/** Separates the changes that a sync covers from later ones. The slot is locked. */
-static void sync_begins(struct sync *s, int fd, uint64_t size, uint64_t from, uint64_t to) {
+void sync_begins(struct sync *s, int fd, uint64_t size, uint64_t from, uint64_t to) {
   struct slot *slot = s->slot;
   /* The kernel writes whole pages. It also commits a truncation, after which the old pages cannot come back. */
   s->from = from / PAGE * PAGE;
@@ -505,7 +565,7 @@ static void sync_begins(struct sync *s, int fd, uint64_t size, uint64_t from, ui
   if (local(slot)->is_writable) save_pages(slot, fd, s->from, s->to, size);
 }
 
-static void file_synced(struct slot *slot, uint64_t generation, uint64_t first) {
+void file_synced(struct slot *slot, uint64_t generation, uint64_t first) {
   if (slot->generation < generation) slot->generation = generation;
   if (slot->first < first) slot->first = first;
   slot->unseen = 0;
@@ -522,15 +582,14 @@ static void range_synced(const struct sync *s) {
     if (slot->sample[i % SAMPLES].bytes <= synced) since = slot->sample[i % SAMPLES].second;
   /* In the oldest generation, so that an fsync that is already running discards it. */
   if (length > synced && (s->from > synced || s->to < length))
-    write_record(slot, (struct image){IMAGE, ZEROS, synced, length - synced, slot->generation, since, 0});
+    write_header(slot, (struct image){IMAGE, ZEROS, synced, length - synced, slot->generation, since, 0});
   if (s->from < s->to && (has_images(slot, 0) || has_images(slot, 1)))
-    write_record(slot, (struct image){IMAGE, SYNCED, s->from, s->to - s->from, s->generation, seconds(), 0});
+    write_header(slot, (struct image){IMAGE, SYNCED, s->from, s->to - s->from, s->generation, seconds(), 0});
   for (uint64_t i = slot->first; i < slot->samples; i++)
     if (slot->sample[i % SAMPLES].bytes < length) slot->sample[i % SAMPLES].bytes = length;
 }
 
-/** The slot is locked. It may have been freed since the sync began. */
-static void sync_ended(const struct sync *s) {
+void sync_ended(const struct sync *s) {
   if (s->slot->ino != s->ino) return;
   if (s->is_whole) {
     file_synced(s->slot, s->generation, s->first);
@@ -540,7 +599,7 @@ static void sync_ended(const struct sync *s) {
 
 int begin_change(struct change *c, int fd) {
   struct file file;
-  *c = (struct change){.slot = locked(fd, &file), .fd = fd};
+  *c = (struct change){.slot = lock_slot(fd, &file), .fd = fd};
   if (!c->slot) return 0;
   c->ino = file.ino;
   c->size = file.size;
@@ -582,7 +641,7 @@ void end_change(struct change *c, long result) {
       uint64_t end = result > 0 ? c->at + result : 0;
       file = (struct file){.size = end > c->size ? end : c->size};
     }
-    remember(slot, &file);
+    remember_file(slot, &file);
     if (c->resizes && (file.size != c->size || (c->truncates && result >= 0))) {
       local(slot)->resized_to = file.size;
       record_length(slot, RESIZE, c->size, file.size, next_change());
@@ -601,7 +660,7 @@ void end_change(struct change *c, long result) {
 }
 
 int closed_after_truncation(struct file_id id) {
-  struct slot *slot = find(id, 0);
+  struct slot *slot = find_slot(id, 0);
   if (!slot) return 0;
   struct local *it = local(slot);
   lock(&it->lock);
@@ -615,7 +674,7 @@ int will_sync_unchanged(struct sync *s, int fd) {
   struct file file;
   if (!is_trace_only() || !has_claimed() || look(fd, "", 0, &file) != 0 || !S_ISREG(file.mode)) return 0;
   *s = (struct sync){.fd = fd, .to = file.size};
-  return !find(id_of(&file), 0) && is_below(fd, 0);
+  return !find_slot(id_of(&file), 0) && is_below(fd, 0);
 }
 
 int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to, int syncs_inode) {
@@ -623,11 +682,11 @@ int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to, int syncs_inod
   *s = (struct sync){.fd = fd};
   if (look(fd, "", 0, &file) != 0) return 0;
   if (S_ISDIR(file.mode)) {
-    if (!(is_below(fd, 0) || (table && *own_pid && table->has_outside_names)) || !claim()) return 0;
+    if (!(is_below(fd, 0) || (has_claimed() && table->has_outside_names)) || !claim()) return 0;
     s->commit = commit_now();
     return 1;
   }
-  s->slot = locked(fd, &file);
+  s->slot = lock_slot(fd, &file);
   if (!s->slot) {
     if (S_ISREG(file.mode)) record_outside(fd, &file);
     return 0;
@@ -637,8 +696,6 @@ int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to, int syncs_inod
   unlock(&local(s->slot)->lock);
   return 1;
 }
-
-static void write_name(char what, uint64_t number, const char *from, struct file_id id, const char *to, struct file_id replaced);
 
 void has_synced(struct sync *s) {
   char directory[PATH_BYTES];
@@ -663,8 +720,7 @@ void sync_failed(struct sync *s) {
   has_synced(s);
 }
 
-/** Iterates over the slots of a device, or of all for 0. `at` starts at 0. */
-static struct slot *next_slot(unsigned *at, uint64_t device) {
+struct slot *next_slot(unsigned *at, uint64_t device) {
   while (*at < SLOTS) {
     struct slot *slot = slots + (*at)++;
     uint64_t ino = __atomic_load_n(&slot->ino, __ATOMIC_ACQUIRE);
@@ -682,7 +738,7 @@ static uint64_t synced_device(int fd, const struct file *file) {
 
 int will_sync_all(struct sync_all *s, int fd) {
   struct file file = {0}, top;
-  if (look(AT_FDCWD, root, 0, &top) != 0 || (fd >= 0 && look(fd, "", 0, &file) != 0) || !claim()) return 0;
+  if (look(AT_FDCWD, root_directory(), 0, &top) != 0 || (fd >= 0 && look(fd, "", 0, &file) != 0) || !claim()) return 0;
   uint64_t device = synced_device(fd, &file);
   /* Serialised, because a file stores the state of only one such sync. */
   lock(&sync_all_lock);
@@ -720,7 +776,7 @@ void has_synced_all(struct sync_all *s, long result) {
 
 int will_map(int fd, int is_writable) {
   struct file file;
-  struct slot *slot = locked(fd, &file);
+  struct slot *slot = lock_slot(fd, &file);
   if (!slot) return 0;
   struct local *it = local(slot);
   if (!it->is_mapped) {
@@ -739,14 +795,15 @@ int will_map(int fd, int is_writable) {
 }
 
 int mapped_file(struct file_id id) {
-  struct slot *slot = table ? find(id, 0) : 0;
+  struct slot *slot = table ? find_slot(id, 0) : 0;
   return slot && local(slot)->is_mapped ? local(slot)->fd : -1;
 }
 
 /** Relative to the directory, or absolute if outside it. All but letters, digits and `._-/` is percent-encoded. */
 static char *name(char *to, const char *path) {
   static const char hex[] = "0123456789ABCDEF";
-  if (below(path)) path += root_bytes + (path[root_bytes] == '/');
+  size_t prefix = strlen(root_directory());
+  if (below(path)) path += prefix + (path[prefix] == '/');
   if (!*path) path = ".";
   for (; *path; path++) {
     unsigned char c = *path;
@@ -757,11 +814,7 @@ static char *name(char *to, const char *path) {
   return to;
 }
 
-/**
- * Appends `WHAT NUMBER SECOND [FROM ID [TO ID]]`. `WHAT` is as in will_change_name, or s: this directory was synced,
- * a: all directories were, x: the change failed.
- */
-static void write_name(char what, uint64_t count, const char *from, struct file_id id, const char *to, struct file_id replaced) {
+void write_name(char what, uint64_t count, const char *from, struct file_id id, const char *to, struct file_id replaced) {
   static char line[6 * PATH_BYTES + 200];
   char path[PATH_BYTES], *end = line;
   if (is_trace_only()) return;
@@ -789,8 +842,7 @@ static void write_name(char what, uint64_t count, const char *from, struct file_
 static struct {struct file_id id; uint64_t second; struct slot *slot;} kept[KEPT];
 static unsigned kept_first, kept_end;
 
-/** Frees the slot of a file that no longer exists. */
-static void forget_file(struct slot *slot, struct file_id id) {
+void forget_file(struct slot *slot, struct file_id id) {
   struct local *it = local(slot);
   char path[PATH_BYTES];
   lock(&it->lock);
@@ -840,7 +892,7 @@ static struct {struct slot *slot; struct file_id id;} ending;
 /** Copies a file with its slot and images, under `id` instead of its inode, which the next new file may get. */
 static struct slot *keep_copy(const char *path, const struct file *file, struct file_id id) {
   char from[PATH_BYTES], to[PATH_BYTES];
-  struct slot *slot = find(id_of(file), 0), *copy = find(id, 1);
+  struct slot *slot = find_slot(id_of(file), 0), *copy = find_slot(id, 1);
   if (!copy) return 0;
   if (slot) lock(&local(slot)->lock);
   kept_path(to, id);
@@ -867,7 +919,7 @@ static void keep_file(const char *path, uint64_t count) {
   int is_linked = sys(SYS_linkat, AT_FDCWD, path, AT_FDCWD, second, 0) == 0 || errno == EEXIST;
   struct file_id id = is_linked ? id_of(&file) : (struct file_id){COPIES, count};
   kept[kept_end % KEPT].id = id;
-  kept[kept_end % KEPT].slot = is_linked ? find(id, 0) : keep_copy(path, &file, id);
+  kept[kept_end % KEPT].slot = is_linked ? find_slot(id, 0) : keep_copy(path, &file, id);
   kept[kept_end++ % KEPT].second = seconds();
 }
 
@@ -882,8 +934,8 @@ static char created_path[PATH_BYTES], entered_path[PATH_BYTES];
 /** A file that was synced before it came in has no unsynced change. Any other stays unknown, and prevents a power loss. */
 static void file_entered(const char *path) {
   struct file file;
-  if (look(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, &file) != 0 || !was_synced_outside(&file) || find(id_of(&file), 0)) return;
-  struct slot *slot = find(id_of(&file), 1);
+  if (look(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, &file) != 0 || !was_synced_outside(&file) || find_slot(id_of(&file), 0)) return;
+  struct slot *slot = find_slot(id_of(&file), 1);
   if (slot) slot->seen_ns = now_ns();
 }
 
@@ -922,8 +974,8 @@ void name_changed(uint64_t count, long result) {
 void created(int fd) {
   struct file file;
   /* O_TMPFILE creates a file that gets its name later. */
-  if (look(fd, "", 0, &file) != 0 || !is_below(fd, 1) || !claim() || !find(id_of(&file), 1)) return;
-  struct slot *slot = locked(fd, &file);
+  if (look(fd, "", 0, &file) != 0 || !is_below(fd, 1) || !claim() || !find_slot(id_of(&file), 1)) return;
+  struct slot *slot = lock_slot(fd, &file);
   if (!slot) return;
   /* A deleted file may have had the same inode. If it is not empty, another thread has already written to it. */
   if (file.size == 0) {
