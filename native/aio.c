@@ -2,6 +2,7 @@
 #include "aio.h"
 #include "pages.h"
 #include "system.h"
+#include "write-flags.h"
 #include <linux/aio_abi.h>
 #include <sys/mman.h>
 #include <sys/uio.h>

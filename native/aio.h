@@ -3,7 +3,7 @@
  * only once the program has taken its event from the ring, because until then it cannot rely on it.
  */
 #pragma once
-#include "calls.h"
+#include "caller.h"
 
 /** Before io_submit. 0 if no request concerns a watched file. */
 int will_submit(struct call *call);

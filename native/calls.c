@@ -4,10 +4,13 @@
 #include "aio.h"
 #include "closes.h"
 #include "mappings.h"
+#include "names.h"
 #include "pages.h"
 #include "paths.h"
 #include "rings.h"
 #include "system.h"
+#include "watched.h"
+#include "write-flags.h"
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -16,11 +19,6 @@
 
 /** Instead of an offset: that of the descriptor. */
 #define HERE (-1)
-#define WRITE_SYNCS 6         /* RWF_DSYNC, RWF_SYNC */
-#define WRITE_SYNCS_INODE 4   /* RWF_SYNC */
-#define WRITE_APPENDS 0x10    /* RWF_APPEND */
-#define WRITE_IN_PLACE 0x20   /* RWF_NOAPPEND */
-#define WRITE_ATOMIC 0x40     /* RWF_ATOMIC */
 #define SHIFTS_BYTES (8 | 32) /* FALLOC_FL_COLLAPSE_RANGE, FALLOC_FL_INSERT_RANGE */
 #define KEEPS_LENGTH 1        /* FALLOC_FL_KEEP_SIZE */
 #define ZEROES_BYTES (2 | 16) /* FALLOC_FL_PUNCH_HOLE, FALLOC_FL_ZERO_RANGE */
@@ -67,14 +65,6 @@ LARGE_FRAME static uint64_t vector_bytes(struct call *call, long address, unsign
   while (count) bytes += parts[--count].iov_len;
   return bytes;
 }
-
-int appends(long flags, int how) { return (how & WRITE_APPENDS) || ((flags & O_APPEND) && !(how & WRITE_IN_PLACE)); }
-
-int syncs_data(long flags, int how) { return (flags & O_DSYNC) || (how & WRITE_SYNCS); }
-
-int syncs_inode(long flags, int how) { return (flags & O_SYNC) == O_SYNC || (how & WRITE_SYNCS_INODE); }
-
-int is_atomic(int how) { return (how & WRITE_ATOMIC) != 0; }
 
 /** Whatever a server sends may acknowledge a write through a mapping. A command does that by printing. */
 static enum effect sends(int own_fd) {

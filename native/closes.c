@@ -1,6 +1,6 @@
 #define _GNU_SOURCE
 #include "closes.h"
-#include "journal.h"
+#include "changes.h"
 #include "system.h"
 #include "trace.h"
 

@@ -1,6 +1,6 @@
 #define _GNU_SOURCE
 #include "code-map.h"
-#include "journal.h"
+#include "files.h"
 #include "system.h"
 
 #ifdef TRACER

@@ -1,7 +1,8 @@
 #define _GNU_SOURCE
 #include "control.h"
-#include "journal.h"
+#include "files.h"
 #include "system.h"
+#include "watched.h"
 #include <sys/mman.h>
 #include <time.h>
 

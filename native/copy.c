@@ -1,6 +1,6 @@
 #define _GNU_SOURCE
 #include "copy.h"
-#include "journal.h"
+#include "files.h"
 #include "system.h"
 #include <sys/stat.h>
 

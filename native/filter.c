@@ -1,6 +1,6 @@
 /* The seccomp filters that select the calls of calls.c and routes.c. They see no file types, so writes to sockets stop, too. */
 #define _GNU_SOURCE
-#include "calls.h"
+#include "caller.h"
 #include "system.h"
 #include "tracer.h"
 #include <linux/filter.h>

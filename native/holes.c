@@ -1,6 +1,6 @@
 #define _GNU_SOURCE
 #include "holes.h"
-#include "journal.h"
+#include "files.h"
 #include "system.h"
 #include <linux/fiemap.h>
 

@@ -16,13 +16,12 @@
  * and are discarded, which bounds its size.
  */
 #pragma once
+#include "files.h"
 #include <limits.h>
 #include <stddef.h>
 #include <stdint.h>
 
 #define VERSION 2
-#define PAGE 4096
-#define PATH_BYTES 4096
 #define SLOTS 32768
 #define SAMPLES 28
 #define OUTSIDE_FILES 256
@@ -69,11 +68,6 @@ struct table {
   uint64_t first_began_ns;    /* `began_ns` of the first process since the last power loss */
   uint32_t has_failed_sync;   /* `dropped` is not empty */
   uint64_t committed_name;    /* the greatest `name` of a `struct commit` */
-};
-
-struct file_id {
-  uint64_t device; /* as st_dev */
-  uint64_t ino;
 };
 
 /** The length of a file just before it changed. */
@@ -128,109 +122,15 @@ struct image {
 };
 #define IMAGE 0x31474d49
 
-/** The layout of struct statx, which older headers lack. */
-struct file {
-  uint32_t mask, blksize;
-  uint64_t attributes;
-  uint32_t nlink, uid, gid;
-  uint16_t mode, spare;
-  uint64_t ino, size, blocks, attributes_mask;
-  struct time {int64_t second; uint32_t ns, spare;} accessed, born, changed, modified;
-  uint32_t rdev_major, rdev_minor, dev_major, dev_minor;
-  uint64_t more[14];
-};
-
 /** Instead of the result of a call: the thread died, and the call may or may not have happened. */
 #define DIED LONG_MIN
 #define TO_THE_END UINT64_MAX
 
-/** Whether there is a directory to watch. */
-int watching(void);
-/** The real paths of the watched directory and of the journal. */
-const char *root_directory(void);
-const char *side_directory(void);
-/** statx of `path`, or of `fd` if the path is empty. 0, or -1. */
-int look(int fd, const char *path, int flags, struct file *found);
-struct file_id id_of(const struct file *file);
-int is_same(struct file_id a, struct file_id b);
-/** Appends an ID, and returns the new end. */
-char *id_text(char *to, struct file_id id);
-uint64_t device_number(uint64_t major, uint64_t minor);
-/** The path of an open file, with room for one more component; 0 when it has none. */
-int path_of(int fd, char *out, int even_unlinked);
-/** Whether a real path is the watched directory or lies below it. */
-int below(const char *path);
-int is_below(int fd, int even_unlinked);
-/** Whether a real path is the watched directory or one of its ancestors. */
-int holds_root(const char *path);
-/** Makes this process the writer of the journal, as its first change does. 0 if the journal is unusable. */
-int claim(void);
-int has_claimed(void);
-/** Forgets every file, because chronik has restored the directory. Only the tracer of a reused process calls it. */
-void forget_files(void);
-void cannot_see(enum unseen what);
-void changed_by(int thread);
-/** 0 unless this is a regular file below the directory. Here and below, a descriptor opened with O_PATH will do. */
-struct slot *slot_of(int fd);
+#define SECOND_NS 1000000000ull
 
-struct change {
-  struct slot *slot;
-  int fd;
-  int syncs;     /* set by the caller: O_DSYNC or the like */
-  int syncs_inode; /* set by the caller: O_SYNC or the like */
-  int resizes;   /* set by the caller: a new length does not depend on data being written */
-  int truncates; /* it sets the length, even if to the present one */
-  int syncs_all; /* it syncs, and is the only unsynced change of the file */
-  uint64_t ino, size, at;
-};
-/** Locks the file until `end_change`. 0 if it is not watched. */
-int begin_change(struct change *c, int fd);
-void will_write(struct change *c, uint64_t at, uint64_t bytes);
-/** Before a file is resized, or loses its bytes from `at` on. */
-void will_cut(struct change *c, uint64_t at);
-void end_change(struct change *c, long result);
-/** 0 if the file has no unsynced appends. */
-int closed_after_truncation(struct file_id id);
-
-/** The metadata changes that a sync depends on. src/io/file-system-rules.ts decides what that commits. */
-struct commit {
-  uint64_t change; /* the last one when the file last changed: in any way for fsync, in length or blocks for fdatasync */
-  uint64_t name;   /* the file's last rename or link */
-};
-
-struct sync {
-  struct slot *slot; /* 0: a directory */
-  int fd, is_whole;
-  uint64_t ino, from, to, generation, first, allocations;
-  struct commit commit;
-};
-/** Before a directory, or these bytes of a file, are synced. `syncs_inode`: by fsync, not fdatasync. 0 if it is not watched. */
-int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to, int syncs_inode);
-/** With TRACE_ONLY, a file without a slot needs none for its sync: some programs sync all their files at each start. */
-int will_sync_unchanged(struct sync *s, int fd);
-/** Only after a sync that succeeded. */
-void has_synced(struct sync *s);
-/** As on Linux, the dirty pages become clean without being written. Those of a mapped file stay dirty. */
-void sync_failed(struct sync *s);
-
-/** The same for syncfs of `fd`, or for sync if it is -1. */
-struct sync_all {
-  struct commit commit;
-};
-int will_sync_all(struct sync_all *s, int fd);
-void has_synced_all(struct sync_all *s, long result);
-
-/** Before a file gets a shared mapping, or such a mapping becomes writable. 0 if it is not watched. */
-int will_map(int fd, int is_writable);
-/** The journal's descriptor of a file that has been mapped, or -1. Device 0: any. */
-int mapped_file(struct file_id id);
-
-/**
- * Name changes are serialised. `what`: c created, m directory made, r removed, d directory removed, n renamed,
- * e exchanged, l hard link to a file outside. One path of n or e may be outside the directory.
- * Unless it is 0, the returned number goes to `name_changed` with the result of the call.
- */
-uint64_t will_change_name(char what, const char *from, const char *to);
-void name_changed(uint64_t number, long result);
-/** After the creation of a file, none of which is durable yet. */
-void created(int fd);
+uint64_t now_ns(void);
+uint64_t seconds(void);
+void images_path(char *out, struct file_id id, int which);
+void kept_path(char *out, struct file_id id);
+void dropped_path(char *out, struct file_id id);
+void names_path(char *out, int which);

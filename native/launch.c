@@ -14,13 +14,14 @@
  */
 #define _GNU_SOURCE
 #include "control.h"
-#include "journal.h"
 #include "metadata.h"
 #include "reaper.h"
 #include "routes.h"
+#include "slots.h"
 #include "system.h"
 #include "tracer.h"
 #include "unix-peers.h"
+#include "watched.h"
 #include <dirent.h>
 #include <signal.h>
 #include <stdio.h>

@@ -1,8 +1,9 @@
 /* Reads /proc/PID/maps, which is right after fork, mremap and a partial munmap, and caches it until a mapping is added or moved. */
 #define _GNU_SOURCE
 #include "mappings.h"
-#include "journal.h"
+#include "changes.h"
 #include "system.h"
+#include "watched.h"
 
 /** Linux's default for vm.max_map_count, rounded up. */
 #define MAPPINGS 65536

@@ -1,7 +1,9 @@
 #define _GNU_SOURCE
 #include "outside.h"
 #include "control.h"
+#include "journal.h"
 #include "system.h"
+#include "watched.h"
 
 #define RECENT 64
 

@@ -1,6 +1,6 @@
 /* The fsyncs of files outside the watched directory. */
 #pragma once
-#include "journal.h"
+#include "files.h"
 
 /**
  * Records one, from which the lab learns that the program keeps data there. The entry depends on the path, so that a

@@ -3,6 +3,7 @@
 #include "jvm.h"
 #include "stacks.h"
 #include "system.h"
+#include "watched.h"
 #include <signal.h>
 #include <sys/mman.h>
 #include <sys/stat.h>

@@ -1,6 +1,6 @@
 /* For the preloaded library: the stack of the calling thread. */
 #pragma once
-#include "calls.h"
+#include "caller.h"
 
 /**
  * Sets `stack` and `new_stack` of a call that is about to be made, if it may be traced. The thread must hold no lock of

@@ -5,7 +5,7 @@
  * A file for which that takes too long becomes *unobserved*: it is then compared only where `demand_pages` asks for it.
  */
 #pragma once
-#include "journal.h"
+#include "slots.h"
 
 /** Before a watched file gets a writable shared mapping. */
 void watch_pages(int fd);

@@ -1,6 +1,6 @@
 /* Resolves a path as its caller does. In the tracer, `/`, /proc/self and the links to it would mean something else. */
 #pragma once
-#include "calls.h"
+#include "caller.h"
 
 enum resolution {
   FOLLOWS = 1, /* a symbolic link in the last component */

@@ -7,7 +7,7 @@
  * The next ones of the same thread are the pieces of that stack. Python writes none while another thread writes its own.
  */
 #pragma once
-#include "calls.h"
+#include "caller.h"
 
 struct python_entry {
   uint32_t thread, text_bytes;

@@ -8,7 +8,7 @@
  * proxy where a connection comes from, even if it is already closed, and tell getpeername what the program asked for.
  */
 #pragma once
-#include "calls.h"
+#include "caller.h"
 #include <netinet/in.h>
 
 #define ROUTES 1024

@@ -1,8 +1,9 @@
 #define _GNU_SOURCE
 #include "stacks.h"
-#include "journal.h"
+#include "files.h"
 #include "system.h"
 #include "trace.h"
+#include "watched.h"
 
 #define KEYS 32768
 #define PROBES_MAX 32

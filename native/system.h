@@ -40,7 +40,7 @@ static inline long system_call(long number, long a, long b, long c, long d, long
 #define sys(...) WITH_SIX(system_call, __VA_ARGS__)
 
 #ifdef TRACER
-/* The tracer has one thread. It orders conflicting calls itself (`may_begin` in calls.h). */
+/* The tracer has one thread. It orders conflicting calls itself (`may_begin` in caller.h). */
 static inline void lock(int *it) { (void)it; }
 static inline void unlock(int *it) { (void)it; }
 #else

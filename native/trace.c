@@ -1,9 +1,10 @@
 #define _GNU_SOURCE
 #include "trace.h"
 #include "attributes.h"
-#include "journal.h"
+#include "files.h"
 #include "outside.h"
 #include "system.h"
+#include "watched.h"
 #include <signal.h>
 #include <sys/stat.h>
 #include <sys/uio.h>

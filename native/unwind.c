@@ -2,7 +2,7 @@
 #include "unwind.h"
 #include "code-map.h"
 #include "eh-frame.h"
-#include "journal.h"
+#include "files.h"
 #include "system.h"
 #include <sys/uio.h>
 

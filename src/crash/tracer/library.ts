@@ -9,7 +9,14 @@ import type {Program} from './program.ts'
 /** The build takes some seconds of CPU time, and minutes on a busy machine. */
 const COMPILE_MS = 10 * 60_000
 const SOURCES = [
+  'files.c',
+  'watched.c',
   'journal.c',
+  'slots.c',
+  'images.c',
+  'names.c',
+  'syncs.c',
+  'changes.c',
   'closes.c',
   'copy.c',
   'holes.c',
@@ -23,6 +30,7 @@ const SOURCES = [
   'control.c',
   'trace.c',
   'faults.c',
+  'write-flags.c',
   'calls.c',
   'routes.c',
   'modules.c',

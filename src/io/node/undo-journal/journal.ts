@@ -291,7 +291,7 @@ export function readJournal(side: string): Journal {
   return {...readHeader(side), files: new Map(slots(table).map(file => [file.id, file])), ...readNames(side)}
 }
 
-/** Looks one file up without reading the whole table, as `find_slot` in native/journal.c does. */
+/** Looks one file up without reading the whole table, as `find_slot` in native/slots.c does. */
 export function readChangedFile(side: string, path: string): ChangedFile | undefined {
   const stat = lstatSync(path, {bigint: true, throwIfNoEntry: false})
   if (!stat) return undefined
