@@ -224,6 +224,12 @@ describe('tidy', () => {
     expect(cycles(imports)).toEqual([])
   })
 
+  it('the C modules form no cycle', () => {
+    const includes = nativeIncludes()
+    expect(includes.get('calls')).toContain('aio')
+    expect(cycles(includes)).toEqual([])
+  })
+
   it('modules that run under virtual time use only the io interfaces', () => {
     const broken: string[] = []
     for (const file of files.filter(f => PURE.includes(moduleOf(f)) || PURE_WORKLOAD.test(f))) {
@@ -332,6 +338,18 @@ function importsOf(file: string): string[] {
     found.push(specifier)
   for (const [, specifier] of code.matchAll(/\bimport\(\s*['"]([^'"]+)['"]\s*\)/g)) found.push(specifier)
   return [...new Set(found.map(s => (s.startsWith('.') ? relative(root, join(root, dirname(file), s)) : s)))]
+}
+
+/** A module of `native` is a C file together with its header. It depends on each module that either of them includes. */
+function nativeIncludes(): Map<string, string[]> {
+  const graph = new Map<string, string[]>()
+  for (const file of readdirSync(join(root, 'native')).filter(name => /\.[ch]$/.test(name))) {
+    const module = file.slice(0, -2)
+    const code = readFileSync(join(root, 'native', file), 'utf8')
+    const included = [...code.matchAll(/^#include "(.+)\.h"/gm)].map(([, name]) => name)
+    graph.set(module, [...(graph.get(module) ?? []), ...included])
+  }
+  return graph
 }
 
 function withoutCommentsAndStrings(code: string): string {
