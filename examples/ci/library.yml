@@ -7,14 +7,14 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 22
       # The archive that `npm pack` has made of chronik. The project needs no package.json.
       - run: npm install --global ./tools/chronik-*.tgz
       # Replace these two steps with the build of your adapter.
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
       - run: go build -o adapter ./cmd/adapter
@@ -31,7 +31,7 @@ jobs:
       - if: ${{ !cancelled() && hashFiles('chronik-*/report.json') != '' }}
         run: tar -czf chronik-report.tar.gz chronik-*/
       - if: ${{ !cancelled() }}
-        uses: actions/upload-artifact@v5
+        uses: actions/upload-artifact@v7
         with:
           name: chronik-report
           path: chronik-report.tar.gz
