@@ -1,10 +1,10 @@
 #!/bin/sh
-# Usage: java/build.sh DIRECTORY_OF_KAFKA_JARS
+# Builds lone-nodes.jar. `npm run binaries` runs this with the pinned JDK, and with KAFKA_JARS set to Kafka's `libs` folder.
 # The jar is committed, so that users need no JDK. It includes its source, which a test compares with this one.
 set -eu
 here=$(dirname "$0")
 work=$(mktemp -d)
 trap 'rm -r "$work"' EXIT
-javac --release 17 -proc:none -cp "$1/*" -d "$work" "$here/LoneNodes.java"
+javac --release 17 -proc:none -cp "$KAFKA_JARS/*" -d "$work" "$here/LoneNodes.java"
 cp "$here/LoneNodes.java" "$work"
 jar --create --no-compress --no-manifest --date 2020-01-01T00:00:00Z --file "$here/lone-nodes.jar" -C "$work" .

@@ -2,7 +2,7 @@
 # Builds the binaries that the package ships, for each processor. The tracer is static. The library uses only what glibc
 # (since 2.17) and musl both have, and names neither: it takes the C library of the program that loads it.
 #
-# The compiler is Zig's, because it cross-compiles: `pip install ziglang==0.13.0`, or set ZIG.
+# The compiler is Zig's, because it cross-compiles. `npm run binaries` runs this script with ZIG set to the pinned version.
 set -e
 cd "$(dirname "$0")"
 : "${ZIG:=python3 -m ziglang}"

@@ -9,7 +9,7 @@ int has_claimed(void);
 void forget_files(void);
 void cannot_see(enum unseen what);
 void changed_by(int thread);
-/** 0 unless this is a regular file below the directory. Here and below, a descriptor opened with O_PATH will do. */
+/** 0 unless this is a regular file below the directory. Like all of the journal, it accepts a descriptor with O_PATH. */
 struct slot *slot_of(int fd);
 
 /* The rest is for the other parts of the journal. */

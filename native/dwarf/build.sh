@@ -1,8 +1,8 @@
 #!/bin/sh
 # Builds reader.wasm, which the package ships.
 #
-# It needs Rust with the target wasm32-unknown-unknown: `rustup target add wasm32-unknown-unknown`. Rust 1.96.0 gives
-# the committed file. After a change of Cargo.lock, update the list of crates in NOTICE.
+# It needs Rust with the target wasm32-unknown-unknown. `npm run binaries` runs this script with the pinned version.
+# After a change of Cargo.lock, update the list of crates in NOTICE.
 set -e
 cd "$(dirname "$0")"
 target=$(mktemp -d)

@@ -73,6 +73,10 @@ export const PARTS = {
     repeats: ['test/e2e/package.test.ts'],
     workers: 3,
   },
+  tooling: {
+    about: 'the committed binaries match their sources; needs micromamba',
+    files: ['test/tooling/binaries.test.ts'],
+  },
   'busy-machine': {
     about: 'no false failure with few CPUs or much load; it runs alone, because it takes the CPUs from other tests',
     files: ['test/e2e/busy.test.ts'],

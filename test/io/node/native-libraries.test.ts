@@ -13,5 +13,5 @@ it.each([
   const actual = readdirSync(dir, {recursive, encoding: 'utf8'})
     .filter(name => name !== 'SHA256SUMS' && statSync(join(dir, name)).isFile())
     .map(name => `${sha256Hex(readFileSync(join(dir, name)))}  ${name}`)
-  expect(actual.sort(), `run ${folder}/build.sh`).toEqual(recorded.sort())
+  expect(actual.sort(), `run: npm run binaries -- --write ${folder}`).toEqual(recorded.sort())
 })

@@ -1,0 +1,73 @@
+// The pinned tools that build the committed binaries and check the workflows. Each is installed once, in the user's cache.
+import {existsSync, mkdirSync, rmSync, writeFileSync} from 'node:fs'
+import {delimiter, join} from 'node:path'
+import {execa} from 'execa'
+import {installKafka} from '../src/engines/kafka/install.ts'
+import {cacheDir} from '../src/engines/releases.ts'
+import {onPath} from '../src/io/node/on-path.ts'
+
+/** After you change the version of a compiler or of Kafka, run `npm run binaries -- --write`. */
+const VERSIONS = {
+  zig: '0.13.0',
+  rust: '1.96.0',
+  jdk: '17.0.15',
+  /** The jar is compiled against the classes of this release. */
+  kafka: '4.4.0',
+  actionlint: '1.7.12',
+}
+
+/** The environment variables with which a program finds a tool. */
+export type ToolEnvironment = Record<string, string>
+
+/** Zig's own build, from PyPI. Other builds link another LLVM, and so may generate other code. */
+export async function zig(): Promise<ToolEnvironment> {
+  const folder = await installOnce(`zig-${VERSIONS.zig}`, 'python3', into => [
+    ...['-m', 'pip', 'install', '--quiet', '--target', into],
+    `ziglang==${VERSIONS.zig}`,
+  ])
+  return withPath(join(folder, 'ziglang'), {ZIG: 'zig'})
+}
+
+export function rust(): Promise<ToolEnvironment> {
+  return fromCondaForge(['rust', 'rust-std-wasm32-unknown-unknown'], VERSIONS.rust)
+}
+
+export function jdk(): Promise<ToolEnvironment> {
+  return fromCondaForge(['openjdk'], VERSIONS.jdk)
+}
+
+export function actionlint(): Promise<ToolEnvironment> {
+  return fromCondaForge(['actionlint'], VERSIONS.actionlint)
+}
+
+/** Returns the folder of Kafka's jars. */
+export async function kafkaJars(): Promise<string> {
+  return join(await installKafka(() => {}, VERSIONS.kafka), 'libs')
+}
+
+async function fromCondaForge(packages: string[], version: string): Promise<ToolEnvironment> {
+  const folder = await installOnce(`${packages[0]}-${version}`, 'micromamba', into => [
+    ...['create', '--yes', '--quiet', '--prefix', into, '--override-channels', '--channel', 'conda-forge'],
+    ...packages.map(name => `${name}==${version}`),
+  ])
+  return withPath(join(folder, 'bin'))
+}
+
+function withPath(folder: string, others: ToolEnvironment = {}): ToolEnvironment {
+  return {...others, PATH: `${folder}${delimiter}${process.env.PATH}`}
+}
+
+/** A conda environment cannot be renamed, so a marker file tells a complete installation from an interrupted one. */
+async function installOnce(name: string, installer: string, args: (into: string) => string[]): Promise<string> {
+  const parent = join(cacheDir(), 'toolchains')
+  const folder = join(parent, name)
+  const marker = join(folder, '.complete')
+  if (existsSync(marker)) return folder
+  if (!onPath(installer)) throw new Error(`${installer} is not on PATH. It is needed to install ${name}.`)
+  console.error(`Installing ${name} in ${folder} …`)
+  mkdirSync(parent, {recursive: true})
+  rmSync(folder, {recursive: true, force: true})
+  await execa(installer, args(folder), {stdin: 'ignore'})
+  writeFileSync(marker, '')
+  return folder
+}
