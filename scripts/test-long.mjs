@@ -1,4 +1,4 @@
-// `npm run test:long [-- --list] [--part NAME]... [--large]`: the long tier (docs/internals/contributing.md).
+// `npm run test:long [-- --list [--json]] [--part NAME]... [--large]`: the long tier (docs/internals/contributing.md).
 // The last line is the sum: `N passed, N failed`.
 import {parseArgs} from 'node:util'
 import {setUp} from './setup.mjs'
@@ -11,7 +11,9 @@ const TEST_TIMEOUT_MS = 20 * 60_000
 
 const options = parseOptions()
 if (options.list) {
-  for (const [name, {about}] of Object.entries(PARTS)) console.log(`${name.padEnd(20)}${about}`)
+  // The nightly workflow starts a job for each name in the JSON array.
+  if (options.json) console.log(JSON.stringify(Object.keys(PARTS)))
+  else for (const [name, {about}] of Object.entries(PARTS)) console.log(`${name.padEnd(20)}${about}`)
   process.exit(0)
 }
 const unknown = options.part.find(name => !Object.hasOwn(PARTS, name))
@@ -47,6 +49,7 @@ async function runPart(name) {
 function parseOptions() {
   const known = {
     list: {type: 'boolean'},
+    json: {type: 'boolean'},
     part: {type: 'string', multiple: true, default: Object.keys(PARTS)},
     large: {type: 'boolean'},
   }

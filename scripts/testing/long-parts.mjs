@@ -74,8 +74,8 @@ export const PARTS = {
     workers: 3,
   },
   tooling: {
-    about: 'the committed binaries match their sources; needs micromamba',
-    files: ['test/tooling/binaries.test.ts'],
+    about: 'the committed binaries match their sources, and the workflows are valid; needs micromamba',
+    files: ['test/tooling/binaries.test.ts', 'test/tooling/workflows.test.ts'],
   },
   'busy-machine': {
     about: 'no false failure with few CPUs or much load; it runs alone, because it takes the CPUs from other tests',
