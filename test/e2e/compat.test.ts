@@ -14,6 +14,7 @@ const CHECKS_PASSED: Record<string, number> = {
   '455a41d8': 100,
   '1fc9a1e1': 11,
   '7c97355f': 101,
+  '723a57a1': 101,
 }
 
 describe.each(readdirSync(released))('what users of %s have', version => {
@@ -68,6 +69,27 @@ describe.each(readdirSync(released))('what users of %s have', version => {
       copyFileSync(inGiven('user-command-lab.ts'), join(home.dir, 'user-command-lab.ts'))
       const {stdout, code} = await home.run(['verify', './user-command-lab.ts', '--json'])
       expect([code, JSON.parse(stdout).result]).toEqual([0, 'pass'])
+    })
+
+  if (existsSync(inGiven('user-adapter.mjs')))
+    it('an adapter passes', {timeout: 900_000}, async ({skip}) => {
+      skip(process.platform !== 'linux', 'writes are tracked only on Linux')
+      copyFileSync(inGiven('user-adapter.mjs'), join(home.dir, 'user-adapter.mjs'))
+      const {stdout, code} = await home.run(['crash', '--adapter', 'node ./user-adapter.mjs', '--json'])
+      expect([code, JSON.parse(stdout).result]).toEqual([0, 'pass'])
+    })
+
+  if (existsSync(inGiven('user-accepted.json')))
+    it('an accepted finding does not fail the search', {timeout: 200_000}, async ({skip}) => {
+      skip(process.platform !== 'linux', 'writes are tracked only on Linux')
+      const search = [
+        'crash',
+        '--setup=echo old > config',
+        '--run=echo new > config && sync config',
+        '--check=grep -qxE "old|new" config',
+      ]
+      expect(await home.run(search)).toMatchObject({code: 1})
+      expect(await home.run([...search, '--accepted', inGiven('user-accepted.json')])).toMatchObject({code: 0})
     })
 
   if (existsSync(inGiven('user-test.mjs')))
