@@ -1,4 +1,4 @@
-import type {Finding} from '../findings/finding.ts'
+import {type Finding, PROGRAM_RUNNER} from '../findings/finding.ts'
 import {FINDINGS} from '../findings/index.ts'
 import {code, table} from './markdown.ts'
 
@@ -30,15 +30,17 @@ export function findingsReference(): string[] {
   ])
 }
 
-function commandOf({reproduction, search, needsAdapter, withEngineFile = 'verify crash-points'}: Finding): string {
+function commandOf(finding: Finding): string {
+  const {id, reproduction, programLab, search, needsAdapter} = finding
+  if (programLab) return code(`node ${PROGRAM_RUNNER} ${id}`)
   if (search) return code(`chronik ${search}`)
   if (needsAdapter) return '`crash`, with [an adapter](your-program.md#a-storage-library)'
-  if (!reproduction) return `${code(withEngineFile)}, with [an engine file](your-program.md)`
+  if (!reproduction) return '`verify crash-points`, with [an engine file](your-program.md)'
   const variables = Object.entries(reproduction.env ?? {}).map(([name, value]) => `${name}=${value} `)
   return code(`${variables.join('')}chronik ${reproduction.command}`)
 }
 
-function requirementOf({reproduction, search}: Finding): string {
-  if (reproduction) return 'Every run'
+function requirementOf({reproduction, programLab, search}: Finding): string {
+  if (reproduction || programLab) return 'Every run'
   return search ? 'No test: only some runs' : 'No test'
 }

@@ -1,4 +1,6 @@
-/** A row of docs/findings.md. The files in test/findings run each row that has a `reproduction`. */
+import type {CrashFault, Harm} from '../../src/contracts/crash-search.ts'
+
+/** A row of docs/findings.md. The files in test/findings run each row that has a `reproduction` or a `programLab`. */
 export interface Finding {
   /** `crash-points` prints the same id if src/engines/known-findings.ts has it. */
   id: string
@@ -12,12 +14,12 @@ export interface Finding {
   upstream?: string
   /** A command that shows the finding in every run. */
   reproduction?: Reproduction
+  /** The same for a program that chronik does not ship: its lab in examples/programs is named after `id`. */
+  programLab?: ProgramLab
   /** Where no such command is known: what follows `chronik` in a search that shows the finding in some runs. */
   search?: string
-  /** A finding with neither command needs an engine file or an adapter that chronik does not ship. */
+  /** A finding without a command needs an adapter that is not in this repository. Default: it needs an engine file. */
   needsAdapter?: true
-  /** What follows `chronik` to show it with an engine file. Default: `verify crash-points`. */
-  withEngineFile?: string
   control?: Control
 }
 
@@ -31,6 +33,18 @@ export interface Reproduction {
   shows: RegExp
   /** Default: 1. A permitted loss exits 0. */
   exitCode?: 0
+}
+
+/** What the lab needs, and what the first check of its report that has not passed must have. */
+export interface ProgramLab {
+  /** The tool that installs the program. It must be on PATH. */
+  needs: 'go' | 'python3' | 'npm' | 'micromamba' | 'apt-get'
+  /** Default: `fail`. If a library fails without any fault, no crash is tried, and the result is unknown. */
+  result?: 'unknown'
+  /** The diagnosis, if the lab is a crash search. `file` is the pattern of the file that is at fault. */
+  crash?: {fault: CrashFault; harm: Harm; cause?: string; file?: string}
+  /** It matches what the check has seen, such as the program's own error message. */
+  seen: RegExp
 }
 
 /** A release or a setting that does not show the finding. */
@@ -47,3 +61,6 @@ export interface Control {
 export function example(id: string, engine: string): string {
   return `verify examples/findings/${id}.ts -e ${engine}`
 }
+
+/** The script that installs a program of examples/programs, and runs the lab of a finding on it. */
+export const PROGRAM_RUNNER = 'examples/programs/run.mjs'

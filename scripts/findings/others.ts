@@ -69,6 +69,11 @@ export const OTHERS: readonly Finding[] = [
     kind: 'known',
     text: 'Jobs are acknowledged after a failed fsync, and no longer logged after a failed write.',
     upstream: 'beanstalkd 477 (kr) and 536 (ysmolsky)',
+    programLab: {
+      needs: 'apt-get',
+      crash: {fault: 'error', harm: 'loss', cause: 'error-ignored', file: 'binlog.*'},
+      seen: /acknowledged messages lost/,
+    },
   },
   {
     id: 'lowdb-rename',
@@ -77,18 +82,33 @@ export const OTHERS: readonly Finding[] = [
     text: 'The database is renamed into place without an fsync, so a power loss can leave a file that cannot be parsed.',
     upstream: 'lowdb 352 (anbang) and 549 (super-ax) report the symptom, in older releases',
     control: {text: 'steno with an fsync of the file and its directory'},
+    programLab: {
+      needs: 'npm',
+      crash: {fault: 'power-loss', harm: 'exit', cause: 'renamed-before-fsync', file: 'db.json'},
+      seen: /SyntaxError/,
+    },
   },
   {
     id: 'dqlite-first-start',
     program: 'go-dqlite 1.11.5',
     kind: 'new',
     text: 'A new node writes `info.yaml` before `cluster.yaml`. After a kill between them, it refuses every start.',
+    programLab: {
+      needs: 'apt-get',
+      crash: {fault: 'kill', harm: 'exit', cause: 'not-atomic'},
+      seen: /inconsistent info\.yaml and cluster\.yaml/,
+    },
   },
   {
     id: 'pysyncobj-empty-journal',
     program: 'PySyncObj 0.3.17',
     kind: 'new',
     text: 'A kill just after the creation of the journal leaves it empty. Every later start fails, because an empty file cannot be mapped.',
+    programLab: {
+      needs: 'python3',
+      crash: {fault: 'kill', harm: 'exit', cause: 'created-in-place', file: 'journal'},
+      seen: /cannot mmap an empty file/,
+    },
   },
   {
     id: 'pysyncobj-snapshot-commit',
@@ -96,7 +116,7 @@ export const OTHERS: readonly Finding[] = [
     kind: 'new',
     text: 'A former leader that begins to receive a snapshot commits its own uncommitted entries. It acknowledges writes that the cluster does not have, and serves stale reads.',
     upstream: 'Like ScyllaDB 9965',
-    withEngineFile: 'explore --faults rapid',
+    programLab: {needs: 'python3', seen: /was acknowledged, and a read gives null/},
   },
   {
     id: 'seaweedfs-raft-single-node',
@@ -110,6 +130,11 @@ export const OTHERS: readonly Finding[] = [
     kind: 'known',
     text: '`node-id` is created in place, and never fsynced. After a kill or a power loss it can be empty, and the agent no longer starts.',
     upstream: 'consul 3489',
+    programLab: {
+      needs: 'micromamba',
+      crash: {fault: 'kill', harm: 'exit', cause: 'created-in-place', file: 'node-id'},
+      seen: /Failed to setup node ID/,
+    },
   },
   {
     id: 'badger-empty-file',
@@ -118,6 +143,11 @@ export const OTHERS: readonly Finding[] = [
     text: 'A memtable file is empty just after its creation, and is truncated before it is deleted. After a kill at either point, the next open fails, and the one after it works.',
     upstream: 'badger 2207',
     control: {text: "For the deletion, ristretto's `MmapFile.Delete` without its truncation"},
+    programLab: {
+      needs: 'go',
+      crash: {fault: 'kill', harm: 'exit', cause: 'created-in-place', file: '*.mem'},
+      seen: /while opening memtables/,
+    },
   },
   {
     id: 'mercurial-dirstate',

@@ -115,6 +115,10 @@ export const PARTS = {
     about: 'the findings in NATS, etcd, RabbitMQ and commands; needs Go, and RabbitMQ or micromamba',
     files: ['test/findings/etcd.test.ts', 'test/findings/nats.test.ts', 'test/findings/others.test.ts'],
   },
+  'program-findings': {
+    about: 'the findings in examples/programs; needs Go, Python, micromamba, and apt-get on Debian 12',
+    files: ['test/findings/go-programs.test.ts', 'test/findings/other-programs.test.ts'],
+  },
   'kafka-findings': {
     about: 'the bugs of Apache Kafka in docs/findings.md; needs Java and Maven',
     files: ['test/findings/kafka-known.test.ts', 'test/findings/kafka-new.test.ts'],

@@ -1,9 +1,18 @@
 import type {Finding} from '../../scripts/findings/finding.ts'
 
 /** Each group has a test file of its name in this folder, so that the groups of a part run in parallel. */
-export type Group = 'kafka-new' | 'kafka-known' | 'kafka-durability' | 'nats' | 'etcd' | 'others'
+export type Group =
+  | 'kafka-new'
+  | 'kafka-known'
+  | 'kafka-durability'
+  | 'nats'
+  | 'etcd'
+  | 'others'
+  | 'go-programs'
+  | 'other-programs'
 
-export function groupOf({id, kind, reproduction}: Finding): Group {
+export function groupOf({id, kind, reproduction, programLab}: Finding): Group {
+  if (programLab) return programLab.needs === 'go' ? 'go-programs' : 'other-programs'
   if (id.startsWith('nats-')) return 'nats'
   if (id.startsWith('etcd-')) return 'etcd'
   if (!id.startsWith('kafka-')) return 'others'

@@ -1,7 +1,8 @@
 // The table of findings agrees with the examples and the test files. The long tier runs its commands.
 import {readdirSync, readFileSync} from 'node:fs'
-import {join} from 'node:path'
+import {basename, join} from 'node:path'
 import {expect, it} from 'vitest'
+import {PROGRAM_RUNNER} from '../../scripts/findings/finding.ts'
 import {FINDINGS} from '../../scripts/findings/index.ts'
 import {projectRoot} from '../helpers/chronik.ts'
 import {groupOf} from './groups.ts'
@@ -18,9 +19,19 @@ it('each example gives the command of its row, and each row has the example that
   expect(ofExamples.sort()).toEqual(ofRows.sort())
 })
 
+it('each lab of examples/programs has a row, and gives its command', () => {
+  const labs = readdirSync(join(projectRoot, 'examples/programs'), {recursive: true, encoding: 'utf8'}).filter(
+    file => file.endsWith('.ts') && basename(file) !== 'engine.ts',
+  )
+  const ids = FINDINGS.filter(({programLab}) => programLab).map(({id}) => id)
+  expect(labs.map(file => basename(file, '.ts')).sort()).toEqual(ids.sort())
+  for (const file of labs)
+    expect(read(`examples/programs/${file}`)).toContain(`// node ${PROGRAM_RUNNER} ${basename(file, '.ts')}\n`)
+})
+
 it('each group of findings has a test file', () => {
   for (const group of new Set(FINDINGS.map(groupOf)))
-    expect(read(`test/findings/${group}.test.ts`)).toContain(`testFindings('${group}'`)
+    expect(read(`test/findings/${group}.test.ts`)).toMatch(new RegExp(`^test\\w+\\('${group}'`, 'm'))
 })
 
 it('a control has a command only where a test runs it', () => {

@@ -1,0 +1,100 @@
+// An adapter for the wal package of etcd. Like etcd's server, it repairs a torn tail, and exits if a write fails.
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"path/filepath"
+
+	"go.etcd.io/etcd/server/v3/storage/wal"
+	"go.etcd.io/etcd/server/v3/storage/wal/walpb"
+	"go.etcd.io/raft/v3/raftpb"
+	"go.uber.org/zap"
+
+	"protocol"
+)
+
+var (
+	logger = zap.NewNop()
+	file   *wal.WAL
+	// The WAL can be read only when it is opened, so its contents are kept here.
+	state   *raftpb.HardState
+	entries []*raftpb.Entry
+)
+
+func handle(request string, args []string) (words []string, err error) {
+	switch request {
+	case "describe":
+		return []string{"log", "durable"}, nil
+	case "open":
+		return nil, open(filepath.Join(args[0], "wal"))
+	case "close":
+		return nil, file.Close()
+	case "append":
+		first := protocol.Number(args[0])
+		var added []*raftpb.Entry
+		for i, value := range args[1:] {
+			added = append(added, &raftpb.Entry{Term: new(uint64(1)), Index: new(first + uint64(i)), Data: []byte(value)})
+		}
+		save(&raftpb.HardState{}, added)
+		entries = append(entries[:first-1], added...)
+		return nil, nil
+	case "read":
+		if len(entries) == 0 {
+			return nil, nil
+		}
+		words = []string{fmt.Sprint(entries[0].GetIndex())}
+		for _, entry := range entries {
+			words = append(words, protocol.Word(entry.GetData()))
+		}
+		return words, nil
+	case "vote":
+		state = &raftpb.HardState{Term: new(protocol.Number(args[0])), Vote: new(protocol.Number(args[1]))}
+		save(state, nil)
+		return nil, nil
+	case "voted":
+		if state.GetTerm() == 0 {
+			return nil, nil
+		}
+		return []string{fmt.Sprint(state.GetTerm()), fmt.Sprint(state.GetVote())}, nil
+	}
+	return nil, protocol.ErrUnsupported
+}
+
+func open(dir string) (err error) {
+	if !wal.Exist(dir) {
+		state, entries = nil, nil
+		file, err = wal.Create(logger, dir, nil)
+		return err
+	}
+	err = replay(dir)
+	if errors.Is(err, io.ErrUnexpectedEOF) && wal.Repair(logger, dir) {
+		return replay(dir)
+	}
+	return err
+}
+
+func replay(dir string) (err error) {
+	file, err = wal.Open(logger, dir, &walpb.Snapshot{Index: new(uint64(0)), Term: new(uint64(0))})
+	if err != nil {
+		return err
+	}
+	_, state, entries, err = file.ReadAll()
+	if err != nil {
+		file.Close()
+	}
+	return err
+}
+
+func save(state *raftpb.HardState, entries []*raftpb.Entry) {
+	if err := file.Save(state, entries); err != nil {
+		log.Fatal(err)
+	}
+}
+
+func main() {
+	wal.SegmentSizeBytes = 16 << 10
+	protocol.Serve(handle)
+}

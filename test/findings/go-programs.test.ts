@@ -1,0 +1,3 @@
+import {testProgramLabs} from './test-program-labs.ts'
+
+testProgramLabs('go-programs')
