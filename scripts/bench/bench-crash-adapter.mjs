@@ -3,38 +3,22 @@
 //   --stores LIST  starters by their language, pebble and h2. Default: all.
 //   --old DIR      a built checkout of the last release, or none. Default: it is built from the git history, once.
 //   --seconds N    the time for which the floor is measured (10)
-import {copyFileSync, readFileSync} from 'node:fs'
+import {readFileSync, symlinkSync} from 'node:fs'
 import {join} from 'node:path'
 import {execa} from 'execa'
+import {install} from '../../examples/programs/install.mjs'
 import {markdownTable} from './figures.mjs'
-import {chronikPath, inScratch, machineCpuMs, root} from './measure.mjs'
+import {chronikPath, inScratch, machineCpuMs} from './measure.mjs'
 import {OLD, oldRelease} from './old-release.mjs'
 import {floorCpuMs} from './state-floor.mjs'
 
 const STARTERS = ['c', 'rust', 'go', 'java', 'python', 'javascript']
-const LIBRARIES = {
-  pebble: {
-    source: 'pebble.go',
-    build: [
-      'go mod init adapter',
-      'go get github.com/cockroachdb/pebble@v0.0.0-20230209160836-829675f94811',
-      'CGO_ENABLED=0 go build -mod=mod -o adapter .',
-    ].join(' && '),
-    adapter: './adapter',
-  },
-  h2: {
-    source: 'H2Adapter.java',
-    build: [
-      'mvn -q dependency:copy -Dartifact=com.h2database:h2:2.3.232 -DoutputDirectory=lib',
-      "javac -cp 'lib/*' H2Adapter.java",
-    ].join(' && '),
-    adapter: "java -XX:-UsePerfData -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '.:lib/*' H2Adapter",
-  },
-}
+/** These are directories of examples/programs. */
+const LIBRARIES = ['pebble', 'h2']
 const HEADER = ['Store', 'Version', 'Result', 'Time', 'States', 'CPU for a state', 'Floor', 'Ratio']
 
 export default async function crashAdapter({stores, old, seconds = 10}) {
-  const all = [...STARTERS, ...Object.keys(LIBRARIES)]
+  const all = [...STARTERS, ...LIBRARIES]
   const names = stores?.flatMap(list => list.split(',')) ?? all
   const unknown = names.find(name => !all.includes(name))
   if (unknown !== undefined) throw new Error(`No store "${unknown}". There are: ${all.join(' ')}`)
@@ -55,10 +39,13 @@ export default async function crashAdapter({stores, old, seconds = 10}) {
   process.stdout.write(`${markdownTable(HEADER, rows)}\n`)
 }
 
-/** Builds an adapter in `dir`, and returns its command. */
+/** Builds an adapter, and returns the command that starts it in `dir`. */
 async function built(name, dir) {
-  const {source, build, adapter} = LIBRARIES[name] ?? (await newStarter(name, dir))
-  if (source) copyFileSync(join(root, 'scripts/bench/adapters', source), join(dir, source))
+  if (LIBRARIES.includes(name)) {
+    symlinkSync(join(install(name), 'program'), join(dir, 'adapter'))
+    return './adapter'
+  }
+  const {build, adapter} = await newStarter(name, dir)
   if (build) await execa(build, {shell: true, cwd: dir})
   return adapter
 }

@@ -1,19 +1,15 @@
-// A chronik adapter for H2's MVStore.
-import java.io.*;
-import java.util.*;
-import org.h2.mvstore.*;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.h2.mvstore.MVMap;
+import org.h2.mvstore.MVStore;
 
-public class H2Adapter {
+/** An adapter for H2's MVStore, with a commit and an fsync after each write. */
+public class Main {
     private static MVStore db;
     private static MVMap<String, String> map;
 
-    private static void commit() {
-        db.commit();
-        db.sync();
-    }
-
-    private static String handle(String request, List<String> args) throws Exception {
-        var response = new ArrayList<>(List.of("ok"));
+    private static void handle(String request, List<String> args, List<String> response) throws Exception {
         switch (request) {
             case "describe" -> response.addAll(List.of("kv", "durable"));
             case "open" -> {
@@ -32,20 +28,16 @@ public class H2Adapter {
             }
             case "keys" -> response.addAll(map.keySet());
             case "maintain" -> db.compact(90, 1 << 20);
-            default -> response.set(0, "unsupported");
+            default -> throw new Protocol.Unsupported();
         }
-        return String.join(" ", response);
+    }
+
+    private static void commit() {
+        db.commit();
+        db.sync();
     }
 
     public static void main(String[] unused) throws IOException {
-        var input = new BufferedReader(new InputStreamReader(System.in));
-        for (String line; (line = input.readLine()) != null; ) {
-            var words = List.of(line.split(" "));
-            try {
-                System.out.println(handle(words.get(0), words.subList(1, words.size())));
-            } catch (Exception error) {
-                System.out.println("error " + error.toString().replace('\n', ' '));
-            }
-        }
+        Protocol.serve(Main::handle);
     }
 }

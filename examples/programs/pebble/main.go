@@ -1,19 +1,15 @@
-// A chronik adapter for Pebble. Its limits are low, so that a short workload flushes and compacts.
+// An adapter for Pebble. Its limits are low, so that a short workload flushes and compacts.
 package main
 
 import (
-	"bufio"
 	"errors"
-	"fmt"
-	"os"
-	"strings"
 
 	"github.com/cockroachdb/pebble"
+
+	"protocol"
 )
 
 var db *pebble.DB
-
-var errUnsupported = errors.New("unsupported")
 
 func handle(request string, args []string) (words []string, err error) {
 	switch request {
@@ -32,9 +28,10 @@ func handle(request string, args []string) (words []string, err error) {
 		return nil, batch.Commit(pebble.Sync)
 	case "get":
 		value, closer, err := db.Get([]byte(args[0]))
-		if err == pebble.ErrNotFound {
+		if errors.Is(err, pebble.ErrNotFound) {
 			return nil, nil
-		} else if err != nil {
+		}
+		if err != nil {
 			return nil, err
 		}
 		words = []string{string(value)}
@@ -42,27 +39,17 @@ func handle(request string, args []string) (words []string, err error) {
 	case "delete":
 		return nil, db.Delete([]byte(args[0]), pebble.Sync)
 	case "keys":
-		it := db.NewIter(nil)
-		for it.First(); it.Valid(); it.Next() {
-			words = append(words, string(it.Key()))
+		iterator := db.NewIter(nil)
+		for iterator.First(); iterator.Valid(); iterator.Next() {
+			words = append(words, string(iterator.Key()))
 		}
-		return words, it.Close()
+		return words, iterator.Close()
 	case "maintain":
 		return nil, db.Compact([]byte{0}, []byte{255}, false)
 	}
-	return nil, errUnsupported
+	return nil, protocol.ErrUnsupported
 }
 
 func main() {
-	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
-		request := strings.Split(lines.Text(), " ")
-		switch words, err := handle(request[0], request[1:]); err {
-		case nil:
-			fmt.Println(strings.Join(append([]string{"ok"}, words...), " "))
-		case errUnsupported:
-			fmt.Println("unsupported")
-		default:
-			fmt.Println("error", strings.ReplaceAll(err.Error(), "\n", " "))
-		}
-	}
+	protocol.Serve(handle)
 }
