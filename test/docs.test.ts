@@ -6,6 +6,7 @@ import {GENERATED_PAGES} from '../scripts/docs/pages.ts'
 import {CHECK_IDS} from '../src/judge/checks/index.ts'
 import {projectRoot} from './helpers/chronik.ts'
 import {commandsIn, problemOf} from './helpers/documented-commands.ts'
+import {abridged, TRANSCRIPT_COLUMNS} from './helpers/transcripts.ts'
 
 const pages = [
   'README.md',
@@ -84,6 +85,25 @@ describe('docs', () => {
 
   it.each(Object.entries(GENERATED_PAGES))('%s is current (`npm run docs` regenerates it)', (page, render) => {
     expect(read(page)).toBe(render())
+  })
+
+  it('the code blocks of the README fit its width', () => {
+    const lines = [...read('README.md').matchAll(/^```.*?^```$/gms)].flatMap(([block]) => block.split('\n'))
+    expect(lines.length).toBeGreaterThan(40)
+    expect(lines.filter(line => line.length > TRANSCRIPT_COLUMNS)).toEqual([])
+  })
+
+  it('an abridged transcript marks each gap once, and keeps everything else', () => {
+    const wide = 'x'.repeat(TRANSCRIPT_COLUMNS + 1)
+    const output = ['FAIL  1', '      see   a', '            b', '      see   c', '      fix   d', wide, ''].join('\n')
+    const kept = ['FAIL  1', '      …', '      fix   d', `${wide.slice(2)}…`, '']
+    expect(abridged(output, /^ +see /).split('\n')).toEqual(kept)
+  })
+
+  it('every finding that the README names is on the page of findings', () => {
+    const ids = [...read('README.md').matchAll(/\| (`[a-z\d-]+`) \|$/gm)].map(([, id]) => id)
+    expect(ids).toHaveLength(5)
+    expect(ids.filter(id => !read('docs/findings.md').includes(id))).toEqual([])
   })
 
   it('the glossary defines the main terms of the output', () => {

@@ -1,0 +1,36 @@
+// The `console` blocks of the manual: their commands, and the form in which they show output.
+
+/** The width of the terminal on which transcripts are made. */
+export const TRANSCRIPT_COLUMNS = 100
+
+export interface Turn {
+  /** As it is typed. It goes on after a line that ends in a backslash. */
+  command: string
+  shown: string
+}
+
+export function turnsOf(transcript: string): Turn[] {
+  const turns = transcript.matchAll(/^\$ ((?:.*\\\n)*.*)\n((?:(?!\$ ).*\n)*)/gm)
+  return [...turns].map(([, command, shown]) => ({command, shown}))
+}
+
+/**
+ * Replaces each run of `omitted` lines, with the more deeply indented lines that continue them, by `…`. It also cuts
+ * off the lines that are too wide: chronik does not wrap a path or a command, so that they can be copied.
+ */
+export function abridged(output: string, omitted?: RegExp): string {
+  const lines: string[] = []
+  let indentOfGap: number | undefined
+  for (const line of output.split('\n')) {
+    const indent = line.length - line.trimStart().length
+    if (indentOfGap !== undefined && indent > indentOfGap) continue
+    if (omitted?.test(line)) {
+      if (indentOfGap === undefined) lines.push(`${' '.repeat(indent)}…`)
+      indentOfGap = indent
+    } else {
+      indentOfGap = undefined
+      lines.push(line.length > TRANSCRIPT_COLUMNS ? `${line.slice(0, TRANSCRIPT_COLUMNS - 1)}…` : line)
+    }
+  }
+  return lines.join('\n')
+}
