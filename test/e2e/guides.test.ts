@@ -81,7 +81,7 @@ function masked(text: string): string {
 function conclusions(output: string): string[] {
   const conclusion =
     /^(PASS|FAIL)( +[\d.]+|: \w+ findings?)|^ +(cause|fix|where) .*|\d+ passed, \d+ failed, \d+ unknown/gm
-  return [...new Set(output.match(conclusion))]
+  return [...new Set(output.match(conclusion))].sort()
 }
 
 /** The result and the title of each step of a suite. What a step has measured depends on timing. */
@@ -134,8 +134,8 @@ function hasGitWithFsync(): boolean {
 
 const isLinux = process.platform === 'linux'
 
-/** The lines of a crash search that count its work or name its files. */
-const BOOKKEEPING = /^(NOTE|report|rerun:) |^ +(files|see|next) |^ *chronik verify /
+/** The lines of a crash search that count its work, name its files, or repeat a finding. */
+const BOOKKEEPING = /^(NOTE |report |rerun:)|^ +(files|see|next) |\(see above\)$/
 
 describe('guides', {timeout: 900_000}, () => {
   beforeEach(({skip}) => skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal'))
