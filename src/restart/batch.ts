@@ -29,6 +29,8 @@ const UNREADABLE = 'read error'
 export const UNSETTLED_AFTER_RESTART = 'the state does not settle after the restart'
 
 export interface BatchOptions {
+  /** Replaces the time that a running node may take to serve, except on empty disks. */
+  servesWithinMs?: number
   /** Refused calls are repeated with fewer options. */
   repairs?: boolean
   /** When the search ends, it returns what it has compared so far, instead of throwing. */
@@ -60,6 +62,8 @@ export interface BatchResult {
   /** The longest restart. */
   restartMs: number
 }
+
+export const DOES_NOT_SERVE = 'the server does not serve'
 
 class Exited extends Error {
   readonly exit: Exit
@@ -108,6 +112,7 @@ export class Batches {
 
 class Batch {
   readonly #calls: EngineCalls
+  readonly #servesFirstWithinMs: number
   readonly #servesWithinMs: number
   readonly #controlMinMs: number
   readonly #server: Server
@@ -120,7 +125,8 @@ class Batch {
 
   constructor(servers: Servers, server: Server, plan: ServerPlan, options: BatchOptions, signal: AbortSignal) {
     this.#calls = servers.calls
-    this.#servesWithinMs = servers.servesWithinMs
+    this.#servesFirstWithinMs = servers.servesWithinMs
+    this.#servesWithinMs = options.servesWithinMs ?? servers.servesWithinMs
     this.#controlMinMs = servers.controlMinMs
     this.#server = server
     this.#plan = plan
@@ -132,7 +138,7 @@ class Batch {
   /** No call has been made yet, so a failure here is no finding. */
   async connectFirst(): Promise<unknown> {
     try {
-      await this.#connect(this.#server.nodes)
+      await this.#connect(this.#server.nodes, this.#servesFirstWithinMs)
       return this.#clients[0]
     } catch (error) {
       if (!(error instanceof Exited)) throw error
@@ -274,17 +280,17 @@ class Batch {
     this.#result.restartMs = Math.max(this.#result.restartMs, performance.now() - beganMs)
   }
 
-  async #connect(running: readonly unknown[]): Promise<void> {
+  async #connect(running: readonly unknown[], withinMs = this.#servesWithinMs): Promise<void> {
     for (const node of running)
-      this.#clients.push(await this.#retried(signal => this.#calls.connect(node, {running, signal})))
+      this.#clients.push(await this.#retried(signal => this.#calls.connect(node, {running, signal}), withinMs))
   }
 
-  async #retried<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  async #retried<T>(work: (signal: AbortSignal) => Promise<T>, withinMs = this.#servesWithinMs): Promise<T> {
     try {
-      return await retried(this.#servesWithinMs, this.#signal, work, () => this.#requireNoExit())
+      return await retried(withinMs, this.#signal, work, () => this.#requireNoExit())
     } catch (error) {
       if (error instanceof Exited || this.#signal.aborted) throw error
-      throw new Exited({message: 'the server does not serve', output: [messageOf(error)], isCrash: false})
+      throw new Exited({message: DOES_NOT_SERVE, output: [messageOf(error)], isCrash: false})
     }
   }
 

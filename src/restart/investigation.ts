@@ -1,7 +1,7 @@
 // Turns a difference into a finding: repeats it on a fresh server, shrinks it, and runs a control without a restart.
 import {sameJson} from '../base/same-json.ts'
 import type {CallSequence, RestartCase, ServerPlan} from '../contracts/restart-case.ts'
-import type {Batches, BatchOptions, BatchResult} from './batch.ts'
+import {type Batches, type BatchOptions, type BatchResult, DOES_NOT_SERVE} from './batch.ts'
 import {Control} from './control.ts'
 import {kindOf} from './differences.ts'
 import type {Failure, SequenceRun} from './sequence-run.ts'
@@ -11,6 +11,8 @@ import {shrink} from './shrink.ts'
 /** Copies of a sequence on one server. A race shows in some of them. */
 const COPIES = 8
 const WIDTH_MAX = 80
+/** While a case is narrowed down, a server gets this share of its usual time to serve. */
+const SHORT_WAIT_SHARE = 1 / 8
 
 /** What a search has seen once. */
 export interface Suspect {
@@ -41,6 +43,7 @@ export interface Repeated extends Evidence {
 
 export type Diagnosis =
   | {result: 'not repeated'}
+  | {result: 'out of time'}
   /** `controls` are those that this investigation has added. */
   | {result: 'changes by itself'; repeated: Repeated; controls: readonly Control[]}
   | {result: 'finding'; repeated: Repeated; isShrunk: boolean; needsRestart: boolean}
@@ -76,7 +79,7 @@ export class Investigation {
   readonly #suspect: Suspect
   readonly #leftMs: () => number
   readonly #controls: Control[] = []
-  #runs = {count: 0, ms: 0}
+  #runs = {count: 0, ms: 0, longestMs: 0}
 
   constructor(batches: Batches, suspect: Suspect, leftMs: () => number) {
     this.#batches = batches
@@ -86,7 +89,7 @@ export class Investigation {
 
   async diagnose(): Promise<Diagnosis> {
     let best = await this.#firstRepeat()
-    if (!best) return {result: 'not repeated'}
+    if (!best) return {result: this.#isOver() ? 'out of time' : 'not repeated'}
     // Shrinking could otherwise follow a field that changes by itself, and drop the calls that lead to a loss.
     const dismissal = isAcrossRestart(best) ? await this.#dismissal(best) : undefined
     if (dismissal) return dismissal
@@ -121,7 +124,17 @@ export class Investigation {
 
   /** The time for the last repeat, the control and the finding's files is kept. */
   #isOver(): boolean {
-    return this.#leftMs() < (4 * this.#runs.ms) / Math.max(1, this.#runs.count)
+    const {count, ms, longestMs} = this.#runs
+    return this.#leftMs() < Math.max((4 * ms) / Math.max(1, count), 2.5 * longestMs)
+  }
+
+  /**
+   * Each run in which a server does not serve lasts as long as its timeout. So bisection and shrinking wait less. They
+   * only suggest a case, which `#repeat` then confirms with the whole timeout.
+   */
+  get #whileNarrowing(): BatchOptions {
+    const isHang = this.#suspect.seen.exit?.message === DOES_NOT_SERVE
+    return isHang ? {servesWithinMs: SHORT_WAIT_SHARE * this.#batches.servers.servesWithinMs} : {}
   }
 
   async #firstRepeat(): Promise<Repeated | undefined> {
@@ -146,7 +159,7 @@ export class Investigation {
     while (sequences.length > 1) {
       if (this.#isOver()) return undefined
       const half = sequences.slice(0, sequences.length >> 1)
-      const {exit} = await this.#run(this.#suspect.plan, half)
+      const {exit} = await this.#run(this.#suspect.plan, half, this.#whileNarrowing)
       sequences = exit && kindOfExit(exit) === this.#suspect.kind ? half : sequences.slice(half.length)
     }
     return sequences[0]
@@ -202,7 +215,7 @@ export class Investigation {
       isOver: () => this.#isOver(),
       fails: async variants => {
         const sequences = variants.flatMap(one => Array.from({length: copies}, () => ({steps: one, ownsServer})))
-        const shown = this.#evidenceIn(await this.#run(plan, sequences))
+        const shown = this.#evidenceIn(await this.#run(plan, sequences, this.#whileNarrowing))
         return variants.map((_, at) => shown.slice(at * copies, (at + 1) * copies).some(Boolean))
       },
     })
@@ -232,7 +245,9 @@ export class Investigation {
     const beganMs = performance.now()
     const controls = [...(this.#suspect.controls ?? []), ...this.#controls]
     const result = await this.#batches.run(plan, () => sequences, {...options, controls})
-    this.#runs = {count: this.#runs.count + 1, ms: this.#runs.ms + performance.now() - beganMs}
+    const tookMs = performance.now() - beganMs
+    const {count, ms, longestMs} = this.#runs
+    this.#runs = {count: count + 1, ms: ms + tookMs, longestMs: Math.max(longestMs, tookMs)}
     return result
   }
 }

@@ -213,6 +213,8 @@ export class RestartSearch {
     this.#suspects.set(suspect, 'active')
     this.#attempts.set(kind, (this.#attempts.get(kind) ?? 0) + 1)
     const diagnosis = await new Investigation(this.#batches, suspect, () => this.#leftMs()).diagnose()
+    // The suspect stays active, so the verdict lists it as not confirmed.
+    if (diagnosis.result === 'out of time') return
     if (diagnosis.result === 'not repeated') {
       this.#suspects.set(suspect, 'not repeated')
       return

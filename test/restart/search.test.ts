@@ -1,13 +1,14 @@
 import {mkdtempSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {describe, expect, it, vi} from 'vitest'
+import {describe, expect, it, onTestFinished, vi} from 'vitest'
 import type {GeneratedCalls} from '../../src/contracts/generated-calls.ts'
 import type {RestartCase} from '../../src/contracts/restart-case.ts'
 import {conclude} from '../../src/judge/conclusion.ts'
 import type {Judgement} from '../../src/judge/verdict.ts'
 import {workOf} from '../../src/judge/work-of-verdicts.ts'
 import {acceptedReport} from '../../src/report/accepted-findings.ts'
+import {Batches} from '../../src/restart/batch.ts'
 import {RestartSearch, type SearchHost} from '../../src/restart/search.ts'
 import type {EngineCalls, Exit, Servers} from '../../src/restart/server.ts'
 
@@ -177,6 +178,20 @@ it('finds the call after which a server does not start', async () => {
   const {findings} = await searched({recover: item => (item.sealed ? 'exit' : item)})
   expect(findings).toMatchObject([{steps: [{args: {sealed: true}}]}])
 })
+
+it('narrows down a server that does not serve with short waits, and confirms the case with the whole one', async () => {
+  const runs = vi.spyOn(Batches.prototype, 'run')
+  onTestFinished(() => runs.mockRestore())
+  async function connect(store: Store) {
+    const items = [...store.values()].flatMap(Object.values)
+    if (items.some(item => item.sealed)) throw new Error('no leader')
+    return store
+  }
+  const {findings} = await searched({calls: {connect}}, {failFast: true})
+  expect(findings).toMatchObject([{steps: [{args: {sealed: true}}]}])
+  const waits = runs.mock.calls.map(([, , options]) => options?.servesWithinMs)
+  expect([waits.includes(125), waits.at(-1)]).toEqual([true, undefined])
+}, 30_000)
 
 it('counts what it ignores', async () => {
   const ignored = [{path: /value$/, reason: 'documented', across: ['stop', 'kill'] as const}]
