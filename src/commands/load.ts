@@ -23,6 +23,8 @@ const ACKS = {0: 0, 1: 1, all: -1} as const
 const PARTITIONS = 3
 const REPORT_MS = 1_000
 const POLL_MS = 20
+/** With a shorter --for, the creation of the topics still gets this long. */
+const SETUP_MS = 10_000
 /** How long to wait for writes in flight. */
 const STOP_MS = 5_000
 
@@ -49,7 +51,13 @@ export default class Load extends KafkaCommand {
     const own = await this.ownClient(snapshot)
     let gone = false
     const interrupt = new AbortController()
+    let timer: NodeJS.Timeout | undefined
+    let endAfter = (_ms: number): void => {}
     const over = new Promise<void>(end => {
+      endAfter = ms => {
+        clearTimeout(timer)
+        timer = setTimeout(end, ms)
+      }
       this.onInterrupt((_signal, times) => {
         if (times > 1) this.leave(EXIT.interrupted, 'Interrupted twice: not everything was read back.')
         interrupt.abort()
@@ -59,7 +67,6 @@ export default class Load extends KafkaCommand {
         gone = true
         end()
       }, end)
-      if (flags.for !== undefined) setTimeout(end, flags.for)
       if (flags['with-creator']) process.stdin.once('close', end).once('end', end).once('error', end).resume()
     })
     const acks = this.typed.has('acks') ? flags.acks : contractOf(snapshot).rules.loadAcks
@@ -83,7 +90,10 @@ export default class Load extends KafkaCommand {
       mayStall: acks === '0' || flags.rate < 1,
     })
     try {
+      // --for counts from the first write, because creating the topics can take longer than a short load.
+      if (flags.for !== undefined) endAfter(Math.max(flags.for, SETUP_MS))
       await Promise.race([load.setup(), over])
+      if (flags.for !== undefined) endAfter(flags.for)
       workloads.run(load)
       await client.subscribe({event: event => watch.seen(event)})
       const reports = setInterval(() => this.report(load.figures(), acks, client, gone), REPORT_MS)
@@ -114,6 +124,7 @@ export default class Load extends KafkaCommand {
       own?.throwIfInvalid()
       return this.verdict(totals, acks, load.lastError)
     } finally {
+      clearTimeout(timer)
       workloads.close()
       client.close()
     }
