@@ -81,7 +81,7 @@ export function verdictOf(findings: SameFix, presentation: Presentation): Titled
     ...labelled('known', known && [`${known.title}; see docs/findings.md`]),
     ...labelled('note', whyWarning && [describeWarning(whyWarning, finding)]),
     ...labelled('proof', [describeRepeats(finding)]),
-    ...labelled('files', saved && [`its bug report and disks are in ${saved.dir}; its regression test is:`]),
+    ...labelled('files', saved && [`bug report and disks: ${saved.dir}; regression test:`]),
     ...labelled('see', saved && [saved.rerun]),
   ]
   const site = culprit && siteOf(culprit.step.operation)
