@@ -18,6 +18,7 @@ import {
 import {grows, isWrite, type Step} from '../../src/crash/model/step.ts'
 import {COMMAND_PLAN} from '../../src/crash/plan/command-plan.ts'
 import {stateOf} from '../../src/crash/plan/task.ts'
+import {statesWithoutAtomicWrites} from '../../src/crash/sensitivity/states.ts'
 import {cutOf, imageOf, Timeline} from '../../src/crash/trace/timeline.ts'
 import {sized} from '../helpers/sized.ts'
 import {durable, filesIn, historyOf, plansOf} from './trace.ts'
@@ -180,6 +181,16 @@ it('does so by POSIX for an append that a later one follows in the same new bloc
 
 it('does so by POSIX for a sector that survives alone in a new file', () => {
   expect(gapsOf(['create new', 'write new 0 A*512', 'write new 512 B*1024'], 'posix')).toEqual([])
+})
+
+it('tears a write in a control state only if it has RWF_ATOMIC', () => {
+  const history = historyOf(...SETUP, `write old 0 A*${2 * PAGE}`)
+  const options = {powerLoss: 'all-nodes', replicas: 1, fileSystem: 'xfs'} as const
+  const contents = () =>
+    [...statesWithoutAtomicWrites(new Run(history), options)].map(state => filesIn(imageOf(state, 1)).old)
+  expect(contents()).toEqual([])
+  history.steps[SETUP.length].operation.isAtomic = true
+  expect(contents()).toEqual([`(A*${PAGE})(o*${2 * PAGE})`])
 })
 
 it('does not tear a write with RWF_ATOMIC', () => {

@@ -25,6 +25,8 @@ export class CheckResults {
   readonly sensitivity: Sensitivity & {syncs: Map<string, ControlResult>} = {syncs: new Map()}
   /** The control states have been checked, with or without a verdict. */
   hasTriedControls = false
+  /** The test has rejected a control state in which an atomic write was torn. */
+  rejectsTornWrite = false
   /** The workloads that were left out of some checks, because they had failed. */
   readonly skippedWorkloads = new Set<string>()
   readonly #evidence: EvidencePolicy

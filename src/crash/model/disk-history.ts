@@ -110,12 +110,12 @@ export class DiskHistory {
     return fork
   }
 
-  /** The same changes, as if these syncs had not been made, and these writes had not been synchronous. */
+  /** The same changes, as if these syncs had not been made, and these writes had been neither synchronous nor atomic. */
   withoutSyncs(isOmitted: (step: Step) => boolean): DiskHistory {
     const other = new DiskHistory(this.#base.copy())
     for (const step of this.steps) {
       const omitted = isOmitted(step)
-      const operation = omitted ? {...step.operation, isSynced: false} : step.operation
+      const operation = omitted ? {...step.operation, isSynced: false, isAtomic: false} : step.operation
       const copy = {...step, operation, durableAt: step.index, committedAt: UNCOMMITTED}
       other.steps.push(copy)
       if (!omitted || !isSync(operation)) other.#durability.add(copy)

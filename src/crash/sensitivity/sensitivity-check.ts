@@ -6,7 +6,7 @@ import type {Screen} from '../screen/screen.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Subject} from '../subject.ts'
 import type {CrashState, Timeline} from '../trace/timeline.ts'
-import {emptiedState, statesWithoutSyncs, syncSitesOf} from './states.ts'
+import {emptiedState, statesWithoutAtomicWrites, statesWithoutSyncs, syncSitesOf} from './states.ts'
 
 export class SensitivityCheck {
   readonly #subject: Subject
@@ -34,7 +34,11 @@ export class SensitivityCheck {
     const controls = afterPass('controls', async () => {
       sensitivity.emptied = await this.#resultOf([emptiedState(timeline, options)], true)
       if (sites.length > 0) sensitivity.withoutSyncs = await this.#resultOf(statesWithoutSyncs(timeline, options), true)
-      this.#search.results.hasTriedControls = this.#hasTime('required')
+      const {results} = this.#search
+      if (sensitivity.emptied === 'passes' && sensitivity.withoutSyncs !== 'fails')
+        results.rejectsTornWrite =
+          (await this.#resultOf(statesWithoutAtomicWrites(timeline, options), true)) === 'fails'
+      results.hasTriedControls = this.#hasTime('required')
     })
     if (isFirst) this.#jobs.add({priority: 'control', activity: 'check', categories: [], jobs: [controls]})
     const jobs = sites.map(site =>

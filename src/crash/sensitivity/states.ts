@@ -6,7 +6,7 @@ import {isChange, type Step} from '../model/step.ts'
 import {crashBeforeStop, lastMoment, momentAfter} from '../plan/crashes.ts'
 import type {PlanOptions} from '../plan/task.ts'
 import {isSync} from '../trace/sites.ts'
-import {type CrashState, cutOf, type Timeline} from '../trace/timeline.ts'
+import {type CrashState, cutOf, killAfter, type Timeline} from '../trace/timeline.ts'
 
 /** The syncs of one site that are tried, and the changes on each side of one. */
 const SAMPLE = {syncs: 3, changes: 3}
@@ -51,6 +51,18 @@ export function* statesWithoutSyncs(timeline: Timeline, options: PlanOptions, si
       .filter(isChange)
       .slice(0, SAMPLE.changes))
       yield* single(momentAfter(timeline, {node, step}), 'others', step)
+  }
+}
+
+/** Power losses that keep only the beginning of a write, as if the program had not made it with RWF_ATOMIC. */
+export function* statesWithoutAtomicWrites(timeline: Timeline, {fileSystem}: PlanOptions): Generator<CrashState> {
+  const isAtomic = ({operation}: Step): boolean => operation.isAtomic === true
+  for (const [node, disk] of timeline.disks) {
+    const writes = timeline.ownSteps(node).filter(isAtomic)
+    if (writes.length === 0) continue
+    const disks = new Map([[node, disk.withoutSyncs(isAtomic)]])
+    for (const step of spread(writes))
+      yield* withLosses(killAfter(timeline, {node, step}), {loses: 'prefix', fileSystem}, disks)
   }
 }
 

@@ -3,6 +3,7 @@ import {some} from '../../base/lists.ts'
 import type {CrashCoverage, Sensitivity} from '../../contracts/crash-search.ts'
 import type {WorkItem} from '../../contracts/work.ts'
 import {fail} from '../../judge/verdict.ts'
+import type {CheckResults} from '../check/check-results.ts'
 import type {TitledJudgement} from '../finding/verdict.ts'
 import {siteName} from '../trace/sites.ts'
 
@@ -12,10 +13,11 @@ const IS_BLIND =
   'the test passes even with every file emptied, so it cannot fail; if any loss is acceptable, add --allow-data-loss'
 
 /** A test that rejects none of the control states proves nothing. */
-export function sensitivityItem({emptied, withoutSyncs}: Sensitivity, hasTriedAll: boolean): WorkItem {
+export function sensitivityItem({sensitivity, rejectsTornWrite, hasTriedControls}: CheckResults): WorkItem {
+  const {emptied, withoutSyncs} = sensitivity
   const item = {kind: 'check', name: 'a failure on a disk that has lost its data'} as const
-  if (emptied === 'fails' || withoutSyncs === 'fails') return {...item, result: 'pass'}
-  if (emptied === undefined && !hasTriedAll) return {...item, result: 'open', reason: 'out of time'}
+  if (emptied === 'fails' || withoutSyncs === 'fails' || rejectsTornWrite) return {...item, result: 'pass'}
+  if (emptied === undefined && !hasTriedControls) return {...item, result: 'open', reason: 'out of time'}
   return {...item, result: 'open', reason: 'no verdict', detail: emptied === 'passes' ? IS_BLIND : undefined}
 }
 

@@ -79,7 +79,7 @@ function workOf(search: SearchState): WorkItem[] {
 /** A finding has shown that the test can fail. */
 function sensitivityItemsOf({plan, options, findings, results}: SearchState): WorkItem[] {
   const isNeeded = plan.work.coversProgram && !options.allowsDataLoss && !findings.hasBug
-  return isNeeded ? [sensitivityItem(results.sensitivity, results.hasTriedControls)] : []
+  return isNeeded ? [sensitivityItem(results)] : []
 }
 
 function isLate(item: WorkItem): item is OpenItem {
