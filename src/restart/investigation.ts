@@ -79,7 +79,7 @@ export class Investigation {
   readonly #suspect: Suspect
   readonly #leftMs: () => number
   readonly #controls: Control[] = []
-  #runs = {count: 0, ms: 0, longestMs: 0}
+  #runs = {count: 0, ms: 0}
 
   constructor(batches: Batches, suspect: Suspect, leftMs: () => number) {
     this.#batches = batches
@@ -97,8 +97,9 @@ export class Investigation {
     const steps = await this.#shrunk(best)
     const isShrunk = !this.#isOver()
     // A race may have passed the shrinking by chance.
-    const again = await this.#repeat({...best.case, steps})
-    if (again) best = await this.#simplerPlan(again)
+    const again = await this.#repeat({...best.case, steps}, {})
+    if (this.#isHang && !again) return {result: 'not repeated'}
+    if (again) best = this.#isHang ? again : await this.#simplerPlan(again)
     const finding = {result: 'finding', repeated: best, isShrunk: isShrunk && again !== undefined} as const
     if (isAcrossRestart(best)) return (await this.#dismissal(best)) ?? {...finding, needsRestart: true}
     const withoutRestart = await this.#repeat(best.case, {controlMs: best.restartMs})
@@ -124,17 +125,20 @@ export class Investigation {
 
   /** The time for the last repeat, the control and the finding's files is kept. */
   #isOver(): boolean {
-    const {count, ms, longestMs} = this.#runs
-    return this.#leftMs() < Math.max((4 * ms) / Math.max(1, count), 2.5 * longestMs)
+    const confirmationMs = this.#isHang ? this.#batches.servers.servesWithinMs : 0
+    return this.#leftMs() < confirmationMs + (4 * this.#runs.ms) / Math.max(1, this.#runs.count)
+  }
+
+  get #isHang(): boolean {
+    return this.#suspect.seen.exit?.message === DOES_NOT_SERVE
   }
 
   /**
-   * Each run in which a server does not serve lasts as long as its timeout. So bisection and shrinking wait less. They
-   * only suggest a case, which `#repeat` then confirms with the whole timeout.
+   * Each run in which a server does not serve lasts as long as its timeout. So the search for a small case waits less.
+   * It only suggests a case, which one run with the whole timeout must confirm.
    */
   get #whileNarrowing(): BatchOptions {
-    const isHang = this.#suspect.seen.exit?.message === DOES_NOT_SERVE
-    return isHang ? {servesWithinMs: SHORT_WAIT_SHARE * this.#batches.servers.servesWithinMs} : {}
+    return this.#isHang ? {servesWithinMs: SHORT_WAIT_SHARE * this.#batches.servers.servesWithinMs} : {}
   }
 
   async #firstRepeat(): Promise<Repeated | undefined> {
@@ -225,7 +229,7 @@ export class Investigation {
     return ownsServer === true || this.#suspect.seen.exit !== undefined
   }
 
-  async #repeat(one: RestartCase, options?: BatchOptions): Promise<Repeated | undefined> {
+  async #repeat(one: RestartCase, options = this.#whileNarrowing): Promise<Repeated | undefined> {
     const tried = this.#isAlone(one) ? 1 : COPIES
     const result = await this.#run(one, new Array(tried).fill(one), options)
     const shown = this.#evidenceIn(result).filter(evidence => evidence !== undefined)
@@ -245,9 +249,7 @@ export class Investigation {
     const beganMs = performance.now()
     const controls = [...(this.#suspect.controls ?? []), ...this.#controls]
     const result = await this.#batches.run(plan, () => sequences, {...options, controls})
-    const tookMs = performance.now() - beganMs
-    const {count, ms, longestMs} = this.#runs
-    this.#runs = {count: count + 1, ms: ms + tookMs, longestMs: Math.max(longestMs, tookMs)}
+    this.#runs = {count: this.#runs.count + 1, ms: this.#runs.ms + performance.now() - beganMs}
     return result
   }
 }

@@ -74,7 +74,8 @@ it('reads the same state after a kill, and each loss of an older directory', {ti
   expect(await changed('old')).toEqual(['events', 'history', 'keys', 'leases', 'roles', 'server', 'users'])
 })
 
-it('fails restart without fsync', {timeout: 10 * MINUTES}, async () => {
-  const flags = '-n 1 --set unsafe-no-fsync=true --for 5m --fail-fast'
+it('fails restart without fsync', {timeout: 16 * MINUTES}, async () => {
+  // With --for, optional work would keep the CPUs busy, and so stretch each wait for the member that does not serve.
+  const flags = '-n 1 --set unsafe-no-fsync=true --fail-fast'
   expect(await home.typed(`verify restart ${ENGINE} ${flags}`, {exitCode: 1})).toContain('power loss')
 })
