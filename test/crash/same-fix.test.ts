@@ -22,7 +22,11 @@ function findingAt(frames: string, cause: Parameters<typeof culprit>[0] = 'not-s
   })
   step.operation.stack = {id: frames, frames: named} satisfies CallStack
   const timeline = Object.assign(new CommandTimeline(new Image()), {disks: new Map([[1, disk]])})
-  return {state: killAt(timeline, 1, step.operation.endedMs), culprit: culprit(cause, step), violation: {harm}} as Finding
+  return {
+    state: killAt(timeline, 1, step.operation.endedMs),
+    culprit: culprit(cause, step),
+    violation: {harm},
+  } as Finding
 }
 
 it.each([

@@ -73,7 +73,11 @@ describe('the page of a search', () => {
   it('links a failed cell to its finding', () => {
     const coverage = coverageOf(1, 1)
     coverage.sites[0] = {call: 'rename', file: 'db', faults: {kill: 'failed', error: 'failed'}}
-    const crash: CrashFinding = {isPossibleOnExt4: true, selector: {}, cells: [{call: 'rename', file: 'db', fault: 'kill'}]}
+    const crash: CrashFinding = {
+      isPossibleOnExt4: true,
+      selector: {},
+      cells: [{call: 'rename', file: 'db', fault: 'kill'}],
+    }
     const page = htmlReport(searchReport([{...FINDING, crash}], {coverage}), dir)
     const links = all(between(page, 'class="sites"', '</table>'), /href="#([^"]+)/g)
     expect(links).toEqual(all(page, /class="verdict fail" id="([^"]+)/g))

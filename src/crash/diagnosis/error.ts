@@ -86,7 +86,8 @@ async function explainLastingHarm(
   if (withoutError) return explainKill(withoutError, experiments)
   const inHandler = first && (await harmfulCleanUp(first.state, failed, probe))
   // If the run does the same harm when it is left alone, the bug needs no kill.
-  const isSameHarm = harmKindOf(atEnd) === harmKindOf(ofKill) && atEnd.violation.lost?.[0] === ofKill.violation.lost?.[0]
+  const isSameHarm =
+    harmKindOf(atEnd) === harmKindOf(ofKill) && atEnd.violation.lost?.[0] === ofKill.violation.lost?.[0]
   return {
     culprit: {...culprit('error-ignored', failed), inHandler},
     state: isSameHarm && timeline.printedBy ? atEnd.state : ofKill.state,
@@ -100,7 +101,8 @@ async function firstHarmfulChange(state: CrashState, failed: Step, probe: Probe)
   const later = timeline.ownSteps(node, cutOf(state, node)).filter(one => one.index > failed.index && isChange(one))
   const killAfterStep = (step: Step): CrashState => killAt(timeline, node, step.operation.endedMs)
   const last = later.at(-1)
-  if (!last || (await fails(probe, killAfterStep(failed))) || !(await fails(probe, killAfterStep(last)))) return undefined
+  if (!last || (await fails(probe, killAfterStep(failed))) || !(await fails(probe, killAfterStep(last))))
+    return undefined
   const at = await firstHarmful(later.length - 1, nth => fails(probe, killAfterStep(later[nth])))
   return (await probe(killAfterStep(later[at]))).failures.at(0)
 }
@@ -117,7 +119,11 @@ async function failureWithoutError(failure: Failure, probe: Probe): Promise<Fail
  * Returns the last step of this kill if it deletes, truncates or renames because of the error. A program that has not
  * noticed the error goes on with the operations of the run without it.
  */
-async function harmfulCleanUp({timeline, node, step}: CrashState, failed: Step, probe: Probe): Promise<Step | undefined> {
+async function harmfulCleanUp(
+  {timeline, node, step}: CrashState,
+  failed: Step,
+  probe: Probe,
+): Promise<Step | undefined> {
   const {injected} = timeline
   if (!injected || !step || !isCleanUp(step) || step.index - failed.index > HANDLER_STEPS_MAX) return undefined
   // A short write is followed by an attempt to write the rest.

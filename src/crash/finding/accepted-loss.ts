@@ -25,8 +25,9 @@ export function withoutAcceptedLoss(
     const {culprit, lost} = finding
     if (!culprit || !lost || !isMissingSync(culprit) || severity.whyWarning(finding) !== 'accepted') continue
     const isAccepted = lostSteps(state).some(({step}) => {
-      const signature = step.site === lost.site && signatureOf({state, violation, culprit: {...culprit, step}})
-      return signature && signature.requests?.length && reasonFor(signature, accepted)
+      if (step.site !== lost.site) return false
+      const signature = signatureOf({state, violation, culprit: {...culprit, step}})
+      return signature?.requests?.length && reasonFor(signature, accepted)
     })
     if (isAccepted) return keeping(state, ({step}) => step.site === lost.site)
   }

@@ -110,7 +110,7 @@ export class DiskHistory {
     return fork
   }
 
-  /** The same changes, as if these syncs had not been made, and these writes had been neither synchronous nor atomic. */
+  /** The same changes, as if these syncs were not made, and these writes were neither synchronous nor atomic. */
   withoutSyncs(isOmitted: (step: Step) => boolean): DiskHistory {
     const other = new DiskHistory(this.#base.copy())
     for (const step of this.steps) {

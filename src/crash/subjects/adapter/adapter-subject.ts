@@ -258,7 +258,8 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
         if (error instanceof Broken || error instanceof NoResponse) talked.ending = error
         else if (!(error instanceof GivenUp)) throw error
         // A store that only lacks data can still be closed, which saves the start of another process.
-        if (reusesProcess && !injection && isLoss(talked.ending)) await conversation.ask([['close']]).catch(() => undefined)
+        if (reusesProcess && !injection && isLoss(talked.ending))
+          await conversation.ask([['close']]).catch(() => undefined)
       } finally {
         if (reusesProcess && conversation.isClosed && (!talked.ending || isLoss(talked.ending))) conversation.leave()
         else talked.lateLines = await conversation.end(EXIT_MS)
