@@ -354,7 +354,7 @@ export const AIMED: readonly Scenario[] = [
   },
   {
     name: 'standard',
-    about: 'three groups and a fault of any kind every two seconds: the simulator benchmark',
+    about: 'three groups and a fault of any kind every two seconds',
     everyMs: 2_000,
     faults: DRAWN[0].faults,
     plain: true,

@@ -19,7 +19,7 @@ export class WrittenFiles {
     const files = [...this.#requests].sort(([, a], [, b]) => b - a)
     if (files.length === 0) return undefined
     const words = files.map(([file, requests]) => `${file} (${formatCount(requests)})`)
-    return `Of ${formatCount(this.#total)} requests, so many wrote to each file: ${some(words, FILES_MAX)}.`
+    return `Requests that wrote to each file, out of ${formatCount(this.#total)}: ${some(words, FILES_MAX)}.`
   }
 
   /** Each script counts once, however many workers trace it. */
