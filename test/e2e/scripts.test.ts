@@ -19,6 +19,7 @@ const IN_CI = ['test', 'test:e2e', 'test:brokers', 'build', 'lint', 'types']
 const STARTS: Array<[script: string, args: string[], exitCode: number]> = [
   ['start', ['--no-such-flag'], EXIT.usage],
   ['bench', ['no-such-benchmark'], EXIT.usage],
+  ['binaries', ['no-such-folder'], EXIT.usage],
   ['docs', [join(home.dir, 'pages')], EXIT.ok],
   ['docs:pictures', [], EXIT.environment],
   ['test:long', ['--list'], EXIT.ok],
