@@ -2,6 +2,7 @@
 import {describe, expect, it} from 'vitest'
 import {selectorOf} from '../../src/crash/finding/selector.ts'
 import {ADAPTER_PLAN} from '../../src/crash/plan/command-plan.ts'
+import {regressionGroups} from '../../src/crash/plan/regression.ts'
 import {coverageOf} from '../../src/crash/summary/summary.ts'
 import {type FakeProgram, type FakeRun, FakeSubject, resultOf, searched, searchOn, store} from './fake-program.ts'
 
@@ -64,6 +65,15 @@ describe('a program that exits after a failed fsync', () => {
     expect(causes).toEqual(['fsync-error-ignored log'])
     expect(findings[0].state.timeline.origin?.timeline.injected?.fault).toBe('error')
     expect((await searched(trusting, {only: selectorOf(findings[0])})).causes).toEqual(causes)
+  })
+
+  it('has a regression test whose first step loses only those pages', async () => {
+    const trusting = pagedLog(() => undefined)
+    const {search, findings} = await searched(trusting, {failFast: true})
+    const options = {...search.options, keeps: 'none', hasOptional: false, hasFirstStep: true}
+    const groups = regressionGroups(findings[0].state.timeline, [], selectorOf(findings[0]), options)
+    const crashes = groups.find(({isOwnCrash}) => isOwnCrash)?.required.map(task => task.action())
+    expect(crashes).toContainEqual(expect.objectContaining({variant: expect.objectContaining({loses: 'nothing'})}))
   })
 
   it('passes if it truncates them first', async () => {

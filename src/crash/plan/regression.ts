@@ -150,7 +150,7 @@ function sameCrash(timeline: Timeline, selector: CrashSelector, options: Regress
 function variantsOf(finding: ExpectedFinding | undefined, {fileSystem}: PlanOptions): Variant[] {
   const {variant = 'everything', lost: site, change} = finding ?? {}
   const single = change ? (['one', 'others'] as const).map(loses => ({loses, ...change, fileSystem})) : []
-  const plain = (['everything', 'data', 'zeroed', ...TEARS] as const).map(loses => ({loses, fileSystem}))
+  const plain = (['everything', 'nothing', 'data', 'zeroed', ...TEARS] as const).map(loses => ({loses, fileSystem}))
   const ofSite = site ? (['write', 'from-site', 'site'] as const).map(loses => ({loses, site, fileSystem})) : []
   return [...single, ...plain, ...ofSite].filter(({loses}) => loses === variant || loses === 'site')
 }
