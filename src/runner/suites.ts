@@ -23,7 +23,7 @@ export interface SuiteTraits {
    * stores its progress for `--continue`. It can test a command instead of a cluster.
    */
   isCrashSearch?: true
-  /** If the suite is the only run, `--jobs` is the number of its own workers. */
+  /** The suite has workers of its own. Beside other runs, it chooses their number, whatever `--jobs` says. */
   hasWorkers?: true
 }
 

@@ -70,7 +70,7 @@ describe('a program that exits after a failed fsync', () => {
   it('has a regression test whose first step loses only those pages', async () => {
     const trusting = pagedLog(() => undefined)
     const {search, findings} = await searched(trusting, {failFast: true})
-    const options = {...search.options, keeps: 'none', hasOptional: false, hasFirstStep: true}
+    const options = {...search.options, keeps: 'none', hasOptional: false, hasFirstStep: true} as const
     const groups = regressionGroups(findings[0].state.timeline, [], selectorOf(findings[0]), options)
     const crashes = groups.find(({isOwnCrash}) => isOwnCrash)?.required.map(task => task.action())
     expect(crashes).toContainEqual(expect.objectContaining({variant: expect.objectContaining({loses: 'nothing'})}))

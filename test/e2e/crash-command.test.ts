@@ -37,6 +37,23 @@ describe.runIf(canTrace)('verify crash-points --run', () => {
     expect(await codeWith({TEXT: 'new'})).toBe(0)
   })
 
+  it('gives a lab only one worker with --jobs 1, so that its commands never run in parallel', async () => {
+    const {home, save, verify} = newHome()
+    save('for k in 1 2 3; do echo $k > t && sync t && mv t f && sync . || exit; done')
+    // Each check holds a lock outside of its directory for a while, and records whether that was free.
+    const [lock, record] = [join(home.dir, 'lock'), join(home.dir, 'record')]
+    const check = `if mkdir '${lock}'; then sleep 0.1; rmdir '${lock}'; echo free; else echo held; fi >> '${record}'`
+    const command = {...COMMAND, check: `${check}; test -s f`}
+    const source = [
+      "import {lab} from 'chronik/lab'",
+      `export default lab({name: 'one', proves: 'It recovers.', command: ${JSON.stringify(command)}},`,
+      "  ({crashStates, step}) => step('crashes', () => crashStates.check({file: 'f'})))",
+    ]
+    writeFileSync(join(home.dir, 'one.ts'), source.join('\n'))
+    expect(await verify(['./one.ts', '--jobs', '1'])).toMatchObject({code: 0})
+    expect(new Set(readFileSync(record, 'utf8').trim().split('\n'))).toEqual(new Set(['free']))
+  })
+
   it('accepts the findings of a file once they have reasons, also those of an earlier run', async () => {
     const {home} = newHome()
     const crash = async (...args: string[]) =>

@@ -31,7 +31,8 @@ export interface BatchOptions extends BatchSize {
   /** The planned runs that apply to their engine and cluster. */
   applicable: readonly PlannedRun[]
   suiteCount: number
-  isNamedCluster: boolean
+  /** Without `--jobs`, only one run is under way at a time. */
+  isSequential: boolean
   flags: VerifyFlags
   isInterrupted(): boolean
   note(text: string): void
@@ -79,14 +80,18 @@ function tasksOf(options: BatchOptions): Task[] {
   return runs.map((run, at) => ({id: `${at + 1}-${run.lab.name}`, lab: run.lab, shard: shards[at], run}))
 }
 
-/** A suite that is the only run may divide its own work among the jobs and the shards. */
+/**
+ * The only run may divide its own work among the jobs, and the crash search also among the shards. With `--jobs 1`,
+ * the crash search in a lab has one worker in any case, because its commands may not be safe to run in parallel.
+ */
 function runsOf({applicable, flags, repeats, shard}: BatchOptions): BatchRun[] {
   const only = repeats === 1 && applicable.length === 1 ? applicable[0] : undefined
   const continuation = continuationFor(flags, {isOneSearch: only?.lab.isCrashSearch === true})
   if (only?.lab.isCrashSearch)
     return Array.from({length: shard?.count ?? 1}, () => ({...only, jobs: flags.jobs, shard, continuation}))
-  if (only?.lab.hasWorkers) return [{...only, jobs: flags.jobs}]
-  return Array.from({length: repeats}, () => applicable).flat()
+  if (only) return [{...only, jobs: flags.jobs}]
+  const runs = applicable.map(run => (flags.jobs === 1 && !run.lab.hasWorkers ? {...run, jobs: 1} : run))
+  return Array.from({length: repeats}, () => runs).flat()
 }
 
 function isOwn(task: Task, shard: Shard | undefined): boolean {
@@ -114,8 +119,8 @@ async function runOwnTasks(
 }
 
 /** A single suite, repeated or on several engines, runs alone by default, so that its timings can be compared. */
-function defaultJobsOf({isNamedCluster, planned, suiteCount}: BatchOptions): number {
-  if (isNamedCluster || suiteCount === 1) return 1
+function defaultJobsOf({isSequential, planned, suiteCount}: BatchOptions): number {
+  if (isSequential || suiteCount === 1) return 1
   return defaultJobs(planned.every(run => contractOf(run).bundled) ? 'bundled' : 'other')
 }
 

@@ -25,7 +25,11 @@ import {verifyWithin} from './timed.ts'
 /** The base of `verify` and its subcommands. It chooses how their runs are scheduled, and prints the totals. */
 export abstract class VerifyCommand extends RunCommand {
   /** Runs each call on each of its engines, as often and as parallel as the flags say. */
-  protected async runSuites(calls: readonly SuiteCall[], flags: VerifyFlags): Promise<ExitCode> {
+  protected async runSuites(
+    calls: readonly SuiteCall[],
+    flags: VerifyFlags,
+    {isSequential = false} = {},
+  ): Promise<ExitCode> {
     const {repeats, shard} = batchSizeOf(flags)
     this.#requireValidFlags(calls, flags)
     const planned = await planRuns(calls)
@@ -44,7 +48,7 @@ export abstract class VerifyCommand extends RunCommand {
       suiteCount: calls.length,
       repeats,
       shard,
-      isNamedCluster: cluster !== undefined,
+      isSequential: isSequential || cluster !== undefined,
       flags,
       isInterrupted: () => this.isInterrupted,
       note: text => this.note(text),

@@ -27,7 +27,8 @@ export default class Verify extends VerifyCommand {
 
   protected async execute(given: VerifyFlags): Promise<ExitCode> {
     const {words} = this
-    const flags = words.length > 0 && words.every(isLabFolder) ? this.#forFolders(given) : given
+    const areFolders = words.length > 0 && words.every(isLabFolder)
+    const flags = areFolders ? this.#withAcceptedList(given) : given
     if (flags['self-test']) {
       if (words.length > 0 || flagOutside(flags, ['self-test', 'keep']))
         throw new UsageError(
@@ -53,13 +54,14 @@ export default class Verify extends VerifyCommand {
         words.slice(1).filter(word => !isLabFile(word)),
       )
     const calls = flags['rerun-failed'] ? await rerunCalls(words, flags) : selectedCalls(words, flags, this.placeTyped)
-    return this.runSuites(calls, flags)
+    // A regression test has workers of its own, so the tests of a folder run one at a time.
+    return this.runSuites(calls, flags, {isSequential: areFolders})
   }
 
-  /** A regression test has workers of its own, so the tests run one at a time. The project's accepted list applies. */
-  #forFolders(flags: VerifyFlags): VerifyFlags {
+  /** The project's accepted list applies to a folder of tests, unless a flag names another. */
+  #withAcceptedList(flags: VerifyFlags): VerifyFlags {
     const usesList = (flags.accepted ?? flags['write-accepted']) === undefined && existsSync(ACCEPTED_FILE)
     if (usesList) this.inform([`The findings in ${ACCEPTED_FILE} are accepted.`])
-    return {...flags, jobs: flags.jobs ?? 1, ...(usesList && {accepted: ACCEPTED_FILE})}
+    return usesList ? {...flags, accepted: ACCEPTED_FILE} : flags
   }
 }
