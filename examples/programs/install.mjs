@@ -22,6 +22,10 @@ const TOOLCHAINS = {
       GOWORK: 'off',
     })
   },
+  'Cargo.lock'(dir) {
+    run(dir, 'cargo', ['build', '--quiet', '--locked', '--target-dir', 'target'])
+    writeLauncher(dir, `exec ${quoted(dir, 'target/debug/program')}`)
+  },
   'requirements.txt'(dir) {
     // `python3` may be the script of a version manager, which would slow down each of the many starts.
     const python = execFileSync('python3', ['-c', 'import sys; print(sys.executable)'], {encoding: 'utf8'}).trim()

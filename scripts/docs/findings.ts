@@ -31,16 +31,14 @@ export function findingsReference(): string[] {
 }
 
 function commandOf(finding: Finding): string {
-  const {id, reproduction, programLab, search, needsAdapter} = finding
+  const {id, reproduction, programLab, search} = finding
   if (programLab) return code(`node ${PROGRAM_RUNNER} ${id}`)
   if (search) return code(`chronik ${search}`)
-  if (needsAdapter) return '`crash`, with [an adapter](your-program.md#a-storage-library)'
-  if (!reproduction) return '`verify crash-points`, with [an engine file](your-program.md)'
+  if (!reproduction) throw new Error(`The finding ${id} has no command. Give it one, or remove it.`)
   const variables = Object.entries(reproduction.env ?? {}).map(([name, value]) => `${name}=${value} `)
   return code(`${variables.join('')}chronik ${reproduction.command}`)
 }
 
-function requirementOf({reproduction, programLab, search}: Finding): string {
-  if (reproduction || programLab) return 'Every run'
-  return search ? 'No test: only some runs' : 'No test'
+function requirementOf({reproduction, programLab}: Finding): string {
+  return reproduction || programLab ? 'Every run' : 'No test: only some runs'
 }

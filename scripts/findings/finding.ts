@@ -18,8 +18,6 @@ export interface Finding {
   programLab?: ProgramLab
   /** Where no such command is known: what follows `chronik` in a search that shows the finding in some runs. */
   search?: string
-  /** A finding without a command needs an adapter that is not in this repository. Default: it needs an engine file. */
-  needsAdapter?: true
   control?: Control
 }
 
@@ -38,7 +36,7 @@ export interface Reproduction {
 /** What the lab needs, and what the first check of its report that has not passed must have. */
 export interface ProgramLab {
   /** The tool that installs the program. It must be on PATH. */
-  needs: 'go' | 'python3' | 'npm' | 'micromamba' | 'apt-get'
+  needs: 'go' | 'cargo' | 'mvn' | 'python3' | 'npm' | 'micromamba' | 'apt-get'
   /** Default: `fail`. If a library fails without any fault, no crash is tried, and the result is unknown. */
   result?: 'unknown'
   /** The diagnosis, if the lab is a crash search. `file` is the pattern of the file that is at fault. */

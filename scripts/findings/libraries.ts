@@ -1,7 +1,7 @@
 // Storage libraries, which were tested through adapters.
 import type {Finding} from './finding.ts'
 
-const FOUND: readonly Finding[] = [
+export const LIBRARIES: readonly Finding[] = [
   {
     id: 'raft-wal-sealed-tail',
     program: 'hashicorp/raft-wal 0.4.2',
@@ -17,7 +17,12 @@ const FOUND: readonly Finding[] = [
     id: 'raft-wal-first-segment',
     program: 'hashicorp/raft-wal 0.4.2',
     kind: 'new',
-    text: 'An fsync fails in the first `Open`, and the power fails during a second one. The empty log then no longer opens, because its first segment exists.',
+    text: 'An fsync fails in the first `Open`, and the power fails after a second one. The log then no longer opens, because its first segment exists.',
+    programLab: {
+      needs: 'go',
+      crash: {fault: 'power-loss', harm: 'exit', cause: 'fsync-error-ignored', file: 'wal-meta.db'},
+      seen: /\.wal: file exists/,
+    },
   },
   {
     id: 'etcd-wal-stale-header',
@@ -82,12 +87,33 @@ const FOUND: readonly Finding[] = [
     program: 'surrealkv 0.21.2',
     kind: 'new',
     text: 'A kill after a memtable rotation loses the acknowledged write that has caused the rotation.',
+    programLab: {
+      needs: 'cargo',
+      crash: {fault: 'kill', harm: 'loss', cause: 'not-recovered', file: 'manifest/*.manifest'},
+      seen: /was acknowledged as durable/,
+    },
   },
   {
     id: 'rocksdb-torn-manifest',
     program: 'RocksDB 11.8.1',
     kind: 'new',
     text: 'If a power loss tears the last record of the manifest and keeps its length, the store does not open with the default options.',
+    programLab: {
+      needs: 'mvn',
+      crash: {fault: 'power-loss', harm: 'exit', cause: 'incomplete-write', file: 'MANIFEST-*'},
+      seen: /MANIFEST-\d+ may be corrupted/,
+    },
+  },
+  {
+    id: 'fjall-first-open',
+    program: 'fjall 3.1.8',
+    kind: 'new',
+    text: 'A new store creates its journal before its `version` file. After a kill between them, every later open fails, because the journal exists.',
+    programLab: {
+      needs: 'cargo',
+      crash: {fault: 'kill', harm: 'exit', cause: 'created-in-place', file: '*.jnl'},
+      seen: /AlreadyExists/,
+    },
   },
   {
     id: 'dragonboat-torn-log',
@@ -186,9 +212,34 @@ const FOUND: readonly Finding[] = [
     kind: 'known',
     text: 'A compaction does not fsync its table. After a power loss, the store does not open.',
     upstream: 'surrealkv 390 and 391',
+    programLab: {
+      needs: 'cargo',
+      crash: {fault: 'power-loss', harm: 'exit', cause: 'not-synced', file: 'sstables/*.sst'},
+      seen: /invalid table/,
+    },
+  },
+  {
+    id: 'fjall-failed-write',
+    program: 'fjall 3.1.8',
+    kind: 'known',
+    text: 'A write to the journal fails within a batch, and later batches are appended behind the incomplete one. The next start discards them, although they were acknowledged.',
+    upstream: 'fjall 308 (russfellows)',
+    programLab: {
+      needs: 'cargo',
+      crash: {fault: 'error', harm: 'loss', cause: 'error-ignored', file: '*.jnl'},
+      seen: /was acknowledged as durable/,
+    },
+  },
+  {
+    id: 'sled-flush',
+    program: 'sled 0.34.7',
+    kind: 'known',
+    text: '`flush` calls `sync_file_range`, which makes nothing durable. A power loss removes flushed writes.',
+    upstream: 'sled 1452 (devrandom)',
+    programLab: {
+      needs: 'cargo',
+      crash: {fault: 'power-loss', harm: 'loss', cause: 'not-synced', file: 'db'},
+      seen: /was acknowledged as durable/,
+    },
   },
 ]
-
-export const LIBRARIES: readonly Finding[] = FOUND.map(finding =>
-  finding.programLab ? finding : {...finding, needsAdapter: true},
-)

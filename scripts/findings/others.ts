@@ -61,7 +61,12 @@ export const OTHERS: readonly Finding[] = [
     id: 'beanstalkd-binlog',
     program: 'beanstalkd 1.12',
     kind: 'new',
-    text: 'A kill between the writes of one record leaves a job of zeros. Compaction deletes a binlog before it has rewritten its last job.',
+    text: 'A kill between the writes of one record leaves a job of zeros.',
+    programLab: {
+      needs: 'apt-get',
+      crash: {fault: 'kill', harm: 'wrong-data', cause: 'incomplete-write', file: 'binlog.*'},
+      seen: /zero bytes, which nobody wrote/,
+    },
   },
   {
     id: 'beanstalkd-io-errors',
@@ -123,6 +128,11 @@ export const OTHERS: readonly Finding[] = [
     program: 'seaweedfs/raft 1.2.4',
     kind: 'new',
     text: 'A node without peers commits entries without an fsync, so a power loss removes acknowledged writes.',
+    programLab: {
+      needs: 'go',
+      crash: {fault: 'power-loss', harm: 'loss', cause: 'not-synced', file: 'log'},
+      seen: /was acknowledged as durable/,
+    },
   },
   {
     id: 'consul-node-id',
@@ -188,5 +198,10 @@ export const OTHERS: readonly Finding[] = [
     program: 'PostgreSQL 15.18',
     kind: 'documented',
     text: 'A kill just after the creation of `postmaster.pid` leaves it empty. The server refuses to start until the file is removed, and its hint says so.',
+    programLab: {
+      needs: 'micromamba',
+      crash: {fault: 'kill', harm: 'exit', cause: 'created-in-place', file: 'postmaster.pid'},
+      seen: /"postmaster\.pid" is empty/,
+    },
   },
 ]

@@ -116,7 +116,7 @@ export const PARTS = {
     files: ['test/findings/etcd.test.ts', 'test/findings/nats.test.ts', 'test/findings/others.test.ts'],
   },
   'program-findings': {
-    about: 'the findings in examples/programs; needs Go, Python, micromamba, and apt-get on Debian 12',
+    about: 'the findings in examples/programs; needs Go, Rust, Maven, Python, micromamba, and apt-get on Debian 12',
     files: ['test/findings/go-programs.test.ts', 'test/findings/other-programs.test.ts'],
   },
   'kafka-findings': {

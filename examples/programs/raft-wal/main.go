@@ -2,6 +2,8 @@
 package main
 
 import (
+	"log"
+
 	wal "github.com/hashicorp/raft-wal"
 
 	"raftstore"
@@ -9,6 +11,11 @@ import (
 
 func main() {
 	raftstore.Serve(func(dir string) (raftstore.Store, error) {
-		return wal.Open(dir, wal.WithSegmentSize(128<<10))
+		store, err := wal.Open(dir, wal.WithSegmentSize(128<<10))
+		if err != nil {
+			// A failed Open keeps its lock on wal-meta.db, so another one in this process would never return.
+			log.Fatal(err)
+		}
+		return store, nil
 	})
 }
