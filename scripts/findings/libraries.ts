@@ -39,7 +39,7 @@ export const LIBRARIES: readonly Finding[] = [
     id: 'etcd-wal-nil',
     program: "etcd 3.7.5's `wal` package",
     kind: 'new',
-    text: 'If the fsync of the parent directory fails, `Create` returns neither a WAL nor an error, and skips its cleanup.',
+    text: 'If the fsync of the parent directory fails, `Create` returns neither a WAL nor an error, and skips its cleanup. A server that meets this in its first start panics.',
     upstream: 'Like etcd 10688 (joshcc3)',
     programLab: {
       needs: 'go',

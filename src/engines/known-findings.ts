@@ -49,6 +49,14 @@ export const KNOWN_FINDINGS: readonly KnownFinding[] = [
     file: 'member/wal.tmp',
   },
   {
+    id: 'etcd-wal-nil',
+    title: 'etcd goes on without a WAL if an fsync fails while it creates one',
+    programWrites: ETCD,
+    causes: ['error-ignored'],
+    file: 'member',
+    during: 'first start',
+  },
+  {
     id: 'etcd-torn-database',
     title: "etcd's database can be torn while it is created (etcd 16596)",
     programWrites: ETCD,
