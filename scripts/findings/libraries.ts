@@ -207,18 +207,6 @@ export const LIBRARIES: readonly Finding[] = [
     },
   },
   {
-    id: 'surrealkv-compaction',
-    program: 'surrealkv 0.21.2',
-    kind: 'known',
-    text: 'A compaction does not fsync its table. After a power loss, the store does not open.',
-    upstream: 'surrealkv 390 and 391',
-    programLab: {
-      needs: 'cargo',
-      crash: {fault: 'power-loss', harm: 'exit', cause: 'not-synced', file: 'sstables/*.sst'},
-      seen: /invalid table/,
-    },
-  },
-  {
     id: 'fjall-failed-write',
     program: 'fjall 3.1.8',
     kind: 'known',
