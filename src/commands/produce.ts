@@ -2,6 +2,7 @@ import {isUtf8} from 'node:buffer'
 import {Args, Flags, type Interfaces} from '@oclif/core'
 import {fromUtf8, utf8} from '../base/bytes.ts'
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../base/errors.ts'
+import {count} from '../base/plural.ts'
 import {formatCount} from '../base/units.ts'
 import {integer} from '../cli/base.ts'
 import {KafkaCommand, notWritten, topicProblem} from '../cli/kafka.ts'
@@ -125,7 +126,7 @@ export default class Produce extends KafkaCommand {
     if (interrupted && input.unsent + writer.unanswered > 0)
       throw new ChronikError('CHRONIK_INTERRUPTED', EXIT.interrupted, `Interrupted: ${account(writer, input.unsent)}.`)
     if (this.asJson) this.json({topic, records, acks: flags.acks})
-    else this.note(`${records} record${records === 1 ? '' : 's'} ${sink.arrived}`)
+    else this.note(`${count(records, 'record')} ${sink.arrived}`)
     return interrupted ? EXIT.interrupted : EXIT.ok
   }
 }

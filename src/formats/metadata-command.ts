@@ -1,5 +1,6 @@
 import {fromUtf8, utf8} from '../base/bytes.ts'
 import type {NodeId} from '../base/ids.ts'
+import {count} from '../base/plural.ts'
 import type {Acl} from './acl.ts'
 import type {QuotaChange} from './quota.ts'
 import {SCRAM_MECHANISMS, type ScramCredential, type ScramMechanism} from './scram.ts'
@@ -156,7 +157,7 @@ export function describeMetadataCommand(bytes: Uint8Array): string {
     case 'retire-broker':
       return `retire broker n${command.node}${command.returns ? ', which returns with another disk' : ''}`
     case 'create-topic':
-      return `create topic ${command.topic}, ${command.replicas.length} partition${command.replicas.length === 1 ? '' : 's'}`
+      return `create topic ${command.topic}, ${count(command.replicas.length, 'partition')}`
     case 'delete-topic':
       return `delete topic ${command.topic}`
     case 'add-partitions':
@@ -176,7 +177,7 @@ export function describeMetadataCommand(bytes: Uint8Array): string {
     case 'change-acls':
       return `add ${command.add.length} and remove ${command.remove.length} access control lists`
     case 'change-quotas':
-      return `change ${command.changes.length} quota${command.changes.length === 1 ? '' : 's'}`
+      return `change ${count(command.changes.length, 'quota')}`
     default:
       return `${bytes.length} bytes`
   }

@@ -1,4 +1,5 @@
 import {fromUtf8} from '../base/bytes.ts'
+import {count} from '../base/plural.ts'
 import {decodeCompactionOrder} from '../formats/compaction.ts'
 import {ConfChangeType} from '../formats/eraftpb.ts'
 import {describeMetadataCommand} from '../formats/metadata-command.ts'
@@ -74,7 +75,7 @@ function describeBatch(data: Uint8Array): string {
   }
   const compressed = header.compression === 'none' ? '' : `, ${header.compression ?? 'unknown compression'}`
   const producer = header.producerId >= 0 ? `, producer ${header.producerId} sequence ${header.baseSequence}` : ''
-  const records = `${header.recordCount} record${header.recordCount === 1 ? '' : 's'}`
+  const records = count(header.recordCount, 'record')
   return `${header.control ? 'control batch, ' : ''}${records}, base offset ${header.baseOffset}${producer}${compressed}`
 }
 

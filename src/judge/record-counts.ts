@@ -1,3 +1,4 @@
+import {countWithCommas} from '../base/plural.ts'
 import {formatCount} from '../base/units.ts'
 import type {Lacks} from '../contracts/capabilities.ts'
 import type {Operation} from './evidence.ts'
@@ -43,6 +44,6 @@ export function recordCountsLine(counts: RecordCounts): string {
   const known = Object.entries({lost, duplicated, reordered}).filter(([name, n]) => n > 0 || isMeasured(name))
   const parts = known.map(([name, n]) => `${formatCount(n)} ${name}`)
   if (unread > 0) parts.push(`${formatCount(unread)} not read back`)
-  if (staleReads > 0) parts.push(`${formatCount(staleReads)} stale read${staleReads === 1 ? '' : 's'}`)
+  if (staleReads > 0) parts.push(countWithCommas(staleReads, 'stale read'))
   return `${formatCount(acknowledged)} acknowledged: ${parts.join(', ')}`
 }

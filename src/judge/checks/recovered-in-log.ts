@@ -2,7 +2,7 @@ import type {NodeId} from '../../base/ids.ts'
 import {count} from '../../base/plural.ts'
 import type {LoggedState, LogLine} from '../../contracts/node-state.ts'
 import type {DiskReading, GroupReading, Place} from '../evidence.ts'
-import type {Cite, VerdictLine} from '../verdict.ts'
+import {type Cite, labelled, type VerdictLine} from '../verdict.ts'
 import {hardStateWords, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
 
 /** A node whose logged recovery contradicts its disk. */
@@ -47,9 +47,9 @@ export function hardStateLines(all: readonly WrongRecovery[]): VerdictLine[] {
     )
   }
   const cause = hardStateCause(all)
-  if (cause) lines.push(...labelled('cause', cause))
+  if (cause) lines.push(...wrapped('cause', cause))
   const again = votesAgain(all)
-  if (again) lines.push(...labelled('so', again))
+  if (again) lines.push(...wrapped('so', again))
   const shown = all.find(wentBack) ?? all.find(p => p.onDisk.hardState)
   if (shown?.onDisk.hardState) lines.push({label: 'see', text: seeCommand(shown.disk.dir, shown.onDisk.hardState)})
   return lines
@@ -105,7 +105,7 @@ export function entriesLines(all: readonly WrongRecovery[]): VerdictLine[] {
       label: `n${disk.node}`,
       text: `disk  ${entriesWords(onDisk).padEnd(18)}  node  ${words.padEnd(18)}  ${reported ? placeOf(log, reported) : ''}`,
     })
-    lines.push(...labelled('', entriesCause(p) ?? ''), ...phantomLines(onDisk))
+    lines.push(...wrapped('', entriesCause(p) ?? ''), ...phantomLines(onDisk))
   }
   const shown = all.find(p => p.onDisk.guessed?.phantoms.length)
   const phantom = shown?.onDisk.guessed?.phantoms.at(-1)
@@ -141,7 +141,7 @@ function phantomLines({guessed}: GroupReading): VerdictLine[] {
     .map(p => p.at)
     .join(' ')}${more}`
   const last = phantoms[phantoms.length - 1]
-  return [...labelled('', places, 4), {label: '', text: `@${last.at} ${hardStateWords(last)} = ${last.reads}`}]
+  return [...wrapped('', places, 4), {label: '', text: `@${last.at} ${hardStateWords(last)} = ${last.reads}`}]
 }
 
 export function phantomCites({disk, onDisk}: WrongRecovery): Cite[] {
@@ -176,7 +176,7 @@ function placeOf(log: LoggedState, line: LogLine): string {
 }
 
 /** Wraps a text into at most `most` lines. */
-function labelled(label: string, text: string, most = 4): VerdictLine[] {
+function wrapped(label: string, text: string, most = 4): VerdictLine[] {
   const lines: string[] = []
   for (const word of text.split(' ')) {
     const last = lines[lines.length - 1]
@@ -185,5 +185,5 @@ function labelled(label: string, text: string, most = 4): VerdictLine[] {
   }
   const kept = lines.slice(0, most)
   if (lines.length > most) kept[most - 1] = `${kept[most - 1]} …`
-  return kept.map((line, n) => ({label: n === 0 ? label : '', text: line}))
+  return labelled(label, kept)
 }

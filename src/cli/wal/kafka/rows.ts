@@ -1,6 +1,6 @@
 import {isUtf8} from 'node:buffer'
 import {fromUtf8, hex32, toHex} from '../../../base/bytes.ts'
-import {formatCount} from '../../../base/units.ts'
+import {countWithCommas} from '../../../base/plural.ts'
 import type {KafkaSeen} from '../../../engines/kafka/disk/segment.ts'
 import type {DecodedRecord} from '../../../formats/kafka/decoded-records.ts'
 import {fieldsJson} from '../../../formats/kafka/record-fields.ts'
@@ -24,7 +24,7 @@ export function batchText(seen: KafkaSeen, why?: string): string {
   const cells = [
     `offset ${h.baseOffset}${h.lastOffsetDelta > 0 ? `-${h.baseOffset + h.lastOffsetDelta}` : ''}`,
     h.magic < 2 ? `magic ${h.magic}` : `epoch ${h.leaderEpoch}`,
-    `${formatCount(h.recordCount)} record${h.recordCount === 1 ? '' : 's'}`,
+    countWithCommas(h.recordCount, 'record'),
     h.control ? 'control' : '',
     h.transactional ? 'transactional' : '',
     h.compression === 'none' ? '' : (h.compression ?? 'unknown codec'),
