@@ -34,6 +34,8 @@ interface SharedChoices {
   /** Absent if the first recovery that is traced gets each second crash. */
   secondCrashes: SecondCrashes | undefined
   secondStarts: SecondStarts
+  /** The crashes in error handlers that have passed, and that later runs with an error leave out. */
+  passedInHandlers: Set<string>
   checks: SharedChecks
   reuse: ProcessReuse
 }
@@ -75,6 +77,7 @@ export class SearchState {
     this.shared = {
       secondCrashes: ordersRecoveries ? new SecondCrashes(this.ledger, this.findings) : undefined,
       secondStarts: new SecondStarts(),
+      passedInHandlers: new Set(),
       checks: new Map(),
       reuse: new ProcessReuse(),
     }

@@ -3,8 +3,9 @@ import {describe, expect, it} from 'vitest'
 import {selectorOf} from '../../src/crash/finding/selector.ts'
 import {ADAPTER_PLAN} from '../../src/crash/plan/command-plan.ts'
 import {regressionGroups} from '../../src/crash/plan/regression.ts'
+import type {SearchState} from '../../src/crash/search-state.ts'
 import {coverageOf} from '../../src/crash/summary/summary.ts'
-import {type FakeProgram, type FakeRun, FakeSubject, resultOf, searched, searchOn, store} from './fake-program.ts'
+import {Exit, type FakeProgram, type FakeRun, FakeSubject, resultOf, searched, searchOn, store} from './fake-program.ts'
 
 describe('a server', () => {
   it('needs one error at each site that writes or syncs', async () => {
@@ -31,6 +32,128 @@ describe('a server', () => {
     const replay = subject.replay.bind(subject)
     subject.replay = async injection => (injection.isOnAnyNode ? replay(injection) : {missed: 'not reached'})
     expect(resultOf(await searchOn([subject], {}, () => 0))).toBe('pass')
+  })
+})
+
+describe('the required errors of a server', () => {
+  /** It writes each record to two logs, and handles a failed call of either in the same way. */
+  function twoLogs(handle: (disk: FakeRun, call: 'write' | 'fsync') => void, outcome?: FakeProgram['outcome']) {
+    const logs = ['first', 'second']
+    const program: FakeProgram = {
+      outcome,
+      start(disk) {
+        for (const log of logs) if (disk.read(log) === undefined) disk.open(log)
+        disk.call('fsync', '.')
+        if (disk.read('status') === '') throw new Exit()
+        return disk.read('first')!.match(/v\d{3}/g) ?? []
+      },
+      put(disk, value) {
+        let call: 'write' | 'fsync' = 'write'
+        try {
+          for (const log of logs) disk.write(log, value)
+          call = 'fsync'
+          for (const log of logs) disk.call('fsync', log)
+        } catch (error) {
+          handle(disk, call)
+          throw error
+        }
+        disk.acknowledge(value)
+      },
+    }
+    return program
+  }
+
+  function leaveNote(disk: FakeRun) {
+    disk.open('note')
+    disk.write('note', 'failed')
+    disk.call('unlink', 'note')
+  }
+
+  /** The checks that follow an error, up to the end of the required work. */
+  async function checksAfterErrors(handle: Parameters<typeof twoLogs>[0]) {
+    const checks: Array<{failed: string; at: string; isEnd: boolean; startsOnce: boolean}> = []
+    let search: SearchState
+    const program = twoLogs(handle, ({timeline, step, atMs, losses}, {startsOnce = false}) => {
+      const failed = timeline.failedStep?.step.site
+      if (failed && losses.size === 0 && search.ledger.pending > 0)
+        checks.push({failed, at: step!.site, isEnd: atMs === timeline.endedAtMs, startsOnce})
+      return undefined
+    })
+    await searchOn(
+      [new FakeSubject(program)],
+      {},
+      () => 0,
+      begun => {
+        search = begun
+      },
+    )
+    return checks
+  }
+
+  it('crash a handler once for the writes and once for the syncs that lead to it', async () => {
+    const checks = await checksAfterErrors(leaveNote)
+    const inHandler = checks.filter(({at}) => at === 'write note')
+    expect(inHandler.map(({failed}) => failed.split(' ')[0]).sort()).toEqual(['fsync', 'write'])
+    const atEnd = checks.filter(({isEnd}) => isEnd).map(({failed}) => failed)
+    expect(atEnd).toEqual(expect.arrayContaining(['write first', 'write second', 'fsync first', 'fsync second']))
+  })
+
+  it('start the server a second time only from the end of their runs', async () => {
+    const checks = await checksAfterErrors(leaveNote)
+    expect(new Set(checks.map(({isEnd, startsOnce}) => `${isEnd} ${startsOnce}`))).toEqual(
+      new Set(['true false', 'false true']),
+    )
+  })
+
+  it('get no crash right after a call that has failed without any effect', async () => {
+    const checks = await checksAfterErrors(leaveNote)
+    expect(checks.filter(({failed, at, isEnd}) => at === failed && !isEnd)).toEqual([])
+  })
+
+  it('get that crash if the server acknowledges the write before it repairs the file', async () => {
+    const hasty = twoLogs((disk, call) => {
+      if (call === 'fsync') return
+      for (const value of ['v101', 'v999']) disk.acknowledge(value)
+      disk.write('first', 'v999')
+      disk.call('fsync', 'first')
+    })
+    const {search} = await searched(hasty, {failFast: true})
+    expect([resultOf(search), search.budget.requiredDoneMs]).toEqual(['fail', undefined])
+  })
+
+  it.each(['write', 'fsync'])('find a handler that is not atomic after a failed %s', async guilty => {
+    const careless = twoLogs((disk, call) => {
+      disk.open('status.tmp')
+      disk.write('status.tmp', 'failed')
+      if (call !== guilty) disk.call('fsync', 'status.tmp')
+      disk.call('rename', 'status.tmp', {to: 'status'})
+      disk.call('fsync', '.')
+      disk.call('unlink', 'status')
+      disk.call('fsync', '.')
+    })
+    const {search} = await searched(careless, {failFast: true})
+    expect([resultOf(search), search.budget.requiredDoneMs]).toEqual(['fail', undefined])
+  })
+
+  it('count as several checks each in the time that is left', async () => {
+    const subject = new FakeSubject(twoLogs(leaveNote))
+    const replay = subject.replay.bind(subject)
+    let search: SearchState
+    let leftMs: number | undefined
+    subject.replay = injection => {
+      leftMs ??= search.timeLeft.ofSearch(1)
+      return replay(injection)
+    }
+    await searchOn(
+      [subject],
+      {},
+      () => 1_000 * subject.checked.length,
+      begun => {
+        search = begun
+      },
+    )
+    const errors = search!.ledger.items.filter(({kind}) => kind === 'error').length
+    expect(leftMs).toBeGreaterThanOrEqual(5_000 * errors)
   })
 })
 

@@ -15,6 +15,12 @@ interface Checks {
 
 type OfGroup = Purpose & {group: TaskGroup}
 
+interface CrashAfterFault {
+  crash: Crash
+  /** Present if runs with other errors have an equal crash, and one pass is enough for all of them. */
+  sharedKey?: string
+}
+
 /** A required error gets so many runs, because a run can miss its operation by chance. */
 const ATTEMPTS = 3
 
@@ -52,7 +58,7 @@ export class Injector {
     if ('missed' in replay || replay.failed || replay.whyUndecided !== undefined) return false
     const repeatRun = (key: string): Promise<Ending> => this.#runInNewProcess(injection, {...purpose, key})
     const crashes = this.#crashesOf(replay.timeline, purpose)
-    for (const crash of crashes)
+    for (const {crash} of crashes)
       if (!this.#hasTime || !(await this.#checks.passesPlainly(crash, purpose, repeatRun))) return false
     return crashes.length > 0
   }
@@ -91,13 +97,30 @@ export class Injector {
   }
 
   /** Returns no crash if the trace does not show the fault. */
-  #crashesOf(run: Timeline, {key}: Purpose): Crash[] {
+  #crashesOf(run: Timeline, {key}: Purpose): CrashAfterFault[] {
     const {plan, options, traces} = this.#search
-    if (run.injected?.fault === 'all-nodes') return crashesAfterKills(run, options)
+    if (run.injected?.fault === 'all-nodes') return crashesAfterKills(run, options).map(crash => ({crash}))
     if (!run.failedStep) return []
     const {groups, extent} = plan.work.tasksAfterError(run)
     if (key !== undefined) traces.addExtent(extent)
-    return groups.flatMap(({required}) => required.map(task => task.action())).filter(action => 'kill' in action)
+    // Optional work and regression tests are there to try the same crash in further situations.
+    const mayShare = key !== undefined && plan.checks.samples
+    return groups.flatMap(({required, handledCall}) =>
+      required.flatMap(task => {
+        const crash = task.action()
+        const sharedKey = mayShare && handledCall !== undefined ? `${handledCall}|${task.key}` : undefined
+        return 'kill' in crash ? {crash, sharedKey} : []
+      }),
+    )
+  }
+
+  async #check({crash, sharedKey}: CrashAfterFault, purpose: Purpose): Promise<Ending> {
+    const {passedInHandlers} = this.#search.shared
+    if (sharedKey !== undefined && passedInHandlers.has(sharedKey)) return {result: 'pass'}
+    if (!this.#hasTime) return {result: 'open', reason: 'out of time'}
+    const ending = await this.#checks.check(crash, purpose)
+    if (sharedKey !== undefined && ending.result === 'pass') passedInHandlers.add(sharedKey)
+    return ending
   }
 
   get #hasTime(): boolean {
@@ -131,8 +154,7 @@ export class Injector {
       endings.push({result: 'open', reason: 'no verdict', detail: whyUndecided})
       search.results.add(group, 'unknown')
     }
-    for (const crash of this.#crashesOf(timeline, purpose))
-      endings.push(this.#hasTime ? await this.#checks.check(crash, purpose) : {result: 'open', reason: 'out of time'})
+    for (const crash of this.#crashesOf(timeline, purpose)) endings.push(await this.#check(crash, purpose))
     // A failure is reported as a finding in any case, and its diagnosis may close the item.
     const [ending] = [
       ...endings.filter(one => one.result === 'open'),

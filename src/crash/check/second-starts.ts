@@ -15,7 +15,8 @@ export class SecondStarts {
 
   /** A recovery that keeps a partial record loses what it appends, so the first such state of each site has one. */
   wants(crash: Crash, state: CrashState, {group, key}: Purpose): boolean {
-    if (isCleanStop(state) || state.timeline.injected || crash.writes !== undefined) return true
+    if (isCleanStop(state) || crash.writes !== undefined) return true
+    if (state.timeline.injected) return mayKeepDamageOfFault(state)
     // These are planned for the harm that only later writes show.
     if (group?.needsCluster && !group.isEssential) return true
     const isKillAfterWrite = state.losses.size === 0 && state.step !== undefined && isWrite(state.step)
@@ -26,4 +27,13 @@ export class SecondStarts {
     }
     return key === undefined && this.#optional++ % SAMPLE === 0
   }
+}
+
+/**
+ * The end of a run with a fault has all the damage that the program has not repaired. A kill right after a short write
+ * has a partial record, which the program may have been about to remove.
+ */
+function mayKeepDamageOfFault({timeline, atMs, step, losses}: CrashState): boolean {
+  const followsShortWrite = losses.size === 0 && step?.operation.isInjected === true && isWrite(step)
+  return atMs === timeline.endedAtMs || followsShortWrite
 }

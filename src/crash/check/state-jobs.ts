@@ -129,7 +129,8 @@ export class StateJobs {
   /** A state goes to the cluster if the lone node has no evidence about it. */
   #addRequired(group: TaskGroup, screen: Screen | undefined): void {
     const {ledger, budget, options, plan, timeLeft} = this.#search
-    const timings = screen ? budget.screens : budget.states
+    const timingsOfStates = screen ? budget.screens : budget.states
+    const timings = group.fault === 'error' ? budget.errors : timingsOfStates
     const jobOf = (task: Task): Job => ({
       key: task.key,
       run: () =>

@@ -1,7 +1,8 @@
 // The crashes of a run with an injected error. They are those of any trace, at the operations that the error has
 // changed, and at the end of the run, where any harm shows that lasts.
+import {isChange} from '../model/step.ts'
 import {siteOf} from '../trace/sites.ts'
-import {endOf, killAt, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import {endOf, killAfter, killAt, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import type {Context} from './contexts.ts'
 import {crashesAt} from './crashes.ts'
 import type {Deviation} from './deviations.ts'
@@ -12,6 +13,15 @@ export function withDeviations(sites: readonly Context[][], wanted: readonly Dev
   return sites
     .map(contexts => contexts.filter(({deviation}) => deviation && wanted.includes(deviation)))
     .filter(contexts => contexts.length > 0)
+}
+
+/**
+ * Says whether a crash right after the error can differ from one just before it. That needs a failed call that has
+ * written a part of its data, or a response that the program has given before its next change.
+ */
+export function hasImmediateEffect(timeline: Timeline, failed: Occurrence): boolean {
+  const responsesBefore = timeline.responsesBy(failed.step.operation.endedMs)
+  return isChange(failed.step) || timeline.responsesBy(killAfter(timeline, failed).atMs) > responsesBefore
 }
 
 /**

@@ -3,12 +3,13 @@ import {culprit} from '../diagnosis/causes.ts'
 import {partCounts} from '../model/changes.ts'
 import {isWrite} from '../model/step.ts'
 import {earlyAcknowledgements, logSiteOf} from '../trace/acknowledgements.ts'
-import {canMeetFault, siteOf} from '../trace/sites.ts'
+import {canMeetFault, isSync, siteOf} from '../trace/sites.ts'
 import {killAfter, killAt, killDuring, type Occurrence, type Timeline} from '../trace/timeline.ts'
-import {atEndOfErrorRun, withDeviations} from './after-error.ts'
+import {atEndOfErrorRun, hasImmediateEffect, withDeviations} from './after-error.ts'
 import type {Context} from './contexts.ts'
 import {everythingLost, singleChange} from './crashes.ts'
-import {type Actions, asWarnings, type Distinction, eachKind, groupAt} from './each-kind.ts'
+import type {Deviation} from './deviations.ts'
+import {type Actions, asWarnings, type Distinction, type Distinctions, eachKind, groupAt} from './each-kind.ts'
 import {eachPair} from './each-pair.ts'
 import {afterFailedFsync} from './inherited-damage.ts'
 import {earliestOf, errorGroups, killsAt, oneErrorAt} from './injections.ts'
@@ -40,11 +41,7 @@ export const CLUSTER_PLAN: Planner = {
     const {powerLoss, hasUnsyncedMetadata} = options
     const wholeDisks = {kill: bySuspicion, 'everything lost': hasUnsyncedMetadata ? undefined : bySuspicion}
     const {failedStep} = timeline
-    if (failedStep) {
-      // The order of the operations differs between any two runs, so only new sites are those of an error handler.
-      const ofHandler = eachKind(timeline, withDeviations(sites, ['failed', 'new site']), options, wholeDisks)
-      return {groups: [...atEndOfErrorRun(timeline, failedStep, options), ...ofHandler]}
-    }
+    if (failedStep) return {groups: ofErrorRun(timeline, failedStep, sites, options, wholeDisks)}
     const single = powerLoss === 'all-nodes' && !timeline.origin ? byPlace : undefined
     const groups = [
       ...atEarlyAcknowledgements(timeline, options),
@@ -61,6 +58,24 @@ export const CLUSTER_PLAN: Planner = {
     ]
     return {groups, extent: 'each kind of state'}
   },
+}
+
+/** The order of the operations differs between any two runs, so only new sites are those of an error handler. */
+function ofErrorRun(
+  timeline: Timeline,
+  failed: Occurrence,
+  sites: readonly Context[][],
+  options: PlanOptions,
+  distinctions: Partial<Distinctions>,
+): TaskGroup[] {
+  const groupsAt = (deviation: Deviation): TaskGroup[] =>
+    eachKind(timeline, withDeviations(sites, [deviation]), options, distinctions)
+  const handledCall = isSync(failed.step.operation) ? 'sync' : failed.step.operation.kind
+  return [
+    ...atEndOfErrorRun(timeline, failed, options),
+    ...(hasImmediateEffect(timeline, failed) ? groupsAt('failed') : []),
+    ...groupsAt('new site').map(group => ({...group, handledCall})),
+  ]
 }
 
 function onWholeCluster(timeline: Timeline, contexts: readonly Context[], options: PlanOptions): TaskGroup[] {

@@ -61,7 +61,10 @@ export interface EvidencePolicy {
 export interface CheckPolicy {
   /** A state goes to the crashed node alone first, if the subject can start one. */
   usesLoneNodes: boolean
-  /** A check reads only a sample of the keys, and only some checks start the program a second time. */
+  /**
+   * A check reads only a sample of the keys, only some checks start the program a second time, and a crash in an error
+   * handler follows only one of the required errors that lead there.
+   */
   samples: boolean
   /** At most so many states of one sensitivity check go to the whole program. */
   sensitivityStatesMax: number

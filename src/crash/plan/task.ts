@@ -78,6 +78,11 @@ export interface TaskGroup extends Cell {
   isWarning?: boolean
   /** It has one task for each call path of its site. The optional ones precede those of other groups. */
   isOfPairs?: true
+  /**
+   * In a run with an error: the kind of call that has failed. Many errors of one kind lead to the same handler, so a
+   * task of this group is left out once it has passed in another such run.
+   */
+  handledCall?: string
 }
 
 /** What a check belongs to. */

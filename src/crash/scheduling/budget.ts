@@ -57,6 +57,8 @@ export class Budget {
   /** The times of the required crash states that went to a lone node first, and those of the others. */
   readonly screens: Timings
   readonly states: Timings
+  /** The times of the required errors, each with its run and all the checks that follow it. */
+  readonly errors: Timings
   /** The searches for the smallest example of a finding. */
   readonly examples: Timings
   readonly limitMs: number
@@ -76,6 +78,7 @@ export class Budget {
     this.checks = new Timings(now)
     this.screens = new Timings(now)
     this.states = new Timings(now)
+    this.errors = new Timings(now)
     this.examples = new Timings(now)
     this.traces.add(spentMs)
   }

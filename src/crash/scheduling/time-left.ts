@@ -4,6 +4,8 @@ import type {Ledger} from './ledger.ts'
 
 /** The number of checks that follow the trace of an event or a workload, besides those of new sites. */
 const CHECKS_PER_TRACE = 4
+/** Errors come last. Until one has been timed, each counts as so many checks, which include its run. */
+const CHECKS_PER_ERROR = 5
 
 export class TimeLeft {
   readonly #ledger: Ledger
@@ -49,6 +51,8 @@ export class TimeLeft {
 
   #ofTask(key: string): number {
     const timings = this.#timings.get(key)
-    return (timings?.count ? timings : this.#budget.checks).averageMs
+    if (timings?.count) return timings.averageMs
+    const {checks, errors} = this.#budget
+    return checks.averageMs * (timings === errors ? CHECKS_PER_ERROR : 1)
   }
 }
