@@ -135,6 +135,58 @@ describe('the required errors of a server', () => {
     expect([resultOf(search), search.budget.requiredDoneMs]).toEqual(['fail', undefined])
   })
 
+  it('find a server that acknowledges after a failed fsync, although its next write repairs the file', async () => {
+    const values = new WeakMap<FakeRun, string[]>()
+    const forgetful: FakeProgram = {
+      start(disk) {
+        values.set(disk, disk.read('data')?.match(/v\d{3}/g) ?? [])
+        disk.open('statistics')
+        disk.call('fsync', '.')
+        return values.get(disk)!
+      },
+      put(disk, value) {
+        values.get(disk)!.push(value)
+        disk.open('next')
+        disk.write('next', values.get(disk)!.join(''))
+        disk.call('fsync', 'next')
+        disk.call('rename', 'next', {to: 'data'})
+        try {
+          disk.call('fsync', '.')
+        } catch {
+          // The mistake: the write is acknowledged in spite of the error.
+        }
+        disk.call('truncate', 'statistics')
+        disk.acknowledge(value)
+      },
+    }
+    const {search} = await searched(forgetful, {failFast: true})
+    expect([resultOf(search), search.budget.requiredDoneMs]).toEqual(['fail', undefined])
+  })
+
+  it('are shared by the workers, although only one of them has had to trace their script', async () => {
+    let nowMs = 0
+    const replayed = new Set<FakeSubject>()
+    const subjects = [1, 2].map(() => {
+      const subject = new FakeSubject(twoLogs(leaveNote))
+      const [replay, check] = [subject.replay.bind(subject), subject.check.bind(subject)]
+      const withoutFiles = new FakeSubject({start: () => [], put: () => undefined})
+      return Object.assign(subject, {
+        trace: async (script = 'main') =>
+          Object.assign(await FakeSubject.prototype.trace.call(script === 'kv' ? subject : withoutFiles), {script}),
+        check(...args: Parameters<typeof check>) {
+          nowMs += 1_000
+          return check(...args)
+        },
+        replay(injection: Parameters<typeof replay>[0]) {
+          if (injection.needsOneRun) replayed.add(subject)
+          return replay(injection)
+        },
+      })
+    })
+    await searchOn(subjects, {scripts: [{name: 'kv'}]}, () => nowMs)
+    expect(replayed.size).toBe(2)
+  })
+
   it('count as several checks each in the time that is left', async () => {
     const subject = new FakeSubject(twoLogs(leaveNote))
     const replay = subject.replay.bind(subject)

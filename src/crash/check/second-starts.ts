@@ -2,6 +2,7 @@
 import {lostSteps} from '../model/crash-state.ts'
 import {isWrite} from '../model/step.ts'
 import type {Crash, Purpose} from '../plan/task.ts'
+import {logSiteOf} from '../trace/acknowledgements.ts'
 import {siteName} from '../trace/sites.ts'
 import {type CrashState, isCleanStop} from '../trace/timeline.ts'
 
@@ -30,10 +31,11 @@ export class SecondStarts {
 }
 
 /**
- * The end of a run with a fault has all the damage that the program has not repaired. A kill right after a short write
- * has a partial record, which the program may have been about to remove.
+ * The end of a run with a fault has all the damage that the program has not repaired. A kill right after a short append
+ * to a log has a partial record, which the program may have been about to remove.
  */
-function mayKeepDamageOfFault({timeline, atMs, step, losses}: CrashState): boolean {
-  const followsShortWrite = losses.size === 0 && step?.operation.isInjected === true && isWrite(step)
-  return atMs === timeline.endedAtMs || followsShortWrite
+function mayKeepDamageOfFault({timeline, node, atMs, step, losses}: CrashState): boolean {
+  if (atMs === timeline.endedAtMs) return true
+  if (losses.size > 0 || !step?.operation.isInjected || !isWrite(step)) return false
+  return step.operation.at > 0 || step.site === logSiteOf(timeline, node)
 }

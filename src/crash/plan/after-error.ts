@@ -28,11 +28,17 @@ export function hasImmediateEffect(timeline: Timeline, failed: Occurrence): bool
  * The end of the run, and the first acknowledgement after the error, which may be that of the failed write. The end
  * comes first: of equal states only the first is checked, and only the end gets a restart on the same page cache.
  */
-export function atEndOfErrorRun(timeline: Timeline, {node, step}: Occurrence, options: PlanOptions): TaskGroup[] {
+export function atEndOfErrorRun(
+  timeline: Timeline,
+  {node, step}: Occurrence,
+  options: PlanOptions,
+  crashesAtAcknowledgement = crashesAt,
+): TaskGroup[] {
   const acknowledgement = timeline.acknowledgements().find(({atMs}) => atMs > step.operation.endedMs)
-  const moments = [endOf(timeline, node), ...(acknowledgement ? [killAt(timeline, node, acknowledgement.atMs)] : [])]
-  const required = moments
-    .flatMap(kill => crashesAt(kill, options))
-    .map((crash, nth) => ({key: `after the error|${nth}`, action: () => crash}))
+  const crashes = [
+    ...crashesAt(endOf(timeline, node), options),
+    ...(acknowledgement ? crashesAtAcknowledgement(killAt(timeline, node, acknowledgement.atMs), options) : []),
+  ]
+  const required = crashes.map((crash, nth) => ({key: `after the error|${nth}`, action: () => crash}))
   return [{kind: 'after the error', site: siteOf(step.operation), fault: 'error', timeline, required}]
 }

@@ -4,7 +4,7 @@ import {partCounts} from '../model/changes.ts'
 import {isWrite} from '../model/step.ts'
 import {earlyAcknowledgements, logSiteOf} from '../trace/acknowledgements.ts'
 import {canMeetFault, isSync, siteOf} from '../trace/sites.ts'
-import {killAfter, killAt, killDuring, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import {type CrashState, killAfter, killAt, killDuring, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import {atEndOfErrorRun, hasImmediateEffect, withDeviations} from './after-error.ts'
 import type {Context} from './contexts.ts'
 import {everythingLost, singleChange} from './crashes.ts'
@@ -14,7 +14,7 @@ import {eachPair} from './each-pair.ts'
 import {afterFailedFsync} from './inherited-damage.ts'
 import {earliestOf, errorGroups, killsAt, oneErrorAt} from './injections.ts'
 import type {Planner} from './search-plan.ts'
-import {coversSite, type PlanOptions, type Task, type TaskGroup} from './task.ts'
+import {type Crash, coversSite, type PlanOptions, type Task, type TaskGroup} from './task.ts'
 
 const LONG_RECOVERY_WRITES_MAX = 1_000
 const HEADER_BYTES_MAX = 32
@@ -71,8 +71,12 @@ function ofErrorRun(
   const groupsAt = (deviation: Deviation): TaskGroup[] =>
     eachKind(timeline, withDeviations(sites, [deviation]), options, distinctions)
   const handledCall = isSync(failed.step.operation) ? 'sync' : failed.step.operation.kind
+  // One crash shows whether the acknowledged write is lost: the harshest one in which no loss is permitted.
+  const atAcknowledgement = (kill: CrashState): Crash[] => [
+    options.powerLoss === 'all-nodes' ? everythingLost(kill, options) : {kill},
+  ]
   return [
-    ...atEndOfErrorRun(timeline, failed, options),
+    ...atEndOfErrorRun(timeline, failed, options, atAcknowledgement),
     ...(hasImmediateEffect(timeline, failed) ? groupsAt('failed') : []),
     ...groupsAt('new site').map(group => ({...group, handledCall})),
   ]

@@ -85,7 +85,10 @@ export interface WorkerPolicy {
   tracesInLimitMin: number
   /** The other workers wait for the first check, which must not fail because the program cannot run twice at once. */
   waitsForFirstCheck: boolean
-  /** The scripts that a worker traces for itself in order to share their states. */
+  /**
+   * The scripts that a worker traces for itself in order to share their states, while it has other work. A worker
+   * without work traces any script that has enough required work left.
+   */
   sharedScripts: 'first' | 'all'
 }
 

@@ -38,6 +38,11 @@ export class TimeLeft {
     return waiting.reduce((ms, key) => ms + this.#ofTask(key), 0)
   }
 
+  /** Says whether so much of a script is left that a further worker helps, although it has to trace the script first. */
+  isWorthTracing(script: string): boolean {
+    return this.ofScript(script) > 2 * this.#budget.traces.averageMs
+  }
+
   /** Returns the time that these workers need for all required work that is known so far. */
   ofSearch(workers: number): number {
     const {traces, checks} = this.#budget

@@ -82,13 +82,17 @@ export class Worker {
       while (!search.isOver) {
         // The other workers would take the CPU from a diagnosis that is about to end the search.
         const mayWork = !(search.plan.failures.endsAtFirstFailure && search.pool.diagnoses.size > 0)
-        const next = mayWork ? this.#jobs.next([...this.#diagnosis(), ...this.#traceToShare()]) : undefined
+        const next = mayWork ? this.#nextJob() : undefined
         if (next) await this.#perform(next.source, next.job)
         else if (!(await search.pool.waitForWork())) return
       }
     } finally {
       search.pool.leave()
     }
+  }
+
+  #nextJob(): ReturnType<Jobs['next']> {
+    return this.#jobs.next([...this.#diagnosis(), ...this.#traceToShare()]) ?? this.#jobs.next(this.#traceToHelp())
   }
 
   /** A turn lasts until one job of its source has run the program. */
@@ -208,10 +212,20 @@ export class Worker {
     const sharesAll = plan.workers.sharedScripts === 'all'
     const script = [firstScript, ...(sharesAll ? timeLeft.scripts : [])].find(one => !this.#timelines.has(one))
     if (script === undefined) return []
-    const isWorthIt = (sharesAll && script === firstScript) || timeLeft.ofScript(script) > 2 * budget.traces.averageMs
+    const isWorthIt = (sharesAll && script === firstScript) || timeLeft.isWorthTracing(script)
     const isRequired = ledger.pending > 0
     if ((isRequired && !isWorthIt) || !budget.allows(isRequired ? 'required' : 'optional', {traces: true})) return []
     return [ownJob(isRequired ? 'later' : 'optional', 'trace', () => this.#timelineOf(script, false))]
+  }
+
+  /** Otherwise this worker would be idle while another one does all the work of a script alone. */
+  #traceToHelp(): JobSource[] {
+    const {budget, timeLeft} = this.#search
+    const [script] = [...timeLeft.scripts]
+      .filter(one => !this.#timelines.has(one) && timeLeft.isWorthTracing(one))
+      .sort((a, b) => timeLeft.ofScript(b) - timeLeft.ofScript(a))
+    if (script === undefined || !budget.allows('required', {traces: true})) return []
+    return [ownJob('later', 'trace', () => this.#timelineOf(script, false))]
   }
 
   /** A new symptom comes first, and then the state that has lost the least. */
