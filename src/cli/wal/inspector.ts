@@ -3,6 +3,7 @@ import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
 import type {TermRun} from '../../base/term-runs.ts'
 import type {NextStep} from '../../engines/api.ts'
 import type {DiffVerdict} from '../../inspect/diff.ts'
+import type {DumpOutput} from './dump-output.ts'
 import type {Selection} from './selection.ts'
 
 /**
@@ -17,7 +18,8 @@ export interface Inspector {
   storedStates(inspection: Inspection): Array<Source<StoredState>>
   /** `hardstate --history`. Without it, the current state is shown. */
   stateHistory?(inspection: Inspection): Iterable<StateRecord>
-  dump(inspection: Inspection, options: DumpOptions): Promise<ExitCode>
+  /** The records of each format have their own fields, so this method lays out its own rows. */
+  dump(inspection: Inspection, options: DumpOptions, output: DumpOutput): Promise<ExitCode>
 }
 
 /** What the user asked to inspect, and where the output goes. */

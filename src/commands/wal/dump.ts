@@ -2,6 +2,7 @@ import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {keepHeapSmall} from '../../base/tuning/small-heap.ts'
 import {integer} from '../../cli/base.ts'
+import {dump} from '../../cli/wal/dump.ts'
 import {InspectCommand, logFlags, readerFlag} from '../../cli/wal/inspect-command.ts'
 import {kindsOf, rangeOf, type Selection} from '../../cli/wal/selection.ts'
 
@@ -52,6 +53,6 @@ export default class WalDump extends InspectCommand {
     }
     const [inspector, inspection] = await this.inspect(flags)
     if (flags.follow) this.onInterrupt(() => this.leave(EXIT.ok))
-    return inspector.dump(inspection, {...flags, selection, openTransactions})
+    return dump(inspector, inspection, {...flags, selection, openTransactions})
   }
 }

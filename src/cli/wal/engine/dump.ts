@@ -1,8 +1,9 @@
 import {EXIT, type ExitCode} from '../../../base/errors.ts'
+import type {GroupName} from '../../../base/ids.ts'
 import type {DecodedItem, DecodedLog} from '../../../engines/disk-reader.ts'
-import {Printer} from '../../render/printer.ts'
 import {sanitise} from '../../render/sanitise.ts'
-import type {DumpOptions, Inspection} from '../inspector.ts'
+import type {DumpOutput} from '../dump-output.ts'
+import type {DumpOptions} from '../inspector.ts'
 import {LastItems} from '../last-items.ts'
 import type {Selection} from '../selection.ts'
 import {noRowsLine} from '../text.ts'
@@ -20,35 +21,33 @@ const KINDS = {
 
 export async function dump(
   disks: readonly Disk[],
-  {asJson, group}: Inspection,
+  group: GroupName | undefined,
   options: DumpOptions,
+  output: DumpOutput,
 ): Promise<ExitCode> {
   const {hex, raw, follow, decoder, openTransactions, tail} = options
   const flags = {hex, raw, follow, decoder: decoder !== undefined, 'open-transactions': openTransactions}
   for (const [flag, isSet] of Object.entries(flags)) if (isSet) throw notAvailable(flag)
-  const printer = new Printer()
   let isEmpty = true
   for (const disk of holding(disks, group))
     for (const log of disk.selected(group)) {
       const rows = rowsOf(log, options)
       let heading: string | undefined
       for (const row of tail === undefined ? rows : last(rows, tail)) {
-        if (asJson) {
+        if (output.asJson) {
           const file = disk.pathOf(row.file)
           const json = {node: disk.node, group: log.group, ...row, file, content: undefined, retention: undefined}
-          await printer.line(JSON.stringify(json))
+          await output.json(JSON.stringify(json))
           continue
         }
-        if (heading !== row.file)
-          await printer.heading(sanitise(`${disk.name}  ${log.group}`), sanitise(disk.nameOf(row.file)))
+        if (heading !== row.file) await output.heading(`${disk.name}  ${log.group}`, disk.nameOf(row.file))
         heading = row.file
         isEmpty = false
         const position = `  @${row.at}  `
-        await printer.row(sanitise(position + textOf(row)).trimEnd(), position.length)
+        await output.row(sanitise(position + textOf(row)).trimEnd(), position.length)
       }
     }
-  if (isEmpty && !asJson) await printer.row(noRowsLine(options))
-  await printer.flush()
+  if (isEmpty) await output.row(noRowsLine(options))
   return EXIT.ok
 }
 

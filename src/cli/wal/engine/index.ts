@@ -15,6 +15,6 @@ export function engineInspector(reader: DiskReader, targets: readonly Target[]):
     replicaSets: async ({group}) => replicaSets(disks, group),
     storedStates: ({group}) => storedStates(disks, group),
     stateHistory: ({group}) => stateHistory(disks, group),
-    dump: (inspection, options) => dump(disks, inspection, options),
+    dump: ({group}, options, output) => dump(disks, group, options, output),
   }
 }

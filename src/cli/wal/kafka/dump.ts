@@ -11,9 +11,9 @@ import type {BatchHeader} from '../../../formats/record-batch.ts'
 import {HEX_BYTES_MAX, hexLines} from '../../../inspect/hex.ts'
 import {readTail} from '../../../inspect/tail.ts'
 import {linkedFiles} from '../../../io/node/linked-files.ts'
-import {Printer} from '../../render/printer.ts'
 import {sanitise} from '../../render/sanitise.ts'
 import {tildePath} from '../../status-table.ts'
+import type {DumpOutput} from '../dump-output.ts'
 import type {DumpOptions, Inspection} from '../inspector.ts'
 import {LastItems} from '../last-items.ts'
 import {noRowsLine, tailLine} from '../text.ts'
@@ -30,34 +30,30 @@ const DUMPED: ReadonlySet<Entry['kind']> = new Set([
 ])
 
 interface Dump extends DumpOptions {
-  asJson: boolean
-  printer: Printer
+  output: DumpOutput
   /** What has been printed of all files so far. */
   shown: {logs: number; batches: number}
 }
 
-export async function dump(inspection: Inspection, options: DumpOptions): Promise<ExitCode> {
+export async function dump(inspection: Inspection, options: DumpOptions, output: DumpOutput): Promise<ExitCode> {
   if (options.follow || options.decoder !== undefined)
     throw new UsageError('--follow and --decoder are not supported for Kafka files.')
   if (options.openTransactions) return listOpenTransactions(inspection)
-  const {asJson} = inspection
-  const printer = new Printer()
   let code: ExitCode = EXIT.ok
   let files = 0
   const shown = {logs: 0, batches: 0}
   for (const {folder} of kafkaSources(inspection, 'metadata'))
     for (const entry of dumpedEntries(folder)) {
-      if (!asJson && files++ > 0) await printer.line('')
-      if (!asJson) await printer.heading(sanitise(folder.name), sanitise(tildePath(entry.path)))
+      if (files++ > 0) await output.line('')
+      await output.heading(folder.name, tildePath(entry.path))
       try {
-        await dumpFile(folder, entry, {...options, asJson, printer, shown})
+        await dumpFile(folder, entry, {...options, output, shown})
       } catch (error) {
-        await printFile(entry, messageOf(error), {printer, asJson})
+        await printFile(entry, messageOf(error), output)
         code = EXIT.environment
       }
     }
-  if (shown.logs > 0 && shown.batches === 0 && !asJson) await printer.row(noRowsLine(options))
-  await printer.flush()
+  if (shown.logs > 0 && shown.batches === 0) await output.row(noRowsLine(options))
   return code
 }
 
@@ -73,17 +69,13 @@ async function dumpFile(folder: Folder, entry: Entry, o: Dump): Promise<void> {
   const {kind, error, path} = entry
   if (error || kind === 'directory' || kind === 'other') throw new Error(error ?? 'not a Kafka file')
   if (kind === 'segment' || kind === 'snapshot') await dumpLog(folder, entry, o)
-  else await printFile(entry, readSideFile(linkedFiles, path, kind), o)
+  else await printFile(entry, readSideFile(linkedFiles, path, kind), o.output)
 }
 
-async function printFile(
-  {path: file, kind, name}: Entry,
-  content: object | string,
-  {printer, asJson}: Pick<Dump, 'printer' | 'asJson'>,
-): Promise<void> {
+async function printFile({path: file, kind, name}: Entry, content: object | string, output: DumpOutput): Promise<void> {
   const isInvalid = typeof content === 'string'
-  if (asJson) return printer.line(JSON.stringify({file, kind, [isInvalid ? 'why' : 'said']: content}))
-  return printer.row(sanitise(`${name}  ${isInvalid ? `CANNOT BE READ: ${content}` : JSON.stringify(content)}`), 2)
+  if (output.asJson) return output.json(JSON.stringify({file, kind, [isInvalid ? 'why' : 'said']: content}))
+  return output.row(sanitise(`${name}  ${isInvalid ? `CANNOT BE READ: ${content}` : JSON.stringify(content)}`), 2)
 }
 
 async function dumpLog(folder: Folder, entry: Entry, o: Dump): Promise<void> {
@@ -113,8 +105,8 @@ async function dumpLog(folder: Folder, entry: Entry, o: Dump): Promise<void> {
     else held.add(seen)
   }
   for (const seen of held.items) await printBatch(log, seen, schema, o)
-  if (o.asJson || o.at !== undefined) return
-  if (end) return o.printer.row(tailLine(end))
+  if (o.at !== undefined) return
+  if (end) return o.output.row(tailLine(end))
   const parts = [
     countWithCommas(totals.batches, 'batch', 'batches'),
     countWithCommas(totals.records, 'record'),
@@ -123,24 +115,25 @@ async function dumpLog(folder: Folder, entry: Entry, o: Dump): Promise<void> {
   if (totals.corrupt > 0) parts.push(`${formatCount(totals.corrupt)} CORRUPT`)
   else if (!totals.endsInvalid) parts.push('all CRCs ok')
   parts.push(totals.endsInvalid ? 'invalid bytes at the end' : 'no torn tail')
-  await o.printer.row(parts.join(', '))
+  await o.output.row(parts.join(', '))
 }
 
 async function printBatch(log: LogFile, seen: KafkaSeen, schema: LogSchema, o: Dump): Promise<void> {
+  const {output} = o
   o.shown.batches++
   const file = log.window.path
-  const hex = o.hex && o.asJson ? toHex(log.window.view(seen.at, Math.min(seen.bytes, HEX_BYTES_MAX))) : undefined
+  const hex = o.hex && output.asJson ? toHex(log.window.view(seen.at, Math.min(seen.bytes, HEX_BYTES_MAX))) : undefined
   const {records, why} = seen.seen === 'batch' ? await log.records(seen, schema) : {records: [], why: undefined}
   const shown = seen.seen === 'batch' ? {...seen, header: fullHeader(seen.header, records)} : seen
-  if (o.asJson) await o.printer.line(JSON.stringify({...batchJson(shown, file, why), hex}))
-  else await o.printer.row(batchRow(shown, why), BATCH_INDENT)
+  if (output.asJson) await output.json(JSON.stringify({...batchJson(shown, file, why), hex}))
+  else await output.row(batchRow(shown, why), BATCH_INDENT)
   const {index} = o.selection
   for (const record of records) {
     if (index && (record.offset < index.from || record.offset > index.to)) continue
-    if (o.asJson) await o.printer.line(recordJson(record, file, seen.at, o.raw))
-    else await o.printer.row(recordRow(record, o.raw), RECORD_INDENT)
+    if (output.asJson) await output.json(recordJson(record, file, seen.at, o.raw))
+    else await output.row(recordRow(record, o.raw), RECORD_INDENT)
   }
-  if (o.hex && !o.asJson) for (const line of hexLines(linkedFiles, file, seen, o.at)) await o.printer.line(line)
+  if (o.hex && !output.asJson) for (const line of hexLines(linkedFiles, file, seen, o.at)) await output.line(line)
 }
 
 /** Adds the first offset and the record count to the header of a compressed message from before Kafka 0.11. */

@@ -11,10 +11,10 @@ import {readSettled} from '../../../inspect/reread.ts'
 import {readTail} from '../../../inspect/tail.ts'
 import {type Seen, walk} from '../../../inspect/walk.ts'
 import {linkedFiles} from '../../../io/node/linked-files.ts'
-import {Printer} from '../../render/printer.ts'
 import {sanitise, shortened} from '../../render/sanitise.ts'
 import {atWidth, rowHead, walJson, walLine, walRow} from '../../render/wal-row.ts'
 import {tildePath} from '../../status-table.ts'
+import type {DumpOutput} from '../dump-output.ts'
 import type {DumpOptions, Inspection} from '../inspector.ts'
 import {RECORD_INDENT, recordRow} from '../kafka/rows.ts'
 import {LastItems} from '../last-items.ts'
@@ -38,19 +38,18 @@ interface Shown {
   file: string
 }
 
-export function dump(inspection: Inspection, options: DumpOptions): Promise<ExitCode> {
+export function dump(inspection: Inspection, options: DumpOptions, output: DumpOutput): Promise<ExitCode> {
   if (options.openTransactions) throw new UsageError('--open-transactions is supported for Kafka files only.')
-  return new Dump(inspection.asJson, options).run(inspection)
+  return new Dump(output, options).run(inspection)
 }
 
 class Dump {
-  readonly #printer = new Printer()
-  readonly #asJson: boolean
+  readonly #output: DumpOutput
   readonly #options: DumpOptions
   #decoder: Decoder | undefined
 
-  constructor(asJson: boolean, options: DumpOptions) {
-    this.#asJson = asJson
+  constructor(output: DumpOutput, options: DumpOptions) {
+    this.#output = output
     this.#options = options
   }
 
@@ -58,18 +57,16 @@ class Dump {
     const {decoder, follow, selection} = this.#options
     const snapshots = namedSnapshots(inspection.targets)
     if (snapshots) {
-      await dumpSnapshots(snapshots, this.#printer, this.#asJson)
-      await this.#printer.flush()
+      await dumpSnapshots(snapshots, this.#output)
       return EXIT.ok
     }
     const sources = walSources(inspection.targets, inspection)
     if (decoder !== undefined) this.#decoder = await Decoder.start(decoder)
     if (follow) return this.follow(sources, selection)
     for (const [i, source] of sources.entries()) {
-      if (i > 0 && !this.#asJson) await this.#printer.line('')
+      if (i > 0) await this.#output.line('')
       await this.dump(source, selection)
     }
-    await this.#printer.flush()
     this.#decoder?.close()
     return EXIT.ok
   }
@@ -94,8 +91,8 @@ class Dump {
       throw new UsageError(`No segment of ${sanitise(place.group)} contains byte ${at}.`)
     let headed = ''
     const show = async (shown: Shown): Promise<void> => {
-      if (headed !== shown.file && !this.#asJson) {
-        if (headed !== '') await this.#printer.line('')
+      if (headed !== shown.file) {
+        if (headed !== '') await this.#output.line('')
         await this.heading(source, shown.file, width)
         headed = shown.file
       }
@@ -105,7 +102,7 @@ class Dump {
     const end = readTail(linkedFiles, files, {count: tail ?? 0, walk, isWanted: seen => isWanted(seen, selection)})
     if (end) {
       for (const shown of end.pieces) await show(shown)
-      if (!this.#asJson) await this.#printer.row(tailLine(end))
+      await this.#output.row(tailLine(end))
       return
     }
     for (const {path, bytes} of files) {
@@ -129,57 +126,57 @@ class Dump {
       }
     }
     for (const shown of held.items) await show(shown)
-    if (this.#asJson) return
+    if (this.#output.asJson) return
     if (headed === '') {
       await this.heading(source, place.segments[0]?.path ?? place.dir, width)
-      await this.#printer.row(noRowsLine(this.#options))
+      await this.#output.row(noRowsLine(this.#options))
     }
     if (at !== undefined) return
     const reading = source.single ? undefined : await settled(source)
-    await this.#printer.row(totals.line({marksShown: selection.kinds.has('BatchMark'), reading}))
+    await this.#output.row(totals.line({marksShown: selection.kinds.has('BatchMark'), reading}))
   }
 
   private async heading(source: WalSource, file: string, width: number): Promise<void> {
     const node = source.node === undefined ? '' : `n${source.node}  `
-    await this.#printer.heading(`${node}${sanitise(source.place.group)}`, sanitise(tildePath(file)))
-    await this.#printer.line(rowHead(width))
+    await this.#output.heading(`${node}${source.place.group}`, tildePath(file))
+    await this.#output.line(rowHead(width))
   }
 
   private async print({seen, file}: Shown, source: WalSource, width: number): Promise<void> {
     const decoded = await this.decoded({seen, file}, source)
     const internal = this.#options.raw || this.#decoder ? [] : internalRecords(file, seen)
-    if (this.#asJson) {
+    if (this.#output.asJson) {
       const line = walJson(seen, {node: source.node, group: source.place.group, file})
       const data = this.#options.hex ? {hex: toHex(bytesOf(file, seen.at, Math.min(seen.bytes, HEX_BYTES_MAX)))} : {}
       const json = {...line, ...data, decoded}
       const records = internal.map(({offset, type, fields, why}) => ({offset, type, fields, why}))
-      await this.#printer.line(records.length > 0 ? fieldsJson({...json, records}) : JSON.stringify(json))
+      await this.#output.json(records.length > 0 ? fieldsJson({...json, records}) : JSON.stringify(json))
       return
     }
     const description = this.#options.raw ? rawText(file, seen) : decoded && shownLine(decoded)
-    await this.#printer.row(walRow(seen, width, description), rowHead(width).indexOf('WHAT'))
-    for (const record of internal) await this.#printer.row(recordRow(record, false), RECORD_INDENT)
+    await this.#output.row(walRow(seen, width, description), rowHead(width).indexOf('WHAT'))
+    for (const record of internal) await this.#output.row(recordRow(record, false), RECORD_INDENT)
     if (this.#options.hex) await this.hex(seen, file)
   }
 
   private async hex(seen: Seen, file: string): Promise<void> {
-    for (const line of hexLines(linkedFiles, file, seen, this.#options.at)) await this.#printer.line(line)
+    for (const line of hexLines(linkedFiles, file, seen, this.#options.at)) await this.#output.line(line)
   }
 
   /** Prints the existing records, then polls the files for new ones. */
   private async follow(sources: WalSource[], selection: Selection): Promise<ExitCode> {
     const tail = new WalTail(sources, selection)
     const show = async ({seen, file, source}: TailSeen): Promise<void> => {
-      if (this.#asJson) return this.print({seen, file}, source, 6)
+      if (this.#output.asJson) return this.print({seen, file}, source, 6)
       const label = source.node === undefined ? sanitise(source.place.group) : `n${source.node}`
       const description = shownLine(await this.decoded({seen, file}, source))
-      await this.#printer.row(walLine(seen, label, basename(file), description), label.length + 2)
+      await this.#output.row(walLine(seen, label, basename(file), description), label.length + 2)
       if (this.#options.hex) await this.hex(seen, file)
     }
     if (this.#options.tail !== undefined) for (const shown of lastOf(tail.pass(), this.#options.tail)) await show(shown)
     for (;;) {
       for (const shown of tail.pass()) await show(shown)
-      await this.#printer.flush()
+      await this.#output.flush()
       await delay(POLL_MS)
     }
   }

@@ -3,9 +3,9 @@ import {UsageError} from '../../../base/errors.ts'
 import {formatCount} from '../../../base/units.ts'
 import {isSnapshotName, readSnapshot, type SnapshotSeen} from '../../../inspect/snapshot.ts'
 import {linkedFiles} from '../../../io/node/linked-files.ts'
-import type {Printer} from '../../render/printer.ts'
 import {sanitise, shortened} from '../../render/sanitise.ts'
 import {tildePath} from '../../status-table.ts'
+import type {DumpOutput} from '../dump-output.ts'
 
 const STATE_SHOWN_MAX = 400
 
@@ -18,16 +18,16 @@ export function namedSnapshots(args: readonly string[]): string[] | undefined {
 }
 
 /** `wal dump` of snapshot files: every field, and whether the hash and the CRC are valid. */
-export async function dumpSnapshots(paths: readonly string[], printer: Printer, asJson: boolean): Promise<void> {
+export async function dumpSnapshots(paths: readonly string[], output: DumpOutput): Promise<void> {
   for (const [i, path] of paths.entries()) {
     const seen = readSnapshot(linkedFiles, path)
-    if (asJson) {
-      await printer.line(JSON.stringify(snapshotJson(seen)))
+    if (output.asJson) {
+      await output.json(JSON.stringify(snapshotJson(seen)))
       continue
     }
-    if (i > 0) await printer.line('')
-    await printer.line(`${sanitise(tildePath(path))}  ${formatCount(seen.bytes)} bytes`)
-    for (const [name, text] of fieldLines(seen)) await printer.row(`  ${name.padEnd(12)}${text}`, 14)
+    if (i > 0) await output.line('')
+    await output.line(`${sanitise(tildePath(path))}  ${formatCount(seen.bytes)} bytes`)
+    for (const [name, text] of fieldLines(seen)) await output.row(`  ${name.padEnd(12)}${text}`, 14)
   }
 }
 
