@@ -1,7 +1,6 @@
 import {UsageError} from '../../base/errors.ts'
 import {nearest} from '../../base/nearest.ts'
-import type {Seen} from '../../inspect/walk.ts'
-import {indexOf, KIND_NAMES, type KindName, kindOf} from '../render/wal-row.ts'
+import {KIND_NAMES, type KindName} from '../render/wal-row.ts'
 
 /** Which records are shown. */
 export interface Selection {
@@ -48,11 +47,13 @@ export function rangeOf(text: string, flag: string): {from: number; to: number} 
   return {from, to}
 }
 
-export function isWanted(seen: Seen, {kinds, index}: Selection): boolean {
-  // Damage is always shown.
-  if (seen.seen === 'invalid') return true
-  if (!kinds.has(kindOf(seen))) return false
+/** Whether `--index` selects any of the indexes or offsets from `first` to `last`. */
+export function selectsIndex({index}: Selection, first: number | undefined, last = first): boolean {
   if (!index) return true
-  const own = indexOf(seen)
-  return own !== undefined && own >= index.from && own <= index.to
+  return first !== undefined && last !== undefined && first <= index.to && last >= index.from
+}
+
+/** Whether `--at` names a byte of this record. A problem without bytes counts as having one. */
+export function containsByte(record: {at: number; bytes: number}, byte: number): boolean {
+  return record.at <= byte && byte < record.at + Math.max(1, record.bytes)
 }

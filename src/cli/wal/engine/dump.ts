@@ -5,7 +5,7 @@ import {sanitise} from '../../render/sanitise.ts'
 import type {DumpOutput} from '../dump-output.ts'
 import type {DumpOptions} from '../inspector.ts'
 import {LastItems} from '../last-items.ts'
-import type {Selection} from '../selection.ts'
+import {containsByte, type Selection, selectsIndex} from '../selection.ts'
 import {noRowsLine} from '../text.ts'
 import {type Disk, holding, notAvailable, storedText} from './sources.ts'
 
@@ -52,8 +52,8 @@ export async function dump(
 }
 
 function* rowsOf(log: DecodedLog, {selection, at}: DumpOptions): Generator<DecodedItem> {
-  const isAt = (row: DecodedItem): boolean => at === undefined || (at >= row.at && at < row.at + Math.max(1, row.bytes))
-  for (const row of withHardState(log)) if (isAt(row) && isSelected(row, selection)) yield row
+  for (const row of withHardState(log))
+    if ((at === undefined || containsByte(row, at)) && isSelected(row, selection)) yield row
 }
 
 /** A HardState that is stored outside the log comes last. */
@@ -67,10 +67,10 @@ function* withHardState({items, hardState}: DecodedLog): Generator<DecodedItem> 
 }
 
 /** Damage is always shown. */
-function isSelected(row: DecodedItem, {kinds, index}: Selection): boolean {
+function isSelected(row: DecodedItem, selection: Selection): boolean {
   if (row.kind === 'Problem') return true
-  const number = 'index' in row ? row.index : 'offset' in row ? (row.sequence ?? row.offset) : -1
-  return kinds.has(KINDS[row.kind]) && (!index || (number >= index.from && number <= index.to))
+  const number = 'index' in row ? row.index : 'offset' in row ? (row.sequence ?? row.offset) : undefined
+  return selection.kinds.has(KINDS[row.kind]) && selectsIndex(selection, number)
 }
 
 export function textOf(row: DecodedItem): string {

@@ -16,8 +16,10 @@ import {tildePath} from '../../status-table.ts'
 import type {DumpOutput} from '../dump-output.ts'
 import type {DumpOptions, Inspection} from '../inspector.ts'
 import {LastItems} from '../last-items.ts'
+import {RECORD_INDENT, recordRow} from '../record-row.ts'
+import {containsByte, selectsIndex} from '../selection.ts'
 import {noRowsLine, tailLine} from '../text.ts'
-import {BATCH_INDENT, batchJson, batchRow, RECORD_INDENT, recordJson, recordRow} from './rows.ts'
+import {BATCH_INDENT, batchJson, batchRow, recordJson} from './rows.ts'
 import {kafkaSources} from './sources.ts'
 import {listOpenTransactions} from './transactions.ts'
 
@@ -127,9 +129,8 @@ async function printBatch(log: LogFile, seen: KafkaSeen, schema: LogSchema, o: D
   const shown = seen.seen === 'batch' ? {...seen, header: fullHeader(seen.header, records)} : seen
   if (output.asJson) await output.json(JSON.stringify({...batchJson(shown, file, why), hex}))
   else await output.row(batchRow(shown, why), BATCH_INDENT)
-  const {index} = o.selection
   for (const record of records) {
-    if (index && (record.offset < index.from || record.offset > index.to)) continue
+    if (!selectsIndex(o.selection, record.offset)) continue
     if (output.asJson) await output.json(recordJson(record, file, seen.at, o.raw))
     else await output.row(recordRow(record, o.raw), RECORD_INDENT)
   }
@@ -143,8 +144,8 @@ function fullHeader(header: BatchHeader, records: readonly DecodedRecord[]): Bat
   return {...header, baseOffset, lastOffsetDelta: header.baseOffset - baseOffset, recordCount: records.length}
 }
 
-function isWanted(seen: KafkaSeen, {at, selection: {index}}: DumpOptions): boolean {
-  if (at !== undefined) return seen.at <= at && at < seen.at + seen.bytes
-  if (!index || seen.seen === 'invalid') return true
-  return seen.header.baseOffset <= index.to && lastOffsetOf(seen.header) >= index.from
+function isWanted(seen: KafkaSeen, {at, selection}: DumpOptions): boolean {
+  if (at !== undefined) return containsByte(seen, at)
+  if (seen.seen === 'invalid') return true
+  return selectsIndex(selection, seen.header.baseOffset, lastOffsetOf(seen.header))
 }

@@ -1,17 +1,13 @@
 import {isUtf8} from 'node:buffer'
-import {fromUtf8, hex32, toHex} from '../../../base/bytes.ts'
+import {fromUtf8, hex32} from '../../../base/bytes.ts'
 import {countWithCommas} from '../../../base/plural.ts'
 import type {KafkaSeen} from '../../../engines/kafka/disk/segment.ts'
 import type {DecodedRecord} from '../../../formats/kafka/decoded-records.ts'
 import {fieldsJson} from '../../../formats/kafka/record-fields.ts'
-import {sanitise, shortened} from '../../render/sanitise.ts'
+import {sanitise} from '../../render/sanitise.ts'
 
-const DATA_SHOWN_MAX = 200
-const FIELDS_SHOWN_MAX = 1_000
-
-/** The columns at which a long row of a batch, and of a record, continues on a terminal. */
+/** The column at which the long row of a batch continues on a terminal. */
 export const BATCH_INDENT = 21
-export const RECORD_INDENT = 10
 
 export function batchRow(seen: KafkaSeen, why: string | undefined): string {
   return `${String(seen.at).padStart(6)}  ${String(seen.bytes).padStart(6)}  ${batchText(seen, why)}`
@@ -54,21 +50,6 @@ export function batchJson(seen: KafkaSeen, file: string, why: string | undefined
   if (seen.seen === 'invalid')
     return {...place, crcOk: false, kind: 'RecordBatch', ...about, why: seen.why, toTheEnd: seen.end}
   return {...place, crcOk: true, kind: 'RecordBatch', ...about, why}
-}
-
-/** With `raw`, the key, the value and the header values are printed in full, in hex. */
-export function recordRow({offset, type, fields, why, data}: DecodedRecord, raw: boolean): string {
-  const show = (bytes: Uint8Array | undefined): string => {
-    if (!bytes) return '-'
-    if (raw) return toHex(bytes)
-    return shortened(isUtf8(bytes) ? sanitise(fromUtf8(bytes)) : `0x${toHex(bytes)}`, DATA_SHOWN_MAX)
-  }
-  let content =
-    type && !raw
-      ? shortened(sanitise(`${type} ${fields ? fieldsJson(fields) : ''}`), FIELDS_SHOWN_MAX)
-      : `key ${show(data.key)}  value ${show(data.value)}`
-  for (const {key, value} of data.headers) content += `  header ${sanitise(key)}=${show(value)}`
-  return `        offset ${offset}  ${content}${why ? `  (${sanitise(why)})` : ''}`
 }
 
 /** Data that is not valid UTF-8 is also given in base64. With `raw`, all data is. */

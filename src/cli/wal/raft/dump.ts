@@ -16,12 +16,13 @@ import {atWidth, rowHead, walJson, walLine, walRow} from '../../render/wal-row.t
 import {tildePath} from '../../status-table.ts'
 import type {DumpOutput} from '../dump-output.ts'
 import type {DumpOptions, Inspection} from '../inspector.ts'
-import {RECORD_INDENT, recordRow} from '../kafka/rows.ts'
 import {LastItems} from '../last-items.ts'
-import {isWanted, type Selection} from '../selection.ts'
+import {RECORD_INDENT, recordRow} from '../record-row.ts'
+import {containsByte, type Selection} from '../selection.ts'
 import {noRowsLine, tailLine} from '../text.ts'
 import {Decoder} from './decoder.ts'
 import {internalRecords} from './internal-topics.ts'
+import {isWanted} from './selection.ts'
 import {dumpSnapshots, namedSnapshots} from './snapshots.ts'
 import {reloadGroup, versionOf, type WalSource, walSources} from './sources.ts'
 import {Totals} from './totals.ts'
@@ -116,7 +117,7 @@ class Dump {
         else if (at === undefined) await show(shown)
         else {
           // The record that holds the byte is shown with its two neighbours.
-          const holds = seen.at <= at && at < seen.at + seen.bytes
+          const holds = containsByte(seen, at)
           if (holds && before) await show({seen: before, file: path})
           if (holds || found) await show(shown)
           if (found) break

@@ -1,7 +1,8 @@
 import {FileWindow} from '../../../inspect/file-window.ts'
 import {type Seen, walk} from '../../../inspect/walk.ts'
 import {linkedFiles} from '../../../io/node/linked-files.ts'
-import {isWanted, type Selection} from '../selection.ts'
+import type {Selection} from '../selection.ts'
+import {isWanted} from './selection.ts'
 import {reloadGroup, type WalSource} from './sources.ts'
 
 export interface TailSeen {
