@@ -4,7 +4,7 @@ import {dirname, relative} from 'node:path'
 import type {NodeId} from '../../base/ids.ts'
 import {makeReadable} from '../../engines/remedies/steps.ts'
 import type {FileTree} from '../../io/node/file-tree.ts'
-import type {CheckedFile} from './inspector.ts'
+import type {Absent, CheckedFile, Verdict} from './inspector.ts'
 
 export const NOT_READ = 'chronik does not read it'
 
@@ -16,7 +16,7 @@ interface Owner {
 
 /** The broker may need any of them, so they leave its start undecided. */
 export function unreadableFiles(
-  {label, root, node}: Owner,
+  owner: Owner,
   unreadable: FileTree['unreadable'],
   checked: readonly CheckedFile[],
 ): CheckedFile[] {
@@ -29,12 +29,21 @@ export function unreadableFiles(
   }
   return unreadable
     .filter(({path}) => !named.has(path))
-    .map(({path, why}) => {
-      const findings = [{why}]
-      const json = {node, file: path, bytes: 0, records: 0, verdict: 'UNREADABLE', problems: findings, faulty: findings}
-      const name = relative(root, path) || '.'
-      return {label, root, name, content: [], verdict: 'UNREADABLE', findings, nextStart, nextSteps, json}
-    })
+    .map(({path, why}) => ({...unopenedFile(owner, path, 'UNREADABLE', why), nextStart, nextSteps}))
+}
+
+/** The row of a node that has no files to check. */
+export function absentDirectory({name, path, why}: Absent): CheckedFile {
+  const verdict = why === 'cannot be read' ? 'UNREADABLE' : 'WARNING'
+  const file = unopenedFile({label: name, root: path}, path, verdict, `the directory ${why}`)
+  return {...file, whyUndecided: `its directory ${why}`}
+}
+
+/** In `--json`, some formats call their findings `problems` and others `faulty`, so this row has both. */
+function unopenedFile({label, root, node}: Owner, path: string, verdict: Verdict, why: string): CheckedFile {
+  const findings = [{why}]
+  const json = {node, file: path, bytes: 0, records: 0, verdict, problems: findings, faulty: findings}
+  return {label, root, name: relative(root, path) || '.', content: [], verdict, findings, json}
 }
 
 /** The files with content that neither are among the checked ones, nor lie in a directory that is, and still exist. */

@@ -13,6 +13,11 @@ export function position({file, at}: {file: string; at: number}): string {
   return `${basename(file)}@${at}`
 }
 
+/** `FILE@BYTE: why` */
+export function damageText(damage: {file: string; at: number; why: string}): string {
+  return `${position(damage)}: ${damage.why}`
+}
+
 /** What a dump prints in place of its rows, if it has none. */
 export function noRowsLine({selection, at, tail, kind}: DumpOptions): string {
   const flags = {'--index': selection.index, '--at': at, '--kind': kind, '--tail': tail === 0 ? tail : undefined}

@@ -16,6 +16,7 @@ import {
   VERDICTS,
   type Verdict,
 } from './inspector.ts'
+import {absentDirectory} from './left-out.ts'
 import {span} from './text.ts'
 import {bySeverity, exitOfDiagnoses, hasUncheckedData} from './verdicts.ts'
 
@@ -73,21 +74,7 @@ function fileLines(files: readonly CheckedFile[], all: boolean, width?: number):
 }
 
 async function filesOf(inspector: Inspector, inspection: Inspection): Promise<CheckedFile[]> {
-  const absent = (inspection.absent ?? []).map(({name, path, why}): CheckedFile => {
-    const verdict = why === 'cannot be read' ? 'UNREADABLE' : 'WARNING'
-    const findings = [{why: `the directory ${why}`}]
-    const json = {file: path, bytes: 0, records: 0, verdict, problems: findings, faulty: findings}
-    return {
-      label: name,
-      root: path,
-      whyUndecided: `its directory ${why}`,
-      name: '.',
-      content: [],
-      verdict,
-      findings,
-      json,
-    }
-  })
+  const absent = (inspection.absent ?? []).map(absentDirectory)
   return [...(await inspector.checkFiles(inspection)), ...absent]
 }
 

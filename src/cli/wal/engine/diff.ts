@@ -2,7 +2,7 @@ import type {GroupName} from '../../../base/ids.ts'
 import type {DecodedLog} from '../../../engines/disk-reader.ts'
 import {differentTopics, pairsOf} from '../diff.ts'
 import type {Comparison, Side, Source} from '../inspector.ts'
-import {position} from '../text.ts'
+import {damageText} from '../text.ts'
 import {compareDecoded, DecodedReplica, LISTS, type List, type Result} from './compare.ts'
 import type {Disk} from './sources.ts'
 
@@ -69,7 +69,7 @@ function sideOf({disk, log, id}: Replica, list: List, at: number | undefined): S
     topicId: id,
     commit: list === 'entries' && log.commit > 0 ? log.commit : undefined,
     ...(list === 'entries' && {runs: log.runs, snapshot: log.snapshot || undefined}),
-    damage: problem && `${position({...problem, file: disk.nameOf(problem.file)})}: ${problem.why}`,
+    damage: problem && damageText({...problem, file: disk.nameOf(problem.file)}),
     differing: item ? `${disk.nameOf(item.file)}@${item.at}` : undefined,
     json: {node: disk.node, dir: disk.pathOf('.'), topicId: id, ...(last >= first && {first, last})},
   }

@@ -1,7 +1,7 @@
 import {messageOf} from '../../../base/errors.ts'
 import type {GroupName} from '../../../base/ids.ts'
 import type {Source, StateRecord, StoredState} from '../inspector.ts'
-import {position} from '../text.ts'
+import {damageText} from '../text.ts'
 import {type Disk, holding, notAvailable, storedText} from './sources.ts'
 
 export function storedStates(disks: readonly Disk[], group: GroupName | undefined): Array<Source<StoredState>> {
@@ -29,7 +29,7 @@ function readState(disk: Disk, wanted: GroupName | undefined): StoredState {
     const damage = hardStateProblem && {...hardStateProblem, file: disk.pathOf(hardStateProblem.file)}
     const problem: StoredState['problem'] = damage && {
       verdict: damage.problem === 'corrupt' ? 'CORRUPT' : 'UNKNOWN',
-      why: `${position(damage)}: ${damage.why}`,
+      why: damageText(damage),
     }
     const found = {damage: damage && [damage]}
     if (!hardState) return {...owner, group, problem, json: found}

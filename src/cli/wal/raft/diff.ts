@@ -5,7 +5,7 @@ import {topicIdOf} from '../../../inspect/topic-file.ts'
 import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {differentTopics, pairsOf, replicasByLog} from '../diff.ts'
 import type {Comparison, Inspection, Side, Source} from '../inspector.ts'
-import {position} from '../text.ts'
+import {damageText, position} from '../text.ts'
 import {labelOf, reloadGroup, segmentSources, versionOf, type WalSource} from './sources.ts'
 
 interface Replica {
@@ -56,7 +56,7 @@ function sideOf({source, log, topicId}: Replica, entry: EntryPlace | undefined, 
     topicId,
     runs: log.runs,
     snapshot: log.reading.snapshot.index || undefined,
-    damage: damage && `${position(damage)}: ${damage.why}`,
+    damage: damage && damageText(damage),
     differing:
       entry &&
       `term ${entry.term}  ${entry.type}, ${countWithCommas(entry.dataBytes, 'byte')}  ${position(entry)}${firstByte}`,

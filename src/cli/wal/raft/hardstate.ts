@@ -3,7 +3,7 @@ import {readGroup} from '../../../inspect/group.ts'
 import {walk} from '../../../inspect/walk.ts'
 import {linkedFiles} from '../../../io/node/linked-files.ts'
 import type {Inspection, Source, StateRecord, StoredState} from '../inspector.ts'
-import {position} from '../text.ts'
+import {damageText} from '../text.ts'
 import {labelOf, reloadGroup, segmentSources, versionOf, type WalSource} from './sources.ts'
 import {checkGroups} from './verify.ts'
 
@@ -32,7 +32,7 @@ async function readState(source: WalSource): Promise<StoredState> {
     reportsAhead: true,
     json: {...(hardState && {disk: {term, vote, commit, file, at}}), ...(damage.length > 0 && {damage})},
   }
-  if (damage[0]) return {...stored, problem: {verdict: 'CORRUPT', why: `${position(damage[0])}: ${damage[0].why}`}}
+  if (damage[0]) return {...stored, problem: {verdict: 'CORRUPT', why: damageText(damage[0])}}
   return single?.verdict === 'UNKNOWN' ? {...stored, problem: JUST_CREATED} : stored
 }
 

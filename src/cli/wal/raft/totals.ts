@@ -3,7 +3,7 @@ import {formatCount} from '../../../base/units.ts'
 import type {GroupReading} from '../../../inspect/reading.ts'
 import type {Seen} from '../../../inspect/walk.ts'
 import {sanitise} from '../../render/sanitise.ts'
-import {position} from '../text.ts'
+import {damageText, position} from '../text.ts'
 
 /** The counts for the last line of a dump. */
 export class Totals {
@@ -48,7 +48,7 @@ export class Totals {
     if (this.#invalid === 0) parts.push('all CRCs ok')
     const damage = reading?.damage ?? []
     const torn = reading?.torn ?? []
-    for (const {file, at, why} of damage.slice(0, 3)) parts.push(`DAMAGED ${position({file, at})}: ${why}`)
+    for (const one of damage.slice(0, 3)) parts.push(`DAMAGED ${damageText(one)}`)
     for (const {file, at, bytes} of torn)
       parts.push(`torn tail: ${formatCount(bytes)} bytes from ${position({file, at})} (truncated at the next start)`)
     if (!reading && this.#first) {
