@@ -12,6 +12,7 @@ import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import {within} from '../../io/node/within.ts'
 import {type NodeEvents, NodeHandle} from '../processes/node-handle.ts'
 import {FETCHED, logFileOf} from './attached.ts'
+import {portState} from './port-state.ts'
 
 /** How long the supervisor looks for a node when it starts. */
 const BEGIN_MS = 3_000
@@ -43,7 +44,8 @@ export class AttachedHandle extends NodeHandle {
   readonly #self: AttachedNode
   readonly #engine: AttachedEngine
   readonly #cluster: EngineCluster
-  readonly #given = new AbortController()
+  /** Aborted when chronik stops monitoring the node. */
+  readonly #monitoring = new AbortController()
   #incarnation: Incarnation | undefined
   #exited: Promise<void> = Promise.resolve()
   #filesFetched: Promise<void> = Promise.resolve()
@@ -52,6 +54,8 @@ export class AttachedHandle extends NodeHandle {
   #expectedState: NodeStateWord = 'killed'
   /** The start command is running. */
   #starting = false
+  /** The start command has succeeded, but the node has not responded since. */
+  #isStartPending = false
   /** It has been seen once, or the first search for it has timed out. */
   #known = false
 
@@ -107,7 +111,7 @@ export class AttachedHandle extends NodeHandle {
 
   /** Monitors one incarnation after another. */
   async #follow(): Promise<void> {
-    while (!this.#given.signal.aborted) {
+    while (!this.#monitoring.signal.aborted) {
       this.logFrom = bytesOf(this.logFile)
       const monitor = this.#engine.monitor(
         this.config,
@@ -130,7 +134,7 @@ export class AttachedHandle extends NodeHandle {
       this.#began()
       const how = await monitor.gone
       monitor.close()
-      if (!this.#given.signal.aborted) this.#ended(how)
+      if (!this.#monitoring.signal.aborted) this.#ended(how)
     }
   }
 
@@ -143,8 +147,9 @@ export class AttachedHandle extends NodeHandle {
     this.startedMs = performance.now()
     this.#expected = undefined
     this.become('up')
-    if (this.#known && !this.#starting)
-      this.events.noticed(`n${this.config.node} responds; it was started outside chronik`)
+    const cause = this.#isStartPending ? 'its start took longer than the limit' : 'it was started outside chronik'
+    this.#isStartPending = false
+    if (this.#known && !this.#starting) this.events.noticed(`n${this.config.node} responds; ${cause}`)
   }
 
   #ended(how: string): void {
@@ -192,6 +197,36 @@ export class AttachedHandle extends NodeHandle {
   /** An attached node has no crash points. */
   expectKilled(): void {}
 
+  override async awaitUpOrDown({startsIfUnsure}: {startsIfUnsure: boolean}): Promise<void> {
+    let doubt: string | undefined
+    const isDecided = async (): Promise<boolean> => {
+      doubt = await this.#whyItMayRun(startsIfUnsure)
+      return doubt === undefined || this.running || this.#monitoring.signal.aborted
+    }
+    await timeoutClock.until(isDecided, {withinMs: UP_MS, everyMs: POLL_MS})
+    if (doubt === undefined || this.running) return
+    const {node} = this.config
+    throw new ChronikError(
+      'CHRONIK_RUNNING',
+      EXIT.labState,
+      `n${node} does not respond, but was not started, because its process may still be running: ${doubt}. ` +
+        'Make sure that the process has exited, and then start the node.',
+      {next: `chronik start ${node}`},
+    )
+  }
+
+  /** A node is `unknown` if it does not respond, although chronik has neither killed nor stopped it. */
+  async #whyItMayRun(startsIfUnsure: boolean): Promise<string | undefined> {
+    if (this.state !== 'unknown') return undefined
+    const {kafka} = this.config
+    const port = kafka.port === 0 ? 'closed' : await portState(kafka)
+    if (port === 'open') return `${this.label} accepts connections`
+    if (startsIfUnsure) return undefined
+    // Kafka opens its port only after it has recovered its logs.
+    if (this.#isStartPending) return 'its start command has already succeeded'
+    return port === 'silent' ? `${this.label} neither accepts nor refuses connections` : undefined
+  }
+
   async start(): Promise<ReadyLine> {
     const {kafka, node, raft} = this.config
     this.#starting = true
@@ -200,10 +235,13 @@ export class AttachedHandle extends NodeHandle {
       // The fetched files belong to the previous incarnation. Until a start, they are all that is known.
       rmSync(this.#fetched, {recursive: true, force: true})
       await timeoutClock.until(() => this.#incarnation, {withinMs: UP_MS, everyMs: POLL_MS})
-      if (!this.#incarnation)
+      if (!this.#incarnation) {
+        this.#isStartPending = true
+        this.become('unknown', 'no response since its start')
         throw failed(
           `n${node}: the start command finished after ${ms} ms, but ${this.label} did not respond within ${UP_MS / 1_000} s.`,
         )
+      }
     } finally {
       this.#starting = false
     }
@@ -243,7 +281,7 @@ export class AttachedHandle extends NodeHandle {
 
   /** Only stops monitoring; the node keeps running. */
   async end(): Promise<{stopped: boolean}> {
-    this.#given.abort()
+    this.#monitoring.abort()
     this.monitor?.close()
     return {stopped: false}
   }
@@ -265,7 +303,7 @@ export class AttachedHandle extends NodeHandle {
   /** Runs a command, and journals its output. Returns its duration (ms). */
   async #runCommand(verb: ExecVerb, dir?: string): Promise<number> {
     const {node} = this.config
-    const {signal} = this.#given
+    const {signal} = this.#monitoring
     const ran = await this.#engine.run(verb, this.config, this.#cluster, {...(dir ? {dir} : {}), signal})
     this.events.ran(verb, describeExit(ran), {command: ran.command, output: ran.output, code: ran.code ?? null})
     if (ran.code === 0) return Math.round(ran.ms)

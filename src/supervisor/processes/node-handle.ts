@@ -97,6 +97,13 @@ export abstract class NodeHandle {
     return Promise.resolve()
   }
 
+  /**
+   * Call this before starting a node that is not `running`, so that it gets no second process. It waits until the node
+   * is down or is `running` after all, and throws if neither happens. With `startsIfUnsure`, a node counts as down
+   * unless something shows that its process exists. Only an attached node can be in doubt.
+   */
+  async awaitUpOrDown(_options: {startsIfUnsure: boolean}): Promise<void> {}
+
   /** For display: `pid 4711`. */
   abstract get label(): string
   /** Why the action is not possible on this node, and how to enable it. Checked before the action begins. */

@@ -2,8 +2,9 @@ import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {ActionOutcome} from '../../contracts/fact.ts'
 import {undoDamages} from '../faults/damage.ts'
 import type {Fault} from '../faults/list.ts'
-import {startOne} from './start.ts'
-import {type ActionContext, type Cluster, onEach, type Verb} from './verb.ts'
+import type {NodeHandle} from '../processes/node-handle.ts'
+import {awaitUpOrDown, startOne} from './start.ts'
+import {type ActionContext, allDone, type Cluster, onEach, type Verb} from './verb.ts'
 
 /**
  * Heals the named faults, those on the selected nodes, or all. A killed or stopped node is started only if its fault is
@@ -42,7 +43,7 @@ export const heal: Verb<'heal'> = {
       await take(
         onEach(
           cluster.namedOr(action.who, n => !n.running),
-          n => startOne(n, cluster, by),
+          n => requireDown(n, cluster).then(() => startOne(n, cluster, by)),
         ),
       )
     if (failed.length > 0) throw failed[0]
@@ -51,6 +52,11 @@ export const heal: Verb<'heal'> = {
     if (down.length > 0) done.facts.push({fact: 'still down', nodes: down.map(n => n.config.node)})
     return done
   },
+}
+
+/** Timers and cleanups heal without being asked, so a heal never starts a node that may still be running. */
+function requireDown(n: NodeHandle, cluster: Cluster): Promise<void> {
+  return awaitUpOrDown(n, cluster, {startsIfUnsure: false})
 }
 
 function skipsProbes(fault: Fault | undefined): boolean {
@@ -65,6 +71,8 @@ function healRank({kind, undo}: Fault): number {
 async function healOne(fault: Fault, cluster: Cluster, context: ActionContext): Promise<ActionOutcome> {
   const {undo} = fault
   if ('act' in undo) {
+    const toStart = undo.act.do === 'start' ? cluster.nodes.filter(n => fault.nodes.includes(n.config.node)) : []
+    await allDone(toStart.map(n => requireDown(n, cluster)))
     const done = await cluster.alsoDo(undo.act, context)
     cluster.faults.healed(fault, `by ${context.by.name}`)
     return done

@@ -59,6 +59,7 @@ export async function startOne(
 ): Promise<Effect> {
   const {node, dataDir} = n.config
   const {metadataGroup: group, journal} = cluster
+  await awaitUpOrDown(n, cluster, {startsIfUnsure: true})
   if (n.running) return unchanged(n)
   // Read by the independent WAL reader, before the node can change its files.
   const stored = n.isTraced ? undefined : readNode(nodeFiles, dataDir, {only: group}).find(g => g.group === group)
@@ -87,6 +88,10 @@ export async function startOne(
       ...losses.map(loss => ({fact: 'loss' as const, ...loss})),
     ],
   }
+}
+
+export function awaitUpOrDown(n: NodeHandle, cluster: Cluster, options: {startsIfUnsure: boolean}): Promise<void> {
+  return cluster.waitingFor(`n${n.config.node} to respond or to exit`, n.awaitUpOrDown(options))
 }
 
 /** Do network partitions without a duration keep it from a quorum? Their `heal` would wait for this action. */
