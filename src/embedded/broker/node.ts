@@ -308,6 +308,7 @@ class Node implements RunningNode {
       topicConfigs: topic => this.#machine.image.configsOf(topic, config.node),
       brokerConfigs: () => this.#machine.image.configs.ofBroker(config.node),
       replicas: () => this.#topics.replicas(),
+      caughtUp: () => this.#view.caughtUp(),
     })
     // In a new cluster the first voter campaigns at once, instead of after a timeout.
     if (this.#metadata?.log.report.born && config.voters[0] === config.node) this.#metadata.campaign()

@@ -45,6 +45,11 @@ export interface PartitionSettings {
   replicaLagTimeMaxMs: number
 }
 
+/** Records that a policy says to delete. It is valid only in the turn in which it was computed. */
+export interface Deletion {
+  propose(): void
+}
+
 /** A batch that this leader has proposed and that is not applied yet. */
 interface Pending {
   index: Index
@@ -406,23 +411,29 @@ export class PartitionReplica implements Partition, StateMachine {
     return new Promise(settle => this.#deleting.push({index: proposed.index, settle}))
   }
 
-  /**
-   * Moves the log start as the retention policy wants it, when this replica leads. Also removes segments that could not
-   * be removed when it moved.
-   */
-  retain(policy: RetentionPolicy, nowMs: number): void {
+  /** Removes the segments that could not be removed when the log start moved. */
+  retryTrimming(): void {
     void this.#trimming.trim()
-    if (!this.serving) return
-    const to = wantedLogStart(this.#trimming.segments(), policy, nowMs)
-    if (to !== undefined && to > this.logStartOffset) void this.deleteBefore(to)
   }
 
-  /** Proposes a compaction if the policy calls for one and this replica leads. */
-  compact(policy: CompactionPolicy, nowMs: number): void {
+  /** Repeats a compaction whose result did not fit on the disk. */
+  retryCompaction(): void {
     this.#compacting.again()
-    if (!this.serving) return
+  }
+
+  /** The move of the log start that the policy calls for. Undefined if there is none, or this replica does not lead. */
+  dueRetention(policy: RetentionPolicy, nowMs: number): Deletion | undefined {
+    if (!this.serving) return undefined
+    const to = wantedLogStart(this.#trimming.segments(), policy, nowMs)
+    if (to === undefined || to <= this.logStartOffset) return undefined
+    return {propose: () => void this.deleteBefore(to)}
+  }
+
+  /** The compaction that the policy calls for. Undefined if there is none, or this replica does not lead. */
+  dueCompaction(policy: CompactionPolicy, nowMs: number): Deletion | undefined {
+    if (!this.serving) return undefined
     const command = this.#compacting.wanted(this.lastStableOffset, policy, nowMs)
-    if (command) this.group.propose(encodeCompactionOrder(command), CONTEXT_COMPACTION)
+    return command && {propose: () => void this.group.propose(encodeCompactionOrder(command), CONTEXT_COMPACTION)}
   }
 
   /** Handles a retry of a batch that is in the log: it waits for the same commit or sync. */

@@ -3,7 +3,7 @@ import type {NodeSettings} from '../../../contracts/node-config.ts'
 import type {Io} from '../../../io/ports.ts'
 import type {Configs} from '../backend.ts'
 import {CLEANER_BACKOFF_MS, type CompactionPolicy, compactionPolicy, compacts} from './compaction-rule.ts'
-import type {PartitionReplica} from './partition.ts'
+import type {Deletion, PartitionReplica} from './partition.ts'
 import {deletesOld, type RetentionPolicy} from './retention-rule.ts'
 
 /**
@@ -27,6 +27,8 @@ export interface RetentionHost {
   topicConfigs(topic: string): Configs | undefined
   brokerConfigs(): Configs
   replicas(): Iterable<PartitionReplica>
+  /** The read barrier of the metadata: true when the configs include every change that was acknowledged before. */
+  caughtUp(): Promise<boolean>
 }
 
 /**
@@ -91,20 +93,35 @@ export class Retention {
       this.#io.log('WARN', `the clock went ${Math.round(jumpMs / 1_000)} s ahead at once: ${until}`)
     }
     const nowMs = this.#io.clock.wallMs()
-    for (const replica of this.#host.replicas()) {
+    const trustsClock = !this.#hadJumped
+    for (const replica of this.#host.replicas()) if (this.#policy(replica.topic)) replica.retryTrimming()
+    void this.#deleteDue(replica => {
       const policy = this.#policy(replica.topic)
-      if (policy) replica.retain(this.#hadJumped ? {...policy, retentionMs: -1} : policy, nowMs)
-    }
+      return policy && replica.dueRetention(trustsClock ? policy : {...policy, retentionMs: -1}, nowMs)
+    })
     this.#clean()
   }
 
   #clean(): void {
     const trustsClock = !this.#hadJumped && this.#jumpMs() <= JUMP_MS_MAX
     const nowMs = this.#io.clock.wallMs()
-    for (const replica of this.#host.replicas()) {
+    for (const replica of this.#host.replicas()) if (this.#compaction(replica.topic)) replica.retryCompaction()
+    void this.#deleteDue(replica => {
       const policy = this.#compaction(replica.topic)
-      if (policy) replica.compact(trustsClock ? policy : {...policy, ...AGELESS}, nowMs)
-    }
+      return policy && replica.dueCompaction(trustsClock ? policy : {...policy, ...AGELESS}, nowMs)
+    })
+  }
+
+  /**
+   * A node can lead a partition while its copy of the metadata is stale, and so lacks an acknowledged change that keeps
+   * the records. It therefore decides again after the read barrier. The barrier wakes the metadata group, so it is used
+   * only if something is due.
+   */
+  async #deleteDue(dueIn: (replica: PartitionReplica) => Deletion | undefined): Promise<void> {
+    if (![...this.#host.replicas()].some(dueIn)) return
+    const isCurrent = await this.#host.caughtUp()
+    if (!isCurrent || this.#stopped) return
+    for (const replica of this.#host.replicas()) dueIn(replica)?.propose()
   }
 
   #compaction(topic: string): CompactionPolicy | undefined {

@@ -77,7 +77,8 @@ describe('compacting a partition', () => {
 
   /** The cleaner looks; these are the orders in the log then. */
   function ordered() {
-    replica.compact(compactionPolicy({}), 0)
+    replica.retryCompaction()
+    replica.dueCompaction(compactionPolicy({}), 0)?.propose()
     return group.entries.slice(6).map(({data}) => decodeCompactionOrder(data))
   }
 

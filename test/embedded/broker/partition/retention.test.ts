@@ -1,4 +1,4 @@
-import {beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it, type Mock, vi} from 'vitest'
 import {DEFAULT_SETTINGS} from '../../../../src/contracts/node-config.ts'
 import {MetadataImage} from '../../../../src/embedded/broker/metadata/image.ts'
 import type {CompactionPolicy} from '../../../../src/embedded/broker/partition/compaction-rule.ts'
@@ -25,12 +25,18 @@ describe('retention', () => {
   let compacted: Array<[string, CompactionPolicy]>
   let image: MetadataImage
   let retention: Retention
+  let retried: string[]
+  let isDue: boolean
+  let caughtUp: Mock<() => Promise<boolean>>
 
   beforeEach(() => {
     clock = new MovedClock()
     lines = []
     asked = []
     compacted = []
+    retried = []
+    isDue = true
+    caughtUp = vi.fn(async () => true)
     image = new MetadataImage()
     const create = (topic: string, configs: Record<string, string>): void => {
       image.apply({id: '', do: 'create-topic', topic, topicId: topic, replicas: [[1]], configs})
@@ -42,14 +48,18 @@ describe('retention', () => {
     create('__consumer_offsets', {})
     const replicas = [...image.topics.keys(), 'deleted'].map(topic => ({
       topic,
-      retain: (policy: RetentionPolicy) => asked.push([topic, policy]),
-      compact: (policy: CompactionPolicy) => compacted.push([topic, policy]),
+      retryTrimming: () => retried.push(`trimming of ${topic}`),
+      retryCompaction: () => retried.push(`compaction of ${topic}`),
+      dueRetention: (policy: RetentionPolicy) => (isDue ? {propose: () => asked.push([topic, policy])} : undefined),
+      dueCompaction: (policy: CompactionPolicy) =>
+        isDue ? {propose: () => compacted.push([topic, policy])} : undefined,
     })) as unknown as PartitionReplica[]
     const log = (_level: string, line: string): void => void lines.push(line)
     retention = new Retention({clock, log}, DEFAULT_SETTINGS, {
       topicConfigs: topic => image.configsOf(topic, 1),
       brokerConfigs: () => image.configs.ofBroker(1),
       replicas: () => replicas,
+      caughtUp,
     })
   })
 
@@ -100,6 +110,32 @@ describe('retention', () => {
     compacted.length = 0
     await clock.advance(EVERY - 15_000)
     expect(compacted.map(([topic]) => topic)).toEqual(['keyed', 'both'])
+  })
+
+  it('deletes by the configs that the node has after the read barrier', async () => {
+    caughtUp.mockImplementation(async () => {
+      image.configs.set('broker', '', {'log.retention.ms': '-1', 'log.cleaner.delete.retention.ms': '77'})
+      return true
+    })
+    await clock.advance(15_000)
+    expect(compacted).toContainEqual(['both', {...both, deleteRetentionMs: 77}])
+    image.configs.set('broker', '', {'log.retention.ms': '1'})
+    await clock.advance(EVERY - 15_000)
+    expect(asked).toContainEqual(['plain', {...usual, retentionMs: -1}])
+  })
+
+  it('deletes nothing if the read barrier fails, but still completes earlier deletions', async () => {
+    caughtUp.mockResolvedValue(false)
+    await clock.advance(EVERY)
+    expect(asked).toEqual([])
+    expect(compacted).toEqual([])
+    expect(retried).toEqual(expect.arrayContaining(['trimming of own', 'compaction of keyed']))
+  })
+
+  it('does not use the read barrier while nothing is due', async () => {
+    isDue = false
+    await clock.advance(EVERY)
+    expect(caughtUp).not.toHaveBeenCalled()
   })
 
   it('hardening 39: after a clock that jumped ahead nothing is old until the next look, and that is said', async () => {
