@@ -4,6 +4,7 @@ import {ChronikError, EXIT, type ExitCode} from '../base/errors.ts'
 import {formatCount, formatDuration} from '../base/units.ts'
 import {duration, integer} from '../cli/base.ts'
 import {KafkaCommand} from '../cli/kafka.ts'
+import {LoadDuration} from '../cli/load-duration.ts'
 import {FaultImpactReporter} from '../cli/load-watch.ts'
 import {needsKafka, type OwnClient} from '../cli/own-client.ts'
 import {rateFlag} from '../cli/rate.ts'
@@ -13,6 +14,7 @@ import {INIT_PRODUCER_ID} from '../client/producer.ts'
 import type {LogAddress} from '../contracts/log-client.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {contractOf} from '../engines/index.ts'
+import {nodeClock} from '../io/node/clock.ts'
 import {judgeLoad, type LoadTotals} from '../judge/numbered-writes.ts'
 import type {SupervisorClient} from '../supervisor/client.ts'
 import {CountedLoad, type CountedLoadSpec, type LoadFigures} from '../workload/continuous/counted-load.ts'
@@ -23,8 +25,6 @@ const ACKS = {0: 0, 1: 1, all: -1} as const
 const PARTITIONS = 3
 const REPORT_MS = 1_000
 const POLL_MS = 20
-/** With a shorter --for, the creation of the topics still gets this long. */
-const SETUP_MS = 10_000
 /** How long to wait for writes in flight. */
 const STOP_MS = 5_000
 
@@ -51,13 +51,9 @@ export default class Load extends KafkaCommand {
     const own = await this.ownClient(snapshot)
     let gone = false
     const interrupt = new AbortController()
-    let timer: NodeJS.Timeout | undefined
-    let endAfter = (_ms: number): void => {}
+    const loadDuration = new LoadDuration(nodeClock, flags.for)
     const over = new Promise<void>(end => {
-      endAfter = ms => {
-        clearTimeout(timer)
-        timer = setTimeout(end, ms)
-      }
+      void loadDuration.elapsed.then(end)
       this.onInterrupt((_signal, times) => {
         if (times > 1) this.leave(EXIT.interrupted, 'Interrupted twice: not everything was read back.')
         interrupt.abort()
@@ -90,10 +86,7 @@ export default class Load extends KafkaCommand {
       mayStall: acks === '0' || flags.rate < 1,
     })
     try {
-      // --for counts from the first write, because creating the topics can take longer than a short load.
-      if (flags.for !== undefined) endAfter(Math.max(flags.for, SETUP_MS))
-      await Promise.race([load.setup(), over])
-      if (flags.for !== undefined) endAfter(flags.for)
+      await loadDuration.startAfter(Promise.race([load.setup(), over]))
       workloads.run(load)
       await client.subscribe({event: event => watch.seen(event)})
       const reports = setInterval(() => this.report(load.figures(), acks, client, gone), REPORT_MS)
@@ -124,7 +117,7 @@ export default class Load extends KafkaCommand {
       own?.throwIfInvalid()
       return this.verdict(totals, acks, load.lastError)
     } finally {
-      clearTimeout(timer)
+      loadDuration.cancel()
       workloads.close()
       client.close()
     }
