@@ -1,17 +1,6 @@
 import {GROUP_RECORDS, TRANSACTION_RECORDS} from './generated/coordinator-records.ts'
 import {FieldReader} from './record-fields.ts'
-
-/** Indexed by `TransactionLogValue.transactionStatus`. */
-const TRANSACTION_STATES = [
-  'Empty',
-  'Ongoing',
-  'PrepareCommit',
-  'PrepareAbort',
-  'CompleteCommit',
-  'CompleteAbort',
-  'Dead',
-  'PrepareEpochFence',
-]
+import {TRANSACTION_STATES} from './transaction-states.ts'
 
 /**
  * Decodes a record of `__consumer_offsets` or `__transaction_state`. The key starts with the record type, and the value

@@ -3,7 +3,7 @@ import {type DecodedRecord, recordsOf} from '../../../formats/kafka/decoded-reco
 import {BATCH_BYTES_MAX, type BatchValues} from '../../../inspect/batch-values.ts'
 import {EntrySums} from '../../../inspect/entry-sums.ts'
 import {FileWindow} from '../../../inspect/file-window.ts'
-import type {GroupReading, HardStateFound, RecordFound} from '../../../inspect/reading.ts'
+import {emptyLog, type GroupReading, type HardStateFound, type RecordFound} from '../../../inspect/reading.ts'
 import type {ReadOnlyFiles} from '../../../io/ports.ts'
 import {readEpochCheckpoint, readOffsetCheckpoint, readPartitionMetadata, readQuorumState} from './files.ts'
 import {METADATA_LOG, parseFileName} from './names.ts'
@@ -116,6 +116,7 @@ function readPartition(
   const segments = own.filter(f => f.kind === 'segment')
   const {file: snapshotFile, ...snapshot} = newestSnapshot(own)
   const reading: GroupReading = {
+    ...emptyLog(),
     group,
     dir: name(dir),
     records: 0,
@@ -123,12 +124,6 @@ function readPartition(
     snapshot,
     firstIndex: snapshot.index + 1,
     lastIndex: snapshot.index,
-    entries: 0,
-    terms: [],
-    holes: [],
-    torn: [],
-    damage: [],
-    undecodable: [],
     files: segments.map(s => ({file: name(s.path), bytes: s.bytes})),
   }
   const read = segments.map((segment, i) =>

@@ -5,11 +5,11 @@ import * as describeRequests from '../../../../formats/kafka/generated/describe-
 import * as describeResponses from '../../../../formats/kafka/generated/describe-transactions-response.ts'
 import * as listRequests from '../../../../formats/kafka/generated/list-transactions-request.ts'
 import * as listResponses from '../../../../formats/kafka/generated/list-transactions-response.ts'
+import {TRANSACTION_STATES} from '../../../../formats/kafka/transaction-states.ts'
 import type {Backend} from '../../backend.ts'
 import {type Api, api} from '../api.ts'
 import type {TransactionCoordinator} from '../transactions/coordinator.ts'
 import {byTopic} from '../transactions/records.ts'
-import {STATES} from '../transactions/transaction.ts'
 
 /** Version 2 has a client-supplied regular expression, which could run indefinitely here. */
 const LIST_VERSIONS = {...listRequests.listTransactionsRequestVersions, last: 1}
@@ -54,7 +54,7 @@ export function transactionReads(coordinator: TransactionCoordinator): Api[] {
     write: listResponses.writeListTransactionsResponse,
     async respond(request, {backend}) {
       const {durationFilter, producerIdFilters, stateFilters} = request
-      const unknownStateFilters = stateFilters.filter(name => !(STATES as readonly string[]).includes(name))
+      const unknownStateFilters = stateFilters.filter(name => !(TRANSACTION_STATES as readonly string[]).includes(name))
       const found = await coordinator.list()
       if (typeof found === 'number') return {errorCode: found}
       const now = backend.io.clock.wallMs()

@@ -4,9 +4,10 @@ import {
   readTransactionLogValue,
   writeTransactionLogValue,
 } from '../../../../formats/kafka/generated/transaction-log-value.ts'
+import {TRANSACTION_STATES} from '../../../../formats/kafka/transaction-states.ts'
 import {WireReader, WireWriter} from '../../../../formats/kafka/wire.ts'
 import type {KeyAndValue} from '../coordinator/key-and-value.ts'
-import {endedItsEpoch, formerIdentity, STATES, type Transaction} from './transaction.ts'
+import {endedItsEpoch, formerIdentity, type Transaction} from './transaction.ts'
 
 /** Records of `__transaction_state`, in Kafka's own formats. */
 const KEY = 0
@@ -27,7 +28,7 @@ export function transactionRecord(id: string, transaction: Transaction, nowMs: n
     previousProducerId,
     producerEpoch,
     transactionTimeoutMs: timeoutMs,
-    transactionStatus: STATES.indexOf(state),
+    transactionStatus: TRANSACTION_STATES.indexOf(state),
     transactionPartitions: byTopic(topicPartitions).map(({topic, partitions}) => ({topic, partitionIds: partitions})),
     transactionLastUpdateTimestampMs: Math.round(nowMs),
     transactionStartTimestampMs: Math.round(startedMs),
@@ -54,7 +55,7 @@ export function readTransactionRecord(
     previousProducerId: v.previousProducerId,
     lastEpoch: v.clientTransactionVersion === OWN_EPOCH ? formerIdentity(v).producerEpoch : -1,
     timeoutMs: v.transactionTimeoutMs,
-    state: STATES[v.transactionStatus] ?? 'Dead',
+    state: TRANSACTION_STATES[v.transactionStatus] ?? 'Dead',
     topicPartitions: (v.transactionPartitions ?? []).flatMap(t => t.partitionIds.map(p => groupName(t.topic, p))),
     startedMs: v.transactionStartTimestampMs,
   }

@@ -1,17 +1,5 @@
 import {KafkaError} from '../../../../formats/kafka/errors.ts'
-
-/** The states by their names in Kafka's protocol. Their positions are the numbers in its log. */
-export const STATES = [
-  'Empty',
-  'Ongoing',
-  'PrepareCommit',
-  'PrepareAbort',
-  'CompleteCommit',
-  'CompleteAbort',
-  'Dead',
-  'PrepareEpochFence',
-] as const
-export type TransactionState = (typeof STATES)[number]
+import type {TransactionState} from '../../../../formats/kafka/transaction-states.ts'
 
 /** The last epoch that a producer may use; the next one is reserved for fencing it. */
 const EPOCH_LAST = 32_766
