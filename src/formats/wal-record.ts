@@ -1,4 +1,4 @@
-import {fromUtf8, readInt64, utf8, viewOf, writeInt64} from '../base/bytes.ts'
+import {fromUtf8, hex32, readInt64, utf8, viewOf, writeInt64} from '../base/bytes.ts'
 import {crc32} from '../base/crc32.ts'
 
 /**
@@ -102,7 +102,7 @@ export function scanWalRecord(bytes: Uint8Array, at: number, end = bytes.length)
   const stored = view.getUint32(at + 8, true)
   const computed = walRecordCrc(bytes, at, size)
   if (stored !== computed)
-    return {found: 'corrupt', why: `CRC ${hex(stored)} should be ${hex(computed)}`, crc32: stored}
+    return {found: 'corrupt', why: `CRC ${hex32(stored)} should be ${hex32(computed)}`, crc32: stored}
   const record: WalRecord = {
     kind: bytes[at + 3],
     topic: fromUtf8(bytes.subarray(at + 14, at + 14 + t)),
@@ -134,8 +134,4 @@ const headCrcs: number[] = []
 
 export function topicBytes(topic: string): Uint8Array {
   return utf8(topic)
-}
-
-function hex(n: number): string {
-  return n.toString(16).padStart(8, '0')
 }

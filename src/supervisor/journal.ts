@@ -1,8 +1,9 @@
-import {appendFileSync, closeSync, existsSync, fstatSync, openSync, readSync} from 'node:fs'
+import {appendFileSync, existsSync} from 'node:fs'
 import {join} from 'node:path'
 import {environmentError} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
 import type {JournalEvent, JournalKind} from '../contracts/journal.ts'
+import {readFileEnd} from './files/file-end.ts'
 
 const KEPT = 2_000
 /** How much of the journal's end a new supervisor reads; enough for more than `KEPT` events. */
@@ -75,16 +76,9 @@ export class Journal {
 }
 
 function endOf(path: string): string {
-  let fd: number | undefined
   try {
-    fd = openSync(path, 'r')
-    const {size} = fstatSync(fd)
-    const bytes = Buffer.alloc(Math.min(size, TAIL_BYTES))
-    const got = readSync(fd, bytes, 0, bytes.length, size - bytes.length)
-    return bytes.toString('utf8', 0, got)
+    return readFileEnd(path, TAIL_BYTES)
   } catch (error) {
     throw environmentError(error, path) ?? error
-  } finally {
-    if (fd !== undefined) closeSync(fd)
   }
 }

@@ -1,14 +1,4 @@
-import {
-  closeSync,
-  existsSync,
-  fstatSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  readSync,
-  renameSync,
-  writeFileSync,
-} from 'node:fs'
+import {existsSync, readdirSync, readFileSync, renameSync, writeFileSync} from 'node:fs'
 import {homedir} from 'node:os'
 import {basename, join, resolve} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
@@ -17,6 +7,7 @@ import type {Requester} from '../contracts/action.ts'
 import {SUPERVISOR_GONE} from '../contracts/node-config.ts'
 import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {SupervisorClient} from './client.ts'
+import {readFileEnd} from './files/file-end.ts'
 import {isOfFolder, type OfFolder} from './files/folder-id.ts'
 import {type ClusterSpec, readSpec} from './files/spec.ts'
 import {isAlive} from './processes/process-id.ts'
@@ -184,16 +175,9 @@ function stoppedSince(dir: string): number | undefined {
 
 /** The lines in the last 16 KB of a file. */
 function tail(path: string): string[] {
-  let fd: number | undefined
   try {
-    fd = openSync(path, 'r')
-    const {size} = fstatSync(fd)
-    const bytes = Buffer.alloc(Math.min(size, TAIL_BYTES))
-    const got = readSync(fd, bytes, 0, bytes.length, size - bytes.length)
-    return bytes.toString('utf8', 0, got).split('\n').filter(Boolean)
+    return readFileEnd(path, TAIL_BYTES).split('\n').filter(Boolean)
   } catch {
     return []
-  } finally {
-    if (fd !== undefined) closeSync(fd)
   }
 }
