@@ -45,7 +45,8 @@ export class Losses {
   /** What a restarted node has lost. `onDisk`: the group's state on disk before the start, if readable. */
   started(n: Watched, onDisk?: {hardState?: object}): Loss[] {
     const {node} = n.config
-    const [before, reported] = [this.#before.get(node), n.loggedState()]
+    const before = this.#before.get(node)
+    const reported = n.loggedState()
     const losses = before && reported ? compare(node, before, reported, onDisk !== undefined && !onDisk.hardState) : []
     for (const loss of losses) {
       this.#report(loss)

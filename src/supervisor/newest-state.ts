@@ -29,7 +29,8 @@ export function newestState(
       socket.once('drain', later)
       return
     }
-    const [snapshot, atMs] = [state.now(), performance.now()]
+    const snapshot = state.now()
+    const atMs = performance.now()
     const outline = outlineOf(snapshot)
     const leftMs = reported.atMs + (outline === reported.outline ? progressMs(snapshot) : POLL_MS) - atMs
     if (leftMs > 0) {

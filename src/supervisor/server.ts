@@ -210,7 +210,8 @@ export class Server {
             `${c.spec.name} is locked by ${c.heldBy.why}: other commands cannot inject or heal faults.`,
           )
         // A snapshot shares the state of the nodes, which an election during the action would change.
-        const [before, atMs] = [structuredClone(c.snapshot()), Date.now()]
+        const before = structuredClone(c.snapshot())
+        const atMs = Date.now()
         const outcome = await c.act(request.action, who, progress => send({id: request.id, progress}), gone)
         const record = actionRecord(request.action, before, outcome, {atMs, doneAtMs: Date.now()})
         // What a suite does to the cluster is not part of the user's session.

@@ -175,7 +175,8 @@ async function checkAsked(r: UpRequest, spec: ClusterSpec): Promise<void> {
   const other = (message: string, next?: string): ChronikError =>
     new ChronikError('CHRONIK_OTHER_SETTINGS', EXIT.labState, message, {next})
   const {name} = r.place
-  const [brokers, controllers] = [brokersOf(spec).length, spec.controllers?.length ?? 0]
+  const brokers = brokersOf(spec).length
+  const controllers = spec.controllers?.length ?? 0
   const asked = {brokers: r.nodes ?? brokers, controllers: r.controllers ?? controllers}
   if (asked.controllers !== controllers || (controllers > 0 && asked.brokers !== brokers))
     throw other(

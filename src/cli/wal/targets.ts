@@ -84,7 +84,8 @@ function noNode(cluster: string, node: NodeId, nodes: readonly NodeId[]): Chroni
 
 /** The nodes of a cluster that chronik has started whose directories are gone. */
 export function missingNodes(clusterDir: string): Absent[] {
-  const [spec, found] = [readSpecFile(specPath(clusterDir)), nodeDirs(clusterDir)]
+  const spec = readSpecFile(specPath(clusterDir))
+  const found = nodeDirs(clusterDir)
   const nodes = spec && !spec.engineOptions?.attached ? spec.nodes.filter(({id}) => !found.has(id)) : []
   return nodes.map(({id}) => ({name: `n${id}`, node: id, path: dataDirOf(clusterDir, spec, id), why: 'is missing'}))
 }

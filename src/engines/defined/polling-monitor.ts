@@ -205,7 +205,9 @@ export class PollingMonitor implements NodeMonitor {
         const replicas = numbers(seen.replicas)
         const state = raft && {...raft, leader: raft.leader === undefined ? seen.leader : raft.leader}
         if (state) groups.push(this.#observe(groupName(topic, partition), state, replicas, raftId))
-        const [leader, epoch, isr] = [this.#numberOf(seen.leader), raft?.term ?? 0, numbers(seen.inSync)]
+        const leader = this.#numberOf(seen.leader)
+        const epoch = raft?.term ?? 0
+        const isr = numbers(seen.inSync)
         return {topic, partition, leader, epoch, replicas, isr, highWatermark: seen.end}
       })
     return {groups, partitions: this.#leaders.complete(this.#node, partitions)}

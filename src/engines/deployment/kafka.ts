@@ -118,7 +118,8 @@ class KafkaPlanner {
   #addControllerSettings(own: Settings): void {
     const prevailing = this.#decidedByControllers
     for (const name of Object.keys(DECISIVE)) {
-      const [ofBrokers, ofControllers] = [this.#tested(name), own[name] ?? DECISIVE[name]]
+      const ofBrokers = this.#tested(name)
+      const ofControllers = own[name] ?? DECISIVE[name]
       const matters = name in own || name === REPLICAS || prevailing.includes(name)
       if (!matters || name in this.#set || ofBrokers === ofControllers) continue
       if (prevailing.includes(name)) this.#settings[name] = ofControllers

@@ -45,7 +45,8 @@ export const alone: LoneNode = {
   async read(node, {signal}) {
     const {header, kvs = []} = await call<RangeResponse>(node.listen.client, 'kv/range', ALL_KEYS, signal)
     const records = kvs.map(recordOf)
-    const [revision, log] = [Number(header.revision), logs.get(node)]
+    const revision = Number(header.revision)
+    const log = logs.get(node)
     return [{name: 'the store', end: revision + 1, records, counters: {revision}}, ...(log ? [log] : [])]
   },
 }

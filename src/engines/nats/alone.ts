@@ -41,7 +41,8 @@ export const readAlone: LoneNode<'http'>['read'] = async (node, {signal, output}
 
 /** A Raft group replays its log only once the server has a route (`run` in raft.go). This one carries nothing. */
 async function openRoute({listen, clusterId}: Node, signal: AbortSignal): Promise<Socket> {
-  const [name, cluster] = ['chronik', clusterName(clusterId)]
+  const name = 'chronik'
+  const cluster = clusterName(clusterId)
   const socket = connect({host: listen.peer.host, port: listen.peer.port, signal})
   await once(socket, 'connect')
   const greeting = JSON.stringify({name, cluster, verbose: false, headers: true})

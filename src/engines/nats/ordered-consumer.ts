@@ -47,7 +47,8 @@ export class OrderedConsumer {
   }
 
   async #create(connection: NatsConnection, {bucket, mirror, prefix, after}: WatchRequest): Promise<void> {
-    const [stream, name] = [streamFor(mirror ?? bucket), nuid.next()]
+    const stream = streamFor(mirror ?? bucket)
+    const name = nuid.next()
     const config = {
       name,
       deliver_subject: this.#inbox.getSubject(),

@@ -12,7 +12,8 @@ export class FieldReader extends WireReader {
 
   /** A value beyond 2^53, such as a hash, is returned as a decimal string. */
   override int64(): number {
-    const [high, low] = [this.int32(), this.uint32()]
+    const high = this.int32()
+    const low = this.uint32()
     const value = high * 2 ** 32 + low
     return Number.isSafeInteger(value) ? value : (String((BigInt(high) << 32n) + BigInt(low)) as unknown as number)
   }

@@ -37,7 +37,8 @@ export function requestedHost({host, advertisedHost}: HostRequest): ClientHost |
 
 /** Whether the request asks for other addresses than the cluster has. */
 export function changesHost(spec: ClusterSpec, request: HostRequest): boolean {
-  const [stored, wanted] = [clientHostOf(spec), requestedHost(request)]
+  const stored = clientHostOf(spec)
+  const wanted = requestedHost(request)
   return wanted !== undefined && (wanted.listen !== stored.listen || wanted.advertised !== stored.advertised)
 }
 

@@ -181,7 +181,8 @@ const relayPath = (socketDir: string, from: NodeId, to: NodeId): string => join(
 export function nodeConfigs(dir: string, spec: ClusterSpec, socketDir: string): NodeConfig[] {
   const at = (port: number): {host: string; port: number} => ({host: LOOPBACK, port})
   const host = clientHostOf(spec).advertised
-  const [contract, ports] = [contractOf(spec), enginePorts(spec)]
+  const contract = contractOf(spec)
+  const ports = enginePorts(spec)
   const relayed = spec.settings.links === 'relay' && contract.cannot.links === undefined
   const proxies = relayed ? ports.doors : undefined
   const byAddresses = relayed && !proxies

@@ -356,7 +356,8 @@ export class Links {
       if (!doors) return []
       const proxied = [0, raft.port - kafka.port, ...doors.more]
       return Object.entries({client: 0, peer: proxied[1], ...this.#options.portOffsets}).map(([name, offset]) => {
-        const [hasProxy, proxyPort] = [proxied.includes(offset), kafka.port + offset]
+        const hasProxy = proxied.includes(offset)
+        const proxyPort = kafka.port + offset
         return {node, name, port: proxyPort + (hasProxy ? doors.listensAbove : 0), proxyPort, hasProxy}
       })
     })

@@ -267,7 +267,8 @@ export class EngineMembers extends MembershipChange<EngineMembersContext> {
   #requireTargets(id: NodeId, moving: readonly Placement[]): void {
     const without = (targets: readonly NodeId[]): GroupName[] =>
       groupsOf(moving.filter(p => targets.every(node => p.replicas.includes(node))))
-    const [full, waiting] = [without(this.#targets(id)), without(this.#targets(id, 'up'))]
+    const full = without(this.#targets(id))
+    const waiting = without(this.#targets(id, 'up'))
     if (waiting.length === 0) return
     const [groups, why, next] =
       full.length > 0

@@ -70,7 +70,8 @@ export function evacuation(
 /** Gives one of `brokers` nodes its share of every run of partitions, each from the replica that has the most. */
 export function rebalancing(to: NodeId, brokers: number, all: readonly Placement[]): ReplicaMove[] {
   const load = new ReplicaCounts(all)
-  let [total, own] = [0, 0]
+  let total = 0
+  let own = 0
   return all.flatMap(({group, replicas}) => {
     total += replicas.length
     const isHeld = replicas.includes(to)

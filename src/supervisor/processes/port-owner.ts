@@ -160,7 +160,8 @@ async function socketsByLsof(pids: readonly number[]): Promise<OpenSocket[]> {
   // A silent exit 1 means that one of the processes has ended or has no connection.
   if (result.failed && (result.exitCode !== 1 || result.stderr !== '')) throw result
   const sockets: OpenSocket[] = []
-  let [pid, isTcp] = [0, false]
+  let pid = 0
+  let isTcp = false
   for (const line of result.stdout.split('\n')) {
     if (line.startsWith('p')) pid = Number(line.slice(1))
     if (line.startsWith('P')) isTcp = line === 'PTCP'

@@ -54,7 +54,8 @@ function tableByPs(): ProcessRow[] {
   return (stdout ?? '').split('\n').flatMap(line => {
     const [pid, parent, state, ...rest] = line.trim().split(/\s+/)
     if (!state || state.startsWith('Z')) return []
-    const [started, name] = [Date.parse(rest.slice(0, 5).join(' ')), basename(rest.slice(5).join(' '))]
+    const started = Date.parse(rest.slice(0, 5).join(' '))
+    const name = basename(rest.slice(5).join(' '))
     return [{pid: Number(pid), parent: Number(parent), name, started}]
   })
 }

@@ -106,7 +106,8 @@ export function compareDecoded(list: List, a: DecodedReplica, b: DecodedReplica)
       else return {...result, at, verdict: x.term !== y.term && at > Math.min(a.commit, b.commit) ? 'tail' : 'DIVERGED'}
       continue
     }
-    const [{key, expires}, lacking] = [(x ?? y) as Item, x ? b : a]
+    const {key, expires} = (x ?? y) as Item
+    const lacking = x ? b : a
     // The item may be in bytes that were not decoded.
     if (lacking.problem) continue
     if (list === 'entries' ? at <= lacking.compactable : isDeletedOn.get(lacking)?.(at)) continue

@@ -60,7 +60,8 @@ function caveatOf({left, right, unmatched}: ReplicaDiff): string | undefined {
 /** `--json` has the fields of the WAL's diff, with offsets as indexes and leader epochs as terms. */
 function sideOf({label, node, broker, folder}: KafkaSource, replica: Replica, batch: EntryPlace | undefined): Side {
   const {topicId, startOffset: first, endOffset, committedBelow, damage} = replica
-  const [last, commit] = [endOffset - 1, committedBelow ? committedBelow - 1 : undefined]
+  const last = endOffset - 1
+  const commit = committedBelow ? committedBelow - 1 : undefined
   return {
     label,
     first,

@@ -94,7 +94,8 @@ function definedFile({project}: Service, {type, source = ''}: Mount): Content {
   const definition = mappingAt(project.model, `${type}s`, source)
   const refused = refusedKey(definition, type === 'config' ? KEYS.config : KEYS.secret)
   if (refused) return {unknown: `the ${type} ${source} with ${refused}`}
-  const [file, variable] = [textAt(definition, 'file'), textAt(definition, 'environment')]
+  const file = textAt(definition, 'file')
+  const variable = textAt(definition, 'environment')
   if (file !== undefined) return {file: root.openOnce(hostPath('.', fullyKnown(file, `${type}s.${source}.file`)))}
   const content = textAt(definition, 'content') ?? (variable && project.variables[variable])
   if (content !== undefined)

@@ -64,7 +64,8 @@ export class Service {
 
   get count(): number {
     const counts = [['scale'], ['deploy', 'replicas']].flatMap(keys => {
-      const [value, where] = [at(this.#definition, ...keys) ?? null, `services.${this.name}.${keys.join('.')}`]
+      const value = at(this.#definition, ...keys) ?? null
+      const where = `services.${this.name}.${keys.join('.')}`
       if (value === null) return []
       if (typeof value === 'string' && /^\d+$/.test(fullyKnown(value, where))) return Number(value)
       throw new FileProblem(`${where} must be a whole number.`)

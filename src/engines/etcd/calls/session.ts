@@ -223,7 +223,8 @@ export async function compactedStore(
 ): Promise<{revision: number; compacted: number; hash: number}> {
   for (;;) {
     const {header, compact_revision, hash} = await read(session, 'maintenance/hashkv', {}, signal)
-    const [revision, compacted] = [Number(header.revision), Math.max(0, Number(compact_revision ?? 0))]
+    const revision = Number(header.revision)
+    const compacted = Math.max(0, Number(compact_revision ?? 0))
     if (!session.compactsItself || compacted === revision) return {revision, compacted, hash}
     await new Promise(resolve => setTimeout(resolve, 250))
   }

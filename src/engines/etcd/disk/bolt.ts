@@ -13,7 +13,9 @@ import type {FileReader} from './file.ts'
 const HEADER = 16
 const META_BYTES = 64
 const MAGIC = 0xed0cdaed
-const [BRANCH, LEAF, FREELIST] = [1, 2, 16]
+const BRANCH = 1
+const LEAF = 2
+const FREELIST = 16
 const NO_FREELIST = 2 ** 64
 const PAGE_SIZES = [4_096, 8_192, 16_384, 32_768, 65_536]
 const DEPTH_MAX = 64
@@ -138,7 +140,8 @@ export class BoltWalk {
     const twice = this.#seen.subarray(id, end).indexOf(1)
     if (twice >= 0) throw flawed(id + twice, 'is referenced twice', this.#inconsistent)
     this.#seen.fill(1, id, end)
-    const [bytes, length] = [this.#file.read(id * pageSize, (end - id) * pageSize), (end - id) * pageSize]
+    const bytes = this.#file.read(id * pageSize, (end - id) * pageSize)
+    const length = (end - id) * pageSize
     // A mapping has zeros after the end of its file.
     return bytes.length < length ? Buffer.concat([bytes], length) : bytes
   }
@@ -180,7 +183,8 @@ export class BoltWalk {
       if (valueEnd > bytes.length) throw fatal(page, 'has an element that ends outside it')
       if (keyAt !== next) this.#report(flawed(page, 'has a wrong count, offset or length', 'unnoticed').flaw)
       next = valueEnd
-      const [key, value] = [bytes.subarray(keyAt, valueAt), bytes.subarray(valueAt, valueEnd)]
+      const key = bytes.subarray(keyAt, valueAt)
+      const value = bytes.subarray(valueAt, valueEnd)
       elements.push({key, value, isBucket: !isBranch && (bytes[at] & 1) === 1, page})
     }
     return elements

@@ -21,7 +21,8 @@ export function layoutOf(given: string): Layout | undefined {
   const path = resolve(given)
   if (isFile(path)) return layoutOfFile(path)
   for (const member of [join(path, 'member'), path]) {
-    const [segments, snapDir] = [numberedFiles(join(member, 'wal'), 'wal'), join(member, 'snap')]
+    const segments = numberedFiles(join(member, 'wal'), 'wal')
+    const snapDir = join(member, 'snap')
     if (segments.length === 0 && !isFile(join(snapDir, 'db')) && numberedFiles(snapDir, 'snap').length === 0) continue
     const isMember = basename(member) === 'member' || linkedFiles.stat(snapDir) !== undefined
     return {segments, tail: segments.at(-1), isWholeWal: true, snapDir: isMember ? snapDir : undefined}

@@ -25,7 +25,8 @@ const GUIDE = 'https://etcd.io/docs/v3.6/op-guide'
 const RECOVERY = `${GUIDE}/recovery/`
 /** The guide's number, which covers a week of 1,500 writes a second. */
 const REVISION_BUMP = 1_000_000_000
-const [BACKUP, ENDPOINTS] = [new Variable('BACKUP'), new Variable('ENDPOINTS')]
+const BACKUP = new Variable('BACKUP')
+const ENDPOINTS = new Variable('ENDPOINTS')
 const OLD_REVISIONS: Loss = {kind: 'state', what: 'the older revisions, which are compacted'}
 const NO_FSYNCED_WRITE: Loss = {kind: 'none', what: 'acknowledged write', unless: LOST_FSYNC}
 const SINCE_BACKUP: Loss = {kind: 'since-backup', what: 'every write'}

@@ -51,6 +51,7 @@ const DECODERS: Record<number, ((data: Message, crc: number) => WalRecord) | und
 export function decodeEnvelope(bytes: Buffer): Envelope | undefined {
   const envelope = unlessMalformed(() => new Message(bytes))
   if (!envelope) return undefined
-  const [crc, data] = [envelope.number(2), envelope.bytes(3)]
+  const crc = envelope.number(2)
+  const data = envelope.bytes(3)
   return {crc, data, record: unlessMalformed(() => DECODERS[envelope.number(1)]?.(new Message(data), crc))}
 }

@@ -163,7 +163,8 @@ function txn(request: Message, depth: number): string {
 
 /** The operand of each target has a field of its own, from 4. */
 function comparison(compare: Message): string {
-  const [target, field] = [TARGETS[compare.number(2)], 4 + compare.number(2)]
+  const target = TARGETS[compare.number(2)]
+  const field = 4 + compare.number(2)
   const number = target === 'lease' ? compare.id(field) : compare.number(field)
   const operand = target === 'value' ? quoted(compare.bytes(field), VALUE_BYTES) : number
   const operator = ['=', '>', '<', '!='][compare.number(1)]

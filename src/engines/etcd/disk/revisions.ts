@@ -4,8 +4,13 @@ import type {Flaw} from './bolt.ts'
 import {Message, unlessMalformed} from './message.ts'
 
 const REVISION_BYTES = 17
-/** The fields of `mvccpb.KeyValue`. */
-const [KEY, CREATED, MODIFIED, VERSION, VALUE, LEASE] = [1, 2, 3, 4, 5, 6]
+// The fields of `mvccpb.KeyValue`.
+const KEY = 1
+const CREATED = 2
+const MODIFIED = 3
+const VERSION = 4
+const VALUE = 5
+const LEASE = 6
 
 export function isRevision(key: Buffer): boolean {
   const hasLength = key.length === REVISION_BYTES || key.length === REVISION_BYTES + 1
@@ -37,7 +42,8 @@ export class Revisions {
   add(key: Buffer, value: Buffer): Flaw | undefined {
     if (!isRevision(key)) return {why: 'a key is not a revision', effect: 'fatal'}
     const [main, sub] = [0, 9].map(at => Number(key.readBigUInt64BE(at)))
-    const [previous, expected] = [this.#previous, this.newest + 1]
+    const previous = this.#previous
+    const expected = this.newest + 1
     this.#previous = {main, sub}
     const record = unlessMalformed(() => new Message(value))
     if (!record) return {why: `revision ${main} cannot be decoded`, effect: 'fatal'}
@@ -57,7 +63,8 @@ export class Revisions {
 }
 
 function isPut(record: Message, revision: number): boolean {
-  const [created, version] = [record.number(CREATED), record.number(VERSION)]
+  const created = record.number(CREATED)
+  const version = record.number(VERSION)
   const isKnown = record.fields.every(field => field <= LEASE)
   return isKnown && record.number(MODIFIED) === revision && created > 0 && created <= revision && version > 0
 }

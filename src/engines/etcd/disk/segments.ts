@@ -49,7 +49,8 @@ export function* framesFrom(paths: readonly string[], from?: FilePosition): Gene
     const file = FileReader.open(path, WINDOW)
     if (!file) continue
     try {
-      let [at, crc]: [number, number | undefined] = [path === from?.file ? (from.at ?? 0) : 0, undefined]
+      let at = path === from?.file ? (from.at ?? 0) : 0
+      let crc: number | undefined
       for (let frame: Frame | undefined; frame?.content.kind !== 'damage'; at += frame.bytes, crc = frame.crc) {
         frame = frameAt(file, at, crc)
         yield {file: path, at, bytes: frame.bytes, content: frame.content}
@@ -72,7 +73,8 @@ export function seemsEmpty(path: string): boolean {
 
 /** Returns the CRC that the next segment must continue; 0 if it is unknown. */
 function* scanSegment(file: FileReader, path: string, previous: number): Generator<Scanned, number> {
-  let [at, crc] = [0, previous]
+  let at = 0
+  let crc = previous
   for (;;) {
     const {content, bytes, crc: stored = 0} = frameAt(file, at, crc)
     if (content.kind !== 'damage') {
@@ -131,7 +133,8 @@ function hasZeroSector(file: FileReader, from: number, to: number): boolean {
  * that are not zero.
  */
 function nextValidFrame(file: FileReader, from: number, previous: number): {at: number; crc?: number} {
-  let [end, crc] = [from, previous]
+  let end = from
+  let crc = previous
   for (const at of nonZeroWords(file, from)) {
     end = Math.min(at + WORD, file.size)
     // Every record begins with the tag of its type, the type, and the tag of its CRC.

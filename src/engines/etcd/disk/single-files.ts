@@ -68,7 +68,8 @@ function problemOf(database: Database, isBackup: boolean): Omit<DiskProblem, 'fi
 }
 
 function hasValidHash(file: FileReader): boolean {
-  const [hash, end] = [createHash('sha256'), file.size - SHA_BYTES]
+  const hash = createHash('sha256')
+  const end = file.size - SHA_BYTES
   for (let at = 0; at < end; at += CHUNK_BYTES) hash.update(file.read(at, Math.min(CHUNK_BYTES, end - at)))
   return hash.digest().equals(file.read(end, SHA_BYTES))
 }

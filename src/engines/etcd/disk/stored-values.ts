@@ -41,8 +41,10 @@ export function checkValues(member: Member, {revisions: {digests, numbers}, cons
 
 /** Undefined if the WAL is damaged, or ends before the database. */
 function putsIn({segments, wal}: Member, applied: number): Puts | undefined {
-  let [plain, others]: number[][] = [[], []]
-  let [partial, last] = [0, 0]
+  let plain: number[] = []
+  let others: number[] = []
+  let partial = 0
+  let last = 0
   // A restored backup has a snapshot in term 1, and keys that no entry has written.
   let isComplete = !wal.snapshots.some(({index, term}) => index > 0 && term === 1)
   for (const scanned of scanSegments(segments)) {

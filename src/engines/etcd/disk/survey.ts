@@ -18,7 +18,8 @@ export function surveyWal({segments, database, tail}: Member): WalSurvey {
   const stored = database && !database.damage && database.peers.size > 0 ? database : undefined
   let base = stored && {index: stored.consistentIndex, ids: [...stored.peers.keys()]}
   const tailBytes = (tail && linkedFiles.stat(tail)?.size) || 0
-  let [lastIndex, hasEnd] = [0, false]
+  let lastIndex = 0
+  let hasEnd = false
   for (const {content, file, at, bytes} of scanSegments(segments)) {
     hasEnd = content.kind !== 'damage' && file === tail && at + bytes < tailBytes
     if (content.kind === 'state') lastIndex = Math.max(lastIndex, content.commit)

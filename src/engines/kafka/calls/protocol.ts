@@ -154,7 +154,8 @@ export function decodeResponse(schema: Schema, version: number, bytes: Buffer): 
     for (const field of fields)
       if (field.tag === undefined && hasVersion(field.versions, version)) body[field.name] = value(field, field.type)
     for (let tags = isFlexible ? unsigned() : 0; tags > 0; tags--) {
-      const [tag, length] = [unsigned(), unsigned()]
+      const tag = unsigned()
+      const length = unsigned()
       const field = fields.find(one => Number(one.tag) === tag)
       if (field) body[field.name] = value(field, field.type)
       else take(length)

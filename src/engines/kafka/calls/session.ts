@@ -100,7 +100,8 @@ export async function prepareCoordinators(session: Session, signal?: AbortSignal
   }
   for (const [KeyType, ResourceName] of ['__consumer_offsets', '__transaction_state'].entries()) {
     await requireSuccess('FindCoordinator', {KeyType, CoordinatorKeys: ['chronik']})
-    const [Name, resource] = ['min.compaction.lag.ms', {ResourceType: 2, ResourceName}]
+    const Name = 'min.compaction.lag.ms'
+    const resource = {ResourceType: 2, ResourceName}
     const {Results} = await requireSuccess('DescribeConfigs', {Resources: [{...resource, ConfigurationKeys: [Name]}]})
     if (Results[0].Configs[0].Value !== '0')
       await requireSuccess('IncrementalAlterConfigs', {Resources: [{...resource, Configs: [{Name, Value: '0'}]}]})

@@ -123,7 +123,8 @@ function* batchesOf(files: ReadOnlyFiles, replica: Replica): Generator<Located, 
         if (first < replica.endOffset) replica.damage ??= `${segment.name}@${batch.at}: offset ${first} is out of order`
         if (segment.role === 'copy' && replica.endOffset === 0) replica.startOffset = first
         replica.isCompacted ||= header.magic === 2 && header.recordCount <= header.lastOffsetDelta
-        const [previous, term] = [replica.runs.at(-1), Math.max(0, header.leaderEpoch)]
+        const previous = replica.runs.at(-1)
+        const term = Math.max(0, header.leaderEpoch)
         const from = replica.isCompacted && previous?.term === term ? previous.to + 1 : Number(first)
         appendRun(replica.runs, {from, to: lastOffsetOf(header), term})
         replica.endOffset = lastOffsetOf(header) + 1

@@ -62,7 +62,9 @@ export function readProducerSnapshot(files: ReadOnlyFiles, path: string): Produc
   const size = files.stat(path)?.size ?? 0
   const head = new Uint8Array(PRODUCERS_AT)
   if (files.readAt(path, 0, head) < head.length) return `too short for a producer snapshot (${size} bytes)`
-  const [version, stored, count] = [viewOf(head).getInt16(0), viewOf(head).getUint32(2), viewOf(head).getInt32(6)]
+  const version = viewOf(head).getInt16(0)
+  const stored = viewOf(head).getUint32(2)
+  const count = viewOf(head).getInt32(6)
   if (version !== 1) return `unknown version ${version}`
   if (size !== PRODUCERS_AT + count * PRODUCER_BYTES) return `the size does not match its count of ${count} producers`
   const bytes = new Uint8Array(size)

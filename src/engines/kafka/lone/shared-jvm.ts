@@ -84,7 +84,8 @@ class JvmProcess {
       reject: false,
     })
     this.#child = child
-    const [input, guard] = [child.stdin, child.stdio[3] as unknown as Writable]
+    const input = child.stdin
+    const guard = child.stdio[3] as unknown as Writable
     for (const pipe of [input, guard]) pipe.on('error', () => undefined)
     createInterface({input: child.stdout}).on('line', line => {
       const [, id, event, text] = /^(\d+) (\w+) (.*)$/s.exec(line) ?? []

@@ -70,7 +70,8 @@ async function readStream(stream) {
     const {message, error} = await api('STREAM.MSG.GET.' + stream, query)
     return message ? [message.seq, message.subject, message.time].join(' ') : error.code === 404 ? undefined : error.description
   }
-  const [messages, last_by_subject] = [{}, {}]
+  const messages = {}
+  const last_by_subject = {}
   const from = Math.max(1, info.state.first_seq - 1)
   for (let seq = from; seq <= Math.min(from + 150, info.state.last_seq + 1); seq++) messages[seq] = await read({seq})
   for (const subject in info.state.subjects) last_by_subject[subject] = await read({last_by_subj: subject})

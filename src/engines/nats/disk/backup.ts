@@ -11,7 +11,9 @@ import {decompressS2} from './s2.ts'
 
 const IDENTIFIER = Buffer.from('\xff\x06\0\0S2sTwO', 'latin1')
 const NAME = /(^|\/)stream\.\w+\.s2$/
-const [COMPRESSED, UNCOMPRESSED, SKIPPABLE] = [0, 1, 0x80]
+const COMPRESSED = 0
+const UNCOMPRESSED = 1
+const SKIPPABLE = 0x80
 const ARCHIVE_MAGIC = 'NATSARC1'
 /** The zeros that end each kind of archive. */
 const END_BYTES = {tar: 1_024, archive: 5}
@@ -58,7 +60,9 @@ function check(file: string): DiskFile | DiskProblem {
   const bytes = linkedFiles.stat(file)?.size ?? 0
   const corrupt = (why: string): DiskProblem => ({file, bytes, problem: 'corrupt', why})
   if (!read(file, 0, IDENTIFIER.length).equals(IDENTIFIER)) return corrupt('it does not begin like an S2 stream')
-  let [head, tail, length] = ['', Buffer.alloc(0), 0]
+  let head = ''
+  let tail = Buffer.alloc(0)
+  let length = 0
   for (const chunk of chunksOf(file)) {
     if (!Buffer.isBuffer(chunk)) return chunk
     head ||= chunk.toString('latin1', 0, ARCHIVE_MAGIC.length)

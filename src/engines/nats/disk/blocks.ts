@@ -93,9 +93,11 @@ class Block {
     const record = this.#bytes.subarray(at, at + length)
     const hasHeaders = record.readUInt32LE(0) >= HAS_HEADERS
     const subjectEnd = HEADER_BYTES + record.readUInt16LE(20)
-    const [bodyAt, checksumAt] = [subjectEnd + (hasHeaders ? 4 : 0), length - CHECKSUM_BYTES]
+    const bodyAt = subjectEnd + (hasHeaders ? 4 : 0)
+    const checksumAt = length - CHECKSUM_BYTES
     if (bodyAt > checksumAt) return undefined
-    const [subject, body] = [record.subarray(HEADER_BYTES, subjectEnd), record.subarray(bodyAt, checksumAt)]
+    const subject = record.subarray(HEADER_BYTES, subjectEnd)
+    const body = record.subarray(bodyAt, checksumAt)
     const headerBytes = hasHeaders ? record.readUInt32LE(subjectEnd) : 0
     if (headerBytes > body.length) return undefined
     // The checksum covers none of the three lengths.
@@ -131,7 +133,8 @@ class Block {
 
   /** `isTail`: no valid record follows in the store. */
   #diagnose(at: number, isTail: boolean): Pick<DiskProblem, 'problem' | 'why'> {
-    const [length, rest] = [this.#lengthAt(at), this.#bytes.subarray(at)]
+    const length = this.#lengthAt(at)
+    const rest = this.#bytes.subarray(at)
     if (this.#fits(at, length)) return {problem: 'corrupt', why: 'checksum mismatch'}
     if (isTail && this.#searchedBytes < SEARCH_BYTES_MAX && !this.#messageAt(at, rest.length)) {
       if (rest.every(byte => byte === 0)) return {problem: 'torn', why: 'the block ends in zeros'}

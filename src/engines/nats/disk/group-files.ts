@@ -11,7 +11,8 @@ const CATCHES_UP = natsWill('truncates', 'drop these entries, and needs a leader
 
 export function* groupFiles(scan: StoreScan): Generator<FileItem> {
   const {dir, isWanted} = scan
-  const [{item, index}, commit] = [readIndex(dir), storedCommit(dir)]
+  const {item, index} = readIndex(dir)
+  const commit = storedCommit(dir)
   if (item) yield item
   yield peersFile(dir)
   yield* commitFile(dir, commit)
@@ -81,7 +82,8 @@ function* termFile(group: string, logTerm: number): Generator<FileItem> {
 
 /** The size of the group u32, the number of peers u32, and their ids. */
 function peersFile(group: string): FileItem {
-  const [file, bytes] = [join(group, 'peers.idx'), bytesOf(group, 'peers.idx')]
+  const file = join(group, 'peers.idx')
+  const bytes = bytesOf(group, 'peers.idx')
   if (bytes && bytes.length >= 8 && bytes.length >= 8 + PEER_ID_BYTES * bytes.readUInt32LE(4))
     return {file, bytes: bytes.length, summary: 'the peers, without a checksum', checked: false, holdsData: false}
   const source = basename(group) === META_GROUP ? 'its snapshot or its routes' : "the cluster's metadata"
@@ -90,7 +92,8 @@ function peersFile(group: string): FileItem {
 }
 
 function* commitFile(group: string, commit: number | undefined): Generator<FileItem> {
-  const [file, bytes] = [join(group, 'commit.idx'), bytesOf(group, 'commit.idx')?.length]
+  const file = join(group, 'commit.idx')
+  const bytes = bytesOf(group, 'commit.idx')?.length
   if (bytes === undefined) return
   // It is empty until its first write.
   if (commit !== undefined || bytes === 0) yield {file, bytes, summary: 'commit index', checked: true}

@@ -44,7 +44,8 @@ export function readStore(path: string): DiskState {
   const root = directoriesIn(scope).includes('jetstream')
     ? join(scope, 'jetstream')
     : (INSIDE_STORE.exec(scope)?.[1] ?? scope)
-  const [groups, streams] = [storesIn(root, '_js_'), storesIn(root, 'streams')]
+  const groups = storesIn(root, '_js_')
+  const streams = storesIn(root, 'streams')
   if (groups.length + streams.length === 0) return readBackup(scope) ?? {partitions: []}
   const isClustered = groups.length > 0
   const meta = groups.find(({name}) => name === META_GROUP)

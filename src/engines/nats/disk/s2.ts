@@ -30,7 +30,8 @@ export function decompressS2(block: Buffer): Buffer {
       continue
     }
     if (kind === 1) {
-      const [code, stated] = [(tag >> 2) & 7, ((tag >> 5) << 8) | take(1)]
+      const code = (tag >> 2) & 7
+      const stated = ((tag >> 5) << 8) | take(1)
       length = stated === 0 && code > 4 ? take(code - 4) + REPEAT_BASE[code - 5] : code + 4
       offset = stated || offset
     } else offset = take(kind === 2 ? 2 : 4)

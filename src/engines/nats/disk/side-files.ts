@@ -96,12 +96,15 @@ export function otherFiles(dir: string, known: RegExp): DiskFile[] {
 /** Up to `count` unsigned varints. Large ones are rounded. */
 export function varints(bytes: Buffer, count: number): number[] {
   const numbers: number[] = []
-  for (let [at, value, scale] = [0, 0, 1]; at < bytes.length && numbers.length < count; at++) {
+  let value = 0
+  let scale = 1
+  for (let at = 0; at < bytes.length && numbers.length < count; at++) {
     value += (bytes[at] & 0x7f) * scale
     scale *= 128
     if (bytes[at] >= 0x80) continue
     numbers.push(value)
-    ;[value, scale] = [0, 1]
+    value = 0
+    scale = 1
   }
   return numbers
 }

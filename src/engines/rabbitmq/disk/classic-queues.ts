@@ -88,7 +88,8 @@ function damageIn(indexFile: string): (Pick<DiskProblem, 'file' | 'at' | 'why'> 
     if (index[row] > 1 || index[row + 1] > 1 || index[row + 3] > IN_QUEUE_STORE)
       return {file: indexFile, at: row, why: 'invalid row'}
     if (index[row + 1] === 0 || index[row + 3] !== IN_QUEUE_STORE) continue
-    const [at, length] = [Number(index.readBigUInt64BE(row + 4)), index.readUInt32BE(row + 12)]
+    const at = Number(index.readBigUInt64BE(row + 4))
+    const length = index.readUInt32BE(row + 12)
     if (at + 8 + length > store.length) return {file, why: `the message at byte ${at} is missing`, isAtEnd: true}
     const checksum = crc32(store.subarray(at + 8, at + 8 + length)) & 0xffff
     if (store.readUInt32BE(at) !== length || (store[at + 4] & 1 && store.readUInt16BE(at + 5) !== checksum))

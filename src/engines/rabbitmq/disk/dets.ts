@@ -52,7 +52,8 @@ export function readTable(bytes: Buffer): Table {
   if (invalidAt !== undefined) return damaged('table', `invalid row at byte ${invalidAt}`)
   const valid = slots.filter(({at, size}) => blockAt(bytes, at)?.size === size)
   if (!coversSpace([...free, ...valid], bytes.length)) return damaged('table', 'the lists of free space are wrong')
-  const [found, expected] = [valid.flatMap(({at}) => blockAt(bytes, at)?.rows).length, bytes.readUInt32BE(32)]
+  const found = valid.flatMap(({at}) => blockAt(bytes, at)?.rows).length
+  const expected = bytes.readUInt32BE(32)
   const hasInvalidSlot = valid.length < slots.length
   if (found === expected) return hasInvalidSlot ? damaged('none', 'an unused slot is not empty') : {rows}
   return damaged(hasInvalidSlot ? 'lookup' : 'none', `the hash table leads to ${found} of ${expected} rows`)

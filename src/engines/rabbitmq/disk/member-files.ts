@@ -28,7 +28,8 @@ export function* segmentItems(file: string, bytes: Buffer): Generator<StoredEntr
   if (!positionBytes) return yield {file, problem: 'undecoded', why: `version ${bytes.readUInt16BE(4)}`}
   const slotBytes = 24 + positionBytes
   const dataAt = SEGMENT_HEADER_BYTES + slotBytes * bytes.readUInt16BE(6)
-  let [next, end] = [0, dataAt]
+  let next = 0
+  let end = dataAt
   for (let slot = SEGMENT_HEADER_BYTES; slot < Math.min(dataAt, bytes.length); slot += slotBytes) {
     const place = {file, at: slot, bytes: slotBytes}
     if (slot + slotBytes > bytes.length) return yield {...place, problem: 'corrupt', why: 'the file ends in a slot'}
@@ -43,7 +44,8 @@ export function* segmentItems(file: string, bytes: Buffer): Generator<StoredEntr
     else yield {file, at, bytes: length, index, problem: 'corrupt', why: `wrong checksum of entry ${index}`}
     // The rest of a file that was cut would repeat the same problem.
     if (at === end && at + length > bytes.length) return
-    ;[next, end] = [index + 1, Math.max(end, at + length)]
+    next = index + 1
+    end = Math.max(end, at + length)
   }
   if (end < bytes.length)
     yield {file, at: end, bytes: bytes.length - end, index: next, problem: 'torn', why: 'no slot refers to this data'}

@@ -93,7 +93,8 @@ export class Member {
 
   /** The name in `names.dets` counts only if the configuration is damaged, because it has another encoding. */
   get name(): string {
-    const [{name}, registered] = [this.config, this.#system?.names.get(this.uid)]
+    const {name} = this.config
+    const registered = this.#system?.names.get(this.uid)
     return registered && registered !== name && this.config.parsed().damage ? registered : (name ?? this.uid)
   }
 
@@ -225,14 +226,16 @@ export class Member {
   #gaps(): Map<string, DiskProblem> {
     const {runs, segmentProblems} = this.#survey()
     const gaps = new Map<string, DiskProblem>()
-    let [last, lastTerm] = [Math.max(0, this.#snapshotIndex), 0]
+    let last = Math.max(0, this.#snapshotIndex)
+    let lastTerm = 0
     for (const {file, at, first, term, ...run} of runs) {
       const add = (why: string, nextStart: NextStart): unknown =>
         gaps.set(positionOf({file, at}), {file, at, problem: 'corrupt', why, nextStart})
       const isExplained = segmentProblems.some(({index}) => index === last + 1)
       if (first > last + 1 && !isExplained) add(`missing entries: ${last + 1}..${first - 1}`, this.#effects.fails)
       else if (term < lastTerm) add(`the term decreases from ${lastTerm} to ${term}`, this.#effects.unnoticed)
-      ;[last, lastTerm] = [Math.max(last, run.last), term]
+      last = Math.max(last, run.last)
+      lastTerm = term
     }
     return gaps
   }

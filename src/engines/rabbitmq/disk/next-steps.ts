@@ -27,7 +27,8 @@ import type {RaSystem} from './system.ts'
 import {entriesFrom, HEADER_BYTES, hasOnlyHeaderDamage} from './wal.ts'
 
 const DOCS = 'https://www.rabbitmq.com/docs'
-const [FLAGS, OTHER_NODE] = [new Variable('FLAGS'), new Variable('OTHER_NODE')]
+const FLAGS = new Variable('FLAGS')
+const OTHER_NODE = new Variable('OTHER_NODE')
 
 export interface RabbitmqDamage extends DiskProblem {
   /** The member of a Raft group that it affects alone. */

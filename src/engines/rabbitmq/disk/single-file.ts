@@ -25,7 +25,8 @@ const isProblem = (item: object): item is DiskProblem => 'problem' in item
 
 /** Undefined: neither its name nor its first bytes are RabbitMQ's. */
 export function readSingleFile(file: string): SingleFile | undefined {
-  const [name, magic] = [basename(file), magicOf(file)]
+  const name = basename(file)
+  const magic = magicOf(file)
   if (magic === WAL_MAGIC || (WAL_NAME.test(name) && isOfNode(file))) return readWal(file)
   if (magic === SEGMENT_MAGIC || (SEGMENT_NAME.test(name) && isOfNode(file))) {
     const items = [...segmentItems(file, readFileSync(file))].map(withoutContext)

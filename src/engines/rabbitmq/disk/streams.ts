@@ -75,7 +75,8 @@ function compare(...pair: Array<{file: string; bytes: Buffer | undefined}>): num
         why: `no valid row for offset ${next}`,
         isAtEnd: found.length < expected.length,
       }
-    ;[next, at] = [next + bytes.readUInt32BE(at + 4), end]
+    next += bytes.readUInt32BE(at + 4)
+    at = end
   }
   return next
 }

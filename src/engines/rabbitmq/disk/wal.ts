@@ -93,7 +93,8 @@ export function hasOnlyHeaderDamage(bytes: Buffer): boolean {
 /** An upper bound of the entries from this byte on. Undefined: the file ends in damage, and may have been longer. */
 export function entriesFrom(bytes: Buffer, from: number): number | undefined {
   const lastUsed = bytes.findLastIndex(byte => byte !== 0)
-  let [count, end] = [0, Math.max(from, HEADER_BYTES)]
+  let count = 0
+  let end = Math.max(from, HEADER_BYTES)
   for (let fixed = end; fixed < lastUsed; fixed++) {
     if (!isRecordAt(bytes, fixed)) continue
     const damaged = recordAt(bytes, end)

@@ -321,7 +321,8 @@ function byTopic(keys: readonly string[], has: (topic: string, partition: number
   const topics = new Map<string, number[]>()
   for (const key of keys) {
     const slash = key.lastIndexOf('/')
-    const [name, partition] = [key.slice(0, slash), Number(key.slice(slash + 1))]
+    const name = key.slice(0, slash)
+    const partition = Number(key.slice(slash + 1))
     if (has(name, partition)) topics.set(name, [...(topics.get(name) ?? []), partition])
   }
   return [...topics].map(([name, partitionIndexes]) => ({name, partitionIndexes}))
