@@ -13,6 +13,7 @@ import {
 } from 'node:fs'
 import {basename, dirname, join, resolve, sep} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
+import {oneLine} from '../base/one-line.ts'
 import {savedText} from '../base/saved-text.ts'
 import {CRASH_STATES_DIR, PROGRESS_FILE} from '../contracts/crash-search.ts'
 import {FINDINGS_DIR} from '../contracts/restart-case.ts'
@@ -191,11 +192,23 @@ export function findRun(word: string | undefined, root = runsRoot()): RunEntry {
       throw new ChronikError('CHRONIK_NO_RUN', EXIT.labState, 'No runs yet.', {next: 'chronik verify recovery'})
     return found
   }
-  if (existsSync(word) && statSync(word).isDirectory() && readReport(resolve(word)))
+  const isFolder = existsSync(word) && statSync(word).isDirectory()
+  if (isFolder && readReport(resolve(word)))
     return {id: basename(resolve(word)), dir: resolve(word), report: readReport(resolve(word))}
   const matching = runs.filter(r => r.id === word || r.id.startsWith(word))
-  if (matching.length === 0) throw new UsageError(`Run "${word}" does not exist.`, 'chronik report ls')
-  return matching[0]
+  if (matching.length > 0) return matching[0]
+  if (isFolder) throw new UsageError(whyNoRun(word))
+  throw new UsageError(`Run "${word}" does not exist.`, 'chronik report ls')
+}
+
+/** Explains why an existing folder is not the folder of one run. */
+function whyNoRun(folder: string): string {
+  const summary = readSummary(folder)
+  if (!summary) return `${oneLine(folder)} is not the folder of a run: it has no valid report.json.`
+  const {runs} = summary
+  const worst = runs.find(run => run.result === 'fail') ?? runs.find(run => run.result === 'unknown') ?? runs[0]
+  const example = join(folder, String(worst.dir))
+  return oneLine(`${folder} holds a summary, and each of its runs has its own folder. Name one, such as ${example}`)
 }
 
 function latestName(root: string): string | undefined {

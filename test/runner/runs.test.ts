@@ -50,6 +50,21 @@ describe('run folders', () => {
     expect(() => findRun('1999', root)).toThrow(/Run "1999" does not exist/)
   })
 
+  it('a folder that sums several runs up is refused with the folder of its worst run', () => {
+    const merged = join(root, 'merged')
+    mkdirSync(merged)
+    const runs = [
+      {...sample('pass'), dir: 'runs/1-raft'},
+      {...sample('fail'), dir: 'runs/2-network'},
+    ]
+    writeSummary(merged, {schema: 1, chronik: '0.0.0', result: 'fail', exitCode: 1, runs})
+    expect(() => findRun(merged, root)).toThrow(join(merged, 'runs/2-network'))
+  })
+
+  it('a folder without a report is not said to be missing', () => {
+    expect(() => findRun(root, root)).toThrow('report.json')
+  })
+
   it('the newest 20 passed and all others stay', () => {
     for (let i = 0; i < 25; i++) run(i, 'pass')
     for (let i = 25; i < 30; i++) run(i, 'fail')
