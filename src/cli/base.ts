@@ -137,7 +137,10 @@ export abstract class BaseCommand extends Command {
     return this.#place.cluster !== undefined ? ` -c ${this.#place.cluster}` : ''
   }
 
-  /** Keeps running when the output pipe is closed (`| head`), for commands that store a result. */
+  /**
+   * Keeps running when the output pipe is closed (`| head`). Other commands then exit 0 at once, so a command must call
+   * this if it stores a result, has faults to heal, or gives a verdict by its exit code.
+   */
   protected ignoreClosedPipe(): void {
     for (const stream of [process.stdout, process.stderr])
       stream.removeAllListeners('error').on('error', error => {

@@ -40,6 +40,7 @@ export default class Doctor extends BaseCommand {
   static override examples = ['chronik doctor', 'chronik doctor --yes']
 
   protected async execute(): Promise<ExitCode> {
+    this.ignoreClosedPipe()
     const findings = [
       nodeVersion(),
       platform(),
