@@ -1,9 +1,10 @@
-// `npm run test:long [-- --list [--json]] [--part NAME]... [--large]`: the long tier (docs/internals/contributing.md).
-// The last line is the sum: `N passed, N failed`.
+// `npm run test:long [-- --list [--json]] [--part NAME]... [--jobs N] [--large]` runs the long tier
+// (docs/internals/contributing.md). The last line is the sum: `N passed, N failed`.
 import {parseArgs} from 'node:util'
 import {setUp} from './setup.mjs'
 import {PARTS} from './testing/long-parts.mjs'
 import {closingLines, exitCodeOf} from './testing/part-results.mjs'
+import {defaultJobs, runParts} from './testing/schedule.mjs'
 import {selectionOf} from './testing/selection.mjs'
 import {runVitest} from './testing/vitest.mjs'
 
@@ -18,6 +19,8 @@ if (options.list) {
 }
 const unknown = options.part.find(name => !Object.hasOwn(PARTS, name))
 if (unknown !== undefined) refuse(`Unknown --part ${unknown}: use one of ${Object.keys(PARTS).join(', ')}.`)
+if (options.jobs !== undefined && !/^[1-9]\d*$/.test(options.jobs))
+  refuse(`--jobs must be a whole number of at least 1, not "${options.jobs}".`)
 
 const setUpError = setUp()
 if (setUpError) {
@@ -25,25 +28,44 @@ if (setUpError) {
   process.exit(setUpError)
 }
 
-const results = []
-for (const name of options.part) results.push(await runPart(name))
-console.log(closingLines(results).join('\n'))
+const parts = options.part.map(name => ({name, ...PARTS[name]}))
+const jobs = options.jobs === undefined ? defaultJobs(await usableCpus()) : Number(options.jobs)
+const isOutputMixed = jobs > 1 && parts.length > 1
+const runBegunMs = performance.now()
+const results = await runParts(parts, jobs, runPart)
+console.log(closingLines(results, secondsSince(runBegunMs)).join('\n'))
 process.exitCode = exitCodeOf(results)
 
 /**
- * @param {string} name
+ * @param {import('./testing/long-parts.mjs').Part & {name: string}} part
  * @returns {Promise<import('./testing/part-results.mjs').PartResult>}
  */
-async function runPart(name) {
-  const part = PARTS[name]
+async function runPart(part) {
+  const {name} = part
   console.log(`== ${name}: ${part.about}`)
   const {files, tagsFilter} = selectionOf(part)
   const args = [`--testTimeout=${options.large ? 0 : TEST_TIMEOUT_MS}`, '--hideSkippedTests', ...files]
   if (tagsFilter) args.push(`--tagsFilter=${tagsFilter}`)
   if (part.workers) args.push(`--maxWorkers=${part.workers}`)
-  const begun = performance.now()
-  const totals = await runVitest(args, {CHRONIK_TEST_SIZE: options.large ? 'large' : 'long'}, 'verbose')
-  return {name, seconds: (performance.now() - begun) / 1_000, ...totals}
+  const begunMs = performance.now()
+  const totals = await runVitest(args, {
+    variables: {CHRONIK_TEST_SIZE: options.large ? 'large' : 'long'},
+    reporter: 'verbose',
+    prefix: isOutputMixed ? `[${name}] ` : undefined,
+  })
+  return {name, seconds: secondsSince(begunMs), ...totals}
+}
+
+/** @param {number} begunMs */
+function secondsSince(begunMs) {
+  return (performance.now() - begunMs) / 1_000
+}
+
+/** This needs the installed packages, because the function that reads a container's quota is in TypeScript. */
+async function usableCpus() {
+  const {tsImport} = await import('tsx/esm/api')
+  const {cpusAllowed} = await tsImport('../src/io/node/cpus-allowed.ts', import.meta.url)
+  return cpusAllowed()
 }
 
 function parseOptions() {
@@ -51,6 +73,7 @@ function parseOptions() {
     list: {type: 'boolean'},
     json: {type: 'boolean'},
     part: {type: 'string', multiple: true, default: Object.keys(PARTS)},
+    jobs: {type: 'string'},
     large: {type: 'boolean'},
   }
   try {

@@ -1,11 +1,14 @@
 // Every test runs somewhere: in a stage of .ci/run, or in a part of the long tier.
 import {readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
+import {setImmediate} from 'node:timers/promises'
 import picomatch from 'picomatch'
 import {describe, expect, it} from 'vitest'
 import {projectRoot} from './helpers/chronik.ts'
 
 interface Part {
+  minutes: number
+  runsAlone?: boolean
   files?: string[]
   repeats?: string[]
 }
@@ -21,6 +24,7 @@ const PARTS: Record<string, Part> = (await load('scripts/testing/long-parts.mjs'
 const PROJECTS_OF_STAGES: Record<string, string[]> = (await load('scripts/testing/stages.mjs')).PROJECTS
 const PROJECTS: Array<{test: Project}> = (await load('vitest.config.ts')).default.test.projects
 const {hasLongTag, selectionOf, testFiles} = await load('scripts/testing/selection.mjs')
+const {defaultJobs, runParts} = await load('scripts/testing/schedule.mjs')
 const {closingLines, exitCodeOf} = await load('scripts/testing/part-results.mjs')
 
 const FILES: string[] = testFiles()
@@ -77,21 +81,69 @@ describe('the tiers', () => {
   })
 })
 
+describe('the schedule of the long tier', () => {
+  type NamedPart = Part & {name: string}
+
+  /** Runs the parts on a simulated clock, and gives the minutes in which each ran. */
+  async function timetable(parts: NamedPart[], jobs: number): Promise<string[]> {
+    let now = 0
+    const running: Array<{endsAt: number; end(): void}> = []
+    const results = runParts(parts, jobs, ({name, minutes}: NamedPart) => {
+      const result = `${name} ${now}-${now + minutes}`
+      return new Promise(resolve => running.push({endsAt: now + minutes, end: () => resolve(result)}))
+    })
+    for (;;) {
+      await setImmediate()
+      const next = running.sort((a, b) => a.endsAt - b.endsAt).shift()
+      if (!next) return results
+      now = next.endsAt
+      next.end()
+    }
+  }
+
+  const short = {name: 'short', minutes: 2}
+  const medium = {name: 'medium', minutes: 3}
+  const long = {name: 'long', minutes: 5}
+
+  it('starts the longest parts first, and gives the results in the order of the parts', async () => {
+    expect(await timetable([short, medium, long], 2)).toEqual(['short 3-5', 'medium 0-3', 'long 0-5'])
+  })
+
+  it('runs one part after the other with one job', async () => {
+    expect(await timetable([short, medium, long], 1)).toEqual(['short 8-10', 'medium 5-8', 'long 0-5'])
+  })
+
+  it('runs nothing beside a part that must run alone', async () => {
+    const parts = [{name: 'a', minutes: 9, runsAlone: true}, {name: 'b', minutes: 1, runsAlone: true}, short, long]
+    expect(await timetable(parts, 3)).toEqual(['a 5-14', 'b 14-15', 'short 0-2', 'long 0-5'])
+  })
+
+  it('has one job for each whole core by default, and at most two', () => {
+    expect([0.5, 1, 1.5, 2, 16].map(cpus => defaultJobs(cpus))).toEqual([1, 1, 1, 2, 2])
+  })
+
+  it('knows the time of every part', () => {
+    expect(partsWith(part => !(part.minutes > 0))).toEqual([])
+  })
+})
+
 describe('the closing table of the long tier', () => {
   const part = {seconds: 90, passed: 3, failed: 0, skipped: []}
 
   it('tells a failed part and an incomplete one from one that passed', () => {
-    const lines: string[] = closingLines([
+    const results = [
       {...part, name: 'a'},
       {...part, name: 'b', failed: 1, skipped: ['needs Go']},
       {...part, name: 'c', skipped: ['needs Java', 'needs Java']},
-    ])
+    ]
+    const lines: string[] = closingLines(results, 180)
     expect(lines.filter(Boolean).map(line => line.replace(/ +/g, ' '))).toEqual([
       'PART RESULT PASSED FAILED SKIPPED MINUTES',
       'a pass 3 0 0 1.5',
       'b FAIL 3 1 1 1.5',
       'c INCOMPLETE 3 0 2 1.5',
       'total FAIL 9 1 3 4.5',
+      'wall time 3.0',
       'NOT RUN 1 test of b: needs Go',
       'NOT RUN 2 tests of c: needs Java',
       '9 passed, 1 failed',

@@ -1,7 +1,10 @@
 /**
- * A part takes at most 20 minutes on two cores, and all parts together at most two hours. Its files run in parallel.
+ * On two cores, with two parts at a time, a part takes at most 20 minutes, and the whole tier at most two hours. The
+ * files of a part run in parallel.
  * @typedef {object} Part
  * @property {string} about
+ * @property {number} minutes Roughly how long it takes beside another part. This only decides which parts start first.
+ * @property {boolean} [runsAlone] No other part runs at the same time.
  * @property {string[]} [files] Test files that only this part runs.
  * @property {string[]} [repeats] Test files of CI that this part runs whole: at a larger size (test/helpers/sized.ts),
  *   and with their tests that have the tag `long`.
@@ -12,10 +15,11 @@
 const USER_PROGRAMS = /^test\/e2e\/(adapter-new|engine-.*|smallest-engine)\.test/
 const SERVICES = /^test\/e2e\/(app|languages|testing)\.test/
 
-/** @type {Record<string, Part>} The parts of `npm run test:long`, in their order. */
+/** @type {Record<string, Part>} The parts of `npm run test:long`. */
 export const PARTS = {
   sweeps: {
     about: 'more seeds, crash images and corrupt inputs, and the planted bugs of the simulator',
+    minutes: 11,
     files: ['test/embedded/sim/self-test.test.ts', 'test/mutants/trial.test.ts'],
     repeats: [
       'test/embedded/broker/kafka/consumer-groups.test.ts',
@@ -38,59 +42,73 @@ export const PARTS = {
   },
   variants: {
     about: 'most tests with the tag "long"',
+    minutes: 18,
     variantsOf: file => !USER_PROGRAMS.test(file) && !SERVICES.test(file),
     workers: 3,
   },
   'user-programs': {
     about: 'the tests with the tag "long" of adapters and engine files',
+    minutes: 14,
     variantsOf: file => USER_PROGRAMS.test(file),
   },
   services: {
     about: 'the tests with the tag "long" of verify app and of test clusters',
+    minutes: 14,
     variantsOf: file => SERVICES.test(file),
   },
   'raft-mistakes': {
     about: "rapid faults and Raft's events find the mistakes that are planted in a Raft server",
+    minutes: 17,
     files: ['test/e2e/crash-events.test.ts'],
     repeats: ['test/e2e/rapid-faults.test.ts'],
   },
   'crash-bugs': {
     about: 'the crash search finds planted bugs, and its model agrees with ext4 and XFS',
+    minutes: 9,
     files: ['test/e2e/crash-bugs.test.ts', 'test/file-systems/real.test.ts'],
     repeats: ['test/file-systems/same-rules.test.ts'],
   },
   'planted-store': {
     about: 'the crash search finds the mistakes that are planted in a storage library, and passes it without them',
+    minutes: 11,
     repeats: ['test/e2e/planted-store.test.ts'],
   },
   'self-test': {
     about: 'the suites find the bugs that are planted in the embedded broker',
+    minutes: 28,
     files: ['test/e2e/self-test.test.ts', 'test/e2e/written-bugs.test.ts'],
   },
   usage: {
     about: 'clusters of many kinds, deadlines, the files of old releases, and npm install',
+    minutes: 13,
     files: ['test/e2e/ordinary.test.ts', 'test/e2e/compat.test.ts', 'test/e2e/deadline.test.ts'],
     repeats: ['test/e2e/package.test.ts'],
     workers: 3,
   },
   tooling: {
     about: 'the committed binaries match their sources, and the workflows are valid; needs micromamba',
+    minutes: 1,
     files: ['test/tooling/binaries.test.ts', 'test/tooling/workflows.test.ts'],
   },
   'busy-machine': {
     about: 'no false failure with few CPUs or much load; it runs alone, because it takes the CPUs from other tests',
+    minutes: 6,
+    runsAlone: true,
     files: ['test/e2e/busy.test.ts'],
   },
   kafka: {
     about: 'Apache Kafka; needs Java and Maven',
+    minutes: 11,
     files: ['test/e2e/kafka.test.ts', 'test/e2e/kafka-controllers.test.ts', 'test/e2e/kafka-secured.test.ts'],
   },
   brokers: {
     about: 'etcd, NATS and RabbitMQ; needs Go, and RabbitMQ or micromamba',
+    minutes: 9,
     files: ['test/e2e/etcd.test.ts', 'test/e2e/nats.test.ts', 'test/e2e/rabbitmq.test.ts'],
   },
   damage: {
     about: 'the predictions of wal verify against starts of the four brokers on damaged files',
+    minutes: 9,
     files: [
       'test/e2e/etcd-damage.test.ts',
       'test/e2e/nats-damage.test.ts',
@@ -102,6 +120,7 @@ export const PARTS = {
   },
   remedies: {
     about: 'the steps of wal verify, carried out on the four brokers',
+    minutes: 9,
     files: [
       'test/remedies/etcd.test.ts',
       'test/remedies/kafka.test.ts',
@@ -113,18 +132,22 @@ export const PARTS = {
   },
   findings: {
     about: 'the findings in NATS, etcd, RabbitMQ and commands; needs Go, and RabbitMQ or micromamba',
+    minutes: 10,
     files: ['test/findings/etcd.test.ts', 'test/findings/nats.test.ts', 'test/findings/others.test.ts'],
   },
   'program-findings': {
     about: 'the findings in examples/programs; needs Go, Rust, Maven, Python, micromamba, and apt-get on Debian 12',
+    minutes: 11,
     files: ['test/findings/go-programs.test.ts', 'test/findings/other-programs.test.ts'],
   },
   'kafka-findings': {
     about: 'the bugs of Apache Kafka in docs/findings.md; needs Java and Maven',
+    minutes: 11,
     files: ['test/findings/kafka-known.test.ts', 'test/findings/kafka-new.test.ts'],
   },
   'kafka-durability': {
     about: 'the losses that verify durability shows on Apache Kafka, and its advice; needs Java and Maven',
+    minutes: 8,
     files: ['test/findings/kafka-durability.test.ts'],
   },
 }

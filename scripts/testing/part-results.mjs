@@ -5,9 +5,10 @@
 /**
  * A table of the parts, then the reasons for skipped tests, then the sum.
  * @param {PartResult[]} results
+ * @param {number} wallSeconds The time of the whole run. It is less than the total if parts ran at the same time.
  * @returns {string[]}
  */
-export function closingLines(results) {
+export function closingLines(results, wallSeconds) {
   const total = {
     name: 'total',
     seconds: sum(results.map(result => result.seconds)),
@@ -19,6 +20,7 @@ export function closingLines(results) {
     '',
     row('PART', 'RESULT', ['PASSED', 'FAILED', 'SKIPPED', 'MINUTES']),
     ...[...results, total].map(resultRow),
+    row('wall time', '', ['', '', '', inMinutes(wallSeconds)]),
     '',
     ...results.flatMap(skipLines),
     `${total.passed} passed, ${total.failed} failed`,
@@ -39,7 +41,12 @@ function resultRow({name, passed, failed, skipped, seconds}) {
   let word = 'pass'
   if (failed > 0) word = 'FAIL'
   else if (skipped.length > 0) word = 'INCOMPLETE'
-  return row(name, word, [passed, failed, skipped.length, (seconds / 60).toFixed(1)])
+  return row(name, word, [passed, failed, skipped.length, inMinutes(seconds)])
+}
+
+/** @param {number} seconds */
+function inMinutes(seconds) {
+  return (seconds / 60).toFixed(1)
 }
 
 /**

@@ -3,33 +3,82 @@ import {once} from 'node:events'
 import {existsSync, mkdtempSync, readFileSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
+import {createInterface} from 'node:readline'
 import {root} from '../setup.mjs'
+
+const EXIT_INTERRUPTED = 130
+
+/** @type {Set<import('node:child_process').ChildProcess>} */
+const running = new Set()
+let isInterrupted = false
 
 /**
  * Runs Vitest and counts its tests. A run that breaks, or in which no test passes, counts as a failure.
  * @param {string[]} args
- * @param {Record<string, string>} [settings] Further environment variables.
- * @param {'default' | 'verbose'} [reporter] `verbose` prints each test as it ends, not when its file does.
+ * @param {object} [options]
+ * @param {Record<string, string>} [options.variables] Further environment variables.
+ * @param {'default' | 'verbose'} [options.reporter] `verbose` prints each test as it ends, not when its file does.
+ * @param {string} [options.prefix] The start of each line of output, for runs that print at the same time.
  * @returns {Promise<import('./reporter.ts').Totals>}
  */
-export async function runVitest(args, settings = {}, reporter = 'default') {
+export async function runVitest(args, {variables = {}, reporter = 'default', prefix} = {}) {
   const scratch = mkdtempSync(join(tmpdir(), 'chronik-test-'))
-  process.on('exit', () => rmSync(scratch, {recursive: true, force: true}))
   const file = join(scratch, 'totals.json')
-  const env = {...process.env, ...settings, NODE_ENV: 'test', CHRONIK_TEST_TOTALS: file}
+  const env = {...process.env, ...variables, NODE_ENV: 'test', CHRONIK_TEST_TOTALS: file}
   for (const name of ['CHRONIK_CLUSTER', 'NO_COLOR', 'FORCE_COLOR']) delete env[name]
   const reporters = [`--reporter=${reporter}`, `--reporter=${join(root, 'scripts/testing/reporter.ts')}`]
   const colour = process.stdout.isTTY && !process.env.NO_COLOR ? [] : ['--no-color']
+  const output = prefix === undefined ? 'inherit' : 'pipe'
   const child = spawn(join(root, 'node_modules/.bin/vitest'), ['run', ...reporters, ...colour, ...args], {
     cwd: root,
     env,
-    stdio: ['ignore', 'inherit', 'inherit'],
+    stdio: ['ignore', output, output],
   })
-  const interrupt = signal => child.once('exit', () => process.exit(130)).kill(signal)
-  process.on('SIGINT', interrupt).on('SIGTERM', interrupt)
-  const [code] = await once(child, 'close')
-  process.off('SIGINT', interrupt).off('SIGTERM', interrupt)
+  if (prefix !== undefined) {
+    copyLines(child.stdout, process.stdout, prefix)
+    copyLines(child.stderr, process.stderr, prefix)
+  }
+  const removeScratch = () => rmSync(scratch, {recursive: true, force: true})
+  process.on('exit', removeScratch)
+  const code = await exitCodeOf(child)
   const {passed = 0, failed = 0, skipped = []} = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {}
-  if (passed + failed === 0) console.log('FAIL  no test ran')
+  process.off('exit', removeScratch)
+  removeScratch()
+  if (passed + failed === 0) console.log(`${prefix ?? ''}FAIL  no test ran`)
   return {passed, failed: failed || (code === 0 && passed > 0 ? 0 : 1), skipped}
+}
+
+/**
+ * @param {import('node:stream').Readable} input
+ * @param {import('node:stream').Writable} output
+ * @param {string} prefix
+ */
+function copyLines(input, output, prefix) {
+  createInterface({input}).on('line', line => output.write(`${prefix}${line}\n`))
+}
+
+/**
+ * Waits for the end of a run. After an interrupt it never returns, so that the caller starts no further run.
+ * @param {import('node:child_process').ChildProcess} child
+ * @returns {Promise<number | null>}
+ */
+async function exitCodeOf(child) {
+  if (running.size === 0) process.on('SIGINT', interrupt).on('SIGTERM', interrupt)
+  running.add(child)
+  const [code] = await once(child, 'close')
+  running.delete(child)
+  if (running.size === 0) {
+    if (isInterrupted) process.exit(EXIT_INTERRUPTED)
+    process.off('SIGINT', interrupt).off('SIGTERM', interrupt)
+  }
+  return isInterrupted ? new Promise(() => {}) : code
+}
+
+/**
+ * Passes the signal on. Each run then stops the processes of its tests (test/helpers/no-left-overs.ts).
+ * @param {NodeJS.Signals} signal
+ */
+function interrupt(signal) {
+  isInterrupted = true
+  for (const child of running) child.kill(signal)
 }
