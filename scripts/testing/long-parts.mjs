@@ -73,10 +73,15 @@ export const PARTS = {
     minutes: 11,
     repeats: ['test/e2e/planted-store.test.ts'],
   },
-  'self-test': {
+  'self-test-plants': {
     about: 'the suites find the bugs that are planted in the embedded broker',
-    minutes: 28,
-    files: ['test/e2e/self-test.test.ts', 'test/e2e/written-bugs.test.ts'],
+    minutes: 12,
+    files: ['test/e2e/self-test-plants.test.ts'],
+  },
+  'self-test-controls': {
+    about: 'the suites pass harmless changes of the embedded broker, and fail bugs that they once missed',
+    minutes: 12,
+    files: ['test/e2e/self-test-controls.test.ts', 'test/e2e/written-bugs.test.ts'],
   },
   usage: {
     about: 'clusters of many kinds, deadlines, the files of old releases, and npm install',

@@ -21,7 +21,7 @@ export interface PlantTried extends SelfTestCase {
   runs: number
   /** Checks that are named for it and failed. */
   by: string[]
-  /** Checks that failed besides those that are named. */
+  /** Checks that failed besides those that are named, before the run was ended. */
   also: string[]
 }
 
@@ -33,6 +33,10 @@ export interface ControlTried extends Place {
   accused?: {check: string; seen: string; dir?: string}
 }
 
+/** The two halves of the self-test, which can run separately. */
+export const SELF_TEST_HALVES = ['plants', 'controls'] as const
+export type SelfTestHalf = (typeof SELF_TEST_HALVES)[number]
+
 export interface SelfTest {
   plants: PlantTried[]
   controls: ControlTried[]
@@ -42,12 +46,21 @@ export interface SelfTest {
   notSought: string[]
 }
 
+interface RunOptions {
+  plant?: string
+  settings?: Change['settings']
+  isControl?: boolean
+  /** Whether the run ends when this check fails. */
+  endsAt?(check: string): boolean
+}
+
 /**
  * Tests the checks: each planted bug must be caught by a check that is listed for it, and no harmless change may fail.
  */
 export async function selfTest(
   o: {
     who: Requester
+    only?: SelfTestHalf
     onRun(run: RunningSuite): void
     /** `name`: the planted bug, or the lab of a control run. */
     onEvent(name: string, line: HostLine): void
@@ -59,13 +72,14 @@ export async function selfTest(
   const failed = new Set<string>()
   const run = async (
     at: Place,
-    {plant, settings, isControl}: {plant?: string; settings?: Change['settings']; isControl?: boolean},
+    {plant, settings, isControl, endsAt}: RunOptions,
   ): Promise<Report & {keptIn?: string}> => {
     const request = {suite: at.lab, plant, powerLoss: at.powerLoss, seed: drawSeed()}
     const only = at.step === undefined ? undefined : [at.step]
-    const running = startSuite({request, lab: findLab(at.lab), settings, only, who: o.who}, line =>
-      o.onEvent(plant ?? at.lab, line),
-    )
+    const running = startSuite({request, lab: findLab(at.lab), settings, only, who: o.who}, line => {
+      o.onEvent(plant ?? at.lab, line)
+      if (line.say === 'verdict' && line.verdict.result === 'fail' && endsAt?.(line.verdict.check)) running.interrupt()
+    })
     o.onRun(running)
     const report = await running.done
     if (isControl && report.result === 'fail') return {...report, keptIn: running.dir}
@@ -73,13 +87,18 @@ export async function selfTest(
     removeRun(running.dir)
     return report
   }
-  const plants = SELF_TEST_CASES.map((row, at) => async () => {
+  const rows = o.only === 'controls' ? [] : SELF_TEST_CASES
+  const plants = rows.map((row, at) => async () => {
     const name = listed.find(p => p.id === row.plant)?.name ?? row.plant
     const by = new Set<string>()
     const also = new Set<string>()
+    // Once the bug is caught, the rest of the run would mostly wait for a broken cluster. But the run goes on while its
+    // first check has never failed, because that check would be called vacuous.
+    const [first] = row.checks
+    const endsAt = (check: string): boolean => check === first || (row.checks.includes(check) && failed.has(first))
     let runs = 0
     while (by.size === 0 && runs < TRIES && !o.stopped()) {
-      const report = await run(row, {plant: name})
+      const report = await run(row, {plant: name, endsAt})
       runs++
       for (const {check, result} of checksOf(report)) {
         if (result !== 'fail') continue
@@ -120,8 +139,8 @@ export async function selfTest(
     }
   })
   const done: SelfTest = {plants: [], controls: [], vacuous: [], notSought: []}
-  await several([...plants, ...controls], atOnce(), o.stopped, job => job())
-  const named = new Set(SELF_TEST_CASES.map(row => row.checks[0]))
+  await several(o.only === 'plants' ? plants : [...plants, ...controls], atOnce(), o.stopped, job => job())
+  const named = new Set(rows.map(row => row.checks[0]))
   return {
     plants: done.plants.filter(Boolean),
     controls: done.controls.filter(Boolean),

@@ -5,7 +5,7 @@ import {reachLines} from '../../report/reach.ts'
 import type {SummaryReport} from '../../report/report.ts'
 import {totalsLine} from '../../runner/batch/summary.ts'
 import {isOfEngine} from '../../runner/promise.ts'
-import {selfTest, selfTestFailed} from '../../runner/self-test.ts'
+import {type SelfTestHalf, selfTest, selfTestFailed} from '../../runner/self-test.ts'
 import {type ClusterPlace, notUp, readCluster} from '../../supervisor/registry.ts'
 import {LiveRun} from '../live-run.ts'
 import {clearLine, showRunEvent} from '../progress.ts'
@@ -141,11 +141,12 @@ export abstract class VerifyCommand extends RunCommand {
     return report.exitCode
   }
 
-  protected async selfTest(): Promise<ExitCode> {
+  protected async selfTest(only?: SelfTestHalf): Promise<ExitCode> {
     if (this.placeTyped) throw new UsageError('The self-test starts its own clusters: omit -c and --dir.')
     const result = await selfTest(
       {
         who: this.requester,
+        only,
         onRun: run => this.track(run),
         onEvent: (name, line) => showRunEvent(this.screen, line, `${name}  `),
         stopped: () => this.isInterrupted,
