@@ -142,8 +142,8 @@ export const PARTS = {
   },
   'program-findings': {
     about: 'the findings in examples/programs; needs Go, Rust, Maven, Python, micromamba, and apt-get on Debian 12',
-    minutes: 11,
-    files: ['test/findings/go-programs.test.ts', 'test/findings/other-programs.test.ts'],
+    minutes: 8,
+    files: ['test/findings/other-programs.test.ts', 'test/findings/packaged-programs.test.ts'],
   },
   'kafka-findings': {
     about: 'the bugs of Apache Kafka in docs/findings.md; needs Java and Maven',

@@ -8,11 +8,12 @@ export type Group =
   | 'nats'
   | 'etcd'
   | 'others'
-  | 'go-programs'
+  | 'packaged-programs'
   | 'other-programs'
 
 export function groupOf({id, kind, reproduction, programLab}: Finding): Group {
-  if (programLab) return programLab.needs === 'go' ? 'go-programs' : 'other-programs'
+  // These two groups take about the same time.
+  if (programLab) return ['apt-get', 'micromamba'].includes(programLab.needs) ? 'packaged-programs' : 'other-programs'
   if (id.startsWith('nats-')) return 'nats'
   if (id.startsWith('etcd-')) return 'etcd'
   if (!id.startsWith('kafka-')) return 'others'

@@ -1,3 +1,3 @@
 import {testProgramLabs} from './test-program-labs.ts'
 
-testProgramLabs('go-programs')
+testProgramLabs('packaged-programs')
