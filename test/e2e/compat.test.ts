@@ -17,10 +17,26 @@ const CHECKS_PASSED: Record<string, number> = {
   '723a57a1': 101,
 }
 
-describe.each(readdirSync(released))('what users of %s have', version => {
+const VERSIONS = readdirSync(released)
+const ENGINE_FILES = ['user-engine.ts', 'user-server.mjs']
+
+/**
+ * Whether the version has these files, and is the first in the list that has them with this content. A test that depends
+ * only on them would be the same for the other versions.
+ */
+function isFirstWith(version: string, names: string[]): boolean {
+  const isSame = (other: string, name: string): boolean => {
+    const [own, others] = [version, other].map(folder => join(released, folder, name))
+    return existsSync(own) && existsSync(others) && readFileSync(own).equals(readFileSync(others))
+  }
+  return VERSIONS.find(other => names.every(name => isSame(other, name))) === version
+}
+
+describe.each(VERSIONS)('what users of %s have', version => {
   const given = join(released, version)
   const home = new Home()
   const inGiven = (name: string): string => join(given, name)
+  const hasNew = (...names: string[]): boolean => isFirstWith(version, names)
 
   beforeAll(async () => {
     await unpack(inGiven('cluster-kept.tgz'), home.clusters)
@@ -42,28 +58,29 @@ describe.each(readdirSync(released))('what users of %s have', version => {
     expect(replayed.code).toBe(0)
   })
 
-  it('a lab passes', {timeout: 200_000}, async () => {
-    const proved = await home.run(['verify', './user-lab.ts'])
-    expect(proved.stdout).toMatch(/\d+ passed, 0 failed, 0 unknown/)
-    expect(proved.code).toBe(0)
-  })
+  if (hasNew('user-lab.ts'))
+    it('a lab passes', {timeout: 200_000}, async () => {
+      const proved = await home.run(['verify', './user-lab.ts'])
+      expect(proved.stdout).toMatch(/\d+ passed, 0 failed, 0 unknown/)
+      expect(proved.code).toBe(0)
+    })
 
-  if (existsSync(inGiven('user-engine.ts')))
+  if (hasNew(...ENGINE_FILES))
     it('an engine file passes recovery', {timeout: 200_000}, async () => {
-      for (const name of ['user-engine.ts', 'user-server.mjs']) copyFileSync(inGiven(name), join(home.dir, name))
+      for (const name of ENGINE_FILES) copyFileSync(inGiven(name), join(home.dir, name))
       const {stdout, code} = await home.run(['verify', 'recovery', '--engine', './user-engine.ts', '--json'])
       expect([code, JSON.parse(stdout).result]).toEqual([0, 'pass'])
     })
 
-  for (const lab of ['user-engine-lab.ts', 'user-crash-lab.ts'].filter(name => existsSync(inGiven(name))))
+  for (const lab of ['user-engine-lab.ts', 'user-crash-lab.ts'].filter(name => hasNew(name, ...ENGINE_FILES)))
     it(`${lab} passes on the engine file`, {timeout: 900_000}, async ({skip}) => {
       skip(lab === 'user-crash-lab.ts' && process.platform !== 'linux', 'writes are tracked only on Linux')
-      for (const name of [lab, 'user-engine.ts', 'user-server.mjs']) copyFileSync(inGiven(name), join(home.dir, name))
+      for (const name of [lab, ...ENGINE_FILES]) copyFileSync(inGiven(name), join(home.dir, name))
       const {stdout, code} = await home.run(['verify', `./${lab}`, '--engine', './user-engine.ts', '--json'])
       expect([code, JSON.parse(stdout).result]).toEqual([0, 'pass'])
     })
 
-  if (existsSync(inGiven('user-command-lab.ts')))
+  if (hasNew('user-command-lab.ts'))
     it('the regression test of a command passes', {timeout: 200_000}, async ({skip}) => {
       skip(process.platform !== 'linux', 'writes are tracked only on Linux')
       copyFileSync(inGiven('user-command-lab.ts'), join(home.dir, 'user-command-lab.ts'))
@@ -71,7 +88,7 @@ describe.each(readdirSync(released))('what users of %s have', version => {
       expect([code, JSON.parse(stdout).result]).toEqual([0, 'pass'])
     })
 
-  if (existsSync(inGiven('user-adapter.mjs')))
+  if (hasNew('user-adapter.mjs'))
     it('an adapter passes', {timeout: 900_000}, async ({skip}) => {
       skip(process.platform !== 'linux', 'writes are tracked only on Linux')
       copyFileSync(inGiven('user-adapter.mjs'), join(home.dir, 'user-adapter.mjs'))
@@ -79,7 +96,7 @@ describe.each(readdirSync(released))('what users of %s have', version => {
       expect([code, JSON.parse(stdout).result]).toEqual([0, 'pass'])
     })
 
-  if (existsSync(inGiven('user-accepted.json')))
+  if (hasNew('user-accepted.json'))
     it('an accepted finding does not fail the search', {timeout: 200_000}, async ({skip}) => {
       skip(process.platform !== 'linux', 'writes are tracked only on Linux')
       const search = [
@@ -92,7 +109,7 @@ describe.each(readdirSync(released))('what users of %s have', version => {
       expect(await home.run([...search, '--accepted', inGiven('user-accepted.json')])).toMatchObject({code: 0})
     })
 
-  if (existsSync(inGiven('user-test.mjs')))
+  if (hasNew('user-test.mjs'))
     it('a program that uses the library passes', {timeout: 200_000}, async ({skip}) => {
       const searchesCrashes = readFileSync(inGiven('user-test.mjs'), 'utf8').includes('crashCommand')
       skip(searchesCrashes && process.platform !== 'linux', 'writes are tracked only on Linux')
