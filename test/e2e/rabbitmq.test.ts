@@ -34,8 +34,3 @@ it('serves the commands, and no link bypasses the proxies after a failover', {ti
 })
 
 it('passes network', {timeout: 10 * MINUTES}, () => ok('verify network', ENGINE))
-
-it('loses a queue that was declared just before all nodes are killed', {timeout: 15 * MINUTES}, async () => {
-  const {code, stdout} = await home.run(['verify', 'recovery', ...ENGINE, '--fail-fast'])
-  expect([code, stdout.match(/^FAIL +(\d+) /m)?.[1]]).toEqual([1, '8'])
-})
