@@ -30,7 +30,7 @@ it.for(['log', 'queue', 'kv'] as const)('engine new --kind %s passes recovery', 
 
 it('engine new --kind kv fails a store with stale reads, and cites the calls', {tags: 'long'}, async () => {
   await create('kv', 'stale')
-  const {stdout} = await home.run(['verify', 'recovery', '--engine', './mine.ts', '--json'])
+  const {stdout} = await home.run(['verify', 'recovery', '--engine', './mine.ts', '--brief', '--json'])
   const failed = (JSON.parse(stdout) as Report).steps.flatMap(step => step.checks).find(v => v.result === 'fail')
   expect(failed).toMatchObject({check: 'W-kv', nodes: [1]})
   expect(failed?.calls).toHaveLength(3)

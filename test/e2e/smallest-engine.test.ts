@@ -34,8 +34,8 @@ it.each(['recovery -n 3', 'power-loss -n 1'])('a correct broker passes %s', {tag
 })
 
 it.each([
-  ['forget', 'recovery -n 1'],
-  ['nosync', 'power-loss -n 1'],
+  ['forget', 'recovery -n 1 --brief'],
+  ['nosync', 'power-loss -n 1 --brief'],
 ])('a broker in mode %s fails %s with lost records', {tags: 'long'}, async (mode, words) => {
   const {code, stdout} = await verify(mode, words)
   expect(stdout).toMatch(/^FAIL .*LOST [\d,]+ of/m)
