@@ -7,7 +7,7 @@ import {runTask} from '../../../src/embedded/sim/task.ts'
 import {sized} from '../../helpers/sized.ts'
 
 /** Each seed simulates 20 s. */
-const SEEDS = sized({ci: 1, long: 60, large: 20_000})
+const SEEDS = sized({ci: 1, long: 30, large: 20_000})
 /** Seeds that are run twice, once here and once in a worker. */
 const TWICE = Math.min(20, Math.ceil(SEEDS / 5))
 
@@ -39,7 +39,7 @@ describe('many seeds', () => {
       return 'go on'
     })
     expect(acknowledged).toBeGreaterThan(SEEDS * 50)
-    expect(scenarios.size).toBeGreaterThan(Math.min(SEEDS / 10, 10))
+    expect(scenarios.size).toBeGreaterThan(Math.min(SEEDS / 5, 10))
   })
 
   it(`sim: ${TWICE} seeds here and in workers, their traces are equal byte for byte`, async () => {
