@@ -1,7 +1,20 @@
 // Damage to the files of the scenarios.
 import {createHash} from 'node:crypto'
-import {readdirSync, readFileSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync} from 'node:fs'
+import {
+  closeSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import {join} from 'node:path'
+
+const ZERO_BLOCK = Buffer.alloc(64 * 1024)
 
 /** The paths below `dir` that match, in order. */
 export function find(dir: string, pattern: RegExp): string[] {
@@ -49,7 +62,24 @@ export function contentsOf(dir: string, prefix = ''): Record<string, string> {
     const path = join(dir, name)
     if (statSync(path).isDirectory())
       Object.assign(contents, {[prefix + name]: ''}, contentsOf(path, `${prefix}${name}/`))
-    else contents[prefix + name] = createHash('sha1').update(readFileSync(path)).digest('hex')
+    else contents[prefix + name] = checksumOf(path)
   }
   return contents
+}
+
+/** Preallocated files have many megabytes of zeros, so a block of zeros is hashed as one short word. */
+function checksumOf(file: string): string {
+  const hash = createHash('sha1')
+  const buffer = Buffer.allocUnsafe(ZERO_BLOCK.length)
+  const fd = openSync(file, 'r')
+  try {
+    for (let length = readSync(fd, buffer); length > 0; length = readSync(fd, buffer)) {
+      const block = buffer.subarray(0, length)
+      if (block.equals(ZERO_BLOCK)) hash.update('zeros')
+      else hash.update('data').update(block)
+    }
+  } finally {
+    closeSync(fd)
+  }
+  return hash.digest('hex')
 }
