@@ -108,8 +108,14 @@ export const PARTS = {
   },
   brokers: {
     about: 'etcd, NATS and RabbitMQ; needs Go, and RabbitMQ or micromamba',
-    minutes: 9,
-    files: ['test/e2e/etcd.test.ts', 'test/e2e/nats.test.ts', 'test/e2e/rabbitmq.test.ts'],
+    minutes: 11,
+    files: [
+      'test/e2e/etcd.test.ts',
+      'test/e2e/etcd-no-fsync.test.ts',
+      'test/e2e/nats.test.ts',
+      'test/e2e/rabbitmq.test.ts',
+    ],
+    workers: 3,
   },
   damage: {
     about: 'the predictions of wal verify against starts of the four brokers on damaged files',

@@ -25,10 +25,6 @@ it.each(['network', 'power-loss'])('passes %s', {timeout: 5 * MINUTES}, async su
   await home.typed(`verify ${suite} ${ENGINE}`)
 })
 
-it('fails power-loss without fsync', {timeout: 10 * MINUTES}, async () => {
-  await home.typed(`verify power-loss ${ENGINE} -n 1 --set unsafe-no-fsync=true`, {exitCode: 1})
-})
-
 it('fails network with serializable reads', {timeout: 5 * MINUTES}, async () => {
   const report = await home.typed(`verify network ${ENGINE} --set consistency=serializable --json`, {exitCode: 1})
   const checks = (JSON.parse(report) as Report).steps.flatMap(step => step.checks)
@@ -72,10 +68,4 @@ it('reads the same state after a kill, and each loss of an older directory', {ti
   }
   expect(await changed('new')).toEqual([])
   expect(await changed('old')).toEqual(['events', 'history', 'keys', 'leases', 'roles', 'server', 'users'])
-})
-
-it('fails restart without fsync', {timeout: 16 * MINUTES}, async () => {
-  // With --for, optional work would keep the CPUs busy, and so stretch each wait for the member that does not serve.
-  const flags = '-n 1 --set unsafe-no-fsync=true --fail-fast'
-  expect(await home.typed(`verify restart ${ENGINE} ${flags}`, {exitCode: 1})).toContain('power loss')
 })
