@@ -3,6 +3,7 @@ import {existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync} f
 import {tmpdir} from 'node:os'
 import {delimiter, dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
+import {removeAtEndOfRun} from './no-left-overs.ts'
 
 export const projectRoot = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 const program = join(projectRoot, 'bin', 'run.js')
@@ -21,6 +22,7 @@ export class Home {
   readonly #commands = new Set<ChildProcess>()
 
   constructor() {
+    removeAtEndOfRun(this.dir)
     mkdirSync(this.#bin)
     symlinkSync(program, join(this.#bin, 'chronik'))
   }
