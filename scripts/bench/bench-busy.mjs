@@ -37,7 +37,7 @@ export async function onBusyMachines(flags, tell, machines = MACHINES) {
       ? await withShare(machine.share, async share => {
           const run = (program, words, withinMs) => ended(...share.command(program, ...words), withinMs)
           const ups = await starts(run, counts, failed)
-          return {...ups, verifies: await verifies(run, counts.verifies, {failed, tell})}
+          return {...ups, verifies: await verifies(run, counts, {failed, tell})}
         })
       : await starts(ended, {...counts, consumers: 0}, failed, machine)
     if (!row) {
@@ -93,14 +93,14 @@ async function starts(run, counts, failed, {turnMs} = {}) {
 }
 
 /** A check that could not be seen is right where it says that the machine is busy; one that fails never is. */
-async function verifies(run, count, {failed, tell}) {
+async function verifies(run, {verifies: count, isBrief}, {failed, tell}) {
   const results = {pass: 0, unknown: 0, fail: 0}
   for (let n = 0; n < count; n++)
     await inScratch(async dir => {
       const out = join(dir, 'run')
       const died = await run(
         process.execPath,
-        [chronikPath, 'verify', 'recovery', '--out', out],
+        [chronikPath, 'verify', 'recovery', ...(isBrief ? ['--brief'] : []), '--out', out],
         VERIFY_WITHIN_MS,
       ).then(
         () => undefined,

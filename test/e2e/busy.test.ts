@@ -10,7 +10,7 @@ const LARGE = {starts: 6, consumers: 6, verifies: 2}
 
 it.for(Object.keys(MACHINES))('a cluster starts and gives no false failure with %s', async (name, {skip}) => {
   // With a quarter of a CPU, the suite takes several minutes.
-  const small = name === 'a quarter of a CPU' ? SMALL : {...SMALL, verifies: 1}
+  const small = name === 'a quarter of a CPU' ? SMALL : {...SMALL, verifies: 1, isBrief: true}
   const counts = sized({long: small, large: LARGE})
   const {passed, failures} = await onBusyMachines(counts, console.log, {[name]: MACHINES[name]})
   expect(failures).toEqual([])
