@@ -84,10 +84,11 @@ export const PARTS = {
     files: ['test/e2e/self-test-controls.test.ts', 'test/e2e/written-bugs.test.ts'],
   },
   usage: {
-    about: 'clusters of many kinds, deadlines, the files of old releases, and npm install',
+    about: 'clusters of many kinds, deadlines, the files of old releases, other clients, and npm install',
     minutes: 13,
     files: ['test/e2e/ordinary.test.ts', 'test/e2e/compat.test.ts', 'test/e2e/deadline.test.ts'],
-    repeats: ['test/e2e/package.test.ts'],
+    // CI skips the tests of a client that is not installed. Here, that makes the part incomplete.
+    repeats: ['test/e2e/package.test.ts', 'test/e2e/client-libraries.test.ts', 'test/e2e/kcat.test.ts'],
     workers: 3,
   },
   tooling: {
