@@ -53,7 +53,7 @@ export const PARTS = {
   },
   services: {
     about: 'the tests with the tag "long" of verify app and of test clusters',
-    minutes: 14,
+    minutes: 9,
     variantsOf: file => SERVICES.test(file),
   },
   'raft-mistakes': {

@@ -1,11 +1,15 @@
 import {existsSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, describe, expect, it} from 'vitest'
+import {afterAll, describe, expect, it, vi} from 'vitest'
 import type {Report} from '../../src/report/report.ts'
 import {startTimeOf} from '../../src/supervisor/processes/process-id.ts'
 import {Home, type Outcome, outcome, projectRoot} from '../helpers/chronik.ts'
 import {until} from '../helpers/nodes.ts'
 import {parentOf, processesOf} from '../helpers/processes.ts'
+
+// The long tests mostly wait for rebalances and timeouts, each on its own cluster, so two of them run at a time.
+const LONG = {tags: 'long', concurrent: true}
+vi.setConfig({maxConcurrency: 2})
 
 const home = new Home()
 afterAll(() => home.remove(), 60_000)
@@ -24,14 +28,14 @@ function resultsOf({stdout, stderr}: Outcome): Record<string, string> {
 }
 
 describe('programs on trial', {timeout: 400_000}, () => {
-  it('a sound one passes, whatever dies', {tags: 'long'}, async () => {
+  it('a sound one passes, whatever dies', LONG, async () => {
     const flags = ['--duplicates', 'allowed', '--steps', 'broker,crash', '--json']
     const done = await trial(['node', 'examples/sound.js'], ...flags)
     expect([...new Set(Object.values(resultsOf(done)))]).toEqual(['pass'])
     expect(done.code).toBe(0)
   })
 
-  it('a sound one passes without committed offsets, and when its writes fail for good', {tags: 'long'}, async () => {
+  it('a sound one passes without committed offsets, and when its writes fail for good', LONG, async () => {
     const done = await trial(['node', 'examples/sound.js'], '--duplicates', 'allowed', '--steps', 'first,reject,again')
     expect(done.stdout.match(/^PASS/gm)).toHaveLength(3)
   })
@@ -42,7 +46,7 @@ describe('programs on trial', {timeout: 400_000}, () => {
     ['swallows-errors', 'reject', 'every input has its output'],
     ['hangs', 'crash', 'the program goes on'],
     ['reorders', 'leaders', 'outputs in order for each key'],
-  ])('%s is caught when the step is %s: %s', {tags: 'long'}, async (name, steps, title) => {
+  ])('%s is caught when the step is %s: %s', LONG, async (name, steps, title) => {
     const flags = ['--duplicates', 'allowed', '--steps', steps, '--within', '15s', '--json']
     const done = await trial(['node', `examples/${name}.js`], ...flags)
     expect(resultsOf(done)).toMatchObject({[title]: 'fail'})
@@ -52,7 +56,7 @@ describe('programs on trial', {timeout: 400_000}, () => {
   it.each([
     ['quiet', 'pass'],
     ['crash', 'fail'],
-  ])('a count that is kept in memory, after the step %s: %s', {tags: 'long'}, async (steps, result) => {
+  ])('a count that is kept in memory, after the step %s: %s', LONG, async (steps, result) => {
     const done = await trial(['node', 'test/e2e/programs/counts.js'], '--ignore', 'at', '--steps', steps, '--json')
     expect(resultsOf(done)).toMatchObject({'final values match a fault-free run': result})
   })
@@ -60,7 +64,7 @@ describe('programs on trial', {timeout: 400_000}, () => {
   it.each([
     ['{dir}/outbox', 'pass'],
     ['/dev/null', 'fail'],
-  ])('an HTTP service that responds first, with its outbox in %s: %s', {tags: 'long'}, async (outbox, result) => {
+  ])('an HTTP service that responds first, with its outbox in %s: %s', LONG, async (outbox, result) => {
     const flags = `--feed http://127.0.0.1:{port} --output events --env OUTBOX=${outbox} --duplicates allowed --steps crash --json`
     const done = await verify(['node', 'test/e2e/programs/outbox.js', '{port}'], ...flags.split(' '))
     expect(resultsOf(done)).toMatchObject({'every input has its output': result})
@@ -69,33 +73,33 @@ describe('programs on trial', {timeout: 400_000}, () => {
   it.each([
     ['retry', 'retried without idempotence'],
     ['crash', 'delivered again'],
-  ])('the step %s makes an at-least-once service write a duplicate', {tags: 'long'}, async (steps, cause) => {
+  ])('the step %s makes an at-least-once service write a duplicate', LONG, async (steps, cause) => {
     const {stdout} = await trial(['node', 'examples/sound.js'], '--steps', steps)
     expect(stdout).toMatch(/^FAIL.*two outputs/m)
     expect(stdout).toContain(cause)
   })
 
-  it('a service that waits for only some of its writes is caught', {tags: 'long'}, async () => {
+  it('a service that waits for only some of its writes is caught', LONG, async () => {
     const flags = ['--output', 'audit', '--duplicates', 'allowed', '--steps', 'crash', '--within', '15s']
     const {stdout} = await trial(['node', 'test/e2e/programs/half-awaited.js'], ...flags)
     expect(stdout).toMatch(/^FAIL .*every input has its output.*\n.*missing from invoices/m)
     expect(stdout).toContain('committed before the output is acknowledged')
   })
 
-  it('an instance that stops consuming is reported, although the other takes over', {tags: 'long'}, async () => {
+  it('an instance that stops consuming is reported, although the other takes over', LONG, async () => {
     const flags = ['--duplicates', 'allowed', '--steps', 'sleep,again', '--within', '15s']
     const {stdout} = await trial(['node', 'test/e2e/programs/gives-up.js'], ...flags)
     expect(stdout).toMatch(/^FAIL +1\.6 .*is running but has stopped consuming/m)
     expect(stdout).toMatch(/^PASS +2 +no faults again/m)
   })
 
-  it('one that only writes is judged by what it sends', {tags: 'long'}, async () => {
+  it('one that only writes is judged by what it sends', LONG, async () => {
     const flags = ['--output', 'events', '--steps', 'broker,crash', '--json']
     const done = await verify(['node', 'test/e2e/programs/writes.js'], ...flags)
     expect([...new Set(Object.values(resultsOf(done)))]).toEqual(['pass'])
   })
 
-  it('one that only reads is judged by a command that tells what it has done', {tags: 'long'}, async () => {
+  it('one that only reads is judged by a command that tells what it has done', LONG, async () => {
     const file = join(home.dir, 'archive.txt')
     writeFileSync(file, '')
     const flags = [
