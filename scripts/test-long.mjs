@@ -6,6 +6,7 @@ import {PARTS} from './testing/long-parts.mjs'
 import {closingLines, exitCodeOf} from './testing/part-results.mjs'
 import {defaultJobs, runParts} from './testing/schedule.mjs'
 import {selectionOf} from './testing/selection.mjs'
+import {usableCpus} from './testing/usable-cpus.mjs'
 import {runVitest} from './testing/vitest.mjs'
 
 const TEST_TIMEOUT_MS = 20 * 60_000
@@ -59,13 +60,6 @@ async function runPart(part) {
 /** @param {number} begunMs */
 function secondsSince(begunMs) {
   return (performance.now() - begunMs) / 1_000
-}
-
-/** This needs the installed packages, because the function that reads a container's quota is in TypeScript. */
-async function usableCpus() {
-  const {tsImport} = await import('tsx/esm/api')
-  const {cpusAllowed} = await tsImport('../src/io/node/cpus-allowed.ts', import.meta.url)
-  return cpusAllowed()
 }
 
 function parseOptions() {

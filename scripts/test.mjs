@@ -2,6 +2,7 @@
 // The last line is the sum: `N passed, N failed`.
 import {root, setUp} from './setup.mjs'
 import {PROJECTS} from './testing/stages.mjs'
+import {usableCpus} from './testing/usable-cpus.mjs'
 import {runVitest} from './testing/vitest.mjs'
 
 const STAGES = {
@@ -12,7 +13,7 @@ const STAGES = {
   ],
   // These mostly wait for the brokers' timers, so all three run at once.
   brokers: () => [tests(PROJECTS.brokers, ['--maxWorkers=3'])],
-  e2e: () => [check('unused code', 'knip', ['--no-progress']), tests(PROJECTS.e2e)],
+  e2e: () => [check('unused code', 'knip', ['--no-progress']), endToEndTests()],
 }
 
 const stage = process.argv.slice(2).join(' ') || 'quick'
@@ -35,6 +36,12 @@ process.exitCode = broken || (failed > 0 ? 1 : 0)
  */
 function tests(projects, flags = []) {
   return runVitest([...projects.map(name => `--project=${name}`), '--tagsFilter=!long', ...flags])
+}
+
+/** These spend part of their time waiting for elections and timeouts, which a further worker uses. */
+async function endToEndTests() {
+  const workers = Math.floor(await usableCpus()) + 1
+  return tests(PROJECTS.e2e, [`--maxWorkers=${workers}`])
 }
 
 /**
