@@ -62,7 +62,7 @@ function withoutNewest(recovery: LoneRecovery): LoneRecovery {
     : recovery
 }
 
-/** The states after an injected error always need the cluster. */
+/** Some states after an injected error always need the cluster. */
 function checksWithoutErrors({checked}: ScreenedSubject) {
   return checked.filter(({timeline}) => !timeline.injected && !timeline.origin?.timeline.injected).length
 }
@@ -213,6 +213,44 @@ describe('a program that does not even fsync its metadata', () => {
   it('must still start after one', async () => {
     const {findings} = await screened(new ScreenedSubject(store('manifest unsynced')), {...promise, failFast: true})
     expect(findings[0]).toEqual(['renamed-before-fsync', undefined])
+  })
+})
+
+describe('the crashes in an error handler', () => {
+  /** After a failed call, it replaces the file that every start needs. */
+  function replacingId(through: string): FakeProgram {
+    const correct = store()
+    return {
+      ...correct,
+      put(disk, value, count) {
+        try {
+          correct.put(disk, value, count)
+        } catch (error) {
+          disk.open(through)
+          disk.write(through, 'valid')
+          disk.call('fsync', through)
+          if (through !== 'id') disk.call('rename', through, {to: 'id'})
+          disk.call('fsync', '.')
+          throw error
+        }
+      },
+    }
+  }
+
+  it('go to the lone node, and the end of the run to the cluster', async () => {
+    const subject = new ScreenedSubject(replacingId('id.new'))
+    const {result} = await screened(subject)
+    const afterErrors = subject.checked.filter(({timeline}) => timeline.injected?.needsOneRun)
+    expect(result).toBe('pass')
+    expect(afterErrors.some(({timeline, atMs}) => atMs === timeline.endedAtMs)).toBe(true)
+    expect(afterErrors.filter(({step}) => step?.operation.path === 'id.new' && !step.operation.to)).toEqual([])
+  })
+
+  it('go on to the cluster if they harm the lone node', async () => {
+    const {search} = await screened(new ScreenedSubject(replacingId('id')), {failFast: true})
+    const [{state, violation}] = search.findings.all
+    expect([state.timeline.injected?.fault, violation.harm, violation.isLocal]).toEqual(['error', 'exit', undefined])
+    expect(search.budget.requiredDoneMs).toBeUndefined()
   })
 })
 

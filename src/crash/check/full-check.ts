@@ -29,19 +29,24 @@ export interface Recoveries {
   add(recovery: Timeline, isRequired: boolean): Promise<void>
 }
 
+/** Says whether a state passes on a lone node, with evidence that a loss would have shown. */
+type LonePass = (state: CrashState) => Promise<boolean>
+
 export class FullCheck {
   readonly #subject: Subject
   readonly #search: SearchState
   readonly #checker: Checker
   readonly #injector: Injector
   readonly #recoveries: Recoveries
+  readonly #lonePass: LonePass
   #injections = 0
 
-  constructor(subject: Subject, search: SearchState, recoveries: Recoveries) {
+  constructor(subject: Subject, search: SearchState, recoveries: Recoveries, lonePass: LonePass) {
     const {budget, results, shared} = search
     this.#subject = subject
     this.#search = search
     this.#recoveries = recoveries
+    this.#lonePass = lonePass
     this.#checker = new Checker(
       (state, options) => budget.checks.time(() => checkReusing(subject, shared.reuse, state, options)),
       () => results.counts.states++,
@@ -85,6 +90,10 @@ export class FullCheck {
 
   async check(crash: Crash, purpose: Purpose): Promise<Ending> {
     return endingOf(await this.outcomeOf(crash, purpose))
+  }
+
+  passesAlone(crash: Crash, {group}: Purpose): Promise<boolean> {
+    return this.#lonePass(this.#stateOf(crash, group))
   }
 
   /** Adds the outcome to the coverage, and makes a failure a suspect. */

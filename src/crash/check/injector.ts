@@ -10,6 +10,7 @@ import {type Injection, killAt, type Timeline} from '../trace/timeline.ts'
 
 interface Checks {
   check(crash: Crash, purpose: Purpose): Promise<Ending>
+  passesAlone(crash: Crash, purpose: Purpose): Promise<boolean>
   passesPlainly(crash: Crash, purpose: Purpose, repeatRun: (key: string) => Promise<Ending>): Promise<boolean>
 }
 
@@ -17,6 +18,8 @@ type OfGroup = Purpose & {group: TaskGroup}
 
 interface CrashAfterFault {
   crash: Crash
+  /** A pass on a lone node is not enough. */
+  needsCluster?: boolean
   /** Present if runs with other errors have an equal crash, and one pass is enough for all of them. */
   sharedKey?: string
 }
@@ -99,26 +102,28 @@ export class Injector {
   /** Returns no crash if the trace does not show the fault. */
   #crashesOf(run: Timeline, {key}: Purpose): CrashAfterFault[] {
     const {plan, options, traces} = this.#search
-    if (run.injected?.fault === 'all-nodes') return crashesAfterKills(run, options).map(crash => ({crash}))
+    if (run.injected?.fault === 'all-nodes')
+      return crashesAfterKills(run, options).map(crash => ({crash, needsCluster: true}))
     if (!run.failedStep) return []
     const {groups, extent} = plan.work.tasksAfterError(run)
     if (key !== undefined) traces.addExtent(extent)
     // Optional work and regression tests are there to try the same crash in further situations.
     const mayShare = key !== undefined && plan.checks.samples
-    return groups.flatMap(({required, handledCall}) =>
+    return groups.flatMap(({required, needsCluster, handledCall}) =>
       required.flatMap(task => {
         const crash = task.action()
         const sharedKey = mayShare && handledCall !== undefined ? `${handledCall}|${task.key}` : undefined
-        return 'kill' in crash ? {crash, sharedKey} : []
+        return 'kill' in crash ? {crash, needsCluster, sharedKey} : []
       }),
     )
   }
 
-  async #check({crash, sharedKey}: CrashAfterFault, purpose: Purpose): Promise<Ending> {
+  async #check({crash, needsCluster, sharedKey}: CrashAfterFault, purpose: Purpose): Promise<Ending> {
     const {passedInHandlers} = this.#search.shared
     if (sharedKey !== undefined && passedInHandlers.has(sharedKey)) return {result: 'pass'}
     if (!this.#hasTime) return {result: 'open', reason: 'out of time'}
-    const ending = await this.#checks.check(crash, purpose)
+    const hasPassedAlone = !needsCluster && (await this.#checks.passesAlone(crash, purpose))
+    const ending: Ending = hasPassedAlone ? {result: 'pass'} : await this.#checks.check(crash, purpose)
     if (sharedKey !== undefined && ending.result === 'pass') passedInHandlers.add(sharedKey)
     return ending
   }

@@ -1,8 +1,8 @@
 // Chooses the checks that start the program a second time, which shows whether the writes after a recovery survive.
 import {lostSteps} from '../model/crash-state.ts'
 import {isWrite} from '../model/step.ts'
+import {isShortAppend} from '../plan/after-error.ts'
 import type {Crash, Purpose} from '../plan/task.ts'
-import {logSiteOf} from '../trace/acknowledgements.ts'
 import {siteName} from '../trace/sites.ts'
 import {type CrashState, isCleanStop} from '../trace/timeline.ts'
 
@@ -31,11 +31,14 @@ export class SecondStarts {
 }
 
 /**
- * The end of a run with a fault has all the damage that the program has not repaired. A kill right after a short append
- * to a log has a partial record, which the program may have been about to remove.
+ * A short append leaves a partial record, at least until the program has removed it. The end of the run also has any
+ * other damage that the program has not repaired. Most checks after an error are kills at the end, so on several nodes,
+ * where a start takes longest, those need a partial record too.
  */
-function mayKeepDamageOfFault({timeline, node, atMs, step, losses}: CrashState): boolean {
-  if (atMs === timeline.endedAtMs) return true
-  if (losses.size > 0 || !step?.operation.isInjected || !isWrite(step)) return false
-  return step.operation.at > 0 || step.site === logSiteOf(timeline, node)
+function mayKeepDamageOfFault({timeline, atMs, step, losses, cuts}: CrashState): boolean {
+  const failed = timeline.failedStep
+  if (!failed) return true
+  const isAtEnd = atMs === timeline.endedAtMs
+  if (isAtEnd && (cuts.size === 1 || losses.size > 0)) return true
+  return losses.size === 0 && (isAtEnd || step === failed.step) && isShortAppend(timeline, failed)
 }

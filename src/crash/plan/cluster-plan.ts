@@ -3,18 +3,17 @@ import {culprit} from '../diagnosis/causes.ts'
 import {partCounts} from '../model/changes.ts'
 import {isWrite} from '../model/step.ts'
 import {earlyAcknowledgements, logSiteOf} from '../trace/acknowledgements.ts'
-import {canMeetFault, isSync, siteOf} from '../trace/sites.ts'
-import {type CrashState, killAfter, killAt, killDuring, type Occurrence, type Timeline} from '../trace/timeline.ts'
-import {atEndOfErrorRun, hasImmediateEffect, withDeviations} from './after-error.ts'
+import {canMeetFault, siteOf} from '../trace/sites.ts'
+import {killAfter, killAt, killDuring, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import {planErrorRun} from './cluster-error-run.ts'
 import type {Context} from './contexts.ts'
 import {everythingLost, singleChange} from './crashes.ts'
-import type {Deviation} from './deviations.ts'
-import {type Actions, asWarnings, type Distinction, type Distinctions, eachKind, groupAt} from './each-kind.ts'
+import {type Actions, asWarnings, type Distinction, eachKind, groupAt} from './each-kind.ts'
 import {eachPair} from './each-pair.ts'
 import {afterFailedFsync} from './inherited-damage.ts'
 import {earliestOf, errorGroups, killsAt, oneErrorAt} from './injections.ts'
 import type {Planner} from './search-plan.ts'
-import {type Crash, coversSite, type PlanOptions, type Task, type TaskGroup} from './task.ts'
+import {coversSite, type PlanOptions, type Task, type TaskGroup} from './task.ts'
 
 const LONG_RECOVERY_WRITES_MAX = 1_000
 const HEADER_BYTES_MAX = 32
@@ -40,8 +39,8 @@ export const CLUSTER_PLAN: Planner = {
   plan(timeline, sites, options) {
     const {powerLoss, hasUnsyncedMetadata} = options
     const wholeDisks = {kill: bySuspicion, 'everything lost': hasUnsyncedMetadata ? undefined : bySuspicion}
-    const {failedStep} = timeline
-    if (failedStep) return {groups: ofErrorRun(timeline, failedStep, sites, options, wholeDisks)}
+    const failed = timeline.failedStep
+    if (failed) return {groups: planErrorRun({timeline, failed, sites, distinctions: wholeDisks, options})}
     const single = powerLoss === 'all-nodes' && !timeline.origin ? byPlace : undefined
     const groups = [
       ...atEarlyAcknowledgements(timeline, options),
@@ -58,28 +57,6 @@ export const CLUSTER_PLAN: Planner = {
     ]
     return {groups, extent: 'each kind of state'}
   },
-}
-
-/** The order of the operations differs between any two runs, so only new sites are those of an error handler. */
-function ofErrorRun(
-  timeline: Timeline,
-  failed: Occurrence,
-  sites: readonly Context[][],
-  options: PlanOptions,
-  distinctions: Partial<Distinctions>,
-): TaskGroup[] {
-  const groupsAt = (deviation: Deviation): TaskGroup[] =>
-    eachKind(timeline, withDeviations(sites, [deviation]), options, distinctions)
-  const handledCall = isSync(failed.step.operation) ? 'sync' : failed.step.operation.kind
-  // One crash shows whether the acknowledged write is lost: the harshest one in which no loss is permitted.
-  const atAcknowledgement = (kill: CrashState): Crash[] => [
-    options.powerLoss === 'all-nodes' ? everythingLost(kill, options) : {kill},
-  ]
-  return [
-    ...atEndOfErrorRun(timeline, failed, options, atAcknowledgement),
-    ...(hasImmediateEffect(timeline, failed) ? groupsAt('failed') : []),
-    ...groupsAt('new site').map(group => ({...group, handledCall})),
-  ]
 }
 
 function onWholeCluster(timeline: Timeline, contexts: readonly Context[], options: PlanOptions): TaskGroup[] {

@@ -26,6 +26,11 @@ export interface JobSource extends Candidate {
   isReady?(): boolean
 }
 
+export interface ClaimedJob {
+  source: JobSource
+  job: Job
+}
+
 /** By default, required jobs are claimed in the ledger, and the others in the pool. */
 export type NewJobs = Omit<JobSource, 'jobs' | 'claimed'> & {jobs: Iterable<Job>; claimed?: JobSource['claimed']}
 
@@ -62,7 +67,7 @@ export class Jobs {
   }
 
   /** Claims the next job. The `extra` sources are offered only this time. */
-  next(extra: readonly JobSource[] = []): {source: JobSource; job: Job} | undefined {
+  next(extra: readonly JobSource[] = []): ClaimedJob | undefined {
     const {ledger, pool} = this.#search
     const canRun = this.#canRun()
     const progress = {...pool.progress, isRequiredPending: ledger.pending > 0}

@@ -1,9 +1,11 @@
 // What the workers of a search know about each other: who is waiting, what is running, and what has been taken.
+import {Admission} from './admission.ts'
 import type {Activity, Progress} from './schedule.ts'
 
 export class WorkerPool {
   /** The number of workers that have been started. */
   size = 1
+  readonly admission = new Admission()
   /** The symptoms that are being diagnosed. */
   readonly diagnoses = new Set<string>()
   readonly #running = perActivity()
@@ -12,6 +14,11 @@ export class WorkerPool {
   readonly #claimed = new Set<string>()
   #members = 0
   #waiting: Array<(hasWork: boolean) => void> = []
+
+  /** The number of workers that may be busy at once. */
+  get concurrency(): number {
+    return Math.min(this.size, this.admission.limit)
+  }
 
   /** The figures that the scheduler balances. */
   get progress(): Omit<Progress, 'isRequiredPending'> {

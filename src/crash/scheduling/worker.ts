@@ -3,7 +3,7 @@
 import {setImmediate} from 'node:timers/promises'
 import type {Ending} from '../../contracts/work.ts'
 import {EventCheck} from '../check/event-check.ts'
-import {FullCheck} from '../check/full-check.ts'
+import {FullCheck, type Recoveries} from '../check/full-check.ts'
 import {StateJobs} from '../check/state-jobs.ts'
 import type {Suspect} from '../finding/finding.ts'
 import {crashBeforeStop} from '../plan/crashes.ts'
@@ -12,8 +12,8 @@ import {Screen} from '../screen/screen.ts'
 import type {SearchState} from '../search-state.ts'
 import {SensitivityCheck} from '../sensitivity/sensitivity-check.ts'
 import {FailedByItself, isOptional, SearchTimeOver, type Subject, symptomOf, Untraceable} from '../subject.ts'
-import {MAIN_SCRIPT, type Timeline} from '../trace/timeline.ts'
-import {type Job, type JobSource, Jobs} from './jobs.ts'
+import {type CrashState, MAIN_SCRIPT, type Timeline} from '../trace/timeline.ts'
+import {type ClaimedJob, type Job, type JobSource, Jobs} from './jobs.ts'
 import {restartKey, traceKey} from './ledger.ts'
 import type {Activity, Priority} from './schedule.ts'
 
@@ -37,10 +37,11 @@ export class Worker {
     this.#subject = subject
     this.#search = search
     this.#jobs = new Jobs(search)
-    this.#full = new FullCheck(subject, search, {
+    const recoveries: Recoveries = {
       wants: (...args) => this.#states.wants(...args),
       add: (recovery, isRequired) => this.#states.add(recovery, isRequired),
-    })
+    }
+    this.#full = new FullCheck(subject, search, recoveries, state => this.#passesAlone(state))
     const cluster = {subject, search, full: this.#full, timelineOf: (script: string) => this.#timelineOf(script, false)}
     const alone = search.plan.checks.usesLoneNodes ? subject.alone : undefined
     const screen = alone && new Screen(alone, search, (...damage) => confirmDamage(cluster, ...damage))
@@ -80,19 +81,30 @@ export class Worker {
     search.pool.join()
     try {
       while (!search.isOver) {
-        // The other workers would take the CPU from a diagnosis that is about to end the search.
-        const mayWork = !(search.plan.failures.endsAtFirstFailure && search.pool.diagnoses.size > 0)
-        const next = mayWork ? this.#nextJob() : undefined
-        if (next) await this.#perform(next.source, next.job)
-        else if (!(await search.pool.waitForWork())) return
+        await search.pool.admission.enter()
+        let next: ClaimedJob | undefined
+        try {
+          next = this.#nextJob()
+          if (next) await this.#perform(next.source, next.job)
+        } finally {
+          search.pool.admission.leave()
+        }
+        if (!next && !(await search.pool.waitForWork())) return
       }
     } finally {
       search.pool.leave()
     }
   }
 
-  #nextJob(): ReturnType<Jobs['next']> {
+  #nextJob(): ClaimedJob | undefined {
+    const {plan, pool, isOver} = this.#search
+    // The other workers would take the CPU from a diagnosis that is about to end the search.
+    if (isOver || (plan.failures.endsAtFirstFailure && pool.diagnoses.size > 0)) return undefined
     return this.#jobs.next([...this.#diagnosis(), ...this.#traceToShare()]) ?? this.#jobs.next(this.#traceToHelp())
+  }
+
+  async #passesAlone(state: CrashState): Promise<boolean> {
+    return this.#screen?.showsWrites === true && (await this.#screen.resultOf(state)) === 'pass'
   }
 
   /** A turn lasts until one job of its source has run the program. */

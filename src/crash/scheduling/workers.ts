@@ -1,18 +1,17 @@
 // Starts the workers of a search: some for each CPU, and more while they mostly wait for the program's timeouts.
+// If their later work needs more CPU time, fewer of them are busy at once.
 import {freemem} from 'node:os'
 import {cpusAllowed} from '../../io/node/cpus-allowed.ts'
-import {timeoutClock} from '../../io/node/timeout-clock.ts'
 import type {FirstTrace} from '../first-trace.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Subject} from '../subject.ts'
+import {type CpuLoad, watchCpuLoad} from './cpu-load.ts'
 import {Worker} from './worker.ts'
 
 /** The memory that a further worker needs to find free. */
 const WORKER_BYTES = 2 ** 31
 /** Each worker has a supervisor and traces of its own, and more would take chronik's memory beyond 1 GB. */
 const WORKERS_MAX = 6
-/** A worker is added after an interval in which less than this share of the CPUs was used or waited for. */
-const IDLE = {intervalMs: 4_000, share: 0.65}
 
 /** Does the work of a search. `jobs`: the number of workers that the user has asked for. */
 export async function checkAndDiagnose(
@@ -22,7 +21,6 @@ export async function checkAndDiagnose(
   jobs: number | undefined,
 ): Promise<void> {
   const {pool, ledger, plan} = search
-  const cpus = cpusAllowed()
   const count = workerCount(search, first.tookMs, jobs)
   const running: Promise<void>[] = []
   const errors: unknown[] = []
@@ -37,12 +35,18 @@ export async function checkAndDiagnose(
     for (; pool.size < Math.min(size, count.most); pool.size++)
       track(newSubject().then(subject => new Worker(subject, search).run()))
   }
-  let stopGrowing = (): void => undefined
+  const adjustTo = (load: CpuLoad): void => {
+    if (load === 'overloaded') pool.admission.limit = Math.max(count.first, pool.concurrency - 1)
+    else if (load === 'idle' && !search.isOver) {
+      const wanted = pool.concurrency + 1
+      if (ledger.pending > pool.size) growTo(wanted)
+      pool.admission.limit = wanted
+    }
+  }
+  let stopAdjusting = (): void => undefined
   const startOthers = (): void => {
     growTo(count.first)
-    stopGrowing = whileIdle(cpus, () => {
-      if (ledger.pending > pool.size && !search.isOver) growTo(pool.size + 1)
-    })
+    stopAdjusting = watchCpuLoad(cpusAllowed(), adjustTo)
   }
   const startFirst = async (): Promise<void> => {
     const worker = new Worker(first.subject, search)
@@ -60,7 +64,7 @@ export async function checkAndDiagnose(
   track(startFirst())
   // The loop also visits the workers that are added meanwhile.
   for (const work of running) await work
-  stopGrowing()
+  stopAdjusting()
   if (errors.length === 0) return
   // An interruption removes the directories that the workers are using.
   search.options.signal.throwIfAborted()
@@ -77,16 +81,4 @@ function workerCount(search: SearchState, traceMs: number, jobs: number | undefi
     first: Math.max(1, Math.round(perCpu * cpusAllowed())),
     most: Math.min(most, WORKERS_MAX, 1 + Math.floor(freemem() / WORKER_BYTES)),
   }
-}
-
-/** Calls `onIdle` after each interval with CPU time to spare. Returns a function that ends this. */
-function whileIdle(cpus: number, onIdle: () => void): () => void {
-  const usedMs = (): number => timeoutClock.ranMs + cpus * timeoutClock.withheldMs
-  let last = {atMs: performance.now(), usedMs: usedMs()}
-  const timer = setInterval(() => {
-    const now = {atMs: performance.now(), usedMs: usedMs()}
-    if (now.usedMs - last.usedMs < IDLE.share * cpus * (now.atMs - last.atMs)) onIdle()
-    last = now
-  }, IDLE.intervalMs)
-  return () => clearInterval(timer)
 }

@@ -19,7 +19,7 @@ export function progressOf({ledger, timeLeft, budget, pool, options, results}: S
     return join(`required work done, ${count(states + screened, 'crash state')}`, limitMs)
   }
   const done = ledger.size - ledger.pending
-  const estimateMs = done >= DONE_SHARE_MIN * ledger.size ? timeLeft.ofSearch(pool.size) : Infinity
+  const estimateMs = done >= DONE_SHARE_MIN * ledger.size ? timeLeft.ofSearch(pool.concurrency) : Infinity
   return join(doneWords(done, ledger.size), Math.min(limitMs, estimateMs))
 }
 

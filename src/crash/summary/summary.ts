@@ -87,7 +87,7 @@ function isLate(item: WorkItem): item is OpenItem {
 }
 
 function neededMsOf({budget, timeLeft, pool}: SearchState, open: readonly OpenItem[]): number | undefined {
-  return open.some(isLate) ? Math.round(budget.elapsedMs + timeLeft.ofSearch(pool.size)) : undefined
+  return open.some(isLate) ? Math.round(budget.elapsedMs + timeLeft.ofSearch(pool.concurrency)) : undefined
 }
 
 /** An event without a checked state is not reached. */
