@@ -1,6 +1,6 @@
 /**
- * Limits how many workers are busy at once. A worker cannot be stopped, because it alone has its traces. So if there are
- * more workers than the CPUs can serve, they take turns, in the order in which they have asked.
+ * Limits how many workers are busy at once. A worker cannot be stopped, because it alone has its traces. So if there
+ * are more workers than the CPUs can serve, they take turns, in the order in which they have asked.
  */
 export class Admission {
   #limit = Infinity

@@ -17,6 +17,11 @@ export function isRequired(priority: Priority): boolean {
   return priority !== 'control' && priority !== 'optional'
 }
 
+/** This work gives the search its breadth, so a worker does not make way for another one while it has some. */
+export function isUrgent(priority: Priority): boolean {
+  return PRIORITIES.indexOf(priority) < PRIORITIES.indexOf('later')
+}
+
 export interface Candidate {
   priority: Priority
   activity: Activity

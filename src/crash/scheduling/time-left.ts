@@ -38,7 +38,7 @@ export class TimeLeft {
     return waiting.reduce((ms, key) => ms + this.#ofTask(key), 0)
   }
 
-  /** Says whether so much of a script is left that a further worker helps, although it has to trace the script first. */
+  /** Says whether so much of a script is left that a further worker helps, although it must trace it first. */
   isWorthTracing(script: string): boolean {
     return this.ofScript(script) > 2 * this.#budget.traces.averageMs
   }

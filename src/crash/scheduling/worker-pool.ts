@@ -20,6 +20,11 @@ export class WorkerPool {
     return Math.min(this.size, this.admission.limit)
   }
 
+  /** Some worker has no job, so a further one would have none either. */
+  get hasIdleWorker(): boolean {
+    return this.#waiting.length > 0
+  }
+
   /** The figures that the scheduler balances. */
   get progress(): Omit<Progress, 'isRequiredPending'> {
     return {running: this.#running, spentMs: this.#spentMs, turns: this.#turns}

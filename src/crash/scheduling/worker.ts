@@ -15,7 +15,7 @@ import {FailedByItself, isOptional, SearchTimeOver, type Subject, symptomOf, Unt
 import {type CrashState, MAIN_SCRIPT, type Timeline} from '../trace/timeline.ts'
 import {type ClaimedJob, type Job, type JobSource, Jobs} from './jobs.ts'
 import {restartKey, traceKey} from './ledger.ts'
-import type {Activity, Priority} from './schedule.ts'
+import {type Activity, isUrgent, type Priority} from './schedule.ts'
 
 export class Worker {
   readonly #subject: Subject
@@ -84,8 +84,10 @@ export class Worker {
         await search.pool.admission.enter()
         let next: ClaimedJob | undefined
         try {
-          next = this.#nextJob()
-          if (next) await this.#perform(next.source, next.job)
+          do {
+            next = this.#nextJob()
+            if (next) await this.#perform(next.source, next.job)
+          } while (next && isUrgent(next.source.priority))
         } finally {
           search.pool.admission.leave()
         }
@@ -100,6 +102,8 @@ export class Worker {
     const {plan, pool, isOver} = this.#search
     // The other workers would take the CPU from a diagnosis that is about to end the search.
     if (isOver || (plan.failures.endsAtFirstFailure && pool.diagnoses.size > 0)) return undefined
+    // While the workers take turns, the CPUs are the limit, and a further trace would only add to their load.
+    if (pool.concurrency < pool.size) return this.#jobs.next(this.#diagnosis())
     return this.#jobs.next([...this.#diagnosis(), ...this.#traceToShare()]) ?? this.#jobs.next(this.#traceToHelp())
   }
 

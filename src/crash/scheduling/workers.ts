@@ -39,7 +39,7 @@ export async function checkAndDiagnose(
     if (load === 'overloaded') pool.admission.limit = Math.max(count.first, pool.concurrency - 1)
     else if (load === 'idle' && !search.isOver) {
       const wanted = pool.concurrency + 1
-      if (ledger.pending > pool.size) growTo(wanted)
+      if (ledger.pending > pool.size && !pool.hasIdleWorker) growTo(wanted)
       pool.admission.limit = wanted
     }
   }
