@@ -32,7 +32,7 @@ async function searchedOn(machine: Machine, planner: Subject['planner'], bugs: s
   const isDropped = async () => {
     const mishap = machine.mishaps.find(({at, calls: length}) => calls >= at && calls < at + length)?.what
     calls++
-    nowMs += mishap === 'delay' ? 600_000 : machine.checkMs
+    nowMs += mishap === 'delay' ? 1_200_000 : machine.checkMs
     if (mishap === 'interrupt') abort.abort()
     // Optional work adds nothing to the list.
     if (search?.results.hasTriedControls) search.stop()
@@ -56,7 +56,7 @@ async function searchedOn(machine: Machine, planner: Subject['planner'], bugs: s
     }
   })
   const further = planner === COMMAND_PLAN ? {} : {scripts: [{name: 'kv'}], events: [{name: 'vote'}]}
-  const options = {...further, signal: abort.signal, failFast: true, forMs: machine.hasLimit ? 2_400_000 : undefined}
+  const options = {...further, signal: abort.signal, failFast: true, forMs: machine.hasLimit ? 4_800_000 : undefined}
   return searchOn(
     subjects,
     options,

@@ -268,7 +268,7 @@ describe('further scripts', () => {
   it('prevent a pass if one cannot be traced, or if the time is over first', async () => {
     const {result, coverage} = await screened(new ScreenedSubject(store()), {scripts: [{name: 'untraceable'}]})
     expect([result, coverage.untraced]).toEqual(['unknown', ['untraceable']])
-    const scripts = Array.from({length: 150}, (_, n) => ({name: `workload ${n}`}))
+    const scripts = Array.from({length: 300}, (_, n) => ({name: `workload ${n}`}))
     expect((await screened(new ScreenedSubject(store()), {scripts})).result).toBe('unknown')
   })
 })

@@ -76,7 +76,7 @@ export const runFlags = {
     for: Flags.string({
       helpValue: 'DUR',
       summary:
-        'time for the search, for verify restart, for the lab of a finding, or for the whole of verify all (default: until the required work is done, at most 45m)',
+        'time for the search, for verify restart, for the lab of a finding, or for the whole of verify all (default: until the required work is done, at most 90m)',
       parse: async text => {
         flagValue('for', () => parseDuration(text))
         return text

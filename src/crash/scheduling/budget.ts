@@ -2,7 +2,7 @@
 import type {WorkPolicy} from '../plan/search-plan.ts'
 
 /** Without a limit from the user, required work may take this long. */
-const DEFAULT_LIMIT_MS = 2_700_000
+const DEFAULT_LIMIT_MS = 90 * 60_000
 /** Without one, untried pairs and faults get this share of the time of the required work, or the minimum. */
 const UNTRIED = {share: 0.2, minMs: 60_000}
 /** A diagnosis may exceed the time limit by this share of it. */
