@@ -246,6 +246,15 @@ describe('the crashes in an error handler', () => {
     expect(afterErrors.filter(({step}) => step?.operation.path === 'id.new' && !step.operation.to)).toEqual([])
   })
 
+  it('go to the cluster if they are power losses in a run from a saved state', async () => {
+    const subject = new ScreenedSubject({...replacingId('id.new'), savedBefore: 2})
+    await screened(subject)
+    const inHandler = subject.checked.filter(
+      ({timeline: {injected}, step}) => injected?.needsOneRun && injected.from && step?.site === 'write id.new',
+    )
+    expect(new Set(inHandler.map(({losses}) => losses.size))).toEqual(new Set([1]))
+  })
+
   it('go on to the cluster if they harm the lone node', async () => {
     const {search} = await screened(new ScreenedSubject(replacingId('id')), {failFast: true})
     const [{state, violation}] = search.findings.all

@@ -61,5 +61,7 @@ function inHandler({timeline, failed, sites, distinctions, options}: ErrorRun): 
   const {operation} = failed.step
   const handledCall = isSync(operation) ? 'sync' : operation.kind
   const groups = eachKind(timeline, withDeviations(sites, ['new site']), options, distinctions)
-  return groups.map(group => ({...group, handledCall}))
+  // In a run from a saved state, the screen has no reference with the writes that were synced since the restart.
+  const mayLoseSyncedWrites = timeline.origin !== undefined && options.powerLoss === 'all-nodes'
+  return groups.map(group => ({...group, handledCall, needsCluster: mayLoseSyncedWrites && group.fault !== 'kill'}))
 }
