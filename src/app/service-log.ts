@@ -1,6 +1,7 @@
-import {closeSync, fstatSync, openSync, readSync, statSync} from 'node:fs'
+import {statSync} from 'node:fs'
 import {stripVTControlCharacters} from 'node:util'
 import {oneLine} from '../base/one-line.ts'
+import {readFileEnd} from '../io/node/file-end.ts'
 
 const TAIL_BYTES = 1 << 20
 const LAST_LINES = 3
@@ -59,11 +60,7 @@ function shown(line: string): string {
 
 function tailOf(log: string, from: number): string {
   try {
-    const fd = openSync(log, 'r')
-    const tail = Buffer.alloc(TAIL_BYTES)
-    const length = readSync(fd, tail, 0, TAIL_BYTES, Math.max(from, fstatSync(fd).size - TAIL_BYTES))
-    closeSync(fd)
-    return tail.toString('utf8', 0, length)
+    return readFileEnd(log, TAIL_BYTES, from).bytes.toString()
   } catch {
     return ''
   }

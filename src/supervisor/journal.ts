@@ -3,7 +3,7 @@ import {join} from 'node:path'
 import {environmentError} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
 import type {JournalEvent, JournalKind} from '../contracts/journal.ts'
-import {readFileEnd} from './files/file-end.ts'
+import {readFileEnd} from '../io/node/file-end.ts'
 
 const KEPT = 2_000
 /** How much of the journal's end a new supervisor reads; enough for more than `KEPT` events. */
@@ -77,7 +77,7 @@ export class Journal {
 
 function endOf(path: string): string {
   try {
-    return readFileEnd(path, TAIL_BYTES)
+    return readFileEnd(path, TAIL_BYTES).bytes.toString()
   } catch (error) {
     throw environmentError(error, path) ?? error
   }

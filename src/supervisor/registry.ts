@@ -5,9 +5,9 @@ import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {shellWord} from '../base/shell-word.ts'
 import type {Requester} from '../contracts/action.ts'
 import {SUPERVISOR_GONE} from '../contracts/node-config.ts'
+import {readFileEnd} from '../io/node/file-end.ts'
 import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {SupervisorClient} from './client.ts'
-import {readFileEnd} from './files/file-end.ts'
 import {isOfFolder, type OfFolder} from './files/folder-id.ts'
 import {type ClusterSpec, readSpec} from './files/spec.ts'
 import {isAlive} from './processes/process-id.ts'
@@ -176,7 +176,7 @@ function stoppedSince(dir: string): number | undefined {
 /** The lines in the last 16 KB of a file. */
 function tail(path: string): string[] {
   try {
-    return readFileEnd(path, TAIL_BYTES).split('\n').filter(Boolean)
+    return readFileEnd(path, TAIL_BYTES).bytes.toString().split('\n').filter(Boolean)
   } catch {
     return []
   }

@@ -1,8 +1,10 @@
 // The evidence of a finding of the crash search. It comes from the finding's folder, never from the lab's own cluster.
-import {closeSync, fstatSync, openSync, readdirSync, readSync} from 'node:fs'
+
+import {readdirSync} from 'node:fs'
 import {join} from 'node:path'
 import {stripVTControlCharacters} from 'node:util'
 import type {CrashFinding} from '../../contracts/crash-search.ts'
+import {readFileEnd} from '../../io/node/file-end.ts'
 import {text} from './escape.ts'
 import {fileLanes} from './file-lanes.ts'
 
@@ -46,15 +48,9 @@ export function findingFiles({dir, node}: CrashFinding, nodes: readonly number[]
 }
 
 function endOf(log: string): string {
-  const fd = openSync(log, 'r')
-  try {
-    const from = Math.max(0, fstatSync(fd).size - OUTPUT_BYTES_MAX)
-    const bytes = Buffer.alloc(OUTPUT_BYTES_MAX)
-    const output = stripVTControlCharacters(bytes.toString('utf8', 0, readSync(fd, bytes, {position: from}))).trimEnd()
-    if (output === '') return '<p class="hint">It printed nothing.</p>'
-    const lines = output.split(/\r?\n/).map(line => text(line.replaceAll('\t', '    ')))
-    return `<pre tabindex="0">${from > 0 ? '… (the beginning is in the file)\n' : ''}${lines.join('\n')}</pre>`
-  } finally {
-    closeSync(fd)
-  }
+  const {start, bytes} = readFileEnd(log, OUTPUT_BYTES_MAX)
+  const output = stripVTControlCharacters(bytes.toString()).trimEnd()
+  if (output === '') return '<p class="hint">It printed nothing.</p>'
+  const lines = output.split(/\r?\n/).map(line => text(line.replaceAll('\t', '    ')))
+  return `<pre tabindex="0">${start > 0 ? '… (the beginning is in the file)\n' : ''}${lines.join('\n')}</pre>`
 }

@@ -1,11 +1,13 @@
 // Reads a node's log, for the lines that explain why its process ended.
-import {closeSync, copyFileSync, existsSync, fstatSync, mkdirSync, openSync, readSync} from 'node:fs'
+
+import {copyFileSync, existsSync, mkdirSync} from 'node:fs'
 import {join} from 'node:path'
 import {stripVTControlCharacters} from 'node:util'
 import type {NodeId} from '../../base/ids.ts'
 import {type Explanation, explainServer, LINE_READ_MAX} from '../../base/program-output.ts'
 import {withoutFrames} from '../../base/stack-frames.ts'
 import type {OutputExcerpt} from '../../contracts/supervisor-protocol.ts'
+import {type FileEnd, readFileEnd} from '../../io/node/file-end.ts'
 
 /** Go prints the stack of every goroutine after the error. */
 const READ_BYTES = 4 * 1024 * 1024
@@ -52,19 +54,12 @@ export function linesWithFrames(logFile: string, from: number, bytesMax = READ_B
   return lines
 }
 
-function readEnd(logFile: string, from: number, bytesMax: number): {start: number; bytes: Buffer} {
-  let fd: number | undefined
+function readEnd(logFile: string, from: number, bytesMax: number): FileEnd {
   try {
-    fd = openSync(logFile, 'r')
-    const {size} = fstatSync(fd)
-    const start = Math.max(from, size - bytesMax)
-    const bytes = Buffer.alloc(size - start)
-    return {start, bytes: bytes.subarray(0, readSync(fd, bytes, 0, bytes.length, start))}
+    return readFileEnd(logFile, bytesMax, from)
   } catch {
-    // The log has been removed or truncated.
+    // The log has been removed.
     return {start: from, bytes: Buffer.alloc(0)}
-  } finally {
-    if (fd !== undefined) closeSync(fd)
   }
 }
 

@@ -140,8 +140,8 @@ export class BoltWalk {
     const twice = this.#seen.subarray(id, end).indexOf(1)
     if (twice >= 0) throw flawed(id + twice, 'is referenced twice', this.#inconsistent)
     this.#seen.fill(1, id, end)
-    const bytes = this.#file.read(id * pageSize, (end - id) * pageSize)
     const length = (end - id) * pageSize
+    const bytes = this.#file.read(id * pageSize, length)
     // A mapping has zeros after the end of its file.
     return bytes.length < length ? Buffer.concat([bytes], length) : bytes
   }
