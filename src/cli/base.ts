@@ -138,13 +138,13 @@ export abstract class BaseCommand extends Command {
   }
 
   /**
-   * Keeps running when the output pipe is closed (`| head`). Other commands then exit 0 at once, so a command must call
-   * this if it stores a result, has faults to heal, or gives a verdict by its exit code.
+   * Exits as soon as the reader closes the output pipe (`| head`). Call this only if the output is long or has no end,
+   * and the exit code is not a verdict. Other commands run to their end, so that a closed pipe cannot hide a failure.
    */
-  protected ignoreClosedPipe(): void {
+  protected exitOnClosedPipe(): void {
     for (const stream of [process.stdout, process.stderr])
-      stream.removeAllListeners('error').on('error', error => {
-        if (systemCode(error) !== 'EPIPE') throw error
+      stream.on('error', error => {
+        if (systemCode(error) === 'EPIPE') process.exit()
       })
   }
 
@@ -258,6 +258,7 @@ export abstract class BaseCommand extends Command {
 
   /** Calls `print` periodically until Ctrl-C, which leaves the cluster running. */
   protected follow(print: () => void, cluster: string): Promise<never> {
+    this.exitOnClosedPipe()
     this.onInterrupt(() => {
       this.leave(
         EXIT.ok,

@@ -78,6 +78,7 @@ export default class Consume extends KafkaCommand {
 
   async #consume(source: Source, {cluster: name, dir}: ClusterSnapshot, patienceMs: number): Promise<ExitCode> {
     this.#source = source
+    this.exitOnClosedPipe()
     this.onInterrupt(() => {
       this.#interrupted = true
       source.stop()

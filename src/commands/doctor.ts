@@ -40,7 +40,6 @@ export default class Doctor extends BaseCommand {
   static override examples = ['chronik doctor', 'chronik doctor --yes']
 
   protected async execute(): Promise<ExitCode> {
-    this.ignoreClosedPipe()
     const findings = [
       nodeVersion(),
       platform(),

@@ -73,7 +73,6 @@ export default class Explore extends BaseCommand {
   }
 
   protected async execute(flags: ExploreFlags): Promise<ExitCode> {
-    this.ignoreClosedPipe()
     const {seed = drawSeed()} = flags
     if (flags.for === 0) throw new UsageError('--for must be longer than 0s.')
     const subject = await this.#subject(flags)

@@ -46,8 +46,6 @@ export default class Load extends KafkaCommand {
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Load.flags>): Promise<ExitCode> {
-    // Without --for, a load that has lost its reader would never end.
-    if (flags.for !== undefined) this.ignoreClosedPipe()
     const client = await this.supervisor()
     const snapshot = await this.within(client.snapshot(), 'the supervisor')
     const own = await this.ownClient(snapshot)

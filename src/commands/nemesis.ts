@@ -34,7 +34,6 @@ export default class Nemesis extends BaseCommand {
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Nemesis.flags>): Promise<ExitCode> {
-    this.ignoreClosedPipe()
     const requested = parseFaults(flags.faults, DEFAULT_FAULTS)
     if (flags.every < EVERY_MS_MIN) throw new UsageError(`--every ${flags.every}ms: must be at least ${EVERY_MS_MIN}ms`)
     const seed = flags.seed ?? drawSeed()

@@ -73,7 +73,6 @@ export default class Sim extends BaseCommand {
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Sim.flags>): Promise<ExitCode> {
-    this.ignoreClosedPipe()
     const chosen = [flags.seeds, flags.seed, flags.schedule].filter(x => x !== undefined)
     if (chosen.length > 1) throw new UsageError('--seeds, --seed and --schedule cannot be combined')
     if (flags.trace && flags.seed === undefined && flags.schedule === undefined)

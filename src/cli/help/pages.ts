@@ -29,6 +29,10 @@ followers, minority and majority are controllers too, unless -t is given.
   'exit-codes': () => `Exit codes
 
 ${EXIT_MEANINGS.map(({code, meaning}) => `  ${String(code).padStart(3)}  ${meaning}`).join('\n')}
+
+If its reader leaves early (| head), a command still runs to its end and keeps
+its exit code. Only one with long or endless output, such as wal dump or
+consume, exits 0 at that point.
 `,
   timeouts: () => `What --timeout DUR limits
 

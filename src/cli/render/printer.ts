@@ -30,7 +30,8 @@ export class Printer {
     const text = this.#held.join('')
     this.#held = []
     this.#size = 0
-    if (!process.stdout.write(text)) await new Promise(done => process.stdout.once('drain', done))
+    // Unlike the event `drain`, this callback also comes if the reader has closed the pipe.
+    await new Promise(done => process.stdout.write(text, done))
     await new Promise(done => setImmediate(done))
   }
 }

@@ -124,7 +124,6 @@ export abstract class VerifyCommand extends RunCommand {
   /** Checks the directories and logs of a restart that happened somewhere else. */
   protected async checkDirectories(before: string, after: string, flags: VerifyFlags): Promise<ExitCode> {
     if (this.placeTyped) throw new UsageError('--from only reads directories, so -c and --dir do not apply')
-    this.ignoreClosedPipe()
     // This module is imported lazily: for a lab, the suite host process reads the disks and runs the checks.
     const {checkImportedRun, parseLog} = await import('../../runner/imported-run.ts')
     const logs = new Map((flags.log ?? []).map(parseLog))

@@ -77,7 +77,6 @@ export abstract class RunCommand extends BaseCommand {
 
   /** The first interruption lets the runs clean up, the second kills them, and the third exits. */
   protected track(run: RunningSuite): void {
-    this.ignoreClosedPipe()
     this.#running.add(run)
     const forget = (): boolean => this.#running.delete(run)
     run.done.then(forget, forget)

@@ -53,6 +53,7 @@ export default class ClusterStatus extends BaseCommand {
 
   /** Redraws the table in place on a terminal, and appends each version in a pipe. */
   private async watch(client: SupervisorClient, group: string, wide: boolean): Promise<ExitCode> {
+    this.exitOnClosedPipe()
     const inPlace = process.stdout.isTTY === true && !this.asJson
     let before = ''
     let latest: ClusterSnapshot | undefined

@@ -169,6 +169,7 @@ export default class ClusterUp extends BaseCommand {
   /** A temporary cluster that lives as long as the parent process, for tests in other languages. */
   async #upTemporary(request: Omit<UpRequest, 'place'>, progress: StartProgress): Promise<ExitCode> {
     if (this.placeTyped) throw new UsageError('--scratch creates a temporary cluster and does not accept -c or --dir')
+    this.exitOnClosedPipe()
     const caller = new ParentProcess()
     const up = await progress.during(scratch(request, this.requester)).finally(() => progress.end())
     this.inform(up.notes)

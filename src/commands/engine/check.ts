@@ -21,7 +21,6 @@ export default class EngineCheck extends BaseCommand {
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof EngineCheck.flags>): Promise<ExitCode> {
-    this.ignoreClosedPipe()
     if (this.words.length !== 1) throw new UsageError('Specify one engine.', 'chronik engine check ./mine.ts')
     const [word] = this.words
     const chosen = await chooseEngine(word, optionsOf(flags))

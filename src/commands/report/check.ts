@@ -48,7 +48,6 @@ export default class ReportCheck extends BaseCommand {
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof ReportCheck.flags>): Promise<ExitCode> {
-    this.ignoreClosedPipe()
     if (this.words.length > 1)
       throw new UsageError(`Unexpected argument "${this.words[1]}".`, 'chronik report check -h')
     const run = findRun(this.words[0])

@@ -35,7 +35,6 @@ export default class ReportMerge extends BaseCommand {
     strict,
     'write-accepted': file,
   }: Interfaces.InferredFlags<typeof ReportMerge.flags>): Promise<ExitCode> {
-    this.ignoreClosedPipe()
     if (this.words.length === 0 || !out)
       throw new UsageError("Specify each shard's folder and --out DIR.", ReportMerge.examples[0])
     const summary = mergeShards(this.words, out, {isStrict: strict, needsAccepted: file !== undefined})

@@ -16,7 +16,6 @@ export default class ReportReplay extends BaseCommand {
   static override strict = false
 
   protected async execute(): Promise<ExitCode> {
-    this.ignoreClosedPipe()
     if (this.words.length !== 1)
       throw new UsageError(`Expected one bundle, got ${this.words.length}.`, 'chronik report replay -h')
     const [file] = this.words

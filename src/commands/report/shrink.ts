@@ -38,7 +38,6 @@ export default class ReportShrink extends BaseCommand {
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof ReportShrink.flags>): Promise<ExitCode> {
-    this.ignoreClosedPipe()
     const {dir, id, report} = reportedRun(this.words, 'chronik report shrink -h')
     const refusal = (why: string, next?: string): ChronikError =>
       new ChronikError('CHRONIK_CANNOT_SHRINK', EXIT.labState, `Cannot shrink ${oneLine(id)}: ${why}.`, {next})

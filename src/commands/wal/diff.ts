@@ -17,7 +17,6 @@ export default class WalDiff extends InspectCommand {
   protected override readonly namesAbsentNodes = true
 
   protected async execute(flags: Interfaces.InferredFlags<typeof WalDiff.flags>): Promise<ExitCode> {
-    this.ignoreClosedPipe()
     const [inspector, inspection] = await this.inspect(flags)
     return diff(inspector, inspection)
   }

@@ -52,6 +52,7 @@ export default class WalDump extends InspectCommand {
       index: flags.index === undefined ? undefined : rangeOf(flags.index, '--index'),
     }
     const [inspector, inspection] = await this.inspect(flags)
+    if (!openTransactions) this.exitOnClosedPipe()
     if (flags.follow) this.onInterrupt(() => this.leave(EXIT.ok))
     return dump(inspector, inspection, {...flags, selection, openTransactions})
   }

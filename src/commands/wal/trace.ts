@@ -44,6 +44,7 @@ export default class WalTrace extends BaseCommand {
       colour: this.colour,
     }
     const format = (row: TraceRow): string => (this.asJson ? JSON.stringify(traceJson(row)) : traceLine(row, layout))
+    this.exitOnClosedPipe()
     const printer = new Printer()
     if (!this.asJson && !this.quiet && (wanted.length > 0 || flags.follow)) await printer.line(traceHeading(layout))
     for (const row of wanted.slice(Math.max(0, wanted.length - (flags.tail ?? Infinity))))

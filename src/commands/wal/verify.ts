@@ -17,7 +17,6 @@ export default class WalVerify extends InspectCommand {
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof WalVerify.flags>): Promise<ExitCode> {
-    this.ignoreClosedPipe()
     keepHeapSmall()
     // Here --all is no selector. All nodes are the default anyway.
     const [inspector, inspection] = await this.inspect({...flags, all: false})

@@ -27,9 +27,8 @@ function handleStrayErrors(): void {
   process.on('warning', () => undefined)
   for (const stream of [process.stdout, process.stderr])
     stream.on('error', error => {
-      // The reader closed the pipe (`| head`), which is not a failure.
-      if ((error as NodeJS.ErrnoException).code === 'EPIPE') process.exit(0)
-      throw error
+      // A reader that has closed the pipe (`| head`) changes neither the command's work nor its exit code.
+      if ((error as NodeJS.ErrnoException).code !== 'EPIPE') throw error
     })
   process.on('uncaughtException', error => process.exit(reported(error, process.argv)))
   // Otherwise a command that awaits a promise that can never settle would exit with 0.
