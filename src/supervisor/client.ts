@@ -1,4 +1,4 @@
-import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
+import {ChronikError, EXIT, messageOf, systemCode} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
 import {packageVersion} from '../base/package-root.ts'
 import type {ActionResult, NodeEffect, Requester, Selector} from '../contracts/action.ts'
@@ -62,6 +62,9 @@ export class SupervisorClient {
       bytesMax: RESPONSE_BYTES_MAX,
       onNotification: reported,
     }).catch((error: unknown) => {
+      // The socket's file outlives a supervisor that is killed, but nobody accepts connections on it.
+      const code = systemCode(error)
+      if (code === 'ECONNREFUSED' || code === 'ECONNRESET') throw gone('The supervisor died before it could respond.')
       throw silent(socketPath, messageOf(error))
     })
     try {
@@ -157,9 +160,12 @@ async function call(path: string, socket: SocketClient, request: Request, o?: Ca
   } catch (error) {
     if (!(error instanceof NoResponse)) throw error
     if (error.reason === 'late') throw silent(path, error.message)
-    const message = 'The supervisor closed the connection without responding.'
-    throw new ChronikError('CHRONIK_SUPERVISOR_GONE', EXIT.labState, message, {next: 'chronik status'})
+    throw gone('The supervisor closed the connection without responding.')
   }
+}
+
+function gone(message: string): ChronikError {
+  return new ChronikError('CHRONIK_SUPERVISOR_GONE', EXIT.labState, message, {next: 'chronik status'})
 }
 
 function silent(path: string, why: string): ChronikError {

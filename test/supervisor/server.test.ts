@@ -1,3 +1,4 @@
+import {spawnSync} from 'node:child_process'
 import {existsSync, mkdtempSync, realpathSync, rmSync, statSync} from 'node:fs'
 import net from 'node:net'
 import {tmpdir} from 'node:os'
@@ -256,5 +257,17 @@ describe("the supervisor's socket", () => {
     })
     await new Promise(done => silent.close(done))
     expect(existsSync(path)).toBe(false)
+  })
+
+  it('a supervisor that is killed just before the connection is reported as gone, exit 5', async () => {
+    await listening()
+    server.close()
+    rmSync(path, {force: true})
+    const listenAndDie = "net.createServer().listen(process.argv[1], () => process.kill(process.pid, 'SIGKILL'))"
+    spawnSync(process.execPath, ['--eval', listenAndDie, path])
+    await expect(SupervisorClient.connect(path, me)).rejects.toMatchObject({
+      code: 'CHRONIK_SUPERVISOR_GONE',
+      exitCode: 5,
+    })
   })
 })
