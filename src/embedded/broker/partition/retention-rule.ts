@@ -24,17 +24,18 @@ export interface RetentionPolicy {
  * The log start that the policy wants; undefined when nothing is to be removed. Whole segments are removed, the oldest
  * first: when the newest record is older than `retentionMs`, or when the later segments alone still have
  * `retentionBytes`. The last segment is never removed for its size. Records without a timestamp do not age.
+ * Segments without records do not count, because elections alone must not delete a record.
  */
 export function wantedLogStart(
   segments: readonly SegmentContent[],
   {retentionBytes, retentionMs}: RetentionPolicy,
   nowMs: number,
 ): Offset | undefined {
-  let left = segments.reduce((sum, s) => sum + s.bytes, 0)
+  let left = segments.reduce((sum, {bytes, endOffset}) => (endOffset === undefined ? sum : sum + bytes), 0)
   let wanted: Offset | undefined
   for (const [i, {bytes, endOffset, maxTimestampMs}] of segments.entries()) {
-    left -= bytes
     if (endOffset === undefined) continue
+    left -= bytes
     const isOld = retentionMs >= 0 && maxTimestampMs >= 0 && maxTimestampMs < nowMs - retentionMs
     const isTooMuch = retentionBytes >= 0 && i < segments.length - 1 && left >= retentionBytes
     if (!isOld && !isTooMuch) break

@@ -31,6 +31,12 @@ describe('what retention lets go', () => {
     expect(wantedLogStart([segment(10, 10)], policy, 9 * DAY)).toBeUndefined()
   })
 
+  it('no record for the size of later segments that only elections have filled', () => {
+    const withoutRecords = Array.from({length: 8}, () => ({bytes: 1_024, endOffset: undefined, maxTimestampMs: -1}))
+    const segments = [{bytes: 1_536, endOffset: 1, maxTimestampMs: 0}, ...withoutRecords]
+    expect(wantedLogStart(segments, {...KEEP_ALL, retentionBytes: 4_000}, 0)).toBeUndefined()
+  })
+
   it('segments without which the others still hold retention.bytes, never the last', () => {
     const of = (retentionBytes: number) => wantedLogStart(FOUR, {...KEEP_ALL, retentionBytes}, 0)
     expect([of(301), of(300), of(299), of(200), of(100), of(1), of(0)]).toEqual([undefined, 10, 10, 20, 30, 30, 30])
