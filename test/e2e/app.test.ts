@@ -5,7 +5,7 @@ import type {Report} from '../../src/report/report.ts'
 import {startTimeOf} from '../../src/supervisor/processes/process-id.ts'
 import {Home, type Outcome, outcome, projectRoot} from '../helpers/chronik.ts'
 import {until} from '../helpers/nodes.ts'
-import {parentOf, processesOf} from '../helpers/processes.ts'
+import {suiteHostOf} from '../helpers/processes.ts'
 
 // The long tests mostly wait for rebalances and timeouts, each on its own cluster, so two of them run at a time.
 const LONG = {tags: 'long', concurrent: true}
@@ -133,8 +133,7 @@ describe('programs on trial', {timeout: 400_000}, () => {
     const child = home.start(['verify', 'app', '--input', 'orders', '--output', 'invoices', '--', ...program])
     const ended = outcome(child)
     await until(async () => existsSync(file), {what: 'the program runs', withinMs: 60_000})
-    const host = processesOf('suite-host').find(p => parentOf(p.pid) === child.pid)
-    if (host) process.kill(host.pid, 'SIGKILL')
+    process.kill(suiteHostOf(child), 'SIGKILL')
     child.kill('SIGKILL')
     await ended
     const pids = readFileSync(file, 'utf8').trim().split(' ').map(Number)

@@ -5,7 +5,7 @@ import {SeededRandom} from '../../src/base/random.ts'
 import {readEvidence} from '../../src/evidence/stored-evidence.ts'
 import {Home, outcome, withoutProgress} from '../helpers/chronik.ts'
 import {until} from '../helpers/nodes.ts'
-import {noneLeft, parentOf, processesOf} from '../helpers/processes.ts'
+import {noneLeft, processesOf, suiteHostOf} from '../helpers/processes.ts'
 import {sized} from '../helpers/sized.ts'
 
 const SEED = '5e1f'
@@ -283,10 +283,7 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
   }, async () => {
     const done = await when_(
       printed => /PASS {2}1/.test(printed),
-      child => {
-        const host = processesOf('suite-host').find(p => parentOf(p.pid) === child.pid)
-        if (host) process.kill(host.pid, 'SIGKILL')
-      },
+      child => process.kill(suiteHostOf(child), 'SIGKILL'),
     )
     expect(done.code, done.stderr).toBe(3)
     expect(done.stderr).toMatch(/The test process received SIGKILL before the lab ended/)

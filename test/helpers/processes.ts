@@ -1,4 +1,4 @@
-import {execFileSync} from 'node:child_process'
+import {type ChildProcess, execFileSync} from 'node:child_process'
 import {until} from './nodes.ts'
 
 /** Processes whose words name this folder: supervisors and nodes of the clusters in it. */
@@ -21,4 +21,17 @@ export async function noneLeft(dir: string, withinMs = 15_000): Promise<void> {
 
 export function parentOf(pid: number): number {
   return Number(execFileSync('ps', ['-o', 'ppid=', '-p', String(pid)], {encoding: 'utf8'}))
+}
+
+/** The suite host of a running command. It is the command's child, or on Linux the child of the command's reaper. */
+export function suiteHostOf(command: ChildProcess): number {
+  const hosts = processesOf('suite-host')
+  const lines = execFileSync('ps', ['-ax', '-o', 'pid=,ppid='], {encoding: 'utf8'}).trim().split('\n')
+  const parents = new Map(lines.map(line => line.trim().split(/\s+/).map(Number) as [number, number]))
+  const host = hosts.find(({pid}) => {
+    const parent = parents.get(pid)
+    return parent !== undefined && (parent === command.pid || parents.get(parent) === command.pid)
+  })
+  if (!host) throw new Error(`Process ${command.pid} has no suite host.`)
+  return host.pid
 }
