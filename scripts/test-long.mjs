@@ -2,6 +2,7 @@
 // (docs/internals/contributing.md). The last line is the sum: `N passed, N failed`.
 import {parseArgs} from 'node:util'
 import {setUp} from './setup.mjs'
+import {isCpuIdle} from './testing/idle-cpu.mjs'
 import {PARTS} from './testing/long-parts.mjs'
 import {closingLines, exitCodeOf} from './testing/part-results.mjs'
 import {defaultJobs, runParts} from './testing/schedule.mjs'
@@ -33,7 +34,7 @@ const parts = options.part.map(name => ({name, ...PARTS[name]}))
 const jobs = options.jobs === undefined ? defaultJobs(await usableCpus()) : Number(options.jobs)
 const isOutputMixed = jobs > 1 && parts.length > 1
 const runBegunMs = performance.now()
-const results = await runParts(parts, jobs, runPart)
+const results = await runParts(parts, jobs, runPart, isCpuIdle)
 console.log(closingLines(results, secondsSince(runBegunMs)).join('\n'))
 process.exitCode = exitCodeOf(results)
 

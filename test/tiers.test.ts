@@ -84,17 +84,20 @@ describe('the tiers', () => {
 describe('the schedule of the long tier', () => {
   type NamedPart = Part & {name: string}
 
-  /** Runs the parts on a simulated clock, and gives the minutes in which each ran. */
-  async function timetable(parts: NamedPart[], jobs: number): Promise<string[]> {
+  /** Runs the parts on a simulated clock, and gives the minutes in which each ran. A look at the CPUs takes a minute. */
+  async function timetable(parts: NamedPart[], jobs: number, idleFromMinute = 0): Promise<string[]> {
     let now = 0
-    const running: Array<{endsAt: number; end(): void}> = []
-    const results = runParts(parts, jobs, ({name, minutes}: NamedPart) => {
-      const result = `${name} ${now}-${now + minutes}`
-      return new Promise(resolve => running.push({endsAt: now + minutes, end: () => resolve(result)}))
-    })
+    const timers: Array<{endsAt: number; end(): void}> = []
+    const wait = (minutes: number) => new Promise<void>(end => timers.push({endsAt: now + minutes, end}))
+    const run = async ({name, minutes}: NamedPart) => {
+      const start = now
+      await wait(minutes)
+      return `${name} ${start}-${now}`
+    }
+    const results = runParts(parts, jobs, run, () => wait(1).then(() => now > idleFromMinute))
     for (;;) {
       await setImmediate()
-      const next = running.sort((a, b) => a.endsAt - b.endsAt).shift()
+      const next = timers.sort((a, b) => a.endsAt - b.endsAt).shift()
       if (!next) return results
       now = next.endsAt
       next.end()
@@ -106,7 +109,15 @@ describe('the schedule of the long tier', () => {
   const long = {name: 'long', minutes: 5}
 
   it('starts the longest parts first, and gives the results in the order of the parts', async () => {
-    expect(await timetable([short, medium, long], 2)).toEqual(['short 3-5', 'medium 0-3', 'long 0-5'])
+    expect(await timetable([short, medium, long], 2)).toEqual(['short 5-7', 'medium 1-4', 'long 0-5'])
+  })
+
+  it('starts a part beside another only when a CPU is idle', async () => {
+    expect(await timetable([medium, long], 2, 3)).toEqual(['medium 4-7', 'long 0-5'])
+  })
+
+  it('starts a part at once when no other is running', async () => {
+    expect(await timetable([short, medium, long], 2, Infinity)).toEqual(['short 8-10', 'medium 5-8', 'long 0-5'])
   })
 
   it('runs one part after the other with one job', async () => {
@@ -115,7 +126,7 @@ describe('the schedule of the long tier', () => {
 
   it('runs nothing beside a part that must run alone', async () => {
     const parts = [{name: 'a', minutes: 9, runsAlone: true}, {name: 'b', minutes: 1, runsAlone: true}, short, long]
-    expect(await timetable(parts, 3)).toEqual(['a 5-14', 'b 14-15', 'short 0-2', 'long 0-5'])
+    expect(await timetable(parts, 3)).toEqual(['a 5-14', 'b 14-15', 'short 1-3', 'long 0-5'])
   })
 
   it('has one job for each whole core by default, and at most two', () => {

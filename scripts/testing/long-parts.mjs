@@ -12,6 +12,8 @@
  * @property {number} [workers] How many files run at once, where tests mostly wait. By default, one for each core.
  */
 
+const END_TO_END = /^test\/e2e\//
+const GUIDES = /^test\/e2e\/(guides|explore)\.test/
 const USER_PROGRAMS = /^test\/e2e\/(adapter-new|engine-.*|smallest-engine)\.test/
 const SERVICES = /^test\/e2e\/(app|languages|testing)\.test/
 
@@ -40,11 +42,21 @@ export const PARTS = {
       'test/tui/lines.test.ts',
     ],
   },
+  modules: {
+    about: 'the tests with the tag "long" that are not end-to-end tests',
+    minutes: 8,
+    variantsOf: file => !END_TO_END.test(file),
+  },
   variants: {
-    about: 'most tests with the tag "long"',
-    minutes: 18,
-    variantsOf: file => !USER_PROGRAMS.test(file) && !SERVICES.test(file),
+    about: 'most end-to-end tests with the tag "long"',
+    minutes: 14,
+    variantsOf: file => END_TO_END.test(file) && ![GUIDES, USER_PROGRAMS, SERVICES].some(other => other.test(file)),
     workers: 3,
+  },
+  guides: {
+    about: 'the tests with the tag "long" of the guides and of explore',
+    minutes: 9,
+    variantsOf: file => GUIDES.test(file),
   },
   'user-programs': {
     about: 'the tests with the tag "long" of adapters and engine files',

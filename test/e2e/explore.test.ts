@@ -8,6 +8,8 @@ import {Home, outcome} from '../helpers/chronik.ts'
 
 const LONG = {tags: 'long', timeout: 1_200_000}
 const PLANTED = ['--plant', 'ignore-hardstate', '-n', '1', '--seed', '1']
+/** Every restart loses records with this bug, so each attempt of a shrink has the same symptom. */
+const PLANTED_LOSS = ['--plant', 'drop-newest-entries', '-n', '1', '--seed', '1']
 
 let home: Home
 beforeEach(() => {
@@ -34,7 +36,7 @@ describe('explore', {timeout: 600_000}, () => {
   })
 
   it('Ctrl-C keeps the finding, and report shrink continues with it', LONG, async () => {
-    const child = home.start(['explore', ...PLANTED, '-j', '1', '--faults', 'kill', '--out', 'found'])
+    const child = home.start(['explore', ...PLANTED_LOSS, '-j', '1', '--faults', 'kill', '--out', 'found'])
     const ended = outcome(child)
     const files = (): string[] => (existsSync(join(home.dir, 'found')) ? readdirSync(join(home.dir, 'found')) : [])
     await expect.poll(files, {timeout: 300_000}).toHaveLength(2)
@@ -45,7 +47,7 @@ describe('explore', {timeout: 600_000}, () => {
   })
 
   it('report shrink reduces a failed chaos run to one fault', LONG, async () => {
-    expect((await home.run(['verify', 'chaos', ...PLANTED, '--rate', '50/s'])).code).toBe(1)
+    expect((await home.run(['verify', 'chaos', ...PLANTED_LOSS, '--rate', '50/s'])).code).toBe(1)
     const summary = JSON.parse((await home.ok('report', 'shrink', '--replays', '1', '--json')).stdout)
     expect(summary).toMatchObject({faults: 1, replays: {failed: 1}})
     // Faults after the bug has crashed the node take no effect, so their number varies.
