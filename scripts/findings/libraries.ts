@@ -36,6 +36,17 @@ export const LIBRARIES: readonly Finding[] = [
     },
   },
   {
+    id: 'etcd-wal-failed-write',
+    program: "etcd 3.7.5's `wal` package",
+    kind: 'new',
+    text: 'After a failed write, the next write succeeds, and the WAL then fails its CRC check. The server panics on such an error, but another goroutine can write before it has exited.',
+    programLab: {
+      needs: 'go',
+      crash: {fault: 'error', harm: 'exit', cause: 'error-ignored', file: 'wal/*.wal'},
+      seen: /crc mismatch/,
+    },
+  },
+  {
     id: 'etcd-wal-nil',
     program: "etcd 3.7.5's `wal` package",
     kind: 'new',

@@ -1,8 +1,10 @@
 // An adapter for the wal package of etcd. Like etcd's server, it repairs a torn tail, and exits if a write fails.
+// With -return-errors it continues instead, as the server's other goroutines do until its panic has ended the process.
 package main
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"log"
@@ -15,6 +17,8 @@ import (
 
 	"protocol"
 )
+
+var returnsErrors = flag.Bool("return-errors", false, "continue after a failed write")
 
 var (
 	logger = zap.NewNop()
@@ -38,7 +42,9 @@ func handle(request string, args []string) (words []string, err error) {
 		for i, value := range args[1:] {
 			added = append(added, &raftpb.Entry{Term: new(uint64(1)), Index: new(first + uint64(i)), Data: []byte(value)})
 		}
-		save(&raftpb.HardState{}, added)
+		if err := save(&raftpb.HardState{}, added); err != nil {
+			return nil, err
+		}
 		entries = append(entries[:first-1], added...)
 		return nil, nil
 	case "read":
@@ -51,8 +57,11 @@ func handle(request string, args []string) (words []string, err error) {
 		}
 		return words, nil
 	case "vote":
-		state = &raftpb.HardState{Term: new(protocol.Number(args[0])), Vote: new(protocol.Number(args[1]))}
-		save(state, nil)
+		voted := &raftpb.HardState{Term: new(protocol.Number(args[0])), Vote: new(protocol.Number(args[1]))}
+		if err := save(voted, nil); err != nil {
+			return nil, err
+		}
+		state = voted
 		return nil, nil
 	case "voted":
 		if state.GetTerm() == 0 {
@@ -88,13 +97,16 @@ func replay(dir string) (err error) {
 	return err
 }
 
-func save(state *raftpb.HardState, entries []*raftpb.Entry) {
-	if err := file.Save(state, entries); err != nil {
+func save(state *raftpb.HardState, entries []*raftpb.Entry) error {
+	err := file.Save(state, entries)
+	if err != nil && !*returnsErrors {
 		log.Fatal(err)
 	}
+	return err
 }
 
 func main() {
+	flag.Parse()
 	wal.SegmentSizeBytes = 16 << 10
 	protocol.Serve(handle)
 }
