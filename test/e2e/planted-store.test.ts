@@ -38,7 +38,12 @@ const MISTAKES = [
   {store: 'log', name: 'truncate-keeps-later-segments', does: 'truncates one segment, and leaves the later ones'},
   {store: 'log', name: 'truncate-deletes-oldest-first', does: 'deletes the segments of a truncation from the front'},
 ]
-/** The mistakes of each cause. One that is not listed here needs no crash, and so has no cause. */
+/**
+ * The mistakes of each cause. One that is not listed here needs no crash, and so has no cause.
+ *
+ * `names-sorted-as-text` does harm whenever segments 9 and 10 both exist. That usually needs no crash. But if a flush
+ * creates segment 10, it also deletes segment 9, and only a kill during that flush leaves both.
+ */
 const CAUSES: Record<string, string[]> = {
   'not-synced': ['wal-no-fsync', 'delete-no-fsync', 'truncate-no-fsync', 'recovered-tail-not-synced'],
   'renamed-before-fsync': ['table-no-fsync', 'manifest-no-fsync'],
@@ -50,12 +55,12 @@ const CAUSES: Record<string, string[]> = {
     'truncate-deletes-oldest-first',
   ],
   'incomplete-write': ['torn-tail-kept', 'checksum-not-verified'],
-  'created-in-place': ['empty-segment-refused'],
+  'created-in-place': ['empty-segment-refused', 'names-sorted-as-text'],
   'rewritten-in-place': ['repair-rewrites-in-place'],
   'fsync-error-ignored': ['fsync-error-ignored'],
   'error-ignored': ['table-write-error-ignored', 'short-write', 'goes-on-after-failed-write'],
   'temporary-file-left': ['temp-reused', 'temp-blocks'],
-  'not-atomic': ['batch-split-at-segment-end', 'vote-in-two-files'],
+  'not-atomic': ['batch-split-at-segment-end', 'vote-in-two-files', 'names-sorted-as-text'],
 }
 /** One for each kind of fault: a power loss, a torn write, an error, and a kill. */
 const IN_CI = ['table-no-fsync', 'torn-tail-kept', 'fsync-error-ignored', 'vote-in-two-files']
@@ -89,7 +94,7 @@ describe.runIf(canTrace && hasCompiler)('chronik crash on a store', {timeout: 60
     const {code, others} = await crash(store, name)
     const [finding] = others.flatMap(({result, crash}) => (result === 'fail' && crash) || [])
     expect([code, finding?.harm]).toEqual([1, expect.any(String)])
-    expect([undefined, Object.keys(CAUSES).find(cause => CAUSES[cause].includes(name))]).toContain(finding.cause)
+    expect([undefined, ...Object.keys(CAUSES).filter(cause => CAUSES[cause].includes(name))]).toContain(finding.cause)
     requestCounts.push(finding.requests ?? Infinity)
   })
 
