@@ -4,8 +4,12 @@ import {type ClusterState, HISTORY_CHECKS, lab, type NodeHandle, TRANSACTION_CHE
 const WRITES = 40
 const COMMITS = 5
 const PARTITIONS = 3
+const PLACEMENTS_MAX = 3
 const MIXED = 'leaders on both releases'
 const COORDINATOR_TOPICS = ['__consumer_offsets', '__transaction_state']
+
+/** The nodes that are to lead each set of partitions. */
+type Placement = Array<{nodes: NodeHandle[]; groups: string[]}>
 
 /** The leader of such a partition is a group or transaction coordinator. */
 function coordinatorPartitions({readings}: ClusterState): string[] {
@@ -55,6 +59,28 @@ export default lab(
       return moved.includes(true) && !moved.includes(false)
     }
 
+    const stillLead = async (nodes: NodeHandle[], groups: string[]): Promise<boolean> => {
+      const isLed = async (group: string): Promise<boolean> =>
+        nodes.includes(await cluster.leader(group)) ||
+        !(await cluster.replicas(group)).some(node => nodes.includes(node))
+      return (await Promise.all(groups.map(isLed))).every(Boolean)
+    }
+
+    /**
+     * A broker that is fenced on a busy machine loses its leaderships, and clients may continue only for that reason.
+     * So the result counts only if the leaders are still in place afterwards.
+     */
+    const continueWithLeaders = async (placement: Placement, what: string): Promise<void> => {
+      for (let attempt = 1; attempt <= PLACEMENTS_MAX; attempt++) {
+        const isMoved = await Promise.all(placement.map(({nodes, groups}) => leadFrom(nodes, groups)))
+        if (!isMoved.every(Boolean)) break
+        await clientsContinue(what)
+        const hasStayed = await Promise.all(placement.map(({nodes, groups}) => stillLead(nodes, groups)))
+        if (hasStayed.every(Boolean)) return
+      }
+      check.that(`clients continue ${what}`, undefined, {seen: 'the leaderships could not be moved and kept in place'})
+    }
+
     /** Coordinators send requests to partition leaders. Restarts alone tend to leave both on the same release. */
     const mixReleases = async (upgraded: NodeHandle[], old: NodeHandle[]): Promise<void> => {
       const coordinated = await cluster.until(coordinatorPartitions, within)
@@ -66,9 +92,11 @@ export default lab(
         [old, upgraded, 'with old coordinators and new leaders'],
         [upgraded, old, 'with new coordinators and old leaders'],
       ] as const) {
-        const isMoved = await Promise.all([leadFrom(coordinators, coordinated), leadFrom(leaders, [...written])])
-        if (isMoved.every(Boolean)) await clientsContinue(what)
-        else check.that(`clients continue ${what}`, undefined, {seen: 'the leaderships could not be moved'})
+        const placement = [
+          {nodes: coordinators, groups: coordinated},
+          {nodes: leaders, groups: [...written]},
+        ]
+        await continueWithLeaders(placement, what)
       }
     }
 
