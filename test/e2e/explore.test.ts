@@ -4,18 +4,25 @@ import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {labSource} from '../../src/explore/lab-source.ts'
 import type {Incident} from '../../src/lab/schedule/model.ts'
 import type {Report} from '../../src/report/report.ts'
-import {Home, outcome} from '../helpers/chronik.ts'
+import {Home, outcome, projectRoot} from '../helpers/chronik.ts'
 
 const LONG = {tags: 'long', timeout: 1_200_000}
 const PLANTED = ['--plant', 'ignore-hardstate', '-n', '1', '--seed', '1']
-/** Every restart loses records with this bug, so each attempt of a shrink has the same symptom. */
-const PLANTED_LOSS = ['--plant', 'drop-newest-entries', '-n', '1', '--seed', '1']
+/** This broker drops its last records at every start, so each attempt of a shrink with a restart has the same symptom. */
+const LOSSY = ['--engine', join(projectRoot, 'test/workload/http-log/engine.ts'), '--seed', '1']
+const env = {HTTP_LOG_MODE: 'lossy'}
 
 let home: Home
 beforeEach(() => {
   home = new Home()
 })
 afterEach(() => home.remove())
+
+async function shrinkLatestRun() {
+  const {code, stdout, stderr} = await home.run(['report', 'shrink', '--replays', '1', '--json'], {env})
+  expect(code, stderr).toBe(0)
+  return JSON.parse(stdout)
+}
 
 describe('explore', {timeout: 600_000}, () => {
   it('finds a planted bug', async () => {
@@ -36,23 +43,22 @@ describe('explore', {timeout: 600_000}, () => {
   })
 
   it('Ctrl-C keeps the finding, and report shrink continues with it', LONG, async () => {
-    const child = home.start(['explore', ...PLANTED_LOSS, '-j', '1', '--faults', 'kill', '--out', 'found'])
+    const child = home.start(['explore', ...LOSSY, '-j', '1', '--faults', 'kill', '--out', 'found'], {env})
     const ended = outcome(child)
     const files = (): string[] => (existsSync(join(home.dir, 'found')) ? readdirSync(join(home.dir, 'found')) : [])
     await expect.poll(files, {timeout: 300_000}).toHaveLength(2)
     child.kill('SIGINT')
     expect(await ended).toMatchObject({code: 1, stdout: expect.stringContaining('(interrupted)')})
-    const {stdout} = await home.ok('report', 'shrink', '--replays', '1', '--json')
-    expect(JSON.parse(stdout)).toMatchObject({faults: 1, replays: {failed: 1}})
+    expect(await shrinkLatestRun()).toMatchObject({faults: 1, replays: {failed: 1}})
   })
 
   it('report shrink reduces a failed chaos run to one fault', LONG, async () => {
-    expect((await home.run(['verify', 'chaos', ...PLANTED_LOSS, '--rate', '50/s'])).code).toBe(1)
-    const summary = JSON.parse((await home.ok('report', 'shrink', '--replays', '1', '--json')).stdout)
+    expect((await home.run(['verify', 'chaos', ...LOSSY, '--rate', '50/s'], {env})).code).toBe(1)
+    const summary = await shrinkLatestRun()
     expect(summary).toMatchObject({faults: 1, replays: {failed: 1}})
-    // Faults after the bug has crashed the node take no effect, so their number varies.
+    // The run counts up to the fault after which a reader first sees the loss, so this number varies.
     expect(summary.originalFaults).toBeGreaterThan(1)
-    expect((await home.run(summary.command.split(' ').slice(1))).code).toBe(1)
+    expect((await home.run(summary.command.split(' ').slice(1), {env})).code).toBe(1)
   })
 
   it('a failed fsync and a later power loss are a finding only if the node kept running', LONG, async () => {
