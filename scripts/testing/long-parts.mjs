@@ -1,10 +1,10 @@
 /**
- * On two cores, with two parts at a time, a part takes at most 20 minutes, and the whole tier at most two hours. The
- * files of a part run in parallel.
+ * On two cores, a part takes at most 20 minutes. The files of a part run in parallel.
  * @typedef {object} Part
  * @property {string} about
  * @property {number} minutes Roughly how long it takes beside another part. This only decides which parts start first.
- * @property {boolean} [runsAlone] No other part runs at the same time.
+ * @property {boolean} [runsAlone] No other part runs at the same time. Kafka's parts need that, because its brokers
+ *   fence each other when they get too little CPU time.
  * @property {string[]} [files] Test files that only this part runs.
  * @property {string[]} [repeats] Test files of CI that this part runs whole: at a larger size (test/helpers/sized.ts),
  *   and with their tests that have the tag `long`.
@@ -21,7 +21,7 @@ const SERVICES = /^test\/e2e\/(app|languages|testing)\.test/
 export const PARTS = {
   sweeps: {
     about: 'more seeds, crash images and corrupt inputs, and the planted bugs of the simulator',
-    minutes: 11,
+    minutes: 5,
     files: ['test/embedded/sim/self-test.test.ts', 'test/mutants/trial.test.ts'],
     repeats: [
       'test/embedded/broker/kafka/consumer-groups.test.ts',
@@ -44,7 +44,7 @@ export const PARTS = {
   },
   modules: {
     about: 'the tests with the tag "long" that are not end-to-end tests',
-    minutes: 8,
+    minutes: 4,
     variantsOf: file => !END_TO_END.test(file),
   },
   variants: {
@@ -55,17 +55,17 @@ export const PARTS = {
   },
   guides: {
     about: 'the tests with the tag "long" of the guides and of explore',
-    minutes: 9,
+    minutes: 8,
     variantsOf: file => GUIDES.test(file),
   },
   'user-programs': {
     about: 'the tests with the tag "long" of adapters and engine files',
-    minutes: 14,
+    minutes: 12,
     variantsOf: file => USER_PROGRAMS.test(file),
   },
   services: {
     about: 'the tests with the tag "long" of verify app and of test clusters',
-    minutes: 9,
+    minutes: 8,
     variantsOf: file => SERVICES.test(file),
   },
   'raft-mistakes': {
@@ -76,28 +76,28 @@ export const PARTS = {
   },
   'crash-bugs': {
     about: 'the crash search finds planted bugs, and its model agrees with ext4 and XFS',
-    minutes: 9,
+    minutes: 13,
     files: ['test/e2e/crash-bugs.test.ts', 'test/file-systems/real.test.ts'],
     repeats: ['test/file-systems/same-rules.test.ts'],
   },
   'planted-store': {
     about: 'the crash search finds the mistakes that are planted in a storage library, and passes it without them',
-    minutes: 11,
+    minutes: 14,
     repeats: ['test/e2e/planted-store.test.ts'],
   },
   'self-test-plants': {
     about: 'the suites find the bugs that are planted in the embedded broker',
-    minutes: 12,
+    minutes: 11,
     files: ['test/e2e/self-test-plants.test.ts'],
   },
   'self-test-controls': {
     about: 'the suites pass harmless changes of the embedded broker, and fail bugs that they once missed',
-    minutes: 12,
+    minutes: 6,
     files: ['test/e2e/self-test-controls.test.ts', 'test/e2e/written-bugs.test.ts'],
   },
   usage: {
     about: 'clusters of many kinds, deadlines, the files of old releases, other clients, and npm install',
-    minutes: 13,
+    minutes: 17,
     files: ['test/e2e/ordinary.test.ts', 'test/e2e/compat.test.ts', 'test/e2e/deadline.test.ts'],
     // CI skips the tests of a client that is not installed. Here, that makes the part incomplete.
     repeats: ['test/e2e/package.test.ts', 'test/e2e/client-libraries.test.ts', 'test/e2e/kcat.test.ts'],
@@ -105,7 +105,7 @@ export const PARTS = {
   },
   tooling: {
     about: 'the committed binaries match their sources, and the workflows are valid; needs micromamba',
-    minutes: 1,
+    minutes: 3,
     files: ['test/tooling/binaries.test.ts', 'test/tooling/workflows.test.ts'],
   },
   'busy-machine': {
@@ -117,11 +117,12 @@ export const PARTS = {
   kafka: {
     about: 'Apache Kafka; needs Java and Maven',
     minutes: 11,
+    runsAlone: true,
     files: ['test/e2e/kafka.test.ts', 'test/e2e/kafka-controllers.test.ts', 'test/e2e/kafka-secured.test.ts'],
   },
   brokers: {
     about: 'etcd, NATS and RabbitMQ; needs Go, and RabbitMQ or micromamba',
-    minutes: 11,
+    minutes: 13,
     files: [
       'test/e2e/etcd.test.ts',
       'test/e2e/etcd-no-fsync.test.ts',
@@ -132,7 +133,7 @@ export const PARTS = {
   },
   damage: {
     about: 'the predictions of wal verify against starts of the four brokers on damaged files',
-    minutes: 9,
+    minutes: 10,
     files: [
       'test/e2e/etcd-damage.test.ts',
       'test/e2e/nats-damage.test.ts',
@@ -144,7 +145,7 @@ export const PARTS = {
   },
   remedies: {
     about: 'the steps of wal verify, carried out on the four brokers',
-    minutes: 9,
+    minutes: 7,
     files: [
       'test/remedies/etcd.test.ts',
       'test/remedies/kafka.test.ts',
@@ -156,22 +157,24 @@ export const PARTS = {
   },
   findings: {
     about: 'the findings in NATS, etcd, RabbitMQ and commands; needs Go, and RabbitMQ or micromamba',
-    minutes: 10,
+    minutes: 16,
     files: ['test/findings/etcd.test.ts', 'test/findings/nats.test.ts', 'test/findings/others.test.ts'],
   },
   'program-findings': {
     about: 'the findings in examples/programs; needs Go, Rust, Maven, Python, micromamba, and apt-get on Debian 12',
-    minutes: 8,
+    minutes: 13,
     files: ['test/findings/other-programs.test.ts', 'test/findings/packaged-programs.test.ts'],
   },
   'kafka-findings': {
     about: 'the bugs of Apache Kafka in docs/findings.md; needs Java and Maven',
     minutes: 11,
+    runsAlone: true,
     files: ['test/findings/kafka-known.test.ts', 'test/findings/kafka-new.test.ts'],
   },
   'kafka-durability': {
     about: 'the losses that verify durability shows on Apache Kafka, and its advice; needs Java and Maven',
     minutes: 8,
+    runsAlone: true,
     files: ['test/findings/kafka-durability.test.ts'],
   },
 }
