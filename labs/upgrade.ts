@@ -11,10 +11,38 @@ const COORDINATOR_TOPICS = ['__consumer_offsets', '__transaction_state']
 /** The nodes that are to lead each set of partitions. */
 type Placement = Array<{nodes: NodeHandle[]; groups: string[]}>
 
+type Leadership = {leader: number; epoch: number; replicas: number[]}
+
 /** The leader of such a partition is a group or transaction coordinator. */
 function coordinatorPartitions({readings}: ClusterState): string[] {
   const all = readings.flatMap(({live}) => live?.partitions ?? [])
   return [...new Set(all.filter(p => COORDINATOR_TOPICS.includes(p.topic)).map(p => `${p.topic}/${p.partition}`))]
+}
+
+/** The leadership of a partition, as the node that claims it in the highest epoch reports it. */
+function leadershipOf({readings}: ClusterState, group: string): Leadership | undefined {
+  const claims = readings.flatMap(({node, live}) => live?.partitions.filter(p => p.leader === node) ?? [])
+  const [newest] = claims.filter(p => `${p.topic}/${p.partition}` === group).sort((a, b) => b.epoch - a.epoch)
+  return newest
+}
+
+/** Each partition is led by one of its intended nodes, unless none of them has a replica of it. */
+function isInPlace(state: ClusterState, placement: Placement): boolean {
+  return placement.every(({nodes, groups}) => {
+    const isIntended = (id: number): boolean => nodes.some(node => node.id === id)
+    return groups.every(group => {
+      const leadership = leadershipOf(state, group)
+      return leadership !== undefined && (isIntended(leadership.leader) || !leadership.replicas.some(isIntended))
+    })
+  })
+}
+
+/** The leader and the epoch of each partition, in a form that can be compared. Undefined: one has no leader. */
+function leadersAndEpochs(state: ClusterState, placement: Placement): string | undefined {
+  const groups = placement.flatMap(placed => placed.groups)
+  const leaderships = groups.flatMap(group => leadershipOf(state, group) ?? [])
+  if (leaderships.length < groups.length) return undefined
+  return JSON.stringify(leaderships.map(({leader, epoch}) => [leader, epoch]))
 }
 
 export default lab(
@@ -59,24 +87,19 @@ export default lab(
       return moved.includes(true) && !moved.includes(false)
     }
 
-    const stillLead = async (nodes: NodeHandle[], groups: string[]): Promise<boolean> => {
-      const isLed = async (group: string): Promise<boolean> =>
-        nodes.includes(await cluster.leader(group)) ||
-        !(await cluster.replicas(group)).some(node => nodes.includes(node))
-      return (await Promise.all(groups.map(isLed))).every(Boolean)
-    }
-
     /**
      * A broker that is fenced on a busy machine loses its leaderships, and clients may continue only for that reason.
-     * So the result counts only if the leaders are still in place afterwards.
+     * The leaderships can also return, so the result counts only if no leader and no leader epoch has changed.
      */
     const continueWithLeaders = async (placement: Placement, what: string): Promise<void> => {
       for (let attempt = 1; attempt <= PLACEMENTS_MAX; attempt++) {
         const isMoved = await Promise.all(placement.map(({nodes, groups}) => leadFrom(nodes, groups)))
         if (!isMoved.every(Boolean)) break
+        const before = await cluster.seen(s => isInPlace(s, placement) && leadersAndEpochs(s, placement), within)
+        if (before === undefined) continue
         await clientsContinue(what)
-        const hasStayed = await Promise.all(placement.map(({nodes, groups}) => stillLead(nodes, groups)))
-        if (hasStayed.every(Boolean)) return
+        const after = await cluster.seen(s => leadersAndEpochs(s, placement), within)
+        if (after === before) return
       }
       check.that(`clients continue ${what}`, undefined, {seen: 'the leaderships could not be moved and kept in place'})
     }

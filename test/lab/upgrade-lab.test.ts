@@ -5,18 +5,28 @@ import type {LabContext} from '../../src/lab/api.ts'
 const COORDINATED = '__transaction_state/0'
 const NEW_COORDINATORS = 'with new coordinators and old leaders'
 
+type Behaviour = {fences: number; stalls: boolean; returns?: boolean}
+
 /**
  * Runs the step in which n1 and n2 have the new release, and n3 the old one. Returns the results of its checks with new
  * coordinators.
  * @param fences How often a new coordinator loses its leadership to n3 while the lab waits for commits.
  * @param stalls No transaction is committed while a new node is the coordinator.
+ * @param returns The leadership returns after the commits, as it does with Kafka's automatic leader rebalance.
  */
-async function resultsWith({fences, stalls}: {fences: number; stalls: boolean}): Promise<unknown[]> {
+async function resultsWith({fences, stalls, returns = false}: Behaviour): Promise<unknown[]> {
   const nothing = async () => undefined
   const nodes = [1, 2, 3].map(id => ({id, stop: nothing, caughtUp: () => true}))
-  const leaders = new Map<string, number>()
-  const hasNewCoordinator = () => (leaders.get(COORDINATED) ?? 3) !== 3
-  const state = {readings: [{live: {partitions: [{topic: '__transaction_state', partition: 0}]}}]}
+  const coordinated = {topic: '__transaction_state', partition: 0, leader: 3, epoch: 0, replicas: [1, 2, 3]}
+  const partitions = [coordinated, ...[0, 1, 2].map(partition => ({...coordinated, topic: 't', partition}))]
+  const elect = (group: string, leader: number) => {
+    const found = partitions.find(({topic, partition}) => `${topic}/${partition}` === group)!
+    if (found.leader !== leader) Object.assign(found, {leader, epoch: found.epoch + 1})
+    return true
+  }
+  const hasNewCoordinator = () => coordinated.leader !== 3
+  const observe = async (condition: (seen: unknown) => unknown) =>
+    condition({readings: nodes.map(({id}) => ({node: id, live: {partitions}}))}) || undefined
   const results: unknown[] = []
   let fencesLeft = fences
   const context = {
@@ -26,9 +36,9 @@ async function resultsWith({fences, stalls}: {fences: number; stalls: boolean}):
       nodes,
       brokers: nodes,
       controllers: nodes,
-      until: async (condition: (seen: unknown) => unknown) => condition(state),
+      until: observe,
+      seen: observe,
       replicas: async () => nodes,
-      leader: async (group: string) => nodes.find(({id}) => id === leaders.get(group)),
     },
     load: {
       start: nothing,
@@ -36,11 +46,14 @@ async function resultsWith({fences, stalls}: {fences: number; stalls: boolean}):
       before: nothing,
       group: (partition: number) => `t/${partition}`,
       async committed(wanted: number) {
-        if (hasNewCoordinator() && fencesLeft-- > 0) leaders.set(COORDINATED, 3)
-        return stalls && hasNewCoordinator() ? 0 : wanted
+        const placed = coordinated.leader
+        if (hasNewCoordinator() && fencesLeft-- > 0) elect(COORDINATED, 3)
+        const committed = stalls && hasNewCoordinator() ? 0 : wanted
+        if (returns) elect(COORDINATED, placed)
+        return committed
       },
     },
-    logs: {transferLeadership: async (group: string, node: number) => leaders.set(group, node).has(group)},
+    logs: {transferLeadership: async (group: string, node: number) => elect(group, node)},
     check: Object.assign(nothing, {
       that: (what: string, holds: unknown) => what.endsWith(NEW_COORDINATORS) && results.push(holds),
     }),
@@ -57,6 +70,10 @@ describe('the upgrade suite with leaders on both releases', () => {
 
   it('finds a stall that the loss of a leadership has hidden in the first attempt', async () => {
     expect(await resultsWith({fences: 1, stalls: true})).toEqual([true, false])
+  })
+
+  it('finds a stall that a leadership has hidden by leaving and returning', async () => {
+    expect(await resultsWith({fences: 1, stalls: true, returns: true})).toEqual([true, false])
   })
 
   it('is unknown if the leaders never stay in place', async () => {

@@ -35,6 +35,13 @@ export function leaderIn({readings}: ClusterState, group: GroupName): NodeId | u
   return leaders.length === 1 ? leaders[0].node : undefined
 }
 
+/** The term or the leader epoch of a partition, as this node reports it. */
+function termIn({readings}: ClusterState, {id}: NodeHandle, group: GroupName): number | undefined {
+  const live = readings.find(({node}) => node === id)?.live
+  const partition = live?.partitions.find(p => `${p.topic}/${p.partition}` === group)
+  return live?.groups.find(g => g.group === group)?.term ?? partition?.epoch
+}
+
 /**
  * Runs `read` while the node leads the partition. If the brokers cannot transfer leadership, each other leader is
  * killed, and is started again after the election. False: the node did not lead for the whole of a `read`.
@@ -47,18 +54,24 @@ export async function whileLeader(
 ): Promise<boolean> {
   const {cluster, logs} = context
   const within = {withinMs: cluster.failoverTimeoutMs}
-  const leader = (): Promise<NodeId | Refusal | undefined> =>
-    cluster.seen(s => refusalOf(s, node) ?? leaderIn(s, group), within)
+  const observe = (): Promise<{leader: NodeId | Refusal; term: number | undefined} | undefined> =>
+    cluster.seen(state => {
+      const leader = refusalOf(state, node) ?? leaderIn(state, group)
+      return leader !== undefined && {leader, term: termIn(state, node, group)}
+    }, within)
   const readIfLeader = async (): Promise<boolean> => {
-    if ((await leader()) !== node.id) return false
+    const before = await observe()
+    if (before?.leader !== node.id) return false
     await read()
-    return (await leader()) === node.id
+    const after = await observe()
+    // In a later term, another leader may have served the read in between.
+    return after?.leader === node.id && after.term === before.term
   }
   if (await logs.transferLeadership(group, node.id, within))
     await cluster.seen(s => leaderIn(s, group) === node.id, within)
   for (let n = 0; n < FAILOVERS_MAX; n++) {
     if (await readIfLeader()) return true
-    const other = await leader()
+    const other = (await observe())?.leader
     if (typeof other !== 'number') return false
     if (other !== node.id && (await without(context, cluster.node(other), readIfLeader))) return true
   }
