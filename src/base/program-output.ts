@@ -22,6 +22,7 @@ export const FATAL_LEVEL =
 const LOGGED_ERROR = /\b(ERROR|ERR|SEVERE)\b|\[error\]|level"?[=:] ?"?error|^(error|Error)\b| E \| |^E\d{4} /
 /** Node.js prints an error without a stack in brackets. */
 const BRACKETED_ERROR = /^\[(\w*Error\b.*)\]( \{)?$/
+const LOGGED_BY_ERLANG = /^\d{4}-\d\d-\d\d \S+ \[\w+\] <[\d.]+>/
 const CAUSE = /^\s*(Caused by|\[cause\]): /
 const PYTHON_TRACEBACK = /^Traceback \(most recent call last\):/
 const PYTHON_CHAIN = /^(During handling of the above exception|The above exception was the direct cause)/
@@ -74,7 +75,7 @@ const FORMATS: readonly ErrorFormat[] = [
   {begins: /\bpanicked at /, isFirstCause: true, read: rustPanic},
   {begins: PYTHON_TRACEBACK, read: pythonException},
   // Erlang
-  {begins: /^BOOT FAILED/, read: linesWithWords(3)},
+  {begins: /^BOOT FAILED/, read: erlangBootFailure},
   {
     begins: /^(Kernel pid terminated|(Runtime|init) terminating )|\bexception (error|exit|throw): /,
     isFirstCause: true,
@@ -191,9 +192,19 @@ function framesAfter({isFrame}: Output, at: number): number {
 function linesWithWords(count: number): ErrorFormat['read'] {
   return ({lines}, from) => {
     const next = lines.slice(from, from + MESSAGE_LINES).flatMap((line, at) => (/\w/.test(line) ? from + at : []))
-    const quoted = next.slice(0, count)
-    return {quoted, message: quoted.map(at => lines[at].trim()).join(' '), from, to: Math.max(...quoted) + 1}
+    return errorOfLines(lines, next.slice(0, count))
   }
+}
+
+/** RabbitMQ prints the message and also logs it. The lines of the two copies can be interleaved. */
+function erlangBootFailure({lines}: Output, from: number): Found {
+  const isPrinted = (line: string): boolean => /\w/.test(line) && !LOGGED_BY_ERLANG.test(line)
+  const printed = lines.slice(from, from + TRACEBACK_LINES).flatMap((line, at) => (isPrinted(line) ? from + at : []))
+  return errorOfLines(lines, printed.slice(0, 3))
+}
+
+function errorOfLines(lines: readonly string[], quoted: number[]): Found {
+  return {quoted, message: quoted.map(at => lines[at].trim()).join(' '), from: quoted[0], to: Math.max(...quoted) + 1}
 }
 
 /** The first goroutine is the one that has panicked. */

@@ -10,6 +10,7 @@ afterAll(() => rmSync(dir, {recursive: true, force: true}))
 
 const BEFORE = 'INFO stärting\nERROR peer is unreachable\njava.io.IOException: reset\n'
 const GOROUTINES = 'goroutine 7 [select]:\nmain.run()\n\t/src/main.go:9 +0x1d\n\n'.repeat(2_000)
+const LOGGED_BY_ERLANG = '2026-01-01 00:00:00.572193+00:00 [error] <0.334.0> BOOT FAILED\n'.repeat(15)
 
 function excerptOf(text: string, from = 0): ReturnType<typeof errorExcerpt> {
   writeFileSync(log, text)
@@ -41,6 +42,10 @@ it.each([
   [
     'an Erlang boot',
     '>BOOT FAILED\n===========\n>Exception during startup:\n\n>error:{badmatch,eof}\n    ra_log:init/1\n',
+  ],
+  [
+    'an Erlang boot whose logger writes in between',
+    `>BOOT FAILED\n===========\n${LOGGED_BY_ERLANG}>Exception during startup:\n\n>error:{badmatch,eof}\n    ra_log:init/1\n`,
   ],
   ['C++', ">terminate called after throwing an instance of 'std::runtime_error'\n>  what():  short read\n"],
   ['a JSON logger', '>{"level":"fatal","msg":"member has already been bootstrapped"}\n{"level":"info"}\n'],
