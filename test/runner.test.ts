@@ -24,7 +24,7 @@ describe('.ci/run', () => {
     ['fails when etcd cannot be built', PASS, '[ "$4" != etcd ]', 1, '6 passed, 1 failed'],
   ])('%s', async (_, npmTest, install, code, totals) => {
     const npm = `if [ "$1" = test ]; then ${npmTest}; else ${PASS}; fi`
-    const tools = {npm, node: install, java: '', mvn: '', go: ''}
+    const tools = {npm, node: install, java: '', mvn: '', go: '', chromium: ''}
     for (const [name, body] of Object.entries(tools))
       writeFileSync(join(dir, name), `#!/bin/sh\n${body}\n`, {mode: 0o755})
     const env = {PATH: `${dir}${delimiter}${process.env.PATH}`, BASH_ENV: ''}
