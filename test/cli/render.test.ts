@@ -19,19 +19,19 @@ const ATTACKS = [
 ]
 
 describe('terminal output', () => {
-  it.each(ATTACKS)('hardening 42: text from outside cannot do %s', (_, text) => {
+  it.each(ATTACKS)('text from outside cannot do %s', (_, text) => {
     const shown = sanitise(text)
     expect(shown).not.toMatch(UNFIT)
     expect(shown).toMatch(/\\[xu]/)
     expect(sanitise(shown)).toBe(shown)
   })
 
-  it('hardening 42: what people write stays as it is', () => {
+  it('what people write stays as it is', () => {
     for (const text of ['orders.v2_x-1', 'Größe 大きさ τ', 'emoji 🎉 stays', '~/a b/c'])
       expect(sanitise(text)).toBe(text)
   })
 
-  it('hardening 42: a record whose words come from a client is shown as one harmless line', () => {
+  it('a record whose words come from a client is shown as one harmless line', () => {
     for (const [, attack] of ATTACKS) {
       const seen: Seen = {seen: 'invalid', at: 1, bytes: 2, why: attack, end: false}
       for (const line of [walRow(seen, 6), walLine(seen, 'n1', `wal${attack}.log`)]) expect(line).not.toMatch(UNFIT)

@@ -125,7 +125,7 @@ describe('programs on trial', {timeout: 400_000}, () => {
     expect(done.stdout).not.toContain('ended with exit 7')
   })
 
-  it('hardening 47: kill -9 of all of chronik ends the program, too', async () => {
+  it('kill -9 of all of chronik ends the program, too', async () => {
     const file = join(home.dir, 'pids')
     // Were it left, it would end by itself a minute later.
     const script = "fs.appendFileSync(process.argv[1], process.pid + ' '); setTimeout(() => {}, 60_000)"

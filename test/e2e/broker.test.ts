@@ -160,7 +160,7 @@ describe('three node programs', {timeout: 60_000}, () => {
     expect(await nodes.end(3, 'SIGTERM')).toBe(0)
   })
 
-  it('hardening 7: a data directory of another cluster is refused, with both ids', async () => {
+  it('a data directory of another cluster is refused, with both ids', async () => {
     const other = await Nodes.create({count: 1})
     try {
       const [config] = other.configs

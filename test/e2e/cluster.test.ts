@@ -21,7 +21,7 @@ describe('cluster up where nothing can be written', {timeout: 60_000}, () => {
     {state: 'file', says: 'file is a file; a folder has to be there.'},
     {state: 'log', says: 'log/chronik/clusters/default/events.jsonl: '},
     {state: 'record', says: 'record/chronik/clusters/default/supervisor.json: '},
-  ])('hardening 38: $state is the environment, and is named', async ({state, says}) => {
+  ])('$state is the environment, and is named', async ({state, says}) => {
     const up = await home.run(['cluster', 'up', '--new-ports'], {env: {XDG_STATE_HOME: at(state)}})
     expect([up.code, up.stderr]).toEqual([4, expect.stringContaining(`${home.dir}/${says}`)])
     expect((await home.run([], {env: {XDG_STATE_HOME: at(state)}})).code).toBe(0)
@@ -186,7 +186,7 @@ describe('a cluster from the command line', {timeout: 60_000}, () => {
     expect([flag.code, flag.stderr]).toEqual([2, expect.stringContaining('--leader')])
   })
 
-  it('hardening 14: the supervisor dies by SIGKILL, its nodes end, and `up` brings all back', async () => {
+  it('the supervisor dies by SIGKILL, its nodes end, and `up` brings all back', async () => {
     const record = JSON.parse(readFileSync(join(home.clusters, 'default', 'supervisor.json'), 'utf8'))
     const {nodes} = await status()
     process.kill(record.pid, 'SIGKILL')

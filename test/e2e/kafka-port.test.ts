@@ -44,7 +44,7 @@ describe('the Kafka port of real nodes', {timeout: 60_000}, () => {
 
   afterEach(() => nodes?.remove())
 
-  it('hardening 26, 27: more clients than there are descriptors for: those that are served go on, and so do writes', async () => {
+  it('more clients than there are descriptors for: those that are served go on, and so do writes', async () => {
     nodes = await Nodes.create({count: 1, settings: {'segment.bytes': 64 * 1024}})
     nodes.openFilesMax = 560
     await nodes.startAll()
@@ -110,7 +110,7 @@ describe('the Kafka port of real nodes', {timeout: 60_000}, () => {
     await until(async () => ((await leads()) === 261 ? true : undefined), {what: 'all are led', withinMs: 30_000})
   })
 
-  it('hardening 19, 26: strangers on a real socket are closed, and the node serves on', async () => {
+  it('strangers on a real socket are closed, and the node serves on', async () => {
     nodes = await Nodes.create({count: 1})
     await nodes.startAll()
     await nodes.leader()

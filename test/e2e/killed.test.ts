@@ -51,7 +51,7 @@ describe('cluster up, killed at any moment', {timeout: 240_000}, () => {
   const tagsOf = (i: number): string[] => (i === QUICK_MOMENT ? [] : ['long'])
 
   for (const [i, moment] of tried)
-    it(`hardening 14: the supervisor dies after ${moment} ms: no node is left, clear words, the next up works, nothing foreign is gone`, {
+    it(`the supervisor dies after ${moment} ms: no node is left, clear words, the next up works, nothing foreign is gone`, {
       tags: tagsOf(i),
     }, async () => {
       const dir = begun(`s${i}`)
@@ -82,7 +82,7 @@ describe('cluster up, killed at any moment', {timeout: 240_000}, () => {
     })
 
   for (const [i, moment] of tried)
-    it(`hardening 14: the command line dies after ${moment} ms: what it wanted goes on or was never begun, and up finds it`, {
+    it(`the command line dies after ${moment} ms: what it wanted goes on or was never begun, and up finds it`, {
       tags: tagsOf(i),
     }, async () => {
       const dir = begun(`cli${i}`)
@@ -100,7 +100,7 @@ describe('cluster up, killed at any moment', {timeout: 240_000}, () => {
       expect(readdirSync(dir)).toEqual(['notes.txt'])
     })
 
-  it('hardening 14: a paused node outlives its supervisor, is told by doctor and ended by the next up', {
+  it('a paused node outlives its supervisor, is told by doctor and ended by the next up', {
     tags: 'long',
   }, async () => {
     await home.ok('cluster', 'up', '--new-ports')
@@ -228,7 +228,7 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
     ],
   ]
   for (const [phase, when, words, step] of PHASES)
-    it(`hardening 47: ${phase}: exit 130, its words, the report marked, nothing left`, {
+    it(`${phase}: exit 130, its words, the report marked, nothing left`, {
       tags: phase === 'in step 1' || (step ?? 0) > 2 ? 'long' : [],
     }, async () => {
       const done = await when_(when, child => child.kill('SIGINT'))
@@ -239,7 +239,7 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
       expect(report()).toMatchObject({interrupted: true, exitCode: 130, ...(step ? {interruptedIn: step} : {})})
     })
 
-  it('hardening 47: while the report is written: the verdict stands, or the report says interrupted', {
+  it('while the report is written: the verdict stands, or the report says interrupted', {
     tags: 'long',
   }, async () => {
     const done = await when_(
@@ -250,7 +250,7 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
     expect(report().exitCode).toBe(done.code)
   })
 
-  it('hardening 47: a second Ctrl-C ends it at once, and says what is left', {tags: 'long'}, async () => {
+  it('a second Ctrl-C ends it at once, and says what is left', {tags: 'long'}, async () => {
     const done = await when_(
       printed => /PASS {2}2/.test(printed),
       child => {
@@ -268,7 +268,7 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
   it.each([
     ['while the cluster starts', () => true],
     ['in step 2', (printed: string) => /PASS {2}1/.test(printed)],
-  ])('hardening 47: kill -9 of verify %s: the scratch cluster goes by itself', async (_, when) => {
+  ])('kill -9 of verify %s: the scratch cluster goes by itself', async (_, when) => {
     const done = await when_(when, child => child.kill('SIGKILL'))
     expect(done.signal).toBe('SIGKILL')
     await noneLeft(home.dir)
@@ -278,7 +278,7 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
     })
   })
 
-  it('hardening 47: kill -9 of the suite host alone: no verdict, nothing left running, and the report tells its story', {
+  it('kill -9 of the suite host alone: no verdict, nothing left running, and the report tells its story', {
     tags: 'long',
   }, async () => {
     const done = await when_(

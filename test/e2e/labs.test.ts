@@ -95,7 +95,7 @@ describe('lab new', () => {
     '-x',
     'a/b',
     'x'.repeat(64),
-  ])('hardening 2: the name %j is refused, and nothing is written', async name => {
+  ])('the name %j is refused, and nothing is written', async name => {
     const cwd = folder('names')
     const done = await home.run(['lab', 'new', '--', name], {cwd})
     expect(done.code).toBe(2)
@@ -133,7 +133,7 @@ describe('a check of a lab that fails', () => {
   })
 })
 
-describe('hardening 10: labs that misbehave', () => {
+describe('labs that misbehave', () => {
   const head = `import {writeSync} from 'node:fs'\nimport {lab} from 'chronik/lab'\n`
   it.each<[string, string, RegExp]>([
     ['throws while it is loaded', `${head}throw new Error('oh no')\n`, /oh no/],

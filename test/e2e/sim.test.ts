@@ -80,7 +80,7 @@ describe('chronik sim', () => {
       expect((await home.run(['sim', ...words])).code, words.join(' ')).toBe(2)
   }, 120_000)
 
-  it('hardening 8: sim reads over a byte order mark, and refuses a schedule with a typo by entry and key', async () => {
+  it('sim reads over a byte order mark, and refuses a schedule with a typo by entry and key', async () => {
     const path = join(home.dir, 'schedule.json')
     const run = (list: unknown[]) => {
       const schedule = {...generate({seed: 1, forMs: 500}), list}

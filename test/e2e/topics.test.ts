@@ -67,7 +67,7 @@ describe('topics, produce and consume from the command line', {timeout: 60_000},
     expect((await home.ok('topic', 'describe', 'short', '--json')).stdout.trim().split('\n')).toHaveLength(2)
   })
 
-  it('hardening 2, 3: names that could be paths are refused before anything is sent', async () => {
+  it('names that could be paths are refused before anything is sent', async () => {
     for (const name of ['../x', 'a/b', '..', 'x'.repeat(250)]) {
       const refused = await home.run(['topic', 'create', '--', name])
       expect([name, refused.code]).toEqual([name, 2])

@@ -137,7 +137,7 @@ describe('verify recovery', () => {
     expect(report(join(out, 'runs', '2-short')).result).toBe('pass')
   })
 
-  it('hardening 47: Ctrl-C stops the scratch cluster, writes the report marked interrupted, exits 130', {
+  it('Ctrl-C stops the scratch cluster, writes the report marked interrupted, exits 130', {
     tags: 'long',
   }, async () => {
     const child = home.start(['verify', 'recovery'])
@@ -189,7 +189,7 @@ export default lab('a follower that slept', async ({cluster, load, check}) => {
     expect(done.code).toBe(0)
   })
 
-  it('hardening 10: run only when named, in a process of their own, without secrets, with an end', async () => {
+  it('run only when named, in a process of their own, without secrets, with an end', async () => {
     const told = join(home.dir, 'told.json')
     const file = lab(
       'nosy.ts',

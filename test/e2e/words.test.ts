@@ -134,7 +134,7 @@ describe('help', () => {
   })
 })
 
-describe('hardening 1, 2: wrong words', {timeout: 120_000}, () => {
+describe('wrong words', {timeout: 120_000}, () => {
   const home = new Home()
   afterAll(() => home.remove(), 60_000)
 
@@ -194,7 +194,7 @@ describe('hardening 1, 2: wrong words', {timeout: 120_000}, () => {
     expect(existsSync(home.clusters)).toBe(false)
   })
 
-  it('hardening 11: a filter is a pattern, and never a program', async () => {
+  it('a filter is a pattern, and never a program', async () => {
     const dir = join(home.dir, 'c')
     await home.ok('cluster', 'up', '--new-ports', '-n', '1', '--dir', dir)
     const told = join(home.dir, 'told')
@@ -326,7 +326,7 @@ describe('bad moments, and every line on stderr is ours', {timeout: 240_000}, ()
     expect((await run('cluster', 'up')).code).toBe(0)
   })
 
-  it('hardening 5: purge says what goes and how much, keeps what is not its own, and spares home and cwd', async () => {
+  it('purge says what goes and how much, keeps what is not its own, and spares home and cwd', async () => {
     const asked = await run('cluster', 'purge')
     expect(asked.code).toBe(2)
     expect(asked.stderr).toMatch(

@@ -73,7 +73,7 @@ describe('record batches', () => {
     ])
   })
 
-  it('hardening 22: every byte under the CRC, flipped, is CORRUPT_MESSAGE', () => {
+  it('every byte under the CRC, flipped, is CORRUPT_MESSAGE', () => {
     for (let at = 16; at < batch().length; at++) {
       const bytes = batch()
       bytes[at] ^= 1
@@ -81,12 +81,12 @@ describe('record batches', () => {
     }
   })
 
-  it('hardening 22: magic 0 and 1 are INVALID_RECORD, others CORRUPT_MESSAGE', () => {
+  it('magic 0 and 1 are INVALID_RECORD, others CORRUPT_MESSAGE', () => {
     const codes = [0, 1, 3, -1, 127].map(magic => checkBatch(changed(view => view.setInt8(16, magic)))?.error)
     expect(codes).toEqual([INVALID_RECORD, INVALID_RECORD, CORRUPT_MESSAGE, CORRUPT_MESSAGE, CORRUPT_MESSAGE])
   })
 
-  it('hardening 22: a length that is not that of the bytes', () => {
+  it('a length that is not that of the bytes', () => {
     expect(checkBatch(new Uint8Array(60))?.error).toBe(CORRUPT_MESSAGE)
     for (const length of [-1, 0, 48, 0x7fffffff, -0x80000000])
       expect(checkBatch(changed(view => view.setInt32(8, length)))?.error, `length ${length}`).toBe(CORRUPT_MESSAGE)
@@ -94,7 +94,7 @@ describe('record batches', () => {
     expect(checkBatch(new Uint8Array([...batch(), ...batch()]))?.error).toBe(INVALID_RECORD)
   })
 
-  it('hardening 22: counts that are negative, nought, unlike the last offset delta, or more than the bytes can hold', () => {
+  it('counts that are negative, nought, unlike the last offset delta, or more than the bytes can hold', () => {
     const counted = (count: number, delta = count - 1) =>
       checkBatch(
         changed(view => {
@@ -108,7 +108,7 @@ describe('record batches', () => {
     expect([counted(3, 1), counted(3, 3), counted(3, -1), counted(2)]).toEqual(Array(4).fill(INVALID_RECORD))
   })
 
-  it('hardening 22: a compressed batch whose count no decompression could reach is refused unopened', () => {
+  it('a compressed batch whose count no decompression could reach is refused unopened', () => {
     const compressed = (count: number) =>
       checkBatch(
         changed(view => {
@@ -126,7 +126,7 @@ describe('record batches', () => {
       expect(checkBatch(changed(view => view.setInt16(21, type)))?.error).toBe(KafkaError.UNSUPPORTED_COMPRESSION_TYPE)
   })
 
-  it('hardening 22: offset deltas out of order', () => {
+  it('offset deltas out of order', () => {
     // Records: length 6, attributes, timestamp delta, offset delta, key -1, value -1, no headers.
     const record = (delta: number): number[] => [12, 0, 0, delta * 2, 1, 1, 0]
     expect(checkBatch(withRecord([...record(0), ...record(1)], 2))).toBeUndefined()
@@ -139,18 +139,18 @@ describe('record batches', () => {
       expect(checkBatch(withRecord([...record(a), ...record(b)], 2))?.error, `${a}, ${b}`).toBe(INVALID_RECORD)
   })
 
-  it('hardening 22: bytes behind a compressed batch, which is not opened', () => {
+  it('bytes behind a compressed batch, which is not opened', () => {
     const compressed = changed(view => view.setInt16(21, 1))
     expect(checkBatch(compressed)).toBeUndefined()
     expect(checkBatch(new Uint8Array([...compressed, 0]))?.error).toBe(INVALID_RECORD)
   })
 
-  it('hardening 22: records that overlap', () => {
+  it('records that overlap', () => {
     const overlapping = [16, 0, 0, 0, 1, 1, 0, 12, 0, 0, 2, 1, 1, 0]
     expect(checkBatch(withRecord(overlapping, 2))?.error).toBe(INVALID_RECORD)
   })
 
-  it('hardening 22: a record that does not fit its own length', () => {
+  it('a record that does not fit its own length', () => {
     const bad: Record<string, number[]> = {
       'a length of 0': [0],
       'a negative length': [11, 0, 0, 0, 1, 1, 0],

@@ -51,7 +51,7 @@ describe('hostile files', () => {
     ],
     ['a length of 4 GB', Uint8Array.of(0x7e, 0xca, 2, 1, 0xff, 0xff, 0xff, 0xff, 0, 0, 0, 0, 0, 0)],
     ['a topic longer than the file', Uint8Array.of(0x7e, 0xca, 2, 1, 0xff, 0xff, 0, 0, 0, 0, 0, 0, 0xff, 0xff)],
-  ])('hardening 33: a segment of %s is read to its end and counts for nothing', (_, bytes) => {
+  ])('a segment of %s is read to its end and counts for nothing', (_, bytes) => {
     folder.write(FILE, bytes)
     const [reading] = readNode(nodeFiles, folder.dir)
     expect(reading).toMatchObject({records: 0, entries: 0, lastIndex: 0})
@@ -61,7 +61,7 @@ describe('hostile files', () => {
     expect(seen.reduce((n, s) => n + s.bytes, 0)).toBe(bytes.length)
   })
 
-  it('hardening 33: a sparse file of 4 GB is read in windows, never more', () => {
+  it('a sparse file of 4 GB is read in windows, never more', () => {
     const path = folder.write(FILE, new SegmentBuilder().head().bytes())
     truncateSync(path, 2 ** 32)
     const files = new Counted()
@@ -73,7 +73,7 @@ describe('hostile files', () => {
     expect(files.bytes).toBeLessThan(100 * WINDOW_BYTES)
   })
 
-  it('hardening 33: a file full of headers that promise much costs no more than a few readings of it', () => {
+  it('a file full of headers that promise much costs no more than a few readings of it', () => {
     const bytes = new Uint8Array(4 * WINDOW_BYTES)
     const view = new DataView(bytes.buffer)
     for (let at = 0; at + 64 < bytes.length; at += 16) {
@@ -88,7 +88,7 @@ describe('hostile files', () => {
     expect(files.bytes).toBeLessThan(64 * bytes.length)
   })
 
-  it('hardening 33: FIFO, directory, device and link where a segment should be: nothing waits, nothing is followed', () => {
+  it('FIFO, directory, device and link where a segment should be: nothing waits, nothing is followed', () => {
     mkdirSync(folder.path(GROUP), {recursive: true})
     const outside = folder.write('outside/wal_0_9.log', new SegmentBuilder().head().bytes())
     execFileSync('mkfifo', [folder.path(`${GROUP}/wal_0_0.log`)])
@@ -103,7 +103,7 @@ describe('hostile files', () => {
       expect(() => nodeFiles.readAt(folder.path(`${GROUP}/${name}`), 0, new Uint8Array(8)), name).toThrow()
   })
 
-  it('hardening 33: a file that shrinks while it is read ends earlier; one that grows ends where it was', () => {
+  it('a file that shrinks while it is read ends earlier; one that grows ends where it was', () => {
     const bytes = new SegmentBuilder().head().entry(1).entry(1).bytes()
     const path = folder.write(FILE, bytes)
     let left = 1
@@ -121,7 +121,7 @@ describe('hostile files', () => {
     expect([...walk(new FileWindow(nodeFiles, path, bytes.length))].every(s => s.seen === 'record')).toBe(true)
   })
 
-  it('hardening 33: offsets beyond 2^53 are kept as written, and such an entry does not count', () => {
+  it('offsets beyond 2^53 are kept as written, and such an entry does not count', () => {
     const bytes = entry(1, 1)
     const view = new DataView(bytes.buffer)
     view.setBigInt64(bytes.length - 20, 2n ** 60n + 1n, true)
@@ -132,13 +132,13 @@ describe('hostile files', () => {
     expect(seen).toMatchObject({seen: 'record', record: {baseOffset: 2n ** 60n + 1n}, content: {kind: 'Opaque'}})
   })
 
-  it('hardening 33: a varint index beyond 2^53 is opaque, not rounded', () => {
+  it('a varint index beyond 2^53 is opaque, not rounded', () => {
     const data = Uint8Array.of(0x18, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f)
     const [seen] = walked(folder.write(FILE, record(WalKind.Entry, data, {offset: 1})))
     expect(seen).toMatchObject({content: {kind: 'Opaque'}})
   })
 
-  it('hardening 33: records larger than a window are checked and described without being held', () => {
+  it('records larger than a window are checked and described without being held', () => {
     const big = new Uint8Array(3 * WINDOW_BYTES).fill(0xab)
     const log = new SegmentBuilder('orders').head().entry(1, {data: big, tag: 1}).entry(1)
     const path = folder.write('wal/orders/0/wal_0_0.log', log.bytes())
@@ -150,7 +150,7 @@ describe('hostile files', () => {
     expect(large).toMatchObject({content: {kind: 'Entry', entry: {dataBytes: big.length}}})
   })
 
-  it('hardening 33: nothing is ever written to what is inspected', () => {
+  it('nothing is ever written to what is inspected', () => {
     folder.write(FILE, new SegmentBuilder().head().entry(1).bytes().subarray(0, 900))
     folder.write('groups.log', new Uint8Array(10))
     const picture = (): unknown =>

@@ -83,7 +83,7 @@ function hostileRun(): Report {
 }
 
 describe('report.html', () => {
-  it('hardening 41: hostile names stay text, whatever they stand for', () => {
+  it('hostile names stay text, whatever they stand for', () => {
     const report = hostileRun()
     writeReports(dir, report)
     const page = readFileSync(join(dir, 'report.html'), 'utf8')
@@ -98,7 +98,7 @@ describe('report.html', () => {
     expect(page.includes('characters)')).toBe(true)
   })
 
-  it('hardening 41: a policy that lets nothing in but its own script and style, by their hash', () => {
+  it('a policy that lets nothing in but its own script and style, by their hash', () => {
     const page = htmlReport(sample('pass'), dir)
     const policy = /http-equiv="Content-Security-Policy" content="([^"]+)"/.exec(page)?.[1] ?? ''
     expect(policy).toMatch(/^default-src 'none'; style-src 'sha256-[\w+/=]{44}'; script-src 'sha256-[\w+/=]{44}'; /)
@@ -163,7 +163,7 @@ describe('report.html', () => {
     .find(p => existsSync(p))
   const browser = chromium ? it : it.skip
   browser(
-    `hardening 41: in a browser the timeline is drawn and nothing hostile runs${chromium ? '' : ' (skipped: no chromium on PATH)'}`,
+    `in a browser the timeline is drawn and nothing hostile runs${chromium ? '' : ' (skipped: no chromium on PATH)'}`,
     async () => {
       writeReports(dir, hostileRun())
       const dom = await new Promise<string>((resolve, reject) => {

@@ -134,7 +134,7 @@ describe('terminal', () => {
     ).toMatch(/cluster is still running/)
   })
 
-  it('hardening 42: nothing that came from outside moves the cursor', () => {
+  it('nothing that came from outside moves the cursor', () => {
     for (const line of reportLines(nasty(), look)) {
       expect(line).not.toMatch(/[\u0000-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/)
     }
@@ -177,7 +177,7 @@ describe('JUnit', () => {
     await expect(junitReport(sample('fail'))).toMatchFileSnapshot('../fixtures/reports/failed.xml')
   })
 
-  it('hardening 43: XML stays well-formed whatever the texts hold', () => {
+  it('XML stays well-formed whatever the texts hold', () => {
     const xml = junitReport(nasty())
     expect(xml).not.toMatch(/[\u0000-\u0008\u000b\u000c\u000e-\u001f]/)
     expect(xml).not.toContain('<img')

@@ -51,7 +51,7 @@ async function hostile(entries: Entry[]): Promise<string> {
 }
 
 describe('bundle', () => {
-  it('hardening 44: what is packed is a run, without home folders, lab output, links and files of others', async () => {
+  it('what is packed is a run, without home folders, lab output, links and files of others', async () => {
     const out = join(dir, 'x.tgz')
     await createBundle(run(), ID, out)
     const {id} = await extractBundle(out, join(dir, 'in'))
@@ -82,7 +82,7 @@ describe('bundle', () => {
     expect([...new Set(owners)]).toEqual(['0 0 0 '])
   })
 
-  it('hardening 44: a run that is too large is refused, and its largest file named', async () => {
+  it('a run that is too large is refused, and its largest file named', async () => {
     await expect(createBundle(run(), ID, join(dir, 'x.tgz'), 10)).rejects.toThrow(
       /bundles are limited to 1 MB; its largest file is report.json/,
     )
@@ -108,7 +108,7 @@ describe('bundle', () => {
       /not a chronik bundle: EEXIST/,
     ],
     ['nothing', [], /contains no run/],
-  ])('hardening 44: %s in a bundle is refused, and nothing of it stays', async (_, entries, message) => {
+  ])('%s in a bundle is refused, and nothing of it stays', async (_, entries, message) => {
     const file = await hostile(
       [{name: `${ID}/report.json`, content: '{}'}, ...entries].slice(entries.length === 0 ? 1 : 0),
     )
@@ -116,7 +116,7 @@ describe('bundle', () => {
     expect(readdirSync(dir).sort()).toEqual(['bad.tgz'])
   })
 
-  it('hardening 44: a bundle that unpacks to more than a run has is refused', async () => {
+  it('a bundle that unpacks to more than a run has is refused', async () => {
     const file = await hostile([{name: `${ID}/report.json`, content: 'x'.repeat(5_000)}])
     await expect(extractBundle(file, join(dir, 'in'), 4_000)).rejects.toThrow(/decompresses to more than/)
     expect(existsSync(join(dir, 'in'))).toBe(false)

@@ -88,11 +88,11 @@ describe('requests to the supervisor', () => {
     ['The supervisor received an invalid hello request.', 1, '{"id":1,"call":"hello","who":{"name":{},"pid":1}}'],
     ['The supervisor received an invalid report request.', 1, '{"id":1,"call":"report","kind":"node","text":"x"}'],
     ['The supervisor received an invalid ask request.', 1, '{"id":1,"call":"ask","nodes":[1.5]}'],
-  ])('hardening 13: %s', (wrong, id, line) => {
+  ])('%s', (wrong, id, line) => {
     expect(requestOf(line)).toEqual(id === undefined ? {wrong} : {wrong, id})
   })
 
-  it('hardening 13: nothing that is sent makes the reader throw', () => {
+  it('nothing that is sent makes the reader throw', () => {
     fc.assert(
       fc.property(
         fc.oneof(

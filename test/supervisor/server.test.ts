@@ -91,7 +91,7 @@ const lineOf = (t: Talk, n: number) =>
   })
 
 describe("the supervisor's socket", () => {
-  it('hardening 12: nobody else can open it, from its first moment on', async () => {
+  it('nobody else can open it, from its first moment on', async () => {
     const before = process.umask(0o000)
     try {
       await listening()
@@ -101,7 +101,7 @@ describe("the supervisor's socket", () => {
     expect(statSync(path).mode & 0o777).toBe(0o600)
   })
 
-  it('hardening 13: a line above 1 MB costs the sender its connection and nobody else anything', async () => {
+  it('a line above 1 MB costs the sender its connection and nobody else anything', async () => {
     await listening()
     const bad = await talk()
     const good = await SupervisorClient.connect(path, me)
@@ -111,7 +111,7 @@ describe("the supervisor's socket", () => {
     good.close()
   })
 
-  it('hardening 13: what is no request gets an error by its number, or loses its connection', async () => {
+  it('what is no request gets an error by its number, or loses its connection', async () => {
     await listening()
     const odd = await talk()
     odd.socket.write('{"id":3,"call":"act","action":{"do":"kill","who":{"nodes":[-1]}}}\n{"id":4,"call":"snapshot"}\n')
@@ -124,7 +124,7 @@ describe("the supervisor's socket", () => {
     await odd.closed
   })
 
-  it('hardening 13: one client more than there may be is turned away; when one leaves, the next is served', async () => {
+  it('one client more than there may be is turned away; when one leaves, the next is served', async () => {
     await listening()
     const all = await Promise.all(Array.from({length: 64}, () => talk()))
     const [first] = all
@@ -144,7 +144,7 @@ describe("the supervisor's socket", () => {
     )
   })
 
-  it('hardening 13: a request that never ends is answered with that, and the next one is served', async () => {
+  it('a request that never ends is answered with that, and the next one is served', async () => {
     const controller = await listening({requestMs: 50})
     controller.ask = () => new Promise(() => undefined)
     const client = await talk()
@@ -167,7 +167,7 @@ describe("the supervisor's socket", () => {
     expect(await lineOf(client, 0)).toEqual({id: 1, ok: {did: [], facts: []}})
   })
 
-  it('hardening 13: who asks more than is ever open is refused, not queued without end', async () => {
+  it('who asks more than is ever open is refused, not queued without end', async () => {
     const controller = await listening()
     controller.ask = () => new Promise(() => undefined)
     const client = await talk()
@@ -197,7 +197,7 @@ describe("the supervisor's socket", () => {
     return state
   }
 
-  it('hardening 28: a client that does not read is told the newest state later, not every one there was, and is kept', async () => {
+  it('a client that does not read is told the newest state later, not every one there was, and is kept', async () => {
     const state = await changing({filler: 'x'.repeat(1 << 20)})
     const slow = await talk()
     slow.socket.write('{"id":1,"call":"subscribe"}\n')

@@ -149,7 +149,7 @@ describe('frame', () => {
     expect(gone(heads[7]).length).toBeGreaterThan(4)
   })
 
-  it('hardening 42: what comes from outside moves no cursor, at any size, and no row is too wide', () => {
+  it('what comes from outside moves no cursor, at any size, and no row is too wide', () => {
     const evil = '\u001b]52;c;aGk=\u0007\u001b[2J\u001b]8;;http://x\u0007\u009b31m\u202eabc\r\n日本語🙂'
     const nodes = [upNode(1, {detail: evil}), upNode(2), killedNode(3)]
     const model = told(

@@ -61,7 +61,7 @@ describe("a node's disk", () => {
     expect(readFileSync(join(root, 'data/a'), 'utf8')).toBe('abcdef')
   })
 
-  it('hardening 4: its root may be a link, and nothing below it', async () => {
+  it('its root may be a link, and nothing below it', async () => {
     symlinkSync(join(root, 'data'), join(root, 'link'))
     const disk = new NodeDisk(join(root, 'link'))
     const file = await disk.open('wal/a', 'create')
@@ -84,7 +84,7 @@ describe("a node's disk", () => {
     expect(readFileSync(join(root, 'outside', 'file'), 'utf8')).toBe('precious')
   })
 
-  it('hardening 4: a name that leaves it is refused, whatever it looks like', async () => {
+  it('a name that leaves it is refused, whatever it looks like', async () => {
     const disk = new NodeDisk(join(root, 'data'))
     await expect(disk.open(join(root, 'outside', 'file'), 'read')).rejects.toMatchObject({code: 'EACCES'})
     await expect(disk.open('../outside/file', 'append')).rejects.toMatchObject({code: 'EACCES'})

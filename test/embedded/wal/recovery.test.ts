@@ -42,7 +42,7 @@ async function diedInRotation(number: number): Promise<LogLab> {
 }
 
 describe('recovery', () => {
-  it('hardening 34: a log cut at any byte keeps every batch before the cut, and says what was cut', async () => {
+  it('a log cut at any byte keeps every batch before the cut, and says what was cut', async () => {
     const {lab, acknowledged, all} = await written()
     const whole = lab.disk.bytes(segment(0))
     const head = acknowledged[0].size
@@ -78,7 +78,7 @@ describe('recovery', () => {
     }
   })
 
-  it('hardening 34: after a cut the log goes on as if the torn batch had never been', async () => {
+  it('after a cut the log goes on as if the torn batch had never been', async () => {
     const {lab, acknowledged} = await written()
     const whole = lab.disk.bytes(segment(0))
     for (const size of [acknowledged[3].size + 1, acknowledged[3].size + 400, whole.length - 1]) {
@@ -92,7 +92,7 @@ describe('recovery', () => {
     }
   })
 
-  it('hardening 34: what is cut is kept aside, durable before anything is changed', async () => {
+  it('what is cut is kept aside, durable before anything is changed', async () => {
     const {lab} = await written()
     const whole = lab.disk.bytes(segment(0))
     const size = whole.length - 700
@@ -117,7 +117,7 @@ describe('recovery', () => {
     expect((await lab.on(after).open()).report.cuts).toEqual([cut])
   })
 
-  it('hardening 34, 36: a full disk starts, and says that it kept no copy', async () => {
+  it('a full disk starts, and says that it kept no copy', async () => {
     const {lab} = await written()
     const whole = lab.disk.bytes(segment(0))
     const disk = lab.disk.copy()
@@ -129,7 +129,7 @@ describe('recovery', () => {
     expect([...disk.files.keys()].filter(path => path.includes('/cut/'))).toEqual([])
   })
 
-  it('hardening 34: a flipped byte anywhere loses no synced batch in silence: refused with file and byte, or only the last batch cut', async () => {
+  it('a flipped byte anywhere loses no synced batch in silence: refused with file and byte, or only the last batch cut', async () => {
     const {lab, acknowledged, all} = await written()
     const whole = lab.disk.bytes(segment(0))
     const lastBegins = acknowledged[acknowledged.length - 2].size
@@ -152,7 +152,7 @@ describe('recovery', () => {
     }
   })
 
-  it('hardening 34: with the idle mark behind it, damage in any batch is refused', async () => {
+  it('with the idle mark behind it, damage in any batch is refused', async () => {
     const {lab} = await written()
     const log = await lab.open()
     await log.append(unit([entry(13)]))
@@ -167,7 +167,7 @@ describe('recovery', () => {
     }
   })
 
-  it('hardening 34: a lost segment, wherever it stood, is refused by name', async () => {
+  it('a lost segment, wherever it stood, is refused by name', async () => {
     const {lab} = await written(1024)
     const names = [...lab.disk.files.keys()].filter(n => n.endsWith('.log'))
     expect(names.length).toBeGreaterThan(3)
@@ -180,7 +180,7 @@ describe('recovery', () => {
     }
   })
 
-  it('hardening 34: a listed group without segments is refused, and nothing is made', async () => {
+  it('a listed group without segments is refused, and nothing is made', async () => {
     const {lab} = await written()
     const empty = lab.disk.copy()
     await empty.remove(segment(0))
@@ -190,7 +190,7 @@ describe('recovery', () => {
     expect(empty.files.size).toBe(0)
   })
 
-  it('hardening 34: a group that is not listed and has more than its head is refused, whatever stands first', async () => {
+  it('a group that is not listed and has more than its head is refused, whatever stands first', async () => {
     const {lab} = await written()
     const foreign = new LogLab(lab.disk.copy())
     expect(await foreign.tryOpen()).toMatchObject({refused: {file: segment(0), at: 512}})
@@ -201,7 +201,7 @@ describe('recovery', () => {
     expect(await noMark.tryOpen()).toMatchObject({refused: {file: segment(0), at: 0}})
   })
 
-  it('hardening 38: EIO while a log is read names the file and the byte', async () => {
+  it('EIO while a log is read names the file and the byte', async () => {
     const {lab} = await written(1024)
     const disk = lab.disk.copy()
     disk.meet = call => {
@@ -213,7 +213,7 @@ describe('recovery', () => {
     expect(disk.openFiles).toBe(0)
   })
 
-  it('hardening 38: what is no damage of the log (EACCES, ESTALE) is not taken for it: opening fails', async () => {
+  it('what is no damage of the log (EACCES, ESTALE) is not taken for it: opening fails', async () => {
     const {lab} = await written()
     for (const code of ['EACCES', 'ESTALE', 'EMFILE']) {
       const disk = lab.disk.copy()
@@ -432,7 +432,7 @@ describe('reads', () => {
     expect([log.term(0), log.term(3), log.term(4)]).toEqual([0, 1, 'unavailable'])
   })
 
-  it('hardening 37: an entry that reads back damaged ends the node with file and byte', async () => {
+  it('an entry that reads back damaged ends the node with file and byte', async () => {
     const lab = new LogLab(undefined, {tails: new TailBudget(1)})
     const log = await lab.open()
     await log.append(unit(entries(1, 3), {term: 1, vote: 1, commit: 0}))
@@ -451,7 +451,7 @@ describe('reads', () => {
     expect(lab.failures).toHaveLength(2)
   })
 
-  it('hardening 37: a sound entry that stands where another one was written is not given for it', async () => {
+  it('a sound entry that stands where another one was written is not given for it', async () => {
     const lab = new LogLab(undefined, {tails: new TailBudget(1)})
     const log = await lab.open()
     for (const one of entries(1, 3)) await log.append(unit([one], {term: 1, vote: 1, commit: 0}))

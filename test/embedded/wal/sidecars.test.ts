@@ -203,7 +203,7 @@ describe('sidecars', () => {
     for (const n of [last, 99]) expect(next.disk.files.has(sidecar(n)), `segment ${n}`).toBe(false)
   })
 
-  it('hardening 34: a bit that flipped in a sealed segment: a start that may read it refuses the log, sidecar or not', async () => {
+  it('a bit that flipped in a sealed segment: a start that may read it refuses the log, sidecar or not', async () => {
     const {lab, log} = await filled()
     await log.close()
     for (const at of [30, 9_000, lab.disk.bytes(segment(1)).length - 20]) {
@@ -217,7 +217,7 @@ describe('sidecars', () => {
     }
   })
 
-  it('hardening 34: … one that may not finds it behind the start, ends its node, and the next start refuses the log', async () => {
+  it('… one that may not finds it behind the start, ends its node, and the next start refuses the log', async () => {
     const {lab, next} = await startWithFlip(1)
     expect(next.failures).toEqual([])
     await passes(next.clock, () => next.failures.length > 0)

@@ -20,7 +20,7 @@ afterAll(() => {
 })
 
 describe('a real file system that is full', () => {
-  it('hardening 36: entries wait, the vote does not, and all is there when there is room again', async ({skip}) => {
+  it('entries wait, the vote does not, and all is there when there is room again', async ({skip}) => {
     skip(!mounted, 'needs permission to mount a tmpfs')
     const disk = new NodeDisk(small)
     const reserve = await ReserveFile.open(disk)

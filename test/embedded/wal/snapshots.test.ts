@@ -53,7 +53,7 @@ describe('own snapshots', () => {
     bytes => bytes.slice(0, -1),
     () => undefined,
   ]
-  it('hardening 35: with the snapshot flipped, cut or lost the group is refused, no older one is taken, nothing goes', async () => {
+  it('with the snapshot flipped, cut or lost the group is refused, no older one is taken, nothing goes', async () => {
     for (const damage of damages) await refuses(damage)
   })
 

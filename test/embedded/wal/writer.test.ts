@@ -259,7 +259,7 @@ describe('idle and close', () => {
 })
 
 describe('a disk that fails', () => {
-  it('hardening 36: a full disk keeps the unit unanswered, cuts the file to its synced length and goes on when there is room', async () => {
+  it('a full disk keeps the unit unanswered, cuts the file to its synced length and goes on when there is room', async () => {
     const lab = new LogLab()
     const log = await lab.open()
     await log.append(unit([entry(1)], STATE))
@@ -294,7 +294,7 @@ describe('a disk that fails', () => {
     ])
   })
 
-  it.each(['head', 'seal'])('hardening 36: a disk that is full at the %s of a rotation is waited out', async what => {
+  it.each(['head', 'seal'])('a disk that is full at the %s of a rotation is waited out', async what => {
     const lab = new LogLab(undefined, {segmentBytesMax: 600})
     const log = await lab.open()
     await log.append(unit([entry(1)], STATE))
@@ -340,7 +340,7 @@ describe('a disk that fails', () => {
     expect(log.syncedIndex).toBe(2)
   })
 
-  it('hardening 36: a clean stop of a full node does not wait for room, and a full disk starts', async () => {
+  it('a clean stop of a full node does not wait for room, and a full disk starts', async () => {
     const lab = new LogLab()
     const log = await lab.open()
     await log.append(unit([entry(1)], STATE))
@@ -360,7 +360,7 @@ describe('a disk that fails', () => {
     expect((await lab.on(full).open()).lastIndex()).toBe(1)
   })
 
-  it('hardening 37: EIO on a sync is final: told once, never tried again, nothing behind it is acknowledged', async () => {
+  it('EIO on a sync is final: told once, never tried again, nothing behind it is acknowledged', async () => {
     const lab = new LogLab()
     const log = await lab.open()
     await log.append(unit([entry(1)], STATE))
@@ -387,7 +387,7 @@ describe('a disk that fails', () => {
     'EROFS',
     'EACCES',
     'ESTALE',
-  ])('hardening 38: %s on a write is final and names the file; nothing is acknowledged', async code => {
+  ])('%s on a write is final and names the file; nothing is acknowledged', async code => {
     const lab = new LogLab()
     const log = await lab.open()
     await log.append(unit([entry(1)], STATE))
@@ -406,7 +406,7 @@ describe('a disk that fails', () => {
     expect(lab.disk.count('append')).toBe(3)
   })
 
-  it('hardening 37: a failure at any step of a rotation is final and acknowledges nothing', async () => {
+  it('a failure at any step of a rotation is final and acknowledges nothing', async () => {
     for (const call of ['create', 'append', 'sync', 'syncDir'] as const)
       for (let nth = 1; nth <= 2; nth++) {
         const lab = new LogLab(undefined, {segmentBytesMax: 600})

@@ -67,7 +67,7 @@ describe('Kafka primitives', () => {
     expect(new WireReader(Uint8Array.of(0x80, 0, 0, 0, 0, 0, 0, 0)).int64()).toBe(Number.MIN_SAFE_INTEGER)
   })
 
-  it('hardening 21: an array that claims more elements than bytes are left is refused before its first element', () => {
+  it('an array that claims more elements than bytes are left is refused before its first element', () => {
     for (const flexible of [false, true])
       for (const count of [11, 1_000, 2 ** 31 - 1]) {
         const bytes = written(w => {
@@ -82,7 +82,7 @@ describe('Kafka primitives', () => {
       }
   })
 
-  it('hardening 21: negative counts and lengths other than null are refused', () => {
+  it('negative counts and lengths other than null are refused', () => {
     const minus2 = written(w => w.int32(-2))
     const none = () => undefined
     expect(() => new WireReader(minus2).array(false, none)).toThrow(WireError)
@@ -94,7 +94,7 @@ describe('Kafka primitives', () => {
     expect(() => new WireReader(written(w => w.int32(-1))).bytes(false)).toThrow(WireError)
   })
 
-  it('hardening 21: a string or bytes longer than what is left are refused, up to the largest length', () => {
+  it('a string or bytes longer than what is left are refused, up to the largest length', () => {
     for (const length of [4, 1_000, 0x7fffffff]) {
       const compact = written(w => {
         w.varint(length + 1)
@@ -110,7 +110,7 @@ describe('Kafka primitives', () => {
     }
   })
 
-  it('hardening 21: a varint of six bytes, above 32 bits, or without an end is refused', () => {
+  it('a varint of six bytes, above 32 bits, or without an end is refused', () => {
     const endless = Uint8Array.of(0x80, 0x80, 0x80, 0x80, 0x80, 0x01)
     expect(() => new WireReader(endless).varint()).toThrow(WireError)
     expect(() => new WireReader(Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0x1f)).varint()).toThrow(WireError)
@@ -118,7 +118,7 @@ describe('Kafka primitives', () => {
     expect(new WireReader(Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0x0f)).varint()).toBe(0xffffffff)
   })
 
-  it('hardening 21: tagged fields: their count and their sizes are held against what is left', () => {
+  it('tagged fields: their count and their sizes are held against what is left', () => {
     const count = written(w => {
       w.varint(0xffffffff)
       w.raw(new Uint8Array(20))
@@ -142,7 +142,7 @@ describe('Kafka primitives', () => {
     expect(() => new WireReader(beyond).tagged((_tag, inner) => inner.int32())).toThrow(WireError)
   })
 
-  it('hardening 21: a message of many tiny elements ends at its allowance, over all its arrays and tagged fields', () => {
+  it('a message of many tiny elements ends at its allowance, over all its arrays and tagged fields', () => {
     const many = written(w => {
       w.varint(61)
       w.raw(new Uint8Array(60))
@@ -159,7 +159,7 @@ describe('Kafka primitives', () => {
     expect(() => new WireReader(tags, 0, {left: 100}).tagged()).toThrow(/more elements/)
   })
 
-  it('hardening 21: every array of every request, at every version, is refused when it claims 2^31 - 1 elements', () => {
+  it('every array of every request, at every version, is refused when it claims 2^31 - 1 elements', () => {
     let refused = 0
     for (const name of Object.keys(APIS) as ApiName[]) {
       const {versions, readRequest} = APIS[name]

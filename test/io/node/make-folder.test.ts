@@ -33,7 +33,7 @@ describe('making a folder', () => {
     expect(existsSync(join(root, 'a', 'c'))).toBe(true)
   })
 
-  it('hardening 38: names what is in the way, however far up', () => {
+  it('names what is in the way, however far up', () => {
     writeFileSync(join(root, 'file'), '')
     symlinkSync('/not/mounted', join(root, 'dangling'))
     expect(thrown(() => makeFolder(join(root, 'file', 'a', 'b')))).toEqual(environment(`${root}/file is a file`))
@@ -47,7 +47,7 @@ describe('making a folder', () => {
     )
   })
 
-  it('hardening 38: ends where a folder says that nothing can be in it', ({skip}) => {
+  it('ends where a folder says that nothing can be in it', ({skip}) => {
     skip(process.platform !== 'linux', 'needs Linux')
     expect(thrown(() => makeFolder('/proc/nobody/state'))).toEqual(environment('/proc/nobody cannot be made in /proc.'))
   })

@@ -28,7 +28,7 @@ describe('TCP', () => {
     })
   }
 
-  it('hardening 27: no descriptor for a connection: told, open connections go on, and the port is listened on again', async () => {
+  it('no descriptor for a connection: told, open connections go on, and the port is listened on again', async () => {
     const servers: net.Server[] = []
     const create = net.createServer
     vi.spyOn(net, 'createServer').mockImplementation(((...args: Parameters<typeof create>) => {

@@ -53,7 +53,7 @@ describe('a conversation over a socket', () => {
     await expect(client.call({call: 'd'})).rejects.toMatchObject({reason: 'closed'})
   })
 
-  it('hardening 13: who sends a line without an end, or none of this protocol, is let go', async () => {
+  it('who sends a line without an end, or none of this protocol, is let go', async () => {
     far.write('no JSON\n')
     await client.closed
     await expect(

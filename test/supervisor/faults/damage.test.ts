@@ -128,7 +128,7 @@ describe('damage on purpose', () => {
     expect(log().equals(before)).toBe(true)
   })
 
-  it('disk: hardening 4: neither a path nor a link leads out of the data of the node', () => {
+  it('disk: neither a path nor a link leads out of the data of the node', () => {
     folder.write('precious', new Uint8Array(10))
     mkdirSync(folder.path('elsewhere'))
     folder.write('elsewhere/file', new Uint8Array(10))

@@ -30,7 +30,7 @@ const pause = (forMs?: number) =>
   list.begin({kind: 'pause', what: 'n1 SIGSTOP pid 9', nodes: [1], forMs}, me, () => ({act: resume}))
 
 describe('the list of faults', () => {
-  it('hardening 48: what undoes a fault is on the disk before it may act, and gone when it is healed', () => {
+  it('what undoes a fault is on the disk before it may act, and gone when it is healed', () => {
     const fault = pause()
     expect(fault.name).toBe('f1')
     expect(leftFaults(dir)).toMatchObject([{name: 'f1', undo: {act: resume}, state: 'asked'}])
@@ -73,7 +73,7 @@ describe('the list of faults', () => {
     expect(list.all()).toEqual([])
   })
 
-  it('hardening 40: after a sleep of the machine what expired on the wall is healed, and the journal says how long it slept', () => {
+  it('after a sleep of the machine what expired on the wall is healed, and the journal says how long it slept', () => {
     pause(60_000)
     pause()
     const wall = Date.now()

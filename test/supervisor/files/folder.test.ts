@@ -37,7 +37,7 @@ const made = async (dir: string): Promise<ClusterSpec> => {
 }
 
 describe("a cluster's folder", () => {
-  it('hardening 12: is made for its owner alone, and refused when it is somebody else’s', () => {
+  it('is made for its owner alone, and refused when it is somebody else’s', () => {
     const dir = ownFolder(join(root, 'a', 'b'))
     expect(statSync(dir).mode & 0o777).toBe(0o700)
     const {uid} = statSync(dir)
@@ -45,7 +45,7 @@ describe("a cluster's folder", () => {
     expect(() => ownFolder(dir)).toThrow(`${dir} belongs to user ${uid}; you are ${uid + 1}.`)
   })
 
-  it('hardening 12: sockets lie where nobody else can look in, and where their path is short enough', () => {
+  it('sockets lie where nobody else can look in, and where their path is short enough', () => {
     vi.stubEnv('XDG_RUNTIME_DIR', join(root, 'run'))
     mkdirSync(join(root, 'run'))
     const own = join(root, 'own')
@@ -71,7 +71,7 @@ describe("a cluster's folder", () => {
     expect(Buffer.byteLength(socket)).toBeLessThan(104)
   })
 
-  it('hardening 12: what is removed with the sockets is sockets', async () => {
+  it('what is removed with the sockets is sockets', async () => {
     vi.stubEnv('XDG_RUNTIME_DIR', root)
     const open = join(root, 'open')
     mkdirSync(open, {mode: 0o755})
@@ -87,7 +87,7 @@ describe("a cluster's folder", () => {
     await new Promise(done => server.close(done))
   })
 
-  it('hardening 4: may be reached by a link; what is in it may not', async () => {
+  it('may be reached by a link; what is in it may not', async () => {
     const real = join(root, 'real')
     symlinkSync(real, join(root, 'link'))
     mkdirSync(real)
@@ -105,7 +105,7 @@ describe("a cluster's folder", () => {
 })
 
 describe('purge', () => {
-  it('hardening 5: takes the root, the home and where one stands from nobody', () => {
+  it('takes the root, the home and where one stands from nobody', () => {
     expect(whyNotDeleted('/')).toBe('it is the root of the file system')
     vi.stubEnv('HOME', join(root, 'home'))
     mkdirSync(join(root, 'home', 'here', 'deep'), {recursive: true})
@@ -118,7 +118,7 @@ describe('purge', () => {
     expect(whyNotDeleted(join(root, 'home', 'her'))).toBeUndefined()
   })
 
-  it('hardening 4, 5: deletes what names this cluster, follows no link, keeps and tells the rest', async () => {
+  it('deletes what names this cluster, follows no link, keeps and tells the rest', async () => {
     const dir = join(root, 'c')
     mkdirSync(dir)
     const spec = await made(dir)
@@ -136,7 +136,7 @@ describe('purge', () => {
     expect(readFileSync(join(outside, 'precious'), 'utf8')).toBe('x')
   })
 
-  it('hardening 4: a folder that was reached by a link is emptied, and the link stays', async () => {
+  it('a folder that was reached by a link is emptied, and the link stays', async () => {
     const dir = join(root, 'c')
     mkdirSync(dir)
     const spec = await made(dir)
@@ -171,7 +171,7 @@ describe('creating a cluster', () => {
     }
   })
 
-  it('hardening 5: a folder of that name that is not empty is refused, with whose it is', async () => {
+  it('a folder of that name that is not empty is refused, with whose it is', async () => {
     const dir = join(root, 'c')
     mkdirSync(dir)
     const {clusterId} = await made(dir)

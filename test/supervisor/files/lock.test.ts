@@ -56,14 +56,14 @@ describe('lock', {timeout: 120_000}, () => {
 
   for (let round = 1; round <= ROUNDS; round++) {
     const tags = round <= QUICK_ROUNDS ? [] : ['long']
-    it(`hardening 6: of processes that take it at the same moment one has it, round ${round}`, {tags}, async () => {
+    it(`of processes that take it at the same moment one has it, round ${round}`, {tags}, async () => {
       const place = mkdtempSync(join(dir, 'fresh-'))
       expect(await race(place)).toBe(1)
       expect(readdirSync(place)).toEqual(['lock'])
     })
   }
 
-  it('hardening 15: a lock whose owner is gone, or whose number is another process now, is taken over, once', async () => {
+  it('a lock whose owner is gone, or whose number is another process now, is taken over, once', async () => {
     const place = mkdtempSync(join(dir, 'stale-'))
     writeFileSync(join(place, 'lock'), JSON.stringify({pid: process.pid, startTime: 'another life'}))
     expect(await race(place)).toBe(1)

@@ -45,7 +45,7 @@ describe('ports', () => {
     for (const port of ports.slice(0, 3)) await listen(port, '127.0.0.1')
   })
 
-  it('hardening 18: one that is in use is told with its node, its use and its owner, before anything exists; exit 4', async () => {
+  it('one that is in use is told with its node, its use and its owner, before anything exists; exit 4', async () => {
     const base = await freeBase()
     await listen(base + 101, '127.0.0.1')
     await expect(newSpec({name: 'x', basePort: base})).rejects.toMatchObject({
@@ -58,7 +58,7 @@ describe('ports', () => {
     })
   })
 
-  it('hardening 18: one that every address of the machine listens on is in use; one of ::1 alone is not ours', async () => {
+  it('one that every address of the machine listens on is in use; one of ::1 alone is not ours', async () => {
     const base = await freeBase()
     await listen(base, '0.0.0.0')
     await expect(newSpec({name: 'x', basePort: base})).rejects.toMatchObject({exitCode: 4})
@@ -71,7 +71,7 @@ describe('ports', () => {
     expect((await newSpec({name: 'x', basePort: other})).spec.nodes[0].kafkaPort).toBe(other)
   })
 
-  it('hardening 18: ports that a cluster remembers are looked at together, before its first node starts', async () => {
+  it('ports that a cluster remembers are looked at together, before its first node starts', async () => {
     const {spec} = await newSpec({name: 'x', newPorts: true})
     await needPorts(spec, 0)
     await listen(spec.nodes[2].raftPort, '127.0.0.1')
@@ -82,7 +82,7 @@ describe('ports', () => {
     expect(new Set(spec.nodes.flatMap(n => [n.kafkaPort, n.raftPort])).size).toBe(6)
   })
 
-  it('hardening 18: those that end above 65535, and a specification that gives one twice or 0, are refused', async () => {
+  it('those that end above 65535, and a specification that gives one twice or 0, are refused', async () => {
     await expect(newSpec({name: 'x', basePort: 65_500})).rejects.toMatchObject({
       exitCode: 2,
       message: 'The port range starting at 65500 exceeds 65535.',
@@ -103,7 +103,7 @@ describe('ports', () => {
     }
   })
 
-  it('hardening 18: a port that cannot be listened on for another reason is told with that reason', async () => {
+  it('a port that cannot be listened on for another reason is told with that reason', async () => {
     const {spec} = await newSpec({name: 'x', newPorts: true})
     vi.spyOn(net, 'createServer').mockImplementation(() => {
       const server = new net.Server()

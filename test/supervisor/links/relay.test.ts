@@ -180,7 +180,7 @@ describe('a relay', () => {
       end.socket.once('connect', () => resolve(undefined))
     })
 
-  it('hardening 26: who leaves while the target is being dialled is forgotten, with or without a first byte', async () => {
+  it('who leaves while the target is being dialled is forgotten, with or without a first byte', async () => {
     await startTarget()
     await relay.starting()
     const silent = dial()
@@ -198,7 +198,7 @@ describe('a relay', () => {
     await soon('nothing is kept', () => relay.connections === 0)
   })
 
-  it('hardening 26: who leaves while the target is being dialled over a shaped lane is forgotten too', async () => {
+  it('who leaves while the target is being dialled over a shaped lane is forgotten too', async () => {
     relay.forth.shape = {latencyMs: 0}
     await startTarget()
     await relay.starting()

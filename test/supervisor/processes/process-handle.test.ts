@@ -33,7 +33,7 @@ function running(program: string, o: Parameters<typeof scripted>[2] = {}): NodeH
 }
 
 describe("a node's process", () => {
-  it('hardening 16: gets a list of words and no shell, no secret in them, and of the environment only what is listed', async () => {
+  it('gets a list of words and no shell, no secret in them, and of the environment only what is listed', async () => {
     const odd = join(dir, 'a b;$(touch x)')
     mkdirSync(odd)
     process.env.CHRONIK_TEST_TOKEN = 'secret'
@@ -57,7 +57,7 @@ describe("a node's process", () => {
     expect(existsSync(join(odd, 'x'))).toBe(false)
   })
 
-  it('hardening 17: a flood without an end of line goes past the supervisor into a file that is emptied, and that is told', async () => {
+  it('a flood without an end of line goes past the supervisor into a file that is emptied, and that is told', async () => {
     const node = running(
       `${READY}\nconst noise = Buffer.alloc(65536, 0x80)\nsetInterval(() => { for (let i = 0; i < 16; i++) fs.writeSync(1, noise) }, 5)`,
       {logBytesMax: 300_000},
@@ -69,7 +69,7 @@ describe("a node's process", () => {
     expect(node.state).toBe('up')
   })
 
-  it('hardening 17: a first word that never ends, or is no word, is a failed start', async () => {
+  it('a first word that never ends, or is no word, is a failed start', async () => {
     const endless = running(`fs.writeSync(3, 'x'.repeat(66000)); setInterval(() => undefined, 1000)`)
     expect(await endless.start()).toMatchObject({failed: {message: 'it did not report being ready'}})
     const binary = running(`fs.writeSync(3, Buffer.from([0xff, 0xfe, 0, 10])); setInterval(() => undefined, 1000)`)
@@ -223,7 +223,7 @@ describe('what a node answers', () => {
 })
 
 describe('the line to a node', () => {
-  it('hardening 26: is opened again when the node ends it and lives on', async () => {
+  it('is opened again when the node ends it and lives on', async () => {
     const node = running(
       `import net from 'node:net'
        let dialled = 0
@@ -247,7 +247,7 @@ describe('the line to a node', () => {
 })
 
 describe('the list of processes', () => {
-  it('hardening 14: names each by pid and start time while it runs, and none when it is gone', async () => {
+  it('names each by pid and start time while it runs, and none when it is gone', async () => {
     const node = running(READY)
     await node.start()
     expect(listedProcesses(dir)).toEqual([{node: 1, ...(node.id as ProcessId)}])
@@ -256,12 +256,12 @@ describe('the list of processes', () => {
     expect(listedProcesses(dir)).toEqual([])
   })
 
-  it('hardening 14: the intent to start one is there before the process is', () => {
+  it('the intent to start one is there before the process is', () => {
     new ProcessList(dir).intend(2)
     expect(listedProcesses(dir)).toEqual([{node: 2}])
   })
 
-  it('hardening 14, 15: a paused one that was left is ended; what has its number since then is not', async () => {
+  it('a paused one that was left is ended; what has its number since then is not', async () => {
     const node = running(READY)
     await node.start()
     const id = node.id as ProcessId
@@ -274,7 +274,7 @@ describe('the list of processes', () => {
     await node.exited
   })
 
-  it('hardening 14: a list that is damaged ends nobody', async () => {
+  it('a list that is damaged ends nobody', async () => {
     writeFileSync(join(dir, 'processes.json'), '[{"node":1,"pid":')
     expect(await endLeftOvers(dir)).toEqual([])
   })

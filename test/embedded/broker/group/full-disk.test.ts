@@ -39,7 +39,7 @@ async function small(): Promise<{node: OneGroup; fill(): void; free(): void; tur
 }
 
 describe('a group on a full disk', () => {
-  it('hardening 36: votes, but does not campaign: what it won it could not lead, and would have to hand over', async () => {
+  it('votes, but does not campaign: what it won it could not lead, and would have to hand over', async () => {
     const {node, fill, free} = await small()
     const group = node.group as Group
     // A follower with an entry that finds no room.
@@ -87,7 +87,7 @@ describe('a group on a full disk', () => {
 })
 
 describe('a full disk', () => {
-  it('hardening 36: whatever the node leads is handed over, again and again, until no log waits for room', async () => {
+  it('whatever the node leads is handed over, again and again, until no log waits for room', async () => {
     const {clock, full, told, asked} = node()
     full.setFull('a/0', true)
     full.setFull('b/0', true)

@@ -167,7 +167,7 @@ describe('Kafka APIs', () => {
     expect(await error({...named, clusterId: backend.clusterId, nodeId: 1})).toBe(0)
   })
 
-  it('hardening 21: each prefix of each request, and one with any byte absurd, is answered or refused, never more', async () => {
+  it('each prefix of each request, and one with any byte absurd, is answered or refused, never more', async () => {
     for (const name of NAMES) {
       const version = APIS[name].versions.last
       const frame = requestFrame(name, version, full(name))

@@ -98,7 +98,7 @@ describe('metadata', () => {
     '%2e%2e',
   ]
 
-  it('hardening 3: names that are no topic names are refused wherever one can be named, and nothing is made', async () => {
+  it('names that are no topic names are refused wherever one can be named, and nothing is made', async () => {
     for (const name of BAD_NAMES) {
       const {topics} = await client.ask('CreateTopics', {topics: [{name, numPartitions: 1, replicationFactor: 1}]})
       expect(topics[0].errorCode, JSON.stringify(name)).toBe(E.INVALID_TOPIC)

@@ -147,7 +147,7 @@ describe('records', () => {
       expect((await produce(unknown)).errorCode).toBe(E.UNSUPPORTED_COMPRESSION_TYPE)
     })
 
-    it('hardening 22: what is packed is looked into: records that nobody could read are not taken', async () => {
+    it('what is packed is looked into: records that nobody could read are not taken', async () => {
       const plain = Buffer.from(batch(2).subarray(61))
       for (const codec of CODECS) {
         const bad = {
@@ -163,7 +163,7 @@ describe('records', () => {
       expect(backend.replica('orders').batches).toEqual([])
     })
 
-    it('hardening 23: a batch that grows beyond any measure is refused before it has', async () => {
+    it('a batch that grows beyond any measure is refused before it has', async () => {
       backend.topic('orders', 1, {'max.message.bytes': '100000'})
       const holding = async (codec: 'gzip' | 'lz4' | 'zstd', bytes: number): Promise<number> => {
         const records = batchHolding(codec, PACK[codec](Buffer.alloc(bytes)), 1)
@@ -184,7 +184,7 @@ describe('records', () => {
       expect((await produce(batch())).baseOffset).toBe(5)
     })
 
-    it('hardening 22: a damaged batch is refused, nothing is appended, and the connection goes on', async () => {
+    it('a damaged batch is refused, nothing is appended, and the connection goes on', async () => {
       await startKafkaServer(backend, {host: '127.0.0.1', port: 9_092})
       const connection = backend.net.open()
       const damaged = batch()

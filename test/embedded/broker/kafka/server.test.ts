@@ -67,7 +67,7 @@ describe('the Kafka port', () => {
     ['a TLS alert', Uint8Array.of(0x15, 3, 3, 0, 2, 2, 40), 'TLS on plaintext port'],
   ]
   for (const [what, bytes, said] of strange)
-    it(`hardening 19: ${what}, closed at once and said`, async () => {
+    it(`${what}, closed at once and said`, async () => {
       const client = backend.net.open()
       client.send(bytes)
       expect(client.ended).toBe('reset')
@@ -77,7 +77,7 @@ describe('the Kafka port', () => {
       await stillServes()
     })
 
-  it('hardening 19: the largest frame is read, and nothing is allocated for it before it comes', async () => {
+  it('the largest frame is read, and nothing is allocated for it before it comes', async () => {
     const client = backend.net.open()
     client.send(sizeOf(SERVER_LIMITS.frameBytesMax))
     expect(client.ended).toBeUndefined()
@@ -86,7 +86,7 @@ describe('the Kafka port', () => {
     expect(server.heldBytes()).toBe(0)
   })
 
-  it('hardening 19: what was asked before the bad frame is still answered', async () => {
+  it('what was asked before the bad frame is still answered', async () => {
     const client = backend.net.open()
     client.send(ping(1), sizeOf(-5))
     await settled()
@@ -94,7 +94,7 @@ describe('the Kafka port', () => {
     expect(client.ended).toBeDefined()
   })
 
-  it('hardening 24: an unknown API or version ends the connection, behind the answers to what was asked before', async () => {
+  it('an unknown API or version ends the connection, behind the answers to what was asked before', async () => {
     for (const [key, version] of [
       [999, 0],
       [3, 99],
@@ -117,7 +117,7 @@ describe('the Kafka port', () => {
     await stillServes()
   })
 
-  it('hardening 24: ApiVersions of any version is answered with version 0 and code 35 (KIP-511), the connection kept', async () => {
+  it('ApiVersions of any version is answered with version 0 and code 35 (KIP-511), the connection kept', async () => {
     for (const version of [6, 99, -1, 32_767]) {
       const client = backend.net.open()
       const w = new WireWriter(16)
@@ -140,7 +140,7 @@ describe('the Kafka port', () => {
     }
   })
 
-  it('hardening 25: a frame that comes byte by byte is not waited for beyond its time', async () => {
+  it('a frame that comes byte by byte is not waited for beyond its time', async () => {
     const client = backend.net.open()
     const bytes = ping()
     for (let n = 0; n < 29; n++) {
@@ -153,7 +153,7 @@ describe('the Kafka port', () => {
     await stillServes()
   })
 
-  it('hardening 25: half a frame, closed after 30 s and said; a whole one in time is answered', async () => {
+  it('half a frame, closed after 30 s and said; a whole one in time is answered', async () => {
     const slow = backend.net.open()
     const good = backend.net.open()
     const bytes = ping()
@@ -168,7 +168,7 @@ describe('the Kafka port', () => {
     expect(correlationIds(good)).toEqual([1])
   })
 
-  it('hardening 25: a client that says nothing for ten minutes is let go, one that speaks is not', async () => {
+  it('a client that says nothing for ten minutes is let go, one that speaks is not', async () => {
     const silent = backend.net.open()
     const alive = backend.net.open()
     for (let minute = 0; minute < 10; minute++) {
@@ -180,7 +180,7 @@ describe('the Kafka port', () => {
     expect(server.connections()).toBe(1)
   })
 
-  it('hardening 25: answers that nobody reads stop the reading, then close the connection', async () => {
+  it('answers that nobody reads stop the reading, then close the connection', async () => {
     await start({unreadPauseBytes: 1_000})
     const client = backend.net.open()
     client.reading = false
@@ -201,7 +201,7 @@ describe('the Kafka port', () => {
     expect(server.heldBytes()).toBe(0)
   })
 
-  it('hardening 25: a reader that comes back gets every answer in order', async () => {
+  it('a reader that comes back gets every answer in order', async () => {
     await start({unreadPauseBytes: 1_000})
     const client = backend.net.open()
     client.reading = false
@@ -217,7 +217,7 @@ describe('the Kafka port', () => {
     expect(server.heldBytes()).toBe(0)
   })
 
-  it('hardening 25: more unsent answers than one connection may have, closed', async () => {
+  it('more unsent answers than one connection may have, closed', async () => {
     await start({unreadBytesMax: 2_000, unreadPauseBytes: 2_000})
     backend.topic('t')
     const client = backend.net.open()
@@ -230,7 +230,7 @@ describe('the Kafka port', () => {
     expect(server.heldBytes()).toBe(0)
   })
 
-  it('hardening 25: connections beyond the cap, and beyond the cap of one address, are refused; the others go on', async () => {
+  it('connections beyond the cap, and beyond the cap of one address, are refused; the others go on', async () => {
     await start({connectionsMax: 5, connectionsPerAddressMax: 3})
     const first = Array.from({length: 4}, () => backend.net.open(9_092, '10.0.0.1'))
     expect(first.map(c => c.ended)).toEqual([undefined, undefined, undefined, 'reset'])
@@ -247,7 +247,7 @@ describe('the Kafka port', () => {
     expect(correlationIds(again)).toEqual([3])
   })
 
-  it('hardening 25: a flood of bad clients does not flood the log', async () => {
+  it('a flood of bad clients does not flood the log', async () => {
     for (let n = 0; n < 1_000; n++) backend.net.open().send(sizeOf(-1))
     expect(backend.lines).toHaveLength(20)
     await backend.clock.advance(10_001)
@@ -255,7 +255,7 @@ describe('the Kafka port', () => {
     expect(backend.lines[20]).toBe('WARN 980 more lines about clients were left out')
   })
 
-  it('hardening 26: the other side ends its half, everything that it asked for is answered, then the connection ends', async () => {
+  it('the other side ends its half, everything that it asked for is answered, then the connection ends', async () => {
     backend.topic('t')
     backend.replica('t').hold = true
     const client = backend.net.open()
@@ -271,7 +271,7 @@ describe('the Kafka port', () => {
     expect(server.connections()).toBe(0)
   })
 
-  it('hardening 26: a half-closed connection that never ends its other half does not stay', async () => {
+  it('a half-closed connection that never ends its other half does not stay', async () => {
     const client = backend.net.open()
     client.endHalf()
     expect(client.ended).toBe('close')
@@ -280,7 +280,7 @@ describe('the Kafka port', () => {
     expect(server.connections()).toBe(0)
   })
 
-  it('hardening 26: reset in the middle of a frame, or while a request is worked on, leaves nothing behind', async () => {
+  it('reset in the middle of a frame, or while a request is worked on, leaves nothing behind', async () => {
     backend.topic('t')
     backend.replica('t').hold = true
     const before = backend.clock.timers
@@ -301,7 +301,7 @@ describe('the Kafka port', () => {
     await stillServes()
   })
 
-  it('hardening 26: ten thousand connections that come and go leave nothing behind', async () => {
+  it('ten thousand connections that come and go leave nothing behind', async () => {
     const before = backend.clock.timers
     for (let n = 0; n < 10_000; n++) {
       const client = backend.net.open()
@@ -314,7 +314,7 @@ describe('the Kafka port', () => {
     expect(backend.clock.timers).toBe(before)
   })
 
-  it('hardening 28: large requests wait in their sockets when the budget is used up; small ones are served', async () => {
+  it('large requests wait in their sockets when the budget is used up; small ones are served', async () => {
     await start({heldBytesMax: 400_000})
     backend.topic('t')
     backend.replica('t').hold = true
@@ -338,7 +338,7 @@ describe('the Kafka port', () => {
     expect(server.heldBytes()).toBe(0)
   })
 
-  it('hardening 28: the time that a frame may take does not run while the server is the one that waits', async () => {
+  it('the time that a frame may take does not run while the server is the one that waits', async () => {
     await start({heldBytesMax: 400_000})
     backend.topic('t')
     backend.replica('t').hold = true
@@ -358,7 +358,7 @@ describe('the Kafka port', () => {
     expect([correlationIds(first), correlationIds(second)]).toEqual([[1], [2]])
   })
 
-  it('hardening 28: one connection has at most 64 requests at work; the rest waits in its socket, in order', async () => {
+  it('one connection has at most 64 requests at work; the rest waits in its socket, in order', async () => {
     backend.topic('t')
     backend.replica('t').hold = true
     const client = backend.net.open()
@@ -396,7 +396,7 @@ describe('the Kafka port', () => {
     }
   })
 
-  it('hardening 27: connections cannot be accepted, said in the log and gone on with', async () => {
+  it('connections cannot be accepted, said in the log and gone on with', async () => {
     for (let n = 0; n < 100; n++) backend.net.trouble?.(Object.assign(new Error('accept EMFILE'), {code: 'EMFILE'}))
     expect(backend.lines[0]).toBe('WARN new connections wait: accept EMFILE')
     expect(backend.lines.length).toBeLessThanOrEqual(20)

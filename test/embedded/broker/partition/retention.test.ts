@@ -138,7 +138,7 @@ describe('retention', () => {
     expect(caughtUp).not.toHaveBeenCalled()
   })
 
-  it('hardening 39: after a clock that jumped ahead nothing is old until the next look, and that is said', async () => {
+  it('after a clock that jumped ahead nothing is old until the next look, and that is said', async () => {
     clock.aheadMs = 3_600_000
     await clock.advance(EVERY)
     expect(asked).toEqual([

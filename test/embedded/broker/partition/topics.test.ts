@@ -101,7 +101,7 @@ describe('topics', () => {
     'topic.json',
     'orders/1/wal_1_0.log',
     'groups.log',
-  ])('hardening 36: a disk that is full at %s when a topic is created is waited out, and the node lives', async place => {
+  ])('a disk that is full at %s when a topic is created is waited out, and the node lives', async place => {
     const disk = new MemoryDisk()
     const {topics, groups, create, clock, exits, lines} = await topicsOn(disk)
     let full = true
@@ -276,7 +276,7 @@ describe('topics', () => {
     expect(exits).toEqual([])
   })
 
-  it('hardening 34: a topic.json that the disk does not give back: its replicas are refused, the node lives', async () => {
+  it('a topic.json that the disk does not give back: its replicas are refused, the node lives', async () => {
     const {topics, groups, exits, disk} = await nextLife(next => {
       next.meet = ({call, path}) => {
         if (call === 'read' && path === ID) throw failure('EIO', path)

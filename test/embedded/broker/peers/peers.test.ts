@@ -205,7 +205,7 @@ describe('the peer port of n1', () => {
     ['a node that is no member', {...configOf(2), node: 9}, /closed: n9 is not a member$/],
   ]
   for (const [what, config, said] of strangers)
-    it(`hardening 32: ${what}, refused with both values and not heard`, async () => {
+    it(`${what}, refused with both values and not heard`, async () => {
       const connection = net.open(PORT)
       connection.send(await helloOf(config), raftFrame(message(2, 1)))
       expect(connection.ended).toBe('reset')
@@ -231,7 +231,7 @@ describe('the peer port of n1', () => {
     expect(heard).toEqual([])
   })
 
-  it('hardening 32: a hello meant for another node is refused', async () => {
+  it('a hello meant for another node is refused', async () => {
     const outside = new FakeNetwork()
     await peersOf(configOf(2), outside)
     outside.dialled[1].opened()
@@ -241,7 +241,7 @@ describe('the peer port of n1', () => {
     expect(lines.at(-1)).toMatch(/meant for n3, this is n1$/)
   })
 
-  it('hardening 32: a known node whose directory is another is refused', async () => {
+  it('a known node whose directory is another is refused', async () => {
     wiped = true
     const connection = await member()
     expect(connection.ended).toBe('reset')
@@ -264,7 +264,7 @@ describe('the peer port of n1', () => {
     ['a frame larger than any hello', encodeFrame(FrameKind.Hello, new Uint8Array(5_000)), /a frame of 5001 bytes/],
   ]
   for (const [what, bytes, said] of firsts)
-    it(`hardening 32: first comes ${what}, closed and said`, async () => {
+    it(`first comes ${what}, closed and said`, async () => {
       const connection = net.open(PORT)
       connection.send(bytes)
       expect(connection.ended).toBe('reset')
@@ -272,7 +272,7 @@ describe('the peer port of n1', () => {
       expect((await member()).ended).toBeUndefined()
     })
 
-  it('hardening 32: who says nothing for five seconds is closed; a member is not', async () => {
+  it('who says nothing for five seconds is closed; a member is not', async () => {
     const silent = net.open(PORT)
     const peer = await member()
     await clock.advance(5_000)
@@ -280,7 +280,7 @@ describe('the peer port of n1', () => {
     expect(lines.filter(l => l.endsWith('no hello'))).toHaveLength(1)
   })
 
-  it('hardening 32: frames of a member: too large, wrong CRC, unknown kind, damaged, in the name of another', async () => {
+  it('frames of a member: too large, wrong CRC, unknown kind, damaged, in the name of another', async () => {
     const tooLarge = new Uint8Array(8)
     new DataView(tooLarge.buffer).setUint32(0, FRAME_BYTES_MAX + 1)
     const flipped = raftFrame(message(2, 1)).slice()
@@ -312,7 +312,7 @@ describe('the peer port of n1', () => {
     }
   })
 
-  it('hardening 32: connections of strangers are bounded', () => {
+  it('connections of strangers are bounded', () => {
     const open = Array.from({length: 100}, () => net.open(PORT))
     expect(open.filter(c => c.ended === undefined)).toHaveLength(32)
   })

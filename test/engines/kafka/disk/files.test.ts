@@ -185,7 +185,7 @@ function holding(bytes: Uint8Array): ReadOnlyFiles {
 describe('hostile Kafka files', () => {
   const whole = new Uint8Array(readFileSync(join(fixtures, 'static/n1/orders-0/00000000000000000000.log')))
 
-  it('hardening 33: whatever is flipped, cut or put in, the walk ends, covers every byte and trusts no wrong checksum', () => {
+  it('whatever is flipped, cut or put in, the walk ends, covers every byte and trusts no wrong checksum', () => {
     const random = new SeededRandom(7)
     for (let n = 0; n < 3_000; n++) {
       let bytes = whole.slice(0, random.below(4) === 0 ? random.below(whole.length) : whole.length)
@@ -214,7 +214,7 @@ describe('hostile Kafka files', () => {
     }
   })
 
-  it('hardening 33: bytes in place of packed ones are refused, and cost no more than they are', () => {
+  it('bytes in place of packed ones are refused, and cost no more than they are', () => {
     const header = {
       ...(
         read(join(fixtures, 'static/n1/orders-0/00000000000000000000.log'), false).seen[1] as KafkaSeen & {
@@ -232,7 +232,7 @@ describe('hostile Kafka files', () => {
       }
   })
 
-  it('hardening 33: a file full of headers that promise much costs no more than a few readings of it', () => {
+  it('a file full of headers that promise much costs no more than a few readings of it', () => {
     const head = whole.slice(0, 61)
     const bytes = new Uint8Array(61 * 20_000)
     for (let at = 0; at < bytes.length; at += 61) {
